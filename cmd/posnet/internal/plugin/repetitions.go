@@ -32,15 +32,10 @@ func referToRepetitions(messages []*string) {
 }
 
 // shownMessages are the messages that the status command prints, in their order.
-func (s *status) shownMessages() (messages []*string) {
+func (s *status) shownMessages(parts []part) (messages []*string) {
 	for i, k := range s.Conditions {
-		if isShown(k.Type, k.Status, k.Reason) {
+		if s.shows(k) {
 			messages = append(messages, &s.Conditions[i].Message)
-		}
-	}
-	if s.Backup != nil { // the message of BackedUp has them too, unless it is cut off
-		for i := range s.Backup.Warnings {
-			messages = append(messages, &s.Backup.Warnings[i])
 		}
 	}
 	if s.Restore != nil {
@@ -49,13 +44,8 @@ func (s *status) shownMessages() (messages []*string) {
 	for i := range s.Validators {
 		messages = append(messages, &s.Validators[i].Message)
 	}
-	return messages
-}
-
-// isShown reports whether the status command prints a condition.
-func isShown(kind, value, reason string) bool {
-	if kind == "BackedUp" {
-		return reason != "NotConfigured"
+	for i := range parts {
+		messages = append(messages, &parts[i].message)
 	}
-	return kind == "Ready" || kind == "Progressing" || slices.Contains(notable, kind+"="+value)
+	return messages
 }

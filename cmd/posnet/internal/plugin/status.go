@@ -18,18 +18,13 @@ import (
 
 // status is the output of the command. Fields that the resource's status also has keep their names and units.
 type status struct {
-	Name       string `json:"name"`
-	Namespace  string `json:"namespace"`
-	Height     uint64 `json:"height"`
-	LiveFrom   string `json:"liveFrom,omitempty"`  // the pod that reported height and shares
-	LiveError  string `json:"liveError,omitempty"` // why they are the operator's last record instead
-	Conditions []struct {
-		Type    string    `json:"type"`
-		Status  string    `json:"status"`
-		Reason  string    `json:"reason"`
-		Message string    `json:"message"`
-		Since   time.Time `json:"lastTransitionTime"`
-	} `json:"conditions,omitempty"`
+	Name       string      `json:"name"`
+	Namespace  string      `json:"namespace"`
+	Height     uint64      `json:"height"`
+	LiveFrom   string      `json:"liveFrom,omitempty"`  // the pod that reported height and shares
+	LiveError  string      `json:"liveError,omitempty"` // why they are the operator's last record instead
+	Warning    string      `json:"warning,omitempty"`
+	Conditions []condition `json:"conditions,omitempty"`
 	Validators []struct {
 		Pod     string        `json:"pod"`
 		Ordinal int           `json:"ordinal"`
@@ -40,11 +35,15 @@ type status struct {
 		State   string        `json:"state"`
 		Message string        `json:"message,omitempty"`
 	} `json:"validators,omitempty"`
-	Owners   []owner         `json:"owners,omitempty"`
-	Recovery *recoveryStatus `json:"recovery,omitempty"`
-	Restore  *restoreStatus  `json:"restore,omitempty"`
-	Backup   *backupStatus   `json:"backup,omitempty"`
-	Next     []string        `json:"next,omitempty"`
+	Owners   []owner          `json:"owners,omitempty"`
+	Recovery *recoveryStatus  `json:"recovery,omitempty"`
+	Restore  *restoreStatus   `json:"restore,omitempty"`
+	Backup   *backupStatus    `json:"backup,omitempty"`
+	Exports  []deliveryStatus `json:"exports,omitempty"`
+	Webhooks []deliveryStatus `json:"webhooks,omitempty"`
+	Desks    []deskStatus     `json:"desks,omitempty"`
+	Clients  []clientStatus   `json:"clients,omitempty"`
+	Next     []string         `json:"next,omitempty"`
 }
 
 type restoreStatus struct {
@@ -53,13 +52,6 @@ type restoreStatus struct {
 	Height      uint64 `json:"height,omitempty"`
 	Fingerprint string `json:"fingerprint,omitempty"`
 	Message     string `json:"message,omitempty"`
-}
-
-type backupStatus struct {
-	FirstHeight uint64   `json:"firstHeight,omitempty"`
-	Height      uint64   `json:"height,omitempty"`
-	OtherChains []string `json:"otherChains,omitempty"`
-	Warnings    []string `json:"warnings,omitempty"`
 }
 
 type recoveryStatus struct {
@@ -76,22 +68,9 @@ type owner struct {
 	Online     int    `json:"online"`
 }
 
-// notable lists the conditions that status explains, as type=status. The others repeat these or are healthy.
-var notable = []string{
-	"Available=False", "Progressing=True", "Degraded=True", "FaultTolerant=False",
-	"StakeSynced=False", "SpareStake=False", "StorageSynced=False", "CertificatesReady=False", "ClientsReady=False",
-	"BooksCurrent=False",
-}
-
-// booksSections explain the reasons of BooksCurrent. The sections that are named after these reasons are about the backup.
-var booksSections = map[string]string{
-	"Behind":  "see docs/troubleshooting.md#an-export-or-a-webhook-is-behind",
-	"Failing": "see docs/troubleshooting.md#an-export-or-a-webhook-is-failing",
-}
-
 func newStatus(c *cluster) *cobra.Command {
 	return &cobra.Command{
-		Use: "status [NETWORK]", Short: "Show height, shares, changes in progress and what to do next",
+		Use: "status [NETWORK]", Short: "Show the chain, backup, books, desks and clients, and what to do next",
 		Example: "  kubectl posnet status -n posnet-demo", Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, _, err := c.find(cmd.Context(), args)
@@ -187,10 +166,9 @@ func (s *status) restoreStage() string {
 func (s *status) restoreSteps() []string {
 	steps := []string{"see docs/troubleshooting.md#" + strings.ToLower(s.restoreStage())}
 	for _, k := range s.Conditions {
-		step := "see docs/troubleshooting.md#" + strings.ToLower(k.Reason)
-		needsAction := k.Type == "Stalled" && k.Status == "True" || k.Type == "BackedUp" && k.Reason == "Failing"
-		if needsAction && !slices.Contains(steps, step) {
-			steps = append(steps, step)
+		needsAction := k.Type == "Stalled" && k.Status == "True" || k.Reason == "Failing"
+		if needsAction && !slices.Contains(steps, k.step()) {
+			steps = append(steps, k.step())
 		}
 	}
 	return steps
@@ -211,15 +189,8 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 		steps = append(steps, "wait for the operator to read the spec; if it does not, see docs/troubleshooting.md#posnetoperatordown")
 	}
 	for _, k := range n.Status.Conditions {
-		step := "see docs/troubleshooting.md#" + strings.ToLower(k.Reason)
-		if k.Type == "BooksCurrent" {
-			step = cmp.Or(booksSections[k.Reason], step)
-		}
-		condition := k.Type + "=" + k.Status
-		needsAction := slices.Contains(notable, condition) || condition == "Stalled=True" || k.Reason == "NoAPI"
-		backupFails := condition == "BackedUp=False" && k.Reason != "NotConfigured"
-		if (needsAction || backupFails) && k.Reason != "Rehearsal" && !slices.Contains(steps, step) {
-			steps = append(steps, step)
+		if k.needsAction() && !slices.Contains(steps, k.step()) {
+			steps = append(steps, k.step())
 		}
 	}
 	steps = append(steps, c.warningSteps(n)...)
@@ -257,17 +228,15 @@ func showStatus(w io.Writer, s *status) {
 			}
 		}
 	}
-	referToRepetitions(s.shownMessages())
+	parts := s.parts()
+	referToRepetitions(s.shownMessages(parts))
 
 	cli.Row(w, "network", s.Namespace+"/"+s.Name)
 	cli.Row(w, "height", fmt.Sprintf("%d, from %s", s.Height, cmp.Or(s.LiveFrom, "the operator's last record ("+s.LiveError+")")))
 	for _, k := range s.Conditions {
-		if isShown(k.Type, k.Status, k.Reason) {
-			cli.Rows(w, k.Type, fmt.Sprintf("%s (%s) since %s", k.Status, k.Reason, cli.Time(k.Since)), "  "+k.Message)
+		if s.shows(k) {
+			showCondition(w, k)
 		}
-	}
-	if s.Backup != nil {
-		cli.Rows(w, "backup warning", s.Backup.Warnings...)
 	}
 	if s.Restore != nil {
 		cli.Row(w, "restore", s.Restore.Message)
@@ -287,6 +256,7 @@ func showStatus(w io.Writer, s *status) {
 	for _, o := range s.Owners {
 		cli.Row(w, cmp.Or(o.Name, "(unnamed)"), o.Share, fmt.Sprintf("%d of %d", o.Online, o.Validators))
 	}
+	showParts(w, parts)
 	cli.Row(w)
 	if len(s.Next) == 0 {
 		cli.Row(w, "next", "no action needed")
