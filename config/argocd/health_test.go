@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/hack/testing/declared"
 )
 
 // health is what the script says of a network, in Argo CD's words.
@@ -122,6 +123,47 @@ func TestHealthFollowsTheConditions(t *testing.T) {
 	}
 }
 
+func TestEveryDeclaredConditionThatFailsIsDegraded(t *testing.T) {
+	t.Parallel()
+	for _, kind := range declared.Conditions(t, "../..") {
+		if kind == v1alpha1.ConditionStakeSynced { // a change of stake is Reconciling, and one that is stuck is Stalled
+			continue
+		}
+		n := &v1alpha1.PoSNetwork{}
+		n.Status.ObservedGeneration = 1
+		n.Status.Conditions = said("Ready=True/Ready", kind+"=False/Failing")
+		if status, message := health(t, n); status != "Degraded" || message != kind+" is False, Failing: in words" {
+			t.Errorf("while %s fails, health is %s (%s): add it to health.lua", kind, status, message)
+		}
+	}
+}
+
+func TestHealthOfWhatIsDeclaredBesideTheChain(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ conditions, warning, want, message string }{
+		{"BackedUp=True/BackedUp DesksReady=True/Ready ClientsReady=True/TokensNotRequired", "", "Healthy", "in words"},
+		{"BackedUp=False/NotConfigured FaultTolerant=False/SharedMachine SpareStake=False/SpareMissing", "", "Healthy", "in words"},
+		{"BackedUp=False/Rehearsal BooksCurrent=False/Rehearsal StakeSynced=Unknown/NotYetKnown", "", "Healthy", "in words"},
+		{"StorageSynced=False/StorageDiffers", "StorageDiffers", "Healthy", "(warning: StorageDiffers)"},
+		{"StakeSynced=False/StakeDiffers", "StakeDiffers", "Healthy", "(warning: StakeDiffers)"},
+		{"BackedUp=True/BackedUp", "OtherChain", "Healthy", "(warning: OtherChain)"},
+		{"DesksReady=Unknown/NotYetKnown", "", "Progressing", "DesksReady is Unknown"},
+		{"ClientsReady=Unknown/Held", "", "Progressing", "Held"},
+		{"ClientsReady=False/UpdatingTokens", "", "Progressing", "UpdatingTokens"},
+		{"BackedUp=False/VerificationFailed DesksReady=False/Failing", "", "Degraded", "VerificationFailed: in words; DesksReady"},
+		{"CertificatesReady=False/CertificateExpiring", "", "Degraded", "CertificateExpiring"},
+		{"Reconciling=True/RestartingPods BooksCurrent=False/Behind", "ExportBehind", "Degraded", "ExportBehind"},
+		{"Stalled=True/DiskFull BackedUp=False/Gap", "", "Degraded", "DiskFull: in words; BackedUp is False, Gap"},
+	} {
+		n := &v1alpha1.PoSNetwork{}
+		n.Status.ObservedGeneration, n.Status.Warning = 1, test.warning
+		n.Status.Conditions = said(strings.Fields("Ready=True/Ready " + test.conditions)...)
+		if status, message := health(t, n); status != test.want || !strings.Contains(message, test.message) {
+			t.Errorf("with %s, health is %s (%s), want %s (%s)", test.conditions, status, message, test.want, test.message)
+		}
+	}
+}
+
 func TestHealthOfWhatTheOperatorHasNotSeen(t *testing.T) {
 	t.Parallel()
 	metadata := map[string]any{"generation": int64(1)}
@@ -163,6 +205,7 @@ func TestHealthOfAStoppedNetwork(t *testing.T) {
 		"spec":     map[string]any{"stopped": true},
 		"status": map[string]any{"observedGeneration": int64(2), "conditions": []any{
 			map[string]any{"type": "Ready", "status": "False", "reason": "Stopped"},
+			map[string]any{"type": "BackedUp", "status": "Unknown", "reason": "Stopped"},
 		}},
 	})
 	if status != "Suspended" || !strings.Contains(message, "spec.stopped") {
