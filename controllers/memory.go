@@ -35,8 +35,8 @@ type memory struct {
 	carryOver carryOver
 	// reasons are the current label values of the condition metric, by condition type.
 	reasons map[string]string
-	// deliveryStates are those of the metric of exports and webhooks, by component.
-	deliveryStates map[string]string
+	// deliveryStates are those of the metric of exports and webhooks, and deskStates those of desks, by component.
+	deliveryStates, deskStates map[string]string
 }
 
 // memoryOf is the memory of a network. Only the map needs the lock: no two reconciles of one network run concurrently.

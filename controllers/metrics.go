@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/desks"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 )
@@ -33,6 +34,9 @@ var (
 	networkDelivery = networkGauge("posnet_operator_network_delivery_current",
 		"1 while an export or a webhook is Current, else 0. The component is export-NAME or webhook-NAME.",
 		"component", "state")
+	networkDesk = networkGauge("posnet_operator_network_desk_serving",
+		"1 while a desk is Serving, else 0. The component is desk-NAME.",
+		"component", "state")
 	networkValidators = networkGauge("posnet_operator_network_validators",
 		"Validators that the network declares; 0 while it is stopped.")
 	networkValidatorsReady = networkGauge("posnet_operator_network_validators_ready",
@@ -55,7 +59,8 @@ func networkGauge(name, help string, labels ...string) *prometheus.GaugeVec {
 // updateMetrics exports the status of a network.
 func (r *Reconciler) updateMetrics(o *view.Observation, next *v1alpha1.PoSNetworkStatus) {
 	r.updateConditionMetrics(o.Network, next)
-	r.updateDeliveryMetrics(o.Network, next)
+	r.updateCompanionMetrics(o.Network, next)
+	updateCertificateMetrics(o.Network, &o.TLS, r.Now)
 
 	set := func(g *prometheus.GaugeVec, value float64) {
 		g.WithLabelValues(o.Network.Namespace, o.Network.Name).Set(value)
@@ -102,26 +107,36 @@ func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alph
 	networkDegraded.WithLabelValues(n.Namespace, n.Name).Set(truth(v1alpha1.ConditionDegraded))
 }
 
-// updateDeliveryMetrics exports the state of each export and webhook, also of one whose pod cannot be scraped.
-func (r *Reconciler) updateDeliveryMetrics(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
-	states := map[string]string{}
+// updateCompanionMetrics exports the state of each export, webhook and desk, also of one whose pod cannot be scraped.
+func (r *Reconciler) updateCompanionMetrics(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
+	deliveryStates, deskStates := map[string]string{}, map[string]string{}
 	for _, export := range next.Exports {
-		states["export-"+export.Name] = export.State
+		deliveryStates["export-"+export.Name] = export.State
 	}
 	for _, webhook := range next.Webhooks {
-		states["webhook-"+webhook.Name] = webhook.State
+		deliveryStates["webhook-"+webhook.Name] = webhook.State
+	}
+	for _, desk := range next.Desks {
+		deskStates[desks.Component(desk.Name)] = desk.State
 	}
 
-	for component, state := range states {
-		current := 0.0
-		if state == v1alpha1.DeliveryCurrent {
-			current = 1
-		}
-		networkDelivery.WithLabelValues(n.Namespace, n.Name, component, state).Set(current)
-	}
 	m := r.memoryOf(n)
-	deleteOutdated(networkDelivery, n, m.deliveryStates, states)
-	m.deliveryStates = states
+	setStates(networkDelivery, n, deliveryStates, v1alpha1.DeliveryCurrent)
+	deleteOutdated(networkDelivery, n, m.deliveryStates, deliveryStates)
+	setStates(networkDesk, n, deskStates, v1alpha1.DeskServing)
+	deleteOutdated(networkDesk, n, m.deskStates, deskStates)
+	m.deliveryStates, m.deskStates = deliveryStates, deskStates
+}
+
+// setStates sets the series of each component and its state: to 1 for the healthy state, else to 0.
+func setStates(g *prometheus.GaugeVec, n *v1alpha1.PoSNetwork, states map[string]string, healthy string) {
+	for component, state := range states {
+		value := 0.0
+		if state == healthy {
+			value = 1
+		}
+		g.WithLabelValues(n.Namespace, n.Name, component, state).Set(value)
+	}
 }
 
 // deleteOutdated deletes the series of a network whose two further labels were a key and its value, and are no longer.

@@ -23,7 +23,7 @@ import (
 func TestTheListOfOperatorMetricsIsTheGoldenOne(t *testing.T) {
 	for _, v := range ofNetworks {
 		labels := []string{"golden", "golden", "Ready", "Ready"}
-		if v != networkCondition && v != networkDelivery {
+		if v != networkCondition && v != networkDelivery && v != networkDesk {
 			labels = labels[:2]
 		}
 		v.WithLabelValues(labels...)
@@ -128,5 +128,46 @@ func TestTheSeriesOfAnExportFollowItsStateAndEndWithIt(t *testing.T) {
 	r.updateMetrics(&view.Observation{Network: n}, &v1alpha1.PoSNetworkStatus{})
 	if left := series() - before; left != 0 {
 		t.Errorf("%d series are left", left)
+	}
+}
+
+func TestTheSeriesOfADeskFollowsItsStateAndEndsWithIt(t *testing.T) {
+	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "desk", Name: "desk"}}
+	t.Cleanup(func() { forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}) })
+	r := &Reconciler{}
+	before := testutil.CollectAndCount(networkDesk)
+
+	for state, want := range map[string]float64{v1alpha1.DeskServing: 1, v1alpha1.DeskFailing: 0} {
+		status := &v1alpha1.PoSNetworkStatus{Desks: []v1alpha1.DeskStatus{{Name: "finance", State: state}}}
+		r.updateMetrics(&view.Observation{Network: n}, status)
+		added := testutil.CollectAndCount(networkDesk) - before
+		got := testutil.ToFloat64(networkDesk.WithLabelValues(n.Namespace, n.Name, "desk-finance", state))
+		if got != want || added != 1 {
+			t.Errorf("%s: the desk has the value %v among %d series, want %v in one", state, got, added, want)
+		}
+	}
+
+	r.updateMetrics(&view.Observation{Network: n}, &v1alpha1.PoSNetworkStatus{})
+	if left := testutil.CollectAndCount(networkDesk) - before; left != 0 {
+		t.Errorf("%d series are left", left)
+	}
+}
+
+func TestTheExpiryOfACertificateIsExportedWhileItIsServed(t *testing.T) {
+	t.Cleanup(func() { forgetMetrics(request.NamespacedName) })
+	end := time.Unix(1_700_000_000, 0).Add(time.Hour)
+	w, _ := startWithTLS(t, end)
+	w.runFor(w.r, 2, time.Hour)
+
+	expiry := testutil.ToFloat64(certificateExpiry.WithLabelValues(testNamespace, testName))
+	remaining := testutil.ToFloat64(certificateRemaining.WithLabelValues(testNamespace, testName))
+	if expiry != float64(end.Unix()) || remaining >= 0 {
+		t.Errorf("the expiry is %.0f, in %.0f seconds, want %d, in the past", expiry, remaining, end.Unix())
+	}
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = true })
+	w.runFor(w.r, 1, time.Second)
+	if certificateExpiry.DeleteLabelValues(testNamespace, testName) || certificateRemaining.DeleteLabelValues(testNamespace, testName) {
+		t.Error("a stopped network would raise the alerts of its certificate")
 	}
 }

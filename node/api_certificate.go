@@ -2,12 +2,14 @@ package node
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/internal/service/certchain"
 	"github.com/posnet/posnet/internal/service/livefile"
 )
 
@@ -27,8 +29,17 @@ func loadAPICertificate(settings *APISettings) (*apiCertificate, error) {
 	return &apiCertificate{path: settings.TLSCert, pair: pair}, nil
 }
 
-// expiry is when the current certificate expires.
-func (c *apiCertificate) expiry() time.Time { return c.pair.Get().Leaf.NotAfter }
+// expiry is when the current certificate expires, or an authority that is served with it.
+func (c *apiCertificate) expiry() time.Time {
+	pair := c.pair.Get()
+	var authorities []*x509.Certificate
+	for _, der := range pair.Certificate[1:] {
+		if authority, err := x509.ParseCertificate(der); err == nil {
+			authorities = append(authorities, authority)
+		}
+	}
+	return certchain.Expiry(pair.Leaf, authorities)
+}
 
 // reload applies a change of the files, and logs it.
 func (c *apiCertificate) reload(log *slog.Logger) {

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/tlstest"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/telemetry"
 )
@@ -144,5 +145,24 @@ func TestANodeDoesNotStartWithoutAValidCertificateAndKey(t *testing.T) {
 			t.Errorf("got %v, want an error with %q", err, want)
 		}
 		cancel()
+	}
+}
+
+func TestTheCertificateEndsWithItsAuthority(t *testing.T) {
+	t.Parallel()
+	end := time.Date(2040, time.January, 1, 0, 0, 0, 0, time.UTC)
+	team := tlstest.New(t, tlstest.Options{Issuer: tlstest.NewAuthority(t), Authority: true, NotAfter: end})
+	served := tlstest.New(t, tlstest.Options{Issuer: team})
+
+	dir := t.TempDir()
+	settings := &APISettings{TLSCert: filepath.Join(dir, "tls.crt"), TLSKey: filepath.Join(dir, "tls.key")}
+	writePEM(t, settings.TLSCert, served.Chain)
+	writePEM(t, settings.TLSKey, served.Key)
+	c, err := loadAPICertificate(settings)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := c.expiry(); !got.Equal(end) {
+		t.Errorf("the expiry is %v, want %v", got, end)
 	}
 }

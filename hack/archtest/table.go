@@ -92,6 +92,7 @@ var Table = map[string]Rule{
 
 	"node/...": {Never: slices.Concat(kubernetes, databases, payments), May: []string{
 		"internal/recovery", "internal/connection", "internal/archive/progress", "internal/archive/wire", "internal/service/livefile",
+		"internal/service/certchain",
 	}},
 
 	// The rules of the chain, and what they import.
@@ -133,5 +134,5 @@ var sequential = Rule{Sequential: true}
 // operatorImports is what the operator may import from outside its directory.
 var operatorImports = []string{
 	"api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api",
-	"internal/recovery", "internal/archive/progress", "internal/service/delivery",
+	"internal/recovery", "internal/archive/progress", "internal/service/delivery", "internal/service/certchain",
 }

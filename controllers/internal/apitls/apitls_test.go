@@ -325,6 +325,31 @@ func TestAMissingOrEndingCertificateIsReportedInTime(t *testing.T) {
 	}
 }
 
+func TestTheReportHasTheEarliestExpiryBeforeAndAfterIt(t *testing.T) {
+	t.Parallel()
+	end := start.Add(2 * day)
+	root := tlstest.NewAuthority(t)
+	endingRoot := tlstest.New(t, tlstest.Options{Authority: true, NotAfter: end})
+	endingTeam := tlstest.New(t, tlstest.Options{Issuer: root, Authority: true, NotAfter: end})
+	bundled := issue(t, tlstest.Options{Issuer: root, NotAfter: end}, root)
+	bundled.CA = slices.Concat(tlstest.New(t, tlstest.Options{Authority: true, NotAfter: start.Add(day)}).Chain, root.Chain)
+
+	for name, source := range map[string]*apitls.Pair{
+		"the root in ca.crt":                 issueBy(t, endingRoot),
+		"an intermediate":                    issue(t, tlstest.Options{Issuer: endingTeam}, root),
+		"an intermediate without ca.crt":     issue(t, tlstest.Options{Issuer: endingTeam}, nil),
+		"the leaf, beside an unrelated root": bundled,
+	} {
+		in := apitls.Input{Secret: "tls", Host: host, Source: source, Now: start}
+		in.Stored = apitls.Decide(in).State
+		for _, in.Now = range []time.Time{start, end.Add(day)} {
+			if got := apitls.Decide(in).Report(in, nil).Expires; !got.Equal(end) {
+				t.Errorf("%s, at %v: the expiry is %v, want %v", name, in.Now, got, end)
+			}
+		}
+	}
+}
+
 func FuzzDecide(f *testing.F) {
 	good := issueBy(f, tlstest.NewAuthority(f))
 	f.Add(good.Chain, good.Key, good.CA)

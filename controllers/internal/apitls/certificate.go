@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/internal/service/certchain"
 )
 
 const (
@@ -146,6 +147,8 @@ func (c *certificate) check(host string, now time.Time) (expires time.Time, err 
 			timestamp(invalid.Cert.NotBefore), timestamp(invalid.Cert.NotAfter))
 	case err != nil:
 		return time.Time{}, errors.New("ca.crt does not verify tls.crt, which must include any intermediate certificates")
+	case len(c.authorities) == 0:
+		return c.expiry(), nil // the verified chain lacks the intermediates
 	}
 
 	for _, chain := range chains {
@@ -155,6 +158,11 @@ func (c *certificate) check(host string, now time.Time) (expires time.Time, err 
 		}
 	}
 	return expires, nil
+}
+
+// expiry is the earliest one of the certificate and its authorities. Unlike check, it also knows one that has passed.
+func (c *certificate) expiry() time.Time {
+	return certchain.Expiry(c.chain[0], slices.Concat(c.chain[1:], c.authorities))
 }
 
 // trustedBy reports whether a client accepts the certificate if it has these authorities, and those of its system.

@@ -28,10 +28,27 @@ type Report struct {
 	Condition metav1.Condition
 	// Problems are for the conditions Degraded and Progressing.
 	Problems []policy.Problem
+	// Expires is when the served certificate or one of its authorities expires, or has expired. It is zero if none is served.
+	Expires time.Time
 }
 
 // Report describes the plan of a network with spec.api.tlsSecret. last is the stored condition, or nil.
 func (p Plan) Report(in Input, last *metav1.Condition) Report {
+	r := p.describe(in, last)
+	if p.served == nil {
+		return r
+	}
+
+	var err error
+	r.Expires, err = p.served.check(in.Host, in.Now)
+	if err != nil {
+		r.Expires = p.served.expiry()
+	}
+	return r
+}
+
+// describe is the condition and the problems of a report.
+func (p Plan) describe(in Input, last *metav1.Condition) Report {
 	fault := p.sourceFault
 	if validSoon(in, fault) {
 		fault = nil
