@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"os"
 	"sync"
 	"time"
 
@@ -27,6 +28,7 @@ type meter struct {
 	line     *cli.Progress
 	terminal bool
 	began    time.Time
+	log      *slog.Logger // takes the warnings as JSON; nil: they are plain text
 
 	mu      sync.Mutex
 	shownAt time.Time
@@ -39,11 +41,18 @@ func newMeter(cmd *cobra.Command) *meter {
 }
 
 // newReplayMeter keeps the progress out of a log's standard error, whose lines collectors take for errors. Only an answer in
-// JSON needs standard output for itself.
+// JSON needs standard output for itself. Where Datadog collects the log, warnings are JSON lines with their level.
 func newReplayMeter(cmd *cobra.Command, output string) *meter {
 	m := newMeter(cmd)
-	if output != "json" && !telemetry.IsTerminal(cmd.ErrOrStderr()) {
+	if telemetry.IsTerminal(cmd.ErrOrStderr()) {
+		return m
+	}
+
+	if output != "json" {
 		m.line = cli.NewProgress(cmd.OutOrStdout(), false)
+	}
+	if os.Getenv("DD_SERVICE") != "" {
+		m.log = telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr()}).Logger
 	}
 	return m
 }
@@ -85,7 +94,12 @@ func (m *meter) stop() time.Duration {
 
 func (m *meter) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelWarn }
 
-func (m *meter) Handle(_ context.Context, r slog.Record) error {
+func (m *meter) Handle(ctx context.Context, r slog.Record) error {
+	if m.log != nil {
+		m.log.WarnContext(ctx, "the archive has a warning", "detail", r.Message)
+		return nil
+	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.line.Clear()

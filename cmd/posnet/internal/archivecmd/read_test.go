@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -165,6 +166,20 @@ func TestTheProgressInALogIsNoError(t *testing.T) {
 	cmd.SetErr(&stderr)
 	if err := cmd.ExecuteContext(t.Context()); err != nil || stderr.Len() > 0 {
 		t.Errorf("got %v, and on standard error: %s", err, &stderr)
+	}
+}
+
+func TestAWarningHasItsLevelWhereDatadogCollectsTheLog(t *testing.T) {
+	for service, want := range map[string][]string{
+		"":                     {"warning: another branch\n"},
+		"posnet-backup-verify": {`"status":"warn"`, `"detail":"another branch"`},
+	} {
+		t.Setenv("DD_SERVICE", service)
+		var stderr bytes.Buffer
+		cmd := NewCommand()
+		cmd.SetErr(&stderr)
+		slog.New(newReplayMeter(cmd, "")).Warn("another branch")
+		clitest.Shows(t, stderr.String(), want...)
 	}
 }
 
