@@ -55,7 +55,7 @@ func TestExtraMetricsOfTheOperatorKeepTheNamesOfTheFirstVersion(t *testing.T) {
 	var checks map[string]struct {
 		Instances []struct {
 			Namespace string
-			Metrics   []string
+			Metrics   []any             // a name, or a name with its new one
 			Prefix    string            `json:"raw_metric_prefix"`
 			Rename    map[string]string `json:"rename_labels"`
 		}
@@ -69,7 +69,7 @@ func TestExtraMetricsOfTheOperatorKeepTheNamesOfTheFirstVersion(t *testing.T) {
 	}
 
 	extra := instances[1]
-	if want := []string{"posnet_operator_api_writes", "workqueue_depth"}; !slices.Equal(extra.Metrics, want) {
+	if want := []any{"posnet_operator_api_writes", "workqueue_depth"}; !slices.Equal(extra.Metrics, want) {
 		t.Errorf("the extra metrics are %v, want %v", extra.Metrics, want)
 	}
 	if extra.Namespace != "posnet" || extra.Prefix != "" || len(extra.Rename) > 0 {

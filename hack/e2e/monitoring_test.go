@@ -100,6 +100,9 @@ func panelsFilled(n *network, p *prometheus) {
 				if !hasSurroundings && ofSurroundings.MatchString(target.Expr) {
 					continue
 				}
+				if len(n.get().Spec.Desks) == 0 && strings.Contains(target.Expr, "posnet_desk_") {
+					continue
+				}
 				expression := n.expand(target.Expr)
 				what := fmt.Sprintf("%s, %q, %q has a value", board, panel.Title, target.LegendFormat)
 				eventually(n.t, what, func(ctx context.Context) error {

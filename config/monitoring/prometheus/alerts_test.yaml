@@ -1067,6 +1067,7 @@ tests:
   - {series: 'posnet_http_requests_total{job="posnet-node",namespace="shop",network="web",pod="web-0",code="401",method="GET",route="/api/v1/status"}', values: '0+5x40'}
   - {series: 'posnet_http_tls_failures_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x9 2x30'}
   - {series: 'posnet_http_certificate_expiry_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '2592000x9 7776000x30'}
+  - {series: 'posnet_operator_network_certificate_expiry_timestamp_seconds{job="posnet-operator",namespace="shop",name="web"}', values: '2592000x8 7776000x31'}
   - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="ClientsReady",reason="AsExpected"}', values: '1x3 0x2 1x33'}
   promql_expr_test:
   - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
@@ -1121,6 +1122,50 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetCertificateExpired",alertstate="firing",severity="critical",namespace="shop",network="web"}', value: 1}
 
+- name: the authority in ca.crt expires after 20 minutes, long before the certificate
+  interval: 1m
+  input_series:
+  - {series: 'posnet_http_tls_failures_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x20 60+60x19'}
+  - {series: 'posnet_http_certificate_expiry_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '7776000x40'}
+  - {series: 'posnet_operator_network_certificate_expiry_timestamp_seconds{job="posnet-operator",namespace="shop",name="web"}', values: '1200x40'}
+  promql_expr_test:
+  - eval_time: 11m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetCertificateExpiring",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - eval_time: 35m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetCertificateExpired",alertstate="firing",severity="critical",namespace="shop",network="web"}', value: 1}
+
+- name: a desk restarts, and later it is removed
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'up{job="posnet-desk",namespace="shop",network="web",component="desk-finance",pod="d"}', values: '1x4 0x2 1x12 stale'}
+  - {series: 'posnet_desk_stuck{job="posnet-desk",namespace="shop",network="web",component="desk-finance",pod="d"}', values: '0x4 1x2 0x12 stale'}
+  - {series: 'posnet_operator_network_desk_serving{job="posnet-operator",namespace="shop",name="web",component="desk-finance",state="Serving"}', values: '1x4 stale _x2 1x12 stale'}
+  - {series: 'posnet_operator_network_desk_serving{job="posnet-operator",namespace="shop",name="web",component="desk-finance",state="Starting"}', values: '_x5 0x2 stale'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: one desk has no pod, one is stuck, and one serves
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_operator_network_desk_serving{job="posnet-operator",namespace="shop",name="web",component="desk-finance",state="Starting"}', values: '0x2 stale'}
+  - {series: 'posnet_operator_network_desk_serving{job="posnet-operator",namespace="shop",name="web",component="desk-finance",state="Failing"}', values: '_x3 0x37'}
+  - {series: 'posnet_desk_stuck{job="posnet-desk",namespace="shop",network="web",component="desk-audit",pod="a"}', values: '1x40'}
+  - {series: 'posnet_desk_stuck{job="posnet-desk",namespace="shop",network="web",component="desk-sales",pod="s"}', values: '0x40'}
+  - {series: 'posnet_operator_network_desk_serving{job="posnet-operator",namespace="shop",name="web",component="desk-sales",state="Serving"}', values: '1x40'}
+  promql_expr_test:
+  - {eval_time: 4m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 6m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetDeskNotServing",alertstate="firing",severity="warning",namespace="shop",network="web",component="desk-audit"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetDeskNotServing",alertstate="firing",severity="warning",namespace="shop",network="web",component="desk-finance"}', value: 1}
+
 - name: the Secret of a client cannot be written
   interval: 1m
   input_series:
@@ -1155,6 +1200,7 @@ tests:
   input_series:
   - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="Stopped"}', values: '0x40'}
   - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="ClientsReady",reason="NotYetKnown"}', values: '0x40'}
+  - {series: 'posnet_operator_network_desk_serving{job="posnet-operator",namespace="shop",name="web",component="desk-finance",state="Stopped"}', values: '0x40'}
   - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="export-books",state="Stopped"}', values: '0x40'}
   - {series: 'posnet_export_synced_timestamp_seconds{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0 stale'}
   - {series: 'posnet_follow_stuck{job="posnet-webhook",namespace="shop",network="web",component="webhook-orders",pod="w"}', values: '1x40'}

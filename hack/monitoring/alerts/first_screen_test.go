@@ -20,9 +20,14 @@ var targets = strings.NewReplacer(
 	"NODE", `namespace="shop",network="web",job="posnet-node",pod="web-0"`,
 	"EXPORT", `namespace="shop",network="web",job="posnet-export",component="export-books"`,
 	"WEBHOOK", `namespace="shop",network="web",job="posnet-webhook",component="webhook-orders"`,
+	"DESK", `namespace="shop",network="web",job="posnet-desk",component="desk-finance",pod="web-desk-finance-a"`,
+	"SERVING{", `posnet_operator_network_desk_serving{namespace="shop",name="web",component="desk-finance",`,
 	"CONDITION{", `posnet_operator_network_condition{namespace="shop",name="web",`,
 	"DELIVERY{", `posnet_operator_network_delivery_current{namespace="shop",name="web",`,
 )
+
+// authorityExpiry is the operator's series, which includes ca.crt.
+const authorityExpiry = `posnet_operator_network_certificate_expiry_timestamp_seconds{namespace="shop",name="web"}`
 
 // emptyBlocks is a node whose chain grows without payments.
 var emptyBlocks = history{
@@ -54,6 +59,7 @@ func TestTheStateIsNotAliveWhileClientsAreRefused(t *testing.T) {
 		{"some payers lack funds", "State", history{rejected + `"insufficient_balance"}`: "0+20x10", final: "0+9x10"}, alive},
 		{"repeated transactions", "State", history{rejected + `"duplicate"}`: "0+20x10"}, alive},
 		{"an expired certificate", "State", history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "500x10"}, expired},
+		{"an expired authority", "State", history{authorityExpiry: "500x10"}, expired},
 		{"no pod is ready", "State", history{`CONDITION{type="Ready",reason="NoAPI"}`: "0x10"}, noAPI},
 	})
 }
@@ -77,6 +83,26 @@ func TestBooksLookCurrentOnlyWhileTheyAre(t *testing.T) {
 	})
 }
 
+func TestDesksLookServingOnlyWhileTheyAre(t *testing.T) {
+	t.Parallel()
+	const serving, stuck, failing, noAnswer, stopped, starting, refused = 0, 1, 2, 3, 4, 6, 7
+	const isStuck, serves = "posnet_desk_stuck{DESK}", `SERVING{state="Serving"}`
+	const operator = `posnet_operator_network_ready{namespace="shop",name="web"}`
+	checkPanels(t, []firstScreenCase{
+		{"no desk is declared", "Desks", history{"up{EXPORT}": "0x10"}, nil},
+		{"a healthy desk", "Desks", history{"up{DESK}": "1x10", isStuck: "0x10", serves: "1x10"}, serving},
+		{"no node answers it", "Desks", history{isStuck: "1x10", serves: "1x10"}, stuck},
+		{"its Secret is missing", "Desks", history{`SERVING{state="Failing"}`: "0x10"}, failing},
+		{"it hangs", "Desks", history{"up{DESK}": "0x10", serves: "1x10"}, noAnswer},
+		{"it starts", "Desks", history{`SERVING{state="Starting"}`: "0x10"}, starting},
+		{"an approved payment fails", "Desks", history{"posnet_desk_refused_requests{DESK}": "1x10", serves: "1x10"}, refused},
+		{"desk and operator are gone", "Desks", history{"up{DESK}": "1x5 stale"}, noAnswer},
+		{"the desk was removed", "Desks", history{"up{DESK}": "1x5 stale", operator: "1x10"}, nil},
+		{"a stopped network", "Desks", history{`SERVING{state="Stopped"}`: "0x10"}, stopped},
+		{"a desk is no node", "Nodes", history{"up{DESK}": "1x10"}, 1},
+	})
+}
+
 func TestTheFirstScreenTellsWhatIsUnknownFromWhatIsWell(t *testing.T) {
 	t.Parallel()
 	const certificate, disk, says = "The certificate lasts", "How long does the disk last?", "The operator says"
@@ -89,6 +115,10 @@ func TestTheFirstScreenTellsWhatIsUnknownFromWhatIsWell(t *testing.T) {
 		{"no TLS", certificate, nil, nil},
 		{"no node answers", certificate, history{"up{NODE}": "0x10"}, -1},
 		{"an hour is left", certificate, history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "4200x10"}, 3600},
+		{"the authority ends first", certificate,
+			history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "4200x10", authorityExpiry: "660x10"}, 60},
+		{"a pod has an older certificate", certificate,
+			history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "660x10", authorityExpiry: "4200x10"}, 60},
 		{"all nodes have just started", disk, history{starting: "-1x10"}, -1},
 		{"one node has just started", disk, history{starting: "-1x10", fullIn: "7200x10"}, 7200},
 		{"no payments", "How fast?", history{`posnet_transaction_latency_seconds_bucket{NODE,le="+Inf"}`: "5x10"}, nil},

@@ -18,14 +18,15 @@ var clientAlerts = []alert{
 		comparator: ">=", threshold: 10, transient: true,
 	},
 	{
+		// The operator's check sends its expiry, which includes ca.crt, under the name of the nodes' metric. The earliest counts.
 		heading: "PosnetCertificateExpiring", priority: 2, name: "The certificate of the API expires within a week",
-		message: "Renew it. Once it has expired, every client refuses the API.",
+		message: "Renew it, or the authority that ends before it. Afterwards, every client refuses the API.",
 		window:  "max(last_15m)", expression: "min:http_certificate_remaining_seconds", by: eachNetwork,
 		comparator: "<", threshold: minCertificateLife, transient: true,
 	},
 	{
 		heading: "PosnetCertificateExpired", priority: 1, name: "The certificate of the API has expired",
-		message: "Every client refuses the API until it is renewed.",
+		message: "Every client refuses the API until the certificate or its authority is renewed.",
 		window:  "max(last_1m)", expression: "min:http_certificate_remaining_seconds", by: eachNetwork,
 		comparator: "<=", threshold: 0, transient: true,
 	},
@@ -34,6 +35,13 @@ var clientAlerts = []alert{
 		message: "An application cannot start, or a rotation does not finish. " + why,
 		window:  "max(last_15m)", expression: "max:operator_network_condition", by: eachNetwork,
 		only: "type:clientsready,!reason:stopped,!reason:notyetknown,!reason:held", comparator: "<", threshold: 1, transient: true,
+	},
+	{
+		// A desk that is stuck is not ready, so the operator reports that too.
+		heading: "PosnetDeskNotServing", priority: 2, name: "A desk does not serve",
+		message: "The payments of {{component.name}} are neither approved nor sent, and waiting requests may expire. " + why,
+		window:  "max(last_5m)", expression: "max:operator_network_desk_serving", by: append([]string{"component"}, eachNetwork...),
+		only: "!state:stopped,!state:held", comparator: "<", threshold: 1, transient: true,
 	},
 	{
 		// The reason is also Held while the chain is restored, which may take hours.

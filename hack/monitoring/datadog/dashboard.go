@@ -5,7 +5,7 @@ const quorum = 66.67
 
 func dashboard() object {
 	widgets, _ := rows(append(firstScreen(),
-		transactions(), backup(), alive(), consensus(), machines(), operator(), validators(), rewards(), nodeLogs(),
+		transactions(), backup(), alive(), consensus(), machines(), operator(), validators(), rewards(), nodeLogs(), companionLogs(),
 	))
 	var choices []object
 	for _, c := range [][2]string{{"env", "env"}, {"namespace", "kube_namespace"}, {"network", "posnet_network"}} {
@@ -159,5 +159,10 @@ func operator() widget {
 }
 
 func nodeLogs() widget {
-	return logs(6, "Warnings and errors of nodes", troubleOf("posnet")+" $env $namespace $network")
+	return logs(6, "Warnings and errors of nodes", troubleOf("posnet")+onlyNodes+" $env $namespace $network")
+}
+
+func companionLogs() widget {
+	const title = "Warnings and errors of backups, exports, webhooks and desks"
+	return logs(4, title, troubleOf("posnet")+onlyCompanions+" $env $namespace $network")
 }

@@ -11,7 +11,9 @@ import (
 // Files are the contents by file name.
 func Files() (map[string][]byte, error) {
 	files := map[string][]byte{}
-	for name, content := range map[string]any{"dashboard.json": dashboard(), "monitors.json": monitors(), "logs.json": notebook()} {
+	for name, content := range map[string]any{
+		"dashboard.json": dashboard(), "logs.json": notebook(), "monitors.json": monitors(), "export-monitor.json": ownExport.monitor(),
+	} {
 		var b bytes.Buffer
 		e := json.NewEncoder(&b)
 		e.SetEscapeHTML(false) // queries compare

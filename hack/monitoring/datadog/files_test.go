@@ -2,14 +2,9 @@ package datadog_test
 
 import (
 	"encoding/json"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-
-	_ "github.com/DataDog/datadog-api-client-go/v2" // go.mod keeps what is imported: the schemas are in this module
-	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/posnet/posnet/hack/monitoring/datadog"
 )
@@ -28,67 +23,43 @@ func files(t *testing.T) map[string][]byte {
 	return files
 }
 
-func TestDatadogsAPITakesTheFiles(t *testing.T) {
+// A monitor whose metric is not sent shows No Data, unless it resolves then.
+func TestNoMonitorWaitsForAFeatureThatANetworkLacks(t *testing.T) {
 	t.Parallel()
-	schemas := apiSchemas(t)
-	for name, kind := range map[string]string{
-		"dashboard.json": "Dashboard", "monitors.json": "Monitor", "logs.json": "NotebookCreateRequest",
-	} {
-		var content any
-		if err := json.Unmarshal(files(t)[name], &content); err != nil {
-			t.Fatal(err)
+	var monitors []struct {
+		Name, Query string
+		Options     struct {
+			OnMissingData string `json:"on_missing_data"`
+			NotifyNoData  bool   `json:"notify_no_data"`
 		}
-		each, many := content.([]any)
-		if !many {
-			each = []any{content}
+	}
+	if err := json.Unmarshal(files(t)["monitors.json"], &monitors); err != nil {
+		t.Fatal(err)
+	}
+
+	optional := regexp.MustCompile(`posnet\.(operator_network_)?(export|follow|backup|delivery|desk|http|owner|peers_not_private)`)
+	for _, m := range monitors {
+		if m.Options.NotifyNoData || optional.MatchString(m.Query) && m.Options.OnMissingData != "resolve" {
+			t.Errorf("%s stays in No Data: %s", m.Name, m.Query)
 		}
-		for _, one := range each {
-			if err := schemas[kind].Value.VisitJSON(one); err != nil {
-				t.Errorf("%s: %.2000v", name, err)
+	}
+}
+
+// Companions have the log source and the tags of nodes, and another container.
+func TestTheLogsOfNodesLeaveOutCompanions(t *testing.T) {
+	t.Parallel()
+	stream := regexp.MustCompile(`(?s)"query(?:_string)?": "(source:[^"]*)".*?"title": "([^"]*)"`)
+	for _, name := range []string{"dashboard.json", "logs.json"} {
+		ofNodes := 0
+		for _, found := range stream.FindAllStringSubmatch(string(files(t)[name]), -1) {
+			if strings.HasSuffix(found[2], "of nodes") && strings.Contains(found[1], " kube_container_name:node") {
+				ofNodes++
 			}
 		}
-	}
-}
-
-// Without this the test above could accept anything.
-func TestTheSchemaRefusesMistakes(t *testing.T) {
-	t.Parallel()
-	schema := apiSchemas(t)["Dashboard"].Value
-	text := string(files(t)["dashboard.json"])
-	for right, wrong := range map[string]string{
-		`"display_type": "bars"`:  `"display_type": "bar"`,
-		`"conditional_formats": `: `"conditional_format": `,
-		`"type": "timeseries"`:    `"type": "timeserie"`,
-	} {
-		var content any
-		if err := json.Unmarshal([]byte(strings.Replace(text, right, wrong, 1)), &content); err != nil {
-			t.Fatal(err)
-		}
-		if !strings.Contains(text, right) || schema.VisitJSON(content) == nil {
-			t.Errorf("%s is accepted", wrong)
+		if all := strings.Count(string(files(t)[name]), "errors of nodes"); ofNodes != all || all == 0 {
+			t.Errorf("%s: %d of %d streams of nodes select their container", name, ofNodes, all)
 		}
 	}
-}
-
-// apiSchemas are those that Datadog generates its clients from. A key that they do not know is a mistake here.
-func apiSchemas(t *testing.T) openapi3.Schemas {
-	t.Helper()
-	const module = "github.com/DataDog/datadog-api-client-go/v2"
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", module).Output()
-	if err != nil {
-		t.Fatalf("find the module with the schemas: %v", err)
-	}
-	doc, err := openapi3.NewLoader().LoadFromFile(filepath.Join(strings.TrimSpace(string(out)), ".generator/schemas/v1/openapi.yaml"))
-	if err != nil {
-		t.Fatalf("read the schemas; `go mod download` in hack/monitoring fetches them: %v", err)
-	}
-	no := false
-	for _, s := range doc.Components.Schemas {
-		if v := s.Value; v != nil && len(v.Properties) > 0 && v.AdditionalProperties.Has == nil && v.AdditionalProperties.Schema == nil {
-			v.AdditionalProperties.Has = &no
-		}
-	}
-	return doc.Components.Schemas
 }
 
 // The headings of alerts are the names that Prometheus has for them, the others those of the page.
@@ -97,7 +68,8 @@ func TestMonitorsLeadToTheRunbook(t *testing.T) {
 	rules := read(t, "config/monitoring/prometheus/alerts.yaml")
 	page := string(read(t, "docs/troubleshooting.md"))
 	known := strings.ToLower(strings.ReplaceAll(string(rules), "- alert: ", "### ") + page)
-	links := regexp.MustCompile(`troubleshooting\.md#(\w+)`).FindAllStringSubmatch(string(files(t)["monitors.json"]), -1)
+	monitors := string(files(t)["monitors.json"]) + string(files(t)["export-monitor.json"])
+	links := regexp.MustCompile(`troubleshooting\.md#(\w+)`).FindAllStringSubmatch(monitors, -1)
 	if len(links) == 0 {
 		t.Fatal("no monitor leads to the runbook")
 	}

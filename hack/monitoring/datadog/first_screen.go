@@ -63,10 +63,11 @@ func copies() widget {
 		return ofNetworks(name, "min:operator_network_delivery_current", current...).
 			tagged("component:" + kind + "-*,!state:stopped,!state:held")
 	}
-	return recent(7, "Are backup and books current? Empty: not configured",
+	return recent(7, "Are backup and books current, and do desks serve? Empty: not configured",
 		ofNetworks("backup", "min:operator_network_condition", current...).tagged("type:backedup,!reason:stopped"),
 		deliveries("exports", "export"),
 		deliveries("webhooks", "webhook"),
+		ofNetworks("desks", "min:operator_network_desk_serving", current...).tagged("!state:stopped,!state:held"),
 		ofNetworks("export lag, seconds", "max:export_lag_seconds", red(">", maxDeliveryLag)),
 		ofNetworks("webhook lag, seconds", "max:follow_lag_seconds", red(">", maxDeliveryLag)),
 	)

@@ -33,7 +33,7 @@ func TestTheFirstScreenAnswersWhatUsersAskInTheirOrder(t *testing.T) {
 		"transactions_final", "transaction_latency_seconds",
 		"code:401", "code:403", "code:426", "code:429", "http_tls_failures", "mempool_rejected",
 		"fault_tolerant", "disk_full_in_seconds", "type:backedup", "component:export-", "component:webhook-",
-		"type:degraded", "http_certificate_remaining_seconds",
+		"desk_serving", "type:degraded", "http_certificate_remaining_seconds",
 	} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, answer); !found {

@@ -1,5 +1,11 @@
 package datadog
 
+// Companions have the log source of nodes, and are told apart by the name of their container.
+const (
+	onlyNodes      = " kube_container_name:node"
+	onlyCompanions = " -kube_container_name:node"
+)
+
 // troubleOf finds the warnings and errors of a log source.
 func troubleOf(source string) string { return "source:" + source + " status:(warn OR error)" }
 
@@ -11,7 +17,8 @@ func notebook() object {
 			"The operator's lines are about many networks: add `@name:web`. What a reason means: " + runbook,
 	}}}}
 	for _, stream := range [][2]string{
-		{"Warnings and errors of nodes", troubleOf("posnet")},
+		{"Warnings and errors of nodes", troubleOf("posnet") + onlyNodes},
+		{"Warnings and errors of backups, exports, webhooks and desks", troubleOf("posnet") + onlyCompanions},
 		{"Warnings and errors of the operator", troubleOf("posnet-operator")},
 		{"Everything", "source:(posnet OR posnet-operator)"},
 	} {

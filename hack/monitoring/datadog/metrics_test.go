@@ -13,6 +13,7 @@ import (
 type sent struct {
 	kind string // count, gauge or distribution
 	tags []string
+	from []string // the manifests of its senders
 	used bool
 }
 
@@ -20,7 +21,7 @@ type sent struct {
 type instance struct {
 	Namespace     string            `json:"namespace"`
 	Prefix        string            `json:"raw_metric_prefix"`
-	Metrics       []string          `json:"metrics"`
+	Metrics       []any             `json:"metrics"` // a name, or a name with its new one
 	Distributions bool              `json:"histogram_buckets_as_distributions"`
 	Rename        map[string]string `json:"rename_labels"`
 	Tags          []string          `json:"tags"`
@@ -31,19 +32,44 @@ type instance struct {
 var query = regexp.MustCompile(
 	`(avg|max|min|sum|p\d\d):(posnet\.[a-z_]+)(\.count)?\{([^}]*)\}(?: by \{([^}]*)\})?(\.as_count\(\)|\.as_rate\(\))?`)
 
-func TestQueriesAskForWhatTheAgentSends(t *testing.T) {
-	t.Parallel()
+// The manifests with the checks of nodes and of the operator.
+const (
+	nodes    = "controllers/desired/testdata/defaults.yaml"
+	operator = "config/manager/deployment.yaml"
+)
+
+// allSent is what the agent sends of all programs, by name.
+func allSent(t *testing.T) map[string]*sent {
+	t.Helper()
 	metrics := map[string]*sent{}
-	arrives(t, metrics, "controllers/desired/testdata/defaults.yaml", "node/telemetry/testdata/metrics.golden")
-	arrives(t, metrics, "config/manager/deployment.yaml", "controllers/testdata/metrics.golden")
+	arrives(t, metrics, nodes, "node/telemetry/testdata/metrics.golden")
+	arrives(t, metrics, operator, "controllers/testdata/metrics.golden")
 	arrives(t, metrics, "examples/export/deployment.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/export-annotations.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/webhook-annotations.yaml", "cmd/posnet/internal/follow/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/writer-annotations.yaml", "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
+	return metrics
+}
 
-	all := files(t)
+// So no query about nodes can select a companion.
+func TestNoCompanionSendsAMetricOfNodes(t *testing.T) {
+	t.Parallel()
+	for name, m := range allSent(t) {
+		want := []string{nodes}
+		if name == "posnet.http_certificate_remaining_seconds" {
+			want = []string{nodes, operator} // which knows ca.crt
+		}
+		if slices.Contains(m.from, nodes) && !slices.Equal(m.from, want) {
+			t.Errorf("%s comes from %v, want %v", name, m.from, want)
+		}
+	}
+}
+
+func TestQueriesAskForWhatTheAgentSends(t *testing.T) {
+	t.Parallel()
+	metrics, all := allSent(t), files(t)
 	choices := variables(t, all["dashboard.json"])
-	for _, name := range []string{"dashboard.json", "monitors.json"} {
+	for _, name := range []string{"dashboard.json", "monitors.json", "export-monitor.json"} {
 		var content any
 		if err := json.Unmarshal(all[name], &content); err != nil {
 			t.Fatal(err)
@@ -113,7 +139,8 @@ func arrives(t *testing.T, metrics map[string]*sent, manifest, golden string) {
 		tags = append(tags, key)
 	}
 	exposed := regexp.MustCompile(`(?m)^(\w+)\{(.*)\} (\w+)$`).FindAllStringSubmatch(string(read(t, golden)), -1)
-	for _, name := range check.Metrics {
+	for _, entry := range check.Metrics {
+		name, sentAs := namesOf(entry)
 		at := slices.IndexFunc(exposed, func(e []string) bool {
 			family := e[1]
 			if e[3] == "counter" {
@@ -138,8 +165,21 @@ func arrives(t *testing.T, metrics map[string]*sent, manifest, golden string) {
 			}
 			m.tags = append(m.tags, label)
 		}
-		metrics[check.Namespace+"."+name] = m
+		if other := metrics[check.Namespace+"."+sentAs]; other != nil {
+			m.from = other.from
+		}
+		m.from = append(m.from, manifest)
+		metrics[check.Namespace+"."+sentAs] = m
 	}
+}
+
+// namesOf returns the name that an entry of a check's metrics selects, and the one under which it is sent.
+func namesOf(entry any) (name, sentAs string) {
+	renames, _ := entry.(map[string]any)
+	for from, to := range renames {
+		return from, to.(string)
+	}
+	return entry.(string), entry.(string)
 }
 
 // queries are all strings under the key "query" that ask for metrics.

@@ -122,19 +122,23 @@ var alerts = []alert{
 		heading: "PosnetPeerNotPrivate", priority: 2, name: "An admitted peer is not private",
 		message: "Anyone who reaches that peer can copy the chain.",
 		window:  "min(last_10m)", expression: "max:peers_not_private", by: eachNetwork, comparator: ">=", threshold: 1,
-	},
-	{
-		// A query cannot read the clock, so it asks whether the timestamp advances. An exporter that has stopped sends nothing.
-		heading: "PosnetExportBehind", priority: 2, name: "An export is behind",
-		message: "It has not caught up for five minutes, so recent payments are missing in the database.",
-		window:  "max(last_5m)", expression: "diff(max:export_synced_timestamp_seconds)", by: eachExport,
-		comparator: "<=", threshold: 0, noData: 10,
+		transient: true,
 	},
 	{
 		heading: "PosnetExportCheckFailed", priority: 2, name: "The books differ from the chain",
 		message: "A balance in the database differs from the chain. The exporter corrects nothing.",
 		window:  "max(last_10m)", expression: "max:export_differences", by: eachExport, comparator: ">=", threshold: 1,
+		transient: true,
 	},
+}
+
+// ownExport is for an exporter that the operator does not run. It has a file of its own, because it stays in No Data without one.
+// A query cannot read the clock, so it asks whether the timestamp advances. An exporter that has stopped sends nothing.
+var ownExport = alert{
+	heading: "PosnetExportBehind", priority: 2, name: "An export is behind",
+	message: "It has not caught up for five minutes, so recent payments are missing in the database.",
+	window:  "max(last_5m)", expression: "diff(max:export_synced_timestamp_seconds)", by: eachExport,
+	comparator: "<=", threshold: 0, noData: 10,
 }
 
 // subject names the network or the export in a message.
@@ -148,33 +152,37 @@ func (a alert) subject() string {
 func monitors() []object {
 	var out []object
 	for _, a := range slices.Concat(alerts, clientAlerts, bookAlerts, backupAlerts) {
-		link := runbook
-		if a.heading != "" {
-			link += "#" + strings.ToLower(a.heading)
-		}
-		// Who is new has five minutes to begin.
-		options := object{
-			"thresholds": object{"critical": a.threshold}, "include_tags": true, "require_full_window": false,
-			"notify_no_data": a.noData > 0, "new_group_delay": 300,
-		}
-		if a.noData > 0 {
-			options["no_data_timeframe"] = a.noData
-		}
-		if a.scope != "" {
-			options["new_group_delay"] = 0 // the group is new when the problem begins
-		}
-		if a.scope != "" || a.transient {
-			options["on_missing_data"] = "resolve"
-			delete(options, "notify_no_data") // on_missing_data replaces it
-		}
-
-		expression := inline(a.expression, cmp.Or(a.scope, a.only, all), a.by)
-		out = append(out, object{
-			"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,
-			"query": a.window + ":" + expression + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),
-			"message": a.subject() + " in {{kube_namespace.name}}: " + a.message +
-				"\n\nWhat to do: " + link + " in the repository of posnet.",
-		})
+		out = append(out, a.monitor())
 	}
 	return out
+}
+
+func (a alert) monitor() object {
+	link := runbook
+	if a.heading != "" {
+		link += "#" + strings.ToLower(a.heading)
+	}
+	// Who is new has five minutes to begin.
+	options := object{
+		"thresholds": object{"critical": a.threshold}, "include_tags": true, "require_full_window": false,
+		"notify_no_data": a.noData > 0, "new_group_delay": 300,
+	}
+	if a.noData > 0 {
+		options["no_data_timeframe"] = a.noData
+	}
+	if a.scope != "" {
+		options["new_group_delay"] = 0 // the group is new when the problem begins
+	}
+	if a.scope != "" || a.transient {
+		options["on_missing_data"] = "resolve"
+		delete(options, "notify_no_data") // on_missing_data replaces it
+	}
+
+	expression := inline(a.expression, cmp.Or(a.scope, a.only, all), a.by)
+	return object{
+		"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,
+		"query": a.window + ":" + expression + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),
+		"message": a.subject() + " in {{kube_namespace.name}}: " + a.message +
+			"\n\nWhat to do: " + link + " in the repository of posnet.",
+	}
 }

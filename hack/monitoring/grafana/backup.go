@@ -49,7 +49,7 @@ func backup(p *page) {
 	p.row("Backup")
 	p.add(5, 4, number("Backup lag", "For how long a final block may have been missing from the backup. "+
 		"Payments are stored within seconds, and empty blocks within five minutes.", "s",
-		series{"lag", q(`min(posnet_backup_lag_seconds{$S})`)}).Decimals(0).Thresholds(colours("green", step{600, "red"})))
+		series{"lag", q(`min(posnet_backup_lag_seconds{$S})`)}).Decimals(0).Thresholds(judged("green", step{600, "red"})))
 	p.add(9, 4, number("Blocks in the backup", "The backup has every block from the first to the last. The chain may be a little ahead.",
 		"locale",
 		series{"first", q(`max(posnet_backup_first_height{$S})`)},
@@ -57,7 +57,7 @@ func backup(p *page) {
 		series{"chain", q(`max(posnet_chain_height{$S}) and max(posnet_backup_height{$S})`)}))
 	p.add(5, 4, number("Snapshot overdue", "For how long a snapshot has been due. One is due when the blocks since the last "+
 		"outweigh it, so the newest may be months old.", "s",
-		series{"overdue", q(snapshotOverdue)}).Decimals(0).Thresholds(colours("green", step{86400, "red"})))
+		series{"overdue", q(snapshotOverdue)}).Decimals(0).Thresholds(judged("green", step{86400, "red"})))
 	p.add(5, 4, number("Blocks in a gap", "Blocks that were pruned too early, or deleted from the backup. Should be 0.", "locale",
-		series{"gap", q(`max(posnet_backup_gap_blocks{$S})`)}).Thresholds(colours("green", fine...)))
+		series{"gap", q(`max(posnet_backup_gap_blocks{$S})`)}).Thresholds(judged("green", fine...)))
 }

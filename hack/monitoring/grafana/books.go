@@ -28,22 +28,23 @@ func stateOf(kind, program string) string {
 	return strings.NewReplacer("$declared", declared, "$kind", kind, "$program", program).Replace(deliveryState)
 }
 
-// bookTiles show whether the copies of the chain are current.
+// bookTiles show whether the copies of the chain are current, and whether the desks serve.
 func bookTiles(p *page) {
 	q := from(oneNetwork)
 	const means = "Stuck: all attempts have failed for 30 seconds. Behind: it lags by minutes. Failing: the status of the network says why."
-	p.add(8, 3, backupVerdict())
-	p.add(8, 3, verdict("Exports", "The worst of the exports to PostgreSQL. "+means,
+	p.add(6, 3, backupVerdict())
+	p.add(6, 3, verdict("Exports", "The worst of the exports to PostgreSQL. "+means,
 		q("0 * max(posnet_export_differences{$S} > 0) + 7\nor "+stateOf("export", "export")), deliveryWords...).NoValue(notConfigured))
-	p.add(8, 3, verdict("Webhooks", "The worst of the webhooks. "+means,
+	p.add(6, 3, verdict("Webhooks", "The worst of the webhooks. "+means,
 		q(stateOf("webhook", "follow")), deliveryWords...).NoValue(notConfigured))
+	p.add(6, 3, deskVerdict())
 }
 
-// books shows how far each export and webhook lags.
+// books shows how far each export and webhook lags, and what waits at each desk.
 func books(p *page) {
 	q := from(oneNetwork)
 	const about = "For how long a final entry may have been waiting. Seconds are normal. Empty if the network has none."
-	p.row("Exports and webhooks")
+	p.row("Exports, webhooks and desks")
 	p.line(7,
 		bounded(chart("Lag of exports", about, "s",
 			series{"{{database}}.{{schema}} {{component}}", q(`min by (component, database, schema) (posnet_export_lag_seconds{$S})`)}),
@@ -54,5 +55,6 @@ func books(p *page) {
 		chart("Webhooks a second", "Entries that receivers have accepted, and attempts that have failed.", "none",
 			series{"{{component}} accepted", q(`sum by (component) (rate(posnet_follow_entries_total{$S}[$R]))`)},
 			series{"{{component}} failed", q(`sum by (component) (rate(posnet_follow_failures_total{$S}[$R]))`)}),
+		deskRequests(),
 	)
 }

@@ -56,7 +56,7 @@ or 0 * (max(posnet_online_stake{$S}) <= 2/3 * max(posnet_total_stake{$S})) + 1
 or 0 * max(ALERTS{alertname="PosnetChainHalted", alertstate="firing", $S}) + 2
 or 0 * (max(min_over_time(posnet_block_due{$S}[2m])) == 1 and max(posnet_chain_height{$S}) unless ` + rising + `) + 2
 or 0 * max(posnet_operator_network_condition{` + ofNetwork + `, type="Ready", reason="NoAPI"}) + 11
-or 0 * (min(posnet_http_certificate_expiry_timestamp_seconds{$S}) <= time()) + 10
+or 0 * (` + certificateExpiry + ` <= time()) + 10
 or 0 * ((` + repeated(refusedRequests, failedHandshakes, refusedTransactions) + ` or ` + refusalAlerts + `)
   and max(increase(posnet_transactions_final_total{$S}[2m])) == 0) + 8
 or 0 * ((` + repeated(refusedRequests, failedHandshakes) + ` or ` + refusalAlerts + `) and max(posnet_chain_height{$S})) + 9
@@ -99,7 +99,7 @@ func paymentTiles(p *page) {
 			"A client adds its own network's delay. Less than a second is normal.", "s",
 		series{"median", q(latency("0.5", "5m"))},
 		series{"95 of 100", q(latency("0.95", "5m"))}).
-		Thresholds(colours(grey, step{0, "green"}, step{1, "orange"}, step{5, "red"})).NoValue("None timed"))
+		Thresholds(judged("green", step{1, "orange"}, step{5, "red"})).NoValue("None timed"))
 }
 
 func refusalTile(p *page) {
@@ -113,7 +113,7 @@ func refusalTile(p *page) {
 		series{"{{code}}", from(oneNetwork)(`round(sum by (code) (` + within("5m", refusedRequests) + `))`)},
 		count("TLS", failedHandshakes),
 		count("transactions", refusedTransactions)).
-		Thresholds(colours(grey, step{0, "green"}, step{1, "text"}, step{3, "red"})))
+		Thresholds(judged("green", step{1, "text"}, step{3, "red"})))
 }
 
 // diskLasts is the shortest forecast of the nodes, up to a year. It is -1 while none has one.
@@ -135,7 +135,7 @@ func reserveTiles(p *page) {
 			"state counts. A node measures for half an hour after its start.", "s",
 		series{"lasts", q(diskLasts)},
 		series{"free", q(`min(posnet_disk_free_bytes{$S} / (posnet_disk_size_bytes{$S} > 0))`)}).
-		Decimals(0).Thresholds(colours(grey, step{0, "red"}, step{3 * 86400, "orange"}, step{14 * 86400, "green"})).
+		Decimals(0).Thresholds(judged("red", step{3 * 86400, "orange"}, step{14 * 86400, "green"})).
 		Mappings(words(word{"-1", "Measuring", grey}, word{"31536000", "Over a year", "green"})).
 		OverrideByName("free", free))
 }
@@ -149,8 +149,12 @@ or on () 0 * (posnet_operator_network_condition{` + degraded + `} == 1) + 2
 or on () posnet_operator_network_condition{` + ofNetwork + `, type="Progressing"}
 or on () label_replace(vector(-1), "reason", "Unknown", "", ""))`
 
-// certificateLasts is the remaining time of the certificate that expires first. It is -1 while no node answers.
-const certificateLasts = `clamp_min(min(posnet_http_certificate_expiry_timestamp_seconds{$S}) - time(), 0)
+// certificateExpiry is the earliest one of the certificate and its authorities. Only the operator knows those in ca.crt.
+const certificateExpiry = `min(posnet_http_certificate_expiry_timestamp_seconds{$S}
+  or posnet_operator_network_certificate_expiry_timestamp_seconds{` + ofNetwork + `})`
+
+// certificateLasts is the time until then. It is -1 while neither a node nor the operator can tell.
+const certificateLasts = `clamp_min(` + certificateExpiry + ` - time(), 0)
 or (vector(-1) unless max(up{$N}) == 1)`
 
 const clientsReady = `0 * max(posnet_operator_network_condition{` + ofNetwork + `, type="ClientsReady"}
@@ -164,11 +168,11 @@ func operatorTiles(p *page) {
 		"The reason of the condition that matters most. It is a heading of docs/troubleshooting.md, which says what to do. "+
 			"Unknown: no operator reports this network.", "none",
 		series{"{{reason}}", q(operatorSays)}).
-		Thresholds(colours(grey, step{0, "green"}, step{1, "blue"}, step{2, "orange"}, step{3, "red"})).
+		Thresholds(judged("green", step{1, "blue"}, step{2, "orange"}, step{3, "red"})).
 		ColorMode(common.BigValueColorModeBackgroundSolid).TextMode(common.BigValueTextModeName))
-	p.add(8, 3, number("The certificate lasts", "Until the certificate that the API serves expires.", "s",
+	p.add(8, 3, number("The certificate lasts", "Until the certificate of the API, or one of its authorities, expires.", "s",
 		series{"lasts", q(certificateLasts)}).
-		Decimals(0).Thresholds(colours(grey, step{0, "red"}, step{86400, "orange"}, step{7 * 86400, "green"})).
+		Decimals(0).Thresholds(judged("red", step{86400, "orange"}, step{7 * 86400, "green"})).
 		Mappings(words(word{"-1", "Unknown", grey}, word{"0", "Expired", "red"})).
 		ColorMode(common.BigValueColorModeBackgroundSolid).NoValue(notConfigured))
 	p.add(8, 3, verdict("Secrets of clients", "Ready: each entry of spec.api.clients has a Secret whose token the nodes accept.",

@@ -24,8 +24,9 @@ func TestTheFirstScreenAnswersWhatUsersAskInTheirOrder(t *testing.T) {
 		{"Backup", []string{"backup_lag_seconds"}},
 		{"Exports", []string{"export_stuck", "export_lag_seconds", "operator_network_delivery_current"}},
 		{"Webhooks", []string{"follow_stuck", "follow_lag_seconds", "operator_network_delivery_current"}},
+		{"Desks", []string{"desk_stuck", "operator_network_desk_serving"}},
 		{"The operator says", []string{"operator_network_condition"}},
-		{"The certificate lasts", []string{"http_certificate_expiry_timestamp_seconds"}},
+		{"The certificate lasts", []string{"http_certificate_expiry_timestamp_seconds", "operator_network_certificate_expiry"}},
 		{"Secrets of clients", []string{"operator_network_condition"}},
 	}
 

@@ -28,7 +28,7 @@ func blocksAndNodes(p *page) {
 	p.add(8, 4, number("Stake online",
 		"Share of the stake whose validators vote. 100% is normal; at two thirds or less nothing becomes final.", "percentunit",
 		series{"online", q(`max(posnet_online_stake{$S}) / max(posnet_total_stake{$S} > 0)`)}).
-		Decimals(1).Thresholds(colours("red", step{0.66667, "orange"}, step{0.75001, "green"})))
+		Decimals(1).Thresholds(judged("red", step{0.66667, "orange"}, step{0.75001, "green"})))
 	p.add(8, 4, number("Height", "The last final block. It grows while there is work, and stands while the chain idles.", "locale").
 		Targets(overTime([]series{{"height", q(`max(posnet_chain_height{$S})`)}})).GraphMode(common.BigValueGraphModeArea))
 	p.add(8, 4, number("Nodes", "Nodes that Prometheus reaches, and those that it does not. The second number should be 0.", "none",
@@ -47,11 +47,11 @@ func blocksAndNodes(p *page) {
 		OverrideByName("offline", limits("green", fine...)))
 	p.add(4, 4, number("Stopped permanently", "Validators here that refuse to sign until a person acts: NodeStopped in docs/troubleshooting.md. "+
 		"Should be 0.", "none",
-		series{"stopped", q(`sum(posnet_node_stopped{$S})`)}).Thresholds(colours("green", fine...)))
+		series{"stopped", q(`sum(posnet_node_stopped{$S})`)}).Thresholds(judged("green", fine...)))
 	p.add(4, 4, number("Contradictions", "Times in the chosen range that a key signed two different messages for one round. "+
 		"More than 0: two processes use one key, or there is an attack.", "none",
 		series{"proofs", q(`sum(max by (kind) (increase(posnet_consensus_equivocations_total{$S}[$__range])))`)}).
-		Decimals(0).Thresholds(colours("green", step{0.5, "red"})))
+		Decimals(0).Thresholds(judged("green", step{0.5, "red"})))
 }
 
 func consensus(p *page) {

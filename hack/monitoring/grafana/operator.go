@@ -40,9 +40,9 @@ func overview(p *page) {
 		total("Ready", "A transfer sent now becomes final. Should be as many as there are networks.",
 			`sum(max by (namespace, name) (posnet_operator_network_ready{$S}))`).Thresholds(colours("text", step{1, "green"})),
 		total("Degraded", "Something needs a person, even while transfers become final. Should be 0; the table says what it is.",
-			`sum(max by (namespace, name) (posnet_operator_network_degraded{$S}))`).Thresholds(colours("green", step{1, "orange"})),
+			`sum(max by (namespace, name) (posnet_operator_network_degraded{$S}))`).Thresholds(judged("green", step{1, "orange"})),
 		total("Stalled", "Nothing more happens until a person acts. Should be 0; the table says why.",
-			`sum(max by (namespace, name) (posnet_operator_network_condition{$S, type="Stalled"}))`).Thresholds(colours("green", fine...)),
+			`sum(max by (namespace, name) (posnet_operator_network_condition{$S, type="Stalled"}))`).Thresholds(judged("green", fine...)),
 		verdict("Operator", "While it is down networks run on, and nothing is repaired, scaled or updated.",
 			own(`max(up{$S}) or vector(0)`), word{"0", "Down", "red"}, word{"1", "Up", "green"}),
 		number("Leader", "The pod that does the work; its log is the one to read. An operator that runs alone needs no election.", "none",
@@ -50,7 +50,7 @@ func overview(p *page) {
 or on () label_replace(0 * (max(leader_election_master_status{$S}) == 0), "pod", "none", "", "")
 or on () max by (pod) (up{$S} == 1)
 or on () label_replace(vector(0), "pod", "none", "", "")`)}).
-			Thresholds(colours("red", step{1, "green"})).TextMode(common.BigValueTextModeName),
+			Thresholds(judged("red", step{1, "green"})).TextMode(common.BigValueTextModeName),
 	)
 }
 
@@ -99,7 +99,7 @@ func networks(p *page) {
 		column{title: "Height", expr: each(`posnet_operator_network_height{$S}`), look: unit("locale", 0)},
 		column{title: "Stake online", expr: each(`posnet_operator_network_online_stake_ratio{$S}`),
 			look: append(unit("percentunit", 1), property{Id: "custom.cellOptions", Value: map[string]any{"type": "color-text"}},
-				limits("red", step{0.66667, "orange"}, step{0.75001, "green"})[0])},
+				limits(grey, step{0, "red"}, step{0.66667, "orange"}, step{0.75001, "green"})[0])},
 		column{title: "Validators ready", expr: each(`posnet_operator_network_validators_ready{$S}`), look: unit("none", 0)},
 		column{title: "Declared", expr: each(`posnet_operator_network_validators{$S}`), look: unit("none", 0)},
 	))

@@ -49,6 +49,11 @@ func colours(first string, steps ...step) *dashboard.ThresholdsConfigBuilder {
 	return dashboard.NewThresholdsConfigBuilder().Mode(dashboard.ThresholdsModeAbsolute).Steps(all)
 }
 
+// judged colours values from zero up. Grafana gives the lowest colour also to a missing value, so that one is grey.
+func judged(first string, steps ...step) *dashboard.ThresholdsConfigBuilder {
+	return colours(grey, append([]step{{0, first}}, steps...)...)
+}
+
 // plain is for values that are neither good nor bad.
 func plain() *dashboard.ThresholdsConfigBuilder { return colours("text") }
 
@@ -95,12 +100,12 @@ func tooltip() *common.VizTooltipOptionsBuilder {
 	return common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderDescending)
 }
 
-// chart shows series over time, from zero up.
+// chart shows series over time, from zero up. Without points, Grafana would not draw a value between two gaps.
 func chart(title, about, unit string, all ...series) *timeseries.PanelBuilder {
 	return timeseries.NewPanelBuilder().Title(title).Description(about).Datasource(source).Targets(overTime(all)).
 		Unit(unit).Thresholds(plain()).AxisSoftMin(0).
 		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).
-		DrawStyle(common.GraphDrawStyleLine).LineWidth(1).FillOpacity(10).ShowPoints(common.VisibilityModeNever).
+		DrawStyle(common.GraphDrawStyleLine).LineWidth(1).FillOpacity(10).ShowPoints(common.VisibilityModeAuto).PointSize(3).
 		Legend(legend()).Tooltip(tooltip())
 }
 
@@ -116,10 +121,12 @@ func bounded(b *timeseries.PanelBuilder, steps ...step) *timeseries.PanelBuilder
 		ThresholdsStyle(common.NewGraphThresholdsStyleConfigBuilder().Mode(common.GraphThresholdsStyleModeDashed))
 }
 
-// history shows in words how states followed each other, a line for each series.
+// history shows in words how states followed each other, a line for each series. Its colour is fixed: coloured by
+// thresholds, Grafana would replace each state by its threshold, and ignore the words.
 func history(title, about string, all []word, s series) *statetimeline.PanelBuilder {
+	fixed := dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdFixed).FixedColor(grey)
 	return statetimeline.NewPanelBuilder().Title(title).Description(about).Datasource(source).Targets(overTime([]series{s})).
-		Unit("none").Thresholds(plain()).ColorScheme(byThreshold()).Mappings(words(all...)).
+		Unit("none").ColorScheme(fixed).Mappings(words(all...)).
 		FillOpacity(80).LineWidth(0).ShowValue(common.VisibilityModeAuto).MergeValues(true).
 		Legend(legend().ShowLegend(false)).Tooltip(tooltip())
 }

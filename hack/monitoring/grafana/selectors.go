@@ -11,12 +11,16 @@ const (
 	theOperator  = `job="posnet-operator"`
 )
 
-// onlyNodes leaves out the pods beside the nodes. They have the labels of their network, and metrics such as "up".
-const onlyNodes = `job!~"posnet-(backup|export|webhook)"`
+// onlyNodes is needed for metrics such as "up". Companions have them too, with the labels of their network.
+const onlyNodes = `job="posnet-node"`
 
 // from writes a query for what is chosen: $S stands for the selector, $N for its nodes only, $R for the range of a rate.
 func from(selector string) func(string) string {
-	full := strings.NewReplacer("$S", selector, "$N", selector+", "+onlyNodes, "$R", "$__rate_interval")
+	nodes := selector
+	if !strings.Contains(selector, onlyNodes) {
+		nodes += ", " + onlyNodes
+	}
+	full := strings.NewReplacer("$S", selector, "$N", nodes, "$R", "$__rate_interval")
 	return func(query string) string { return full.Replace(query) }
 }
 

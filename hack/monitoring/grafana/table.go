@@ -82,6 +82,9 @@ func lines(title, about, key string, columns ...column) *table.PanelBuilder {
 		delete(hidden, field)
 		order[field], names[field] = i, c.title
 		look := c.look
+		if c.label != "" {
+			look = append(look, property{Id: "unit", Value: "string"}) // or Grafana shows the name 007 as 7
+		}
 		if c.wide > 0 {
 			look = append(look, property{Id: "custom.width", Value: c.wide})
 		}

@@ -24,10 +24,11 @@ var lists = []struct {
 	{"controllers/testdata/metrics.golden", operatorTarget},
 	{"cmd/posnet/internal/export/testdata/metrics.golden", booksTarget},
 	{"cmd/posnet/internal/follow/testdata/metrics.golden", booksTarget},
+	{"cmd/posnet/internal/deskcmd/testdata/metrics.golden", booksTarget},
 	{"cmd/posnet/internal/archivecmd/testdata/metrics.golden", nodeTarget},
 }
 
-// Labels that scraping adds: to what the nodes and the backup's writer tell, exports and webhooks, and the operator.
+// Labels that scraping adds: to what the nodes and the backup's writer tell, exports, webhooks and desks, and the operator.
 var (
 	nodeTarget     = []string{"job", "namespace", "network", "pod", "instance"}
 	booksTarget    = []string{"job", "namespace", "network", "pod", "instance", "component"}
@@ -43,6 +44,7 @@ type Known struct {
 type series struct {
 	labels labelSet
 	kind   string // counter or gauge; empty: not known
+	shared bool   // several programs have it
 }
 
 // A line of a golden list: posnet_peers{direction} gauge. The lines between explain.
@@ -64,6 +66,9 @@ func Load(root string) (*Known, error) {
 	return k, nil
 }
 
+// Shared reports whether several programs have a metric, so that its name does not tell whose series it selects.
+func (k *Known) Shared(metric string) bool { return k.series[metric].shared }
+
 func (k *Known) read(text []byte, target []string) error {
 	lines := bufio.NewScanner(bytes.NewReader(text))
 	for lines.Scan() {
@@ -79,18 +84,19 @@ func (k *Known) read(text []byte, target []string) error {
 		if m[2] != "" {
 			own = own.with(strings.Split(m[2], ",")...)
 		}
-		k.add(m[1], m[3], own)
+		_, shared := k.series[m[1]]
+		k.add(m[1], m[3], own, shared)
 	}
 	return lines.Err()
 }
 
 // add makes a metric known. A histogram is scraped as classic buckets, so its bare name selects nothing.
-func (k *Known) add(name, kind string, l labelSet) {
+func (k *Known) add(name, kind string, l labelSet, shared bool) {
 	if kind != "histogram" {
-		k.series[name] = series{l, kind}
+		k.series[name] = series{l, kind, shared}
 		return
 	}
-	k.series[name+"_bucket"] = series{l.with("le"), "counter"}
-	k.series[name+"_sum"] = series{l, "counter"}
-	k.series[name+"_count"] = series{l, "counter"}
+	k.series[name+"_bucket"] = series{l.with("le"), "counter", shared}
+	k.series[name+"_sum"] = series{l, "counter", shared}
+	k.series[name+"_count"] = series{l, "counter", shared}
 }

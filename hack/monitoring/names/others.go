@@ -46,7 +46,7 @@ var foreign = []string{"ALERTS", "kube_", "kubelet_", "container_"}
 
 func (k *Known) addOthers() {
 	for _, o := range others {
-		k.add(o.name, o.kind, anyTarget.with(strings.Fields(o.labels)...))
+		k.add(o.name, o.kind, anyTarget.with(strings.Fields(o.labels)...), true)
 	}
 }
 
