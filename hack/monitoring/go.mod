@@ -8,8 +8,6 @@ tool (
 )
 
 require (
-	github.com/DataDog/datadog-api-client-go/v2 v2.67.0
-	github.com/getkin/kin-openapi v0.154.0
 	github.com/grafana/grafana-foundation-sdk/go v0.0.22
 	github.com/prometheus/common v0.74.0
 	github.com/prometheus/prometheus v0.316.0
