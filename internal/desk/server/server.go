@@ -1,7 +1,7 @@
 // Package server makes a desk safe to expose, and serves its JSON routes, which package deskapi describes.
 //
 // Every request, also for a page, a script or an unknown path, passes the same steps: security headers, the token, the
-// checks of a change, a slot, and the limits of time and size.
+// checks of a change, a slot, and the limits of time and size. Only the health check of a load balancer needs no token.
 package server
 
 import (
@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/httpapi/healthcheck"
 )
 
 // The codes of the refusals that precede those of package desk.
@@ -78,6 +79,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	for name, value := range securityHeaders {
 		w.Header().Set(name, value)
 	}
+	if healthcheck.Serve(w, r, s.hasStarted) {
+		return
+	}
 	caller, found := s.Tokens().find(r)
 	if !found {
 		challenge(w, r)
@@ -107,6 +111,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	r.Body = http.MaxBytesReader(w, r.Body, maxBodyBytes)
 	s.routes.ServeHTTP(w, r)
 }
+
+// hasStarted stays true while no node answers: there is no other desk, and this one tells its users what is wrong.
+func (s *server) hasStarted(context.Context) bool { return s.Desk != nil }
 
 func isChange(r *http.Request) bool { return r.Method != http.MethodGet && r.Method != http.MethodHead }
 

@@ -180,3 +180,21 @@ func TestADeskThatIsStartingSaysSo(t *testing.T) {
 	expect(t, h, newRequest("GET", "/api/requests", token), 503, "no node has answered")
 	expect(t, h, newRequest("GET", "/api/requests", ""), 401, `"unauthorized"`)
 }
+
+func TestALoadBalancerLearnsOnlyWhetherTheDeskHasStarted(t *testing.T) {
+	t.Parallel()
+	check := func(method, path string) *http.Request {
+		return newRequest(method, path, "", "User-Agent", "GoogleHC/1.0")
+	}
+	started := newServer(showCaller)
+
+	for status, h := range map[int]http.Handler{http.StatusOK: started, http.StatusServiceUnavailable: serverOf(nil, showCaller)} {
+		answer := httptest.NewRecorder()
+		h.ServeHTTP(answer, check(http.MethodGet, "/"))
+		if answer.Code != status || answer.Body.Len() > 0 {
+			t.Errorf("got %d %q, want %d without a body", answer.Code, answer.Body, status)
+		}
+	}
+	expect(t, started, check(http.MethodGet, "/requests"), http.StatusUnauthorized, "")
+	expect(t, started, check(http.MethodPost, "/"), http.StatusUnauthorized, "")
+}
