@@ -119,6 +119,10 @@ type VerifySpec struct {
 	// storage gives each run a volume of its own for the chain's state, which is deleted with its pod. Its default size is
 	// spec.storage.size, and its default class is that of the cluster. Default: the state is on the disk of the machine.
 	Storage *CompanionStorage `json:"storage,omitempty"`
+
+	// resources replace the requests and limits of each run. Those that are not named are as in spec.backup.podTemplate,
+	// or else keep their defaults.
+	Resources *CompanionResources `json:"resources,omitempty"`
 }
 
 // RestoreSpec names the archive from which empty volumes are filled.
@@ -158,6 +162,10 @@ type RestoreSpec struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
 	TrustHash string `json:"trustHash,omitempty"`
+
+	// resources replace the requests and limits of the init container that fills a volume. Those that are not named are
+	// as in spec.resources.
+	Resources *CompanionResources `json:"resources,omitempty"`
 }
 
 // Keys in the objects that a backup or a restore names.

@@ -112,6 +112,10 @@ type WebhookSpec struct {
 	// +kubebuilder:validation:Minimum=1
 	Undone int64 `json:"undone,omitempty"`
 
+	// storage is the volume claim with its position. A change applies only to a claim that has no volume yet. Default: 1Gi, of
+	// the class in spec.storage.
+	Storage *CompanionStorage `json:"storage,omitempty"`
+
 	// serviceAccountName is an existing ServiceAccount for its pod. Default: that of the nodes.
 	ServiceAccountName ObjectName `json:"serviceAccountName,omitempty"`
 

@@ -32,8 +32,22 @@ type DeskSpec struct {
 	// ingress exposes the desk outside the cluster. Browsers need HTTPS to approve. Default: none.
 	Ingress *IngressSpec `json:"ingress,omitempty"`
 
+	// service adds to its Service.
+	Service *DeskServiceSpec `json:"service,omitempty"`
+
+	// storage is the volume claim with its requests. A change applies only to a claim that has no volume yet. Default: 1Gi, of
+	// the class in spec.storage.
+	Storage *CompanionStorage `json:"storage,omitempty"`
+
 	// podTemplate adds to its pod.
 	PodTemplate *CompanionTemplate `json:"podTemplate,omitempty"`
+}
+
+// DeskServiceSpec adds to the Service of a desk.
+type DeskServiceSpec struct {
+	// annotations of the Service, such as the BackendConfig of GKE's Ingress.
+	// +kubebuilder:validation:MaxProperties=32
+	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
 // AddressBookKey is in the ConfigMap of [DeskSpec].AddressBookConfigMap.

@@ -29,6 +29,7 @@ spec:
   desks:
   - name: finance
     accounts: [ACCOUNT]
+    storage: {size: 1Gi} # some storage classes need more, also for a webhook
 ---
 apiVersion: batch/v1
 kind: Job
@@ -41,10 +42,9 @@ spec:
       containers:
       - name: pay
         image: localhost/posnet:dev # the operator's image
-        args: [tx, transfer, PAYEE, "10", --once=invoice-1, --ticket, --wait,
-          --key-file=/key/account.pem, --outbox=/outbox]
-        env:
-        - {name: POSNET_CONNECTION_DIR, value: /connection}
+        args: [tx, transfer, PAYEE, "10", --once=invoice-1, --ticket, --wait, --key-file=/key/account.pem, --outbox=/outbox]
+        env: [{name: POSNET_CONNECTION_DIR, value: /connection}]
+        resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 128Mi}}
         volumeMounts:
         - {name: connection, mountPath: /connection}
         - {name: key, mountPath: /key}

@@ -25,3 +25,4 @@ spec:
     verify:
       identitySecret: web-verify
       since: latest    # a run then takes no longer as the chain grows; verify all blocks by hand now and then
+      # resources: {limits: {memory: 1Gi}}    # for a large state; by default it has the limit of a node

@@ -69,6 +69,36 @@ func ComponentPod(
 	}, nil
 }
 
+// OverrideResources puts the owner's values, which may be nil, in place of the defaults in r. A default gives way to a
+// value that contradicts it.
+func OverrideResources(r corev1.ResourceRequirements, declared *v1alpha1.CompanionResources) {
+	if declared == nil {
+		return
+	}
+
+	//arch:orderless each key has its own entries
+	for key, request := range declared.Requests {
+		name := corev1.ResourceName(key)
+		r.Requests[name] = request
+		if limit, limited := r.Limits[name]; limited && limit.Cmp(request) < 0 {
+			r.Limits[name] = request
+		}
+	}
+
+	//arch:orderless each key has its own entries
+	for key, limit := range declared.Limits {
+		name := corev1.ResourceName(key)
+		if limit.IsZero() {
+			delete(r.Limits, name)
+			continue
+		}
+		r.Limits[name] = limit
+		if _, requested := declared.Requests[key]; !requested && limit.Cmp(r.Requests[name]) < 0 {
+			r.Requests[name] = limit
+		}
+	}
+}
+
 // MonitorComponent has the Datadog agent collect the logs of a [ComponentPod], and those of its metrics on
 // [PrivatePort] that are named, as in datadogMetrics. Its service tag ends with the component.
 func MonitorComponent(in Input, pod *corev1.PodTemplateSpec, metrics []string) {

@@ -29,7 +29,7 @@ func Isolated(original *v1alpha1.PoSNetwork) *v1alpha1.PoSNetwork {
 	spec.Service = v1alpha1.ServiceSpec{}
 	spec.API.Ingress = nil
 	for i := range spec.Desks {
-		spec.Desks[i].Ingress = nil
+		spec.Desks[i].Ingress, spec.Desks[i].Service = nil, nil
 	}
 	return n
 }

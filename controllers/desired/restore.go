@@ -63,6 +63,7 @@ func addRestore(in Input, pod *corev1.PodSpec) {
 
 	c := container(in, RestoreContainer, "/usr/local/bin/posnet", "archive", "restore", access.URL,
 		"--genesis-hash="+spec.GenesisHash, "--data-dir="+dataDir, "--if-empty")
+	OverrideResources(c.Resources, spec.Resources)
 	c.Env = access.Env
 	c.VolumeMounts = append([]corev1.VolumeMount{{Name: dataVolume, MountPath: volumeDir}}, access.Mounts...)
 	pod.Volumes = append(pod.Volumes, access.Volumes...)

@@ -57,20 +57,22 @@ func VolumeSize(n *v1alpha1.PoSNetwork) resource.Quantity {
 // Claim is the volume claim of a validator. The operator creates it before the pod, since the template in the StatefulSet cannot change.
 func Claim(n *v1alpha1.PoSNetwork, ordinal int32, size resource.Quantity) *corev1.PersistentVolumeClaim {
 	mode := corev1.PersistentVolumeAccessMode(cmp.Or(n.Spec.Storage.AccessMode, "ReadWriteOncePod"))
-	declared, class := VolumeSize(n), n.Spec.Storage.StorageClassName
 	meta := retainedMeta(n, ClaimName(n.Name, ordinal))
 	meta.OwnerReferences = []metav1.OwnerReference{PlainReference(n)} // until it has a volume
 	meta.Labels[componentLabel] = validator
-	meta.Annotations[StorageAnnotation] = fmt.Sprintf("%s/%s/%d", *cmp.Or(class, new("")), mode, declared.Value())
-	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: meta,
-		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes:      []corev1.PersistentVolumeAccessMode{mode},
-			StorageClassName: class,
-			VolumeMode:       new(corev1.PersistentVolumeFilesystem),
-			Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: size}},
-		},
+	spec := corev1.PersistentVolumeClaimSpec{
+		AccessModes:      []corev1.PersistentVolumeAccessMode{mode},
+		StorageClassName: n.Spec.Storage.StorageClassName,
+		VolumeMode:       new(corev1.PersistentVolumeFilesystem),
+		Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: size}},
 	}
+	meta.Annotations[StorageAnnotation] = DescribeStorage(&spec, VolumeSize(n))
+	return &corev1.PersistentVolumeClaim{ObjectMeta: meta, Spec: spec}
+}
+
+// DescribeStorage is the [StorageAnnotation] of a claim for which that size is declared.
+func DescribeStorage(claim *corev1.PersistentVolumeClaimSpec, declared resource.Quantity) string {
+	return fmt.Sprintf("%s/%s/%d", *cmp.Or(claim.StorageClassName, new("")), claim.AccessModes[0], declared.Value())
 }
 
 // podResources of the containers; the defaults are documented at the field.

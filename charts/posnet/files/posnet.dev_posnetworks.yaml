@@ -461,6 +461,34 @@ spec:
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
+                      resources:
+                        description: |-
+                          resources replace the requests and limits of each run. Those that are not named are as in spec.backup.podTemplate,
+                          or else keep their defaults.
+                        properties:
+                          limits:
+                            additionalProperties:
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                              x-kubernetes-preserve-unknown-fields: true
+                              not: {enum: [true, false, [], {}]}
+                              maxItems: 0
+                              maxProperties: 0
+                            description: limits of the pod. A limit below the default
+                              request lowers that request. "0" means no limit.
+                            maxProperties: 16
+                            type: object
+                          requests:
+                            additionalProperties:
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                              x-kubernetes-preserve-unknown-fields: true
+                              not: {enum: [true, false, [], {}]}
+                              maxItems: 0
+                              maxProperties: 0
+                            description: requests of the pod. A request above the
+                              default limit raises that limit.
+                            maxProperties: 16
+                            type: object
+                        type: object
                       schedule:
                         description: schedule in the syntax of cron, in UTC. Default
                           "0 3 * * 0", which is each Sunday.
@@ -646,6 +674,31 @@ spec:
                               maxProperties: 16
                               type: object
                           type: object
+                      type: object
+                    service:
+                      description: service adds to its Service.
+                      properties:
+                        annotations:
+                          additionalProperties:
+                            type: string
+                          description: annotations of the Service, such as the BackendConfig
+                            of GKE's Ingress.
+                          maxProperties: 32
+                          type: object
+                      type: object
+                    storage:
+                      description: |-
+                        storage is the volume claim with its requests. A change applies only to a claim that has no volume yet. Default: 1Gi, of
+                        the class in spec.storage.
+                      properties:
+                        size:
+                          description: size of the volume.
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        storageClassName:
+                          description: storageClassName of the volume.
+                          maxLength: 253
+                          type: string
                       type: object
                     tokenSecret:
                       description: |-
@@ -1892,6 +1945,34 @@ spec:
                       runs no backup, export or webhook, and has no Ingress, load balancer or node port. Set it at creation: it is
                       permanent. A payment that is signed in a rehearsal is valid on the real chain.
                     type: boolean
+                  resources:
+                    description: |-
+                      resources replace the requests and limits of the init container that fills a volume. Those that are not named are
+                      as in spec.resources.
+                    properties:
+                      limits:
+                        additionalProperties:
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                          x-kubernetes-preserve-unknown-fields: true
+                          not: {enum: [true, false, [], {}]}
+                          maxItems: 0
+                          maxProperties: 0
+                        description: limits of the pod. A limit below the default
+                          request lowers that request. "0" means no limit.
+                        maxProperties: 16
+                        type: object
+                      requests:
+                        additionalProperties:
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                          x-kubernetes-preserve-unknown-fields: true
+                          not: {enum: [true, false, [], {}]}
+                          maxItems: 0
+                          maxProperties: 0
+                        description: requests of the pod. A request above the default
+                          limit raises that limit.
+                        maxProperties: 16
+                        type: object
+                    type: object
                   serviceAccountName:
                     description: |-
                       serviceAccountName is a ServiceAccount of this namespace whose AWS role may use the bucket, through IRSA or EKS Pod
@@ -2504,6 +2585,20 @@ spec:
                       maxItems: 100
                       type: array
                       x-kubernetes-list-type: set
+                    storage:
+                      description: |-
+                        storage is the volume claim with its position. A change applies only to a claim that has no volume yet. Default: 1Gi, of
+                        the class in spec.storage.
+                      properties:
+                        size:
+                          description: size of the volume.
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                        storageClassName:
+                          description: storageClassName of the volume.
+                          maxLength: 253
+                          type: string
+                      type: object
                     undone:
                       description: |-
                         undone is the first lost height of one loss whose entries the receiver has undone, or never had. The webhook then

@@ -6,7 +6,9 @@
 package backup
 
 import (
+	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -116,10 +118,8 @@ func verify(ctx context.Context, in *Input, companions companion.Companions, sta
 	}
 
 	state := companions.Run(ctx, verifier(in))
-	v := &Verification{Failure: state.Failure, Since: state.Since}
-	if state.Problem != "" {
-		v.Failure = state.Problem
-	}
+	failure := strings.ReplaceAll(cmp.Or(state.Problem, state.Failure), companion.ResourcesField, "spec.backup.verify.resources")
+	v := &Verification{Failure: failure, Since: state.Since}
 	if status == nil {
 		return v
 	}

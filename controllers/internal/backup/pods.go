@@ -105,6 +105,7 @@ func verifier(in *Input) companion.Spec {
 	}
 	spec.Schedule = cmp.Or(declared.Schedule, weekly)
 	spec.Resources = companion.Resources{CPU: resource.MustParse("100m"), Memory: resource.MustParse("128Mi")}
+	spec.OwnResources = declared.Resources
 	if n.Spec.Backup.ClaimName != "" {
 		spec.Beside = writerName
 	}

@@ -54,6 +54,8 @@ type Spec struct {
 	Resources      Resources
 	// Template is what the owner adds to the pod; it may be nil.
 	Template *v1alpha1.CompanionTemplate
+	// OwnResources take precedence over those of a Template that several companions share; they may be nil.
+	OwnResources *v1alpha1.CompanionResources
 
 	// ReadsAPI gives it --node and a connection directory, and admits it to the API of the nodes.
 	ReadsAPI bool
@@ -66,6 +68,8 @@ type Spec struct {
 	Metrics []string
 	// Port is where it serves HTTP behind a Service; 0: nowhere. It is open to those who may reach the API.
 	Port int32
+	// ServiceAnnotations are added to that Service.
+	ServiceAnnotations map[string]string
 	// Ingress exposes that Service; it may be nil.
 	Ingress *v1alpha1.IngressSpec
 
@@ -108,6 +112,9 @@ type State struct {
 	Since, Succeeded time.Time
 	// Failure is why the last run has failed; empty if it has not.
 	Failure string
+
+	// neverStarted means that Problem is about a pod that has been pending for long.
+	neverStarted bool
 }
 
 // Cluster is the access to the objects in the namespace of one network.

@@ -4,21 +4,28 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 )
 
-// claimSize is the least that most providers offer. The owner may enlarge a claim.
+// claimSize is the default size of a claim, and the least that most providers offer.
 const claimSize = "1Gi"
+
+const storageAdvice = "its field storage sets the size and the class of the claim"
+
+var errClaimReplaced = errors.New("its volume claim had no volume, and is created again as declared")
 
 // Companions runs companions; [Runner] implements it.
 type Companions interface {
@@ -26,14 +33,17 @@ type Companions interface {
 	Keep(name string)
 }
 
-// Objects reads and creates objects in the network's namespace, at the API server.
+// Objects reads and writes objects in the network's namespace, at the API server.
 type Objects interface {
 	Get(ctx context.Context, name string, into client.Object) (found bool, err error)
 	Create(ctx context.Context, o client.Object) error
+	// Delete fails if the object has changed since it was read.
+	Delete(ctx context.Context, o client.Object) error
 }
 
 // Data is what outlives a companion: a volume claim and a generated Secret, which both have its [ObjectName]. The
-// operator creates them once, and deletes neither. They outlive the network as the volumes of the validators do.
+// operator creates them once, and replaces only a claim that has never had a volume. They outlive the network as the
+// volumes of the validators do.
 type Data struct {
 	Objects Objects
 	Network *v1alpha1.PoSNetwork
@@ -43,6 +53,8 @@ type Data struct {
 	Name string
 	// Holds describes the content of the claim in a message, such as "a position".
 	Holds string
+	// Storage is what the owner has declared about the claim; it may be nil.
+	Storage *v1alpha1.CompanionStorage
 }
 
 func (d Data) objectName() string { return ObjectName(d.Network.Name, d.Name) }
@@ -88,9 +100,9 @@ func (d Data) Claim(
 	}
 
 	companions.Keep(d.Name)
-	state := State{Waits: "its volume claim is not created while the network is stopped or paused"}
-	if err != nil {
-		state.Problem = err.Error()
+	state := State{Waits: "its volume claim is not created while the network is stopped or paused"}.with(err)
+	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
+		state.Problem += "; " + storageAdvice
 	}
 	return nil, state
 }
@@ -106,6 +118,9 @@ func (d Data) Run(
 	if !usable {
 		return refusal, false
 	}
+	if state.neverStarted && view.IsEmptyClaim(claim) {
+		state.Problem += fmt.Sprintf("; it has no volume: see kubectl describe pvc %s; %s", claim.Name, storageAdvice)
+	}
 	return state, true
 }
 
@@ -115,20 +130,49 @@ func (d Data) Run(
 func (d Data) ensureClaim(ctx context.Context, annotations map[string]string) (*corev1.PersistentVolumeClaim, error) {
 	stored := &corev1.PersistentVolumeClaim{}
 	exists, err := d.Objects.Get(ctx, d.objectName(), stored)
-	switch {
-	case err != nil || exists:
-		return stored, err
-	case d.Network.Spec.Stopped || d.Network.Spec.Paused:
-		return nil, nil
+	if err != nil {
+		return nil, err
 	}
 
+	mayWrite := !d.Network.Spec.Stopped && !d.Network.Spec.Paused
+	claim := d.newClaim(annotations)
+	switch {
+	case exists && mayWrite && d.isOutdated(stored, claim):
+		return nil, cmp.Or(d.Objects.Delete(ctx, stored), errClaimReplaced)
+	case exists:
+		return stored, nil
+	case !mayWrite:
+		return nil, nil
+	}
+	return claim, d.Objects.Create(ctx, claim)
+}
+
+func (d Data) newClaim(annotations map[string]string) *corev1.PersistentVolumeClaim {
+	declared := cmp.Or(d.Storage, &v1alpha1.CompanionStorage{})
+	size := cmp.Or(declared.Size, new(resource.MustParse(claimSize)))
 	claim := &corev1.PersistentVolumeClaim{
 		ObjectMeta: desired.RetainedComponentMeta(d.Network, d.Name, d.objectName()),
-		Spec:       desired.Claim(d.Network, 0, resource.MustParse(claimSize)).Spec,
+		Spec:       desired.Claim(d.Network, 0, *size).Spec,
 	}
+	claim.Spec.StorageClassName = cmp.Or(declared.StorageClassName, claim.Spec.StorageClassName)
+
+	claim.Annotations[desired.StorageAnnotation] = desired.DescribeStorage(&claim.Spec, *size)
 	claim.Annotations[desired.GenesisHashAnnotation] = d.Genesis
 	maps.Copy(claim.Annotations, annotations)
-	return claim, d.Objects.Create(ctx, claim)
+	return claim
+}
+
+// isOutdated reports whether a claim without a volume was created for other storage than the spec now declares. Its
+// class may not exist, or may refuse its size, and Kubernetes can change neither.
+func (d Data) isOutdated(stored, wanted *corev1.PersistentVolumeClaim) bool {
+	if _, usable := d.checkClaim(stored); !usable || !view.IsEmptyClaim(stored) {
+		return false
+	}
+	createdFor, known := stored.Annotations[desired.StorageAnnotation]
+	if !known { // as on the claims of release 0.5.0
+		return d.Storage != nil
+	}
+	return createdFor != wanted.Annotations[desired.StorageAnnotation]
 }
 
 // checkClaim reports whether the companion may use a claim. If not, it must be stopped, and has the state refusal.

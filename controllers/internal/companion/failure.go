@@ -23,6 +23,21 @@ const (
 // unknownUsage is the error of a release that lacks a command or a flag.
 var unknownUsage = regexp.MustCompile(`^posnet: unknown (command|flag)`)
 
+// ResourcesField names in a message where the owner sets the requests and limits of a companion.
+const ResourcesField = "resources of its podTemplate"
+
+// refusedResources matches the messages with which a ResourceQuota or a LimitRange refuses a pod. A Deployment has only
+// that text.
+var refusedResources = regexp.MustCompile(`(exceeded|failed) quota|(usage|ratio) per (Container|Pod)`)
+
+// withResourcesField adds to the refusal of a pod which field may avoid it.
+func withResourcesField(refusal string) string {
+	if !refusedResources.MatchString(refusal) {
+		return refusal
+	}
+	return refusal + "; set its requests and limits in " + ResourcesField
+}
+
 // podState is the state of a companion with this pod.
 func podState(pod *corev1.Pod, now time.Time) State {
 	c := ownContainer(pod)
@@ -44,7 +59,7 @@ func podState(pod *corev1.Pod, now time.Time) State {
 		why = fmt.Sprintf("no machine can run pod %s: %s", pod.Name, failure.Message)
 	}
 	if now.Sub(pod.CreationTimestamp.Time) >= startTimeout {
-		return State{Problem: why}
+		return State{Problem: why, neverStarted: true}
 	}
 	return State{Waits: why}
 }
@@ -70,7 +85,7 @@ func terminationMessage(pod *corev1.Pod) string {
 	case end == nil:
 		return ""
 	case end.OutOfMemory:
-		return fmt.Sprintf("pod %s has exceeded its memory limit: raise it in resources of its podTemplate", pod.Name)
+		return fmt.Sprintf("pod %s has exceeded its memory limit: raise it in %s", pod.Name, ResourcesField)
 	case unknownUsage.MatchString(end.Error):
 		return fmt.Sprintf("the network's image is too old for it (%s): set spec.image to a newer one", end.Error)
 	case end.Error != "":

@@ -2,6 +2,7 @@ package companion
 
 import (
 	"cmp"
+	"maps"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -49,7 +50,9 @@ func objects(
 	addIf(atNodes != nil && spec.ReadsAPI, networkPolicy(meta(accessName), atNodes))
 
 	if spec.Port != 0 {
-		wanted = append(wanted, desired.ComponentService(n, spec.Name, ObjectName(n.Name, spec.Name), portName, spec.Port))
+		service := desired.ComponentService(n, spec.Name, ObjectName(n.Name, spec.Name), portName, spec.Port)
+		maps.Copy(service.Annotations, spec.ServiceAnnotations)
+		wanted = append(wanted, service)
 		addIf(spec.Ingress != nil, desired.Ingress(meta(ObjectName), portName, cmp.Or(spec.Ingress, &v1alpha1.IngressSpec{})))
 	}
 

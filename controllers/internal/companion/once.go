@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
@@ -29,7 +30,11 @@ func (r *Runner) runOnce(ctx context.Context, spec *Spec, template *corev1.PodTe
 	case spec.Stopped || n.Spec.Paused || !pod.DeletionTimestamp.IsZero():
 		return starting, nil
 	case !found:
-		return starting, r.Cluster.Apply(ctx, singlePod(desired.ComponentMeta(n, spec.Name, name), template))
+		err := r.Cluster.Apply(ctx, singlePod(desired.ComponentMeta(n, spec.Name, name), template))
+		if apierrors.IsForbidden(err) {
+			return State{Problem: withResourcesField(err.Error())}, nil
+		}
+		return starting, err
 	case !metav1.IsControlledBy(pod, n): // the result of an earlier network of this name may no longer be true
 		return State{Waits: fmt.Sprintf("pod %s belongs to something else: delete it", name)}, nil
 	case outdated || pod.Status.Phase == corev1.PodFailed: // as after an eviction

@@ -36,9 +36,10 @@ func podTemplate(in desired.Input, spec *Spec, nodes []string) (*corev1.PodTempl
 	c.Env = slices.Clone(spec.Env)
 	c.VolumeMounts = slices.Clone(spec.Mounts)
 	c.Resources = spec.Resources.within(c.Resources.Limits)
-	if spec.Template != nil && spec.Template.Resources != nil {
-		override(c.Resources, spec.Template.Resources)
+	if spec.Template != nil {
+		desired.OverrideResources(c.Resources, spec.Template.Resources)
 	}
+	desired.OverrideResources(c.Resources, spec.OwnResources)
 	if spec.MetricsPort != "" {
 		c.Ports = []corev1.ContainerPort{{Name: spec.MetricsPort, ContainerPort: desired.PrivatePort, Protocol: corev1.ProtocolTCP}}
 		c.ReadinessProbe = probe(spec.MetricsPort, "/readyz", 2)

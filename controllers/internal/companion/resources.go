@@ -3,8 +3,6 @@ package companion
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-
-	"github.com/posnet/posnet/api/v1alpha1"
 )
 
 // within returns the requests and limits of a container. The limits of nodes satisfy a quota that demands some.
@@ -28,27 +26,4 @@ func (r Resources) within(ofNodes corev1.ResourceList) corev1.ResourceRequiremen
 	set(corev1.ResourceCPU, r.CPU, ofNodes[corev1.ResourceCPU])
 	set(corev1.ResourceMemory, r.Memory, memoryLimit)
 	return corev1.ResourceRequirements{Requests: requests, Limits: limits}
-}
-
-// override puts the owner's values in place of the defaults. A default gives way to a value that contradicts it.
-func override(r corev1.ResourceRequirements, declared *v1alpha1.CompanionResources) {
-	for key, request := range declared.Requests {
-		name := corev1.ResourceName(key)
-		r.Requests[name] = request
-		if limit, limited := r.Limits[name]; limited && limit.Cmp(request) < 0 {
-			r.Limits[name] = request
-		}
-	}
-
-	for key, limit := range declared.Limits {
-		name := corev1.ResourceName(key)
-		if limit.IsZero() {
-			delete(r.Limits, name)
-			continue
-		}
-		r.Limits[name] = limit
-		if _, requested := declared.Requests[key]; !requested && limit.Cmp(r.Requests[name]) < 0 {
-			r.Requests[name] = limit
-		}
-	}
 }

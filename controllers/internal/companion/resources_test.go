@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/hack/testing/require"
 )
 
@@ -29,7 +30,7 @@ func TestDeclaredResourcesReplaceOnlyTheDefaultsThatTheyNameOrContradict(t *test
 		require.NoError(t, yaml.UnmarshalStrict([]byte(wanted), &want))
 
 		got := defaults.within(nil)
-		override(got, &owners)
+		desired.OverrideResources(got, &owners)
 		if !equality.Semantic.DeepEqual(got, want) {
 			t.Errorf("%s gives %v, want %s", declared, got.String(), wanted)
 		}

@@ -44,7 +44,7 @@ func (s State) with(err error) State {
 	case err == nil:
 	case apierrors.IsConflict(err):
 		s.Waits = "its objects are being updated"
-	case errors.Is(err, errNoEndpoint):
+	case errors.Is(err, errNoEndpoint), errors.Is(err, errClaimReplaced):
 		s.Waits = err.Error()
 	default:
 		s.Problem = err.Error()

@@ -59,7 +59,7 @@ func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string,
 	}
 	for _, condition := range deployment.Status.Conditions {
 		if condition.Type == appsv1.DeploymentReplicaFailure && condition.Status == corev1.ConditionTrue {
-			return State{Problem: "its pod is not created: " + condition.Message}, nil
+			return State{Problem: "its pod is not created: " + withResourcesField(condition.Message)}, nil
 		}
 	}
 	return State{Waits: fmt.Sprintf("Deployment %s has no current pod", name)}, nil
@@ -113,7 +113,8 @@ func (r *Runner) whyStuck(job *batchv1.Job, pod *corev1.Pod) string {
 	var why string
 	switch {
 	case pod == nil && r.Now.Sub(job.CreationTimestamp.Time) >= startTimeout && job.Status.Failed+job.Status.Succeeded == 0:
-		why = fmt.Sprintf("it has no pod, and kubectl describe job %s shows why", job.Name)
+		why = fmt.Sprintf("it has no pod, and kubectl describe job %s shows why, such as a LimitRange against %s",
+			job.Name, ResourcesField)
 	case terminationMessage(pod) != "": // it has run, which the phase of a short run shows later
 	case pod != nil && pod.Status.Phase == corev1.PodPending:
 		why = podState(pod, r.Now).Problem

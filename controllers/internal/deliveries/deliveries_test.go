@@ -59,6 +59,7 @@ func (p *printer) print(value any) error {
 	return err
 }
 
+func (*printer) Delete(context.Context, client.Object) error                      { return nil }
 func (*printer) Remove(context.Context, client.Object) error                      { return nil }
 func (*printer) Patch(context.Context, client.Object, client.Object) error        { return nil }
 func (*printer) Get(context.Context, string, client.Object) (bool, error)         { return false, nil }

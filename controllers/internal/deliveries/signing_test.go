@@ -20,6 +20,7 @@ func (c createdAt) Get(_ context.Context, _ string, into client.Object) (bool, e
 	return true, nil
 }
 
+func (createdAt) Delete(context.Context, client.Object) error { return nil }
 func (createdAt) Create(context.Context, client.Object) error { return nil }
 
 func TestTheAdviceSaysIfTheSigningSecretIsNewerThanTheRestore(t *testing.T) {

@@ -49,7 +49,10 @@ func defaultFrom(in *Input, d *target) int64 {
 
 // runWebhook runs the companion of a webhook, and returns the name of a signing Secret that it has created.
 func runWebhook(ctx context.Context, in *Input, c Cluster, d *target) (newSecret string) {
-	data := companion.Data{Objects: c.Objects, Network: in.Network, Genesis: in.Genesis, Name: d.component(), Holds: "a position"}
+	data := companion.Data{
+		Objects: c.Objects, Network: in.Network, Genesis: in.Genesis, Name: d.component(), Holds: "a position",
+		Storage: d.webhook.Storage,
+	}
 	newSecret, secretErr := ensureSecret(ctx, data, d) // before the genesis: a receiver may wait for it
 	if in.Genesis == "" {
 		d.fail(secretErr)

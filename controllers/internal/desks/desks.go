@@ -58,6 +58,7 @@ func Sync(ctx context.Context, in Input, runner *companion.Runner, objects compa
 	for _, desk := range in.Network.Spec.Desks {
 		data := companion.Data{
 			Objects: objects, Network: in.Network, Genesis: in.Genesis, Name: Component(desk.Name), Holds: "requests",
+			Storage: desk.Storage,
 		}
 		created, secretErr := ensureTokens(ctx, data, &desk)
 		if created != "" {
@@ -120,6 +121,9 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 		Port:        port,
 		Ingress:     desk.Ingress,
 		Stopped:     in.Stopped || in.Held != "",
+	}
+	if desk.Service != nil {
+		spec.ServiceAnnotations = desk.Service.Annotations
 	}
 	companion.AddFlag(&spec, "--accounts", desk.Accounts...)
 	companion.MountClaim(&spec, "requests", objectName(in, desk))

@@ -49,3 +49,9 @@ func RestoresData(c *corev1.PersistentVolumeClaim) bool {
 	namesVolume := c.Spec.VolumeName != "" && c.Annotations[boundByController] == ""
 	return namesVolume || c.Spec.Selector != nil || c.Spec.DataSource != nil || c.Spec.DataSourceRef != nil
 }
+
+// IsEmptyClaim reports whether a claim has never had a volume and does not wait for data. Claims of snapshots wait, and
+// so do those with a selector, such as Velero's while it restores a volume.
+func IsEmptyClaim(c *corev1.PersistentVolumeClaim) bool {
+	return c.Status.Phase == corev1.ClaimPending && c.Spec.VolumeName == "" && !RestoresData(c)
+}

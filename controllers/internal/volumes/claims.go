@@ -31,7 +31,7 @@ func (s *Syncer) DeleteEmptyClaims(
 	ctx context.Context, n *v1alpha1.PoSNetwork, claims []*corev1.PersistentVolumeClaim,
 ) (kept []*corev1.PersistentVolumeClaim, err error) {
 	for _, c := range claims {
-		if !isEmptyClaim(c) || !c.DeletionTimestamp.IsZero() || !isOutdatedClaim(n, c) {
+		if !view.IsEmptyClaim(c) || !c.DeletionTimestamp.IsZero() || !isOutdatedClaim(n, c) {
 			kept = append(kept, c)
 			continue
 		}
@@ -41,12 +41,6 @@ func (s *Syncer) DeleteEmptyClaims(
 		}
 	}
 	return kept, nil
-}
-
-// isEmptyClaim reports whether a claim has never had a volume and does not wait for data. Claims of snapshots wait, and
-// so do those with a selector, such as Velero's while it restores a volume.
-func isEmptyClaim(c *corev1.PersistentVolumeClaim) bool {
-	return c.Status.Phase == corev1.ClaimPending && c.Spec.VolumeName == "" && !view.RestoresData(c)
 }
 
 // isOutdatedClaim reports whether a claim was created for an earlier network of this name, or for another spec.storage.

@@ -123,6 +123,7 @@ metadata:
     posnet.dev/from: "1"
     posnet.dev/genesis-hash: GENESIS
     posnet.dev/network-uid: "1"
+    posnet.dev/storage: fast/ReadWriteOncePod/1073741824
   labels:
     app.kubernetes.io/component: webhook-erp
     app.kubernetes.io/managed-by: posnet-operator
