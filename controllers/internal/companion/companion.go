@@ -16,6 +16,9 @@
 // without companions costs no request, and needs no right to Deployments and CronJobs. What must outlive a companion is
 // its [Data].
 //
+// A Deployment or a CronJob that works keeps its template while the declared pod lacks an object. The other objects are
+// applied all the same, and [Spec].Stopped always takes effect.
+//
 // Each feature derives its status from the State by its own rules. The features share the time limits, the [Timer] that
 // measures them, and the [Summary] of several companions in one condition.
 package companion

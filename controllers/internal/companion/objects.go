@@ -24,10 +24,8 @@ const (
 )
 
 // objects are those of a companion, in the order in which they are applied, and the optional ones that it does not have.
-func objects(
-	in desired.Input, spec *Spec, pod *corev1.PodTemplateSpec, connection map[string][]byte,
-) (wanted []desired.Object, unwanted []client.Object) {
-	n := in.Network
+func objects(in desired.Input, spec *Spec, p plan) (wanted []desired.Object, unwanted []client.Object) {
+	n, pod, connection := in.Network, p.pod, p.connection.files
 	meta := func(name func(network, name string) string) metav1.ObjectMeta {
 		return desired.ComponentMeta(n, spec.Name, name(n.Name, spec.Name))
 	}
@@ -43,7 +41,9 @@ func objects(
 	files.Labels[nameLabel] = spec.Name
 	wanted = append(wanted, files)
 
-	addIf(len(connection) > 0, &corev1.Secret{TypeMeta: kind("v1", "Secret"), ObjectMeta: meta(readerName), Data: connection})
+	if len(connection) > 0 || !p.keep { // a pod that is kept may still mount it
+		addIf(len(connection) > 0, &corev1.Secret{TypeMeta: kind("v1", "Secret"), ObjectMeta: meta(readerName), Data: connection})
+	}
 
 	own, atNodes := desired.ComponentPolicies(in, spec.Name, spec.Port)
 	addIf(own != nil, networkPolicy(meta(ObjectName), own))
@@ -58,6 +58,8 @@ func objects(
 
 	switch {
 	case spec.Once: // [Runner.runOnce] creates the Pod, which cannot be changed
+		return wanted, unwanted
+	case p.keep:
 		return wanted, unwanted
 	case spec.Schedule != "":
 		return append(wanted, cronJob(meta(ObjectName), spec, pod)), unwanted

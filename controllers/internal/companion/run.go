@@ -16,22 +16,36 @@ import (
 // companion may keep the operator from running the nodes.
 func (r *Runner) Run(ctx context.Context, spec Spec) State {
 	r.declared = append(r.declared, spec.Name)
-	p, err := r.plan(ctx, &spec)
-	if err != nil {
-		return State{}.with(err)
+	p, planErr := r.plan(ctx, &spec)
+	applyErr := planErr
+	if planErr == nil {
+		applyErr = r.apply(ctx, &spec, p)
 	}
-	applyErr := r.apply(ctx, &spec, p)
+	if applyErr != nil && spec.Stopped {
+		applyErr = cmp.Or(r.stopAsItIs(ctx, &spec), applyErr)
+	}
+	if planErr != nil {
+		return State{}.with(applyErr)
+	}
 
 	var state State
+	var err error
 	switch {
 	case spec.Schedule != "":
 		state, err = r.cronJobState(ctx, &spec)
+	case p.keep:
+		err = r.refreshKept(ctx, &spec, p.reread)
 	case !spec.Once:
 		state, err = r.deploymentState(ctx, &spec, p.pod.Annotations[inputsAnnotation], p.reread)
 	case applyErr == nil && p.lacks == "": // without its ConfigMap, the Pod would never be removed
 		state, err = r.runOnce(ctx, &spec, p.pod)
 	}
-	state.Problem = cmp.Or(p.lacks, state.Problem)
+	if p.lacks != "" {
+		state.Problem, state.neverStarted = p.lacks, false
+	}
+	if p.keep {
+		state.Problem += "; until then it runs as before"
+	}
 	return state.with(cmp.Or(applyErr, err))
 }
 
@@ -57,6 +71,7 @@ type plan struct {
 	pod        *corev1.PodTemplateSpec
 	connection connection
 	lacks      string // the first object or key that its pod needs and that does not exist, with the remedy
+	keep       bool   // the Deployment or the CronJob stays as it is, because it works and that pod would not
 	reread     []any  // what its program reads again while it runs
 }
 
@@ -74,6 +89,12 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 		return p, err
 	}
 	p.lacks = read.lacks
+	if p.lacks != "" && !spec.Stopped && !spec.Once {
+		p.keep, err = r.isWorking(ctx, spec)
+		if err != nil {
+			return p, err
+		}
+	}
 
 	network := r.Nodes.Network.Name
 	if len(spec.Files) > 0 {
@@ -102,7 +123,7 @@ func (r *Runner) apply(ctx context.Context, spec *Spec, p plan) error {
 		return nil
 	}
 
-	wanted, unwanted := objects(r.Nodes, spec, p.pod, p.connection.files)
+	wanted, unwanted := objects(r.Nodes, spec, p)
 	for _, o := range wanted {
 		if err := r.Cluster.Apply(ctx, o); err != nil {
 			return err

@@ -28,6 +28,9 @@ func (s *Diagnoser) NextStart(ctx context.Context, in *Input, genesis policy.Gen
 	}
 
 	findings, err := preflight.Check(in.preflightInput(), func(ref preflight.Reference) (preflight.Object, error) {
+		if ref.Kind == preflight.Claim { // only a restore mounts one, and its status names the pod that waits
+			return preflight.Object{Exists: true}, nil
+		}
 		return s.Objects.Resolve(ctx, ref)
 	})
 	installing := len(in.Pods.WithGenesis()) == 0 && s.Now().Sub(in.Network.CreationTimestamp.Time) < view.InstallTimeout

@@ -37,6 +37,10 @@ func (k *Objects) Resolve(ctx context.Context, ref preflight.Reference) (preflig
 	case preflight.ServiceAccount:
 		live, err := k.Live(ctx, &corev1.ServiceAccount{ObjectMeta: named})
 		return preflight.Object{Exists: live != nil}, err
+
+	case preflight.Claim:
+		exists, err := k.Get(ctx, ref.Name, &corev1.PersistentVolumeClaim{})
+		return preflight.Object{Exists: exists}, err
 	}
 
 	class := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: classVersions[ref.Kind], Kind: ref.Kind}}

@@ -15,6 +15,7 @@ const (
 	ServiceAccount = "ServiceAccount"
 	PriorityClass  = "PriorityClass"
 	RuntimeClass   = "RuntimeClass"
+	Claim          = "PersistentVolumeClaim"
 )
 
 // Reference names an object in the namespace of the pods, or of the cluster.
@@ -59,6 +60,11 @@ func templateNeeds(pod *corev1.PodSpec) []need {
 	)
 	if class := pod.RuntimeClassName; class != nil {
 		needs = append(needs, need{Reference: Reference{RuntimeClass, *class}})
+	}
+	for _, v := range pod.Volumes {
+		if source := v.PersistentVolumeClaim; source != nil {
+			needs = append(needs, need{Reference: Reference{Claim, source.ClaimName}})
+		}
 	}
 	return slices.DeleteFunc(needs, func(n need) bool { return n.Name == "" })
 }

@@ -51,7 +51,18 @@ func Check(in Input, read func(Reference) (Object, error)) (findings []string, e
 	for _, pod := range in.Pods {
 		needs = append(needs, volumeNeeds(pod)...)
 	}
+	return in.check(needs, read)
+}
 
+// Missing returns the first object or key without which a pod of a template certainly cannot start, with the remedy. It
+// is empty if there is none. It reads each object once, but no login to a registry.
+func Missing(template *corev1.PodSpec, read func(Reference) (Object, error)) (string, error) {
+	needs := slices.DeleteFunc(templateNeeds(template), func(n need) bool { return n.content != anything })
+	findings, err := Input{}.check(needs, read)
+	return cmp.Or(findings...), err
+}
+
+func (in Input) check(needs []need, read func(Reference) (Object, error)) (findings []string, err error) {
 	objects := map[Reference]Object{}
 	checked := map[need]bool{}
 	for _, one := range needs {

@@ -10,7 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/preflight"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
@@ -41,7 +43,12 @@ func (s *Syncer) applyStatefulSet(
 	if text := in.DeclaredRevisions.Text(); text != "" {
 		want.Annotations[desired.DeclaredRevisionsAnnotation] = text
 	}
-	result.Templates, err = s.chooseTemplate(ctx, in, templates, plan.SpecInvalid || plan.Waits, want)
+	blocked, err := s.checkNewTemplate(ctx, in, plan, want)
+	if err != nil {
+		return result, claimProblems, err
+	}
+	frozen := plan.SpecInvalid || plan.Waits || len(blocked) > 0
+	result.Templates, err = s.chooseTemplate(ctx, in, templates, frozen, want)
 	if err != nil {
 		return result, claimProblems, err
 	}
@@ -62,7 +69,28 @@ func (s *Syncer) applyStatefulSet(
 
 	// The template and the records in want come from a read that may be seconds old.
 	found, err := s.Objects.ApplyOver(ctx, want, &base.ObjectMeta)
-	return result, slices.Concat(claimProblems, found), err
+	return result, slices.Concat(claimProblems, blocked, found), err
+}
+
+// checkNewTemplate reports an object that the template in want lacks, if it is new and would replace the pods of a
+// running chain. The operator's own objects have been applied before.
+func (s *Syncer) checkNewTemplate(
+	ctx context.Context, in *Input, plan Plan, want *appsv1.StatefulSet,
+) (found problem.List, err error) {
+	isNew := want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]
+	runs := plan.HasGenesis && *in.StatefulSet.Spec.Replicas > 0 && !in.Restore.Fill
+	if !isNew || !runs || plan.SpecInvalid || plan.Waits {
+		return nil, nil
+	}
+
+	missing, err := preflight.Missing(&want.Spec.Template.Spec, func(ref preflight.Reference) (preflight.Object, error) {
+		return s.Objects.Resolve(ctx, ref)
+	})
+	if missing != "" {
+		found.Add(v1alpha1.ReasonRolloutBlocked,
+			"on the new template, %s, or correct the spec; until then the pods stay on the last template that worked", missing)
+	}
+	return found, err
 }
 
 // DisableRollingUpdate leaves replacing pods to the operator, and returns the StatefulSet as it is then. Type and

@@ -1,0 +1,89 @@
+package companion
+
+import (
+	"context"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// This file has what happens to a Deployment or a CronJob that exists, and cannot be changed as its spec declares.
+
+// active is a Deployment or a CronJob of the network that starts pods.
+type active struct {
+	object  client.Object
+	stopped client.Object // a copy that starts none
+	pod     *corev1.PodSpec
+}
+
+// findActive returns nil if the companion has none, or is stopped.
+func (r *Runner) findActive(ctx context.Context, spec *Spec) (*active, error) {
+	var object client.Object = &appsv1.Deployment{}
+	if spec.Schedule != "" {
+		object = &batchv1.CronJob{}
+	}
+	n := r.Nodes.Network
+	found, err := r.Cluster.Get(ctx, ObjectName(n.Name, spec.Name), object)
+	if err != nil || !found || !metav1.IsControlledBy(object, n) {
+		return nil, err
+	}
+
+	switch o := object.(type) {
+	case *appsv1.Deployment:
+		if o.Spec.Replicas == nil || *o.Spec.Replicas > 0 {
+			stopped := o.DeepCopy()
+			stopped.Spec.Replicas = new(int32(0))
+			return &active{object: o, stopped: stopped, pod: &o.Spec.Template.Spec}, nil
+		}
+	case *batchv1.CronJob:
+		if o.Spec.Suspend == nil || !*o.Spec.Suspend {
+			stopped := o.DeepCopy()
+			stopped.Spec.Suspend = new(true)
+			return &active{object: o, stopped: stopped, pod: &o.Spec.JobTemplate.Spec.Template.Spec}, nil
+		}
+	}
+	return nil, nil
+}
+
+// isWorking reports whether a companion has a pod that runs, or a template from which one can start. Any other template
+// is not worth keeping: it would start with outdated settings as soon as its objects are created.
+func (r *Runner) isWorking(ctx context.Context, spec *Spec) (bool, error) {
+	live, err := r.findActive(ctx, spec)
+	if err != nil || live == nil {
+		return false, err
+	}
+	read, err := r.readNeeds(ctx, live.pod)
+	if err != nil || read.lacks == "" {
+		return err == nil, err
+	}
+
+	pods, err := r.pods(ctx, spec)
+	return slices.ContainsFunc(pods, func(p corev1.Pod) bool { return ownContainer(&p).State.Running != nil }), err
+}
+
+// refreshKept is [Runner.refresh] for the pods of a template that is kept. They still need the present token.
+func (r *Runner) refreshKept(ctx context.Context, spec *Spec, reread []any) error {
+	pods, err := r.pods(ctx, spec)
+	if err != nil {
+		return err
+	}
+	for _, pod := range pods {
+		if err := r.refresh(ctx, &pod, reread); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stopAsItIs stops a companion whose objects cannot be applied, as when the API server refuses a mistyped label.
+func (r *Runner) stopAsItIs(ctx context.Context, spec *Spec) error {
+	live, err := r.findActive(ctx, spec)
+	if err != nil || live == nil || r.Nodes.Network.Spec.Paused {
+		return err
+	}
+	return r.Cluster.Patch(ctx, live.object, live.stopped)
+}
