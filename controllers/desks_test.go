@@ -259,6 +259,16 @@ func TestAnUnreadyDeskFailsAfterThreeMinutesAlsoAcrossOperators(t *testing.T) {
 	w.wantDesks(v1alpha1.ReasonFailing, "is not ready")
 }
 
+func TestADeskOnALostMachineDoesNotServe(t *testing.T) {
+	t.Parallel()
+	w := newServingDesk(t, "")
+	pod := w.companionPod(deskName)
+	setPodCondition(pod, corev1.PodReady, false, w.clock, "", "")
+	w.must(w.api.Status().Update(t.Context(), pod))
+	w.wait(0)
+	w.wantDesks(v1alpha1.ReasonNotYetKnown, "is not ready")
+}
+
 func TestRemovingADeskKeepsItsRequestsAndTokens(t *testing.T) {
 	t.Parallel()
 	w := newServingDesk(t, "")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,7 +52,7 @@ func podState(pod *corev1.Pod, now time.Time) State {
 		return State{Problem: crash}
 	}
 	if c.State.Running != nil && pod.Status.PodIP != "" {
-		return State{Host: pod.Status.PodIP, Ready: c.Ready}
+		return State{Host: pod.Status.PodIP, Ready: c.Ready && !isMarkedUnready(pod)}
 	}
 
 	why := fmt.Sprintf("pod %[1]s has not started, and kubectl describe pod %[1]s shows why", pod.Name)
@@ -62,6 +63,14 @@ func podState(pod *corev1.Pod, now time.Time) State {
 		return State{Problem: why, neverStarted: true}
 	}
 	return State{Waits: why}
+}
+
+// isMarkedUnready reports whether the condition Ready denies readiness. If a machine is lost, only that condition
+// changes, and the statuses of the containers stay as its kubelet has left them.
+func isMarkedUnready(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue
+	})
 }
 
 // ownContainer returns the status of the companion's own container, beside which a service mesh may have put others.
