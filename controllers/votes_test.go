@@ -179,3 +179,22 @@ func TestAListOfAddressesIsShortAndSaidOnce(t *testing.T) {
 		t.Errorf("Available says: %s", got)
 	}
 }
+
+func TestNoPodIsEvictedWhileTheChainNeedsAValidatorBackInTheSet(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+
+	r.Nodes = changedSet{w, w.validatorOf(3), func(v *chainclient.Validator) { v.Stake = 0 }}
+	w.must(w.reconcile(r))
+	if got := w.maxUnavailable(); got != 0 {
+		t.Errorf("the budget allows %d evictions", got)
+	}
+
+	r.Nodes = w
+	w.must(w.reconcile(r))
+	if got := w.maxUnavailable(); got != 1 {
+		t.Errorf("after its return, the budget allows %d evictions", got)
+	}
+}

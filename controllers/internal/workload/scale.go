@@ -81,6 +81,20 @@ func (in *Input) stakeOfSuccessors() (stake uint64) {
 	return stake
 }
 
+// stakeOfAbsentees is the stake that is bonded to validators of pods outside the set, as after a long absence. It counts
+// as [Input.stakeOfSuccessors] does: a halted chain could not take them back.
+func (in *Input) stakeOfAbsentees() (stake uint64) {
+	for _, ordinal := range in.Validators.ExpectedVoters() {
+		address, _ := in.Validators.Address(ordinal)
+		v := in.Validators.Get(address)
+		isSuccessor := slices.ContainsFunc(in.Validators.Lost(), func(lost view.ValidatorRecord) bool { return lost.Ordinal == ordinal })
+		if v.Stake == 0 && !isSuccessor {
+			stake += v.Bonded
+		}
+	}
+	return stake
+}
+
 // votingOf is the stake of each pod that votes, 0 for others.
 func (in *Input) votingOf(s policy.StakeFacts) []uint64 {
 	voting := make([]uint64, len(s.Pods))
@@ -97,6 +111,9 @@ func (in *Input) votingOf(s policy.StakeFacts) []uint64 {
 func (in *Input) DisruptionStake(s policy.StakeFacts, replicas int32) policy.StakeFacts {
 	s.Pods = slices.Clone(s.Pods[:replicas])
 	s.External += in.stakeOfSuccessors()
+	if slices.ContainsFunc(s.Pods, func(stake uint64) bool { return stake > 0 }) { // otherwise no eviction can halt the chain
+		s.External += in.stakeOfAbsentees()
+	}
 	for _, v := range in.Pods {
 		if v.Ordinal < replicas && v.Ready() && v.Node != nil && !v.Participates() {
 			s.External += s.Pods[v.Ordinal]
