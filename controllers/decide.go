@@ -149,6 +149,7 @@ func (d *decision) desiredInput(o *view.Observation, c Config, image string, sta
 		PodIDs:            o.PodIDs,
 	}
 	in.PlainHTTP = addonsInput(o).PlainHTTP()
+	in.ReaderInHalt = o.Liveness().ReaderInHalt(o.Pods)
 	in.KeptServiceAccount = o.PodTemplate().KeptServiceAccount()
 	if !d.stopped {
 		in.Replicas = d.scale.Replicas

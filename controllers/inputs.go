@@ -20,6 +20,7 @@ import (
 func addonsInput(o *view.Observation) *addons.Input {
 	return &addons.Input{
 		Cluster:         o.Cluster(),
+		Liveness:        o.Liveness(),
 		Chain:           o.Chain,
 		LiveConfig:      o.LiveConfig,
 		NewTransactions: o.NewTransactions,
@@ -160,6 +161,7 @@ func workloadInput(o *view.Observation) *workload.Input {
 		Chain:                 o.Chain,
 		MissingSince:          o.MissingSince,
 		PodRefusal:            o.PodRefusal,
+		Recovery:              o.Recovery,
 		Restore:               o.Restore,
 		ServiceAccountMissing: o.ServiceAccountMissing,
 		TerminatingPods:       o.TerminatingPods,

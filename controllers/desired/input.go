@@ -64,6 +64,8 @@ type Input struct {
 	Peers, Announce []string
 	// PlainHTTP is who may use the API without TLS: [PlainHTTPAll] or [PlainHTTPLocal]. It is empty without TLS.
 	PlainHTTP string
+	// ReaderInHalt is the pod to which the Service of the API leads although it is not ready; normally it is empty.
+	ReaderInHalt string
 	// KeptServiceAccount replaces the account of the spec while that does not exist; otherwise it is empty.
 	KeptServiceAccount string
 	// Private makes the nodes private. It can be set although spec.private is omitted.

@@ -70,6 +70,8 @@ const (
 	DefaultsAnnotation = v1alpha1.Group + "/defaults"
 	// DefaultsVersion is the value of DefaultsAnnotation.
 	DefaultsVersion = "2"
+	// ImageChangedAnnotation on the StatefulSet is when the image of its template was last changed.
+	ImageChangedAnnotation = v1alpha1.Group + "/image-changed"
 	// RetriggeredAnnotation on the StatefulSet is when its controller was last asked to retry.
 	RetriggeredAnnotation = v1alpha1.Group + "/nudged"
 	// InheritedAnnotation lists the metadata that an object has from spec.metadata, where the object is not applied as a whole.

@@ -39,7 +39,7 @@ func bootstrapService(n *v1alpha1.PoSNetwork) *corev1.Service {
 	})
 }
 
-// apiService is the Service of the HTTP API, ready pods only.
+// apiService is the Service of the HTTP API. It leads to the ready pods, or to [Input].ReaderInHalt.
 func apiService(in Input) *corev1.Service {
 	n := in.Network
 	s := service(n, APIServiceName(n.Name), corev1.ServiceSpec{
@@ -50,7 +50,16 @@ func apiService(in Input) *corev1.Service {
 	setLoadBalancerOptions(s, n.Spec.Service.LoadBalancerOptions)
 	maps.Copy(s.Annotations, n.Spec.Service.Annotations)
 	SetAppProtocol(s, in.PlainHTTP)
+	LeadToReader(s, in.ReaderInHalt)
 	return s
+}
+
+// LeadToReader makes a Service lead to one pod, ready or not. An empty name changes nothing.
+func LeadToReader(s *corev1.Service, pod string) {
+	if pod != "" {
+		s.Spec.Selector[appsv1.StatefulSetPodNameLabel] = pod
+		s.Spec.PublishNotReadyAddresses = true
+	}
 }
 
 func setLoadBalancerOptions(s *corev1.Service, options v1alpha1.LoadBalancerOptions) {

@@ -287,3 +287,13 @@ func versionLabel(image string) string {
 	tag = cmp.Or(tag, "latest")
 	return strings.Trim(tag[:min(63, len(tag))], "-_.")
 }
+
+// ImageOf is the image of the node in a pod; empty if the pod has no such container.
+func ImageOf(pod *corev1.PodSpec) string {
+	for _, c := range pod.Containers {
+		if c.Name == NodeContainer {
+			return c.Image
+		}
+	}
+	return ""
+}

@@ -52,6 +52,8 @@ type RolloutFacts struct {
 	HaltAllowed bool
 	// Halted: the chain has no quorum whatever the pods do, so that a pod which restarts does not vote again.
 	Halted bool
+	// MayEndHalt: the chain may need the newest template to continue. Any other change waits for the end of a halt.
+	MayEndHalt bool
 	// Hold is why no pod that votes may be replaced now; empty: it may.
 	Hold string
 	// Topology tells which pods relay for other owners.
@@ -102,7 +104,7 @@ func Rollout(f RolloutFacts) RolloutDecision {
 	}
 	next := voters[len(voters)-1]
 	if f.Halted {
-		return replaceInHalt(f, next.Ordinal)
+		return replaceInHalt(f, next)
 	}
 	if why := waitsForPod(f, next.Ordinal); why != "" {
 		return RolloutDecision{Waits: why}
@@ -130,9 +132,16 @@ func Rollout(f RolloutFacts) RolloutDecision {
 	return RolloutDecision{Evict: []int32{next.Ordinal}}
 }
 
-// replaceInHalt replaces a pod of a chain that has no quorum to protect. The pods still serve the ledger, so each waits
-// until those before it answer on the new template.
-func replaceInHalt(f RolloutFacts, next int32) RolloutDecision {
+// replaceInHalt replaces a pod of a chain that has no quorum to protect, if that may help or the owner allows it. The
+// pods still serve the ledger, so each waits until those before it answer on the new template.
+func replaceInHalt(f RolloutFacts, next RolloutPod) RolloutDecision {
+	if !f.MayEndHalt && !f.HaltAllowed {
+		return RolloutDecision{
+			NeedsApproval: !Quorum(f.TotalStake-next.Stake, f.TotalStake),
+			Waits: fmt.Sprintf("the chain lacks its quorum, and the pods stay until it is back; "+
+				"annotate the PoSNetwork with %s=true to replace them now", HaltAllowedAnnotation),
+		}
+	}
 	if len(f.Pods) != int(f.Replicas) {
 		return RolloutDecision{Waits: fmt.Sprintf("only %d of %d pods exist", len(f.Pods), f.Replicas)}
 	}
@@ -145,7 +154,7 @@ func replaceInHalt(f RolloutFacts, next int32) RolloutDecision {
 			return canaryWait(f, p.Ordinal)
 		}
 	}
-	return RolloutDecision{Delete: []int32{next}}
+	return RolloutDecision{Delete: []int32{next.Ordinal}}
 }
 
 func canaryWait(f RolloutFacts, canary int32) RolloutDecision {

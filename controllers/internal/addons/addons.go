@@ -23,6 +23,7 @@ import (
 // Input is the part of a [view.Observation] on which this package depends.
 type Input struct {
 	*view.Cluster
+	Liveness        *view.Liveness
 	Chain           *view.Chain
 	LiveConfig      *corev1.ConfigMap
 	NewTransactions bool

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -25,6 +26,8 @@ func (s *Syncer) SyncArchiveService(ctx context.Context, in *Input) (problem.Lis
 
 	service := desired.ArchiveService(in.Network)
 	desired.SetAppProtocol(service, in.PlainHTTP())
+	served := lists.Filter(in.Pods, func(v *view.Pod) bool { return a.Serves(v.Ordinal) })
+	desired.LeadToReader(service, in.Liveness.ReaderInHalt(served))
 	if !a.HasService() {
 		return nil, s.Objects.Remove(ctx, service)
 	}

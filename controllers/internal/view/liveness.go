@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -109,6 +110,25 @@ func (l *Liveness) HaltedAt(t time.Time) bool {
 func (l *Liveness) StartedInHalt(v *Pod) bool {
 	started := v.Condition(corev1.PodReady).LastTransitionTime.Time
 	return v.HasChain() && v.Failure() == nil && v.Previous == "" && l.HaltedAt(started)
+}
+
+// ReaderInHalt is the name of the pod to which a Service of these pods leads while none of them is ready: the first that
+// has the newest block, and only waits for other validators. It is empty if one is ready, or if no pod is known to have
+// the true ledger.
+func (l *Liveness) ReaderInHalt(pods []*Pod) string {
+	ledgerInDoubt := l.check.Disagreement != "" || l.check.Replaced || l.restore.Active || l.foreignGenesis
+	if ledgerInDoubt || slices.ContainsFunc(pods, (*Pod).Ready) {
+		return ""
+	}
+
+	newest := max(1, l.check.Highest, uint64(HighestBlock(&l.Network.Status).Height))
+	for _, v := range pods {
+		waits := v.Running() && v.InState(api.StateRunning) && !v.Participates()
+		if waits && v.Node.Height >= newest && !l.MayBeStranger(v) {
+			return v.Pod.Name
+		}
+	}
+	return ""
 }
 
 // SkipsBlocks reports whether the next block is one of the empty ones after a recovery that accepts a loss.

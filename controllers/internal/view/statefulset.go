@@ -8,14 +8,10 @@ import (
 
 // TemplateImage is the image in the pod template of the StatefulSet; empty without one.
 func (cl *Cluster) TemplateImage() string {
-	if cl.StatefulSet != nil {
-		for _, c := range cl.StatefulSet.Spec.Template.Spec.Containers {
-			if c.Name == desired.NodeContainer {
-				return c.Image
-			}
-		}
+	if cl.StatefulSet == nil {
+		return ""
 	}
-	return ""
+	return desired.ImageOf(&cl.StatefulSet.Spec.Template.Spec)
 }
 
 // TemplateServiceAccount is the account in the template of the StatefulSet; empty without one.

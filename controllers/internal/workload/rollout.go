@@ -77,6 +77,7 @@ func (in *Input) rolloutFacts(target RolloutTarget, templates desired.Templates,
 		HaltAllowed:   in.HaltAllowed(),
 		Topology:      target.Topology,
 		Halted:        in.Liveness.HaltedAt(now.Add(-view.HaltedAfter)), // so that StartedInHalt certainly covers the new pod
+		MayEndHalt:    in.mayEndHalt(now),
 	}
 	halted := facts.Halted || in.Chain != nil && in.Chain.Halted
 	if target.Upgrade != "" && !facts.HaltAllowed && !halted {

@@ -55,6 +55,7 @@ func (s *Syncer) applyStatefulSet(
 	if text := result.Text(); text != "" {
 		want.Annotations[desired.TemplatesAnnotation] = text
 	}
+	in.recordImageChange(want, s.Now())
 	// volumeClaimTemplates are immutable, and another version may render them differently.
 	want.Spec.VolumeClaimTemplates = in.StatefulSet.Spec.VolumeClaimTemplates
 	result.Changing = want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]

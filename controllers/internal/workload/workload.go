@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/controllers/internal/restoring"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/keys"
@@ -23,6 +24,7 @@ type Input struct {
 	Chain                 *view.Chain
 	MissingSince          time.Time
 	PodRefusal            view.PodRefusal
+	Recovery              recovering.State
 	Restore               restoring.State
 	ServiceAccountMissing bool
 	TerminatingPods       []*corev1.Pod
