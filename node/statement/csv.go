@@ -26,6 +26,16 @@ const (
 // byteOrderMark makes spreadsheets read a file as UTF-8.
 const byteOrderMark = "\ufeff"
 
+// BeginCSV begins a file for a spreadsheet. Pass text that others may have written through [TextCell].
+func BeginCSV(to io.Writer) (*csv.Writer, error) {
+	if _, err := io.WriteString(to, byteOrderMark); err != nil {
+		return nil, err
+	}
+	w := csv.NewWriter(to)
+	w.UseCRLF = true
+	return w, nil
+}
+
 func (s *Statement) csvHeader() []string {
 	return []string{
 		"time (" + cmp.Or(s.TimeZone, "UTC") + ")",
@@ -39,12 +49,11 @@ func (s *Statement) WriteCSV(to io.Writer) error { return s.WriteNamedCSV(to, ni
 
 // WriteNamedCSV is [Statement.WriteCSV] with a last column for the names of the counterparties, unless nameOf is nil.
 func (s *Statement) WriteNamedCSV(to io.Writer, nameOf func(chain.Address) string) error {
-	if _, err := io.WriteString(to, byteOrderMark); err != nil {
+	w, err := BeginCSV(to) // it keeps its first error
+	if err != nil {
 		return fmt.Errorf("write the statement: %w", err)
 	}
 
-	w := csv.NewWriter(to) // it keeps its first error
-	w.UseCRLF = true
 	write := func(cells []string, name string) {
 		if nameOf != nil {
 			cells = append(cells, TextCell(name))

@@ -94,7 +94,7 @@ func (r *run) executeSegment(ctx context.Context, s archive.Segment, content *ar
 		}
 	}
 
-	if r.verifying { // later segments begin no earlier
+	if r.verifying || r.read != nil { // later segments begin no earlier
 		return r.follower.dropBlocks(ctx, s.First)
 	}
 	return nil

@@ -1,5 +1,6 @@
 // Package replay executes the chain of an archive, as a node does that catches up from a peer. [Restore] keeps the
-// resulting database. [Verify] also reads the objects that a restore does not need.
+// resulting database. [Verify] also reads the objects that a restore does not need. [Inspect] only reads the
+// resulting state.
 //
 //	where to begin                      start.go
 //	whether the volume has room         space.go
@@ -21,6 +22,7 @@ import (
 
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/store"
 )
 
 // Point is a place in a chain, by its height or by its time. The zero value is none.
@@ -176,6 +178,7 @@ type run struct {
 	archive   *archive.Archive
 	dir       string
 	verifying bool
+	read      func(*store.View) error // nil unless it is a replay of Inspect
 
 	root      archive.Root
 	snapshots []archive.Snapshot          // ascending; some may be unfinished
@@ -225,6 +228,9 @@ func (r *run) execute(ctx context.Context) (err error) {
 	}
 	r.noteAbandoned()
 	r.noteLeftOut()
+	if r.read != nil {
+		return r.readState()
+	}
 	return nil
 }
 
@@ -273,20 +279,23 @@ func (r *run) checkBranches(ctx context.Context) error {
 	return err
 }
 
-// checkDepartures tolerates a record that looks like that of a rehearsal only if the replay ends at a height.
+// checkDepartures tolerates a record that looks like that of a rehearsal only if [run.mayLeaveChain].
 func (r *run) checkDepartures(ctx context.Context) error {
 	err := r.archive.CheckDepartures(ctx)
-	if _, overlaps := errors.AsType[*archive.OverlapError](err); overlaps && r.cfg.Until.Height > 0 {
+	if _, overlaps := errors.AsType[*archive.OverlapError](err); overlaps && r.mayLeaveChain() {
 		r.archive.Warn("%v: if that recovery was a rehearsal, this is not the real chain", err)
 		return nil
 	}
 	return err
 }
 
-// isRefused reports whether an unknown branch replaces the block of a height, and the user has not asked for it by height.
+// isRefused reports whether an unknown branch replaces the block of a height, and the replay may not execute that block.
 func (r *run) isRefused(height uint64) bool {
-	return r.unknown != nil && height >= r.unknown.First && r.cfg.Until.Height == 0
+	return r.unknown != nil && height >= r.unknown.First && !r.mayLeaveChain()
 }
+
+// mayLeaveChain reports whether the replay may end on another branch than the live one. The user asks for that by a height.
+func (r *run) mayLeaveChain() bool { return r.cfg.Until.Height > 0 && r.read == nil }
 
 // checkRoot verifies what is neither a block nor a state. With [Config.Since] it is left out: it is older, and may be
 // encrypted for other recipients.

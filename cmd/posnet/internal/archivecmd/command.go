@@ -31,8 +31,8 @@ AWS_SECRET_ACCESS_KEY. For a server other than Amazon's, set AWS_ENDPOINT_URL.`,
   posnet archive verify /mnt/backup --genesis-hash $HASH
   posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir new`,
 	}
-	cmd.AddCommand(newKeygenCommand(), newWriteCommand(), newStatusCommand(),
-		newVerifyCommand(), newRestoreCommand(), newLostCommand())
+	cmd.AddCommand(newKeygenCommand(), newWriteCommand(), newStatusCommand(), newVerifyCommand(), newRestoreCommand(),
+		newBalancesCommand(), newLostCommand())
 	return cmd
 }
 

@@ -88,6 +88,7 @@ func (m *meter) stop() time.Duration {
 	m.line.Clear()
 	if !m.terminal && m.pending != nil {
 		m.line.Note(describeProgress(*m.pending))
+		m.pending = nil
 	}
 	return time.Since(m.began)
 }

@@ -1,6 +1,7 @@
 package archivecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,9 +18,10 @@ import (
 	"github.com/posnet/posnet/internal/archive/replay"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/node/statement"
 )
 
-// readOptions are the flags that verify and restore share.
+// readOptions are the flags that verify and restore share. Balances has some of them.
 type readOptions struct {
 	location
 	identities []string
@@ -29,25 +31,33 @@ type readOptions struct {
 	minHeight  uint64
 	trustHash  string
 	output     string
+	zone       *time.Location // in which a date begins; nil is UTC
 }
 
 func (o *readOptions) addFlags(cmd *cobra.Command, defaultStart string) {
-	o.location.addFlags(cmd)
+	o.addStartFlags(cmd, defaultStart)
 	cli.AddOutputFlag(cmd, &o.output)
+
+	f := cmd.Flags()
+	f.StringVar(&o.until, "until", "", "end with the first block that reaches a `point`: a time or a height (default: the last block)")
+	f.StringVar(&o.before, "before", "", "end with the last block before a `point`: a time or a height")
+	f.Uint64Var(&o.minHeight, "min-height", 0,
+		"fail unless the archive reaches this `height`; nothing else shows that its end is missing")
+	flagvalue.RefuseEmpty(f.Lookup("until"), "end at the last block")
+	flagvalue.RefuseEmpty(f.Lookup("before"), "end at the last block")
+}
+
+// addStartFlags declares the flags that say which archive is read, where the replay begins, and what it trusts.
+func (o *readOptions) addStartFlags(cmd *cobra.Command, defaultStart string) {
+	o.location.addFlags(cmd)
 
 	f := cmd.Flags()
 	addIdentityFlag(cmd, &o.identities)
 	o.ignored.addFlag(cmd)
 	f.StringVar(&o.since, "since", "", "begin at the newest snapshot before a `point`: a time such as 2026-12-24 or "+
 		"2026-12-24T18:00:00Z, a height, or latest (default: "+defaultStart+")")
-	f.StringVar(&o.until, "until", "", "end with the first block that reaches a `point`: a time or a height (default: the last block)")
-	f.StringVar(&o.before, "before", "", "end with the last block before a `point`: a time or a height")
-	f.Uint64Var(&o.minHeight, "min-height", 0,
-		"fail unless the archive reaches this `height`; nothing else shows that its end is missing")
 	f.StringVar(&o.trustHash, "trust-hash", "", "`hash` of a block that must be among those read; a snapshot without a proof needs one")
 	flagvalue.RefuseEmpty(f.Lookup("since"), "begin at "+defaultStart)
-	flagvalue.RefuseEmpty(f.Lookup("until"), "end at the last block")
-	flagvalue.RefuseEmpty(f.Lookup("before"), "end at the last block")
 	flagvalue.RefuseEmpty(f.Lookup("trust-hash"), "trust only the genesis hash")
 }
 
@@ -75,16 +85,16 @@ func (o *readOptions) replayConfig(url string, strict bool, m *meter) (cfg repla
 func (o *readOptions) parseRange(cfg *replay.Config) (err error) {
 	cfg.Since = replay.Latest
 	if o.since != "latest" {
-		cfg.Since, err = parsePoint(o.since)
+		cfg.Since, err = o.parsePoint(o.since)
 	}
 	if err != nil {
 		return fmt.Errorf("--since: %w", err)
 	}
-	cfg.Until, err = parsePoint(o.until)
+	cfg.Until, err = o.parsePoint(o.until)
 	if err != nil {
 		return fmt.Errorf("--until: %w", err)
 	}
-	cfg.Before, err = parsePoint(o.before)
+	cfg.Before, err = o.parsePoint(o.before)
 	if err != nil {
 		return fmt.Errorf("--before: %w", err)
 	}
@@ -114,18 +124,19 @@ func checkRange(cfg *replay.Config) error {
 	return nil
 }
 
-// parsePoint reads a height, a time, or a day in UTC. "" is no point.
-func parsePoint(text string) (replay.Point, error) {
+// parsePoint reads a height, a time, or a day. "" is no point.
+func (o *readOptions) parsePoint(text string) (replay.Point, error) {
 	if text == "" {
 		return replay.Point{}, nil
 	}
 	if height, err := strconv.ParseUint(text, 10, 63); err == nil && height > 0 {
 		return replay.Point{Height: height}, nil
 	}
-	for _, layout := range []string{time.DateOnly, time.RFC3339} {
-		if t, err := time.Parse(layout, text); err == nil && !t.IsZero() {
-			return replay.Point{Time: t}, nil
-		}
+	if day, err := time.Parse(time.DateOnly, text); err == nil && !day.IsZero() {
+		return replay.Point{Time: statement.StartOfDay(day, cmp.Or(o.zone, time.UTC))}, nil
+	}
+	if t, err := time.Parse(time.RFC3339, text); err == nil && !t.IsZero() {
+		return replay.Point{Time: t}, nil
 	}
 	return replay.Point{}, fmt.Errorf("%q is neither a height from 1, nor a time like 2026-12-24 or 2026-12-24T18:00:00Z", text)
 }

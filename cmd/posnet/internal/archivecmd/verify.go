@@ -38,9 +38,9 @@ func verify(cmd *cobra.Command, o *readOptions, url string) error {
 		return err
 	}
 
-	dir, err := os.MkdirTemp("", "posnet-verify-")
+	dir, err := makeStateDir()
 	if err != nil {
-		return fmt.Errorf("%w; TMPDIR names another place for the state", err)
+		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
@@ -54,4 +54,13 @@ func verify(cmd *cobra.Command, o *readOptions, url string) error {
 		cli.Row(w, "verified", cfg.Archive.Location(""))
 		showSummary(w, s)
 	})
+}
+
+// makeStateDir makes a temporary directory for a replay.
+func makeStateDir() (string, error) {
+	dir, err := os.MkdirTemp("", "posnet-verify-")
+	if err != nil {
+		return "", fmt.Errorf("%w; TMPDIR names another place for the state", err)
+	}
+	return dir, nil
 }
