@@ -19,11 +19,12 @@ import (
 // assetAnswer is the output of the command.
 type assetAnswer struct {
 	*api.Asset
-	Holders []api.Balance `json:"holders,omitzero"` // nil without --holders
+	Holders []api.Balance  `json:"holders,omitzero"` // nil without --holders
+	Until   *api.Timestamp `json:"until,omitempty"`  // the amounts of Holders are those before this time; nil without --until
 }
 
 func queryAsset(r *cli.Remote) *cobra.Command {
-	var withHolders bool
+	var holders holderFlags
 	cmd := &cobra.Command{
 		Use:   "asset NAME",
 		Short: "The issuer of an asset, its powers, and the outstanding amount",
@@ -32,7 +33,9 @@ func queryAsset(r *cli.Remote) *cobra.Command {
 NAME is the full name, as 'posnet tx issue' and 'posnet query balances' print it. Anyone can issue an asset with the
 same letters and description, so compare the issuer.
 
---holders reads all holdings of the chain, in pages. Payments that happen meanwhile may be counted twice, or not at all.`,
+--holders reads all holdings of the chain, in pages. Payments that happen meanwhile may be counted twice, or not at all.
+With --until the amounts are exact, and those with which the holders' statements close. The node must have all later
+blocks. 'posnet archive balances' lists all assets at any time, and trusts no node.`,
 		Example: "  posnet query asset EURB.812.3\n  posnet query asset EURB.812.3 --holders",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -43,16 +46,20 @@ same letters and description, so compare the issuer.
 			if name.ID == chain.POS {
 				return errors.New("POS has no issuer: 'posnet query params' shows its supply")
 			}
+			until, err := holders.parse()
+			if err != nil {
+				return err
+			}
 			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (a assetAnswer, err error) {
 				a.Asset, err = c.Asset(ctx, name.String(), false)
-				if err == nil && withHolders {
-					a.Holders, err = readHolders(ctx, c, name.String())
+				if err == nil && holders.wanted {
+					err = a.readHolders(ctx, c, until)
 				}
 				return a, err
 			}, showAsset)
 		},
 	}
-	cmd.Flags().BoolVar(&withHolders, "holders", false, "also list the accounts that hold it, largest balance first")
+	holders.addTo(cmd)
 	return cmd
 }
 
@@ -73,7 +80,7 @@ func showAsset(w io.Writer, answer assetAnswer) {
 	showTerms(w, &api.Issue{Name: a.Name, Decimals: a.Decimals, Limit: a.Limit, Control: a.Control})
 	cli.Row(w, "at height", a.Height)
 	if answer.Holders != nil {
-		showHolders(w, unit, answer.Holders)
+		showHolders(w, unit, answer.Holders, answer.Until)
 	}
 }
 
