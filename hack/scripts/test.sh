@@ -86,14 +86,14 @@ others=(process namespaces clients conformance hack monitoring)
 after_cluster=()
 if [[ "${1:-}" == all ]]; then
   compute=(race-rest sim darwin)
-  others+=(full loss)
+  others+=(full loss ageing)
   # Its networks run in real time, and time out at a low priority.
   after_cluster=(race-all)
 else
   export SHORT=1
   compute=(unit)
   skipped "only in make test-all: the kinds race-all, race-rest, full, sim, darwin, release, compatibility, released," \
-    "linearizable, endurance, loss and machines of hack/scripts/gotest.sh, and Kubernetes $OLDER_KUBERNETES"
+    "linearizable, endurance, loss, ageing and machines of hack/scripts/gotest.sh, and Kubernetes $OLDER_KUBERNETES"
 fi
 
 # What computes gives way to the cluster, whose tests wait for it.
