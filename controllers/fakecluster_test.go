@@ -99,7 +99,6 @@ type fakeCluster struct {
 
 	survey *corev1.ContainerState // of the pod that lists the backup's location; nil: it finds no chain
 
-	keysChanged bool // no account can pay with its original key
 }
 
 // disk is what survives of a node on its volume.

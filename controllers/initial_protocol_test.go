@@ -80,20 +80,3 @@ func TestVersion3IsRefusedOnAChainOfVersion1(t *testing.T) {
 		"stays at version 1 of the protocol: it cannot skip a version")
 	w.wantLiveUpgrade("")
 }
-
-func TestATreasuryWithChangedKeysIsReported(t *testing.T) {
-	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	w.untilReady(r)
-
-	w.keysChanged = true
-	w.rounds(r, 1)
-	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryKeysChanged, "--need 1")
-
-	w.keysChanged = false
-	w.rounds(r, 1)
-	if c := w.condition(v1alpha1.ConditionDegraded); c.Status != metav1.ConditionFalse {
-		t.Errorf("Degraded is %+v after the key is listed again", c)
-	}
-}

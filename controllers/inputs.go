@@ -43,6 +43,8 @@ func bootstrapInput(o *view.Observation) *bootstrap.Input {
 		InvitationProblems: o.InvitationProblems,
 		ForeignGenesis:     o.ForeignGenesis,
 		Private:            o.Private,
+		Treasury:           o.Treasury,
+		Account:            o.Account,
 	}
 }
 

@@ -121,6 +121,9 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 		next.Fingerprint = o.Invitation.Fingerprint()
 	}
 	next.GenesisHash = cmp.Or(next.GenesisHash, d.genesisHash(o.Genesis))
+	if !o.Treasury.IsZero() && !o.ForeignGenesis && !o.Cluster().GenesisInConflict() {
+		next.Treasury = o.Treasury.String()
+	}
 
 	next.Image = cmp.Or(o.Cluster().TemplateImage(), d.workload.Input.Image, next.Image)
 	next.DefaultImage = cmp.Or(d.defaultImage, next.DefaultImage)

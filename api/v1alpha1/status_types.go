@@ -34,6 +34,9 @@ type PoSNetworkStatus struct {
 	// genesisHash identifies the chain, 64 hexadecimal digits. Once set it never changes.
 	GenesisHash string `json:"genesisHash,omitempty"`
 
+	// treasury is the address of the operator's account. It stays the same when the account's keys are replaced.
+	Treasury string `json:"treasury,omitempty"`
+
 	// fingerprint of the invitation in use. Compare it with the one that the inviter sees.
 	Fingerprint string `json:"fingerprint,omitempty"`
 

@@ -3093,6 +3093,10 @@ spec:
                 x-kubernetes-validations:
                 - message: an amount is at least 0
                   rule: double(self) >= 0.0
+              treasury:
+                description: treasury is the address of the operator's account. It
+                  stays the same when the account's keys are replaced.
+                type: string
               validators:
                 description: validators are the node pods by ordinal.
                 items:

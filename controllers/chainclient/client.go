@@ -13,7 +13,6 @@ import (
 	"math"
 	"net"
 	"net/http"
-	"slices"
 	"strconv"
 	"time"
 
@@ -240,8 +239,13 @@ type Account struct {
 	Leaving uint64     // unbonded stake that returns to the balance after the unbonding time
 	Own     *Validator // what it is as a validator; nil if it has not registered
 
-	// NeedsOtherKeys means that the account's keys were changed, and its original key cannot pay alone.
-	NeedsOtherKeys bool
+	Keys        chain.Keys // the keys that may sign for it
+	KeysChanged bool       // they were set by a transaction
+}
+
+// KeySuffices reports whether one key is all that the account needs at a level.
+func (a *Account) KeySuffices(key chain.Address, level chain.Level) bool {
+	return a.Keys.Has(key) && a.Keys.Threshold(level) == 1
 }
 
 // Account asks a node for an account. The bonds are read after the nonce: if they have changed since, the nonce is used, and a
@@ -259,9 +263,9 @@ func (c *Client) Account(ctx context.Context, host, token string, a chain.Addres
 	}
 	out := &Account{Balance: uint64(answer.Balance), Nonce: answer.Nonce, Waiting: answer.NextNonce > answer.Nonce+1, Bonds: map[chain.Address]uint64{}}
 	out.Leaving = min(uint64(stake.Total.Leaving), chain.MaxSupply)
-	if k := answer.Keys; k != nil {
-		out.NeedsOtherKeys = k.Pay > 1 || !slices.Contains(k.Keys, a)
-	}
+	keys := answer.CurrentKeys()
+	out.Keys = chain.Keys{Pay: uint64(keys.Pay), Admin: uint64(keys.Admin), Keys: keys.Keys}
+	out.KeysChanged = keys.Serial > 0
 	if answer.BlockTime != nil {
 		out.Time = uint64(answer.BlockTime.UnixMilli())
 	}

@@ -45,7 +45,8 @@ const (
 	GenesisFile = "genesis.json"
 	// CeremonyKey is the key of the ceremony secret.
 	CeremonyKey = "secret"
-	// AccountKey is the key of the private key (PKCS#8 PEM) in the treasury and faucet Secrets, AddressKey that of its address.
+	// AccountKey is the key of the private key (PKCS#8 PEM) in the treasury and faucet Secrets, AddressKey that of the
+	// account's address, which stays when the private key is replaced.
 	AccountKey = "account.pem"
 	AddressKey = "address"
 	// TokenKey is the key of the API's tokens, one a line, in the Secret that the spec names.

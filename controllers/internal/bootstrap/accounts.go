@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -85,7 +86,7 @@ func (s *Syncer) CheckAccounts(
 	return found, nil
 }
 
-// checkTreasury compares the Secret of the treasury, which may be nil, with the genesis.
+// checkTreasury compares the Secret of the treasury, which may be nil, with the chain.
 func (in *Input) checkTreasury(stored *corev1.Secret) (found problem.List) {
 	name := desired.TreasuryName(in.Network.Name)
 	if stored == nil {
@@ -98,19 +99,21 @@ func (in *Input) checkTreasury(stored *corev1.Secret) (found problem.List) {
 		return nil
 	}
 
-	address, err := kube.AccountAddress(stored)
+	key, err := kube.AccountAddress(stored)
+	named, _ := kube.NamedAccount(stored)
 	switch {
 	case err != nil:
 		found.Add(v1alpha1.ReasonTreasuryMismatch, "%v; restore the Secret from a backup", err)
-	case in.Network.Spec.Join == nil && !isTreasury(in.Genesis.Genesis, address):
+	case in.Treasury.IsZero():
+		// The genesis was stored in this reconcile, and the next one finds its treasury.
+	case view.IsStrangerToTreasury(key, in.Treasury, in.Account, in.Network.Status.Protocol):
 		found.Add(v1alpha1.ReasonTreasuryMismatch,
-			"Secret %s holds the key of %s, which is not the treasury of the genesis; restore the right one from a backup",
-			name, address)
+			"Secret %s holds the key of %s, which cannot sign for the treasury %s; restore the right one from a backup, "+
+				"or see docs/troubleshooting.md#treasurymismatch", name, key, in.Treasury)
+	case in.Network.Spec.Join != nil && named != in.Treasury:
+		found.Add(v1alpha1.ReasonTreasuryMismatch,
+			"Secret %s does not name its account, so a restored network would not find its stake: add the entry %s with %s",
+			name, desired.AddressKey, in.Treasury)
 	}
 	return found
-}
-
-// isTreasury reports whether an address has bonded the stake of a genesis from a ceremony.
-func isTreasury(g *chain.Genesis, a chain.Address) bool {
-	return len(g.Bonds) > 0 && g.Bonds[0].Staker == a
 }

@@ -3,6 +3,7 @@ package bootstrap
 import (
 	"context"
 
+	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/restoring"
@@ -21,6 +22,8 @@ type Input struct {
 	InvitationProblems problem.List
 	ForeignGenesis     bool
 	Private            bool
+	Treasury           chain.Address
+	Account            *chainclient.Account
 
 	// Admit is asked right before a new chain begins, which it delays for as long as it returns a reason. Only
 	// [Syncer.EnsureGenesis] needs it.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -21,7 +22,21 @@ func AccountAddress(s *corev1.Secret) (chain.Address, error) {
 	return chain.Address(key.Public()), nil
 }
 
-// StoredAccounts reads the addresses of the treasury and the faucet. That of a missing or invalid key is zero.
+// NamedAccount is the account for which the key in a treasury's Secret signs: the address that is stored with the key,
+// or else the key's own. isStored tells which. It is zero if the Secret is nil or has neither.
+func NamedAccount(s *corev1.Secret) (account chain.Address, isStored bool) {
+	if s == nil {
+		return chain.Address{}, false
+	}
+	if stored, err := chain.ParseAddress(strings.TrimSpace(string(s.Data[desired.AddressKey]))); err == nil {
+		return stored, true
+	}
+	own, _ := AccountAddress(s)
+	return own, false
+}
+
+// StoredAccounts reads the addresses that a new genesis gives the treasury and the faucet: those of their keys. That of
+// a missing or invalid key is zero.
 func (k *Objects) StoredAccounts(ctx context.Context) (desired.Accounts, error) {
 	treasury, err := k.Secret(ctx, desired.TreasuryName(k.Network.Name))
 	if err != nil {

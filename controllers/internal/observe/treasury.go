@@ -7,34 +7,72 @@ import (
 	"maps"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
 
-// queryTreasury reads the account of the treasury, on chains where stake can be unbonded.
+// queryTreasury finds the treasury. On chains where stake can be unbonded, it also reads its account and its key.
 func (r *Reader) queryTreasury(ctx context.Context, o *view.Observation) error {
-	if o.Network.Spec.Join == nil && o.Genesis != nil && len(o.Genesis.Bonds) > 0 {
-		o.Treasury = o.Genesis.Bonds[0].Staker // as in every genesis from a ceremony
+	if o.Genesis == nil {
+		return nil
 	}
-	if o.Genesis == nil || o.Chain == nil || o.Validators().Protocol() < 2 {
+	canUnbond := o.Chain != nil && o.Validators().Protocol() >= 2
+	needsKey := canUnbond && o.Cluster().EnforcesStake()
+
+	var stored *corev1.Secret
+	if needsKey || o.Network.Spec.Join != nil {
+		var err error
+		if stored, err = r.Objects.Secret(ctx, desired.TreasuryName(o.Network.Name)); err != nil {
+			return err
+		}
+	}
+
+	o.Treasury = treasuryOf(o.Network, o.Genesis, stored)
+	if canUnbond && !o.Treasury.IsZero() && o.Chain.Host != "" {
+		r.queryTreasuryAccount(ctx, o)
+	}
+	if !needsKey || stored == nil {
 		return nil
 	}
 
-	if err := r.observeTreasuryKey(ctx, o); err != nil {
-		return err
+	key, err := keys.ParsePrivatePEM(stored.Data[desired.AccountKey])
+	isUsable := err == nil && !view.IsStrangerToTreasury(key.Public(), o.Treasury, o.Account, o.Network.Status.Protocol)
+	if isUsable { // otherwise CheckAccounts reports it
+		o.TreasuryKey = &key
 	}
-	if o.Treasury.IsZero() || o.Chain.Host == "" {
-		return nil
+	return nil
+}
+
+// treasuryOf is the address of the treasury; zero if it is unknown. stored is its Secret, and may be nil.
+func treasuryOf(n *v1alpha1.PoSNetwork, g *view.Genesis, stored *corev1.Secret) chain.Address {
+	if n.Spec.Join == nil {
+		if len(g.Bonds) == 0 {
+			return chain.Address{}
+		}
+		return g.Bonds[0].Staker // as in every genesis from a ceremony
 	}
 
+	// A new key without an address is no new treasury: that would hide the stake of the present one.
+	named, isStored := kube.NamedAccount(stored)
+	if known, err := chain.ParseAddress(n.Status.Treasury); err == nil && !isStored {
+		return known
+	}
+	return named
+}
+
+func (r *Reader) queryTreasuryAccount(ctx context.Context, o *view.Observation) {
 	params, paramsErr := r.Nodes.Params(ctx, o.Chain.Host, o.Pods.TokenFor(o.Chain.Host))
 	account, accountErr := r.Nodes.Account(ctx, o.Chain.Host, o.Pods.TokenFor(o.Chain.Host), o.Treasury)
 	if failure := cmp.Or(paramsErr, accountErr); failure != nil {
 		recordFailure(o, "the chain's rules and the treasury's account", failure)
-		return nil // the rest of the reconcile does without them
+		return // the rest of the reconcile does without them
 	}
 
 	o.Params = params
@@ -45,7 +83,6 @@ func (r *Reader) queryTreasury(ctx context.Context, o *view.Observation) error {
 	m := r.Memory
 	m.unchangedBonds = nextUnchangedBonds(m.unchangedBonds, o.Chain, account)
 	o.UnchangedBonds = m.unchangedBonds
-	return nil
 }
 
 // nextUnchangedBonds is the record after another look at the chain and the treasury's account.
@@ -62,29 +99,6 @@ func nextUnchangedBonds(last view.UnchangedBonds, c *view.Chain, treasury *chain
 		next[v.Address] = bond
 	}
 	return next
-}
-
-// observeTreasuryKey reads the key of the treasury. That of a network that joins is whichever its Secret holds.
-func (r *Reader) observeTreasuryKey(ctx context.Context, o *view.Observation) error {
-	joins := o.Network.Spec.Join != nil
-	if !joins && !o.Cluster().EnforcesStake() {
-		return nil
-	}
-	stored, err := r.Objects.Secret(ctx, desired.TreasuryName(o.Network.Name))
-	if err != nil || stored == nil {
-		return err
-	}
-
-	key, err := keys.ParsePrivatePEM(stored.Data[desired.AccountKey])
-	isTreasuryKey := err == nil && (joins || chain.Address(key.Public()) == o.Treasury)
-	if !isTreasuryKey {
-		return nil // CheckAccounts reports it
-	}
-	o.Treasury = key.Public()
-	if o.Cluster().EnforcesStake() {
-		o.TreasuryKey = &key
-	}
-	return nil
 }
 
 // queryRemainingStake asks again for lost and leaving validators that seem to have only stake of other accounts. The

@@ -9,6 +9,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
@@ -20,7 +22,7 @@ func (s *Syncer) DiagnoseAdmission(ctx context.Context, in *Input) (found proble
 	if !in.Private || !in.Peers.AwaitsAdmission(s.Now()) {
 		return nil, nil
 	}
-	accounts, err := s.Objects.StoredAccounts(ctx)
+	stored, err := s.Objects.Secret(ctx, desired.TreasuryName(in.Network.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -33,8 +35,8 @@ func (s *Syncer) DiagnoseAdmission(ctx context.Context, in *Input) (found proble
 	if len(ids) > view.MaxNamedPods {
 		request = "list the peer ids in status.validators as guests"
 	}
-	if !accounts.Treasury.IsZero() {
-		request += fmt.Sprintf(", and to send the stake to the treasury %s", accounts.Treasury)
+	if treasury, _ := kube.NamedAccount(stored); !treasury.IsZero() {
+		request += fmt.Sprintf(", and to send the stake to the treasury %s", treasury)
 	}
 
 	found.Add(v1alpha1.ReasonNotAdmitted,

@@ -55,7 +55,7 @@ func (s *Syncer) PlanPayments(ctx context.Context, in *Input, plan Plan) (Paymen
 	if in.Liveness.SkipsBlocks() { // a transaction might expire before they end
 		return Payments{}, nil
 	}
-	if in.Account.NeedsOtherKeys {
+	if !in.Account.KeySuffices(in.TreasuryKey.Public(), chain.LevelPay) {
 		result := Result{Waits: "that waits until the operator's key can pay for the treasury"}
 		return Payments{result: result}, problem.List{in.treasuryKeysChanged()}
 	}
@@ -164,11 +164,17 @@ func bondAdjustments(bonds []policy.Bond) (txs []chain.Tx) {
 	return txs
 }
 
-// treasuryKeysChanged is the problem of a treasury for which the operator cannot sign.
+// treasuryKeysChanged is the problem of a treasury for which the operator cannot sign. It never advises listing the
+// operator's key again, which may have been removed because it was stolen.
 func (in *Input) treasuryKeysChanged() policy.Problem {
+	remedy := "put one of its present keys into that Secret"
+	if in.Account.Keys.Pay > 1 {
+		remedy = "give the operator a key that can, with posnet tx keys --need 1"
+	}
 	return problem.New(v1alpha1.ReasonTreasuryKeysChanged,
-		"the keys of the treasury %s were changed, and the operator's key cannot pay alone: "+
-			"list it again with posnet tx keys --need 1, or set spec.validators.stakePolicy to Report", in.Treasury)
+		"the keys of the treasury %s were changed, and the key in Secret %s cannot pay alone: %s, "+
+			"or set spec.validators.stakePolicy to Report; see docs/lost-keys.md#the-treasury",
+		in.Treasury, desired.TreasuryName(in.Network.Name), remedy)
 }
 
 // treasuryShortfall is the problem of a treasury that cannot pay an amount out of what is left of its budget.
@@ -193,10 +199,20 @@ func (s *Syncer) sendAsTreasury(ctx context.Context, in *Input, txs []chain.Tx) 
 		tx.Fee = view.StakeFee * in.Params.MinFee
 		tx.ValidUntil = validUntil
 
-		raw := chain.SignTx(in.Genesis.Hash(), &tx, in.TreasuryKey.Sign)
+		raw := in.sign(&tx)
 		if err := s.Nodes.Submit(ctx, in.Chain.Host, in.Pods.TokenFor(in.Chain.Host), raw); err != nil {
 			return i, err
 		}
 	}
 	return len(txs), nil
+}
+
+// sign encodes a transaction of the treasury. A key other than that of its address signs as an approval.
+func (in *Input) sign(tx *chain.Tx) []byte {
+	by := chain.Signer{Account: in.Treasury, Key: in.TreasuryKey.Public()}
+	if by.Key == by.Account {
+		return chain.SignTx(in.Genesis.Hash(), tx, in.TreasuryKey.Sign)
+	}
+	approval := chain.Approve(in.Genesis.Hash(), tx.ID(), by, in.TreasuryKey.Sign)
+	return chain.Encode(&chain.SignedTx{Tx: *tx, Approvals: []chain.Approval{approval}})
 }

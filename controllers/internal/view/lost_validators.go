@@ -27,6 +27,9 @@ func (vs *Validators) SuccessorToAdmit() (chain.Address, bool) {
 	if vs.treasuryKey == nil || vs.Params == nil || vs.Params.Staking.Closed == 0 || vs.Params.Authority != vs.treasury {
 		return chain.Address{}, false
 	}
+	if vs.account == nil || !vs.account.KeySuffices(vs.treasuryKey.Public(), chain.LevelAdmin) {
+		return chain.Address{}, false
+	}
 	last := GenesisRecord[LastReplacement](vs.Genesis, desired.LastReplacementAnnotation)
 	lost, underWay := vs.LostAddress(last.Ordinal)
 	successor, _ := vs.Address(last.Ordinal)

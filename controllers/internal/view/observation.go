@@ -74,7 +74,7 @@ type Observation struct {
 	Params         *chain.Params
 	Account        *chainclient.Account // the treasury's account; nil if unknown
 	UnchangedBonds UnchangedBonds       // nil if the account is unknown
-	TreasuryKey    *keys.PrivateKey     // nil if the operator changes no stake
+	TreasuryKey    *keys.PrivateKey     // nil if the operator changes no stake; Account says whether it suffices
 }
 
 // AfterClaims is the observation with the volume claims that a step has left.

@@ -16,6 +16,7 @@ const (
 	// a decision.
 	FeesForPod = 10
 	// StakeFee is how many times the least fee the treasury pays, so that others do not keep it out of a full pool.
+	// It also covers the approval of a replaced key, which doubles the weight of a transaction.
 	StakeFee = 10
 )
 

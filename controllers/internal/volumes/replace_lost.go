@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
+	"github.com/posnet/posnet/node/chain"
 )
 
 // A successor has new keys. If the old machine returns, its process signs as another validator, so no fencing is needed.
@@ -128,6 +129,12 @@ func (in *Input) whyNoSuccessor(v *view.Pod) string {
 	}
 	if in.Params.Staking.Closed != 0 && in.Params.Authority != in.Treasury {
 		return "the chain is closed to new validators, and the treasury is not its authority"
+	}
+	if !in.Account.KeySuffices(in.TreasuryKey.Public(), chain.LevelPay) {
+		return "the operator's key cannot pay alone for the treasury"
+	}
+	if in.Params.Staking.Closed != 0 && !in.Account.KeySuffices(in.TreasuryKey.Public(), chain.LevelAdmin) {
+		return "the chain is closed to new validators, and the operator's key cannot decide alone for the treasury"
 	}
 
 	// The treasury pays for unbonding, for the successor's fees, for its admission and for its bond.
