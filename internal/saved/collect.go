@@ -46,7 +46,7 @@ func newFile(n *Object) (*File, error) {
 
 	f := &File{
 		Kind: fileKind, Version: fileVersion, SavedAt: time.Now().UTC().Truncate(time.Second),
-		Namespace: n.Metadata.Namespace, UID: n.Metadata.UID,
+		Namespace: n.Metadata.Namespace, UID: n.Metadata.UID, Treasury: n.Status.Treasury,
 		Block: n.Status.HighestBlock, Image: n.Status.Image, Network: n.portable(),
 	}
 	if f.GenesisHash.UnmarshalText([]byte(n.Status.GenesisHash)) != nil {

@@ -28,6 +28,8 @@ type File struct {
 	Namespace   string     `json:"namespace"`
 	UID         string     `json:"uid,omitempty"`
 	GenesisHash chain.Hash `json:"genesisHash"`
+	// Treasury is the address of the treasury, which outlives its keys. It is empty if the status had none.
+	Treasury string `json:"treasury,omitempty"`
 	// Block is the highest final block that the operator had recorded. It authenticates a snapshot that has no proof.
 	Block Block `json:"block,omitzero"`
 	// Image and Validators are for people: no restore uses them.

@@ -125,7 +125,8 @@ func (r *restoration) isRegenerated(o *Object) bool {
 	return o.Metadata.Annotations[networkUIDAnnotation] == r.live.Metadata.UID
 }
 
-// holdsAnotherAccount reports whether a differing object has the key of a treasury or faucet. These never change.
+// holdsAnotherAccount reports whether a differing object has the key of a treasury or faucet. Only the owner
+// knows which of two keys is the present one.
 func (r *restoration) holdsAnotherAccount(o *Object) bool {
 	isAccount := o.Ref() == secret(r.name+treasurySuffix) || o.Ref() == secret(r.name+faucetSuffix)
 	return isAccount && o.value(accountKey) != r.file.find(o.Ref()).value(accountKey)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"slices"
 
 	"filippo.io/age"
@@ -24,14 +25,80 @@ const (
 	markType = "posnet-saved-network"
 )
 
-// mark identifies the chain, and among its owners the one with this treasury. It reveals nothing of the key.
-func (f *File) mark() *age.Stanza {
-	treasury := chain.Sum([]byte(markType + f.find(secret(f.Name()+treasurySuffix)).value(accountKey)))
-	return &age.Stanza{Type: markType, Args: []string{f.GenesisHash.String(), treasury.String()[:16]}}
+// mark says whose file it is. Its digests reveal neither the key nor the address.
+type mark struct {
+	genesis string
+	key     string // digest of the treasury's key
+	owner   string // digest of the treasury's address; empty if the file lacks that or the key
+}
+
+func (f *File) mark() mark {
+	digest := func(text string) string { return chain.Sum([]byte(markType + text)).String()[:16] }
+	key := f.find(secret(f.Name() + treasurySuffix)).value(accountKey)
+
+	m := mark{genesis: f.GenesisHash.String(), key: digest(key)}
+	if f.Treasury != "" && key != "" {
+		m.owner = digest(f.Treasury)
+	}
+	return m
+}
+
+func (m mark) stanza() *age.Stanza {
+	args := []string{m.genesis, m.key}
+	if m.owner != "" {
+		args = append(args, m.owner)
+	}
+	return &age.Stanza{Type: markType, Args: args}
+}
+
+// readMark returns the mark of the file at a path, or nil if there is no file. It refuses a file without a mark.
+func readMark(path string) (*mark, error) {
+	if textfile.IsPipe(path) {
+		return nil, fmt.Errorf("%s is not a regular file: choose another --out", path)
+	}
+	sealed, err := textfile.ReadBytes(path, maxFileBytes)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	var found markFinder
+	_, _ = age.Decrypt(bytes.NewReader(sealed), &found) // it always fails, and finds no mark in a file of another kind
+	if len(found.args) < 2 {
+		return nil, fmt.Errorf("%s exists, and is no file of kubectl posnet save: choose another --out", path)
+	}
+	m := &mark{genesis: found.args[0], key: found.args[1]}
+	if len(found.args) > 2 {
+		m.owner = found.args[2]
+	}
+	return m, nil
+}
+
+// SetAsideEarlierKey renames the file at a path if it has another key of the same treasury, so that [File.Write] can
+// follow. A ledger that is restored to before the change needs that key. It returns the new name; empty if it has
+// renamed nothing. A crash leaves the file under one of the two names.
+func (f *File) SetAsideEarlierKey(path string) (string, error) {
+	old, err := readMark(path)
+	if err != nil || old == nil {
+		return "", err
+	}
+	next := f.mark()
+	sameTreasury := old.genesis == next.genesis && next.owner != "" && old.owner == next.owner
+	if !sameTreasury || old.key == next.key {
+		return "", nil
+	}
+
+	kept := path + ".earlier-" + rand.Text()[:8]
+	if err := os.Rename(path, kept); err != nil {
+		return "", fmt.Errorf("keep the file with the treasury's earlier key: %w", err)
+	}
+	return kept, nil
 }
 
 // Write encrypts the file, and stores it so that only its owner can read it. It replaces only an earlier file of the
-// same chain and treasury. A crash leaves the old file or the new one, and perhaps an encrypted temporary file.
+// same chain and treasury's key. A crash leaves the old file or the new one, and perhaps an encrypted temporary file.
 func (f *File) Write(path string, recipients []age.Recipient) error {
 	if err := f.checkReplaces(path); err != nil {
 		return err
@@ -47,27 +114,16 @@ func (f *File) Write(path string, recipients []age.Recipient) error {
 }
 
 func (f *File) checkReplaces(path string) error {
-	if textfile.IsPipe(path) {
-		return fmt.Errorf("%s is not a regular file: choose another --out", path)
-	}
-	old, err := textfile.ReadBytes(path, maxFileBytes)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
+	old, err := readMark(path)
+	if err != nil || old == nil {
 		return err
 	}
 
-	var found markFinder
-	_, _ = age.Decrypt(bytes.NewReader(old), &found) // it always fails, and finds no mark in a file of another kind
-	want := f.mark().Args
-	switch {
-	case len(found.args) != len(want):
-		return fmt.Errorf("%s exists, and is no file of kubectl posnet save: choose another --out", path)
-	case found.args[0] != want[0]:
+	switch next := f.mark(); {
+	case old.genesis != next.genesis:
 		return fmt.Errorf("%s belongs to another chain, whose genesis is %.64s: keep it, and choose another --out",
-			path, found.args[0])
-	case found.args[1] != want[1]:
+			path, old.genesis)
+	case old.key != next.key:
 		return fmt.Errorf("%s belongs to this chain, but the Secret %s is not as it was saved there: "+
 			"keep that file, and choose another --out", path, f.Name()+treasurySuffix)
 	}
@@ -86,7 +142,7 @@ func (f *File) seal(recipients []age.Recipient) ([]byte, error) {
 	}
 
 	recipients = slices.Clone(recipients)
-	recipients[0] = markingRecipient{recipients[0], f.mark()}
+	recipients[0] = markingRecipient{recipients[0], f.mark().stanza()}
 	var sealed bytes.Buffer
 	w, err := age.Encrypt(&sealed, recipients...)
 	if err != nil {

@@ -31,6 +31,9 @@ func (c *Cluster) RestoreSingle(ctx context.Context, f *File, namespace string, 
 			writes = append(writes, o)
 		case existing.hasDataOf(o):
 			c.Note(ref.String() + " is as it was saved")
+		case existing.Immutable:
+			return nil, fmt.Errorf("%s exists with other content and is immutable, so nothing was changed. It may have a newer "+
+				"key. If you are sure that the saved one is right, delete it, and repeat this command", ref)
 		case replace:
 			writes = append(writes, o.replacing(existing))
 		default:

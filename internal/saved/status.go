@@ -13,6 +13,7 @@ type Status struct {
 	Reason             string
 	Conditions         []Condition
 	GenesisHash        string
+	Treasury           string
 	Image              string
 	Height             uint64
 	HighestBlock       Block

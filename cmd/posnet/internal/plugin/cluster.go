@@ -202,6 +202,7 @@ type network struct {
 		ObservedGeneration int64
 		Reason             string
 		GenesisHash        string
+		Treasury           string
 	}
 }
 

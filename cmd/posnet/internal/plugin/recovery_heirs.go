@@ -100,6 +100,11 @@ func (c *cluster) ownValidators(ctx context.Context, n *network, reports []*reco
 
 // treasuryOf returns the address of a network's treasury, without reading its key. A restore may lack that Secret.
 func (c *cluster) treasuryOf(ctx context.Context, n *network) (_ chain.Address, known bool) {
+	if address, err := chain.ParseAddress(n.Status.Treasury); err == nil {
+		return address, true
+	}
+
+	// The status of an older operator lacks it.
 	out, err := c.kubectl(ctx, "get", "secret", n.Metadata.Name+"-treasury", "--output=jsonpath={.data.address}")
 	if err != nil {
 		return chain.Address{}, false

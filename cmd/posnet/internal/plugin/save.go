@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"filippo.io/age"
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -62,12 +63,23 @@ The file has the treasury's key, so it is always encrypted with age, and only fo
 		if path == "" {
 			path = file.Name() + ".age"
 		}
-		if err := file.Write(path, recipients); err != nil {
+		if err := writeSaved(cmd, file, path, recipients); err != nil {
 			return err
 		}
 		return cli.Render(cmd.OutOrStdout(), c.output, c.describeSaved(path, file, notSaved, identityFiles), showSaved)
 	}
 	return cmd
+}
+
+func writeSaved(cmd *cobra.Command, file *saved.File, path string, recipients []age.Recipient) error {
+	kept, err := file.SetAsideEarlierKey(path)
+	if err != nil {
+		return err
+	}
+	if kept != "" {
+		cli.Warn(cmd, "the treasury has another key than at the last save, so the earlier file is kept as "+kept)
+	}
+	return file.Write(path, recipients)
 }
 
 // forSaving returns the namespace for package saved, which reports on standard error.

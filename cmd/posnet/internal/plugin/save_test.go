@@ -137,3 +137,28 @@ func TestSaveRefusesWhatWouldMakeAWrongFile(t *testing.T) {
 	c.network.Status.GenesisHash, c.network.Status.Restore.Rehearsal = companyGenesis, true
 	clitest.Refused(t, c.plugin(), "is a rehearsal", save...)
 }
+
+func TestANewKeyOfTheTreasuryIsSavedAndRestoredAndTheEarlierOneIsKept(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	c.network.Status.Treasury = treasuryAddress().String()
+	c.save()
+	c.addSecret("shop", "web-treasury", "account.pem", "SECRET second")
+	c.objects["shop/secret/web-treasury"].Immutable = true
+	c.refuses("may have a newer key", "restore", c.file, "--identity", c.key, "--only", "web-treasury", "--replace")
+
+	c.network.Status.Treasury = newAddress(9).String()
+	c.refuses("is not as it was saved", "save", "-n", "shop", "--out", c.file, "--identity", c.key)
+	c.network.Status.Treasury = treasuryAddress().String()
+	clitest.Shows(t, c.save(), "the earlier file is kept as "+c.file+".earlier-")
+
+	c.lose().restore() // which saves again
+	c.wantSecret("web-treasury", "account.pem", "SECRET second")
+	kept, err := filepath.Glob(c.file + ".earlier-*")
+	if err != nil || len(kept) != 1 {
+		t.Fatalf("the earlier files are %q, want one: %v", kept, err)
+	}
+	delete(c.objects, "shop/secret/web-treasury")
+	c.must("restore", kept[0], "--identity", c.key, "--only", "web-treasury")
+	c.wantSecret("web-treasury", "account.pem", "SECRET treasury")
+}
