@@ -44,9 +44,6 @@ type terms struct {
 	Control api.Control
 }
 
-// HasLimit reports whether the limit is lower than that of the protocol.
-func (t *terms) HasLimit() bool { return t.Limit < chain.MaxSupply }
-
 // Powers says what the issuer can do to holdings.
 func (t *terms) Powers() string { return assets.Powers(t.Control) }
 

@@ -86,9 +86,9 @@ func showAsset(w io.Writer, answer assetAnswer) {
 
 // showTerms writes what never changes about an asset.
 func showTerms(w io.Writer, terms *api.Issue) {
-	limit := "none"
-	if uint64(terms.Limit) < chain.MaxSupply {
-		limit = chain.FormatAmountFixed(uint64(terms.Limit), uint64(terms.Decimals))
+	limit := chain.FormatAmountFixed(uint64(terms.Limit), uint64(terms.Decimals))
+	if uint64(terms.Limit) == chain.MaxSupply {
+		limit += " (the largest possible)"
 	}
 
 	cli.Row(w, "limit", limit)
