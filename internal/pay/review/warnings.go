@@ -3,6 +3,7 @@ package review
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
@@ -20,6 +21,8 @@ func Warnings(
 		return append(POSWarnings("deal", tx.From, tx.Payments(), reader), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
 	case chain.TxKeys:
 		return keysWarnings(ctx, nodes, tx, reader)
+	case chain.TxIssue:
+		return issueWarnings(ctx, nodes, tx, reader)
 	}
 	return nil, nil
 }
@@ -65,11 +68,10 @@ func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reade
 		warnings = append(warnings, "one lost key would be final: every key is needed to change the keys again. "+remedy)
 	}
 
-	ownKeySuffices := keys.Pay == 1 && keys.Has(tx.To)
-	if account.Stake.Bonded > 0 && !ownKeySuffices {
-		needed := reader.Choose("--need 1 and that key listed", "that key to suffice")
-		warnings = append(warnings, fmt.Sprintf("%s has stake, and its own key alone will not sign for it any more. "+
-			"If it is the treasury of a PoSNetwork, the operator needs %s", tx.To, needed))
+	dropsKey := slices.ContainsFunc(account.CurrentKeys().Keys, func(key chain.Address) bool { return !keys.Has(key) })
+	if account.Stake.Bonded > 0 && (dropsKey || keys.Pay > 1) {
+		warnings = append(warnings, fmt.Sprintf("%s has stake. If it is the treasury of a PoSNetwork, the operator's Secret "+
+			"needs a key that can pay alone after this change: see docs/lost-keys.md#the-treasury", tx.To))
 	}
 	return warnings, nil
 }
