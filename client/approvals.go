@@ -91,7 +91,7 @@ func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration)
 		return nil, err
 	}
 
-	file, err := approval.New(n.genesis, &tx)
+	file, err := approval.New(n.genesis, settlement.WithoutPOS(&tx, uint64(account.Balance), n.validator))
 	if err != nil {
 		return nil, err
 	}

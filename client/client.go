@@ -42,6 +42,9 @@ type Network struct {
 	genesis chain.Hash
 	minFee  uint64 // of the genesis, for nodes that do not report the current one
 
+	// validator is the first of the genesis, which stays registered. A cancellation without POS names it.
+	validator chain.Address
+
 	accounts sync.Map // of chain.Address to *nonces
 	inFlight inFlight
 	survey   *survey
@@ -98,7 +101,7 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 		return nil, err
 	}
 
-	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee}
+	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee, validator: g.Validators[0].Address}
 	n.survey = newSurvey(n.node)
 	n.sharing = newSharing(n.RetryingNode)
 	n.assetNames = newAssetNames(n.RetryingNode)

@@ -101,6 +101,9 @@ func (c *ticketCall) next(ctx context.Context, state ticketState) (*chain.Tx, er
 	if err := c.confirmAssets(ctx, c.net.assetNames); err != nil {
 		return nil, err
 	}
+	if balance := uint64(state.account.Balance); c.cancels && balance == tx.Fee {
+		return settlement.WithoutPOS(&tx, balance, c.net.validator), nil
+	}
 	if !affords(state.account, c.spends(), tx.Fee) {
 		return nil, lackOfFunds(state.account, c.spends(), tx.Fee)
 	}

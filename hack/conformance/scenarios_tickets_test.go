@@ -95,6 +95,17 @@ var ticketScenarios = []scenario{
 		s.expectOnlyTicket(o.name)
 	})},
 
+	{"an account without POS cancels where minFee is 0", allClients, func(s *scene) {
+		s.foundChain(withVersion3, append(dayAhead(), "--min-fee", "0")...)
+		s.payFrom(newKey())
+		o := s.order("order-1")
+
+		s.expect(s.machine().cancelTicket(o.name), cancelled)
+		s.expect(s.machine().cancelTicket(o.name), cancelled)
+		s.expect(s.machine().payByTicket(o), cancelled)
+		s.expectOnlyTicket(o.name)
+	}},
+
 	{"a ticket that is paid first is not cancelled", allClients, onVersion3(func(s *scene) {
 		o := s.order("order-1")
 		s.front.become(s.overtaken(s.ticketTransfer(o), s.honest))

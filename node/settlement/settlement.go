@@ -169,9 +169,9 @@ func Cancellation(tx *chain.Tx, fee uint64) *chain.Tx {
 	}
 }
 
-// IsCancellation reports whether a transaction has the form of a [Cancellation].
+// IsCancellation reports whether a transaction has the form of a [Cancellation], or of one [WithoutPOS].
 func IsCancellation(tx *chain.Tx) bool {
-	return tx.Kind == chain.TxTransfer && tx.To == tx.From && tx.Amount == 1 && len(tx.Memo) == 0
+	return tx.Kind == chain.TxTransfer && tx.To == tx.From && tx.Amount == 1 && len(tx.Memo) == 0 || cancelsWithoutPOS(tx)
 }
 
 // ReplacementFee is the least fee with which a transaction replaces a pending one of this fee.

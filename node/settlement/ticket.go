@@ -77,9 +77,10 @@ func UseOf(o *api.Outcome) *api.UsedBy {
 }
 
 // SamePayments reports whether two transactions of one sender have the same effect, whatever their fees and expiries.
-// The order of a deal's parts does not matter, and a transfer equals a deal with that part alone.
+// The order of a deal's parts does not matter, and a transfer equals a deal with that part alone. Both forms of a
+// cancellation are the same.
 func SamePayments(a, b *chain.Tx) bool {
-	return a.From == b.From && (Equal(a, b) || chain.SamePayments(a, b))
+	return a.From == b.From && (Equal(a, b) || chain.SamePayments(a, b) || IsCancellation(a) && IsCancellation(b))
 }
 
 // TicketCancellation is the transaction that uses up a ticket. The ticket is cancelled only when it is final.
@@ -87,8 +88,10 @@ func TicketCancellation(from chain.Address, ticket, validUntil, fee uint64) *cha
 	return Cancellation(&chain.Tx{From: from, Nonce: ticket, ValidUntil: validUntil}, fee)
 }
 
-// CancelsTicket reports whether a transaction is a transfer to its own sender.
-func CancelsTicket(tx *chain.Tx) bool { return tx.Kind == chain.TxTransfer && tx.To == tx.From }
+// CancelsTicket reports whether a transaction is a transfer to its own sender, or a cancellation [WithoutPOS].
+func CancelsTicket(tx *chain.Tx) bool {
+	return tx.Kind == chain.TxTransfer && tx.To == tx.From || cancelsWithoutPOS(tx)
+}
 
 // CancellationFee is the fee for a cancellation of this weight. pending is the transaction that waits with the ticket,
 // or nil. The fee replaces it in a pool, unless it is a cancellation too.

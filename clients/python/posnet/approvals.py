@@ -11,6 +11,7 @@ from . import keys, reads
 from .agreement import Missing, counts, read_agreement, read_assets, still_missing
 from .approval_file import MAX_APPROVALS, ApprovalFile
 from .assets import read_asset
+from .cancellations import without_pos
 from .deadline import Deadline
 from .deals import Intent, Part
 from .errors import Cancelled, InvalidPayment, Refused
@@ -62,7 +63,10 @@ def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Dead
     fee = order.fee_rate(account.min_fee, ticket.pending) * weight_of(want, min(needed, MAX_APPROVALS))
 
     now = max(parse_time(account.json["blockTime"]).timestamp(), time.time())
-    return ApprovalFile(genesis_hash, replace(want, fee=fee, valid_until=int(1000 * (now + valid_for))), name=name)
+    tx = replace(want, fee=fee, valid_until=int(1000 * (now + valid_for)))
+    if order.cancels and account.balance == fee:
+        tx = without_pos(tx, reads.first_validator(nodes, deadline))
+    return ApprovalFile(genesis_hash, tx, name=name)
 
 
 def parts(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Part]:

@@ -74,7 +74,7 @@ class Intent:
     def fee_rate(self, min_fee: int, pending: Transaction | None) -> int:
         """Returns the fee per weight. A cancellation outbids the payment that waits with its ticket."""
         if self.cancels and pending and not cancels_ticket(pending):
-            return raised_fee(pending.fee, min_fee)
+            return max(1, raised_fee(pending.fee, min_fee))  # a fee of 0 displaces nothing
         return min_fee
 
 

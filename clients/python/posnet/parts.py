@@ -10,6 +10,7 @@ from typing import NamedTuple
 from . import cbor
 from .addresses import parse_address
 from .amounts import MAX_SUPPLY
+from .cancellations import is_ticket_cancellation
 from .memos import MAX_MEMO_BYTES
 from .transactions import NO_ADDRESS, Transaction
 
@@ -52,7 +53,8 @@ def same_payments(a: Transaction, b: Transaction) -> bool:
     def effect(tx: Transaction) -> object:
         return sorted(payments_of(tx)) or (tx.kind, tx.to, tx.amount, tx.memo, tx.payload)
 
-    return a.sender == b.sender and effect(a) == effect(b)
+    both_cancel = is_ticket_cancellation(a) and is_ticket_cancellation(b)
+    return a.sender == b.sender and (both_cancel or effect(a) == effect(b))
 
 
 def share_payment(a: Transaction, b: Transaction) -> bool:

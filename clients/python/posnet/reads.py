@@ -8,7 +8,7 @@ import urllib.parse
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from .addresses import parse_address
+from .addresses import format_address, parse_address
 from .deadline import Deadline
 from .failover import outdates, read, survey
 from .fields import number, text
@@ -28,6 +28,12 @@ def greet(nodes: Nodes, deadline: Deadline) -> str:
     """Waits until a node of the chain answers, and returns the genesis hash."""
     read(nodes, Request("/status", dict, height=lambda status: number(status["height"])), deadline)
     return text(nodes.genesis_hash)
+
+
+def first_validator(nodes: Nodes, deadline: Deadline) -> str:
+    """Reads the first validator of the genesis, which stays registered."""
+    request = Request("/genesis", lambda json: format_address(parse_address(json["validators"][0]["address"])))
+    return read(nodes, request, deadline).value
 
 
 def losses(nodes: Nodes, deadline: Deadline) -> list[Loss]:

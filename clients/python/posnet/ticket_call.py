@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from . import drafts, keys, nonces, reads
+from .cancellations import without_pos
 from .deadline import Deadline
 from .deals import Intent
 from .delays import Delay
@@ -260,8 +261,12 @@ class TicketCall:
 
         for asset in self.order.assets:
             self.sharing.confirm_asset(asset, self.deadline)
+        tx = replace(self.order.want, fee=fee, valid_until=self.valid_until(account.json))
+        if self.order.cancels and account.balance == fee:
+            return without_pos(tx, reads.first_validator(self.nodes, self.deadline))
+
         require_balance(account.balance, self.order.spends() + fee)
-        return replace(self.order.want, fee=fee, valid_until=self.valid_until(account.json))
+        return tx
 
     def _improved(self, held: Held, account: Account, least_fee: int) -> Transaction | None:
         """Returns the held transaction for a new signature, if its fee is too low, or another key's was refused."""

@@ -6,6 +6,7 @@ import hashlib
 from dataclasses import dataclass
 from typing import Any
 
+from .cancellations import cancels_without_pos
 from .errors import Refused
 from .fields import MALFORMED, number, text
 from .parts import check_form
@@ -44,7 +45,7 @@ def ticket_for(genesis_hash: str, name: str) -> int:
 
 
 def cancels_ticket(tx: Transaction) -> bool:
-    return tx.kind == "transfer" and tx.to == tx.sender
+    return (tx.kind == "transfer" and tx.to == tx.sender) or (is_ticket(tx.nonce) and cancels_without_pos(tx))
 
 
 def has_tickets(account: Account) -> bool:

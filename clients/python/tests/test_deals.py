@@ -8,11 +8,12 @@ import posnet
 from posnet import ApprovalFile, Part, Transaction, cbor, keys
 from posnet.approvals import check_expiry
 from posnet.assets import asset_number
+from posnet.cancellations import without_pos
 from posnet.deadline import Deadline
 from posnet.deals import Intent
 from posnet.outcomes import Holder, Outcome, Verdict, judge
 from posnet.parts import same_payments, weight_of
-from posnet.tickets import parse_used_by, ticket_for
+from posnet.tickets import cancels_ticket, parse_used_by, ticket_for
 from posnet.transactions import Signed
 
 from .fixtures import CLIENT, GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS, ScriptedNode, key_of, row
@@ -71,6 +72,16 @@ class Deals(unittest.TestCase):
         for count in (0, 101):
             with self.subTest(count), self.assertRaises(posnet.InvalidPayment):
                 deal(*[WAGE] * count)
+
+    def test_only_an_adjust_that_changes_no_stake_is_a_cancellation(self) -> None:
+        usual = Intent.cancellation("a", SENDER).on_chain(GENESIS).want
+        free = without_pos(usual, OTHER)
+        self.assertTrue(cancels_ticket(free) and same_payments(usual, free))
+        for other in (replace(free, amount=1), replace(free, payload=cbor.encode(0)), replace(free, nonce=1)):
+            self.assertFalse(cancels_ticket(other), other)
+
+    def test_a_cancellation_outbids_a_payment_without_a_fee(self) -> None:
+        self.assertEqual(Intent.cancellation("a", SENDER).fee_rate(0, replace(deal(WAGE), fee=0)), 1)
 
     def test_payments_are_the_same_in_any_order_but_not_in_another_number_or_asset(self) -> None:
         self.assertEqual(deal(WAGE).kind, "transfer")

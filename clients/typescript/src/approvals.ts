@@ -6,6 +6,7 @@ import { accountQuestion } from "./answers.js";
 import type { Approval, MissingApprovals } from "./api.js";
 import { ApprovalFile, compareApprovals, mostApprovals } from "./approval-file.js";
 import { assetQuestion } from "./asset.js";
+import { withoutPos } from "./cancellation.js";
 import { Delay } from "./delay.js";
 import { noTickets, PosnetError } from "./errors.js";
 import * as misplaced from "./misplaced.js";
@@ -83,7 +84,9 @@ export async function propose(
   const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());
   const validUntil = BigInt(Math.min(now + validFor, misplaced.expiryIn(...places)));
   const proposed = visibleCancellation(genesisHash, ticket, stored?.body) ?? ticket.order;
-  return new ApprovalFile(genesisHash, { ...proposed.want, fee, validUntil }, [], proposed.name);
+  const body = { ...proposed.want, fee, validUntil };
+  const hasOnlyFee = order.cancels && account.balance === fee;
+  return new ApprovalFile(genesisHash, hasOnlyFee ? await withoutPos(ask, body) : body, [], proposed.name);
 }
 
 export async function parts(connection: Connection, file: ApprovalFile): Promise<ProposedPart[]> {

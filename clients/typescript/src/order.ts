@@ -99,7 +99,8 @@ export function ticketsOf(genesisHash: string, { want, aliases }: Order): bigint
 /** The fee per weight of an order, while `pending` waits with its ticket. */
 export function feeRate(order: Order, minFee: bigint, pending: Body | undefined): bigint {
   const outbids = order.cancels && pending && !cancelsTicket(pending);
-  return outbids ? raisedFee(pending.fee, minFee) : minFee;
+  if (!outbids) return minFee;
+  return raisedFee(pending.fee, minFee) || 1n; // a fee of 0 displaces nothing
 }
 
 /** An address in small letters. It throws if the text is not an address. */

@@ -3,6 +3,7 @@ import { bytesToHex } from "@noble/hashes/utils.js";
 
 import { parseAddress } from "./address.js";
 import { largest } from "./amount.js";
+import { isTicketCancellation } from "./cancellation.js";
 import * as cbor from "./cbor.js";
 import { addressIn, type Body, equalContents, noAddress } from "./transaction.js";
 
@@ -43,7 +44,7 @@ export function weightOf(tx: Body, approvals: number): bigint {
 /** Whether two transactions of one sender have the same effect. The order of parts does not matter. */
 export function samePayments(a: Body, b: Body): boolean {
   if (a.from !== b.from) return false;
-  if (equalContents(a, b)) return true;
+  if (equalContents(a, b) || (isTicketCancellation(a) && isTicketCancellation(b))) return true;
 
   const ofA = fingerprints(a);
   return ofA.length > 0 && ofA.join() === fingerprints(b).join();

@@ -4,6 +4,7 @@
 import type { Ask } from "./agreement.js";
 import { pos } from "./amount.js";
 import { type Account, accountQuestion } from "./answers.js";
+import { withoutPos } from "./cancellation.js";
 import type { Delay } from "./delay.js";
 import { Delivery } from "./delivery.js";
 import { hasCode, noTickets, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
@@ -266,9 +267,12 @@ export class TicketCall {
     if (held && !held.expired) return this.#improved(held, account, fee);
 
     for (const asset of this.#order.assets) await this.#connection.assets.confirm(asset, this.#ask, this.#deadline);
+    const body = { ...this.#order.want, fee, validUntil: BigInt(validUntil(account)) };
+    if (this.#order.cancels && account.balance === fee) return withoutPos(this.#ask, body);
+
     const lack = this.#lackOfFunds(account, fee);
     if (lack) throw lack;
-    return { ...this.#order.want, fee, validUntil: BigInt(validUntil(account)) };
+    return body;
   }
 
   /** The held transaction for a new signature, if its fee is too low, or if it is refused and is another key's. */

@@ -4,6 +4,7 @@ import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/
 
 import { type Account, expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
+import { cancelsWithoutPos } from "./cancellation.js";
 import type { Request } from "./nodes.js";
 import { paymentsOf } from "./parts.js";
 import { type Body, bodyOf, idOf } from "./transaction.js";
@@ -38,7 +39,7 @@ export function ticketFor(genesisHash: string, name: string): bigint {
 }
 
 export function cancelsTicket(tx: Body): boolean {
-  return tx.kind === "transfer" && tx.to === tx.from;
+  return (tx.kind === "transfer" && tx.to === tx.from) || (isTicket(tx.nonce) && cancelsWithoutPos(tx));
 }
 
 /** Asks for the state of a transaction's ticket. */

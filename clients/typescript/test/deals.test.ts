@@ -9,13 +9,14 @@ import { parseAddress } from "../dist/address.js";
 import { type Ask, readAgreement } from "../dist/agreement.js";
 import { checkExpiry } from "../dist/approvals.js";
 import { assetNumber } from "../dist/asset.js";
+import { withoutPos } from "../dist/cancellation.js";
 import * as cbor from "../dist/cbor.js";
 import { ApprovalFile, formatUnits, Key, parseUnits, type Part } from "../dist/index.js";
-import { dealOrder } from "../dist/order.js";
+import { cancellationOrder, dealOrder, feeRate } from "../dist/order.js";
 import { judge, readOutcome } from "../dist/outcome.js";
 import { samePayments, weightOf } from "../dist/parts.js";
 import { decode, sign, signApproval } from "../dist/signed.js";
-import { readUsedBy, ticketFor } from "../dist/ticket.js";
+import { cancelsTicket, readUsedBy, ticketFor } from "../dist/ticket.js";
 import { type Body, bodyOf, fieldsOf, idOf } from "../dist/transaction.js";
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), "utf8");
@@ -80,6 +81,21 @@ test("an invalid deal is refused before it is signed", () => {
   assert.throws(() => deal({ ...wage, memo: "ü".repeat(21) }), /memo/);
   assert.throws(() => deal({ ...euros, amount: "100" }), /bigint/);
   assert.throws(() => deal({ ...euros, asset: "" }), /is not an asset/);
+});
+
+test("only an adjust that changes no stake is a cancellation", async () => {
+  const { from, to } = deal(wage);
+  const usual = cancellationOrder("00".repeat(32), from, { once: "a" }).want;
+  const free = await withoutPos(async ({ read: parse }) => parse({ validators: [{ address: to }] }), usual);
+  assert.ok(cancelsTicket(free) && samePayments(usual, free));
+  for (const change of [{ amount: 1n }, { payload: cbor.encode(0n) }, { nonce: 1n }]) {
+    assert.ok(!cancelsTicket({ ...free, ...change }));
+  }
+});
+
+test("a cancellation outbids a payment without a fee", () => {
+  const pending = { ...deal(wage), fee: 0n };
+  assert.equal(feeRate(cancellationOrder("00".repeat(32), pending.from, { once: "a" }), 0n, pending), 1n);
 });
 
 test("payments are the same in any order, but not in another number or asset", () => {

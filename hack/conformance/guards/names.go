@@ -29,7 +29,7 @@ var nameGuards = []guard{
 		inCLI("internal/pay/payer/proposal_new.go", `file.Name = t.paymentName`, ``),
 		inGo("client/approvals.go", `file.Name = o.name`, ``),
 		inTypeScript("approvals.ts", `, [], proposed.name)`, `, [])`),
-		inPython("approvals.py", `valid_for))), name=name)`, `valid_for))))`),
+		inPython("approvals.py", `ApprovalFile(genesis_hash, tx, name=name)`, `ApprovalFile(genesis_hash, tx)`),
 	}},
 	{"the aliases of a file's name are read", "the file of a payroll whose name is cancelled pays nothing", []removal{
 		inCLI("internal/pay/payer/proposal_name.go", `carried != "" {`, `false {`),

@@ -36,6 +36,9 @@ type Engine struct {
 	boxErr     error       // why box is nil
 	boxIsNew   bool        // Connect has created the outbox, so no earlier loss concerns it
 
+	// validator is the first of the genesis, which stays registered. A cancellation without POS names it.
+	validator chain.Address
+
 	survey survey
 }
 
@@ -57,6 +60,7 @@ func Connect(ctx context.Context, config Config, subject Subject) (*Engine, erro
 	}
 	e.genesis = g.Hash()
 	e.genesisFee = g.Params.MinFee
+	e.validator = g.Validators[0].Address
 	return e, nil
 }
 

@@ -126,7 +126,7 @@ func (t *ticket) cancellationForFile(ctx context.Context, nonce uint64) (*chain.
 	if err != nil {
 		return nil, err
 	}
-	return tx, t.completeCancellation(tx, weight)
+	return t.completeCancellation(tx, weight)
 }
 
 func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcome) Result {

@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// cancel uses up a ticket by a transfer to its own account, and returns the outcome.
+// cancel uses up a ticket by a transaction that pays no other account, and returns the outcome.
 func (t *ticket) cancel(ctx context.Context) Result {
 	if t.From != t.call.order.Signer.Account {
 		return resultOf(nil, AsRefused(fmt.Errorf("only the sender of a transaction can cancel it, which is %s: "+
@@ -40,7 +40,8 @@ func (t *ticket) signCancellation(ctx context.Context) (*chain.SignedTx, error) 
 	if err := t.call.checkSignerSuffices(ctx, t.sender, tx); err != nil {
 		return nil, err
 	}
-	if err := t.completeCancellation(tx, settlement.WeightFor(tx, t.call.order.Signer.Key)); err != nil {
+	tx, err := t.completeCancellation(tx, settlement.WeightFor(tx, t.call.order.Signer.Key))
+	if err != nil {
 		return nil, err
 	}
 
@@ -51,11 +52,12 @@ func (t *ticket) signCancellation(ctx context.Context) (*chain.SignedTx, error) 
 	return chain.DecodeTx(raw)
 }
 
-// completeCancellation applies the order's expiry, and its fee or else the least that displaces what is pending.
-func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (err error) {
+// completeCancellation applies the order's expiry, and its fee or else the least that displaces what is pending. It
+// returns the form of the cancellation that the sender can afford.
+func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (_ *chain.Tx, err error) {
 	if t.call.order.Expiry.Given {
 		if tx.ValidUntil, err = t.call.order.Expiry.resolveFinite(t.sender); err != nil {
-			return err
+			return nil, err
 		}
 	}
 
@@ -63,13 +65,13 @@ func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (err error) {
 	tx.Fee = least
 	if t.call.order.Fee != "" {
 		if tx.Fee, err = t.call.feeOf(t.sender, weight); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if tx.Fee < least {
-		return fmt.Errorf("--fee: cancelling it takes a fee of at least %s POS", chain.FormatPOS(least))
+		return nil, fmt.Errorf("--fee: cancelling it takes a fee of at least %s POS", chain.FormatPOS(least))
 	}
-	return nil
+	return settlement.WithoutPOS(tx, uint64(t.sender.Balance), t.call.engine.validator), nil
 }
 
 // sendAndReportCancellation returns no error if the ticket is cancelled or, without wait, may still be.

@@ -106,7 +106,7 @@ func (t *ticket) recordRefusal(earlier settlement.State, earlierTx string, refus
 // checkQuorumOfUnsent applies [Terms.KeepsQuorum] to a transaction with a ticket that was signed earlier, and that no
 // node has.
 func (t *ticket) checkQuorumOfUnsent(ctx context.Context, tx *chain.Tx) error {
-	if t.mayBeAccepted || !staking.Affects(tx.Kind) {
+	if t.mayBeAccepted || !staking.Affects(tx.Kind) || settlement.IsCancellation(tx) {
 		return nil
 	}
 	if err := t.call.checkQuorum(ctx, t.sender, tx); err != nil {

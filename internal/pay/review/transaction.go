@@ -31,7 +31,7 @@ type Transaction struct {
 
 // IsCancellation reports whether a transaction does nothing but use up its ticket. One with a memo may be a notarisation.
 func IsCancellation(tx *chain.Tx) bool {
-	return settlement.CancelsTicket(tx) && chain.IsTicket(tx.Nonce) && tx.Amount == 1 && len(tx.Memo) == 0
+	return settlement.IsCancellation(tx) && chain.IsTicket(tx.Nonce)
 }
 
 // Of describes a checked transaction. book may be nil.

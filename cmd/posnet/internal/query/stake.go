@@ -153,7 +153,7 @@ func admission(barred bool, v chain.Address) string {
 // showPayload shows what a transaction changes besides balances.
 func showPayload(w io.Writer, t *api.Tx) {
 	switch {
-	case t.Target != nil:
+	case t.Target != nil && !isCancellation(t):
 		cli.Row(w, "stake with it", cli.POS(*t.Target)+" from then on")
 	case t.Issue != nil:
 		showTerms(w, t.Issue)

@@ -23,6 +23,8 @@ func cancelCommand(s *txFlags) *cobra.Command {
 higher fee. Which of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment
 that was cancelled never pays again. If a recovery has undone the cancellation, this command sends it again.
 
+Where minFee is 0, an account without POS can cancel a name too, unless a node holds the payment: only a fee displaces that.
+
 A payment that a program has sent is named by its ID, which 'posnet query pool' shows. Another payment that has taken the
 nonce meanwhile is not displaced, if the outbox or the node has it.
 
