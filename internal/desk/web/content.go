@@ -84,6 +84,12 @@ func contentOf(d *request.Description, book *addressbook.Book) *content {
 	for _, warning := range d.Warnings {
 		c.Warnings = append(c.Warnings, withNames(book, warning))
 	}
+	if d.NewPayeeNote != "" {
+		c.Warnings = append(c.Warnings, d.NewPayeeNote) // with its addresses: the book may have the wrong one
+	}
+	if d.FeeWarning != "" {
+		c.Warnings = append(c.Warnings, withNames(book, d.FeeWarning))
+	}
 	c.addTotals(d, book)
 	c.addRows(d, book)
 

@@ -9,7 +9,9 @@ import (
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -54,6 +56,7 @@ type listed struct {
 type listPage struct {
 	Lost, Open, Ended     []listed
 	Unreadable, Unchecked int
+	FeeWarnings           []string
 }
 
 func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
@@ -65,7 +68,7 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 
 	book, _ := s.desk.Book()
 	catalog := amounts.NewCatalog(s.desk.Nodes())
-	body := listPage{Unreadable: len(list.Unreadable), Unchecked: list.Unchecked}
+	body := listPage{Unreadable: len(list.Unreadable), Unchecked: list.Unchecked, FeeWarnings: s.feeWarnings(ctx, book)}
 	for _, e := range slices.Concat(list.Lost, list.Open, list.Ended) {
 		totals, err := totalsOf(ctx, catalog, e.Opened.Request())
 		if err != nil {
@@ -89,6 +92,14 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return s.page(r, "Requests", body).write(w, "list")
+}
+
+// feeWarnings has a warning for each account of the desk that is running out of POS. The list can do without them.
+func (s *site) feeWarnings(ctx context.Context, book *addressbook.Book) (warnings []string) {
+	for _, warning := range review.AccountFeeWarnings(ctx, s.desk.Nodes(), s.desk.Accounts(), audience.Form) {
+		warnings = append(warnings, withNames(book, warning))
+	}
+	return warnings
 }
 
 // totalsOf adds up the payments of a request for each asset. Describing it would cost more requests.

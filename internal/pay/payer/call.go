@@ -60,11 +60,11 @@ func (c *call) warn(format string, args ...any) {
 	}
 }
 
-func (c *call) review(ctx context.Context, tx *chain.Tx) error {
+func (c *call) review(ctx context.Context, from *api.Account, tx *chain.Tx) error {
 	if c.order.Review == nil {
 		return nil
 	}
-	return c.order.Review(ctx, tx)
+	return c.order.Review(ctx, from, tx)
 }
 
 func (c *call) checkQuorum(ctx context.Context, from *api.Account, tx *chain.Tx) error {
@@ -103,7 +103,7 @@ func (c *call) completeForOneKey(ctx context.Context, account *api.Account, tx *
 	if tx.ValidUntil, err = expiry(account); err != nil {
 		return err
 	}
-	return c.review(ctx, tx)
+	return c.review(ctx, account, tx)
 }
 
 // fillIn adds what an order takes from the state of the chain, and checks the quorum. inFlight are the payments of the

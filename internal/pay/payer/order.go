@@ -53,8 +53,8 @@ type Terms struct {
 	// this value, such as the path of its file.
 	ProposeAs string
 
-	// Review is called with a transaction before it is signed for the first time. An error stops the call.
-	Review func(ctx context.Context, tx *chain.Tx) error
+	// Review is called with a transaction and its sender before it is signed for the first time. An error stops the call.
+	Review func(ctx context.Context, from *api.Account, tx *chain.Tx) error
 	// KeepsQuorum is called with a change of the validator set before it is sent. An error stops the call.
 	KeepsQuorum func(ctx context.Context, from *api.Account, tx *chain.Tx) error
 	// Warn receives what the caller should know, but does not change the outcome.

@@ -182,7 +182,7 @@ func newProposal(ctx context.Context, t *ticket, file *approval.File, path strin
 	if p.keysChanged, err = isOutdatedKeysChange(ctx, t.call.nodes, &file.Tx); err != nil {
 		return nil, t.classify(err)
 	}
-	if err := t.call.review(ctx, &file.Tx); err != nil {
+	if err := t.call.review(ctx, t.sender, &file.Tx); err != nil {
 		return nil, t.classify(err)
 	}
 	p.warnOfOtherFiles()

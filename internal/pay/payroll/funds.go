@@ -38,6 +38,9 @@ func (p *Run) AllowApprovals(ctx context.Context) error {
 	return nil
 }
 
+// Unsent returns what a successful [Run.Check] has found neither final nor pending.
+func (p *Run) Unsent() Unsent { return p.unsent }
+
 // checkFunds fails unless the account can pay all deals that are not yet sent, with their fees. A pending deal is left
 // out, because the balance may already include it.
 func (p *Run) checkFunds(ctx context.Context) error {
@@ -50,6 +53,7 @@ func (p *Run) checkFunds(ctx context.Context) error {
 		return err
 	}
 
+	p.unsent = Unsent{From: account}
 	needs := map[chain.AssetID]uint64{}
 	for _, deal := range p.deals {
 		if deal.Height > 0 || deal.pending {
@@ -65,6 +69,8 @@ func (p *Run) checkFunds(ctx context.Context) error {
 				return err
 			}
 			needs[chain.POS] = min(needs[chain.POS]+fee, 2*chain.MaxSupply)
+			p.unsent.Fee += fee // it counts only if the balance covers the sum
+			p.unsent.Parts = append(p.unsent.Parts, deal.parts...)
 			return p.checkHoldings(ctx, deal)
 		})
 		if err != nil {

@@ -38,6 +38,14 @@ type Run struct {
 	deals  []*Deal
 	totals []Total
 	paidAt *api.Time // of the last deal that was final before the run
+	unsent Unsent
+}
+
+// Unsent is what a run has yet to sign.
+type Unsent struct {
+	From  *api.Account
+	Fee   uint64 // of all its deals
+	Parts []chain.Part
 }
 
 // Deal is up to [chain.MaxParts] consecutive rows.

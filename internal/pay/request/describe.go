@@ -30,7 +30,11 @@ type Description struct {
 	ValidUntil uint64    `json:"validUntil"`
 	// Warnings are about what was unpaid. A request that has ended has none.
 	Warnings []string `json:"warnings,omitempty"`
-	Payments []Row    `json:"payments"`
+	// FeeWarning and NewPayeeNote are about what was unpaid too, and may be empty. A command writes them to standard error.
+	FeeWarning   string `json:"-"`
+	NewPayeeNote string `json:"-"`
+
+	Payments []Row `json:"payments"`
 	// Transaction is set if the request has one file. Only it describes a kind that makes no payments.
 	Transaction *review.Transaction `json:"transaction,omitempty"`
 
@@ -80,8 +84,7 @@ func (o *Opened) Describe(ctx context.Context, book *addressbook.Book, reader au
 			}
 		}
 		d.Update()
-		d.Warnings, err = d.warnings(ctx, nodes, assets, reader)
-		return err
+		return d.addWarnings(ctx, nodes, assets, reader)
 	})
 	if err != nil {
 		return nil, o.Classify(err)

@@ -17,6 +17,8 @@ type Opened struct {
 	tracker *Tracker
 	request *Request   // with the approvals that count
 	copies  []*Request // all that were merged, with their spare and void approvals
+
+	sender *api.Account // as of the last read of the state
 }
 
 // Request returns the request with the approvals that count.
@@ -95,6 +97,7 @@ func (o *Opened) readOnce(ctx context.Context, cached func(chain.Hash) (Deal, bo
 		t.updateCache(deals[i], losses)
 	}
 	o.Deals = deals
+	o.sender = r.accounts[o.request.Sender()]
 	return o.mergeCopies()
 }
 

@@ -13,13 +13,13 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// warnings lists what the approvers of an open request should know before they sign.
-func (d *Description) warnings(
+// addWarnings sets what the approvers of an open request should know before they sign.
+func (d *Description) addWarnings(
 	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, reader audience.Audience,
-) ([]string, error) {
+) error {
 	o := d.opened
 	if !o.IsOpen() {
-		return nil, nil
+		return nil
 	}
 
 	var unpaid []chain.Part
@@ -32,21 +32,28 @@ func (d *Description) warnings(
 		}
 	}
 
+	reviewer := review.NewReviewer(nodes, assets, reader)
 	var warnings []string
 	var err error
 	if len(o.Deals) == 1 {
-		warnings, err = review.Warnings(ctx, nodes, assets, &o.request.files[0].Tx, reader)
+		warnings, err = reviewer.Warnings(ctx, &o.request.files[0].Tx)
 	} else {
-		warnings, err = runWarnings(ctx, nodes, assets, d.From, unpaid, reader)
+		warnings, err = runWarnings(ctx, reviewer, d.From, unpaid, reader)
 	}
-	return slices.Concat(warnings, FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries), err
+	if err != nil {
+		return err
+	}
+
+	d.Warnings = slices.Concat(warnings, FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries)
+	d.FeeWarning = review.FeeWarning(o.sender, uint64(d.Fee), unpaid, reader)
+	d.NewPayeeNote = reviewer.NewPayeeNote(ctx, unpaid)
+	return nil
 }
 
-// runWarnings applies [review.Warnings] to each asset of a run, not to each deal, which would repeat them 100 times. It
-// reviews the recipients of an asset other than POS in groups, up to the first that has a warning.
+// runWarnings applies [review.Reviewer.Warnings] to each asset of a run, not to each deal, which would repeat them 100
+// times. It reviews the recipients of an asset other than POS in groups, up to the first that has a warning.
 func runWarnings(
-	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, sender chain.Address, parts []chain.Part,
-	reader audience.Audience,
+	ctx context.Context, reviewer *review.Reviewer, sender chain.Address, parts []chain.Part, reader audience.Audience,
 ) ([]string, error) {
 	var ids []chain.AssetID
 	byAsset := map[chain.AssetID][]chain.Part{}
@@ -68,7 +75,7 @@ func runWarnings(
 	for _, id := range ids {
 		for group := range slices.Chunk(byAsset[id], chain.MaxParts) {
 			deal := &chain.Tx{Kind: chain.TxDeal, From: sender, Payload: chain.DealPayload(group)}
-			warnings, err := review.Warnings(ctx, nodes, assets, deal, reader)
+			warnings, err := reviewer.Warnings(ctx, deal)
 			if err != nil {
 				return nil, err
 			}

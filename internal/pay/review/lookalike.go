@@ -5,22 +5,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-const (
-	// lookupLimit is how long a payment waits for the holdings of its parties.
-	lookupLimit = 3 * time.Second
-	// maxHoldings is how many holdings are read for each [api.MaxAccounts] accounts.
-	maxHoldings = 2000
-	// maxListed is how many lookalikes a warning names.
-	maxListed = 3
-)
+// maxListed is how many lookalikes a warning names.
+const maxListed = 3
 
 // confusable maps lower-case characters that are easy to mistake for each other to one of them.
 var confusable = strings.NewReplacer("0", "o", "1", "i", "l", "i", "2", "z", "5", "s", "8", "b", "rn", "m", "vv", "w")
@@ -35,7 +27,7 @@ func outline(asset string) string {
 
 // lookalikeWarnings has a warning for each asset of a deal that looks like one that its recipients or the approvers hold.
 // It also warns if they hold both, since anyone can send them some of an imitation beforehand.
-func lookalikeWarnings(ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx) []string {
+func (r *Reviewer) lookalikeWarnings(ctx context.Context, tx *chain.Tx) []string {
 	ids, parties := partiesByAsset(tx)
 	if len(ids) == 0 {
 		return nil
@@ -45,16 +37,16 @@ func lookalikeWarnings(ctx context.Context, nodes *client.Client, catalog *amoun
 	for _, id := range ids {
 		everyone = addMissing(everyone, parties[id]...)
 	}
-	holdings, complete := readHoldings(ctx, nodes, everyone)
+	complete := r.read(ctx, everyone)
 
 	var warnings []string
 	for _, id := range ids {
-		asset, err := catalog.Numbered(ctx, id) // the command reads it anyway, and the catalog keeps it
+		asset, err := r.catalog.Numbered(ctx, id) // the command reads it anyway, and the catalog keeps it
 		if err != nil {
 			complete = false
 			break
 		}
-		if warning := lookalikeWarning(asset, parties[id], holdings); warning != "" {
+		if warning := lookalikeWarning(asset, parties[id], r.balances); warning != "" {
 			warnings = append(warnings, warning)
 		}
 	}
@@ -92,46 +84,15 @@ func addMissing[T comparable](list []T, values ...T) []T {
 	return list
 }
 
-// readHoldings returns the names of the assets that accounts hold or have minted. For the largest deal it makes three
-// requests, without retries. It leaves most of the remaining time to the payment.
-func readHoldings(
-	ctx context.Context, nodes *client.Client, accounts []chain.Address,
-) (holdings map[chain.Address][]string, complete bool) {
-	limit := lookupLimit
-	if deadline, ok := ctx.Deadline(); ok {
-		limit = min(limit, time.Until(deadline)/5)
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-
-	holdings = map[chain.Address][]string{}
-	complete = true
-	for some := range slices.Chunk(accounts, api.MaxAccounts) {
-		query := api.BalanceQuery{Accounts: some, Assets: []string{api.AllAssets}, Limit: maxHoldings}
-		page, err := TryBalances(ctx, nodes, query)
-		if err != nil {
-			return holdings, false
-		}
-
-		complete = complete && page.Next == ""
-		for _, b := range page.Balances {
-			if b.Amount != 0 {
-				holdings[b.Account] = append(holdings[b.Account], b.Asset)
-			}
-		}
-	}
-	return holdings, complete
-}
-
 // lookalikeWarning is "" if none of the parties holds a lookalike of the asset.
-func lookalikeWarning(asset amounts.Asset, parties []chain.Address, holdings map[chain.Address][]string) string {
+func lookalikeWarning(asset amounts.Asset, parties []chain.Address, balances map[chain.Address][]api.Balance) string {
 	var holders []chain.Address
 	var lookalikes []string
 	for _, party := range parties {
-		for _, held := range holdings[party] {
-			if looksLike(asset.Name, held) {
+		for _, held := range balances[party] {
+			if held.Amount != 0 && looksLike(asset.Name, held.Asset) {
 				holders = addMissing(holders, party)
-				lookalikes = addMissing(lookalikes, held)
+				lookalikes = addMissing(lookalikes, held.Asset)
 			}
 		}
 	}

@@ -5,24 +5,20 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // Warnings lists what the signers of a checked transaction should know before they sign.
-func Warnings(
-	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx, reader audience.Audience,
-) ([]string, error) {
+func (r *Reviewer) Warnings(ctx context.Context, tx *chain.Tx) ([]string, error) {
 	switch tx.Kind {
 	case chain.TxDeal:
-		return append(POSWarnings("deal", tx.From, tx.Payments(), reader), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
+		return append(POSWarnings("deal", tx.From, tx.Payments(), r.reader), r.lookalikeWarnings(ctx, tx)...), nil
 	case chain.TxKeys:
-		return keysWarnings(ctx, nodes, tx, reader)
+		return keysWarnings(ctx, r.nodes, tx, r.reader)
 	case chain.TxIssue:
-		return issueWarnings(ctx, nodes, tx, reader)
+		return issueWarnings(ctx, r.nodes, tx, r.reader)
 	}
 	return nil, nil
 }
@@ -74,11 +70,4 @@ func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reade
 			"needs a key that can pay alone after this change: see docs/lost-keys.md#the-treasury", tx.To))
 	}
 	return warnings, nil
-}
-
-// TryBalances reads balances for a warning that a payment can do without. It asks each node once, and reports no retry.
-func TryBalances(ctx context.Context, nodes *client.Client, query api.BalanceQuery) (*api.BalancePage, error) {
-	once := nodes.TryingOnce()
-	once.Retrying = nil
-	return once.Balances(ctx, query)
 }

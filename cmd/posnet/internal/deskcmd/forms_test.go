@@ -273,3 +273,21 @@ func TestAnUploadedApprovalThatIsNotKeptIsNamed(t *testing.T) {
 	o.must(err)
 	o.shows(o.upload("/import", "", string(copied.Marshal())), http.StatusOK, "was not kept", o.Stranger.Address.String())
 }
+
+func TestThePagesWarnOfANewPayeeAndOfFewFees(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const lowFees = "which covers the fee of"
+	stray := supplier(1).String()
+
+	page := o.post("/pay", o.payment("invoice-17", stray, "5"))
+	o.shows(page, http.StatusOK, "the chain has never seen the payee "+stray)
+	if strings.Contains(page.text+o.get(token, "/").text, lowFees) {
+		t.Error("an account with over 100 POS is warned")
+	}
+
+	spend := httpapitest.Deal(o.Acme.Gives(o.Bank, 109*chain.UnitsPerPOS, chain.POS, ""))
+	o.solo.Commit(o.solo.Approve(spend, o.Alice.For(o.Acme), o.Bob.For(o.Acme)))
+	o.shows(o.get(token, "/"), http.StatusOK, lowFees)
+	o.shows(o.get(token, page.Request.URL.Path), http.StatusOK, lowFees)
+}

@@ -105,6 +105,9 @@ func subjectOf(v *cosign.RequestView) string {
 	if unknown := len(v.UnknownPayees); unknown > 0 {
 		facts = append(facts, cli.Plural(unknown, "unknown payee"))
 	}
+	if v.NewPayeeNote != "" {
+		facts = append(facts, "a note on new payees")
+	}
 	if len(v.Warnings) > 0 {
 		facts = append(facts, cli.Plural(len(v.Warnings), "warning"))
 	}

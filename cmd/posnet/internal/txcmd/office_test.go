@@ -34,9 +34,9 @@ type office struct {
 	interrupt atomic.Pointer[context.CancelFunc]
 }
 
-func newOffice(t *testing.T) *office {
+func newOffice(t *testing.T, changes ...func(*chain.Genesis)) *office {
 	t.Helper()
-	o := &office{t: t, solo: httpapitest.New(t), dir: t.TempDir()}
+	o := &office{t: t, solo: httpapitest.New(t, changes...), dir: t.TempDir()}
 	o.Market = o.solo.Trade()
 	for name, party := range map[string]httpapitest.Party{
 		"bank": o.Bank, "acme": o.Acme, "mill": o.Mill, "worker": o.Worker, "alice": o.Alice, "bob": o.Bob, "carol": o.Carol,

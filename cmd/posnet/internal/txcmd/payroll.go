@@ -73,6 +73,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		if !file.dryRun {
 			run.Record()
 		}
+		out.warnBeforeRun(run)
 
 		switch unpaid := run.Unpaid(); {
 		case file.dryRun || len(unpaid) == 0:

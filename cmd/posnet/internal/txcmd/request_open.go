@@ -48,6 +48,8 @@ func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
 	if err != nil {
 		return nil, err
 	}
+	cli.Warn(s.cmd, description.FeeWarning)
+	s.note(description.NewPayeeNote)
 
 	r := &openRequest{Opened: opened, session: s, place: place, description: description}
 	s.signsRun = r.view().IsRun() || len(opened.Deals) > 1

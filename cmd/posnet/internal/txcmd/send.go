@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
@@ -30,6 +29,8 @@ type request struct {
 	fill func(ctx context.Context, s *session, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error
 	// changesSet is set if the transaction can change the validator set, and so must keep the quorum.
 	changesSet bool
+	// fundsNewAddress is set if the payee is usually new, which then needs no note.
+	fundsNewAddress bool
 	// advice is shown below the table after a success; nil: there is none.
 	advice func(ctx context.Context, s *session, from chain.Address) string
 }
@@ -61,6 +62,9 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 			return err
 		}
 
+		if !s.wait {
+			order.Review = out.warnBeforeLeavingPending
+		}
 		out.sweep(ctx, order)
 		result := out.engine.Pay(ctx, order)
 		lacksFunds := client.Code(result.Err) == string(chain.RefusedBalance)
@@ -102,6 +106,7 @@ func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
 func (r *request) addTo(order *payer.Order, s *session) {
 	order.Summary = r.summary
 	order.ChangesSet = r.changesSet
+	s.expectsNewPayees = r.fundsNewAddress
 	if r.prepare != nil {
 		order.Prepare = func(ctx context.Context, tx *chain.Tx) error { return r.prepare(ctx, s, tx) }
 	}
@@ -121,7 +126,7 @@ func (s *session) sweep(ctx context.Context, next payer.Order) {
 
 // notePayer says whose account pays, for when the key may have been meant to sign for another.
 func (s *session) notePayer(own chain.Address) {
-	_ = cli.Printf(s.cmd.ErrOrStderr(), "posnet: note: the paying account is the key's own, %s; --for names another", own)
+	s.note(fmt.Sprintf("the paying account is the key's own, %s; --for names another", own))
 }
 
 // advise has a time limit of its own, since the transaction may have used up that of the command.

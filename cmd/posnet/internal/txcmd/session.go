@@ -29,6 +29,12 @@ type session struct {
 	book   *addressbook.Book // may be nil
 	stdout io.Writer         // of the command, as it was given
 
+	reviewer *review.Reviewer
+	// reviewsAsRun is set when the command warns of fees and new payees for a whole run, and so not for each deal.
+	reviewsAsRun bool
+	// expectsNewPayees is set by a command whose purpose is to fund new addresses.
+	expectsNewPayees bool
+
 	// signsRun is set when the command has opened a request with several deals. The deals that a signer command signs
 	// are then announced in one line each, instead of a table.
 	signsRun bool
@@ -51,6 +57,7 @@ func connect(
 	defer done()
 
 	s := &session{cmd: cmd, remote: remote, client: nodes, assets: amounts.NewCatalog(nodes), book: book, stdout: cmd.OutOrStdout()}
+	s.reviewer = review.NewReviewer(nodes, s.assets, audience.Terminal)
 	s.ignoreOutputErrors()
 	config := payer.Config{
 		Nodes: nodes, Outbox: box, Timeout: remote.Timeout, LastChain: remote.Recall().Genesis, Reached: remote.Remember,
@@ -105,12 +112,3 @@ func (s *session) stepContext() (context.Context, context.CancelFunc) {
 }
 
 func (s *session) warn(format string, args ...any) { cli.Warn(s.cmd, fmt.Sprintf(format, args...)) }
-
-// warnBeforeSigning prints the warnings about a transaction that is about to be signed.
-func (s *session) warnBeforeSigning(ctx context.Context, tx *chain.Tx) error {
-	warnings, err := review.Warnings(ctx, s.client, s.assets, tx, audience.Terminal)
-	for _, warning := range warnings {
-		cli.Warn(s.cmd, warning)
-	}
-	return err
-}

@@ -99,7 +99,7 @@ where its faucet key is; a PoSNetwork NAME with spec.faucet keeps it in the Secr
 					return fmt.Errorf("POSNET_FAUCET_KEY: %w", err)
 				}
 			}
-			return s.payment(request{tx: chain.Tx{Kind: chain.TxTransfer}})(cmd, args)
+			return s.payment(request{tx: chain.Tx{Kind: chain.TxTransfer}, fundsNewAddress: true})(cmd, args)
 		},
 	}
 }

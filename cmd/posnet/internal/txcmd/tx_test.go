@@ -33,6 +33,12 @@ func paidTo(t *testing.T, solo *httpapitest.Solo) uint64 {
 	return uint64(a.Balance) / 1_000_000
 }
 
+// beforeNote is the output of a command without the note on a new payee, which follows it on standard error.
+func beforeNote(out string) []byte {
+	answer, _, _ := strings.Cut(out, newPayee)
+	return []byte(answer)
+}
+
 // exits checks the exit code of a command. One whose payment stays unknown asks until its time is over.
 func exits(t *testing.T, code int, args ...string) string {
 	t.Helper()
@@ -342,7 +348,7 @@ func TestTransactionIsSentAndFollowed(t *testing.T) {
 	solo, url, faucet := clitest.Served(t)
 	var out cli.Sent
 	text := clitest.Must(t, commands.New(), "tx", "transfer", solo.Spare.String(), "1.5", "--key-file", faucet, "--memo", "hello", "--node", url, "-o", "json")
-	if err := json.Unmarshal([]byte(text), &out); err != nil {
+	if err := json.Unmarshal(beforeNote(text), &out); err != nil {
 		t.Fatalf("%v: %s", err, text)
 	}
 	if out.Nonce != 1 || out.Fee != 1000 || out.Status != "pending" {
@@ -364,7 +370,7 @@ func TestATransactionThatWaitsForOthersNamesThem(t *testing.T) {
 	solo, url, faucet := clitest.Served(t)
 	var out cli.Sent
 	text := clitest.Must(t, commands.New(), "tx", "transfer", solo.Spare.String(), "1", "--key-file", faucet, "--nonce", "3", "--node", url, "-o", "json")
-	if err := json.Unmarshal([]byte(text), &out); err != nil || len(out.MissingNonces) != 2 {
+	if err := json.Unmarshal(beforeNote(text), &out); err != nil || len(out.MissingNonces) != 2 {
 		t.Fatalf("%v: %s", err, text)
 	}
 	const why = "missing, with nonce 1, 2"

@@ -1,0 +1,67 @@
+package txcmd
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payroll"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// warnBeforeSigning prints the warnings about a transaction that is about to be signed.
+func (s *session) warnBeforeSigning(ctx context.Context, from *api.Account, tx *chain.Tx) error {
+	warnings, err := s.reviewer.Warnings(ctx, tx)
+	for _, warning := range warnings {
+		cli.Warn(s.cmd, warning)
+	}
+	if err != nil || s.reviewsAsRun {
+		return err
+	}
+
+	if shouldKeepFees(tx) {
+		cli.Warn(s.cmd, review.FeeWarning(from, tx.Fee, tx.Payments(), audience.Terminal))
+	}
+	if !s.expectsNewPayees {
+		s.note(s.reviewer.NewPayeeNote(ctx, tx.Payments()))
+	}
+	return nil
+}
+
+// shouldKeepFees reports whether the sender of a transaction is expected to keep POS for many more. That excludes the
+// kinds of validators, whose accounts have few fees by design, and 'transfer all', which has no amount yet.
+func shouldKeepFees(tx *chain.Tx) bool {
+	return tx.Kind.Version() >= chain.Version3 || tx.Kind == chain.TxTransfer && tx.Amount > 0
+}
+
+// warnBeforeRun prints the warnings about all that a checked run has yet to pay, before its first deal is signed.
+func (s *session) warnBeforeRun(run *payroll.Run) {
+	s.reviewsAsRun = true
+	unsent := run.Unsent()
+	if len(unsent.Parts) == 0 {
+		return
+	}
+
+	ctx, cancel := s.stepContext()
+	defer cancel()
+	cli.Warn(s.cmd, review.FeeWarning(unsent.From, unsent.Fee, unsent.Parts, audience.Terminal))
+	s.note(s.reviewer.NewPayeeNote(ctx, unsent.Parts))
+}
+
+// warnBeforeLeavingPending is [session.warnBeforeSigning] without --wait. A node replaces a pending payment only for a
+// higher fee, which an account without POS cannot pay.
+func (s *session) warnBeforeLeavingPending(ctx context.Context, from *api.Account, tx *chain.Tx) error {
+	if tx.Fee == 0 && from.Balance == 0 && tx.Kind == chain.TxDeal {
+		s.warn("the account %s has no POS, so it cannot cancel this payment once a node holds it: that takes a fee", from.Address)
+	}
+	return s.warnBeforeSigning(ctx, from, tx)
+}
+
+// note prints a text on standard error, unless it is empty.
+func (s *session) note(text string) {
+	if text != "" {
+		_ = cli.Printf(s.cmd.ErrOrStderr(), "posnet: note: %s", text)
+	}
+}
