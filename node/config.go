@@ -98,6 +98,8 @@ type Config struct {
 	// AccountNamesFile has lines of "ADDRESS NAME", which the explorer shows. The node reads it again when it changes.
 	// Empty: none.
 	AccountNamesFile string
+	// WatchedAccounts are the addresses whose POS the metrics show, at most 100.
+	WatchedAccounts []string
 	// FaucetKeyFile is the key of an account whose POS the explorer gives away to every visitor, 10 at a time, in a test network. Empty:
 	// none.
 	FaucetKeyFile string
@@ -222,6 +224,9 @@ func (c *Config) Check() error {
 	}
 	if _, err := parseGuests(c.Guests); err != nil {
 		return fmt.Errorf("--guests: %w", err)
+	}
+	if _, err := parseWatched(c.WatchedAccounts); err != nil {
+		return fmt.Errorf("--watched-accounts: %w", err)
 	}
 	if err := gossip.CheckOwner(c.Owner); err != nil {
 		return fmt.Errorf("--owner %w", err)

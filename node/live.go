@@ -44,6 +44,7 @@ type liveSettings struct {
 	register   atomic.Bool                       // register the account as a validator
 	peers      atomic.Pointer[[]string]          // seeds, in addition to those of the flag
 	guests     atomic.Pointer[[]chain.PublicKey] // those of the flag and of the file
+	watched    atomic.Pointer[[]chain.Address]   // the accounts with metrics: those of the flag and of the file
 	announce   atomic.Pointer[string]            // host:port, or empty
 	owner      atomic.Pointer[string]            // or empty
 	apiTokens  httpapi.Tokens                    // of [APISettings.TokenFile], and of the clients
@@ -79,6 +80,10 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	if err != nil {
 		return nil, err
 	}
+	watched, err := parseWatched(cfg.WatchedAccounts)
+	if err != nil {
+		return nil, err
+	}
 	plainHTTP, err := cfg.API.plainHTTP()
 	if err != nil {
 		return nil, err
@@ -95,6 +100,7 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	l.register.Store(cfg.Register)
 	l.peers.Store(new([]string))
 	l.guests.Store(&guests)
+	l.watched.Store(&watched)
 	l.announce.Store(new(cfg.Announce))
 	l.owner.Store(new(cfg.Owner))
 
@@ -155,6 +161,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 		newLiveFile("register", l.register.Load, l.register.Store, strconv.ParseBool),
 		newLiveFile("peers", l.peers.Load, l.peers.Store, parsePeers),
 		l.guestsFile(cfg.Guests),
+		l.watchedFile(cfg.WatchedAccounts),
 		l.clientsFile(),
 		l.accountNames.liveDirFile(),
 		newLiveFile("announce", l.announce.Load, l.announce.Store, func(value string) (*string, error) {

@@ -240,6 +240,8 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Owners:        c.reader.Owners,
 		Peers:         c.net.Peers,
 		Privacy:       c.reader.Privacy,
+		Watched:       func() []chain.Address { return *p.live.watched.Load() },
+		Account:       c.reader.Account,
 	})
 }
 

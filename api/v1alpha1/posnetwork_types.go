@@ -185,6 +185,12 @@ type PoSNetworkSpec struct {
 	// +listMapKey=address
 	AccountNames []AccountName `json:"accountNames,omitempty"`
 
+	// watchedAccounts are the accounts whose POS the nodes report as metrics, so that an alert fires before they cannot pay
+	// fees. Running nodes apply a change within two minutes, without a restart. They log and ignore an address with a typing error.
+	// +kubebuilder:validation:MaxItems=100
+	// +listType=set
+	WatchedAccounts []AccountAddress `json:"watchedAccounts,omitempty"`
+
 	// networkPolicy limits access to the pods, where the cluster's network enforces it.
 	// +kubebuilder:default={}
 	NetworkPolicy NetworkPolicySpec `json:"networkPolicy,omitempty"`

@@ -959,6 +959,11 @@ func (in *PoSNetworkSpec) DeepCopyInto(out *PoSNetworkSpec) {
 		*out = make([]AccountName, len(*in))
 		copy(*out, *in)
 	}
+	if in.WatchedAccounts != nil {
+		in, out := &in.WatchedAccounts, &out.WatchedAccounts
+		*out = make([]AccountAddress, len(*in))
+		copy(*out, *in)
+	}
 	in.NetworkPolicy.DeepCopyInto(&out.NetworkPolicy)
 	in.Telemetry.DeepCopyInto(&out.Telemetry)
 	if in.Metadata != nil {

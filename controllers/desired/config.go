@@ -220,6 +220,8 @@ const (
 	GuestsKey = "guests"
 	// AccountNamesKey has lines of "ADDRESS NAME" from spec.accountNames. Omitted if there are none.
 	AccountNamesKey = "account-names"
+	// WatchedAccountsKey has the lines of spec.watchedAccounts. Omitted if there are none.
+	WatchedAccountsKey = "watched-accounts"
 )
 
 // LiveConfig is the ConfigMap with the settings that change while nodes run.
@@ -240,6 +242,7 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 		GuestsKey:          strings.Join(Guests(in), "\n"),
 		ResumeAboveKey:     heightsByOrdinal(in.ResumeAbove),
 		AccountNamesKey:    namesByAddress(n.Spec.AccountNames),
+		WatchedAccountsKey: addressLines(n.Spec.WatchedAccounts),
 	}
 	if in.TrustedBlock != (TrustedBlock{}) {
 		data[TrustedBlockKey] = in.TrustedBlock.String()
@@ -282,6 +285,14 @@ func namesByAddress(names []v1alpha1.AccountName) string {
 	var lines []string
 	for _, account := range names {
 		lines = append(lines, fmt.Sprintf("%s %s", account.Address, account.Name))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func addressLines(addresses []v1alpha1.AccountAddress) string {
+	var lines []string
+	for _, address := range addresses {
+		lines = append(lines, string(address))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -17,6 +17,7 @@ import (
 // datadogMetrics is the allow-list of the openmetrics check, without the "posnet_" prefix and the "_total" of counters. Each name
 // costs custom metrics, so it has only what the dashboard and monitors in config/monitoring/datadog use, which their tests check.
 var datadogMetrics = []string{
+	"account_fees_left",
 	"backup_overrun_blocks",
 	"block_due",
 	"blocks_forged",

@@ -31,6 +31,8 @@ func TestLiveSettingsAreWhatNodesRead(t *testing.T) {
 			map[string]string{"log-level": "debug", "disk-size": "10737418240", "keep-blocks": "50000", "archives": "2"}},
 		"accounts have names": {`{accountNames: [{address: pos1a, name: "Shop #2"}, {address: pos1b, name: Müller}]}`, func(*desired.Input) {},
 			map[string]string{"log-level": "info", "disk-size": "10737418240", "account-names": "pos1a Shop #2\npos1b Müller"}},
+		"accounts are watched": {`{watchedAccounts: [pos1a, pos1b]}`, func(*desired.Input) {},
+			map[string]string{"log-level": "info", "disk-size": "10737418240", "watched-accounts": "pos1a\npos1b"}},
 		"volumes have grown, and a pod joins": {`{}`, func(in *desired.Input) {
 			in.VolumeSize, in.TrustedBlock = 15<<30, desired.TrustedBlock{Height: 1234567, Hash: block}
 		}, map[string]string{"log-level": "info", "disk-size": "16106127360", "trusted-block": "1234567 " + hash}},
@@ -70,7 +72,7 @@ func TestNamesOfAccountsRestartNoPod(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	named, err := desired.StatefulSet(input(network(t, "demo", `{accountNames: [{address: pos1a, name: Shop}]}`)))
+	named, err := desired.StatefulSet(input(network(t, "demo", `{accountNames: [{address: pos1a, name: Shop}], watchedAccounts: [pos1a]}`)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,6 +3,7 @@
 package measure
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"sync/atomic"
@@ -37,6 +38,10 @@ type Config struct {
 	Owners  func() []api.Owner
 	Peers   func() []gossip.Peer
 	Privacy func() *api.Privacy // returns nil if the node is not private
+
+	// Each scrape also reads the accounts that Watched returns.
+	Watched func() []chain.Address
+	Account func(ctx context.Context, address chain.Address, proof bool) (*api.Account, error)
 }
 
 // Recorder updates the metrics of a node. Only the event loop may call its methods, except for SignedBlocks.

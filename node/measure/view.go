@@ -1,6 +1,8 @@
 package measure
 
 import (
+	"context"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/staking"
@@ -81,7 +83,7 @@ func (r *Recorder) recordPool() {
 	m.Bytes.Set(float64(pool.Bytes))
 }
 
-// sample reads the owners and the peers, on the goroutine of a scrape.
+// sample reads the owners, the peers and the watched accounts, on the goroutine of a scrape.
 func (r *Recorder) sample() (s telemetry.Sample) {
 	for _, o := range r.cfg.Owners() {
 		s.Owners = append(s.Owners, telemetry.OwnerStake{
@@ -103,7 +105,21 @@ func (r *Recorder) sample() (s telemetry.Sample) {
 			NotPrivate: p.NotPrivate,
 		}
 	}
+	s.Accounts = r.watchedAccounts()
 	return s
+}
+
+// watchedAccounts leaves out an account that cannot be read, as while the node shuts down.
+func (r *Recorder) watchedAccounts() (accounts []telemetry.WatchedAccount) {
+	for _, address := range r.cfg.Watched() {
+		account, err := r.cfg.Account(context.Background(), address, false)
+		if err == nil {
+			accounts = append(accounts, telemetry.WatchedAccount{
+				Address: address.String(), Balance: uint64(account.Balance), MinFee: uint64(*account.MinFee),
+			})
+		}
+	}
+	return accounts
 }
 
 func boolean(b bool) float64 {

@@ -13,6 +13,13 @@ type Sample struct {
 	Owners       []OwnerStake // at most one for each validator of the set
 	RelayedPeers int
 	Admissions   *Admissions // nil if the node is not private
+	Accounts     []WatchedAccount
+}
+
+// WatchedAccount is an account that the node's owner has named. Amounts are in base units of POS.
+type WatchedAccount struct {
+	Address         string
+	Balance, MinFee uint64
 }
 
 // Admissions counts the connected peers of a private node.
@@ -41,6 +48,12 @@ var (
 		[]string{"admission"}, nil)
 	openPeers = prometheus.NewDesc("posnet_peers_not_private",
 		"Connected members and guests that serve the chain to any peer. Absent if the node is not private.", nil, nil)
+	accountBalance = prometheus.NewDesc("posnet_account_balance",
+		"POS of each watched account, in base units.", []string{"address"}, nil)
+	accountFees = prometheus.NewDesc("posnet_account_fees_left",
+		"How many times each watched account can still pay minFee; a payment of an asset takes 2 or more. "+
+			"Absent if minFee is 0.",
+		[]string{"address"}, nil)
 )
 
 // sampler is a [prometheus.Collector] of samples.
@@ -55,6 +68,8 @@ func (s *sampler) Describe(out chan<- *prometheus.Desc) {
 	out <- relayedPeers
 	out <- admittedPeers
 	out <- openPeers
+	out <- accountBalance
+	out <- accountFees
 }
 
 func (s *sampler) Collect(out chan<- prometheus.Metric) {
@@ -67,6 +82,13 @@ func (s *sampler) Collect(out chan<- prometheus.Metric) {
 		name := cmp.Or(o.Name, "no_owner") // a claimed name has no underscore
 		out <- prometheus.MustNewConstMetric(ownerStake, prometheus.GaugeValue, float64(o.Total), name)
 		out <- prometheus.MustNewConstMetric(ownerOnline, prometheus.GaugeValue, float64(o.Online), name)
+	}
+
+	for _, a := range now.Accounts {
+		out <- prometheus.MustNewConstMetric(accountBalance, prometheus.GaugeValue, float64(a.Balance), a.Address)
+		if a.MinFee > 0 {
+			out <- prometheus.MustNewConstMetric(accountFees, prometheus.GaugeValue, float64(a.Balance/a.MinFee), a.Address)
+		}
 	}
 
 	if a := now.Admissions; a != nil {

@@ -18,7 +18,10 @@ func touch(m *telemetry.Metrics) {
 	m.Peers.Message("vote", "in", 120)
 	m.Peers.Dropped("vote", "out")
 	m.SampleFrom(func() telemetry.Sample {
-		return telemetry.Sample{Owners: []telemetry.OwnerStake{{Name: "acme"}}, Admissions: &telemetry.Admissions{}}
+		return telemetry.Sample{
+			Owners: []telemetry.OwnerStake{{Name: "acme"}}, Admissions: &telemetry.Admissions{},
+			Accounts: []telemetry.WatchedAccount{{Address: "pos1", MinFee: 1}},
+		}
 	})
 	m.HTTP.Request("GET", "/api/v1/status", 200, time.Millisecond)
 	m.WatchCertificate(time.Now)
@@ -93,6 +96,17 @@ func TestTheSeriesOfAnOwnerEndWhenItIsGone(t *testing.T) {
 		if got := series(t, m) - before; got != 2*len(owners) {
 			t.Errorf("%d series for the owners %v", got, owners)
 		}
+	}
+}
+
+func TestAWatchedAccountShowsItsFeesUnlessThereAreNone(t *testing.T) {
+	t.Parallel()
+	m := telemetry.NewMetrics()
+	accounts := []telemetry.WatchedAccount{{Address: "a", Balance: 2500, MinFee: 1000}, {Address: "b"}}
+	m.SampleFrom(func() telemetry.Sample { return telemetry.Sample{Accounts: accounts} })
+
+	if n, err := testutil.GatherAndCount(m.Registry, "posnet_account_balance", "posnet_account_fees_left"); n != 3 {
+		t.Errorf("got %d series and %v, want two balances, and the fees of the first account", n, err)
 	}
 }
 

@@ -2429,6 +2429,19 @@ spec:
                     - Report
                     type: string
                 type: object
+              watchedAccounts:
+                description: |-
+                  watchedAccounts are the accounts whose POS the nodes report as metrics, so that an alert fires before they cannot pay
+                  fees. Running nodes apply a change within two minutes, without a restart. They log and ignore an address with a typing error.
+                items:
+                  description: AccountAddress is an account's address in its bech32m
+                    form, "pos1" and 58 characters.
+                  maxLength: 62
+                  pattern: ^pos1[02-9ac-hj-np-z]{58}$
+                  type: string
+                maxItems: 100
+                type: array
+                x-kubernetes-list-type: set
               webhooks:
                 description: |-
                   webhooks post each entry to an application: see docs/webhooks.md. A change restarts no validator. Removing one keeps the

@@ -573,6 +573,40 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetPeerNotPrivate",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
 
+- name: a watched account is refilled in time
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-operator",namespace="posnet-system",pod="operator-0"}', values: '1x30'}
+  - {series: 'posnet_account_fees_left{job="posnet-node",namespace="shop",network="web",pod="web-0",address="pos1a"}', values: '1999x10 9000x19'}
+  promql_expr_test:
+  - eval_time: 20m
+    expr: count_over_time(ALERTS{alertstate="firing"}[20m])
+    exp_samples: []
+
+- name: one watched account has few fees left, and another has enough
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-operator",namespace="posnet-system",pod="operator-0"}', values: '1x30'}
+  - {series: 'posnet_account_fees_left{job="posnet-node",namespace="shop",network="web",pod="web-0",address="pos1a"}', values: '1999x30'}
+  - {series: 'posnet_account_fees_left{job="posnet-node",namespace="shop",network="web",pod="web-0",address="pos1b"}', values: '2000x30'}
+  promql_expr_test:
+  - eval_time: 20m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetAccountLowOnFees",alertstate="firing",severity="warning",namespace="shop",network="web",address="pos1a"}', value: 1}
+
+- name: one watched account spends its fees within a week, and another within a month
+  interval: 4m
+  input_series:
+  - {series: 'up{job="posnet-operator",namespace="posnet-system",pod="operator-0"}', values: '1x370'}
+  - {series: 'posnet_account_fees_left{job="posnet-node",namespace="shop",network="web",pod="web-0",address="pos1a"}', values: '1000000-500x370'}
+  - {series: 'posnet_account_fees_left{job="posnet-node",namespace="shop",network="web",pod="web-0",address="pos1b"}', values: '1000000-100x370'}
+  promql_expr_test:
+  - eval_time: 24h30m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetAccountLowOnFees",alertstate="firing",severity="warning",namespace="shop",network="web",address="pos1a"}', value: 1}
+
 - name: the pods become private one by one
   interval: 1m
   input_series:

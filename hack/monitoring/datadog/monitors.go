@@ -118,6 +118,18 @@ var alerts = []alert{
 		window:  "min(last_5m)", expression: "max:operator_network_degraded", by: eachNetwork, comparator: ">=", threshold: 1,
 	},
 	{
+		heading: "PosnetAccountLowOnFees", priority: 2, name: "An account is short of POS for fees",
+		message: "{{address.name}} can pay fewer than 2,000 fees. Send POS to it.",
+		window:  "max(last_15m)", expression: "min:account_fees_left", by: append([]string{"address"}, eachNetwork...),
+		comparator: "<", threshold: 2000, transient: true,
+	},
+	{
+		heading: "PosnetAccountLowOnFees", priority: 3, name: "An account runs out of POS within a week",
+		message: "Seven more days like the last one would leave {{address.name}} without POS for fees. Send POS to it.",
+		window:  "max(last_15m)", expression: "8 * min:account_fees_left - 7 * day_before(min:account_fees_left)",
+		by: append([]string{"address"}, eachNetwork...), comparator: "<", threshold: 0, transient: true,
+	},
+	{
 		// Only private nodes have this metric. The window leaves time for a rollout that makes the pods private.
 		heading: "PosnetPeerNotPrivate", priority: 2, name: "An admitted peer is not private",
 		message: "Anyone who reaches that peer can copy the chain.",

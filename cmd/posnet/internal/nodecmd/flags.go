@@ -126,6 +126,7 @@ func (s *Settings) monitoringFlags(cfg *node.Config) *pflag.FlagSet {
 	f.StringVar(&cfg.PrivateIP, "private-ip", cfg.PrivateIP, "`address` to listen on for metrics, health and logs")
 	f.IntVar(&cfg.PrivatePort, "private-port", cfg.PrivatePort,
 		"`port` of metrics, health and logs, 0 for a free one or -1 for none")
+	f.StringSliceVar(&cfg.WatchedAccounts, "watched-accounts", nil, "`addresses` whose POS for fees the metrics show")
 	f.StringVar(&cfg.DebugAddress, "debug-address", "",
 		"loopback `host:port` for profiles (/debug/pprof/) and the log level (default: off)")
 	return f
