@@ -6,10 +6,10 @@ metadata:
   name: company
 spec:
   private: true
-  faucet:
-    enabled: true
-  storage:
-    archives: 2
+  params: {minFee: "0.000001"} # 10 POS pay for 5 million transfers of an asset
+  watchedAccounts: [ACCOUNT]
+  faucet: {enabled: true}
+  storage: {archives: 2}
   api:
     tlsSecret: company-tls
     clients:
