@@ -84,6 +84,7 @@ var Decoders = []Decoder{
 	{"internal/archive.Archive.DecodeBlocks", "bucket, node", "internal/archive.FuzzContents"},
 	{"node/notary.Parse", "user, node", "node/notary.FuzzProof"},
 	{"node/notary.Proof.Check", "user, node", "node/notary.FuzzProof"},
+	{"node/notary.DecodePath", "peer, disk", "node/notary.FuzzPath"},
 	{"node/ledger.Load", "disk", "node/ledger.FuzzValues"},
 	{"node/ledger.Validator.UnmarshalCBOR", "disk", "node/ledger.FuzzValues"},
 	{"node/ledger.Bond.UnmarshalCBOR", "disk", "node/ledger.FuzzValues"},

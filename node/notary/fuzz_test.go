@@ -1,6 +1,7 @@
 package notary
 
 import (
+	"context"
 	"encoding/json"
 	"testing"
 
@@ -35,6 +36,31 @@ func TestProofsHoldAgainstHostileInput(t *testing.T) { // measures memory: not i
 
 func FuzzProof(f *testing.F) {
 	r := proofReader(f)
+	r.Seed(f)
+	f.Fuzz(func(t *testing.T, in []byte) { r.Fuzz(t, in) })
+}
+
+// pathReader reads a path as a node does that joins by snapshot.
+func pathReader(t testing.TB) hostile.Reader {
+	w := newWorld(t, "fuzz", members(0, 1))
+	w.block(members(1, 1))
+	w.block(nil)
+	own := &History{First: 2, Read: func(uint64) (*Block, error) { return &w.blocks[1], nil }}
+	return hostile.Reader{
+		Name: "path", Samples: [][]byte{(&Path{Blocks: w.blocks}).Encode()},
+		Read:  func(b []byte) (any, error) { return DecodePath(b) },
+		Write: func(v any) []byte { return v.(*Path).Encode() },
+		Use:   func(v any) { _, _, _ = own.Inherit(context.Background(), w.genesis, v.(*Path)) },
+	}
+}
+
+func TestPathsHoldAgainstHostileInput(t *testing.T) { // measures memory: not in parallel
+	r := pathReader(t)
+	r.Check(t)
+}
+
+func FuzzPath(f *testing.F) {
+	r := pathReader(f)
 	r.Seed(f)
 	f.Fuzz(func(t *testing.T, in []byte) { r.Fuzz(t, in) })
 }

@@ -17,11 +17,15 @@ type History struct {
 	First uint64 // from here on no block is removed
 	Read  func(height uint64) (*Block, error)
 
+	// Inherited leads to a block that the node has or had, and replaces the records that it lacks before that block. It may be nil.
+	Inherited *Path
+
 	Recoveries *recovery.List // that the node has adopted, or nil
 }
 
 // ErrGap means that a removed block is missing that changed the validators.
-var ErrGap = errors.New("this node has no record of how the validators changed before its first block, and cannot show that today's are those of the chain: ask a node that has all blocks")
+var ErrGap = errors.New("this node has no record of how the validators changed before its first block, and cannot show " +
+	"that today's are those of the chain: ask another node, or connect this one to a peer that makes proofs")
 
 // Prove makes the proof of a transaction in the block of a height, which must be among those that are not removed.
 func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, placed Transaction) (*Proof, error) {
@@ -65,21 +69,17 @@ func (h *History) read(at int) (*step, error) {
 	return read(b, at)
 }
 
-// way finds blocks that lead from the first validators to a block. Where one does not vouch for the
-// next, one half-way between them is tried; next to each other, they always do. Those that turn out to be unnecessary are left out again.
-func (h *History) way(ctx context.Context, first *stake.Set, to *step) ([]Block, error) {
+// way finds blocks that lead from a beginning, whose last step has the position -1, to a block. Where one does not vouch for the
+// next, one half-way between them is tried; next to each other, they always do, unless the history has a gap.
+func (h *History) way(ctx context.Context, way []*step, to *step) ([]Block, error) {
 	var err error
-	way := []*step{{at: -1, set: first}}
 	for ahead := []*step{to}; err == nil && len(ahead) > 0; {
 		next, last := ahead[len(ahead)-1], way[len(way)-1]
 		switch {
 		case ctx.Err() != nil:
 			err = ctx.Err()
 		case last.vouchesFor(next):
-			for len(way) > 1 && way[len(way)-2].vouchesFor(next) {
-				way = way[:len(way)-1]
-			}
-			way, ahead = append(way, next), ahead[:len(ahead)-1]
+			way, ahead = extend(way, next), ahead[:len(ahead)-1]
 		case next.at == last.at+1:
 			err = ErrGap
 		default:
@@ -90,9 +90,24 @@ func (h *History) way(ctx context.Context, first *stake.Set, to *step) ([]Block,
 	if err != nil {
 		return nil, err
 	}
-	blocks := make([]Block, 0, len(way))
-	for _, p := range way[1:] {
-		blocks = append(blocks, *p.block)
+	return blocksOf(way), nil
+}
+
+// beginning returns a way that has only the first validators.
+func beginning(first *stake.Set) []*step { return []*step{{at: -1, set: first}} }
+
+// extend adds a step for which the last one vouches, and leaves out those that it makes unnecessary.
+func extend(way []*step, next *step) []*step {
+	for len(way) > 1 && way[len(way)-2].vouchesFor(next) {
+		way = way[:len(way)-1]
 	}
-	return blocks, nil
+	return append(way, next)
+}
+
+func blocksOf(way []*step) []Block {
+	blocks := make([]Block, 0, len(way))
+	for _, s := range way[1:] {
+		blocks = append(blocks, *s.block)
+	}
+	return blocks
 }

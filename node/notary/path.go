@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/stake"
 )
 
 // Path is the part of a [Proof] that shows that its last block is a final block of the chain.
@@ -41,7 +42,10 @@ func (h *History) pathTo(ctx context.Context, g *chain.Genesis, last *step) (*Pa
 		h = h.from(min(record.BlockHeight(), height)) // a carried block is below the record's
 		last.at = h.position(height)
 	}
-	path.Blocks, err = h.way(ctx, set, last)
+	path.Blocks, err = h.way(ctx, beginning(set), last)
+	if errors.Is(err, ErrGap) && h.Inherited != nil && h.Inherited.Recovery == path.Recovery {
+		path.Blocks, err = h.inheritedWay(ctx, set, last)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -50,14 +54,23 @@ func (h *History) pathTo(ctx context.Context, g *chain.Genesis, last *step) (*Pa
 
 // Check returns the hash of the block that the path proves. The reader trusts g, and the recoveries, which may be nil.
 func (p *Path) Check(g *chain.Genesis, trusted *recovery.List) (chain.Hash, error) {
-	if len(p.Blocks) == 0 {
-		return chain.Hash{}, errors.New("this proof is cut off: it has no blocks")
-	}
-	last, err := p.follow(g.Hash(), g, trusted)
+	header, _, err := p.Proven(g, trusted)
 	if err != nil {
 		return chain.Hash{}, err
 	}
-	return last.hash, nil
+	return header.Hash(), nil
+}
+
+// Proven is [Path.Check], and returns the header and the validators of that block.
+func (p *Path) Proven(g *chain.Genesis, trusted *recovery.List) (*chain.Header, *stake.Set, error) {
+	if len(p.Blocks) == 0 {
+		return nil, nil, errors.New("this proof is cut off: it has no blocks")
+	}
+	last, err := p.follow(g.Hash(), g, trusted)
+	if err != nil {
+		return nil, nil, err
+	}
+	return &last.header, last.set, nil
 }
 
 // follow verifies each block, and returns the last one.
