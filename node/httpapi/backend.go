@@ -62,6 +62,8 @@ type Chain interface {
 	// Account is the account at the last final height. An unused address is an
 	// empty account. proof: fill Proof.
 	Account(ctx context.Context, addr chain.Address, proof bool) (*api.Account, error)
+	// AccountWithAsset is Account with the Holding of the asset of a full name other than POS, or fails with a [NoAsset].
+	AccountWithAsset(ctx context.Context, addr chain.Address, asset string, proof bool) (*api.Account, error)
 	// Stake is what an account has bonded to each validator, and what is unbonding until when.
 	Stake(ctx context.Context, addr chain.Address) (*api.StakeOfAccount, error)
 	// Validators is the set of a height, and the validators without stake; 0
@@ -119,6 +121,8 @@ type Chain interface {
 	Inclusion(ctx context.Context, tx *Tx) (block chain.Hash, proof *api.InclusionProof, err error)
 	// Proof proves that a final transaction of Tx is final. It fails with [ErrPruned] or [notary.ErrGap] if this node has removed a block that it needs.
 	Proof(ctx context.Context, tx *Tx) (*notary.Proof, error)
+	// BlockProof proves the final block of a height. It has the errors of Proof.
+	BlockProof(ctx context.Context, height uint64) (*notary.Path, error)
 	// Outcome is the status of a signed transaction, which this node may never have seen: pending means only that it can still happen. The
 	// error is a [BeforeHistory] when its nonce was used before this node's history.
 	Outcome(ctx context.Context, tx *chain.SignedTx) (*Outcome, error)

@@ -1,12 +1,14 @@
 package httpapi
 
 import (
+	"errors"
 	"net/http"
 	"strconv"
 	"strings"
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -19,7 +21,12 @@ func (s *Server) GetAccount(c echo.Context, p api.GetAccountParams) error {
 	if err != nil {
 		return err
 	}
-	a, err := s.backend.Chain().Account(c.Request().Context(), addr, p.Proof != nil && *p.Proof)
+	proof := p.Proof != nil && *p.Proof
+	if p.Asset != nil && *p.Asset != api.AssetPOS {
+		return s.accountWithAsset(c, addr, *p.Asset, proof)
+	}
+
+	a, err := s.backend.Chain().Account(c.Request().Context(), addr, proof)
 	if err != nil {
 		return s.blockError(1, err) // only a proof can be missing: before the first block there is none
 	}
@@ -31,6 +38,17 @@ func (s *Server) GetAccount(c echo.Context, p api.GetAccountParams) error {
 		text = a.Address.String()
 	}
 	return c.Blob(http.StatusOK, echo.MIMEApplicationJSON, accountJSON(text, a))
+}
+
+func (s *Server) accountWithAsset(c echo.Context, addr chain.Address, asset string, proof bool) error {
+	if !isAssetName(asset) {
+		return fail(api.CodeBadParameter, "asset: write its full name, such as EURB.812.3")
+	}
+	a, err := s.backend.Chain().AccountWithAsset(c.Request().Context(), addr, asset, proof)
+	if missing, ok := errors.AsType[NoAsset](err); ok {
+		return fail(api.CodeAssetNotFound, asset+": "+missing.Error())
+	}
+	return respond(c, a, err)
 }
 
 // accountJSON is an [api.Account] without a proof or changed keys, byte for byte as encoding/json writes it. It is written by

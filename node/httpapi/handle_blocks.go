@@ -130,6 +130,30 @@ func (s *Server) GetDraw(c echo.Context, p api.GetDrawParams) error {
 	return c.JSON(http.StatusOK, out)
 }
 
+// GetBlockProof serves the blocks that lead from the genesis to a block.
+func (s *Server) GetBlockProof(c echo.Context) error {
+	release, err := acquire(c, s.rawBlockSlots, "this node reads as many blocks as it can; ask again in a moment")
+	if err != nil {
+		return err
+	}
+	defer release()
+
+	head, err := s.headParam(c)
+	if err != nil {
+		return err
+	}
+	path, err := s.backend.Chain().BlockProof(c.Request().Context(), head.Header.Height)
+	if err != nil {
+		return err
+	}
+
+	out := api.BlockProof{Blocks: path.Blocks}
+	if !path.Recovery.IsZero() {
+		out.Recovery = &path.Recovery
+	}
+	return c.JSON(http.StatusOK, out)
+}
+
 // blockParam finds the block that the path names.
 func (s *Server) blockParam(c echo.Context) (*Block, error) {
 	ctx, id := c.Request().Context(), pathParam(c, "id")

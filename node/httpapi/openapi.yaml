@@ -329,6 +329,30 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
+  /blocks/{id}/proof:
+    get:
+      tags: [chain]
+      operationId: getBlockProof
+      summary: A proof that a block and its validators are those of the chain
+      description: |
+        A few final blocks that lead from the genesis to this one, like the `blocks` of a transaction's proof. Their number grows with the
+        changes of validators, and not with the height. `pruned` means that this node has removed the block, or cannot prove it.
+      parameters:
+        - $ref: "#/components/parameters/BlockID"
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: The proof.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BlockProof"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "410": {$ref: "#/components/responses/Pruned"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
   /raw/blocks:
     get:
       tags: [chain]
@@ -401,6 +425,10 @@ paths:
           in: query
           description: Add a proof against the state root of a final block.
           schema: {type: boolean, default: false}
+        - name: asset
+          in: query
+          description: Add `holding`, the balance of the asset with this full name. POS adds nothing. Older nodes ignore it.
+          schema: {type: string}
         - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
@@ -420,6 +448,7 @@ paths:
                 protocol: 2
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/TokenRequired"}
+        "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
@@ -2350,6 +2379,30 @@ components:
         count: {type: integer, format: int64, x-go-type: uint64}
         path: {type: array, items: {$ref: "#/components/schemas/Hash"}}
         transaction: {$ref: "#/components/schemas/Hex"}
+    ProofBlock:
+      type: object
+      description: A final block without its body. Bytes are base64 here, of the protocol's canonical encodings.
+      x-go-type: notary.Block
+      x-go-type-import: {path: github.com/posnet/posnet/node/notary}
+      additionalProperties: false
+      required: [header, certificate, validators]
+      properties:
+        header: {type: string, format: byte}
+        certificate: {type: string, format: byte}
+        validators: {type: string, format: byte}
+    BlockProof:
+      type: object
+      description: Leads from the genesis to a final block.
+      additionalProperties: false
+      required: [blocks]
+      properties:
+        recovery:
+          allOf: [{$ref: "#/components/schemas/Hash"}]
+          description: The fingerprint of the recovery record at whose members `blocks` begin, instead of the genesis. The reader must trust it.
+        blocks:
+          type: array
+          description: Each vouches for the validators of the next. The last is the proven one.
+          items: {$ref: "#/components/schemas/ProofBlock"}
     Proof:
       type: object
       description: Bytes are base64 here, of the protocol's canonical encodings.
@@ -2369,14 +2422,7 @@ components:
         blocks:
           type: array
           description: From the genesis to the transaction's block, which is the last. Each vouches for the validators of the next.
-          items:
-            type: object
-            additionalProperties: false
-            required: [header, certificate, validators]
-            properties:
-              header: {type: string, format: byte}
-              certificate: {type: string, format: byte}
-              validators: {type: string, format: byte}
+          items: {$ref: "#/components/schemas/ProofBlock"}
         transaction:
           type: object
           description: The signed transaction, and how it is under the `txRoot` of the last block (RFC 9162, section 2.1.3).
@@ -2447,6 +2493,19 @@ components:
         keys: {allOf: [{$ref: "#/components/schemas/Keys"}], description: Absent before protocol 3.}
         proof: {$ref: "#/components/schemas/AccountProof"}
         keysProof: {allOf: [{$ref: "#/components/schemas/AccountProof"}], description: "With `proof`, if the serial is above 0: that of the keys, at the same height."}
+        holding: {$ref: "#/components/schemas/Holding"}
+    Holding:
+      type: object
+      description: What an account has of the asset that the request names, at the height of the account.
+      additionalProperties: false
+      required: [asset, amount, decimals, frozen]
+      properties:
+        asset: {type: string}
+        amount: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: The issuer's is minus the outstanding amount.}
+        decimals: {type: integer, minimum: 0, maximum: 12}
+        frozen: {type: boolean, description: The account can neither pay nor receive the asset.}
+        proof: {allOf: [{$ref: "#/components/schemas/AccountProof"}], description: "With `proof`: that of the holding."}
+        assetProof: {allOf: [{$ref: "#/components/schemas/AccountProof"}], description: "With `proof`: that of the asset, which has its name, issuer and decimals."}
     AccountStake:
       type: object
       additionalProperties: false
@@ -2559,7 +2618,7 @@ components:
     AccountProof:
       type: object
       description: |
-        Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
+        Shows the record of an account, its keys, a holding, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
         which is in `header`, whose hash `certificate` certifies.
       additionalProperties: false
       required: [height, stateRoot, header, certificate, tree, value]

@@ -101,3 +101,53 @@ func TestAProofShowsTheCurrentKeysOfAnAccount(t *testing.T) {
 		"an earlier proof":     func(a *api.Account) { a.KeysProof = earlier.KeysProof },
 	})
 }
+
+func TestAHoldingIsWhatItsProofsShow(t *testing.T) {
+	t.Parallel()
+	w, m := newMarket(t)
+	read := func(party httpapitest.Party, asset string) *api.Account {
+		a := new(api.Account)
+		w.get("/accounts/"+party.Address.String()+"?proof=true&asset="+asset).is(http.StatusOK, a)
+		return a
+	}
+	earlier := read(m.Acme, httpapitest.Euro)
+	w.Forge()
+	set := w.set(w.Tip())
+	verifier, err := client.NewVerifier(w.GenesisHash(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, party := range []httpapitest.Party{m.Acme, m.Mill, m.Bank, m.Alice} { // a holder, frozen, the issuer, no record
+		a := read(party, httpapitest.Euro)
+		want := *a.Holding
+		a.Holding.Amount, a.Holding.Decimals, a.Holding.Frozen = 7, 0, !want.Frozen
+		if got, err := verifier.VerifyHolding(set, a, httpapitest.Euro); err != nil || *got != want {
+			t.Errorf("got %+v, %v; want %+v", got, err, want)
+		}
+	}
+
+	for name, falsify := range map[string]func(*api.Account){
+		"no holding":        func(a *api.Account) { a.Holding = nil },
+		"no value":          func(a *api.Account) { a.Holding.Proof.Value = nil },
+		"another value":     func(a *api.Account) { a.Holding.Proof.Value[2]++ },
+		"another account":   func(a *api.Account) { a.Holding = read(m.Worker, httpapitest.Euro).Holding },
+		"a lookalike":       func(a *api.Account) { a.Holding = read(m.Acme, httpapitest.Lookalike).Holding },
+		"an earlier height": func(a *api.Account) { a.Holding = earlier.Holding },
+		"no asset":          func(a *api.Account) { a.Holding.AssetProof = nil },
+	} {
+		a := read(m.Acme, httpapitest.Euro)
+		falsify(a)
+		if _, err := verifier.VerifyHolding(set, a, httpapitest.Euro); err == nil {
+			t.Errorf("a holding is proven with %s", name)
+		}
+	}
+	if _, err := verifier.VerifyHolding(set, read(m.Acme, httpapitest.Euro), "GOLD.3.0"); err == nil {
+		t.Error("a holding is proven under another name")
+	}
+
+	path := "/accounts/" + m.Acme.Address.String() + "?asset="
+	w.get(path + "EURB").fails(api.CodeBadParameter)
+	w.get(path + "GOLD.3.0").fails(api.CodeAssetNotFound)
+	w.get(path + "EURB.99.0&proof=true").fails(api.CodeAssetNotFound)
+}

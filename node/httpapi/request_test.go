@@ -43,7 +43,7 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 		"/accounts/{address}/tickets":          ticketsPath(w.Spare, 0, 1),
 		"/transaction/transaction_pool/":       "/transaction/transaction_pool/", "/transactions/{id}": "/transactions/" + id.String(),
 		"/transactions/{id}/proof": "/transactions/" + id.String() + "/proof", "/recovery": "/recovery?stakers=true",
-		"/raw/blocks": "/raw/blocks?from=1", "/raw/state": "/raw/state",
+		"/raw/blocks": "/raw/blocks?from=1", "/raw/state": "/raw/state", "/blocks/{id}/proof": "/blocks/latest/proof",
 	}
 	doc, err := spec()
 	if err != nil {

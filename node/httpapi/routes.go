@@ -33,6 +33,7 @@ func (s *Server) addRoutes() {
 	v1.GET("/blocks/:id", withQuery(s.GetBlock))
 	v1.GET("/blocks/:id/raw", withQuery(s.GetRawBlock))
 	v1.GET("/blocks/:id/draw", withQuery(s.GetDraw))
+	v1.GET("/blocks/:id/proof", s.GetBlockProof)
 	v1.GET("/raw/blocks", withQuery(s.GetRawBlocks))
 	v1.GET("/raw/state", withQuery(s.GetRawState))
 	v1.GET("/events", withQuery(s.ListEvents))

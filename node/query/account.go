@@ -24,6 +24,11 @@ func (c *Chain) Account(_ context.Context, addr chain.Address, proof bool) (*api
 		return nil, err
 	}
 	defer view.Close()
+	return c.account(view, m, addr, proof)
+}
+
+// account reads an account from a view, which for a proof must be opened for the account and its keys.
+func (c *Chain) account(view *store.View, m *staking.StateView, addr chain.Address, proof bool) (*api.Account, error) {
 	acc, err := ledger.ReadAccount(m.State, addr)
 	if err != nil {
 		return nil, err

@@ -31,6 +31,25 @@ func (c *Chain) Proof(ctx context.Context, tx *httpapi.Tx) (*notary.Proof, error
 	return notary.Prove(ctx, c.from.Genesis, history, tx.Height, placed)
 }
 
+// BlockProof implements httpapi.Chain.
+func (c *Chain) BlockProof(ctx context.Context, height uint64) (*notary.Path, error) {
+	v, err := c.from.Store.View()
+	if err != nil {
+		return nil, err
+	}
+	defer v.Close()
+	history, err := replica.ProofHistory(v, c.View().Recoveries)
+	if err != nil {
+		return nil, err
+	}
+	if height < history.First {
+		return nil, httpapi.BeforeHistory{First: history.First}
+	}
+
+	history.Read = c.withoutBodies(v, history)
+	return notary.ProveBlock(ctx, c.from.Genesis, history, height)
+}
+
 // withoutBodies returns a reader for a history of a view that takes headers from the cache.
 func (c *Chain) withoutBodies(v *store.View, history *notary.History) func(height uint64) (*notary.Block, error) {
 	readKept := history.Read

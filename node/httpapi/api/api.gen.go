@@ -46,6 +46,9 @@ type Account struct {
 	// Height The height this was read at.
 	Height uint64 `json:"height"`
 
+	// Holding What an account has of the asset that the request names, at the height of the account.
+	Holding *Holding `json:"holding,omitempty"`
+
 	// Keys Absent before protocol 3.
 	Keys *Keys `json:"keys,omitempty"`
 
@@ -61,7 +64,7 @@ type Account struct {
 	// Nonce Of the last applied transaction.
 	Nonce uint64 `json:"nonce"`
 
-	// Proof Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
+	// Proof Shows the record of an account, its keys, a holding, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
 	// which is in `header`, whose hash `certificate` certifies.
 	Proof *AccountProof `json:"proof,omitempty"`
 
@@ -84,7 +87,7 @@ type AccountBond struct {
 	Validator Address `json:"validator"`
 }
 
-// AccountProof Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
+// AccountProof Shows the record of an account, its keys, a holding, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
 // which is in `header`, whose hash `certificate` certifies.
 type AccountProof struct {
 	// Certificate The proof of finality: precommits of validators with more than two thirds of the stake, in the protocol's own JSON form.
@@ -173,7 +176,7 @@ type Asset struct {
 	// Outstanding What all other accounts hold together.
 	Outstanding Amount `json:"outstanding"`
 
-	// Proof Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
+	// Proof Shows the record of an account, its keys, a holding, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
 	// which is in `header`, whose hash `certificate` certifies.
 	Proof *AccountProof `json:"proof,omitempty"`
 }
@@ -287,6 +290,15 @@ type BlockPage struct {
 
 	// Next Cursor of the next page; absent on the last.
 	Next *string `json:"next,omitempty"`
+}
+
+// BlockProof Leads from the genesis to a final block.
+type BlockProof struct {
+	// Blocks Each vouches for the validators of the next. The last is the proven one.
+	Blocks []ProofBlock `json:"blocks"`
+
+	// Recovery The fingerprint of the recovery record at whose members `blocks` begin, instead of the genesis. The reader must trust it.
+	Recovery *Hash `json:"recovery,omitempty"`
 }
 
 // BlockRecovery The recovery record that a block contains.
@@ -531,6 +543,23 @@ type HistoryTx struct {
 
 	// Tx A transaction's contents.
 	Tx Tx `json:"tx"`
+}
+
+// Holding What an account has of the asset that the request names, at the height of the account.
+type Holding struct {
+	// Amount The issuer's is minus the outstanding amount.
+	Amount SignedAmount `json:"amount"`
+	Asset  string       `json:"asset"`
+
+	// AssetProof With `proof`: that of the asset, which has its name, issuer and decimals.
+	AssetProof *AccountProof `json:"assetProof,omitempty"`
+	Decimals   int           `json:"decimals"`
+
+	// Frozen The account can neither pay nor receive the asset.
+	Frozen bool `json:"frozen"`
+
+	// Proof With `proof`: that of the holding.
+	Proof *AccountProof `json:"proof,omitempty"`
 }
 
 // InclusionProof Shows that `transaction` is item `index` of `count` under `txRoot` (RFC 9162, section 2.1.3).
@@ -873,6 +902,9 @@ type Privacy struct {
 // Proof Bytes are base64 here, of the protocol's canonical encodings.
 type Proof = notary.Proof
 
+// ProofBlock A final block without its body. Bytes are base64 here, of the protocol's canonical encodings.
+type ProofBlock = notary.Block
+
 // Protocol Versions of the protocol. Absent from older nodes, which know version 1 only.
 type Protocol struct {
 	// Known The newest that this node knows.
@@ -1057,7 +1089,7 @@ type Ticket struct {
 	Height  uint64       `json:"height"`
 	Pending *Transaction `json:"pending,omitempty"`
 
-	// Proof Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
+	// Proof Shows the record of an account, its keys, a holding, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
 	// which is in `header`, whose hash `certificate` certifies.
 	Proof *AccountProof `json:"proof,omitempty"`
 
@@ -1350,6 +1382,9 @@ type Unavailable = Error
 type GetAccountParams struct {
 	// Proof Add a proof against the state root of a final block.
 	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
+
+	// Asset Add `holding`, the balance of the asset with this full name. POS adds nothing. Older nodes ignore it.
+	Asset *string `form:"asset,omitempty" json:"asset,omitempty"`
 }
 
 // GetTicketsParams defines parameters for GetTickets.

@@ -34,6 +34,32 @@ func (c *Client) AssetByNumber(ctx context.Context, number uint64, proof bool) (
 	return c.Asset(ctx, strconv.FormatUint(number, 10), proof)
 }
 
+// AccountWithAsset is [Client.Account] with the Holding of the asset of a full name other than POS. It fails with
+// [api.CodeAssetNotFound] if there is no such asset, and at nodes up to release 0.5.0.
+func (c *Client) AccountWithAsset(ctx context.Context, addr chain.Address, asset string, proof bool) (*api.Account, error) {
+	path := "/accounts/" + addr.String()
+	query := url.Values{"asset": {asset}, "proof": {strconv.FormatBool(proof)}}
+
+	ask := func(ctx context.Context, node *Client) (*api.Account, error) {
+		a := new(api.Account)
+		if err := node.request(ctx, http.MethodGet, path, query, nil, a); err != nil {
+			return nil, err
+		}
+		if a.Holding == nil {
+			return nil, &Error{
+				Status: http.StatusNotFound, Code: api.CodeNotFound,
+				Message: "the node does not report or prove an account's asset: ask one of a release after 0.5.0",
+			}
+		}
+		if h := a.Holding; h.Asset != asset || h.Decimals < 0 || h.Decimals > chain.MaxDecimals {
+			text := fmt.Sprintf("GET of a balance of %q with another asset", asset)
+			return nil, &unexpectedResponse{address: node.Address(), code: http.StatusOK, text: text}
+		}
+		return a, nil
+	}
+	return question[api.Account]{ask: ask}.answer(ctx, c)
+}
+
 func withProof(proof bool) url.Values {
 	if !proof {
 		return nil

@@ -89,6 +89,12 @@ func (c *Client) Block(ctx context.Context, id string) (*api.Block, error) {
 	return get[api.Block](ctx, c, "/blocks/"+url.PathEscape(id), nil)
 }
 
+// BlockProof leads from the genesis to a block, which id names as for [Client.Block]. It is not verified:
+// [Verifier.TrustedSet] does that. Nodes up to release 0.5.0 answer with not_found.
+func (c *Client) BlockProof(ctx context.Context, id string) (*api.BlockProof, error) {
+	return get[api.BlockProof](ctx, c, "/blocks/"+url.PathEscape(id)+"/proof", nil)
+}
+
 // Draw is the lottery of a block; round nil is the one it was forged in.
 func (c *Client) Draw(ctx context.Context, id string, round *uint64) (*api.Draw, error) {
 	q := url.Values{}

@@ -1,9 +1,7 @@
 package client
 
 import (
-	"context"
 	"fmt"
-	"strconv"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -29,60 +27,6 @@ func SetOf(v *api.Validators) (*stake.Set, error) {
 	}
 	if set.Hash() != v.SetHash {
 		return nil, fmt.Errorf("the validators of height %d do not have the hash %s that the node reports", v.Height, v.SetHash.Short())
-	}
-	return set, nil
-}
-
-// TrustedSet is [Verifier.TrustedSet] for a chain without recoveries.
-func (c *Client) TrustedSet(ctx context.Context, g *chain.Genesis, height uint64, claimed chain.Hash, progress func(height uint64)) (*stake.Set, error) {
-	return (&Verifier{genesis: g.Hash()}).TrustedSet(ctx, c, g, height, claimed, progress)
-}
-
-// TrustedSet is the validator set of a height, shown to follow from the genesis, or from the last recovery before it.
-// If the claimed set is another one than theirs, it fetches every block in between and checks its certificate, as each
-// header names the next set. progress, when set, is told of each.
-func (v *Verifier) TrustedSet(
-	ctx context.Context, c *Client, g *chain.Genesis, height uint64, claimed chain.Hash, progress func(height uint64),
-) (*stake.Set, error) {
-	if g.Hash() != v.genesis {
-		return nil, fmt.Errorf("the genesis is of the chain %s, not %s", g.Hash().Short(), v.genesis.Short())
-	}
-	first, err := ledger.FromGenesis(g)
-	if err != nil {
-		return nil, err
-	}
-	set, from := first.Next, uint64(1)
-	if record := v.recoveries.Before(height); record != nil {
-		set, from = record.Set, record.BlockHeight()
-	}
-
-	if set.Hash() == claimed {
-		return set, nil
-	}
-	for h := from; h < height; h++ {
-		if progress != nil {
-			progress(h)
-		}
-		b, err := c.Block(ctx, strconv.FormatUint(h, 10))
-		if err != nil {
-			return nil, fmt.Errorf("follow the validator sets from genesis to height %d: %w", height, err)
-		}
-		if err := v.CheckHeader(set, h, &b.Header, &b.Certificate); err != nil {
-			return nil, err
-		}
-		if b.Header.NextSet == set.Hash() {
-			continue
-		}
-		next, err := c.Validators(ctx, h+1)
-		if err != nil {
-			return nil, fmt.Errorf("read the validators of height %d: %w", h+1, err)
-		}
-		if set, err = SetOf(next); err != nil {
-			return nil, err
-		}
-		if set.Hash() != b.Header.NextSet {
-			return nil, fmt.Errorf("the validators of height %d are not those that block %d names", h+1, h)
-		}
 	}
 	return set, nil
 }

@@ -74,30 +74,87 @@ func (v *Verifier) VerifyTicket(set *stake.Set, t *api.Ticket) error {
 	return nil
 }
 
-// verifyRecord checks the proof of a key of the state, and decodes its value. found is false if there provably is none.
-func (v *Verifier) verifyRecord(set *stake.Set, p *api.AccountProof, key []byte, into any) (found bool, err error) {
-	if p == nil {
-		return false, errors.New("the answer has no proof")
+// VerifyHolding checks the proofs of an account's Holding, and returns what they show of the asset with a full name, which
+// is what to use. set must be that of the height of the account's proof.
+func (v *Verifier) VerifyHolding(set *stake.Set, a *api.Account, asset string) (*api.Holding, error) {
+	name, err := chain.ParseAssetName(asset)
+	if err != nil {
+		return nil, err
 	}
-	if err := v.CheckHeader(set, p.Height, &p.Header, &p.Certificate); err != nil {
-		return false, err
-	}
-	var path tree.Proof
-	if err := path.UnmarshalBinary(p.Tree); err != nil {
-		return false, fmt.Errorf("read its proof: %w", err)
+	h := a.Holding
+	if h == nil || h.Proof == nil || a.Proof == nil || h.Proof.Height != a.Proof.Height {
+		return nil, fmt.Errorf("the balance of %s is not proven at the height of the account", name)
 	}
 
-	if len(p.Value) == 0 {
-		if err := tree.VerifyAbsence(p.Header.State, ledger.TreeKey(key), path); err != nil {
-			return false, fmt.Errorf("it is not proven to be empty: %w", err)
-		}
-		return false, nil
+	var record ledger.Asset
+	found, err := v.verifyRecord(set, h.AssetProof, ledger.AssetKey(name.ID), &record)
+	if err != nil {
+		return nil, fmt.Errorf("asset %s: %w", name, err)
 	}
-	if err := tree.VerifyInclusion(p.Header.State, ledger.TreeKey(key), chain.Sum(p.Value), path); err != nil {
-		return false, fmt.Errorf("it is not proven: %w", err)
+	if !found || string(record.Name) != name.Name {
+		return nil, fmt.Errorf("asset %s is not what its proof shows", name)
+	}
+
+	if err := v.verifyValue(set, h.Proof, ledger.HoldingKey(a.Address, name.ID)); err != nil {
+		return nil, fmt.Errorf("the balance of %s: %w", name, err)
+	}
+	held, err := ledger.ReadHolding(provenValue(h.Proof.Value), a.Address, name.ID, &record)
+	if err != nil {
+		return nil, err
+	}
+
+	proven := *h
+	proven.Asset, proven.Decimals = name.String(), int(record.Decimals)
+	proven.Amount, proven.Frozen = api.SignedUnits(held.Amount), held.Frozen
+	if a.Address == record.Issuer {
+		proven.Amount = -proven.Amount
+	}
+	return &proven, nil
+}
+
+// provenValue is a [ledger.Reader] for the one key whose value it is. It is empty if the key has none.
+type provenValue []byte
+
+// Get implements [ledger.Reader].
+func (p provenValue) Get([]byte) ([]byte, error) {
+	if len(p) == 0 {
+		return nil, nil
+	}
+	return p, nil
+}
+
+// verifyRecord checks the proof of a key of the state, and decodes its value. found is false if there provably is none.
+func (v *Verifier) verifyRecord(set *stake.Set, p *api.AccountProof, key []byte, into any) (found bool, err error) {
+	if err := v.verifyValue(set, p, key); err != nil || len(p.Value) == 0 {
+		return false, err
 	}
 	if err := chain.Decode(p.Value, into, maxRecordBytes); err != nil {
 		return false, fmt.Errorf("read its proven value: %w", err)
 	}
 	return true, nil
+}
+
+// verifyValue checks that a key of the state has the value of a proof, or none if that is empty.
+func (v *Verifier) verifyValue(set *stake.Set, p *api.AccountProof, key []byte) error {
+	if p == nil {
+		return errors.New("the answer has no proof")
+	}
+	if err := v.CheckHeader(set, p.Height, &p.Header, &p.Certificate); err != nil {
+		return err
+	}
+	var path tree.Proof
+	if err := path.UnmarshalBinary(p.Tree); err != nil {
+		return fmt.Errorf("read its proof: %w", err)
+	}
+
+	if len(p.Value) == 0 {
+		if err := tree.VerifyAbsence(p.Header.State, ledger.TreeKey(key), path); err != nil {
+			return fmt.Errorf("it is not proven to be empty: %w", err)
+		}
+		return nil
+	}
+	if err := tree.VerifyInclusion(p.Header.State, ledger.TreeKey(key), chain.Sum(p.Value), path); err != nil {
+		return fmt.Errorf("it is not proven: %w", err)
+	}
+	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -25,18 +26,20 @@ type account struct {
 func queryAccount(r *cli.Remote) *cobra.Command {
 	var verify bool
 	var trusted trust
+	var assetFlag string
 	cmd := &cobra.Command{
 		Use:   "account ADDRESS|KEYFILE",
 		Short: "Balance, nonce, stake and keys of an account",
 		Long: `Balance of POS, nonce and stake of an account, as the node reports them, and its keys if they were ever changed.
-'posnet query balances' shows its other assets.
+--asset adds its balance of that asset, and 'posnet query balances' shows all of them.
 
-With --verify balance, nonce and keys are proven: a Merkle proof leads from the account to the state root of a
+With --verify balances, nonce and keys are proven: a Merkle proof leads from the account to the state root of a
 block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Give the genesis you
 trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.
 A recovered chain also needs the recovery file that you trust, with --recovery.`,
 		Example: `  posnet query account pos1…
-  posnet query account alice.pem --verify --genesis genesis.json`,
+  posnet query account alice.pem --verify --genesis genesis.json
+  posnet query account alice.pem --verify --asset EURB.812.3 --genesis-hash HASH`,
 		Annotations: map[string]string{cli.TimeoutPerRequest: "yes"},
 		Args:        cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -47,19 +50,25 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 			if err != nil {
 				return err
 			}
+			asset, err := chain.ParseAssetName(assetFlag)
+			if err != nil {
+				return fmt.Errorf("--asset: %w", err)
+			}
 
 			trusted.genesisHash = r.GenesisHash()
 			var hint assetHint
 			request := func(ctx context.Context, c *client.Client) (a account, err error) {
 				if verify {
-					a, err = verifiedAccount(ctx, cmd, c, addr, trusted)
+					a, err = verifiedAccount(ctx, c, addr, asset, trusted)
 				} else {
-					a.Account, err = c.Account(ctx, addr, false)
+					a.Account, err = readAccount(ctx, c, addr, asset, false)
 				}
 				if err != nil {
 					return a, err
 				}
-				hint = readAssetHint(ctx, c, r.Output, addr)
+				if !cmd.Flags().Changed("asset") {
+					hint = readAssetHint(ctx, c, r.Output, addr)
+				}
 				return a, nil
 			}
 			if err := cli.Ask(r, cmd, request, showAccount); err != nil {
@@ -69,7 +78,9 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&verify, "verify", false, "prove balance and nonce against the validators' signatures")
+	cmd.Flags().BoolVar(&verify, "verify", false, "prove balances and nonce against the validators' signatures")
+	cmd.Flags().StringVar(&assetFlag, "asset", api.AssetPOS, "full `name` of an asset whose balance is shown too")
+	flagvalue.RefuseEmpty(cmd.Flags().Lookup("asset"), "get only the balance of POS")
 	cli.PathVar(cmd.Flags(), &trusted.genesis, "genesis", "", "genesis `file` to trust")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("genesis"), "trust the genesis of the node")
 	cli.PathVar(cmd.Flags(), &trusted.recovery, "recovery", "", "recovery `file` to trust")
@@ -77,9 +88,28 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 	return cmd
 }
 
+// readAccount returns an account that has a holding if, and only if, the asset is not POS.
+func readAccount(
+	ctx context.Context, c *client.Client, addr chain.Address, asset chain.AssetName, proof bool,
+) (*api.Account, error) {
+	if asset.ID != chain.POS {
+		return c.AccountWithAsset(ctx, addr, asset.String(), proof)
+	}
+	a, err := c.Account(ctx, addr, proof)
+	if err != nil {
+		return nil, err
+	}
+	a.Holding = nil // it would be shown as proven
+	return a, nil
+}
+
 func showAccount(w io.Writer, a account) {
 	cli.Row(w, "address", a.Address)
 	cli.Row(w, "balance", cli.POS(a.Balance))
+	if h := a.Holding; h != nil {
+		amount := assets.Unit{Asset: h.Asset, Decimals: h.Decimals}.Amount(h.Amount)
+		cli.Row(w, "holding", amount+balanceRemark(h.Amount, h.Frozen))
+	}
 	cli.Row(w, "bonded", cli.POS(a.Stake.Bonded))
 	if a.Stake.Earned > 0 {
 		cli.Row(w, "earned", cli.POS(a.Stake.Earned)+", not collected yet")

@@ -5,8 +5,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/spf13/cobra"
-
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
 	"github.com/posnet/posnet/internal/recovery"
@@ -61,12 +59,14 @@ func (t trust) readRecoveries(ctx context.Context, c *client.Client, height uint
 	return trusted, nil
 }
 
-func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, addr chain.Address, trusted trust) (account, error) {
+func verifiedAccount(
+	ctx context.Context, c *client.Client, addr chain.Address, asset chain.AssetName, trusted trust,
+) (account, error) {
 	g, err := trusted.readGenesis(ctx, c)
 	if err != nil {
 		return account{}, err
 	}
-	a, err := c.Account(ctx, addr, true)
+	a, err := readAccount(ctx, c, addr, asset, true)
 	if err != nil {
 		return account{}, err
 	}
@@ -82,11 +82,7 @@ func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, 
 	if err != nil {
 		return account{}, err
 	}
-	set, err := verifier.TrustedSet(ctx, c, g, a.Proof.Height, a.Proof.Header.Set, func(h uint64) {
-		if h%1000 == 0 {
-			fmt.Fprintf(cmd.ErrOrStderr(), "posnet: checked the validators up to height %d\n", h)
-		}
-	})
+	set, err := verifier.TrustedSet(ctx, c, g, a.Proof.Height, a.Proof.Header.Set, nil)
 	if err != nil {
 		return account{}, err
 	}
@@ -100,6 +96,13 @@ func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, 
 	if a.Keys != nil || proven.Serial > 0 { // a node must not hide that the keys were changed
 		what = "balance, nonce and keys"
 		a.Keys, err = verifier.VerifyKeys(set, a)
+		if err != nil {
+			return account{}, err
+		}
+	}
+	if a.Holding != nil {
+		what = "holding, " + what
+		a.Holding, err = verifier.VerifyHolding(set, a, asset.String())
 		if err != nil {
 			return account{}, err
 		}

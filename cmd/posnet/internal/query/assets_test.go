@@ -2,6 +2,7 @@ package query_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -68,4 +69,26 @@ func TestQueriesRefuseAWrongNameOfAnAsset(t *testing.T) {
 		b.refused(says, "asset", name)
 		b.refused(says, "statement", m.Acme.Address.String(), "--asset", name)
 	}
+}
+
+func TestTheBalanceOfAnAssetIsProven(t *testing.T) {
+	t.Parallel()
+	b, m := newMarket(t)
+	verify := func(party httpapitest.Party) []string {
+		return []string{"account", party.Address.String(), "--verify", "--asset", httpapitest.Euro}
+	}
+	clitest.Shows(t, b.query(verify(m.Acme)...), "829.50 EURB.3.0", "holding, balance, nonce and keys, by 1 signature")
+	clitest.Shows(t, b.query(verify(m.Mill)...), "80.50 EURB.3.0 (frozen)")
+	clitest.Shows(t, b.query(verify(m.Bank)...), "-980.00 EURB.3.0 (issued by this account)")
+	clitest.Shows(t, b.query(verify(m.Alice)...), " 0.00 EURB.3.0")
+	b.refused("NAME.HEIGHT.INDEX", "account", m.Acme.Address.String(), "--asset", "EURB")
+
+	liar := *b
+	liar.node = lying(t, b.node, m.Acme.Address.String(), func(answer string) string {
+		return strings.Replace(answer, `"amount":"82950"`, `"amount":"99999"`, 1)
+	})
+	clitest.Shows(t, liar.query(verify(m.Acme)...), "829.50 EURB.3.0")
+
+	older := b.behind(func(r *http.Request) { r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "asset=", "unknown=", 1) })
+	older.refused("a release after 0.5.0", verify(m.Acme)...)
 }

@@ -70,12 +70,17 @@ func showBalances(w io.Writer, all *balances) {
 	for i := range all.Balances {
 		balance := &all.Balances[i]
 		text := assets.UnitOfBalance(balance).Number(balance.Amount)
-		switch {
-		case balance.Frozen:
-			text += " (frozen)"
-		case balance.Amount < 0:
-			text += " (issued by this account)"
-		}
-		cli.Row(w, balance.Asset, text)
+		cli.Row(w, balance.Asset, text+balanceRemark(balance.Amount, balance.Frozen))
 	}
+}
+
+// balanceRemark returns what follows the amount of an unusual balance, or "".
+func balanceRemark(amount api.SignedUnits, frozen bool) string {
+	switch {
+	case frozen:
+		return " (frozen)"
+	case amount < 0:
+		return " (issued by this account)"
+	}
+	return ""
 }

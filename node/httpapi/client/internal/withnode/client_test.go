@@ -140,48 +140,6 @@ func TestProvenAccountIsBelievedAndAForgedOneIsNot(t *testing.T) {
 	}
 }
 
-func TestSetsAreFollowedFromGenesis(t *testing.T) {
-	t.Parallel()
-	solo, c := open(t)
-	ctx := t.Context()
-	raw := solo.Sign(solo.Faucet, chain.Tx{Kind: chain.TxStake, Nonce: 1, To: solo.Spare, Amount: 5 * chain.UnitsPerPOS, Fee: 1000})
-	if _, err := c.Submit(ctx, raw); err != nil {
-		t.Fatal(err)
-	}
-	solo.Forge()
-	raw = solo.Sign(httpapitest.Key(6), chain.Tx{Kind: chain.TxEnter, Nonce: 1, To: solo.Spare, ValidUntil: 100})
-	if _, err := c.Submit(ctx, raw); err != nil {
-		t.Fatal(err)
-	}
-	for range 5 {
-		solo.Forge()
-	}
-	g, _, err := c.Genesis(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	b, err := c.Block(ctx, "latest")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var walked []uint64
-	set, err := c.TrustedSet(ctx, g, 6, b.Header.Set, func(h uint64) { walked = append(walked, h) })
-	if err != nil {
-		t.Fatal(err)
-	}
-	if set.Len() != 2 || len(walked) != 5 {
-		t.Errorf("%d validators after walking %v; want 2 after 5 blocks", set.Len(), walked)
-	}
-	if err := client.CheckHeader(g.Hash(), set, 6, &b.Header, &b.Certificate); err != nil {
-		t.Error(err)
-	}
-	other := *g
-	other.Time++
-	if _, err := c.TrustedSet(ctx, &other, 6, b.Header.Set, nil); err == nil {
-		t.Error("a chain was believed to follow from another genesis")
-	}
-}
-
 func TestStrangersAndSilenceAreNamed(t *testing.T) {
 	t.Parallel()
 	for _, bad := range []string{"", "ftp://x", "http://", "://"} {

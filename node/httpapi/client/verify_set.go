@@ -1,0 +1,171 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/stake"
+)
+
+// TrustedSet is [Verifier.TrustedSet] for a chain without recoveries.
+func (c *Client) TrustedSet(
+	ctx context.Context, g *chain.Genesis, height uint64, claimed chain.Hash, progress func(height uint64),
+) (*stake.Set, error) {
+	return (&Verifier{genesis: g.Hash()}).TrustedSet(ctx, c, g, height, claimed, progress)
+}
+
+// TrustedSet is the validator set of a height, shown to follow from the genesis, or from the last recovery before it.
+// If the claimed set is another one than theirs, it checks the node's proof of that block, by the rules of a file's proof.
+// A node of release 0.5.0 or older serves none, so the proof is then made from some of its blocks. progress, when set, is
+// told of each block that is fetched for that.
+func (v *Verifier) TrustedSet(
+	ctx context.Context, c *Client, g *chain.Genesis, height uint64, claimed chain.Hash, progress func(height uint64),
+) (*stake.Set, error) {
+	if g.Hash() != v.genesis {
+		return nil, fmt.Errorf("the genesis is of the chain %s, not %s", g.Hash().Short(), v.genesis.Short())
+	}
+	first, err := stake.GenesisSet(g)
+	if err != nil {
+		return nil, err
+	}
+	begins := uint64(1)
+	if record := v.recoveries.Before(height); record != nil {
+		first, begins = record.Set, record.BlockHeight()
+	}
+	if first.Hash() == claimed || height <= begins {
+		return first, nil
+	}
+
+	prover := &blockProver{verifier: v, client: c, genesis: g, progress: progress}
+	set, err := prover.setOf(ctx, height, claimed)
+	if err != nil {
+		return nil, fmt.Errorf("prove the validators of height %d: %w", height, err)
+	}
+	return set, nil
+}
+
+// blockProver gets the proofs of blocks from the nodes of a client, and has package notary check them.
+type blockProver struct {
+	verifier *Verifier
+	client   *Client
+	genesis  *chain.Genesis
+	progress func(height uint64) // may be nil
+}
+
+func (p *blockProver) setOf(ctx context.Context, height uint64, claimed chain.Hash) (*stake.Set, error) {
+	_, set, err := p.prove(ctx, height)
+	switch Code(err) {
+	case api.CodeBlockNotFound:
+		return p.nextSet(ctx, height-1)
+	case api.CodePruned:
+		if latest := p.latestSet(ctx, height); latest != nil && latest.Hash() == claimed {
+			return latest, nil
+		}
+	}
+	return set, err
+}
+
+// latestSet returns the validators of the last block if that is proven and not below a height, and otherwise nil. A node
+// with little space may remove a block moments after it has answered with it, and the set rarely changes meanwhile.
+func (p *blockProver) latestSet(ctx context.Context, height uint64) *stake.Set {
+	proof, err := p.client.BlockProof(ctx, "latest")
+	if err != nil {
+		return nil
+	}
+	header, set, err := p.check(proof)
+	if err != nil || header.Height < height {
+		return nil
+	}
+	return set
+}
+
+// nextSet returns the validators that a block names for the next height, which has no block yet.
+func (p *blockProver) nextSet(ctx context.Context, height uint64) (*stake.Set, error) {
+	header, _, err := p.prove(ctx, height)
+	if err != nil {
+		return nil, err
+	}
+	set, err := p.readSet(ctx, height+1)
+	if err != nil {
+		return nil, err
+	}
+	if set.Hash() != header.NextSet {
+		return nil, fmt.Errorf("they are not those that block %d names", height)
+	}
+	return set, nil
+}
+
+// prove returns the proven header and validators of a height.
+func (p *blockProver) prove(ctx context.Context, height uint64) (*chain.Header, *stake.Set, error) {
+	nodes := *p.client
+	nodes.FallsBack = true
+	proof, err := nodes.BlockProof(ctx, strconv.FormatUint(height, 10))
+	if lacksRequest(err) {
+		proof, err = p.makeProof(ctx, height)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+
+	header, set, err := p.check(proof)
+	if err == nil && header.Height != height {
+		return nil, nil, fmt.Errorf("the node answered with block %d for block %d", header.Height, height)
+	}
+	return header, set, err
+}
+
+func (p *blockProver) check(proof *api.BlockProof) (*chain.Header, *stake.Set, error) {
+	path := notary.Path{Blocks: proof.Blocks}
+	if proof.Recovery != nil {
+		path.Recovery = *proof.Recovery
+	}
+	return path.Proven(p.genesis, p.verifier.recoveries)
+}
+
+// makeProof searches the blocks of an older node as a newer one does itself.
+func (p *blockProver) makeProof(ctx context.Context, height uint64) (*api.BlockProof, error) {
+	node, err := p.client.Node(ctx)
+	if err != nil {
+		return nil, err
+	}
+	history := &notary.History{
+		First:      min(max(node.FirstHeight, 1), height),
+		Read:       func(height uint64) (*notary.Block, error) { return p.readBlock(ctx, height) },
+		Recoveries: p.verifier.recoveries,
+	}
+	path, err := notary.ProveBlock(ctx, p.genesis, history, height)
+	if err != nil {
+		return nil, err
+	}
+	return &api.BlockProof{Recovery: &path.Recovery, Blocks: path.Blocks}, nil
+}
+
+func (p *blockProver) readBlock(ctx context.Context, height uint64) (*notary.Block, error) {
+	if p.progress != nil {
+		p.progress(height)
+	}
+	b, err := p.client.Block(ctx, strconv.FormatUint(height, 10))
+	if err != nil {
+		return nil, err
+	}
+	if b.Header.Height != height {
+		return nil, fmt.Errorf("the node answered with block %d for block %d", b.Header.Height, height)
+	}
+	set, err := p.readSet(ctx, height)
+	if err != nil {
+		return nil, err
+	}
+	return &notary.Block{Header: chain.Encode(&b.Header), Certificate: chain.Encode(&b.Certificate), Validators: set.Encode()}, nil
+}
+
+func (p *blockProver) readSet(ctx context.Context, height uint64) (*stake.Set, error) {
+	validators, err := p.client.Validators(ctx, height)
+	if err != nil {
+		return nil, err
+	}
+	return SetOf(validators)
+}
