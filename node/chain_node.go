@@ -45,6 +45,7 @@ type chainNode struct {
 	recorder     *measure.Recorder
 	warnings     *warnings.Monitor
 	missingBlock *join.Watcher
+	proofKeeper  *join.ProofKeeper
 }
 
 // close releases what has been opened so far. c may be nil.

@@ -49,7 +49,7 @@ func (p *process) openChain(
 	if err != nil {
 		return nil, err
 	}
-	c.blockServer = peers.NewBlockServer(c.store, p.log)
+	c.blockServer = peers.NewBlockServer(c.store, genesis, p.adopter.adopted.Load, p.log)
 	if err := p.syncRecoveries(c.store, genesis); err != nil {
 		return nil, err
 	}
@@ -245,8 +245,8 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 	})
 }
 
-// addMaintenance creates the parts that act on their own: they free disk space, replace a state that is too old, and
-// enter the validator set.
+// addMaintenance creates the parts that act on their own: they free disk space, replace a state that is too old,
+// fetch a missing proof, and enter the validator set.
 func (p *process) addMaintenance(c *chainNode) {
 	backup := &pruning.Backup{
 		Store:      c.store,
@@ -277,6 +277,13 @@ func (p *process) addMaintenance(c *chainNode) {
 		HasOperator: p.cfg.NetworkUID != "",
 		Log:         p.log,
 	})
+	c.proofKeeper = &join.ProofKeeper{
+		Genesis:    c.genesis,
+		Store:      c.store,
+		Recoveries: p.adopter.adopted.Load,
+		Peers:      c.net,
+		Log:        p.log,
+	}
 	c.entrant = &entrant{
 		identity: p.identity,
 		genesis:  c.genesisHash,

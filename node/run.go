@@ -201,6 +201,7 @@ func (p *process) runParts(ctx context.Context, c *chainNode) error {
 		c.catchup.Run,
 		c.pruner.Run,
 		c.missingBlock.Run,
+		c.proofKeeper.Run,
 		c.warnings.Run,
 		c.blockServer.Run,
 		c.entrant.run,

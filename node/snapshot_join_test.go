@@ -291,6 +291,15 @@ func (l *stateLiar) Chunk(height, index uint64) ([]byte, error) {
 	return b, err
 }
 
+// Proof has a false signature or set.
+func (l *stateLiar) Proof(height uint64) ([]byte, error) {
+	b, err := l.honest(gossip.PartProof, height, 0)
+	if len(b) > 0 {
+		b[len(b)-1] ^= 1
+	}
+	return b, err
+}
+
 func (l *stateLiar) Header(uint64, chain.Hash) (*gossip.CertifiedHeader, error) { return nil, nil }
 
 func (l *stateLiar) BlockAndCertificate(uint64) (block, cert []byte, err error) { return nil, nil, nil }

@@ -49,6 +49,8 @@ type SnapshotSource interface {
 	Offer() ([]byte, error)
 	Manifest(height uint64) ([]byte, error)
 	Chunk(height, index uint64) ([]byte, error)
+	// Proof returns the encoded proof of the block of a height, or of a later one; nil: there is none.
+	Proof(height uint64) ([]byte, error)
 	// Header returns a header with what verifies it, or nil. The validator set is left out if it has the hash known.
 	Header(height uint64, known chain.Hash) (*CertifiedHeader, error)
 }
@@ -73,6 +75,7 @@ const (
 	PartOffer Part = iota + 1
 	PartManifest
 	PartChunk
+	PartProof // releases up to 0.5.0 answer that they have none
 )
 
 type blocksAsk struct {
@@ -188,6 +191,8 @@ func (n *Network) servePart(from SnapshotSource, ask *partAsk, w *bufio.Writer) 
 		b, err = from.Manifest(ask.Height)
 	case PartChunk:
 		b, err = from.Chunk(ask.Height, ask.Index)
+	case PartProof:
+		b, err = from.Proof(ask.Height)
 	}
 	if err != nil {
 		n.log.Error("part of a snapshot not served", slog.Uint64("height", ask.Height), slog.Any("error", err))

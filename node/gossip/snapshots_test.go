@@ -33,6 +33,10 @@ func (s states) Chunk(height, index uint64) ([]byte, error) {
 	return append(fmt.Appendf(nil, "chunk %d of %d ", index, height), s.part...), nil
 }
 
+func (s states) Proof(height uint64) ([]byte, error) {
+	return fmt.Appendf(nil, "proof of %d", height), nil
+}
+
 // The set changes at every fourth height.
 func (s states) Header(height uint64, known chain.Hash) (*CertifiedHeader, error) {
 	if height < s.base || height > s.tip {
@@ -59,6 +63,7 @@ func TestPartsOfASnapshotAreFetched(t *testing.T) {
 		{PartManifest, 8, 0, "manifest"},
 		{PartManifest, 9, 0, ""},
 		{PartChunk, 8, 3, "chunk 3 of 8 " + string(large)},
+		{PartProof, 8, 0, "proof of 8"},
 		{Part(17), 8, 3, ""},
 	} {
 		got, err := client.FetchPart(t.Context(), server.ID(), c.part, c.height, c.index, 4<<20)

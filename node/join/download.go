@@ -4,16 +4,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"
 )
 
 // trustCheckInterval is how often a download checks whether the settings name another trusted block.
 const trustCheckInterval = 2 * time.Second
+
+// proofWait is how long a join waits for the proof of the snapshot's validators.
+const proofWait = 10 * time.Second
 
 // download is one attempt to fetch a snapshot and import it.
 type download struct {
@@ -38,6 +45,12 @@ func (d *download) run(ctx context.Context) (trustedTime uint64, err error) {
 	defer cancel(nil)
 	go func() { cancel(d.watchTrust(ctx)) }()
 
+	openSink := func(ctx context.Context) (snapshot.Sink, error) {
+		return newSink(ctx, cfg, func(r snapshot.Result) []store.KV {
+			return slices.Concat(d.proofRecords, d.inheritProof(ctx, peers.net, r))
+		})
+	}
+
 	cfg.Log.Info("joining by snapshot", "trusted_height", cfg.Trust.Height, "trusted_hash", cfg.Trust.Hash.String())
 	start := time.Now()
 	result, err := snapshot.Join(ctx, snapshot.JoinConfig{
@@ -47,7 +60,7 @@ func (d *download) run(ctx context.Context) (trustedTime uint64, err error) {
 		Peers:      peers.list,
 		Fetch:      peers.fetch,
 		Blame:      peers.blame,
-		Sink:       func(ctx context.Context) (snapshot.Sink, error) { return newSink(ctx, cfg, d.proofRecords) },
+		Sink:       openSink,
 		OnProgress: d.report,
 		Log:        cfg.Log,
 	})
@@ -62,6 +75,29 @@ func (d *download) run(ctx context.Context) (trustedTime uint64, err error) {
 	cfg.Log.Info("joined by snapshot",
 		"height", result.Height, "block", result.Hash.String(), "seconds", time.Since(start).Seconds())
 	return result.TrustedTime, nil
+}
+
+// inheritProof returns the record with which the node proves a snapshot's block and all later ones. It returns none if no
+// peer brings a proof in time: the [ProofKeeper] then continues to ask.
+func (d *download) inheritProof(ctx context.Context, net ProofPeers, r snapshot.Result) []store.KV {
+	ctx, cancel := context.WithTimeout(ctx, proofWait)
+	defer cancel()
+
+	own := &notary.History{First: r.Height, Recoveries: d.cfg.Recoveries, Read: func(height uint64) (*notary.Block, error) {
+		if height != r.Height {
+			return nil, fmt.Errorf("block %d is not that of the snapshot", height)
+		}
+		return &notary.Block{Header: chain.Encode(r.Header), Certificate: r.Certificate, Validators: r.Set.Encode()}, nil
+	}}
+	path, err := notary.ProveBlock(ctx, d.cfg.Genesis, own, r.Height)
+	if err != nil {
+		search := proofSearch{genesis: d.cfg.Genesis, own: own, net: net, pace: headerPause, log: d.cfg.Log}
+		path = search.ask(ctx, net.Peers())
+	}
+	if path == nil {
+		return nil
+	}
+	return []store.KV{replica.InheritedRecord(path)}
 }
 
 // watchTrust returns [ErrReplaceState] when the settings name another trusted block while the headers from the

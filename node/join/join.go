@@ -6,6 +6,9 @@
 //
 // A [Watcher] runs beside a node that has its chain. When no peer has the next block any more, it ends the node with
 // [ErrReplaceState], and the node starts again with [Config.ReplaceState].
+//
+// A snapshot does not show how the validators changed before it, which proofs need. [Run] asks the peers for that, and a
+// [ProofKeeper] continues to ask beside a node that still lacks it.
 package join
 
 import (

@@ -23,11 +23,14 @@ var errImportedKey = errors.New("this node's validator keys are registered on th
 	"or start with an empty data directory and without --trust-height (0 overrides an invitation), " +
 	"so that the node checks the whole chain")
 
+// proofRecordsFor returns the records for proofs with which the database of a snapshot begins.
+type proofRecordsFor func(snapshot.Result) []store.KV
+
 // sink imports a state into a new database, which replaces the node's own at Commit.
 type sink struct {
 	*store.Import
 	genesis          *chain.Genesis
-	proofRecords     []store.KV                // the records for proofs that are taken over from a replaced database
+	proofRecords     proofRecordsFor
 	cancelled        func() error              // returns an error once the import must stop
 	signStateMissing func() bool               // see [Config.SignStateMissing]
 	stopSigning      func(height uint64) error // see [Config.StopSigning]
@@ -37,7 +40,7 @@ type sink struct {
 }
 
 // newSink begins an import.
-func newSink(ctx context.Context, cfg *Config, proofRecords []store.KV) (snapshot.Sink, error) {
+func newSink(ctx context.Context, cfg *Config, proofRecords proofRecordsFor) (snapshot.Sink, error) {
 	options := store.Options{Genesis: cfg.Genesis.Hash(), Logger: cfg.Log}
 	imported, err := store.NewImport(vfs.Default, cfg.DatabaseDir, options)
 	if err != nil {
@@ -94,6 +97,6 @@ func (s *sink) Commit(r snapshot.Result) error {
 		Block:       r.Block,
 		Certificate: r.Certificate,
 		TxIDs:       r.TxIDs,
-		Local:       append(replica.DrawRecords(r.Height, r.Seed, r.Set), s.proofRecords...),
+		Local:       append(replica.DrawRecords(r.Height, r.Seed, r.Set), s.proofRecords(r)...),
 	})
 }

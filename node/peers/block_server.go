@@ -6,8 +6,10 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
@@ -17,13 +19,15 @@ import (
 // BlockServer serves blocks, headers and states to other nodes. Close it before its store.
 type BlockServer struct {
 	*snapshot.Source
-	store *store.Store
+	store      *store.Store
+	genesis    *chain.Genesis
+	recoveries func() *recovery.List
 }
 
 var _ gossip.SnapshotSource = BlockServer{}
 
-// NewBlockServer returns a server of what is in a store.
-func NewBlockServer(db *store.Store, log *slog.Logger) BlockServer {
+// NewBlockServer returns a server of what is in a store. recoveries returns those that the node has adopted, or nil.
+func NewBlockServer(db *store.Store, g *chain.Genesis, recoveries func() *recovery.List, log *slog.Logger) BlockServer {
 	source := snapshot.NewSource(snapshot.SourceConfig{
 		Store: db,
 		Log:   log,
@@ -32,7 +36,7 @@ func NewBlockServer(db *store.Store, log *slog.Logger) BlockServer {
 			return past.Seed, err
 		},
 	})
-	return BlockServer{Source: source, store: db}
+	return BlockServer{Source: source, store: db, genesis: g, recoveries: recoveries}
 }
 
 // Run releases the states that were kept for joining nodes and are no longer requested, until ctx ends.
@@ -78,4 +82,39 @@ func (s BlockServer) Header(height uint64, known chain.Hash) (*gossip.CertifiedH
 		out.Set, err = past.SetBytes(s.store)
 	}
 	return out, err
+}
+
+// Proof implements gossip.SnapshotSource. If the block is removed it proves the first one, and if that has no proof the last one.
+func (s BlockServer) Proof(height uint64) ([]byte, error) {
+	v, err := s.store.View()
+	if err != nil {
+		return nil, err
+	}
+	defer v.Close()
+	tip, err := v.Tip()
+	if err != nil || tip.Height < max(height, 1) {
+		return nil, err
+	}
+	history, err := replica.ProofHistory(v, s.recoveries())
+	if err != nil {
+		return nil, err
+	}
+
+	ctx := context.Background() // the search reads few blocks
+	path, err := notary.ProveBlock(ctx, s.genesis, history, max(height, history.First))
+	if errors.Is(err, notary.ErrGap) {
+		path, err = notary.ProveBlock(ctx, s.genesis, history, tip.Height)
+	}
+	if errors.Is(err, notary.ErrGap) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	encoded := path.Encode()
+	if len(encoded) > notary.MaxPathBytes { // the peer would ban this node for it
+		return nil, nil
+	}
+	return encoded, nil
 }

@@ -49,15 +49,32 @@ func KeptRecords(header, certificate, set []byte) ([]store.KV, error) {
 	return []store.KV{keptRecord(h.Height, header, certificate), {Key: pastSetKey(h.Set), Value: set}}, nil
 }
 
+// inheritedKey is where a node keeps [notary.History.Inherited].
+func inheritedKey() []byte { return []byte{ledger.LocalPrefix + 4} }
+
+// InheritedRecord is the record that makes a path the [notary.History.Inherited] of a store.
+func InheritedRecord(path *notary.Path) store.KV {
+	return store.KV{Key: inheritedKey(), Value: path.Encode()}
+}
+
+// inheritedPath returns nil if the store has none.
+func inheritedPath(v *store.View) (*notary.Path, error) {
+	raw, err := v.StateReader().Get(inheritedKey())
+	if err != nil || raw == nil {
+		return nil, err
+	}
+	return notary.DecodePath(raw)
+}
+
 // ProofRecords lists what a store has for proofs, for a node that replaces its state: the records of removed blocks, that of the last
-// block, and the validators of all.
+// block, the validators of all, and the inherited path.
 func ProofRecords(s *store.Store) (all []store.KV, err error) {
 	v, err := s.View()
 	if err != nil {
 		return nil, err
 	}
 	defer v.Close()
-	for _, one := range [][]byte{changeKey(0), pastSetKey(chain.Hash{})} {
+	for _, one := range [][]byte{changeKey(0), pastSetKey(chain.Hash{}), inheritedKey()} {
 		err = errors.Join(err, v.ScanState(one[:1], nil, func(key, value []byte) bool {
 			all = append(all, store.KV{Key: bytes.Clone(key), Value: bytes.Clone(value)})
 			return true
@@ -127,11 +144,15 @@ func ProofHistory(v *store.View, recoveries *recovery.List) (*notary.History, er
 	if err != nil {
 		return nil, fmt.Errorf("read what proofs need: %w", err)
 	}
+	inherited, err := inheritedPath(v)
+	if err != nil {
+		return nil, fmt.Errorf("read what proofs need: %w", err)
+	}
 
 	read := func(height uint64) (*notary.Block, error) {
 		header, certificate, set, err := Certified(v, height)
 		return &notary.Block{Header: header, Certificate: certificate, Validators: set}, err
 	}
 	below, _ := slices.BinarySearch(kept, first) // the first block of an imported state may be among them
-	return &notary.History{Kept: kept[:below], First: first, Read: read, Recoveries: recoveries}, nil
+	return &notary.History{Kept: kept[:below], First: first, Read: read, Inherited: inherited, Recoveries: recoveries}, nil
 }

@@ -26,7 +26,7 @@ func newFeed(t *testing.T) (*Feed, *httpapitest.Solo) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	states := peers.NewBlockServer(solo.Store(), nil).Source
+	states := peers.NewBlockServer(solo.Store(), g, nil, nil).Source
 	t.Cleanup(states.Close)
 
 	return &Feed{
