@@ -58,6 +58,7 @@ func (w *world) playYear(year int) closing {
 	w.use(w.owners[year%len(w.owners)].node)
 	start := w.books.Height
 	if year > 1 {
+		w.restartNodes()
 		w.replaceBackupKey()
 		w.replaceCustomer()
 	}
@@ -77,6 +78,25 @@ func (w *world) playYear(year int) closing {
 		w.replaceValidator(turn, turn.treasury)
 	}
 	return w.closeBooks(turn.treasury)
+}
+
+// restartNodes ends the offer of the state by which the last successor has joined. It would otherwise delay pruning and
+// the backup's next snapshot by a minute. The oldest node is first, because each has the older ones as its seeds.
+func (w *world) restartNodes() {
+	for _, n := range w.net.Nodes {
+		w.awaitTip(n)
+		n.Kill()
+		w.net.Start(n)
+		w.awaitTip(n)
+	}
+
+	w.net.Until(process.Patience, w.node.Name+" has all peers", func(ctx context.Context) error {
+		seen, err := w.node.Client.Peers(ctx)
+		if err == nil && len(seen.Peers) < len(w.net.Nodes)-1 {
+			return fmt.Errorf("it has %d", len(seen.Peers))
+		}
+		return err
+	})
 }
 
 // trade mints euros for one owner, who pays another.

@@ -3,7 +3,7 @@
 //
 // Four owners run a validator each, which keeps only the newest 100 blocks. In each of ten "years":
 //
-//   - The backup gets a new key, a customer pays, and the owners pay each other with an asset.
+//   - The nodes restart, and the backup gets a new key. A customer pays, and the owners pay each other with an asset.
 //   - All nodes prune the blocks of the year before.
 //   - One owner replaces its validator by a successor that joins by snapshot, and deletes the old volume. Its treasury
 //     and the issuer get new keys. In two years the owner leaves instead, and hands over to a newcomer.
