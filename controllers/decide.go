@@ -105,7 +105,7 @@ func decide(o *view.Observation, last carryOver, c Config, now time.Time) (*deci
 	var image string
 	image, d.defaultImage = workloadInput(o).DecideImage(c.Image)
 	d.workload = workload.Plan{
-		Input:       d.desiredInput(o, c, image, stake),
+		Input:       d.desiredInput(o, c, image, stake, now),
 		SpecInvalid: len(specProblems) > 0,
 		Waits:       o.PodTemplate().Waits() != "",
 		HasGenesis:  d.genesis.Exists(),
@@ -119,7 +119,9 @@ func (d *decision) genesisHash(stored *view.Genesis) string {
 }
 
 // desiredInput is the input for package desired, apart from the trusted block, which a later step chooses.
-func (d *decision) desiredInput(o *view.Observation, c Config, image string, stake policy.StakeFacts) desired.Input {
+func (d *decision) desiredInput(
+	o *view.Observation, c Config, image string, stake policy.StakeFacts, now time.Time,
+) desired.Input {
 	spareStake := policy.MaxUnavailable(workloadInput(o).DisruptionStake(stake, d.scale.Replicas), o.Cluster().HaltAllowed())
 	if o.Validators().LockedOut() {
 		spareStake = 0
@@ -149,7 +151,7 @@ func (d *decision) desiredInput(o *view.Observation, c Config, image string, sta
 		PodIDs:            o.PodIDs,
 	}
 	in.PlainHTTP = addonsInput(o).PlainHTTP()
-	in.ReaderInHalt = o.Liveness().ReaderInHalt(o.Pods)
+	in.ReaderInHalt = o.Liveness().ReaderInHalt(o.Pods, now)
 	in.KeptServiceAccount = o.PodTemplate().KeptServiceAccount()
 	if !d.stopped {
 		in.Replicas = d.scale.Replicas

@@ -92,3 +92,32 @@ func TestTheServicesLeadToAPodWithTheLedgerWhileAHaltKeepsAllUnready(t *testing.
 	w.kubelet()
 	wantReader("")
 }
+
+func TestTheServiceLeadsToNoUnreadyPodThatMayBeBehindTheChain(t *testing.T) {
+	t.Parallel()
+	w, _ := halfOfTheOwnersGone(t)
+	w.blocksPerRound = 0
+	reader := func() string {
+		t.Helper()
+		w.must(w.reconcile(w.r))
+		s := &corev1.Service{}
+		w.get(desired.APIServiceName(testName), s)
+		return s.Spec.Selector[appsv1.StatefulSetPodNameLabel]
+	}
+
+	w.keepUnready("posnet:v1")
+	w.reports[0] = func(n *chainclient.Node) { n.Reason = api.ReasonDiskFull } // it takes no blocks
+	started := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(w.clock)}}
+	for _, pod := range w.pods() {
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: desired.NodeContainer, State: started}}
+		w.must(w.api.Status().Update(t.Context(), &pod))
+	}
+	if got := reader(); got != "" {
+		t.Errorf("the Service leads to %s, which has had no time to find its peers", got)
+	}
+
+	w.clock = w.clock.Add(time.Minute)
+	if got := reader(); got != "demo-1" {
+		t.Errorf("the Service leads to %q, want the first pod whose disk has room", got)
+	}
+}

@@ -27,7 +27,7 @@ func (s *Syncer) SyncArchiveService(ctx context.Context, in *Input) (problem.Lis
 	service := desired.ArchiveService(in.Network)
 	desired.SetAppProtocol(service, in.PlainHTTP())
 	served := lists.Filter(in.Pods, func(v *view.Pod) bool { return a.Serves(v.Ordinal) })
-	desired.LeadToReader(service, in.Liveness.ReaderInHalt(served))
+	desired.LeadToReader(service, in.Liveness.ReaderInHalt(served, s.Now()))
 	if !a.HasService() {
 		return nil, s.Objects.Remove(ctx, service)
 	}

@@ -112,19 +112,24 @@ func (l *Liveness) StartedInHalt(v *Pod) bool {
 	return v.HasChain() && v.Failure() == nil && v.Previous == "" && l.HaltedAt(started)
 }
 
+// readerDelay is how long a node has to find its peers after a start. Until then the chain may be far ahead of it.
+const readerDelay = 15 * time.Second
+
 // ReaderInHalt is the name of the pod to which a Service of these pods leads while none of them is ready: the first that
 // has the newest block, and only waits for other validators. It is empty if one is ready, or if no pod is known to have
 // the true ledger.
-func (l *Liveness) ReaderInHalt(pods []*Pod) string {
+func (l *Liveness) ReaderInHalt(pods []*Pod, now time.Time) string {
 	ledgerInDoubt := l.check.Disagreement != "" || l.check.Replaced || l.restore.Active || l.foreignGenesis
 	if ledgerInDoubt || slices.ContainsFunc(pods, (*Pod).Ready) {
 		return ""
 	}
 
-	newest := max(1, l.check.Highest, uint64(HighestBlock(&l.Network.Status).Height))
+	newest := max(1, l.check.Highest, uint64(HighestBlock(&l.Network.Status).Height), l.BackupHeight())
 	for _, v := range pods {
-		waits := v.Running() && v.InState(api.StateRunning) && !v.Participates()
-		if waits && v.Node.Height >= newest && !l.MayBeStranger(v) {
+		process := NodeContainerStatus(v.Pod).State.Running
+		justStarted := process != nil && now.Sub(process.StartedAt.Time) < readerDelay
+		waits := v.InState(api.StateRunning) && v.HasReason(api.ReasonListening, api.ReasonRecovering)
+		if waits && !justStarted && v.Node.Height >= newest && !l.MayBeStranger(v) {
 			return v.Pod.Name
 		}
 	}
