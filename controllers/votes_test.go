@@ -198,3 +198,21 @@ func TestNoPodIsEvictedWhileTheChainNeedsAValidatorBackInTheSet(t *testing.T) {
 		t.Errorf("after its return, the budget allows %d evictions", got)
 	}
 }
+
+func TestAValidatorOutsideTheSetBlocksNoDrainIfItIsNotNeededOrStaysOut(t *testing.T) {
+	t.Parallel()
+	for spec, change := range map[string]func(*chainclient.Validator){
+		`{validators: {replicas: 5}}`: func(v *chainclient.Validator) { v.Stake = 0 },
+		`{validators: {replicas: 4}}`: func(v *chainclient.Validator) { v.Stake, v.Jailed = 0, true },
+	} {
+		w := newFakeCluster(t, spec)
+		r := w.operator()
+		w.untilReady(r)
+
+		r.Nodes = changedSet{w, w.validatorOf(3), change}
+		w.must(w.reconcile(r))
+		if got := w.maxUnavailable(); got != 1 {
+			t.Errorf("with %s, the budget allows %d evictions", spec, got)
+		}
+	}
+}

@@ -37,6 +37,9 @@ func MaxUnavailable(s StakeFacts, haltAllowed bool) int32 {
 	return 1
 }
 
+// SparesOnePod reports whether a quorum remains online without any one pod.
+func (s StakeFacts) SparesOnePod() bool { return s.evictable(s.ExternalOnline) > 0 }
+
 func (s StakeFacts) evictable(externalOnline uint64) (k int32) {
 	total := sum(s.Pods) + s.External
 	left := sum(s.Pods) + externalOnline

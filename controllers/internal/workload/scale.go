@@ -82,13 +82,13 @@ func (in *Input) stakeOfSuccessors() (stake uint64) {
 }
 
 // stakeOfAbsentees is the stake that is bonded to validators of pods outside the set, as after a long absence. It counts
-// as [Input.stakeOfSuccessors] does: a halted chain could not take them back.
+// as [Input.stakeOfSuccessors] does: a halted chain could not take them back. No drain waits for a jailed or barred one.
 func (in *Input) stakeOfAbsentees() (stake uint64) {
 	for _, ordinal := range in.Validators.ExpectedVoters() {
 		address, _ := in.Validators.Address(ordinal)
 		v := in.Validators.Get(address)
 		isSuccessor := slices.ContainsFunc(in.Validators.Lost(), func(lost view.ValidatorRecord) bool { return lost.Ordinal == ordinal })
-		if v.Stake == 0 && !isSuccessor {
+		if v.Stake == 0 && !v.Jailed && !v.Barred && !isSuccessor {
 			stake += v.Bonded
 		}
 	}
@@ -111,14 +111,14 @@ func (in *Input) votingOf(s policy.StakeFacts) []uint64 {
 func (in *Input) DisruptionStake(s policy.StakeFacts, replicas int32) policy.StakeFacts {
 	s.Pods = slices.Clone(s.Pods[:replicas])
 	s.External += in.stakeOfSuccessors()
-	if slices.ContainsFunc(s.Pods, func(stake uint64) bool { return stake > 0 }) { // otherwise no eviction can halt the chain
-		s.External += in.stakeOfAbsentees()
-	}
 	for _, v := range in.Pods {
 		if v.Ordinal < replicas && v.Ready() && v.Node != nil && !v.Participates() {
 			s.External += s.Pods[v.Ordinal]
 			s.Pods[v.Ordinal] = 0
 		}
+	}
+	if !s.SparesOnePod() {
+		s.External += in.stakeOfAbsentees()
 	}
 	return s
 }
