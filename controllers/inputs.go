@@ -21,6 +21,7 @@ func addonsInput(o *view.Observation) *addons.Input {
 	return &addons.Input{
 		Cluster:         o.Cluster(),
 		Liveness:        o.Liveness(),
+		PodTemplate:     o.PodTemplate(),
 		Chain:           o.Chain,
 		LiveConfig:      o.LiveConfig,
 		NewTransactions: o.NewTransactions,

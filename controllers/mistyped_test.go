@@ -127,6 +127,46 @@ func TestATemplateThatNeverWorkedIsNotKept(t *testing.T) {
 	}
 }
 
+func TestACompanionGetsAnImageAndMachinesOnlyAfterANodeHasStartedWithThem(t *testing.T) {
+	t.Parallel()
+	w := newBooksCluster(t, `{`+withBooks+`}`)
+	w.noImage["posnet:typo"] = true
+	before := w.companionPod(exportName)
+	change := func(tag, pool string) *corev1.Pod {
+		w.edit(func(n *v1alpha1.PoSNetwork) {
+			n.Spec.Image.Tag, n.Spec.Scheduling.NodeSelector = tag, map[string]string{"pool": pool}
+		})
+		for range 3 {
+			w.wait(time.Minute)
+			w.settle()
+		}
+		return w.companionPod(exportName)
+	}
+
+	if pod := change("typo", "typo"); pod.UID != before.UID {
+		t.Errorf("the export was replaced by %+v", pod.Spec)
+	}
+	w.wantStalled(v1alpha1.ReasonRolloutBlocked, "last template that worked")
+	if pod := change("v2", "books").Spec; pod.Containers[0].Image != "posnet:v2" || pod.NodeSelector["pool"] != "books" {
+		t.Errorf("the export has %+v", pod)
+	}
+}
+
+func TestACompanionThatFailsGetsAnImageBeforeTheNodes(t *testing.T) {
+	t.Parallel()
+	w := newCurrentBooks(t) // its only validator waits for allow-halt
+	crash := &corev1.ContainerStateTerminated{ExitCode: 2, Message: "posnet: unknown flag: --undone"}
+	w.setContainer(webhookName, corev1.ContainerStatus{State: corev1.ContainerState{Terminated: crash}})
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
+	w.settle()
+
+	for name, want := range map[string]string{webhookName: "posnet:v2", exportName: "posnet:v1"} {
+		if got := w.companionPod(name).Spec.Containers[0].Image; got != want {
+			t.Errorf("%s has the image %s, want %s", name, got, want)
+		}
+	}
+}
+
 func TestAMistypedSecretReplacesNoValidator(t *testing.T) {
 	t.Parallel()
 	w := newBackedUpCluster(t, `{}`)

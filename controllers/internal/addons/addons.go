@@ -24,6 +24,7 @@ import (
 type Input struct {
 	*view.Cluster
 	Liveness        *view.Liveness
+	PodTemplate     *view.PodTemplate
 	Chain           *view.Chain
 	LiveConfig      *corev1.ConfigMap
 	NewTransactions bool

@@ -98,6 +98,7 @@ func (s *Syncer) companionRunner(in *Input, plan Plan) *companion.Runner {
 	runner := &companion.Runner{
 		Cluster:     companionObjects{s.Objects},
 		Nodes:       nodes,
+		Untried:     in.PodTemplate.Untried(desired.PodInputs(plan.Nodes)),
 		Pods:        plan.Replicas,
 		TokenSecret: cmp.Or(mounted, desired.DeclaredTokenSecret(nodes)),
 		Now:         s.Now(),

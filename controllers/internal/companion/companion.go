@@ -17,7 +17,8 @@
 // its [Data].
 //
 // A Deployment or a CronJob that works keeps its template while the declared pod lacks an object. The other objects are
-// applied all the same, and [Spec].Stopped always takes effect.
+// applied all the same, and [Spec].Stopped always takes effect. A Deployment that works also keeps its image and its
+// choice of machines while those of the nodes are [Runner].Untried.
 //
 // Each feature derives its status from the State by its own rules. The features share the time limits, the [Timer] that
 // measures them, and the [Summary] of several companions in one condition.
@@ -141,6 +142,8 @@ type Runner struct {
 	Cluster Cluster
 	// Nodes is what the pods of the nodes are made from.
 	Nodes desired.Input
+	// Untried means that no node has started as Nodes declares. Its image or its choice of machines may be mistyped.
+	Untried bool
 	// Pods is how many nodes the network has, also while it is stopped.
 	Pods int32
 	// TokenSecret is the Secret with the tokens that the nodes accept; empty if they require none.

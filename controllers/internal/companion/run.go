@@ -80,7 +80,7 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 	if err != nil {
 		return p, err
 	}
-	p.pod, err = podTemplate(r.Nodes, spec, p.connection.nodes)
+	p.pod, err = r.provenTemplate(ctx, spec, p.connection.nodes)
 	if err != nil {
 		return p, err
 	}

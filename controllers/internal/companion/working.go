@@ -65,6 +65,37 @@ func (r *Runner) isWorking(ctx context.Context, spec *Spec) (bool, error) {
 	return slices.ContainsFunc(pods, func(p corev1.Pod) bool { return ownContainer(&p).State.Running != nil }), err
 }
 
+// provenTemplate is [podTemplate] with the image and the choice of machines of a Deployment that works, until a node has
+// started with the new ones.
+func (r *Runner) provenTemplate(ctx context.Context, spec *Spec, nodes []string) (*corev1.PodTemplateSpec, error) {
+	if !r.Untried || spec.Schedule != "" || spec.Once {
+		return podTemplate(r.Nodes, spec, nodes)
+	}
+	live, err := r.findActive(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	pods, err := r.pods(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	fails := slices.ContainsFunc(pods, func(p corev1.Pod) bool { return podState(&p, r.Now).Problem != "" })
+	if live == nil || fails { // the change may be its remedy
+		return podTemplate(r.Nodes, spec, nodes)
+	}
+
+	in := r.Nodes
+	in.Image = live.pod.Containers[0].Image
+	pod, err := podTemplate(in, spec, nodes)
+	if err != nil {
+		return nil, err
+	}
+	pod.Spec.NodeSelector = live.pod.NodeSelector
+	pod.Spec.Affinity = live.pod.Affinity
+	pod.Spec.Tolerations = live.pod.Tolerations
+	return pod, nil
+}
+
 // refreshKept is [Runner.refresh] for the pods of a template that is kept. They still need the present token.
 func (r *Runner) refreshKept(ctx context.Context, spec *Spec, reread []any) error {
 	pods, err := r.pods(ctx, spec)

@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -77,6 +78,20 @@ func (pt *PodTemplate) LiveWaits() bool {
 // MayRollBack reports whether the StatefulSet can still get its previous template back, and so needs that one's objects.
 func (pt *PodTemplate) MayRollBack() bool {
 	return pt.StatefulSet != nil && pt.templates.Good != nil && pt.templates.Good.Inputs != pt.LiveTemplate().Inputs
+}
+
+// Untried reports whether no node has started yet on the template that has these [desired.PodInputs], or it was rolled
+// back. It is false for the first template of a network.
+func (pt *PodTemplate) Untried(inputs string) bool {
+	switch {
+	case pt.StatefulSet == nil:
+		return false
+	case pt.LiveTemplate().Inputs != inputs:
+		return true
+	}
+	started := func(v *Pod) bool { return v.Node != nil && pt.HasNewest(v, pt.templates) }
+	hasRun := GenerationObserved(pt.StatefulSet) && slices.ContainsFunc(pt.Pods, started)
+	return pt.MayRollBack() && !hasRun
 }
 
 // TemplateResult is the state of the pod templates once the StatefulSet is applied.
