@@ -123,6 +123,7 @@ func showAccount(w io.Writer, a account) {
 	}
 	cli.Row(w, "at height", a.Height)
 	if a.Verified != "" {
+		cli.Row(w, "as of", cli.Time(a.BlockTime.Time))
 		cli.Row(w, "verified", a.Verified)
 	}
 }

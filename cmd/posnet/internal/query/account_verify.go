@@ -91,6 +91,7 @@ func verifiedAccount(
 		return account{}, err
 	}
 	a.Balance, a.Nonce, a.Height = api.Units(proven.Balance), proven.Nonce, a.Proof.Height
+	a.BlockTime = new(api.TimeOfMillis(a.Proof.Header.Time)) // only this shows that a node has proven an old block
 
 	what := "balance and nonce"
 	if a.Keys != nil || proven.Serial > 0 { // a node must not hide that the keys were changed

@@ -85,9 +85,10 @@ func TestTheBalanceOfAnAssetIsProven(t *testing.T) {
 
 	liar := *b
 	liar.node = lying(t, b.node, m.Acme.Address.String(), func(answer string) string {
-		return strings.Replace(answer, `"amount":"82950"`, `"amount":"99999"`, 1)
+		return strings.NewReplacer(`"amount":"82950"`, `"amount":"99999"`, `"blockTime":"2026`, `"blockTime":"2036`).Replace(answer)
 	})
-	clitest.Shows(t, liar.query(verify(m.Acme)...), "829.50 EURB.3.0")
+	clitest.Shows(t, liar.query(verify(m.Acme)...), "829.50 EURB.3.0", "2026-01-01 00:00:11 UTC")
+	clitest.Shows(t, liar.query(append(verify(m.Acme), "-o", "json")...), `"blockTime": "2026`)
 
 	older := b.behind(func(r *http.Request) { r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "asset=", "unknown=", 1) })
 	older.refused("a release after 0.5.0", verify(m.Acme)...)
