@@ -78,3 +78,21 @@ func TestBalancesRefusesWhatTheArchiveDoesNotProve(t *testing.T) {
 		}
 	}
 }
+
+func TestAHeightThatLooksLikeADateGetsAWarning(t *testing.T) {
+	t.Parallel()
+	s := newStored(t)
+	for line, warns := range map[string]bool{
+		"balances --before 2027":       true,
+		"verify --until 20270101":      true,
+		"verify --since 202612":        true,
+		"balances --before 20279999":   false,
+		"balances --before 2027-01-01": false,
+	} {
+		words := strings.Fields(line)
+		out, _ := clitest.Run(t, NewCommand(), s.args(words[0], words[1:]...)...) // the archive ends earlier
+		if strings.Contains(out, words[2]+" is read as the height") != warns {
+			t.Errorf("%s printed %q", line, out)
+		}
+	}
+}

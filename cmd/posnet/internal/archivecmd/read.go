@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"regexp"
 	"strconv"
 	"time"
 
@@ -67,6 +68,7 @@ func (o *readOptions) replayConfig(url string, strict bool, m *meter) (cfg repla
 	if err := o.parseRange(&cfg); err != nil {
 		return cfg, err
 	}
+	o.warnOfHeightsLikeDates(slog.New(m))
 	if o.trustHash != "" {
 		if err := cfg.TrustHash.UnmarshalText([]byte(o.trustHash)); err != nil {
 			return cfg, fmt.Errorf("--trust-hash: %w", err)
@@ -99,6 +101,17 @@ func (o *readOptions) parseRange(cfg *replay.Config) (err error) {
 		return fmt.Errorf("--before: %w", err)
 	}
 	return checkRange(cfg)
+}
+
+// likeDate matches a number that may be meant as a year, a month or a day, such as 2027, 202701 or 20270101.
+var likeDate = regexp.MustCompile(`^20[2-9]\d((0[1-9]|1[0-2])([0-2]\d|3[01])?)?$`)
+
+func (o *readOptions) warnOfHeightsLikeDates(log *slog.Logger) {
+	for _, point := range []string{o.since, o.until, o.before} {
+		if likeDate.MatchString(point) {
+			log.Warn(fmt.Sprintf("%s is read as the height of a block; write a date like %s-01-01", point, point[:4]))
+		}
+	}
 }
 
 func checkRange(cfg *replay.Config) error {
