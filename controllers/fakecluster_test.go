@@ -98,7 +98,6 @@ type fakeCluster struct {
 	brought map[int32]disk // the keys in spec.validators.keysSecretRef, by ordinal
 
 	survey *corev1.ContainerState // of the pod that lists the backup's location; nil: it finds no chain
-
 }
 
 // disk is what survives of a node on its volume.

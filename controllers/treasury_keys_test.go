@@ -166,6 +166,10 @@ func TestANetworkThatHasJoinedKeepsItsTreasuryWithANewKey(t *testing.T) {
 	w.untilStaked(r, "1000 1000 1000 1000 1000")
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryMismatch, "address with "+treasury)
 
+	w.storeTreasuryKey(next, chain.Address(next.Public()).String())
+	w.rounds(r, 2)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryMismatch, "address with "+treasury)
+
 	// A restored network has only the Secret.
 	w.storeTreasuryKey(next, treasury+"\n")
 	n := w.network()
@@ -175,6 +179,27 @@ func TestANetworkThatHasJoinedKeepsItsTreasuryWithANewKey(t *testing.T) {
 	w.untilStaked(r, "1000 1000 1000 1000 -")
 	w.untilReady(r)
 	w.wantNotDegraded()
+}
+
+func TestANetworkThatHasJoinedUsesAFundedKeyWhateverAddressIsStoredWithIt(t *testing.T) {
+	t.Parallel()
+	w, r, _ := joined(t)
+	treasury, key, other := w.treasuryAddress().String(), w.storedTreasuryKey(), chain.Address(w.newKey().Public())
+
+	// Release 0.5.0 ignored the entry, and had no treasury in the status.
+	w.storeTreasuryKey(key, other.String())
+	n := w.network()
+	n.Status.Treasury = ""
+	w.must(w.api.Status().Update(t.Context(), n))
+	w.scaleTo(5)
+	w.untilStaked(r, "1000 1000 1000 1000 1000")
+	w.untilReady(r)
+	w.wantNotDegraded()
+
+	// A key that is stored before the chain knows it hides no stake.
+	w.storeTreasuryKey(w.newKey(), treasury)
+	w.rounds(r, 2)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryMismatch, treasury)
 }
 
 func TestAClusterIsRestoredAndRecoveredWithANewTreasuryKey(t *testing.T) {

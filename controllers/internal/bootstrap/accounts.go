@@ -110,9 +110,9 @@ func (in *Input) checkTreasury(stored *corev1.Secret) (found problem.List) {
 		found.Add(v1alpha1.ReasonTreasuryMismatch,
 			"Secret %s holds the key of %s, which cannot sign for the treasury %s; restore the right one from a backup, "+
 				"or see docs/troubleshooting.md#treasurymismatch", name, key, in.Treasury)
-	case in.Network.Spec.Join != nil && named != in.Treasury:
+	case in.Network.Spec.Join != nil && named != in.Treasury && key != in.Treasury:
 		found.Add(v1alpha1.ReasonTreasuryMismatch,
-			"Secret %s does not name its account, so a restored network would not find its stake: add the entry %s with %s",
+			"Secret %s does not name its account, so a restored network would not find its stake: give it the entry %s with %s",
 			name, desired.AddressKey, in.Treasury)
 	}
 	return found

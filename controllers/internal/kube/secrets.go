@@ -22,17 +22,17 @@ func AccountAddress(s *corev1.Secret) (chain.Address, error) {
 	return chain.Address(key.Public()), nil
 }
 
-// NamedAccount is the account for which the key in a treasury's Secret signs: the address that is stored with the key,
-// or else the key's own. isStored tells which. It is zero if the Secret is nil or has neither.
-func NamedAccount(s *corev1.Secret) (account chain.Address, isStored bool) {
+// NamedAccount returns the address that a treasury's Secret has beside its key, and the key's own. Without the first, both
+// are the key's. That of a missing or invalid key is zero. The Secret may be nil.
+func NamedAccount(s *corev1.Secret) (named, own chain.Address) {
 	if s == nil {
-		return chain.Address{}, false
+		return chain.Address{}, chain.Address{}
 	}
+	own, _ = AccountAddress(s)
 	if stored, err := chain.ParseAddress(strings.TrimSpace(string(s.Data[desired.AddressKey]))); err == nil {
-		return stored, true
+		return stored, own
 	}
-	own, _ := AccountAddress(s)
-	return own, false
+	return own, own
 }
 
 // StoredAccounts reads the addresses that a new genesis gives the treasury and the faucet: those of their keys. That of

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -34,7 +35,12 @@ func (r *Reader) queryTreasury(ctx context.Context, o *view.Observation) error {
 		}
 	}
 
-	o.Treasury = treasuryOf(o.Network, o.Genesis, stored)
+	o.Treasury = treasuryOf(o.Network, o.Genesis, stored, func(a chain.Address) (*chainclient.Account, error) {
+		if o.Chain == nil || o.Chain.Host == "" {
+			return nil, errors.New("no node shows the chain")
+		}
+		return r.Nodes.Account(ctx, o.Chain.Host, o.Pods.TokenFor(o.Chain.Host), a)
+	})
 	if canUnbond && !o.Treasury.IsZero() && o.Chain.Host != "" {
 		r.queryTreasuryAccount(ctx, o)
 	}
@@ -50,8 +56,11 @@ func (r *Reader) queryTreasury(ctx context.Context, o *view.Observation) error {
 	return nil
 }
 
+// accountReader reads an account from the chain.
+type accountReader func(chain.Address) (*chainclient.Account, error)
+
 // treasuryOf is the address of the treasury; zero if it is unknown. stored is its Secret, and may be nil.
-func treasuryOf(n *v1alpha1.PoSNetwork, g *view.Genesis, stored *corev1.Secret) chain.Address {
+func treasuryOf(n *v1alpha1.PoSNetwork, g *view.Genesis, stored *corev1.Secret, read accountReader) chain.Address {
 	if n.Spec.Join == nil {
 		if len(g.Bonds) == 0 {
 			return chain.Address{}
@@ -59,12 +68,46 @@ func treasuryOf(n *v1alpha1.PoSNetwork, g *view.Genesis, stored *corev1.Secret) 
 		return g.Bonds[0].Staker // as in every genesis from a ceremony
 	}
 
-	// A new key without an address is no new treasury: that would hide the stake of the present one.
-	named, isStored := kube.NamedAccount(stored)
-	if known, err := chain.ParseAddress(n.Status.Treasury); err == nil && !isStored {
-		return known
+	// A new key that comes without the account's address may be one of the present treasury.
+	named, own := kube.NamedAccount(stored)
+	isStored := named != own
+	keysCanChange := n.Status.Protocol != nil && uint64(n.Status.Protocol.Version) >= chain.Version3
+	if known, err := chain.ParseAddress(n.Status.Treasury); err == nil && !isStored && keysCanChange {
+		named = known
+	}
+	if named == own || own.IsZero() {
+		return named
+	}
+
+	usesOwn, err := usesOwnAccount(read, own, named, isStored)
+	if err != nil {
+		usesOwn = n.Status.Treasury == own.String()
+	}
+	if usesOwn {
+		return own
 	}
 	return named
+}
+
+// usesOwnAccount reports whether the treasury is the key's own account, although the status names another one, or the
+// Secret does (isStored). Up to 0.5.0 it always was, so that name may be a leftover.
+func usesOwnAccount(read accountReader, own, named chain.Address, isStored bool) (bool, error) {
+	ofName, err := read(named)
+	if err != nil {
+		return false, err
+	}
+	// A key that was removed from the account may be stolen, and its thief can give it POS.
+	mayBeRemoved := isStored && ofName.KeysChanged
+	if ofName.Keys.Has(own) || mayBeRemoved {
+		return false, nil
+	}
+
+	ofKey, err := read(own)
+	if err != nil {
+		return false, err
+	}
+	hasPOS := func(a *chainclient.Account) bool { return a.Balance > 0 || a.Leaving > 0 || len(a.Bonds) > 0 }
+	return hasPOS(ofKey) || !hasPOS(ofName), nil
 }
 
 func (r *Reader) queryTreasuryAccount(ctx context.Context, o *view.Observation) {
