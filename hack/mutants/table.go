@@ -513,6 +513,7 @@ var table = slices.Concat(
 	recoveries,
 	archives,
 	savedNetworks,
+	balances,
 	plans,
 	requests,
 	desks,
