@@ -191,13 +191,8 @@ func (c *Config) Check() error {
 	case textfile.IsPipe(c.AccountNamesFile):
 		return errors.New("--account-names-file must be a regular file, because the node reads it again when it changes")
 	}
-	for _, p := range []struct {
-		flag string
-		port int
-	}{{"--api-port", c.APIPort}, {"--node-port", c.PeerPort}, {"--private-port", c.PrivatePort}} {
-		if p.port > 65535 || p.port < -1 || (p.port == -1 && p.flag != "--private-port") {
-			return fmt.Errorf("%s %d is not a port: use 1 to 65535", p.flag, p.port)
-		}
+	if err := c.checkPorts(); err != nil {
+		return err
 	}
 	if err := c.API.check(); err != nil {
 		return err
@@ -230,6 +225,18 @@ func (c *Config) Check() error {
 	}
 	if err := gossip.CheckOwner(c.Owner); err != nil {
 		return fmt.Errorf("--owner %w", err)
+	}
+	return nil
+}
+
+func (c *Config) checkPorts() error {
+	for _, p := range []struct {
+		flag string
+		port int
+	}{{"--api-port", c.APIPort}, {"--node-port", c.PeerPort}, {"--private-port", c.PrivatePort}} {
+		if p.port > 65535 || p.port < -1 || (p.port == -1 && p.flag != "--private-port") {
+			return fmt.Errorf("%s %d is not a port: use 1 to 65535", p.flag, p.port)
+		}
 	}
 	return nil
 }
