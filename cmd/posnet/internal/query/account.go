@@ -39,7 +39,7 @@ trust with --genesis; without it the node's own is taken, whose hash is shown fo
 A recovered chain also needs the recovery file that you trust, with --recovery.`,
 		Example: `  posnet query account pos1…
   posnet query account alice.pem --verify --genesis genesis.json
-  posnet query account alice.pem --verify --asset EURB.812.3 --genesis-hash HASH`,
+  posnet query account alice.pem --verify --asset EURB.812.3 --genesis genesis.json`,
 		Annotations: map[string]string{cli.TimeoutPerRequest: "yes"},
 		Args:        cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
