@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -35,6 +36,22 @@ func TestAMistypedFieldReplacesNoExportOrWebhook(t *testing.T) {
 		w.wait(time.Minute)
 		w.wantBooks(v1alpha1.ReasonFailing, says)
 		w.wantBooks(v1alpha1.ReasonFailing, runsAsBefore)
+	}
+
+	milli := &v1alpha1.CompanionResources{Limits: map[string]resource.Quantity{"memory": resource.MustParse("128m")}}
+	for says, mistype := range map[string]func(*v1alpha1.PoSNetworkSpec){
+		"its url is not valid": func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].URL = "https://erp.example:8O80" },
+		"a memory limit of 128m": func(s *v1alpha1.PoSNetworkSpec) {
+			s.Exports[0].PodTemplate = &v1alpha1.CompanionTemplate{Resources: milli}
+		},
+	} {
+		w.edit(func(n *v1alpha1.PoSNetwork) {
+			n.Spec = *spec.DeepCopy()
+			mistype(&n.Spec)
+		})
+		w.settle()
+		w.wait(time.Minute)
+		w.wantBooks(v1alpha1.ReasonFailing, says)
 	}
 
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec = spec })

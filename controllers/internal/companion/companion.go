@@ -44,6 +44,8 @@ const FilesDir = "/etc/posnet/files"
 type Spec struct {
 	// Name is its component, such as "backup". With a Schedule, [ObjectName] may have at most [MaxScheduledName] characters.
 	Name string
+	// Invalid is why its program would refuse Args, with the remedy. If it is set, no object is created or changed.
+	Invalid error
 	// Args are those of posnet. Pass a text of the owner through [Literal].
 	Args    []string
 	Env     []corev1.EnvVar

@@ -1,6 +1,8 @@
 package companion
 
 import (
+	"fmt"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 )
@@ -26,4 +28,16 @@ func (r Resources) within(ofNodes corev1.ResourceList) corev1.ResourceRequiremen
 	set(corev1.ResourceCPU, r.CPU, ofNodes[corev1.ResourceCPU])
 	set(corev1.ResourceMemory, r.Memory, memoryLimit)
 	return corev1.ResourceRequirements{Requests: requests, Limits: limits}
+}
+
+// minMemoryLimit is far below what posnet needs to start. A smaller limit has the wrong unit, such as 128m for 128Mi.
+const minMemoryLimit = 4 << 20
+
+// checkMemoryLimit refuses a limit with which the container certainly cannot start.
+func checkMemoryLimit(resources corev1.ResourceRequirements) error {
+	limit := resources.Limits.Memory()
+	if limit.IsZero() || limit.CmpInt64(minMemoryLimit) > 0 {
+		return nil
+	}
+	return fmt.Errorf("no pod can start with a memory limit of %s, so nothing is changed: write it like 128Mi", limit)
 }

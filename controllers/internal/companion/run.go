@@ -76,12 +76,18 @@ type plan struct {
 }
 
 func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
+	if spec.Invalid != nil {
+		return p, spec.Invalid
+	}
 	p.connection, err = r.connection(ctx, spec)
 	if err != nil {
 		return p, err
 	}
 	p.pod, err = r.provenTemplate(ctx, spec, p.connection.nodes)
 	if err != nil {
+		return p, err
+	}
+	if err := checkMemoryLimit(p.pod.Spec.Containers[0].Resources); err != nil {
 		return p, err
 	}
 	read, err := r.readNeeds(ctx, &p.pod.Spec)

@@ -3,7 +3,9 @@ package deliveries
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net/url"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -76,6 +78,9 @@ func follower(in *Input, d *target, from int64, knownLosses string) companion.Sp
 	spec.Metrics = webhookMetrics
 	spec.Resources = companion.Resources{
 		CPU: resource.MustParse("10m"), Memory: resource.MustParse("32Mi"), MemoryLimit: resource.MustParse("128Mi"),
+	}
+	if u, err := url.Parse(w.URL); err != nil || u.Hostname() == "" { // err repeats the URL, which may be a secret
+		spec.Invalid = errors.New("its url is not valid, so nothing is changed: write it like https://erp.example/posnet")
 	}
 	companion.AddFlag(&spec, "--post", w.URL)
 	companion.AddFlag(&spec, "--accounts", w.Accounts...)
