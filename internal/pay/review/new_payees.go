@@ -20,12 +20,14 @@ func (r *Reviewer) NewPayeeNote(ctx context.Context, parts []chain.Part) string 
 	ctx, cancel := withLookupLimit(ctx)
 	defer cancel()
 	checked := min(len(empty), maxNewPayees)
-	unseen := slices.DeleteFunc(slices.Clone(empty[:checked]), func(a chain.Address) bool { return r.hasRecord(ctx, a) })
+	unseen, err := r.neverSeen(ctx, empty[:checked])
 
 	const advice = "with its owner, because a payment cannot be taken back"
 	switch others := len(empty) - checked; {
-	case len(unseen) == 0 && others == 0:
+	case len(unseen) == 0 && others == 0 && err == nil:
 		return ""
+	case len(unseen) == 0 && len(empty) == 1:
+		return fmt.Sprintf("the payee %s has no POS and has never held an asset. Check the address %s", empty[0], advice)
 	case len(unseen) == 0:
 		return fmt.Sprintf("%d payees have no POS and have never held an asset. Check each address %s", len(empty), advice)
 	case others > 0:
@@ -63,9 +65,18 @@ func (r *Reviewer) emptyPayees(ctx context.Context, parts []chain.Part) []chain.
 	})
 }
 
-// hasRecord reports whether the state is known to have an account, as one that has spent all its POS. Only a proof
-// tells that from an address that was never used.
-func (r *Reviewer) hasRecord(ctx context.Context, address chain.Address) bool {
-	account, err := quietly(r.nodes).Account(ctx, address, true)
-	return err == nil && account.Proof != nil && len(account.Proof.Value) > 0
+// neverSeen lists the addresses that have neither stake nor an account in the state. Only a proof tells an address that
+// was never used from one that has spent all its POS.
+func (r *Reviewer) neverSeen(ctx context.Context, addresses []chain.Address) (unseen []chain.Address, err error) {
+	for _, address := range addresses {
+		account, err := quietly(r.nodes).Account(ctx, address, true)
+		if err != nil {
+			return nil, err
+		}
+		hasRecord := account.Proof != nil && len(account.Proof.Value) > 0
+		if !hasRecord && account.Stake == (api.AccountStake{}) {
+			unseen = append(unseen, address)
+		}
+	}
+	return unseen, nil
 }

@@ -2,6 +2,10 @@ package txcmd_test
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -66,6 +70,27 @@ func TestAPayeeThatTheChainHasNeverSeenGetsANote(t *testing.T) {
 	for _, known := range []string{stray.String(), "@carol", "@worker"} {
 		o.saysTimes("transfer "+known+" 1 --key-file @bank --wait", newPayee, 0)
 	}
+}
+
+func TestAPayeeIsNotCalledUnseenWithoutAProof(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	node, err := url.Parse(o.node)
+	o.must(err)
+	proxy := httputil.NewSingleHostReverseProxy(node)
+	withoutProofs := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Get("proof") == "true" {
+			w.WriteHeader(http.StatusForbidden)
+			return
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(withoutProofs.Close)
+	o.node = withoutProofs.URL
+
+	line := "transfer @carol 1 --key-file @bank --once a --out @"
+	o.saysTimes(line+"a", newPayee, 0)
+	o.saysTimes(line+"b", "has no POS and has never held an asset", 1)
 }
 
 func TestWithoutFeesAnAccountWithoutPOSCancels(t *testing.T) {
