@@ -29,7 +29,11 @@ type otherChainError struct {
 }
 
 func (e *otherChainError) Error() string {
-	text := fmt.Sprintf("the node at %s belongs to chain %s, not to chain %s", e.address, e.has.Short(), e.want.Short())
+	has, want := e.has.Short(), e.want.Short()
+	if has == want { // a later digit is mistyped
+		has, want = e.has.String(), e.want.String()
+	}
+	text := fmt.Sprintf("the node at %s belongs to chain %s, not to chain %s", e.address, has, want)
 	if e.dir != "" {
 		text += ", which the connection directory " + e.dir + " names"
 	}

@@ -161,6 +161,8 @@ func (o *readOptions) adviseReader(err error) error {
 		return errors.New("interrupted")
 	case errors.Is(err, replay.ErrEndsEarly) && o.before != "":
 		return fmt.Errorf("%w; leave out --before to end with the last stored block", err)
+	case errors.Is(err, archive.ErrWrongIdentity) && o.before != "":
+		return fmt.Errorf("%w: add the file of the key that was in use at that time, with --identity", err)
 	case errors.Is(err, archive.ErrWrongIdentity) && o.since == "latest":
 		return fmt.Errorf("%w: add the right file with --identity; a new recipient must wait for its first snapshot, "+
 			"which the writer stores after the next block", err)

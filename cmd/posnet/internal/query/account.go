@@ -74,6 +74,9 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 			if err := cli.Ask(r, cmd, request, showAccount); err != nil {
 				return err
 			}
+			if verify && trusted.genesis == "" && trusted.genesisHash.IsZero() && r.Output == "table" {
+				cli.Warn(cmd, "the genesis is the node's own: compare its hash with one that you trust, or give --genesis-hash")
+			}
 			hint.write(cmd.ErrOrStderr())
 			return nil
 		},

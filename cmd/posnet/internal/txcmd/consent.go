@@ -19,7 +19,7 @@ type consentTo struct {
 // consent fails unless the signer can and wants to bring something closer to being final.
 func (a approver) consent(to *consentTo) error {
 	if a.by == nil && !to.complete && !to.hasCopies {
-		return errNoKey
+		return fmt.Errorf("it needs more approvals from the present keys of its accounts, and there is %w", errNoKey)
 	}
 	signs, err := to.wouldSign()
 	switch {

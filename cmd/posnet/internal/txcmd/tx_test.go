@@ -35,7 +35,7 @@ func paidTo(t *testing.T, solo *httpapitest.Solo) uint64 {
 
 // beforeNote is the output of a command without the note on a new payee, which follows it on standard error.
 func beforeNote(out string) []byte {
-	answer, _, _ := strings.Cut(out, newPayee)
+	answer, _, _ := strings.Cut(out, "posnet: note: ")
 	return []byte(answer)
 }
 

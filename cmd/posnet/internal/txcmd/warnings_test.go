@@ -3,13 +3,11 @@ package txcmd_test
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -75,18 +73,13 @@ func TestAPayeeThatTheChainHasNeverSeenGetsANote(t *testing.T) {
 func TestAPayeeIsNotCalledUnseenWithoutAProof(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	node, err := url.Parse(o.node)
-	o.must(err)
-	proxy := httputil.NewSingleHostReverseProxy(node)
-	withoutProofs := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	o.node = proxytest.Start(t, o.node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if r.URL.Query().Get("proof") == "true" {
 			w.WriteHeader(http.StatusForbidden)
 			return
 		}
-		proxy.ServeHTTP(w, r)
-	}))
-	t.Cleanup(withoutProofs.Close)
-	o.node = withoutProofs.URL
+		forward.ServeHTTP(w, r)
+	})
 
 	line := "transfer @carol 1 --key-file @bank --once a --out @"
 	o.saysTimes(line+"a", newPayee, 0)
