@@ -17,6 +17,12 @@ import (
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
+// Two addresses with valid checksums.
+const (
+	acme = "pos132yw8ht5p8cetl2jmvknewjawt9xwzdlrk2pyxlnwjyqrdq0dawqz2t6gu"
+	mill = "pos132r4llc7kwz9z4m6e4d0aeq9g4jk3htu38sfpp36q4tmc7h5nutsw77840"
+)
+
 const deskName = testName + "-desk-finance"
 
 // deskCluster is a cluster that also runs the pod of one desk.
@@ -25,7 +31,7 @@ type deskCluster struct{ *booksCluster }
 // newServingDesk has a desk with an address book. more are further fields of the spec.
 func newServingDesk(t *testing.T, more string) deskCluster {
 	t.Helper()
-	const desk = `desks: [{name: finance, accounts: [pos1a, pos1b], addressBookConfigMap: payees}]`
+	const desk = `desks: [{name: finance, accounts: [` + acme + `, ` + mill + `], addressBookConfigMap: payees}]`
 	w := deskCluster{newBooksCluster(t, `{validators: {replicas: 1}, `+desk+`, `+more+`}`)}
 	w.wantDesks(v1alpha1.ReasonFailing, "ConfigMap payees does not exist")
 
@@ -79,7 +85,7 @@ func TestADeskServesBehindItsServiceWithAGeneratedToken(t *testing.T) {
 	t.Parallel()
 	w := newServingDesk(t, "")
 	for _, arg := range []string{
-		"desk", "--listen=:8060", "--data-dir=/var/lib/posnet/desk", "--accounts=pos1a,pos1b", "--metrics-address=:9464",
+		"desk", "--listen=:8060", "--data-dir=/var/lib/posnet/desk", "--accounts=" + acme + "," + mill, "--metrics-address=:9464",
 		"--token-file=/etc/posnet/secrets/tokens/token", "--address-book=/etc/posnet/config-maps/address-book/book.csv",
 		"--genesis-hash=" + w.network().Status.GenesisHash,
 	} {

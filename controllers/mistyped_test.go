@@ -22,8 +22,16 @@ func TestAMistypedFieldReplacesNoExportOrWebhook(t *testing.T) {
 	t.Parallel()
 	w := newCurrentBooks(t)
 	spec, export, webhook := w.network().Spec, w.companionPod(exportName), w.companionPod(webhookName)
+	milli := &v1alpha1.CompanionResources{Limits: map[string]resource.Quantity{"memory": resource.MustParse("128m")}}
+	mistyped := []v1alpha1.AccountAddress{mill, v1alpha1.AccountAddress(acme[:61] + "q")}
 
 	for says, mistype := range map[string]func(*v1alpha1.PoSNetworkSpec){
+		"its url is not valid": func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].URL = "https://erp.example:8O80" },
+		"in its accounts":      func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].Accounts = mistyped },
+		"has a typing error":   func(s *v1alpha1.PoSNetworkSpec) { s.Exports[0].Accounts = mistyped },
+		"a memory limit of 128m": func(s *v1alpha1.PoSNetworkSpec) {
+			s.Exports[0].PodTemplate = &v1alpha1.CompanionTemplate{Resources: milli}
+		},
 		`has no key "url"`:    func(s *v1alpha1.PoSNetworkSpec) { s.Exports[0].DatabaseKey = "url" },
 		"ServiceAccount typo": func(s *v1alpha1.PoSNetworkSpec) { s.Exports[0].ServiceAccountName = "typo" },
 		"Secret typo":         func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].SigningSecret = "typo" },
@@ -36,22 +44,6 @@ func TestAMistypedFieldReplacesNoExportOrWebhook(t *testing.T) {
 		w.wait(time.Minute)
 		w.wantBooks(v1alpha1.ReasonFailing, says)
 		w.wantBooks(v1alpha1.ReasonFailing, runsAsBefore)
-	}
-
-	milli := &v1alpha1.CompanionResources{Limits: map[string]resource.Quantity{"memory": resource.MustParse("128m")}}
-	for says, mistype := range map[string]func(*v1alpha1.PoSNetworkSpec){
-		"its url is not valid": func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].URL = "https://erp.example:8O80" },
-		"a memory limit of 128m": func(s *v1alpha1.PoSNetworkSpec) {
-			s.Exports[0].PodTemplate = &v1alpha1.CompanionTemplate{Resources: milli}
-		},
-	} {
-		w.edit(func(n *v1alpha1.PoSNetwork) {
-			n.Spec = *spec.DeepCopy()
-			mistype(&n.Spec)
-		})
-		w.settle()
-		w.wait(time.Minute)
-		w.wantBooks(v1alpha1.ReasonFailing, says)
 	}
 
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec = spec })
@@ -83,6 +75,19 @@ func TestAMistypedFieldChangesNeitherTheWriterNorTheVerification(t *testing.T) {
 	w.wantFailing("PersistentVolumeClaim typo does not exist")
 	if !reflect.DeepEqual(writer, w.writerTemplate()) {
 		t.Error("the writer has got a claim that does not exist")
+	}
+}
+
+func TestAMistypedAccountReplacesNoDesk(t *testing.T) {
+	t.Parallel()
+	w := newServingDesk(t, "")
+	before := w.companionPod(deskName)
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Desks[0].Accounts[0] = v1alpha1.AccountAddress(acme[:61] + "q") })
+	w.settle()
+	w.wantDesks(v1alpha1.ReasonFailing, "has a typing error: copy the address again; "+runsAsBefore)
+	if w.companionPod(deskName).UID != before.UID {
+		t.Error("its pod was replaced")
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 const (
 	savedToken = "0123456789abcdef0123456789abcdef"
 
-	companySpec = `{api: {requireToken: true, clients: [{name: shop}]}, desks: [{name: finance, accounts: [pos1a]}],
+	companySpec = `{api: {requireToken: true, clients: [{name: shop}]}, desks: [{name: finance, accounts: [` + acme + `]}],
 		exports: [{name: books, databaseSecret: database}], webhooks: [{name: erp, url: "https://erp.example/"}]}`
 )
 

@@ -17,7 +17,7 @@ import (
 // connectedSpec has everything that reaches the outside, or is reached from there.
 const connectedSpec = `{backup: {claimName: books, verify: {}},
 	exports: [{name: books, databaseSecret: database}], webhooks: [{name: erp, url: "https://erp.example/"}],
-	desks: [{name: finance, accounts: [pos1a], ingress: {host: desk.example}}], api: {ingress: {host: api.example}},
+	desks: [{name: finance, accounts: [` + acme + `], ingress: {host: desk.example}}], api: {ingress: {host: api.example}},
 	service: {type: LoadBalancer}, peering: {type: NodePort, host: peer.example},
 	podTemplate: {env: [{name: POSNET_PEERS, value: "other.example:8050"}]}}`
 

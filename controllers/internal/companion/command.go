@@ -2,6 +2,7 @@ package companion
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/chain"
 )
 
 const (
@@ -32,6 +34,16 @@ func AddFlag[T ~string](spec *Spec, flag string, values ...T) {
 	if len(texts) > 0 {
 		spec.Args = append(spec.Args, flag+"="+strings.Join(texts, ","))
 	}
+}
+
+// AddAccounts adds the flag --accounts. The API server checks the form of an address, but not its checksum.
+func AddAccounts(spec *Spec, accounts []v1alpha1.AccountAddress) {
+	for _, account := range accounts {
+		if _, err := chain.ParseAddress(string(account)); err != nil {
+			spec.Invalid = fmt.Sprintf("%s in its accounts has a typing error: copy the address again", account)
+		}
+	}
+	AddFlag(spec, "--accounts", accounts...)
 }
 
 // MountSecret mounts one key of a Secret and no other, such as the private key beside an authority. It returns the path.

@@ -16,7 +16,7 @@
 // without companions costs no request, and needs no right to Deployments and CronJobs. What must outlive a companion is
 // its [Data].
 //
-// A Deployment or a CronJob that works keeps its template while the declared pod lacks an object. The other objects are
+// A Deployment or a CronJob that works keeps its template while the declared pod cannot start. The other objects are
 // applied all the same, and [Spec].Stopped always takes effect. A Deployment that works also keeps its image and its
 // choice of machines while those of the nodes are [Runner].Untried.
 //
@@ -44,8 +44,8 @@ const FilesDir = "/etc/posnet/files"
 type Spec struct {
 	// Name is its component, such as "backup". With a Schedule, [ObjectName] may have at most [MaxScheduledName] characters.
 	Name string
-	// Invalid is why its program would refuse Args, with the remedy. If it is set, no object is created or changed.
-	Invalid error
+	// Invalid is why its program would refuse Args, with the remedy; empty if no reason is known. No such pod is started.
+	Invalid string
 	// Args are those of posnet. Pass a text of the owner through [Literal].
 	Args    []string
 	Env     []corev1.EnvVar

@@ -33,11 +33,11 @@ func (r Resources) within(ofNodes corev1.ResourceList) corev1.ResourceRequiremen
 // minMemoryLimit is far below what posnet needs to start. A smaller limit has the wrong unit, such as 128m for 128Mi.
 const minMemoryLimit = 4 << 20
 
-// checkMemoryLimit refuses a limit with which the container certainly cannot start.
-func checkMemoryLimit(resources corev1.ResourceRequirements) error {
+// memoryLimitFault is why a container certainly cannot start with its memory limit; empty if it may.
+func memoryLimitFault(resources corev1.ResourceRequirements) string {
 	limit := resources.Limits.Memory()
 	if limit.IsZero() || limit.CmpInt64(minMemoryLimit) > 0 {
-		return nil
+		return ""
 	}
-	return fmt.Errorf("no pod can start with a memory limit of %s, so nothing is changed: write it like 128Mi", limit)
+	return fmt.Sprintf("no pod can start with a memory limit of %s: write it like 128Mi", limit)
 }

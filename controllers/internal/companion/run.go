@@ -43,7 +43,7 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 	if p.lacks != "" {
 		state.Problem, state.neverStarted = p.lacks, false
 	}
-	if p.keep {
+	if p.works {
 		state.Problem += "; until then it runs as before"
 	}
 	return state.with(cmp.Or(applyErr, err))
@@ -70,15 +70,13 @@ func (s State) with(err error) State {
 type plan struct {
 	pod        *corev1.PodTemplateSpec
 	connection connection
-	lacks      string // the first object or key that its pod needs and that does not exist, with the remedy
-	keep       bool   // the Deployment or the CronJob stays as it is, because it works and that pod would not
+	lacks      string // the first valid setting, object or key that its pod needs and does not have, with the remedy
+	works      bool   // that pod would not start, and the Deployment or the CronJob works as it is
+	keep       bool   // the Deployment or the CronJob is not written, because it works or that pod could never start
 	reread     []any  // what its program reads again while it runs
 }
 
 func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
-	if spec.Invalid != nil {
-		return p, spec.Invalid
-	}
 	p.connection, err = r.connection(ctx, spec)
 	if err != nil {
 		return p, err
@@ -87,19 +85,18 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 	if err != nil {
 		return p, err
 	}
-	if err := checkMemoryLimit(p.pod.Spec.Containers[0].Resources); err != nil {
-		return p, err
-	}
 	read, err := r.readNeeds(ctx, &p.pod.Spec)
 	if err != nil {
 		return p, err
 	}
-	p.lacks = read.lacks
+	invalid := cmp.Or(spec.Invalid, memoryLimitFault(p.pod.Spec.Containers[0].Resources))
+	p.lacks = cmp.Or(invalid, read.lacks)
 	if p.lacks != "" && !spec.Stopped && !spec.Once {
-		p.keep, err = r.isWorking(ctx, spec)
+		p.works, err = r.isWorking(ctx, spec)
 		if err != nil {
 			return p, err
 		}
+		p.keep = p.works || invalid != ""
 	}
 
 	network := r.Nodes.Network.Name

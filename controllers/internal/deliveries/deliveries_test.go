@@ -75,7 +75,9 @@ func TestThePodsAndTheClaimAreTheGoldenOnes(t *testing.T) {
 storage: {storageClassName: fast}
 telemetry: {datadog: {enabled: false}}
 exports:
-- {name: books, databaseSecret: db-app, caSecret: db-ca, schema: shop, accounts: [pos1a, pos1b], from: 7, serviceAccountName: books}
+- {name: books, databaseSecret: db-app, caSecret: db-ca, schema: shop,
+   accounts: [pos132yw8ht5p8cetl2jmvknewjawt9xwzdlrk2pyxlnwjyqrdq0dawqz2t6gu, pos132r4llc7kwz9z4m6e4d0aeq9g4jk3htu38sfpp36q4tmc7h5nutsw77840],
+   from: 7, serviceAccountName: books}
 webhooks:
 - name: erp
   url: https://erp.example/posnet?key=$(HOME)$$

@@ -3,7 +3,6 @@ package deliveries
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/url"
 	"strconv"
@@ -53,7 +52,7 @@ func exporter(in *Input, d *target) companion.Spec {
 		CPU: resource.MustParse("50m"), Memory: resource.MustParse("64Mi"), MemoryLimit: resource.MustParse("256Mi"),
 	}
 	companion.AddFlag(&spec, "--schema", cmp.Or(x.Schema, "posnet"))
-	companion.AddFlag(&spec, "--accounts", x.Accounts...)
+	companion.AddAccounts(&spec, x.Accounts)
 
 	url := companion.MountSecret(&spec, "database", string(x.DatabaseSecret), databaseKey(x))
 	spec.Env = append(spec.Env, corev1.EnvVar{Name: "POSNET_EXPORT_TO_FILE", Value: url})
@@ -80,10 +79,10 @@ func follower(in *Input, d *target, from int64, knownLosses string) companion.Sp
 		CPU: resource.MustParse("10m"), Memory: resource.MustParse("32Mi"), MemoryLimit: resource.MustParse("128Mi"),
 	}
 	if u, err := url.Parse(w.URL); err != nil || u.Hostname() == "" { // err repeats the URL, which may be a secret
-		spec.Invalid = errors.New("its url is not valid, so nothing is changed: write it like https://erp.example/posnet")
+		spec.Invalid = "its url is not valid: write it like https://erp.example/posnet"
 	}
 	companion.AddFlag(&spec, "--post", w.URL)
-	companion.AddFlag(&spec, "--accounts", w.Accounts...)
+	companion.AddAccounts(&spec, w.Accounts)
 	companion.AddFlag(&spec, "--asset", w.Assets...)
 	companion.AddFlag(&spec, "--skip", w.Skip...)
 

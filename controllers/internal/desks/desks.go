@@ -125,7 +125,7 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 	if desk.Service != nil {
 		spec.ServiceAnnotations = desk.Service.Annotations
 	}
-	companion.AddFlag(&spec, "--accounts", desk.Accounts...)
+	companion.AddAccounts(&spec, desk.Accounts)
 	companion.MountClaim(&spec, "requests", objectName(in, desk))
 
 	secret := cmp.Or(string(desk.TokenSecret), objectName(in, desk))

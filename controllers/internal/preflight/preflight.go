@@ -93,7 +93,7 @@ func (in Input) fault(n need, object Object) string {
 	case n.content == registryLogin:
 		return loginFault(object)
 	case !object.Exists:
-		return "does not exist, so no pod can start: create it"
+		return "does not exist, so no new pod can start: correct the name, or create it"
 	case n.key != "" && !hasKey:
 		return fmt.Sprintf("has no key %q, so no pod can start: add it", n.key)
 	case n.content == tokens:

@@ -4,7 +4,7 @@ server-name: web-api.shop.svc
 ---
 metadata:
   annotations:
-    posnet.dev/inputs: 4412d149053536ed
+    posnet.dev/inputs: 10d657de50839ee8
   labels:
     app.kubernetes.io/component: export-books
     app.kubernetes.io/instance: web
@@ -19,7 +19,7 @@ spec:
     - --genesis-hash=GENESIS
     - --from=7
     - --schema=shop
-    - --accounts=pos1a,pos1b
+    - --accounts=pos132yw8ht5p8cetl2jmvknewjawt9xwzdlrk2pyxlnwjyqrdq0dawqz2t6gu,pos132r4llc7kwz9z4m6e4d0aeq9g4jk3htu38sfpp36q4tmc7h5nutsw77840
     - --node=https://web-0.web-p2p.shop.svc.cluster.local.:8050,https://web-1.web-p2p.shop.svc.cluster.local.:8050
     - --metrics-address=:9464
     - --log-format=json
