@@ -200,3 +200,22 @@ func TestADescriptionHasUnpaidTotalsUnknownPayeesAndEachWarningOnce(t *testing.T
 		t.Errorf("got the warnings %q, want a lookalike and a repeated row", d.Warnings)
 	}
 }
+
+func TestAPayeeThatIsFrozenLaterIsNamedWithItsRowInTheRun(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	rows := c.rows(1, 201)
+	rows[10].To, rows[156].To, rows[200].To = c.Stranger.Address.String(), c.Stranger.Address.String(), c.Bob.Address.String()
+	r := c.approved(c.run("may", rows), c.Alice, c.Bob)
+	c.sendUntil(r, 1)
+	freeze := chain.Tx{Kind: chain.TxFreeze, To: c.Stranger.Address, Payload: chain.FreezePayload(c.EuroID, true)}
+	c.solo.Commit(c.solo.Approve(freeze, c.Bank.Own()))
+
+	d, err := c.open(r).Describe(t.Context(), nil, audience.Terminal)
+	c.must(err)
+	if len(d.Warnings) < 2 ||
+		!strings.Contains(d.Warnings[0], "frozen: "+c.Stranger.Address.String()+" in row 157.") ||
+		!strings.Contains(d.Warnings[1], c.Bob.Address.String()+" in row 201.") {
+		t.Errorf("got the warnings %q, want a frozen payee and a signing key", d.Warnings)
+	}
+}

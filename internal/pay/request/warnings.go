@@ -44,10 +44,23 @@ func (d *Description) addWarnings(
 		return err
 	}
 
-	d.Warnings = slices.Concat(warnings, FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries)
+	d.Warnings = slices.Concat(reviewer.PayeeWarnings(ctx, o.UnpaidRows()), warnings,
+		FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries)
 	d.FeeWarning = review.FeeWarning(o.sender, uint64(d.Fee), unpaid, reader)
 	d.NewPayeeNote = reviewer.NewPayeeNote(ctx, unpaid)
 	return nil
+}
+
+// UnpaidRows returns the payments of the deals whose tickets are unused.
+func (o *Opened) UnpaidRows() (rows []review.Row) {
+	before := 0
+	for i, deal := range o.Deals {
+		if deal.Height == 0 {
+			rows = append(rows, review.RowsOf(rowsOf(&o.request.files[i].Tx), before)...)
+		}
+		before += deal.Rows
+	}
+	return rows
 }
 
 // runWarnings applies [review.Reviewer.Warnings] to each asset of a run, not to each deal, which would repeat them 100

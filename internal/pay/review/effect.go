@@ -1,5 +1,6 @@
 // Package review describes what people sign. Everything comes from the transaction's encoded fields. The nodes add only
-// what those refer to: the names and decimals of assets, and the present rules. An address book adds the names of accounts.
+// what those refer to: the names and decimals of assets, and the present rules and keys. An address book adds the names
+// of accounts.
 package review
 
 import (
@@ -73,6 +74,20 @@ type Issue struct {
 type Keys struct {
 	Account chain.Address `json:"account"`
 	*api.Keys
+	// Present are the keys that these would replace. Only [Of] sets them, and only while the account has not had this change.
+	Present *api.Keys `json:"present,omitempty"`
+}
+
+// Changes returns the keys that the account gains and loses. There are none without [Keys.Present].
+func (k *Keys) Changes() (joining, leaving []chain.Address) {
+	if k.Present == nil {
+		return nil, nil
+	}
+	return without(k.Keys.Keys, k.Present.Keys), without(k.Present.Keys, k.Keys.Keys)
+}
+
+func without(keys, others []chain.Address) []chain.Address {
+	return slices.DeleteFunc(slices.Clone(keys), func(key chain.Address) bool { return slices.Contains(others, key) })
 }
 
 // Holding is one that its issuer freezes, unfreezes or takes from.

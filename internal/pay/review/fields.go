@@ -135,14 +135,22 @@ func (f *fields) addIssue(i *Issue) {
 }
 
 func (f *fields) addKeys(k *Keys, parties Parties) {
-	var keys []string
-	for _, key := range k.Keys.Keys {
-		keys = append(keys, parties.Label(key))
+	labels := func(keys []chain.Address) (all []string) {
+		for _, key := range keys {
+			all = append(all, parties.Label(key))
+		}
+		return all
 	}
+	joining, leaving := k.Changes()
 
 	f.add("account", parties.Label(k.Account))
-	f.add("new keys", keys...)
+	f.add("new keys", labels(k.Keys.Keys)...)
+	f.add("joins", labels(joining)...)
+	f.add("leaves", labels(leaving)...)
 	f.add("needed", assets.Thresholds(k.Keys))
+	if k.Present != nil {
+		f.add("until now", assets.Thresholds(k.Present))
+	}
 	f.add("serial", fmt.Sprint(k.Serial))
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// maxListed is how many lookalikes a warning names.
+// maxListed is how many lookalikes or rows a warning names.
 const maxListed = 3
 
 // confusable maps lower-case characters that are easy to mistake for each other to one of them.

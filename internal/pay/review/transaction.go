@@ -46,6 +46,15 @@ func Of(
 	if err != nil {
 		return nil, err
 	}
+	if change := effect.Keys; change != nil {
+		account, err := nodes.Account(ctx, change.Account, false)
+		if err != nil {
+			return nil, err
+		}
+		if present := account.CurrentKeys(); present.Serial < change.Serial {
+			change.Present = &present
+		}
+	}
 
 	return &Transaction{
 		ID: tx.ID(), From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee),

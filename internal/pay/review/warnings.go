@@ -59,6 +59,11 @@ func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reade
 
 	var warnings []string
 	keys := change.Keys
+	if present := account.CurrentKeys(); present.Serial < change.Serial {
+		warnings = slices.Concat(
+			loweredWarning("a payment", uint64(present.Pay), keys.Pay),
+			loweredWarning("a change of keys", uint64(present.Admin), keys.Admin))
+	}
 	if keys.Admin == uint64(len(keys.Keys)) {
 		remedy := reader.Choose("List more keys than --admin needs", "Ask for a change that lists a spare key")
 		warnings = append(warnings, "one lost key would be final: every key is needed to change the keys again. "+remedy)
@@ -70,4 +75,16 @@ func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reade
 			"needs a key that can pay alone after this change: see docs/lost-keys.md#the-treasury", tx.To))
 	}
 	return warnings, nil
+}
+
+// loweredWarning has a warning if a threshold falls.
+func loweredWarning(subject string, present, next uint64) []string {
+	if next >= present {
+		return nil
+	}
+	warning := fmt.Sprintf("this lowers the approvals that %s needs from %d to %d", subject, present, next)
+	if next == 1 {
+		warning += ": one person will be enough"
+	}
+	return []string{warning}
 }

@@ -44,6 +44,9 @@ func (f *approvableFile) open(ctx context.Context, s *session, use opening) (err
 	if err != nil {
 		return err
 	}
+	if f.view.Status == payer.StatusIncomplete || f.view.Status == payer.StatusComplete {
+		s.warnOfPayments(ctx, f.file.Tx.From, &f.file.Tx)
+	}
 	return f.view.Merge(f.copies, s.warn)
 }
 

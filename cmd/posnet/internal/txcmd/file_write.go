@@ -7,6 +7,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/internal/pay/payer"
 	requests "github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -17,7 +18,7 @@ func (s *session) propose(ctx context.Context, order payer.Order) error {
 		return s.show(result)
 	}
 	if result.Outcome == payer.Proposed {
-		warnOfFunds(ctx, s, order.Signer.Account, &result.Proposal.File.Tx)
+		s.warnOfPayments(ctx, order.Signer.Account, &result.Proposal.File.Tx)
 	}
 	return s.writeFile(ctx, result.Proposal, order.ProposeAs)
 }
@@ -34,9 +35,14 @@ func (s *session) writeFile(ctx context.Context, p *payer.Proposal, path string)
 	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, view, cosign.Show)
 }
 
-// warnOfFunds warns if the signer's account cannot pay its part of a file now. Often --for was forgotten.
-func warnOfFunds(ctx context.Context, s *session, account chain.Address, tx *chain.Tx) {
-	for _, warning := range requests.FundsWarnings(ctx, s.client, s.assets, account, tx.Payments()) {
+// warnOfPayments warns of the payees of a file, and if an account cannot pay its part now. Often --for was forgotten.
+func (s *session) warnOfPayments(ctx context.Context, account chain.Address, tx *chain.Tx) {
+	if review.IsCancellation(tx) {
+		return
+	}
+	parts := tx.Payments()
+	warnings := s.reviewer.PayeeWarnings(ctx, review.RowsOf(parts, 0))
+	for _, warning := range append(warnings, requests.FundsWarnings(ctx, s.client, s.assets, account, parts)...) {
 		cli.Warn(s.cmd, warning)
 	}
 }

@@ -104,3 +104,21 @@ func TestWithoutFeesAnAccountWithoutPOSCancels(t *testing.T) {
 
 	o.tx(0, euro+" --once b", "cannot cancel this payment once a node holds it")
 }
+
+func TestAFileShowsItsApproversWhatWillGoWrong(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const by, euro = " --for @acme --key-file @alice", " --asset " + httpapitest.Euro
+
+	for i, c := range []struct{ propose, warning string }{
+		{"transfer @mill 1" + euro, "the payee " + o.Mill.Address.String() + " is frozen"},
+		{"transfer @bob 1", "the payee " + o.Bob.Address.String() + " is a signing key of " + o.Acme.Address.String()},
+		{"transfer @worker 900" + euro, "has only 829.50"},
+		{"keys @alice @bob @worker --need 1", "a payment needs from 2 to 1"},
+	} {
+		o.saysTimes(fmt.Sprintf("%s --once n%d --out @%[2]d", c.propose, i)+by, c.warning, 1)
+		o.saysTimes(fmt.Sprintf("show @%d", i), c.warning, 1)
+	}
+	o.tx(0, "show @3", "joins "+o.Worker.Address.String(), "leaves "+o.Carol.Address.String(), "until now 2 of 3")
+	o.saysTimes("approve @0 --for @acme --key-file @alice", "is frozen", 1)
+}

@@ -1,0 +1,119 @@
+package review
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// Row is a payment that has yet to be made.
+type Row struct {
+	chain.Part
+	// Number is its place among all payments of a request, from 1.
+	Number int
+}
+
+// RowsOf numbers the payments of a transaction, which follow so many others.
+func RowsOf(parts []chain.Part, before int) []Row {
+	rows := make([]Row, len(parts))
+	for i, part := range parts {
+		rows[i] = Row{Part: part, Number: before + i + 1}
+	}
+	return rows
+}
+
+// PayeeWarnings warns of frozen holdings, and of payees that are signing keys of the accounts that pay.
+func (r *Reviewer) PayeeWarnings(ctx context.Context, rows []Row) []string {
+	var payers []chain.Address
+	for _, row := range rows {
+		if row.From != row.To {
+			payers = addMissing(payers, row.From)
+		}
+	}
+	return append(r.frozenWarnings(ctx, rows), r.SigningKeyWarnings(ctx, payers, rows)...)
+}
+
+func (r *Reviewer) frozenWarnings(ctx context.Context, rows []Row) (warnings []string) {
+	var freezable []Row
+	var parties []chain.Address
+	for _, row := range rows {
+		asset, err := r.catalog.Numbered(ctx, row.Asset)
+		if err == nil && asset.ID != chain.POS && asset.Control != api.ControlNone {
+			freezable = append(freezable, row)
+			parties = append(parties, row.From, row.To)
+		}
+	}
+	slices.SortFunc(parties, chain.Address.Compare)
+	for some := range slices.Chunk(slices.Compact(parties), api.MaxAccounts) { // each request has its own time limit
+		if !r.read(ctx, some) {
+			warnings = append(warnings, "not all payees could be checked for a frozen holding")
+			break
+		}
+	}
+
+	var frozen []Row
+	for _, row := range freezable {
+		asset, _ := r.catalog.Numbered(ctx, row.Asset) // the catalog has kept it
+		if r.isFrozen(row.From, asset.Name) {
+			warnings = addMissing(warnings, fmt.Sprintf("the account %s is frozen for %s, so it cannot pay", row.From, asset.Name))
+		}
+		if r.isFrozen(row.To, asset.Name) {
+			frozen = append(frozen, row)
+		}
+	}
+
+	const until = "until the asset's issuer unfreezes it"
+	switch {
+	case len(frozen) == 0:
+		return warnings
+	case len(rows) == 1:
+		return append(warnings, fmt.Sprintf("the payee %s is frozen, so the payment is held up %s", frozen[0].To, until))
+	}
+	return append(warnings, fmt.Sprintf("a payee is frozen: %s. That holds up other rows too, %s", describeRows(frozen), until))
+}
+
+func (r *Reviewer) isFrozen(account chain.Address, asset string) bool {
+	return slices.ContainsFunc(r.balances[account], func(b api.Balance) bool { return b.Asset == asset && b.Frozen })
+}
+
+// SigningKeyWarnings has a warning for each of the accounts whose keys some rows pay. It stops at the first account that no
+// node shows.
+func (r *Reviewer) SigningKeyWarnings(ctx context.Context, accounts []chain.Address, rows []Row) (warnings []string) {
+	ctx, cancel := withLookupLimit(ctx)
+	defer cancel()
+
+	for _, address := range accounts {
+		account, err := quietly(r.nodes).Account(ctx, address, false)
+		if err != nil {
+			break
+		}
+		var toKeys []Row
+		for _, row := range rows {
+			if row.To != address && row.To != row.From && slices.Contains(account.CurrentKeys().Keys, row.To) {
+				toKeys = append(toKeys, row)
+			}
+		}
+
+		const advice = "Its owner may be unable to spend from it: ask for the address of their account"
+		switch {
+		case len(toKeys) == 0:
+		case len(rows) == 1:
+			warnings = append(warnings, fmt.Sprintf("the payee %s is a signing key of %s. %s", toKeys[0].To, address, advice))
+		default:
+			warnings = append(warnings, fmt.Sprintf("a payee is a signing key of %s: %s. %s", address, describeRows(toKeys), advice))
+		}
+	}
+	return warnings
+}
+
+// describeRows names the first rows with their payees.
+func describeRows(rows []Row) string {
+	described := make([]string, len(rows))
+	for i, row := range rows {
+		described[i] = fmt.Sprintf("%s in row %d", row.To, row.Number)
+	}
+	return firstOf(described, maxListed)
+}
