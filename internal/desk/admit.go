@@ -103,6 +103,9 @@ func (d *Desk) admit(ctx context.Context, r *request.Request, notes []string) (*
 		return nil, d.storeFailed(err)
 	}
 	d.config.Log.Info("request stored", "id", e.ID, "name", e.Name, "rows", e.Rows, "token_name", caller.Name)
+	if e.Status == request.Incomplete { // so that it is announced at once
+		d.wake(e.ID)
+	}
 	return d.stored(e)
 }
 

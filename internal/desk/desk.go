@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -14,7 +15,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// Config is what a desk needs. Only Book may be left out.
+// Config is what a desk needs. Only Book and Observe may be left out.
 type Config struct {
 	Engine *payer.Engine // without an outbox
 	Store  *store.Store  // of the engine's chain
@@ -22,6 +23,9 @@ type Config struct {
 	Accounts []chain.Address
 	// Book returns the last valid address book, and why the present one is invalid.
 	Book func() (*addressbook.Book, error)
+	// Observe is called by [Desk.Run] with each request that it looks at: with an open one in every round, and with one that
+	// has ended at least once. It must not wait for the network.
+	Observe func(deskapi.Item)
 	// Timeout limits each step that asks the nodes.
 	Timeout time.Duration
 	Log     *slog.Logger

@@ -151,6 +151,9 @@ func (w *watcher) advance(ctx context.Context, id chain.Hash, round *Round) (isO
 	if e.Refusal != "" {
 		round.Refused++
 	}
+	if d.config.Observe != nil { // before the mark of its end, after which no round looks at it
+		d.config.Observe(e.Item)
+	}
 	isOnChain = e.Lost == nil && e.Opened.Deals[0].Height > 0
 	round.Err = errors.Join(round.Err, w.updateMarks(e))
 

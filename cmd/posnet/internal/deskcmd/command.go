@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/desk/notify"
 	"github.com/posnet/posnet/internal/pay/statedir"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/chain"
@@ -33,6 +34,9 @@ type options struct {
 	addressBook       *string
 	genesisHash       string
 	certFile, keyFile string
+	webhookURLFile    string
+	webhookFormat     string
+	publicURL         string
 	metricsAddress    string
 	logFormat         string
 }
@@ -50,7 +54,7 @@ It has no key. It needs protocol version 3, and a token for its nodes that may s
 
 Every path needs a token of --token-file, which has lines of TOKEN [NAME [read-only]]. Browsers send it as the password.
 On a loopback address, the desk generates one. Signing in a browser needs HTTPS or localhost. The token file, the address
-book and the certificate are read again when they change.
+book, the certificate and the webhook's URL are read again when they change.
 
 The desk's administrator can deceive its approvers, and passkeys belong to its host name: read docs/desk.md before you
 rely on it.`,
@@ -79,6 +83,10 @@ rely on it.`,
 		"`hash` of the chain; nodes of other chains are ignored (default: that of POSNET_CONNECTION_DIR, or of the first node)")
 	cli.PathVar(f, &o.certFile, "tls-cert-file", "", "PEM `file` with the certificate and its chain, to serve HTTPS")
 	cli.PathVar(f, &o.keyFile, "tls-key-file", "", "PEM `file` with the key of --tls-cert-file")
+	cli.PathVar(f, &o.webhookURLFile, "webhook-url-file", "",
+		"`file` with the URL of a chat's webhook, which is told when a request waits, is held up, expires or is paid")
+	f.StringVar(&o.webhookFormat, "webhook-format", string(notify.Slack), "slack or teams")
+	f.StringVar(&o.publicURL, "public-url", "", "`URL` at which people open the desk, for the links in the webhook's messages")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
 	return cmd

@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/nodecmd"
 	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/notify"
 	"github.com/posnet/posnet/internal/desk/server"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/desk/web"
@@ -44,7 +45,8 @@ type service struct {
 	nodes   *client.Client
 	config  desk.Config // without its engine and its store, until a node has answered
 	tokens  func() server.Tokens
-	tls     *tls.Config // nil: plain HTTP
+	tls     *tls.Config    // nil: plain HTTP
+	webhook *notify.Config // nil: none
 
 	generatedTokens string // the path of the token file, if the desk has made it
 	handler         atomic.Pointer[http.Handler]
@@ -93,6 +95,9 @@ func (s *service) load(cmd *cobra.Command) (err error) {
 		return err
 	}
 	if s.config.Book, err = loadBook(*s.addressBook, s.log); err != nil {
+		return err
+	}
+	if s.webhook, err = s.loadWebhook(s.log); err != nil {
 		return err
 	}
 	if s.certFile != "" {
@@ -183,6 +188,11 @@ func (s *service) work(ctx context.Context, address net.Addr, out io.Writer) (er
 	if err != nil {
 		return fmt.Errorf("--data-dir: %w", err)
 	}
+	stopWebhook, err := s.startWebhook(ctx)
+	if err != nil {
+		return fmt.Errorf("--data-dir: %w", err)
+	}
+	defer stopWebhook()
 
 	d := desk.New(s.config)
 	s.setHandler(d)
