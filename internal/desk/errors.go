@@ -76,8 +76,7 @@ func (d *Desk) Explain(ctx context.Context, err error) error {
 		return refuse(http.StatusServiceUnavailable, CodeUnavailable, "%v: try again later, or tell its administrator", err)
 	}
 	if errors.Is(err, client.ErrCallTimeout) || d.ping(ctx) != nil {
-		return refuse(http.StatusServiceUnavailable, CodeUnavailable,
-			"no node answers the desk: nothing is lost, so try again later, or tell its administrator")
+		return refuse(http.StatusServiceUnavailable, CodeUnavailable, "no node answers the desk: try again later, or tell its administrator")
 	}
 	return invalid(err)
 }

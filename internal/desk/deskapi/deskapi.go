@@ -56,6 +56,8 @@ type Item struct {
 	Refusal string `json:"refusal,omitempty"`
 	// Lost is set while the chain lacks what the request has done, and no person has decided about it.
 	Lost *Loss `json:"lost,omitempty"`
+	// Warnings are those that only the desk can know. Only the answer to GET /api/requests/ID has them.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Loss describes a lost request.

@@ -27,7 +27,7 @@ func (s *server) newRoutes() http.Handler {
 
 	route("GET "+deskapi.RequestsPath, s.list)
 	route("POST "+deskapi.RequestsPath, s.submit)
-	route("GET "+deskapi.RequestsPath+"/{id}", item(s.Desk.Get))
+	route("GET "+deskapi.RequestsPath+"/{id}", item(s.withWarnings))
 	route("POST "+deskapi.RequestsPath+"/{id}/reject", item(s.Desk.Reject))
 	route("POST "+deskapi.RequestsPath+"/{id}/resend", item(s.Desk.Resend))
 	route("GET /requests/{id}/file", s.file)
@@ -75,6 +75,16 @@ func (s *server) submit(w http.ResponseWriter, r *http.Request) error {
 	}
 	writeJSON(w, http.StatusOK, e.Item)
 	return nil
+}
+
+// withWarnings returns a request with what an approver at a terminal cannot learn from the chain.
+func (s *server) withWarnings(ctx context.Context, id chain.Hash) (*desk.Entry, error) {
+	e, err := s.Desk.Get(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	e.Warnings = s.Desk.AccountWarnings(ctx, e)
+	return e, nil
 }
 
 // action is a method of the desk that takes the ID of a request.

@@ -64,8 +64,10 @@ type payee struct {
 
 type newKeys struct {
 	Account party
-	Keys    []party
 	Needed  string
+	Before  string // the present thresholds; "" once the account has had the change
+	// Staying has all new keys if Before is "".
+	Joining, Leaving, Staying []party
 }
 
 // line is a row of the table that 'posnet tx show' prints.
@@ -176,8 +178,20 @@ func (p *payee) Totals() []amount { return amountsOf(p.sums) }
 
 func newKeysOf(change *review.Keys, book *addressbook.Book) *newKeys {
 	k := &newKeys{Account: partyOf(book, change.Account), Needed: assets.Thresholds(change.Keys)}
+	if change.Present != nil {
+		k.Before = assets.Thresholds(change.Present)
+	}
+
+	joining, leaving := change.Changes()
+	for _, key := range leaving {
+		k.Leaving = append(k.Leaving, partyOf(book, key))
+	}
 	for _, key := range change.Keys.Keys {
-		k.Keys = append(k.Keys, recipientOf(book, key))
+		if slices.Contains(joining, key) {
+			k.Joining = append(k.Joining, recipientOf(book, key))
+		} else {
+			k.Staying = append(k.Staying, recipientOf(book, key))
+		}
 	}
 	return k
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/desk"
@@ -26,6 +27,26 @@ func (s *site) approve(w http.ResponseWriter, r *http.Request) error {
 		return withAdvice(err)
 	}
 	redirect(w, r, e.Link+"?by="+a.Key.String())
+	return nil
+}
+
+// link leads to the page of a request.
+type link struct {
+	ID    chain.Hash
+	Title string
+}
+
+// nextFor returns the oldest request that a key can approve, or nil. A page can do without it.
+func (s *site) nextFor(ctx context.Context, key chain.Address) *link {
+	list, err := s.desk.List(ctx, 0)
+	if err != nil {
+		return nil
+	}
+	for _, e := range list.Open {
+		if slices.ContainsFunc(e.Missing, func(m chain.Missing) bool { return slices.Contains(m.Keys, key) }) {
+			return &link{ID: e.ID, Title: titleOf(e.Item)}
+		}
+	}
 	return nil
 }
 

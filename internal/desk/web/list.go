@@ -34,7 +34,7 @@ type summary struct {
 func summaryOf(e *desk.Entry, book *addressbook.Book) summary {
 	s := summary{
 		ID: e.ID, Name: e.Name, Title: titleOf(e.Item), Kind: kindOf(e.Opened.Request()), Status: e.Status,
-		StatusText: statusTextOf(e.Item), Cancellation: e.Cancellation, PaidRows: e.PaidRows, Missing: missingOf(book, e.Missing),
+		StatusText: statusTextOf(e.Item), Cancellation: e.Cancellation, PaidRows: e.PaidRows, Missing: missingOf(book, e),
 		Lost: e.Lost,
 	}
 	if e.Status == deskapi.Rejected && e.Record.IsLost() {
@@ -51,12 +51,14 @@ type listed struct {
 	Rows       int
 	Totals     []amount
 	ValidUntil uint64
+	IsTooLarge bool // it is open, and needs more than the balance
 }
 
 type listPage struct {
 	Lost, Open, Ended     []listed
 	Unreadable, Unchecked int
 	FeeWarnings           []string
+	Treasury              *treasury
 }
 
 func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
@@ -69,6 +71,9 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 	book, _ := s.desk.Book()
 	catalog := amounts.NewCatalog(s.desk.Nodes())
 	body := listPage{Unreadable: len(list.Unreadable), Unchecked: list.Unchecked, FeeWarnings: s.feeWarnings(ctx, book)}
+	if body.Treasury, err = s.treasuryOf(ctx, catalog, book, list.Open); err != nil {
+		return s.desk.Explain(ctx, err)
+	}
 	for _, e := range slices.Concat(list.Lost, list.Open, list.Ended) {
 		totals, err := totalsOf(ctx, catalog, e.Opened.Request())
 		if err != nil {
@@ -86,6 +91,7 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 		case e.Lost != nil:
 			body.Lost = append(body.Lost, item)
 		case e.IsOpen():
+			item.IsTooLarge = e.Status != request.Pending && body.Treasury.isExceededBy(e)
 			body.Open = append(body.Open, item)
 		default:
 			body.Ended = append(body.Ended, item)

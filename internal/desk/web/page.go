@@ -37,6 +37,7 @@ type page struct {
 	Title     string
 	Root      string // leads from the page to the desk's first one, and ends with a slash
 	Path      string // of the page, after Root
+	Visitor   string // the name of the token; may be empty
 	ReadOnly  bool
 	StaleBook bool
 	Form      url.Values // as it was submitted
@@ -48,9 +49,10 @@ type page struct {
 }
 
 func newPage(r *http.Request, title string, body any) *page {
+	caller := desk.CallerOf(r.Context())
 	return &page{
 		Title: title, Root: rootOf(r), Path: strings.TrimPrefix(r.URL.Path, "/"),
-		ReadOnly: desk.CallerOf(r.Context()).ReadOnly, Form: r.Form, Body: body, status: http.StatusOK,
+		Visitor: caller.Name, ReadOnly: caller.ReadOnly, Form: r.Form, Body: body, status: http.StatusOK,
 	}
 }
 

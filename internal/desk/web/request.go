@@ -30,6 +30,7 @@ type requestPage struct {
 
 	Approvals    []approval
 	JustApproved *party  // the key with which the visitor has approved, or nil
+	Next         *link   // to a request that waits for that key, or nil
 	NotKept      []party // the keys whose approvals the visitor has brought in vain
 	WasPaid      bool    // before the visitor entered it
 
@@ -96,6 +97,9 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 		Refusal: withNames(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
 		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled,
 	}
+	for _, warning := range s.desk.AccountWarnings(ctx, e) {
+		p.Warnings = append(p.Warnings, withNames(book, warning))
+	}
 	p.addNotes(e.Record.Origin.Notes)
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
@@ -106,6 +110,9 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	}
 	if !desk.CallerOf(ctx).ReadOnly {
 		p.addActions(e, book, s.desk.Accounts())
+	}
+	if p.JustApproved != nil {
+		p.Next = s.nextFor(ctx, p.JustApproved.Address)
 	}
 
 	if p.IsSendable && p.Refusal == "" && e.Lost == nil && !isCancelled { // such a page has no approval form

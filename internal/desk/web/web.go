@@ -17,7 +17,6 @@ import (
 
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
-	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/request"
 )
 
@@ -101,25 +100,6 @@ func readForm(w http.ResponseWriter, r *http.Request) error {
 		return errBadForm
 	}
 	return nil
-}
-
-// Refuse answers with a page that explains an error.
-func Refuse(w http.ResponseWriter, r *http.Request, status int, message string) {
-	showError(w, r, &deskapi.Error{Status: status, Message: message}, nil)
-}
-
-func showError(w http.ResponseWriter, r *http.Request, refusal *deskapi.Error, book *addressbook.Book) {
-	p := newPage(r, "That did not work", nil)
-	p.explain(refusal, book)
-	if refusal.Status == http.StatusNotFound {
-		p.Title = "Not found"
-	} else if id, err := idOf(r); err == nil && r.Method == http.MethodPost {
-		p.Body = deskapi.PagePath(id)[1:]
-	}
-
-	if err := p.write(w, "error"); err != nil {
-		http.Error(w, refusal.Message, refusal.Status)
-	}
 }
 
 // redirect sends the browser to a path of the desk, so that reloading repeats nothing.

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
+	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -131,13 +133,14 @@ func titleOf(item deskapi.Item) string {
 type missing struct {
 	Account party
 	More    int
+	Needed  int  // in all
 	New     bool // the keys are those that the request sets
 	Keys    []party
 }
 
-func missingOf(book *addressbook.Book, all []chain.Missing) (shown []missing) {
-	for _, m := range all {
-		one := missing{Account: partyOf(book, m.Account), More: int(m.More), New: m.New}
+func missingOf(book *addressbook.Book, e *desk.Entry) (shown []missing) {
+	for _, m := range e.Missing {
+		one := missing{Account: partyOf(book, m.Account), More: int(m.More), Needed: int(e.Opened.Threshold(m)), New: m.New}
 		for _, key := range m.Keys {
 			one.Keys = append(one.Keys, partyOf(book, key))
 		}
@@ -145,6 +148,14 @@ func missingOf(book *addressbook.Book, all []chain.Missing) (shown []missing) {
 		shown = append(shown, one)
 	}
 	return shown
+}
+
+// Given is how many approvals the account has.
+func (m missing) Given() int { return m.Needed - m.More }
+
+// Asks reports whether a key that can approve has a person's name in the address book.
+func (m missing) Asks(person string) bool {
+	return person != "" && slices.ContainsFunc(m.Keys, func(key party) bool { return strings.EqualFold(key.Name, person) })
 }
 
 // IsOwnKey reports whether only the key that has the account's address can approve.

@@ -144,6 +144,14 @@ func ClassifyWaiting(ctx context.Context, desk *deskapi.Client, sender chain.Add
 	return refusal
 }
 
+// DeskWarnings are those that the desk has given with the request. They are its own words.
+func (p *Place) DeskWarnings() []string {
+	if p.item == nil {
+		return nil
+	}
+	return p.item.Warnings
+}
+
 // CheckNotRejected fails if the desk has closed the request.
 func (p *Place) CheckNotRejected() error {
 	if p.item == nil || p.item.Status != deskapi.Rejected {

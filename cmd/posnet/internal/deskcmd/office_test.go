@@ -52,6 +52,7 @@ type office struct {
 	port           int
 	desk           *exec.Cmd    // nil after kill
 	blocksLeft     atomic.Int64 // below 0, a transaction is pending
+	isDown         atomic.Bool  // the node answers nothing but errors
 }
 
 func newOffice(t *testing.T) *office {
@@ -112,6 +113,10 @@ func (o *office) serveNode() {
 	o.blocksLeft.Store(math.MaxInt64)
 
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if o.isDown.Load() {
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		}
 		if r.Method == http.MethodGet {
 			node.ServeHTTP(w, r)
 			return
@@ -142,10 +147,12 @@ func (o *office) command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-func (o *office) start() {
+// start runs the desk, with further flags.
+func (o *office) start(flags ...string) {
 	o.t.Helper()
 	o.desk = o.command("desk", "--listen", process.Loopback(o.port), "--data-dir", "desk", "--accounts", o.Acme.Address.String(),
 		"--token-file", "tokens", "--address-book", "book.csv")
+	o.desk.Args = append(o.desk.Args, flags...)
 	o.desk.Stderr = o.t.Output()
 	o.must(o.desk.Start())
 	o.until(func() error { return o.getJSON(deskapi.RequestsPath, &deskapi.List{}) })

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
 	requests "github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // followLink fetches the request of a link. classifyDesk is applied to the errors of the desk.
@@ -50,6 +51,9 @@ func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
 	}
 	cli.Warn(s.cmd, description.FeeWarning)
 	s.note(description.NewPayeeNote)
+	for _, warning := range place.DeskWarnings() {
+		s.warn("the desk says: %s", terminal.Line(warning))
+	}
 
 	r := &openRequest{Opened: opened, session: s, place: place, description: description}
 	s.signsRun = r.view().IsRun() || len(opened.Deals) > 1

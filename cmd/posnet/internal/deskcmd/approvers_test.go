@@ -1,0 +1,102 @@
+//go:build unix
+
+package deskcmd_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/internal/desk/web"
+	"github.com/posnet/posnet/internal/pay/request"
+)
+
+func TestApproversSeeWhatWillGoWrong(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+
+	o.shows(o.post("/pay", o.payment("frozen", "The mill", "5")), http.StatusOK, "the payee “The mill” is frozen")
+	o.shows(o.post("/pay", o.payment("key", "Bob", "5")), http.StatusOK, "the payee “Bob” is a signing key of “Acme”")
+
+	const others = "this request needs 3000000.00 " + euro + ", and other waiting requests need 3000011.00 " + euro
+	first := o.post("/pay", o.payment("first", "Euro Bank", "3000001"))
+	second := o.post("/pay", o.payment("second", "Nordic Freight", "3000000"))
+	if strings.Contains(first.text, "other waiting requests") {
+		t.Errorf("a request is warned although the balance covers all:\n%s", first.text)
+	}
+	o.shows(second, http.StatusOK, others)
+	clitest.Shows(t, o.posnet("tx", "show", o.url+second.Request.URL.Path), others)
+
+	o.post(first.Request.URL.Path+"/reject", nil)
+	if again := o.get(token, second.Request.URL.Path); strings.Contains(again.text, "other waiting requests") {
+		t.Errorf("a rejected request still needs funds:\n%s", again.text)
+	}
+
+	change := o.propose("keys-2027", "keys", "bob.pem", "carol.pem", "stranger.pem", "--need", "1")
+	o.shows(o.get(token, change), http.StatusOK, "a payment needs from 2 to 1: one person will be enough", "Until now: 2 of 3",
+		`Leaves</dt><dd><ul class="people"><li><bdi>Alice</bdi>`, `Joins</dt><dd><ul class="people"><li><span class="check">Not in`)
+}
+
+func TestTheFirstPageHasTheBalanceTheVisitorAndTheApprovals(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.invoice("invoice-17")
+	o.post("/pay", o.payment("too-much", "Euro Bank", "6000000"))
+
+	o.shows(o.get(auditorsToken, "/"), http.StatusOK, "5,000,829.50", "Open requests need 6,000,420.50, which is more",
+		`Signed in as <bdi class="strong">auditor<`, ">1 of 2", ">0 of 2", "More than the balance")
+}
+
+func TestAnErrorSaysWhetherAnApprovalWasStoredAndKeepsItsForm(t *testing.T) {
+	t.Parallel()
+	for status, want := range map[int]struct {
+		outcome string
+		retries bool
+	}{
+		http.StatusServiceUnavailable:  {"was not stored", true},
+		http.StatusTooManyRequests:     {"was not stored", true},
+		http.StatusInternalServerError: {"may not have been stored", true},
+		http.StatusForbidden:           {"was not stored", false}, // as the form of another site
+	} {
+		form := url.Values{"signatures": {"kept"}}
+		r := httptest.NewRequest(http.MethodPost, "/requests/17/approve", strings.NewReader(form.Encode()))
+		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+		answer := httptest.NewRecorder()
+		web.Refuse(answer, r, status, "it has failed")
+
+		page := answer.Body.String()
+		if !strings.Contains(page, want.outcome) || strings.Contains(page, `name="signatures" value="kept"`) != want.retries {
+			t.Errorf("after the status %d, want %+v in:\n%s", status, want, page)
+		}
+	}
+}
+
+func TestAReceiverThatHangsDelaysNoPayment(t *testing.T) {
+	t.Parallel()
+	posted, release := make(chan string, 100), make(chan struct{})
+	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		posted <- string(body)
+		select {
+		case <-release:
+		case <-r.Context().Done():
+		}
+	}))
+	t.Cleanup(receiver.Close)
+
+	o := newOffice(t)
+	o.kill()
+	o.start("--webhook-url-file", o.write("hook", receiver.URL+"/secret\n"), "--public-url", "https://desk.example.com/")
+	page := o.invoice("invoice-17")
+	clitest.Shows(t, <-posted, "“invoice-17” waits for approval", "https://desk.example.com"+page)
+
+	o.posnet("tx", "approve", o.url+page, "--for", o.Acme.Address.String(), "--key-file", "bob.pem")
+	o.awaits(page, request.Final)
+	close(release)
+	for !strings.Contains(<-posted, "“invoice-17” is paid") { // a slow machine may repeat the first notice
+	}
+}

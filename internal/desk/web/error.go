@@ -1,0 +1,68 @@
+package web
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+)
+
+// maxRetryBytes limits the form that [Refuse] reads. The approval of the longest run has about 10 KiB.
+const maxRetryBytes = 64 << 10
+
+// errorPage says what has become of a form that has failed.
+type errorPage struct {
+	Request string // the path of the request that the form was about, after the page's root; or ""
+	Outcome string // of an approval
+	// Retry has the fields of a form that may succeed later, so that a person need not type or sign again.
+	Retry url.Values
+}
+
+// Refuse answers with a page that explains an error.
+func Refuse(w http.ResponseWriter, r *http.Request, status int, message string) {
+	if isTemporary(status) {
+		r.Body = http.MaxBytesReader(w, r.Body, maxRetryBytes)
+		if r.ParseForm() != nil {
+			r.PostForm = nil
+		}
+	}
+	showError(w, r, &deskapi.Error{Status: status, Message: message}, nil)
+}
+
+// isTemporary is never true of the refusal of another site's form, which a page must not offer to submit.
+func isTemporary(status int) bool {
+	return status == http.StatusTooManyRequests || status >= http.StatusInternalServerError
+}
+
+func showError(w http.ResponseWriter, r *http.Request, refusal *deskapi.Error, book *addressbook.Book) {
+	body := &errorPage{}
+	p := newPage(r, "That did not work", body)
+	p.explain(refusal, book)
+
+	isPosted := r.Method == http.MethodPost
+	if refusal.Status == http.StatusNotFound {
+		p.Title = "Not found"
+	} else if id, err := idOf(r); err == nil && isPosted {
+		body.Request = deskapi.PagePath(id)[1:]
+	}
+	if isPosted && strings.HasSuffix(r.URL.Path, "/approve") {
+		body.Outcome = outcomeOfApproval(refusal.Status)
+	}
+	if isTemporary(refusal.Status) && r.MultipartForm == nil { // a page cannot hold a file
+		body.Retry = r.PostForm
+	}
+
+	if err := p.write(w, "error"); err != nil {
+		http.Error(w, refusal.Message, refusal.Status)
+	}
+}
+
+// outcomeOfApproval relies on the desk asking its nodes before it writes. Only a write that fails may have had an effect.
+func outcomeOfApproval(status int) string {
+	if status < http.StatusInternalServerError || status == http.StatusServiceUnavailable {
+		return "Your approval was not stored."
+	}
+	return "Your approval may not have been stored. The request's page shows it, and sending it again is safe."
+}
