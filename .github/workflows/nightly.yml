@@ -11,6 +11,7 @@ permissions:
 env:
   GOTOOLCHAIN: local
   CHROMIUM: google-chrome # the chromium of the runners cannot start its sandbox
+  FIREFOX: firefox # the runners have it, and Ubuntu has no firefox-esr
 
 jobs:
   everything:
@@ -27,7 +28,7 @@ jobs:
         with:
           node-version: 20
       - name: Install system packages
-        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh all
+        run: sudo --preserve-env=CI,CHROMIUM,FIREFOX hack/scripts/packages.sh all
       - name: All tests, with seeds of their own each night
         run: make test-all SEED="$GITHUB_RUN_ID" SUDO=1
 

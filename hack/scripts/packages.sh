@@ -9,14 +9,15 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # A package, a program that shows that it is there, and the first run that needs it. Outside CI, the tests that need a
 # package of the run ci are skipped.
 PACKAGES="
-openssl           openssl                test
-jq                jq                     test
-chromium          ${CHROMIUM:-chromium}  ci
-softhsm2          softhsm2-util          ci
-opensc            pkcs11-tool            ci
-postgresql        initdb                 e2e
-pgbouncer         pgbouncer              e2e
-libreoffice-calc  localc                 all
+openssl           openssl                  test
+jq                jq                       test
+chromium          ${CHROMIUM:-chromium}    ci
+softhsm2          softhsm2-util            ci
+opensc            pkcs11-tool              ci
+postgresql        initdb                   e2e
+pgbouncer         pgbouncer                e2e
+libreoffice-calc  localc                   all
+firefox-esr       ${FIREFOX:-firefox-esr}  all
 "
 
 case "${1:-test}" in

@@ -25,8 +25,8 @@ func TestOnlyMissingPackagesOfTheRunAreInstalled(t *testing.T) {
 		"in CI":        {"CI=true packages.sh", nil, "openssl jq chromium softhsm2 opensc"},
 		"without root": {"packages.sh all", map[string]string{"id": "echo 1000"}, ""},
 		"a runner of GitHub": {
-			"CI=true CHROMIUM=google-chrome packages.sh all",
-			map[string]string{"openssl": "", "jq": "", "google-chrome": "", "initdb": ""},
+			"CI=true CHROMIUM=google-chrome FIREFOX=firefox packages.sh all",
+			map[string]string{"openssl": "", "jq": "", "google-chrome": "", "firefox": "", "initdb": ""},
 			"softhsm2 opensc pgbouncer libreoffice-calc\npgbouncer stop",
 		},
 	} {

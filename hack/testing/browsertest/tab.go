@@ -1,5 +1,6 @@
 // Package browsertest uses pages in a real Chromium, as people do. The variable CHROMIUM names the program, or else
 // it is found on PATH. Without one, tests are skipped, except in CI. The browser reaches only loopback.
+// [OpenFirefox] drives a second browser, for what differs there.
 package browsertest
 
 import (
