@@ -347,3 +347,31 @@ func TestADeskIsNotKnownToServeWhileTheNetworkCannotBeObserved(t *testing.T) {
 		t.Error("its Deployment is deleted")
 	}
 }
+
+func TestADeskReadsItsWebhookFromASecretAndMayReachIt(t *testing.T) {
+	t.Parallel()
+	const desk = `{name: finance, accounts: [pos1a], ingress: {host: desk.example.com}, webhook: {urlSecret: chat, format: Teams}}`
+	w := deskCluster{newBooksCluster(t, `{validators: {replicas: 1}, networkPolicy: {egress: {}}, desks: [`+desk+`]}`)}
+	w.wantDesks(v1alpha1.ReasonFailing, "Secret chat does not exist")
+
+	w.must(w.api.Create(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "chat"},
+		Data:       map[string][]byte{v1alpha1.WebhookURLKey: []byte("https://chat.example.com/secret")},
+	}))
+	w.settle()
+	w.wantDesks(v1alpha1.ReasonReady, "")
+	for _, arg := range []string{
+		"--webhook-url-file=/etc/posnet/secrets/webhook/url", "--webhook-format=teams", "--public-url=https://desk.example.com",
+	} {
+		w.wantArg(deskName, arg)
+	}
+
+	policy := &networkingv1.NetworkPolicy{}
+	w.get(deskName, policy)
+	isAllOfTCP := func(rule networkingv1.NetworkPolicyEgressRule) bool {
+		return len(rule.To) == 0 && rule.Ports[0].Port == nil && *rule.Ports[0].Protocol == corev1.ProtocolTCP
+	}
+	if !slices.ContainsFunc(policy.Spec.Egress, isAllOfTCP) {
+		t.Errorf("the desk may reach only %+v", policy.Spec.Egress)
+	}
+}

@@ -32,6 +32,10 @@ type DeskSpec struct {
 	// ingress exposes the desk outside the cluster. Browsers need HTTPS to approve. Default: none.
 	Ingress *IngressSpec `json:"ingress,omitempty"`
 
+	// webhook tells a chat when a request waits, is held up, expires or is paid. With an ingress, each message has a link.
+	// Default: none.
+	Webhook *DeskWebhookSpec `json:"webhook,omitempty"`
+
 	// service adds to its Service.
 	Service *DeskServiceSpec `json:"service,omitempty"`
 
@@ -49,6 +53,20 @@ type DeskServiceSpec struct {
 	// +kubebuilder:validation:MaxProperties=32
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
+
+// DeskWebhookSpec is the chat in which a desk announces its requests.
+type DeskWebhookSpec struct {
+	// urlSecret is a Secret whose key "url" has the URL of the chat's incoming webhook. A change of its content
+	// restarts nothing.
+	URLSecret ObjectName `json:"urlSecret"`
+
+	// format of the messages: Slack or Teams. Default: Slack.
+	// +kubebuilder:validation:Enum=Slack;Teams
+	Format string `json:"format,omitempty"`
+}
+
+// WebhookURLKey is in the Secret of [DeskWebhookSpec].URLSecret.
+const WebhookURLKey = "url"
 
 // AddressBookKey is in the ConfigMap of [DeskSpec].AddressBookConfigMap.
 const AddressBookKey = "book.csv"

@@ -18,6 +18,7 @@ var referringFields = []struct {
 	{path: "desks.addressBookConfigMap", kind: kindConfigMap},
 	{path: "desks.ingress.tlsSecretName", kind: kindSecret},
 	{path: "desks.tokenSecret", kind: kindSecret},
+	{path: "desks.webhook.urlSecret", kind: kindSecret},
 	{path: "exports.caSecret", kind: kindSecret},
 	{path: "exports.databaseSecret", kind: kindSecret},
 	{path: "exports.serviceAccountName", kind: kindAccount},

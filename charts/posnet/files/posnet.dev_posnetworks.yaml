@@ -707,6 +707,28 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
+                    webhook:
+                      description: |-
+                        webhook tells a chat when a request waits, is held up, expires or is paid. With an ingress, each message has a link.
+                        Default: none.
+                      properties:
+                        format:
+                          description: 'format of the messages: Slack or Teams. Default:
+                            Slack.'
+                          enum:
+                          - Slack
+                          - Teams
+                          type: string
+                        urlSecret:
+                          description: |-
+                            urlSecret is a Secret whose key "url" has the URL of the chat's incoming webhook. A change of its content
+                            restarts nothing.
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          type: string
+                      required:
+                      - urlSecret
+                      type: object
                   required:
                   - accounts
                   - name

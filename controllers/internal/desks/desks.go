@@ -10,6 +10,7 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -135,7 +136,22 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 		book := companion.MountConfigMap(&spec, "address-book", string(desk.AddressBookConfigMap), v1alpha1.AddressBookKey)
 		companion.AddFlag(&spec, "--address-book", book)
 	}
+	if desk.Webhook != nil {
+		addWebhook(&spec, in, desk)
+	}
 	return spec
+}
+
+// addWebhook needs no rule of the NetworkPolicy, which lets every companion reach all of TCP.
+func addWebhook(spec *companion.Spec, in *Input, desk *v1alpha1.DeskSpec) {
+	file := companion.MountSecret(spec, "webhook", string(desk.Webhook.URLSecret), v1alpha1.WebhookURLKey)
+	companion.AddFlag(spec, "--webhook-url-file", file)
+	if desk.Webhook.Format != "" {
+		companion.AddFlag(spec, "--webhook-format", strings.ToLower(desk.Webhook.Format))
+	}
+	if desk.Ingress != nil {
+		companion.AddFlag(spec, "--public-url", url(in, desk))
+	}
 }
 
 // withCertificate makes a desk wait for the Secret of its Ingress, which an issuer may be about to write. ingress may

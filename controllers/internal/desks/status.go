@@ -14,9 +14,10 @@ import (
 
 // fields are the fields of a desk that stand for flags.
 var fields = map[string]string{
-	"--accounts":     "accounts",
-	"--address-book": "addressBookConfigMap",
-	"--token-file":   "tokenSecret",
+	"--accounts":         "accounts",
+	"--address-book":     "addressBookConfigMap",
+	"--token-file":       "tokenSecret",
+	"--webhook-url-file": "webhook.urlSecret",
 }
 
 // status computes the status of a desk. Its message has no duration, which would change with each reconcile.
