@@ -37,30 +37,17 @@ func (r *Reviewer) PayeeWarnings(ctx context.Context, rows []Row) []string {
 }
 
 func (r *Reviewer) frozenWarnings(ctx context.Context, rows []Row) (warnings []string) {
-	var freezable []Row
-	var parties []chain.Address
-	for _, row := range rows {
-		asset, err := r.catalog.Numbered(ctx, row.Asset)
-		if err == nil && asset.ID != chain.POS && asset.Control != api.ControlNone {
-			freezable = append(freezable, row)
-			parties = append(parties, row.From, row.To)
-		}
-	}
-	slices.SortFunc(parties, chain.Address.Compare)
-	for some := range slices.Chunk(slices.Compact(parties), api.MaxAccounts) { // each request has its own time limit
-		if !r.read(ctx, some) {
-			warnings = append(warnings, "not all payees could be checked for a frozen holding")
-			break
-		}
+	isFrozen, err := r.frozenHoldings(ctx, rows)
+	if err != nil {
+		warnings = append(warnings, "not all payees could be checked for a frozen holding")
 	}
 
 	var frozen []Row
-	for _, row := range freezable {
-		asset, _ := r.catalog.Numbered(ctx, row.Asset) // the catalog has kept it
-		if r.isFrozen(row.From, asset.Name) {
-			warnings = addMissing(warnings, fmt.Sprintf("the account %s is frozen for %s, so it cannot pay", row.From, asset.Name))
+	for _, row := range rows {
+		if isFrozen[holding{row.From, row.Asset}] {
+			warnings = addMissing(warnings, fmt.Sprintf("the account %s is frozen, so it cannot pay", row.From))
 		}
-		if r.isFrozen(row.To, asset.Name) {
+		if isFrozen[holding{row.To, row.Asset}] {
 			frozen = append(frozen, row)
 		}
 	}
@@ -75,8 +62,44 @@ func (r *Reviewer) frozenWarnings(ctx context.Context, rows []Row) (warnings []s
 	return append(warnings, fmt.Sprintf("a payee is frozen: %s. That holds up other rows too, %s", describeRows(frozen), until))
 }
 
-func (r *Reviewer) isFrozen(account chain.Address, asset string) bool {
-	return slices.ContainsFunc(r.balances[account], func(b api.Balance) bool { return b.Asset == asset && b.Frozen })
+// holding is an asset in an account.
+type holding struct {
+	account chain.Address
+	asset   chain.AssetID
+}
+
+// frozenHoldings asks for each asset by name, which also shows an account that is not on its allowlist. With an error it
+// returns what it has found so far.
+func (r *Reviewer) frozenHoldings(ctx context.Context, rows []Row) (map[holding]bool, error) {
+	parties := map[chain.AssetID][]chain.Address{}
+	for _, row := range rows {
+		parties[row.Asset] = append(parties[row.Asset], row.From, row.To)
+	}
+
+	frozen := map[holding]bool{}
+	for id, accounts := range parties {
+		asset, err := r.catalog.Numbered(ctx, id)
+		if err != nil {
+			return frozen, err
+		}
+		if id == chain.POS || asset.Control == api.ControlNone {
+			continue
+		}
+
+		slices.SortFunc(accounts, chain.Address.Compare)
+		for some := range slices.Chunk(slices.Compact(accounts), api.MaxAccounts) {
+			limited, cancel := withLookupLimit(ctx)
+			page, err := TryBalances(limited, r.nodes, api.BalanceQuery{Accounts: some, Assets: []string{asset.Name}, Limit: len(some)})
+			cancel()
+			if err != nil {
+				return frozen, err
+			}
+			for _, b := range page.Balances {
+				frozen[holding{b.Account, id}] = b.Frozen
+			}
+		}
+	}
+	return frozen, nil
 }
 
 // SigningKeyWarnings has a warning for each of the accounts whose keys some rows pay. It stops at the first account that no

@@ -109,12 +109,14 @@ func TestAFileShowsItsApproversWhatWillGoWrong(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	const by, euro = " --for @acme --key-file @alice", " --asset " + httpapitest.Euro
+	o.solo.Issue(o.Bank.Key, "CLUB", 0, chain.ControlAllowlist)
 
 	for i, c := range []struct{ propose, warning string }{
 		{"transfer @mill 1" + euro, "the payee " + o.Mill.Address.String() + " is frozen"},
 		{"transfer @bob 1", "the payee " + o.Bob.Address.String() + " is a signing key of " + o.Acme.Address.String()},
 		{"transfer @worker 900" + euro, "has only 829.50"},
 		{"keys @alice @bob @worker --need 1", "a payment needs from 2 to 1"},
+		{"transfer @worker 1 --asset CLUB.12.0", "the payee " + o.Worker.Address.String() + " is frozen"},
 	} {
 		o.saysTimes(fmt.Sprintf("%s --once n%d --out @%[2]d", c.propose, i)+by, c.warning, 1)
 		o.saysTimes(fmt.Sprintf("show @%d", i), c.warning, 1)
