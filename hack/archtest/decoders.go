@@ -156,6 +156,7 @@ var Decoders = []Decoder{
 	{"node/httpapi/client.Client.exchange", "node", "node/httpapi/client/internal/withnode.FuzzAnswers"},
 	{"internal/pay/outbox.parse", "disk", "internal/pay/outbox.FuzzEntry"},
 	{"internal/pay/outbox.parseTicket", "disk", "internal/pay/outbox.FuzzTicket"},
+	{"internal/pay/csvtext.Decode", "user", "internal/pay/csvtext.FuzzDecode"},
 	{"internal/pay/payroll.Parse", "user", "internal/pay/payroll.FuzzParse"},
 	{"internal/pay/request.Parse", "user, disk", "internal/pay/request.FuzzParse"},
 	{"cmd/posnet/internal/recoverycmd.parseReports", "user", "cmd/posnet/internal/recoverycmd.FuzzReports"},

@@ -1,4 +1,4 @@
-// Package addressbook gives names to addresses, from a CSV file that its user trusts.
+// Package addressbook gives names to addresses, from a CSV file or a workbook that its user trusts.
 //
 // A name can choose a payee, so one invalid line refuses the whole file, and no two names differ only in case or spacing.
 // A nil *[Book] is "no address book": it has no names, and marks no payee as unknown.
@@ -7,6 +7,7 @@ package addressbook
 import (
 	"fmt"
 	"io"
+	"unicode/utf8"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/statement"
@@ -93,6 +94,9 @@ func (b *Book) Resolve(written string) (chain.Address, error) {
 func (b *Book) Explain(written string, err error) error {
 	if b == nil || hasAddress(written) {
 		return err
+	}
+	if !utf8.ValidString(written) {
+		return fmt.Errorf("%s is not UTF-8 text: save the file as CSV UTF-8", textfile.Quote(written))
 	}
 	if entry, found := b.similar(written); found {
 		return fmt.Errorf("%s is spelt %q in the address book: write the name exactly", textfile.Quote(written), entry.Name)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -30,10 +31,14 @@ func Load(path string) (*Book, error) {
 	return book, nil
 }
 
-// Parse reads CSV with the columns name and address, as spreadsheets save it. It ignores other columns, and titles above
-// the header. An error names the wrong lines.
+// Parse reads CSV or a workbook with the columns name and address. It ignores other columns, and titles above the
+// header. An error names the wrong lines.
 func Parse(content []byte) (*Book, error) {
-	table, err := findTable(string(textfile.Clean(content)))
+	text, err := csvtext.Decode(content)
+	if err != nil {
+		return nil, err
+	}
+	table, err := findTable(text.CSV)
 	if err != nil {
 		return nil, err
 	}

@@ -29,10 +29,6 @@ type row struct {
 
 // findTable skips titles up to the header. If an address comes first, there is no header, and the columns are name,address.
 func findTable(text string) (*table, error) {
-	if err := csvtext.CheckLineLengths(text); err != nil {
-		return nil, err
-	}
-
 	number, end := 0, 0
 	for line := range strings.Lines(text) {
 		number++

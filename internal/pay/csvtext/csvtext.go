@@ -1,4 +1,5 @@
-// Package csvtext reads CSV as spreadsheets save it, for payrolls and address books.
+// Package csvtext reads tables as spreadsheets save them, for payrolls and address books. [Decode] turns a workbook, or
+// CSV in any usual encoding, into one kind of text.
 package csvtext
 
 import (
@@ -14,13 +15,13 @@ const (
 	maxLineBytes = 4096
 )
 
-// CheckLineLengths refuses a text with a line that is too long to be a row.
-func CheckLineLengths(text string) error {
+// checkLineLengths refuses a text with a line that is too long to be a row.
+func checkLineLengths(text string) error {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
 		if len(line) > maxLineBytes {
-			return fmt.Errorf("line %d has more than %d bytes: save the file as CSV", number, maxLineBytes)
+			return fmt.Errorf("line %d has more than %d bytes: shorten it, or save the file as CSV", number, maxLineBytes)
 		}
 	}
 	return nil

@@ -29,8 +29,10 @@ func withoutCurrency(amount string) string {
 	return strings.TrimSpace(outerCurrency.ReplaceAllString(amount, ""))
 }
 
-// normalise never consults other rows, so that editing one row cannot change the meaning of another.
-func normalise(amount string) (string, error) {
+// PlainAmount rewrites an amount as people write it, in a file or a form, with a decimal point and no other separator.
+// It never consults other rows, so that editing one row cannot change the meaning of another. ifCurrency is the remedy
+// for an amount with a currency symbol.
+func PlainAmount(amount, ifCurrency string) (string, error) {
 	if ambiguous.MatchString(amount) {
 		return "", fmt.Errorf("the amount %s is ambiguous: write %s for thousands, or %s0 for decimals",
 			amount, nonDigit.ReplaceAllString(amount, ""), amount)
@@ -38,8 +40,7 @@ func normalise(amount string) (string, error) {
 
 	plain, ok := plainNumber(amount)
 	if !ok && isNumber(withoutCurrency(amount)) {
-		return "", fmt.Errorf("the amount %s has a currency symbol: remove it, or format the column as a number and save the file again",
-			textfile.Quote(amount))
+		return "", fmt.Errorf("the amount %s has a currency symbol: %s", textfile.Quote(amount), ifCurrency)
 	}
 	if !ok {
 		return "", fmt.Errorf("%s is not an amount such as 1234.50 or 1234,50", textfile.Quote(amount))

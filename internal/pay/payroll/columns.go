@@ -8,17 +8,20 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/node/textfile"
 )
 
 // column is a column of the file.
 type column struct {
-	number int    // from 1
-	name   string // empty without a header
-	role   role   // empty if it is ignored
+	number int      // from 1
+	name   string   // empty without a header
+	words  []string // of its name
+	role   role     // empty if it is ignored
 
-	setByFlag bool // --column or --ignore-column has chosen its role, which is therefore not guessed or questioned
+	setByFlag bool // a flag or a preview has chosen its role, which is therefore not guessed or questioned
 	reported  bool // checkIgnored has reported one of its values, and reports no other
+	caution   caution
 }
 
 // String is how messages and flags name the column.
@@ -31,24 +34,23 @@ func (c *column) String() string {
 
 // layout says what the fields of a row mean.
 type layout struct {
+	text        *csvtext.Text
 	columns     []*column
 	separator   rune
 	width       int  // the number of fields in the header or first row, as written
 	allowsExtra bool // a row may have further columns, which are ignored
 	standard    bool // every column has its standard name or position, so no note lists the columns
+	previewed   bool // a person sees the first rows, and chooses the role of every column
 	audience    audience.Audience
 }
 
 func layoutOf(t *table, options *Options) (*layout, error) {
-	l := &layout{separator: t.separator, width: t.top.width, audience: options.Audience}
-	if t.hasHeader {
-		for _, name := range t.top.fields {
-			l.addColumn(name)
+	l := newLayout(t, options)
+	if l.previewed {
+		if err := l.applyMeanings(options.Meanings); err != nil {
+			return nil, err
 		}
-	} else {
-		l.addNumbered(t.top, options)
 	}
-
 	if err := l.applyFlags(options); err != nil {
 		return nil, err
 	}
@@ -66,8 +68,26 @@ func layoutOf(t *table, options *Options) (*layout, error) {
 	return l, nil
 }
 
+// newLayout has the columns of a table. Only those of a file without a header have roles yet.
+func newLayout(t *table, options *Options) *layout {
+	l := &layout{text: t.text, separator: t.separator, width: t.top.width, previewed: options.previewed, audience: options.Audience}
+	if !t.hasHeader {
+		l.addNumbered(t.top, options)
+		return l
+	}
+
+	width := len(t.top.fields)
+	if t.text.Format == csvtext.Workbook { // a value without a heading cannot have slipped there
+		width = t.top.width
+	}
+	for i := range width {
+		l.addColumn(t.top.field(i))
+	}
+	return l
+}
+
 func (l *layout) addColumn(name string) {
-	l.columns = append(l.columns, &column{number: len(l.columns) + 1, name: name})
+	l.columns = append(l.columns, &column{number: len(l.columns) + 1, name: name, words: words(name)})
 }
 
 // addNumbered adds the columns of a file without a header, and infers their roles from its first row.
@@ -79,6 +99,8 @@ func (l *layout) addNumbered(first record, options *Options) {
 	case address.MatchString(first.field(0)) && isNumber(first.field(1)) && !isNumber(first.field(2)):
 		l.allowsExtra = true
 		inferred = []role{roleTo, roleAmount, roleAsset}[:min(first.width, 3)]
+	case l.previewed && !isStandardRow(first):
+		inferred = make([]role, first.width)
 	default:
 		inferred = roles
 	}
@@ -132,7 +154,7 @@ func (l *layout) assign(name string, use role) error {
 // recognise gives the remaining roles to the columns with a common name for them.
 func (l *layout) recognise() error {
 	for _, use := range roles {
-		found := l.matching(func(c *column) bool { return !c.setByFlag && slices.Contains(headings[use], simplify(c.name)) })
+		found := l.namedAs(use)
 		if len(found) == 0 || l.column(use) != nil {
 			continue
 		}
@@ -147,12 +169,17 @@ func (l *layout) recognise() error {
 	return nil
 }
 
+// namedAs returns the columns that have a common name for a role, and whose role is not chosen.
+func (l *layout) namedAs(use role) []*column {
+	return l.matching(func(c *column) bool { return !c.setByFlag && slices.Contains(headings[use], simplify(c.name)) })
+}
+
 func (l *layout) checkComplete(options *Options) error {
 	for _, use := range []role{roleTo, roleAmount} {
 		if l.column(use) == nil {
 			return fmt.Errorf("there is no column %q: %s", use, l.audience.Choose(
 				fmt.Sprintf("choose one of %s with --column %s=NAME", listColumns(l.columns), use),
-				fmt.Sprintf(`rename one of %s to %q, or use the headings "payee" and "amount"`, listColumns(l.columns), use)))
+				fmt.Sprintf(`choose it in this form, rename one of %s to %q, or use the headings "payee" and "amount"`, listColumns(l.columns), use)))
 		}
 	}
 	if l.column(roleAsset) == nil && len(options.symbols) > 0 {
@@ -177,6 +204,12 @@ func (l *layout) column(use role) *column {
 		}
 	}
 	return nil
+}
+
+// isChosen reports whether a person has chosen the column with a role.
+func (l *layout) isChosen(use role) bool {
+	c := l.column(use)
+	return c != nil && c.setByFlag
 }
 
 // describe says which columns are used and ignored.

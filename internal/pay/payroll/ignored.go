@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -22,7 +23,7 @@ var (
 // checkMisspeltMemo keeps a typing error from paying without references.
 func (l *layout) checkMisspeltMemo() error {
 	for _, c := range l.columns {
-		if !c.setByFlag && l.column(roleMemo) == nil && slices.Contains(misspeltMemos, simplify(c.name)) {
+		if l.isMisspeltMemo(c) {
 			remedy := l.audience.Choose(
 				fmt.Sprintf("give --column memo=%s or --ignore-column %s", c, c),
 				`rename it to "memo", or remove it`)
@@ -30,6 +31,10 @@ func (l *layout) checkMisspeltMemo() error {
 		}
 	}
 	return nil
+}
+
+func (l *layout) isMisspeltMemo(c *column) bool {
+	return !c.setByFlag && l.column(roleMemo) == nil && slices.Contains(misspeltMemos, simplify(c.name))
 }
 
 // checkIgnored refuses the values of ignored columns that may belong to the payment. It reports each column once.
@@ -40,7 +45,7 @@ func (l *layout) checkIgnored(r record) []error {
 		if value == "" || c.role != "" || c.setByFlag || c.reported {
 			continue
 		}
-		what, choice := l.resemblance(c.name, value)
+		what, choice := l.resemblance(words(l.certain(c.name)), l.certain(value))
 		if what == "" {
 			continue
 		}
@@ -58,13 +63,18 @@ func (l *layout) checkIgnored(r record) []error {
 	return errs
 }
 
+// certain masks the characters whose code page was guessed, so that a guess refuses no file. They still lead to a warning.
+func (l *layout) certain(text string) string {
+	if l.text.Format != csvtext.Windows {
+		return text
+	}
+	return nonASCII.ReplaceAllString(text, "?")
+}
+
 // resemblance says what an ignored value looks like, if anything, and the role that its column could have. A flag that
 // chooses the amount or the recipient settles it, whereas a second asset or sender may contradict the first.
-func (l *layout) resemblance(name, value string) (what string, choice role) {
-	inName := words(name)
-	has := func(list ...string) bool {
-		return slices.ContainsFunc(inName, func(word string) bool { return slices.Contains(list, word) })
-	}
+func (l *layout) resemblance(inName []string, value string) (what string, choice role) {
+	has := func(list ...string) bool { return hasAny(inName, list) }
 
 	switch {
 	case has(assetWords...) && !has("type"), isAsset(value), slices.Contains(currencies, strings.ToUpper(value)):
@@ -73,9 +83,9 @@ func (l *layout) resemblance(name, value string) (what string, choice role) {
 		return "the sender", roleFrom
 	case has(lockupWords...):
 		return "a lockup, which a payment cannot have", ""
-	case has(amountWords...) && isNumber(strings.Trim(value, "-€$£ ")) && !l.column(roleAmount).setByFlag:
+	case has(amountWords...) && isNumber(strings.Trim(value, "-€$£ ")) && !l.isChosen(roleAmount):
 		return "an amount", roleAmount
-	case !l.column(roleTo).setByFlag && address.MatchString(value):
+	case !l.isChosen(roleTo) && address.MatchString(value):
 		return "the sender or the recipient", roleTo
 	}
 	return "", ""

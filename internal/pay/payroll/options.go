@@ -20,11 +20,14 @@ type Options struct {
 	IsKeyFile func(written string) bool
 	// Audience is where the errors are shown, which decides the remedies that they name.
 	Audience audience.Audience
+	// Meanings has what a person has chosen for each column of a [Preview]: a role of --column, or [Unused]. It may be nil.
+	Meanings []string
 
-	columns map[role]string   // the name or number of the chosen column
-	ignored []string          // names or numbers of columns
-	asset   string            // of every row
-	symbols map[string]string // the asset for a value of the asset column, which is in lower case
+	previewed bool              // a person sees, or has seen, which line is taken for the header
+	columns   map[role]string   // the name or number of the chosen column
+	ignored   []string          // names or numbers of columns
+	asset     string            // of every row
+	symbols   map[string]string // the asset for a value of the asset column, which is in lower case
 }
 
 // SetColumn applies a value of --column: ROLE=COLUMN.
@@ -98,6 +101,7 @@ func (o *Options) assetOf(written string, from *column) (string, error) {
 	_, err := chain.ParseAssetName(written)
 	symbol, _, _ := strings.Cut(o.asset, ".")
 	agrees := written == "" || written == o.asset || strings.EqualFold(written, symbol) || written == native && o.asset == "POS"
+	agrees = agrees || o.Audience == audience.Form && IsCurrencyOf(written, o.asset)
 	switch {
 	case o.asset != "" && agrees:
 		return o.asset, nil
@@ -113,10 +117,18 @@ func (o *Options) assetOf(written string, from *column) (string, error) {
 	case o.asset != "":
 		contradicts := fmt.Sprintf("contradicts --asset %s: if they are the same, give --asset %s",
 			o.asset, textfile.Quote(written+"="+o.asset))
-		return "", fmt.Errorf("the asset %s %s", textfile.Quote(written), o.Audience.Choose(contradicts, o.differsFromForm()))
+		return "", fmt.Errorf("the asset %s %s", textfile.Quote(written),
+			o.Audience.Choose(contradicts, o.differsFromForm()+", or choose what it stands for"))
 	}
 	return "", fmt.Errorf("%s is not an asset, because anyone can issue a symbol: write POS or a full name such as EURB.812.3, or %s",
 		textfile.Quote(written), o.Audience.Choose("give --asset "+textfile.Quote(written+"=ASSET"), chooseAsset))
+}
+
+// IsCurrencyOf reports whether the symbol of an asset begins with the code of a currency, as EURB.812.3 does with EUR.
+// Anyone can issue such a symbol, so it counts only for an asset that a person has chosen.
+func IsCurrencyOf(code, asset string) bool {
+	code = strings.ToUpper(code)
+	return slices.Contains(currencies, code) && strings.HasPrefix(asset, code)
 }
 
 // chooseAsset is the remedy in a form for a row that lacks its asset.

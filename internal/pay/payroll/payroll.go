@@ -1,13 +1,14 @@
-// Package payroll reads payments from a CSV file, as spreadsheets save it, and pays them in deals.
+// Package payroll reads payments from a CSV file or a workbook, and pays them in deals.
 package payroll
 
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/csvtext"
-	"github.com/posnet/posnet/node/textfile"
 )
 
 const (
@@ -50,15 +51,24 @@ type File struct {
 
 // Parse reads a file's content. An error names the wrong lines.
 func Parse(content []byte, options Options) (*File, error) {
-	text := string(textfile.Clean(content))
-	if err := csvtext.CheckLineLengths(text); err != nil {
+	text, err := csvtext.Decode(content)
+	if err != nil {
 		return nil, err
 	}
+	return ParseText(text, options)
+}
+
+// ParseText is [Parse] for a file that is already decoded.
+func ParseText(text *csvtext.Text, options Options) (*File, error) {
+	options.previewed = options.Meanings != nil
 	table, err := findTable(text, &options)
 	if err != nil {
 		return nil, err
 	}
 	layout, err := layoutOf(table, &options)
+	if err != nil && options.previewed { // the fault is in the form
+		return nil, err
+	}
 	if err != nil {
 		return nil, fmt.Errorf("line %d: %w", table.top.line, err)
 	}
@@ -67,8 +77,8 @@ func Parse(content []byte, options Options) (*File, error) {
 		return nil, err
 	}
 
-	p := &parser{options: &options, layout: layout}
-	for record, err := range records(csvtext.NewReader(table.body, table.separator)) {
+	p := &parser{options: &options, layout: layout, units: map[string]string{}}
+	for record, err := range table.rows() {
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +92,7 @@ func Parse(content []byte, options Options) (*File, error) {
 		return nil, p.errs.Err()
 	}
 	if len(p.rows) == 0 {
-		return nil, errors.New("the file has no payments")
+		return nil, errNoPayments
 	}
 	return &File{Rows: p.rows, Notes: p.notes(table)}, nil
 }
@@ -94,6 +104,10 @@ type parser struct {
 	rows    []Row
 	sums    sums
 	errs    Errors
+
+	units        map[string]string // by asset, the currency with which a workbook shows its amounts
+	wrongAssets  []string          // reported once, because one field of a form corrects all their rows
+	guessedLines []int             // whose memo depends on the code page
 
 	zeroLines, totalLines          []int // skipped
 	bareTotalLines                 []int // totals without a label, below the last payment so far
@@ -123,11 +137,15 @@ func (p *parser) addRow(r record) error {
 	if err := p.checkNoTotal(row, r); err != nil {
 		return err
 	}
-	if p.layout.mayBeSplit(r) {
+	if p.layout.mayBeSplit(r) || p.layout.mayBeSplitUnseen(r) {
 		p.splitLines = append(p.splitLines, r.line)
+	}
+	if p.layout.certain(row.Memo) != row.Memo {
+		p.guessedLines = append(p.guessedLines, r.line)
 	}
 	p.sums.add(row)
 
+	p.layout.noteCautions(r)
 	for _, err := range p.layout.checkIgnored(r) {
 		p.errs.Add(r.line, err)
 	}
@@ -135,12 +153,19 @@ func (p *parser) addRow(r record) error {
 		return fmt.Errorf("%s; the asset %s", p.layout.expected(),
 			p.options.Audience.Choose("must not be empty without --asset", "is empty: fill it in, or choose it in this form"))
 	}
-	row.Asset, err = p.options.assetOf(row.Asset, p.layout.column(roleAsset))
+	written := row.Asset
+	if slices.Contains(p.wrongAssets, written) {
+		return nil
+	}
+	row.Asset, err = p.options.assetOf(written, p.layout.column(roleAsset))
 	if err != nil {
+		if written != "" && p.options.Audience == audience.Form {
+			p.wrongAssets = append(p.wrongAssets, written)
+		}
 		return err
 	}
 	p.rows = append(p.rows, row)
-	return nil
+	return p.checkUnit(row, r)
 }
 
 func (p *parser) notes(t *table) []string {
@@ -161,8 +186,12 @@ func (p *parser) notes(t *table) []string {
 	}
 	warn(p.possibleTotalLines, "read as a payment, but may be a total: the amount is the sum of the rows above")
 	warn(p.splitLines, "the amount ends at the comma, but may continue in the next field")
-	if t.hasHeader && !p.options.hasHeading(t.top, roleTo) && !p.options.hasHeading(t.top, roleAmount) {
+	warn(p.guessedLines, "the memo was read as Windows-1252: if its letters are wrong, save the file as CSV UTF-8")
+
+	hasKnownHeading := p.options.hasHeading(t.top, roleTo) || p.options.hasHeading(t.top, roleAmount)
+	isConfirmed := p.options.previewed && p.options.mayBeHeader(t.top)
+	if t.hasHeader && !hasKnownHeading && !isConfirmed {
 		warn([]int{t.top.line}, "read as the header, and not as a payment")
 	}
-	return notes
+	return append(notes, p.layout.cautions()...)
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/pay/csvtext"
 )
 
 var sameRow = map[string]string{
@@ -65,6 +67,7 @@ func FuzzParse(f *testing.F) {
 	plain := regexp.MustCompile(`^\d+(\.\d*[1-9])?$`)
 
 	f.Fuzz(func(t *testing.T, content []byte) {
+		_, _ = PreviewOf(&csvtext.Text{CSV: string(content)}, Options{}) // it must not panic
 		for _, flags := range []string{"", "--asset EURB.3.0 --asset EUR=EURB.3.0", "--column to=2 --column amount=1 --asset POS"} {
 			file, err := Parse(content, optionsOf(t, flags))
 			if err != nil {

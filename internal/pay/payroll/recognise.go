@@ -41,12 +41,17 @@ var (
 	// address also matches one that is mistyped.
 	address  = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
 	wordHump = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
+	nonASCII = regexp.MustCompile(`[[:^ascii:]]`)
 )
 
 // words returns those of a name such as "Net pay" or "sourceCurrency", in lower case.
 func words(name string) []string {
 	spaced := strings.ToLower(wordHump.ReplaceAllString(name, "$1 $2"))
 	return strings.FieldsFunc(spaced, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+func hasAny(found, wanted []string) bool {
+	return slices.ContainsFunc(found, func(word string) bool { return slices.Contains(wanted, word) })
 }
 
 // simplify removes case, spaces and punctuation from a name.

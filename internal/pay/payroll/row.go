@@ -25,11 +25,14 @@ func (l *layout) row(r record) (Row, error) {
 		}
 		return ""
 	}
+	if value(roleAmount) == "" && l.previewed {
+		return Row{}, errors.New("there is no amount: fill it in, or remove the row")
+	}
 	if value(roleAmount) == "" {
 		return Row{}, errors.New(l.audience.Choose(l.expected()+"; the amount must not be empty",
 			`there is no amount: upload a CSV file with the headings "payee" and "amount", and an amount in each row`))
 	}
-	amount, err := normalise(value(roleAmount))
+	amount, err := l.amountOf(r)
 	row := Row{Line: r.line, From: value(roleFrom), To: value(roleTo), Amount: amount, Asset: value(roleAsset), Memo: value(roleMemo)}
 	return row, err
 }
@@ -37,7 +40,7 @@ func (l *layout) row(r record) (Row, error) {
 // checkFields refuses a record whose fields may not be in their columns.
 func (l *layout) checkFields(r record) error {
 	next := l.column(roleAmount).number
-	joined := r.field(next-1) + "," + r.field(next)
+	joined := l.joined(r)
 	hasOnlyStandardColumns := l.standard && l.column(roleAsset) != nil // such a file must stay payable, and gets a warning
 	if l.separator == ',' && isNumber(joined) || l.mayBeSplit(r) && !hasOnlyStandardColumns {
 		if !l.confirmsAmount(r) {
@@ -58,13 +61,24 @@ func (l *layout) checkFields(r record) error {
 	return nil
 }
 
+// joined returns the amount, a comma, and the next field.
+func (l *layout) joined(r record) string {
+	next := l.column(roleAmount).number
+	return r.field(next-1) + "," + r.field(next)
+}
+
+// mayBeSplitUnseen reports whether a row's amount may be divided, although a person has confirmed the columns of the
+// first rows.
+func (l *layout) mayBeSplitUnseen(r record) bool {
+	return l.previewed && l.separator == ',' && isNumber(l.joined(r))
+}
+
 // splitAmount matches the start of a number with a comma, such as "1,500 net".
 var splitAmount = regexp.MustCompile(`^\d+(\.\d{3})*,\d{1,3}(\D|$)`)
 
 // mayBeSplit reports whether a comma may have divided an amount that text follows, as in 1,500 EUR.
 func (l *layout) mayBeSplit(r record) bool {
-	next := l.column(roleAmount).number
-	joined := r.field(next-1) + "," + r.field(next)
+	joined := l.joined(r)
 	if l.separator != ',' || !splitAmount.MatchString(joined) {
 		return false
 	}

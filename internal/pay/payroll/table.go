@@ -15,6 +15,8 @@ import (
 // maxTitles is how many lines that are not empty may precede the header.
 const maxTitles = 30
 
+var errNoPayments = errors.New("the file has no payments")
+
 // record is a row of the file that is not empty.
 type record struct {
 	line   int
@@ -32,6 +34,7 @@ func (r record) field(i int) string {
 
 // table is the part of a file that has columns.
 type table struct {
+	text      *csvtext.Text
 	separator rune
 	titles    []record // the lines above the header
 	top       record   // the header, or else the first row
@@ -41,33 +44,38 @@ type table struct {
 
 // findTable looks for a header with each separator. Without one, the separator is the first in the text, because an
 // address contains none.
-func findTable(text string, options *Options) (*table, error) {
-	first := ","
-	if i := strings.IndexAny(text, csvtext.Separators); i >= 0 {
+func findTable(file *csvtext.Text, options *Options) (*table, error) {
+	text, separators := file.CSV, file.Separators()
+	first := separators[:1]
+	if i := strings.IndexAny(text, separators); i >= 0 {
 		first = text[i : i+1]
 	}
 	text = strings.TrimPrefix(text, "sep="+first) // a hint for Excel
 
-	plain := &table{separator: rune(first[0]), body: text}
+	plain := &table{text: file, separator: rune(first[0]), body: text}
 	start := firstRecords(text, plain.separator)
 	if len(start) == 0 {
-		return nil, errors.New("the file has no payments")
+		return nil, errNoPayments
 	}
 	plain.top = start[0]
 	if isStandardRow(plain.top) {
 		return plain, nil
 	}
 
-	for _, find := range []func([]record) int{options.completeHeader, options.likelyHeader} {
-		for _, separator := range first + strings.Replace(csvtext.Separators, first, "", 1) {
+	finders := []func([]record) int{options.completeHeader, options.likelyHeader}
+	if options.previewed {
+		finders = append(finders, widestHeader)
+	}
+	for _, find := range finders {
+		for _, separator := range first + strings.Replace(separators, first, "", 1) {
 			start := firstRecords(text, separator)
 			if at := find(start); at >= 0 {
-				return tableBelow(text, separator, start[:at], start[at]), nil
+				return plain.below(separator, start[:at], start[at]), nil
 			}
 		}
 	}
 	if options.isPartialHeader(plain.top) { // rows that name their payees do not look like payments
-		return tableBelow(text, plain.separator, nil, plain.top), nil
+		return plain.below(plain.separator, nil, plain.top), nil
 	}
 	return plain, nil
 }
@@ -91,9 +99,14 @@ func (o *Options) likelyHeader(start []record) int {
 	return -1
 }
 
-func tableBelow(text string, separator rune, titles []record, header record) *table {
-	body := strings.Repeat("\n", strings.Count(text[:header.end], "\n")) + text[header.end:]
-	return &table{separator: separator, titles: titles, top: header, hasHeader: true, body: body}
+// below returns the table under a header, given the one that has the whole text.
+func (t *table) below(separator rune, titles []record, header record) *table {
+	body := strings.Repeat("\n", strings.Count(t.body[:header.end], "\n")) + t.body[header.end:]
+	return &table{text: t.text, separator: separator, titles: titles, top: header, hasHeader: true, body: body}
+}
+
+func (t *table) rows() iter.Seq2[record, error] {
+	return records(csvtext.NewReader(t.body, t.separator))
 }
 
 // checkTitles refuses a line above the header that may be a payment.

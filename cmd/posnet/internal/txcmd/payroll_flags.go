@@ -21,7 +21,7 @@ type payrollFlags struct {
 }
 
 func (p *payrollFlags) define(f *pflag.FlagSet) {
-	cli.PathVar(f, &p.path, "parts", "", "CSV `file` with one payment in each row; needs --once")
+	cli.PathVar(f, &p.path, "parts", "", "CSV or .xlsx `file` with one payment in each row; needs --once")
 	f.BoolVar(&p.dryRun, "dry-run", false, "check the file of --parts and show its totals, without signing; with --for it needs no key")
 	f.BoolVar(&p.whole, "whole", false, "with --parts and --out: write all deals to the file, so that each person approves once")
 	f.StringArrayVar(&p.assets, "asset", nil,

@@ -1,0 +1,163 @@
+package csvtext
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/posnet/posnet/node/textfile"
+)
+
+const sheetSeparator = ';'
+
+var errDamaged = errors.New("the workbook is damaged: open it in a spreadsheet, and save it again as .xlsx or CSV UTF-8")
+
+// decoding lets a desk hold only one workbook in memory, however many are uploaded at once.
+var decoding sync.Mutex
+
+// sheet is a visible sheet of a workbook.
+type sheet struct {
+	book  *excelize.File
+	name  string
+	rows  []sheetRow // only those with a value or a formula
+	width int        // of the widest of them
+
+	uncalculated bool                    // the workbook asks to be calculated, so its results may be placeholders
+	styles       map[int]*excelize.Style // those that were looked up, by index
+}
+
+type sheetRow struct {
+	line     int
+	stored   []string // without their formats
+	isHidden bool
+}
+
+func decodeWorkbook(content []byte) (_ *Text, err error) {
+	if err := checkPackage(content); err != nil {
+		return nil, err
+	}
+
+	decoding.Lock()
+	defer decoding.Unlock()
+	defer func() {
+		if recover() != nil { // the library trusts some indexes in a file
+			err = errDamaged
+		}
+	}()
+
+	// With equal limits, the library writes no temporary files.
+	book, err := excelize.OpenReader(bytes.NewReader(content), excelize.Options{
+		UnzipSizeLimit: maxUnpackedBytes, UnzipXMLSizeLimit: maxUnpackedBytes,
+		CultureInfo: excelize.CultureNameEnUS, ShortDatePattern: "yyyy-mm-dd",
+	})
+	if err != nil {
+		return nil, errDamaged
+	}
+	defer func() { _ = book.Close() }() // nothing was written
+
+	s, err := onlySheet(book)
+	if err != nil {
+		return nil, err
+	}
+	return s.text()
+}
+
+// onlySheet returns the one visible sheet that is not empty.
+func onlySheet(book *excelize.File) (*sheet, error) {
+	var found *sheet
+	for _, name := range book.GetSheetList() {
+		if isVisible, err := book.GetSheetVisible(name); err == nil && !isVisible {
+			continue
+		}
+		s := &sheet{book: book, name: name, styles: map[int]*excelize.Style{}}
+		if err := s.readRows(); err != nil {
+			return nil, err
+		}
+		if len(s.rows) == 0 {
+			continue
+		}
+		if found != nil {
+			return nil, fmt.Errorf("the workbook has several sheets, such as %s and %s: delete or hide all but one, "+
+				"or save that one as CSV UTF-8", textfile.Quote(found.name), textfile.Quote(name))
+		}
+		found = s
+	}
+
+	if found == nil {
+		return nil, errors.New("the visible sheets of the workbook are empty")
+	}
+	calculation, _ := book.GetCalcProps() // it fails only if the list of sheets has
+	found.uncalculated = calculation.FullCalcOnLoad != nil && *calculation.FullCalcOnLoad
+	return found, nil
+}
+
+// readRows finds the cells that are not empty. It stops silently where a sheet is damaged, which [sheet.text] notices.
+func (s *sheet) readRows() error {
+	rows, err := s.book.Rows(s.name)
+	if err != nil {
+		return errDamaged
+	}
+
+	size := 0
+	for line := 1; rows.Next(); line++ {
+		isHidden := rows.GetRowOpts().Hidden
+		stored, err := rows.Columns(excelize.Options{RawCellValue: true})
+		if err != nil {
+			return errDamaged
+		}
+		if len(stored) == 0 {
+			continue
+		}
+
+		s.rows = append(s.rows, sheetRow{line: line, stored: stored, isHidden: isHidden})
+		s.width = max(s.width, len(stored))
+		size += len(strings.Join(stored, ""))
+		if size > maxUnpackedBytes || len(s.rows)*s.width > maxCells {
+			return errTooLarge
+		}
+	}
+	if rows.Close() != nil {
+		return errDamaged
+	}
+	return nil
+}
+
+// text writes the sheet as CSV whose lines have the numbers of its rows, and the same number of fields.
+func (s *sheet) text() (*Text, error) {
+	var out strings.Builder
+	writer := csv.NewWriter(&out)
+	writer.Comma = sheetSeparator
+	numbers := map[Cell]string{}
+
+	lastLine := 0
+	for _, row := range s.rows {
+		fields := make([]string, s.width)
+		for i := range row.stored {
+			cell := Cell{Line: row.line, Column: i + 1}
+			value, err := s.read(row, cell.Column)
+			if err != nil {
+				return nil, err
+			}
+			fields[i] = lineBreaks.Replace(strings.TrimSpace(value.shown))
+			if value.number != "" {
+				numbers[cell] = value.number
+			}
+		}
+
+		out.WriteString(strings.Repeat("\n", row.line-lastLine-1))
+		_ = writer.WriteAll([][]string{fields}) // a builder never fails
+		if out.Len() > maxUnpackedBytes {
+			return nil, errTooLarge
+		}
+		lastLine = row.line
+	}
+	return &Text{CSV: out.String(), Format: Workbook, Numbers: numbers}, nil
+}
+
+// lineBreaks keeps a row in one line. A space would join the amounts 100 and 200 to "100 200".
+var lineBreaks = strings.NewReplacer("\r\n", " / ", "\n", " / ", "\r", " / ")

@@ -1,0 +1,128 @@
+package csvtext
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/xml"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+	"golang.org/x/net/html/charset"
+)
+
+// The limits of a workbook, over all its sheets. The library keeps a whole sheet in memory, also the gaps in a row, so
+// the unpacked size alone bounds neither memory nor time.
+const (
+	maxUnpackedBytes = 16 << 20
+	maxCells         = 250_000
+	maxElements      = 4 * maxCells
+	maxStringBytes   = 2 * maxLineBytes // of a string that cells share
+)
+
+// maxByElement has the elements of which the library searches a list again and again.
+var maxByElement = map[string]int{"sheet": 100, "row": 60_000, "col": 5_000, "mergeCell": 5_000}
+
+var errTooLarge = fmt.Errorf("the workbook has more than %d MiB when unpacked, or too many cells: "+
+	"copy the table into a new one, or save it as CSV UTF-8", maxUnpackedBytes>>20)
+
+// checkPackage refuses a zip file that is no workbook, or exceeds a limit.
+func checkPackage(content []byte) error {
+	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+	if err != nil {
+		return errDamaged
+	}
+	isWorkbook := func(part *zip.File) bool { return strings.HasSuffix(part.Name, "workbook.xml") }
+	if !slices.ContainsFunc(archive.File, isWorkbook) {
+		return errOtherFormat
+	}
+
+	used := usage{byElement: map[string]int{}}
+	for _, part := range archive.File {
+		if err := used.addPart(part); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// usage counts what the limits apply to.
+type usage struct {
+	bytes           uint64
+	elements, cells int
+	byElement       map[string]int
+
+	column, rowWidth int // of the last cell, and of the rightmost in its row
+	stringBytes      int // of the last shared string
+}
+
+func (u *usage) addPart(part *zip.File) error {
+	if part.UncompressedSize64 > maxUnpackedBytes-u.bytes { // package zip reads no more than is announced
+		return errTooLarge
+	}
+	u.bytes += part.UncompressedSize64
+
+	content, err := part.Open()
+	if err != nil {
+		return errDamaged
+	}
+	defer content.Close()
+	decoder := xml.NewDecoder(content)
+	decoder.CharsetReader = charset.NewReaderLabel
+
+	inString := false
+	for {
+		token, _ := decoder.Token() // a part need not be XML, and the library reports one that has to be
+		switch token := token.(type) {
+		case nil:
+			return nil
+		case xml.StartElement:
+			inString = inString || token.Name.Local == "si"
+			if !u.addElement(token) {
+				return errTooLarge
+			}
+		case xml.CharData:
+			u.stringBytes += len(token)
+			if inString && u.stringBytes > maxStringBytes {
+				return fmt.Errorf("a cell of the workbook has more than %d bytes: shorten it", maxStringBytes)
+			}
+		}
+	}
+}
+
+// addElement reports whether the limits still hold.
+func (u *usage) addElement(element xml.StartElement) bool {
+	name := element.Name.Local
+	switch name {
+	case "si":
+		u.stringBytes = 0
+	case "row":
+		u.column, u.rowWidth = 0, 0
+	case "c":
+		u.addCell(element.Attr)
+	}
+
+	u.elements++
+	if limit, isLimited := maxByElement[name]; isLimited {
+		u.byElement[name]++
+		if u.byElement[name] > limit {
+			return false
+		}
+	}
+	return u.elements <= maxElements && u.cells <= maxCells
+}
+
+// addCell counts a cell, and the gap to its left.
+func (u *usage) addCell(attributes []xml.Attr) {
+	u.column++
+	for _, attribute := range attributes {
+		if attribute.Name.Local == "r" {
+			u.column, _, _ = excelize.CellNameToCoordinates(attribute.Value) // the library refuses a wrong name
+		}
+	}
+	if u.column > u.rowWidth {
+		u.cells += u.column - u.rowWidth
+		u.rowWidth = u.column
+	}
+}

@@ -1,0 +1,90 @@
+package payroll
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// Words in the heading of a column that may say when or whether to pay.
+var scheduleWords = strings.Fields(`date due when execution schedule scheduled maturity
+	status state hold held block blocked stop approved approval release released paid disputed cancelled canceled
+	datum termin fällig fälligkeit zahlungsziel sperre gesperrt zahlsperre zahlungssperre freigabe freigegeben bezahlt
+	échéance statut bloqué fecha vencimiento estado scadenza stato`)
+
+var (
+	// date matches 2027-01-31, 31.1.27, 1/31/2027, 31 Jan 2027 and January 31, 2027, also with a weekday or a time.
+	date = regexp.MustCompile(`^(\pL+[.,]* )?(\d{4}[-./]\d\d?[-./]\d\d?|\d\d?[-./] ?\d\d?[-./] ?(\d\d|\d{4})|` +
+		`\d\d?[-. ]+\pL{3,9}[-., ]+(\d\d|\d{4})|\pL{3,9}\.? \d\d?,? \d{4})($|[ T])`)
+	hold = regexp.MustCompile(`(?i)\b(on.?hold|hold|blocked|stop(ped)?|suspended|disputed?|cancell?ed|rejected|` +
+		`(do not|don.?t) pay|not approved|already paid|gesperrt|storniert|nicht zahlen)\b`)
+)
+
+// concern is how strongly a value of an ignored column speaks against paying its row now.
+type concern int
+
+const (
+	noConcern     concern = iota
+	byHeading             // such as any value below "Status"
+	byValue               // a date
+	byResemblance         // an asset, a sender or a lockup, which a clerk has chosen to ignore
+	byHoldingBack         // such as "on hold"
+)
+
+// caution has the values of an ignored column that are of the highest concern.
+type caution struct {
+	concern concern
+	example string
+	lines   []int
+}
+
+// noteCautions records the ignored values of a payment that deserve a warning. At a terminal, --ignore-column silences
+// it. A form does not, because those who approve have not seen the clerk's choice.
+func (l *layout) noteCautions(r record) {
+	for i, value := range r.fields {
+		c := l.columns[i]
+		isSilenced := c.setByFlag && l.audience == audience.Terminal
+		if value == "" || c.role != "" || isSilenced {
+			continue
+		}
+
+		level := l.concernOf(c, value)
+		if level > c.caution.concern {
+			c.caution = caution{concern: level, example: value}
+		}
+		if level == c.caution.concern && level != noConcern {
+			c.caution.lines = append(c.caution.lines, r.line)
+		}
+	}
+}
+
+func (l *layout) concernOf(c *column, value string) concern {
+	if hold.MatchString(value) {
+		return byHoldingBack
+	}
+	if what, _ := l.resemblance(c.words, value); what != "" {
+		return byResemblance
+	}
+	if date.MatchString(value) {
+		return byValue
+	}
+	if hasAny(c.words, scheduleWords) {
+		return byHeading
+	}
+	return noConcern
+}
+
+// cautions returns a warning for each of the first columns that have one.
+func (l *layout) cautions() (warnings []string) {
+	for _, c := range l.matching(func(c *column) bool { return c.caution.concern != noConcern }) {
+		if len(warnings) == maxErrors {
+			break
+		}
+		warnings = append(warnings, fmt.Sprintf("warning: the column %s is not used, so every row is paid at once, whatever it says there: "+
+			"check values such as %s in %s", c, textfile.Quote(c.caution.example), listLines(c.caution.lines)))
+	}
+	return warnings
+}

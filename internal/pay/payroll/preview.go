@@ -1,0 +1,165 @@
+package payroll
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/csvtext"
+)
+
+const (
+	// Unused is the meaning of a column that has no bearing on the payments. The others are the roles of --column.
+	Unused = "unused"
+
+	previewRows = 3
+	// maxPreviewColumns and maxCurrencies bound the fields of a form.
+	maxPreviewColumns = 100
+	maxCurrencies     = 20
+)
+
+// Preview is the beginning of a file, from which a person chooses [Options.Meanings].
+type Preview struct {
+	Rows    int   // below the header, with totals and others that are skipped
+	Lines   []int // of the first rows
+	Columns []PreviewColumn
+	// Currencies are the values of the asset's column that are not full names of assets.
+	Currencies []string
+}
+
+// PreviewColumn is a column of a [Preview].
+type PreviewColumn struct {
+	Number  int      // from 1
+	Heading string   // may be empty
+	Values  []string // for each of the preview's lines
+	Meaning string   // as chosen or recognised; empty if it is doubtful
+}
+
+// PreviewOf describes a file even if its rows are wrong. It keeps the options' meanings if they fit its columns.
+func PreviewOf(text *csvtext.Text, options Options) (*Preview, error) {
+	options.previewed = true
+	t, err := findTable(text, &options)
+	if err != nil {
+		return nil, err
+	}
+	l := newLayout(t, &options)
+	if len(l.columns) > maxPreviewColumns {
+		return nil, fmt.Errorf("the file has more than %d columns: remove those that are not needed", maxPreviewColumns)
+	}
+
+	preview := &Preview{Columns: make([]PreviewColumn, len(l.columns))}
+	meanings := options.Meanings
+	if len(meanings) != len(l.columns) {
+		meanings = l.guessMeanings(t)
+	}
+	for i, c := range l.columns {
+		preview.Columns[i] = PreviewColumn{Number: c.number, Heading: c.name, Meaning: meanings[i]}
+	}
+
+	assets := slices.Index(meanings, string(roleAsset))
+	for r, err := range t.rows() {
+		if err != nil {
+			return nil, err
+		}
+		preview.addRow(r)
+		preview.addCurrency(r.field(assets))
+	}
+	if preview.Rows == 0 {
+		return nil, errNoPayments
+	}
+	return preview, nil
+}
+
+func (p *Preview) addRow(r record) {
+	p.Rows++
+	if p.Rows > previewRows {
+		return
+	}
+	p.Lines = append(p.Lines, r.line)
+	for i := range p.Columns {
+		p.Columns[i].Values = append(p.Columns[i].Values, r.field(i))
+	}
+}
+
+func (p *Preview) addCurrency(written string) {
+	isKnown := slices.ContainsFunc(p.Currencies, func(other string) bool { return strings.EqualFold(other, written) })
+	if written != "" && !isKnown && !isAsset(strings.ToUpper(written)) && len(p.Currencies) < maxCurrencies {
+		p.Currencies = append(p.Currencies, written)
+	}
+}
+
+// guessMeanings leaves open each column that would be refused without a choice, so that a person has to make one.
+func (l *layout) guessMeanings(t *table) []string {
+	isDoubtful := map[*column]bool{}
+	for _, use := range roles {
+		found := l.namedAs(use)
+		for _, c := range found {
+			isDoubtful[c] = len(found) > 1
+		}
+		if len(found) == 1 {
+			found[0].role = use
+		}
+	}
+	for r := range t.rows() {
+		for i, c := range l.columns {
+			if c.role == "" && !isDoubtful[c] && r.field(i) != "" {
+				what, _ := l.resemblance(c.words, r.field(i))
+				isDoubtful[c] = what != "" || l.isMisspeltMemo(c)
+			}
+		}
+	}
+
+	meanings := make([]string, len(l.columns))
+	for i, c := range l.columns {
+		meanings[i] = string(c.role)
+		if c.role == "" && !isDoubtful[c] {
+			meanings[i] = Unused
+		}
+	}
+	return meanings
+}
+
+// applyMeanings gives each column the role that a person has chosen in a preview.
+func (l *layout) applyMeanings(meanings []string) error {
+	if len(meanings) != len(l.columns) {
+		return errors.New("the columns of the form are not those of the file: check them again")
+	}
+	for _, c := range l.columns {
+		c.role, c.setByFlag = "", true
+	}
+
+	for i, c := range l.columns {
+		use := role(meanings[i])
+		switch {
+		case use == Unused:
+		case !slices.Contains(roles, use):
+			return fmt.Errorf("choose what the column %s means", c)
+		case l.column(use) != nil:
+			return fmt.Errorf("the columns %s and %s have the same meaning: keep it for one of them", l.column(use), c)
+		default:
+			c.role = use
+		}
+	}
+
+	if l.column(roleTo) == nil || l.column(roleAmount) == nil {
+		return errors.New("choose one column as the payee, and one as the amount")
+	}
+	return nil
+}
+
+// widestHeader returns the index of the widest record that has no values and is above one with a number, or -1. It is
+// a guess for headings in any language, and so only for a person who then sees them.
+func widestHeader(start []record) int {
+	isAmount := func(field string) bool { return isNumber(withoutCurrency(field)) }
+	isValue := func(field string) bool { return isAmount(field) || isAsset(field) || address.MatchString(field) }
+
+	at, width := -1, 1
+	for i, r := range start[:max(len(start)-1, 0)] {
+		isHeader := !slices.ContainsFunc(r.fields, isValue) && slices.ContainsFunc(start[i+1].fields, isAmount)
+		if isHeader && len(r.fields) > width {
+			at, width = i, len(r.fields)
+		}
+	}
+	return at
+}

@@ -1,0 +1,116 @@
+package payroll
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/csvtext"
+)
+
+// outcome has the rows and notes of a file, or its error.
+func outcome(file *File, err error) string {
+	if err != nil {
+		return "error: " + err.Error()
+	}
+	return fmt.Sprint(file.Rows, file.Notes)
+}
+
+func TestAnAmountInAWorkbookIsPaidOnlyAsItIsShown(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ shown, stored, want string }{
+		{"2,450.50 €", "2450.5", "Mill 2450.5 "},
+		{"2,450", "2450", "Mill 2450 "},
+		{"1.234", "1.234", "Mill 1.234 "},
+		{"0.50", "0.5", "Mill 0.5 "},
+		{"- €", "0", "skipped line 3: the amount is 0"},
+		{"1.234", "", "line 3: the amount 1.234 is ambiguous"},
+		{"10.13", "10.126", `line 3: the amount is shown as "10.13", but its cell holds 10.126`},
+		{"2027-01-31", "46418", "is shown as"},
+		{"100%", "1", "is shown as"},
+		{"(5.00)", "-5", "is negative"},
+		{"$5.00", "5", `formatted as "$", and one above as "€"`},
+	} {
+		text := &csvtext.Text{
+			CSV: "payee;amount;\nBank;1.00 €;a note\nMill;" + c.shown + ";\n", Format: csvtext.Workbook,
+			Numbers: map[csvtext.Cell]string{{Line: 2, Column: 2}: "1"},
+		}
+		if c.stored != "" {
+			text.Numbers[csvtext.Cell{Line: 3, Column: 2}] = c.stored
+		}
+		if got := outcome(ParseText(text, optionsOf(t, euros))); !strings.Contains(got, c.want) {
+			t.Errorf("%q for %q: got %s, want %q", c.shown, c.stored, got, c.want)
+		}
+	}
+}
+
+func TestDatesHoldsAndGuessedLettersArePaidWithAWarning(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ text, flags, want string }{
+		{"to;amount;Execution date\na;1;19.07.2027\nb;1;", "", `"19.07.2027" in line 2`},
+		{"to;amount;x\na;1;2027-07-19 10:00\nb;1;7/19/27\nc;1;19 Jul 2027\nd;1;Monday, July 19, 2027", "", "in lines 2 to 5"},
+		{"to;amount;Status\na;1;open\nb;1;On hold", "", `"On hold" in line 3`},
+		{"to;amount;Payment block\na;1;\nb;1;X", "", `"X" in line 3`},
+		{"to;amount;F\xe4llig\na;1;sofort", "", `the column "Fällig" is not used`},
+		{"to;amount;W\xe4hrung\na;1;\x80", "", `the column "Währung" is not used`},
+		{"to;amount;memo\na;1;M\xe4rz", "", "line 2: the memo was read as Windows-1252"},
+		{"to;amount;Status;id;Name\na;1;;2027-0117;M\xfcller Holding", "", ""},
+		{"to;amount;Due\na;1;19.07.2027", " --ignore-column Due", ""},
+	} {
+		file, err := Parse([]byte(c.text), optionsOf(t, euros+c.flags))
+		_, warning, _ := strings.Cut(outcome(file, err), "warning: ")
+		if err != nil || !strings.Contains(warning, c.want) || c.want == "" && warning != "" {
+			t.Errorf("%q: got %s, want the warning %q", c.text, outcome(file, err), c.want)
+		}
+	}
+}
+
+func TestAPreviewLeavesDoubtfulColumnsToThePerson(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"Payee;Amount;Net;Currency;Due\nMill;2;1;EUR;x\nBank;2;1;eur;x\nBank;2;1;POS;x": "to,amount,,asset,unused [2 3 4] [EUR]",
+		"Acme, May\n\nLieferant;Nr;Zahlbetrag\nMill;R1;2,50":                            "unused,unused,unused [4] []",
+		"Payee;Wallet;Amount;mmeo\nMill;@a;1;x":                                         ",,amount, [2] []",
+		"to;amount;x\na;1\na;1\na;1\na;1;USD":                                           "to,amount, [2 3 4] []",
+		",@a,1,POS":                                                                     "from,to,amount,asset,memo [1] []",
+		"Mill;5":                                                                        "unused,unused [1] []",
+	} {
+		preview, err := PreviewOf(&csvtext.Text{CSV: withAddresses(text)}, Options{})
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+		var meanings []string
+		for _, c := range preview.Columns {
+			meanings = append(meanings, c.Meaning)
+		}
+		if got := fmt.Sprint(strings.Join(meanings, ","), " ", preview.Lines, preview.Currencies); got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestTheChosenMeaningsDecideAndSilenceNoWarning(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ text, meanings, want string }{
+		{"Acme, May\nLieferant;Netto;Brutto\nMill;2;2,38", "to,unused,amount", "[{3  Mill 2.38 EURB.3.0 }]"},
+		{"Mill;5", "to,amount", "[{1  Mill 5 EURB.3.0 }]"},
+		{"to;amount;memo\nMill;5;private", "to,amount,unused", "[{2  Mill 5 EURB.3.0 }]"},
+		{"to;amount;Ccy\nMill;5;EUR", "to,amount,asset", "[{2  Mill 5 EURB.3.0 }]"},
+		{"to;amount;Ccy\nMill;5;USD", "to,amount,asset", `error: line 2: the asset "USD" is not EURB.3.0`},
+		{"to;amount;Ccy\nMill;5;USD", "to,amount,unused", `warning: the column "Ccy" is not used`},
+		{"to;amount;Due\nMill;5;1.1.2030", "to,amount,unused", `warning: the column "Due" is not used`},
+		{"to,amount,memo\nMill,12,50", "to,amount,memo", "warning: line 2: the amount ends at the comma"},
+		{"Mill;1O\nBank;5", "to,amount", "warning: line 1: read as the header"},
+		{"to;amount;x\nMill;5;6", "to,amount,", `error: choose what the column "x" means`},
+		{"to;amount;x\nMill;5;6", "to,amount,amount", "have the same meaning"},
+		{"to;amount\nMill;5", "to,unused", "one as the amount"},
+		{"to;amount\nMill;5", "to", "not those of the file"},
+	} {
+		options := optionsOf(t, euros)
+		options.Audience, options.Meanings = audience.Form, strings.Split(c.meanings, ",")
+		if got := outcome(Parse([]byte(c.text), options)); !strings.Contains(got, c.want) {
+			t.Errorf("%q as %s: got %s, want %q", c.text, c.meanings, got, c.want)
+		}
+	}
+}
