@@ -1,7 +1,6 @@
 package desk
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -52,7 +52,7 @@ func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
 	book, _ := d.Book()
 	name, nameErr := checkName(p.Name)
 	to, toErr := book.Resolve(strings.TrimSpace(p.To))
-	amount, amountErr := asset.Parse(strings.TrimSpace(p.Amount))
+	amount, amountErr := parseAmount(asset, p.Amount)
 	memo, memoErr := chain.TextMemo(p.Memo)
 	if err := errors.Join(d.checkAccount(p.From), nameErr, toErr, amountErr, memoErr); err != nil {
 		return nil, invalid(err)
@@ -72,14 +72,45 @@ func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
 	return d.propose(ctx, r, nil)
 }
 
+// parseAmount reads an amount by the rule for files.
+func parseAmount(asset amounts.Asset, written string) (uint64, error) {
+	plain, err := payroll.PlainAmount(strings.TrimSpace(written), "remove it")
+	if err != nil {
+		return 0, err
+	}
+	return asset.Parse(plain)
+}
+
 // Payroll is a run of payments in a file.
 type Payroll struct {
 	From chain.Address // one of the desk's accounts
 	Name string
-	// CSV is read as by 'posnet tx deal --parts', but an account is an address or a name in the address book, never a path.
+	// CSV is read as by 'posnet tx deal --parts', so it may be a workbook. An account is an address or a name in the
+	// address book, never a path.
 	CSV []byte
 	// Asset is that of the rows which name none, or several SYMBOL=ASSET with spaces between them. It may be empty.
 	Asset string
+
+	// Meanings are those that a person has chosen for the columns of [Payroll.Preview]. Without them, the headings decide.
+	Meanings []string
+	// Currencies has the full name of an asset for values in the column of the asset. It may be nil.
+	Currencies map[string]string
+}
+
+// Preview returns the first rows of the file, and what its columns seem to mean. It asks no node.
+func (p *Payroll) Preview() (*payroll.Preview, error) {
+	if len(p.CSV) > request.MaxBytes {
+		return nil, ErrTooLarge
+	}
+	text, err := p.decode()
+	if err != nil {
+		return nil, invalid(err)
+	}
+	preview, err := payroll.PreviewOf(text, payroll.Options{Audience: audience.Form, Meanings: p.Meanings})
+	if err != nil {
+		return nil, invalid(err)
+	}
+	return preview, nil
 }
 
 // ProposeRun stores the request for a payroll. The notes of its origin say what was skipped, and what may be a mistake.
@@ -125,18 +156,23 @@ func shortened(notes []string) (short []string) {
 
 // parse reads the rows. isName tells a payee that is called Total from the label of a total.
 func (p *Payroll) parse(isName func(written string) bool) (*payroll.File, error) {
-	options := payroll.Options{IsKeyFile: isName, Audience: audience.Form}
+	options := payroll.Options{IsKeyFile: isName, Audience: audience.Form, Meanings: p.Meanings}
 	for _, asset := range strings.Fields(p.Asset) {
 		if err := options.SetAsset(asset); err != nil {
 			return nil, err
 		}
 	}
-
-	if bytes.Count(textfile.Clean(p.CSV), []byte("\n")) > maxLines {
-		return nil, fmt.Errorf("the file has more than %d lines, and one approval covers at most %d rows: remove empty lines, or divide it",
-			maxLines, request.MaxRows)
+	for currency, asset := range p.Currencies {
+		if err := options.SetAsset(currency + "=" + asset); err != nil {
+			return nil, fmt.Errorf("%s cannot stand for %s: correct the file", textfile.Quote(currency), textfile.Quote(asset))
+		}
 	}
-	file, err := payroll.Parse(p.CSV, options)
+
+	text, err := p.decode()
+	if err != nil {
+		return nil, err
+	}
+	file, err := payroll.ParseText(text, options)
 	if err != nil {
 		return nil, err
 	}
@@ -145,6 +181,18 @@ func (p *Payroll) parse(isName func(written string) bool) (*payroll.File, error)
 			len(file.Rows), request.MaxRows)
 	}
 	return file, nil
+}
+
+func (p *Payroll) decode() (*csvtext.Text, error) {
+	text, err := csvtext.Decode(p.CSV)
+	if err != nil {
+		return nil, err
+	}
+	if strings.Count(text.CSV, "\n") > maxLines {
+		return nil, fmt.Errorf("the file has more than %d lines, and one approval covers at most %d rows: remove empty lines, or divide it",
+			maxLines, request.MaxRows)
+	}
+	return text, nil
 }
 
 // ProposeCancellation stores the request that cancels what is unpaid of another, which may be rejected.

@@ -29,8 +29,8 @@ const (
 const (
 	// RequestTimeout limits the work on one request, and the time in which its body must arrive.
 	RequestTimeout = 2 * time.Minute
-	// maxBodyBytes leaves room for the other fields of a form with a file.
-	maxBodyBytes = request.MaxBytes + 64<<10
+	// maxBodyBytes leaves room for the other fields of a form with a file, which may be in base64.
+	maxBodyBytes = request.MaxBytes*4/3 + 64<<10
 
 	// Reads and changes have slots of their own, which bound the memory for pages and uploads.
 	readSlots   = 8

@@ -18,15 +18,20 @@ import (
 // maxHoldings is how many assets of each account a form offers.
 const maxHoldings = 100
 
-var formTitles = map[string]string{"pay": "Enter a payment", "upload": "Upload", "statement": "Statement"}
+var formTitles = map[string]string{
+	"pay": "Enter a payment", "upload": "Upload", "columns": "Check the columns", "statement": "Statement",
+}
 
 // formPage has the choices of the forms for clerks.
 type formPage struct {
 	Accounts []party
 	Assets   []assetChoice
 	Payees   []addressbook.Entry
-	MaxRows  int
-	Month    string // the default of a statement
+	HasBook  bool
+	Month    string        // the default of a statement
+	File     *uploadedFile // only on the page of columns
+
+	MaxRows, MaxMemoBytes int
 }
 
 type assetChoice struct{ Name, Label string }
@@ -35,11 +40,11 @@ type assetChoice struct{ Name, Label string }
 func (s *site) blank(name string) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		r.Form = nil // a link must not fill in a payment
-		p, err := s.form(r, name)
+		body, err := s.choices(r.Context(), name)
 		if err != nil {
-			return err
+			return s.desk.Explain(r.Context(), err)
 		}
-		return p.write(w, name)
+		return s.page(r, formTitles[name], body).write(w, name)
 	}
 }
 
@@ -50,38 +55,90 @@ func (s *site) retrying(name string, submit handler) handler {
 		if err == nil {
 			return nil
 		}
-		refusal := desk.ErrorOf(err)
-		if refusal.Status >= http.StatusInternalServerError {
-			return err
-		}
-
-		p, err := s.form(r, name)
-		if err != nil {
-			return err
-		}
-		book, _ := s.desk.Book()
-		p.explain(refusal, book)
+		p, _ := s.filledIn(r, name, err)
 		return p.write(w, name)
 	}
 }
 
-func (s *site) form(r *http.Request, name string) (*page, error) {
-	book, _ := s.desk.Book()
-	choices, err := s.assetChoices(r.Context(), book)
-	if err != nil {
-		return nil, s.desk.Explain(r.Context(), err)
-	}
-
-	body := &formPage{Assets: choices, Payees: book.Entries(), MaxRows: request.MaxRows}
-	if name == "statement" {
-		if body.Month, err = s.defaultMonth(r.Context()); err != nil {
-			return nil, s.desk.Explain(r.Context(), err)
+// filledIn returns a form with what was submitted, and with its error unless that is nil. It needs no node.
+func (s *site) filledIn(r *http.Request, name string, failure error) (*page, *formPage) {
+	body := s.submittedChoices(r)
+	if failure == nil || desk.ErrorOf(failure).Code != desk.CodeUnavailable { // or else the person would wait twice
+		if all, err := s.choices(r.Context(), name); err == nil {
+			body = all
 		}
 	}
+	p := s.page(r, formTitles[name], body)
+	if failure == nil {
+		return p, body
+	}
+
+	refusal := desk.ErrorOf(failure)
+	if refusal.Code == desk.CodeInternal {
+		s.log.Error("a page has failed", "path", r.URL.Path, "error", failure)
+	}
+	book, _ := s.desk.Book()
+	p.explain(refusal, book)
+	if refusal.Status >= http.StatusInternalServerError && (name == "pay" || name == "columns") {
+		p.Problems = append(p.Problems, "what you entered is kept below, and it is safe to submit it again: a name is paid only once")
+	}
+	return p, body
+}
+
+// submittedChoices has only the assets that a form was submitted with, because the others are known to the nodes.
+func (s *site) submittedChoices(r *http.Request) *formPage {
+	body := s.newFormPage()
+	for _, name := range slices.Concat(r.Form["asset"], r.Form["currency-asset"]) {
+		choice := assetChoice{name, name}
+		if name != "" && len(body.Assets) < maxHoldings && !slices.Contains(body.Assets, choice) {
+			body.Assets = append(body.Assets, choice)
+		}
+	}
+	return body
+}
+
+func (s *site) newFormPage() *formPage {
+	book, _ := s.desk.Book()
+	body := &formPage{MaxRows: request.MaxRows, MaxMemoBytes: chain.MaxPartMemoBytes, HasBook: book != nil}
 	for _, account := range s.desk.Accounts() {
 		body.Accounts = append(body.Accounts, partyOf(book, account))
 	}
-	return s.page(r, formTitles[name], body), nil
+	return body
+}
+
+// choices asks the nodes for what a form offers.
+func (s *site) choices(ctx context.Context, name string) (body *formPage, err error) {
+	book, _ := s.desk.Book()
+	body = s.newFormPage()
+	if body.Assets, err = s.assetChoices(ctx, book); err != nil {
+		return nil, err
+	}
+
+	switch name {
+	case "pay":
+		body.Payees, err = s.payeeChoices(ctx, book)
+	case "statement":
+		body.Month, err = s.defaultMonth(ctx)
+	}
+	return body, err
+}
+
+// payeeChoices leaves out the keys that sign for the desk's accounts: a passkey's owner cannot spend from its address.
+func (s *site) payeeChoices(ctx context.Context, book *addressbook.Book) ([]addressbook.Entry, error) {
+	ours := s.desk.Accounts()
+	var keys []chain.Address
+	for _, address := range ours {
+		account, err := s.desk.Nodes().Account(ctx, address, false)
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, account.CurrentKeys().Keys...)
+	}
+
+	isOnlyKey := func(e addressbook.Entry) bool {
+		return slices.Contains(keys, e.Address) && !slices.Contains(ours, e.Address)
+	}
+	return slices.DeleteFunc(slices.Clone(book.Entries()), isOnlyKey), nil
 }
 
 // defaultMonth is the last month, unless the chain began after it.

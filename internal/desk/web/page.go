@@ -21,7 +21,7 @@ import (
 var files embed.FS
 
 // templates has each page with the layout.
-var templates = parseTemplates("list", "request", "pay", "upload", "statement", "passkey", "error")
+var templates = parseTemplates("list", "request", "pay", "upload", "columns", "statement", "passkey", "error")
 
 func parseTemplates(names ...string) map[string]*template.Template {
 	all := map[string]*template.Template{}

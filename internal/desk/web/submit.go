@@ -29,24 +29,6 @@ func (s *site) pay(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func (s *site) uploadRun(w http.ResponseWriter, r *http.Request) error {
-	account, err := accountOf(r)
-	if err != nil {
-		return err
-	}
-	csv, err := fileOf(r)
-	if err != nil {
-		return err
-	}
-
-	e, err := s.desk.ProposeRun(r.Context(), desk.Payroll{From: account, Name: r.Form.Get("name"), CSV: csv, Asset: r.Form.Get("asset")})
-	if err != nil {
-		return err
-	}
-	showEntered(w, r, e)
-	return nil
-}
-
 func (s *site) importFile(w http.ResponseWriter, r *http.Request) error {
 	text, err := fileOf(r)
 	if err != nil {

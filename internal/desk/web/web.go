@@ -20,8 +20,8 @@ import (
 	"github.com/posnet/posnet/internal/pay/request"
 )
 
-// maxFormBytes leaves room for the fields beside the largest file.
-const maxFormBytes = request.MaxBytes + 64<<10
+// maxFormBytes leaves room for the fields beside the largest file, which may be in base64.
+const maxFormBytes = request.MaxBytes*4/3 + 64<<10
 
 // site serves the pages of a desk.
 type site struct {

@@ -148,6 +148,7 @@ func (p *person) uploads(name, csv string) string {
 	p.o.t.Helper()
 	p.Visit("/upload")
 	p.Do(attach("#file", p.o.write("run.csv", csv)), choose("#asset", euro), fill("#name", name))
+	p.submits("[name=preview]", http.StatusOK)
 	p.submits("form[action=upload] button", http.StatusOK)
 	return p.page()
 }

@@ -1,0 +1,120 @@
+//go:build unix
+
+package deskcmd_test
+
+import (
+	"html"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/posnet/posnet/internal/pay/request"
+)
+
+// submitRun posts a form of the upload, with a file unless that is empty.
+func (o *office) submitRun(fields url.Values, file string) answer {
+	o.t.Helper()
+	var body strings.Builder
+	form := multipart.NewWriter(&body)
+	for name, values := range fields {
+		for _, value := range values {
+			form.WriteField(name, value)
+		}
+	}
+	if file != "" {
+		part, _ := form.CreateFormFile("file", "export")
+		part.Write([]byte(file))
+	}
+	form.Close()
+
+	a, err := o.send(token, http.MethodPost, "/upload", form.FormDataContentType(), body.String())
+	o.must(err)
+	return a
+}
+
+var hiddenField = regexp.MustCompile(`type="hidden" name="([^"]*)" value="([^"]*)"`)
+
+// previews returns the page of columns for a file, and the fields that it would submit without its choices.
+func (o *office) previews(file string) (answer, url.Values) {
+	o.t.Helper()
+	fields := url.Values{"account": {o.Acme.Address.String()}, "asset": {euro}, "name": {"run"}, "preview": {""}}
+	page := o.submitRun(fields, file)
+
+	fields.Del("preview")
+	for _, field := range hiddenField.FindAllStringSubmatch(page.text, -1) {
+		fields.Add(field[1], html.UnescapeString(field[2]))
+	}
+	return page, fields
+}
+
+func TestAClerkSaysWhatTheColumnsOfAWorkbookMean(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	book := excelize.NewFile()
+	o.must(book.SetSheetRow("Sheet1", "A1", &[]any{"Supplier", "Net", "Gross", "Currency", "Status"}))
+	o.must(book.SetSheetRow("Sheet1", "A2", &[]any{"Nordic Freight", 2000, 2380.5, "Euro", "on hold"}))
+	file, err := book.WriteToBuffer()
+	o.must(err)
+
+	page, fields := o.previews(file.String())
+	o.shows(page, http.StatusOK, "Check the columns", "Supplier", "2380.5", `name="currency" value="Euro"`)
+
+	fields["meaning"] = []string{"to", "unused", "amount", "asset", "unused"}
+	fields.Set("currency-asset", "")
+	o.shows(o.submitRun(fields, ""), http.StatusUnprocessableEntity, "choose what it stands for", fields.Get("content"), `"to" selected`)
+
+	fields.Set("currency-asset", euro)
+	o.shows(o.submitRun(fields, ""), http.StatusOK, "2,380.50", `in the uploaded file, the column "Status" is not used`)
+}
+
+func TestACorrectedFileIsShownBeforeItIsEntered(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	_, fields := o.previews("Supplier;Gross\nNordic Freight;1.234")
+	fields["meaning"] = []string{"to", "amount"}
+
+	o.shows(o.submitRun(fields, "Supplier;Gross\nNordic Freight;1234"), http.StatusOK, "Check the columns", `"amount" selected`)
+	if page := o.submitRun(fields, "Supplier;Net\nNordic Freight;1000"); strings.Contains(page.text, `"amount" selected`) {
+		t.Errorf("another column has kept the meaning:\n%s", page.text)
+	}
+}
+
+func TestTheLargestFilePassesBothSteps(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const table = "payee;amount\nNordic Freight;5\n"
+	_, fields := o.previews(table + strings.Repeat(" ", request.MaxBytes-len(table)))
+	fields["meaning"] = []string{"to", "amount"}
+	o.shows(o.submitRun(fields, ""), http.StatusOK, "How the uploaded file was read")
+}
+
+func TestThePayFormReadsAmountsAsFilesDoAndOffersNoSigningKey(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.shows(o.post("/pay", o.payment("a", "Nordic Freight", "2.450")), http.StatusUnprocessableEntity, "2.450 is ambiguous")
+	for _, amount := range []string{"2.450,00", "2,450.00", " 2450 "} {
+		o.shows(o.post("/pay", o.payment("a", "Nordic Freight", amount)), http.StatusOK, "2,450.00")
+	}
+
+	form := o.get(token, "/pay")
+	o.shows(form, http.StatusOK, `<option value="The mill">`, "up to 40 characters")
+	if strings.Contains(form.text, `<option value="Alice">`) {
+		t.Error("a signing key is offered as a payee")
+	}
+}
+
+func TestAFormKeepsItsInputWhileNoNodeAnswers(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.isDown.Store(true)
+
+	const status = http.StatusServiceUnavailable
+	o.shows(o.post("/pay", o.payment("invoice-17", "Nordic Freight", "2450.55")), status,
+		`value="2450.55"`, `value="invoice-17"`, euro+`" selected`, "safe to submit it again")
+	o.shows(o.upload("/upload", "run-1", "payee;amount\nNordic Freight;5"), status, `value="run-1"`, `name="content"`, euro+`" selected`)
+}

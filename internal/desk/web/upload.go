@@ -1,0 +1,121 @@
+package web
+
+import (
+	"cmp"
+	"encoding/base64"
+	"net/http"
+	"slices"
+
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/pay/payroll"
+)
+
+// uploadedFile is the file on the page of columns. That page carries it, so the desk stores nothing between the steps.
+type uploadedFile struct {
+	*payroll.Preview
+	Name       string
+	Content    string // in base64
+	Currencies []currencyChoice
+}
+
+// currencyChoice asks what a value in the column of the asset stands for.
+type currencyChoice struct {
+	Written, Asset string
+	IsImplied      bool // by the asset of the run
+}
+
+// Meanings lists what a column can mean.
+func (*uploadedFile) Meanings() []struct{ Value, Label string } {
+	return []struct{ Value, Label string }{
+		{"to", "Payee"}, {"amount", "Amount"}, {"asset", "Currency or asset"}, {"memo", "Memo, public"},
+		{"from", "Paying account"}, {payroll.Unused, "Not used"},
+	}
+}
+
+// uploadRun serves both steps of an upload. The first has the field preview, and leads to the page of columns. Without
+// it, a file is entered at once, and its headings decide.
+func (s *site) uploadRun(w http.ResponseWriter, r *http.Request) error {
+	run, err := runOf(r)
+	if err != nil {
+		return err
+	}
+	if r.Form.Has("preview") || isReplacement(r) {
+		return s.showColumns(w, r, run, nil)
+	}
+
+	e, err := s.desk.ProposeRun(r.Context(), run)
+	if err != nil {
+		return s.showColumns(w, r, run, err)
+	}
+	showEntered(w, r, e)
+	return nil
+}
+
+// attachedName returns the name of the file that a form has attached, or "".
+func attachedName(r *http.Request) string {
+	if r.MultipartForm == nil || len(r.MultipartForm.File["file"]) == 0 {
+		return ""
+	}
+	return r.MultipartForm.File["file"][0].Filename
+}
+
+// isReplacement reports whether the page of columns was submitted with another file, which the person has to see first.
+func isReplacement(r *http.Request) bool { return r.Form.Has("content") && attachedName(r) != "" }
+
+func runOf(r *http.Request) (run desk.Payroll, err error) {
+	run = desk.Payroll{Name: r.Form.Get("name"), Asset: r.Form.Get("asset"), Meanings: r.Form["meaning"]}
+	if run.From, err = accountOf(r); err != nil {
+		return run, err
+	}
+
+	currencies, assets := r.Form["currency"], r.Form["currency-asset"]
+	if len(currencies) != len(assets) {
+		return run, errBadForm
+	}
+	run.Currencies = map[string]string{}
+	for i, currency := range currencies {
+		if assets[i] != "" && slices.Contains(run.Meanings, "asset") {
+			run.Currencies[currency] = assets[i]
+		}
+	}
+
+	if !r.Form.Has("content") || isReplacement(r) {
+		run.CSV, err = fileOf(r)
+		return run, err
+	}
+	if run.CSV, err = base64.RawURLEncoding.DecodeString(r.Form.Get("content")); err != nil {
+		return run, errBadForm
+	}
+	return run, nil
+}
+
+// showColumns shows the first rows of a file, and the reason why it was not entered, if there is one. It fails if the
+// file cannot be read at all.
+func (s *site) showColumns(w http.ResponseWriter, r *http.Request, run desk.Payroll, failure error) error {
+	preview, err := run.Preview()
+	if err == nil && isReplacement(r) && !hasHeadings(preview, r.Form["heading"]) {
+		run.Meanings = nil
+		preview, err = run.Preview()
+	}
+	if err != nil {
+		return cmp.Or(failure, err)
+	}
+
+	file := &uploadedFile{
+		Preview: preview, Name: cmp.Or(attachedName(r), r.Form.Get("file-name")),
+		Content: base64.RawURLEncoding.EncodeToString(run.CSV),
+	}
+	for _, written := range preview.Currencies {
+		file.Currencies = append(file.Currencies, currencyChoice{
+			Written: written, Asset: run.Currencies[written], IsImplied: payroll.IsCurrencyOf(written, run.Asset),
+		})
+	}
+
+	p, body := s.filledIn(r, "columns", failure)
+	body.File = file
+	return p.write(w, "columns")
+}
+
+func hasHeadings(preview *payroll.Preview, headings []string) bool {
+	return slices.EqualFunc(preview.Columns, headings, func(c payroll.PreviewColumn, heading string) bool { return c.Heading == heading })
+}
