@@ -49,29 +49,42 @@ func (s *Statement) WriteCSV(to io.Writer) error { return s.WriteNamedCSV(to, ni
 
 // WriteNamedCSV is [Statement.WriteCSV] with a last column for the names of the counterparties, unless nameOf is nil.
 func (s *Statement) WriteNamedCSV(to io.Writer, nameOf func(chain.Address) string) error {
+	if nameOf == nil {
+		return s.WriteExtendedCSV(to, nil, nil)
+	}
+	return s.WriteExtendedCSV(to, []string{"name"}, func(row *Row) []string {
+		if row.Counterparty == nil {
+			return []string{""}
+		}
+		return []string{nameOf(*row.Counterparty)}
+	})
+}
+
+// WriteExtendedCSV is [Statement.WriteCSV] with further columns at the end. textsOf returns a text for each of them.
+func (s *Statement) WriteExtendedCSV(to io.Writer, columns []string, textsOf func(*Row) []string) error {
 	w, err := BeginCSV(to) // it keeps its first error
 	if err != nil {
 		return fmt.Errorf("write the statement: %w", err)
 	}
 
-	write := func(cells []string, name string) {
-		if nameOf != nil {
-			cells = append(cells, TextCell(name))
+	write := func(cells, texts []string) {
+		for _, text := range texts {
+			cells = append(cells, TextCell(text))
 		}
 		_ = w.Write(cells)
 	}
 
-	write(s.csvHeader(), "name")
-	write(s.balanceCells(KindOpening, s.Start, s.Opening), "")
+	empty := make([]string, len(columns))
+	write(s.csvHeader(), columns)
+	write(s.balanceCells(KindOpening, s.Start, s.Opening), empty)
 	for i := range s.Rows {
-		row := &s.Rows[i]
-		name := ""
-		if nameOf != nil && row.Counterparty != nil {
-			name = nameOf(*row.Counterparty)
+		texts := empty
+		if len(columns) > 0 {
+			texts = textsOf(&s.Rows[i])
 		}
-		write(s.rowCells(row), name)
+		write(s.rowCells(&s.Rows[i]), texts)
 	}
-	write(s.balanceCells(KindClosing, s.End, s.Closing), "")
+	write(s.balanceCells(KindClosing, s.End, s.Closing), empty)
 
 	w.Flush()
 	if err := w.Error(); err != nil {
@@ -81,8 +94,12 @@ func (s *Statement) WriteNamedCSV(to io.Writer, nameOf func(chain.Address) strin
 }
 
 func (s *Statement) balanceCells(kind string, at api.Timestamp, balance api.SignedUnits) []string {
+	memo := ""
+	if kind == KindClosing && s.Provisional {
+		memo = "provisional: the period has not ended"
+	}
 	return []string{
-		s.timeCell(at), kind, "", s.Format(balance), TextCell(s.Asset), "", "", s.Account.String(), "", "", "",
+		s.timeCell(at), kind, "", s.Format(balance), TextCell(s.Asset), "", memo, s.Account.String(), "", "", "",
 	}
 }
 
