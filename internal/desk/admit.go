@@ -20,20 +20,17 @@ const (
 	day = 24 * time.Hour
 	// maxValidity is for how long a new request may be valid.
 	maxValidity = 31 * day
-	// keepEnded is for how long a request is kept after it has ended.
-	keepEnded = 30 * day
 )
 
-// limits bound what the desk stores. It refuses what exceeds them, and never evicts.
+// limits bound what waits at the desk, and its work. Records count against none of them.
 type limits struct {
-	open      int // requests of one token that wait
-	kept      int // requests of one token, with those that have ended
-	keptBytes int // of their first copies
-	copies    int // of one request
-	checks    int // after a loss, the closed requests that one round or one list compares with the chain
+	open   int // requests of one token that wait
+	copies int // of one request
+	checks int // the closed requests that one round or one list compares with the chain, as after a loss
+	recent int // closed requests that keep their directories
 }
 
-var defaultLimits = limits{open: 100, kept: 10_000, keptBytes: 512 << 20, copies: 4 * chain.MaxApprovals, checks: 200}
+var defaultLimits = limits{open: 100, copies: 4 * chain.MaxApprovals, checks: 200, recent: 100}
 
 // Submit stores the text of a request or of an approval file, or adds its signatures to the stored request. It can be
 // repeated. A request that is rejected or has ended stays as it is, and is returned. One that is lost is
@@ -99,6 +96,9 @@ func (d *Desk) admit(ctx context.Context, r *request.Request, notes []string) (*
 		return nil, err
 	}
 
+	if err := d.config.Store.NoteCopy(e.ID, text, d.sourceOf(e).Note(d.now())); err != nil {
+		return nil, d.storeFailed(err)
+	}
 	if err := d.config.Store.Create(e.ID, origin, text); err != nil {
 		return nil, d.storeFailed(err)
 	}
@@ -117,7 +117,7 @@ func (d *Desk) mark(ctx context.Context) store.Mark {
 // that proposing it again shows that.
 func (d *Desk) checkWanted(e *Entry) error {
 	switch {
-	case e.Status == request.Final && slices.Contains(d.config.Accounts, e.Sender):
+	case e.Opened.Status == request.Final && slices.Contains(d.config.Accounts, e.Sender):
 		return nil
 	case !e.IsOpen():
 		return hasEnded(e)
@@ -129,11 +129,13 @@ func (d *Desk) checkWanted(e *Entry) error {
 }
 
 func hasEnded(e *Entry) error {
-	switch e.Status {
-	case deskapi.Rejected:
+	switch {
+	case e.Status == deskapi.Rejected:
 		return refuse(http.StatusConflict, CodeEnded, "the request was rejected: propose the payment again if it is still wanted")
-	case request.Final:
+	case e.Status == request.Final:
 		return refuse(http.StatusConflict, CodeEnded, "the request is final already")
+	case !e.SupersededBy.IsZero():
+		return refuse(http.StatusConflict, CodeEnded, "the request is %s, and another has taken its place: see its page", e.Status)
 	}
 
 	refusal := refuse(http.StatusConflict, CodeEnded, "%v", e.Opened.Err())
@@ -178,7 +180,7 @@ func (e *nameWaitsError) Unwrap() error {
 	return refusal
 }
 
-// checkRoom applies the limits of a token to a new request. Twice as many may wait if it is a cancellation, because
+// checkRoom applies the limit of a token to a new request. Twice as many may wait if it is a cancellation, because
 // nothing else stops a complete request.
 func (d *Desk) checkRoom(origin store.Origin, isCancellation bool) error {
 	records, _, err := d.cache.records()
@@ -186,15 +188,10 @@ func (d *Desk) checkRoom(origin store.Origin, isCancellation bool) error {
 		return d.storeFailed(err)
 	}
 
-	var used limits
+	open := 0
 	for _, record := range records {
-		if record.Origin.Token != origin.Token {
-			continue
-		}
-		used.kept++
-		used.keptBytes += record.Origin.Bytes
-		if mayWait(record) && !record.IsLost() {
-			used.open++
+		if record.Origin.Token == origin.Token && mayWait(record) && !record.IsLost() {
+			open++
 		}
 	}
 
@@ -205,12 +202,9 @@ func (d *Desk) checkRoom(origin store.Origin, isCancellation bool) error {
 	switch {
 	case origin.Bytes > request.MaxBytes: // its text may have been more compact
 		return ErrTooLarge
-	case used.open >= maxOpen:
+	case open >= maxOpen:
 		return refuse(http.StatusTooManyRequests, CodeFull,
-			"%d requests of this token wait, which is the most: approve, reject or cancel some of them first", used.open)
-	case used.kept >= d.limits.kept || used.keptBytes+origin.Bytes > d.limits.keptBytes:
-		return refuse(http.StatusTooManyRequests, CodeFull, "the desk keeps at most %d requests or %d MiB for a token, each until "+
-			"30 days after it has ended: ask its administrator for another token", d.limits.kept, d.limits.keptBytes>>20)
+			"%d requests of this token wait, which is the most: approve, reject or cancel some of them first", open)
 	}
 	return nil
 }

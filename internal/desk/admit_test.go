@@ -42,7 +42,7 @@ func TestADeskRefusesWhatItShouldNotKeep(t *testing.T) {
 func TestATokenHasALimitOfWaitingRequests(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.SetLimits(2, 0, 0, 0)
+	o.SetLimits(2, 0)
 	first, second := o.propose("a"), o.propose("b")
 	o.refused(failure(o.ProposePayment(o.ctx, o.invoice("c", "1"))), desk.CodeFull, "2 requests of this token wait")
 	o.entry(o.ProposePayment(as(t, "another"), o.invoice("other", "1")))
@@ -55,23 +55,10 @@ func TestATokenHasALimitOfWaitingRequests(t *testing.T) {
 	o.lists("other c d", "b a")
 }
 
-func TestRejectingDoesNotLetATokenFillTheDisk(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	e := o.propose("a")
-	o.entry(o.Reject(o.ctx, e.ID))
-
-	o.SetLimits(0, 1, 0, 0)
-	o.refused(failure(o.ProposePayment(o.ctx, o.invoice("b", "1"))), desk.CodeFull, "at most 1 requests")
-	o.SetLimits(0, 2, e.Record.Origin.Bytes+1, 0)
-	o.refused(failure(o.ProposePayment(o.ctx, o.invoice("b", "1"))), desk.CodeFull, "MiB")
-	o.lists("", "a")
-}
-
 func TestOnlyAnApprovalThatCountsTakesRoom(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.SetLimits(0, 0, 0, 2)
+	o.SetLimits(0, 2)
 	r := o.wage("invoice")
 	var e *desk.Entry
 	for _, other := range []*request.Request{r, r, o.signed(r, o.Stranger), o.signed(r, o.Alice), o.signed(r, o.Alice, o.Stranger)} {
@@ -145,7 +132,7 @@ func TestApproversLearnWhatWasSkippedOfAnUpload(t *testing.T) {
 func TestATokenWithoutRoomCanStillCancel(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.SetLimits(1, 0, 0, 0)
+	o.SetLimits(1, 0)
 	e := o.entry(o.ProposePayment(o.ctx, o.invoice("large", "5000")))
 	o.approve(e, o.Alice, o.Bob)
 	o.refused(failure(o.ProposePayment(o.ctx, o.invoice("other", "1"))), desk.CodeFull)

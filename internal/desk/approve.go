@@ -3,7 +3,10 @@ package desk
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/store"
@@ -108,6 +111,9 @@ func (d *Desk) keep(ctx context.Context, e *Entry, isChanged bool) (*Entry, erro
 			"the request has been changed %d times, which is the most: reject it, and propose it again", d.limits.copies)
 	}
 
+	if err := d.config.Store.NoteCopy(e.ID, text, d.sourceOf(e).Note(d.now())); err != nil {
+		return nil, d.storeFailed(err)
+	}
 	if err := d.config.Store.AddCopy(e.ID, text); err != nil {
 		return nil, d.storeFailed(err)
 	}
@@ -129,8 +135,23 @@ func (d *Desk) stored(e *Entry) (*Entry, error) {
 var errApproved = refuse(http.StatusConflict, CodeApproved,
 	"the request has all approvals, and may be on its way: only a cancellation can stop it")
 
-// Reject closes an incomplete or lost request, which frees its name. It revokes no signature. It can be repeated.
+// maxReasonLength is in characters.
+const maxReasonLength = 200
+
+// Reject is [Desk.RejectFor] without a reason.
 func (d *Desk) Reject(ctx context.Context, id chain.Hash) (*Entry, error) {
+	return d.RejectFor(ctx, id, "")
+}
+
+// RejectFor closes an incomplete or lost request, which frees its name. It revokes no signature. It can be repeated, and
+// the first reason stays.
+func (d *Desk) RejectFor(ctx context.Context, id chain.Hash, reason string) (*Entry, error) {
+	mark := d.mark(ctx)
+	mark.Reason = strings.TrimSpace(reason)
+	if utf8.RuneCountInString(mark.Reason) > maxReasonLength {
+		return nil, invalid(fmt.Errorf("the reason has more than %d characters: shorten it", maxReasonLength))
+	}
+
 	e, err := d.Get(ctx, id)
 	switch {
 	case err != nil:
@@ -138,17 +159,18 @@ func (d *Desk) Reject(ctx context.Context, id chain.Hash) (*Entry, error) {
 	case e.Status == deskapi.Rejected:
 		return d.keep(ctx, e, false)
 	case e.Lost != nil:
-		return d.dismiss(ctx, e)
+		return d.dismiss(ctx, e, mark)
 	case !e.IsOpen():
 		return nil, hasEnded(e)
 	case e.Status != request.Incomplete:
 		return nil, errApproved
 	}
 
-	if err := d.config.Store.Reject(id, d.mark(ctx)); err != nil {
+	if err := d.config.Store.Reject(id, mark); err != nil {
 		return nil, d.storeFailed(err)
 	}
-	d.config.Log.Info("request rejected", "id", id, "name", e.Name, "token_name", CallerOf(ctx).Name)
+	d.config.Log.Info("request rejected", "id", id, "name", e.Name, "token_name", mark.By, "reason", mark.Reason)
+	d.wake(id)
 
 	// A desk sends only if it has seen the last approval without the mark. That approval is then visible here.
 	if err := d.refresh(e); err != nil {

@@ -1,10 +1,13 @@
 package desk
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
+	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
@@ -16,23 +19,27 @@ const maxParsedBytes = 64 << 20
 // cache reads the store. It keeps what does not change: the content of a copy, and the record of a request that has
 // ended and is not lost. A loss makes such a record unchecked, and a check reads it again. It is safe for concurrent use.
 type cache struct {
-	store *store.Store
+	store   *store.Store
+	history *history.Index // is told of each request that is read
 
 	mu          sync.Mutex
-	ended       map[chain.Hash]store.Record // at most those in the store
+	ended       map[chain.Hash]store.Record // that were read since the last reset
 	parsed      map[copyKey]*request.Request
 	parsedBytes int
 }
 
 type copyKey struct{ request, digest chain.Hash }
 
-func newCache(s *store.Store) *cache {
-	return &cache{store: s, ended: map[chain.Hash]store.Record{}, parsed: map[copyKey]*request.Request{}}
+func newCache(s *store.Store, index *history.Index) *cache {
+	return &cache{store: s, history: index, ended: map[chain.Hash]store.Record{}, parsed: map[copyKey]*request.Request{}}
 }
 
 // record reads a record from the directory.
 func (c *cache) record(id chain.Hash) (store.Record, error) {
 	record, err := c.store.Load(id)
+	if err == nil {
+		c.index(record)
+	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -43,14 +50,32 @@ func (c *cache) record(id chain.Hash) (store.Record, error) {
 	return record, err
 }
 
-// records returns all records, and the IDs of those that cannot be read.
+// index tells the index of a request that is new to it, or whose marks have changed.
+func (c *cache) index(record store.Record) {
+	if known := c.history.Get(record.ID); known != nil && known.Marks == history.MarksOf(record) {
+		return
+	}
+	if c.history.Reload(record.ID) == nil {
+		return
+	}
+
+	if copies, _ := c.copies(record); len(copies) > 0 {
+		named := slices.MaxFunc(copies, func(a, b *request.Request) int { return len(a.Name()) - len(b.Name()) })
+		c.history.Expect(record, named)
+	}
+}
+
+// records returns those of the requests that have a directory or that a loss may have changed, and the IDs of those
+// that cannot be read.
 func (c *cache) records() (records []store.Record, unreadable []chain.Hash, _ error) {
 	ids, err := c.store.IDs()
 	if err != nil {
 		return nil, nil, err
 	}
+	ids = append(ids, c.history.Unchecked()...)
+	slices.SortFunc(ids, func(a, b chain.Hash) int { return bytes.Compare(a[:], b[:]) })
 
-	for _, id := range ids {
+	for _, id := range slices.Compact(ids) {
 		record, err := c.cachedRecord(id)
 		switch {
 		case err == nil:
@@ -80,7 +105,7 @@ func (c *cache) forget(id chain.Hash) {
 	delete(c.ended, id)
 }
 
-// reset makes the cache read everything again, so that it finds damage and what other desks have deleted.
+// reset makes the cache read everything again, so that it finds damage and what other desks have changed.
 func (c *cache) reset() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

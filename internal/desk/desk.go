@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -37,6 +38,7 @@ type Desk struct {
 	limits  limits
 	now     func() time.Time
 	tracker *request.Tracker
+	history *history.Index
 	cache   *cache
 	sender  *sender
 	seen    seenLosses
@@ -46,15 +48,18 @@ type Desk struct {
 	changed   chan chain.Hash // requests that should not wait for the next round
 }
 
-// New returns a desk. It sends nothing until [Desk.Run] is called.
+// New reads all records, and returns a desk. It sends nothing until [Desk.Run] is called.
 func New(config Config) *Desk {
+	index := history.New(config.Store)
 	d := &Desk{
 		config: config, limits: defaultLimits, now: time.Now,
 		tracker: request.NewTracker(config.Engine, config.Timeout),
-		cache:   newCache(config.Store),
+		history: index,
+		cache:   newCache(config.Store, index),
 		changed: make(chan chain.Hash, defaultLimits.open),
 	}
 	d.sender = newSender(d)
+	_ = d.scan() // the first round repeats it, and reports a failure
 	return d
 }
 

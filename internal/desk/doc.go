@@ -2,10 +2,10 @@
 // payment rule of its own: package request decides what is valid, and sends. docs/desk.md describes it for users.
 //
 // The JSON routes of package server and the pages of package web call the same methods of [Desk]. Those that change
-// something return only when the change is durable in package store. [Desk.Run] sends what is complete, and deletes what
-// has ended long ago.
+// something return only when the change is durable in package store. [Desk.Run] sends what is complete, and writes
+// the record of what has ended (record.go, and package history).
 //
-// A status is always read from the chain. Any number of desks may therefore share a directory, without a
+// The status of an [Entry] is always read from the chain. Any number of desks may therefore share a directory, without a
 // lock, and ask any node.
 //
 // # Losses
@@ -13,6 +13,7 @@
 // Each request is stored with the losses that the chain had. When those change, it is unchecked. [Desk.Run] then compares
 // it with the chain, and stores whether it is lost (lost.go). A lost request is listed and kept, and is sent only after
 // a person has asked (resend.go). Nodes that lack a loss which the desk has seen count as not answering (losses.go).
+// Of the retired requests (retire.go), it compares only those that used a ticket in the lost blocks.
 //
 // # Limits
 //

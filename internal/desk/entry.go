@@ -22,8 +22,9 @@ type Entry struct {
 	// Damaged means that a file of the request is unreadable, so that some people may have to approve again.
 	Damaged bool
 
-	losses          api.Losses // of the chain that has described the request
-	expiredApproved bool       // it was open at a loss, and has expired with all approvals
+	losses          api.Losses   // of the chain that has described the request
+	expiredApproved bool         // it was open at a loss, and has expired with all approvals
+	others          []chain.Hash // for each deal, the other request for which its transaction counts, or zero
 }
 
 // IsOpen reports whether the request waits at the desk: for approvals, or to become final.
@@ -36,8 +37,9 @@ var isRejectable = map[string]bool{request.Incomplete: true, request.Complete: t
 func (d *Desk) update(e *Entry) {
 	e.Item = deskapi.ItemOf(e.Opened)
 	e.Lost = e.loss()
+	d.attribute(e)
 	switch {
-	case e.Record.Rejected != nil && isRejectable[e.Status]:
+	case e.Status == deskapi.Rejected || e.Record.Rejected != nil && isRejectable[e.Status]:
 		e.Status = deskapi.Rejected
 		e.Missing = []chain.Missing{}
 	case e.Lost != nil && e.Status == request.Complete:
@@ -62,7 +64,7 @@ func (d *Desk) Get(ctx context.Context, id chain.Hash) (*Entry, error) {
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
-	if e.isLost() != record.IsLost() { // so that the list agrees with the page
+	if e.isLost() != record.IsLost() || d.needsRecord(e) { // so that the lists agree with the page
 		d.wake(id)
 	}
 	return e, nil
@@ -87,6 +89,10 @@ func (d *Desk) open(ctx context.Context, record store.Record, copies []*request.
 	}
 
 	e := &Entry{Opened: opened, Record: record, Damaged: len(copies) < len(record.Copies), losses: losses}
+	d.recall(e)
+	if err := d.learnOwners(e); err != nil {
+		return nil, d.storeFailed(err)
+	}
 	if e.expiredApproved, err = d.hasExpiredApproved(ctx, e); err != nil {
 		return nil, err
 	}

@@ -17,7 +17,7 @@ import (
 // The codes of a desk's errors, besides [deskapi.CodeNameWaits]. After a status below 500, no signature was stored.
 const (
 	CodeInvalid     = "invalid"     // the message has a line for each fault
-	CodeNotFound    = "not_found"   // the request was never stored, or is deleted
+	CodeNotFound    = "not_found"   // the request was never stored
 	CodeNotOurs     = "not_ours"    // the request needs none of the desk's accounts
 	CodeNotAsked    = "not_asked"   // the key does not count for the account
 	CodeLongExpiry  = "long_expiry" // for the desk, or for an exchange without consent
@@ -32,7 +32,7 @@ const (
 )
 
 var errNotFound = refuse(http.StatusNotFound, CodeNotFound,
-	"this desk has no such request: check the link; a request is deleted 30 days after it has ended")
+	"this desk has no such request: check the link")
 
 var errDamaged = refuse(http.StatusInternalServerError, CodeInternal,
 	"the desk's files of this request are damaged: upload a copy, or propose it again under the same name")

@@ -9,13 +9,13 @@ import (
 )
 
 // SetLimits replaces the limits that are not 0.
-func (d *Desk) SetLimits(open, kept, keptBytes, copies int) {
-	d.limits = limits{
-		open: cmp.Or(open, d.limits.open), kept: cmp.Or(kept, d.limits.kept),
-		keptBytes: cmp.Or(keptBytes, d.limits.keptBytes), copies: cmp.Or(copies, d.limits.copies),
-		checks: d.limits.checks,
-	}
+func (d *Desk) SetLimits(open, copies int) {
+	d.limits.open = cmp.Or(open, d.limits.open)
+	d.limits.copies = cmp.Or(copies, d.limits.copies)
 }
+
+// SetRecent sets how many closed requests keep their directories.
+func (d *Desk) SetRecent(recent int) { d.limits.recent = recent }
 
 // SetChecks sets how many closed requests a round or a list checks after a loss.
 func (d *Desk) SetChecks(checks int) { d.limits.checks = checks }

@@ -185,31 +185,6 @@ func TestAnExpiredRequestFreesItsNameAndIsNotUploadedAgain(t *testing.T) {
 	o.lists("invoice", "invoice")
 }
 
-func TestARequestIsDeleted30DaysAfterItHasEnded(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	paid, rejected := o.propose("paid"), o.propose("rejected")
-	o.propose("waiting")
-	o.approve(paid, o.Alice, o.Bob)
-	o.entry(o.Reject(o.ctx, rejected.ID))
-	o.settle()
-
-	o.SetClockAhead(29 * day)
-	o.settle()
-	o.lists("waiting", "paid rejected")
-
-	o.SetClockAhead(30 * day)
-	o.settle()
-	o.lists("waiting", "rejected") // a copy of it can still be paid
-	o.refused(failure(o.Get(o.ctx, paid.ID)), desk.CodeNotFound)
-
-	o.expire(rejected)
-	o.settle()
-	o.SetClockAhead(60 * day)
-	o.settle()
-	o.lists("", "")
-}
-
 func TestWhileNoNodeAnswersCallsAreRefusedAndNothingIsLost(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -44,6 +44,7 @@ func (d *Desk) losses(ctx context.Context) (api.Losses, error) {
 	case current.Mark() != seen.Mark():
 		d.noteLosses(current)
 	}
+	d.history.SetLosses(current)
 	return current, nil
 }
 

@@ -33,7 +33,7 @@ const day = 24 * time.Hour
 type office struct {
 	*httpapitest.Market
 	*desk.Desk
-	t      *testing.T
+	t      testing.TB
 	ctx    context.Context // of the token clerk
 	solo   *httpapitest.Solo
 	engine *payer.Engine
@@ -44,12 +44,17 @@ type office struct {
 	url    string
 	node   atomic.Pointer[http.HandlerFunc]
 	losses api.Losses
+
+	names  string       // the lines of the address book
+	asked  atomic.Int64 // requests to the node
+	copied uint64       // records that copyRecord has added
 }
 
-func newOffice(t *testing.T) *office {
+func newOffice(t testing.TB) *office {
 	t.Helper()
 	o := &office{t: t, ctx: as(t, "clerk"), solo: httpapitest.New(t), dir: t.TempDir()}
 	o.Market = o.solo.Trade()
+	o.names = fmt.Sprintf("The worker,%s\nTotal,%s\n", o.Worker.Address, o.Bank.Address)
 
 	o.useNode(o.solo)
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { o.serve(*o.node.Load(), w, r) }))
@@ -89,11 +94,12 @@ func (o *office) connect() {
 	o.must(err)
 }
 
-func as(t *testing.T, token string) context.Context {
+func as(t testing.TB, token string) context.Context {
 	return desk.WithCaller(t.Context(), desk.Caller{ID: "id-of-" + token, Name: token})
 }
 
 func (o *office) serve(node http.Handler, w http.ResponseWriter, r *http.Request) {
+	o.asked.Add(1)
 	if o.isDown.Load() {
 		w.WriteHeader(http.StatusBadGateway)
 		return
@@ -119,12 +125,11 @@ func (o *office) newDesk(files vfs.FS, dir string) *desk.Desk {
 	o.t.Helper()
 	directory, err := store.Open(files, dir, o.solo.GenesisHash())
 	o.must(err)
-	book, err := addressbook.Parse(fmt.Appendf(nil, "name,address\nThe worker,%s\nTotal,%s\n", o.Worker.Address, o.Bank.Address))
-	o.must(err)
+	book := func() (*addressbook.Book, error) { return addressbook.Parse([]byte("name,address\n" + o.names)) }
 
 	return desk.New(desk.Config{
 		Engine: o.engine, Store: directory, Accounts: []chain.Address{o.Acme.Address},
-		Book: func() (*addressbook.Book, error) { return book, nil }, Timeout: time.Minute, Log: slog.New(slog.DiscardHandler),
+		Book: book, Timeout: time.Minute, Log: slog.New(slog.DiscardHandler),
 	})
 }
 

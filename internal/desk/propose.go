@@ -67,7 +67,7 @@ func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
 
 	r, err := request.Propose(ctx, d.config.Engine, payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Audience: audience.Form}})
 	if err != nil {
-		return nil, d.Explain(ctx, err)
+		return nil, d.explainName(ctx, err, p.From, name)
 	}
 	return d.propose(ctx, r, nil)
 }
@@ -137,7 +137,7 @@ func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
 	}
 	r, err := request.ProposeRun(ctx, run)
 	if err != nil {
-		return nil, d.Explain(ctx, err)
+		return nil, d.explainName(ctx, err, p.From, name)
 	}
 	return d.propose(ctx, r, shortened(file.Notes))
 }

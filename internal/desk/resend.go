@@ -74,17 +74,18 @@ func (d *Desk) checkNotCancelled(ctx context.Context, e *Entry) error {
 }
 
 // dismiss closes a lost request. It uses the mark of a rejection, which every release respects.
-func (d *Desk) dismiss(ctx context.Context, e *Entry) (*Entry, error) {
+func (d *Desk) dismiss(ctx context.Context, e *Entry, mark store.Mark) (*Entry, error) {
 	if e.Status == request.Pending {
 		return nil, errApproved
 	}
 	if err := d.storeCheck(e); err != nil {
 		return nil, d.storeFailed(err)
 	}
-	if err := d.config.Store.Reject(e.ID, d.mark(ctx)); err != nil {
+	if err := d.config.Store.Reject(e.ID, mark); err != nil {
 		return nil, d.storeFailed(err)
 	}
 	d.config.Log.Info("a lost request is dismissed", "id", e.ID, "name", e.Name, "token_name", CallerOf(ctx).Name)
+	d.wake(e.ID)
 
 	// A desk sends only if it has seen the release without the mark. That release is then visible here.
 	if err := d.refresh(e); err != nil {

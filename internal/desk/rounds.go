@@ -3,12 +3,13 @@ package desk
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
+	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 const (
@@ -23,13 +24,13 @@ type Round struct {
 	Open    map[string]int // requests, by status
 	Refused int            // requests whose last attempt has failed, or that are complete and lost
 	Damaged int            // requests of which a file cannot be read, or that the nodes cannot describe
-	// Unchecked counts the closed requests that later rounds will check after a loss.
+	// Unchecked counts the closed requests that later rounds will check, as after a loss.
 	Unchecked int
 	// Err says why the round is incomplete: the nodes or the directory have failed.
 	Err error
 }
 
-// Run sends complete requests, notes when a request ends, and deletes it 30 days later. It calls report after each round.
+// Run sends complete requests, and writes the records of those that end. It calls report after each round.
 // It returns nil when the context ends, or an error when the directory is not safe any more.
 func (d *Desk) Run(ctx context.Context, report func(Round)) error {
 	ctx, cancel := context.WithCancel(ctx)
@@ -73,11 +74,12 @@ type watcher struct {
 	desk    *Desk
 	sweptAt time.Time
 	warned  map[chain.Hash]bool // requests whose damage was logged since then
+	unended []chain.Hash        // the rejected requests that the last sweep has yet to look at
 }
 
 func newWatcher(d *Desk) *watcher { return &watcher{desk: d, warned: map[chain.Hash]bool{}} }
 
-// round advances each request that may wait. After a sweep, it includes the rejected ones, which only the chain ends.
+// round advances each request that may wait, and the latest rejected ones, which only the chain ends.
 func (w *watcher) round(ctx context.Context) Round {
 	d := w.desk
 	round := Round{Open: map[string]int{}}
@@ -106,19 +108,22 @@ func (w *watcher) advanceAll(ctx context.Context, records []store.Record, sweeps
 		}
 	}
 	if sweeps {
-		round.Err = errors.Join(round.Err, w.sweep(losses))
+		round.Err = errors.Join(round.Err, w.sweep())
 	}
 
-	for _, record := range records {
-		isDue := mayWait(record) || sweeps && record.Ended == nil
-		if !isDue {
+	closed := closedOf(records)
+	latest := closed[:min(len(closed), d.limits.recent)]
+	for _, record := range slices.Concat(slices.DeleteFunc(slices.Clone(records), isClosed), latest) {
+		if record.Ended != nil && !record.IsLost() {
 			continue
 		}
 		if _, err := w.advance(ctx, record.ID, round); err != nil {
 			return err
 		}
 	}
-	return w.recheck(ctx, records, losses, round)
+
+	round.Err = errors.Join(round.Err, w.retire(closed))
+	return w.recheck(ctx, closed, losses, round)
 }
 
 // lookAt advances one request. The next round reports a failure.
@@ -156,6 +161,7 @@ func (w *watcher) advance(ctx context.Context, id chain.Hash, round *Round) (isO
 	}
 	isOnChain = e.Lost == nil && e.Opened.Deals[0].Height > 0
 	round.Err = errors.Join(round.Err, w.updateMarks(e))
+	round.Err = errors.Join(round.Err, d.updateRecord(ctx, e))
 
 	mayBeSent := e.Opened.IsSendable() && e.Record.Rejected == nil && !e.isLost()
 	if !mayBeSent {
@@ -195,7 +201,7 @@ func (w *watcher) isCancelling(ctx context.Context, e *Entry) (bool, error) {
 // read returns as much of a request as can be read, or nil, and what is wrong.
 func (w *watcher) read(ctx context.Context, id chain.Hash) (*Entry, error) {
 	record, err := w.desk.cache.record(id)
-	if errors.Is(err, store.ErrNotFound) { // another desk has deleted it
+	if errors.Is(err, store.ErrNotFound) { // a person has deleted it
 		return nil, nil
 	}
 	if err != nil {
@@ -226,7 +232,10 @@ func (w *watcher) updateMarks(e *Entry) error {
 	}
 
 	old := e.Record.Ended
-	end := store.End{Mark: store.Mark{Time: d.now().UTC()}, Status: e.Opened.Status, PaidRows: e.PaidRows}
+	end := store.End{Mark: store.Mark{Time: d.now().UTC()}, Status: e.Status, PaidRows: e.PaidRows}
+	if e.Status == deskapi.Rejected {
+		end.Status = e.Opened.Status
+	}
 	switch {
 	case old == nil || e.Record.IsLost():
 		d.config.Log.Info("request ended", "id", e.ID, "name", e.Name, "request_status", e.Status, "paid_rows", e.PaidRows)
@@ -240,40 +249,6 @@ func (w *watcher) updateMarks(e *Entry) error {
 	if err := d.config.Store.End(e.ID, end); err != nil {
 		return err
 	}
+	defer func() { e.Record.Ended = &end }() // the check depends on the earlier end
 	return d.storeCheck(e)
-}
-
-// sweep deletes the requests that have ended long ago.
-func (w *watcher) sweep(losses api.Losses) error {
-	d := w.desk
-	w.sweptAt = d.now()
-	clear(w.warned)
-	d.cache.reset()
-
-	ids, failures := d.config.Store.IDs()
-	for _, id := range ids {
-		if d.now().Sub(w.endOf(id, losses)) >= keepEnded {
-			d.config.Log.Info("request deleted", "id", id)
-			failures = errors.Join(failures, d.config.Store.Delete(id))
-		}
-	}
-	return failures
-}
-
-// endOf is the latest time at which a request has ended, or will end. One that may be lost has not.
-func (w *watcher) endOf(id chain.Hash, losses api.Losses) time.Time {
-	record, err := w.desk.config.Store.Load(id)
-	switch {
-	case errors.Is(err, store.ErrNotFound): // it is being created, or a crash has left it
-		return w.desk.config.Store.ChangedAt(id)
-	case err != nil || isUnchecked(record, losses):
-		return w.desk.now()
-	case record.IsLost() && record.Rejected == nil:
-		return w.desk.now()
-	case record.IsLost(): // a dismissed cancellation must outlast the request that it stops
-		return record.Rejected.Time.Add(maxValidity - keepEnded)
-	case record.Ended == nil: // it waits, or is damaged
-		return record.Origin.Time.Add(maxValidity)
-	}
-	return record.Ended.Time
 }

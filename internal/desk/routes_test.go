@@ -50,8 +50,9 @@ func TestTheClientOfTheCommandLineWorksBelowAPathPrefix(t *testing.T) {
 	_, err = c.Item(o.ctx, chain.Hash{1})
 	o.refused(err, desk.CodeNotFound)
 
-	_, err = c.Reject(o.ctx, r.ID())
+	_, err = c.Reject(o.ctx, r.ID(), "late & damaged")
 	o.must(err)
+	o.reads(deskapi.PagePath(r.ID()), "Reason late & damaged")
 	if item, err := c.Item(o.ctx, r.ID()); err != nil || item.Status != deskapi.Rejected {
 		t.Errorf("got %+v, %v", item, err)
 	}

@@ -18,6 +18,9 @@ func (d *Desk) Statement(ctx context.Context, account chain.Address, asset strin
 	if err := d.checkAccount(account); err != nil {
 		return nil, invalid(err)
 	}
+	if _, _, err := d.cache.records(); err != nil { // so that the index has the name of each request
+		return nil, d.storeFailed(err)
+	}
 	genesis, _, err := d.Nodes().Genesis(ctx)
 	if err != nil {
 		return nil, d.Explain(ctx, err)

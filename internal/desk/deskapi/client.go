@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
@@ -25,8 +26,8 @@ type Client struct {
 }
 
 // NewClient returns a client of the desk at a URL.
-func NewClient(url, token string) (*Client, error) {
-	base, err := BaseURL(url)
+func NewClient(address, token string) (*Client, error) {
+	base, err := BaseURL(address)
 	if err != nil {
 		return nil, err
 	}
@@ -70,9 +71,13 @@ func (c *Client) Submit(ctx context.Context, r *request.Request) (*Item, error) 
 	return c.callForItem(ctx, r.ID(), http.MethodPost, RequestsPath, r.Marshal())
 }
 
-// Reject closes an incomplete or lost request.
-func (c *Client) Reject(ctx context.Context, id chain.Hash) (*Item, error) {
-	return c.callForItem(ctx, id, http.MethodPost, RequestsPath+"/"+id.String()+"/reject", nil)
+// Reject closes an incomplete or lost request. The reason may be empty, and a desk of release 0.5.0 ignores it.
+func (c *Client) Reject(ctx context.Context, id chain.Hash, reason string) (*Item, error) {
+	path := RequestsPath + "/" + id.String() + "/reject"
+	if reason != "" {
+		path += "?reason=" + url.QueryEscape(reason)
+	}
+	return c.callForItem(ctx, id, http.MethodPost, path, nil)
 }
 
 // Fetch returns a request, after it has verified its ID and its signatures.

@@ -3,7 +3,7 @@
 //	GET  /api/requests            the open and the lost requests, as a [List]
 //	POST /api/requests            stores a request or merges its signatures, and returns its [Item]
 //	GET  /api/requests/ID         the [Item] of a request, also after it has ended
-//	POST /api/requests/ID/reject  closes an incomplete or lost request, and returns its [Item]
+//	POST /api/requests/ID/reject  closes an incomplete or lost request, and returns its [Item]; ?reason=TEXT says why
 //	POST /api/requests/ID/resend  sends a lost request again, and returns its [Item]
 //	GET  /requests/ID             the page, whose URL is the request's link
 //	GET  /requests/ID/file        the request with all signatures
@@ -56,6 +56,9 @@ type Item struct {
 	Refusal string `json:"refusal,omitempty"`
 	// Lost is set while the chain lacks what the request has done, and no person has decided about it.
 	Lost *Loss `json:"lost,omitempty"`
+	// SupersededBy is the request that has taken its name, or its unpaid rows. If the status is final nevertheless,
+	// that request has made the same payments.
+	SupersededBy chain.Hash `json:"supersededBy,omitzero"`
 	// Warnings are those that only the desk can know. Only the answer to GET /api/requests/ID has them.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -100,7 +103,7 @@ type Error struct {
 	Message string `json:"message"`
 	// InForm, if set, is what the desk's pages show in place of the message.
 	InForm string `json:"-"`
-	// Link is that of the other request, with [CodeNameWaits]. It is a path from the desk, and a URL from a [Client].
+	// Link is that of the other request, as with [CodeNameWaits]. It is a path from the desk, and a URL from a [Client].
 	Link string `json:"link,omitempty"`
 }
 

@@ -113,6 +113,7 @@ func (n *Notifier) observeEnd(item deskapi.Item) {
 	_, err := os.Lstat(n.path(fileName(item.ID, waits)))
 	switch {
 	case err != nil: // what was never seen open is old news, such as a paid name that is entered again
+	case !item.SupersededBy.IsZero(): // its successor is announced instead
 	case item.Status == request.Final:
 		n.note(item, paid, paidText(item))
 	case item.Status == request.Expired:

@@ -28,7 +28,7 @@ func (s *server) newRoutes() http.Handler {
 	route("GET "+deskapi.RequestsPath, s.list)
 	route("POST "+deskapi.RequestsPath, s.submit)
 	route("GET "+deskapi.RequestsPath+"/{id}", item(s.withWarnings))
-	route("POST "+deskapi.RequestsPath+"/{id}/reject", item(s.Desk.Reject))
+	route("POST "+deskapi.RequestsPath+"/{id}/reject", s.reject)
 	route("POST "+deskapi.RequestsPath+"/{id}/resend", item(s.Desk.Resend))
 	route("GET /requests/{id}/file", s.file)
 	route("/api/", unknown)
@@ -77,13 +77,27 @@ func (s *server) submit(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+func (s *server) reject(w http.ResponseWriter, r *http.Request) error {
+	return item(func(ctx context.Context, id chain.Hash) (*desk.Entry, error) {
+		return s.Desk.RejectFor(ctx, id, r.URL.Query().Get("reason"))
+	})(w, r)
+}
+
 // withWarnings returns a request with what an approver at a terminal cannot learn from the chain.
 func (s *server) withWarnings(ctx context.Context, id chain.Hash) (*desk.Entry, error) {
 	e, err := s.Desk.Get(ctx, id)
 	if err != nil {
 		return nil, err
 	}
+	cautions, err := s.Desk.Cautions(ctx, e)
+	if err != nil {
+		return nil, err
+	}
+
 	e.Warnings = s.Desk.AccountWarnings(ctx, e)
+	for _, caution := range cautions {
+		e.Warnings = append(e.Warnings, caution.Text)
+	}
 	return e, nil
 }
 

@@ -17,7 +17,7 @@ import (
 const (
 	directoryMode = 0o700
 	// maxFileBytes is above the size of any file that a desk writes.
-	maxFileBytes = 8 << 20
+	maxFileBytes = 32 << 20
 )
 
 // prepare makes the store's directory durable, and tries a write.
@@ -29,7 +29,7 @@ func (s *Store) prepare() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.fs.Remove(probe), s.syncDir(s.fs.PathDir(s.dir)))
+	return errors.Join(s.fs.Remove(probe), s.removeRetired(), s.syncDir(s.fs.PathDir(s.dir)))
 }
 
 // makeDir creates a directory and those above it, and syncs the name of each that was missing.
@@ -51,6 +51,9 @@ func (s *Store) makeDir(dir string) error {
 
 // write makes a file of a request durable.
 func (s *Store) write(id chain.Hash, name string, text []byte) error {
+	if err := s.revive(id); err != nil {
+		return err
+	}
 	if err := s.replace(s.path(id), name, text); err != nil {
 		return err
 	}
@@ -92,7 +95,11 @@ func (s *Store) Sync(id chain.Hash) error {
 	if err := s.Err(); err != nil {
 		return err
 	}
-	if err := s.syncDir(s.path(id)); err != nil {
+	err := s.syncDir(s.path(id))
+	if errors.Is(err, fs.ErrNotExist) { // it is retired
+		err = s.syncDir(s.recordDir(id))
+	}
+	if err != nil {
 		return err
 	}
 	return s.syncDir(s.dir)

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -67,11 +66,7 @@ func (s *Store) Losses() (api.Losses, error) {
 
 // SetLosses stores the newest losses that a desk has seen. A crash leaves the old list or the new one.
 func (s *Store) SetLosses(losses api.Losses) error {
-	text, err := json.Marshal(losses)
-	if err != nil {
-		return err
-	}
-	if err := s.replace(s.dir, lossesFile, append(text, '\n')); err != nil {
+	if err := s.replaceJSON(s.dir, lossesFile, losses); err != nil {
 		return err
 	}
 	return s.syncDir(s.dir)

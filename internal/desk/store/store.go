@@ -2,20 +2,24 @@
 //
 //	GENESIS/ID/origin.json       when and with which token the request was stored
 //	GENESIS/ID/copy-SHA256.json  the request with a set of signatures, named after its content
+//	GENESIS/ID/note-SHA256.json  when that copy was stored, and the names of its parties then
 //	GENESIS/ID/rejected.json     a mark: the desk has closed the request
 //	GENESIS/ID/ended.json        a mark: a desk has found that the chain has ended it
 //	GENESIS/ID/checked.json      after a loss: whether the chain still has the request
 //	GENESIS/losses.json          after a loss: the losses that a desk has seen
+//	GENESIS/records/XX/ID.json   the marks, one copy and the result of a closed request; XX begins its ID
+//
+// The file in records is never deleted. After [Store.Retire] it stands for the directory, which a write then makes again.
 //
 // # Crashes
 //
 // Every file is written under a temporary name, synced and renamed, and then its directory and the one above are synced.
 // A copy is never changed, so two writers lose nothing of each other: readers merge the copies. A crash leaves
 //
-//   - a temporary file, which readers ignore, and which is deleted with its request;
+//   - a temporary file, which readers ignore, and which goes with its request's directory;
 //   - a directory without a copy, which counts as missing, and which the next [Store.Create] completes;
 //   - a whole file that is visible but not durable, so a caller that relies on another one's file calls [Store.Sync];
-//   - a part of a request that was being deleted, which is deleted again.
+//   - a directory that was being retired, under another name, which [Open] removes.
 //
 // After a directory could not be synced, it is unknown which names are durable. All later writes then fail.
 package store
@@ -51,6 +55,8 @@ var ErrNotFound = errors.New("the request is not stored")
 type Mark struct {
 	Time time.Time `json:"time"`
 	By   string    `json:"by,omitempty"` // the name of the token, if it has one
+	// Reason is what the person who rejected the request has written, if anything.
+	Reason string `json:"reason,omitempty"`
 }
 
 // End says when and how the chain has ended a request.
@@ -73,12 +79,12 @@ type Origin struct {
 
 // Record is what the store has of a request. An origin or a mark whose file is damaged has only that file's time.
 type Record struct {
-	ID       chain.Hash
-	Origin   Origin
-	Copies   []chain.Hash // their digests, in order; at least one
-	Rejected *Mark        // nil if it is not
-	Ended    *End         // nil if that is not known
-	Checked  *Check       // nil until it is checked after a loss
+	ID       chain.Hash   `json:"id"`
+	Origin   Origin       `json:"origin"`
+	Copies   []chain.Hash `json:"copies"`             // their digests, in order; at least one
+	Rejected *Mark        `json:"rejected,omitempty"` // nil if it is not
+	Ended    *End         `json:"ended,omitempty"`    // nil if that is not known
+	Checked  *Check       `json:"checked,omitempty"`  // nil until it is checked after a loss
 }
 
 // Store has the requests of one chain. It is safe for concurrent use.
@@ -134,7 +140,9 @@ func (s *Store) Load(id chain.Hash) (Record, error) {
 	}
 	record := Record{ID: id, Copies: hashesIn(names, copyPrefix, copySuffix)}
 	if len(record.Copies) == 0 {
-		return Record{}, ErrNotFound
+		var retired Record
+		_, err := s.LoadRecord(id, &retired)
+		return retired, err
 	}
 
 	s.readNote(s.path(id, originFile), &record.Origin, &record.Origin.Time)
@@ -148,6 +156,13 @@ func (s *Store) Load(id chain.Hash) (Record, error) {
 	}
 	if slices.Contains(names, checkedFile) {
 		record.Checked = s.readCheck(id)
+	}
+
+	if record.Rejected == nil { // a directory from a backup can be older than its record
+		var saved Record
+		if _, err := s.LoadRecord(id, &saved); err == nil {
+			record.Rejected = saved.Rejected
+		}
 	}
 	return record, nil
 }
@@ -171,6 +186,9 @@ func (s *Store) readJSON(path string, value any) error {
 func (s *Store) ReadCopy(id, digest chain.Hash) ([]byte, error) {
 	path := s.path(id, copyName(digest))
 	text, err := s.read(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		text, err = s.LoadRecord(id, new(Record))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -214,12 +232,20 @@ func (s *Store) Reopen(id chain.Hash) error {
 	return s.Sync(id)
 }
 
-// Delete removes a request that has ended.
+// Delete removes a directory that has no copy.
 func (s *Store) Delete(id chain.Hash) error {
 	if err := s.fs.RemoveAll(s.path(id)); err != nil {
 		return fmt.Errorf("delete a request: %w", err)
 	}
 	return nil
+}
+
+func (s *Store) replaceJSON(dir, name string, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return s.replace(dir, name, append(text, '\n'))
 }
 
 func (s *Store) writeNote(id chain.Hash, name string, note any) error {

@@ -87,6 +87,9 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 		if e.Rows == 1 {
 			item.Payee = new(partyOf(book, e.Opened.Request().Files()[0].Tx.Payments()[0].To))
 		}
+		if record := s.desk.Index().Get(e.ID); record != nil && record.Rows == 1 && !e.IsOpen() { // the name that it had
+			item.Payee.Name = record.FirstPayee().Name
+		}
 		switch {
 		case e.Lost != nil:
 			body.Lost = append(body.Lost, item)

@@ -21,7 +21,7 @@ import (
 var files embed.FS
 
 // templates has each page with the layout.
-var templates = parseTemplates("list", "request", "pay", "upload", "columns", "statement", "passkey", "error")
+var templates = parseTemplates("list", "history", "request", "pay", "upload", "columns", "statement", "passkey", "error")
 
 func parseTemplates(names ...string) map[string]*template.Template {
 	all := map[string]*template.Template{}
@@ -83,9 +83,11 @@ type menuItem struct{ Path, Label string }
 // Menu lists the pages that the visitor can use.
 func (p *page) Menu() []menuItem {
 	if p.ReadOnly {
-		return []menuItem{{"", "Requests"}, {"statement", "Statement"}}
+		return []menuItem{{"", "Requests"}, {"history", "History"}, {"statement", "Statement"}}
 	}
-	return []menuItem{{"", "Requests"}, {"pay", "Pay"}, {"upload", "Upload"}, {"statement", "Statement"}, {"passkey", "Passkey"}}
+	return []menuItem{
+		{"", "Requests"}, {"pay", "Pay"}, {"upload", "Upload"}, {"history", "History"}, {"statement", "Statement"}, {"passkey", "Passkey"},
+	}
 }
 
 // write sends nothing if the template fails.

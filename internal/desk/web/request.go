@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/audience"
@@ -28,6 +30,9 @@ type requestPage struct {
 	// NameCancelled means that the chain has lost a cancellation of the name, so the desk never sends the request.
 	NameCancelled bool
 
+	Cautions []history.Caution // of an open request
+	Outcome  *outcome          // nil for an open request
+
 	Approvals    []approval
 	JustApproved *party  // the key with which the visitor has approved, or nil
 	Next         *link   // to a request that waits for that key, or nil
@@ -44,6 +49,7 @@ type requestPage struct {
 type approval struct {
 	Account, Key party
 	Void         bool
+	Time         time.Time // when the desk stored it; zero if that is unknown
 }
 
 // approvalForm approves a request for one of the desk's accounts.
@@ -73,7 +79,10 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	book, _ := s.desk.Book()
+	record, book, err := s.recordOf(ctx, e)
+	if err != nil {
+		return err
+	}
 	description, err := e.Opened.Describe(ctx, book, audience.Form)
 	if err != nil {
 		return s.desk.Explain(ctx, err)
@@ -103,6 +112,9 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	p.addNotes(e.Record.Origin.Notes)
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
+	if err := s.addHistory(ctx, p, e, record, book); err != nil {
+		return err
+	}
 	if e.Opened.IsOpen() && !e.Cancellation {
 		if p.Stopping, err = s.desk.CancellationOf(ctx, e); err != nil {
 			return err

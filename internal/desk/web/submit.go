@@ -1,8 +1,6 @@
 package web
 
 import (
-	"cmp"
-	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -10,7 +8,6 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/request"
-	"github.com/posnet/posnet/node/statement"
 )
 
 func (s *site) pay(w http.ResponseWriter, r *http.Request) error {
@@ -69,32 +66,4 @@ func fileOf(r *http.Request) ([]byte, error) {
 	}
 	defer file.Close()
 	return io.ReadAll(file)
-}
-
-func (s *site) downloadStatement(w http.ResponseWriter, r *http.Request) error {
-	account, err := accountOf(r)
-	if err != nil {
-		return err
-	}
-	month := r.Form.Get("month")
-	period, monthErr := statement.ParseMonth(month)
-	zone, zoneErr := statement.ParseZone(strings.TrimSpace(r.Form.Get("time-zone")))
-	if err := cmp.Or(monthErr, zoneErr); err != nil {
-		return &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}
-	}
-
-	read, err := s.desk.Statement(r.Context(), account, r.Form.Get("asset"), period.In(zone))
-	if err != nil {
-		return err
-	}
-	name := fmt.Sprintf("%s-%s-%s", month, read.Asset, account)
-	if read.Gap != nil {
-		name = "incomplete-" + name
-	}
-
-	book, _ := s.desk.Book()
-	w.Header().Set("Content-Type", statement.CSVType)
-	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", name+".csv"))
-	_ = book.WriteStatement(w, read) // it fails only if the browser has gone
-	return nil
 }

@@ -46,6 +46,8 @@ func statusTextOf(item deskapi.Item) statusText {
 	switch {
 	case item.Lost != nil:
 		return lostTextOf(item)
+	case !item.SupersededBy.IsZero():
+		return supersededTextOf(item.Status)
 	case item.Refusal != "":
 		advice := "It is approved, and may still be carried out: the desk tries until it expires. Do not enter it under a new name."
 		return statusText{Word: "Held up", Advice: advice, Alarming: true}
@@ -57,6 +59,14 @@ func statusTextOf(item deskapi.Item) statusText {
 		return statusText{Word: "Expired", Advice: "If the payment is still open, cancel it again.", Alarming: true}
 	}
 	return statusTexts[item.Status]
+}
+
+// supersededTextOf has no advice, because the successor has taken over what there was to do.
+func supersededTextOf(status string) statusText {
+	if status == deskapi.Rejected || status == request.Expired || status == request.Cancelled {
+		return statusText{Word: statusTexts[status].Word}
+	}
+	return statusText{Word: "Superseded"}
 }
 
 var dismissedText = statusText{Word: "Dismissed", Advice: "The chain has lost it, and the desk does not send it again."}
@@ -103,17 +113,21 @@ var kinds = map[chain.TxKind]string{
 // kindOf says what a request is.
 func kindOf(r *request.Request) string {
 	first := &r.Files()[0].Tx
+	return kindWord(first.Kind, r.IsCancellation(), isExchange(first), r.Rows())
+}
+
+func kindWord(kind chain.TxKind, isCancellation, isExchange bool, rows int) string {
 	switch {
-	case r.IsCancellation():
+	case isCancellation:
 		return "Cancellation"
-	case isExchange(first):
+	case isExchange:
 		return "Exchange"
-	case r.Rows() > 1:
+	case rows > 1:
 		return "Payment run"
-	case r.Rows() == 1:
+	case rows == 1:
 		return "Payment"
 	}
-	return cmp.Or(kinds[first.Kind], "Change of validators or rules")
+	return cmp.Or(kinds[kind], "Change of validators or rules")
 }
 
 // isExchange reports whether an account other than the sender pays. Such a transaction is alone in its request.

@@ -29,6 +29,8 @@ type RequestView struct {
 	Refusal string `json:"refusal,omitempty"`
 	// Lost is what the desk or the outbox knows of a loss. A desk does not send a lost request by itself.
 	Lost *payer.LossReport `json:"lost,omitempty"`
+	// SupersededBy is the link of the request that has taken its place. What is paid of the name may be that one's.
+	SupersededBy string `json:"supersededBy,omitempty"`
 
 	copyPaths []string
 }
@@ -45,6 +47,9 @@ func (p *Place) View(d *request.Description) *RequestView {
 	}
 
 	v.Link = p.Path
+	if !p.item.SupersededBy.IsZero() {
+		v.SupersededBy = p.Desk.Link(p.item.SupersededBy)
+	}
 	if d.IsSendable() {
 		v.Refusal = p.item.Refusal
 	}
@@ -169,6 +174,9 @@ func ShowRequestState(w io.Writer, v *RequestView) {
 	}
 	if v.Status == deskapi.Rejected {
 		cli.Row(w, "note", RejectionNote)
+	}
+	if v.SupersededBy != "" {
+		cli.Row(w, "superseded by", v.SupersededBy)
 	}
 	if v.Refusal != "" {
 		cli.Row(w, "the desk says", v.Refusal)

@@ -146,7 +146,7 @@ func TestPagesKeepTheirPromises(t *testing.T) {
 		}
 	})
 	t.Run("every link stays below the path of a proxy", func(t *testing.T) {
-		for _, path := range []string{"/", page, "/pay", "/upload", "/statement", "/passkey", "/no/such/page"} {
+		for _, path := range []string{"/", page, "/pay", "/upload", "/history", "/statement", "/passkey", "/no/such/page"} {
 			base := &url.URL{Path: "/finance" + path}
 			for _, link := range linkTarget.FindAllStringSubmatch(o.get(token, path).text, -1) {
 				if target, err := base.Parse(link[1]); err != nil || !strings.HasPrefix(target.Path, "/finance/") {

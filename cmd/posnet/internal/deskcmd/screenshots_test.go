@@ -49,6 +49,7 @@ func (p *person) tour(look func(name string)) {
 		"keys":  o.propose("keys-2027", "keys", "bob.pem", "carol.pem", supplier(5).String(), "--need", "2"),
 		"issue": o.propose("points", "issue", "POINTS", "--decimals", "0"),
 		"list":  "/", "pay": "/pay", "upload": "/upload", "statement": "/statement", "passkey": "/passkey",
+		"history": "/history",
 	} {
 		p.Visit(path)
 		look(name)

@@ -183,6 +183,7 @@ func paidRowsOfItem(item deskapi.Item) string {
 }
 
 func rejectCommand(s *txFlags) *cobra.Command {
+	var reason string
 	cmd := &cobra.Command{
 		Use:   "reject LINK",
 		Short: "Close a request that lacks approvals at a desk",
@@ -193,12 +194,13 @@ It revokes no signature: a copy of the request can still be completed and sent. 
 also stops a request that is complete.`,
 		Example: "  posnet tx reject https://desk.example.com/requests/5f1c… --desk https://desk.example.com",
 		Args:    cobra.ExactArgs(1),
-		RunE:    func(cmd *cobra.Command, args []string) error { return reject(cmd, s, args[0]) },
+		RunE:    func(cmd *cobra.Command, args []string) error { return reject(cmd, s, args[0], reason) },
 	}
+	cmd.Flags().StringVar(&reason, "reason", "", "`text` that says why, for the desk's record")
 	return followsLinks(s.declare(cmd, flagUse{uses: []string{"desk"}}))
 }
 
-func reject(cmd *cobra.Command, s *txFlags, link string) error {
+func reject(cmd *cobra.Command, s *txFlags, link, reason string) error {
 	desk, id, err := s.deskOfLink(link)
 	if err != nil {
 		return err
@@ -206,7 +208,7 @@ func reject(cmd *cobra.Command, s *txFlags, link string) error {
 
 	ctx, cancel := s.deskLimit(cmd)
 	defer cancel()
-	item, err := desk.Reject(ctx, id)
+	item, err := desk.Reject(ctx, id, reason)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,131 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/desk/history"
+	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Cautions warns the approvers of an open request of payees whose addresses have changed, and of duplicates.
+func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error) {
+	if !e.IsOpen() || e.Rows == 0 {
+		return nil, nil
+	}
+	catalog := amounts.NewCatalog(d.Nodes())
+	deals, _, err := history.PaymentsOf(ctx, catalog, e.Opened.Request())
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+
+	var rows []history.Row // that the desk's accounts have yet to pay
+	number := 0
+	for i, deal := range deals {
+		for _, p := range deal {
+			if e.Rows > 1 {
+				number++
+			}
+			if e.Opened.Deals[i].Status != request.Final && slices.Contains(d.config.Accounts, cmp.Or(p.From, e.Sender)) {
+				rows = append(rows, history.Row{Payment: p, Number: number})
+			}
+		}
+	}
+
+	unrecorded, err := d.unrecordedDuplicates(ctx, catalog, e, rows)
+	if err != nil {
+		return nil, err
+	}
+	book, _ := d.Book()
+	return slices.Concat(d.history.ChangedAddresses(rows, book), d.history.PaidDuplicates(e.ID, rows), unrecorded), nil
+}
+
+// unrecordedDuplicates compares rows with the requests that wait, and with those that have ended a moment ago.
+func (d *Desk) unrecordedDuplicates(
+	ctx context.Context, catalog *amounts.Catalog, e *Entry, rows []history.Row,
+) ([]history.Caution, error) {
+	records, _, err := d.cache.records()
+	if err != nil {
+		return nil, d.storeFailed(err)
+	}
+	justClosed := slices.DeleteFunc(closedOf(records), d.history.IsCurrent)
+	records = append(slices.DeleteFunc(records, isClosed), justClosed[:min(len(justClosed), d.limits.checks)]...)
+
+	keys := map[history.RowKey]bool{}
+	for _, row := range rows {
+		keys[row.Key()] = true
+	}
+
+	var cautions []history.Caution
+	for _, record := range records {
+		if record.ID == e.ID {
+			continue
+		}
+		other, shared, err := d.sharedRows(ctx, catalog, record, keys)
+		if err != nil {
+			return nil, err
+		}
+		if len(shared) == 0 || other.Opened.Request().SharesName(e.Opened.Request()) { // the chain pays a name once
+			continue
+		}
+
+		what := "paid in " + history.Quote(other.Name)
+		if other.IsOpen() {
+			what = "requested in " + history.Quote(other.Name) + ", which is still open"
+		}
+		equal := slices.DeleteFunc(slices.Clone(rows), func(row history.Row) bool { return !shared[row.Key()] })
+		cautions = append(cautions, history.Duplicates(equal, other.ID, what))
+	}
+	return cautions, nil
+}
+
+// sharedRows returns those of some rows that a request has paid, or may pay. It asks for its state only if it has any.
+func (d *Desk) sharedRows(
+	ctx context.Context, catalog *amounts.Catalog, record store.Record, keys map[history.RowKey]bool,
+) (*Entry, map[history.RowKey]bool, error) {
+	copies, _ := d.cache.copies(record) // one that is unreadable is never sent
+	if len(copies) == 0 {
+		return nil, nil, nil
+	}
+	deals, _, err := history.PaymentsOf(ctx, catalog, copies[0])
+	isWanted := func(p history.Payment) bool { return keys[p.Key()] }
+	if err == nil && !slices.ContainsFunc(slices.Concat(deals...), isWanted) {
+		return nil, nil, nil
+	}
+	other, openErr := d.openListed(ctx, record)
+	if other == nil {
+		return nil, nil, openErr
+	}
+
+	shared := map[history.RowKey]bool{}
+	for i, deal := range deals {
+		isPaid := other.Opened.Deals[i].Status == request.Final && other.others[i].IsZero()
+		for _, p := range deal {
+			if (isPaid || other.IsOpen()) && isWanted(p) {
+				shared[p.Key()] = true
+			}
+		}
+	}
+	return other, shared, nil
+}
+
+// explainName is [Desk.Explain] for a refused proposal. It adds what the name has paid, if anything.
+func (d *Desk) explainName(ctx context.Context, err error, sender chain.Address, name string) error {
+	refusal, paid := ErrorOf(d.Explain(ctx, err)), d.history.PaidAs(sender, name)
+	if paid != nil && refusal.Code == CodeInvalid {
+		var sums []string
+		for _, total := range paid.Paid {
+			sums = append(sums, total.String())
+		}
+		refusal.Message += fmt.Sprintf("\nthe request %s has paid %s", paid.Label(), strings.Join(sums, " and "))
+		refusal.Link = deskapi.PagePath(paid.ID)
+	}
+	return refusal
+}

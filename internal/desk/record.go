@@ -1,0 +1,85 @@
+package desk
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/internal/desk/history"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/request"
+)
+
+// sourceOf returns what package history needs of an entry.
+func (d *Desk) sourceOf(e *Entry) *history.Source {
+	book, _ := d.Book()
+	return &history.Source{Item: e.Item, Opened: e.Opened, Stored: e.Record, Others: e.others, Book: book}
+}
+
+// RecordOf returns the record of a request as it would be written now.
+func (d *Desk) RecordOf(ctx context.Context, e *Entry) (*history.Record, error) {
+	record, err := d.history.Draft(ctx, amounts.NewCatalog(d.Nodes()), d.sourceOf(e))
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	return record, nil
+}
+
+// needsRecord reports whether the record of an entry is missing or outdated.
+func (d *Desk) needsRecord(e *Entry) bool {
+	s := d.history.Get(e.ID)
+	if s == nil || !s.Recorded {
+		return !e.IsOpen() || e.Record.Rejected != nil || e.Lost != nil
+	}
+
+	sameResult := s.Status == e.Status && s.PaidRows == e.ownRows() && s.SupersededBy == e.SupersededBy
+	return !sameResult || s.Marks != history.MarksOf(e.Record) || (s.Lost == nil) != (e.Lost == nil)
+}
+
+// updateRecord makes the record of an entry agree with its marks and the chain. It follows the marks, so after a crash
+// the two differ, and a round repeats it.
+func (d *Desk) updateRecord(ctx context.Context, e *Entry) error {
+	if !d.needsRecord(e) {
+		return nil
+	}
+	record, err := d.RecordOf(ctx, e)
+	if err != nil {
+		return err
+	}
+	defer d.cache.forget(e.ID)
+	return d.history.Save(record, e.Opened.Request().Marshal())
+}
+
+// recall completes the state of an entry from its record, if the nodes have pruned a block that it depends on.
+func (d *Desk) recall(e *Entry) {
+	if e.Opened.Count(request.Unknown) == 0 {
+		return
+	}
+	record, err := d.history.Load(e.Record.ID)
+	if err != nil || len(record.Deals) != len(e.Opened.Deals) {
+		return // the result stays unknown
+	}
+	for i, deal := range record.Deals {
+		e.Opened.Recall(i, deal.Transaction, deal.Status)
+	}
+}
+
+// History returns up to limit matching records, the latest first, after it has skipped some.
+func (d *Desk) History(ctx context.Context, q history.Query, skip, limit int) ([]history.Found, error) {
+	if err := d.ping(ctx); err != nil { // without an answer, the desk would not know of a new loss
+		return nil, d.Explain(ctx, err)
+	}
+	if _, _, err := d.cache.records(); err != nil { // finds what other desks have written
+		return nil, d.storeFailed(err)
+	}
+	if _, err := d.history.Damaged(); err != nil {
+		return nil, d.storeFailed(err)
+	}
+	return d.history.Search(q, skip, limit), nil
+}
+
+// Index returns that of the desk's requests, which callers only read.
+func (d *Desk) Index() *history.Index { return d.history }
+
+// scan adds the records that the index lacks.
+func (d *Desk) scan() error {
+	return d.history.Scan(func(damage error) { d.config.Log.Warn("a record cannot be read", "error", damage) })
+}

@@ -1,0 +1,117 @@
+package desk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/desk/history"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/payroll"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// RestName returns the name under which the unpaid rows of a stopped run can be entered, or "" if a copy may still pay
+// them. An expired run keeps its name, so the chain pays no row twice even if someone uploads the file again.
+func (d *Desk) RestName(e *Entry) string {
+	isOwnRun := e.Rows > 1 && e.Name != "" && slices.Contains(d.config.Accounts, e.Sender)
+	switch {
+	case !isOwnRun || e.Lost != nil || e.Status == deskapi.Rejected || !e.Opened.IsStopped():
+		return ""
+	case slices.ContainsFunc(e.Opened.Request().Files()[0].Tx.Payments(), func(p chain.Part) bool { return p.From != e.Sender }):
+		return "" // an exchange
+	case e.Opened.Count(request.Cancelled) > 0:
+		return history.RestName(e.Name)
+	}
+	return e.Name
+}
+
+// ProposeRest stores the request for the unpaid rows of a stopped run, without those whose numbers are left out. It can
+// be repeated, like the methods in propose.go.
+func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int) (*Entry, error) {
+	e, err := d.Get(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if d.RestName(e) == "" {
+		return nil, refuse(http.StatusConflict, CodeInvalid,
+			"only a run that has expired, or whose cancellation is final, has unpaid rows to enter again")
+	}
+	name, err := checkName(d.RestName(e))
+	if err != nil {
+		return nil, invalid(err)
+	}
+
+	catalog := amounts.NewCatalog(d.Nodes())
+	rows, err := restOf(ctx, catalog, e, leftOut)
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	run, err := payroll.Plan(ctx, payroll.Job{
+		Name: name, Terms: payer.Terms{Signer: &payer.Signer{Account: e.Sender}, Audience: audience.Form},
+		Engine: d.config.Engine, Assets: catalog, ReadAddress: chain.ParseAddress, Timeout: d.config.Timeout,
+	}, rows)
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	r, err := request.ProposeRun(ctx, run)
+	if err != nil {
+		return nil, d.explainName(ctx, err, e.Sender, name)
+	}
+
+	notes := []string{"the rows are those of " + e.Name}
+	if len(leftOut) > 0 {
+		notes = append(notes, fmt.Sprint("these rows were left out: ", leftOut))
+	}
+	return d.propose(ctx, r, shortened(notes))
+}
+
+// restOf returns the rows of the new request, whose lines are their numbers in the stopped run. Under the same name
+// they begin with the paid ones, which the chain skips.
+func restOf(ctx context.Context, catalog *amounts.Catalog, e *Entry, leftOut []int) (rows []payroll.Row, _ error) {
+	keepsName := e.Opened.Count(request.Cancelled) == 0
+	unused := map[int]bool{}
+	for _, number := range leftOut {
+		unused[number] = true
+	}
+
+	number, unpaid := 0, 0
+	for i, file := range e.Opened.Request().Files() {
+		isPaid := e.Opened.Deals[i].Status == request.Final
+		for _, part := range file.Tx.Payments() {
+			number++
+			switch {
+			case isPaid && !keepsName:
+				continue
+			case !isPaid && unused[number]:
+				delete(unused, number)
+				continue
+			case !isPaid:
+				unpaid++
+			}
+
+			asset, err := catalog.Numbered(ctx, part.Asset)
+			if err != nil {
+				return nil, err
+			}
+			rows = append(rows, payroll.Row{
+				Line: number, To: part.To.String(), Amount: chain.FormatAmount(part.Amount, asset.Decimals), Asset: asset.Name,
+				Memo: string(part.Memo),
+			})
+		}
+	}
+
+	if at := slices.IndexFunc(leftOut, func(number int) bool { return unused[number] }); at >= 0 {
+		return nil, fmt.Errorf("the run has no unpaid row %d: leave out only unpaid rows", leftOut[at])
+	}
+	if unpaid == 0 {
+		return nil, errors.New("all unpaid rows are left out, so there is nothing to enter")
+	}
+	return rows, nil
+}

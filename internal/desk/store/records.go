@@ -1,0 +1,166 @@
+package store
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+const (
+	recordsDir   = "records"
+	recordSuffix = ".json"
+	// retiredSuffix ends the name of a request's directory while that is being removed.
+	retiredSuffix = ".retired"
+)
+
+// SaveRecord writes or replaces the file that outlasts a request's directory: a line with the JSON of head, and then the
+// text of one copy. head must embed a [Record] with the digest of that copy. A crash leaves the old file or the new one.
+func (s *Store) SaveRecord(id chain.Hash, head any, text []byte) error {
+	line, err := json.Marshal(head)
+	if err != nil {
+		return err
+	}
+	if err := s.makeDir(s.recordDir(id)); err != nil {
+		return fmt.Errorf("store a record: %w", err)
+	}
+	if err := s.replace(s.recordDir(id), recordName(id), slices.Concat(line, []byte("\n"), text)); err != nil {
+		return err
+	}
+	return s.syncDir(s.recordDir(id))
+}
+
+// LoadRecord decodes the head of [Store.SaveRecord], and returns the text. Without such a file it returns [ErrNotFound].
+func (s *Store) LoadRecord(id chain.Hash, head any) (text []byte, _ error) {
+	path := s.fs.PathJoin(s.recordDir(id), recordName(id))
+	data, err := s.read(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, ErrNotFound
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	line, text, _ := bytes.Cut(data, []byte("\n"))
+	var saved struct {
+		ID     chain.Hash   `json:"id"`
+		Copies []chain.Hash `json:"copies"`
+	}
+	err = errors.Join(json.Unmarshal(line, &saved), json.Unmarshal(line, head))
+	if err != nil || saved.ID != id || !slices.Equal(saved.Copies, []chain.Hash{chain.Sum(text)}) {
+		return nil, fmt.Errorf("%s is damaged: restore it from a backup", path)
+	}
+	return text, nil
+}
+
+// RecordIDs returns the requests that have a file of [Store.SaveRecord].
+func (s *Store) RecordIDs() (ids []chain.Hash, _ error) {
+	root := s.fs.PathJoin(s.dir, recordsDir)
+	groups, err := s.fs.List(root)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("list the records: %w", err)
+	}
+
+	for _, group := range groups {
+		if len(group) != groupDigits {
+			continue
+		}
+		names, err := s.fs.List(s.fs.PathJoin(root, group))
+		if err != nil {
+			return nil, fmt.Errorf("list the records: %w", err)
+		}
+		ids = append(ids, hashesIn(names, "", recordSuffix)...)
+	}
+	return ids, nil
+}
+
+// Retire removes the directory of a request, whose record the caller has checked. Readers see all of the directory or
+// nothing, also after a crash. [Open] removes what a crash has left.
+func (s *Store) Retire(id chain.Hash) error {
+	root := s.fs.PathJoin(s.dir, recordsDir)
+	for _, dir := range []string{s.recordDir(id), root, s.dir} { // the record's writer may have crashed before its syncs
+		if err := s.syncDir(dir); err != nil {
+			return err
+		}
+	}
+
+	retired := s.path(id) + retiredSuffix
+	if err := s.fs.RemoveAll(retired); err != nil {
+		return fmt.Errorf("retire a request: %w", err)
+	}
+	err := s.fs.Rename(s.path(id), retired)
+	if errors.Is(err, fs.ErrNotExist) { // another desk was faster
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("retire a request: %w", err)
+	}
+	if err := s.syncDir(s.dir); err != nil {
+		return err
+	}
+	return s.fs.RemoveAll(retired)
+}
+
+func (s *Store) removeRetired() error {
+	names, err := s.fs.List(s.dir)
+	for _, name := range names {
+		if strings.HasSuffix(name, retiredSuffix) {
+			err = errors.Join(err, s.fs.RemoveAll(s.fs.PathJoin(s.dir, name)))
+		}
+	}
+	return err
+}
+
+// revive gives a retired request its directory again. The copy comes last, so readers use the record until all is durable.
+func (s *Store) revive(id chain.Hash) error {
+	names, _ := s.fs.List(s.path(id)) // if it is not just missing, a write reports that
+	if len(hashesIn(names, copyPrefix, copySuffix)) > 0 {
+		return nil
+	}
+	var record Record
+	text, err := s.LoadRecord(id, &record)
+	if errors.Is(err, ErrNotFound) { // the request is new
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := s.fs.MkdirAll(s.path(id), directoryMode); err != nil {
+		return fmt.Errorf("store a request: %w", err)
+	}
+	marks := map[string]any{originFile: record.Origin}
+	if record.Rejected != nil {
+		marks[rejectedFile] = record.Rejected
+	}
+	if record.Ended != nil {
+		marks[endedFile] = record.Ended
+	}
+	if record.Checked != nil {
+		marks[checkedFile] = record.Checked
+	}
+	for name, mark := range marks {
+		if err := s.replaceJSON(s.path(id), name, mark); err != nil {
+			return err
+		}
+	}
+
+	if err := s.Sync(id); err != nil {
+		return err
+	}
+	return s.replace(s.path(id), copyName(record.Copies[0]), text)
+}
+
+// groupDigits is how many digits of an ID name the directory of its record.
+const groupDigits = 2
+
+func (s *Store) recordDir(id chain.Hash) string {
+	return s.fs.PathJoin(s.dir, recordsDir, id.String()[:groupDigits])
+}
+
+func recordName(id chain.Hash) string { return id.String() + recordSuffix }
