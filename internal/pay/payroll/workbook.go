@@ -39,8 +39,8 @@ func (l *layout) amountOf(r record) (string, error) {
 			return stored, nil
 		}
 	}
-	return "", fmt.Errorf("the amount is shown as %s, but its cell holds %s: round it with ROUND, or format it as a number with all its decimals",
-		textfile.Quote(shown), stored)
+	return "", fmt.Errorf("the amount is shown as %s, but its cell holds %s: "+
+		"round it with ROUND, or format it as a number with all its decimals", textfile.Quote(shown), stored)
 }
 
 // checkUnit refuses amounts of one asset that a workbook formats as different currencies.
