@@ -47,7 +47,7 @@ func TestTheFirstPageHasTheBalanceTheVisitorAndTheApprovals(t *testing.T) {
 	o.invoice("invoice-17")
 	o.post("/pay", o.payment("too-much", "Euro Bank", "6000000"))
 
-	o.shows(o.get(auditorsToken, "/"), http.StatusOK, "5,000,829.50", "Open requests need 6,000,420.50, which is more",
+	o.shows(o.get(auditorsToken, "/"), http.StatusOK, "5,000,829.50", "Too little: open requests need 6,000,420.50",
 		`Signed in as <bdi class="strong">auditor<`, ">1 of 2", ">0 of 2", "More than the balance")
 }
 
