@@ -104,6 +104,7 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee, validator: g.Validators[0].Address}
 	n.survey = newSurvey(n.node)
 	n.sharing = newSharing(n.RetryingNode)
+	n.sharing.reads.SendsOne = n.hasTickets.Load // one request in place of one for the account and for each ticket
 	n.assetNames = newAssetNames(n.RetryingNode)
 	return n, nil
 }

@@ -34,15 +34,30 @@ var sharingScenarios = []scenario{
 		})
 	})},
 
-	{"a lone payment shares nothing", libraries, onVersion3(func(s *scene) {
-		asked := newEvent()
-		s.front.become(on(sharedRequests, firing(asked, s.honest), s.honest))
-		c := s.caller()
-		s.expect(c.payByTicket(s.order("order-1")), paid)
-		s.expect(c.pay(s.order("order-2")), paid)
-		if isClosed(asked.done) {
-			s.t.Error("a lone payment has made a shared request")
+	{"a lone payment takes two requests after the first", libraries, onVersion3(func(s *scene) {
+		finalising := func(r *request) *answer { // no wait ends early on a slow machine
+			s.finalise(r)
+			return s.honest(r)
 		}
+		s.front.become(on(waits, finalising, s.honest))
+		c := s.caller()
+		s.expect(c.pay(s.order("order-1")), paid)
+
+		earlier := s.journal.requestCount()
+		s.expect(c.payByTicket(s.order("order-2")), paid)
+		s.expect(c.pay(s.order("order-3")), paid)
+		if got := s.journal.requestCount() - earlier; got != 4 {
+			s.t.Errorf("two lone payments have made %d requests, want 4", got)
+		}
+	})},
+
+	{"a later lone payment finds a used alias", libraries, onVersion3(func(s *scene) {
+		c := s.caller()
+		s.expect(c.pay(s.order("order-1")), paid)
+
+		o := s.order("order-2")
+		id := s.byHand(s.ticketTransfer(o.named(o.name + firstDeal)))
+		s.expectPaidWith(c.pay(o), id)
 	})},
 
 	{"one payment among many is refused", libraries, onVersion3(func(s *scene) {

@@ -15,9 +15,11 @@ import (
 // Queue gathers the calls that have the same key. Set its fields before the first call. It keeps nothing for a key
 // that has no calls.
 type Queue[Key comparable, Item, Result any] struct {
-	// Send makes one request for two or more items, and returns a result for each. ctx ends when all callers have left.
+	// Send makes one request for the items of a group, and returns a result for each. ctx ends when all callers have left.
 	// It has the latest of their deadlines, if each has one.
 	Send func(ctx context.Context, key Key, items []Item) []Result
+	// SendsOne reports whether a group of one item goes to Send too. Otherwise, or if it is nil, that call is alone.
+	SendsOne func() bool
 	// Patience is for how long a group waits for a request to end. 0 is no limit, so requests overlap only if a group is full.
 	Patience time.Duration
 	// MaxItems is the number of items with which a group is full. 0 is no limit.
@@ -39,6 +41,7 @@ type group[Key comparable, Item, Result any] struct {
 	timer *time.Timer // nil: it waits without a limit, or not at all
 
 	sent    bool
+	alone   bool          // its only call makes its own request
 	callers int           // that still wait for the sent group
 	end     func()        // ends the request: when the last of them has left, or the only one is done
 	ready   chan struct{} // closed when the calls have their results, or the only call may make its request
@@ -88,7 +91,7 @@ func (q *Queue[Key, Item, Result]) Join(ctx context.Context, key Key, item Item)
 		q.leave(g, c)
 		return Turn[Result]{}, context.Cause(ctx)
 	}
-	if len(g.calls) == 1 {
+	if g.alone {
 		return Turn[Result]{Alone: true, end: g.end}, nil
 	}
 	return Turn[Result]{Result: c.result}, nil
@@ -139,8 +142,9 @@ func (q *Queue[Key, Item, Result]) send(g *group[Key, Item, Result]) {
 	q.inFlight[g.key]++
 	g.sent = true
 	g.callers = len(g.calls)
+	g.alone = len(g.calls) == 1 && (q.SendsOne == nil || !q.SendsOne())
 
-	if len(g.calls) == 1 {
+	if g.alone {
 		g.end = func() { q.finish(g.key) }
 		close(g.ready)
 		return

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -82,24 +81,25 @@ func TestFilesAndCancellationsShareRequestsToo(t *testing.T) {
 	o.expectPaid(uint64(len(files)) * wage.Amount)
 }
 
-func TestAPlainPaymentReadsItsAccountOnceWhenTheChainIsKnownToHaveTickets(t *testing.T) {
+func TestALonePaymentTakesTwoRequestsAfterTheFirst(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	node := must(httpapi.New(eager{o.solo}, httpapi.Options{})).Handler()
-	var reads atomic.Int64
+	var requests atomic.Int64
 	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasSuffix(r.URL.Path, o.from.String()) {
-			reads.Add(1)
-		}
+		requests.Add(1)
 		node.ServeHTTP(w, r)
 	}))
 	box := o.newOutbox()
 	must(o.pay("first", box))
 
-	reads.Store(0)
-	nonce := o.nonceOf(must(o.pay("second", box)))
-	if reads.Load() != 1 || nonce != o.ticket("second") {
-		t.Errorf("got %d reads and the nonce %d, want one read and the ticket", reads.Load(), nonce)
+	requests.Store(0)
+	receipt := must(o.pay("second", box))
+	if got := requests.Load(); got != 2 {
+		t.Errorf("got %d requests, want 2", got)
+	}
+	if nonce := o.nonceOf(receipt); nonce != o.ticket("second") {
+		t.Errorf("got the nonce %d, want the ticket", nonce)
 	}
 }
 

@@ -62,9 +62,10 @@ class Delivery:
         self.was_open = False  # the transaction was pending, or a request without an answer may have delivered it
         self._requests = 0
         self._first_by: str | None = None
-        # A node has answered "pending", so the requests wait. The first does not: during a wait, a node up to release
-        # 0.4.0 can accept a transaction, drop it and refuse it, which would look like proof that no node has it.
-        self._pending = False
+        # Whether the requests wait, as they do once a node has answered "pending". The first waits only with a ticket at
+        # a current node: during a wait, one up to release 0.4.0 can accept a transaction, drop it and refuse it, which
+        # would look like proof that no node has it.
+        self._waits = self.sharing is not None and self.nodes.answers_are_current
         self._shares_until = Deadline(_LONGEST_SHARING if self.nodes.are_several else None)
 
     def run(self) -> Decision | RaiseFee:
@@ -117,7 +118,7 @@ class Delivery:
             return None
 
         self.delay.note(outcome.status, outcome.delay)
-        self._pending = True
+        self._waits = True
         return Decision(judge(self.signed.tx, outcome), outcome, ask_at_once=report.saw_progress)
 
     def _round(self, round_number: int, failures: list[Failure]) -> Decision | RaiseFee | None:
@@ -125,9 +126,9 @@ class Delivery:
         undecided: list[tuple[Answer[Outcome], Decision]] = []
         for node in self.nodes.in_order():
             try:
-                waited = self._pending
+                waited = self._waits
                 answer = self._put(node, round_number)
-                if not waited and answer.synced and self._pending:
+                if not waited and answer.synced and self._waits:
                     answer = self._put(node, round_number)
                 decision = self._decide(answer)
             except Failure as failure:
@@ -155,7 +156,7 @@ class Delivery:
             f"/transactions/{tx.id}",
             lambda json: parse_outcome(tx, json),
             body=self.signed.text.encode(),
-            wait=WAIT if self._pending else 0,
+            wait=WAIT if self._waits else 0,
         )
 
         self._requests += 1
@@ -167,6 +168,8 @@ class Delivery:
             self.may_have_accepted |= failure.may_have_accepted
             self.was_open |= failure.may_have_accepted and not failure.is_stale
             if failure.is_refusal:
+                is_older_node = failure.response is None or failure.response.loss_mark is None
+                self.may_have_accepted |= self._waits and is_older_node
                 self.claim.end_turn()
             raise
 
@@ -178,7 +181,7 @@ class Delivery:
             self._first_by = outcome.by.id
         if outcome.status == "pending":
             self.was_open = True
-            self._pending = True
+            self._waits = True
             self.claim.hold(tx)
         return answer
 

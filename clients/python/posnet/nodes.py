@@ -83,6 +83,7 @@ class Nodes:
 
         self.genesis_hash = config.genesis_hash
         self.loss_mark = LossMark()  # the newest that a node has shown
+        self.answers_are_current = False  # the last answer had X-Losses: its node is newer than release 0.5.0
         self.survey = Survey()
         self._lock = threading.Lock()
         self._height = 0
@@ -120,6 +121,7 @@ class Nodes:
             raise
 
         self._has_worked = True
+        self.answers_are_current = answer.loss_mark is not None
         if not _PUBLIC_PATHS.match(request.path):
             self._was_admitted = True
         if not answer.synced:

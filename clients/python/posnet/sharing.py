@@ -41,6 +41,9 @@ class Sharing:
         self._requests = SharedRequests(nodes)
         self._queues = PerProcess(functools.partial(_Queues, nodes, self._requests))
 
+        # Whether the last account that a call has read had tickets. A lone call then saves requests by a shared read.
+        self.has_tickets = False
+
     def confirm_asset(self, asset: str, deadline: Deadline) -> None:
         """Returns if the chain has an asset with this full name. Raises Unreachable or Refused."""
         self._queues.get().assets.confirm(asset, deadline)
@@ -53,7 +56,7 @@ class Sharing:
             return
 
         send = functools.partial(self._requests.read, address)
-        new: Gatherer[list[int], Account] = Gatherer(send, _MAX_TICKETS, self._requests.is_busy)
+        new: Gatherer[list[int], Account] = Gatherer(send, _MAX_TICKETS, lambda: self.has_tickets)
         queue = self._queues.get().reads.setdefault(address, new)
         with queue.join(tickets, len(tickets), self._patience(deadline)) as turn:
             yield turn.result

@@ -82,6 +82,7 @@ class TicketCall:
         while True:
             self.load()
             account, ticket, alias = self._read_shared() if earlier else self._read_alone()
+            self.sharing.has_tickets = has_tickets(account)
             if ticket.used_by:
                 return self._conclude(ticket.used_by, earlier)
 

@@ -64,6 +64,7 @@ class Scene(unittest.TestCase):
     @contextlib.contextmanager
     def reading(self, count: int) -> Iterator[None]:
         """Keeps a read in flight until this many calls wait for it."""
+        self.sharing.has_tickets = False  # or this read would be sent, and end
         with self.sharing.read(SENDER, [1], Deadline(None)):
             yield
             self.arrivals.expect(self.sharing._queues.get().reads[SENDER], count)
@@ -97,15 +98,35 @@ class Requests(Scene):
             approvals = tuple(Approval(a["account"], a["key"], a["signature"]) for a in v["approvals"])
             self.assertEqual(Signed.approved(Transaction.from_json(v["tx"]), approvals).encode().hex(), v["signed"])
 
-    def test_a_lone_payment_makes_its_own_requests(self) -> None:
+    def test_the_first_lone_payment_makes_its_own_requests(self) -> None:
         self.payment("a")()
         self.assertEqual(self.counts("accounts", "ticket", "put", "shared read", "shared put"), [1, 2, 1, 0, 0])
+
+    def test_a_later_lone_payment_takes_two_requests(self) -> None:
+        outbox = posnet.SQLiteOutbox(":memory:")
+        self.addCleanup(outbox.close)
+        self.node.headers = {"X-Losses": "0"}
+        self.payment("a")()
+
+        for name, options in {"b": {}, "c": {"ticket": False, "outbox": outbox}}.items():
+            self.node.server.exchanges.clear()
+            self.payment(name, **options)()
+            self.assertEqual((len(self.node.server.exchanges), self.counts("shared read", "put")), (2, [1, 1]))
+            self.assertIn("wait", query(self.node.paths("put")[0]))
+
+    def test_only_a_current_nodes_refusal_of_a_first_request_that_waits_is_a_proof(self) -> None:
+        self.node.headers = {"X-Losses": "0"}
+        self.node.on_put = lambda _: REFUSAL
+        self.assertRaises(posnet.Refused, self.payment("a"))
+
+        self.node.behaviours["put"] = error(422, "frozen")
+        self.assertRaises(posnet.OutcomeUnknown, self.payment("b"))
 
     def test_a_lone_payment_that_a_released_node_accepts_and_drops_during_a_wait_is_not_refused(self) -> None:
         self.node.on_put = lambda tx: REFUSAL if "wait" in query(self.node.paths("put")[-1]) else pending(tx)
         self.assertRaises(posnet.OutcomeUnknown, self.payment("a"))
 
-    def test_a_lone_payment_uses_the_shared_routes_only_shortly_after_a_group(self) -> None:
+    def test_a_lone_payment_uses_the_shared_submission_only_shortly_after_a_group(self) -> None:
         with mock.patch.object(shared_requests, "_BUSY", PATIENCE):
             with self.reading(2):
                 running = [start(self.payment(name)) for name in "ab"]
@@ -118,7 +139,7 @@ class Requests(Scene):
 
         busy_until.__init__(0)
         self.payment("d")()
-        self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [1, 1, 1, 1])
+        self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [0, 1, 2, 1])
 
     def test_payments_deals_and_cancellations_share_one_read_and_one_submission(self) -> None:
         deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(RECIPIENT, 1), posnet.Part(OTHER, 2)])

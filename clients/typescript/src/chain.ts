@@ -40,6 +40,8 @@ export type Reply<T> = Source & ({ kind: "answer"; answer: T } | Failure);
 export class Chain {
   /** Empty until a node has answered, unless the caller gave it. */
   genesisHash: string;
+  /** Whether the last answer had X-Losses, and so came from a node that is newer than release 0.5.0. */
+  answersAreCurrent = false;
   #height = 0;
   #lossMark = "0";
   /** The genesis hashes that nodes without X-Genesis-Hash reported in /status. */
@@ -101,6 +103,7 @@ export class Chain {
       return { ...source, ...outage(`${node.url} is at block ${height}, but block ${minHeight} is final`) };
     }
 
+    this.answersAreCurrent = source.lossMark !== undefined;
     if (!this.#missesLoss(source)) this.saw(Math.max(height ?? 0, response.finalHeight));
     return this.unlessStale({ ...source, kind: "answer", answer });
   }

@@ -68,9 +68,9 @@ export class Delivery {
     const { nodes, deadline } = this.#sender;
     let first: Endpoint | undefined;
     let atNodeSince = Date.now();
-    // The first request of its own does not wait. With an ordinary nonce, that would hold up the account's other payments.
-    // And during a wait, a node up to release 0.4.0 can accept a transaction, drop it and refuse it.
-    let wait = 0;
+    // With an ordinary nonce, a first request that waits would hold up the account's other payments. And during a wait,
+    // a node up to release 0.4.0 can accept a transaction, drop it and refuse it.
+    let wait = this.#submissions && nodes.chain.answersAreCurrent ? hold : 0;
     let failedRounds = 0;
 
     for (;;) {
@@ -185,6 +185,9 @@ export class Delivery {
         this.#firstReply ??= reply;
         if (reply.kind === "answer") this.#sender.delay.note(reply.answer);
         if (reply.kind === "answer" || reply.mayHaveAccepted) this.mayBeAccepted = true;
+
+        const mayHaveDropped = wait > 0 && reply.kind === "refusal" && reply.lossMark === undefined; // an older node
+        if (mayHaveDropped) this.mayBeAccepted = true;
 
         const submits = reply.kind === "answer" ? reply.answer.status === "pending" : reply.mayHaveAccepted;
         if (submits && reply.kind !== "stale") this.mayHaveSubmitted = true;

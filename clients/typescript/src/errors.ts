@@ -1,3 +1,4 @@
+import type { Account } from "./answers.js";
 import type { ErrorCode } from "./api.js";
 import type { Signed } from "./signed.js";
 
@@ -73,6 +74,8 @@ export class OtherNonce extends PosnetError {
     name: string,
     /** The transaction that the outbox holds for the name, if it can no longer become final. */
     readonly failed?: Signed,
+    /** The account, from a shared read in which all tickets of the name were unused. */
+    readonly unusedAt?: Account,
   ) {
     super("not_known", unknownOutcome(name, "it has another kind of nonce").message);
   }

@@ -11,7 +11,7 @@ import type { InFlight } from "./in-flight.js";
 import type { KnownAssets } from "./known-assets.js";
 import { isTaken, readDecidingTicket } from "./name-state.js";
 import type { Nodes } from "./nodes.js";
-import type { Order } from "./order.js";
+import { type Order, ticketsOf } from "./order.js";
 import { Entry, indexPrefix, type Outbox } from "./outbox.js";
 import { type Paid, raisedFee, receipt } from "./outcome.js";
 import { weightOf } from "./parts.js";
@@ -154,9 +154,10 @@ export class PaymentCall {
     const mayGetTicket = fitsTicket(this.#order) && (await this.#entry.impliesTickets().catch(() => false));
     if (!mayGetTicket) return alone();
 
-    const joined = await this.#connection.reads.join(this.#from, [this.#contents.nonce], this.#deadline, alone);
+    const { nodes, reads } = this.#connection;
+    const joined = await reads.join(this.#from, ticketsOf(nodes.chain.genesisHash, this.#order), this.#deadline, alone);
     if ("own" in joined) return joined.own;
-    if (joined.shared) throw new OtherNonce(this.#name);
+    if (joined.shared) throw new OtherNonce(this.#name, undefined, joined.shared);
     return alone();
   }
 

@@ -18,6 +18,9 @@ interface Tickets {
 }
 
 export class SharedReads {
+  /** Whether the last account that a call has read had tickets. A lone call then saves requests by a shared read. */
+  hasTickets = false;
+
   readonly #requests: SharedRequests;
   readonly #gatherer: Gatherer<string, Read, Account | undefined>;
 
@@ -26,13 +29,14 @@ export class SharedReads {
     this.#gatherer = new Gatherer({
       mostCalls: mostTickets,
       mostSize: mostTickets,
+      sendsOne: () => this.hasTickets,
       send: (address: string, reads: Read[], signal: AbortSignal) => this.#send(address, reads, signal),
     });
   }
 
   /**
    * The shared answer is the account, if the chain has tickets and all of these are unused. Otherwise the call has
-   * learnt nothing. A call that finds no other runs `alone`.
+   * learnt nothing. Until `hasTickets` is set, a call that finds no other runs `alone`.
    */
   async join<Own>(
     address: string,

@@ -31,6 +31,8 @@ interface Signing {
   outbox?: Outbox | undefined;
   /** A failed transaction with an ordinary nonce, which the outbox still holds for the name. */
   replaces?: Signed | undefined;
+  /** The account, from a shared read in which all tickets of the name were unused. It serves the first round. */
+  unusedAt?: Account | undefined;
   /** For a cancellation: the payment that the caller's outbox holds for the name. */
   stops?: Signed | undefined;
 }
@@ -58,6 +60,7 @@ export class TicketCall {
   readonly #replaces: Signed | undefined;
   readonly #stops: Signed | undefined;
   readonly #entry: Entry | undefined;
+  #unusedAt: Account | undefined;
   #held: Held | undefined;
   /** The held transaction as an outbox has it, unless it comes from a file. */
   #stored: Signed | undefined;
@@ -79,6 +82,7 @@ export class TicketCall {
     const { genesisHash } = connection.nodes.chain;
     this.#signer = source.signer;
     this.#replaces = source.replaces;
+    this.#unusedAt = source.unusedAt;
     this.#stops = source.stops;
     this.#entry = source.outbox && new Entry(source.outbox, order.name, genesisHash, this.#deadline);
   }
@@ -88,6 +92,7 @@ export class TicketCall {
     for (let round = 0; ; round++) {
       await this.#load();
       const state = await this.#read();
+      this.#connection.reads.hasTickets = hasTickets(state.account);
       const paid = state.order === this.#order ? await this.#followOwn(state) : await this.#followAlias(state);
       if (paid) return receipt(paid, round === 0 && state.usedBy !== undefined);
 
@@ -175,7 +180,10 @@ export class TicketCall {
     const { want } = this.#order;
     const { nodes, inFlight, reads } = this.#connection;
     const tickets = ticketsOf(nodes.chain.genesisHash, this.#order);
-    const joined = await reads.join(want.from, tickets, this.#deadline, () => this.#readAlone());
+    const joined = this.#unusedAt
+      ? { shared: this.#unusedAt }
+      : await reads.join(want.from, tickets, this.#deadline, () => this.#readAlone());
+    this.#unusedAt = undefined;
     if ("own" in joined) return joined.own;
 
     const account = joined.shared;

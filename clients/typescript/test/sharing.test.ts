@@ -59,7 +59,38 @@ test("100 payments of an asset take three requests and wait for no timer", async
   assert.deepEqual([clock.elapsed, clock.timers.size], [0, 0]);
 });
 
-test("a lone payment makes its own requests without delay", async (t) => {
+/** The answer of a node that is newer than release 0.5.0. */
+const current: Behaviour = async (honest) => {
+  const response = await honest();
+  response.headers.set("X-Losses", "0");
+  return response;
+};
+
+for (const [kind, fields] of Object.entries({ "a ticket": {}, "an outbox that implies one": { ticket: false } })) {
+  test(`after the first, a lone payment with ${kind} takes two requests and no timer`, async (t) => {
+    const { clock, chain, payAll } = await start(t);
+    const outbox = table(true);
+    chain.behaviours.sharedRead = current;
+    await payAll("a", fields, outbox);
+    chain.seen.length = 0;
+
+    assert.deepEqual(await payAll("b", fields, outbox), ["paid"]);
+    assert.deepEqual([chain.counts(), clock.elapsed], [{ sharedRead: 1, submission: 1 }, 0]);
+  });
+}
+
+test("only a current node's refusal of a first request that waits proves that nothing was accepted", async (t) => {
+  const { chain, payAll } = await start(t);
+  chain.behaviours.sharedRead = current;
+  await payAll("a");
+
+  chain.behaviours.submission = noFunds;
+  assert.deepEqual(await payAll("b"), ["not_known"]);
+  chain.behaviours.submission = (honest, request) => current(() => noFunds(honest, request), request);
+  assert.deepEqual(await payAll("c"), ["insufficient_balance"]);
+});
+
+test("the first lone payment makes its own requests without delay", async (t) => {
   const { clock, chain, payAll } = await start(t);
   assert.deepEqual(await payAll("a"), ["paid"]);
   assert.deepEqual([chain.counts(), clock.elapsed], [{ account: 1, ticket: 2, submission: 2 }, 0]);
@@ -74,7 +105,7 @@ test("a lone payment that a released node accepts and drops during a wait is not
 test("payments of POS find out together that their outbox implies tickets", async (t) => {
   const { chain, payAll } = await start(t);
   assert.deepEqual(new Set(await payAll(numbered(100), { ticket: false }, table(true))), new Set(["paid"]));
-  assert.deepEqual(chain.counts(), { sharedRead: 2, sharedSubmission: 1 });
+  assert.deepEqual(chain.counts(), { sharedRead: 1, sharedSubmission: 1 });
 });
 
 test("payments with ordinary nonces keep their own requests, of which the first does not wait", async (t) => {
