@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -34,7 +35,14 @@ func (s *Server) GetTicket(c echo.Context, p api.GetTicketParams) error {
 		return err
 	}
 
-	out := api.Ticket{Account: account, Ticket: nonce, Status: api.TicketUnused, Height: ticket.Height, Proof: ticket.Proof}
+	out, err := s.describeTicket(ctx, account, nonce, ticket)
+	return respond(c, out, err)
+}
+
+func (s *Server) describeTicket(
+	ctx context.Context, account chain.Address, nonce uint64, ticket *Ticket,
+) (out *api.Ticket, err error) {
+	out = &api.Ticket{Account: account, Ticket: nonce, Status: api.TicketUnused, Height: ticket.Height, Proof: ticket.Proof}
 	switch {
 	case ticket.UsedBy != nil:
 		out.Status = api.TicketUsed
@@ -43,13 +51,10 @@ func (s *Server) GetTicket(c echo.Context, p api.GetTicketParams) error {
 		out.Status = api.TicketPending
 		out.Pending, err = s.describeTx(ctx, ticket.Pending)
 	}
-	if err != nil {
-		return err
-	}
-	return c.JSON(http.StatusOK, out)
+	return out, err
 }
 
-// GetTickets serves an account, and those of some tickets that it has not used.
+// GetTickets serves an account, and those of some tickets that it has not used. It can add the others' records.
 func (s *Server) GetTickets(c echo.Context, p api.GetTicketsParams) error {
 	address, err := addressParam(c)
 	if err != nil {
@@ -70,10 +75,53 @@ func (s *Server) GetTickets(c echo.Context, p api.GetTicketsParams) error {
 		return err
 	}
 	out := api.TicketBatch{Account: *account, Unused: []uint64{}}
-	if account.Protocol >= chain.Version3 {
-		out.Unused, err = s.backend.Chain().UnusedTickets(ctx, address, tickets)
+	if account.Protocol < chain.Version3 {
+		return c.JSON(http.StatusOK, &out)
+	}
+
+	out.Unused, err = s.backend.Chain().UnusedTickets(ctx, address, tickets)
+	if err == nil && p.Records != nil && *p.Records {
+		out.Records, err = s.ticketRecords(ctx, address, tickets, out.Unused)
 	}
 	return respond(c, &out, err)
+}
+
+// ticketRecords describes each of the tickets that are not unused, until their transactions fill a page.
+func (s *Server) ticketRecords(ctx context.Context, account chain.Address, tickets, unused []uint64) ([]api.Ticket, error) {
+	var records []api.Ticket
+	size := 0
+	for i, nonce := range tickets {
+		if slices.Contains(unused, nonce) || slices.Contains(tickets[:i], nonce) {
+			continue
+		}
+
+		ticket, err := s.backend.Chain().Ticket(ctx, account, nonce, false)
+		if err != nil {
+			return nil, err
+		}
+		record, err := s.describeTicket(ctx, account, nonce, ticket)
+		if err != nil {
+			return nil, err
+		}
+		records = append(records, *record)
+
+		size += encodedSize(ticket)
+		if size >= MaxPageBytes {
+			break
+		}
+	}
+	return records, nil
+}
+
+// encodedSize is the size of the transaction that has a ticket, or 0 if the node has none.
+func encodedSize(ticket *Ticket) int {
+	switch {
+	case ticket.Pending != nil:
+		return len(ticket.Pending.Raw)
+	case ticket.UsedBy != nil && ticket.UsedBy.Tx != nil:
+		return len(ticket.UsedBy.Tx.Raw)
+	}
+	return 0
 }
 
 func parseTicket(digits string) (ticket uint64, ok bool) {

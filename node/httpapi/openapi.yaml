@@ -494,7 +494,7 @@ paths:
       summary: An account, and which of some tickets it has not used
       description: |
         Everything that many payments from one account need before they are signed. A ticket that is missing from `unused` is used or pending:
-        [`/accounts/{address}/tickets/{ticket}`](#/accounts/getTicket) says which. The tickets are read after the account, so they are never older than its balance.
+        `records` or [`/accounts/{address}/tickets/{ticket}`](#/accounts/getTicket) says which. The tickets are read after the account, so they are never older than its balance.
         Before protocol 3, `unused` is empty. For the rate limit, 32 tickets count as one request.
       parameters:
         - name: address
@@ -507,6 +507,10 @@ paths:
           description: From 1 to 256 tickets in decimal, with commas between them. Required.
           schema: {type: string}
           example: "4503599627370513,4503599627370514"
+        - name: records
+          in: query
+          description: Add the state of each ticket that is used or pending. Nodes up to release 0.5.0 ignore it.
+          schema: {type: boolean, default: false}
         - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
@@ -2099,6 +2103,12 @@ components:
           maxItems: 256
           items: {type: integer, format: int64, x-go-type: uint64}
           description: The tickets that are neither used nor pending, in the order of the request.
+        records:
+          type: array
+          maxItems: 256
+          items: {$ref: "#/components/schemas/Ticket"}
+          x-go-type-skip-optional-pointer: true
+          description: If asked for, the other tickets, each once. The list ends early after 2 MiB of transactions.
     UsedBy:
       type: object
       description: The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.

@@ -51,6 +51,31 @@ func TestTicketsThatAreNeitherUsedNorPendingAreListedInTheOrderAsked(t *testing.
 	w.get(strings.ReplaceAll(ticketsPath(w.Spare, 1, 2), ",", "%2C")).hasUnused(1, 2)
 }
 
+func TestTheRecordsOfTakenTicketsAreThoseOfSingleRequests(t *testing.T) {
+	t.Parallel()
+	w := newVersion3World(t)
+	owner := w.Faucet.Public()
+	w.ForgeWith([][]byte{w.withTicket(1)})
+	w.putBatch("", w.withTicket(2)).hasOutcomes("pending")
+
+	var batch struct{ Records []json.RawMessage }
+	w.get(ticketsPath(owner, 1, 2)).is(http.StatusOK, &batch)
+	if len(batch.Records) != 0 {
+		t.Errorf("got %d records without asking for them", len(batch.Records))
+	}
+
+	w.get(ticketsPath(owner, 0, 1, 2, 1)+"&records=true").is(http.StatusOK, &batch)
+	if len(batch.Records) != 2 {
+		t.Fatalf("got %d records, want those of the tickets 1 and 2", len(batch.Records))
+	}
+	for i, record := range batch.Records {
+		alone := w.get(fmt.Sprintf("/accounts/%s/tickets/%d", owner, chain.FirstTicket+uint64(i)+1)).body
+		if !bytes.Equal(record, bytes.TrimSpace(alone)) {
+			t.Errorf("the record is\n%s, want\n%s", record, alone)
+		}
+	}
+}
+
 func TestTicketsComeWithTheAnswerAboutTheirAccount(t *testing.T) {
 	t.Parallel()
 	w, m := newMarket(t)

@@ -1105,6 +1105,9 @@ type Ticket struct {
 type TicketBatch struct {
 	Account Account `json:"account"`
 
+	// Records If asked for, the other tickets, each once. The list ends early after 2 MiB of transactions.
+	Records []Ticket `json:"records,omitempty"`
+
 	// Unused The tickets that are neither used nor pending, in the order of the request.
 	Unused []uint64 `json:"unused"`
 }
@@ -1391,6 +1394,9 @@ type GetAccountParams struct {
 type GetTicketsParams struct {
 	// Tickets From 1 to 256 tickets in decimal, with commas between them. Required.
 	Tickets *string `form:"tickets,omitempty" json:"tickets,omitempty"`
+
+	// Records Add the state of each ticket that is used or pending. Nodes up to release 0.5.0 ignore it.
+	Records *bool `form:"records,omitempty" json:"records,omitempty"`
 }
 
 // GetTicketParams defines parameters for GetTicket.
