@@ -20,21 +20,25 @@ type namedTicket struct {
 func isTaken(ticket *api.Ticket) bool { return ticket.UsedBy != nil || ticket.Pending != nil }
 
 // readTicket needs protocol version 3.
-func (n *Network) readTicket(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
+func (n *Network) readTicket(ctx context.Context, account chain.Address, name string, shown shownTickets) (*namedTicket, error) {
 	number, err := chain.TicketFor(n.genesis, name)
 	if err != nil {
 		return nil, err
 	}
 
-	ticket, err := n.ticketRecord(ctx, account, number)
+	ticket, err := n.ticketRecord(ctx, account, number, shown)
 	if err != nil {
 		return nil, fmt.Errorf("read the ticket of %q: %w", name, err)
 	}
 	return &namedTicket{name, ticket}, nil
 }
 
-// ticketRecord reads a ticket, and does so again if it is used in a block that may be lost.
-func (n *Network) ticketRecord(ctx context.Context, account chain.Address, number uint64) (*api.Ticket, error) {
+// ticketRecord reads a ticket unless it is shown, and does so again if it is used in a block that may be lost.
+func (n *Network) ticketRecord(ctx context.Context, account chain.Address, number uint64, shown shownTickets) (*api.Ticket, error) {
+	if ticket := shown.tickets[number]; ticket != nil {
+		return ticket, nil
+	}
+
 	for {
 		seen := n.survey.mark()
 		ticket, err := n.RetryingNode().Ticket(ctx, account, number, false)
@@ -46,10 +50,10 @@ func (n *Network) ticketRecord(ctx context.Context, account chain.Address, numbe
 
 // decidingAlias returns the first alias of a name that is used, else the first that is pending, else nil. It decides
 // only while the name's own ticket is not taken.
-func (n *Network) decidingAlias(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
+func (n *Network) decidingAlias(ctx context.Context, account chain.Address, name string, shown shownTickets) (*namedTicket, error) {
 	var pending *namedTicket
 	for _, alias := range settlement.Aliases(name) {
-		ticket, err := n.readTicket(ctx, account, alias)
+		ticket, err := n.readTicket(ctx, account, alias, shown)
 		switch {
 		case err != nil:
 			return nil, err
@@ -64,11 +68,11 @@ func (n *Network) decidingAlias(ctx context.Context, account chain.Address, name
 
 // decidingTicket returns the name's own ticket if it is taken, and otherwise the result of [Network.decidingAlias].
 func (n *Network) decidingTicket(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
-	own, err := n.readTicket(ctx, account, name)
+	own, err := n.readTicket(ctx, account, name, shownTickets{})
 	if err != nil || isTaken(own.Ticket) {
 		return own, err
 	}
-	return n.decidingAlias(ctx, account, name)
+	return n.decidingAlias(ctx, account, name, shownTickets{})
 }
 
 // explain adds the alias to an error that its ticket has caused.

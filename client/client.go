@@ -28,6 +28,7 @@ package client
 
 import (
 	"context"
+	"net/http"
 	"sync"
 	"sync/atomic"
 
@@ -62,6 +63,10 @@ type Options struct {
 	// ConnectionDir replaces POSNET_CONNECTION_DIR, and its files win over the other environment variables. It is for
 	// programs that use several networks. [client.Options] describes the files.
 	ConnectionDir string
+
+	// HTTP sends the requests, as for tracing, a client certificate or a test double. Its own TLS settings replace ca.crt
+	// and server-name of the connection directory. Its Timeout must be 0 or above [client.LongPoll].
+	HTTP *http.Client
 }
 
 // Connect finds out which network the nodes at these URLs belong to: that of the connection directory, or else that of the
@@ -84,7 +89,7 @@ func ConnectTo(ctx context.Context, genesis chain.Hash, urls ...string) (*Networ
 
 // ConnectWith is [Connect] with options.
 func ConnectWith(ctx context.Context, opts Options) (*Network, error) {
-	node, err := client.Options{ConnectionDir: opts.ConnectionDir}.NewFailover(opts.Nodes...)
+	node, err := client.Options{ConnectionDir: opts.ConnectionDir, HTTP: opts.HTTP}.NewFailover(opts.Nodes...)
 	if err != nil {
 		return nil, err
 	}

@@ -57,7 +57,7 @@ func TestEachCallReachesTheSecondNodeWhateverTimeTheOthersHave(t *testing.T) {
 			turn, _ := s.read(ctx, tx.Tx.From, []uint64{tx.Tx.Nonce})
 			defer turn.End()
 			time.Sleep(time.Millisecond) // the others gather
-			return turn.Alone || turn.Result != nil
+			return turn.Alone || turn.Result.account != nil
 		},
 		"a submission": func(ctx context.Context, s *sharing, _ *assetNames) bool {
 			turn, _ := s.submit(ctx, chain.Encode(&tx))

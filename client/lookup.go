@@ -77,7 +77,7 @@ func (n *Network) lookup(ctx context.Context, address chain.Address, name string
 
 	best := &NameState{Status: StatusUnused, Name: name}
 	for _, spelling := range append([]string{name}, settlement.Aliases(name)...) {
-		ticket, err := n.readTicket(ctx, address, spelling)
+		ticket, err := n.readTicket(ctx, address, spelling, shownTickets{})
 		if err != nil {
 			return nil, err
 		}

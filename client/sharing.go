@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/pause"
 )
 
 const (
@@ -28,12 +29,14 @@ const (
 
 	// sharingPause is for how long calls make their own requests after an answer that batches are not available.
 	sharingPause = time.Minute
+	// longestRepetition is for how long a group repeats its request while the nodes are busy.
+	longestRepetition = 30 * time.Second
 )
 
 // sharing makes the requests that concurrent calls of a [Network] share: docs/client-rules.md, "Shared requests".
 type sharing struct {
 	node        func() *client.Client
-	reads       gather.Queue[readKey, []uint64, *api.Account]
+	reads       gather.Queue[readKey, []uint64, shownTickets]
 	submissions gather.Queue[lane, submission, delivery]
 	pausedAt    atomic.Pointer[time.Time] // nil: never
 }
@@ -42,6 +45,21 @@ type sharing struct {
 type readKey struct {
 	account chain.Address
 	lane    lane
+}
+
+// shownTickets is what a shared read has shown to one call. The zero value shows nothing.
+type shownTickets struct {
+	account *api.Account
+	tickets map[uint64]*api.Ticket // those of the call that the answer has
+}
+
+func (s shownTickets) anyUsed() bool {
+	for _, ticket := range s.tickets {
+		if ticket.UsedBy != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // submission is a transaction with a ticket, on its way to a shared request.
@@ -72,41 +90,62 @@ func newSharing(node func() *client.Client) *sharing {
 	return s
 }
 
-// read has the account as its result, if a shared request has found all the tickets unused.
-func (s *sharing) read(ctx context.Context, account chain.Address, tickets []uint64) (gather.Turn[*api.Account], error) {
+// read reads an account and some of its tickets with those of other calls, unless the call is alone.
+func (s *sharing) read(ctx context.Context, account chain.Address, tickets []uint64) (gather.Turn[shownTickets], error) {
+	s.node().AwaitBackoff(ctx) // the calls that arrive meanwhile then form one group
 	if !s.admits(ctx) {
-		return gather.Turn[*api.Account]{Alone: true}, nil
+		return gather.Turn[shownTickets]{Alone: true}, nil
 	}
 	return s.reads.Join(ctx, readKey{account, laneOf(ctx, s.node)}, tickets)
 }
 
-func (s *sharing) readAll(ctx context.Context, key readKey, calls [][]uint64) []*api.Account {
-	results := make([]*api.Account, len(calls))
+func (s *sharing) readAll(ctx context.Context, key readKey, calls [][]uint64) []shownTickets {
+	results := make([]shownTickets, len(calls))
 	if s.isPaused() {
 		return results
 	}
 
-	batch, err := s.node().Tickets(ctx, key.account, slices.Concat(calls...))
-	if err != nil {
-		s.noteFailure(err)
+	var batch *api.TicketBatch
+	s.repeatWhileBusy(ctx, func() (err error) {
+		batch, err = s.node().TicketRecords(ctx, key.account, slices.Concat(calls...))
+		return err
+	})
+	if batch == nil {
 		return results
 	}
 
-	unused := make(map[uint64]bool, len(batch.Unused))
-	for _, ticket := range batch.Unused {
-		unused[ticket] = true
-	}
-	mayBeTaken := func(ticket uint64) bool { return !unused[ticket] }
-	for i, tickets := range calls {
-		if !slices.ContainsFunc(tickets, mayBeTaken) {
-			results[i] = &batch.Account
+	all := s.ticketsIn(batch)
+	for i, numbers := range calls {
+		results[i] = shownTickets{account: &batch.Account, tickets: map[uint64]*api.Ticket{}}
+		for _, number := range numbers {
+			if ticket := all[number]; ticket != nil {
+				results[i].tickets[number] = ticket
+			}
 		}
 	}
 	return results
 }
 
+// ticketsIn returns the tickets of an answer by number, except those of which another node may know more.
+func (s *sharing) ticketsIn(batch *api.TicketBatch) map[uint64]*api.Ticket {
+	tickets := map[uint64]*api.Ticket{}
+	for _, number := range batch.Unused {
+		tickets[number] = &api.Ticket{Ticket: number, Status: api.TicketUnused}
+	}
+
+	hasOtherNodes := s.node().NodeCount() > 1
+	for _, record := range batch.Records {
+		isPruned := record.UsedBy != nil && record.UsedBy.Transaction == nil
+		if !isPruned || !hasOtherNodes {
+			tickets[record.Ticket] = &record
+		}
+	}
+	return tickets
+}
+
 // submit sends a transaction with those of other calls, unless the call is alone.
 func (s *sharing) submit(ctx context.Context, raw []byte) (gather.Turn[delivery], error) {
+	s.node().AwaitBackoff(ctx)
 	if !s.admits(ctx) {
 		return gather.Turn[delivery]{Alone: true}, nil
 	}
@@ -124,14 +163,34 @@ func (s *sharing) submitAll(ctx context.Context, _ lane, calls []submission) []d
 	for i, call := range calls {
 		raws[i] = call.raw
 	}
-	deliveries, err := s.node().PutBatch(ctx, raws, holdFor(calls))
-	s.noteFailure(err)
-
-	anyFinal := slices.ContainsFunc(deliveries, func(d client.Delivery) bool { return d.Status == api.OutcomeFinal })
-	for i, d := range deliveries {
-		results[i] = delivery{Delivery: d, cutShort: anyFinal}
-	}
+	s.repeatWhileBusy(ctx, func() error {
+		deliveries, err := s.node().PutBatch(ctx, raws, holdFor(calls))
+		anyFinal := slices.ContainsFunc(deliveries, func(d client.Delivery) bool { return d.Status == api.OutcomeFinal })
+		for i, d := range deliveries {
+			d.MayBeAccepted = d.MayBeAccepted || results[i].MayBeAccepted
+			results[i] = delivery{Delivery: d, cutShort: anyFinal}
+		}
+		return err
+	})
 	return results
+}
+
+// repeatWhileBusy makes a group's request, and keeps the group together while the nodes ask it to slow down. It leaves
+// half of the time to the calls' own requests, because a limit may be too low for any request of this size.
+func (s *sharing) repeatWhileBusy(ctx context.Context, request func() error) {
+	until := time.Now().Add(min(timeLeft(ctx)/2, longestRepetition))
+	for {
+		err := request()
+		if errors.Is(err, client.ErrNoBatches) {
+			s.pausedAt.Store(new(time.Now()))
+			return
+		}
+
+		delay, busy := client.Busy(err)
+		if !busy || time.Now().After(until) || !pause.For(ctx, delay) {
+			return
+		}
+	}
 }
 
 // holdFor is for how long a node may hold the request of some calls.
@@ -143,13 +202,6 @@ func holdFor(calls []submission) time.Duration {
 		}
 	}
 	return max(hold, shortestHold).Round(time.Millisecond)
-}
-
-// noteFailure pauses sharing if an error, which may be nil, says that batches are not available.
-func (s *sharing) noteFailure(err error) {
-	if errors.Is(err, client.ErrNoBatches) {
-		s.pausedAt.Store(new(time.Now()))
-	}
 }
 
 // admits reports whether a call may share a request. The shortest hold must not take more than half of its time.

@@ -131,12 +131,18 @@ func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 	if err != nil {
 		return ticketState{}, err
 	}
+	return c.readTickets(ctx, shownTickets{account: account})
+}
+
+// readTickets reads the tickets that count, unless they were shown with the account.
+func (c *ticketCall) readTickets(ctx context.Context, shown shownTickets) (ticketState, error) {
+	account := shown.account
 	c.account = account
 	if account.Protocol < chain.Version3 { // such a node may not know the request
 		return ticketState{account: account, Ticket: &api.Ticket{}}, nil
 	}
 
-	ticket, err := c.net.ticketRecord(ctx, c.want.From, c.want.Nonce)
+	ticket, err := c.net.ticketRecord(ctx, c.want.From, c.want.Nonce, shown)
 	if err != nil {
 		return ticketState{}, fmt.Errorf("read its ticket: %w", err)
 	}
@@ -149,7 +155,7 @@ func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 
 	state := ticketState{account: account, Ticket: ticket}
 	if !isTaken(ticket) && !c.alone {
-		state.alias, err = c.net.decidingAlias(ctx, c.want.From, c.name)
+		state.alias, err = c.net.decidingAlias(ctx, c.want.From, c.name, shown)
 	}
 	return state, err
 }

@@ -11,29 +11,33 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// A shared request can tell a call only that its tickets are unused, or that its transaction is pending or final. In
-// every other case the call makes its own requests, and those decide.
+// A shared submission can tell a call only that its transaction is pending or final. In every other case the call makes
+// its own request, and that decides.
 
 // read returns the state of the account and of the tickets.
 func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
-	if c.net.inFlight.get(c.ticket()) != 0 { // it needs the ticket's record
-		return c.readAlone(ctx)
-	}
-
+	seen := c.net.survey.mark()
 	turn, err := c.net.sharing.read(ctx, c.want.From, c.tickets())
 	if err != nil {
 		return ticketState{}, fmt.Errorf("read its ticket: %w", err)
 	}
 	defer turn.End()
 
-	account := turn.Result
-	if account == nil || account.Protocol < chain.Version3 {
+	if !c.counts(ctx, turn.Result, seen) {
 		return c.readAlone(ctx)
 	}
-	if c.key != nil && !c.isAffordable(account) { // a file has its fee already
-		return c.readAlone(ctx)
+	return c.readTickets(ctx, turn.Result)
+}
+
+// counts reports whether the call can use a shared read that began when a mark of the losses was seen.
+func (c *ticketCall) counts(ctx context.Context, shown shownTickets, seen api.LossMark) bool {
+	if shown.account == nil || shown.account.Protocol < chain.Version3 {
+		return false
 	}
-	return ticketState{account: account, Ticket: &api.Ticket{}}, nil
+	if shown.anyUsed() {
+		return !c.net.survey.outdates(ctx, seen)
+	}
+	return c.key == nil || c.isAffordable(shown.account) // a file has its fee already
 }
 
 // tickets are those that must be unused before the call signs: its own, and those of the aliases that count.

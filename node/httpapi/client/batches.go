@@ -25,12 +25,22 @@ var ErrNoBatches = errors.New("the request for a batch is not available")
 // Tickets returns an account, and those of 1 to 256 tickets that it has not used and that are not pending. For the
 // others, see [Client.Ticket]. It asks each node at most once.
 func (c *Client) Tickets(ctx context.Context, account chain.Address, tickets []uint64) (*api.TicketBatch, error) {
+	return c.tickets(ctx, account, tickets, url.Values{})
+}
+
+// TicketRecords is [Client.Tickets] with the records of the other tickets. Any of them may be missing, and nodes up to
+// release 0.5.0 send none.
+func (c *Client) TicketRecords(ctx context.Context, account chain.Address, tickets []uint64) (*api.TicketBatch, error) {
+	return c.tickets(ctx, account, tickets, url.Values{"records": {"true"}})
+}
+
+func (c *Client) tickets(ctx context.Context, account chain.Address, tickets []uint64, query url.Values) (*api.TicketBatch, error) {
 	numbers := make([]string, len(tickets))
 	for i, ticket := range tickets {
 		numbers[i] = strconv.FormatUint(ticket, 10)
 	}
 	path := "/accounts/" + account.String() + "/tickets"
-	query := url.Values{"tickets": {strings.Join(numbers, ",")}}
+	query.Set("tickets", strings.Join(numbers, ","))
 
 	ask := func(ctx context.Context, node *Client) (*api.TicketBatch, error) {
 		var answer []byte
@@ -43,6 +53,9 @@ func (c *Client) Tickets(ctx context.Context, account chain.Address, tickets []u
 			text := "GET of tickets without their account"
 			return nil, &unexpectedResponse{address: node.Address(), code: http.StatusOK, text: text, err: err}
 		}
+
+		isImplausible := func(record api.Ticket) bool { return !plausibleTicket(&record, account, record.Ticket) }
+		out.Records = slices.DeleteFunc(out.Records, isImplausible)
 		return out, nil
 	}
 	return askForBatch(ctx, c, question[api.TicketBatch]{ask: ask})
@@ -51,7 +64,7 @@ func (c *Client) Tickets(ctx context.Context, account chain.Address, tickets []u
 // decodeTickets reads the answer to a request for some tickets. [decode] would refuse a long list of numbers, so the
 // request limits its length instead.
 func decodeTickets(answer []byte, asked int) (*api.TicketBatch, error) {
-	var parts struct{ Account, Unused json.RawMessage }
+	var parts struct{ Account, Unused, Records json.RawMessage }
 	if err := json.Unmarshal(answer, &parts); err != nil {
 		return nil, err
 	}
@@ -68,7 +81,10 @@ func decodeTickets(answer []byte, asked int) (*api.TicketBatch, error) {
 	if err := json.Unmarshal(parts.Unused, &out.Unused); err != nil {
 		return nil, err
 	}
-	return out, nil
+	if parts.Records == nil {
+		return out, nil
+	}
+	return out, decode(parts.Records, &out.Records)
 }
 
 // Delivery is what [Client.PutBatch] has learned about one transaction.

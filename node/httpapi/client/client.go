@@ -21,7 +21,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
@@ -107,7 +106,7 @@ func parseAddress(address string) (*endpoint, error) {
 		return nil, fmt.Errorf("%q has @ after its host: percent-encode the special characters of a password", Redact(address))
 	}
 	base := strings.TrimSuffix(strings.TrimRight(u.Scheme+"://"+u.Host+u.Path, "/"), "/api/v1")
-	return &endpoint{base: base + "/api/v1", user: u.User}, nil
+	return &endpoint{base: base + "/api/v1", user: u.User, throttle: newThrottle()}, nil
 }
 
 // Redact returns the address of a node without the user and password that it may have, also if it is malformed.
@@ -229,14 +228,16 @@ func (c *Client) authorize(req *http.Request, token string) {
 func (c *Client) send(req *http.Request, path string, out any) error {
 	method := req.Method
 	res, err := c.http.Do(req)
+	if err != nil && res != nil { // the HTTP client has refused a redirect, and closed the body
+		return unusableRedirect(c.Address(), res.Request, res.Header.Get("Location"))
+	}
 	if err != nil {
 		return fmt.Errorf("ask the node at %s: %w", c.Address(), err)
 	}
 	defer func() { _ = res.Body.Close() }()
 
 	if got := res.Request; got != nil && got.Method != method {
-		text := fmt.Sprintf("%s %s with a redirect to %s, which loses the request: use that address", method, path, got.URL)
-		return &unexpectedResponse{address: c.Address(), code: http.StatusMovedPermanently, text: text}
+		return unusableRedirect(c.Address(), req, got.URL.String())
 	}
 	if err := c.visit.readHeaders(res.Header); err != nil {
 		return err
@@ -286,7 +287,8 @@ type unexpectedResponse struct {
 	cut     bool  // it is the first part of something
 	ofNode  bool  // it is a node's after all, perhaps of a release that this one does not understand
 
-	needsTLS bool // it is what Go's HTTPS servers answer to plain HTTP
+	needsTLS   bool          // it is what Go's HTTPS servers answer to plain HTTP
+	retryAfter time.Duration // 0: unknown
 }
 
 func (e *unexpectedResponse) Error() string {
@@ -295,6 +297,9 @@ func (e *unexpectedResponse) Error() string {
 	}
 	if e.needsTLS {
 		return fmt.Sprintf("%s answers only over TLS: write its URL with https://", e.address)
+	}
+	if e.code == http.StatusRequestEntityTooLarge {
+		return fmt.Sprintf("%s answered %s: raise the proxy's limit for request bodies", e.address, e.text)
 	}
 	text := fmt.Sprintf("%s answered %s; is it a posnet node?", e.address, e.text)
 	if e.err != nil {
@@ -321,14 +326,22 @@ func (e *unexpectedResponse) concernsRequest() bool {
 
 // refused converts an error answer.
 func refused(address string, res *http.Response, answer []byte) error {
+	if location := res.Header.Get("Location"); location != "" && res.StatusCode/100 == 3 {
+		return unusableRedirect(address, res.Request, location)
+	}
+
+	hint, delay := lostCredentials(res), retryAfter(res.Header)
 	var shape api.Error
 	if err := decode(answer, &shape); err != nil || shape.Error.Code == "" {
 		needsTLS := bytes.HasPrefix(answer, []byte("Client sent an HTTP request to an HTTPS server"))
-		return &unexpectedResponse{address: address, code: res.StatusCode, text: res.Status, needsTLS: needsTLS}
+		text := res.Status + hint
+		return &unexpectedResponse{address: address, code: res.StatusCode, text: text, needsTLS: needsTLS, retryAfter: delay}
 	}
-	e := &Error{Status: res.StatusCode, Code: shape.Error.Code, Message: shape.Error.Message, Details: shape.Error.Details}
-	if s, err := strconv.Atoi(res.Header.Get("Retry-After")); err == nil && s > 0 {
-		e.RetryAfter = time.Duration(s) * time.Second
+
+	body := shape.Error
+	e := &Error{Status: res.StatusCode, Code: body.Code, Message: body.Message, Details: body.Details, RetryAfter: delay}
+	if hint != "" {
+		return fmt.Errorf("%w%s", e, hint)
 	}
 	return e
 }

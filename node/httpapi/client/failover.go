@@ -25,6 +25,7 @@ type failover struct {
 type endpoint struct {
 	base     string
 	user     *url.Userinfo
+	throttle *throttle
 	verified atomic.Bool // it sends no X-Genesis-Hash, and its status has named the right chain
 }
 

@@ -56,9 +56,15 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 	s := &search[T]{question: q, client: c, timeout: connection.FirstTimeout(ctx)}
 	began := time.Now()
 	for {
+		if !s.triesOnce() {
+			c.AwaitBackoff(ctx)
+		}
 		answer, done, err := s.round(ctx)
-		if done || q.oneRound {
+		if done {
 			return answer, err
+		}
+		if q.oneRound {
+			return nil, cmp.Or(s.busy, err)
 		}
 
 		awaitsBlock := isBehind(err) && time.Since(began) < behindPatience
@@ -100,6 +106,7 @@ type search[T any] struct {
 	mayBeSent  bool          // a node may have accepted the transaction, so that a refusal proves nothing
 	lostAnswer bool          // a submission ended without an answer of a node
 	trouble    error         // the last error that a retry may cure, unless the end of the context caused it
+	busy       error         // the last error for which [Busy] holds
 }
 
 func (s *search[T]) triesOnce() bool { return s.client.once && s.client.Retrying == nil }
@@ -115,6 +122,9 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		v := &visit{failover: f, node: f.nodes[index], minHeight: f.height.Load()}
 		node := v.client(s.client)
 		answer, err := s.try(ctx, node, i == len(f.nodes)-1)
+		if _, isBusy := Busy(err); isBusy {
+			s.busy = err
+		}
 		isTemporary := node.outlasts(s.path, err) || s.client.awaitsCertificate(err)
 		err = s.qualify(err)
 
@@ -186,10 +196,21 @@ func (s *search[T]) conclude(rest leftovers[T]) (answer *T, done bool, err error
 
 // try asks one node. last means that it is the last one of this round.
 func (s *search[T]) try(ctx context.Context, node *Client, last bool) (*T, error) {
+	throttle := node.visit.node.throttle
+	release, err := throttle.acquire(ctx, s.hold > 0, s.submits, s.timeoutOf(ctx, last))
+	if err != nil {
+		return nil, fmt.Errorf("ask the node at %s: %w", node.Address(), err)
+	}
+	defer release()
+	if _, reason := throttle.backoff(); reason != nil && !s.triesOnce() {
+		return nil, reason
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, s.hold+s.timeoutOf(ctx, last)) // a node that hangs keeps its connection open
 	defer cancel()
 
 	answer, err := s.ask(ctx, node)
+	throttle.note(err, node.visit.described)
 	if s.submits && !notDelivered(err) {
 		s.mayBeSent = true
 		s.lostAnswer = s.lostAnswer || Code(err) == ""
@@ -255,10 +276,10 @@ func (c *Client) pauseBefore(ctx context.Context, err error) {
 	pause.For(ctx, retryDelay(err))
 }
 
-// retryDelay is how long the node asked to wait after an error, within limits.
+// retryDelay is how long a node or a proxy asked to wait after an error, within limits.
 func retryDelay(err error) time.Duration {
-	if e, ok := errors.AsType[*Error](err); ok && e.RetryAfter > 0 {
-		return min(e.RetryAfter, 10*time.Second)
+	if _, delay := statusOf(err); delay > 0 {
+		return min(delay, 10*time.Second)
 	}
 	return time.Second
 }
