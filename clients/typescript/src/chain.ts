@@ -4,6 +4,9 @@ import type { Endpoint, Failure, Response } from "./endpoint.js";
 import { hasCode, PosnetError, reason } from "./errors.js";
 import { countOf } from "./losses.js";
 
+/** Refusals that say nothing about a chain. */
+const sameOnAnyChain = ["unauthorized", "redirected", "body_too_large"];
+
 export interface Question<T> {
   path: string;
   query?: Record<string, string | undefined>;
@@ -75,7 +78,7 @@ export class Chain {
     if (response.genesisHash && !this.#isOurs(response.genesisHash)) return { ...source, ...this.#foreign(node) };
     if (response.genesisHash && response.lossMark) this.#noteLosses(response.lossMark);
 
-    if (response.kind === "refusal" && !response.genesisHash && !hasCode(response.error, "unauthorized")) {
+    if (response.kind === "refusal" && !response.genesisHash && !hasCode(response.error, ...sameOnAnyChain)) {
       const failure = await this.#checkStatus(node, attempt.signal);
       if (failure) return { ...source, ...failure, mayHaveAccepted: response.mayHaveAccepted };
     }

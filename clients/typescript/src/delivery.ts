@@ -101,7 +101,7 @@ export class Delivery {
       const worthWaiting = this.mayBeAccepted && failures.some(({ kind }) => kind === "outage");
       if (refusal && !worthWaiting) return { state: "undecided", error: refusal.error };
 
-      const hasTime = await pauseAfter(failedRounds, deadline);
+      const hasTime = await pauseAfter(failedRounds, deadline, failures);
       if (!hasTime) {
         const poolFull = failures.find(({ error }) => hasCode(error, "pool_full"));
         return { state: "undecided", error: (refusal ?? poolFull)?.error ?? unreachable(failures) };

@@ -2,7 +2,9 @@
 import type * as api from "./api.js";
 import { hasCode, LossError, PosnetError, reason } from "./errors.js";
 import { readLossMark } from "./losses.js";
+import { mostRedirects, nodeAddress, redirected, targetOf } from "./redirects.js";
 import type { Setting } from "./setting.js";
+import { readRetryAfter, Throttle } from "./throttle.js";
 import { unlessAborted } from "./time.js";
 import { causeOf, type Incoming, isCertificateError, type Outgoing, Trust } from "./trust.js";
 
@@ -33,6 +35,10 @@ export interface Failure {
   stray?: boolean;
   /** The HTTP status, if it was that of an error. */
   status?: number;
+  /** Whether it is a 429 or a 503, or the client has held the request back. */
+  busy?: boolean;
+  /** The delay that the response has asked for, in milliseconds. */
+  retryAfter?: number;
 }
 
 /** What a response says about the node. Nodes of earlier releases say nothing. */
@@ -51,6 +57,7 @@ const noState: NodeState = { finalHeight: 0, synced: true };
 export class Endpoint {
   /** Without credentials, so that it can be printed. */
   readonly url: string;
+  readonly throttle = new Throttle();
   readonly #password: string = "";
   readonly #token: Setting;
   readonly #trust: Trust;
@@ -90,54 +97,85 @@ export class Endpoint {
   }
 
   async #exchange(path: string, request: Outgoing): Promise<Response> {
-    let response: Incoming;
-    try {
-      // The deadline must not depend on whether an implementation of fetch aborts a stalled body.
-      response = await unlessAborted(request.signal, () => this.#trust.send(`${this.url}/api/v1${path}`, request));
-    } catch (thrown) {
-      return { ...noState, ...this.#noResponse(thrown) };
-    }
+    let url = `${this.url}/api/v1${path}`;
+    let place = this.url;
 
+    for (let redirects = 0; ; redirects++) {
+      let response: Incoming;
+      try {
+        // The deadline must not depend on whether an implementation of fetch aborts a stalled body.
+        response = await unlessAborted(request.signal, () => this.#trust.send(url, request));
+      } catch (thrown) {
+        return { ...noState, ...noResponse(place, thrown) };
+      }
+
+      const target = targetOf(response, url);
+      if (!target) return this.#read(place, response);
+
+      const next = redirects < mostRedirects && redirected(request, response.status, url, target);
+      if (!next) return { ...noState, ...unusableRedirect(this.url, target) };
+      request = next;
+      url = target.href;
+      place = `${this.url} (redirected to ${nodeAddress(target)})`;
+    }
+  }
+
+  #read(place: string, response: Incoming): Response {
     const { status } = response;
     const json = parseJSON(response.text);
     const state = stateOf(response);
-    if (status >= 300) return { ...state, ...this.#failure(status, json), status };
-    return { ...state, kind: "answer", body: json };
+    if (status < 300) return { ...state, kind: "answer", body: json };
+
+    const failure = { ...state, ...failureOf(place, status, json), status };
+    if (status !== 429 && status !== 503) return failure;
+
+    // A node's own 503 concerns one request, or one node of several behind the address.
+    const retryAfter = readRetryAfter(response.header("Retry-After"));
+    if (status === 429 || !state.genesisHash) this.throttle.backOff(retryAfter, failure.error);
+
+    const isBehind = hasCode(failure.error, "unavailable") && !failure.mayHaveAccepted; // mostly by a moment
+    return { ...failure, busy: true, retryAfter: isBehind ? 0 : retryAfter };
+  }
+}
+
+/** `place` names the address in messages. */
+function noResponse(place: string, thrown: unknown): Failure {
+  const cause = causeOf(thrown);
+  if (isCertificateError(thrown)) {
+    const advice = "check the URL, and the file ca.crt of the connection directory";
+    const error = new Error(`${place}: its certificate is not trusted (${reason(cause)}): ${advice}`, { cause });
+    return { kind: "outage", error, mayHaveAccepted: false, stray: true };
   }
 
-  #noResponse(thrown: unknown): Failure {
-    const cause = causeOf(thrown);
-    if (isCertificateError(thrown)) {
-      const advice = "check the URL, and the file ca.crt of the connection directory";
-      const error = new Error(`${this.url}: its certificate is not trusted (${reason(cause)}): ${advice}`, { cause });
-      return { kind: "outage", error, mayHaveAccepted: false, stray: true };
-    }
+  const error = new Error(`${place}: ${reason(cause) || "cannot connect"}`, { cause });
+  return { kind: "outage", error, mayHaveAccepted: !failedToConnect(cause) };
+}
 
-    const error = new Error(`${this.url}: ${reason(cause) || "cannot connect"}`, { cause });
-    return { kind: "outage", error, mayHaveAccepted: !failedToConnect(cause) };
+function unusableRedirect(url: string, target: URL): Failure {
+  const message = `${url} answered with a redirect to ${nodeAddress(target)}, which loses the request: use that address`;
+  return { kind: "refusal", error: new PosnetError("redirected", message), mayHaveAccepted: true };
+}
+
+function failureOf(place: string, status: number, json: unknown): Failure {
+  const body = (json as Partial<api.Error> | null | undefined)?.error;
+  if (status === 401) {
+    const sources = "the option `token`, POSNET_API_TOKEN, POSNET_API_TOKEN_FILE or the connection directory";
+    const advice = `check the token (${sources}) or the password in the URL`;
+    const error = new PosnetError("unauthorized", `${place} denied access: ${advice}`);
+    return { kind: "refusal", error, mayHaveAccepted: false, stray: body?.code !== "unauthorized" };
   }
 
-  #failure(status: number, json: unknown): Failure {
-    const body = (json as Partial<api.Error> | null | undefined)?.error;
-    if (status === 401) {
-      const sources = "the option `token`, POSNET_API_TOKEN, POSNET_API_TOKEN_FILE or the connection directory";
-      const advice = `check the token (${sources}) or the password in the URL`;
-      const error = new PosnetError("unauthorized", `${this.url} denied access: ${advice}`);
-      return { kind: "refusal", error, mayHaveAccepted: false, stray: body?.code !== "unauthorized" };
-    }
-
-    const temporary = status === 408 || status === 429 || status >= 500 || body?.code === "no_genesis";
-    if (typeof body?.code !== "string") {
-      const error = new Error(`${this.url} answered ${status}: is it a posnet node?`);
-      return { kind: "outage", error, mayHaveAccepted: true, stray: !temporary };
-    }
-
-    return {
-      kind: temporary ? "outage" : "refusal",
-      error: errorOf(body),
-      mayHaveAccepted: !provesRejection(body),
-    };
+  const temporary = status === 408 || status === 429 || status >= 500 || body?.code === "no_genesis";
+  if (typeof body?.code === "string") {
+    return { kind: temporary ? "outage" : "refusal", error: errorOf(body), mayHaveAccepted: !provesRejection(body) };
   }
+
+  if (status === 413) {
+    const error = new PosnetError("body_too_large", `${place} answered 413: raise the proxy's limit for request bodies`);
+    return { kind: "refusal", error, mayHaveAccepted: true };
+  }
+  const error = new Error(`${place} answered ${status}: is it a posnet node?`);
+  return { kind: "outage", error, mayHaveAccepted: true, stray: !temporary };
 }
 
 function errorOf({ code, message, details }: api.Error["error"]): PosnetError {
@@ -153,8 +191,8 @@ function provesRejection({ code, details }: api.Error["error"]): boolean {
 
 /** Whether no connection was made. Browsers do not tell, so it is always false there. */
 function failedToConnect(cause: unknown): boolean {
-  if (cause instanceof AggregateError) return cause.errors.every(failedToConnect); // one for each IP address
-  const { syscall, code } = (cause ?? {}) as { syscall?: string; code?: string };
+  const { errors, syscall, code } = (cause ?? {}) as { errors?: unknown; syscall?: string; code?: string };
+  if (Array.isArray(errors)) return errors.every(failedToConnect); // one for each IP address
   return syscall === "connect" || syscall === "getaddrinfo" || code === "UND_ERR_CONNECT_TIMEOUT";
 }
 

@@ -10,6 +10,7 @@ export class PosnetError extends Error {
     /**
      * A code of the API, or
      * - `unreachable`: no node answered in time.
+     * - `redirected`: the URL answers with a redirect that the request cannot follow. The message has its target.
      * - `not_known`: the payment may be final, or may still become final. Call `pay` again with the same name.
      * - `cancelled`: a cancellation used the payment's nonce. The name never pays again.
      * - `other_payment`: the name belongs to a different payment.
@@ -23,6 +24,7 @@ export class PosnetError extends Error {
     readonly code:
       | ErrorCode
       | "unreachable"
+      | "redirected"
       | "not_known"
       | "cancelled"
       | "other_payment"

@@ -73,6 +73,15 @@ export class Nodes {
     this.#preferred = node;
   }
 
+  /** Waits while all nodes have asked the client to slow down, at most until the deadline. */
+  async awaitBackoff(deadline: number, signal?: AbortSignal): Promise<void> {
+    for (;;) {
+      const left = Math.min(deadline - Date.now(), ...this.#all.map(({ throttle }) => throttle.backoffLeft));
+      if (left <= 0) return;
+      await sleep(left, signal);
+    }
+  }
+
   /** Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail. */
   survey(deadline: number): Promise<void> {
     if (this.#all.length === 1) return Promise.resolve();
@@ -126,7 +135,7 @@ export class Nodes {
       misdirectedRounds = misdirected ? misdirectedRounds + 1 : 0;
       if (misdirectedRounds > lastingRounds) throw unreachable(failures);
 
-      const hasTime = await pauseAfter(round, request.deadline, request.signal);
+      const hasTime = await pauseAfter(round, request.deadline, failures, request.signal);
       if (!hasTime) throw unreachable(failures);
     }
   }
@@ -142,7 +151,7 @@ export class Nodes {
     const unsynced: Reply<T>[] = [];
 
     for (const node of [...this.#all.slice(start), ...this.#all.slice(0, start)]) {
-      const reply = this.#excuseDenial(await this.#askOne(node, request, round));
+      const reply = this.#excuseDenial(await this.#askThrottled(node, request, round));
       request.signal?.throwIfAborted();
       request.observe?.(reply);
       if (reply.kind === "outage") this.#report(reply.error);
@@ -174,11 +183,36 @@ export class Nodes {
     if (listener) queueMicrotask(() => listener(error));
   }
 
-  async #askOne<T>(node: Endpoint, request: Request<T>, round: number): Promise<Reply<T>> {
+  /** Asks a node unless it needs a pause. The time until it has a free slot does not shorten that for its answer. */
+  async #askThrottled<T>(node: Endpoint, request: Request<T>, round: number): Promise<Reply<T>> {
+    await this.awaitBackoff(request.deadline, request.signal);
+
+    const { throttle } = node;
+    const waitingSlots = request.body === undefined ? undefined : throttle.waiting;
+    const slots = request.wait ? waitingSlots : throttle.prompt;
+    if (slots && !(await slots.acquire(this.#times(request, round).limit, request.signal))) {
+      return heldBack(node, new Error(`${node.url} has not answered this client's earlier requests`));
+    }
+
+    try {
+      const { backoffReason } = throttle;
+      return backoffReason ? heldBack(node, backoffReason) : await this.#askOne(node, request, round);
+    } finally {
+      slots?.release();
+    }
+  }
+
+  /** How long a node may hold a request, and how long it may take in all. */
+  #times<T>(request: Request<T>, round: number): { wait: number; limit: number } {
     const left = request.deadline - Date.now();
     const share = Math.max(this.#all.length > 1 ? left / 2 : left, shortestLimit);
     const wait = Math.floor(Math.min(request.wait ?? 0, share / 2));
     const limit = Math.ceil(Math.min(wait + Math.min(grace.first * 2 ** round, grace.longest), share));
+    return { wait, limit };
+  }
+
+  async #askOne<T>(node: Endpoint, request: Request<T>, round: number): Promise<Reply<T>> {
+    const { wait, limit } = this.#times(request, round);
 
     // A restored chain stays below `minHeight`. Only a request without it lets the nodes answer `cursor_ahead`.
     const anyHeight = request.anyHeight ?? (request.resumes === true && round >= lastingRounds);
@@ -198,12 +232,27 @@ export class Nodes {
   }
 }
 
-/** Pauses after a round without an answer. Returns false at once if there is no time for another round. */
-export async function pauseAfter(round: number, deadline: number, signal?: AbortSignal): Promise<boolean> {
+/** The reply for a request that was not sent. */
+function heldBack(node: Endpoint, error: Error): Reply<never> {
+  return { node, synced: true, lossMark: undefined, kind: "outage", error, mayHaveAccepted: false, busy: true };
+}
+
+/**
+ * Pauses after a round without an answer, at least until a node is ready if all have named a delay. Returns false at
+ * once if there is no time for another round.
+ */
+export async function pauseAfter(
+  round: number,
+  deadline: number,
+  failures: Failure[] = [],
+  signal?: AbortSignal,
+): Promise<boolean> {
   const left = deadline - Date.now() - 2 * shortestLimit;
   if (left < firstPause) return false;
 
-  await sleep(Math.min(firstPause * 2 ** round, longestPause, left), signal);
+  const named = failures.length > 0 ? Math.min(...failures.map(({ retryAfter = 0 }) => retryAfter)) : 0;
+  const growing = Math.min(firstPause * 2 ** round, longestPause);
+  await sleep(Math.min(Math.max(growing, named), left), signal);
   return true;
 }
 

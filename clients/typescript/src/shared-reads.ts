@@ -44,7 +44,7 @@ export class SharedReads {
     deadline: number,
     alone: () => Promise<Own>,
   ): Promise<Joined<Own, Account | undefined>> {
-    if (!this.#requests.admits(deadline)) return { own: await alone() };
+    if (!(await this.#requests.admits(deadline))) return { own: await alone() };
     return this.#gatherer.join(address, { tickets, size: tickets.length, deadline }, alone);
   }
 

@@ -68,7 +68,7 @@ export class SharedSubmissions {
     alone: () => Promise<Own>,
   ): Promise<{ own: Own } | { shared: Submitted }> {
     const { deadline, first = this.#nodes.preferred, wait = 0 } = request;
-    if (!this.#requests.admits(deadline)) return { own: await alone() };
+    if (!(await this.#requests.admits(deadline))) return { own: await alone() };
 
     const encoding = encodingOf(tx);
     const submission = { id: tx.id, encoding, wait, size: encoding.length + punctuation, deadline };

@@ -2,7 +2,7 @@
 //
 // Node's fetch takes no authorities, and Node 20 cannot list those that the process trusts. A request therefore has two
 // ways: node:https, which trusts only ca.crt, and fetch. No byte of it is sent on a way that refuses the certificate.
-import { builtin, type IncomingMessage } from "./runtime.js";
+import { builtin, hasBuiltins, type IncomingMessage } from "./runtime.js";
 import type { Setting } from "./setting.js";
 
 /** How long an unused connection stays open, in milliseconds, as with fetch. */
@@ -86,7 +86,7 @@ export class Trust {
 }
 
 async function viaFetch(url: string, request: Outgoing): Promise<Incoming> {
-  const response = await fetch(url, request);
+  const response = await fetch(url, hasBuiltins() ? { ...request, redirect: "manual" } : request);
   const header = (name: string) => response.headers.get(name) ?? undefined;
   return { status: response.status, header, text: await response.text() };
 }
@@ -104,9 +104,9 @@ async function viaAgent(url: string, { body, ...options }: Outgoing, agent: obje
   return { status: response.statusCode, header: (name) => response.headers[name.toLowerCase()], text };
 }
 
-/** The reason why a request has failed, which fetch wraps. */
+/** The reason why a request has failed, which fetch wraps. Under Jest, Node's errors are no instances of `Error`. */
 export function causeOf(thrown: unknown): unknown {
-  return (thrown instanceof Error && thrown.cause) || thrown;
+  return (thrown as Error | undefined)?.cause || thrown;
 }
 
 export function isCertificateError(thrown: unknown): boolean {

@@ -142,13 +142,13 @@ test("no shared request has more than 256 tickets or 512 KiB", async (t) => {
   assert.ok(Math.max(...sizes) > 480 << 10 && Math.max(...sizes) <= 512 << 10, String(sizes));
 });
 
-test("a call reads by itself if its ticket or an alias is taken, or if it cannot afford the payment", async (t) => {
+test("a call reads a ticket that is not shown by itself, and the account too if it cannot afford the payment", async (t) => {
   const { clock, chain, pay } = await start(t);
   chain.final.push(payment("own"), payment("alias#1"));
 
   const calls = [pay("own"), pay("alias"), pay("dear", { amount: chain.balance }), pay("a"), pay("b")];
   assert.deepEqual(await clock.finish(Promise.all(calls)), ["paid", "paid", "insufficient_balance", "paid", "paid"]);
-  assert.deepEqual([chain.counts().account, chain.final.length], [3, 4]);
+  assert.deepEqual([chain.counts().account, chain.final.length], [1, 4]);
 });
 
 for (const [fault, behaviour] of Object.entries({
@@ -185,7 +185,6 @@ const failures: [string, Behaviour, string][] = [
   ["a failed connection attempt", failing("connect"), "insufficient_balance"],
   ["a node's not_found", refusing(404, "not_found"), "insufficient_balance"],
   ["a node's method_not_allowed", refusing(405, "method_not_allowed"), "insufficient_balance"],
-  ["rate_limited", refusing(429, "rate_limited"), "insufficient_balance"],
   ["a lost answer", failing("read"), "not_known"],
   ["a timeout", frozen, "not_known"],
   ["a proxy's 404", page(404), "not_known"],
@@ -207,6 +206,47 @@ for (const [failure, behaviour, code] of failures) {
     assert.deepEqual([chain.counts().sharedSubmission, chain.counts().submission], [1, 2]);
   });
 }
+
+for (const [busy, behaviour, code] of [
+  ["rate_limited", refusing(429, "rate_limited"), "insufficient_balance"],
+  ["a proxy's 503", page(503), "not_known"],
+] as const) {
+  test(`after half of their time with ${busy}, the calls continue alone, and a refusal gives ${code}`, async (t) => {
+    const { clock, chain, payAll } = await start(t, { timeout: 20_000 });
+    chain.behaviours = { sharedSubmission: behaviour, submission: noFunds };
+
+    assert.deepEqual(await payAll("ab"), [code, code]);
+    assert.deepEqual([chain.counts().submission, clock.elapsed >= 10_000], [2, true]);
+  });
+}
+
+test("a 429 pauses all calls, and those that arrive meanwhile form one group", async (t) => {
+  const { clock, chain, pay } = await start(t);
+  const busy = () => new Response("<html></html>", { status: 429, headers: { "Retry-After": "5" } });
+  chain.behaviours.sharedRead = async (honest) => (clock.elapsed === 0 ? busy() : honest());
+
+  const calls = [pay("a"), pay("b")];
+  for (const name of numbered(40)) {
+    await clock.advance(100);
+    calls.push(pay(name));
+  }
+  await clock.advance(999);
+  assert.deepEqual(chain.counts(), { sharedRead: 1 });
+
+  assert.deepEqual(new Set(await clock.finish(Promise.all(calls))), new Set(["paid"]));
+  assert.ok(chain.to("sharedRead").length <= 4, JSON.stringify(chain.counts()));
+});
+
+test("calls that queue at a hanging node continue at the next", async (t) => {
+  const { clock, chain, net } = await start(t, { nodes: ["one", "two"] });
+  chain.behaviours.account = (honest, request) => (request.node === "one" ? frozen(honest, request) : honest());
+  const reads = Promise.all(numbered(150).map(() => net.account(acme.address)));
+  await settle();
+  assert.equal(chain.counts().account, 64);
+
+  await clock.finish(reads);
+  assert.ok(clock.elapsed <= 6_000 && clock.timers.size === 0, String(clock.elapsed));
+});
 
 test("a refusal proves nothing if the node before it has timed out", async (t) => {
   const { chain, payAll } = await start(t, { nodes: ["one", "two"] });
