@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextvars
 import math
 import queue
 import threading
@@ -11,21 +12,36 @@ from typing import TypeVar
 
 T = TypeVar("T")
 
+# In a thread of `aio`: the event that is set when its task is cancelled.
+cancellation: contextvars.ContextVar[threading.Event | None] = contextvars.ContextVar("cancellation", default=None)
+
 
 class Deadline:
     """The time by which a call must end. None or infinity means that it has no limit."""
 
-    def __init__(self, seconds: float | None) -> None:
+    def __init__(self, seconds: float | None, cancelled: threading.Event | None = None) -> None:
         self._end = math.inf if seconds is None else time.monotonic() + seconds
+        self._cancelled = cancelled
+
+    @classmethod
+    def of_call(cls, seconds: float | None) -> Deadline:
+        """The deadline of a program's call. It passes early if the task that awaits the call is cancelled."""
+        return cls(seconds, cancellation.get())
+
+    def half(self) -> Deadline:
+        return Deadline(self.remaining() / 2, self._cancelled)
 
     def remaining(self) -> float:
+        if self._cancelled and self._cancelled.is_set():
+            return 0.0
         return max(0.0, self._end - time.monotonic())
 
     def passed(self) -> bool:
         return self.remaining() == 0
 
     def sleep(self, seconds: float) -> None:
-        time.sleep(min(seconds, self.remaining()))
+        wait = self._cancelled.wait if self._cancelled else time.sleep
+        wait(min(seconds, self.remaining()))
 
     def acquire(self, lock: threading.Lock) -> bool:
         return lock.acquire(timeout=min(self.remaining(), threading.TIMEOUT_MAX))

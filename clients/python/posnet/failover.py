@@ -80,7 +80,7 @@ def survey(nodes: Nodes, deadline: Deadline) -> None:
 
     for node in nodes.in_order():
         with contextlib.suppress(Failure):
-            nodes.ask(node, Request("/status", dict, allow_past=True), 0, deadline)
+            nodes.ask_now(node, Request("/status", dict, allow_past=True), 0, deadline)
     if not deadline.passed():
         nodes.survey.counts_until = Deadline(_SURVEY_INTERVAL)
 

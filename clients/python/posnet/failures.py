@@ -6,7 +6,7 @@ import enum
 from collections.abc import Sequence
 
 from .errors import LossError, Refused
-from .transport import Response
+from .transport import Response, node_address
 
 # The codes with which a node refuses a transaction.
 _REFUSALS = {
@@ -73,18 +73,37 @@ class Failure(Exception):
         self.may_have_accepted = may_have_accepted
         self.response = response
         self.stray = stray
+        self.is_busy = response is not None and response.status in (429, 503)  # or the client has held it back
 
     @classmethod
     def of(cls, url: str, response: Response) -> Failure:
         """Classifies an error response."""
+        if response.redirect:
+            message = f"{url} answered with a redirect to {response.redirect}, which loses the request: use that address"
+            return cls(Kind.DEFINITE, "redirected", message, response=response)
+        if response.blocks_request:
+            message = f"{url} answered 413: raise the proxy's limit for request bodies"
+            return cls(Kind.DEFINITE, "body_too_large", message, response=response)
+
         code, message, details = response.error()
         temporary = response.reports_outage or code == "no_genesis"
         behind = code == "unavailable" and "minHeight" in details
         proof = code in _REFUSALS or code in _REJECTIONS or code == "http_401" or behind
 
         kind = Kind.TEMPORARY if temporary else Kind.DEFINITE
-        message = f"{message} ({url})"
+        was_redirected = response.url and not response.url.startswith(f"{url}/api/v1")
+        place = f"{url}, redirected to {node_address(response.url)}" if was_redirected else url
+        message = f"{message} ({place})"
         return cls(kind, code, message, may_have_accepted=not proof, response=response, stray=response.stray)
+
+    @classmethod
+    def held_back(cls, url: str, reason: Response | None) -> Failure:
+        """The failure of a request that was not sent: because of an earlier response, or else for lack of a slot."""
+        no_slot = f"{url} has not answered this client's earlier requests"
+        failure = cls.of(url, reason) if reason else cls(Kind.TEMPORARY, "unreachable", no_slot)
+        failure.may_have_accepted = False
+        failure.is_busy = True
+        return failure
 
     @classmethod
     def stale(cls, url: str, *, may_have_accepted: bool = True) -> Failure:

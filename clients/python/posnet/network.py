@@ -45,7 +45,7 @@ def connect(
     default is POSNET_CONNECTION_DIR, whose files yield to the other variables. "" is no directory.
     """
     nodes = Nodes(urls, token, genesis_hash, connection_dir)
-    reads.greet(nodes, Deadline(timeout))
+    reads.greet(nodes, Deadline.of_call(timeout))
     return Network(nodes, timeout)
 
 
@@ -247,7 +247,7 @@ class Network:
         addresses = [accounts] if isinstance(accounts, str) else list(accounts)
         wait = False
         while True:
-            page = events.poll(self._nodes, addresses, cursor, Deadline(timeout), wait)
+            page = events.poll(self._nodes, addresses, cursor, Deadline.of_call(timeout), wait)
             yield from page.events
             yield Event(page.next)
             cursor = page.next
@@ -304,7 +304,7 @@ class Network:
         if cursor is None:
             cursor = "now" if from_height is None else books.cursor_at(self.genesis_hash, from_height)
         query = books.selection(accounts, assets, limit)
-        return books.follow(self._nodes, query, cursor, block_hash, lambda: Deadline(timeout))
+        return books.follow(self._nodes, query, cursor, block_hash, lambda: Deadline.of_call(timeout))
 
     def balances(
         self,
@@ -318,7 +318,7 @@ class Network:
         return books.balances(self._nodes, books.selection(accounts, assets, limit), lambda: self._deadline(timeout))
 
     def _deadline(self, timeout: float | None) -> Deadline:
-        return Deadline(self._timeout if timeout is None else timeout)
+        return Deadline.of_call(self._timeout if timeout is None else timeout)
 
 
 def _sender(key: Key, account: str | None) -> str:

@@ -17,6 +17,7 @@ from .failures import Failure, Kind
 from .fields import MALFORMED
 from .losses import LossMark
 from .per_process import PerProcess
+from .throttle import Throttle
 from .transport import Endpoint, NoAnswer, Response, Untrusted
 from .trust import Trust
 
@@ -77,6 +78,7 @@ class Nodes:
         config = configure(urls, token, genesis_hash, connection_dir)
         trust = Trust(config.authorities)
         self._endpoints = [Endpoint(url, config.token, trust) for url in config.urls]
+        self._throttles = {node: Throttle(node.url) for node in self._endpoints}
         self._has_directory = config.has_directory
         self._has_worked = False  # a node has answered
         self._was_admitted = False  # a node has accepted the credentials
@@ -109,8 +111,20 @@ class Nodes:
             if self.genesis_hash and self._endpoints[self._first] is node:
                 self._first = (self._first + 1) % len(self._endpoints)
 
+    def await_backoff(self, deadline: Deadline) -> None:
+        """Waits while all nodes have asked the client to slow down, at most until the deadline."""
+        while seconds := min(deadline.remaining(), *(throttle.backoff_left() for throttle in self._throttles.values())):
+            deadline.sleep(seconds)
+
     def ask(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
-        """Sends a request to one node. Raises Failure if there is no answer that counts."""
+        """Sends a request to one node, unless that needs a pause. Raises Failure if there is no answer that counts."""
+        self.await_backoff(deadline)
+        patience = self._limit(request.wait, round_number, deadline)
+        with self._throttles[node].admit(waits=request.wait > 0, submits=request.body is not None, patience=patience):
+            return self.ask_now(node, request, round_number, deadline)
+
+    def ask_now(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
+        """`ask` without the limits on load."""
         try:
             answer = self._ask(node, request, round_number, deadline)
         except Failure as failure:
@@ -160,8 +174,11 @@ class Nodes:
         min_height = self._height if request.about_chain and not request.allow_past else 0
         response = self._exchange(node, request, min_height, self._limit(request.wait, round_number, deadline))
         failure = None if response.ok else Failure.of(node.url, response)
+        if failure:
+            self._throttles[node].note(response)
 
-        uses_chain = failure is None or (failure.kind is Kind.DEFINITE and response.status not in (401, 403))
+        is_same_on_any_chain = response.status in (401, 403) or response.blocks_request
+        uses_chain = failure is None or (failure.kind is Kind.DEFINITE and not is_same_on_any_chain)
         if response.genesis_hash is not None:
             self._require_chain(node, response.genesis_hash)
             self._note_losses(response.loss_mark)

@@ -1,7 +1,8 @@
-"""The two requests that calls share. Neither is repeated, and neither refuses or fails a payment."""
+"""The two requests that calls share. They are repeated only while nodes are busy, and never fail a payment."""
 
 from __future__ import annotations
 
+import itertools
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -9,6 +10,7 @@ from typing import Any, TypeVar
 
 from .deadline import Deadline
 from .delays import delay_in_outcome
+from .failover import pause
 from .failures import Failure
 from .fields import MALFORMED, number
 from .nodes import WAIT, Answer, Nodes, Request
@@ -21,6 +23,7 @@ from .transactions import Transaction
 T = TypeVar("T")
 
 _SUSPENSION = 60  # seconds without sharing after a route was not available
+_LONGEST_REPETITION = 30.0  # seconds for which a group repeats its request while the nodes are busy
 _BUSY = 1.0  # seconds for which a connection counts as busy after a node has answered a group of several calls
 _SHORTEST_WAIT = 0.25  # seconds, so that a call whose time is almost over does not make the others spin
 
@@ -51,7 +54,7 @@ class _Outcomes:
 
 
 class SharedRequests:
-    """Sends each request to each node at most once. Thread-safe."""
+    """Sends the requests of groups. Thread-safe."""
 
     def __init__(self, nodes: Nodes) -> None:
         self._nodes = nodes
@@ -117,7 +120,24 @@ class SharedRequests:
     def _answers(
         self, request: Request[T], calls: int, deadline: Deadline, failures: list[Failure]
     ) -> Iterator[Answer[T]]:
-        """Yields the answers that count, and adds the other attempts to `failures`."""
+        """Yields the answers that count, and adds the other attempts to `failures`.
+
+        It asks again while a node is busy, but leaves half of the time to the calls' own requests: a limit may be too
+        low for any request of this size.
+        """
+        repetition = Deadline(min(deadline.remaining() / 2, _LONGEST_REPETITION))
+        for round_number in itertools.count():
+            earlier = len(failures)
+            yield from self._round(request, calls, deadline, failures)
+
+            latest = failures[earlier:]
+            if repetition.passed() or not any(failure.is_busy for failure in latest):
+                return
+            pause(round_number, latest, deadline)
+
+    def _round(
+        self, request: Request[T], calls: int, deadline: Deadline, failures: list[Failure]
+    ) -> Iterator[Answer[T]]:
         for node in self._nodes.in_order():
             if deadline.passed() or not self.available:
                 return

@@ -55,6 +55,7 @@ class Sharing:
             yield None
             return
 
+        self._nodes.await_backoff(deadline)  # the calls that arrive meanwhile then form one group
         send = functools.partial(self._requests.read, address)
         new: Gatherer[list[int], Account] = Gatherer(send, _MAX_TICKETS, lambda: self.has_tickets)
         queue = self._queues.get().reads.setdefault(address, new)
@@ -68,6 +69,7 @@ class Sharing:
             yield None
             return
 
+        self._nodes.await_backoff(deadline)
         submission = Submission(signed.tx, signed.encode().hex(), self._patience(deadline))
         size = max(len(submission.encoding) + _PUNCTUATION, _LEAST_SIZE)
         with self._queues.get().submissions.join(submission, size, submission.deadline) as turn:
@@ -76,4 +78,4 @@ class Sharing:
 
     def _patience(self, deadline: Deadline) -> Deadline:
         """A shared request may wait at one node for longer than this call can. The call keeps time for the others."""
-        return Deadline(deadline.remaining() / 2) if self._nodes.are_several else deadline
+        return deadline.half() if self._nodes.are_several else deadline

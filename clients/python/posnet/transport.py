@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import email.utils
+import functools
 import http.client
 import json
+import math
 import ssl
+import time
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -50,6 +54,7 @@ class Response:
     status: int
     headers: Message
     body: bytes
+    url: str = ""  # of the request, or of the last redirect that it has followed
 
     @property
     def ok(self) -> bool:
@@ -58,6 +63,21 @@ class Response:
     @property
     def reports_outage(self) -> bool:
         return self.status >= 500 or self.status in (408, 429)
+
+    @property
+    def redirect(self) -> str | None:
+        """The node's address in a redirect that was not followed."""
+        location = self.headers.get("Location")
+        if self.status not in _REDIRECTS or not location:
+            return None
+        with contextlib.suppress(ValueError):
+            return node_address(urllib.parse.urljoin(self.url, location))
+        return None
+
+    @property
+    def blocks_request(self) -> bool:
+        """Whether a proxy will never pass this request on, although it may pass on others."""
+        return self.redirect is not None or (self.status == 413 and self.genesis_hash is None)
 
     @property
     def stray(self) -> bool:
@@ -90,7 +110,12 @@ class Response:
 
     @property
     def retry_after(self) -> int:
-        return min(self._number("Retry-After"), _MAX_RETRY_AFTER)
+        """In seconds. The header may also have a date."""
+        date = email.utils.parsedate_tz(self.headers.get("Retry-After", ""))
+        with contextlib.suppress(ValueError, OverflowError):
+            seconds = math.ceil(email.utils.mktime_tz(date) - time.time()) if date else self._number("Retry-After")
+            return max(0, min(seconds, _MAX_RETRY_AFTER))
+        return 0
 
     def json(self) -> Any:
         return json.loads(self.body)
@@ -191,12 +216,19 @@ class Endpoint:
             context = opener.context or self._trust.context(authorities)
 
         if not (opener.is_custom or self._has_proxy):
-            response = self._connections.get().exchange(request, context, limit, lambda begun: _read(begun, limit))
+            read = functools.partial(_read, url=request.full_url, limit=limit)
+            response = self._connections.get().exchange(request, context, limit, read)
             if response.status not in _REDIRECTS or request.data is not None:
                 return response
 
         # A socket's timeout applies to each read, so it alone would not end a response that trickles.
         return limit.run(lambda: _open(request, context, limit))
+
+
+def node_address(url: str) -> str:
+    """Returns a URL without its credentials, its query and the path of the API."""
+    parts = urllib.parse.urlsplit(url)
+    return escape(f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.partition('/api/v1')[0]}")
 
 
 def _split(url: str) -> urllib.parse.SplitResult:
@@ -220,10 +252,10 @@ def _open(request: urllib.request.Request, context: ssl.SSLContext | None, limit
         response = urllib.request.urlopen(request, timeout=limit.remaining() + 0.1, context=context)
     except urllib.error.HTTPError as error:
         response = error
-    return _read(response, limit)
+    return _read(response, response.url, limit)
 
 
-def _read(response: Any, limit: Deadline) -> Response:
+def _read(response: Any, url: str, limit: Deadline) -> Response:
     with response:
         body = bytearray()
         while not limit.passed() and len(body) <= _MAX_BODY_BYTES:
@@ -236,4 +268,4 @@ def _read(response: Any, limit: Deadline) -> Response:
 
         if getattr(response, "length", None):
             raise OSError("the response ended early")
-        return Response(response.status, response.headers, bytes(body))
+        return Response(response.status, response.headers, bytes(body), url)

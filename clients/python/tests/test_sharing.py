@@ -14,7 +14,7 @@ from typing import Any
 from unittest import mock
 
 import posnet
-from posnet import Transaction, confirmed_assets, delivery, keys, shared_requests
+from posnet import Transaction, confirmed_assets, delivery, keys, shared_requests, throttle
 from posnet.deadline import Deadline
 from posnet.shared_requests import Submission
 from posnet.tickets import ticket_for
@@ -35,7 +35,7 @@ def pending(tx: Transaction) -> tuple[int, Any]:
 
 
 class Scene(unittest.TestCase):
-    """Pauses take no time, and a connection is never busy."""
+    """Pauses take no time, a connection is never busy, and a group has no time to repeat its request."""
 
     def setUp(self) -> None:
         self.arrivals = Arrivals(self)
@@ -44,6 +44,8 @@ class Scene(unittest.TestCase):
             mock.patch.object(Deadline, "sleep", lambda deadline, _: self.pauses.append(deadline)),
             mock.patch.object(logging.getLogger("posnet"), "disabled", True),
             mock.patch.object(shared_requests, "_BUSY", 0),
+            mock.patch.object(shared_requests, "_LONGEST_REPETITION", 0),
+            mock.patch.object(throttle, "_DEFAULT_BACKOFF", 0),
         ]:
             patch.start()
             self.addCleanup(patch.stop)
@@ -210,14 +212,14 @@ class Requests(Scene):
 
 
 class Reads(Scene):
-    def test_a_call_whose_ticket_or_alias_is_taken_or_that_lacks_the_balance_reads_alone(self) -> None:
+    def test_a_call_reads_a_ticket_that_is_not_shown_and_the_account_too_if_it_lacks_the_balance(self) -> None:
         self.node.use(named("paid", PAYMENT))
         self.node.use(named("cancelled#1", CANCELLATION))
         calls = [*map(self.payment, ["a", "b", "paid", "cancelled"]), self.payment("dear", amount=10**9)]
 
         results = self.together(*calls, submitting=2)
         self.assertEqual(results, ["paid", "paid", "paid", "cancelled", "insufficient_balance"])
-        self.assertEqual((self.endings[2].earlier, self.counts("accounts", "shared put", "put")), (True, [3, 1, 0]))
+        self.assertEqual((self.endings[2].earlier, self.counts("accounts", "shared put", "put")), (True, [1, 1, 0]))
 
     def test_an_answer_that_does_not_count_makes_each_call_read_alone(self) -> None:
         for why, edit in {
@@ -302,6 +304,23 @@ class Submissions(Scene):
                     self.connect(self.node)
                     self.node.behaviours["shared put"] = behaviour
                     self.assertEqual((self.pair(), self.counts("shared put")), ([code] * 2, [1]))
+
+    def test_a_group_repeats_a_request_that_a_busy_proxy_may_have_passed_on(self) -> None:
+        answers = [page(429), page(503)]
+        self.node.behaviours["shared put"] = lambda exchange: (answers.pop() if answers else self.node.serve)(exchange)
+        self.node.on_put = lambda _: REFUSAL
+        with mock.patch.object(shared_requests, "_LONGEST_REPETITION", PATIENCE):
+            self.assertEqual((self.pair(), self.counts("shared put")), (["not_known"] * 2, [3]))
+
+    def test_a_429_holds_back_the_requests_of_other_calls(self) -> None:
+        busy = SharingNode(self)
+        self.connect(busy, self.node)
+        busy.behaviours["accounts"] = lambda exchange: exchange.answer(429, b"", {"Retry-After": "60"})
+        with mock.patch.object(Deadline, "remaining", return_value=PATIENCE):  # no time passes
+            for _ in range(3):
+                self.net._nodes._first = 0
+                self.net.account(SENDER)
+        self.assertEqual((len(busy.paths("accounts")), self.counts("accounts")), (1, [3]))
 
     def test_a_refusal_by_the_next_node_proves_nothing_about_a_lost_answer(self) -> None:
         lossy = SharingNode(self)
