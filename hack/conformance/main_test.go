@@ -113,6 +113,7 @@ var scenarios = slices.Concat(
 	connectionScenarios, sampled(ticketScenarios, ticketFaultScenarios), sampled(approvalScenarios, dealScenarios),
 	sampled(aliasScenarios, newOutboxScenarios, namedFileScenarios, lookupScenarios, releaseScenarios),
 	sampled(sharingScenarios), sampled(batchFaultScenarios, unsharedScenarios), sampled(lossScenarios),
+	sampled(loadScenarios), sampled(redirectScenarios),
 )
 
 // sampled joins lists, and keeps only the first scenario if SHORT is set, unless RUN selects tests.

@@ -132,6 +132,7 @@ func (s *scene) expectAliasFoundDespite(edit func(account object)) {
 	lying := func(r *request) *answer {
 		return edited(s.honest, func(body object) {
 			body["unused"] = r.tickets()
+			delete(body, "records")
 			edit(body["account"].(object))
 		})(r)
 	}

@@ -8,25 +8,35 @@ const (
 
 // sharingGuards are the guards of the requests that concurrent calls share.
 var sharingGuards = []guard{
-	{"a shared read has the aliases", "one payment among many was paid under an alias", []removal{
-		inGo(goTicketShared, `range settlement.Aliases(c.name)`, `range settlement.Aliases(c.name)[:0]`),
-		inTypeScript("order.ts", `, ...aliases.map((alias) => ticketFor(genesisHash, alias))`, ``),
-		inPython("ticket_call.py", `for alias in self.aliases)]`, `for alias in ())]`),
+	{"a shared read asks for records", "repeating paid names costs no more than paying them", []removal{
+		inGo(goSharing, `.TicketRecords(`, `.Tickets(`),
+		inTypeScript("shared-reads.ts", `, records: "true"`, ``),
+		inPython("shared_requests.py", `&records=true`, ``),
 	}},
-	{"a shared read must list the tickets", "one payment among many was paid earlier", []removal{
-		inGo(goSharing, `return !unused[ticket]`, `return false`),
-		inTypeScript("shared-reads.ts", `unused.has(ticket)`, `true`),
-		inPython("shared_requests.py", `unused.issuperset(tickets)`, `True`),
+	{"a shared read must list the tickets", "paid names are found at a node that sends no records", []removal{
+		inGo("client/aliases.go", `shown.tickets[number]; ticket != nil`, `new(api.Ticket); shown.account != nil`),
+		inTypeScript("name-state.ts", `shown?.tickets.get(order.want.nonce)`, `(shown && { height: 0 })`),
+		inPython("tickets.py", `if tx.nonce in self.unused:`, `if True:`),
+	}},
+	{"all nodes are asked about shared records", "many lost payments are repeated although a stale node is first", []removal{
+		inGo(goTicketShared, `!c.net.survey.outdates(ctx, seen)`, `true`),
+		inTypeScript("shared-reads.ts", `if (showsEarlier && `, `if (false && `),
+		inPython("shared_requests.py", `shown.any_used(shown.records) and `, `False and `),
+	}},
+	{"a busy group stays together", "a proxy's 429 slows a batch down", []removal{
+		inGo(goSharing, `if !busy || `, `if !busy || true || `),
+		inTypeScript("shared-requests.ts", `({ busy }) => busy`, `() => false`),
+		inPython("shared_requests.py", `if repetition.passed() or `, `if True or `),
 	}},
 	{"a shared read names its account", "a shared read of another account is ignored", []removal{
 		inGo(goBatches, ` || out.Account.Address != account`, ``),
-		inTypeScript("shared-reads.ts", `readAccount(account, address)`, `readAccount(account, account.address)`),
+		inTypeScript("shared-reads.ts", `readAccount(account, from)`, `readAccount(account, account.address)`),
 		inPython("shared_requests.py", `parse_account(address, `, `parse_account(document["account"]["address"], `),
 	}},
 	{"a shared read needs version 3", "a shared read from before version 3 is ignored", []removal{
-		inGo(goTicketShared, ` || account.Protocol < chain.Version3`, ``),
+		inGo(goTicketShared, ` || shown.account.Protocol < chain.Version3`, ``),
 		inTypeScript("shared-reads.ts", ` || !hasTickets(reply.answer.account)`, ``),
-		inPython("shared_requests.py", `has_tickets(account) and `, ``),
+		inPython("shared_requests.py", `has_tickets(shown.account) and `, ``),
 	}},
 	{"a lost batch may be accepted", "a refusal after the lost answer to a batch is unknown", []removal{
 		inGo(goTicketShared, `if shared.MayBeAccepted {`, `if false {`),
