@@ -12,7 +12,7 @@ from .deals import Intent
 from .errors import PosnetError
 from .names import aliases_of
 from .nodes import Nodes
-from .tickets import Ticket, UsedBy, cancels_ticket, has_tickets, no_tickets, ticket_for
+from .tickets import Shown, Ticket, UsedBy, cancels_ticket, has_tickets, no_tickets, ticket_for
 from .transactions import Transaction
 
 # Earlier releases can use several tickets of one name. A cancellation of one then says nothing about the others.
@@ -55,10 +55,12 @@ def lookup(nodes: Nodes, account: str, name: str, deadline: Deadline) -> Payment
     return min(states, key=lambda state: _PRECEDENCE.index(state.status))
 
 
-def first_taken(nodes: Nodes, want: Transaction, names: Iterable[str], deadline: Deadline) -> NamedTicket | None:
+def first_taken(
+    nodes: Nodes, want: Transaction, names: Iterable[str], deadline: Deadline, shown: Shown | None = None
+) -> NamedTicket | None:
     """Returns the first ticket that is used, else the first that is pending. Raises Unreachable or Refused."""
     pending = None
-    for named in _read_tickets(nodes, want, names, deadline):
+    for named in _read_tickets(nodes, want, names, deadline, shown):
         if named.ticket.used_by:
             return named
         if named.ticket.pending and pending is None:
@@ -80,10 +82,17 @@ def transaction_of(nodes: Nodes, want: Transaction, used_by: UsedBy, deadline: D
         return None
 
 
-def _read_tickets(nodes: Nodes, want: Transaction, names: Iterable[str], deadline: Deadline) -> Iterator[NamedTicket]:
+def read_ticket(nodes: Nodes, want: Transaction, deadline: Deadline, shown: Shown | None) -> Ticket:
+    """Reads the ticket of a transaction, unless a shared read has shown it."""
+    return (shown and shown.ticket_of(want)) or reads.ticket(nodes, want, deadline)
+
+
+def _read_tickets(
+    nodes: Nodes, want: Transaction, names: Iterable[str], deadline: Deadline, shown: Shown | None = None
+) -> Iterator[NamedTicket]:
     for name in names:
         with_ticket = replace(want, nonce=ticket_for(reads.genesis_hash(nodes, deadline), name))
-        yield NamedTicket(name, with_ticket, reads.ticket(nodes, with_ticket, deadline))
+        yield NamedTicket(name, with_ticket, read_ticket(nodes, with_ticket, deadline, shown))
 
 
 def _status(nodes: Nodes, named: NamedTicket, deadline: Deadline) -> PaymentStatus:

@@ -33,7 +33,7 @@ from .payment import Payment
 from .records import Account, Receipt
 from .sharing import Sharing
 from .ticket_call import TicketCall
-from .tickets import cancels_ticket, has_tickets, ticket_for
+from .tickets import Shown, cancels_ticket, has_tickets, ticket_for
 from .transactions import Signed, Transaction
 
 
@@ -87,10 +87,10 @@ class Payer:
         """Pays with an ordinary nonce, unless the outbox implies a ticket or the chain knows the name."""
         payment = self._with_nonce(key, order, outbox, deadline)
         try:
-            with self._share_read(order, payment.outbox, deadline) as account:
-                if account is None:
+            with self._share_read(order, payment.outbox, deadline) as shown:
+                if shown is None:
                     return payment.run()
-            call = replace(self._with_ticket(key, order, outbox, deadline), unused_at=account)
+            call = replace(self._with_ticket(key, order, outbox, deadline), shown=shown)
         except NeedsTicket as need:
             call = replace(self._with_ticket(key, order, outbox, deadline), account=need.account, failed=need.failed)
 
@@ -101,7 +101,7 @@ class Payer:
 
     def _share_read(
         self, order: Intent, outbox: Outbox, deadline: Deadline
-    ) -> contextlib.AbstractContextManager[Account | None]:
+    ) -> contextlib.AbstractContextManager[Shown | None]:
         """Shares the read that shows whether the chain has the ticket that the outbox implies for a new name."""
         genesis_hash = self.nodes.genesis_hash
         can_imply = self.expects_tickets and not cancels_ticket(order.want)

@@ -10,14 +10,13 @@ from typing import Any, TypeVar
 
 from .deadline import Deadline
 from .delays import delay_in_outcome
-from .failover import pause
+from .failover import outdates, pause
 from .failures import Failure
 from .fields import MALFORMED, number
 from .nodes import WAIT, Answer, Nodes, Request
 from .outcomes import Outcome
 from .reads import parse_account
-from .records import Account
-from .tickets import UsedBy, has_tickets
+from .tickets import Shown, UsedBy, has_tickets
 from .transactions import Transaction
 
 T = TypeVar("T")
@@ -70,21 +69,25 @@ class SharedRequests:
         """Among many threads, calls often arrive one by one. A shared request then costs each less than its own."""
         return not self._busy_until.passed()
 
-    def read(self, address: str, asked: list[list[int]], deadline: Deadline) -> list[Account | None]:
-        """Returns the account for each list of tickets of which a synced node reports all as unused."""
+    def read(self, address: str, asked: list[list[int]], deadline: Deadline) -> list[Shown | None]:
+        """Returns for each call the answer of a synced node whose chain has tickets, or None."""
         tickets = ",".join(str(ticket) for tickets in asked for ticket in tickets)
         request = Request(
-            f"/accounts/{address}/tickets?tickets={tickets}",
-            lambda document: _parse_unused(address, document),
-            height=lambda found: found[0].height,
+            f"/accounts/{address}/tickets?tickets={tickets}&records=true",
+            lambda document: _parse_shown(address, document),
+            height=lambda shown: shown.account.height,
         )
 
-        for answer in self._answers(request, len(asked), deadline, []):
-            if answer.synced:
-                self._nodes.prefer(answer.node)
-                account, unused = answer.value
-                return [account if unused.issuperset(tickets) else None for tickets in asked]
-        return [None for _ in asked]
+        seen = self._nodes.loss_mark
+        answer = next((answer for answer in self._answers(request, len(asked), deadline, []) if answer.synced), None)
+        if answer is None:
+            return [None for _ in asked]
+
+        self._nodes.prefer(answer.node)
+        shown = answer.value
+        can_sign = has_tickets(shown.account) and "minFee" in shown.account.json
+        is_outdated = shown.any_used(shown.records) and outdates(self._nodes, seen, deadline)
+        return [shown if can_sign and not is_outdated else None for _ in asked]
 
     def submit(self, group: list[Submission], deadline: Deadline) -> list[Report]:
         """Submits the transactions, and waits until one of them is final."""
@@ -154,10 +157,10 @@ class SharedRequests:
             yield answer
 
 
-def _parse_unused(address: str, document: Any) -> tuple[Account, set[int]]:
-    account = parse_account(address, document["account"])
-    can_sign = has_tickets(account) and "minFee" in account.json
-    return account, {number(ticket) for ticket in document["unused"]} if can_sign else set()
+def _parse_shown(address: str, document: Any) -> Shown:
+    unused = {number(ticket) for ticket in document["unused"]}
+    records = {number(record["ticket"]): record for record in document.get("records", [])}
+    return Shown(parse_account(address, document["account"]), unused, records)
 
 
 def _parse_outcomes(count: int, document: Any) -> _Outcomes:

@@ -12,8 +12,8 @@ from .deadline import Deadline
 from .gathering import Gatherer
 from .nodes import Nodes
 from .per_process import PerProcess
-from .records import Account
 from .shared_requests import Report, SharedRequests, Submission
+from .tickets import Shown
 from .transactions import Signed
 
 _MAX_TICKETS = 256
@@ -30,7 +30,7 @@ class _Queues:
         self.submissions: Gatherer[Submission, Report] = Gatherer(requests.submit, _MAX_BODY_BYTES, requests.is_busy)
 
         # The queue of an account lasts only while a call is in it.
-        self.reads: weakref.WeakValueDictionary[str, Gatherer[list[int], Account]] = weakref.WeakValueDictionary()
+        self.reads: weakref.WeakValueDictionary[str, Gatherer[list[int], Shown]] = weakref.WeakValueDictionary()
 
 
 class Sharing:
@@ -49,15 +49,15 @@ class Sharing:
         self._queues.get().assets.confirm(asset, deadline)
 
     @contextlib.contextmanager
-    def read(self, address: str, tickets: list[int], deadline: Deadline) -> Iterator[Account | None]:
-        """Yields the account if a shared read shows that the chain has tickets, and that all of these are unused."""
+    def read(self, address: str, tickets: list[int], deadline: Deadline) -> Iterator[Shown | None]:
+        """Yields what a shared read shows of an account and its tickets, if the chain has tickets."""
         if not self._requests.available:
             yield None
             return
 
         self._nodes.await_backoff(deadline)  # the calls that arrive meanwhile then form one group
         send = functools.partial(self._requests.read, address)
-        new: Gatherer[list[int], Account] = Gatherer(send, _MAX_TICKETS, lambda: self.has_tickets)
+        new: Gatherer[list[int], Shown] = Gatherer(send, _MAX_TICKETS, lambda: self.has_tickets)
         queue = self._queues.get().reads.setdefault(address, new)
         with queue.join(tickets, len(tickets), self._patience(deadline)) as turn:
             yield turn.result

@@ -23,7 +23,7 @@ from .errors import Cancelled, OtherNonce, OutcomeUnknown, PosnetError, Refused,
 from .failover import pause
 from .fields import MALFORMED
 from .in_flight import InFlight, has_expired
-from .lookups import NamedTicket, first_taken, transaction_of
+from .lookups import NamedTicket, first_taken, read_ticket, transaction_of
 from .names import visible_name
 from .nodes import Nodes
 from .outbox import Outbox
@@ -31,7 +31,7 @@ from .parts import same_payments, weight_of
 from .payment import require_balance
 from .records import Account, Receipt
 from .sharing import Sharing
-from .tickets import Ticket, UsedBy, cancels_ticket, has_tickets, is_ticket, no_tickets, ticket_for
+from .tickets import Shown, Ticket, UsedBy, cancels_ticket, has_tickets, is_ticket, no_tickets, ticket_for
 from .transactions import Signed, Transaction
 
 
@@ -61,7 +61,7 @@ class TicketCall:
     valid_until: Callable[[Mapping[str, Any]], int] = drafts.valid_until
     before_signing: Callable[[], None] | None = None  # raises if the unused ticket must not get a new transaction
     account: Account | None = None  # just read by the caller, for the first round
-    unused_at: Account | None = None  # the same, from a shared read in which all tickets of the name were unused
+    shown: Shown | None = None  # the same, by a shared read of the name's tickets
     failed: Signed | None = None  # what the outbox holds: a transaction with an ordinary nonce that is never final
     to_cancel: Transaction | None = None  # the payment that the outbox of a cancellation holds
 
@@ -81,7 +81,7 @@ class TicketCall:
         earlier = True  # only in the first round
         while True:
             self.load()
-            account, ticket, alias = self._read_shared() if earlier else self._read_alone()
+            account, ticket, alias = self._read_shared() if earlier else self._read_rest()
             self.sharing.has_tickets = has_tickets(account)
             if ticket.used_by:
                 return self._conclude(ticket.used_by, earlier)
@@ -131,40 +131,38 @@ class TicketCall:
         raise self._unknown("its transaction in the outbox is damaged, or was signed for another chain")
 
     def _read_shared(self) -> tuple[Account, Ticket, NamedTicket | None]:
-        """Returns what `_read_alone` does. A shared read counts only if nothing is taken and the balance is enough."""
-        with self._share_read() as account:
-            if account is None or not self._affords(account):
-                return self._read_alone()
+        """After a shared read with too low a balance, other nodes are asked, unless a ticket is used already."""
+        with self._share_read() as shown:
+            counts = shown and (self._affords(shown.account) or shown.any_used(self._tickets()))
+            return self._read_rest(shown if counts else None)
 
-        self.account = None
-        self.in_flight.drop(self.order.want, lambda until: has_expired(account, until))
-        return account, Ticket(account.height), None
+    def _share_read(self) -> contextlib.AbstractContextManager[Shown | None]:
+        if self.shown:
+            return contextlib.nullcontext(self.shown)
+        return self.sharing.read(self.order.want.sender, self._tickets(), self.deadline)
 
-    def _share_read(self) -> contextlib.AbstractContextManager[Account | None]:
-        if self.unused_at:
-            return contextlib.nullcontext(self.unused_at)
-
+    def _tickets(self) -> list[int]:
         genesis_hash = reads.genesis_hash(self.nodes, self.deadline)
-        tickets = [self.order.want.nonce, *(ticket_for(genesis_hash, alias) for alias in self.aliases)]
-        return self.sharing.read(self.order.want.sender, tickets, self.deadline)
+        return [self.order.want.nonce, *(ticket_for(genesis_hash, alias) for alias in self.aliases)]
 
-    def _read_alone(self) -> tuple[Account, Ticket, NamedTicket | None]:
-        """Returns the account, the own ticket, and the alias that decides in its place."""
-        account, ticket = self._read()
-        return account, ticket, self._taken_alias(account, ticket)
+    def _read_rest(self, shown: Shown | None = None) -> tuple[Account, Ticket, NamedTicket | None]:
+        """Returns the account, the own ticket, and the alias that decides in its place. It reads what is not shown."""
+        account, ticket = self._read(shown)
+        return account, ticket, self._taken_alias(account, ticket, shown)
 
     def _affords(self, account: Account) -> bool:
         return self.held is not None or account.balance >= self.order.spends() + self._least_fee(account, None)
 
-    def _read(self) -> tuple[Account, Ticket]:
+    def _read(self, shown: Shown | None) -> tuple[Account, Ticket]:
         """Reads the account, and then the ticket: a balance that is too low may be the result of this very payment."""
         want = self.order.want
         try:
-            account = self.account or reads.account(self.nodes, want.sender, self.deadline, self._affords)
+            known = shown.account if shown else self.account
+            account = known or reads.account(self.nodes, want.sender, self.deadline, self._affords)
             self.account = None
             if not has_tickets(account):
                 return account, Ticket(account.height)
-            ticket = reads.ticket(self.nodes, want, self.deadline)
+            ticket = read_ticket(self.nodes, want, self.deadline, shown)
         except PosnetError as error:
             raise self._unknown(str(error)) from error
 
@@ -173,12 +171,12 @@ class TicketCall:
             self.in_flight.add(ticket.pending)
         return account, ticket
 
-    def _taken_alias(self, account: Account, own: Ticket) -> NamedTicket | None:
+    def _taken_alias(self, account: Account, own: Ticket, shown: Shown | None) -> NamedTicket | None:
         """Returns the alias that decides in place of the own ticket."""
         if own.used_by or own.pending or not has_tickets(account):
             return None
         try:
-            return first_taken(self.nodes, self.order.want, self.aliases, self.deadline)
+            return first_taken(self.nodes, self.order.want, self.aliases, self.deadline, shown)
         except PosnetError as error:
             raise self._unknown(str(error)) from error
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
@@ -32,6 +34,27 @@ class Ticket:
     height: int
     used_by: UsedBy | None = None
     pending: Transaction | None = None
+
+
+@dataclass(frozen=True)
+class Shown:
+    """What a shared read has shown. Any ticket may be missing: nodes up to release 0.5.0 show only unused ones."""
+
+    account: Account
+    unused: set[int]
+    records: dict[int, Any]  # of the other tickets, not yet checked
+
+    def any_used(self, tickets: Iterable[int]) -> bool:
+        return any("usedBy" in self.records.get(ticket, ()) for ticket in tickets)
+
+    def ticket_of(self, tx: Transaction) -> Ticket | None:
+        """Returns None if the ticket must be read alone."""
+        with contextlib.suppress(*MALFORMED):
+            if tx.nonce in self.records:
+                return parse_ticket(tx, self.records[tx.nonce])
+            if tx.nonce in self.unused:
+                return Ticket(self.account.height)
+        return None
 
 
 def is_ticket(nonce: int) -> bool:

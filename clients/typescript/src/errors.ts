@@ -1,5 +1,5 @@
-import type { Account } from "./answers.js";
 import type { ErrorCode } from "./api.js";
+import type { Shown } from "./shared-reads.js";
 import type { Signed } from "./signed.js";
 
 /** Why something did not work. Branch on `code`; the message is for people and says what to do. */
@@ -76,8 +76,8 @@ export class OtherNonce extends PosnetError {
     name: string,
     /** The transaction that the outbox holds for the name, if it can no longer become final. */
     readonly failed?: Signed,
-    /** The account, from a shared read in which all tickets of the name were unused. */
-    readonly unusedAt?: Account,
+    /** What a shared read has just shown of the account and the name's tickets. */
+    readonly shown?: Shown,
   ) {
     super("not_known", unknownOutcome(name, "it has another kind of nonce").message);
   }

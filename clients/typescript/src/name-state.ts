@@ -4,6 +4,7 @@ import { accountQuestion } from "./answers.js";
 import { noTickets, PosnetError, reason } from "./errors.js";
 import { visibleName } from "./names.js";
 import { type Order, renamed } from "./order.js";
+import type { Shown } from "./shared-reads.js";
 import { cancelsTicket, hasTickets, type Ticket, ticketQuestion } from "./ticket.js";
 import { type Body, idOf } from "./transaction.js";
 
@@ -31,11 +32,16 @@ export function isTaken({ usedBy, pending }: Ticket): boolean {
 }
 
 /** The ticket that decides for an order: its own, unless that is free and the ticket of an alias is taken. */
-export async function readDecidingTicket(ask: Ask, genesisHash: string, order: Order): Promise<NamedTicket> {
-  const own = await readTicket(ask, order);
+export async function readDecidingTicket(
+  ask: Ask,
+  genesisHash: string,
+  order: Order,
+  shown?: Shown,
+): Promise<NamedTicket> {
+  const own = await readTicket(ask, order, shown);
   if (isTaken(own)) return own;
 
-  const aliases = await readAliases(ask, genesisHash, order);
+  const aliases = await readAliases(ask, genesisHash, order, shown);
   return aliases.find(({ usedBy }) => usedBy) ?? aliases.find(({ pending }) => pending) ?? own;
 }
 
@@ -84,12 +90,13 @@ function rank({ status }: NameStatus): number {
   return ["paid", "unknown", "pending", "cancelled", "unused"].indexOf(status);
 }
 
-async function readTicket(ask: Ask, order: Order): Promise<NamedTicket> {
-  return { ...(await ask(ticketQuestion(order.want))), order };
+async function readTicket(ask: Ask, order: Order, shown?: Shown): Promise<NamedTicket> {
+  const ticket = shown?.tickets.get(order.want.nonce) ?? (await ask(ticketQuestion(order.want)));
+  return { ...ticket, order };
 }
 
-function readAliases(ask: Ask, genesisHash: string, order: Order): Promise<NamedTicket[]> {
-  return Promise.all(order.aliases.map((alias) => readTicket(ask, aliasOrder(genesisHash, order, alias))));
+function readAliases(ask: Ask, genesisHash: string, order: Order, shown?: Shown): Promise<NamedTicket[]> {
+  return Promise.all(order.aliases.map((alias) => readTicket(ask, aliasOrder(genesisHash, order, alias), shown)));
 }
 
 /** The result has no aliases, so that following it does not lead to further names. */

@@ -65,7 +65,7 @@ async function open(urls: string[], options: ConnectOptions): Promise<Network> {
     nodes,
     turns: new Turns(),
     inFlight: new InFlight(),
-    reads: new SharedReads(requests),
+    reads: new SharedReads(nodes, requests),
     submissions: new SharedSubmissions(nodes, requests),
     assets: new KnownAssets(nodes.chain),
     genesisFee,

@@ -1,5 +1,4 @@
 // Chooses between an ordinary nonce and a ticket for what one key signs alone.
-import type { Account } from "./answers.js";
 import { Delay } from "./delay.js";
 import { hasCode, OtherName, OtherNonce, PosnetError, unknownOutcome } from "./errors.js";
 import * as misplaced from "./misplaced.js";
@@ -10,6 +9,7 @@ import { Entry, type Outbox } from "./outbox.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf } from "./parts.js";
 import { type Connection, type Payment, PaymentCall } from "./payment.js";
+import type { Shown } from "./shared-reads.js";
 import type { Signed, Signer } from "./signed.js";
 import { TicketCall } from "./ticket-call.js";
 import { isTicket } from "./ticket.js";
@@ -86,11 +86,11 @@ async function payOrder(connection: Connection, caller: Caller, order: Order, wi
   const { signer, outbox, delay } = caller;
   const deadline = Date.now() + connection.timeout;
   let replaces: Signed | undefined;
-  let unusedAt: Account | undefined;
+  let shown: Shown | undefined;
 
   const run = (): Promise<Paid> => {
     const rest = { ...connection, timeout: deadline - Date.now() };
-    if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces, unusedAt }, delay).run();
+    if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces, shown }, delay).run();
     if (!outbox) throw new TypeError("a payment needs an outbox, or `ticket: true`");
     if (order.want.kind !== "transfer") {
       throw new PosnetError("other_payment", `"${order.name}" was given to a transfer of POS: choose another name`);
@@ -107,11 +107,11 @@ async function payOrder(connection: Connection, caller: Caller, order: Order, wi
       if (error instanceof OtherName) {
         order = renamed(connection.nodes.chain.genesisHash, order, error.storedAs);
         replaces = undefined;
-        unusedAt = undefined;
+        shown = undefined;
       } else if (error instanceof OtherNonce) {
         withTicket = !withTicket;
         replaces = error.failed;
-        unusedAt = error.unusedAt;
+        shown = error.shown;
       } else {
         throw error;
       }

@@ -3,8 +3,9 @@ import { type Account, expect, readAccount } from "./answers.js";
 import type * as api from "./api.js";
 import type { Question } from "./chain.js";
 import { Gatherer, type Joined, type Member } from "./gatherer.js";
+import type { Nodes } from "./nodes.js";
 import type { SharedRequests } from "./shared-requests.js";
-import { hasTickets } from "./ticket.js";
+import { hasTickets, readTicket, type Ticket } from "./ticket.js";
 
 const mostTickets = 256;
 
@@ -12,19 +13,22 @@ interface Read extends Member {
   tickets: bigint[];
 }
 
-interface Tickets {
+/** What a shared read has shown. Any ticket may be missing: nodes up to release 0.5.0 show only unused ones. */
+export interface Shown {
   account: Account;
-  unused: Set<bigint>;
+  tickets: Map<bigint, Ticket>;
 }
 
 export class SharedReads {
   /** Whether the last account that a call has read had tickets. A lone call then saves requests by a shared read. */
   hasTickets = false;
 
+  readonly #nodes: Nodes;
   readonly #requests: SharedRequests;
-  readonly #gatherer: Gatherer<string, Read, Account | undefined>;
+  readonly #gatherer: Gatherer<string, Read, Shown>;
 
-  constructor(requests: SharedRequests) {
+  constructor(nodes: Nodes, requests: SharedRequests) {
+    this.#nodes = nodes;
     this.#requests = requests;
     this.#gatherer = new Gatherer({
       mostCalls: mostTickets,
@@ -34,39 +38,45 @@ export class SharedReads {
     });
   }
 
-  /**
-   * The shared answer is the account, if the chain has tickets and all of these are unused. Otherwise the call has
-   * learnt nothing. Until `hasTickets` is set, a call that finds no other runs `alone`.
-   */
+  /** It has a shared answer only if the chain has tickets. Until `hasTickets` is set, a lone call runs `alone`. */
   async join<Own>(
     address: string,
     tickets: bigint[],
     deadline: number,
     alone: () => Promise<Own>,
-  ): Promise<Joined<Own, Account | undefined>> {
+  ): Promise<Joined<Own, Shown>> {
     if (!(await this.#requests.admits(deadline))) return { own: await alone() };
     return this.#gatherer.join(address, { tickets, size: tickets.length, deadline }, alone);
   }
 
-  async #send(address: string, reads: Read[], signal: AbortSignal): Promise<(Account | undefined)[]> {
+  async #send(address: string, reads: Read[], signal: AbortSignal): Promise<Shown[]> {
+    const seen = this.#nodes.chain.lossMark;
     const question = ticketsQuestion(address, reads.flatMap(({ tickets }) => tickets));
     const { reply } = await this.#requests.ask(reads, { ...question, signal });
     if (!reply || !hasTickets(reply.answer.account)) return [];
 
-    const { account, unused } = reply.answer;
-    return reads.map(({ tickets }) => (tickets.every((ticket) => unused.has(ticket)) ? account : undefined));
+    const showsEarlier = [...reply.answer.tickets.values()].some(({ usedBy }) => usedBy);
+    const deadline = Math.max(...reads.map((read) => read.deadline));
+    if (showsEarlier && (await this.#nodes.outdates(seen, deadline))) return [];
+    return reads.map(() => reply.answer);
   }
 }
 
-function ticketsQuestion(address: string, tickets: bigint[]): Question<Tickets> {
+function ticketsQuestion(from: string, nonces: bigint[]): Question<Shown> {
   return {
-    path: `/accounts/${address}/tickets`,
-    query: { tickets: tickets.join(",") },
+    path: `/accounts/${from}/tickets`,
+    query: { tickets: nonces.join(","), records: "true" },
     heightOf: ({ account }) => account.height,
     read(json) {
-      const { account, unused } = json as api.TicketBatch;
+      const { account, unused, records = [] } = json as api.TicketBatch;
       expect(Array.isArray(unused), "list of tickets");
-      return { account: readAccount(account, address), unused: new Set(unused.map(BigInt)) };
+
+      const tickets = new Map<bigint, Ticket>(unused.map((nonce) => [BigInt(nonce), { height: account.height }]));
+      for (const record of records) {
+        const nonce = BigInt(record.ticket);
+        tickets.set(nonce, readTicket(record, { from, nonce }));
+      }
+      return { account: readAccount(account, from), tickets };
     },
   };
 }

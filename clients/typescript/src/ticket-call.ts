@@ -16,6 +16,7 @@ import { Entry, type Outbox } from "./outbox.js";
 import { type Paid, raisedFee, receipt } from "./outcome.js";
 import { paymentsOf, samePayments, weightOf } from "./parts.js";
 import type { Connection } from "./payment.js";
+import type { Shown } from "./shared-reads.js";
 import { needsApproval, type Sendable, sign, type Signed, type Signer } from "./signed.js";
 import { cancelsTicket, hasTickets, isTicket, type UsedBy } from "./ticket.js";
 import { type Body, fieldsOf, validUntil } from "./transaction.js";
@@ -31,8 +32,8 @@ interface Signing {
   outbox?: Outbox | undefined;
   /** A failed transaction with an ordinary nonce, which the outbox still holds for the name. */
   replaces?: Signed | undefined;
-  /** The account, from a shared read in which all tickets of the name were unused. It serves the first round. */
-  unusedAt?: Account | undefined;
+  /** What a shared read has just shown of the account and the name's tickets. It serves the first round. */
+  shown?: Shown | undefined;
   /** For a cancellation: the payment that the caller's outbox holds for the name. */
   stops?: Signed | undefined;
 }
@@ -60,7 +61,7 @@ export class TicketCall {
   readonly #replaces: Signed | undefined;
   readonly #stops: Signed | undefined;
   readonly #entry: Entry | undefined;
-  #unusedAt: Account | undefined;
+  #shown: Shown | undefined;
   #held: Held | undefined;
   /** The held transaction as an outbox has it, unless it comes from a file. */
   #stored: Signed | undefined;
@@ -82,7 +83,7 @@ export class TicketCall {
     const { genesisHash } = connection.nodes.chain;
     this.#signer = source.signer;
     this.#replaces = source.replaces;
-    this.#unusedAt = source.unusedAt;
+    this.#shown = source.shown;
     this.#stops = source.stops;
     this.#entry = source.outbox && new Entry(source.outbox, order.name, genesisHash, this.#deadline);
   }
@@ -175,33 +176,32 @@ export class TicketCall {
     this.#held = { tx: found, mayBeAccepted: true };
   }
 
-  /** A shared read counts only if it shows the common case: every ticket is unused, and the balance suffices. */
+  /** After a shared read with too low a balance, other nodes are asked, unless a ticket is used already. */
   async #read(): Promise<State> {
     const { want } = this.#order;
-    const { nodes, inFlight, reads } = this.#connection;
+    const { nodes, reads } = this.#connection;
     const tickets = ticketsOf(nodes.chain.genesisHash, this.#order);
-    const joined = this.#unusedAt
-      ? { shared: this.#unusedAt }
-      : await reads.join(want.from, tickets, this.#deadline, () => this.#readAlone());
-    this.#unusedAt = undefined;
+    const joined = this.#shown
+      ? { shared: this.#shown }
+      : await reads.join(want.from, tickets, this.#deadline, () => this.#readRest());
+    this.#shown = undefined;
     if ("own" in joined) return joined.own;
 
-    const account = joined.shared;
-    if (!account || this.#refusalOf(account)) return this.#readAlone();
-
-    inFlight.drop(want, (until) => hasExpired(account, until));
-    return { account, height: account.height, order: this.#order };
+    const { shared } = joined;
+    const isUsed = tickets.some((nonce) => shared?.tickets.get(nonce)?.usedBy);
+    const counts = shared && (isUsed || !this.#refusalOf(shared.account));
+    return this.#readRest(counts ? shared : undefined);
   }
 
-  /** Reads the account, and then the ticket: a balance that is too low may be the result of this very payment. */
-  async #readAlone(): Promise<State> {
+  /** Reads what is not shown, the account first: a balance that is too low may be the result of this very payment. */
+  async #readRest(shown?: Shown): Promise<State> {
     const { want } = this.#order;
     const { nodes, inFlight } = this.#connection;
     try {
-      const account = await this.#account();
+      const account = shown?.account ?? (await this.#account());
       if (!hasTickets(account)) return { account, height: account.height, order: this.#order };
 
-      const ticket = await readDecidingTicket(this.#ask, nodes.chain.genesisHash, this.#order);
+      const ticket = await readDecidingTicket(this.#ask, nodes.chain.genesisHash, this.#order, shown);
       inFlight.drop(want, (until) => hasExpired(account, until));
       if (ticket.pending) inFlight.add(ticket.pending);
       return { ...ticket, account };

@@ -48,18 +48,21 @@ export function ticketQuestion(tx: Body): Omit<Request<Ticket>, "deadline"> {
     path: `/accounts/${tx.from}/tickets/${tx.nonce}`,
     heightOf: ({ height }) => height,
     showsEarlier: ({ usedBy }) => usedBy !== undefined,
-    read(json) {
-      const { account, ticket, status, height, usedBy, pending } = json as api.Ticket;
-      expect(account === tx.from && BigInt(ticket) === tx.nonce, "account or ticket");
-      expect(isCount(height), "height");
-      expect(status === (usedBy ? "used" : pending ? "pending" : "unused"), "status");
-      return { height, usedBy: usedBy && readUsedBy(usedBy, tx), pending: pending && readBody(pending.tx) };
-    },
+    read: (json) => readTicket(json, tx),
   };
 }
 
+/** Converts the state of a ticket. It throws if that is malformed, or of another ticket. */
+export function readTicket(json: unknown, tx: Pick<Body, "from" | "nonce">): Ticket {
+  const { account, ticket, status, height, usedBy, pending } = json as api.Ticket;
+  expect(account === tx.from && BigInt(ticket) === tx.nonce, "account or ticket");
+  expect(isCount(height), "height");
+  expect(status === (usedBy ? "used" : pending ? "pending" : "unused"), "status");
+  return { height, usedBy: usedBy && readUsedBy(usedBy, tx), pending: pending && readBody(pending.tx) };
+}
+
 /** Converts the record of the ticket of `tx`. It throws if the record is malformed, or of another ticket. */
-export function readUsedBy({ id, height, transaction }: api.UsedBy, tx: Body): UsedBy {
+export function readUsedBy({ id, height, transaction }: api.UsedBy, tx: Pick<Body, "from" | "nonce">): UsedBy {
   expect(/^[0-9a-f]{64}$/.test(id) && isCount(height), "record of the ticket");
 
   const body = transaction && intactBody(transaction.tx, id);
