@@ -108,8 +108,17 @@ func prunedTicket(body object) {
 	}
 }
 
-// pendingTicket edits the record of a used ticket as if its transaction still waited in the pool.
+// pendingTicket edits the record of a used ticket as if its transaction still waited in the pool. In a shared
+// read it edits each record.
 func pendingTicket(ticket object) {
+	if _, isShared := ticket["unused"]; isShared {
+		records, _ := ticket["records"].([]any)
+		for _, record := range records {
+			pendingTicket(record.(object))
+		}
+		return
+	}
+
 	final := ticket["usedBy"].(object)["transaction"].(object)
 	delete(ticket, "usedBy")
 	ticket["status"] = "pending"

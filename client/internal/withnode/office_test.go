@@ -45,7 +45,7 @@ func officeOn(t *testing.T, solo *httpapitest.Solo) *office {
 			if o.forgeFirst.Load() {
 				solo.Forge()
 			}
-		case strings.Contains(r.URL.Path, "/tickets/"):
+		case strings.Contains(r.URL.Path, "/tickets"):
 			o.ticketReads.Add(1)
 			if o.hideTickets.Load() {
 				w.WriteHeader(http.StatusBadRequest)
