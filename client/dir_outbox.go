@@ -3,16 +3,13 @@ package client
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -48,7 +45,7 @@ func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
 }
 
 // Put implements [Outbox]. A crash leaves the old value or the new one, and perhaps a temporary file. Concurrent
-// calls share the sync of the directory.
+// calls share the sync of the directory, and on Linux that of their files.
 func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) error {
 	if len(signed) > maxOutboxValue {
 		return fmt.Errorf("a value of %d bytes is too large for the outbox: at most %d are allowed", len(signed), maxOutboxValue)
@@ -58,16 +55,7 @@ func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) err
 	if err != nil || !bytes.Equal(current, old) {
 		return err
 	}
-	if err := os.MkdirAll(string(d), 0o777); err != nil { //nolint:gosec // the umask decides who shares it
-		return err
-	}
-
-	temporary := filepath.Join(string(d), ".new-"+rand.Text())
-	defer func() { _ = os.Remove(temporary) }()
-	if err := durable.Create(temporary, signed, 0o666); err != nil { // the umask decides who shares it
-		return err
-	}
-	return d.publish(ctx, newFile{temporary, d.path(name, old)})
+	return d.publish(ctx, newFile{d.path(name, old), signed})
 }
 
 // path is the file of the value that replaces old.

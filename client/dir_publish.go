@@ -2,49 +2,63 @@ package client
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/posnet/posnet/client/internal/gather"
+	"github.com/posnet/posnet/client/internal/newfiles"
 	"github.com/posnet/posnet/node/durable"
 )
 
-// newFile is a value that is durable in a temporary file of a [DirOutbox], and the path that it is to get.
-type newFile struct{ temporary, path string }
-
-// publications lets the concurrent writes to one directory share its sync.
-var publications = gather.Queue[DirOutbox, newFile, error]{
-	Send: func(_ context.Context, d DirOutbox, files []newFile) []error { return d.publishAll(files) },
+// newFile is a value of a [DirOutbox], and the path that it is to get.
+type newFile struct {
+	path  string
+	value []byte
 }
 
-// publish gives a file its path, unless another writer was first, and returns when that is durable.
+// publications lets the concurrent writes to one directory share their syncs.
+var publications = gather.Queue[DirOutbox, newFile, error]{
+	Send:     func(_ context.Context, d DirOutbox, files []newFile) []error { return d.publishAll(files) },
+	SendsOne: func() bool { return true },
+}
+
+// publish creates a file, unless another writer was first, and returns when that is durable.
 func (d DirOutbox) publish(ctx context.Context, file newFile) error {
 	turn, err := publications.Join(context.WithoutCancel(ctx), d, file) // the caller must learn whether it is stored
 	if err != nil {
 		return err
 	}
 	defer turn.End()
-
-	if turn.Alone {
-		return d.publishAll([]newFile{file})[0]
-	}
 	return turn.Result
 }
 
-// publishAll returns an error, or nil, for each file. A crash leaves any of them with their paths.
+// publishAll returns an error, or nil, for each file. A file gets its path only when its content is durable, so a crash
+// leaves any of them complete, and perhaps temporary files.
 func (d DirOutbox) publishAll(files []newFile) []error {
-	if err := d.markIfNew(); err != nil {
+	err := os.MkdirAll(string(d), 0o777) //nolint:gosec // the umask decides who shares it
+	if err == nil {
+		err = d.markIfNew()
+	}
+	if err != nil {
 		return slices.Repeat([]error{err}, len(files))
 	}
 
-	results := make([]error, len(files))
+	temporaries := make([]newfiles.File, len(files))
 	for i, file := range files {
-		err := os.Link(file.temporary, file.path)
-		if !errors.Is(err, fs.ErrExist) {
-			results[i] = err
+		temporaries[i] = newfiles.File{Name: ".new-" + rand.Text(), Content: file.value}
+	}
+	results := newfiles.Create(string(d), temporaries, 0o666) // the umask decides who shares them
+
+	for i, file := range files {
+		temporary := filepath.Join(string(d), temporaries[i].Name)
+		if results[i] == nil {
+			results[i] = linkUnlessTaken(temporary, file.path)
 		}
+		_ = os.Remove(temporary) // readers ignore one that remains
 	}
 
 	syncErr := durable.SyncDir(string(d))
@@ -54,4 +68,12 @@ func (d DirOutbox) publishAll(files []newFile) []error {
 		}
 	}
 	return results
+}
+
+func linkUnlessTaken(from, to string) error {
+	err := os.Link(from, to)
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	return err
 }

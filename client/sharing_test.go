@@ -131,12 +131,9 @@ func TestTheShortestDeadlineShortensAHoldWithinLimits(t *testing.T) {
 func TestAFileThatCannotBePublishedFailsNoOther(t *testing.T) {
 	t.Parallel()
 	box := DirOutbox(t.TempDir())
-	written, missing := filepath.Join(string(box), ".new-1"), filepath.Join(string(box), ".new-2")
-	if err := os.WriteFile(written, []byte("signed"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	unreachable := filepath.Join(string(box), "missing", "a")
 
-	results := box.publishAll([]newFile{{missing, box.path("a", nil)}, {written, box.path("b", nil)}})
+	results := box.publishAll([]newFile{{unreachable, []byte("other")}, {box.path("b", nil), []byte("signed")}})
 	if !errors.Is(results[0], os.ErrNotExist) || results[1] != nil {
 		t.Errorf("got %v, want an error for the first file only", results)
 	}
