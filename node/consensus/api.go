@@ -85,7 +85,8 @@ func (PeerState) event()        {}
 type Effect interface{ effect() }
 
 // Persist makes a record durable in the write-ahead log. The driver must not
-// perform the effects after it before it is.
+// perform the effects after it before it is. Only the [SignProposal] of a new block
+// need not wait: no lock or vote depends on that block yet.
 type Persist struct{ Record Record }
 
 // Record is what a restart needs of an undecided height.

@@ -11,7 +11,8 @@
 // # What is durable when
 //
 // Effects are performed in the order in which the core returns them. A record of
-// the core is synced before the next message leaves the node; the signer records a
+// the core is synced before the next message leaves the node, except that an own new
+// block is synced only before the first vote that follows it; the signer records a
 // signature durably before it is sent; a block is committed to the store, in one
 // synced batch, before the next height begins. So a crash at any instant leaves the
 // state before an effect or after it, and [Open] continues from either with the

@@ -23,7 +23,13 @@ func (r *Replica) perform(e consensus.Effect) {
 		return
 	}
 
-	r.flush() // no message may leave before its record is durable
+	if p, ok := e.(consensus.SignProposal); ok && p.ValidRound < 0 {
+		// The sign-state alone prevents a second proposal. The block becomes durable with the record of the first vote,
+		// and a power loss before that costs only this round.
+		r.appendUnsaved()
+	} else {
+		r.flush() // no other message may leave before its record is durable
+	}
 	if r.err != nil || r.diskFull {
 		return
 	}
@@ -54,26 +60,40 @@ func (r *Replica) perform(e consensus.Effect) {
 	}
 }
 
-// flush makes the unsaved records durable. On a full disk they wait for the next
-// flush.
+// flush makes the unsaved records durable, and all that were appended before them. On a full disk they wait for the
+// next flush.
 func (r *Replica) flush() {
-	if len(r.unsaved) == 0 || r.err != nil {
+	if len(r.unsaved) == 0 {
 		return
 	}
 	start := r.cfg.Observer.start()
-	err := r.wal.Append(r.unsaved...)
-	if errors.Is(err, wal.ErrFull) {
-		err = r.compact()
-	}
-	if r.writeFailed("write the consensus log", err) {
+	if !r.appendUnsaved() {
 		return
 	}
-	r.unsaved = nil
+
 	if err := r.wal.Sync(); err != nil {
 		r.fail(fmt.Errorf("sync the consensus log: %w", err))
 		return
 	}
 	r.cfg.Observer.synced("wal", start)
+}
+
+// appendUnsaved reports whether it has written unsaved records to the log. They then survive the end of the process,
+// but not yet a power loss.
+func (r *Replica) appendUnsaved() bool {
+	if len(r.unsaved) == 0 || r.err != nil {
+		return false
+	}
+
+	err := r.wal.Append(r.unsaved...)
+	if errors.Is(err, wal.ErrFull) {
+		err = r.compact()
+	}
+	if r.writeFailed("write the consensus log", err) {
+		return false
+	}
+	r.unsaved = nil
+	return true
 }
 
 // sign requests a signature. It reports false when the signer refuses: the node then

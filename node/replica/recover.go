@@ -92,6 +92,7 @@ const signedRounds = 1024
 
 // recoverProposal restores a proposed block. An own block was recorded before it
 // was signed: either the signer has the signature, or the proposal was never sent.
+// If a power loss has taken the record, the signer refuses another block for that round.
 func (r *Replica) recoverProposal(rules *consensus.Rules, rec *consensus.Recovery, p *chain.SignedProposal) {
 	if p.ValidRound < 0 {
 		block, err := chain.DecodeBlock(p.Block, chain.MaxBlockBytes)
