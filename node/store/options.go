@@ -96,6 +96,9 @@ const (
 	lBaseBytes = 128 << 20
 )
 
+// filterBitsPerKey lets a Bloom filter exclude 99 % of the keys that a table lacks.
+const filterBitsPerKey = 10
+
 // usualMemTables is how many memtables there are most of the time: one that is written to, and one that is being flushed. Pebble
 // deducts their bytes from its cache, and a cache smaller than they are holds nothing: each read then loads the filters and
 // indexes of all tables on its way.
@@ -139,7 +142,7 @@ func (o Options) pebble(s *Store) *pebble.Options {
 	for i := range p.Levels {
 		p.Levels[i].BlockSize = 8 << 10
 		p.Levels[i].IndexBlockSize = 64 << 10
-		p.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
+		p.Levels[i].FilterPolicy = bloom.FilterPolicy(filterBitsPerKey)
 		// Hashes and signatures do not compress; the rest is worth the CPU only
 		// in the lowest level, where it stays.
 		p.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }

@@ -38,7 +38,7 @@ func (v *View) PreloadTickets(tickets []ledger.TicketOf) {
 		return
 	}
 
-	unused, err := absentTickets(v.shared.snapshot, keys)
+	unused, err := absentTickets(v.shared.snapshot, keys, v.s.stateFiltersFit())
 	if err != nil {
 		v.s.log.Debug("tickets were not read in advance", "error", err)
 		return
@@ -46,10 +46,18 @@ func (v *View) PreloadTickets(tickets []ledger.TicketOf) {
 	v.s.state.addUnused(unused, tip.Height)
 }
 
-// absentTickets returns those of some tickets that have no record. It reuses the memory of keys.
-func absentTickets(r pebble.Reader, keys []ticketKey) (absent []ticketKey, err error) {
+// stateFiltersFit reports whether the Bloom filters of the whole state take at most half of the cache of file blocks. A
+// filter covers a whole table, so one that is not cached costs more to read than the block that it would save.
+func (s *Store) stateFiltersFit() bool {
+	records, known := s.Records()
+	return known && records*filterBitsPerKey/8 <= s.opts.CacheBytes/2
+}
+
+// absentTickets returns those of some tickets that have no record. It reuses the memory of keys. Without allFilters it
+// reads a block of the lowest level, where most records are, for each ticket.
+func absentTickets(r pebble.Reader, keys []ticketKey, allFilters bool) (absent []ticketKey, err error) {
 	all := appendStateKey(nil, []byte{ledger.TicketPrefix})
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: all, UpperBound: successor(all)})
+	it, err := r.NewIter(&pebble.IterOptions{LowerBound: all, UpperBound: successor(all), UseL6Filters: allFilters})
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,9 @@
 package store
 
 import (
+	"bytes"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -88,4 +90,31 @@ func TestAUsedTicketIsNeverTakenForUnused(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestFiltersAnswerForUnusedTicketsWhileTheyFitTheCache(t *testing.T) {
+	t.Parallel()
+	const used, asked = 500, 100
+	var records []KV
+	var unused []ledger.TicketOf
+	for i := range used {
+		records = append(records, KV{Key: keyOfTicket(ticketNumber(2 * i)), Value: []byte("used")})
+		unused = append(unused, ticketNumber(2*i+1))
+	}
+	slices.SortFunc(records, func(a, b KV) int { return bytes.Compare(a.Key, b.Key) })
+
+	for cacheBytes, wantFilters := range map[int64]bool{1 << 20: true, used: false} {
+		s := mustOpen(t, vfs.NewMem(), Options{CacheBytes: cacheBytes})
+		mustInitialize(t, s, records)
+		must(t, s.CountRecords(t.Context()))
+		must(t, s.Settle(t.Context())) // into the lowest level
+
+		before := s.db.Metrics().Filter.Hits
+		s.PreloadTickets(unused[:asked])
+		saved := s.db.Metrics().Filter.Hits - before
+		if saved > asked*9/10 != wantFilters {
+			t.Errorf("with a cache of %d bytes, filters have saved %d of %d reads", cacheBytes, saved, asked)
+		}
+		mustClose(t, s)
+	}
 }

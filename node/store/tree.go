@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -107,9 +106,8 @@ func (s *Store) loadNodes(keys []tree.NodeKey) ([]*tree.Node, error) {
 // seekNode is [storedTree.Get] with an iterator.
 func seekNode(it *pebble.Iterator, key tree.NodeKey) (*tree.Node, error) {
 	var buf [1 + tree.MaxNodeKeySize]byte
-	want := appendTreeKey(buf[:0], key)
-	found := it.SeekGE(want) && bytes.Equal(it.Key(), want)
-	if !found {
+	// The prefix is the whole key. Bloom filters then skip the upper levels, whose deletions of old nodes span the tree.
+	if !it.SeekPrefixGE(appendTreeKey(buf[:0], key)) {
 		return nil, nodeError(key, cmp.Or(it.Error(), pebble.ErrNotFound))
 	}
 
