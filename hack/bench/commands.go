@@ -38,8 +38,8 @@ var commands = []command{
 		summary: "Two builds with a network each: latency, peak and memory.",
 	},
 	{
-		name: "large", declare: declareLarge, quick: quickPeak + " --accounts 50000 --active 5000",
-		summary: "A large state in turns with a small one; joins by snapshot, and restarts.",
+		name: "large", declare: declareLarge, quick: quickPeak + " --accounts 50000 --active 5000 --tickets 20000",
+		summary: "Many accounts, and many used tickets, in turns with a new chain; joins by snapshot, and restarts.",
 	},
 	{
 		name: "long", declare: declareLong, quick: quickPeak + " --accounts 5000 --transfers 100000",
@@ -137,7 +137,24 @@ func declareLarge(f *flag.FlagSet) benchmark {
 	numberVar(f, &l.Resting, "accounts", 1_000_000, bounds{100, 100_000_000},
 		"`number` of accounts that rest; ten million take half an hour and 10 GB of disk")
 	listVar(f, &l.Active, "active", []int{10_000, 100_000}, accountBounds.parse, "`numbers` of accounts that pay each other")
-	return l.Run
+
+	t := &payments.Tickets{}
+	numberVar(f, &t.Count, "tickets", 10*payments.CachedTickets, transferBounds,
+		"`number` of used tickets; the default is ten times what the cache holds")
+	var parts []string
+	choicesVar(f, &parts, "parts", []string{"accounts", "tickets"}, "the `parts` to run")
+
+	return func(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet) error {
+		t.Rounds = l.Rounds
+		t.Duration = l.Duration / 2
+		run := map[string]benchmark{"accounts": l.Run, "tickets": t.Run}
+		for _, part := range parts {
+			if err := run[part](ctx, w, sheet); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 }
 
 func declareLong(f *flag.FlagSet) benchmark {

@@ -2,6 +2,7 @@ package payments
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -22,9 +23,17 @@ type calling struct {
 	client  string
 	callers int
 	outbox  bool
+
+	fourValidators bool // false: one
 }
 
+// headline is how most users pay.
+var headline = calling{client: clientGo, callers: manyCallers, outbox: true, fourValidators: true}
+
 func (c calling) key() string {
+	if c == headline {
+		return "headline"
+	}
 	if c.outbox {
 		return fmt.Sprintf("%s/%d/outbox", c.client, c.callers)
 	}
@@ -43,32 +52,50 @@ func (c calling) String() string {
 	if c.outbox {
 		title += ", outbox"
 	}
+	if c.fourValidators {
+		title += ", four validators"
+	}
 	return title
 }
 
 // callings lists the ways to pay through the libraries, in the order of the table.
 func (s Settings) callings() []calling {
 	var all []calling
+	if s.hasHeadline() {
+		all = append(all, headline)
+	}
 	for _, library := range libraries {
 		if !s.uses(library.Key) {
 			continue
 		}
 		for _, callers := range s.Callers {
-			all = append(all, calling{library.Key, callers, false}, calling{library.Key, callers, true})
+			for _, outbox := range []bool{false, true} {
+				all = append(all, calling{client: library.Key, callers: callers, outbox: outbox})
+			}
 		}
 	}
 	return all
 }
 
-// measureClients lets the libraries of each build pay at one validator, in turns with PostgreSQL.
+func (s Settings) hasHeadline() bool {
+	return s.uses(headline.client) && slices.Contains(s.Callers, headline.callers)
+}
+
+// measureClients lets the libraries of each build pay, in turns with PostgreSQL.
 func (b *benchmark) measureClients(ctx context.Context) error {
 	defer b.addClients()
 
-	all, err := b.openAll(ctx, usualPayees)
+	all, err := b.openAll(ctx, oneValidator, usualPayees)
 	defer all.close()
 	if err != nil {
 		return err
 	}
+	four, err := b.openForHeadline(ctx)
+	defer four.close()
+	if err != nil {
+		return err
+	}
+
 	var database *postgres.Server
 	if b.uses(clientPostgres) {
 		if database, err = postgres.Start(ctx, b.w, slices.Max(b.Callers)); err != nil {
@@ -86,7 +113,11 @@ func (b *benchmark) measureClients(ctx context.Context) error {
 			}
 		}
 		for _, c := range b.callings() { // Go comes first, next to PostgreSQL
-			if err := b.payInTurns(ctx, all, c); err != nil {
+			at := all
+			if c.fourValidators {
+				at = four
+			}
+			if err := b.payInTurns(ctx, at, c); err != nil {
 				return err
 			}
 		}
@@ -98,7 +129,15 @@ func (b *benchmark) measureClients(ctx context.Context) error {
 		}
 		b.w.Note("the books of PostgreSQL add up")
 	}
-	return all.verify(ctx)
+	return errors.Join(all.verify(ctx), four.verify(ctx))
+}
+
+// openForHeadline opens no ledger if the headline is not measured.
+func (b *benchmark) openForHeadline(ctx context.Context) (ledgers, error) {
+	if !b.hasHeadline() {
+		return nil, nil
+	}
+	return b.openAll(ctx, fourValidators, usualPayees)
 }
 
 // payInTurns measures one way to pay. To save time, the other build runs only for a lone caller and for the goals.

@@ -14,7 +14,7 @@ const (
 
 // measureCost compares a validator's CPU time for a plain transfer with that for a named payment of an asset.
 func (b *benchmark) measureCost(ctx context.Context) error {
-	all, err := b.openAll(ctx, costPayees)
+	all, err := b.openAll(ctx, oneValidator, costPayees)
 	defer all.close()
 	if err != nil {
 		return err

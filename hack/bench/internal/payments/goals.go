@@ -58,28 +58,38 @@ func (b *benchmark) checkCounts() error {
 
 // rateGoals compare the Go client with PostgreSQL, and the other clients with those of the other build.
 func (b *benchmark) rateGoals() []goal {
-	var goals []goal
+	goals := []goal{rateGoal(headline, b.bestOfPostgres(), "PostgreSQL's best", 0.6)}
 	for _, library := range libraries {
 		for _, outbox := range []bool{false, true} {
-			c := calling{library.Key, manyCallers, outbox}
+			c := calling{client: library.Key, callers: manyCallers, outbox: outbox}
 			base, against, limit := figure.Median(b.other.calls[c], perSecond), b.other.Name, 5.0
 			if c.client == clientGo {
 				base, against, limit = b.bestOfPostgres(), "PostgreSQL's best", 1.5
 			}
-			goals = append(goals, goal{
-				key: c.key(), title: fmt.Sprintf("%s, times %s", c, against), atLeast: true, limit: limit,
-				of: func(s *side) float64 { return figure.Ratio(figure.Median(s.calls[c], perSecond), base) },
-			})
+			goals = append(goals, rateGoal(c, base, against, limit))
 		}
 	}
 	return goals
+}
+
+// rateGoal asks for a multiple of a base rate, which is called against.
+func rateGoal(c calling, base float64, against string, limit float64) goal {
+	return goal{
+		key: c.key(), title: fmt.Sprintf("%s, times %s", c, against), atLeast: true, limit: limit,
+		of: func(s *side) float64 { return figure.Ratio(figure.Median(s.calls[c], perSecond), base) },
+	}
 }
 
 func (b *benchmark) costGoals() []goal {
 	return []goal{
 		{
 			key: "requests", title: "requests for a payment, 100 at once, the most of any client", limit: 1.5,
-			isCount: true, of: mostRequests,
+			isCount: true, of: func(s *side) float64 { return mostRequests(s, manyCallers) },
+		},
+		{
+			// The mean includes the connection's first payment, so it is a little above 2.
+			key: "loneRequests", title: "requests for a lone payment, the most of any client", limit: 2.1,
+			of: func(s *side) float64 { return mostRequests(s, 1) },
 		},
 		{key: "cost", title: "node's CPU time for a named payment, times a transfer's", limit: 1.7, of: func(s *side) float64 {
 			return figure.Ratio(figure.Median(s.payments, serverMicros), figure.Median(s.transfers, serverMicros))
@@ -109,10 +119,10 @@ func (b *benchmark) bestOfPostgres() float64 {
 	return best
 }
 
-func mostRequests(s *side) float64 {
+func mostRequests(s *side, callers int) float64 {
 	var all []float64
 	for c, rounds := range s.calls {
-		if c.callers == manyCallers {
+		if c.callers == callers {
 			all = append(all, figure.Median(rounds, requests))
 		}
 	}

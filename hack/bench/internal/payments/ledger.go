@@ -57,17 +57,19 @@ func openLedger(ctx context.Context, w *workspace.Workspace, spec posnet.Spec, p
 	return l, nil
 }
 
-// open is [openLedger] with one validator on loopback.
-func (b *benchmark) open(ctx context.Context, s *side, payees int) (*ledger, error) {
-	spec := posnet.Spec{Name: s.key, Exe: s.Exe, Validators: 1, Second: s == b.other}
+// open is [openLedger] for a side on loopback. The name of spec is a suffix of the side's.
+func (b *benchmark) open(ctx context.Context, s *side, spec posnet.Spec, payees int) (*ledger, error) {
+	spec.Name = s.key + spec.Name
+	spec.Exe = s.Exe
+	spec.Second = s == b.other
 	return openLedger(ctx, b.w, spec, s.payers, payees)
 }
 
 // openAll opens a ledger for each side. It returns those that it has opened, also with an error.
-func (b *benchmark) openAll(ctx context.Context, payees int) (ledgers, error) {
+func (b *benchmark) openAll(ctx context.Context, spec posnet.Spec, payees int) (ledgers, error) {
 	all := ledgers{}
 	for _, s := range b.sides {
-		l, err := b.open(ctx, s, payees)
+		l, err := b.open(ctx, s, spec, payees)
 		if err != nil {
 			return all, err
 		}
@@ -75,6 +77,11 @@ func (b *benchmark) openAll(ctx context.Context, payees int) (ledgers, error) {
 	}
 	return all, nil
 }
+
+var (
+	oneValidator   = posnet.Spec{Validators: 1}
+	fourValidators = posnet.Spec{Name: "-four", Validators: owners, PortOffset: 16}
+)
 
 type ledgers map[*side]*ledger
 

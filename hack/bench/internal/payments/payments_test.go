@@ -43,8 +43,9 @@ func TestEachGoalIsARatioOfFiguresOfOneRun(t *testing.T) {
 	b.other.Name = "0.4.0"
 	b.postgres = map[int][]sample{1: rates(900), 8: rates(100, 1000, 5000), 100: rates(400)}
 
-	inGo, inPython := calling{clientGo, 100, false}, calling{clientPython, 100, true}
-	b.this.calls = map[calling][]sample{inGo: rates(2000), inPython: {{PerSecond: 400, Requests: 1.25}}, {clientGo, 1, false}: {{Requests: 4}}}
+	inGo, inPython := calling{client: clientGo, callers: 100}, calling{client: clientPython, callers: 100, outbox: true}
+	b.this.calls = map[calling][]sample{inGo: rates(2000), inPython: {{PerSecond: 400, Requests: 1.25}}, {client: clientGo, callers: 1}: {{Requests: 4}}}
+	b.this.calls[headline] = rates(700)
 	b.other.calls = map[calling][]sample{inGo: rates(300), inPython: {{PerSecond: 100, Requests: 5}}}
 	b.this.transfers, b.this.payments = []sample{{ServerMicros: 50}}, []sample{{ServerMicros: 85}}
 	b.this.freshMillis, b.this.laterMillis = 10, 40
@@ -55,9 +56,11 @@ func TestEachGoalIsARatioOfFiguresOfOneRun(t *testing.T) {
 	}
 
 	want := []string{
+		"Go, 100 at once, outbox, four validators, times PostgreSQL's best - 0.70 0.60 at least, met",
 		"Go, 100 at once, times PostgreSQL's best 0.30 2 1.50 at least, met",
 		"Python, 100 at once, outbox, times 0.4.0 1 4 5 at least, MISSED",
 		"requests for a payment, 100 at once, the most of any client 5 1.25 1.50 at most, met",
+		"requests for a lone payment, the most of any client - 4 2.10 at most, MISSED",
 		"node's CPU time for a named payment, times a transfer's - 1.70 1.70 at most, met",
 		"bytes that four validators send, times the payment's size - 4 5 at most, met",
 		"failed rounds at 40 ms and 10 Mbit/s, % - 5 10 at most, met",
@@ -72,8 +75,8 @@ func TestEachGoalIsARatioOfFiguresOfOneRun(t *testing.T) {
 func TestAGoalWithoutItsComparisonIsLeftOut(t *testing.T) {
 	t.Parallel()
 	b := newBenchmark(&workspace.Workspace{}, &figure.Sheet{}, Settings{})
-	b.this.calls[calling{clientGo, 100, false}] = rates(2000)
-	b.this.calls[calling{clientTypeScript, 100, false}] = rates(500)
+	b.this.calls[calling{client: clientGo, callers: 100}] = rates(2000)
+	b.this.calls[calling{client: clientTypeScript, callers: 100}] = rates(500)
 	b.this.peakMiB = 900
 
 	if got := goalRows(t, b); len(got) != 1 || !strings.HasPrefix(got[0], "requests") {
@@ -83,7 +86,7 @@ func TestAGoalWithoutItsComparisonIsLeftOut(t *testing.T) {
 
 func TestOnlyAMissedCountFailsTheRun(t *testing.T) {
 	t.Parallel()
-	inGo := calling{clientGo, 100, false}
+	inGo := calling{client: clientGo, callers: 100}
 	sending := func(bytes float64) linkFindings {
 		return linkFindings{Trials: map[string]linkSample{bytesTrial: {sample{Paid: 1, TxBytes: 400}, bytes}}}
 	}
@@ -157,6 +160,14 @@ func TestEveryChosenLibraryPaysWithAndWithoutAnOutbox(t *testing.T) {
 		keys = append(keys, c.key())
 	}
 	if got, want := strings.Join(keys, " "), "go/8 go/8/outbox python/8 python/8/outbox"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestTheFirstRowIsGoWithAnOutboxAtFourValidators(t *testing.T) {
+	t.Parallel()
+	s := Settings{Parts: Parts, Clients: Clients, Callers: []int{1, manyCallers}}
+	if got, want := s.callings()[0].String(), "Go, 100 at once, outbox, four validators"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -34,7 +34,7 @@ func (b *benchmark) measureStatement(ctx context.Context) error {
 }
 
 func (b *benchmark) ageStatement(ctx context.Context, s *side) error {
-	l, err := b.open(ctx, s, usualPayees)
+	l, err := b.open(ctx, s, oneValidator, usualPayees)
 	if err != nil {
 		return err
 	}

@@ -38,6 +38,9 @@ type Spec struct {
 	Assets     bool   // it begins with protocol version 3, which releases before 0.4.0 do not know
 	Second     bool   // it runs beside another network
 	Hosts      []Host // of the validators; none: loopback
+
+	PortOffset int      // a multiple of 16, for networks that run beside a first and a second one
+	Env        []string // of its nodes, as NAME=VALUE
 }
 
 // Network is the nodes of one chain. Its methods are not safe for concurrent use.
@@ -105,6 +108,7 @@ func (n *Network) nextNode() (*Node, error) {
 	i := len(n.Nodes)
 	dir := "n" + strconv.Itoa(i)
 	node := &Node{Dir: filepath.Join(n.Dir, dir), Exe: n.spec.Exe, name: n.spec.Name + "-" + dir, port: n.w.Port + i}
+	node.port += n.spec.PortOffset
 	if n.spec.Second {
 		node.port += secondPorts
 	}
@@ -137,7 +141,7 @@ func (n *Network) StartNode(node *Node, flags ...string) error {
 		command = append(command, "--upgrade", "3@1")
 	}
 
-	p, err := proc.Start(n.w.Records, node.name, command[0], command[1:]...)
+	p, err := proc.Command{Name: node.name, Exe: command[0], Args: command[1:], Env: n.spec.Env}.Start(n.w.Records)
 	if err != nil {
 		return err
 	}

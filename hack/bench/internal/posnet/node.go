@@ -80,6 +80,12 @@ func (n *Node) MiB() (float64, error) {
 	return bytes / proc.MiB, err
 }
 
+// PeakMiB is its highest resident memory since its start.
+func (n *Node) PeakMiB() (float64, error) {
+	bytes, err := proc.PeakMemory(n.pid)
+	return float64(bytes) / proc.MiB, err
+}
+
 // Usage counts from its start.
 func (n *Node) Usage(ctx context.Context) (Usage, error) {
 	m, err := n.Metrics(ctx)

@@ -56,17 +56,23 @@ func Memory(pid int) (float64, error) {
 	return float64(s.rss) * float64(os.Getpagesize()), err
 }
 
+// PeakMemory is the highest resident memory that a process has had, in bytes.
+func PeakMemory(pid int) (int, error) { return readSize(fmt.Sprintf("/proc/%d/status", pid), "VmHWM") }
+
 // AvailableMemory is how many bytes new programs can take without swapping.
-func AvailableMemory() (int, error) {
-	b, err := os.ReadFile("/proc/meminfo")
+func AvailableMemory() (int, error) { return readSize("/proc/meminfo", "MemAvailable") }
+
+// readSize returns the bytes of a field that a file gives in KiB.
+func readSize(path, field string) (int, error) {
+	b, err := os.ReadFile(path)
 	if err != nil {
 		return 0, err
 	}
 
 	var kib int
-	_, rest, _ := strings.Cut(string(b), "MemAvailable:")
+	_, rest, _ := strings.Cut(string(b), field+":")
 	if _, err := fmt.Sscan(rest, &kib); err != nil {
-		return 0, fmt.Errorf("read MemAvailable in /proc/meminfo: %w", err)
+		return 0, fmt.Errorf("read %s in %s: %w", field, path, err)
 	}
 	return kib << 10, nil
 }
