@@ -106,6 +106,10 @@ func prunedTicket(body object) {
 	if used, ok := body["usedBy"].(object); ok {
 		delete(used, "transaction")
 	}
+	records, _ := body["records"].([]any) // of a shared read
+	for _, record := range records {
+		prunedTicket(record.(object))
+	}
 }
 
 // pendingTicket edits the record of a used ticket as if its transaction still waited in the pool. In a shared

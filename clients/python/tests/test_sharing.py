@@ -221,6 +221,15 @@ class Reads(Scene):
         self.assertEqual(results, ["paid", "paid", "paid", "cancelled", "insufficient_balance"])
         self.assertEqual((self.endings[2].earlier, self.counts("accounts", "shared put", "put")), (True, [1, 1, 0]))
 
+    def test_records_decide_without_another_request_also_if_the_balance_is_spent(self) -> None:
+        self.node.use(named("paid", PAYMENT))
+        self.node.use(named("cancelled#1", CANCELLATION))
+        records = [self.node.read(f"/accounts/{SENDER}/tickets/{ticket}") for ticket in self.node.tickets]
+        self.node.edit = lambda answer: answer.update(records=records, account={**answer["account"], "balance": "0"})
+
+        results = self.together(self.payment("paid"), self.payment("cancelled"), submitting=0)
+        self.assertEqual((results, len(self.node.server.exchanges)), (["paid", "cancelled"], 1))
+
     def test_an_answer_that_does_not_count_makes_each_call_read_alone(self) -> None:
         for why, edit in {
             "another account": lambda answer: answer["account"].update(address=OTHER),

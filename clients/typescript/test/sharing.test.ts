@@ -223,7 +223,7 @@ for (const [busy, behaviour, code] of [
 test("a 429 pauses all calls, and those that arrive meanwhile form one group", async (t) => {
   const { clock, chain, pay } = await start(t);
   const busy = () => new Response("<html></html>", { status: 429, headers: { "Retry-After": "5" } });
-  chain.behaviours.sharedRead = async (honest) => (clock.elapsed === 0 ? busy() : honest());
+  chain.behaviours.sharedRead = async (honest) => (clock.elapsed === 0 ? busy() : clock.after(5).then(honest));
 
   const calls = [pay("a"), pay("b")];
   for (const name of numbered(40)) {
