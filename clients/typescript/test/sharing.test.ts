@@ -151,6 +151,18 @@ test("a call reads a ticket that is not shown by itself, and the account too if 
   assert.deepEqual([chain.counts().account, chain.final.length], [1, 4]);
 });
 
+test("records decide without another request, also if the balance is spent", async (t) => {
+  const { chain, payAll } = await start(t);
+  chain.final.push(payment("own"), payment("alias#1"), { ...payment("other"), amount: 6n });
+  const read = (nonce: bigint) => fetch(`http://one/api/v1/accounts/${acme.address}/tickets/${nonce}`, {});
+  const records = await Promise.all(chain.final.map(async ({ nonce }) => (await read(nonce)).json()));
+  chain.seen.length = 0;
+  chain.behaviours.sharedRead = edited((json) => Object.assign(json, { records, account: { ...json.account, balance: "0" } }));
+
+  assert.deepEqual(await payAll(["own", "alias", "other"]), ["paid", "paid", "other_payment"]);
+  assert.deepEqual(chain.counts(), { sharedRead: 1 });
+});
+
 for (const [fault, behaviour] of Object.entries({
   "is of another account": edited((json) => (json.account.address = bob.address)),
   "is of protocol version 2": edited((json) => (json.account.protocol = 2)),
