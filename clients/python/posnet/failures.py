@@ -79,7 +79,9 @@ class Failure(Exception):
     def of(cls, url: str, response: Response) -> Failure:
         """Classifies an error response."""
         if response.redirect:
-            message = f"{url} answered with a redirect to {response.redirect}, which loses the request: use that address"
+            message = (
+                f"{url} answered with a redirect to {response.redirect}, which loses the request: use that address"
+            )
             return cls(Kind.DEFINITE, "redirected", message, response=response)
         if response.blocks_request:
             message = f"{url} answered 413: raise the proxy's limit for request bodies"
