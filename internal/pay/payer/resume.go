@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
@@ -53,7 +54,17 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 	if allPaid && errs == nil {
 		whole.Outcome = Paid
 	}
-	return each, whole
+	return slices.DeleteFunc(each, wasNotFound), whole
+}
+
+// notFoundError is the error of a name for which neither the outbox nor the chain has a transaction to resume.
+type notFoundError struct{ error }
+
+func (e notFoundError) Unwrap() error { return e.error }
+
+func wasNotFound(r Result) bool {
+	_, notFound := errors.AsType[notFoundError](r.Err)
+	return notFound
 }
 
 // settler finds out the outcome of one payment. An error carries an outcome.
@@ -112,7 +123,13 @@ func (f finder) resumableByLabel(ctx context.Context, label string) (settler, er
 	case account.IsZero():
 		return nil, AsUnknown(fmt.Errorf("%w; to ask the chain whether another machine has paid it, add --for ACCOUNT", err))
 	}
-	return func(wait bool) (*Sent, error) { return resumeName(ctx, f.call, account, label, wait) }, nil
+	return func(wait bool) (*Sent, error) {
+		sent, err := resumeName(ctx, f.call, account, label, wait)
+		if sent == nil && err != nil {
+			return nil, notFoundError{err}
+		}
+		return sent, err
+	}, nil
 }
 
 func (f finder) settlerOf(ctx context.Context, p *tracked) settler {
