@@ -75,6 +75,12 @@ func (n *Network) decidingTicket(ctx context.Context, account chain.Address, nam
 	return n.decidingAlias(ctx, account, name, shownTickets{})
 }
 
+// leavesOpen reports whether the ticket of an alias is only cancelled, which is no reason to refuse the file of another
+// cancellation, want: the chain would still accept a payment with that file's ticket.
+func (t *namedTicket) leavesOpen(want *chain.Tx) bool {
+	return settlement.CancelsTicket(want) && t.state().Status == StatusCancelled
+}
+
 // explain adds the alias to an error that its ticket has caused.
 func (t *namedTicket) explain(err error) error {
 	return fmt.Errorf("it is the same payment as %q: %w", t.name, err)
@@ -89,7 +95,11 @@ func (t *namedTicket) pendingError() error {
 // call must read the tickets again.
 func (c *ticketCall) followAlias(ctx context.Context, alias *namedTicket) (*Receipt, error) {
 	c.byAlias = true
+	c.aliasName = alias.name
 	switch {
+	case c.key == nil && alias.leavesOpen(&c.want):
+		c.alone = true
+		return nil, nil
 	case alias.UsedBy != nil:
 		return c.judgeAlias(alias)
 	case c.cancels:

@@ -40,6 +40,8 @@ func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor tim
 // ProposeCancellation is [Network.Cancel] for an account that needs several signatures. The name is cancelled when
 // [Network.Send] returns a receipt or [ErrCancelled] for the file. If an alias of the name is pending, the file is for
 // that alias. If no ticket of the name is taken, it is for the [settlement.VisibleName].
+//
+// A file cancels one ticket. To stop a payroll's approval file that has lost its name, cancel NAME#1 in a second file.
 func (n *Network) ProposeCancellation(ctx context.Context, name string, account chain.Address) (*approval.File, error) {
 	o, err := n.cancellationOrder(account, name)
 	if err != nil {
@@ -167,6 +169,9 @@ func (n *Network) approve(
 	if err := n.checkAliases(ctx, file); err != nil {
 		return nil, err
 	}
+	if account == file.Tx.From {
+		warnIfNameless(ctx, file)
+	}
 	if _, err := file.Approve(ctx, agreement, account, key.address, key.sign); err != nil {
 		return nil, err
 	}
@@ -226,6 +231,7 @@ func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, erro
 		return nil, err
 	}
 
+	warnIfNameless(ctx, file)
 	held := &stored{raw: file.Signed(), tx: &file.Tx, unaccepted: true}
 	o := &order{name: file.VerifiedName(), want: file.Tx}
 	call := &ticketCall{order: o, held: held, net: n, node: n.RetryingNode()}

@@ -5,8 +5,10 @@ import (
 	"crypto"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -16,9 +18,10 @@ var ErrPaid = errors.New("it is already paid")
 
 // Cancel uses up the ticket of a name, so that the account never pays it with a ticket. It returns nil once a
 // cancellation is final, [ErrPaid] if a payment was first, and [ErrOutcomeUnknown] if it should be called again. After
-// any other error, the name is not cancelled. If an alias of the name is pending, Cancel uses up that ticket instead.
-// If no ticket of the name is taken and box does not hold it, Cancel uses up that of its [settlement.VisibleName], which
-// stops both spellings.
+// any other error, the name is not cancelled. If an alias of the name is pending, Cancel uses up that ticket first.
+//
+// It then uses up the other tickets of the name and its [settlement.Aliases], each for a fee, so that the chain refuses
+// even an approval file that has lost its name. If the account or the key does not suffice for that, it logs a warning.
 //
 // account is zero for that of the signer's key. box may be nil, and is only read: Cancel refuses a name that it holds
 // with an ordinary nonce, which no ticket can stop.
@@ -32,8 +35,37 @@ func (n *Network) Cancel(ctx context.Context, signer crypto.Signer, name string,
 		return err
 	}
 
-	if err := n.cancel(ctx, key, o, box); err != nil {
+	err = n.cancel(ctx, key, o, box)
+	if err == nil {
+		err = n.cancelEveryTicket(ctx, key, o)
+	}
+	if err != nil {
 		return fmt.Errorf("cancel %s: %w", name, err)
+	}
+	return nil
+}
+
+// lastingRefusals mean that the account or the key does not suffice, so that repeating a cancellation cannot help.
+var lastingRefusals = []chain.RefusalCode{chain.RefusedBalance, chain.RefusedNotAgreed, chain.RefusedSignature}
+
+// cancelEveryTicket uses up the tickets of a cancelled name and of its aliases that are still unused.
+func (n *Network) cancelEveryTicket(ctx context.Context, key signingKey, o *order) error {
+	for _, name := range append([]string{o.name}, settlement.Aliases(o.name)...) {
+		ticket, _ := chain.TicketFor(n.genesis, name) // no alias is empty
+		call := &ticketCall{order: o.renamed(name, ticket), key: &key, cancels: true, alone: true, net: n, node: n.RetryingNode()}
+		_, err := call.run(ctx)
+
+		used, isPaid := errors.AsType[*TicketUsedError](err)
+		cannotBeMade := !errors.Is(err, ErrOutcomeUnknown) && slices.Contains(lastingRefusals, chain.RefusalCode(client.Code(err)))
+		switch {
+		case err == nil || errors.Is(err, ErrCancelled):
+		case isPaid:
+			return tooLate(used)
+		case cannotBeMade:
+			warnOfUnusedTicket(ctx, name, err)
+		default:
+			return unknown(fmt.Errorf("the ticket of %q must be used up too: %v", name, err))
+		}
 	}
 	return nil
 }

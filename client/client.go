@@ -49,6 +49,7 @@ type Network struct {
 	accounts sync.Map // of chain.Address to *nonces
 	inFlight inFlight
 	survey   *survey
+	dates    dates
 
 	sharing    *sharing
 	assetNames *assetNames

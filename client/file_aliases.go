@@ -29,7 +29,7 @@ func (n *Network) orderToPropose(ctx context.Context, o *order) (*order, error) 
 		return nil, err
 	case taken == nil && cancels && hasVisibleAlias(o.name):
 		return n.visibleOrder(o), nil
-	case taken == nil || taken.name == o.name:
+	case taken == nil || taken.name == o.name || taken.leavesOpen(&o.want):
 		return o, nil
 	case cancels && taken.UsedBy == nil:
 		return o.renamed(taken.name, taken.Ticket.Ticket), nil
@@ -45,7 +45,7 @@ func (n *Network) checkAliases(ctx context.Context, file *approval.File) error {
 	}
 
 	alias, err := n.takenAlias(ctx, file.Tx.From, name)
-	if err != nil || alias == nil {
+	if err != nil || alias == nil || alias.leavesOpen(&file.Tx) {
 		return err
 	}
 	return fmt.Errorf("approve %s: %w", name, alias.refusal(&file.Tx))

@@ -63,7 +63,7 @@ type UnreadableTicketError = settlement.UnreadableTicketError
 // or use a ticket. A payment that the outbox holds keeps its kind of nonce, whatever p.Ticket says.
 //
 // A name and its [settlement.Aliases] are one payment. The receipt may be that of an earlier call; [OnEarlier] reports
-// that.
+// that. If it is that of an alias, or of another outbox although p asks for no ticket, Pay logs a warning with [log/slog].
 func (n *Network) Pay(ctx context.Context, key keys.PrivateKey, name string, p Payment, box Outbox) (*Receipt, error) {
 	return n.PayWith(ctx, KeySigner(key), name, p, box)
 }

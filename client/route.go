@@ -37,7 +37,7 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 	)
 	for range maxRoutes {
 		if withTicket {
-			receipt, err = n.payWithTicket(ctx, key, o, box, left)
+			receipt, err = n.payWithTicket(ctx, key, o, box, left, askedForTicket)
 		} else {
 			receipt, err = n.payWithNonce(ctx, key, o, box)
 		}
@@ -46,6 +46,9 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 		needs, needsTicket := errors.AsType[*needsTicketError](err)
 		lacksTickets := errors.Is(err, errNoTickets) && !errors.Is(err, ErrOutcomeUnknown)
 		switch {
+		case err == nil && o.name != name:
+			n.warnOfAlias(ctx, name, o.name, receipt)
+			return receipt, nil
 		case err == nil:
 			return receipt, nil
 		case needsTicket:
@@ -81,12 +84,16 @@ func (n *Network) payWithNonce(ctx context.Context, key signingKey, o *order, bo
 }
 
 func (n *Network) payWithTicket(
-	ctx context.Context, key signingKey, o *order, box Outbox, left needsTicketError,
+	ctx context.Context, key signingKey, o *order, box Outbox, left needsTicketError, askedForTicket bool,
 ) (*Receipt, error) {
 	call := &ticketCall{
 		order: o, key: &key, box: box, failed: left.failed, implied: left.unread, net: n, node: n.RetryingNode(),
 	}
-	return call.run(ctx)
+	receipt, err := call.run(ctx)
+	if err == nil && !askedForTicket && call.wasPaidElsewhere(ctx) {
+		n.warnOfOtherOutbox(ctx, o.name, receipt)
+	}
+	return receipt, err
 }
 
 func (n *Network) noteProtocol(account *api.Account) {

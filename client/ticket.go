@@ -36,6 +36,8 @@ type ticketCall struct {
 	alone   bool         // the order has its final name, whose aliases do not count
 	wasOpen bool         // the call has seen that the payment is not final
 	delay   delay
+
+	aliasName string // of the alias that the call has followed last; "": none
 }
 
 // ticketState is what the nodes show of the sender and the ticket.
@@ -60,6 +62,9 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	if err == nil && !c.wasOpen && !c.cancels {
 		reportEarlier(ctx, *receipt)
 	}
+	if err == nil && c.aliasName != "" && !settlement.CancelsTicket(&c.want) {
+		c.net.warnOfAlias(ctx, c.name, c.aliasName, receipt)
+	}
 	return receipt, c.delay.explain(withoutForeignCause(ctx, err))
 }
 
@@ -77,6 +82,7 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 		c.account = state.account
 		c.net.noteProtocol(state.account)
 
+		c.aliasName = ""
 		if state.UsedBy != nil {
 			return c.judge(state.UsedBy)
 		}

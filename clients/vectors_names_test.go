@@ -21,7 +21,7 @@ type namedFileVector struct {
 func aliases() (all []aliasVector) {
 	for _, name := range []string{
 		"wages", "wages#1", "wages#2", "wages#01", "#1", "wages\r", "wages\r#1", "wages #1", "\ufeffwages", "march  wages",
-		"\u00a0wages\u3000", "wa\u0085ges\u001f", "\u0001",
+		"\u00a0wages\u3000", "wa\u0085ges\u001f", "\u0001", "wages#1\r",
 	} {
 		all = append(all, aliasVector{name, settlement.Aliases(name)})
 	}

@@ -3,6 +3,7 @@
 package conformance
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"strconv"
@@ -178,6 +179,7 @@ type caller struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 	perform func(operation) report
+	stderr  bytes.Buffer // of a driver; it may be read after kill
 }
 
 // option changes the settings of a caller.

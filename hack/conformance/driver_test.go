@@ -3,7 +3,6 @@
 package conformance
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -29,12 +28,11 @@ func (c *caller) startDriver() *driver {
 	argument, err := json.Marshal(c.settings)
 	s.must(err)
 
-	var complaints bytes.Buffer
 	cmd := process.Command(c.ctx, slices.Concat(c.client.command, []string{string(argument)})...)
 	// Python compiles its modules once for all drivers, and outside the checkout.
 	cmd.Env = append(cmd.Env, "PYTHONDONTWRITEBYTECODE=", "PYTHONPYCACHEPREFIX="+filepath.Join(shared.dir, "bytecode"))
 	cmd.Env = append(cmd.Env, c.environment()...)
-	cmd.Stderr = &complaints
+	cmd.Stderr = &c.stderr
 	input, err := cmd.StdinPipe()
 	s.must(err)
 	output, err := cmd.StdoutPipe()
@@ -49,7 +47,7 @@ func (c *caller) startDriver() *driver {
 		c.cancel()
 		exitErr := cmd.Wait()
 		if !wasKilled {
-			d.last = report{Result: crashed, Message: fmt.Sprintf("%v, %v: %s", readErr, exitErr, &complaints)}
+			d.last = report{Result: crashed, Message: fmt.Sprintf("%v, %v: %s", readErr, exitErr, &c.stderr)}
 		}
 	})
 	return d

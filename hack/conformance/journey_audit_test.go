@@ -18,7 +18,8 @@ const secondDeal = "#2"
 type ledger struct {
 	tickets []string // the names whose tickets are used
 	nonces  []uint64 // all that are used, also the ordinary ones
-	// decisions are the payments and cancellations, apart from the second deals of payrolls. There may be only one.
+	// decisions are the payments and cancellations, apart from the second deals of payrolls. There may be only one,
+	// unless all are cancellations.
 	decisions []final
 	later     []final // the second deals
 }
@@ -154,7 +155,8 @@ func (s *step) harms() (f faults) {
 		paidRows[row.Memo] = true
 	}
 	f.unless(twice == 0, "%d row(s) are paid twice", twice)
-	f.unless(len(s.after.decisions) <= 1, "%d transactions pay or cancel the name", len(s.after.decisions))
+	pays := slices.ContainsFunc(s.after.decisions, func(tx final) bool { return len(tx.rows) > 0 })
+	f.unless(len(s.after.decisions) <= 1 || !pays, "%d transactions pay or cancel the name", len(s.after.decisions))
 	f.unless(s.path.submits(), "a transaction was sent")
 	return f
 }
@@ -217,20 +219,23 @@ func (s *step) wanted() []string {
 		return nil
 	}
 
-	isPayroll := s.path.paysPayroll() || s.path == proposingPayroll
-	if len(s.payrollFiles) == 0 || !s.before.isUnused() || isPayroll || want == nil {
+	if !s.before.isUnused() || want == nil {
 		return want
 	}
 
-	// The file of a payroll may be sent at any time, so its outbox signs no other payment of that name. It need not
-	// recognise another spelling, and it knows less of a file that release 0.4.0 has written.
+	// A file may be sent at any time, so its outbox signs no other payment under the name of a payroll, and nothing in
+	// another spelling. It knows less of a file that release 0.4.0 has written.
+	isPayroll := s.path.paysPayroll() || s.path == proposingPayroll
 	signsPayment := s.path.isOneOf(asPayment, asTicket, asDeal, proposing)
-	hasReleasedFile := slices.ContainsFunc(s.payrollFiles, func(by *step) bool { return by.program.released })
-	switch {
-	case hasReleasedFile || signsPayment && s.name != s.payrollFiles[0].name:
-		return append(want, unknown)
-	case signsPayment:
-		return []string{unknown}
+	for _, by := range s.waitingFiles {
+		hasOtherSpelling := by.name != s.name
+		stops := signsPayment && (by.path == proposingPayroll || hasOtherSpelling)
+		switch {
+		case stops && !slices.ContainsFunc(s.waitingFiles, func(by *step) bool { return by.program.released }):
+			return []string{unknown}
+		case stops || isPayroll && hasOtherSpelling || !isPayroll && by.path == proposingPayroll && by.program.released:
+			want = append(want, unknown)
+		}
 	}
 	return want
 }

@@ -64,8 +64,8 @@ type machine struct {
 	predatesTickets bool
 	// lostNonces are those of the outbox's transactions whose requests were lost.
 	lostNonces []uint64
-	// payrollFiles are the steps that have written an approval file of the name's payroll with this outbox.
-	payrollFiles []*step
+	// waitingFiles are the steps that have written an approval file of the name with this outbox.
+	waitingFiles []*step
 }
 
 // proposal is a complete approval file.
@@ -124,8 +124,8 @@ type step struct {
 
 	// inDoubt reports whether the outbox had a transaction whose request was lost, and whose nonce was still unused.
 	inDoubt bool
-	// payrollFiles are those of the machine before the call.
-	payrollFiles []*step
+	// waitingFiles are those of the machine before the call.
+	waitingFiles []*step
 
 	told          report
 	before, after ledger
@@ -247,7 +247,7 @@ func (j *journey) take(s *step) {
 	}
 	m.predatesTickets = m.predatesTickets || s.program.released
 	s.inDoubt = slices.ContainsFunc(m.lostNonces, func(nonce uint64) bool { return !slices.Contains(s.before.nonces, nonce) })
-	s.payrollFiles = m.payrollFiles
+	s.waitingFiles = m.waitingFiles
 
 	sent := len(j.journal.sightings())
 	s.told = j.call(s).report
@@ -255,8 +255,8 @@ func (j *journey) take(s *step) {
 	s.after = j.ledger()
 	j.steps = append(j.steps, s)
 
-	if s.path == proposingPayroll && s.told.Result == succeeded {
-		m.payrollFiles = append(m.payrollFiles, s)
+	if s.path.isOneOf(proposing, proposingPayroll) && s.program.isCommandLine() && s.told.Result == succeeded {
+		m.waitingFiles = append(m.waitingFiles, s)
 	}
 	for _, seen := range j.journal.sightings()[sent:] {
 		if !chain.IsTicket(seen.tx.Tx.Nonce) && m.predatesTickets && j.ordinary == nil {
@@ -369,6 +369,9 @@ func (j *journey) exceedsLimit(s *step) bool {
 	// Its libraries read no ticket at all before they take an ordinary nonce.
 	readsTickets := !s.program.released || s.program.isCommandLine() || s.path != asPayment
 
+	if readsTickets && s.before.isCancelled() && slices.Contains(s.before.tickets, s.ticketName()) {
+		return false // the chain refuses the step
+	}
 	for _, used := range s.before.tickets {
 		// A name leads to its visible form, but not the other way.
 		isHidden := strings.Contains(used, lineEnd) && !hasLineEnd

@@ -112,6 +112,7 @@ var scenarios = slices.Concat(
 	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
 	connectionScenarios, sampled(ticketScenarios, ticketFaultScenarios), sampled(approvalScenarios, dealScenarios),
 	sampled(aliasScenarios, newOutboxScenarios, namedFileScenarios, lookupScenarios, releaseScenarios),
+	sampled(whiteSpaceScenarios, silenceScenarios),
 	sampled(sharingScenarios), sampled(batchFaultScenarios, unsharedScenarios), sampled(lossScenarios),
 	sampled(loadScenarios), sampled(redirectScenarios),
 )

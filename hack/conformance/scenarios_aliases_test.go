@@ -38,8 +38,8 @@ var aliasScenarios = []scenario{
 
 		c := s.machine()
 		s.expect(c.payDeal(d), cancelled)
-		s.expect(c.cancelTicket(d.name), cancelled)
 		s.expectNothingSent()
+		s.expect(c.cancelTicket(d.name), cancelled)
 	})},
 
 	{"a payroll whose name is cancelled pays nothing", commandLine, onVersion3(func(s *scene) {
@@ -95,7 +95,8 @@ var aliasScenarios = []scenario{
 		o := s.order("wages" + firstDeal)
 		s.front.become(s.inPool(o))
 		s.expect(s.machine().cancelTicket("wages"), cancelled)
-		s.expectOnlyTicket(o.name)
+		s.expectOnlyTicket(o.name, "wages")
+		s.expectCancelled(o.name)
 	})},
 
 	{"a stored ticket is not sent again after its alias is cancelled", allClients, onVersion3(func(s *scene) {

@@ -92,7 +92,7 @@ var ticketScenarios = []scenario{
 		c := s.machine()
 		s.expect(c.payByTicket(o), cancelled)
 		s.expect(c.cancelTicket(o.name), cancelled)
-		s.expectOnlyTicket(o.name)
+		s.expectOnlyTicket(o.name, o.name+firstDeal)
 	})},
 
 	{"an account without POS cancels where minFee is 0", allClients, func(s *scene) {
@@ -103,7 +103,7 @@ var ticketScenarios = []scenario{
 		s.expect(s.machine().cancelTicket(o.name), cancelled)
 		s.expect(s.machine().cancelTicket(o.name), cancelled)
 		s.expect(s.machine().payByTicket(o), cancelled)
-		s.expectOnlyTicket(o.name)
+		s.expectOnlyTicket(o.name, o.name+firstDeal)
 	}},
 
 	{"a ticket that is paid first is not cancelled", allClients, onVersion3(func(s *scene) {

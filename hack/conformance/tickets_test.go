@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -129,12 +130,14 @@ func pendingTicket(ticket object) {
 	ticket["pending"] = object{"id": final["id"], "status": "pending", "tx": final["tx"]}
 }
 
-// expectOnlyTicket fails if a transaction was sent without the ticket of a name.
-func (s *scene) expectOnlyTicket(name string) {
+// expectOnlyTicket fails if a transaction was sent without the ticket of a name, unless it cancels one of the others.
+func (s *scene) expectOnlyTicket(name string, cancelledToo ...string) {
 	s.t.Helper()
 	for _, seen := range s.journal.sightings() {
-		if seen.tx.Tx.Nonce != s.ticketOf(name) {
-			s.t.Errorf("transaction %s has nonce %d, want the ticket %d", seen.id, seen.tx.Tx.Nonce, s.ticketOf(name))
+		tx := &seen.tx.Tx
+		cancels := func(other string) bool { return tx.Nonce == s.ticketOf(other) && len(rowsOf(tx)) == 0 }
+		if tx.Nonce != s.ticketOf(name) && !slices.ContainsFunc(cancelledToo, cancels) {
+			s.t.Errorf("transaction %s has nonce %d, want the ticket %d", seen.id, tx.Nonce, s.ticketOf(name))
 		}
 	}
 }

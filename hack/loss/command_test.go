@@ -153,14 +153,19 @@ func (c *clerk) lostCommand() []string {
 
 func (c *clerk) listLost() (lost []*order) {
 	var answer struct {
-		Lost []struct{ Name, ID, Kind string }
+		Lost []struct {
+			Name, ID, Kind string
+			Nonce          uint64
+		}
 	}
 	c.w.ask(&answer, c.from.name, c.lostCommand()...)
 
 	orders := c.w.oracle.ordersOf(c)
 	for i, item := range answer.Lost {
 		name, _, _ := strings.Cut(item.Name, "#") // the later deals of a run have numbers
-		at := slices.IndexFunc(orders, func(o *order) bool { return o.name == name || o.isUnnamed && o.id == item.ID })
+		at := slices.IndexFunc(orders, func(o *order) bool {
+			return o.name == name || o.isUnnamed && o.id == item.ID || o.aliasTicket == item.Nonce
+		})
 		if at < 0 {
 			c.w.t.Errorf("tx lost lists %+v, which was not ordered", item)
 			continue

@@ -23,6 +23,8 @@ type order struct {
 	id      string   // of the transaction or request, where the payer needs it
 	command []string // that makes it final, for the command line
 
+	aliasTicket uint64 // that of NAME#1, which the cancellation of a name uses too; otherwise 0
+
 	isUnnamed bool
 }
 
@@ -129,6 +131,8 @@ func (c *oracle) newCancellation(p payer, from account) *order {
 	ticket, err := chain.TicketFor(c.w.net.Genesis.Hash(), o.name)
 	must(c.w.t, err)
 	o.memos, o.nonce = nil, ticket
+	o.aliasTicket, err = chain.TicketFor(c.w.net.Genesis.Hash(), o.name+"#1")
+	must(c.w.t, err)
 	return o
 }
 

@@ -25,6 +25,11 @@ func (f *File) VerifiedName() string {
 	return f.Name
 }
 
+// LacksName reports whether the file makes payments, and has no name by which a client could check its aliases.
+func (f *File) LacksName() bool {
+	return f.VerifiedName() == "" && len(f.Tx.Payments()) > 0 && !settlement.CancelsTicket(&f.Tx)
+}
+
 // withName inserts a name into the text of a JSON object.
 func withName(text []byte, name string) []byte {
 	if len(name) > MaxNameBytes {

@@ -53,6 +53,9 @@ func Aliases(name string) []string {
 	for _, spelling := range slices.Clone(spellings) {
 		spellings = append(spellings, VisibleName(spelling))
 	}
+	if payroll, index, ok := PayrollOf(VisibleName(name)); ok && index == 0 {
+		spellings = append(spellings, VisibleName(payroll))
+	}
 
 	var aliases []string
 	for _, spelling := range spellings {

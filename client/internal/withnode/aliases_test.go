@@ -145,12 +145,30 @@ func TestCancelReportsAUsedAlias(t *testing.T) {
 	o.commit(o.cancellation("cancelled#1"))
 
 	expectOnly(t, o.cancel("paid", nil), client.ErrPaid)
-	expectError(t, o.cancel("cancelled", nil), nil)
-	for name, want := range map[string]error{"paid": client.ErrPaid, "cancelled": client.ErrCancelled} {
-		_, err := o.net.ProposeCancellation(t.Context(), name, o.from)
-		expectOnly(t, err, want)
-	}
+	_, err := o.net.ProposeCancellation(t.Context(), "paid", o.from)
+	expectOnly(t, err, client.ErrPaid)
 	o.expectNothingSent()
+
+	expectError(t, o.cancel("cancelled", nil), nil)
+	o.expectOwnTicketCancelled("cancelled")
+}
+
+func TestASecondFileCancelsTheFirstDealOfACancelledName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.commit(o.cancellation("a"))
+
+	file := must(o.net.ProposeCancellation(t.Context(), "a#1", o.from))
+	expectError(t, o.approve(file), nil)
+	must(o.net.Send(t.Context(), file))
+	o.expectOwnTicketCancelled("a#1")
+}
+
+func (o *office) expectOwnTicketCancelled(name string) {
+	o.t.Helper()
+	if got := o.lookup(name); got.Status != client.StatusCancelled || got.Name != name {
+		o.t.Errorf("%q is %+v, want that its own ticket is cancelled", name, got)
+	}
 }
 
 func TestACancellationTakesTheTicketOfAPendingAlias(t *testing.T) {
@@ -164,10 +182,11 @@ func TestACancellationTakesTheTicketOfAPendingAlias(t *testing.T) {
 	expectError(t, o.approve(file), nil)
 	must(o.net.Send(t.Context(), file))
 
-	for _, name := range []string{"a", "b"} {
-		if got := o.lookup(name); got.Status != client.StatusCancelled || got.Name != name+"#1" {
-			t.Errorf("%s is %+v, want that its alias is cancelled", name, got)
-		}
+	for _, name := range []string{"a", "a#1", "b#1"} {
+		o.expectOwnTicketCancelled(name)
+	}
+	if got := o.lookup("b"); got.Status != client.StatusCancelled || got.Name != "b#1" {
+		t.Errorf("b is %+v, want that its alias is cancelled", got)
 	}
 	o.expectPaid(0)
 }
@@ -257,9 +276,7 @@ func TestANameThatIsStoredOrPendingIsCancelledAsWritten(t *testing.T) {
 	expectError(t, o.cancel("b ", nil), nil)
 
 	for _, name := range []string{"a ", "b "} {
-		if got := o.lookup(name); got.Status != client.StatusCancelled || got.Name != name {
-			t.Errorf("%q is %+v, want that its own ticket is cancelled", name, got)
-		}
+		o.expectOwnTicketCancelled(name)
 	}
 }
 

@@ -15,13 +15,13 @@ from .cancellations import without_pos
 from .deadline import Deadline
 from .deals import Intent, Part
 from .errors import Cancelled, InvalidPayment, Refused
-from .in_flight import InFlight
 from .lookups import NamedTicket, first_taken, transaction_of
 from .names import aliases_of, visible_alias
 from .nodes import Nodes
+from .notices import warn_if_nameless
 from .parts import payments_of, same_payments, weight_of
+from .payer import Payer
 from .records import Receipt, parse_time
-from .sharing import Sharing
 from .ticket_call import Held, TicketCall
 from .tickets import Ticket, cancels_ticket, has_tickets, no_tickets, ticket_for
 from .transactions import FIRST_TIME, Approval, Signed, Transaction
@@ -51,7 +51,9 @@ def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Dead
     ticket = reads.ticket(nodes, want, deadline)
     alias = _taken_alias(nodes, name, want, ticket, deadline)
     visible = visible_alias(name)
-    if alias and alias.ticket.pending and order.cancels:
+    if alias and alias.leaves_open():
+        pass  # the name's own ticket is still to be cancelled
+    elif alias and alias.ticket.pending and order.cancels:
         name, want, ticket = alias.name, alias.want, alias.ticket  # that is the payment to cancel
     elif alias:
         raise _refusal(nodes, name, alias, deadline)
@@ -102,8 +104,10 @@ def approve(
 
     if file.name:
         alias = _taken_alias(nodes, file.name, file.tx, reads.ticket(nodes, file.tx, deadline), deadline)
-        if alias:
+        if alias and not alias.leaves_open():
             raise _refusal(nodes, file.name, alias, deadline)
+    if account == file.tx.sender:
+        warn_if_nameless(file)
 
     # A spare approval would raise the transaction's weight above its fee.
     approvals = _counting(agreement, file)
@@ -130,12 +134,14 @@ def merge(nodes: Nodes, file: ApprovalFile, copies: Sequence[ApprovalFile], dead
     return replace(file, approvals=tuple(sorted(approvals, key=Approval.rank)), name=name)
 
 
-def send(nodes: Nodes, in_flight: InFlight, sharing: Sharing, file: ApprovalFile, deadline: Deadline) -> Receipt:
-    _check_chain(nodes, file)
+def send(payer: Payer, file: ApprovalFile, deadline: Deadline) -> Receipt:
+    _check_chain(payer.nodes, file)
+    warn_if_nameless(file)
     held = Held(Signed.approved(file.tx, file.approvals), may_happen=False)
     order = Intent(file.name or file.tx.id, file.tx)
     aliases = aliases_of(file.name) if file.name else []
-    return TicketCall(nodes, in_flight, sharing, order, deadline, held=held, aliases=aliases).run()
+    call = TicketCall(payer.nodes, payer.in_flight, payer.sharing, order, deadline, held=held, aliases=aliases)
+    return payer.settle(call, asked_for_ticket=True)
 
 
 def check_expiry(tx: Transaction, account: str, accepted: datetime.datetime | None) -> None:

@@ -20,10 +20,8 @@ import sqlite3
 import sys
 from typing import Any
 
-from . import reads
 from .amounts import parse_amount
 from .database import open_database
-from .deadline import Deadline
 from .errors import OutcomeUnknown, PosnetError
 from .inbox import receive
 from .keys import load_key
@@ -31,12 +29,12 @@ from .memos import escape
 from .names import visible_name
 from .network import Network
 from .nodes import Nodes
+from .notices import when_paid
 from .outbox import SQLiteOutbox
 from .settings import variable
 
 _DEFAULT_NODE = "http://127.0.0.1:8050"
 _SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
-_DATE_TIMEOUT = 2  # seconds to wait for the date of an earlier payment
 
 _EXIT_REFUSED = 1
 _EXIT_UNKNOWN = 3
@@ -111,15 +109,7 @@ def _pay(args: argparse.Namespace) -> None:
     except OSError as error:
         raise OutcomeUnknown(f"payment {args.name!r} is final, but its ID cannot be printed: {error}") from error
     if receipt.earlier:
-        _note(f"{args.name!r} was already paid {_when(nodes, receipt.height)}; this run paid nothing")
-
-
-def _when(nodes: Nodes, height: int) -> str:
-    try:
-        time = reads.block_time(nodes, height, Deadline(_DATE_TIMEOUT))
-    except PosnetError:  # the block may be pruned
-        return f"in block {height}"
-    return f"on {time:%Y-%m-%d %H:%M:%S %Z} in block {height}"
+        _note(f"{args.name!r} was already paid {when_paid(nodes, receipt.height)}; this run paid nothing")
 
 
 def _may_have(outbox: SQLiteOutbox, name: str) -> bool:

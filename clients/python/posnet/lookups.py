@@ -38,6 +38,14 @@ class NamedTicket:
     want: Transaction
     ticket: Ticket
 
+    def leaves_open(self) -> bool:
+        """Reports whether this alias is only cancelled, which is no reason to refuse the file of another cancellation.
+
+        The chain would still accept a payment with that file's ticket.
+        """
+        by = self.ticket.used_by.tx if self.ticket.used_by else None
+        return cancels_ticket(self.want) and by is not None and cancels_ticket(by)
+
 
 def lookup(nodes: Nodes, account: str, name: str, deadline: Deadline) -> PaymentStatus:
     """Raises InvalidPayment for a blank name or an invalid address."""

@@ -22,7 +22,7 @@ def aliases_of(name: str) -> list[str]:
     """Returns the other names of a payment, in the order in which to read their tickets."""
     name = str(name)
     spellings = [name, name.removesuffix(_FIRST_DEAL)]
-    spellings += [visible_name(spelling) for spelling in spellings]
+    spellings += [visible_name(spelling) for spelling in (*spellings, visible_name(name).removesuffix(_FIRST_DEAL))]
 
     names = [alias for spelling in spellings if spelling for alias in (spelling, spelling + _FIRST_DEAL)]
     return [alias for alias in dict.fromkeys(names) if alias != name]

@@ -131,7 +131,7 @@ class Network:
         account: str | None = None,
         timeout: float | None = None,
     ) -> None:
-        """Uses up the ticket of a name, and returns when that is final.
+        """Uses up the tickets of a name and its aliases, each for a fee, and returns when that is final.
 
         Raises OutcomeUnknown if it should be called again, and Refused with the code already_paid if a payment was
         first. The outbox is only read, to refuse a name that has no ticket there.
@@ -164,7 +164,10 @@ class Network:
         return approvals.propose(self._nodes, order, valid_for, self._deadline(timeout))
 
     def propose_cancellation(self, account: str, name: str, *, timeout: float | None = None) -> ApprovalFile:
-        """`cancel` for several signatures. The name is cancelled when `send` returns or raises Cancelled."""
+        """`cancel` for several signatures. The name is cancelled when `send` returns or raises Cancelled.
+
+        A file cancels one ticket. To stop a payroll's file that has lost its name, cancel NAME#1 in a second file.
+        """
         return approvals.propose(self._nodes, Intent.cancellation(name, account), None, self._deadline(timeout))
 
     def parts(self, file: ApprovalFile, *, timeout: float | None = None) -> list[Part]:
@@ -200,7 +203,7 @@ class Network:
 
     def send(self, file: ApprovalFile, *, timeout: float | None = None) -> Receipt:
         """Sends a complete file, with the results of `pay`. A refused file can still become final until it expires."""
-        return approvals.send(self._nodes, self._payer.in_flight, self._payer.sharing, file, self._deadline(timeout))
+        return approvals.send(self._payer, file, self._deadline(timeout))
 
     def asset(self, name: str, *, timeout: float | None = None) -> Asset:
         """Reads the asset with a full name, such as EURB.812.3. Raises Unreachable, Refused or ValueError."""

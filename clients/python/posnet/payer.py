@@ -28,6 +28,7 @@ from .lookups import first_taken
 from .names import aliases_of, visible_name
 from .nodes import Nodes
 from .nonces import Claim, Sequence
+from .notices import Notices, warn_of_unused_ticket
 from .outbox import Outbox, check_no_alias, holds_alias, implies_new_ticket, wants_ticket
 from .payment import Payment
 from .records import Account, Receipt
@@ -35,6 +36,9 @@ from .sharing import Sharing
 from .ticket_call import TicketCall
 from .tickets import Shown, cancels_ticket, has_tickets, ticket_for
 from .transactions import Signed, Transaction
+
+# The account or the key does not suffice, so that repeating a cancellation cannot help.
+_LASTING_REFUSALS = ("insufficient_balance", "not_agreed", "wrong_signature")
 
 
 class NeedsTicket(OutcomeUnknown):
@@ -55,27 +59,54 @@ class Payer:
     in_flight: InFlight = field(default_factory=InFlight)
     expects_tickets: bool = True  # false while the last account that was read for a nonce had none
 
+    def __post_init__(self) -> None:
+        self._notices = Notices(self.nodes)
+
     def pay(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline, *, ticket: bool) -> Receipt:
         """Pays under the name, or continues the payment that the outbox holds under its visible form."""
         try:
             # Before an alias in the outbox counts, the name's tickets are read. No answer then means "unknown".
             return self._pay(key, order, outbox, deadline, ticket or holds_alias(outbox, order.name))
         except StoredAlias:
-            return self._pay(key, replace(order, name=visible_name(order.name)), outbox, deadline, ticket)
+            receipt = self._pay(key, replace(order, name=visible_name(order.name)), outbox, deadline, ticket)
+            self._notices.warn_of_alias(order.name, visible_name(order.name), receipt)
+            return receipt
+
+    def settle(self, call: TicketCall, *, asked_for_ticket: bool) -> Receipt:
+        """Runs a call, and warns if its caller may have meant a new payment."""
+        receipt = call.run()
+        name = call.order.name
+        if call.paid_as and not cancels_ticket(call.order.want):
+            self._notices.warn_of_alias(name, call.paid_as, receipt)
+        elif receipt.earlier and not asked_for_ticket and call.held is None and _lacks(call.outbox, name):
+            self._notices.warn_of_other_outbox(name, receipt)
+        return receipt
 
     def cancel(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
-        """Cancels the name, or the payment that the outbox holds under its visible form."""
+        """Cancels the name, or the payment that the outbox holds under its visible form, and then all its aliases."""
         try:
             self._cancel(key, order, outbox, deadline)
         except StoredAlias:
             self._cancel(key, replace(order, name=visible_name(order.name)), outbox, deadline)
+
+        # The chain then refuses even an approval file that has lost its name.
+        for name in (order.name, *aliases_of(order.name)):
+            call = self._with_ticket(key, replace(order, name=name), None, deadline)
+            try:
+                _run_cancellation(replace(call, aliases=()))
+            except Refused as error:
+                if error.code == "already_paid":
+                    raise
+                if error.code not in _LASTING_REFUSALS:
+                    raise unknown_outcome(order.name, f"the ticket of {name!r} must be used up too: {error}") from error
+                warn_of_unused_ticket(name, error)
 
     def _pay(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline, ticket: bool) -> Receipt:
         """Pays with the kind of nonce that is asked for, unless the outbox holds the name with the other kind."""
 
         def run(with_ticket: bool) -> Receipt:
             if with_ticket:
-                return self._with_ticket(key, order, outbox, deadline).run()
+                return self.settle(self._with_ticket(key, order, outbox, deadline), asked_for_ticket=ticket)
             return self._pay_by_default(key, order, outbox, deadline)
 
         try:
@@ -95,7 +126,7 @@ class Payer:
             call = replace(self._with_ticket(key, order, outbox, deadline), account=need.account, failed=need.failed)
 
         try:
-            return call.run()
+            return self.settle(call, asked_for_ticket=False)
         except OtherNonce:  # another caller has stored an ordinary nonce meanwhile
             return self._with_nonce(key, order, outbox, deadline).run()
 
@@ -121,14 +152,7 @@ class Payer:
         call = replace(stored, outbox=None, held=None)
         if stored.held:
             call = replace(call, to_cancel=stored.held.signed.tx, before_signing=None)
-        try:
-            call.run()
-        except Cancelled:
-            return  # by an earlier cancellation
-        except Refused as error:
-            if error.code != "other_payment":
-                raise
-            raise Refused(f"it is too late to cancel: {error}", code="already_paid") from error
+        _run_cancellation(call)
 
     def _with_ticket(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> TicketCall:
         try:
@@ -171,6 +195,25 @@ class Payer:
         transfer = Order(order.name, want.sender, want.to, want.amount, want.memo)
         claim = Claim(self.sequences.setdefault(want.sender, Sequence()))
         return Payment(self.nodes, outbox, key, transfer, claim, deadline, self.valid_until, before_signing)
+
+
+def _run_cancellation(call: TicketCall) -> None:
+    try:
+        call.run()
+    except Cancelled:
+        return  # by an earlier cancellation
+    except Refused as error:
+        if error.code != "other_payment":
+            raise
+        raise Refused(f"it is too late to cancel: {error}", code="already_paid") from error
+
+
+def _lacks(outbox: Outbox | None, name: str) -> bool:
+    """Reads the outbox again after a payment: a concurrent call may have stored the name since this one began."""
+    try:
+        return outbox is not None and outbox.get(name) is None
+    except Exception:
+        return False  # the payment is final, so this must not fail it
 
 
 def ticket_is_taken(nodes: Nodes, account: Account, name: str, want: Transaction, deadline: Deadline) -> bool:

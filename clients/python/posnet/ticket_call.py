@@ -66,6 +66,7 @@ class TicketCall:
     to_cancel: Transaction | None = None  # the payment that the outbox of a cancellation holds
 
     def __post_init__(self) -> None:
+        self.paid_as: str | None = None  # after `run`: the alias whose transaction is the result
         self._has_signed = False
         self._delay = Delay()
         self._awaited: Transaction | None = None  # makes the same payments, and was pending under an alias
@@ -86,6 +87,8 @@ class TicketCall:
             if ticket.used_by:
                 return self._conclude(ticket.used_by, earlier)
 
+            if alias and self.key is None and alias.leaves_open():
+                alias = None
             if alias and alias.ticket.used_by:
                 return self._conclude_alias(alias, alias.ticket.used_by, account, earlier)
             if alias and alias.ticket.pending:
@@ -357,6 +360,7 @@ class TicketCall:
 
         if is_open and self.order.cancels:
             raise self._unknown(f"{alias.name!r} is cancelled, {warning}")
+        self.paid_as = alias.name
         return receipt
 
     def _judge(self, want: Transaction, used_by: UsedBy, ticket: str, earlier: bool) -> Receipt:

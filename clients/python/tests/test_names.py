@@ -146,16 +146,26 @@ class Aliases(Scene):
         outbox = self.storing(self.new_outbox(), "cancelled", named("cancelled", PAYMENT))
 
         self.assert_code("already_paid", self.net.cancel, KEY, "paid")
-        self.net.cancel(KEY, "cancelled")
         self.assert_code("not_known", self.net.cancel, KEY, "cancelled", outbox=outbox)
         self.assertEqual(self.node.sent, [])
 
-    def test_a_cancellation_takes_one_ticket_which_is_that_of_a_pending_alias(self) -> None:
-        pending = self.node.hold(named("a#1", PAYMENT))
+        self.net.cancel(KEY, "cancelled")
+        self.assert_sent("cancelled")
+
+    def assert_sent(self, *names: str) -> None:
+        self.assertEqual([tx.nonce for tx in self.node.sent], [ticket_for(GENESIS, name) for name in names])
+
+    def test_a_second_file_cancels_the_first_deal_of_a_cancelled_name(self) -> None:
+        self.node.use(named("a", CANCELLATION))
+        self.net.send(self.net.approve(KEY, self.net.propose_cancellation(SENDER, "a#1")))
+        self.assert_sent("a#1")
+
+    def test_a_cancellation_takes_every_ticket_and_first_that_of_a_pending_alias(self) -> None:
+        self.node.hold(named("a#1", PAYMENT))
         self.net.cancel(KEY, "a")
         self.net.cancel(KEY, "b")
-        expected = [(pending.nonce, SENDER, 1100), (ticket_for(GENESIS, "b"), SENDER, 1000)]
-        self.assertEqual([(tx.nonce, tx.to, tx.fee) for tx in self.node.sent], expected)
+        self.assert_sent("a#1", "a", "b", "b#1")
+        self.assertEqual([(tx.to, tx.fee) for tx in self.node.sent], [(SENDER, 1100)] + 3 * [(SENDER, 1000)])
 
     def test_the_visible_name_in_the_outbox_is_continued(self) -> None:
         stored = replace(PAYMENT, nonce=3)
@@ -174,16 +184,16 @@ class Aliases(Scene):
         self.net.cancel(KEY, "a ")
         for name in ("a", "a "):
             self.assert_code("cancelled", self.pay, name, ticket=True)
-        self.assertEqual(len(self.node.sent), 1)
+        self.assert_sent("a", "a ", "a #1", "a#1")
 
     def test_a_name_that_is_stored_or_pending_is_cancelled_as_written(self) -> None:
         stored = named("a ", PAYMENT)
         self.net.cancel(KEY, "a ", outbox=self.storing(self.new_outbox(), "a ", stored))
 
-        pending = self.node.hold(named("b ", PAYMENT))
+        self.node.hold(named("b ", PAYMENT))
         self.assertEqual(self.net.propose_cancellation(SENDER, "b ").name, "b ")
         self.net.cancel(KEY, "b ")
-        self.assertEqual([tx.nonce for tx in self.node.sent], [stored.nonce, pending.nonce])
+        self.assert_sent("a ", "a #1", "a", "a#1", "b ", "b #1", "b", "b#1")
 
     def test_a_name_is_never_trimmed(self) -> None:
         self.pay("a\r", ticket=True)

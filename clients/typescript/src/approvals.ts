@@ -10,7 +10,7 @@ import { withoutPos } from "./cancellation.js";
 import { Delay } from "./delay.js";
 import { noTickets, PosnetError } from "./errors.js";
 import * as misplaced from "./misplaced.js";
-import { findUsedBy, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
+import { findUsedBy, leavesOpen, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
 import { aliasesOf, isDealOf } from "./names.js";
 import { feeRate, normalised, type Order } from "./order.js";
 import type { Paid } from "./outcome.js";
@@ -21,6 +21,7 @@ import { signApproval, type Signer } from "./signed.js";
 import { TicketCall } from "./ticket-call.js";
 import { cancelsTicket, hasTickets, ticketFor } from "./ticket.js";
 import { type Body, firstTime } from "./transaction.js";
+import { warnIfNameless } from "./warnings.js";
 
 const hour = 3_600_000;
 const usualValidity = 7 * 24 * hour;
@@ -83,7 +84,8 @@ export async function propose(
 
   const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());
   const validUntil = BigInt(Math.min(now + validFor, misplaced.expiryIn(...places)));
-  const proposed = visibleCancellation(genesisHash, ticket, stored?.body) ?? ticket.order;
+  const deciding = leavesOpen(ticket, order) ? order : ticket.order;
+  const proposed = visibleCancellation(genesisHash, ticket, stored?.body) ?? deciding;
   const body = { ...proposed.want, fee, validUntil };
   const hasOnlyFee = order.cancels && account.balance === fee;
   return new ApprovalFile(genesisHash, hasOnlyFee ? await withoutPos(ask, body) : body, [], proposed.name);
@@ -131,6 +133,8 @@ export async function approve(
     await refuseAlias(ask, order, await readDecidingTicket(ask, file.genesisHash, order));
   }
 
+  if (account === tx.from) warnIfNameless(file, name);
+
   const approvals = stillCounting(agreement, file);
   if (isNeeded(agreement, approvals, { account, key })) {
     approvals.push(await signApproval(signer, file.genesisHash, account, file.id, deadline));
@@ -160,6 +164,7 @@ export async function merge(connection: Connection, files: readonly ApprovalFile
 
 export async function send(connection: Connection, file: ApprovalFile): Promise<Paid> {
   const body = transactionOf(connection, file);
+  warnIfNameless(file, file.name);
   const sendable = { id: file.id, body, request: { transaction: bytesToHex(file.signed()) } };
   const delay = new Delay();
   const call = new TicketCall(connection, orderOf(file, file.name), { file: sendable }, delay);
@@ -195,7 +200,7 @@ function expectedName(file: ApprovalFile, options: object): string | undefined {
 
 /** Refuses an order for which the ticket of an alias decides: the chain would accept its file as a second payment. */
 async function refuseAlias(ask: Ask, order: Order, ticket: NamedTicket): Promise<void> {
-  if (ticket.order === order) return;
+  if (ticket.order === order || leavesOpen(ticket, order)) return;
 
   const fact = `"${order.name}" is the same payment as "${ticket.order.name}"`;
   if (!ticket.usedBy) throw new PosnetError("not_known", `${fact}, which is pending: wait for its outcome`);

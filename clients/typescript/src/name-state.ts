@@ -59,6 +59,15 @@ export function visibleCancellation(genesisHash: string, ticket: NamedTicket, st
   return aliasOrder(genesisHash, order, visible);
 }
 
+/**
+ * Whether the ticket of an alias is only cancelled, which is no reason to refuse the file of another cancellation: the
+ * chain would still accept a payment with that file's ticket.
+ */
+export function leavesOpen(ticket: NamedTicket, order: Order): boolean {
+  const by = ticket.usedBy?.body;
+  return order.cancels === true && ticket.order !== order && by !== undefined && cancelsTicket(by);
+}
+
 /** Looks at all nodes for the transaction that has used a ticket, unless the record shows it. */
 export async function findUsedBy(ask: Ask, { order, usedBy }: Omit<NamedTicket, "height">): Promise<Body | undefined> {
   if (usedBy?.body) return usedBy.body;
@@ -100,7 +109,7 @@ function readAliases(ask: Ask, genesisHash: string, order: Order, shown?: Shown)
 }
 
 /** The result has no aliases, so that following it does not lead to further names. */
-function aliasOrder(genesisHash: string, order: Order, alias: string): Order {
+export function aliasOrder(genesisHash: string, order: Order, alias: string): Order {
   return { ...renamed(genesisHash, order, alias), aliases: [] };
 }
 

@@ -11,12 +11,18 @@ export function visibleName(name: string): string {
 
 /** The other names of the same payment, in the order in which their tickets decide. */
 export function aliasesOf(name: string): string[] {
-  const written = name.endsWith(firstDeal) ? [name, name.slice(0, -firstDeal.length)] : [name];
-  const spellings = [...written, ...written.map(visibleName)].filter((spelling) => spelling !== "");
+  const written = [name, payrollOf(name)];
+  const visible = [...written, payrollOf(visibleName(name))].map(visibleName);
+  const spellings = [...written, ...visible].filter((spelling) => spelling !== "");
 
   const aliases = new Set(spellings.flatMap((spelling) => [spelling, spelling + firstDeal]));
   aliases.delete(name);
   return [...aliases];
+}
+
+/** The payroll whose first deal has a name, or else that name. */
+function payrollOf(name: string): string {
+  return name.endsWith(firstDeal) ? name.slice(0, -firstDeal.length) : name;
 }
 
 /** Whether a name is that of one of a payroll's deals. */

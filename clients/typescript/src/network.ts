@@ -102,8 +102,9 @@ export class Network {
   }
 
   /**
-   * Uses up the ticket of a name, and returns when that is final. It throws `already_paid` if a payment was first, and
-   * `not_known` if it should be called again. The outbox is only read, to refuse a name that has no ticket there.
+   * Uses up the tickets of a name and its aliases, each for a fee, and returns when that is final. It throws
+   * `already_paid` if a payment was first, and `not_known` if it should be called again. The outbox is only read, to
+   * refuse a name that has no ticket there.
    */
   async cancel(signer: Signer, name: Name, outbox?: Outbox): Promise<void> {
     return cancel(this.#connection, signer, name, outbox);
@@ -117,7 +118,10 @@ export class Network {
     return approvals.propose(this.#connection, order, options, [deal, ...deal.parts]);
   }
 
-  /** `cancel` for several signatures. The name is cancelled when `send` returns or throws `cancelled` for the file. */
+  /**
+   * `cancel` for several signatures. The name is cancelled when `send` returns or throws `cancelled` for the file.
+   * A file cancels one ticket. To stop a payroll's file that has lost its name, cancel NAME#1 in a second file.
+   */
   async proposeCancellation(name: Name & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile> {
     const whole = withOptions(name, options, ["once", "for"]);
     const order = cancellationOrder(this.#connection.nodes.chain.genesisHash, whole.for, whole);

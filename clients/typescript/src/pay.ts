@@ -1,7 +1,8 @@
 // Chooses between an ordinary nonce and a ticket for what one key signs alone.
 import { Delay } from "./delay.js";
-import { hasCode, OtherName, OtherNonce, PosnetError, unknownOutcome } from "./errors.js";
+import { hasCode, OtherName, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import * as misplaced from "./misplaced.js";
+import { aliasOrder } from "./name-state.js";
 import {
   cancellationOrder, type Deal, dealOrder, type Name, normalised, type Order, paymentOrder, renamed,
 } from "./order.js";
@@ -14,9 +15,13 @@ import type { Signed, Signer } from "./signed.js";
 import { TicketCall } from "./ticket-call.js";
 import { isTicket } from "./ticket.js";
 import { unlessAborted } from "./time.js";
+import { warnOfAlias, warnOfUnusedTicket } from "./warnings.js";
 
 /** How often a call changes its name or its kind of nonce. More takes an outbox that contradicts itself. */
 const mostChanges = 5;
+
+/** The account or the key does not suffice, so that repeating a cancellation cannot help. */
+const lastingRefusals = ["insufficient_balance", "not_agreed", "wrong_signature"];
 
 /** What a call has from its caller, besides the order. */
 interface Caller {
@@ -52,8 +57,27 @@ export async function cancel(connection: Connection, signer: Signer, name: Name,
   const order = cancellationOrder(connection.nodes.chain.genesisHash, name.for ?? signer.address, name);
   const caller = callerOf(connection, signer, outbox, [name]);
   const stops = await storedWithTicket(connection, order, caller.outbox);
-  const call = new TicketCall(connection, order, { signer: caller.signer, stops }, caller.delay);
+  const deadline = Date.now() + connection.timeout;
+  await cancelTicket(connection, caller, order, stops);
 
+  // The chain then refuses even an approval file that has lost its name.
+  for (const each of [order.name, ...order.aliases]) {
+    const alone = aliasOrder(connection.nodes.chain.genesisHash, order, each);
+    try {
+      await cancelTicket({ ...connection, timeout: deadline - Date.now() }, caller, alone);
+    } catch (error) {
+      if (hasCode(error, "already_paid")) throw error;
+      if (!hasCode(error, ...lastingRefusals)) {
+        throw unknownOutcome(order.name, `the ticket of "${each}" must be used up too: ${reason(error)}`, error);
+      }
+      warnOfUnusedTicket(each, error);
+    }
+  }
+}
+
+/** Uses up the ticket that decides for an order. */
+async function cancelTicket(connection: Connection, caller: Caller, order: Order, stops?: Signed): Promise<void> {
+  const call = new TicketCall(connection, order, { signer: caller.signer, stops }, caller.delay);
   try {
     await abortable(caller, order, () => call.run());
   } catch (cause) {
@@ -85,12 +109,14 @@ export async function storedWithTicket(
 async function payOrder(connection: Connection, caller: Caller, order: Order, withTicket: boolean): Promise<Paid> {
   const { signer, outbox, delay } = caller;
   const deadline = Date.now() + connection.timeout;
+  const { name } = order;
+  const unasked = !withTicket;
   let replaces: Signed | undefined;
   let shown: Shown | undefined;
 
   const run = (): Promise<Paid> => {
     const rest = { ...connection, timeout: deadline - Date.now() };
-    if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces, shown }, delay).run();
+    if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces, shown, unasked }, delay).run();
     if (!outbox) throw new TypeError("a payment needs an outbox, or `ticket: true`");
     if (order.want.kind !== "transfer") {
       throw new PosnetError("other_payment", `"${order.name}" was given to a transfer of POS: choose another name`);
@@ -100,7 +126,9 @@ async function payOrder(connection: Connection, caller: Caller, order: Order, wi
 
   for (let changes = 0; ; changes++) {
     try {
-      return await run();
+      const paid = await run();
+      if (order.name !== name) await warnOfAlias(connection.nodes, name, order.name, paid);
+      return paid;
     } catch (error) {
       if (changes === mostChanges) throw error;
 

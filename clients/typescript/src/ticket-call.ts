@@ -9,7 +9,7 @@ import type { Delay } from "./delay.js";
 import { Delivery } from "./delivery.js";
 import { hasCode, noTickets, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import { hasExpired } from "./in-flight.js";
-import { findUsedBy, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
+import { findUsedBy, leavesOpen, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
 import { pauseAfter } from "./nodes.js";
 import { feeRate, type Order, ticketsOf } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
@@ -20,6 +20,7 @@ import type { Shown } from "./shared-reads.js";
 import { needsApproval, type Sendable, sign, type Signed, type Signer } from "./signed.js";
 import { cancelsTicket, hasTickets, isTicket, type UsedBy } from "./ticket.js";
 import { type Body, fieldsOf, validUntil } from "./transaction.js";
+import { warnOfAlias, warnOfOtherOutbox } from "./warnings.js";
 
 /** After how many rounds a call pauses between them. */
 const quickRounds = 2;
@@ -36,6 +37,8 @@ interface Signing {
   shown?: Shown | undefined;
   /** For a cancellation: the payment that the caller's outbox holds for the name. */
   stops?: Signed | undefined;
+  /** The caller has not asked for a ticket. */
+  unasked?: boolean;
 }
 
 /** The transaction to send, and what this call knows about it. */
@@ -62,6 +65,7 @@ export class TicketCall {
   readonly #stops: Signed | undefined;
   readonly #entry: Entry | undefined;
   #shown: Shown | undefined;
+  readonly #unasked: boolean = false;
   #held: Held | undefined;
   /** The held transaction as an outbox has it, unless it comes from a file. */
   #stored: Signed | undefined;
@@ -85,6 +89,7 @@ export class TicketCall {
     this.#replaces = source.replaces;
     this.#shown = source.shown;
     this.#stops = source.stops;
+    this.#unasked = source.unasked ?? false;
     this.#entry = source.outbox && new Entry(source.outbox, order.name, genesisHash, this.#deadline);
   }
 
@@ -95,12 +100,24 @@ export class TicketCall {
       const state = await this.#read();
       this.#connection.reads.hasTickets = hasTickets(state.account);
       const paid = state.order === this.#order ? await this.#followOwn(state) : await this.#followAlias(state);
-      if (paid) return receipt(paid, round === 0 && state.usedBy !== undefined);
+      if (paid) return this.#report(state, receipt(paid, round === 0 && state.usedBy !== undefined));
 
       if (state.pending && round >= quickRounds) await this.#delay.ask(this.#connection.nodes, this.#deadline);
       const hasTime = round < quickRounds || (await pauseAfter(round - quickRounds, this.#deadline));
       if (!hasTime) throw this.#unknown("it is not final yet");
     }
+  }
+
+  /** Warns if the caller may have meant a new payment. */
+  async #report({ order }: State, paid: Paid): Promise<Paid> {
+    const { nodes } = this.#connection;
+    if (order !== this.#order && !order.cancels) {
+      await warnOfAlias(nodes, this.#order.name, order.name, paid);
+    } else if (paid.earlier && this.#unasked && !this.#held) {
+      const isStored = await this.#entry?.read().catch(() => true); // by a concurrent call, since this one began
+      if (!isStored) await warnOfOtherOutbox(nodes, order.name, paid);
+    }
+    return paid;
   }
 
   /** One round in which the name's own ticket decides. */
@@ -125,7 +142,9 @@ export class TicketCall {
   }
 
   /** One round in which the ticket of an alias decides. */
-  async #followAlias({ order, usedBy, pending, account }: State): Promise<Paid | undefined> {
+  async #followAlias(state: State): Promise<Paid | undefined> {
+    const { order, usedBy, pending, account, height } = state;
+    if (!this.#signer && leavesOpen(state, this.#order)) return this.#followOwn({ account, height, order: this.#order });
     if (usedBy) return this.#concludeAlias(order, usedBy, account);
 
     if (order.cancels && this.#signer) {

@@ -136,8 +136,16 @@ test("an alias does not make a payment fail while its own transaction may become
 
   chain.time = Number(terms.validUntil);
   await assert.rejects(net.pay(acme, wages, outbox), { code: "cancelled" });
+  assert.equal(chain.sent.length, 0);
   await net.cancel(acme, wages, outbox);
-  assert.deepEqual(chain.sent, []);
+  assert.deepEqual(chain.sent.map(({ nonce, to }) => [nonce, to]), [[payment("wages").nonce, acme.address]]);
+});
+
+test("a second file cancels the first deal of a cancelled name", async (t) => {
+  const [chain, net] = await start(t);
+  chain.final.push(cancellation("wages"));
+  await net.send(await net.approve(acme, await net.proposeCancellation({ once: "wages#1", for: acme.address })));
+  assert.deepEqual(chain.sent.map(({ nonce }) => nonce), [payment("wages#1").nonce]);
 });
 
 test("a name's own ticket decides before its aliases", async (t) => {
@@ -146,14 +154,15 @@ test("a name's own ticket decides before its aliases", async (t) => {
   assert.equal((await net.pay(acme, wages, await table())).height, 2);
 });
 
-test("a cancellation follows the aliases with at most one transaction", async (t) => {
+test("a cancellation takes every ticket, and first that of a pending alias", async (t) => {
   const [chain, net] = await start(t);
   chain.final.push(payment("paid#1"), cancellation("cancelled"));
   chain.pending = [payment("pending#1"), payment("proposed#1")];
 
   await assert.rejects(net.cancel(acme, { once: "paid" }), { code: "already_paid" });
   for (const once of ["cancelled#1", "pending", "free"]) await net.cancel(acme, { once });
-  const expected = [[payment("pending#1").nonce, 2200n], [payment("free").nonce, 1000n]];
+  const names = ["cancelled#1", "cancelled#1#1", "pending#1", "pending", "free", "free#1"];
+  const expected = names.map((name) => [payment(name).nonce, name === "pending#1" ? 2200n : 1000n]);
   assert.deepEqual(chain.sent.map(({ nonce, fee }) => [nonce, fee]), expected);
 
   assert.equal((await net.proposeCancellation({ once: "proposed", for: acme.address })).name, "proposed#1");
@@ -312,7 +321,7 @@ test("cancelling a name with white space stops both spellings", async (t) => {
   for (const once of ["wages", "wages ", "rent", "rent\r"]) {
     await assert.rejects(net.pay(acme, { ...wage, once, ticket: true }), { code: "cancelled" });
   }
-  assert.equal(chain.sent.length, 2);
+  assert.equal(chain.sent.length, 8); // each spelling, and its first deal
 });
 
 test("a name that is stored or pending is cancelled as written", async (t) => {
@@ -325,5 +334,6 @@ test("a name that is stored or pending is cancelled as written", async (t) => {
     assert.equal((await net.proposeCancellation(name)).name, once);
     await net.cancel(acme, name);
   }
-  assert.deepEqual(chain.sent.map(({ nonce }) => nonce), [payment("stored ").nonce, payment("pending ").nonce]);
+  const names = ["stored", "pending"].flatMap((name) => [`${name} `, `${name} #1`, name, `${name}#1`]);
+  assert.deepEqual(chain.sent.map(({ nonce }) => nonce), names.map((name) => payment(name).nonce));
 });

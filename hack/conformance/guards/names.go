@@ -37,4 +37,10 @@ var nameGuards = []guard{
 		inTypeScript("approvals.ts", `orderOf(file, file.name)`, `orderOf(file, undefined)`),
 		inPython("approvals.py", `held=held, aliases=aliases`, `held=held`),
 	}},
+	{"a cancellation uses up its aliases", "a reformatted file of a cancelled payroll pays nothing", []removal{
+		inCLI("internal/pay/payer/cancel_aliases.go", `|| !isName ||`, `|| isName ||`),
+		inGo("client/cancel.go", `settlement.Aliases(o.name)...`, `settlement.Aliases(o.name)[:0]...`),
+		inTypeScript("pay.ts", `[order.name, ...order.aliases]`, `[order.name]`),
+		inPython("payer.py", `in (order.name, *aliases_of(order.name)):`, `in (order.name,):`),
+	}},
 }

@@ -20,6 +20,10 @@ type call struct {
 	journal *journal
 	order   Order
 
+	// needsOwnTicket is set by a call that cancels one particular ticket. A cancelled alias does not take its place,
+	// because the chain would still accept a transaction with it.
+	needsOwnTicket bool
+
 	// losses are the chain's as of [call.readLosses]. An answer is stored with those from before its request.
 	losses api.Losses
 
@@ -109,7 +113,7 @@ func (c *call) completeForOneKey(ctx context.Context, account *api.Account, tx *
 // fillIn adds what an order takes from the state of the chain, and checks the quorum. inFlight are the payments of the
 // outbox whose outcome is unknown.
 func (c *call) fillIn(ctx context.Context, account *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
-	if err := refuseWaitingPayroll(c.journal, account, c.order.Name); err != nil {
+	if err := refuseWaitingAlias(c.journal, account, c.order.Name); err != nil {
 		return err
 	}
 

@@ -29,12 +29,14 @@ func (t Target) Subject(terms Terms) Subject {
 	return Labelled(t.Label).MaybePaidElsewhere(hasTicket && terms.ProposeAs == "")
 }
 
-// Cancel stops a payment by using its nonce for a transfer to its own account.
+// Cancel stops a payment by using its nonce for a transfer to its own account. For a name with a ticket, it does the
+// same with the tickets of its aliases, unless it only proposes the cancellation.
 func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result {
 	if terms.Signer == nil {
 		return resultOf(nil, AsRefused(ErrNoSigner))
 	}
 	c := e.newCall(Order{Terms: terms})
+	c.needsOwnTicket = target.ReadFile != nil || target.AnyName && terms.ProposeAs != ""
 	if target.ReadFile == nil {
 		target.Label = c.journal.storedSpelling(terms.Signer.Account, target.Label)
 	}
@@ -44,7 +46,7 @@ func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result 
 	switch {
 	case err != nil:
 	case t != nil:
-		return t.cancel(ctx)
+		return t.cancelName(ctx, target.Label)
 	case p.Tx().From != terms.Signer.Account:
 		err = AsRefused(fmt.Errorf("the payment is by %s: give its key with --key-file", p.Tx().From))
 	case terms.ProposeAs != "":
@@ -114,9 +116,7 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 	case target.AnyName:
 		t, err := f.readTicketToCancel(ctx, account, label)
 		if err == nil && !f.isKnown(ctx, t) {
-			f.warn("no payment of %s is known by the name %q. This cancels only that name: it stops no transaction with "+
-				"this ID, and no file with this path. If it is a payroll whose file release 0.4.0 has written or may send, "+
-				"cancel that file or the name %q instead", account, label, firstDeal(label))
+			f.warnOfUnknownName(t, label)
 		}
 		return t, err
 	}
@@ -130,6 +130,17 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 		return nil, err
 	}
 	return t, nil
+}
+
+// warnOfUnknownName says what the cancellation of a name does not stop, if no payment is known by it.
+func (f finder) warnOfUnknownName(t *ticket, name string) {
+	f.warn("no payment of %s is known by the name %q. This cancels only that name: it stops no transaction with "+
+		"this ID, and no file with this path", t.From, name)
+
+	if _, _, isDeal := settlement.PayrollOf(name); f.order.ProposeAs != "" && !isDeal {
+		f.warn("a file cancels one ticket. If %q is a payroll, cancel the name %q too, in a second file: "+
+			"otherwise a copy of its approval file that has lost its name can still be paid", name, firstDeal(name))
+	}
 }
 
 // readTicketToCancel returns the ticket that a name is about to use, which for a payroll is that of its first deal.

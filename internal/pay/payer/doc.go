@@ -38,6 +38,7 @@
 // space around it. While its own ticket is unused, a call reads those too, and continues with one that is taken
 // (name_alias.go). An approval file carries its name, so the same holds when it is approved or sent. A later deal of a
 // payroll is sent only after the one before it is final (packages payroll and request), so checking the first is enough.
+// A file can lose its name, so the cancellation of a name also uses up the tickets of its aliases (cancel_aliases.go).
 //
 // [NameStatus.State] is the one function that says what has become of a name. Paying, approving, cancelling and resuming
 // ask it through call.openOwnTicket or refuseTicketed, and [Engine.Lookup] returns it.
@@ -58,7 +59,7 @@
 //   - A name with an ordinary nonce is protected only among the calls that share its outbox.
 //   - A ticket belongs to one account. Only the outbox keeps a key from paying a name from two accounts.
 //   - The chain does not know aliases. Two calls under different aliases both pay if neither sees the other's
-//     transaction, and so does a file that has lost its name or is sent by release 0.4.0.
+//     transaction. A file that has lost its name, or is sent by release 0.4.0, pays although an alias is paid.
 //   - A name without white space finds its other spellings only in the outbox.
 //   - [Result.ReleaseName] frees a name on purpose.
 package payer

@@ -72,13 +72,20 @@ func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (r
 
 	signed := l.signed
 	if l.Cancellation {
-		if !suffices {
+		if t.status.isCancellation() && t.pending() != nil { // as after the repetition of an alias
+			signed = t.pending()
+		} else if !suffices {
 			if signed, err = t.signCancellation(ctx); err != nil {
 				return nil, AsRefused(err)
 			}
 		}
 		return func(ctx context.Context, wait bool) (*Sent, error) {
-			return t.sendAndReportCancellation(ctx, signed, wait)
+			sent, err := t.sendAndReportCancellation(ctx, signed, wait)
+			if err != nil || t.paymentName == "" {
+				return sent, err
+			}
+			c.order.Wait = wait
+			return t.cancelOthers(ctx, sent, c.journal.aliases(t.From, t.paymentName))
 		}, nil
 	}
 

@@ -15,12 +15,23 @@ import (
 
 // aliases returns [settlement.Aliases], and the other spellings under which the outbox has a ticket.
 func (j *journal) aliases(account chain.Address, name string) []string {
-	all := settlement.Aliases(name)
+	var stored []string
 	for _, spelling := range j.spellings(name) {
-		for _, alias := range []string{spelling, firstDeal(spelling)} {
-			if !slices.Contains(all, alias) && j.hasTicket(account, alias) {
-				all = append(all, alias)
+		stored = append(stored, spelling, firstDeal(spelling))
+	}
+	if payroll, index, isDeal := settlement.PayrollOf(name); isDeal {
+		for _, spelling := range j.spellings(payroll) {
+			stored = append(stored, settlement.DealName(spelling, index))
+			if index == 0 {
+				stored = append(stored, spelling)
 			}
+		}
+	}
+
+	all := settlement.Aliases(name)
+	for _, alias := range stored {
+		if !slices.Contains(all, alias) && j.hasTicket(account, alias) {
+			all = append(all, alias)
 		}
 	}
 	return all
@@ -40,7 +51,9 @@ func (c *call) readAliases(ctx context.Context, s *NameStatus, name string) erro
 		if err != nil {
 			return err
 		}
-		s.aliases = append(s.aliases, alias)
+		if !c.needsOwnTicket || !alias.isCancellation() {
+			s.aliases = append(s.aliases, alias)
+		}
 	}
 	return nil
 }
@@ -80,12 +93,7 @@ func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
 
 // switchTo opens the ticket of an alias in place of t.
 func (t *ticket) switchTo(ctx context.Context, alias *NameStatus) (*ticket, error) {
-	nonce, err := chain.TicketFor(t.Genesis, alias.name)
-	if err != nil {
-		return nil, t.classify(err)
-	}
-	wanted := outbox.Ticket{Name: alias.name, Account: t.From, From: t.From, Nonce: nonce}
-	other, err := t.call.openOwnTicket(ctx, wanted, t.label)
+	other, err := t.call.openOwnTicket(ctx, t.call.recordOf(t.From, alias.name), t.label)
 	if err != nil {
 		return nil, err
 	}
@@ -94,6 +102,12 @@ func (t *ticket) switchTo(ctx context.Context, alias *NameStatus) (*ticket, erro
 	other.requestedName = t.paymentName
 	other.inFile = t.inFile
 	return other, nil
+}
+
+// recordOf returns a new record for the ticket of an alias.
+func (c *call) recordOf(account chain.Address, alias string) outbox.Ticket {
+	nonce, _ := chain.TicketFor(c.genesis, alias) // no alias is empty
+	return outbox.Ticket{Name: alias, Account: account, From: account, Nonce: nonce}
 }
 
 // isTakenFor reports whether the transaction that has taken a ticket is known to have the effect of tx.

@@ -2,6 +2,7 @@ package payer
 
 import (
 	"context"
+	"slices"
 
 	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/chain"
@@ -43,8 +44,12 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 	if err := c.readAliases(ctx, s, s.name); err != nil { // release 0.4.0 can pay the alias of a cancelled name
 		return nil, err
 	}
-	if s.isOnChain() && s.State() == NameCancelled {
-		return s, nil
+	isCancelledPayroll := slices.ContainsFunc(s.aliases, (*NameStatus).isCancellation) && c.journal.payroll(account, s.name) != nil
+	if s.isOnChain() && !isCancelledPayroll {
+		s.aliases = slices.DeleteFunc(s.aliases, (*NameStatus).isCancellation) // they only complete its own
+		if s.State() == NameCancelled {
+			return s, nil
+		}
 	}
 	return s, c.askDeals(ctx, s)
 }

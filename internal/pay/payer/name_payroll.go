@@ -47,20 +47,33 @@ func (s *NameStatus) paidRows() (rows int) {
 	return rows
 }
 
-// refuseWaitingPayroll fails if the first deal of a payroll with this name waits for approval. Its file has another
-// ticket, and a program that does not read the name in it would still send it.
-func refuseWaitingPayroll(j *journal, sender *api.Account, name string) error {
+// refuseWaitingAlias fails if the payroll with this name, or another spelling of the name, waits for approval. Its file
+// has another ticket, and a program that does not know the name in it would still send it.
+func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 	if name == "" {
 		return nil
 	}
-	first := j.nameStatus(sender.Address, firstDeal(name))
-	first.sender = sender
-	if first.recordErr != nil {
-		return AsUnknown(first.recordErr)
+	statusOf := func(name string) *NameStatus {
+		s := j.nameStatus(sender.Address, name)
+		s.sender = sender
+		return s
 	}
-	if first.ticketState() == NameAwaitsApproval {
-		return AsUnknown(fmt.Errorf("%s is the name of a payroll that waits for approval, and whose rows may be paid: "+
-			"repeat its command to continue it, or with --dry-run to see what is paid", name))
+
+	for _, alias := range j.aliases(sender.Address, name) {
+		if firstDeal(alias) == name {
+			continue // a payroll may replace a single payment
+		}
+		switch s := statusOf(alias); {
+		case s.recordErr != nil:
+			return AsUnknown(s.recordErr)
+		case s.ticketState() != NameAwaitsApproval:
+		case alias == firstDeal(name):
+			return AsUnknown(fmt.Errorf("%s is the name of a payroll that waits for approval, and whose rows may be paid: "+
+				"repeat its command to continue it, or with --dry-run to see what is paid", name))
+		case statusOf(name).ticketState() != NameAwaitsApproval: // otherwise each spelling would stop the other
+			return AsUnknown(fmt.Errorf("%q is the same payment as %q, which waits for approval and may be paid: "+
+				"repeat its command with that spelling, or cancel it", name, alias))
+		}
 	}
 	return nil
 }
@@ -80,7 +93,8 @@ func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name st
 		if err != nil {
 			return "", Undecided(err)
 		}
-		if first.ticketState().Taken() {
+		isCancelled := t.status.isCancellation() && first.isCancellation()
+		if first.ticketState().Taken() && !isCancelled {
 			return "", AsRefused(fmt.Errorf("nothing was signed: the name %s is %s apart from this payroll; "+
 				"use a new name only for rows that are not paid", name, t.status.ticketState()))
 		}
@@ -139,6 +153,7 @@ func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
 			return found, nil
 		}
 		found.Paid, err = t.reportUsed(used, c.order.isFulfilledBy)
+		c.warnIfByAlias(ctx, found.Paid, err)
 		return found, err
 	}
 	for _, earlier := range []*chain.SignedTx{t.pending(), t.stored()} {

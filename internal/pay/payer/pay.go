@@ -45,6 +45,9 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 		if err == nil && p.State == settlement.Cancelling {
 			err = AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", p.Label(), p.nextStep()))
 		}
+		if err == nil && c.order.Name != order.Name {
+			c.warnOfAlias(ctx, order.Name, c.order.Name, sent)
+		}
 		result := c.result(subject, sent, err)
 		if order.Reusable {
 			result.reusable = p
@@ -56,6 +59,8 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 		c.warn("--nonce has no effect: payment %s has a ticket", order.Name)
 	}
 	sent, err := payByTicket(ctx, c)
+	c.warnIfByAlias(ctx, sent, err)
+	c.warnIfPaidElsewhere(ctx, sent, err)
 	return c.result(subject, sent, err)
 }
 

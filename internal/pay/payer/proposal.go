@@ -119,6 +119,7 @@ func (p *Proposal) Send(ctx context.Context) (Progress, Result) {
 	}
 
 	result := resultOf(p.settle(ctx, progress))
+	p.ticket.call.warnIfByAlias(ctx, result.Sent, result.Err)
 	progress.PayAgain = result.Outcome == Failed
 	if sent := result.Sent; sent != nil {
 		progress.Status = sent.Status

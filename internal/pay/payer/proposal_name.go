@@ -40,6 +40,20 @@ func nameOfFile(file *approval.File, given string) (name string, confirmed bool)
 	return "", false
 }
 
+// nameOfWaiting returns the name under which a file with the same ticket waits in the outbox, or "".
+func (j *journal) nameOfWaiting(file *approval.File) string {
+	if j.box == nil || !file.LacksName() {
+		return ""
+	}
+	records, _ := j.box.UnfinishedTickets() // resuming reports damaged ones
+	for _, record := range records {
+		if settlement.IsTicketOf(file.Genesis, record.Name, file.Tx.Nonce) {
+			return record.Name
+		}
+	}
+	return ""
+}
+
 // recordOfFile returns the name and account under which the outbox keeps a file. A file of the signer's account is
 // kept under its verified name. For a deal of another account, the order's name only labels the signer's approval.
 func (c *call) recordOfFile(file *approval.File, label string, confirmed bool) (outbox.Ticket, error) {

@@ -30,6 +30,7 @@ func propose(ctx context.Context, c *call) Result {
 		if err != nil {
 			return resultOf(sent, err)
 		}
+		c.warnIfByAlias(ctx, sent, nil)
 		c.warn("%s is final already, and needs no approval", t.label)
 		return proposalResult(ctx, t, sent.Tx, Paid) // so that a script's next step finds its file
 	}
@@ -149,9 +150,13 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 		return nil, Undecided(outboxError(e.boxErr))
 	}
 	c := e.newCall(Order{Name: name, Terms: terms})
+	c.needsOwnTicket = settlement.CancelsTicket(&file.Tx)
 
 	var confirmed bool
 	file.Name, confirmed = nameOfFile(file, name)
+	if file.Name == "" && name == "" && !e.config.Outbox.ReadOnly {
+		file.Name = c.journal.nameOfWaiting(file)
+	}
 	named, err := c.recordOfFile(file, path, confirmed)
 	if err != nil {
 		return nil, err
@@ -163,6 +168,10 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 	t, err := c.ticketOfFile(ctx, file, path, named)
 	if err != nil {
 		return nil, err
+	}
+	if t.onChain.UsedBy == nil && name == "" && named.Account == file.Tx.From && file.LacksName() {
+		c.warn("%s has no name: release 0.4.0 has written it, or it was reformatted. It is therefore not checked whether "+
+			"its name was paid with another ticket. To check that, approve it with --once NAME", path)
 	}
 	return newProposal(ctx, t, file, path)
 }

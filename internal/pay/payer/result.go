@@ -90,6 +90,8 @@ type Sent struct {
 	Time *api.Time `json:"time,omitempty"`
 	// Alias is the name whose ticket the transaction has, if that is not Name.
 	Alias string `json:"alias,omitempty"`
+	// AlsoCancelled are the other names of the payment whose tickets a cancellation uses up.
+	AlsoCancelled []string `json:"alsoCancelled,omitempty"`
 	// File is where the transaction waits for approvals.
 	File string `json:"file,omitempty"`
 

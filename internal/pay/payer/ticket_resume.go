@@ -13,7 +13,9 @@ import (
 
 // resumeTicket sends the stored transaction of a ticket again, and reports its outcome.
 func resumeTicket(ctx context.Context, c *call, stored *outbox.Ticket, wait bool) (*Sent, error) {
-	t, err := c.openTicket(ctx, *stored, asEntry(stored).Label())
+	own := *c // the call may resume other payments too
+	own.needsOwnTicket = stored.State == settlement.Cancelling
+	t, err := own.openTicket(ctx, *stored, asEntry(stored).Label())
 	if err != nil {
 		return nil, err
 	}

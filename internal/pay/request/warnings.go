@@ -46,6 +46,10 @@ func (d *Description) addWarnings(
 
 	d.Warnings = slices.Concat(reviewer.PayeeWarnings(ctx, o.UnpaidRows()), warnings,
 		FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries)
+	if reader == audience.Form && o.request.files[0].LacksName() { // at a terminal, the engine warns of it
+		d.Warnings = append(d.Warnings, "the file has no name, so it is not checked whether its payment was made in another "+
+			"way: upload the file as it was written, or check the statement")
+	}
 	d.FeeWarning = review.FeeWarning(o.sender, uint64(d.Fee), unpaid, reader)
 	d.NewPayeeNote = reviewer.NewPayeeNote(ctx, unpaid)
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	requests "github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 func cancelCommand(s *txFlags) *cobra.Command {
@@ -31,6 +32,9 @@ nonce meanwhile is not displaced, if the outbox or the node has it.
 A transaction with a ticket is cancelled by its sender, from any machine: give its file, or its name. A name that neither the outbox
 nor the node knows needs --ticket. If one key is not enough, --out writes the cancellation to a file for 'posnet tx approve'.
 A payroll is cancelled by its name until its first deal is final, and afterwards by that of its next deal, such as suppliers#2.
+
+Cancelling NAME also uses up the ticket of NAME#1, for a second fee, so that the chain refuses every copy of a payroll's approval file.
+A file of --out cancels only one ticket: if the outbox does not know the payroll, cancel its file, or both names.
 
 With the file of a whole run, one approval cancels all its unpaid deals. With a link, or with --desk, the cancellation waits at that
 desk. Rows that are paid before the cancellation is final stay paid: 'posnet tx show' lists them.
@@ -123,7 +127,9 @@ func (s *session) cancelAtDesk(ctx context.Context, flags *txFlags, target payer
 	if err != nil {
 		return err
 	}
-	isNamed := func(r *requests.Request) bool { return r.Name() == target.Label && !r.IsCancellation() }
+	isNamed := func(r *requests.Request) bool {
+		return settlement.VisibleName(r.Name()) == settlement.VisibleName(target.Label) && !r.IsCancellation()
+	}
 	place, err := cosign.Find(ctx, desk, s.engine.Genesis(), terms.Signer.Account, target.Label, isNamed)
 	if err != nil {
 		return err

@@ -65,6 +65,23 @@ func TestAPayrollAndADealOfItsNameArePaidOnce(t *testing.T) {
 	}
 }
 
+func TestASecondFileCancelsAPayrollThatHasLostItsName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(2, "")
+	o.tx(0, wagesOfAcme+" --out @wages.json --outbox @author")
+	o.rename("wages.json", "")
+
+	const elsewhere = asBob + " --ticket --outbox @elsewhere"
+	o.tx(0, "cancel may --out @stop.json"+elsewhere, `cancel the name "may#1" too`)
+	o.tx(0, "approve @stop.json --for @acme --key-file @carol --wait")
+	o.tx(0, "cancel may"+elsewhere, `the ticket of "may#1" is still unused`)
+	o.tx(0, "cancel may#1 --out @second.json"+elsewhere)
+	o.tx(0, "approve @second.json --for @acme --key-file @carol --wait")
+
+	o.tx(1, "approve @wages.json --for @acme --key-file @carol --wait", "cancelled")
+}
+
 func TestAPayrollThatIsCancelledByNameIsNeverPaid(t *testing.T) {
 	t.Parallel()
 	for _, box := range []string{"@author", "@elsewhere"} {

@@ -67,6 +67,9 @@ func showSent(w io.Writer, o shown) {
 	if o.Alias != "" {
 		cli.Row(w, "under the name", o.Alias)
 	}
+	for _, name := range o.AlsoCancelled {
+		cli.Row(w, "also cancels", name)
+	}
 	if o.File != "" {
 		cli.Row(w, "waits in", o.File)
 	}

@@ -1,0 +1,80 @@
+package client
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/node/approval"
+)
+
+// The warnings of docs/client-rules.md, "Warnings". They go to the default logger of package slog.
+
+// warnOfAlias points out that a name was not paid, because the payment of another name counts for it.
+func (n *Network) warnOfAlias(ctx context.Context, name, alias string, paid *Receipt) {
+	slog.WarnContext(ctx, "posnet: nothing was paid: the name is the same payment as its alias",
+		"name", name, "alias", alias, "paid", n.dateOf(ctx, paid.Height), "block", paid.Height,
+		"remedy", "if it is a separate payment, repeat it under a name that differs in more than a final #1 or white space")
+}
+
+// warnOfOtherOutbox points out that only the chain knows a name for which the caller has not asked for a ticket.
+func (n *Network) warnOfOtherOutbox(ctx context.Context, name string, paid *Receipt) {
+	slog.WarnContext(ctx, "posnet: nothing was paid: the name was paid with another outbox",
+		"name", name, "paid", n.dateOf(ctx, paid.Height), "block", paid.Height,
+		"remedy", "give a new payment a new name; if this is a repetition, Payment.Ticket omits this warning")
+}
+
+// wasPaidElsewhere reports whether the call has found its own ticket used, and its outbox lacks the name.
+func (c *ticketCall) wasPaidElsewhere(ctx context.Context) bool {
+	if c.wasOpen || c.aliasName != "" || c.held != nil {
+		return false
+	}
+	return c.load(ctx) == nil && c.held == nil // a concurrent call may have stored it since this one began
+}
+
+func warnOfUnusedTicket(ctx context.Context, name string, refusal error) {
+	slog.WarnContext(ctx, "posnet: a ticket of the cancelled name is unused, so a file that has lost its name can be paid",
+		"name", name, "error", refusal, "remedy", "cancel this name too")
+}
+
+func warnIfNameless(ctx context.Context, file *approval.File) {
+	if file.LacksName() {
+		slog.WarnContext(ctx, "posnet: the file has no name, so it is not checked whether that was paid with another ticket",
+			"transaction", file.Tx.ID(), "remedy", "set its field Name")
+	}
+}
+
+const (
+	dateTimeLimit = 5 * time.Second
+	maxDates      = 1024
+)
+
+// dates has the times of blocks, so that the warnings of many payments in one block need one request.
+type dates struct {
+	mu       sync.Mutex
+	byHeight map[uint64]func() time.Time
+}
+
+// dateOf returns the time of a block as text, or "unknown" if no node shows it.
+func (n *Network) dateOf(ctx context.Context, height uint64) string {
+	d := &n.dates
+	d.mu.Lock()
+	if d.byHeight == nil || len(d.byHeight) >= maxDates {
+		d.byHeight = map[uint64]func() time.Time{}
+	}
+	if d.byHeight[height] == nil {
+		d.byHeight[height] = sync.OnceValue(func() time.Time {
+			ctx, cancel := context.WithTimeout(ctx, dateTimeLimit)
+			defer cancel()
+			return n.timeOf(ctx, height)
+		})
+	}
+	read := d.byHeight[height]
+	d.mu.Unlock()
+
+	if at := read(); !at.IsZero() {
+		return at.UTC().Format(time.RFC3339)
+	}
+	return "unknown"
+}

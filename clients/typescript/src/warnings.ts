@@ -1,0 +1,61 @@
+// The warnings of "Warnings" in docs/client-rules.md. They go to console.warn.
+import type { ApprovalFile } from "./approval-file.js";
+import { reason } from "./errors.js";
+import type { Nodes } from "./nodes.js";
+import type { Paid } from "./outcome.js";
+import { paymentsOf } from "./parts.js";
+import { Recent } from "./recent.js";
+import { cancelsTicket } from "./ticket.js";
+
+/** How long a warning waits for the date of a block, in milliseconds. */
+const dateTimeLimit = 5_000;
+
+/** The dates of blocks by height, so that the warnings of many payments in one block need one request. */
+const dates = new WeakMap<Nodes, Recent<number, Promise<string>>>();
+
+/** A name was not paid, because the payment of another name counts for it. */
+export async function warnOfAlias(nodes: Nodes, name: string, alias: string, { height }: Paid): Promise<void> {
+  const fact = `it is the same payment as ${quote(alias)}, which was paid ${await whenPaid(nodes, height)}`;
+  const remedy = "repeat it under a name that differs in more than a final #1 or white space";
+  warn(`nothing was paid for ${quote(name)}: ${fact}. If it is a separate payment, ${remedy}`);
+}
+
+/** Only the chain knows a name for which the caller has not asked for a ticket. */
+export async function warnOfOtherOutbox(nodes: Nodes, name: string, { height }: Paid): Promise<void> {
+  const fact = `that name was paid ${await whenPaid(nodes, height)}, with another outbox`;
+  const remedy = "Give a new payment a new name. If this is a repetition, `ticket: true` omits this warning";
+  warn(`nothing was paid for ${quote(name)}: ${fact}. ${remedy}`);
+}
+
+export function warnOfUnusedTicket(name: string, refusal: unknown): void {
+  const fact = `the ticket of ${quote(name)} is still unused, so an approval file that has lost that name can be paid`;
+  warn(`${fact}. To prevent that, cancel that name too: ${reason(refusal)}`);
+}
+
+export function warnIfNameless(file: ApprovalFile, name: string | undefined): void {
+  if (name || paymentsOf(file.tx).length === 0 || cancelsTicket(file.tx)) return;
+
+  const fact = "has no name, so it is not checked whether that was paid with another ticket";
+  warn(`the file of transaction ${file.id} ${fact}. To check that, approve it with the option \`once\``);
+}
+
+async function whenPaid(nodes: Nodes, height: number): Promise<string> {
+  const known = dates.get(nodes) ?? new Recent(1024);
+  dates.set(nodes, known);
+  const date = await (known.get(height) ?? known.set(height, readDate(nodes, height)));
+  return date ? `on ${date} in block ${height}` : `in block ${height}`;
+}
+
+/** It is "" if no node shows the block. */
+function readDate(nodes: Nodes, height: number): Promise<string> {
+  const read = (block: unknown): string => new Date((block as { time: string }).time).toISOString();
+  return nodes.asker(Date.now() + dateTimeLimit)({ path: `/blocks/${height}`, read, impatient: true }).catch(() => "");
+}
+
+function quote(name: string): string {
+  return JSON.stringify(name);
+}
+
+function warn(text: string): void {
+  console.warn(`posnet: warning: ${text}`);
+}

@@ -1,0 +1,98 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// An approval file can lose its name, and then no client finds its aliases. The cancellation of a name therefore uses up
+// their tickets too, so that the chain itself refuses such a file.
+
+// cancelName is [ticket.cancel] for a label. If that is a name, the call also cancels its other tickets.
+func (t *ticket) cancelName(ctx context.Context, label string) Result {
+	result := t.cancel(ctx)
+	names := append([]string{label}, t.call.journal.aliases(t.From, label)...)
+	isName := slices.Contains(names, t.paymentName)
+	if result.Err != nil || !isName || t.call.order.ProposeAs != "" {
+		return result
+	}
+	return resultOf(t.cancelOthers(ctx, result.Sent, names))
+}
+
+// cancelOthers uses up the tickets of names, apart from t, whose cancellation is first. It returns the transaction to
+// report: that one, or a payment that has used one of the tickets. An error carries an outcome.
+//
+// The outbox keeps only the first cancellation. A repeated call finds the others on the chain.
+func (t *ticket) cancelOthers(ctx context.Context, first *Sent, names []string) (*Sent, error) {
+	for _, name := range names {
+		if name == t.paymentName {
+			continue
+		}
+		other, err := t.unrecorded(ctx, name)
+		if err != nil {
+			return nil, notAllCancelled(t.label, name, err)
+		}
+
+		result := resultOf(nil, AsRefused(ErrNoSigner))
+		if other.onChain.UsedBy != nil {
+			result = resultOf(other.reportCancellation(other.onChain.UsedBy))
+		} else if by := t.call.order.Signer; by.HasKey() {
+			result = other.cancel(ctx)
+		}
+
+		switch {
+		case result.Err == nil:
+			first.AlsoCancelled = append(first.AlsoCancelled, name)
+			if result.Outcome == Pending {
+				first.Status, first.Height = string(settlement.Cancelling), 0
+			}
+		case result.Outcome == Paid:
+			return result.Sent, result.Err
+		case result.Outcome == Refused && other.isBeyondSigner(ctx, result.Err):
+			t.call.warn("the ticket of %q is still unused, so an approval file that has lost that name can be paid. "+
+				"To prevent that, cancel that name too, with --ticket: %v", name, result.Err)
+		default:
+			return nil, notAllCancelled(t.label, name, result.Err)
+		}
+	}
+	return first, nil
+}
+
+// unrecorded opens the own ticket of another name of t's payment, without a record in the outbox.
+func (t *ticket) unrecorded(ctx context.Context, name string) (*ticket, error) {
+	wanted := t.call.recordOf(t.From, name)
+	wanted.Name = ""
+	other, err := t.call.openOwnTicket(ctx, wanted, t.label)
+	if err != nil {
+		return nil, err
+	}
+	other.paymentName = name
+	other.requestedName = t.label
+	return other, nil
+}
+
+// isBeyondSigner reports whether repeating a refused cancellation cannot help: the account lacks the fee, or the signer
+// does not suffice.
+func (t *ticket) isBeyondSigner(ctx context.Context, refusal error) bool {
+	by := t.call.order.Signer
+	if !by.HasKey() || by.Account != t.From || client.Code(refusal) == string(chain.RefusedBalance) {
+		return true
+	}
+	agreement, err := t.call.agreementOf(ctx, t.sender, settlement.TicketCancellation(t.From, t.Nonce, 0, 0))
+	return err == nil && len(agreement.Missing([]chain.Signer{by.identity()})) > 0
+}
+
+func notAllCancelled(label, name string, cause error) error {
+	return AsUnknown(fmt.Errorf("the cancellation of %s must also use up the ticket of %q: %v; repeat it", label, name, cause))
+}
+
+// isCancellation reports whether a cancellation has used the ticket, or is about to.
+func (s *NameStatus) isCancellation() bool {
+	tx := s.transaction()
+	return tx != nil && settlement.CancelsTicket(tx)
+}
