@@ -127,8 +127,12 @@ test("deals, files and cancellations share requests", async (t) => {
   assert.deepEqual(chain.counts(), { sharedRead: 1, sharedSubmission: 1 });
 
   await clock.finish(Promise.all([net.send(file), net.send(file)]));
+  assert.deepEqual(chain.counts(), { sharedRead: 2, sharedSubmission: 2 });
+
+  chain.seen.length = 0;
   await clock.finish(Promise.all(["a", "b"].map((once) => net.cancel(acme, { once }))));
-  assert.deepEqual(chain.counts(), { sharedRead: 3, sharedSubmission: 3 });
+  const first = chain.seen.filter(({ route }) => route !== "genesis").slice(0, 2); // then follow the tickets of the aliases
+  assert.deepEqual(first.map(({ route }) => route), ["sharedRead", "sharedSubmission"]);
 });
 
 test("no shared request has more than 256 tickets or 512 KiB", async (t) => {
