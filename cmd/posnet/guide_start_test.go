@@ -45,7 +45,7 @@ func TestTheExampleOfTheREADMEWorksOnNodesThatAreStartedByHand(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts three nodes")
 	}
-	const page = "getting-started.md"
+	const page = "node-reference.md"
 
 	script := []string{"export POSNET_NODE=http://127.0.0.1:8050", blockWith(t, page, "posnet genesis create")}
 	for i := range 3 {

@@ -140,13 +140,13 @@ func appliedWhileDeleting(n *network) {
 	finalizers()
 }
 
-// backUpAndDeleteNamespace leaves only the volumes, and the backup file of docs/restoring.md in dir.
+// backUpAndDeleteNamespace leaves only the volumes, and the backup file of docs/volumes.md in dir.
 func (n *network) backUpAndDeleteNamespace(dir string) {
 	sample, err := os.ReadFile(filepath.Join(repository, "config/samples/backup.yaml"))
 	must(n.t, err)
 	own := strings.NewReplacer("shop", n.namespace, "web", n.name, "localhost/posnet:dev", n.image)
 	must(n.t, os.WriteFile(filepath.Join(dir, "backup.yaml"), []byte(own.Replace(string(sample))), 0o600))
-	for _, script := range scripts(n.t, "restoring.md", "## Back up keys and volumes") {
+	for _, script := range scripts(n.t, "volumes.md", "## Back up keys and volumes") {
 		n.typed(dir, script)
 	}
 
@@ -175,11 +175,11 @@ func (n *network) deleteNamespace() {
 	})
 }
 
-// namespaceRestored runs what docs/restoring.md gives for a namespace that was deleted.
+// namespaceRestored runs what docs/volumes.md gives for a namespace that was deleted.
 func namespaceRestored(n *network) {
 	ctx, dir := n.t.Context(), n.t.TempDir()
 	n.backUpAndDeleteNamespace(dir)
-	n.typed(dir, scripts(n.t, "restoring.md", "## Restore a namespace")[0])
+	n.typed(dir, scripts(n.t, "volumes.md", "## Restore a namespace")[0])
 	// The volume goes with the namespace again.
 	claim := &corev1.PersistentVolumeClaim{}
 	must(n.t, n.api.Get(ctx, n.key("data-"+n.pod(0)), claim))

@@ -82,7 +82,7 @@ func newFile(t *testing.T) string {
 // A use is a command line, and whether the releases before 0.4.0 fail at it.
 type use struct {
 	line string
-	// listedAs is how docs/upgrading.md names the failure. It is empty if the command works.
+	// listedAs is how docs/compatibility.md names the failure. It is empty if the command works.
 	listedAs string
 	// refusal is the right answer of a command that has nothing to do.
 	refusal string
@@ -146,13 +146,13 @@ func TestReleasedCommandsWorkOnVersion3OrAreListedInTheManual(t *testing.T) {
 	all := releases(t)
 	v := startVersion3(t)
 
-	manual, err := os.ReadFile("../../docs/upgrading.md")
+	manual, err := os.ReadFile("../../docs/compatibility.md")
 	must(t, err)
 	_, section, _ := strings.Cut(string(manual), "### Older programs on version 3")
-	section, _, _ = strings.Cut(section, "\n## ")
+	section, _, _ = strings.Cut(section, "\n##")
 	for _, u := range uses {
 		if !strings.Contains(section, u.listedAs) {
-			t.Errorf("docs/upgrading.md does not list %s", u.listedAs)
+			t.Errorf("docs/compatibility.md does not list %s", u.listedAs)
 		}
 	}
 
