@@ -118,7 +118,7 @@ func judgeSync(took []time.Duration) Finding {
 	middle, longest := took[len(took)/2], took[len(took)-1]
 	text := fmt.Sprintf("%s, at most %s", middle.Round(10*time.Microsecond), longest.Round(10*time.Microsecond))
 	if middle > slowSync {
-		return warn("use a faster disk (a local SSD), or one that is less busy: a transfer waits for seven syncs", "%s", text)
+		return warn("use a faster disk (a local SSD), or one that is less busy: a transfer waits for six syncs", "%s", text)
 	}
 	return ok("%s", text)
 }
