@@ -23,7 +23,7 @@ func TestOwnersWhoBeginTogetherAsTheManualSaysAskForVersion3(t *testing.T) {
 	identities, err := invitation.ParseIdentities([]byte(file.Data[invitation.IdentityKey]))
 	w.must(err)
 
-	page, err := os.ReadFile("../docs/owners.md")
+	page, err := os.ReadFile("../docs/membership.md")
 	w.must(err)
 	patch := regexp.MustCompile(`\{"spec":\{"upgrade".*\}`).Find(page)
 	w.edit(func(n *v1alpha1.PoSNetwork) { w.must(json.Unmarshal(patch, n)) })

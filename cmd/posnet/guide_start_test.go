@@ -22,10 +22,13 @@ func TestThePagesForPayersWorkOnADevnet(t *testing.T) {
 		t.Skip("starts a devnet")
 	}
 	_, typed := guide(t, "getting-started.md")
-	firstPayment := strings.Replace(blockWith(t, "getting-started.md", "=FAUCET"), "=FAUCET", "=net/faucet.pem", 1)
-
-	script := []string{firstPayment, readmeExample(t)}
-	for _, page := range []string{"assets.md", "paying.md", "payroll.md", "approvals.md"} {
+	script := []string{
+		blockWith(t, "getting-started.md", "net/faucet.pem"),
+		readmeExample(t),
+		"echo a contract > contract.pdf",
+		blockWith(t, "explorer.md", "posnet query draw"),
+	}
+	for _, page := range []string{"assets.md", "paying.md", "books.md", "proofs.md", "payroll.md", "approvals.md"} {
 		script = append(script, codeBlocks(t, page, "sh")...)
 	}
 	script = append(script, `for name in bank acme mill; do

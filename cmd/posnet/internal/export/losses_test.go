@@ -421,6 +421,6 @@ func TestTheManualFindsLostPaymentsThatWereNotRepeated(t *testing.T) {
 	w.hireAccountant()
 
 	w.shows(lostSQL, "same|02|2|t", "forgotten|02|2|f", "resigned|02|2|f")
-	query := strings.TrimSuffix(queriesOf(t, "Lost payments that were not repeated")[0], ";")
+	query := strings.TrimSuffix(queriesOf(t, "losses.md", "Lost payments that were not repeated")[0], ";")
 	equalLines(t, w.asAccountant(`SELECT first_lost_height, kind, amount, memo FROM (`+query+`) AS lost`), "2|received|1.000000|forgotten")
 }

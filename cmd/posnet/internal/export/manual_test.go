@@ -13,10 +13,10 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// queriesOf returns the SQL below a heading of the manual.
-func queriesOf(t *testing.T, heading string) (all []string) {
+// queriesOf returns the SQL below a heading of a page of the manual.
+func queriesOf(t *testing.T, name, heading string) (all []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../../../docs/export.md")
+	page, err := os.ReadFile("../../../../docs/" + name)
 	must(t, err)
 
 	_, section, _ := strings.Cut(string(page), "\n### "+heading+"\n")
@@ -26,7 +26,7 @@ func queriesOf(t *testing.T, heading string) (all []string) {
 		all = append(all, sql)
 	}
 	if len(all) == 0 {
-		t.Fatalf("the manual has no SQL below %q", heading)
+		t.Fatalf("%s has no SQL below %q", name, heading)
 	}
 	return all
 }
@@ -51,7 +51,7 @@ func (w *world) asAccountant(sql string, variables ...string) string {
 
 func (w *world) hireAccountant() {
 	_, _ = w.db.Query(w.t.Context(), `CREATE ROLE accountant`) // another test may have created it
-	w.db.Must(w.t, `GRANT CREATE ON SCHEMA public TO accountant;`+queriesOf(w.t, "The views")[0])
+	w.db.Must(w.t, `GRANT CREATE ON SCHEMA public TO accountant;`+queriesOf(w.t, "export.md", "The views")[0])
 }
 
 func equalLines(t *testing.T, got string, want ...string) {
@@ -90,7 +90,7 @@ func TestTheManualsStatementAndBalancesAddUp(t *testing.T) {
 	w.settle()
 	w.hireAccountant()
 
-	statement := queriesOf(t, "A month's statement")[0]
+	statement := queriesOf(t, "books-reference.md", "A month's statement")[0]
 	equalLines(t, w.asAccountant(statement, "account="+shop.String(), "asset=POS", "month=2026-02-01"),
 		"2026-02-01 00:00:00+00|opening balance||||10.000000",
 		"2026-02-01 00:00:00+00|received|"+faucet.String()+"|at midnight|2.500000|12.500000",
@@ -100,7 +100,8 @@ func TestTheManualsStatementAndBalancesAddUp(t *testing.T) {
 
 	balances := []string{shop.String() + "|POS|8.499000", supplier.String() + "|POS|4.000000"}
 	slices.Sort(balances)
-	equalLines(t, w.asAccountant(queriesOf(t, "Balances at a date")[0], "date=2026-03-01"), balances...)
+	atDate := queriesOf(t, "books-reference.md", "Balances at a date")[0]
+	equalLines(t, w.asAccountant(atDate, "date=2026-03-01"), balances...)
 }
 
 func TestHostileMemosAndLookalikesNeitherStopTheExportNorPayAnOrder(t *testing.T) {
@@ -138,7 +139,7 @@ func TestHostileMemosAndLookalikesNeitherStopTheExportNorPayAnOrder(t *testing.T
 	w.settle()
 	w.hireAccountant()
 
-	queries := queriesOf(t, "Unpaid orders")
+	queries := queriesOf(t, "export.md", "Unpaid orders")
 	w.asAccountant(queries[0] + fmt.Sprintf(`
 		INSERT INTO orders SELECT reference, '%s', 'POS', 1
 		FROM unnest('{open,paid,zaplaceno ✓,too little,other account,other asset,other kind}'::text[]) AS reference`, shop))
