@@ -35,6 +35,8 @@ type testDevnet struct {
 	urls []string
 	cmd  *exec.Cmd
 	took time.Duration
+
+	summary string // what it has printed at its start
 }
 
 // startDevnet starts a devnet and waits until it is ready.
@@ -64,7 +66,10 @@ func startDevnet(t *testing.T, dir string, nodes int, args ...string) *testDevne
 	go func() {
 		seen := false
 		for s := bufio.NewScanner(out); s.Scan(); {
-			if !seen && strings.Contains(s.Text(), "ready in") {
+			if !seen {
+				d.summary += s.Text() + "\n"
+			}
+			if !seen && strings.Contains(s.Text(), "Ctrl-C stops") {
 				seen, d.took = true, time.Since(began)
 				ready <- true
 			}
@@ -158,7 +163,8 @@ func TestDevnetFinalisesAndGoesOnFromItsData(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "net")
 	d := startDevnet(t, dir, 4)
-	friend := filepath.Join(t.TempDir(), "friend.pem") // no validator, whose fees would add up
+	clitest.Shows(t, d.summary, "4 nodes ready in", " "+d.urls[2]+" ") // as --node takes it
+	friend := filepath.Join(t.TempDir(), "friend.pem")                 // no validator, whose fees would add up
 	clitest.Must(t, commands.New(), "keys", "generate", "--out", friend)
 	address := strings.TrimSpace(clitest.Must(t, commands.New(), "keys", "show", friend, "--address"))
 	clitest.Shows(t, clitest.Must(t, commands.New(), "tx", "faucet", address, "7", "--key-file", d.faucet(), "--wait", "--node", d.urls[2]), "final")

@@ -80,6 +80,8 @@ Times are in UTC, and may omit the date of today.
 func list(b *bytes.Buffer, c *cobra.Command) {
 	fmt.Fprintf(b, "- '%s': %s\n", c.CommandPath(), c.Short)
 	for _, sub := range c.Commands() {
-		list(b, sub)
+		if !sub.Hidden {
+			list(b, sub)
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/pflag"
@@ -40,6 +41,9 @@ func (d *devnet) check() error {
 	if err := genesis.CheckParamFlags(d.flags, &d.params); err != nil {
 		return err
 	}
+	if err := d.checkDemo(&d.params, d.protocol.version3); err != nil {
+		return err
+	}
 	return d.checkPorts(d.nodes)
 }
 
@@ -60,7 +64,7 @@ func (d *devnet) checkExisting() error {
 	if beganWithVersion3(d.data) {
 		is["protocol"] = "3"
 	}
-	var all []error
+	all := []error{d.checkDemo(&g.Params, beganWithVersion3(d.data))}
 	d.flags.Visit(func(f *pflag.Flag) {
 		if has, fixed := is[f.Name]; fixed && has != f.Value.String() {
 			all = append(all, fmt.Errorf("--%s %s: the network that is kept in %s has %s, which stays; leave the flag out, or name another --data",
@@ -81,6 +85,10 @@ func (d *devnet) checkPorts(nodes int) error {
 		all = append(all, ports{"--debug-port", d.debugPort})
 	}
 	last := func(p ports) int { return p.first + nodes - 1 }
+	isOfDesk := func(p ports) bool { return p.first <= d.deskPort && d.deskPort <= last(p) }
+	if d.demo && (d.deskPort < 1 || d.deskPort > 65535 || slices.ContainsFunc(all, isOfDesk)) {
+		return fmt.Errorf("--desk-port %d: give one from 1 to 65535 that no node uses", d.deskPort)
+	}
 	for i, p := range all {
 		if p.first < 1 || last(p) > 65535 {
 			return fmt.Errorf("%s %d: each of %s takes one port, from this one on: give 1 to %d", p.flag, p.first, cli.Plural(nodes, "node"), 65536-nodes)

@@ -21,6 +21,9 @@ func TestDevnetRefusesWhatCannotWorkBeforeItWritesAnything(t *testing.T) {
 		{"--nodes 0", "--nodes 0"},
 		{"--min-txs 0: it must be from 1", "--min-txs 0"},
 		{"--set-delay 1: it must be from 2", "--set-delay 1"},
+		{"--demo needs a network with --protocol 3", "--demo --seed-roles"},
+		{"--demo needs a network with --protocol 3", "--demo --min-txs 2"},
+		{"--desk-port 8060: give one", "--demo --nodes 11"},
 		{"--api-port 0", "--api-port 0"},
 		{"--node-port 65533: each of 4 nodes", "--node-port 65533"},
 		{"--private-port -1", "--private-port -1"},
@@ -50,6 +53,7 @@ func TestDevnetRefusesFlagsThatAKeptNetworkContradicts(t *testing.T) {
 		{"--max-idle 7s: the network that is kept", "--max-idle 7s"},
 		{"--min-txs 9: the network that is kept", "--max-idle 7s --min-txs 9"}, // each is reported
 		{"--seed-roles true: the network that is kept", "--seed-roles"},
+		{"--demo needs a network with --protocol 3", "--demo"},
 	} {
 		clitest.Refused(t, NewCommand(), c.says, append([]string{"--data", dir}, strings.Fields(c.args)...)...)
 	}
@@ -65,4 +69,12 @@ func TestDevnetTakesPortsThatOnlyTouch(t *testing.T) {
 	if err := d.checkPorts(4); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestTheDemoLeavesAForeignDirectoryOfItsNameAlone(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.MkdirAll(filepath.Join(demoDir, "slides"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	clitest.Refused(t, NewCommand(), "name a new one with --data", "--demo")
 }

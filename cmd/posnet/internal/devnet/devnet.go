@@ -42,15 +42,21 @@ type devnet struct {
 	params                                    chain.Params
 	seedRoles, logs                           bool
 	apiPort, peerPort, privatePort, debugPort int
+	demo                                      bool
+	deskPort                                  int
 	out                                       io.Writer
 	flags                                     *pflag.FlagSet
 
 	dir     string      // data, or a temporary directory
+	scene   *scene      // nil without --demo
 	outMu   sync.Mutex  // held while a line of a node is written to out
 	restart atomic.Bool // set once the network was ready
 }
 
-const maxDevnet = 64
+const (
+	maxDevnet    = 64
+	readyTimeout = time.Minute // for the nodes, and again for the desk
+)
 
 // NewCommand returns posnet devnet.
 func NewCommand() *cobra.Command {
@@ -64,12 +70,16 @@ and its peers' port on 8010, 8011, …. Keys, genesis and data are new, and dele
 a directory to keep; with the same directory again the network continues from where it stopped. A node that exits, or that you
 kill, is restarted after 2 seconds; the others keep running.
 
+--demo adds four companies that pay each other in euros, and a desk at which an invoice waits for your approval. It keeps
+its keys and data in the directory demo, unless --data names another. Once the invoice is paid, the next start proposes a new one.
+
 Next to the data are prometheus.yml with the alerts, and grafana/ with the dashboards, to look at this network with both; see
 docs/monitoring.md.
 
 --seed-roles runs three nodes: a validator with stake, a validator still without stake, and a node with a fresh key. They
 make a block when two transactions wait, and never an empty one. 'posnet sample' then makes three blocks.`,
-		Example: `  posnet devnet
+		Example: `  posnet devnet --demo
+  posnet devnet
   posnet devnet --nodes 7 --max-idle 2s --logs
   posnet devnet --data ./net        # keep it; run again to continue
   posnet devnet --seed-roles        # and in another terminal: posnet sample --faucet-key …`,
@@ -78,6 +88,11 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 			d.out = cmd.OutOrStdout()
 			if d.seedRoles {
 				d.setSeedRoles()
+			}
+			if d.demo && d.data == "" {
+				if err := d.useDemoDir(); err != nil {
+					return err
+				}
 			}
 			if d.upgrade != "" && !d.flags.Changed("protocol") {
 				d.protocol.version3 = false // the chain gets it at the given height
@@ -90,6 +105,7 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 	}
 	f := cmd.Flags()
 	d.flags = f
+	f.BoolVar(&d.demo, "demo", false, "begin with companies, euros, payments and a desk")
 	f.IntVarP(&d.nodes, "nodes", "n", 4, "how many nodes")
 	cli.PathVar(f, &d.data, "data", "", "`directory` to keep the network in")
 	f.Var((*cli.AmountFlag)(&d.stake), "stake", "`POS` each validator begins with at stake")
@@ -100,9 +116,11 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 	f.IntVar(&d.apiPort, "api-port", 8050, "first `port` of the APIs")
 	f.IntVar(&d.peerPort, "node-port", 8010, "first `port` for peers")
 	f.IntVar(&d.privatePort, "private-port", 9464, "first `port` of metrics and health")
+	f.IntVar(&d.deskPort, "desk-port", 8060, "`port` of the desk of --demo")
 	f.IntVar(&d.debugPort, "debug-port", 0, "first `port` of profiles (/debug/pprof/); 0: none")
 	genesis.AddParamFlags(f, &d.params)
 	d.protocol.extend(f.Lookup("protocol"))
+	cmd.AddCommand(newSceneCommand())
 	return cmd
 }
 
@@ -132,29 +150,56 @@ func (d *devnet) run(ctx context.Context) (err error) {
 	if err := d.open(); err != nil {
 		return err
 	}
+	if d.demo {
+		if err := d.prepareDemo(); err != nil {
+			return fmt.Errorf("write the files of the demo: %w", err)
+		}
+	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
-	var nodes sync.WaitGroup
+	var children sync.WaitGroup
 	defer func() {
 		cancel(nil)
-		nodes.Wait()
+		children.Wait()
 	}()
-	for i := range d.nodes {
-		nodes.Go(func() { d.supervise(ctx, cancel, i) })
-	}
-	if running, err := d.ready(ctx); err == nil {
-		d.restart.Store(true)
-		if err := d.writeMonitoring(); err != nil { // the network runs without it
-			_ = cli.Printf(d.out, "continuing without monitoring: %v", err)
-		}
-		d.printSummary(running, time.Since(began))
-	} else if ctx.Err() == nil {
+	spawn := func(c child) { children.Go(func() { d.supervise(ctx, cancel, c) }) }
+	if err := d.start(ctx, spawn, began); err != nil && ctx.Err() == nil {
 		return err
 	}
+
 	<-ctx.Done()
 	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {
 		return cause
 	}
 	fmt.Fprintln(d.out, "\nstopping")
+	return nil
+}
+
+// start spawns the nodes and any desk, waits until they are ready, and prints the summary.
+func (d *devnet) start(ctx context.Context, spawn func(child), began time.Time) error {
+	for i := range d.nodes {
+		spawn(d.nodeChild(i))
+	}
+	running, err := d.ready(ctx)
+	if err != nil {
+		return err
+	}
+	if d.demo {
+		spawn(d.desk())
+		if err := d.playDemo(ctx); err != nil {
+			return err
+		}
+	}
+
+	d.restart.Store(true)
+	if err := d.writeMonitoring(); err != nil { // the network runs without it
+		_ = cli.Printf(d.out, "continuing without monitoring: %v", err)
+	}
+	if d.demo {
+		d.printDemo(time.Since(began))
+	} else {
+		d.printSummary(running, time.Since(began))
+	}
 	return nil
 }
 
@@ -165,6 +210,14 @@ func (d *devnet) genesis() string { return filepath.Join(d.dir, "genesis.json") 
 func (d *devnet) faucet() string { return filepath.Join(d.dir, "faucet.pem") }
 
 func (d *devnet) url(i int) string { return fmt.Sprintf("http://127.0.0.1:%d", d.apiPort+i) }
+
+// nodeFlag is what a suggested command needs to reach the first node.
+func (d *devnet) nodeFlag() []string {
+	if d.apiPort == 8050 {
+		return nil
+	}
+	return []string{"--node", d.url(0)}
+}
 
 // open creates the network's directory, or continues with an existing one.
 func (d *devnet) open() error {
@@ -243,7 +296,7 @@ func (d *devnet) makeGenesis(ids []*chain.Identity) error {
 // ready waits until every node runs and is connected to every other, and returns what each reports about itself. It checks the genesis
 // hash, because another network may answer on a port that was taken.
 func (d *devnet) ready(ctx context.Context) ([]*api.Node, error) {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	g, err := genesis.Read(d.genesis())
 	if err != nil {
@@ -287,17 +340,14 @@ func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
 	var urls []string
 	for i, n := range nodes {
 		urls = append(urls, d.url(i))
-		cli.Row(w, fmt.Sprintf("n%d", i), d.url(i)+"/api/v1/docs/", fmt.Sprintf("http://127.0.0.1:%d/metrics", d.privatePort+i), cli.POS(n.Stake), n.Address)
+		cli.Row(w, fmt.Sprintf("n%d", i), d.url(i), fmt.Sprintf("http://127.0.0.1:%d/metrics", d.privatePort+i), cli.POS(n.Stake), n.Address)
 	}
 	_ = w.Flush()
 	var try strings.Builder
 	add := func(at []string, args ...string) { // quoted, to be pasted into a shell
 		fmt.Fprintf(&try, "  %s\n", terminal.Command(slices.Concat([]string{os.Args[0]}, args, at)...))
 	}
-	var at []string
-	if d.apiPort != 8050 {
-		at = []string{"--node", d.url(0)}
-	}
+	at := d.nodeFlag()
 	add(at, "query", "status")
 	inPairs := d.params.MinTxs == 2 && d.params.MaxTxs == 2 && d.params.MaxIdle == 0
 	if inPairs {
@@ -322,7 +372,8 @@ faucet key  %s
 
 Try:
 %s
-Look at it: %s
+Look at it: %s, and at its API: %[6]s/api/v1/docs/
+For a network with companies and euros, run 'posnet devnet --demo'.
 
 Ctrl-C stops the network.
 `, dir, dir, dir, terminal.Line(d.faucet()), &try, d.url(0))

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,11 +27,19 @@ const (
 	crashLoopTime = 5 * time.Second
 )
 
-// supervise runs a node, and restarts it, until ctx ends. If it fails before the network is ready, the devnet ends with its last log line.
-func (d *devnet) supervise(ctx context.Context, fail context.CancelCauseFunc, i int) {
+// child is a process of this program: a node, or the desk.
+type child struct {
+	name   string // of its log file, and before its lines with --logs
+	title  string // in messages
+	colour int    // any number; neighbours get different colours
+	args   []string
+}
+
+// supervise runs a child, and restarts it, until ctx ends. If it fails before the network is ready, the devnet ends with its last log line.
+func (d *devnet) supervise(ctx context.Context, fail context.CancelCauseFunc, c child) {
 	for {
 		started := time.Now()
-		how, last, err := d.runNode(ctx, i)
+		how, last, err := d.runChild(ctx, c)
 		switch {
 		case ctx.Err() != nil:
 			return
@@ -38,29 +47,29 @@ func (d *devnet) supervise(ctx context.Context, fail context.CancelCauseFunc, i 
 			fail(err)
 			return
 		case how.ExitCode() > 0 && (!d.restart.Load() || time.Since(started) < crashLoopTime):
-			fail(fmt.Errorf("node n%d exited (%v): %s", i, how, last))
+			fail(fmt.Errorf("%s exited (%v): %s", c.title, how, last))
 			return
 		}
-		d.print(fmt.Sprintf("node n%d exited (%v): restarting it in %s\n", i, how, restartDelay))
+		d.print(fmt.Sprintf("%s exited (%v): restarting it in %s\n", c.title, how, restartDelay))
 		if !pause.For(ctx, restartDelay) {
 			return
 		}
 	}
 }
 
-// runNode runs a node until it ends, and returns how it ended and its last log line. When ctx ends it stops the node, and kills it if that
+// runChild runs a child until it ends, and returns how it ended and its last log line. When ctx ends it stops the child, and kills it if that
 // takes too long.
-func (d *devnet) runNode(ctx context.Context, i int) (how *os.ProcessState, last string, err error) {
+func (d *devnet) runChild(ctx context.Context, c child) (how *os.ProcessState, last string, err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, "", fmt.Errorf("find this program: %w", err)
 	}
-	log, err := os.OpenFile(d.node(i)+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	log, err := os.OpenFile(filepath.Join(d.dir, c.name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
-		return nil, "", fmt.Errorf("open the log of node n%d: %w", i, err)
+		return nil, "", fmt.Errorf("open the log of %s: %w", c.title, err)
 	}
 	defer log.Close()
-	cmd := exec.CommandContext(ctx, self, d.arguments(i)...)
+	cmd := exec.CommandContext(ctx, self, c.args...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = node.ShutdownTimeout + time.Second
 	cmd.Env = NodeEnvironment(os.Environ())
@@ -71,23 +80,23 @@ func (d *devnet) runNode(ctx context.Context, i int) (how *os.ProcessState, last
 		err = cmd.Start()
 	}
 	if err != nil {
-		return nil, "", fmt.Errorf("start node n%d: %w", i, err)
+		return nil, "", fmt.Errorf("start %s: %w", c.title, err)
 	}
-	last = d.copyLog(i, log, output)
+	last = d.copyLog(c, log, output)
 	_ = cmd.Wait() // ProcessState has how it ended
 	return cmd.ProcessState, last, nil
 }
 
-// copyLog writes a node's lines to its file, and with --logs to the terminal. It returns the last line.
-func (d *devnet) copyLog(i int, file io.Writer, from io.Reader) (last string) {
-	name := fmt.Sprintf("n%d", i)
+// copyLog writes a child's lines to its file, and with --logs to the terminal. It returns the last line.
+func (d *devnet) copyLog(c child, file io.Writer, from io.Reader) (last string) {
+	name := c.name
 	if cli.IsTerminal(d.out) {
-		name = fmt.Sprintf("\x1b[%dm%s\x1b[0m", 31+i%6, name)
+		name = fmt.Sprintf("\x1b[%dm%s\x1b[0m", 31+c.colour%6, name)
 	}
 	r := bufio.NewReaderSize(from, 64<<10)
 	for {
 		line, _ := r.ReadString('\n')
-		if line == "" { // the node has closed its output
+		if line == "" { // the child has closed its output
 			return last
 		}
 		last = strings.TrimSpace(line)
@@ -111,7 +120,14 @@ func NodeEnvironment(env []string) []string {
 	})
 }
 
-func (d *devnet) arguments(i int) []string {
+func (d *devnet) logFormat() string {
+	if d.logs {
+		return "text"
+	}
+	return "json"
+}
+
+func (d *devnet) nodeChild(i int) child {
 	var seeds []string
 	for j := range d.nodes {
 		if j != i {
@@ -119,14 +135,10 @@ func (d *devnet) arguments(i int) []string {
 		}
 	}
 	port := func(base int) string { return strconv.Itoa(base + i) }
-	format := "json"
-	if d.logs {
-		format = "text"
-	}
 	args := []string{
 		"node", "--data-dir", d.node(i), "--genesis", d.genesis(), "--ordinal", strconv.Itoa(i), "--ip", d.ip,
 		"--api-port", port(d.apiPort), "--node-port", port(d.peerPort), "--private-port", port(d.privatePort),
-		"--peers", strings.Join(seeds, ","), "--log-format", format, "--cors-origin", "*",
+		"--peers", strings.Join(seeds, ","), "--log-format", d.logFormat(), "--cors-origin", "*",
 	}
 	if i == 0 { // one node: two would sign different gifts with the same nonce
 		args = append(args, "--faucet-key-file", d.faucet())
@@ -137,5 +149,10 @@ func (d *devnet) arguments(i int) []string {
 	if d.debugPort > 0 {
 		args = append(args, "--debug-address", "127.0.0.1:"+port(d.debugPort))
 	}
-	return args
+	if d.demo {
+		args = append(args, "--account-names-file", filepath.Join(d.dir, namesFile))
+	}
+
+	name := "n" + strconv.Itoa(i)
+	return child{name: name, title: "node " + name, colour: i, args: args}
 }

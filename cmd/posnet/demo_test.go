@@ -1,0 +1,107 @@
+//go:build !race || full
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/posnet/posnet/hack/testing/browsertest"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/process"
+)
+
+// millsEuros prints Mill's balance of euros in cents, in a shell that the demo has prepared.
+const millsEuros = `echo "Mill has $(posnet query balances mill.pem -o json | jq -r --arg a "$EUR" '.balances[] | select(.asset == $a) | .amount')"`
+
+func startDemo(t *testing.T, parent string, nodes int) *testDevnet {
+	t.Helper()
+	return startDevnet(t, filepath.Join(parent, "demo"), nodes, "--demo", "--desk-port", fmt.Sprint(process.Ports(t, 1)))
+}
+
+// typedBeside runs a script in the directory in which a devnet was started.
+func typedBeside(t *testing.T, d *testDevnet, script string) string {
+	t.Helper()
+	if _, err := exec.LookPath("jq"); err != nil {
+		t.Skip(err)
+	}
+	return runWithJobs(t, fmt.Sprintf("cd %q\nexport POSNET_NODE=%s\n%s", filepath.Dir(d.dir), d.urls[0], script), posnetDir(t))
+}
+
+func TestTheREADMEApprovesAnInvoiceAndItsExampleRunsTwice(t *testing.T) {
+	t.Parallel()
+	d := startDemo(t, t.TempDir(), 1)
+	approve := strings.Replace(blockWith(t, "../README.md", "demo/invoice.json"), "bin/posnet", "posnet", 1)
+	example := blockWith(t, "../README.md", "posnet tx issue")
+
+	said := typedBeside(t, d, strings.Join([]string{approve, "cd demo && . ./env", "demos=$EUR", example, example,
+		`test "$EUR" = "$demos"`, millsEuros}, "\n"))
+	clitest.Shows(t, said, "Mill has 139050\n") // 1250 - 380 + 420.50 + 100
+	if strings.Contains(said, "warning") {
+		t.Errorf("a newcomer gets a warning:\n%s", said)
+	}
+}
+
+func TestAVisitorApprovesTheInvoiceOfTheDemoInABrowser(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts four nodes three times, and a browser")
+	}
+	parent := t.TempDir()
+	d := startDemo(t, parent, 4)
+	sees := func(tab *browsertest.Tab, parts ...string) {
+		t.Helper()
+		clitest.Shows(t, browsertest.Eval[string](tab, "document.querySelector('main').innerText"), parts...)
+	}
+	click := func(selector string) chromedp.Action[chromedp.Void] { return chromedp.Click(chromedp.CSS(selector)) }
+
+	explorer := browsertest.Open(t, d.urls[0])
+	explorer.Visit("/")
+	sees(explorer, "Bank", "Acme", "Mill", "Carrier", "EURB")
+	explorer.Do(chromedp.Navigate("data:,")) // the page would report that its node has stopped
+
+	link := regexp.MustCompile(`http://Ben:\w+@(\S+)`).FindStringSubmatch(d.summary)
+	if link == nil {
+		t.Fatalf("the demo prints no link to its desk:\n%s", d.summary)
+	}
+	desk := browsertest.Open(t, "http://"+link[1])
+	desk.Do(chromedp.Navigate(link[0]))
+	sees(desk, "1 open request", "invoice-17", "waits for you")
+	desk.Follow(click(".open a"))
+	sees(desk, "420.50", "Mill", "Approved by Ann")
+	desk.Do(click(".file summary"), chromedp.SetUploadFiles(chromedp.CSS(".file input"), []string{filepath.Join(d.dir, "ben.pem")}))
+	desk.Follow(click("[data-key=file]"))
+	desk.Do(chromedp.WaitVisible(chromedp.CSS("#status.final")))
+
+	for range 2 { // the second start finds a request that still waits
+		d.stop()
+		d = startDemo(t, parent, 4)
+		clitest.Shows(t, d.summary, "invoice-18")
+		said := typedBeside(t, d, "cd demo && . ./env\nposnet tx waiting -o json | jq -c '[.requests[].name]'\n"+millsEuros)
+		clitest.Shows(t, said, `["invoice-18"]`, "Mill has 129050\n")
+	}
+}
+
+// hack/scripts/up.sh runs this command, and tells its user to run the last line of the output.
+func TestTheSceneOfMakeUpIsSafeToRepeat(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("plays the scene three times")
+	}
+	d := startDevnet(t, filepath.Join(t.TempDir(), "net"), 1)
+	const scene = `posnet devnet scene "$POSNET_NODE" net/faucet.pem keys | tee scene` + "\n"
+
+	said := typedBeside(t, d, scene+scene+clitest.AsPosnet+`=1 eval "$(tail -n 1 scene)"`+"\n"+scene+
+		`cd keys; EUR=$(grep -Eo 'EURB(\.[0-9]+){2}' ../scene)`+"\n"+millsEuros)
+	clitest.Shows(t, said, "Acme paid Mill", "invoice-17", "invoice-18", "Mill has 129050\n")
+	if _, err := os.Stat(filepath.Join(filepath.Dir(d.dir), "keys", "names.txt")); err != nil {
+		t.Error(err)
+	}
+}

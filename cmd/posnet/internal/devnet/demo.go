@@ -1,0 +1,148 @@
+package devnet
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/node/tokenfile"
+)
+
+// demoDir is the default of --data for --demo. The README names its files, and a browser must be able to open a key.
+const demoDir = "demo"
+
+// deskTokensFile has the one token of the demo's desk.
+const deskTokensFile = "desk-tokens"
+
+// useDemoDir refuses a directory of that name that belongs to something else.
+func (d *devnet) useDemoDir() error {
+	d.data = demoDir
+	if files, _ := os.ReadDir(demoDir); len(files) > 0 && countNodes(demoDir) == 0 {
+		return fmt.Errorf("the directory %s has other files than a demo's: name a new one with --data", demoDir)
+	}
+	return nil
+}
+
+// checkDemo refuses a chain without assets, or one on which a single payment does not become final at once.
+func (d *devnet) checkDemo(p *chain.Params, hasVersion3 bool) error {
+	if d.demo && (!hasVersion3 || p.MinTxs != 1 || p.MaxIdle == 0) {
+		return errors.New("--demo needs a network with --protocol 3, --min-txs 1 and a --max-idle above 0: " +
+			"leave out the flags that change these, or name another --data")
+	}
+	return nil
+}
+
+// prepareDemo writes the files that the nodes and the desk read at their start.
+func (d *devnet) prepareDemo() error {
+	d.scene = &scene{dir: d.data, node: d.url(0), faucet: d.faucet(), deskURL: "http://" + d.deskHost()}
+	if err := d.scene.prepare(); err != nil {
+		return err
+	}
+
+	tokens := filepath.Join(d.dir, deskTokensFile)
+	if err := writeIfMissing(tokens, []byte(rand.Text()+" Ben\n")); err != nil {
+		return err
+	}
+	var err error
+	d.scene.deskToken, err = tokenfile.ReadFirst(tokens)
+	return err
+}
+
+// deskHost is no IP address, because passkeys refuse those.
+func (d *devnet) deskHost() string { return "localhost:" + strconv.Itoa(d.deskPort) }
+
+// desk is Carrier's.
+func (d *devnet) desk() child {
+	at := func(name string) string { return filepath.Join(d.dir, name) }
+	return child{name: "desk", title: "the desk", colour: d.nodes, args: []string{
+		"desk", "--node", d.url(0), "--listen", net.JoinHostPort(d.ip, strconv.Itoa(d.deskPort)), "--data-dir", at("desk"),
+		"--accounts", at(keyFile("Carrier")), "--token-file", at(deskTokensFile), "--address-book", at(bookFile),
+		"--log-format", d.logFormat(),
+	}}
+}
+
+// playDemo needs nodes that are ready, and a desk that was started.
+func (d *devnet) playDemo(ctx context.Context) error {
+	if err := d.scene.play(ctx); err != nil {
+		return fmt.Errorf("make the payments of the demo: %w", err)
+	}
+	if err := d.awaitDesk(ctx); err != nil {
+		return fmt.Errorf("the desk is not ready: %w", err)
+	}
+
+	// An earlier visitor may have replaced Ann's key, or have corrected the invoice.
+	if err := d.scene.proposeInvoice(ctx); err != nil && ctx.Err() == nil {
+		_ = cli.Printf(d.out, "continuing without a new invoice: %v", err)
+	}
+	return errors.Join(ctx.Err(), d.writeEnv())
+}
+
+func (d *devnet) awaitDesk(ctx context.Context) error {
+	desk, err := deskapi.NewClient(d.scene.deskURL, d.scene.deskToken)
+	if err != nil {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
+	return cli.WaitFor(ctx, func() error {
+		_, err := desk.List(ctx)
+		return err
+	})
+}
+
+// writeEnv writes the file that prepares a shell for the demo.
+func (d *devnet) writeEnv() error {
+	self, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("find this program: %w", err)
+	}
+
+	file := fmt.Appendf(nil, "# Written by each start of posnet devnet --demo.\nexport PATH=%s:\"$PATH\"\n",
+		terminal.Command(filepath.Dir(self)))
+	for _, v := range [][2]string{
+		{"POSNET_NODE", d.url(0)},
+		{"POSNET_ADDRESS_BOOK", filepath.Join(d.dir, bookFile)},
+		{"POSNET_FAUCET_KEY", d.faucet()},
+		{"POSNET_DESKS", d.scene.deskURL},
+		{"POSNET_DESK_TOKEN", d.scene.deskToken},
+		{"EUR", d.scene.euros},
+	} {
+		file = fmt.Appendf(file, "export %s=%s\n", v[0], terminal.Command(v[1]))
+	}
+	return os.WriteFile(filepath.Join(d.dir, "env"), file, 0o600)
+}
+
+// printDemo says what has happened, and what the visitor can do.
+func (d *devnet) printDemo(took time.Duration) {
+	s := d.scene
+	fmt.Fprintf(d.out, "%s and a desk ready in %.1f s\n\n", cli.Plural(d.nodes, "node"), took.Seconds())
+	s.tell(d.out)
+	if s.invoice != "" {
+		fmt.Fprintf(d.out, `Approve in another terminal, in this directory:
+
+  %s
+
+Or open the request at the desk, choose "Approve with a key file", and pick %s.
+`, s.approveCommand(d.nodeFlag()...), terminal.Line(filepath.Join(d.dir, keyFile("Ben"))))
+	}
+
+	fmt.Fprintf(d.out, `
+desk      http://Ben:%s@%s
+explorer  %s
+API docs  %[3]s/api/v1/docs/
+a shell   %s && . ./env
+
+Ctrl-C stops the network. It continues at the next start, unless you delete the directory %s.
+`, s.deskToken, d.deskHost(), d.url(0), terminal.Command("cd", terminal.Path(d.data)), terminal.Line(d.data))
+}
