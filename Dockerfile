@@ -18,13 +18,18 @@ ARG REVISION=
 ENV CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false" \
     LDFLAGS="-s -w -X github.com/posnet/posnet/node/telemetry.Version=$VERSION -X github.com/posnet/posnet/node/telemetry.Revision=$REVISION"
 
+# 'make up' shows the progress of a build from the count of its packages and the names that -v prints.
 FROM build AS posnet
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-    GOOS=$TARGETOS GOARCH=$TARGETARCH go build -ldflags "$LDFLAGS" -o /out/ ./cmd/posnet ./cmd/posnet-lab
+    export GOOS=$TARGETOS GOARCH=$TARGETARCH && \
+    echo "packages to compile: $(go build -n ./cmd/posnet ./cmd/posnet-lab 2>&1 | grep -c '/compile ')" && \
+    go build -v -ldflags "$LDFLAGS" -o /out/ ./cmd/posnet ./cmd/posnet-lab
 
 FROM build AS operator
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-    GOOS=$TARGETOS GOARCH=$TARGETARCH go build -ldflags "$LDFLAGS" -o /out/posnet-operator ./cmd/posnet-operator
+    export GOOS=$TARGETOS GOARCH=$TARGETARCH && \
+    echo "packages to compile: $(go build -n ./cmd/posnet-operator 2>&1 | grep -c '/compile ')" && \
+    go build -v -ldflags "$LDFLAGS" -o /out/posnet-operator ./cmd/posnet-operator
 
 FROM build AS files
 RUN mkdir -p /out/etc/ssl/certs /out/tmp && chmod 1777 /out/tmp && \

@@ -11,5 +11,5 @@ telemetry=github.com/posnet/posnet/node/telemetry
 packages=(./cmd/posnet ./cmd/posnet-lab)
 if [[ "${1:-}" != posnet ]]; then packages+=(./cmd/posnet-operator); fi
 if [[ "${GOOS:-}" == windows ]]; then packages=(./cmd/posnet); fi # only the client commands run there
-heartbeat "building posnet" go_build -ldflags "-s -w -X $telemetry.Version=${VERSION:-dev} -X $telemetry.Revision=${REVISION:-}" -o "$OUT/" "${packages[@]}"
+heartbeat "building posnet" go_build_counted -ldflags "-s -w -X $telemetry.Version=${VERSION:-dev} -X $telemetry.Revision=${REVISION:-}" -o "$OUT/" "${packages[@]}"
 ln -sf posnet "$OUT/kubectl-posnet" # under this name, posnet is the kubectl plugin

@@ -8,6 +8,9 @@ MACHINES="${MACHINES:-1}"
 LOCALKUBE="$ROOT/bin/localkube"
 # What is up: its kind, and of the current context also the name. Here `make down` learns what to take away.
 CLUSTER_RECORD=.localkube/cluster
+# The keys and files of the companies that `make up` creates.
+# shellcheck disable=SC2034 # for the scripts that source this file
+DEMO_FILES=.localkube/demo
 # A name that no public registry can answer: what runs was built here.
 IMAGE_REPOSITORY=localhost/posnet
 
@@ -58,7 +61,7 @@ choose_cluster() {
         note "cluster: kind, because a Docker engine is here (CLUSTER=embedded or CLUSTER=current choose another)"
       elif [[ -z "$embedded" ]]; then
         CLUSTER=embedded
-        note "cluster: embedded; kind cannot work here: $kind"
+        note "cluster: embedded, the usual choice where ${kind%%:*}"
       else
         current="$(why_not_current)"
         die "no cluster can work here. Install and start Docker, or use the current context.
@@ -75,7 +78,7 @@ choose_cluster() {
 # build_localkube makes bin/localkube, the program that runs the embedded cluster and writes images without Docker.
 build_localkube() {
   mkdir -p bin
-  heartbeat "building localkube" go_build -C hack/localkube -o "$LOCALKUBE" ./cmd/localkube
+  heartbeat "building localkube" go_build_counted -C hack/localkube -o "$LOCALKUBE" ./cmd/localkube
 }
 
 # is_up succeeds if the chosen cluster runs already.

@@ -24,6 +24,7 @@ if [[ "$CLUSTER" == current ]]; then
   kubectl delete namespace --ignore-not-found posnet-system >&2
   note "the CRD stays, because deleting it deletes every network in the cluster: kubectl delete crd posnetworks.posnet.dev"
 fi
+rm -rf "$DEMO_FILES"
 cluster_down
 if [[ "$CLUSTER" == kind ]]; then
   remove_docker_images

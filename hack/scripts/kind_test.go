@@ -18,7 +18,7 @@ var withKind = map[string]string{
 }
 
 const issuingPosnet = `case "$1 $2" in
-  "tx issue") echo '{"asset": "EURB.5.0"}' ;;
+  "devnet scene") mkdir -p "$5"; echo "pos1bank Bank" >"$5/names.txt"; printf 'Bank paid Acme\nposnet tx approve\n' ;;
   "query blocks") echo '{"blocks": [{"height": 8, "txCount": 0}, {"height": 7, "txCount": 1}], "height": 8}' ;;
 esac`
 
@@ -27,7 +27,7 @@ const forwardingKubectl = `case "$*" in
   *.status.height*) echo 7 ;;
   *"get pods"*) echo "operator ImagePullBackOff" ;;
   *"get events"*) echo "Failed to pull image" ;;
-  "apply "*) cat >/dev/null ;;
+  "apply "*) cat >>"$HOME/applied" ;;
 esac`
 
 func TestMissingPartsOfDockerAreNamed(t *testing.T) {
@@ -74,8 +74,33 @@ func TestUpWaitsForTheAPIWhenReadyIsStale(t *testing.T) {
 esac
 ` + issuingPosnet}
 	out, said := succeeds(t, `touch "$HOME/up"; hack/scripts/up.sh`, nil, withKind, restarting)
-	contains(t, said, "the API does not answer yet: connection refused", "issued the asset EURB.5.0")
+	contains(t, said, "waiting for the API")
+	lacks(t, said, "refused")
 	contains(t, out, "Three commands to try next")
+}
+
+func TestUpEndsWithTheCompaniesAndDownRemovesTheirKeys(t *testing.T) {
+	t.Parallel()
+	out, _ := succeeds(t, `hack/scripts/up.sh; cat "$HOME/applied"; hack/scripts/down.sh; [ ! -e "$DEMO_FILES" ]`, nil, withKind)
+	contains(t, out, "Bank paid Acme\n\nIt took", "8050 &\n  posnet tx approve\n", "  - {address: pos1bank, name: Bank}")
+}
+
+func TestABuildShowsHowMuchOfItIsDone(t *testing.T) {
+	t.Parallel()
+	compiler := map[string]string{"go": `case "$GOFLAGS" in
+  *-n*) for _ in 1 2 3 4; do printf '#\n/go/tool/compile -o x\n'; done >&2 ;;
+  *) echo example.org/a >&2 ;;
+esac`}
+	out, _ := succeeds(t, `
+go_build_counted . >log 2>&1
+progress log
+printf '%s\n' "#8 0.1 go: downloading example.org/a" >log
+progress log
+printf '%s\n' "#9 1.5 packages to compile: 3" "#10 1.6 packages to compile: 2" "#9 2.0 fmt" "" "#10 2.1 net/url" >>log
+progress log`, nil, compiler)
+	if want := "25 % (1 of 4 packages)\n#8 0.1 go: downloading example.org/a\n40 % (2 of 5 packages)"; out != want {
+		t.Errorf("got\n%s\nwant\n%s", out, want)
+	}
 }
 
 func TestTheProgramIsReplacedAndNeverWrittenInPlace(t *testing.T) {

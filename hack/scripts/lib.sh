@@ -115,6 +115,26 @@ COMPILER_ENV=(GOGC=off GOMEMLIMIT=1GiB)
 # go_build ARGS... builds static programs.
 go_build() { env CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} $GO_FLAGS -v" "${COMPILER_ENV[@]}" go build "$@"; }
 
+# go_build_counted ARGS... is go_build, after a line from which heartbeat learns how much there is to do.
+go_build_counted() {
+  # A dry run also downloads the modules. If it fails, so does the build, with the reason.
+  GOFLAGS="${GOFLAGS:-} -n" go_build "$@" 2>&1 |
+    awk '/^go: downloading/ {print; fflush()} /\/compile / {n++} END {print "packages to compile: " n + 0}' || true
+  go_build "$@"
+}
+
+# progress LOG prints how many of its packages a build has reached, or else the last line of the log. Docker begins each
+# line with its step and the time, and runs two builds at once.
+progress() {
+  awk '{ last = $0; sub(/^#[0-9]+ [0-9.]+ /, "") }
+    /^packages to compile: [0-9]+$/ { total += $NF }
+    total && /^[a-z][^ ]*$/ { reached++ }
+    END {
+      if (reached && reached <= total) printf "%d %% (%d of %d packages)\n", 100 * reached / total, reached, total
+      else print (NR ? substr(last, 1, 100) : "preparing")
+    }' "$1"
+}
+
 # sha256 [FILE] prints the sum of a file or of the standard input.
 sha256() {
   if have sha256sum; then sha256sum "$@"; else shasum -a 256 "$@"; fi | cut -d ' ' -f 1
@@ -157,7 +177,7 @@ end_with_the_script() {
 }
 end_with_the_script
 
-# heartbeat TEXT COMMAND... runs a command whose output is of no interest unless it fails, and prints its last line every 10 s so that a long
+# heartbeat TEXT COMMAND... runs a command whose output is of no interest unless it fails, and prints its progress every 10 s so that a long
 # build never looks hung. The output is in the file named by LOG, if set, else in a temporary one.
 heartbeat() {
   local text="$1" log="${LOG:-}" began=$SECONDS pid rc=0 n
@@ -170,7 +190,7 @@ heartbeat() {
       kill -0 "$pid" 2>/dev/null || break
       sleep 0.2
     done
-    if kill -0 "$pid" 2>/dev/null; then note "$text, $((SECONDS - began)) s: $(tail -n 1 "$log" | cut -c 1-100)"; fi
+    if kill -0 "$pid" 2>/dev/null; then note "$text, $((SECONDS - began)) s: $(progress "$log")"; fi
   done
   wait "$pid" || rc=$?
   if ((rc != 0)); then

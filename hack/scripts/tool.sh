@@ -45,7 +45,7 @@ build() {
   if [[ "$module" == hack/monitoring ]]; then tags=remove_all_sd,enable_kubernetes_sd; fi
   if [[ -x "$dir/$name" ]]; then return 0; fi
   new="$dir/$name.$$" # two terminals that build the same tool do not write one file
-  heartbeat "building $name (once)" go_build -C "$module" -tags "$tags" -ldflags '-s -w' -o "$new" "$package"
+  heartbeat "building $name (once)" go_build_counted -C "$module" -tags "$tags" -ldflags '-s -w' -o "$new" "$package"
   mv "$new" "$dir/$name"
 }
 
