@@ -44,8 +44,8 @@ func TestTheREADMEApprovesAnInvoiceAndItsExampleRunsTwice(t *testing.T) {
 	said := typedBeside(t, d, strings.Join([]string{approve, "cd demo && . ./env", "demos=$EUR", example, example,
 		`test "$EUR" = "$demos"`, millsEuros}, "\n"))
 	clitest.Shows(t, said, "Mill has 139050\n") // 1250 - 380 + 420.50 + 100
-	if strings.Contains(said, "warning") {
-		t.Errorf("a newcomer gets a warning:\n%s", said)
+	if strings.Contains(said, "posnet: ") {
+		t.Errorf("a newcomer gets a warning or a note:\n%s", said)
 	}
 }
 

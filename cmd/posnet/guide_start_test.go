@@ -71,12 +71,13 @@ func TestTheExampleOfTheREADMEWorksOnNodesThatAreStartedByHand(t *testing.T) {
 	clitest.Shows(t, said, readmeBalances)
 }
 
-// readmeExample returns a script that creates the accounts of the README's example, runs it, and prints
+// readmeExample returns a script that creates the accounts of the README's example, runs it twice, and prints
 // [readmeBalances]. POSNET_FAUCET_KEY must name an account with 31 POS.
 func readmeExample(t *testing.T) string {
 	t.Helper()
 	return strings.Join([]string{
 		blockWith(t, "getting-started.md", "for name in bank acme mill"),
+		blockWith(t, "../README.md", "posnet tx issue"),
 		blockWith(t, "../README.md", "posnet tx issue"),
 		`posnet query balances acme.pem -o json | jq -c '[.balances[] | select(.asset != "POS") | .amount]'`,
 	}, "\n")
