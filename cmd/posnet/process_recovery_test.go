@@ -86,8 +86,9 @@ posnet tx keys alice.pem bob.pem --need 2 --key-file acme.pem --out keys.json
 posnet tx approve keys.json --for acme.pem --key-file alice.pem
 posnet tx approve keys.json --for acme.pem --key-file bob.pem --wait
 posnet tx transfer $PAYEE 30 --asset $EUR --once invoice --for acme.pem --key-file alice.pem --out invoice.json`)
-	o.run(payByTicket, "\nticket ")
-	o.run(payByNonce, "\nnonce ")
+	const hasTicket = ` -o json | jq -r '"ticket: \(.nonce >= pow(2; 52))"'`
+	o.run(payByTicket+hasTicket, "ticket: true")
+	o.run(payByNonce+hasTicket, "ticket: false")
 }
 
 // readBooks checks that a node of the halted chain shows the payments of [owners.beginBusiness].

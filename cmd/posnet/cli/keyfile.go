@@ -19,6 +19,9 @@ func LoadKey(cmd *cobra.Command, path string) (keys.PrivateKey, error) {
 	if !textfile.IsPipe(path) {
 		key, warning, err := keys.LoadPrivateFile(path)
 		Warn(cmd, warning)
+		if err == nil {
+			recordKeyFile(cmd, key.Public(), path)
+		}
 		return key, err
 	}
 
@@ -49,6 +52,7 @@ func LoadPublicKey(cmd *cobra.Command, path string) ([keys.PublicSize]byte, erro
 	data, unreadable := readKeyFile(cmd, path)
 	public, err := keys.ParsePublic(data)
 	if err == nil {
+		recordKeyFile(cmd, public, path)
 		return public, nil
 	}
 	if unreadable == nil && !bytes.Contains(textfile.Clean(data), []byte("PRIVATE KEY-----")) {

@@ -77,7 +77,7 @@ type line struct {
 }
 
 // commonLabels are those of the lines that say nothing about the effect of a transaction.
-var commonLabels = []string{"transaction", "kind", "fee", "ticket", "valid until"}
+var commonLabels = []string{"transaction", "kind", "fee", "valid until"}
 
 func contentOf(d *request.Description, book *addressbook.Book) *content {
 	c := &content{

@@ -50,7 +50,7 @@ func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result 
 	case p.Tx().From != terms.Signer.Account:
 		err = AsRefused(fmt.Errorf("the payment is by %s: give its key with --key-file", p.Tx().From))
 	case terms.ProposeAs != "":
-		err = AsRefused(fmt.Errorf("--out: payment %s has no ticket, so its cancellation cannot wait in a file", p.Label()))
+		err = AsRefused(fmt.Errorf("--out: the chain does not record a name for payment %s, so its cancellation cannot wait in a file", p.Label()))
 	default:
 		sent, err = cancellation{p}.stop(ctx)
 	}
@@ -89,7 +89,7 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 	p, err := f.find(ctx, label)
 	switch {
 	case err != nil && f.hasVersion3:
-		return nil, nil, fmt.Errorf("%w; to use up the ticket of this name all the same, add --ticket", err)
+		return nil, nil, fmt.Errorf("%w; to cancel this name all the same, add --ticket", err)
 	case err != nil || !hasTicket(p):
 		return p, nil, err
 	}
@@ -138,7 +138,7 @@ func (f finder) warnOfUnknownName(t *ticket, name string) {
 		"this ID, and no file with this path", t.From, name)
 
 	if _, _, isDeal := settlement.PayrollOf(name); f.order.ProposeAs != "" && !isDeal {
-		f.warn("a file cancels one ticket. If %q is a payroll, cancel the name %q too, in a second file: "+
+		f.warn("a file cancels one name. If %q is a payroll, cancel the name %q too, in a second file: "+
 			"otherwise a copy of its approval file that has lost its name can still be paid", name, firstDeal(name))
 	}
 }

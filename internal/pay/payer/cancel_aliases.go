@@ -54,7 +54,7 @@ func (t *ticket) cancelOthers(ctx context.Context, first *Sent, names []string) 
 		case result.Outcome == Paid:
 			return result.Sent, result.Err
 		case result.Outcome == Refused && other.isBeyondSigner(ctx, result.Err):
-			t.call.warn("the ticket of %q is still unused, so an approval file that has lost that name can be paid. "+
+			t.call.warn("the name %q is still unused, so an approval file that has lost that name can be paid. "+
 				"To prevent that, cancel that name too, with --ticket: %v", name, result.Err)
 		default:
 			return nil, notAllCancelled(t.label, name, result.Err)
@@ -88,7 +88,7 @@ func (t *ticket) isBeyondSigner(ctx context.Context, refusal error) bool {
 }
 
 func notAllCancelled(label, name string, cause error) error {
-	return AsUnknown(fmt.Errorf("the cancellation of %s must also use up the ticket of %q: %v; repeat it", label, name, cause))
+	return AsUnknown(fmt.Errorf("the cancellation of %s must also use up the name %q: %v; repeat it", label, name, cause))
 }
 
 // isCancellation reports whether a cancellation has used the ticket, or is about to.

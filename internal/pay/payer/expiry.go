@@ -37,7 +37,7 @@ func (x Expiry) isUnlimited() bool { return x.Given && x.At == 0 && x.After == 0
 func (x Expiry) resolveFinite(a *api.Account) (uint64, error) {
 	validUntil, err := x.resolve(a)
 	if err == nil && validUntil == 0 {
-		return 0, errors.New("--valid-until 0: a transaction with a ticket, or of a kind of protocol version 3, must expire")
+		return 0, errors.New("--valid-until 0: this transaction must expire: give a time such as 2h")
 	}
 	return validUntil, err
 }

@@ -36,7 +36,7 @@ func (f finder) find(ctx context.Context, label string) (*tracked, error) {
 type notBegunError struct{ label, outbox string }
 
 func (e notBegunError) Error() string {
-	return fmt.Sprintf("no payment %q was begun for this chain with the outbox %s, or it has failed; --outbox names another",
+	return fmt.Sprintf("no payment %q was begun for this chain in %s, or it has failed; --outbox names another directory",
 		e.label, e.outbox)
 }
 
@@ -44,7 +44,7 @@ func (e notBegunError) Error() string {
 func (f finder) fetch(ctx context.Context, id chain.Hash) (*tracked, error) {
 	found, err := f.nodes.Transaction(ctx, id)
 	if err != nil {
-		return nil, AsUnknown(fmt.Errorf("transaction %s is not in the outbox, and its outcome is unknown: %w", id, err))
+		return nil, AsUnknown(fmt.Errorf("transaction %s was not sent from this machine, and its outcome is unknown: %w", id, err))
 	}
 
 	raw := chain.Encode(settlement.SignedOf(&found.Tx))

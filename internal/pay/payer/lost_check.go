@@ -211,9 +211,9 @@ func (l *Lost) remedy() string {
 
 	switch {
 	case l.record != nil:
-		return fmt.Sprintf("transaction %s has its ticket: if it is still owed, pay it under a new name", l.UsedBy)
+		return fmt.Sprintf("transaction %s has its name: if it is still owed, pay it under a new name", l.UsedBy)
 	case l.Name != "":
-		return fmt.Sprintf("transaction %s has its nonce: repeat its command, which exits with 4 once before it pays", l.UsedBy)
+		return fmt.Sprintf("transaction %s has taken its place: repeat its command, which exits with 4 once before it pays", l.UsedBy)
 	}
-	return fmt.Sprintf("transaction %s has its nonce: unless that is the same payment, pay again", l.UsedBy)
+	return fmt.Sprintf("transaction %s has taken its place: unless that is the same payment, pay again", l.UsedBy)
 }

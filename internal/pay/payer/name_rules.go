@@ -62,7 +62,7 @@ func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
 
 	s, err := c.chainStatus(ctx, account, c.order.Name)
 	if err != nil {
-		return Undecided(fmt.Errorf("check whether %s was paid with a ticket: %w", c.order.Name, err))
+		return Undecided(fmt.Errorf("check whether %s was paid: %w", c.order.Name, err))
 	}
 	if s.State().Taken() {
 		return errHasTicket
@@ -120,11 +120,11 @@ func refuseOtherNonce(s *NameStatus, t *ticket) error {
 		return AsUnknown(fmt.Errorf("this key has signed the name %s for the account %s: add --for %s to continue it, "+
 			"and use a new name only for a new payment", t.Name, stored.From, stored.From))
 	case s.hasOwnEntry():
-		return AsRefused(fmt.Errorf("the name %s was given to a payment without a ticket, whose status is %q: "+
+		return AsRefused(fmt.Errorf("the name %s was given to a payment that only this machine records, whose status is %q: "+
 			"see %s", t.Name, s.entry.State, t.call.engine.ResumeCommand(t.Name)))
 	case stored != nil && (stored.From != t.From || stored.Nonce != t.Nonce):
-		return AsRefused(fmt.Errorf("the name %s was given to another transaction, from %s with ticket %d; "+
-			"both could become final, so use a new name only for a new payment", t.Name, stored.From, stored.Nonce))
+		return AsRefused(fmt.Errorf("the name %s was given to another transaction, from %s; "+
+			"both could become final, so use a new name only for a new payment", t.Name, stored.From))
 	}
 	return nil
 }

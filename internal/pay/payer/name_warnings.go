@@ -30,7 +30,7 @@ func (c *call) warnIfPaidElsewhere(ctx context.Context, sent *Sent, err error) {
 	if !foundOwnTicket || c.order.wantsTicket() || c.journal.hasTicket(sent.From, c.order.Name) {
 		return
 	}
-	c.warn("nothing was paid for %q: that name %s, with another outbox. An account pays a name only once, so give a new "+
+	c.warn("nothing was paid for %q: that name %s, from elsewhere. An account pays a name only once, so give a new "+
 		"payment a new name, such as one with its month. If this is a repetition, --ticket omits this warning",
 		c.order.Name, c.whenPaid(ctx, sent))
 }

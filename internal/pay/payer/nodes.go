@@ -78,7 +78,7 @@ func needVersion3(a *api.Account) error {
 	if a.Protocol >= chain.Version3 {
 		return nil
 	}
-	return fmt.Errorf("this network has protocol version %d; assets, deals, several keys, tickets, --for and --out need "+
+	return fmt.Errorf("this network has protocol version %d; assets, deals, several keys, --ticket, --for and --out need "+
 		"version 3: see \"Upgrade the protocol\" in docs/upgrading.md", max(a.Protocol, 1))
 }
 

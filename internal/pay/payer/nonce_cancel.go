@@ -22,7 +22,7 @@ type cancellation struct{ *tracked }
 // stop cancels a payment, and returns its outcome.
 func (p cancellation) stop(ctx context.Context) (*Sent, error) {
 	if p.call.order.Expiry.Given {
-		p.call.warn("--valid-until has no effect: the cancellation of a payment without a ticket expires with that payment")
+		p.call.warn("--valid-until has no effect: this cancellation expires with the payment")
 	}
 
 	err := errChanged

@@ -150,7 +150,7 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 		return nil, AsRefused(fmt.Errorf("%s can never be sent: the keys of %s have changed since it was written. "+
 			"If the change is still wanted, write a new file", t.label, tx.To))
 	case progress.Status == api.OutcomeExpired && pending != nil:
-		return nil, AsUnknown(fmt.Errorf("%s has expired, but transaction %s waits with its ticket", t.label, pending.Tx.ID()))
+		return nil, AsUnknown(fmt.Errorf("%s has expired, but transaction %s waits with its name", t.label, pending.Tx.ID()))
 	case progress.Status == api.OutcomeExpired:
 		return nil, expiredError(t)
 	case progress.Status == StatusIncomplete:

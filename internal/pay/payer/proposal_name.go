@@ -73,7 +73,7 @@ func (c *call) recordOfFile(file *approval.File, label string, confirmed bool) (
 		return record, AsRefused(fmt.Errorf("nothing was signed: %s is not payment %s%s. Approving it would leave the name %s "+
 			"free to be paid again", label, given, orNamed(verified), given))
 	default:
-		c.warn("the ticket of %s is not that of the name %s%s: that name only labels your approval in this outbox",
+		c.warn("%s is not payment %s%s: that name only labels your approval on this machine",
 			label, given, orNamed(verified))
 	}
 	return record, nil
@@ -93,8 +93,8 @@ func (p *Proposal) warnOfOtherFiles() {
 		return
 	}
 	if pending := t.pending(); pending != nil && !sameEffect(tx, &pending.Tx) {
-		t.call.warn("transaction %s waits with the ticket of %s, and does something else: only one of the two can happen",
-			pending.Tx.ID(), t.label)
+		t.call.warn("transaction %s waits with %s, and does something else: only one of the two can happen",
+			pending.Tx.ID(), t.nameInWords())
 	}
 	t.warnOfFiles(doesSameAs(tx), tx)
 }

@@ -170,8 +170,8 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 		return nil, err
 	}
 	if t.onChain.UsedBy == nil && name == "" && named.Account == file.Tx.From && file.LacksName() {
-		c.warn("%s has no name: release 0.4.0 has written it, or it was reformatted. It is therefore not checked whether "+
-			"its name was paid with another ticket. To check that, approve it with --once NAME", path)
+		c.warn("%s has no name: an old release has written it, or it was reformatted. It is therefore not checked whether "+
+			"it was paid in another form, such as a payroll. To check that, approve it with --once NAME", path)
 	}
 	return newProposal(ctx, t, file, path)
 }

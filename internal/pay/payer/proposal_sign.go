@@ -86,7 +86,7 @@ func (p *Proposal) Approve(ctx context.Context) error {
 		return err
 	}
 	for _, void := range p.File.DropVoid(p.Agreement) {
-		p.ticket.call.warn("the approval by %s is dropped: that key does not speak for %s any more", void.Key, void.Account)
+		p.ticket.call.warn("the approval by %s is dropped: that key may no longer sign for %s", void.Key, void.Account)
 	}
 	if signs {
 		if err := p.signer.approve(ctx, p.File, p.signer.Account); err != nil {

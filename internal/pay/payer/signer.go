@@ -87,7 +87,7 @@ func (c *call) checkSignerSuffices(ctx context.Context, from *api.Account, tx *c
 			"and let the others run 'posnet tx approve FILE'", notASignerError(agreement, alone))
 	}
 	return fmt.Errorf("nothing was sent: this key alone does not suffice: %s. Add --once NAME --out FILE, "+
-		"and let the others run 'posnet tx approve FILE --for ACCOUNT --key-file KEY'", listMissing(missing))
+		"and let the others run 'posnet tx approve FILE --key-file KEY'", listMissing(missing))
 }
 
 // agreementOf is [approval.ReadAgreement] for a sender that was just read. For a payment from that account alone, it
@@ -111,10 +111,15 @@ func (c *call) agreementOf(ctx context.Context, from *api.Account, tx *chain.Tx)
 // notASignerError explains why a signature would not count.
 func notASignerError(agreement chain.Agreement, by chain.Signer) error {
 	for _, q := range agreement {
-		if q.Account == by.Account {
-			return fmt.Errorf("the key %s does not speak for the account %s, which needs %d of the keys %s: "+
-				"sign with one of those and --for %s", by.Key, q.Account, q.Threshold, listAddresses(q.Keys), q.Account)
+		if q.Account != by.Account {
+			continue
 		}
+		fact := fmt.Sprintf("the key %s may not sign for the account %s", by.Key, q.Account)
+		if by.Key == q.Account {
+			fact = fmt.Sprintf("the account %s has replaced its keys, so its original key may not sign for it", q.Account)
+		}
+		return fmt.Errorf("%s. It needs %d of the keys %s: sign with one of those and --for %s",
+			fact, q.Threshold, listAddresses(q.Keys), q.Account)
 	}
 
 	for _, q := range agreement {

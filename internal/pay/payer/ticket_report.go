@@ -20,9 +20,9 @@ func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 	t.call.engine.reached(used.Height)
 	by, state, err := t.compareUse(used, isFulfilledBy)
 	if errors.Is(err, settlement.ErrNoHistory) {
-		return nil, AsUnknown(fmt.Errorf("transaction %s has used the ticket of %s in block %d, and no node that was asked "+
+		return nil, AsUnknown(fmt.Errorf("transaction %s has used %s in block %d, and no node that was asked "+
 			"still has it, so it is not known what it did: ask one that keeps that block with --node",
-			used.Id, t.label, used.Height))
+			used.Id, t.nameInWords(), used.Height))
 	}
 
 	sent := t.sent(by, string(settlement.Final))
@@ -65,9 +65,17 @@ func (t *ticket) usedForAnother(used *api.UsedBy) error {
 	}
 
 	fact := reader.Choose(
-		fmt.Sprintf("the ticket of %s was used for another payment, transaction %s in block %d", t.label, used.Id, used.Height),
+		fmt.Sprintf("%s was used for another payment, transaction %s in block %d", t.nameInWords(), used.Id, used.Height),
 		fmt.Sprintf("the name %s was used before", t.label))
 	return fmt.Errorf("%s: %s", fact, remedy)
+}
+
+// nameInWords is what messages call the ticket: "the name invoice-17", or "the name of 17.json".
+func (t *ticket) nameInWords() string {
+	if t.label == t.paymentName || t.label == t.requestedName {
+		return "the name " + t.label
+	}
+	return "the name of " + t.label
 }
 
 // sent describes a transaction with the ticket.

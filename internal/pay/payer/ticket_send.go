@@ -98,7 +98,7 @@ func (t *ticket) recordRefusal(earlier settlement.State, earlierTx string, refus
 	}
 
 	if t.mayBeAccepted {
-		return Undecided(errors.Join(refusal, errors.New("an earlier transaction with its ticket may still become final")))
+		return Undecided(errors.Join(refusal, errors.New("an earlier transaction with its name may still become final")))
 	}
 	return refusedError(refusal)
 }
@@ -116,7 +116,7 @@ func (t *ticket) checkQuorumOfUnsent(ctx context.Context, tx *chain.Tx) error {
 }
 
 func expiredError(t *ticket) error {
-	err := fmt.Errorf("the transaction of %s has expired, and its ticket is unused: pay again with the same --once name",
+	err := fmt.Errorf("the transaction of %s has expired, and its name is unused: pay again with the same --once name",
 		t.label)
 	return AsFailed(err)
 }

@@ -41,7 +41,7 @@ func (o *Opened) Execution(ctx context.Context, index int) (execution Execution,
 				return err
 			}
 		}
-		return errors.New("the nodes disagree on whether a ticket is used: try again")
+		return errors.New("the nodes disagree on whether a name is used: try again")
 	})
 	return execution, err
 }

@@ -36,7 +36,7 @@ func (o *Opened) whyNotFinal(reader audience.Audience) error {
 	case o.IsOpen():
 		return payer.AsUnknown(fmt.Errorf("the request %s is not final yet", name))
 	case o.Status == Unknown:
-		return payer.AsUnknown(fmt.Errorf("transaction %s has used a ticket of the request %s in block %d, and no node that was "+
+		return payer.AsUnknown(fmt.Errorf("transaction %s has used a name of the request %s in block %d, and no node that was "+
 			"asked still has it: ask one that keeps that block", o.Deals[at].UsedBy, name, o.Deals[at].Height))
 	case o.request.IsCancellation() && o.Status == Expired:
 		return fmt.Errorf("payment %s is not cancelled: the cancellation has expired; cancel it again", name)
@@ -49,7 +49,7 @@ func (o *Opened) whyNotFinal(reader audience.Audience) error {
 	case o.Deals[at].Height == 0:
 		return errors.New("the request can never be sent: the account's keys have changed since it was made")
 	}
-	return fmt.Errorf("a ticket of the request %s was used for something else, in block %d: %s, "+
+	return fmt.Errorf("a name of the request %s was used for something else, in block %d: %s, "+
 		"and use a new name only for what is unpaid", name, o.Deals[at].Height, reader.LookUp(o.Deals[at].UsedBy))
 }
 
@@ -66,7 +66,7 @@ func (o *Opened) Classify(err error) error {
 	result := o.tracker.engine.Classify(err, payer.Subject{})
 	mayBePaid := slices.ContainsFunc(o.Deals, func(d Deal) bool { return d.Status == Pending || d.contested })
 	if mayBePaid && result.Outcome != payer.Unknown {
-		return payer.AsUnknown(fmt.Errorf("%v; a transaction with a ticket of this name may still become final", err))
+		return payer.AsUnknown(fmt.Errorf("%v; a transaction with this name may still become final", err))
 	}
 	return result.Err
 }

@@ -25,7 +25,12 @@ type Effect struct {
 	Assets  []amounts.Asset `json:"assets,omitempty"` // those that it names, except POS
 
 	AssetTotals []AssetTotal `json:"assetTotals,omitempty"`
+
+	isTransfer bool // it is a deal in which only its sender pays, once
 }
+
+// IsTransfer reports whether a deal is one payment by its sender, which people know as a transfer. e may be nil.
+func (e *Effect) IsTransfer() bool { return e != nil && e.isTransfer }
 
 // Memo is a memo as text, and in hexadecimal if it is not UTF-8.
 type Memo struct {
@@ -123,6 +128,7 @@ func EffectOf(ctx context.Context, catalog *amounts.Catalog, tx *chain.Tx) (*Eff
 
 func (e *Effect) readDeal(ctx context.Context, catalog *amounts.Catalog, tx *chain.Tx) error {
 	parts := tx.Payments()
+	e.isTransfer = len(parts) == 1 && parts[0].From == tx.From
 	for _, p := range parts {
 		name, err := e.addAsset(ctx, catalog, p.Asset)
 		if err != nil {

@@ -25,13 +25,16 @@ func (f *fields) add(label string, values ...string) {
 	}
 }
 
-// Fields lists all that a signature agrees to.
+// Fields lists all that a signature agrees to, except for the nonce, which only the transaction's ID and its JSON show.
 func (t *Transaction) Fields() []Field {
 	var f fields
 	f.add("transaction", t.ID.String())
-	if t.Cancellation {
+	switch {
+	case t.Cancellation:
 		f.add("kind", "cancellation")
-	} else {
+	case t.IsTransfer():
+		f.add("kind", fmt.Sprint(chain.TxTransfer))
+	default:
 		f.add("kind", fmt.Sprint(t.Kind))
 	}
 	f.add("from", t.Label(t.From))
@@ -43,21 +46,13 @@ func (t *Transaction) Fields() []Field {
 	f = append(f, t.PayloadFields(t.Parties)...)
 	f.addAssets(t.Effect, t.Parties)
 
-	if t.Text != "" {
+	hasMemoAbove := t.IsTransfer() && t.Text == t.Parts[0].Text
+	if t.Text != "" && !hasMemoAbove {
 		f.add("memo", strconv.Quote(t.Text))
 	}
 	f.add("fee", fmt.Sprintf("%s POS, paid by %s", chain.FormatPOS(uint64(t.Fee)), t.Label(t.From)))
-	f.add(NonceLabel(t.Nonce), fmt.Sprint(t.Nonce))
 	f.add("valid until", chain.FormatUntil(t.ValidUntil))
 	return append(f, t.UnknownPayeeFields()...) // last, so that they are still on the screen when a person is asked
-}
-
-// NonceLabel is what a table calls a nonce.
-func NonceLabel(nonce uint64) string {
-	if chain.IsTicket(nonce) {
-		return "ticket"
-	}
-	return "nonce"
 }
 
 // UnknownPayeeFields warns of the unknown payees, if there are any.
@@ -79,6 +74,11 @@ func (p Parties) UnknownPayeeFields() []Field {
 // PayloadFields lists what the payload does.
 func (e *Effect) PayloadFields(parties Parties) []Field {
 	var f fields
+	if e.IsTransfer() {
+		f.addTransfer(e, parties)
+		return f
+	}
+
 	if len(e.Parts) > 1 {
 		f.addSummary(e)
 	}
@@ -93,6 +93,22 @@ func (e *Effect) PayloadFields(parties Parties) []Field {
 		f.addHolding(e, parties)
 	}
 	return f
+}
+
+// addTransfer adds the only payment of a deal. Its payer is the sender of the transaction.
+func (f *fields) addTransfer(e *Effect, parties Parties) {
+	p := e.Parts[0]
+	asset := e.asset(p.Asset)
+	amount := asset.Format(uint64(p.Amount))
+	if asset.Issuer == p.From {
+		amount += ", minted"
+	}
+
+	f.add("to", parties.Payee(p.From, p.To))
+	f.add("amount", amount)
+	if p.Text != "" {
+		f.add("memo", strconv.Quote(p.Text))
+	}
 }
 
 // addSummary adds what the parts add up to.
@@ -112,13 +128,13 @@ func (f *fields) addParts(e *Effect, parties Parties) {
 		if p.Text != "" {
 			lines = append(lines, "memo "+strconv.Quote(p.Text))
 		}
-		f.add(fmt.Sprintf("part %d", i+1), lines...)
+		f.add(fmt.Sprintf("payment %d", i+1), lines...)
 	}
 
 	var totals []string
 	for _, total := range e.Totals {
 		asset := e.asset(total.Asset)
-		verb := "gives"
+		verb := "pays"
 		if asset.Issuer == total.Account {
 			verb = "mints"
 		}
@@ -128,7 +144,7 @@ func (f *fields) addParts(e *Effect, parties Parties) {
 }
 
 func (f *fields) addIssue(i *Issue) {
-	f.add("name", i.Name)
+	f.add("issues", i.Name)
 	f.add("decimals", fmt.Sprint(i.Decimals))
 	f.add("limit", chain.FormatAmount(uint64(i.Limit), i.Decimals))
 	f.add("control", fmt.Sprintf("%s: %s", i.Control, assets.Powers(i.Control.String())))

@@ -10,6 +10,8 @@ type Parties struct {
 	Names map[chain.Address]string `json:"names,omitempty"`
 	// UnknownPayees are the recipients that the book lacks, each once, in the order of the payments.
 	UnknownPayees []chain.Address `json:"unknownPayees,omitempty"`
+	// KeyFiles label the addresses that have no name. A command sets them to the files that its user has named.
+	KeyFiles map[chain.Address]string `json:"-"`
 
 	book *addressbook.Book
 }
@@ -49,15 +51,24 @@ func newKeysOf(tx *chain.Tx) []chain.Address {
 // IsUnknown reports whether a payment goes to another account, which the book lacks.
 func (p Parties) IsUnknown(from, to chain.Address) bool { return from != to && p.book.Unknown(to) }
 
-// Label returns any address with its name, also one that is not in the transactions, such as that of an approver.
-func (p Parties) Label(address chain.Address) string { return p.book.Label(address) }
+// Label returns any address with its name or key file, also one that is not in the transactions, such as that of an approver.
+func (p Parties) Label(address chain.Address) string {
+	return p.book.Beside(p.withKeyFile(address), address)
+}
+
+func (p Parties) withKeyFile(address chain.Address) string {
+	if file := p.KeyFiles[address]; file != "" && p.book.Name(address) == "" {
+		return address.String() + " (" + file + ")"
+	}
+	return address.String()
+}
 
 // Payee is [Parties.Label] for the recipient of a payment. It marks an unknown one.
 func (p Parties) Payee(from, to chain.Address) string {
 	if from == to {
 		return p.Label(to)
 	}
-	return p.book.BesidePayee(to.String(), to)
+	return p.book.BesidePayee(p.withKeyFile(to), to)
 }
 
 // Recipient is the label of the To of a transaction with an amount. Only a transfer pays it.

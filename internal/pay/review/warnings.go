@@ -42,9 +42,9 @@ func POSWarnings(subject string, sender chain.Address, parts []chain.Part, reade
 		return nil
 	}
 
-	remedy := reader.Choose("pay it with 'posnet tx transfer'", "enter its payment under Pay")
-	return []string{fmt.Sprintf("this %s pays POS to %s, who need not approve it. A shop that was written before protocol "+
-		"version 3 does not notice POS from a deal: %s", subject, firstOf(unaware, 1), remedy)}
+	remedy := reader.Choose("pay it with 'posnet tx transfer --asset POS'", "enter its payment under Pay")
+	return []string{fmt.Sprintf("this %s pays POS to %s, who need not approve it. A shop that was written before posnet "+
+		"had assets does not notice POS from a deal: %s", subject, firstOf(unaware, 1), remedy)}
 }
 
 func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reader audience.Audience) ([]string, error) {

@@ -13,7 +13,7 @@ import (
 // inWords describes the kinds from before protocol version 3, except for a payment to another account.
 func inWords(ctx context.Context, nodes *client.Client, book *addressbook.Book, tx *chain.Tx) ([]string, error) {
 	if settlement.CancelsTicket(tx) && chain.IsTicket(tx.Nonce) {
-		return []string{"uses up the ticket, which cancels every other transaction that has it"}, nil
+		return []string{"uses up the name, which cancels every other transaction that has it"}, nil
 	}
 
 	switch tx.Kind {

@@ -43,7 +43,7 @@ func (v *View) Merge(copies []Copy, warn func(format string, args ...any)) error
 
 	p := v.proposal
 	for _, void := range p.File.DropVoid(p.Agreement) {
-		warn("the approval by %s is dropped: that key does not speak for %s any more", void.Key, void.Account)
+		warn("the approval by %s is dropped: that key may no longer sign for %s", void.Key, void.Account)
 	}
 	for _, other := range copies {
 		if err := p.File.Merge(p.Agreement, other.file); err != nil {

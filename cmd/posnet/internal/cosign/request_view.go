@@ -83,7 +83,7 @@ func ShowRequestSigned(w io.Writer, v *RequestView) {
 		cli.Row(w, "file", v.File)
 	}
 	cli.Row(w, "request", v.ID)
-	label := "payment"
+	label := "name"
 	if v.Cancellation {
 		label = "cancels"
 	}
@@ -101,7 +101,7 @@ func ShowRequestSigned(w io.Writer, v *RequestView) {
 func showSummary(w io.Writer, v *RequestView) {
 	cli.Row(w, "from", v.Label(v.From))
 	if v.Cancellation {
-		cli.Row(w, "effect", fmt.Sprintf("uses up the tickets of all %d deals, except those that are paid first", len(v.Deals)))
+		cli.Row(w, "effect", fmt.Sprintf("uses up the names of all %d deals, except those that are paid first", len(v.Deals)))
 	} else {
 		cli.Row(w, "payments", fmt.Sprintf("%d in %s", v.Rows, cli.Plural(len(v.Deals), "deal")))
 	}

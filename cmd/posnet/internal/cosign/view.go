@@ -86,7 +86,7 @@ func ShowSigned(w io.Writer, v *View) {
 }
 
 func showName(w io.Writer, v *View) {
-	label := "payment"
+	label := "name"
 	if v.Cancellation {
 		label = "cancels"
 	}
@@ -114,7 +114,7 @@ func ShowState(w io.Writer, v *View) {
 		cli.Row(w, "note", review.PaidEarlier(v.Time))
 	}
 	if !v.UsedBy.IsZero() {
-		cli.Row(w, "ticket used by", v.UsedBy)
+		cli.Row(w, "name used by", v.UsedBy)
 	}
 	if v.Asset != "" {
 		cli.Row(w, "asset", v.Asset)

@@ -29,11 +29,11 @@ func queryAccount(r *cli.Remote) *cobra.Command {
 	var assetFlag string
 	cmd := &cobra.Command{
 		Use:   "account ADDRESS|KEYFILE",
-		Short: "Balance, nonce, stake and keys of an account",
-		Long: `Balance of POS, nonce and stake of an account, as the node reports them, and its keys if they were ever changed.
+		Short: "The POS, stake and keys of an account",
+		Long: `Balance of POS and stake of an account, as the node reports them, and its keys if they were ever changed.
 --asset adds its balance of that asset, and 'posnet query balances' shows all of them.
 
-With --verify balances, nonce and keys are proven: a Merkle proof leads from the account to the state root of a
+With --verify the account is proven: a Merkle proof leads from the account to the state root of a
 block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Give the genesis you
 trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.
 A recovered chain also needs the recovery file that you trust, with --recovery.`,
@@ -81,7 +81,7 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&verify, "verify", false, "prove balances and nonce against the validators' signatures")
+	cmd.Flags().BoolVar(&verify, "verify", false, "prove the account against the validators' signatures")
 	cmd.Flags().StringVar(&assetFlag, "asset", api.AssetPOS, "full `name` of an asset whose balance is shown too")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("asset"), "get only the balance of POS")
 	cli.PathVar(cmd.Flags(), &trusted.genesis, "genesis", "", "genesis `file` to trust")
@@ -120,7 +120,9 @@ func showAccount(w io.Writer, a account) {
 	if a.Stake.Leaving > 0 {
 		cli.Row(w, "coming back", cli.POS(a.Stake.Leaving)+"; 'posnet query stake' shows when")
 	}
-	cli.Row(w, "nonce", fmt.Sprintf("%d (next %d)", a.Nonce, a.NextNonce))
+	if a.NextNonce > 1 { // an account that names its payments uses none
+		cli.Row(w, "nonce", fmt.Sprintf("%d (next %d)", a.Nonce, a.NextNonce))
+	}
 	if a.Keys != nil && a.Keys.Serial > 0 {
 		showKeys(w, a.Keys)
 	}

@@ -68,8 +68,8 @@ func TestTablesShowTheTotalsOfADeal(t *testing.T) {
 	b, m := newMarket(t)
 
 	clitest.Shows(t, b.words("tx", b.solo.TxAt(2, 0).Tx.ID().String()), "total 30 POS")
-	clitest.Shows(t, b.words("block", "6"), "2 parts: 100.50 EURB.3.0, 5 BOLT.4.0")
-	clitest.Shows(t, b.words("history", m.Bank.Address.String()), "total - - -30 POS of 3 parts above")
+	clitest.Shows(t, b.words("block", "6"), "2 payments: 100.50 EURB.3.0, 5 BOLT.4.0")
+	clitest.Shows(t, b.words("history", m.Bank.Address.String()), "total - - -30 POS of 3 payments above")
 }
 
 func TestTablesCallACancellationByItsName(t *testing.T) {

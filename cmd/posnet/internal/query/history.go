@@ -40,8 +40,8 @@ func queryHistory(r *cli.Remote) *cobra.Command {
 		Use:   "history ADDRESS|KEYFILE",
 		Short: "The transactions of an account, and what its stake has earned",
 		Long: `What an account sent and was paid, what its stake has earned and what came back, newest first. The last line is a position:
-with --since it lists, now or later and at any node, exactly what came after it. A deal has a line for each part in which the
-account gives or receives, and a total for each asset of which it gives or receives several.
+with --since it lists, now or later and at any node, exactly what came after it. A deal has a line for each payment that the
+account makes or receives, and a total for each asset in which it has several.
 
 Income from blocks that the account forged is only in --output csv. That writes every change of the balance of POS in a
 period, oldest first, with the balance afterwards, and begins with the balance brought forward. The column change

@@ -43,7 +43,7 @@ func (u units) showHistoryTx(w io.Writer, book *addressbook.Book, who chain.Addr
 func showSubtotals(w io.Writer, sign string, totals assets.Totals) {
 	for _, total := range totals {
 		if total.Count > 1 {
-			cli.Row(w, "-", "-", "total", "-", "-", sign+total.String(), fmt.Sprintf("of %d parts above", total.Count))
+			cli.Row(w, "-", "-", "total", "-", "-", sign+total.String(), fmt.Sprintf("of %d payments above", total.Count))
 		}
 	}
 }

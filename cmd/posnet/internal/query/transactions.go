@@ -92,7 +92,7 @@ func (u units) summary(t *api.Tx) string {
 const summarizedAssets = 3
 
 func (u units) dealSummary(t *api.Tx) string {
-	parts, totals := cli.Plural(len(t.PartList()), "part"), u.totals(t)
+	parts, totals := cli.Plural(len(t.PartList()), "payment"), u.totals(t)
 	if len(totals) > summarizedAssets {
 		return fmt.Sprintf("%s in %d assets", parts, len(totals))
 	}
@@ -115,10 +115,14 @@ func (u units) totals(t *api.Tx) []string {
 
 func isCancellation(t *api.Tx) bool { return settlement.CountsAsCancellation(settlement.TxOf(t)) }
 
-// kindOf is the kind of a transaction for people. To the chain, a cancellation is a transfer.
+// kindOf is the kind of a transaction for people. To the chain, a cancellation is a transfer, and a transfer of an
+// asset is a deal.
 func kindOf(t *api.Tx) string {
-	if isCancellation(t) {
+	switch {
+	case isCancellation(t):
 		return "cancellation"
+	case isOwnPayment(t):
+		return chain.TxTransfer.String()
 	}
 	return t.Kind.String()
 }
@@ -144,7 +148,7 @@ func (u units) showTxs(w io.Writer, txs []api.Tx) {
 	}
 
 	fmt.Fprintln(w)
-	cli.Row(w, "ID", "KIND", "FROM", "NONCE", "TO", "AMOUNT", "FEE", "MEMO")
+	cli.Row(w, "ID", "KIND", "FROM", "TO", "AMOUNT", "FEE", "MEMO")
 	for i := range txs {
 		t := &txs[i]
 		to, memo := recipientOf(t), t.Memo
@@ -153,7 +157,7 @@ func (u units) showTxs(w io.Writer, txs []api.Tx) {
 			to = part.To
 			memo = memoOfPart(t, part)
 		}
-		cli.Row(w, t.Id, kindOf(t), cli.Short(t.From), t.Nonce, cli.Short(to), u.summary(t), cli.POS(t.Fee), strconv.Quote(memo))
+		cli.Row(w, t.Id, kindOf(t), cli.Short(t.From), cli.Short(to), u.summary(t), cli.POS(t.Fee), strconv.Quote(memo))
 	}
 }
 

@@ -50,7 +50,7 @@ func (u units) showTx(w io.Writer, t *api.Transaction) {
 	showPayload(w, &t.Tx)
 	cli.Rows(w, "total", u.totals(&t.Tx)...)
 	if isCancellation(&t.Tx) {
-		cli.Row(w, "cancels", "any other transaction of its sender with this nonce; it moves only the fee")
+		cli.Row(w, "cancels", "the payment of its sender whose place it takes; it moves only the fee")
 	}
 
 	u.showTxs(w, []api.Tx{t.Tx})
@@ -62,7 +62,7 @@ func (u units) showParts(w io.Writer, t *api.Tx) {
 	for i, part := range t.PartList() {
 		if i == 0 {
 			fmt.Fprintln(w)
-			cli.Row(w, "PART", "FROM", "TO", "AMOUNT", "MEMO")
+			cli.Row(w, "PAYMENT", "FROM", "TO", "AMOUNT", "MEMO")
 		}
 		cli.Row(w, i+1, part.From, part.To, u.amount(part.Asset, part.Amount), strconv.Quote(memoOfPart(t, &part)))
 	}

@@ -44,6 +44,7 @@ func (f *approvableFile) open(ctx context.Context, s *session, use opening) (err
 	if err != nil {
 		return err
 	}
+	s.addKeyFiles(&f.view.Parties)
 	if f.view.Status == payer.StatusIncomplete || f.view.Status == payer.StatusComplete {
 		s.warnOfPayments(ctx, f.file.Tx.From, &f.file.Tx)
 	}

@@ -26,10 +26,10 @@ and with --wait this command does too. The token is POSNET_DESK_TOKEN, and the d
 
 Copies of the file that others have approved in parallel are merged first. That needs no key either.
 
---for names the account for which you approve. If that gives in a deal of another account, only the other can cancel the deal, and it can
+--for names the account for which you approve. If that pays in a deal of another account, only the other can cancel the deal, and it can
 wait to send it. So a deal that is valid for more than two hours is refused, unless --valid-until covers its expiry.
 
-With --once NAME, a later file with another sender or ticket is refused under that name, so that you do not give twice.
+With --once NAME, this machine refuses a later file for another payment under that name, so that you do not pay twice.
 
 Exit codes:
   0  final (without --wait: approved, and sent if complete)

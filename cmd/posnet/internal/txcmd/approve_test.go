@@ -64,10 +64,10 @@ func TestTwoOfThreePayANameOnce(t *testing.T) {
 	o.tx(0, invoice+" --out @b --valid-until 500")
 
 	o.tx(3, "approve @a --for @acme --key-file @alice --wait", "not sent yet")
-	o.tx(1, "approve @a --key-file @acme", "does not speak for")
+	o.tx(1, "approve @a --key-file @acme", "has replaced its keys")
 	o.tx(1, "approve @a --key-file @bob", "add --for")
 	o.tx(0, "approve @a --for @acme --key-file @bob --wait", "final")
-	o.tx(0, "approve @b --for @acme --key-file @carol --wait", "final", "ticket used by")
+	o.tx(0, "approve @b --for @acme --key-file @carol --wait", "final", "name used by")
 	o.hasEuros(o.Worker.Address, "75.00")
 }
 

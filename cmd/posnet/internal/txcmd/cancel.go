@@ -20,21 +20,19 @@ func cancelCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cancel NAME|ID|FILE|LINK",
 		Short: "Stop a payment that still waits",
-		Long: `Stop a payment that still waits: its nonce is used for a payment of the smallest amount of POS to yourself, with a
-higher fee. Which of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment
+		Long: `Stop a payment that still waits: a payment of the smallest amount of POS to yourself takes its place, with a higher
+fee. Which of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment
 that was cancelled never pays again. If a recovery has undone the cancellation, this command sends it again.
+
+The paying account cancels from any machine: give the payment's name or its file. A name that neither this machine nor the node
+knows needs --ticket. A payment that a program has sent is named by its ID, which 'posnet query pool' shows.
+If one key is not enough, --out writes the cancellation to a file for 'posnet tx approve'.
 
 Where minFee is 0, an account without POS can cancel a name too, unless a node holds the payment: only a fee displaces that.
 
-A payment that a program has sent is named by its ID, which 'posnet query pool' shows. Another payment that has taken the
-nonce meanwhile is not displaced, if the outbox or the node has it.
-
-A transaction with a ticket is cancelled by its sender, from any machine: give its file, or its name. A name that neither the outbox
-nor the node knows needs --ticket. If one key is not enough, --out writes the cancellation to a file for 'posnet tx approve'.
 A payroll is cancelled by its name until its first deal is final, and afterwards by that of its next deal, such as suppliers#2.
-
-Cancelling NAME also uses up the ticket of NAME#1, for a second fee, so that the chain refuses every copy of a payroll's approval file.
-A file of --out cancels only one ticket: if the outbox does not know the payroll, cancel its file, or both names.
+Cancelling NAME also uses up NAME#1, for a second fee, so that the chain refuses every copy of a payroll's approval file.
+A file of --out cancels only one name: if this machine does not know the payroll, cancel its file, or both names.
 
 With the file of a whole run, one approval cancels all its unpaid deals. With a link, or with --desk, the cancellation waits at that
 desk. Rows that are paid before the cancellation is final stay paid: 'posnet tx show' lists them.
@@ -50,7 +48,7 @@ Exit codes:
 	}
 	uses := slices.Concat(signerFlags, sendFlags, []string{"fee", "valid-until", "ticket", "out", "desk"})
 	s.declare(cmd, flagUse{uses: uses})
-	cmd.Flag("ticket").Usage = "use up the ticket of the name, even if no payment is known by it"
+	cmd.Flag("ticket").Usage = "cancel the name even if no payment is known by it"
 	return cmd
 }
 

@@ -16,9 +16,9 @@ import (
 func freezeCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "freeze ADDRESS|KEYFILE",
-		Short: "Stop an account from giving or receiving your asset",
+		Short: "Stop an account from paying or receiving your asset",
 		Long: `Freeze an account's holding of an asset that you issued with --control freeze or allowlist. The holding can then neither
-give nor receive, and only 'posnet tx take' moves it.`,
+pay nor receive, and only 'posnet tx take' moves it.`,
 		Example: "  posnet tx freeze mill.pem --asset EURB.812.3 --key-file bank.pem --wait",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -30,7 +30,7 @@ give nor receive, and only 'posnet tx take' moves it.`,
 func unfreezeCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unfreeze ADDRESS|KEYFILE",
-		Short: "Let an account give and receive your asset",
+		Short: "Let an account pay and receive your asset",
 		Long: `Unfreeze an account's holding of an asset that you issued. With --control allowlist, every holding starts frozen, and this
 admits the account.`,
 		Example: "  posnet tx unfreeze mill.pem --asset EURB.812.3 --key-file bank.pem --wait",

@@ -21,7 +21,7 @@ func dealCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "deal",
 		Short: "Make several payments, all or none",
-		Long: `Make up to 100 payments in one transaction, in any assets: all of them happen, or none. Every account that gives must
+		Long: `Make up to 100 payments in one transaction, in any assets: all of them happen, or none. Every account that pays must
 approve. If that is not only yours, write the deal to a file with --once and --out, and let the others run 'posnet tx approve'.
 
 A part is FROM,TO,AMOUNT,ASSET[,MEMO]. FROM and TO are addresses or key files, and ASSET is POS or a full name such as EURB.812.3.

@@ -213,7 +213,7 @@ func reject(cmd *cobra.Command, s *txFlags, link, reason string) error {
 		return err
 	}
 	return cli.Render(cmd.OutOrStdout(), s.Output, item, func(w io.Writer, item *deskapi.Item) {
-		cli.Row(w, "payment", item.Name)
+		cli.Row(w, "name", item.Name)
 		cli.Row(w, "status", item.Status)
 		if item.PaidRows > 0 {
 			cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", item.PaidRows, item.Rows))

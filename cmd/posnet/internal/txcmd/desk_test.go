@@ -295,7 +295,7 @@ func TestNoCommandReportsARefusalWhileADeskHasAllApprovals(t *testing.T) {
 	o.tx(0, "approve "+link+asBob)
 	d.with(func() { d.status = request.Complete })
 
-	o.tx(3, "approve "+link+" --for @acme --key-file @mill", "does not speak for", mayBePaid)
+	o.tx(3, "approve "+link+" --for @acme --key-file @mill", "may not sign for", mayBePaid)
 	o.tx(3, wholeRun+desk, "with a higher fee", mayBePaid)
 
 	o.tx(0, "transfer @worker 800 --asset EURB.3.0 --once drain --for @acme --key-file @alice --out @drain")

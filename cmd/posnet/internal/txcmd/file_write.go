@@ -29,6 +29,7 @@ func (s *session) writeFile(ctx context.Context, p *payer.Proposal, path string)
 	if err != nil {
 		return err
 	}
+	s.addKeyFiles(&view.Parties)
 	if err := view.Create(ctx); err != nil {
 		return err
 	}

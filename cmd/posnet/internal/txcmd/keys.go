@@ -22,13 +22,13 @@ func keysCommand(s *txFlags) *cobra.Command {
 	var flags keysFlags
 	cmd := &cobra.Command{
 		Use:   "keys ADDRESS|KEYFILE ...",
-		Short: "Replace the keys that speak for an account",
-		Long: `Replace the keys that speak for an account by these, at most 8. The account keeps its address. Its own key counts only if it is
+		Short: "Replace the keys that may sign for an account",
+		Long: `Replace the keys that may sign for an account by these, at most 8. The account keeps its address. Its own key counts only if it is
 listed. --need of the keys must approve a payment. --admin of them must approve a change of keys, an issue, minting, freezing, taking,
 a registration or a decision.
 
 The present keys and the new ones must both approve the change, each as many as administer the account. So write it to a file with
---out, and let the others run 'posnet tx approve FILE --for ACCOUNT'. With fewer than --admin keys left, the keys can never change again.`,
+--out, and let the others run 'posnet tx approve FILE'. With fewer than --admin keys left, the keys can never change again.`,
 		Example: `  posnet tx keys alice.pem bob.pem carol.pem --need 2 --key-file acme.pem --out keys.json
   posnet tx keys alice.pem bob.pem dave.pem --need 2 --for acme.pem --key-file alice.pem --out replace.json`,
 		Args: cobra.MinimumNArgs(1),

@@ -31,11 +31,11 @@ func lostCommand(s *txFlags) *cobra.Command {
 		Use:   lostName + " [ACCOUNT ...]",
 		Short: "List the payments that a recovery has undone, and repeat them",
 		Long: `List the transactions that were final, and that the chain lacks since a recovery has accepted a loss. It sends nothing
-without --repeat. ACCOUNT is an address or a key file; the default is all accounts of the outbox, and that of the key.
+without --repeat. ACCOUNT is an address or a key file; the default is all accounts that have paid from this machine, and that of the key.
 
-The outbox has the payments with a name. Only the archive has those without one, and those of other machines and programs.
+This machine keeps its payments that have a name. Only the archive has those without one, and those of other machines and programs.
 
---repeat sends each with its own ticket or nonce, so it cannot pay twice, and may be run again. Cancellations, freezes and changes of
+--repeat sends each as the same payment, so it cannot pay twice, and may be run again. Cancellations, freezes and changes of
 keys come first. A payment that was cancelled is never sent. One that has expired is signed again if its key is given.
 
 Exit codes:
@@ -51,7 +51,7 @@ Exit codes:
 		RunE:        f.run,
 	}
 	f.archive.AddFlags(cmd)
-	cmd.Flags().BoolVar(&f.repeat, "repeat", false, "send them again, each with its own ticket or nonce")
+	cmd.Flags().BoolVar(&f.repeat, "repeat", false, "send them again, which cannot pay twice")
 	s.declare(cmd, flagUse{
 		uses:    slices.Concat(signerFlags, sendFlags),
 		refuses: []string{"out", "desk", "once"},
@@ -134,7 +134,7 @@ func (f *lostFlags) readArchive(ctx context.Context, out *session, search *payer
 		}
 	}
 	if len(senders) == 0 {
-		return nil, errors.New("--archive: the outbox has no account to look for: give its address or key file as an argument")
+		return nil, errors.New("--archive: this machine knows no account to look for: give its address or key file as an argument")
 	}
 
 	collect := func(block *archive.LostBlock) error {

@@ -93,7 +93,7 @@ func TestShowSaysWhatARecoveryHasUndone(t *testing.T) {
 	o.tx(0, "show @rent.json --outbox @box", "the first lost height is", "posnet tx approve")
 	o.saysNot(o.tx(0, "show @wrong.json --outbox @box", "undone the cancellation", "posnet tx cancel"), "posnet tx approve")
 
-	o.tx(0, "lost --repeat --wait --outbox @box", `the ticket of "wrong#1" is still unused`)
+	o.tx(0, "lost --repeat --wait --outbox @box", `the name "wrong#1" is still unused`)
 	o.saysNot(o.tx(0, "show @rent.json --outbox @box"), "first lost height")
 }
 

@@ -85,11 +85,11 @@ func (v *lostView) noteLimits(complete bool) {
 		note("some files of the outbox cannot be read")
 	}
 	if v.Archive == nil {
-		note("the outbox keeps no final payment without a name, and none of other machines or programs: --archive lists those")
+		note("this machine keeps no final payment without a name, and none of other machines or programs: --archive lists those")
 	}
 	for _, r := range v.Archive {
 		known := max(r.LastHeight, r.FirstHeight-1)
-		note("of the blocks lost from height %d on, the archive has none after %d: only the outbox can show later payments",
+		note("of the blocks lost from height %d on, the archive has none after %d: only the paying machine can show later payments",
 			r.FirstHeight, known)
 	}
 }
@@ -125,7 +125,7 @@ func (s *session) describeLost(ctx context.Context, l *payer.Lost) *lostItem {
 	item := &lostItem{
 		Name: l.Name, ID: l.ID, Kind: kindOfLost(l), From: l.Tx.From, Nonce: l.Tx.Nonce,
 		Height: l.Height, FirstLostHeight: l.Loss.FirstHeight, Status: l.Status, UsedBy: l.UsedBy, Remedy: l.Remedy,
-		isUrgent: l.IsUrgent(), parties: review.PartiesOf(s.book, l.Tx),
+		isUrgent: l.IsUrgent(), parties: s.partiesOf(l.Tx),
 	}
 
 	switch parts := l.Tx.Payments(); {
@@ -195,9 +195,13 @@ func showLostView(w io.Writer, v *lostView) {
 
 func showLostItem(w io.Writer, item *lostItem) {
 	if item.Name != "" {
-		cli.Row(w, "payment", item.Name)
+		cli.Row(w, "name", item.Name)
 	}
-	cli.Row(w, "kind", item.Kind)
+	kind := item.Kind
+	if kind == chain.TxDeal.String() && len(item.Parts) == 0 { // it has one payment
+		kind = chain.TxTransfer.String()
+	}
+	cli.Row(w, "kind", kind)
 	if !item.ID.IsZero() {
 		cli.Row(w, "transaction", item.ID)
 	}
@@ -215,11 +219,10 @@ func showLostItem(w io.Writer, item *lostItem) {
 		cli.Row(w, "pays", fmt.Sprintf("%s to %s, memo %q", part.formatted, item.parties.Label(part.To), part.Memo))
 	}
 	cosign.ShowFields(w, item.details)
-	cli.Row(w, review.NonceLabel(item.Nonce), item.Nonce)
 	if item.Height > 0 {
 		cli.Row(w, "was in block", item.Height)
 	} else {
-		cli.Row(w, "was in block", "not known to the outbox")
+		cli.Row(w, "was in block", "not known on this machine")
 	}
 
 	r := item.Repeated

@@ -1,13 +1,16 @@
 package txcmd_test
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/node/chain"
 )
 
 // The worker begins with 70 euros. A command without --outbox has none, as on another machine.
@@ -75,7 +78,7 @@ func TestASecondFileCancelsAPayrollThatHasLostItsName(t *testing.T) {
 	const elsewhere = asBob + " --ticket --outbox @elsewhere"
 	o.tx(0, "cancel may --out @stop.json"+elsewhere, `cancel the name "may#1" too`)
 	o.tx(0, "approve @stop.json --for @acme --key-file @carol --wait")
-	o.tx(0, "cancel may"+elsewhere, `the ticket of "may#1" is still unused`)
+	o.tx(0, "cancel may"+elsewhere, `the name "may#1" is still unused`)
 	o.tx(0, "cancel may#1 --out @second.json"+elsewhere)
 	o.tx(0, "approve @second.json --for @acme --key-file @carol --wait")
 
@@ -238,13 +241,18 @@ func TestOnlyANewOutboxImpliesATicket(t *testing.T) {
 	o.releasedOutbox("old")
 	const pay = "transfer @worker 5 --key-file @bank --wait "
 
-	for flags, label := range map[string]string{
-		"--once a --outbox @new":                 "\nticket ",
-		"--once b --outbox @old":                 "\nnonce ",
-		"--once c --outbox @new --valid-until 0": "\nnonce ",
-		"":                                       "\nnonce ",
+	for flags, wantsTicket := range map[string]bool{
+		"--once a --outbox @new":                 true,
+		"--once b --outbox @old":                 false,
+		"--once c --outbox @new --valid-until 0": false,
+		"":                                       false,
 	} {
-		o.tx(0, pay+flags, label, "0.001 POS")
+		var sent cli.Sent
+		out := o.tx(0, pay+flags+" -o json")
+		o.must(json.Unmarshal([]byte(out[strings.Index(out, "{"):]), &sent)) // warnings come first
+		if chain.IsTicket(sent.Nonce) != wantsTicket || sent.Fee != 1000 {
+			t.Errorf("with %q, want a ticket: %t, and the least fee:\n%s", flags, wantsTicket, out)
+		}
 	}
 	o.tx(0, pay+"--once a --outbox @other", "already paid")
 	o.tx(0, pay+"--once a --outbox @old", "already paid")

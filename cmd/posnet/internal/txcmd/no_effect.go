@@ -47,7 +47,7 @@ func warnOfApproveFlags(cmd *cobra.Command, tx *chain.Tx, by *signer) {
 	pays := func(p chain.Part) bool { return p.From == by.account }
 	paysInOthersDeal := by != nil && by.account != tx.From && slices.ContainsFunc(tx.Payments(), pays)
 	if !paysInOthersDeal {
-		warnNoEffect(cmd, "valid-until", "unless you give in a deal of another account: the file's expiry cannot change")
+		warnNoEffect(cmd, "valid-until", "unless you pay in a deal of another account: the file's expiry cannot change")
 	}
 
 	if !staking.Affects(tx.Kind) {

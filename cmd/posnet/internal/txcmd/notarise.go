@@ -52,7 +52,7 @@ Exit codes:
 	cli.PathVar(f, &proofFile, "out", "", "`file` for the proof, which must not exist (default: FILE.proof.json)")
 	s.addOutboxFlag(f, "`directory` for what is signed, as of 'posnet tx'")
 	s.addSignerFlags(f)
-	f.BoolVar(&s.ticket, "ticket", false, "let the chain take the fee for this file only once, from any machine and without an outbox")
+	f.BoolVar(&s.ticket, "ticket", false, "let the chain take the fee for this file only once, from any machine")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if proofFile == "" {
 			proofFile = args[0] + proofSuffix

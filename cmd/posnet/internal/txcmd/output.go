@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os/signal"
+	"strconv"
 	"syscall"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -37,7 +38,7 @@ func (s *session) withEffect(sent *cli.Sent) shown {
 	if sent.Earlier {
 		sent.Time = s.engine.BlockTime(ctx, sent.Height)
 	}
-	parties := review.PartiesOf(s.book, sent.Tx)
+	parties := s.partiesOf(sent.Tx)
 	if sent.Tx.Kind.Version() < chain.Version3 {
 		return shown{Sent: sent, Parties: parties}
 	}
@@ -49,18 +50,15 @@ func (s *session) withEffect(sent *cli.Sent) shown {
 	return shown{Sent: sent, Effect: effect, Parties: parties}
 }
 
+// showSent writes a receipt.
 func showSent(w io.Writer, o shown) {
 	if o.Name != "" {
-		cli.Row(w, "payment", o.Name)
+		cli.Row(w, "name", o.Name)
 	}
 	if o.Request != "" {
 		cli.Row(w, "request", o.Request)
 	}
-	cli.Row(w, "transaction", o.ID)
 	cli.Row(w, "status", cli.TxStatus(o.Status, o.MissingNonces))
-	if o.Height > 0 {
-		cli.Row(w, "block", o.Height)
-	}
 	if o.Earlier {
 		cli.Row(w, "note", review.PaidEarlier(o.Time))
 	}
@@ -73,6 +71,18 @@ func showSent(w io.Writer, o shown) {
 	if o.File != "" {
 		cli.Row(w, "waits in", o.File)
 	}
+
+	showEffect(w, o)
+
+	cli.Row(w, "fee", cli.POS(o.Fee))
+	if o.Height > 0 {
+		cli.Row(w, "block", o.Height)
+	}
+	cli.Row(w, "transaction", o.ID)
+}
+
+// showEffect writes who pays whom how much, or what else the transaction does.
+func showEffect(w io.Writer, o shown) {
 	cli.Row(w, "from", o.Label(o.From))
 	if review.IsCancellation(o.Tx) {
 		cli.Row(w, "kind", "cancellation")
@@ -80,16 +90,18 @@ func showSent(w io.Writer, o shown) {
 		cli.Row(w, "to", o.Recipient(o.Tx.Kind, o.From, o.To))
 		cli.Row(w, "amount", cli.POS(o.Amount))
 	}
+	if o.Tx.Kind == chain.TxTransfer && len(o.Tx.Memo) > 0 {
+		cli.Row(w, "memo", strconv.Quote(string(o.Tx.Memo)))
+	}
 	if o.Effect != nil {
 		cosign.ShowFields(w, o.PayloadFields(o.Parties))
 	}
+
 	if o.Asset != "" {
 		cli.Row(w, "asset", o.Asset)
 	} else if o.Tx.Kind == chain.TxIssue && o.Status == api.OutcomePending {
 		cli.Row(w, "asset", "gets its full name when this is final: posnet tx resume --wait "+o.ID.String())
 	}
-	cli.Row(w, review.NonceLabel(o.Nonce), o.Nonce)
-	cli.Row(w, "fee", cli.POS(o.Fee))
 }
 
 // ignoreOutputErrors keeps a command that may have paid from failing because its answer cannot be written: the exit

@@ -114,7 +114,7 @@ func payDeals(s *session, run *payroll.Run) error {
 
 func showPayroll(s *session, run *payroll.Run) error {
 	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, run.Result(), func(w io.Writer, r *payroll.Result) {
-		cli.Row(w, "payroll", r.Name)
+		cli.Row(w, "name", r.Name)
 		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", r.PaidRows, r.Rows))
 		switch before := r.PaidRows - r.PaidNow; {
 		case r.Earlier:

@@ -25,9 +25,9 @@ func NewQueryCommand(remote *cli.Remote) *cobra.Command {
 		Long: `Show what has become of the payment or payroll that an account has made with --once NAME. PAYER is its address or key file.
 It signs nothing, so it needs no private key.
 
-The status is unused, waiting for approval, pending, partly paid, paid, cancelled, lost or unknown. The chain knows every name that was
-paid with a ticket. Only the outbox knows names with an ordinary nonce, files that wait for approval, the length of a payroll, and
-what a recovery has lost.
+The status is unused, waiting for approval, pending, partly paid, paid, cancelled, lost or unknown. The chain knows the paid names. Only the
+paying machine knows files that wait for approval, the length of a payroll, what a recovery has lost, and names that were paid
+with --nonce or --valid-until 0, by release 0.4.0 or older, or on a chain without assets.
 
 The exit code is 0 whatever the status is.`,
 		Example: `  posnet query payment pos1… invoice-17
@@ -77,6 +77,9 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 			return err
 		}
 	}
+	if view.Transaction != nil {
+		s.addKeyFiles(&view.Transaction.Parties)
+	}
 	if view.Lost != nil {
 		view.Next = adviceOnLoss(view) + ". To list all that is lost: " + s.engine.LostCommand()
 	}
@@ -84,7 +87,7 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 }
 
 func showName(w io.Writer, v nameView) {
-	cli.Row(w, "payment", v.Name)
+	cli.Row(w, "name", v.Name)
 	cli.Row(w, "status", v.Status)
 	if v.Time != nil {
 		cli.Row(w, "time", v.Time)
@@ -107,7 +110,8 @@ func showName(w io.Writer, v nameView) {
 	case !v.ID.IsZero():
 		cli.Row(w, "transaction", v.ID)
 	case v.Status == payer.NameUnused:
-		cli.Row(w, "note", "the account must be the payer's. Another outbox may have paid the name without a ticket, or have a file for it")
+		cli.Row(w, "note", "the account must be the payer's. Another machine may have a file for the name, "+
+			"or have paid it in a way that the chain does not record: see --help")
 	}
 }
 

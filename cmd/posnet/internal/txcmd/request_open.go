@@ -49,6 +49,11 @@ func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.addKeyFiles(&description.Parties)
+	if description.Transaction != nil {
+		s.addKeyFiles(&description.Transaction.Parties)
+	}
+
 	cli.Warn(s.cmd, description.FeeWarning)
 	s.note(description.NewPayeeNote)
 	for _, warning := range place.DeskWarnings() {

@@ -22,7 +22,7 @@ func resumeCommand(s *txFlags) *cobra.Command {
 arguments: all that were begun on this machine. The answer in JSON is a list. The exit code is 3 if any outcome is unknown.
 
 Files that wait for approval are listed too, and a payroll that is partly paid makes the exit code 3. For a name that another machine
-has paid with a ticket, give the account with --for, or its key.
+has paid, give the account with --for, or its key.
 
 Payments that a recovery has undone are only named: 'posnet tx lost' repeats them.
 

@@ -97,6 +97,15 @@ func (s *session) terms(flags *txFlags, by *signer) payer.Terms {
 	}
 }
 
+// partiesOf labels the accounts of a transaction with the address book, and with the command's key files.
+func (s *session) partiesOf(tx *chain.Tx) review.Parties {
+	parties := review.PartiesOf(s.book, tx)
+	s.addKeyFiles(&parties)
+	return parties
+}
+
+func (s *session) addKeyFiles(parties *review.Parties) { parties.KeyFiles = cli.KeyFileLabels(s.cmd) }
+
 func (s *session) issuerOf(ctx context.Context, id chain.AssetID) (chain.Address, error) {
 	asset, err := s.assets.Numbered(ctx, id)
 	return asset.Issuer, err

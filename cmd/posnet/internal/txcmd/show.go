@@ -15,7 +15,7 @@ func showCommand(s *txFlags) *cobra.Command {
 		Short: "Show what waits for approvals in a file or at a desk",
 		Long: `Show the transaction in a file that --out has written: what it does, its fee and its expiry, all read from the bytes
 that are signed. The node adds each asset's issuer and control, the approvals that are missing, and the outcome.
-With copies of the file, it shows their approvals together, and changes no file. It warns if the outbox has another
+With copies of the file, it shows their approvals together, and changes no file. It warns if this machine knows another
 file for the same name.
 
 A whole run is shown as its totals, and one line for each row. The request of a link is decoded on this machine. The

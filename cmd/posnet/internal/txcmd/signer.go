@@ -142,14 +142,14 @@ func (s *session) describe(ctx context.Context, account chain.Address, tx *chain
 	if err != nil {
 		return err
 	}
+	s.addKeyFiles(&described.Parties)
 	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: signing for %s on chain %s:\n", account, s.engine.Genesis().Short())
 	return cli.Render(s.cmd.ErrOrStderr(), "table", described.Fields(), cosign.ShowFields)
 }
 
 func (s *session) describeInLine(tx *chain.Tx) {
-	parties := review.PartiesOf(s.book, tx)
-	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: signing a %s of %s POS from %s to %s: "+
-		"memo %q, fee %s POS, nonce %d, valid until %s, chain %s\n",
+	parties := s.partiesOf(tx)
+	_ = cli.Printf(s.cmd.ErrOrStderr(), "posnet: signing a %s of %s POS from %s to %s: memo %q, fee %s POS, valid until %s, chain %s",
 		tx.Kind, chain.FormatPOS(tx.Amount), parties.Label(tx.From), parties.Recipient(tx.Kind, tx.From, tx.To),
-		tx.Memo, chain.FormatPOS(tx.Fee), tx.Nonce, chain.FormatUntil(tx.ValidUntil), s.engine.Genesis().Short())
+		tx.Memo, chain.FormatPOS(tx.Fee), chain.FormatUntil(tx.ValidUntil), s.engine.Genesis().Short())
 }

@@ -132,7 +132,7 @@ func TestWhatWasBegunIsResumed(t *testing.T) {
 	}
 	lost = false
 	solo.Forge()
-	clitest.Shows(t, exits(t, 0, "tx", "resume", "--node", node, "--outbox", box, "--wait"), "nonce        3")
+	clitest.Shows(t, exits(t, 0, "tx", "resume", "--node", node, "--outbox", box, "--wait", "-o", "json"), `"nonce": 3`)
 	if got := paidTo(t, solo); got != 15 {
 		t.Errorf("%d POS were paid, not 15", got)
 	}
@@ -357,7 +357,8 @@ func TestTransactionIsSentAndFollowed(t *testing.T) {
 	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "pool", "--node", url), "1 transaction waiting", "1.5 POS", `"hello"`)
 	solo.Forge()
 	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "tx", out.ID.String(), "--node", url, "--wait"), "final", "1.5 POS")
-	clitest.Shows(t, clitest.Must(t, commands.New(), "tx", "faucet", solo.Spare.String(), "2", "--key-file", faucet, "--node", url), "nonce", "2", "pending")
+	clitest.Shows(t, clitest.Must(t, commands.New(), "tx", "faucet", solo.Spare.String(), "2", "--key-file", faucet, "--node", url, "-o", "json"),
+		`"nonce": 2`, "pending")
 	clitest.Shows(t, clitest.Must(t, commands.New(), "tx", "stake", solo.Spare.String(), "25", "--key-file", faucet, "--fee", "0.5", "--node", url), "0.5 POS")
 	clitest.Refused(t, commands.New(), "refused", "tx", "transfer", solo.Spare.String(), "5000000", "--key-file", faucet, "--node", url)
 	clitest.Refused(t, commands.New(), "not an address", "tx", "transfer", "mum", "5", "--key-file", faucet, "--node", url)

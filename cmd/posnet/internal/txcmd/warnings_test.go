@@ -97,7 +97,7 @@ func TestWithoutFeesAnAccountWithoutPOSCancels(t *testing.T) {
 
 	o.write("run.csv", strings.Repeat(fmt.Sprintf("%s,%s,0.01,%s\n", o.Worker.Address, o.Bank.Address, httpapitest.Euro), 101))
 	o.tx(0, "deal --parts @run.csv --once may --key-file @worker --out @run --whole")
-	o.tx(0, "cancel @run --key-file @worker --out @stop", "uses up the tickets of all 2 deals")
+	o.tx(0, "cancel @run --key-file @worker --out @stop", "uses up the names of all 2 deals")
 	o.tx(0, "approve @stop --wait", "final")
 	o.tx(1, "approve @run --wait", "cancelled")
 	o.hasEuros(o.Worker.Address, "70.00")
@@ -121,6 +121,6 @@ func TestAFileShowsItsApproversWhatWillGoWrong(t *testing.T) {
 		o.saysTimes(fmt.Sprintf("%s --once n%d --out @%[2]d", c.propose, i)+by, c.warning, 1)
 		o.saysTimes(fmt.Sprintf("show @%d", i), c.warning, 1)
 	}
-	o.tx(0, "show @3", "joins "+o.Worker.Address.String(), "leaves "+o.Carol.Address.String(), "until now 2 of 3")
+	o.tx(0, "show @3", "joins        "+o.Worker.Address.String(), "leaves       "+o.Carol.Address.String(), "until now    2 of 3")
 	o.saysTimes("approve @0 --for @acme --key-file @alice", "is frozen", 1)
 }

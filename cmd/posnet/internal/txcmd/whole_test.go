@@ -26,7 +26,7 @@ func TestARunInAFileIsOneApprovalAndOneLineForEachRow(t *testing.T) {
 		t.Errorf("201 rows are shown in %d lines", lines)
 	}
 	o.tx(3, "approve @run --for @acme --key-file @alice --wait", "waits for approvals")
-	o.tx(1, "approve @run --for @acme --key-file @mill", "does not speak for")
+	o.tx(1, "approve @run --for @acme --key-file @mill", "may not sign for")
 	o.tx(1, "approve @run --once june --outbox @box"+asBob, "is not payment june")
 	if o.puts.Load() != 0 {
 		t.Fatal("an incomplete run was sent")
@@ -127,7 +127,7 @@ func TestASignerCommandThatFailsLeavesTheRunUnchanged(t *testing.T) {
 	o.tx(0, wholeRun+" --whole --out @run")
 
 	out := o.tx(1, "approve @run --for @acme --signer-command exit --signer "+o.Bob.Address.String(), "of the run for")
-	if strings.Contains(out, "part 1") {
+	if strings.Contains(out, "payment 1") {
 		t.Errorf("the rows of a deal are shown again:\n%s", out)
 	}
 	o.tx(0, "show @run", "1 of these keys")
