@@ -42,14 +42,32 @@ With '-o json', errors are also written as JSON.
 | 'POSNET_API_TOKEN' | the [token](api.md#tokens) for the nodes |
 | 'POSNET_CONNECTION_DIR' | a [directory](applications.md#the-connection-directory) with nodes, token, genesis hash and authorities |
 | 'POSNET_KEY_FILE' | the default of '--key-file' |
+| 'POSNET_ASSET' | the [default asset](#the-default-asset) of payments |
 | 'POSNET_FAUCET_KEY' | the key file of the faucet |
 | 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key that signs elsewhere](signers.md) |
 | 'POSNET_ADDRESS_BOOK' | the default of '--address-book', an [address book](files.md#address-book) |
 | 'POSNET_DESK_TOKEN', 'POSNET_DESKS' | the token for a [desk](desk.md), and the desks whose links may get it |
+| 'NO_COLOR' | no colour at a terminal, if it is not empty |
 
 'posnet node' and 'posnet doctor' have [a variable for each flag](files.md#settings).
 
+## The default asset
+
+'POSNET_ASSET' is a full name, or 'POS'. It is the asset of 'tx transfer' without '--asset', of a '--part FROM,TO,AMOUNT', and of a
+'--parts' file that has no column for the asset. It does not change fees, stake, 'tx faucet', the commands of an issuer, or queries.
+
+Without the variable and the flag, 'tx transfer' pays POS. It warns if the account has an asset, so a script should write '--asset POS'.
+
+## Completion
+
+'posnet completion --help' says how to install it for bash, zsh, fish and PowerShell. It completes commands, flags, the names in
+the address book, and for '--asset' the assets that the account has. Anyone can send an account an asset, so check a new one
+with 'posnet query asset'.
+
 ## Rules for all commands
+
+A receipt shows an address with its name in the address book, or else with the key file that the command has named.
+Only '-o json' has the nonce or ticket of a transaction.
 
 Commands retry an unreachable node until '--timeout' ends, by default for one minute. A health check needs a shorter one:
 'posnet query status --timeout 3s'. For 'query statement', 'query history', 'query blocks' and 'query account', it limits

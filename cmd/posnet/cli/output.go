@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"strconv"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -38,13 +39,27 @@ func AddOutputFlag(cmd *cobra.Command, into *string) {
 	}
 }
 
-// Render writes v as JSON, or as the table that show makes. Neither has characters that a terminal obeys.
+// Render writes v as JSON, or as the table that show makes. No value can have characters that a terminal obeys.
+// At a terminal the table has colour.
 func Render[T any](w io.Writer, output string, v T, show func(io.Writer, T)) error {
 	if output == "json" {
 		e := json.NewEncoder(terminal.Filter(w, terminal.JSON))
 		e.SetIndent("", "  ")
 		return e.Encode(v)
 	}
+	if !hasColour(w) {
+		return writeTable(w, v, show)
+	}
+
+	var text strings.Builder
+	if err := writeTable(&text, v, show); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, paintTables(text.String()))
+	return err
+}
+
+func writeTable[T any](w io.Writer, v T, show func(io.Writer, T)) error {
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
 	show(terminal.Filter(t, terminal.Lines), v)
 	return t.Flush()

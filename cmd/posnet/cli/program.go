@@ -47,11 +47,21 @@ func readDecimal(cmd *cobra.Command) {
 // Main runs the command that was typed and, if it fails, ends the process with its exit code.
 func Main(root *cobra.Command) {
 	ctx, stop := signals.Context(context.Background())
-	cmd, err := root.ExecuteContextC(ctx)
+	cmd, err := Execute(ctx, root, os.Args[1:])
 	stop()
 	if err != nil {
 		os.Exit(Report(cmd, err))
 	}
+}
+
+// Execute runs the command that args name, and returns it.
+func Execute(ctx context.Context, root *cobra.Command, args []string) (*cobra.Command, error) {
+	root.SetArgs(args)
+	cmd, err := root.ExecuteContextC(ctx)
+	if err != nil && cmd == root {
+		err = explainFirstWord(root, args, err)
+	}
+	return cmd, err
 }
 
 // Exit codes of commands that pay. Every other failure is 1.
@@ -76,7 +86,7 @@ func (e *ExitError) Unwrap() error { return e.Err }
 
 // Report shows the error of a command, with --output json also as JSON where its answer would be, and returns its exit code.
 func Report(cmd *cobra.Command, err error) (code int) {
-	notify(cmd, err.Error())
+	notify(cmd, red, "posnet:", err.Error())
 	exit := &ExitError{Code: 1}
 	errors.As(err, &exit)
 	if f := cmd.Flag("output"); f != nil && f.Value.String() == "json" && !exit.Answered {
@@ -90,7 +100,10 @@ func Report(cmd *cobra.Command, err error) (code int) {
 	return exit.Code
 }
 
-// notify writes a message to standard error.
-func notify(cmd *cobra.Command, text string) {
-	fmt.Fprintln(cmd.ErrOrStderr(), "posnet: "+terminal.Message(text))
+// notify writes a message to standard error. At a terminal its prefix has a colour.
+func notify(cmd *cobra.Command, colour style, prefix, text string) {
+	if hasColour(cmd.ErrOrStderr()) {
+		prefix = colour.paint(prefix)
+	}
+	fmt.Fprintln(cmd.ErrOrStderr(), prefix, terminal.Message(text))
 }

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -74,7 +73,7 @@ func (r *Remote) GenesisHash() chain.Hash {
 // Warn writes a warning, if there is one.
 func Warn(cmd *cobra.Command, text string) {
 	if text != "" {
-		notify(cmd, "warning: "+text)
+		notify(cmd, yellow, "posnet: warning:", text)
 	}
 }
 
@@ -111,7 +110,7 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 		var once sync.Once
 		r.client.Retrying = func(err error) {
 			once.Do(func() {
-				notify(cmd, fmt.Sprintf("%v; trying again for up to %s (--timeout)", Advise(err), r.Timeout))
+				notify(cmd, yellow, "posnet:", fmt.Sprintf("%s; trying again for up to %s (--timeout)", whyNoAnswer(err), r.Timeout))
 			})
 		}
 	}
@@ -156,23 +155,6 @@ func (r *Remote) checkNodes() error {
 		return fmt.Errorf("--node: %w", err)
 	}
 	return nil
-}
-
-// AskForOldBlocks is the advice for a reader of blocks that its nodes have pruned.
-const AskForOldBlocks = "ask another with --node: an archive pod (Service NAME-archive), " +
-	"or a node that 'posnet archive restore' has filled from the backup"
-
-// Advise adds to an error how to fix it, if nothing accepts a connection or the node does not know the request.
-func Advise(err error) error {
-	switch {
-	case errors.Is(err, syscall.ECONNREFUSED):
-		return fmt.Errorf("%w; does a node run there? --node URL or POSNET_NODE names another", err)
-	case errors.Is(err, client.ErrCallTimeout):
-		return fmt.Errorf("%w; --timeout sets the limit of each request", err)
-	case client.Code(err) == api.CodeNotFound:
-		return fmt.Errorf("%w; the node is too old for this command: update it, or ask another with --node", err)
-	}
-	return err
 }
 
 // Ask sends one request and shows the answer.

@@ -26,14 +26,44 @@ func explainErrors(cmd *cobra.Command) {
 			}
 		}
 		if run := c.RunE; run != nil && c.Flag("node") != nil {
-			c.RunE = func(c *cobra.Command, args []string) error { return Advise(run(c, args)) }
+			c.RunE = func(c *cobra.Command, args []string) error {
+				return adviseOnNodes(run(c, args), c.Flag("node").Value.String())
+			}
 		}
 		if c.HasSubCommands() && !c.Runnable() {
 			c.RunE = runGroup
 		}
 		explainErrors(c)
 	}
-	cmd.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return fmt.Errorf("%w; %s", ExplainFlag(err), seeHelp(c)) })
+	cmd.SetFlagErrorFunc(wrongFlag)
+}
+
+// wrongFlag explains an error in the flags of a command.
+func wrongFlag(c *cobra.Command, err error) error {
+	if words := c.Flags().Args(); c.HasSubCommands() && len(words) > 0 { // the flag is that of a mistyped subcommand
+		return unknownCommand(c, words[0])
+	}
+
+	var similar []string
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && unknown.GetSpecifiedShortnames() == "" {
+		similar = similarFlags(c, unknown.GetSpecifiedName())
+	}
+	return fmt.Errorf("%w; %s%s", ExplainFlag(err), seeHelp(c), didYouMean(similar))
+}
+
+// explainFirstWord replaces cobra's error if the first word of args is no command of root. cobra returns that before
+// any function of ours runs.
+func explainFirstWord(root *cobra.Command, args []string, err error) error {
+	if _, _, notFound := root.Find(args); notFound == nil {
+		return err
+	}
+	words := pflag.NewFlagSet("", pflag.ContinueOnError)
+	words.ParseErrorsAllowlist.UnknownFlags = true
+	words.BoolP("help", "h", false, "")
+	if words.Parse(args) != nil || words.NArg() == 0 {
+		return err
+	}
+	return unknownCommand(root, words.Arg(0))
 }
 
 // runGroup runs a command that only groups others.
@@ -41,7 +71,7 @@ func runGroup(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return c.Help()
 	}
-	return fmt.Errorf("unknown command %q for %q; %s", args[0], c.CommandPath(), seeHelp(c))
+	return unknownCommand(c, args[0])
 }
 
 // wrongArguments names the arguments that a command expects.

@@ -56,9 +56,9 @@ func NewCatalog(nodes *client.Client) *Catalog {
 
 // Named returns the asset of a full name, or POS. It refuses a name that is not that of the asset with its number.
 func (c *Catalog) Named(ctx context.Context, name string) (Asset, error) {
-	parsed, err := chain.ParseAssetName(name)
+	parsed, err := ParseName(name)
 	if err != nil {
-		return Asset{}, fmt.Errorf("%w; 'posnet query balances ACCOUNT' lists the full names of an account's assets", err)
+		return Asset{}, err
 	}
 
 	asset, err := c.Numbered(ctx, parsed.ID)
@@ -69,7 +69,7 @@ func (c *Catalog) Named(ctx context.Context, name string) (Asset, error) {
 		return Asset{}, err
 	}
 	if asset.Name != parsed.String() {
-		return Asset{}, fmt.Errorf("this chain has no asset %s: the one with that number is %s", parsed, asset.Name)
+		return Asset{}, NameError(fmt.Sprintf("this chain has no asset %s: the one with that number is %s", parsed, asset.Name))
 	}
 	return asset, nil
 }

@@ -122,14 +122,22 @@ func notASignerError(agreement chain.Agreement, by chain.Signer) error {
 			fact, q.Threshold, listAddresses(q.Keys), q.Account)
 	}
 
-	for _, q := range agreement {
-		if agreement.Counts(chain.Signer{Account: q.Account, Key: by.Key}) {
-			return fmt.Errorf("the account %s need not approve this transaction; "+
-				"to approve it for an account that lists this key, add --for %s", by.Account, q.Account)
-		}
+	if accounts := AccountsListing(agreement, by.Key); len(accounts) > 0 {
+		return fmt.Errorf("the account %s need not approve this transaction; "+
+			"to approve it, add --for with an account that lists this key: %s", by.Account, listAddresses(accounts))
 	}
 	return fmt.Errorf("the account %s need not approve this transaction, and no account that must lists the key %s",
 		by.Account, by.Key)
+}
+
+// AccountsListing returns the accounts of an agreement for which the approval of a key counts, each once.
+func AccountsListing(agreement chain.Agreement, key chain.Address) (accounts []chain.Address) {
+	for _, q := range agreement {
+		if agreement.Counts(chain.Signer{Account: q.Account, Key: key}) && !slices.Contains(accounts, q.Account) {
+			accounts = append(accounts, q.Account)
+		}
+	}
+	return accounts
 }
 
 func listMissing(missing []chain.Missing) string {

@@ -174,6 +174,9 @@ func (l *layout) namedAs(use role) []*column {
 	return l.matching(func(c *column) bool { return !c.setByFlag && slices.Contains(headings[use], simplify(c.name)) })
 }
 
+// ErrNoAsset means that neither a file nor the options name the asset of its rows.
+var ErrNoAsset = errors.New(`there is no column "asset"`)
+
 func (l *layout) checkComplete(options *Options) error {
 	for _, use := range []role{roleTo, roleAmount} {
 		if l.column(use) == nil {
@@ -186,7 +189,7 @@ func (l *layout) checkComplete(options *Options) error {
 		return errors.New(`there is no column "asset" for --asset SYMBOL=ASSET: choose one with --column asset=NAME`)
 	}
 	if l.column(roleAsset) == nil && options.asset == "" {
-		return fmt.Errorf(`there is no column "asset": %s`,
+		return fmt.Errorf("%w: %s", ErrNoAsset,
 			l.audience.Choose("give the asset with --asset, or choose a column with --column asset=NAME", chooseAsset))
 	}
 	return l.checkMisspeltMemo()

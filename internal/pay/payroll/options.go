@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
@@ -65,7 +66,7 @@ func (o *Options) SetAsset(text string) error {
 	if !hasSymbol {
 		asset = text
 	}
-	name, err := chain.ParseAssetName(asset)
+	name, err := amounts.ParseName(asset)
 	if err != nil {
 		return err
 	}
@@ -120,8 +121,8 @@ func (o *Options) assetOf(written string, from *column) (string, error) {
 		return "", fmt.Errorf("the asset %s %s", textfile.Quote(written),
 			o.Audience.Choose(contradicts, o.differsFromForm()+", or choose what it stands for"))
 	}
-	return "", fmt.Errorf("%s is not an asset, because anyone can issue a symbol: write POS or a full name such as EURB.812.3, or %s",
-		textfile.Quote(written), o.Audience.Choose("give --asset "+textfile.Quote(written+"=ASSET"), chooseAsset))
+	return "", amounts.NameError(fmt.Sprintf("%s is not an asset, because anyone can issue a symbol: write POS or a full name, or %s",
+		textfile.Quote(written), o.Audience.Choose("give --asset "+textfile.Quote(written+"=ASSET"), chooseAsset)))
 }
 
 // IsCurrencyOf reports whether the symbol of an asset begins with the code of a currency, as EURB.812.3 does with EUR.

@@ -184,12 +184,12 @@ func ShowRequestState(w io.Writer, v *RequestView) {
 	if v.Link != "" {
 		cli.Row(w, "link", v.Link)
 	}
-	if next := v.nextStep(); next != "" {
+	if next := v.nextStep(approvals); next != "" {
 		cli.Row(w, "next", next)
 	}
 }
 
-func (v *RequestView) nextStep() string {
+func (v *RequestView) nextStep(approvals []approvalView) string {
 	switch {
 	case v.Link == "" && v.File == "":
 		return ""
@@ -207,5 +207,5 @@ func (v *RequestView) nextStep() string {
 	for _, path := range v.copyPaths {
 		paths = append(paths, terminal.Path(path))
 	}
-	return approveCommand(status, v.Missing, paths)
+	return approveCommand(status, v.Missing, approvals, paths)
 }

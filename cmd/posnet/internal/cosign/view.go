@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/addressbook"
@@ -160,15 +161,21 @@ func (v *View) nextStep() string {
 	for _, other := range v.unstored {
 		paths = append(paths, terminal.Path(other.path))
 	}
-	return approveCommand(v.Status, v.Missing, paths)
+	return approveCommand(v.Status, v.Missing, v.Approvals, paths)
 }
 
 // approveCommand is the command that brings a file or a link closer to being final, or "".
-func approveCommand(status string, missing []chain.Missing, paths []string) string {
+func approveCommand(status string, missing []chain.Missing, approvals []approvalView, paths []string) string {
 	approve := append([]string{"posnet", "tx", "approve"}, paths...)
 	switch status {
 	case payer.StatusIncomplete:
-		return terminal.Command(append(approve, "--for", missing[0].Account.String(), "--key-file", "KEY", "--wait")...)
+		account := missing[0].Account
+		hasOtherAccounts := slices.ContainsFunc(missing, func(m chain.Missing) bool { return m.Account != account }) ||
+			slices.ContainsFunc(approvals, func(a approvalView) bool { return a.Account != account })
+		if hasOtherAccounts {
+			approve = append(approve, "--for", account.String())
+		}
+		return terminal.Command(append(approve, "--key-file", "KEY", "--wait")...)
 	case payer.StatusComplete:
 		return terminal.Command(append(approve, "--wait")...)
 	}

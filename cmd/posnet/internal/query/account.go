@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
@@ -50,9 +51,9 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 			if err != nil {
 				return err
 			}
-			asset, err := chain.ParseAssetName(assetFlag)
+			asset, err := amounts.ParseName(assetFlag)
 			if err != nil {
-				return fmt.Errorf("--asset: %w", err)
+				return fmt.Errorf("--asset: %w", r.OfferAssets(cmd, addr, err))
 			}
 
 			trusted.genesisHash = r.GenesisHash()
@@ -64,7 +65,7 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 					a.Account, err = readAccount(ctx, c, addr, asset, false)
 				}
 				if err != nil {
-					return a, err
+					return a, cli.OfferAssets(ctx, c, addr, err)
 				}
 				if !cmd.Flags().Changed("asset") {
 					hint = readAssetHint(ctx, c, r.Output, addr)
@@ -88,6 +89,7 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("genesis"), "trust the genesis of the node")
 	cli.PathVar(cmd.Flags(), &trusted.recovery, "recovery", "", "recovery `file` to trust")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("recovery"), "trust no recovery file")
+	completeAssets(cmd, r)
 	return cmd
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -39,9 +40,9 @@ blocks. 'posnet archive balances' lists all assets at any time, and trusts no no
 		Example: "  posnet query asset EURB.812.3\n  posnet query asset EURB.812.3 --holders",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := chain.ParseAssetName(args[0])
+			name, err := amounts.ParseName(args[0])
 			if err != nil {
-				return err
+				return fmt.Errorf("%w; %s", err, cli.FindAssetNames)
 			}
 			if name.ID == chain.POS {
 				return errors.New("POS has no issuer: 'posnet query params' shows its supply")

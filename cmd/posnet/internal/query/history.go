@@ -338,5 +338,5 @@ func (h *history) checkStart(ctx context.Context, cmd *cobra.Command, c *client.
 }
 
 func warnOfGap(cmd *cobra.Command, gap *statement.Gap) {
-	fmt.Fprintf(cmd.ErrOrStderr(), "posnet: warning: the history is incomplete: %s; %s\n", gap, askForEarlier)
+	cli.Warn(cmd, fmt.Sprintf("the history is incomplete: %s; %s", gap, askForEarlier))
 }

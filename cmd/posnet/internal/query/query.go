@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -34,6 +35,7 @@ func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
 	ofAccounts := []*cobra.Command{queryBalances(r), queryStatement(r), queryHistory(r), queryAccount(r), queryStake(r)}
 	for _, c := range ofAccounts {
 		cli.AddAddressBookFlag(c.Flags())
+		c.ValidArgsFunction = keyfile.CompleteFirstAccount
 	}
 	var ofPayments []*cobra.Command
 	for _, newCommand := range more {

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/internal/books/changes"
 	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -57,6 +58,7 @@ Without a period, the statement begins at the node's first block. --output csv w
 	flagvalue.RefuseEmpty(f.Lookup("month"), "get all months")
 	flagvalue.RefuseEmpty(f.Lookup("since"), "begin at the node's first block")
 	flagvalue.RefuseEmpty(f.Lookup("until"), "end at the last block")
+	completeAssets(cmd, r)
 	return cmd
 }
 
@@ -74,8 +76,8 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	if _, err := chain.ParseAssetName(f.asset); err != nil {
-		return fmt.Errorf("--asset: a statement is of one asset: %w", err)
+	if _, err := amounts.ParseName(f.asset); err != nil {
+		return fmt.Errorf("--asset: a statement is of one asset: %w", f.OfferAssets(cmd, account, err))
 	}
 
 	c, ctx, done, err := f.Connect(cmd)
@@ -85,7 +87,7 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	defer done()
 	s, err := f.read(ctx, cmd, c, account, period)
 	if err != nil {
-		return adviseOnStatement(err)
+		return adviseOnStatement(cli.OfferAssets(ctx, c, account, err))
 	}
 
 	if s.Gap != nil {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
 )
 
 func approveCommand(s *txFlags) *cobra.Command {
@@ -26,7 +28,7 @@ and with --wait this command does too. The token is POSNET_DESK_TOKEN, and the d
 
 Copies of the file that others have approved in parallel are merged first. That needs no key either.
 
---for names the account for which you approve. If that pays in a deal of another account, only the other can cancel the deal, and it can
+You approve for the account that lists your key; if several do, --for chooses. If that pays in a deal of another account, only the other can cancel the deal, and it can
 wait to send it. So a deal that is valid for more than two hours is refused, unless --valid-until covers its expiry.
 
 With --once NAME, this machine refuses a later file for another payment under that name, so that you do not pay twice.
@@ -37,9 +39,9 @@ Exit codes:
   3  the outcome is unknown, a run is partly paid or, with --wait, approvals are missing
   4  expired`,
 		Example: `  posnet tx approve trade.json --key-file mill.pem --once trade-1 --wait
-  posnet tx approve invoice-17.json --for acme.pem --key-file carol.pem --wait
+  posnet tx approve invoice-17.json --key-file carol.pem --wait
   posnet tx approve invoice-17.json from-bob.json from-carol.json --wait
-  posnet tx approve https://desk.example.com/requests/5f1c… --for acme.pem --key-file carol.pem --wait`,
+  posnet tx approve https://desk.example.com/requests/5f1c… --key-file carol.pem --wait`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return approveArguments(cmd, s, args, yes) },
 	}
@@ -49,6 +51,7 @@ Exit codes:
 		refuses: []string{"out", "fee", "memo", "memo-hex", "nonce"},
 		because: "the file has the transaction",
 	})
+	cmd.Flag("for").Usage = "`address` or key file of the account for which you approve (default: the one that lists the key)"
 	return s.named(s.withForce(followsLinks(cmd)))
 }
 
@@ -62,7 +65,6 @@ func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) e
 	if err != nil && !errors.Is(err, errNoKey) {
 		return err
 	}
-	warnOfApproveFlags(cmd, what.firstTx(), signer)
 
 	asked, done := findPerson(cmd, append([]string{s.keyFile, s.account, s.signerAddress}, args...))
 	defer done()
@@ -73,11 +75,29 @@ func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) e
 	box := payer.Outbox{Dir: s.outbox, Required: s.once != ""}
 	subject := payer.Named(s.once).MaybePaidElsewhere(true)
 	return connect(cmd, s.Remote, box, subject, func(ctx context.Context, out *session) error {
+		if signer != nil && s.account == "" {
+			signer.account = out.accountOfKey(ctx, what.firstTx(), signer.address)
+		}
+		warnOfApproveFlags(cmd, what.firstTx(), signer)
+
 		if err := what.open(ctx, out, opening{terms: out.terms(s, signer), name: s.once, approves: true}); err != nil {
 			return err
 		}
 		return approver{session: out, by: signer, person: asked}.approve(ctx, what)
 	})
+}
+
+// accountOfKey is the default of --for: the key's own account if that counts, or else the only account that must approve
+// tx and lists the key. Otherwise it is the key's own, which approving refuses with the reason.
+func (s *session) accountOfKey(ctx context.Context, tx *chain.Tx, key chain.Address) chain.Address {
+	agreement, err := approval.ReadAgreement(ctx, s.client, tx)
+	if err != nil { // opening the file reads it again, and gives the error an outcome
+		return key
+	}
+	if accounts := payer.AccountsListing(agreement, key); len(accounts) == 1 {
+		return accounts[0]
+	}
+	return key
 }
 
 // approver is the dialogue of 'posnet tx approve'.
@@ -117,8 +137,14 @@ func (a approver) showBeforeSigning(show func(io.Writer)) error {
 	if a.person != nil && (a.remote.Output != "table" || !isTerminal(a.stdout)) {
 		to = append(to, a.person.questions)
 	}
-	return cli.Render(io.MultiWriter(to...), "table", show, func(w io.Writer, show func(io.Writer)) {
-		show(w)
-		cli.Row(w)
-	})
+	for _, out := range to {
+		err := cli.Render(out, "table", show, func(w io.Writer, show func(io.Writer)) {
+			show(w)
+			cli.Row(w)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -65,10 +65,27 @@ func TestTwoOfThreePayANameOnce(t *testing.T) {
 
 	o.tx(3, "approve @a --for @acme --key-file @alice --wait", "not sent yet")
 	o.tx(1, "approve @a --key-file @acme", "has replaced its keys")
-	o.tx(1, "approve @a --key-file @bob", "add --for")
+	o.tx(1, "approve @a --for @bob --key-file @bob", "add --for")
 	o.tx(0, "approve @a --for @acme --key-file @bob --wait", "final")
 	o.tx(0, "approve @b --for @acme --key-file @carol --wait", "final", "name used by")
 	o.hasEuros(o.Worker.Address, "75.00")
+}
+
+func TestAKeyApprovesForTheOnlyAccountThatListsIt(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, invoice+" --out @a")
+	o.tx(1, "approve @a --key-file @mill", "no account that must lists the key")
+	o.tx(0, "approve @a --key-file @bob --once invoice --outbox @box --wait", "(bob) for "+o.Acme.Address.String(), "final")
+	o.hasEuros(o.Worker.Address, "75.00")
+
+	// Bob now also signs for the mill.
+	o.tx(0, "keys @bob @mill --need 1 --admin 1 --key-file @mill --wait")
+	o.tx(0, "deal --part @acme,@mill,1,POS --part @mill,@acme,1,BOLT.4.0 --once b --for @acme --key-file @alice --out @b", "--for")
+	o.tx(1, "approve @b --key-file @bob", "add --for", o.Acme.Address.String()+", "+o.Mill.Address.String())
+	if approvals := len(o.read("b").Approvals); approvals != 1 {
+		t.Errorf("the file has %d approvals, want Alice's alone", approvals)
+	}
 }
 
 func TestAFileIsValidForAWeekOrForAnHourIfAnotherAccountGives(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/chain"
@@ -62,6 +63,8 @@ func (s *txFlags) controlling(
 ) *cobra.Command {
 	var name string
 	cmd.Flags().StringVar(&name, "asset", "", "full `name` of the asset, such as EURB.812.3")
+	s.completeAssets(cmd)
+	cmd.ValidArgsFunction = keyfile.CompleteFirstAccount
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if name == "" {
@@ -79,7 +82,7 @@ func (s *txFlags) controlling(
 		prepare := func(ctx context.Context, s *session, tx *chain.Tx) error {
 			asset, err := s.assets.Named(ctx, name)
 			if err != nil {
-				return err
+				return cli.OfferAssets(ctx, s.client, tx.From, err)
 			}
 			if err := checkControl(asset, tx.From, holder); err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -33,7 +34,9 @@ from any machine. With --out, it writes the next unpaid deal to a file. With --o
 wait as one request, which each person approves once.
 
 The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
-and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.`,
+and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.
+
+POSNET_ASSET is the asset of a part that is only FROM,TO,AMOUNT, and of a file without a column for it.`,
 		Example: `  posnet tx deal --part acme.pem,mill.pem,100,EURB.812.3 --part mill.pem,acme.pem,5,BOLT.815.0 \
     --once trade-1 --key-file acme.pem --out trade.json
   posnet tx deal --parts suppliers.csv --once suppliers-2027-01 --key-file acme.pem
@@ -56,6 +59,7 @@ and --asset gives the asset. A title, totals and rows of 0 are skipped. What is 
 	}
 	cmd.Flags().StringArrayVar(&parts, "part", nil, "a payment, as `FROM,TO,AMOUNT,ASSET[,MEMO]`; repeat the flag for each")
 	file.define(cmd.Flags())
+	s.completeAssets(cmd)
 	return cmd
 }
 
@@ -85,6 +89,9 @@ func dealOf(cmd *cobra.Command, s *txFlags, texts []string) error {
 
 func parsePart(cmd *cobra.Command, text string) (part amounts.WrittenPart, err error) {
 	fields := strings.SplitN(text, ",", 5)
+	if len(fields) == 3 && defaultAsset() != "" {
+		fields = append(fields, defaultAsset())
+	}
 	if len(fields) < 4 {
 		return part, errors.New("write FROM,TO,AMOUNT,ASSET or FROM,TO,AMOUNT,ASSET,MEMO")
 	}
@@ -113,6 +120,7 @@ func dealRequest(by *signer, written []amounts.WrittenPart) request {
 		for i, w := range written {
 			var err error
 			parts[i], err = s.assets.Part(ctx, w)
+			err = cli.OfferAssets(ctx, s.client, w.From, err)
 			if err != nil && len(written) > 1 {
 				return fmt.Errorf("part %d: %w", i+1, err)
 			}
@@ -129,7 +137,7 @@ func dealRequest(by *signer, written []amounts.WrittenPart) request {
 // transferAsset sends a deal with one part.
 func transferAsset(cmd *cobra.Command, s *txFlags, recipient, amount, asset string) error {
 	if amount == "all" {
-		return errors.New("the amount all is only for POS: 'posnet query balances' shows how much of an asset you have")
+		return errors.New("the amount all is only for --asset POS: 'posnet query balances' shows how much of an asset you have")
 	}
 	to, err := keyfile.ReadAddress(cmd, recipient)
 	if err != nil {

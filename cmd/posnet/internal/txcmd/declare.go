@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/settlement"
@@ -40,6 +41,9 @@ func (s *txFlags) declare(cmd *cobra.Command, use flagUse) *cobra.Command {
 		visible := *s.shared.Lookup(name) // it sets the same variable
 		visible.Hidden = false
 		cmd.Flags().AddFlag(&visible)
+	}
+	if slices.Contains(use.uses, "for") {
+		_ = cmd.RegisterFlagCompletionFunc("for", keyfile.CompleteAccount)
 	}
 
 	run := cmd.RunE

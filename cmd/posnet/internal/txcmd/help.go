@@ -3,7 +3,7 @@ package txcmd
 import "github.com/posnet/posnet/cmd/posnet/cli"
 
 const txDescription = `Pay POS or another asset: sign on this machine, and send to a node. With --once NAME, repeating a command
-never pays twice. A key file, or a name in the --address-book, can stand for an address.
+never pays twice. A key file, or a name in the --address-book, can stand for an address. POSNET_ASSET sets the asset to pay.
 
 Exit codes:
   0  final (without --wait: accepted by a node)
@@ -15,7 +15,7 @@ const txExamples = `  posnet tx transfer mill.pem 420.50 --asset EURB.812.3 --on
 
   # two people approve a payment of their company
   posnet tx transfer mill.pem 70 --asset EURB.812.3 --once invoice-18 --for acme.pem --key-file alice.pem --out 18.json
-  posnet tx approve 18.json --for acme.pem --key-file bob.pem --wait`
+  posnet tx approve 18.json --key-file bob.pem --wait`
 
 // flagGroups are the sections in the help of 'posnet tx' and its subcommands. A command's own flags come first.
 var flagGroups = []cli.FlagGroup{

@@ -41,6 +41,8 @@ A thief of the issuer's key can mint up to --limit, so set one, and give the acc
 	f.StringVar(&limit, "limit", "", "the largest `amount` that can be outstanding (default: 2^60 base units)")
 	f.StringVar(&control, "control", chain.ControlNone.String(),
 		"what the issuer can do to holdings: none, freeze (freeze and take them), or allowlist (they also start frozen)")
+	controls := []cobra.Completion{chain.ControlNone.String(), chain.ControlFreeze.String(), chain.ControlAllowlist.String()}
+	_ = cmd.RegisterFlagCompletionFunc("control", cobra.FixedCompletions(controls, cobra.ShellCompDirectiveNoFileComp))
 	flagvalue.RefuseEmpty(f.Lookup("limit"), "allow the largest amount")
 	return cmd
 }

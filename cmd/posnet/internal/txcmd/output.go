@@ -118,6 +118,9 @@ type lossyWriter struct {
 	warn func(format string, args ...any)
 }
 
+// Unwrap lets [cli.Render] find a terminal.
+func (w *lossyWriter) Unwrap() io.Writer { return w.to }
+
 func (w *lossyWriter) Write(p []byte) (int, error) {
 	if _, err := w.to.Write(p); err != nil {
 		w.to = io.Discard

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	requests "github.com/posnet/posnet/internal/pay/request"
@@ -33,6 +34,11 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 
 	path := file.path
 	rows, err := file.read(cmd)
+	if amounts.IsWrongName(err) {
+		if by, noKey := file.signer(cmd, s); noKey == nil {
+			return s.OfferAssets(cmd, by.account, err)
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -53,7 +59,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 			ReadAddress: func(written string) (chain.Address, error) { return keyfile.ReadAddress(cmd, written) },
 		}, rows)
 		if err != nil {
-			return fmt.Errorf("%s: %w", path, err)
+			return fmt.Errorf("%s: %w", path, cli.OfferAssets(ctx, out.client, by.account, err))
 		}
 		for _, warning := range run.EqualRows() {
 			cli.Warn(cmd, warning)

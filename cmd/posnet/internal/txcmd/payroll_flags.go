@@ -85,7 +85,7 @@ func (p *payrollFlags) read(cmd *cobra.Command) ([]payroll.Row, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--parts: %w", err)
 	}
-	file, err := payroll.Parse(content, options)
+	file, err := parseWithDefaultAsset(content, options)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", p.path, err)
 	}
@@ -96,6 +96,24 @@ func (p *payrollFlags) read(cmd *cobra.Command) ([]payroll.Row, error) {
 		}
 	}
 	return file.Rows, nil
+}
+
+// parseWithDefaultAsset applies the default asset only to a file that has no column for it.
+func parseWithDefaultAsset(content []byte, options payroll.Options) (*payroll.File, error) {
+	file, err := payroll.Parse(content, options)
+	asset := defaultAsset()
+	if !errors.Is(err, payroll.ErrNoAsset) || asset == "" {
+		return file, err
+	}
+
+	if err := options.SetAsset(asset); err != nil {
+		return nil, fmt.Errorf("%s: %w", assetVariable, err)
+	}
+	if file, err = payroll.Parse(content, options); err != nil {
+		return nil, err
+	}
+	file.Notes = append(file.Notes, fmt.Sprintf("the file names no asset: its rows pay %s, from %s", asset, assetVariable))
+	return file, nil
 }
 
 // signer is [txFlags.signer]. For a dry run without a key, it has only the account of --for.

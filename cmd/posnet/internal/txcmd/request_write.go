@@ -19,6 +19,7 @@ func (s *session) proposeAtDesk(ctx context.Context, flags *txFlags, order payer
 	if err != nil {
 		return s.classifyProposal(flags, order.Tx.From, order.Name, err)
 	}
+	s.warnOfImpliedPOS(ctx, order.Tx.From)
 	return s.publish(flags, r, nil, order.Terms)
 }
 

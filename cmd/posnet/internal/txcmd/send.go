@@ -31,6 +31,8 @@ type request struct {
 	changesSet bool
 	// fundsNewAddress is set if the payee is usually new, which then needs no note.
 	fundsNewAddress bool
+	// impliesPOS is set if the request pays POS because no asset was named.
+	impliesPOS bool
 	// advice is shown below the table after a success; nil: there is none.
 	advice func(ctx context.Context, s *session, from chain.Address) string
 }
@@ -107,6 +109,7 @@ func (r *request) addTo(order *payer.Order, s *session) {
 	order.Summary = r.summary
 	order.ChangesSet = r.changesSet
 	s.expectsNewPayees = r.fundsNewAddress
+	s.impliesPOS = r.impliesPOS
 	if r.prepare != nil {
 		order.Prepare = func(ctx context.Context, tx *chain.Tx) error { return r.prepare(ctx, s, tx) }
 	}

@@ -34,6 +34,8 @@ type session struct {
 	reviewsAsRun bool
 	// expectsNewPayees is set by a command whose purpose is to fund new addresses.
 	expectsNewPayees bool
+	// impliesPOS is set by a command that pays POS because no asset was named, until it has checked that.
+	impliesPOS bool
 
 	// signsRun is set when the command has opened a request with several deals. The deals that a signer command signs
 	// are then announced in one line each, instead of a table.

@@ -16,26 +16,25 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// transferAll sends the balance, less the fee and the cost of pending transactions.
-func transferAll(cmd *cobra.Command, s *txFlags, recipient string) error {
-	to, err := keyfile.ReadAddress(cmd, recipient)
-	if err != nil {
+// transferAll completes a transfer that sends the balance, less the fee and the cost of pending transactions.
+func transferAll(cmd *cobra.Command, s *txFlags, recipient string, r request) (err error) {
+	if r.tx.To, err = keyfile.ReadAddress(cmd, recipient); err != nil {
 		return err
 	}
 	memo, err := s.memoBytes()
 	if err != nil {
 		return err
 	}
-	signer, err := s.signer(cmd)
-	if err != nil {
+	if r.signer, err = s.signer(cmd); err != nil {
 		return err
 	}
 
-	summary := payer.TransferAllSummary + to.String()
+	r.summary = payer.TransferAllSummary + r.tx.To.String()
 	if len(memo) > 0 {
-		summary += fmt.Sprintf(" with the memo %+q", memo)
+		r.summary += fmt.Sprintf(" with the memo %+q", memo)
 	}
-	return s.send(cmd, request{signer: signer, tx: chain.Tx{Kind: chain.TxTransfer, To: to}, summary: summary, fill: fillAll})
+	r.fill = fillAll
+	return s.send(cmd, r)
 }
 
 func fillAll(ctx context.Context, s *session, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {

@@ -3,6 +3,7 @@
 package txcmd
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -43,27 +45,39 @@ func transferCommand(s *txFlags) *cobra.Command {
 	var asset string
 	cmd := &cobra.Command{
 		Use:   "transfer ADDRESS|KEYFILE AMOUNT|all",
-		Short: "Send POS or another asset to an address",
-		Long: `Send POS to an address, or with --asset another asset. What its issuer sends is minted, and what it receives is burnt.
+		Short: "Pay an asset or POS to an account",
+		Long: `Pay the asset of --asset, or else that of POSNET_ASSET. Without either, it pays POS, with a warning if the account has
+an asset. What an asset's issuer pays is minted, and what it receives is burnt.
 The amount has at most as many decimals as the asset, and POS has six. The fee is always in POS.
 
 The amount all is the balance of POS, less the fee and the cost of the account's pending transactions. It does not include stake.`,
-		Example: `  posnet tx transfer pos1… 1.5 --once order-4711 --key-file alice.pem --wait
+		Example: `  posnet tx transfer mill.pem 420.50 --asset EURB.812.3 --once invoice-15 --key-file acme.pem --wait
   posnet tx transfer 'The mill' 420.50 --asset EURB.812.3 --once invoice-16 --address-book book.csv --key-file acme.pem --wait
-  posnet tx transfer pos1… all --key-file alice.pem --wait
-  posnet tx transfer pos1… 70 --asset EURB.812.3 --once invoice-17 --for acme.pem --key-file alice.pem --out 17.json`,
-		Args: cobra.ExactArgs(2),
+  posnet tx transfer pos1… 70 --asset EURB.812.3 --once invoice-17 --for acme.pem --key-file alice.pem --out 17.json
+  posnet tx transfer pos1… 1.5 --asset POS --once order-4711 --key-file alice.pem --wait
+  posnet tx transfer pos1… all --asset POS --key-file alice.pem --wait`,
+		Args:              cobra.ExactArgs(2),
+		ValidArgsFunction: keyfile.CompleteFirstAccount,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch {
-			case asset != api.AssetPOS:
-				return transferAsset(cmd, s, args[0], args[1], asset)
-			case args[1] == "all":
-				return transferAll(cmd, s, args[0])
+			isGiven := cmd.Flags().Changed("asset")
+			if asset != api.AssetPOS {
+				err := transferAsset(cmd, s, args[0], args[1], asset)
+				if !isGiven && amounts.IsWrongName(err) {
+					return fmt.Errorf("%s: %w", assetVariable, err)
+				}
+				return err
 			}
-			return s.payment(request{tx: chain.Tx{Kind: chain.TxTransfer}})(cmd, args)
+
+			r := request{tx: chain.Tx{Kind: chain.TxTransfer}, impliesPOS: !isGiven && defaultAsset() == ""}
+			if args[1] == "all" {
+				return transferAll(cmd, s, args[0], r)
+			}
+			return s.payment(r)(cmd, args)
 		},
 	}
-	cmd.Flags().StringVar(&asset, "asset", api.AssetPOS, "full `name` of the asset, such as EURB.812.3")
+	cmd.Flags().StringVar(&asset, "asset", cmp.Or(defaultAsset(), api.AssetPOS),
+		"full `name` of the asset, such as EURB.812.3; "+assetVariable+" sets the default")
+	s.completeAssets(cmd)
 	return cmd
 }
 

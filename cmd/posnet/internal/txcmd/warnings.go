@@ -13,6 +13,9 @@ import (
 
 // warnBeforeSigning prints the warnings about a transaction that is about to be signed.
 func (s *session) warnBeforeSigning(ctx context.Context, from *api.Account, tx *chain.Tx) error {
+	if from.Protocol >= chain.Version3 {
+		s.warnOfImpliedPOS(ctx, tx.From)
+	}
 	warnings, err := s.reviewer.Warnings(ctx, tx)
 	for _, warning := range warnings {
 		cli.Warn(s.cmd, warning)
