@@ -20,7 +20,7 @@ func resumeName(ctx context.Context, c *call, account chain.Address, name string
 	var sent *Sent
 	switch report := s.Report(); {
 	case report.Status == NameUnused:
-		return nil, AsRefused(fmt.Errorf("the account %s has no payment %q on the chain, and none of that name was begun "+
+		return nil, AsRefused(fmt.Errorf("the account %s has not paid %q according to the chain, and no payment of that name was begun "+
 			"on this machine, or it has failed; --for names another account, and --outbox another directory", account, name))
 	case report.Status == NameAwaitsApproval:
 		return nil, awaitsApproval(name, report.Files)
