@@ -36,7 +36,7 @@ func TestApproversSeeNamesAndUnknownPayees(t *testing.T) {
 	o.listParties("")
 	unknown := o.Worker.Address.String() + " " + addressbook.UnknownMark
 
-	o.tx(0, invoice+" --out @a"+withBook, unknown)
+	o.tx(0, invoice+" --out @a"+withBook, o.Worker.Address.String()+" (worker) "+addressbook.UnknownMark)
 	o.tx(0, "show @a"+withBook, unknown, "the address book lacks 1 payee", "(Alice) for "+o.Acme.Address.String()+" (Acme)", "(Bob)")
 	o.tx(0, "show @a -o json"+withBook, `"unknownPayees"`, `"names"`)
 	for _, output := range []string{"table", "json"} {
