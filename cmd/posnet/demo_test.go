@@ -64,7 +64,7 @@ func TestAVisitorApprovesTheInvoiceOfTheDemoInABrowser(t *testing.T) {
 
 	explorer := browsertest.Open(t, d.urls[0])
 	explorer.Visit("/")
-	sees(explorer, "Bank", "Acme", "Mill", "Carrier", "EURB")
+	sees(explorer, "Bank", "Acme", "Mill", "Carrier", "EURB", "Mill's node")
 	explorer.Do(chromedp.Navigate("data:,")) // the page would report that its node has stopped
 
 	link := regexp.MustCompile(`http://Ben:\w+@(\S+)`).FindStringSubmatch(d.summary)

@@ -45,6 +45,9 @@ func (d *devnet) checkDemo(p *chain.Params, hasVersion3 bool) error {
 // prepareDemo writes the files that the nodes and the desk read at their start.
 func (d *devnet) prepareDemo() error {
 	d.scene = &scene{dir: d.data, node: d.url(0), faucet: d.faucet(), deskURL: "http://" + d.deskHost()}
+	for i := range d.nodes {
+		d.scene.validators = append(d.scene.validators, filepath.Join(d.node(i), "account.pem"))
+	}
 	if err := d.scene.prepare(); err != nil {
 		return err
 	}

@@ -26,6 +26,8 @@ type scene struct {
 	node   string // URL
 	faucet string // the key file that pays the companies' POS; an absolute path
 
+	validators []string // the key files of the nodes' accounts, if they are on this machine
+
 	deskURL, deskToken string // both are empty without a desk
 
 	euros   string // the full name of the asset, once [scene.play] has issued it

@@ -17,7 +17,7 @@ import (
 // The files of a scene, besides its keys.
 const (
 	bookFile    = "book.csv"     // the address book, to which the visitor may add
-	namesFile   = "names.txt"    // the same names, as the explorer reads them
+	namesFile   = "names.txt"    // the names for the explorer
 	invoiceFile = "invoice.json" // the payment that waits for Ben
 )
 
@@ -42,6 +42,13 @@ func (s *scene) prepare() error {
 		}
 		book = fmt.Appendf(book, "%s,%s\n", name, address)
 		names = fmt.Appendf(names, "%s %s\n", address, name)
+	}
+	for i, file := range s.validators {
+		address, err := addressOf(file)
+		if err != nil {
+			return err
+		}
+		names = fmt.Appendf(names, "%s %s's node\n", address, companies[i%len(companies)])
 	}
 
 	if err := writeIfMissing(filepath.Join(s.dir, bookFile), book); err != nil {
