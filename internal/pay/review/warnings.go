@@ -18,7 +18,7 @@ func (r *Reviewer) Warnings(ctx context.Context, tx *chain.Tx) ([]string, error)
 	case chain.TxKeys:
 		return keysWarnings(ctx, r.nodes, tx, r.reader)
 	case chain.TxIssue:
-		return issueWarnings(ctx, r.nodes, tx, r.reader)
+		return r.issueWarnings(ctx, tx)
 	}
 	return nil, nil
 }

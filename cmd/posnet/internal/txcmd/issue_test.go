@@ -21,3 +21,15 @@ func TestAnIssueWarnsOfOneKeyAndOfTheDefaultLimit(t *testing.T) {
 	o.tx(0, "approve @keys --for @acme --key-file @carol --wait")
 	o.tx(0, "issue ALL --limit 100 --once all --for @acme --key-file @bob --out @all", "the loss of one key")
 }
+
+func TestAnIssuerIsWarnedOfRepeatingItsOwnLetters(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const issue, warning = "issue TWICE --limit 100 --wait ", "has already issued TWICE."
+	for _, flags := range []string{"--once first --key-file @bank", "--once first --key-file @bank", "--key-file @mill"} {
+		if out := o.tx(0, issue+flags); strings.Contains(out, warning) {
+			t.Errorf("%s repeats nothing, and gets a warning:\n%s", flags, out)
+		}
+	}
+	o.tx(0, issue+"--key-file @bank", warning)
+}
