@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/node/invitation"
 )
 
 func (w *fakeCluster) wantLiveUpgrade(want string) {
@@ -33,6 +34,21 @@ func TestNodesReadOfVersion3AsSoonAsThereIsAGenesis(t *testing.T) {
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.InitialProtocol = 2 })
 	w.untilReady(w.operator())
 	w.wantLiveUpgrade("3@1")
+}
+
+func TestOnlyTheInvitationOfANewChainMakesNodesWantVersion3(t *testing.T) {
+	t.Parallel()
+	for trusted, upgrade := range map[string]string{"": "3@1", blockAt(100): ""} {
+		w := newFakeCluster(t, joinSpec)
+		r := w.operator()
+		file, err := w.chainOfOthers().MarshalFile()
+		w.must(err)
+		w.applyConfigMap(testName, map[string]string{
+			invitation.GenesisKey: string(file), invitation.TrustedKey: trusted, invitation.PeersKey: seed, invitation.ProtocolKey: "3",
+		})
+		w.rounds(r, 3)
+		w.wantLiveUpgrade(upgrade)
+	}
 }
 
 func TestAChainGetsVersion3OnlyByAnUpgradeOnceItExists(t *testing.T) {

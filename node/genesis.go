@@ -38,7 +38,7 @@ func loadGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Genes
 	if exists(stored) {
 		return g, nil
 	}
-	file, err := g.MarshalFile()
+	file, err := g.MarshalFileWithProtocol()
 	if err != nil {
 		return nil, err
 	}
@@ -97,6 +97,8 @@ func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err er
 			"one of them is of another network, and nothing was changed; "+
 			"start with the right file, or with another --data-dir and new keys",
 			c.DataDir, stored.Hash(), c.Genesis, given.Hash())
+	case given != nil && given.Protocol > stored.Protocol:
+		return given, fieldWarnings, nil
 	}
 	return stored, fieldWarnings, nil
 }
@@ -138,7 +140,7 @@ func (c genesisCache) load(path string) loadedGenesis {
 // checkFirstGenesis refuses a genesis before a data directory is bound to it.
 func (c *Config) checkFirstGenesis(g *chain.Genesis) error {
 	// A file may be shorter than what the node stores and serves: it may omit keys, or write 1e12.
-	file, err := g.MarshalFile()
+	file, err := g.MarshalFileWithProtocol()
 	if err != nil {
 		return err
 	}

@@ -109,6 +109,9 @@ func (s *status) describeRunning(info *api.Node, c *chainNode) {
 	if u := s.live.wantsUpgrade(); u.Version > info.Protocol.Version {
 		info.Protocol.Upgrade = u.Height
 	}
+	if v.Height == 0 && c.genesis.Protocol > v.Protocol {
+		info.Protocol.Upgrade = 1
+	}
 
 	info.Validator = v.Validator
 	info.Signed = new(c.recorder.SignedBlocks())

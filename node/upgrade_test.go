@@ -117,3 +117,28 @@ func (network *testNet) payWithTicket(i int, ticket uint64) {
 		To: network.genesis.Validators[0].Address, Amount: 1,
 	}, "?wait=final")
 }
+
+func TestAGenesisFileAloneGivesAChainVersion3(t *testing.T) {
+	t.Parallel()
+	network := newTestNet(t, 1, func(p *chain.Params) { p.MaxIdle = 0 })
+	network.genesis.Protocol = chain.Version3
+	file, err := network.genesis.MarshalFileWithProtocol()
+	if err == nil {
+		err = os.WriteFile(network.file, file, 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	network.start(0)
+	var served chain.Genesis
+	if network.get(0, "genesis", &served); served.Protocol != 0 {
+		t.Error("the API serves a genesis that released clients refuse")
+	}
+	network.stop(0)
+
+	network.file = "" // only the first start needs it
+	network.start(0)
+	network.transfer(0, 1)
+	network.reachesProtocol(0, chain.Version3)
+}

@@ -30,6 +30,10 @@ type Genesis struct {
 	Accounts   []GenesisAccount   `json:"accounts"`   // ascending by address
 	Validators []GenesisValidator `json:"validators"` // ascending by address
 	Bonds      []GenesisBond      `json:"bonds"`      // ascending by validator, then staker
+
+	// Protocol is [Version3] if nodes want that version for block 1, and otherwise 0. It is no part of the hash, and
+	// decides nothing about which blocks are valid: it only saves each owner the setting of an upgrade at height 1.
+	Protocol uint64 `cbor:"-" json:"protocol,omitzero"`
 }
 
 // GenesisAccount is an opening balance, in base units.
@@ -116,10 +120,26 @@ func (g *Genesis) CheckTime() error {
 	return nil
 }
 
+// CheckProtocol refuses a [Genesis.Protocol] that block 1 cannot have.
+func (g *Genesis) CheckProtocol() error {
+	if g.Protocol != 0 && (g.Protocol != Version3 || g.Params.Version() != 2) {
+		return fmt.Errorf("protocol %d: leave it out, or write 3 in a genesis that has params.staking", g.Protocol)
+	}
+	return nil
+}
+
 // MarshalFile writes the genesis file as every released node reads it, with amounts
-// as numbers: for data directories, ConfigMaps and the API. See [QuoteAmounts].
+// as numbers and without [Genesis.Protocol]: for ConfigMaps, archives and the API. See [QuoteAmounts].
 // The file is indented, unless it would then have more than [MaxGenesisBytes].
 func (g *Genesis) MarshalFile() ([]byte, error) {
+	released := *g
+	released.Protocol = 0
+	return released.MarshalFileWithProtocol()
+}
+
+// MarshalFileWithProtocol is [Genesis.MarshalFile] with [Genesis.Protocol]. If that is set, releases up to 0.5.0 refuse
+// the file.
+func (g *Genesis) MarshalFileWithProtocol() ([]byte, error) {
 	b, err := json.MarshalIndent(g, "", "  ")
 	b = append(b, '\n')
 	if len(b) > MaxGenesisBytes {
@@ -198,6 +218,9 @@ func (g *Genesis) checkContent() error {
 		return fmt.Errorf("time %d is not Unix milliseconds", g.Time)
 	}
 	if err := g.Params.Check(); err != nil {
+		return err
+	}
+	if err := g.CheckProtocol(); err != nil {
 		return err
 	}
 	supply := uint64(0)

@@ -24,6 +24,7 @@ const (
 	TrustedKey  = "trusted-block"
 	PeersKey    = "peers"
 	PrivateKey  = "private"
+	ProtocolKey = "protocol"
 	RecoveryKey = "invited-recovery"
 )
 
@@ -38,6 +39,10 @@ type Invitation struct {
 	Trusted *Block   // nil: the node starts from the genesis
 	Peers   []string // as --peers takes them
 	Private bool     // the chain is private, and so must be the nodes that join it
+
+	// TrustedProtocol is the protocol version of the trusted block, for people to read; 0: the file does not say.
+	// Without a trusted block, the file's protocol is [chain.Genesis.Protocol].
+	TrustedProtocol uint64
 
 	Recoveries *recovery.List // that the chain follows; nil: none
 }
@@ -65,14 +70,18 @@ func ParseBlock(text string) (*Block, error) {
 }
 
 // Fingerprint is what people compare by phone, such as 3f9c-81aa-04d2-77be-19f0: 80 bits of a hash of the genesis hash, the trusted
-// block and any recoveries. It does not cover the name or the peers, which prove themselves and may be edited. Nor does
-// it cover Private, so that releases without private chains show the same one.
+// block, any recoveries, and the protocol with which a new chain begins. It does not cover the name or the peers, which
+// prove themselves and may be edited. Nor does it cover Private and TrustedProtocol, so that earlier releases show the
+// same one.
 func (i *Invitation) Fingerprint() string {
 	genesis, block := i.Genesis.Hash(), cmp.Or(i.Trusted, &Block{})
 	covered := [][]byte{[]byte("posnet/invitation/v1"), genesis[:], chain.Uint64(block.Height), block.Hash[:]}
 	if i.Recoveries != nil {
 		newest := i.Recoveries.Fingerprint()
 		covered = append(covered, newest[:])
+	}
+	if i.Trusted == nil && i.Genesis.Protocol != 0 { // owners who disagree on it make no block
+		covered = append(covered, chain.Uint64(i.Genesis.Protocol))
 	}
 
 	sum := chain.Sum(bytes.Join(covered, nil))
@@ -96,8 +105,13 @@ func (i *Invitation) Marshal() ([]byte, error) {
 	}
 	file := fmt.Appendf(nil, "# An invitation to a posnet chain. Check its fingerprint with: posnet genesis show FILE\n"+
 		"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: %q\ndata:\n", name)
+	protocol := i.Genesis.Protocol
 	if i.Trusted != nil {
 		file = fmt.Appendf(file, "  %s: %s\n", TrustedKey, i.Trusted)
+		protocol = i.TrustedProtocol
+	}
+	if protocol != 0 {
+		file = fmt.Appendf(file, "  %s: \"%d\"\n", ProtocolKey, protocol)
 	}
 	if i.Private {
 		file = fmt.Appendf(file, "  %s: \"true\"\n", PrivateKey)
@@ -174,6 +188,9 @@ func FromData(data map[string]string) (_ *Invitation, err error) {
 			return nil, fmt.Errorf("%s: %w", TrustedKey, err)
 		}
 	}
+	if err := i.readProtocol(strings.TrimSpace(data[ProtocolKey])); err != nil {
+		return nil, err
+	}
 	if i.Peers, err = parsePeers(data[PeersKey]); err != nil {
 		return nil, fmt.Errorf("%s: %w", PeersKey, err)
 	}
@@ -187,4 +204,19 @@ func FromData(data map[string]string) (_ *Invitation, err error) {
 		}
 	}
 	return i, nil
+}
+
+// readProtocol sets the version of the trusted block or, without one, that of block 1. The text may be empty.
+func (i *Invitation) readProtocol(text string) error {
+	version, err := strconv.ParseUint(cmp.Or(text, "0"), 10, 64)
+	if err != nil {
+		return fmt.Errorf("%s: %s is not a version, such as 3", ProtocolKey, textfile.Quote(text))
+	}
+
+	if i.Trusted != nil {
+		i.TrustedProtocol, i.Genesis.Protocol = version, 0
+		return nil
+	}
+	i.Genesis.Protocol = cmp.Or(version, i.Genesis.Protocol)
+	return i.Genesis.CheckProtocol()
 }

@@ -68,7 +68,7 @@ func decodeManifest(document *yaml.Node) (*manifest, error) {
 		return value
 	}
 	m := &manifest{kind: text(top["kind"]), name: text(metadata["name"]), data: map[string]string{}}
-	for _, key := range []string{GenesisKey, TrustedKey, PeersKey, PrivateKey, RecoveryKey} {
+	for _, key := range []string{GenesisKey, TrustedKey, PeersKey, PrivateKey, ProtocolKey, RecoveryKey} {
 		m.data[key] = text(data[key])
 	}
 	return m, failed

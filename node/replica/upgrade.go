@@ -13,6 +13,9 @@ type Upgrade struct{ Version, Height uint64 }
 
 func (r *Replica) wantedVersion() uint64 {
 	version := r.tip.version
+	if r.tip.height == 0 && r.cfg.Genesis.Protocol > version {
+		return r.cfg.Genesis.Protocol
+	}
 	if u := r.cfg.Upgrade(); u.Version == version+1 && u.Version <= chain.HeaderVersion && r.tip.height+1 >= u.Height {
 		return u.Version
 	}

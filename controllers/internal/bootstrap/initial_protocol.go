@@ -8,10 +8,14 @@ import (
 )
 
 // BeginsWithVersion3 reports whether the chain has version 3 of the protocol from its first block. Only the network's
-// own ceremony decides that, so a chain whose genesis is restored or comes from an invitation is never upgraded.
+// own ceremony decides that, or the invitation of a new chain, so a chain that exists is never upgraded.
 func (in *Input) BeginsWithVersion3() bool {
 	if in.Genesis != nil {
 		return in.Genesis.ConfigMap.Annotations[desired.InitialProtocolAnnotation] == "3"
+	}
+
+	if in.Invitation != nil {
+		return in.Invitation.Genesis.Protocol == chain.Version3
 	}
 
 	spec := &in.Network.Spec

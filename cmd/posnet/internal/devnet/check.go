@@ -38,10 +38,10 @@ func (d *devnet) check() error {
 		return fmt.Errorf("--stake %s: from %s to %s POS for each of %s; without stake no node could forge a block",
 			chain.FormatPOS(d.stake), chain.FormatPOS(1), chain.FormatPOS(most), cli.Plural(d.nodes, "node"))
 	}
-	if err := genesis.CheckParamFlags(d.flags, &d.params); err != nil {
+	if err := genesis.CheckParamFlags(d.flags, &d.rules.Params); err != nil {
 		return err
 	}
-	if err := d.checkDemo(&d.params, d.protocol.version3); err != nil {
+	if err := d.checkDemo(&d.rules.Params, d.rules.Protocol != 0); err != nil {
 		return err
 	}
 	return d.checkPorts(d.nodes)
@@ -59,7 +59,7 @@ func (d *devnet) checkExisting() error {
 		is["stake"] = chain.FormatPOS(g.Bonds[0].Amount)
 	}
 	rules := pflag.NewFlagSet("", pflag.ContinueOnError)
-	genesis.AddParamFlags(rules, &g.Params)
+	genesis.AddParamFlags(rules, g)
 	rules.VisitAll(func(f *pflag.Flag) { is[f.Name] = f.Value.String() })
 	if beganWithVersion3(d.data) {
 		is["protocol"] = "3"

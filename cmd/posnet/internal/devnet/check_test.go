@@ -43,7 +43,7 @@ func TestDevnetRefusesWhatCannotWorkBeforeItWritesAnything(t *testing.T) {
 func TestDevnetRefusesFlagsThatAKeptNetworkContradicts(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "net")
-	made := &devnet{data: dir, nodes: 2, stake: 25 * chain.UnitsPerPOS, params: chain.DefaultParams(), out: io.Discard, flags: NewCommand().Flags()}
+	made := &devnet{data: dir, nodes: 2, stake: 25 * chain.UnitsPerPOS, rules: chain.Genesis{Params: chain.DefaultParams()}, out: io.Discard, flags: NewCommand().Flags()}
 	if err := made.open(); err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func TestDevnetRefusesFlagsThatAKeptNetworkContradicts(t *testing.T) {
 	} {
 		clitest.Refused(t, NewCommand(), c.says, append([]string{"--data", dir}, strings.Fields(c.args)...)...)
 	}
-	same := []string{"--data", dir, "--nodes", "2", "--stake", "25", "--max-idle", (time.Duration(made.params.MaxIdle) * time.Millisecond).String(), "--api-port", "0"}
+	same := []string{"--data", dir, "--nodes", "2", "--stake", "25", "--max-idle", (time.Duration(made.rules.Params.MaxIdle) * time.Millisecond).String(), "--api-port", "0"}
 	if _, err := clitest.Run(t, NewCommand(), same...); err == nil || strings.Contains(err.Error(), "kept") || !strings.Contains(err.Error(), "--api-port") {
 		t.Errorf("what the network has, and a port that is none: %v", err)
 	}

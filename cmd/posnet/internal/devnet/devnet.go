@@ -38,8 +38,7 @@ type devnet struct {
 	data, ip                                  string
 	stake                                     uint64
 	upgrade                                   string
-	protocol                                  protocolFlag
-	params                                    chain.Params
+	rules                                     chain.Genesis // only its parameters and its protocol
 	seedRoles, logs                           bool
 	apiPort, peerPort, privatePort, debugPort int
 	demo                                      bool
@@ -60,8 +59,8 @@ const (
 
 // NewCommand returns posnet devnet.
 func NewCommand() *cobra.Command {
-	d := &devnet{params: chain.DefaultParams(), stake: 25 * chain.UnitsPerPOS}
-	d.params.EvidenceMaxAge, d.params.Staking.Unbonding = 10, 60_000 // so that one can see stake leave within minutes
+	d := &devnet{rules: chain.Genesis{Params: chain.DefaultParams(), Protocol: chain.Version3}, stake: 25 * chain.UnitsPerPOS}
+	d.rules.Params.EvidenceMaxAge, d.rules.Params.Staking.Unbonding = 10, 60_000 // so that one can see stake leave within minutes
 	cmd := &cobra.Command{
 		Use:   "devnet",
 		Short: "Run a whole network on this machine",
@@ -95,10 +94,10 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 				}
 			}
 			if d.upgrade != "" && !d.flags.Changed("protocol") {
-				d.protocol.version3 = false // the chain gets it at the given height
+				d.rules.Protocol = 0 // the chain gets it at the given height
 			}
-			if !d.protocol.version3 {
-				cli.Warn(cmd, d.params.Warning())
+			if d.rules.Protocol == 0 {
+				cli.Warn(cmd, d.rules.Params.Warning())
 			}
 			return d.run(cmd.Context())
 		},
@@ -118,8 +117,7 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 	f.IntVar(&d.privatePort, "private-port", 9464, "first `port` of metrics and health")
 	f.IntVar(&d.deskPort, "desk-port", 8060, "`port` of the desk of --demo")
 	f.IntVar(&d.debugPort, "debug-port", 0, "first `port` of profiles (/debug/pprof/); 0: none")
-	genesis.AddParamFlags(f, &d.params)
-	d.protocol.extend(f.Lookup("protocol"))
+	genesis.AddParamFlags(f, &d.rules)
 	cmd.AddCommand(newSceneCommand())
 	return cmd
 }
@@ -266,7 +264,7 @@ func (d *devnet) makeDir() (err error) {
 }
 
 func (d *devnet) makeGenesis(ids []*chain.Identity) error {
-	g := &chain.Genesis{ChainID: "devnet", Time: uint64(time.Now().UnixMilli()), Params: d.params}
+	g := &chain.Genesis{ChainID: "devnet", Time: uint64(time.Now().UnixMilli()), Params: d.rules.Params}
 	for i, id := range ids {
 		if !d.seedRoles || i < 2 { // the third node's key is not in the genesis
 			g.Validators = append(g.Validators, chain.GenesisValidator{Address: id.Address, Keys: id.Keys})
@@ -349,7 +347,7 @@ func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
 	}
 	at := d.nodeFlag()
 	add(at, "query", "status")
-	inPairs := d.params.MinTxs == 2 && d.params.MaxTxs == 2 && d.params.MaxIdle == 0
+	inPairs := d.rules.Params.MinTxs == 2 && d.rules.Params.MaxTxs == 2 && d.rules.Params.MaxIdle == 0
 	if inPairs {
 		add(nil, "sample", "--faucet-key", d.faucet(), "--node", strings.Join(urls, ","))
 	} else {

@@ -13,9 +13,11 @@ func TestADevnetKeepsTheProtocolThatItBeganWith(t *testing.T) {
 	for _, c := range []struct{ first, later, upgrade string }{{"2", "3", ""}, {"3", "2", "3@1"}} {
 		dir := t.TempDir()
 		for _, version := range []string{c.first, c.later} {
-			d := &devnet{data: dir, nodes: 1, stake: 1, params: chain.DefaultParams(), out: io.Discard}
+			d := &devnet{data: dir, nodes: 1, stake: 1, rules: chain.Genesis{Params: chain.DefaultParams()}, out: io.Discard}
 			d.flags = NewCommand().Flags()
-			d.protocol.version3 = version == "3"
+			if version == "3" {
+				d.rules.Protocol = chain.Version3
+			}
 			if err := d.open(); err != nil {
 				t.Fatal(err)
 			}

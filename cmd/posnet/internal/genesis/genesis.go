@@ -21,7 +21,7 @@ func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "genesis",
 		Short: "Make and read the file a network begins with",
-		Example: `  posnet genesis create --validator n0=25 --account faucet.pem=1000
+		Example: `  posnet genesis create --protocol 3 --validator n0=25 --account faucet.pem=1000
   posnet genesis show genesis.json`,
 	}
 	cmd.AddCommand(newGenesisCreate(), newGenesisShow(), newGenesisHash())
@@ -34,7 +34,7 @@ func Write(w io.Writer, g *chain.Genesis, out string) error {
 	if _, err := ledger.FromGenesis(g); err != nil {
 		return err
 	}
-	file, err := g.MarshalFile()
+	file, err := g.MarshalFileWithProtocol()
 	if err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ func TestNetworkIsSetUpByHand(t *testing.T) {
 		t.Errorf("genesis %+v", g)
 	}
 	hash := strings.TrimSpace(clitest.Must(t, commands.New(), "genesis", "hash", at("genesis.json")))
-	clitest.Shows(t, out, hash, "version 2, without assets", "--upgrade 3@1")
+	clitest.Shows(t, out, hash, "version 2, without assets", "--protocol 3")
 	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", at("genesis.json")), hash, "1000.5 POS", "25 POS", "0.002 POS", "protocol version", "unbonding", "7d")
 	clitest.Refused(t, commands.New(), "--unbonding: protocol version 1 does not have", "genesis", "create", "--protocol", "1", "--unbonding", "1m")
 	clitest.Refused(t, commands.New(), "--min-txs 0: it must be from 1", "genesis", "create", "--min-txs", "0")

@@ -105,7 +105,12 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 		return err
 	}
 	in.Private = status.Privacy != nil
-	if err := addAnnounced(ctx, c, in); err != nil {
+	self, err := c.Node(ctx)
+	if err != nil {
+		return err
+	}
+	addProtocol(in, self.Protocol)
+	if err := addAnnounced(ctx, c, self, in); err != nil {
 		return err
 	}
 	// Nodes do not list accounts, so this looks at the authority and the largest opening balances.
@@ -128,12 +133,19 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 	return nil
 }
 
-// addAnnounced adds the addresses of a node and its peers. Validators come first: any node can connect and announce an address.
-func addAnnounced(ctx context.Context, c *client.Client, in *invitation.Invitation) error {
-	self, err := c.Node(ctx)
-	if err != nil {
-		return err
+// addProtocol adds the chain's version or, before its first block, the one that the node wants for that.
+func addProtocol(in *invitation.Invitation, p *api.Protocol) {
+	switch {
+	case p == nil:
+	case in.Trusted != nil:
+		in.TrustedProtocol = p.Version
+	case p.Version == 2 && p.Upgrade == 1:
+		in.Genesis.Protocol = chain.Version3
 	}
+}
+
+// addAnnounced adds the addresses of a node and its peers. Validators come first: any node can connect and announce an address.
+func addAnnounced(ctx context.Context, c *client.Client, self *api.Node, in *invitation.Invitation) error {
 	others, err := c.Peers(ctx)
 	if err != nil {
 		return err

@@ -11,8 +11,9 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// AddParamFlags adds flags for the chain parameters that a user may want to choose.
-func AddParamFlags(f *pflag.FlagSet, p *chain.Params) {
+// AddParamFlags adds flags for the parameters and the protocol version that a user may want to choose.
+func AddParamFlags(f *pflag.FlagSet, g *chain.Genesis) {
+	p := &g.Params
 	f.Uint64Var(&p.MinTxs, "min-txs", p.MinTxs, "transactions that make a block due")
 	f.Uint64Var(&p.MaxTxs, "max-txs", p.MaxTxs, "most transactions in a block")
 	f.Var((*cli.MillisFlag)(&p.MaxIdle), "max-idle", "a block is due this long after the last, empty if need be; 0: never")
@@ -22,7 +23,7 @@ func AddParamFlags(f *pflag.FlagSet, p *chain.Params) {
 	f.Var((*cli.MillisFlag)(&p.Staking.Unbonding), "unbonding",
 		"stake that leaves can be punished for this long, and comes back after it, at the latest after twice as long")
 	f.Var((*cli.AmountFlag)(&p.Staking.MinStake), "min-stake", "`POS` that a validator needs to be in the set")
-	f.Var(&protocol{p: p}, "protocol", "`version` of the protocol the chain begins with; 1 for nodes that know no other")
+	f.Var(&protocol{g: g}, "protocol", "`version` of the protocol that a new chain begins with: 1, 2 or 3, which has assets")
 }
 
 // CheckParamFlags refuses impossible rules, and names their flags.
@@ -55,7 +56,7 @@ var paramFlags = map[string]string{
 
 // protocol is a flag with the version of the rules.
 type protocol struct {
-	p     *chain.Params
+	g     *chain.Genesis
 	first bool // version 1 was asked for
 }
 
@@ -63,18 +64,20 @@ func (v *protocol) String() string {
 	if v.first {
 		return "1"
 	}
-	return strconv.FormatUint(v.p.Version(), 10)
+	return strconv.FormatUint(max(v.g.Protocol, v.g.Params.Version()), 10)
 }
 
 func (v *protocol) Type() string { return "version" }
 func (v *protocol) Set(s string) error {
-	v.first = s == "1"
+	v.first, v.g.Protocol = s == "1", 0
 	switch first := chain.ParamsV1(); s {
 	case "1":
-		v.p.Staking, v.p.EvidenceMaxAge = first.Staking, first.EvidenceMaxAge
+		v.g.Params.Staking, v.g.Params.EvidenceMaxAge = first.Staking, first.EvidenceMaxAge
 	case "2":
+	case "3":
+		v.g.Protocol = chain.Version3
 	default:
-		return errors.New("a genesis has version 1 or 2; to begin with version 3, start the nodes with --upgrade 3@1")
+		return errors.New("the versions are 1, 2 and 3")
 	}
 	return nil
 }

@@ -11,12 +11,12 @@ import (
 
 func TestEveryFlagOfARuleIsFoundByTheNameOfThatRule(t *testing.T) {
 	t.Parallel()
-	p := chain.DefaultParams()
+	g := chain.Genesis{Params: chain.DefaultParams()}
 	flags := new(pflag.FlagSet)
-	AddParamFlags(flags, &p)
+	AddParamFlags(flags, &g)
 
 	found := []string{"protocol"} // it is no rule
-	for _, s := range p.Settings() {
+	for _, s := range g.Params.Settings() {
 		found = append(found, paramFlags[s.Name])
 	}
 	flags.VisitAll(func(f *pflag.Flag) {

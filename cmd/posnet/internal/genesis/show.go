@@ -1,6 +1,7 @@
 package genesis
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -70,11 +71,14 @@ func newGenesisShow() *cobra.Command {
 				shown := shownInvitation{
 					Name: in.Name, Fingerprint: in.Fingerprint(), Private: in.Private, Trusted: in.Trusted,
 					Peers: append([]string{}, in.Peers...), GenesisHash: g.Hash(), Genesis: g,
-					Recovery: in.Recoveries.Fingerprint(),
+					Recovery: in.Recoveries.Fingerprint(), Protocol: cmp.Or(in.TrustedProtocol, g.Protocol),
 				}
 				return cli.Render(cmd.OutOrStdout(), output, shown, showInvitation)
 			}
-			return cli.Render(cmd.OutOrStdout(), output, g, showGenesis)
+			return cli.Render(cmd.OutOrStdout(), output, g, func(w io.Writer, g *chain.Genesis) {
+				showProtocol(w, g.Protocol, g)
+				showGenesis(w, g)
+			})
 		},
 	}
 	cli.AddOutputFlag(cmd, &output)
@@ -86,7 +90,8 @@ type shownInvitation struct {
 	Fingerprint string            `json:"fingerprint"`
 	Private     bool              `json:"private,omitempty"`
 	Trusted     *invitation.Block `json:"trustedBlock,omitempty"`
-	Recovery    chain.Hash        `json:"recovery,omitzero"` // its fingerprint
+	Protocol    uint64            `json:"protocol,omitempty"` // its version, if the file states it
+	Recovery    chain.Hash        `json:"recovery,omitzero"`  // its fingerprint
 	Peers       []string          `json:"peers"`
 	GenesisHash chain.Hash        `json:"genesisHash"`
 	Genesis     *chain.Genesis    `json:"genesis"`
@@ -104,6 +109,7 @@ func showInvitation(w io.Writer, in shownInvitation) {
 	if !in.Recovery.IsZero() {
 		cli.Row(w, "recovery", in.Recovery)
 	}
+	showProtocol(w, in.Protocol, in.Genesis)
 	if in.Trusted != nil {
 		cli.Row(w, "trusted block", fmt.Sprintf("%s; what follows is the genesis, and may have changed since", in.Trusted))
 	}
@@ -111,6 +117,16 @@ func showInvitation(w io.Writer, in shownInvitation) {
 		cli.Row(w, "peer", peer)
 	}
 	showGenesis(w, in.Genesis)
+}
+
+// showProtocol shows the version that a file states. If that is 0, the genesis tells only the lowest possible one.
+func showProtocol(w io.Writer, stated uint64, g *chain.Genesis) {
+	if stated != 0 {
+		cli.Row(w, "protocol version", stated)
+		return
+	}
+	cli.Row(w, "protocol version", fmt.Sprintf("%d, unless the validators have upgraded it: 'posnet query params' asks a node",
+		g.Params.Version()))
 }
 
 func showGenesis(w io.Writer, g *chain.Genesis) {
@@ -143,7 +159,6 @@ func showRules(w io.Writer, p *chain.Params) {
 	cli.Row(w, "least fee", chain.FormatPOS(p.MinFee)+" POS")
 	cli.Row(w, "block reward", chain.FormatPOS(p.BlockReward)+" POS")
 	cli.Row(w, "stake counts after", cli.Plural(int(p.SetDelay), "block"))
-	cli.Row(w, "protocol version", p.Version())
 
 	for _, s := range p.Settings() {
 		if slices.Contains(shownSettings, s.Name) {

@@ -1,0 +1,78 @@
+package genesis_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
+)
+
+var statesVersion3 = regexp.MustCompile(`(?m)^protocol version +3$`)
+
+func TestProtocol3KeepsTheHashAndChangesTheFingerprint(t *testing.T) {
+	t.Parallel()
+	const fixtures = "testdata/protocol-3/"
+	dir := t.TempDir()
+	one, list := released+"identity.json", released+"identities.json"
+	said := clitest.Must(t, commands.New(), "genesis", "create", "--protocol", "3", "--time", "2026-01-05", "--chain-id", "trade",
+		"--invitation", filepath.Join(dir, "trade.yaml"), "--out", filepath.Join(dir, "genesis.json"),
+		"--validator", one+"=2000", "--account", one+"=10", "--validator", list+"=1000", "--account", list+"=10")
+	clitest.Shows(t, said, releasedGenesisHash, "fingerprint 333d-1318-1116-766a-51e6")
+
+	for _, name := range []string{"trade.yaml", "genesis.json"} {
+		if made := must(os.ReadFile(filepath.Join(dir, name))); string(made) != string(must(os.ReadFile(fixtures+name))) {
+			t.Errorf("the format of %s has changed:\n%s", name, made)
+		}
+		if g := must(genesis.Read(fixtures + name)); g.Protocol != chain.Version3 {
+			t.Errorf("nodes read the protocol %d in %s", g.Protocol, name)
+		}
+		if shown := clitest.Must(t, commands.New(), "genesis", "show", fixtures+name); !statesVersion3.MatchString(shown) {
+			t.Errorf("%s is shown as\n%s", name, shown)
+		}
+
+		edited := regexp.MustCompile(`(protocol"?: "?)3`).ReplaceAll(must(os.ReadFile(fixtures+name)), []byte("${1}4"))
+		os.WriteFile(filepath.Join(dir, name), edited, 0o600)
+		clitest.Refused(t, commands.New(), "protocol 4: leave it out", "genesis", "show", filepath.Join(dir, name))
+	}
+}
+
+func TestAnInvitationStatesThePresentVersionOfItsChain(t *testing.T) {
+	t.Parallel()
+	solo, node, _ := clitest.Served(t)
+	solo.Trade()
+	upgraded := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if !strings.HasSuffix(r.URL.Path, "/node") {
+			forward.ServeHTTP(w, r)
+			return
+		}
+		info := solo.Node()
+		info.Protocol.Version = chain.Version3
+		w.Header().Set("Content-Type", "application/json")
+		json.NewEncoder(w).Encode(info)
+	})
+	text, _ := streams(t, "invite", "--node", upgraded, "--peer", "seed:8050")
+	file := filepath.Join(t.TempDir(), "trade.yaml")
+	os.WriteFile(file, text, 0o600)
+	if shown := clitest.Must(t, commands.New(), "genesis", "show", file); !statesVersion3.MatchString(shown) {
+		t.Errorf("the invitation is shown as\n%s", shown)
+	}
+
+	// Earlier releases ignore the key, and must show the same fingerprint. Nodes vote for no upgrade because of it.
+	in := must(invitation.Parse(text))
+	older := strings.Replace(string(text), "  protocol: \"3\"\n", "", 1)
+	os.WriteFile(file, []byte(older), 0o600)
+	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", file), in.Fingerprint(), "2, unless the validators have upgraded it")
+	if in.Genesis.Protocol != 0 {
+		t.Errorf("nodes read the protocol %d", in.Genesis.Protocol)
+	}
+}
