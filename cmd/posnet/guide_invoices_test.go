@@ -17,7 +17,8 @@ import (
 	"github.com/posnet/posnet/hack/testing/process"
 )
 
-// All commands of the guide run in one shell. Only the ports and the address of the database differ.
+// All commands of the guide run in one shell. Only the ports and the address of the database differ, and Bob has an
+// outbox of his own, as on another machine.
 func TestTheGuideToInvoicesWorks(t *testing.T) {
 	t.Parallel()
 	database := pgtest.New(t)
@@ -25,6 +26,7 @@ func TestTheGuideToInvoicesWorks(t *testing.T) {
 	script := strings.NewReplacer(
 		"8010", strconv.Itoa(ports),
 		"8050", strconv.Itoa(ports+4),
+		"--out again.json", "--out again.json --outbox bob-outbox",
 		"postgres://user:password@localhost/books", "'"+database.URL()+"'",
 	).Replace(strings.Join(codeBlocks(t, "invoices.md", "sh"), "\n"))
 
@@ -32,7 +34,9 @@ func TestTheGuideToInvoicesWorks(t *testing.T) {
 	said := runWithJobs(t, script, posnetDir(t), filepath.Dir(psql))
 
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	clitest.Shows(t, words(said), "closing balance 6349.50", words(codeBlocks(t, "invoices.md", "text")[0]))
+	texts := codeBlocks(t, "invoices.md", "text")
+	clitest.Shows(t, words(said), "closing balance 6349.50", words(texts[len(texts)-1]))
+	printsAsShown(t, said, "invoices.md")
 
 	balances := database.Must(t, "SELECT units FROM posnet.balances WHERE asset <> 'POS' ORDER BY asset, units")
 	if got, want := strings.Join(balances, " "), "-1000000 57050 308000 634950 -5 5"; got != want {

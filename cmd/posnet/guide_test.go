@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -145,6 +146,31 @@ func codeBlocks(t *testing.T, page, language string) (blocks []string) {
 		blocks = append(blocks, block)
 	}
 	return blocks
+}
+
+var (
+	numbers = regexp.MustCompile(`[0-9]+`)
+	spaces  = regexp.MustCompile(`\s+`)
+)
+
+// printsAsShown checks that the commands of some pages have printed each line of the pages' text blocks. An ellipsis
+// stands for any text. Numbers and the widths of columns may differ, because heights and times do.
+func printsAsShown(t *testing.T, out string, pages ...string) {
+	t.Helper()
+	shape := func(text string) string {
+		return strings.TrimSpace(spaces.ReplaceAllString(numbers.ReplaceAllString(text, "0"), " "))
+	}
+
+	printed := shape(out)
+	for _, page := range pages {
+		for line := range strings.Lines(strings.Join(codeBlocks(t, page, "text"), "\n")) {
+			for piece := range strings.SplitSeq(line, "…") {
+				if !strings.Contains(printed, shape(piece)) {
+					t.Errorf("%s shows %q, which its commands have not printed", page, piece)
+				}
+			}
+		}
+	}
 }
 
 // posnetDir returns a directory for PATH, in which the test program is named posnet.
