@@ -94,12 +94,8 @@ func (s *Statement) WriteExtendedCSV(to io.Writer, columns []string, textsOf fun
 }
 
 func (s *Statement) balanceCells(kind string, at api.Timestamp, balance api.SignedUnits) []string {
-	memo := ""
-	if kind == KindClosing && s.Provisional {
-		memo = "provisional: the period has not ended"
-	}
 	return []string{
-		s.timeCell(at), kind, "", s.Format(balance), TextCell(s.Asset), "", memo, s.Account.String(), "", "", "",
+		s.timeCell(at), kind, "", s.Format(balance), TextCell(s.Asset), "", "", s.Account.String(), "", "", "",
 	}
 }
 
