@@ -70,6 +70,13 @@ func (v *RequestView) IsRun() bool {
 	return v.Rows > 1 && !othersPay
 }
 
+// hasLostName reports whether another request of the desk has used the name. The chain reports the same result for
+// both, which is right for a script that asks whether to pay, but would read as a second payment.
+func (v *RequestView) hasLostName() bool {
+	isUsed := v.Status == request.Final || v.Status == request.Replaced || v.Status == request.Unknown
+	return isUsed && v.SupersededBy != ""
+}
+
 // ShowRequest writes the whole view.
 func ShowRequest(w io.Writer, v *RequestView) {
 	ShowRequestSigned(w, v)
@@ -112,7 +119,7 @@ func showSummary(w io.Writer, v *RequestView) {
 		if total.Issuer == v.From {
 			text += ", minted"
 		}
-		if total.Unpaid != total.Amount {
+		if total.Unpaid != total.Amount && !v.hasLostName() {
 			text += ", of which " + total.Format(uint64(total.Unpaid)) + " are unpaid"
 		}
 		totals = append(totals, text)
@@ -140,7 +147,7 @@ func showRows(w io.Writer, v *RequestView) {
 	cli.Row(w, "ROW", "AMOUNT", "TO", "MEMO")
 	for _, row := range v.Payments {
 		number := strconv.Itoa(row.Number)
-		if row.Paid {
+		if row.Paid && !v.hasLostName() {
 			number += " (paid)"
 		}
 		memo := ""
@@ -158,6 +165,14 @@ func ShowRequestState(w io.Writer, v *RequestView) {
 		approvals[i] = approvalView{Account: a.Account, Key: a.Key, Void: a.Void}
 	}
 	showApprovals(w, approvals, v.Missing, v.Parties)
+
+	if v.hasLostName() {
+		cli.Row(w, "status", "superseded")
+		cli.Row(w, "superseded by", v.SupersededBy)
+		cli.Row(w, "note", "that request has used the name, and shows what is paid")
+		cli.Row(w, "link", v.Link)
+		return
+	}
 
 	cli.Row(w, "status", v.Status)
 	showLoss(w, v.Lost)
