@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -20,6 +21,8 @@ const (
 	day = 24 * time.Hour
 	// maxValidity is for how long a new request may be valid.
 	maxValidity = 31 * day
+	// maxWarnings bounds those that a caller adds to a request. A file has fewer.
+	maxWarnings = 50
 )
 
 // limits bound what waits at the desk, and its work. Records count against none of them.
@@ -28,14 +31,15 @@ type limits struct {
 	copies int // of one request
 	checks int // the closed requests that one round or one list compares with the chain, as after a loss
 	recent int // closed requests that keep their directories
+	packed int // records from which on those without a directory are moved into one file
 }
 
-var defaultLimits = limits{open: 100, copies: 4 * chain.MaxApprovals, checks: 200, recent: 100}
+var defaultLimits = limits{open: 100, copies: 4 * chain.MaxApprovals, checks: 200, recent: 100, packed: 1000}
 
 // Submit stores the text of a request or of an approval file, or adds its signatures to the stored request. It can be
 // repeated. A request that is rejected or has ended stays as it is, and is returned. One that is lost is
-// sent again, as by [Desk.Resend], if it has all approvals.
-func (d *Desk) Submit(ctx context.Context, text []byte) (*Entry, error) {
+// sent again, as by [Desk.Resend], if it has all approvals. A new request keeps the warnings about its file.
+func (d *Desk) Submit(ctx context.Context, text []byte, warnings ...string) (*Entry, error) {
 	if len(text) > request.MaxBytes {
 		return nil, ErrTooLarge
 	}
@@ -48,7 +52,12 @@ func (d *Desk) Submit(ctx context.Context, text []byte) (*Entry, error) {
 			r.Genesis().Short(), d.Genesis().Short())
 	}
 
-	e, err := d.submit(ctx, r, nil)
+	var notes []string
+	for _, warning := range warnings[:min(len(warnings), maxWarnings)] {
+		notes = append(notes, payroll.WarningPrefix+warning)
+	}
+
+	e, err := d.submit(ctx, r, shortened(notes))
 	if err != nil || e.Lost == nil || !e.Opened.IsSendable() {
 		return e, err
 	}

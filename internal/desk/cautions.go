@@ -11,9 +11,21 @@ import (
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
+
+// FileWarnings are those about the file of a request that waits for approvals.
+func (e *Entry) FileWarnings() (warnings []string) {
+	if e.Status != request.Incomplete {
+		return nil
+	}
+	for _, warning := range payroll.Warnings(e.Record.Origin.Notes) {
+		warnings = append(warnings, "in the uploaded file, "+warning)
+	}
+	return warnings
+}
 
 // Cautions warns the approvers of an open request of payees whose addresses have changed, and of duplicates.
 func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error) {

@@ -69,10 +69,11 @@ func (o *office) hasHistory(search string, want ...string) {
 	}
 }
 
-// retireAll leaves only records, and starts a desk that knows nothing else.
+// retireAll leaves only packed records, and starts a desk that knows nothing else.
 func (o *office) retireAll() {
 	o.t.Helper()
 	o.SetRecent(0)
+	o.SetPacked(1)
 	o.settle()
 	o.settle()
 	o.restart()
@@ -300,6 +301,14 @@ func TestUnpaidRowsAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T) {
 	o.hasPaid(200)
 }
 
+func TestTheUnpaidRowsKeepTheWarningsOfTheirFile(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	e := o.run("may", 2, "memo", "status", "row 2", "on hold")
+	o.expire(e)
+	o.reads(o.entry(o.ProposeRest(o.ctx, e.ID, nil)).Link, `in the uploaded file, the column "status" is not used`)
+}
+
 func TestARecordOutlastsItsDirectoryAndCountsAgainstNoLimit(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
@@ -402,25 +411,41 @@ func TestADeskFindsTheRecordsOfAnother(t *testing.T) {
 	o.Desk = first
 	o.is(e, deskapi.Rejected)
 	o.hasHistory("", "invoice Rejected 1", "invoice Paid 1")
+
+	o.restart()
+	o.retireAll()
+	o.Desk = first
+	o.reads(e.Link, "Rejected", "Superseded by invoice (paid)")
 }
 
 func TestADamagedRecordIsWrittenAgainOrReported(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	e := o.pay(o.propose("invoice"))
-	damage := func() {
-		paths, _ := filepath.Glob(filepath.Join(o.dir, "*", "records", "*", e.ID.String()+".json"))
+	damage := func(pattern string) {
+		paths, _ := filepath.Glob(filepath.Join(o.dir, "*", "records", pattern))
 		o.must(os.Truncate(paths[0], 100))
 	}
 
-	damage()
-	o.retireAll()
+	damage("*.json")
+	o.SetRecent(0)
+	o.settle()
+	o.settle()
+	o.restart()
 	o.hasHistory("", "invoice Paid 1")
 
-	damage()
+	damage(e.ID.String() + ".json")
 	o.hasHistory("", "invoice Damaged record 1")
 	o.restart()
 	o.reads("/history", "cannot read 1 record")
+
+	o.retireAll()
+	damage("packs/*.zip")
+	o.restart()
+	if _, err := o.History(o.ctx, history.Query{}, 0, 1); err == nil {
+		t.Error("the history hides that it lacks a pack")
+	}
+	o.reads(o.propose("next").Link, "next")
 }
 
 // The fixture was written by the program of release 0.5.0, for the chain of these tests. It must never change.

@@ -69,6 +69,9 @@ func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int) (*
 	if len(leftOut) > 0 {
 		notes = append(notes, fmt.Sprint("these rows were left out: ", leftOut))
 	}
+	for _, warning := range payroll.Warnings(e.Record.Origin.Notes) { // the rows still come from that file
+		notes = append(notes, payroll.WarningPrefix+warning)
+	}
 	return d.propose(ctx, r, shortened(notes))
 }
 

@@ -3,7 +3,6 @@ package desk_test
 import (
 	"encoding/binary"
 	"fmt"
-	"runtime"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -32,6 +31,9 @@ func (o *office) copyRecord(e *desk.Entry, count int) {
 		deal.ID, deal.Transaction = record.ID, record.ID
 		deal.Payments[0].Amount = api.Units(1000 + o.copied)
 		o.must(o.Index().Save(record, text))
+		if o.copied%1000 == 0 {
+			o.must(o.Pack())
+		}
 	}
 }
 
@@ -57,7 +59,7 @@ func TestPagesDoNoMoreWorkWithManyRecords(t *testing.T) {
 	t.Parallel()
 	many := 100_000
 	if testing.Short() {
-		many = 1000
+		many = 1100
 	}
 
 	o := newOffice(t)
@@ -87,58 +89,6 @@ func TestPagesDoNoMoreWorkWithManyRecords(t *testing.T) {
 	for name, done := range measure() {
 		if done > few[name] {
 			t.Errorf("the page %q takes %d steps with %d records, and %d with 100", name, done, many, few[name])
-		}
-	}
-}
-
-// unsyncedFS makes files quickly.
-type unsyncedFS struct{ vfs.FS }
-
-type unsyncedFile struct{ vfs.File }
-
-func (unsyncedFile) Sync() error { return nil }
-
-func (u unsyncedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	file, err := u.FS.Create(name, category)
-	return unsyncedFile{file}, err
-}
-
-func (u unsyncedFS) OpenDir(name string) (vfs.File, error) {
-	file, err := u.FS.OpenDir(name)
-	return unsyncedFile{file}, err
-}
-
-func liveBytes() int64 {
-	var stats runtime.MemStats
-	runtime.GC()
-	runtime.ReadMemStats(&stats)
-	return int64(stats.HeapAlloc)
-}
-
-// BenchmarkPages times the pages of a desk with 100 and with 100,000 records of single payments, and its start.
-func BenchmarkPages(b *testing.B) {
-	o := newOffice(b)
-	o.Desk = o.newDesk(unsyncedFS{vfs.Default}, o.dir)
-	pages, paid := o.pagesToTime()
-
-	for _, records := range []int{100, 100_000} {
-		o.Desk = o.newDesk(unsyncedFS{vfs.Default}, o.dir)
-		o.copyRecord(paid, records-1-int(o.copied))
-		b.Run(fmt.Sprintf("start/%d", records), func(b *testing.B) {
-			o.Desk = nil
-			before := liveBytes()
-			for b.Loop() {
-				o.restart()
-			}
-			b.ReportMetric(float64(liveBytes()-before)/(1<<20), "live-MiB")
-		})
-
-		for name, path := range pages {
-			b.Run(fmt.Sprintf("%s/%d", name, records), func(b *testing.B) {
-				for b.Loop() {
-					o.page("GET", path)
-				}
-			})
 		}
 	}
 }

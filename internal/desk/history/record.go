@@ -1,6 +1,6 @@
 // Package history has the records of the requests that have ended at a desk.
 //
-// A [Record] is a file of package store that is never deleted. It is replaced when the chain or a person changes the
+// A [Record] is kept by package store, and never deleted. It is replaced when the chain or a person changes the
 // result, as after a loss. An [Index] has a [Summary] of each request in memory, so that a page reads only the files
 // that it shows. It is made from the files at each start: desks share a directory without a lock, so they have no database.
 package history

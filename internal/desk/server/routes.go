@@ -69,7 +69,7 @@ func (s *server) submit(w http.ResponseWriter, r *http.Request) error {
 		return refusal(http.StatusBadRequest, desk.CodeInvalid, "the upload was interrupted, or too slow: try again")
 	}
 
-	e, err := s.Desk.Submit(r.Context(), text)
+	e, err := s.Desk.Submit(r.Context(), text, r.URL.Query()["warning"]...)
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (s *server) withWarnings(ctx context.Context, id chain.Hash) (*desk.Entry, 
 		return nil, err
 	}
 
-	e.Warnings = s.Desk.AccountWarnings(ctx, e)
+	e.Warnings = append(s.Desk.AccountWarnings(ctx, e), e.FileWarnings()...)
 	for _, caution := range cautions {
 		e.Warnings = append(e.Warnings, caution.Text)
 	}

@@ -29,8 +29,8 @@ const (
 const (
 	// RequestTimeout limits the work on one request, and the time in which its body must arrive.
 	RequestTimeout = 2 * time.Minute
-	// maxBodyBytes leaves room for the other fields of a form with a file, which may be in base64.
-	maxBodyBytes = request.MaxBytes*4/3 + 64<<10
+	// otherFieldBytes is room for the other fields of a form with a file.
+	otherFieldBytes = 64 << 10
 
 	// Reads and changes have slots of their own, which bound the memory for pages and uploads.
 	readSlots   = 8
@@ -108,8 +108,16 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer release()
 
-	r.Body = http.MaxBytesReader(w, r.Body, maxBodyBytes)
+	r.Body = http.MaxBytesReader(w, r.Body, maxBodyBytes(r))
 	s.routes.ServeHTTP(w, r)
+}
+
+// maxBodyBytes is higher for a form, because the page of columns sends its file in base64.
+func maxBodyBytes(r *http.Request) int64 {
+	if strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data") {
+		return request.MaxBytes*4/3 + otherFieldBytes
+	}
+	return request.MaxBytes + otherFieldBytes
 }
 
 // hasStarted stays true while no node answers: there is no other desk, and this one tells its users what is wrong.
@@ -125,10 +133,11 @@ func (s *server) check(r *http.Request, caller desk.Caller) error {
 	case s.crossOrigin.Check(r) != nil:
 		s.Log.Warn("a request from another site was refused", "origin", r.Header.Get("Origin"), "token_name", caller.Name)
 		return refusal(http.StatusForbidden, CodeCrossOrigin, "the request comes from another site, and has changed nothing")
-	case r.ContentLength > maxBodyBytes:
+	case r.ContentLength > maxBodyBytes(r):
 		return desk.ErrTooLarge
 	case s.Desk == nil:
-		return refusal(http.StatusServiceUnavailable, desk.CodeUnavailable, "the desk is starting, and no node has answered it yet")
+		return refusal(http.StatusServiceUnavailable, desk.CodeUnavailable,
+			"the desk is starting: no node has answered it yet, or it still reads its records")
 	}
 	return nil
 }

@@ -97,7 +97,7 @@ func (s *Store) Sync(id chain.Hash) error {
 	}
 	err := s.syncDir(s.path(id))
 	if errors.Is(err, fs.ErrNotExist) { // it is retired
-		err = s.syncDir(s.recordDir(id))
+		err = s.syncDir(s.recordsPath())
 	}
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"slices"
 	"strings"
 
@@ -26,64 +27,83 @@ func (s *Store) SaveRecord(id chain.Hash, head any, text []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := s.makeDir(s.recordDir(id)); err != nil {
+	if err := s.makeDir(s.recordsPath()); err != nil {
 		return fmt.Errorf("store a record: %w", err)
 	}
-	if err := s.replace(s.recordDir(id), recordName(id), slices.Concat(line, []byte("\n"), text)); err != nil {
+	if err := s.replace(s.recordsPath(), recordName(id), slices.Concat(line, []byte("\n"), text)); err != nil {
 		return err
 	}
-	return s.syncDir(s.recordDir(id))
+	return s.syncDir(s.recordsPath())
 }
 
-// LoadRecord decodes the head of [Store.SaveRecord], and returns the text. Without such a file it returns [ErrNotFound].
-func (s *Store) LoadRecord(id chain.Hash, head any) (text []byte, _ error) {
-	path := s.fs.PathJoin(s.recordDir(id), recordName(id))
+// Head is a pointer to a [Record], or to a struct that embeds one.
+type Head interface{ record() *Record }
+
+func (r *Record) record() *Record { return r }
+
+// LoadRecord decodes the head of [Store.SaveRecord], and returns the text. Without a record it returns [ErrNotFound].
+func (s *Store) LoadRecord(id chain.Hash, head Head) (text []byte, _ error) {
+	text, err := s.loadKnownRecord(id, head)
+	if !errors.Is(err, ErrNotFound) {
+		return text, err
+	}
+	_ = s.readPacks() // another desk may have packed it; RecordIDs reports a failure
+	return s.loadKnownRecord(id, head)
+}
+
+// loadKnownRecord is [Store.LoadRecord] without a look for new packs.
+func (s *Store) loadKnownRecord(id chain.Hash, head Head) (text []byte, _ error) {
+	path := s.recordPath(id)
 	data, err := s.read(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, ErrNotFound
+		data, path, err = s.readPacked(id)
 	}
 	if err != nil {
 		return nil, err
 	}
 
 	line, text, _ := bytes.Cut(data, []byte("\n"))
-	var saved struct {
-		ID     chain.Hash   `json:"id"`
-		Copies []chain.Hash `json:"copies"`
-	}
-	err = errors.Join(json.Unmarshal(line, &saved), json.Unmarshal(line, head))
-	if err != nil || saved.ID != id || !slices.Equal(saved.Copies, []chain.Hash{chain.Sum(text)}) {
-		return nil, fmt.Errorf("%s is damaged: restore it from a backup", path)
+	err = json.Unmarshal(line, head)
+	if saved := head.record(); err != nil || saved.ID != id || !slices.Equal(saved.Copies, []chain.Hash{chain.Sum(text)}) {
+		return nil, damaged(path)
 	}
 	return text, nil
 }
 
-// RecordIDs returns the requests that have a file of [Store.SaveRecord].
-func (s *Store) RecordIDs() (ids []chain.Hash, _ error) {
-	root := s.fs.PathJoin(s.dir, recordsDir)
-	groups, err := s.fs.List(root)
+func damaged(path string) error { return fmt.Errorf("%s is damaged: restore it from a backup", path) }
+
+// RecordIDs returns the requests that have a record, in the order in which they are read fastest. With an error, it
+// returns those that it has found.
+func (s *Store) RecordIDs() ([]chain.Hash, error) {
+	unpacked, err := s.unpackedIDs() // first, because another desk may move them meanwhile
+	err = errors.Join(err, s.readPacks())
+
+	s.packs.mu.Lock()
+	defer s.packs.mu.Unlock()
+	ids := slices.SortedFunc(maps.Keys(s.packs.places), func(a, b chain.Hash) int {
+		return strings.Compare(s.packs.places[a].pack, s.packs.places[b].pack)
+	})
+	for _, id := range unpacked {
+		if _, isPacked := s.packs.places[id]; !isPacked {
+			ids = append(ids, id)
+		}
+	}
+	return ids, err
+}
+
+// unpackedIDs returns the records that have files of their own.
+func (s *Store) unpackedIDs() ([]chain.Hash, error) {
+	names, err := s.fs.List(s.recordsPath())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("list the records: %w", err)
 	}
-
-	for _, group := range groups {
-		if len(group) != groupDigits {
-			continue
-		}
-		names, err := s.fs.List(s.fs.PathJoin(root, group))
-		if err != nil {
-			return nil, fmt.Errorf("list the records: %w", err)
-		}
-		ids = append(ids, hashesIn(names, "", recordSuffix)...)
-	}
-	return ids, nil
+	return hashesIn(names, "", recordSuffix), nil
 }
 
 // Retire removes the directory of a request, whose record the caller has checked. Readers see all of the directory or
 // nothing, also after a crash. [Open] removes what a crash has left.
 func (s *Store) Retire(id chain.Hash) error {
-	root := s.fs.PathJoin(s.dir, recordsDir)
-	for _, dir := range []string{s.recordDir(id), root, s.dir} { // the record's writer may have crashed before its syncs
+	for _, dir := range []string{s.recordsPath(), s.dir} { // the record's writer may have crashed before its syncs
 		if err := s.syncDir(dir); err != nil {
 			return err
 		}
@@ -156,11 +176,10 @@ func (s *Store) revive(id chain.Hash) error {
 	return s.replace(s.path(id), copyName(record.Copies[0]), text)
 }
 
-// groupDigits is how many digits of an ID name the directory of its record.
-const groupDigits = 2
+func (s *Store) recordsPath() string { return s.fs.PathJoin(s.dir, recordsDir) }
 
-func (s *Store) recordDir(id chain.Hash) string {
-	return s.fs.PathJoin(s.dir, recordsDir, id.String()[:groupDigits])
+func (s *Store) recordPath(id chain.Hash) string {
+	return s.fs.PathJoin(s.recordsPath(), recordName(id))
 }
 
 func recordName(id chain.Hash) string { return id.String() + recordSuffix }

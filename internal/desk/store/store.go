@@ -7,9 +7,10 @@
 //	GENESIS/ID/ended.json        a mark: a desk has found that the chain has ended it
 //	GENESIS/ID/checked.json      after a loss: whether the chain still has the request
 //	GENESIS/losses.json          after a loss: the losses that a desk has seen
-//	GENESIS/records/XX/ID.json   the marks, one copy and the result of a closed request; XX begins its ID
+//	GENESIS/records/ID.json      the marks, one copy and the result of a closed request
+//	GENESIS/records/packs/*.zip  older files of records, which [Store.Pack] has moved there
 //
-// The file in records is never deleted. After [Store.Retire] it stands for the directory, which a write then makes again.
+// A record is never deleted. After [Store.Retire] it stands for the directory, which a write then makes again.
 //
 // # Crashes
 //
@@ -91,12 +92,14 @@ type Record struct {
 type Store struct {
 	fs     vfs.FS
 	dir    string
+	packs  packs
 	failed atomic.Pointer[error]
 }
 
 // Open returns the store of a chain below a directory. It creates what is missing, and fails unless it can write there.
 func Open(files vfs.FS, dir string, genesis chain.Hash) (*Store, error) {
 	s := &Store{fs: files, dir: files.PathJoin(dir, genesis.String())}
+	s.packs = packs{isRead: map[string]bool{}, places: map[chain.Hash]place{}}
 	if err := s.prepare(); err != nil {
 		return nil, fmt.Errorf("open the data directory: %w", err)
 	}
@@ -160,7 +163,7 @@ func (s *Store) Load(id chain.Hash) (Record, error) {
 
 	if record.Rejected == nil { // a directory from a backup can be older than its record
 		var saved Record
-		if _, err := s.LoadRecord(id, &saved); err == nil {
+		if _, err := s.loadKnownRecord(id, &saved); err == nil {
 			record.Rejected = saved.Rejected
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -109,7 +110,7 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	for _, warning := range s.desk.AccountWarnings(ctx, e) {
 		p.Warnings = append(p.Warnings, withNames(book, warning))
 	}
-	p.addNotes(e.Record.Origin.Notes)
+	p.addNotes(e)
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
 	if err := s.addHistory(ctx, p, e, record, book); err != nil {
@@ -134,15 +135,12 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 }
 
 // addNotes puts those that are warnings with the others.
-func (p *requestPage) addNotes(notes []string) {
-	for _, note := range notes {
-		warning, isWarning := strings.CutPrefix(note, "warning: ")
-		if isWarning && p.Status == request.Incomplete {
-			p.Warnings = append(p.Warnings, "in the uploaded file, "+warning)
-		} else {
-			p.Notes = append(p.Notes, note)
-		}
-	}
+func (p *requestPage) addNotes(e *desk.Entry) {
+	warnings := e.FileWarnings()
+	p.Warnings = append(p.Warnings, warnings...)
+	p.Notes = slices.DeleteFunc(slices.Clone(e.Record.Origin.Notes), func(note string) bool {
+		return len(warnings) > 0 && strings.HasPrefix(note, payroll.WarningPrefix)
+	})
 }
 
 // addApprovals lists who has signed. by comes from the URL, so it counts only if that key is among them.

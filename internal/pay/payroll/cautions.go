@@ -42,11 +42,11 @@ type caution struct {
 }
 
 // noteCautions records the ignored values of a payment that deserve a warning. At a terminal, --ignore-column silences
-// it. A form does not, because those who approve have not seen the clerk's choice.
+// it, except for a desk, because those who approve there have not seen the clerk's choice.
 func (l *layout) noteCautions(r record) {
 	for i, value := range r.fields {
 		c := l.columns[i]
-		isSilenced := c.setByFlag && l.audience == audience.Terminal
+		isSilenced := c.setByFlag && l.audience == audience.Terminal && !l.forDesk
 		if value == "" || c.role != "" || isSilenced {
 			continue
 		}
@@ -83,8 +83,9 @@ func (l *layout) cautions() (warnings []string) {
 		if len(warnings) == maxErrors {
 			break
 		}
-		warnings = append(warnings, fmt.Sprintf("warning: the column %s is not used, so every row is paid at once, whatever it says there: "+
-			"check values such as %s in %s", c, textfile.Quote(c.caution.example), listLines(c.caution.lines)))
+		warnings = append(warnings, WarningPrefix+fmt.Sprintf(
+			"the column %s is not used, so every row is paid at once, whatever it says there: check values such as %s in %s",
+			c, textfile.Quote(c.caution.example), listLines(c.caution.lines)))
 	}
 	return warnings
 }

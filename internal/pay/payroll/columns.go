@@ -42,6 +42,7 @@ type layout struct {
 	standard    bool // every column has its standard name or position, so no note lists the columns
 	previewed   bool // a person sees the first rows, and chooses the role of every column
 	audience    audience.Audience
+	forDesk     bool // that of the options
 }
 
 func layoutOf(t *table, options *Options) (*layout, error) {
@@ -70,7 +71,10 @@ func layoutOf(t *table, options *Options) (*layout, error) {
 
 // newLayout has the columns of a table. Only those of a file without a header have roles yet.
 func newLayout(t *table, options *Options) *layout {
-	l := &layout{text: t.text, separator: t.separator, width: t.top.width, previewed: options.previewed, audience: options.Audience}
+	l := &layout{
+		text: t.text, separator: t.separator, width: t.top.width,
+		previewed: options.previewed, audience: options.Audience, forDesk: options.ForDesk,
+	}
 	if !t.hasHeader {
 		l.addNumbered(t.top, options)
 		return l

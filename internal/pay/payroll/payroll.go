@@ -49,6 +49,19 @@ type File struct {
 	Notes []string
 }
 
+// WarningPrefix begins each note of a [File] that is a warning.
+const WarningPrefix = "warning: "
+
+// Warnings returns the warnings among some notes, without their prefix.
+func Warnings(notes []string) (warnings []string) {
+	for _, note := range notes {
+		if warning, isWarning := strings.CutPrefix(note, WarningPrefix); isWarning {
+			warnings = append(warnings, warning)
+		}
+	}
+	return warnings
+}
+
 // Parse reads a file's content. An error names the wrong lines.
 func Parse(content []byte, options Options) (*File, error) {
 	text, err := csvtext.Decode(content)
@@ -181,7 +194,7 @@ func (p *parser) notes(t *table) []string {
 
 	warn := func(lines []int, why string) {
 		if len(lines) > 0 {
-			notes = append(notes, fmt.Sprintf("warning: %s: %s", listLines(lines), why))
+			notes = append(notes, WarningPrefix+listLines(lines)+": "+why)
 		}
 	}
 	warn(p.possibleTotalLines, "read as a payment, but may be a total: the amount is the sum of the rows above")

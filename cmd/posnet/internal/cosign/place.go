@@ -16,6 +16,8 @@ type Place struct {
 	Request *request.Request // as it was read or made
 	Path    string           // of the file, or the link
 	Desk    *deskapi.Client  // nil for a file
+	// FileWarnings are about the file from which a new request was made. Only a desk keeps them.
+	FileWarnings []string
 
 	isNew     bool          // the place does not have the request yet
 	item      *deskapi.Item // what the desk said last; may be nil

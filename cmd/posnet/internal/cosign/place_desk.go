@@ -165,7 +165,7 @@ var errNotKept = errors.New("the desk has not kept the approval: its nodes and y
 	"if those have just changed, repeat the command in a minute")
 
 func (p *Place) submit(ctx context.Context, o *request.Opened) error {
-	item, err := p.Desk.Submit(ctx, o.Request())
+	item, err := p.Desk.Submit(ctx, o.Request(), p.FileWarnings...)
 	if err != nil {
 		return ClassifyDesk(err)
 	}

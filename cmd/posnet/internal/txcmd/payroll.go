@@ -33,7 +33,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 	}
 
 	path := file.path
-	rows, err := file.read(cmd)
+	read, err := file.read(cmd, s.desk != "")
 	if amounts.IsWrongName(err) {
 		if by, noKey := file.signer(cmd, s); noKey == nil {
 			return s.OfferAssets(cmd, by.account, err)
@@ -57,7 +57,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 			Name: s.once, Source: absolute(path), Memo: memo, Terms: terms,
 			Engine: out.engine, Assets: out.assets, Timeout: s.Timeout,
 			ReadAddress: func(written string) (chain.Address, error) { return keyfile.ReadAddress(cmd, written) },
-		}, rows)
+		}, read.Rows)
 		if err != nil {
 			return fmt.Errorf("%s: %w", path, cli.OfferAssets(ctx, out.client, by.account, err))
 		}
@@ -65,7 +65,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 			cli.Warn(cmd, warning)
 		}
 		if (file.whole || s.desk != "") && !file.dryRun {
-			return proposeRun(out, s, run, terms)
+			return proposeRun(out, s, run, terms, payroll.Warnings(read.Notes))
 		}
 		out.warnOfUnknownPayees(run)
 		if file.dryRun {
@@ -92,13 +92,13 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 }
 
 // proposeRun makes one request of all deals.
-func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms) error {
+func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms, warnings []string) error {
 	made, err := requests.ProposeRun(s.cmd.Context(), run)
 	if err != nil {
 		return s.classifyProposal(flags, terms.Signer.Account, flags.once, err)
 	}
 	run.Record()
-	return s.publish(flags, made, nil, terms)
+	return s.publish(flags, made, nil, terms, warnings...)
 }
 
 func proposeDeal(s *session, deal *payroll.Deal) error {

@@ -71,8 +71,8 @@ func (p *payrollFlags) options(book *addressbook.Book) (payroll.Options, error) 
 	return options, nil
 }
 
-// read returns the rows of the file, and says on standard error how it was read.
-func (p *payrollFlags) read(cmd *cobra.Command) ([]payroll.Row, error) {
+// read returns the file, and says on standard error how it was read.
+func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, error) {
 	book, err := cli.AddressBook(cmd)
 	if err != nil {
 		return nil, err
@@ -81,6 +81,7 @@ func (p *payrollFlags) read(cmd *cobra.Command) ([]payroll.Row, error) {
 	if err != nil {
 		return nil, err
 	}
+	options.ForDesk = forDesk
 	content, err := textfile.ReadBytes(p.path, payroll.MaxBytes)
 	if err != nil {
 		return nil, fmt.Errorf("--parts: %w", err)
@@ -95,7 +96,7 @@ func (p *payrollFlags) read(cmd *cobra.Command) ([]payroll.Row, error) {
 			return nil, err
 		}
 	}
-	return file.Rows, nil
+	return file, nil
 }
 
 // parseWithDefaultAsset applies the default asset only to a file that has no column for it.

@@ -35,12 +35,13 @@ func (s *session) classifyProposal(flags *txFlags, sender chain.Address, name st
 }
 
 // publish signs a new request as its author, if there is a key, and stores it: in the file of --out, or else at the desk
-// of --desk, or else at the given one.
-func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms) error {
+// of --desk, or else at the given one. A desk shows the warnings of the request's file to its approvers.
+func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms, fileWarnings ...string) error {
 	place, err := s.placeFor(flags, made, desk)
 	if err != nil {
 		return s.classifyProposal(flags, made.Sender(), made.Name(), err)
 	}
+	place.FileWarnings = fileWarnings
 	r, err := s.openRequest(place)
 	if err != nil {
 		return err
