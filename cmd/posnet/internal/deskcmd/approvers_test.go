@@ -41,6 +41,33 @@ func TestApproversSeeWhatWillGoWrong(t *testing.T) {
 		`Leaves</dt><dd><ul class="people"><li><bdi>Alice</bdi>`, `Joins</dt><dd><ul class="people"><li><span class="check">Not in`)
 }
 
+func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.write("run.csv", "to;amount;Due;Status\n"+o.Worker.Address.String()+";5;31.01.2031;on hold\n")
+	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status")
+
+	warnings := []string{`in the uploaded file, the column "Due" is not used`, `in the uploaded file, the column "Status" is not used`}
+	o.shows(o.get(token, page), http.StatusOK, warnings...)
+	clitest.Shows(t, o.posnet("tx", "show", o.url+page), warnings...)
+}
+
+func TestATerminalShowsASupersededRequestAsNoSecondPayment(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	invoice := o.payment("invoice-17", "Nordic Freight", "5")
+	rejected := o.enters("/pay", invoice)
+	o.enters(rejected+"/reject", nil)
+	paid := o.enters("/pay", invoice)
+	o.completes(paid)
+
+	shown := o.posnet("tx", "show", o.url+rejected)
+	if clitest.Shows(t, shown, "superseded by", paid); strings.Contains(shown, request.Final) {
+		t.Errorf("it reads as paid:\n%s", shown)
+	}
+	clitest.Shows(t, o.posnet("tx", "show", o.url+rejected, "-o", "json"), `"final"`, `"supersededBy"`) // scripts must not pay it again
+}
+
 func TestTheFirstPageHasTheBalanceTheVisitorAndTheApprovals(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -24,6 +25,39 @@ import (
 //	go test ./cmd/posnet/internal/deskcmd -run Screenshots -screenshots DIRECTORY
 var screenshots = flag.String("screenshots", "", "`directory` for pictures of all pages")
 
+// knowSuppliers gives the chain and the book three suppliers, and returns the second EURB, of which every page would warn.
+func (o *office) knowSuppliers() {
+	o.t.Helper()
+	parts := []chain.Part{o.Acme.Gives(o.Stranger, 7000, o.LookalikeID, "")}
+	for n := 1; n <= 3; n++ {
+		parts = append(parts, o.Bank.Gives(httpapitest.Party{Address: supplier(n)}, chain.UnitsPerPOS, chain.POS, ""))
+	}
+	o.solo.Commit(o.solo.Approve(httpapitest.Deal(parts...), o.Alice.For(o.Acme), o.Bob.For(o.Acme), o.Bank.Own()))
+
+	o.kill()
+	o.writeBook(map[chain.Address]string{
+		supplier(1): "Müller & Söhne Logistik GmbH", supplier(2): "Harbour Packaging", supplier(3): "Lindqvist Consulting",
+	})
+	o.start()
+}
+
+// enters posts a form, and returns the path of the request that follows.
+func (o *office) enters(path string, form url.Values) string {
+	o.t.Helper()
+	a := o.post(path, form)
+	o.shows(a, http.StatusOK)
+	return a.Request.URL.Path
+}
+
+// completes approves a request twice, and waits until it is final.
+func (o *office) completes(page string) {
+	o.t.Helper()
+	for _, key := range []string{"alice.pem", "bob.pem"} {
+		o.posnet("tx", "approve", o.url+page, "--for", o.Acme.Address.String(), "--key-file", key)
+	}
+	o.awaits(page, request.Final)
+}
+
 // tour fills an office with every kind of request, and calls look on each page.
 func (p *person) tour(look func(name string)) {
 	o := p.o
@@ -31,22 +65,31 @@ func (p *person) tour(look func(name string)) {
 	p.Visit("/")
 	look("empty")
 
-	o.kill()
-	o.writeBook(map[chain.Address]string{supplier(1): "Müller & Söhne Logistik GmbH", supplier(2): "Harbour Packaging"})
-	o.start()
-	run := p.uploads("suppliers-2027-01", "payee;amount;memo\nNordic Freight;12450,00;Invoice 2027-0117\n"+
-		"Müller & Söhne Logistik GmbH;8320,40;Order 4711: two pallets of coffee\n"+supplier(3).String()+";1980,00;Consulting\n"+
-		"Harbour Packaging;615,25;\nNordic Freight;240,00;Invoice 2027-0121\n")
-	p.approvesWithFile(run, "alice.pem")
-	paid := o.invoice("freight-invoice-16")
-	p.approvesWithFile(paid, "bob.pem")
-	p.watchesUntil(request.Final)
+	o.knowSuppliers()
+	invoice := o.payment("harbour-2291", "Harbour Packaging", "6152.50")
+	invoice.Set("memo", "Invoice 2291")
+	rejected := o.enters("/pay", invoice)
+	o.enters(rejected+"/reject", url.Values{"reason": {"The invoice says 615.25"}})
+	invoice.Set("amount", "615.25")
+	paid := o.enters("/pay", invoice)
+	o.completes(paid)
 
+	stopped := o.upload("/upload", "rents-2027-01", "payee;amount\nEuro Bank;3200\nNordic Freight;850\n").Request.URL.Path
+	o.completes(o.enters(stopped+"/cancel", nil))
+
+	run := p.uploads("suppliers-2027-01", "payee;amount;memo\nLindqvist Consulting;12450,00;Invoice 2027-0117\n"+
+		"Müller & Söhne Logistik GmbH;8320,40;Order 4711: two pallets of coffee\nHarbour Packaging;615,25;Invoice 2291\n"+
+		"Harbour Packaging;1980,00;Invoice 2304\n")
+	p.approvesWithFile(run, "alice.pem")
+	look("approved")
+
+	doubtful := o.upload("/upload", "travel", "payee;amount;Due\nBob;340;\n"+supplier(6).String()+";1980;31.01.2031\n").Request.URL.Path
 	wide := o.propose(strings.Repeat("W", 90), "transfer", supplier(4).String(), "99999.999999999999",
 		"--asset", httpapitest.Lookalike, "--memo", strings.Repeat("W", 40))
 	for name, path := range map[string]string{
-		"run": run, "paid": paid, "invoice": o.invoice("freight-invoice-17"), "exchange": p.imports(o.exchange()), "wide": wide,
-		"keys":  o.propose("keys-2027", "keys", "bob.pem", "carol.pem", supplier(5).String(), "--need", "2"),
+		"run": run, "paid": paid, "rejected": rejected, "stopped": stopped, "doubtful": doubtful, "wide": wide,
+		"invoice": o.invoice("freight-invoice-17"), "exchange": p.imports(o.exchange()),
+		"keys":  o.propose("keys-2027", "keys", "bob.pem", "carol.pem", supplier(5).String(), "--need", "1"),
 		"issue": o.propose("points", "issue", "POINTS", "--decimals", "0"),
 		"list":  "/", "pay": "/pay", "upload": "/upload", "statement": "/statement", "passkey": "/passkey",
 		"history": "/history",
@@ -96,11 +139,10 @@ func TestScreenshots(t *testing.T) {
 
 	p.tour(func(name string) {
 		for _, width := range []int64{390, 1280} {
-			for _, scheme := range []string{"light", "dark"} {
-				save(fmt.Sprintf("%s-%d-%s", name, width, scheme), scheme, chromedp.EmulateViewport(width, 800), chromedp.FullScreenshot(100))
-			}
+			save(fmt.Sprintf("%s-%d", name, width), "light", chromedp.EmulateViewport(width, 800), chromedp.FullScreenshot(100))
 		}
 		if name == "run" {
+			save("run-dark", "dark", chromedp.EmulateViewport(1280, 800), chromedp.FullScreenshot(100))
 			save("desk", "light", chromedp.EmulateViewport(1220, 790), chromedp.CaptureScreenshot())
 		}
 	})
