@@ -58,6 +58,7 @@ func TestATerminalShowsASupersededRequestAsNoSecondPayment(t *testing.T) {
 	invoice := o.payment("invoice-17", "Nordic Freight", "5")
 	rejected := o.enters("/pay", invoice)
 	o.enters(rejected+"/reject", nil)
+	o.solo.Forge() // this chain's clock is ahead, and would give the next request the same expiry
 	paid := o.enters("/pay", invoice)
 	o.completes(paid)
 
