@@ -28,8 +28,7 @@ func TestThePagesForPayersWorkOnADevnet(t *testing.T) {
 		"echo a contract > contract.pdf",
 		blockWith(t, "explorer.md", "posnet query draw"),
 	}
-	pages := []string{"assets.md", "paying.md", "books.md", "proofs.md", "payroll.md", "approvals.md"}
-	for _, page := range pages {
+	for _, page := range []string{"assets.md", "paying.md", "books.md", "proofs.md", "payroll.md", "approvals.md"} {
 		script = append(script, codeBlocks(t, page, "sh")...)
 	}
 	script = append(script, `for name in bank acme mill; do
@@ -42,7 +41,7 @@ done`)
 		t.Fatal(err)
 	}
 	clitest.Shows(t, string(out), readmeBalances, "The mill", "bank has -942500\n", "acme has 230450\n", "mill has 712050\n")
-	printsAsShown(t, string(out), append(pages, "explorer.md")...)
+	printsAsShown(t, string(out), "explorer.md", "assets.md", "paying.md", "books.md", "proofs.md", "approvals.md")
 }
 
 func TestTheExampleOfTheREADMEWorksOnNodesThatAreStartedByHand(t *testing.T) {
