@@ -2,23 +2,32 @@
 
 from __future__ import annotations
 
+import functools
+import threading
 from typing import Any
 from unittest import mock
 
 import posnet
+from posnet.deadline import cancellation
 from posnet.memos import escape
 
 from . import test_names
+from .threads import PATIENCE
 from .ticket_node import named
 
-TIMEOUT = 0.4
 MISSING = "it waits for transactions of the same account that are missing, with nonce 1, 2, 3, 4, 5 and 2 more"
 
 
 class Delays(test_names.Scene):
     def assert_reason(self, reason: str, call: Any, **options: Any) -> None:
-        with self.assertRaises(posnet.OutcomeUnknown) as caught:
-            call("wages", timeout=TIMEOUT, **options)
+        """The call's deadline passes when the node sets `time_is_up`."""
+        self.time_is_up = threading.Event()
+        token = cancellation.set(self.time_is_up)
+        try:
+            with self.assertRaises(posnet.OutcomeUnknown) as caught:
+                call("wages", timeout=PATIENCE, **options)
+        finally:
+            cancellation.reset(token)
         self.assertEqual(caught.exception.code, "not_known")
         self.assertEqual(str(caught.exception).partition("; a node last reported: ")[2], reason)
 
@@ -27,6 +36,8 @@ class Delays(test_names.Scene):
         reasons: list[dict[str, Any]] = []
 
         def stall(tx: posnet.Transaction) -> tuple[int, Any]:
+            if not reasons:
+                self.time_is_up.set()
             reason = reasons.pop() if reasons else {"delay": 7, "missingNonces": "malformed"}
             return 200, {"id": tx.id, "status": "pending", "height": 6, **reason}
 
@@ -39,6 +50,12 @@ class Delays(test_names.Scene):
     def test_a_wait_for_an_alias_has_the_reason_in_the_status(self) -> None:
         self.node.hold(named("wages#1", test_names.PAYMENT))
         read = self.node.read
+
+        def read_with(status: Any, path: str) -> Any:
+            if "/status" in path:
+                self.time_is_up.set()
+            return read(path) | status
+
         halted = {"warnings": [{"reason": "ChainHalted", "message": "why"}]}
         private = {"privacy": {}, "onlineStake": "2", "totalStake": "3"}
         for reason, status in {
@@ -48,6 +65,6 @@ class Delays(test_names.Scene):
             "it waits at a private node, which passes it on only when it hears a quorum of validators": private,
             "": {**private, "onlineStake": "3"},
         }.items():
-            with self.subTest(reason), mock.patch.object(self.node, "read", lambda path, s=status: read(path) | s):
+            with self.subTest(reason), mock.patch.object(self.node, "read", functools.partial(read_with, status)):
                 self.assert_reason(reason, self.pay, ticket=True)
         self.assertEqual(self.node.sent, [])

@@ -6,10 +6,13 @@ import * as cbor from "../dist/cbor.js";
 import { connect, type Network } from "../dist/index.js";
 import { isTicket } from "../dist/ticket.js";
 import { type Body, bodyOf, decodeBody, fieldsOf, idOf } from "../dist/transaction.js";
+import { FakeClock } from "./fake-clock.js";
 
 export const genesisHash = "ab".repeat(32);
 export const euro = "EURB.812.3";
 const issuer = "pos13r8pf7ssfvgsljpl62s2hg3fw2afhtq8e4eenc9r5h0h6fvz4zjqm3pr89";
+
+const withClock = new WeakSet<TestContext>();
 
 /** One node in place of `fetch`. A transaction that it is sent is final after a wait, or else at the next request. */
 export class FakeChain {
@@ -30,11 +33,17 @@ export class FakeChain {
   stall: (() => object) | undefined;
   status: object = {};
 
+  readonly #test: TestContext;
+
   constructor(t: TestContext) {
+    this.#test = t;
     t.mock.method(globalThis, "fetch", (url: string, init: RequestInit) => this.respond(new URL(url), init));
   }
 
+  /** It also gives the test a clock that runs by itself. */
   connect(options: object = {}): Promise<Network> {
+    if (!withClock.has(this.#test)) void new FakeClock(this.#test).run(this.#test);
+    withClock.add(this.#test);
     return connect(["http://node.test"], { timeout: 600, token: "", ...options });
   }
 

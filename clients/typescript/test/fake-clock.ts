@@ -51,6 +51,17 @@ export class FakeClock {
     return work;
   }
 
+  /** Lets time pass whenever only a timer is awaited, until the test ends. A slow machine then reaches no deadline. */
+  async run(t: TestContext): Promise<void> {
+    const state = { hasEnded: false };
+    t.after(() => (state.hasEnded = true));
+
+    for (await settle(); !state.hasEnded; await settle()) {
+      const awaitsFiles = process.getActiveResourcesInfo().some((resource) => /^FSReq|CloseReq/.test(resource));
+      if (this.#next && !awaitsFiles) await this.#fire(this.#next);
+    }
+  }
+
   get #next(): Timer | undefined {
     return [...this.timers].sort((a, b) => a.at - b.at)[0];
   }

@@ -131,8 +131,8 @@ test("deals, files and cancellations share requests", async (t) => {
 
   chain.seen.length = 0;
   await clock.finish(Promise.all(["a", "b"].map((once) => net.cancel(acme, { once }))));
-  const first = chain.seen.filter(({ route }) => route !== "genesis").slice(0, 2); // then follow the tickets of the aliases
-  assert.deepEqual(first.map(({ route }) => route), ["sharedRead", "sharedSubmission"]);
+  // The names, their records, which this chain shows only one by one, and then their aliases.
+  assert.deepEqual(chain.counts(), { sharedRead: 3, ticket: 2, sharedSubmission: 2 });
 });
 
 test("no shared request has more than 256 tickets or 512 KiB", async (t) => {
