@@ -62,9 +62,9 @@ class Delivery:
         self.was_open = False  # the transaction was pending, or a request without an answer may have delivered it
         self._requests = 0
         self._first_by: str | None = None
-        # Whether the requests wait, as they do once a node has answered "pending". The first waits only with a ticket at
-        # a current node: during a wait, one up to release 0.4.0 can accept a transaction, drop it and refuse it, which
-        # would look like proof that no node has it.
+        # Whether the requests wait, as they do once a node has answered "pending". The first waits only with a ticket
+        # at a current node: during a wait, one up to release 0.4.0 can accept a transaction, drop it and refuse it,
+        # which would look like proof that no node has it.
         self._waits = self.sharing is not None and self.nodes.answers_are_current
         self._shares_until = Deadline(_LONGEST_SHARING if self.nodes.are_several else None)
 
