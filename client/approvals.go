@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
 )
@@ -37,11 +38,10 @@ func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor tim
 	return file, nil
 }
 
-// ProposeCancellation is [Network.Cancel] for an account that needs several signatures. The name is cancelled when
-// [Network.Send] returns a receipt or [ErrCancelled] for the file. If an alias of the name is pending, the file is for
-// that alias. If no ticket of the name is taken, it is for the [settlement.VisibleName].
-//
-// A file cancels one ticket. To stop a payroll's approval file that has lost its name, cancel NAME#1 in a second file.
+// ProposeCancellation returns a file that cancels one ticket of a name, and logs a warning that
+// [Network.ProposeCancellations] is safer. The name is cancelled when [Network.Send] returns a receipt or [ErrCancelled]
+// for the file. If an alias of the name is pending, the file is for that alias. If no ticket of the name is taken, it is
+// for the [settlement.VisibleName].
 func (n *Network) ProposeCancellation(ctx context.Context, name string, account chain.Address) (*approval.File, error) {
 	o, err := n.cancellationOrder(account, name)
 	if err != nil {
@@ -52,46 +52,106 @@ func (n *Network) ProposeCancellation(ctx context.Context, name string, account 
 	if err != nil {
 		return nil, fmt.Errorf("propose to cancel %s: %w", name, withoutForeignCause(ctx, err))
 	}
+	warnOfOneTicket(ctx, name)
 	return file, nil
+}
+
+// ProposeCancellations is [Network.Cancel] for an account that needs several signatures. It returns a file for each
+// ticket of the name and its [settlement.Aliases] that is not cancelled yet. Approve and send them in order. The chain
+// then refuses even an approval file that has lost its name. The error is [ErrPaid] if a payment was first.
+func (n *Network) ProposeCancellations(ctx context.Context, name string, account chain.Address) ([]*approval.File, error) {
+	o, err := n.cancellationOrder(account, name)
+	if err != nil {
+		return nil, err
+	}
+
+	files, err := n.proposeEveryTicket(ctx, o)
+	if err != nil {
+		return nil, fmt.Errorf("propose to cancel %s: %w", name, withoutForeignCause(ctx, err))
+	}
+	return files, nil
+}
+
+func (n *Network) proposeEveryTicket(ctx context.Context, o *order) ([]*approval.File, error) {
+	account, err := n.senderOfFile(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+
+	var pending, unused []*approval.File // a pending payment keeps its aliases' files from being approved
+	for _, name := range append([]string{o.name}, settlement.Aliases(o.name)...) {
+		ticket, err := n.readTicket(ctx, o.want.From, name, shownTickets{})
+		switch {
+		case err != nil:
+			return nil, err
+		case ticket.leavesOpen(&o.want):
+			continue
+		case ticket.UsedBy != nil:
+			return nil, ticket.refusal(&o.want)
+		}
+
+		file, err := n.newFile(ctx, o.renamed(name, ticket.Ticket.Ticket), account, approval.Validity(&o.want))
+		switch {
+		case err != nil:
+			return nil, err
+		case ticket.Pending != nil:
+			pending = append(pending, file)
+		default:
+			unused = append(unused, file)
+		}
+	}
+	return append(pending, unused...), nil
 }
 
 func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration) (*approval.File, error) {
 	switch {
-	case o.want.From.IsZero():
-		return nil, errors.New("its sender is missing: set For")
 	case validFor < 0:
 		return nil, fmt.Errorf("its validity of %s is negative", validFor)
 	case validFor == 0:
 		validFor = approval.Validity(&o.want)
 	}
+
+	account, err := n.senderOfFile(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	o, err = n.orderToPropose(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := o.confirmAssets(ctx, n.assetNames); err != nil {
+		return nil, err
+	}
+	return n.newFile(ctx, o, account, validFor)
+}
+
+// senderOfFile checks that an order can be proposed, and returns the account of its sender.
+func (n *Network) senderOfFile(ctx context.Context, o *order) (*api.Account, error) {
+	if o.want.From.IsZero() {
+		return nil, errors.New("its sender is missing: set For")
+	}
 	if err := o.check(); err != nil {
 		return nil, err
 	}
 
-	node := n.RetryingNode()
-	account, err := node.Account(ctx, o.want.From, false)
+	account, err := n.RetryingNode().Account(ctx, o.want.From, false)
 	if err != nil {
 		return nil, err
 	}
 	if account.Protocol < chain.Version3 {
 		return nil, errNoTickets
 	}
+	return account, nil
+}
 
-	o, err = n.orderToPropose(ctx, o)
+func (n *Network) newFile(ctx context.Context, o *order, account *api.Account, validFor time.Duration) (*approval.File, error) {
+	fee, err := feeOfFile(ctx, n.RetryingNode(), o, client.Fee(account, n.minFee))
 	if err != nil {
 		return nil, err
 	}
-
-	if err := o.confirmAssets(ctx, n.assetNames); err != nil {
-		return nil, err
-	}
-
 	tx := o.want
+	tx.Fee = fee
 	tx.ValidUntil = client.Until(account, validFor)
-	tx.Fee, err = feeOfFile(ctx, node, o, client.Fee(account, n.minFee))
-	if err != nil {
-		return nil, err
-	}
 
 	file, err := approval.New(n.genesis, settlement.WithoutPOS(&tx, uint64(account.Balance), n.validator))
 	if err != nil {

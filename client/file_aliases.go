@@ -29,7 +29,7 @@ func (n *Network) orderToPropose(ctx context.Context, o *order) (*order, error) 
 		return nil, err
 	case taken == nil && cancels && hasVisibleAlias(o.name):
 		return n.visibleOrder(o), nil
-	case taken == nil || taken.name == o.name || taken.leavesOpen(&o.want):
+	case taken == nil || taken.name == o.name:
 		return o, nil
 	case cancels && taken.UsedBy == nil:
 		return o.renamed(taken.name, taken.Ticket.Ticket), nil

@@ -38,6 +38,11 @@ func warnOfUnusedTicket(ctx context.Context, name string, refusal error) {
 		"name", name, "error", refusal, "remedy", "cancel this name too")
 }
 
+func warnOfOneTicket(ctx context.Context, name string) {
+	slog.WarnContext(ctx, "posnet: the file cancels only one ticket, so a payroll's file that has lost its name can be paid",
+		"name", name, "remedy", "use ProposeCancellations")
+}
+
 func warnIfNameless(ctx context.Context, file *approval.File) {
 	if file.LacksName() {
 		slog.WarnContext(ctx, "posnet: the file has no name, so it is not checked whether that was paid with another ticket",

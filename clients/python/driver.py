@@ -33,6 +33,7 @@ class Driver:
         operation = {
             **dict.fromkeys(_SENDING, self._outcome),
             "propose": self._propose,
+            "proposeCancellations": self._propose_cancellations,
             "approve": self._approve,
             "merge": self._merge,
             "lookup": self._lookup,
@@ -100,6 +101,11 @@ class Driver:
             timeout=end - time.monotonic(),
         )
         return {"result": "ok", "file": str(file)}
+
+    def _propose_cancellations(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        account = request.get("for") or self._config["address"]
+        files = net.propose_cancellations(account, request.get("name", ""), timeout=end - time.monotonic())
+        return {"result": "ok", "files": [str(file) for file in files]}
 
     def _approve(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         file = posnet.ApprovalFile.parse(request["file"])

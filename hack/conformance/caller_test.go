@@ -112,9 +112,10 @@ type report struct {
 	Earlier *bool  `json:"earlier"` // nil: the driver does not say
 	Status  string `json:"status"`  // of a lookup
 
-	File    string `json:"file"`
-	Missing uint64 `json:"missing"`
-	Address string `json:"address"`
+	File    string   `json:"file"`
+	Files   []string `json:"files"`
+	Missing uint64   `json:"missing"`
+	Address string   `json:"address"`
 
 	Rows      []row  `json:"rows"`
 	Cursor    string `json:"cursor"`

@@ -63,6 +63,20 @@ func (c *caller) fileByCommand(op operation) report {
 	return r
 }
 
+// cancellationsByCommand returns the file of --out, and then those that the command has written beside it.
+func (c *caller) cancellationsByCommand(op operation) report {
+	stem := c.scene.newPath("")
+	r := c.runTx("cancel", op.Name, "--ticket", "--for", op.For, "--out", stem+".json").report(succeeded, errored)
+
+	others, _ := filepath.Glob(stem + "-*.json")
+	for _, path := range append([]string{stem + ".json"}, others...) {
+		if text, err := os.ReadFile(path); err == nil {
+			r.Files = append(r.Files, string(text))
+		}
+	}
+	return r
+}
+
 func (s *scene) newPath(extension string) string { return filepath.Join(s.dir, rand.Text()+extension) }
 
 // mergeByCommand merges copies of a file into the first. It has no key, and sends a file that it completes.

@@ -43,6 +43,8 @@ func (c *caller) performCommand(op operation) report {
 		return c.runTx("cancel", op.Name, "--ticket", "--wait").report(cancelled, refused)
 	case "propose", "approve", "send":
 		return c.fileByCommand(op)
+	case "proposeCancellations":
+		return c.cancellationsByCommand(op)
 	case "merge":
 		return c.mergeByCommand(op)
 	case "payroll", "proposePayroll":

@@ -16,6 +16,22 @@ var whiteSpaceScenarios = []scenario{
 		s.expectHolding(s.payee, "POS", 0)
 	})},
 
+	{"a reformatted file of a payroll that several keys have cancelled pays nothing", allClients, onVersion3(func(s *scene) {
+		alice, bob, _ := s.twoOfThree()
+		d := s.wages(2).ending(firstDeal)
+		author, approver := s.machine(s.withKey(alice)), s.machineOf(s.clientAfter(1), s.withKey(bob))
+
+		op := operation{Name: "wages", For: addressOf(s.payer).String()}
+		for _, file := range s.expect(author.read("proposeCancellations", op), succeeded).Files {
+			file = s.expectMissing(author.approve(file, s.payer), 1)
+			file = s.expectMissing(approver.approve(file, s.payer), 0)
+			s.expect(approver.read("send", operation{File: file}), paid, cancelled)
+		}
+		s.expectCancelled("wages", d.name)
+		s.expect(approver.send(d, s.file(s.dealTx(d), alice, bob)), cancelled)
+		s.expectHolding(s.payee, "POS", 0)
+	})},
+
 	{"a cancellation uses up every spelling of its name", allClients, onVersion3(func(s *scene) {
 		s.expect(s.machine().cancelTicket("wages"+lineEnd), cancelled)
 		s.expectCancelled("wages"+lineEnd, "wages"+lineEnd+firstDeal, "wages", "wages"+firstDeal)
@@ -60,6 +76,15 @@ var whiteSpaceScenarios = []scenario{
 		c := s.machine()
 		file := s.expectMissing(c.approve(named(s.file(tx, s.payer), "wages"+firstDeal), s.payer), 0)
 		s.expect(c.read("send", operation{File: file}), paid, cancelled)
+		s.expectCancelled("wages" + firstDeal)
+	})},
+
+	{"a cancellation's file is sent while that of its alias is pending", allClients, onVersion3(func(s *scene) {
+		s.cancelByHand("wages")
+		s.front.become(on(first(1, s.readsOf("wages")), edited(s.honest, pendingTicket), s.honest))
+
+		tx := s.ticketTransfer(order{name: "wages" + firstDeal, to: addressOf(s.payer), amount: 1})
+		s.expect(s.machine().read("send", operation{File: named(s.file(tx, s.payer), "wages"+firstDeal)}), paid, cancelled)
 		s.expectCancelled("wages" + firstDeal)
 	})},
 

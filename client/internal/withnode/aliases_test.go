@@ -145,7 +145,11 @@ func TestCancelReportsAUsedAlias(t *testing.T) {
 	o.commit(o.cancellation("cancelled#1"))
 
 	expectOnly(t, o.cancel("paid", nil), client.ErrPaid)
-	_, err := o.net.ProposeCancellation(t.Context(), "paid", o.from)
+	for name, want := range map[string]error{"paid": client.ErrPaid, "cancelled": client.ErrCancelled} {
+		_, err := o.net.ProposeCancellation(t.Context(), name, o.from)
+		expectOnly(t, err, want)
+	}
+	_, err := o.net.ProposeCancellations(t.Context(), "paid", o.from)
 	expectOnly(t, err, client.ErrPaid)
 	o.expectNothingSent()
 
@@ -153,15 +157,20 @@ func TestCancelReportsAUsedAlias(t *testing.T) {
 	o.expectOwnTicketCancelled("cancelled")
 }
 
-func TestASecondFileCancelsTheFirstDealOfACancelledName(t *testing.T) {
+func TestFilesCancelEveryTicketAndFirstThatOfAPendingAlias(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.commit(o.cancellation("a"))
+	o.submit(o.payment("a#1", wage.Amount))
 
-	file := must(o.net.ProposeCancellation(t.Context(), "a#1", o.from))
-	expectError(t, o.approve(file), nil)
-	must(o.net.Send(t.Context(), file))
+	for _, file := range must(o.net.ProposeCancellations(t.Context(), "a", o.from)) {
+		expectError(t, o.approve(file), nil)
+		must(o.net.Send(t.Context(), file))
+	}
+	o.expectOwnTicketCancelled("a")
 	o.expectOwnTicketCancelled("a#1")
+	if files := must(o.net.ProposeCancellations(t.Context(), "a", o.from)); len(files) > 0 {
+		t.Errorf("a cancelled name has %d files", len(files))
+	}
 }
 
 func (o *office) expectOwnTicketCancelled(name string) {

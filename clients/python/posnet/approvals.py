@@ -15,13 +15,13 @@ from .cancellations import without_pos
 from .deadline import Deadline
 from .deals import Intent, Part
 from .errors import Cancelled, InvalidPayment, Refused
-from .lookups import NamedTicket, first_taken, transaction_of
+from .lookups import NamedTicket, first_taken, read_tickets, transaction_of
 from .names import aliases_of, visible_alias
 from .nodes import Nodes
 from .notices import warn_if_nameless
 from .parts import payments_of, same_payments, weight_of
 from .payer import Payer
-from .records import Receipt, parse_time
+from .records import Account, Receipt, parse_time
 from .ticket_call import Held, TicketCall
 from .tickets import Ticket, cancels_ticket, has_tickets, no_tickets, ticket_for
 from .transactions import FIRST_TIME, Approval, Signed, Transaction
@@ -41,9 +41,7 @@ def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Dead
 
     genesis_hash = reads.genesis_hash(nodes, deadline)
     want = order.on_chain(genesis_hash).want
-    account = reads.account(nodes, want.sender, deadline)
-    if not has_tickets(account):
-        raise no_tickets()
+    account = _sender(nodes, want, deadline)
     for asset in order.assets:
         read_asset(nodes, asset, deadline)
 
@@ -51,24 +49,50 @@ def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Dead
     ticket = reads.ticket(nodes, want, deadline)
     alias = _taken_alias(nodes, name, want, ticket, deadline)
     visible = visible_alias(name)
-    if alias and alias.leaves_open():
-        pass  # the name's own ticket is still to be cancelled
-    elif alias and alias.ticket.pending and order.cancels:
+    if alias and alias.ticket.pending and order.cancels:
         name, want, ticket = alias.name, alias.want, alias.ticket  # that is the payment to cancel
     elif alias:
         raise _refusal(nodes, name, alias, deadline)
     elif visible and order.cancels and not (ticket.used_by or ticket.pending):
         name = visible  # its ticket stops both spellings
         want = replace(want, nonce=ticket_for(genesis_hash, name))
+    return _new_file(nodes, order, NamedTicket(name, want, ticket), account, valid_for, deadline)
 
-    needed = sum(quorum.more for quorum in read_agreement(nodes, want, deadline))
-    fee = order.fee_rate(account.min_fee, ticket.pending) * weight_of(want, min(needed, MAX_APPROVALS))
+
+def propose_every_ticket(nodes: Nodes, order: Intent, deadline: Deadline) -> list[ApprovalFile]:
+    """Returns a file for each ticket of a cancellation that is not used. That of a pending payment comes first."""
+    want = order.on_chain(reads.genesis_hash(nodes, deadline)).want
+    account = _sender(nodes, want, deadline)
+
+    name = str(order.name)
+    every = read_tickets(nodes, want, [name, *aliases_of(name)], deadline)
+    tickets = [each for each in every if not each.leaves_open()]
+    for each in tickets:
+        if each.ticket.used_by:
+            raise _refusal(nodes, name, each, deadline)
+
+    tickets.sort(key=lambda each: each.ticket.pending is None)
+    return [_new_file(nodes, order, each, account, _USUAL_VALIDITY, deadline) for each in tickets]
+
+
+def _sender(nodes: Nodes, want: Transaction, deadline: Deadline) -> Account:
+    account = reads.account(nodes, want.sender, deadline)
+    if not has_tickets(account):
+        raise no_tickets()
+    return account
+
+
+def _new_file(
+    nodes: Nodes, order: Intent, named: NamedTicket, account: Account, valid_for: float, deadline: Deadline
+) -> ApprovalFile:
+    needed = sum(quorum.more for quorum in read_agreement(nodes, named.want, deadline))
+    fee = order.fee_rate(account.min_fee, named.ticket.pending) * weight_of(named.want, min(needed, MAX_APPROVALS))
 
     now = max(parse_time(account.json["blockTime"]).timestamp(), time.time())
-    tx = replace(want, fee=fee, valid_until=int(1000 * (now + valid_for)))
+    tx = replace(named.want, fee=fee, valid_until=int(1000 * (now + valid_for)))
     if order.cancels and account.balance == fee:
         tx = without_pos(tx, reads.first_validator(nodes, deadline))
-    return ApprovalFile(genesis_hash, tx, name=name)
+    return ApprovalFile(reads.genesis_hash(nodes, deadline), tx, name=named.name)
 
 
 def parts(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Part]:

@@ -54,7 +54,7 @@ def lookup(nodes: Nodes, account: str, name: str, deadline: Deadline) -> Payment
     try:
         if not has_tickets(reads.account(nodes, account, deadline)):
             raise no_tickets()
-        for named in _read_tickets(nodes, want, [name, *aliases_of(name)], deadline):
+        for named in read_tickets(nodes, want, [name, *aliases_of(name)], deadline):
             states.append(_status(nodes, named, deadline))
             if states[-1].status == "paid":
                 break
@@ -68,7 +68,7 @@ def first_taken(
 ) -> NamedTicket | None:
     """Returns the first ticket that is used, else the first that is pending. Raises Unreachable or Refused."""
     pending = None
-    for named in _read_tickets(nodes, want, names, deadline, shown):
+    for named in read_tickets(nodes, want, names, deadline, shown):
         if named.ticket.used_by:
             return named
         if named.ticket.pending and pending is None:
@@ -95,7 +95,7 @@ def read_ticket(nodes: Nodes, want: Transaction, deadline: Deadline, shown: Show
     return (shown and shown.ticket_of(want)) or reads.ticket(nodes, want, deadline)
 
 
-def _read_tickets(
+def read_tickets(
     nodes: Nodes, want: Transaction, names: Iterable[str], deadline: Deadline, shown: Shown | None = None
 ) -> Iterator[NamedTicket]:
     for name in names:

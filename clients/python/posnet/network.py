@@ -19,6 +19,7 @@ from .keys import Key, address_of, as_signer
 from .lookups import PaymentStatus
 from .losses import Loss
 from .nodes import Nodes
+from .notices import warn_of_one_ticket
 from .outbox import Outbox
 from .payer import Payer
 from .records import Account, Event, History, Receipt
@@ -164,11 +165,20 @@ class Network:
         return approvals.propose(self._nodes, order, valid_for, self._deadline(timeout))
 
     def propose_cancellation(self, account: str, name: str, *, timeout: float | None = None) -> ApprovalFile:
-        """`cancel` for several signatures. The name is cancelled when `send` returns or raises Cancelled.
+        """Returns a file that cancels one ticket of a name, and warns that `propose_cancellations` is safer.
 
-        A file cancels one ticket. To stop a payroll's file that has lost its name, cancel NAME#1 in a second file.
+        The name is cancelled when `send` returns or raises Cancelled.
         """
-        return approvals.propose(self._nodes, Intent.cancellation(name, account), None, self._deadline(timeout))
+        file = approvals.propose(self._nodes, Intent.cancellation(name, account), None, self._deadline(timeout))
+        warn_of_one_ticket(name)
+        return file
+
+    def propose_cancellations(self, account: str, name: str, *, timeout: float | None = None) -> list[ApprovalFile]:
+        """`cancel` for several signatures: a file for each ticket of the name and its aliases that is not cancelled.
+
+        Approve and send them in order. Raises Refused with the code already_paid if a payment was first.
+        """
+        return approvals.propose_every_ticket(self._nodes, Intent.cancellation(name, account), self._deadline(timeout))
 
     def parts(self, file: ApprovalFile, *, timeout: float | None = None) -> list[Part]:
         """Returns what a file pays, with all fields set. Raises ValueError unless it is a transfer or a deal."""

@@ -58,6 +58,11 @@ def warn_of_unused_ticket(name: str, refusal: PosnetError) -> None:
     _warn(f"{fact}. To prevent that, cancel that name too: {refusal}")
 
 
+def warn_of_one_ticket(name: str) -> None:
+    fact = f"the file cancels only one ticket of {name!r}, so a payroll's file that has lost its name can be paid"
+    _warn(f"{fact}. To prevent that, use propose_cancellations")
+
+
 def warn_if_nameless(file: ApprovalFile) -> None:
     if not file.name and payments_of(file.tx) and not cancels_ticket(file.tx):
         fact = "has no name, so it is not checked whether that was paid with another ticket"

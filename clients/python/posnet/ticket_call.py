@@ -88,7 +88,7 @@ class TicketCall:
                 return self._conclude(ticket.used_by, earlier)
 
             if alias and self.key is None and alias.leaves_open():
-                alias = None
+                alias = self._awaited = None
             if alias and alias.ticket.used_by:
                 return self._conclude_alias(alias, alias.ticket.used_by, account, earlier)
             if alias and alias.ticket.pending:

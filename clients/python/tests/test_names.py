@@ -155,10 +155,20 @@ class Aliases(Scene):
     def assert_sent(self, *names: str) -> None:
         self.assertEqual([tx.nonce for tx in self.node.sent], [ticket_for(GENESIS, name) for name in names])
 
-    def test_a_second_file_cancels_the_first_deal_of_a_cancelled_name(self) -> None:
-        self.node.use(named("a", CANCELLATION))
-        self.net.send(self.net.approve(KEY, self.net.propose_cancellation(SENDER, "a#1")))
-        self.assert_sent("a#1")
+    def test_files_cancel_every_ticket_that_is_not_used_and_first_that_of_a_pending_alias(self) -> None:
+        self.node.use(named("a#1", CANCELLATION))
+        self.node.use(named("paid#1", PAYMENT))
+        self.node.hold(named("pending#1", PAYMENT))
+
+        self.assert_code("cancelled", self.net.propose_cancellation, SENDER, "a")
+        self.assert_code("already_paid", self.net.propose_cancellations, SENDER, "paid")
+        names = [file.name for file in self.net.propose_cancellations(SENDER, "pending")]
+        self.assertEqual(names, ["pending#1", "pending"])
+
+        for file in self.net.propose_cancellations(SENDER, "a"):
+            self.net.send(self.net.approve(KEY, file))
+        self.assert_sent("a")
+        self.assertEqual(self.net.propose_cancellations(SENDER, "a"), [])
 
     def test_a_cancellation_takes_every_ticket_and_first_that_of_a_pending_alias(self) -> None:
         self.node.hold(named("a#1", PAYMENT))

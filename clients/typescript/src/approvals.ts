@@ -10,7 +10,9 @@ import { withoutPos } from "./cancellation.js";
 import { Delay } from "./delay.js";
 import { noTickets, PosnetError } from "./errors.js";
 import * as misplaced from "./misplaced.js";
-import { findUsedBy, leavesOpen, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
+import {
+  findUsedBy, isCancelled, isTaken, leavesOpen, type NamedTicket, readDecidingTicket, readEveryTicket, visibleCancellation,
+} from "./name-state.js";
 import { aliasesOf, isDealOf } from "./names.js";
 import { feeRate, normalised, type Order } from "./order.js";
 import type { Paid } from "./outcome.js";
@@ -50,6 +52,15 @@ export interface ProposedPart {
   memo: string;
 }
 
+/** What the files of one proposal have in common. */
+interface Draft {
+  ask: Ask;
+  /** The transaction that the outbox has for the name. */
+  stored: Body | undefined;
+  /** The file for an order, with a fee that displaces a pending transaction if it cancels. */
+  fileFor(order: Order, pending: Body | undefined): Promise<ApprovalFile>;
+}
+
 /** `given` is what the caller has made the order from, which may have options too. */
 export async function propose(
   connection: Connection,
@@ -57,6 +68,35 @@ export async function propose(
   options: ProposeOptions,
   given: object[],
 ): Promise<ApprovalFile> {
+  const { genesisHash } = connection.nodes.chain;
+  const { ask, stored, fileFor } = await draft(connection, order, options, given);
+
+  const ticket = await readDecidingTicket(ask, genesisHash, order);
+  const cancelsAlias = order.cancels && ticket.pending;
+  if (!cancelsAlias && ticket.order !== order) await refuse(ask, order, ticket);
+
+  return fileFor(visibleCancellation(genesisHash, ticket, stored) ?? ticket.order, ticket.pending);
+}
+
+/** A file for each ticket of a cancellation that is not used. That of a pending payment comes first. */
+export async function proposeEveryTicket(
+  connection: Connection,
+  order: Order,
+  options: ProposeOptions,
+  given: object[],
+): Promise<ApprovalFile[]> {
+  const { ask, fileFor } = await draft(connection, order, options, given);
+
+  const tickets = await readEveryTicket(ask, connection.nodes.chain.genesisHash, order);
+  for (const ticket of tickets) {
+    if (ticket.usedBy && !isCancelled(ticket)) await refuse(ask, order, ticket);
+  }
+
+  const open = [...tickets.filter(({ pending }) => pending), ...tickets.filter((ticket) => !isTaken(ticket))];
+  return Promise.all(open.map((ticket) => fileFor(ticket.order, ticket.pending)));
+}
+
+async function draft(connection: Connection, order: Order, options: ProposeOptions, given: object[]): Promise<Draft> {
   const { genesisHash } = connection.nodes.chain;
   const { want } = order;
   const places = [options, ...given];
@@ -73,22 +113,19 @@ export async function propose(
   const account = await ask(accountQuestion(want.from));
   if (!hasTickets(account)) throw noTickets();
   for (const asset of order.assets) await ask(assetQuestion(asset));
-
   const needed = (await readAgreement(ask, want)).reduce((sum, { more }) => sum + more, 0);
-  const ticket = await readDecidingTicket(ask, genesisHash, order);
-  const cancelsAlias = order.cancels && ticket.pending;
-  if (!cancelsAlias) await refuseAlias(ask, order, ticket);
 
-  const rate = feeRate(order, BigInt(account.minFee ?? connection.genesisFee), ticket.pending);
-  const fee = rate * weightOf(want, Math.min(needed, mostApprovals));
+  const fileFor = async (proposed: Order, pending: Body | undefined): Promise<ApprovalFile> => {
+    const rate = feeRate(order, BigInt(account.minFee ?? connection.genesisFee), pending);
+    const fee = rate * weightOf(want, Math.min(needed, mostApprovals));
 
-  const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());
-  const validUntil = BigInt(Math.min(now + validFor, misplaced.expiryIn(...places)));
-  const deciding = leavesOpen(ticket, order) ? order : ticket.order;
-  const proposed = visibleCancellation(genesisHash, ticket, stored?.body) ?? deciding;
-  const body = { ...proposed.want, fee, validUntil };
-  const hasOnlyFee = order.cancels && account.balance === fee;
-  return new ApprovalFile(genesisHash, hasOnlyFee ? await withoutPos(ask, body) : body, [], proposed.name);
+    const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());
+    const validUntil = BigInt(Math.min(now + validFor, misplaced.expiryIn(...places)));
+    const body = { ...proposed.want, fee, validUntil };
+    const hasOnlyFee = order.cancels && account.balance === fee;
+    return new ApprovalFile(genesisHash, hasOnlyFee ? await withoutPos(ask, body) : body, [], proposed.name);
+  };
+  return { ask, stored: stored?.body, fileFor };
 }
 
 export async function parts(connection: Connection, file: ApprovalFile): Promise<ProposedPart[]> {
@@ -200,8 +237,11 @@ function expectedName(file: ApprovalFile, options: object): string | undefined {
 
 /** Refuses an order for which the ticket of an alias decides: the chain would accept its file as a second payment. */
 async function refuseAlias(ask: Ask, order: Order, ticket: NamedTicket): Promise<void> {
-  if (ticket.order === order || leavesOpen(ticket, order)) return;
+  if (ticket.order !== order && !leavesOpen(ticket, order)) await refuse(ask, order, ticket);
+}
 
+/** Throws the reason why a taken ticket leaves no room for the file of an order. */
+async function refuse(ask: Ask, order: Order, ticket: NamedTicket): Promise<never> {
   const fact = `"${order.name}" is the same payment as "${ticket.order.name}"`;
   if (!ticket.usedBy) throw new PosnetError("not_known", `${fact}, which is pending: wait for its outcome`);
 

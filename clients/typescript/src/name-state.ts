@@ -31,6 +31,16 @@ export function isTaken({ usedBy, pending }: Ticket): boolean {
   return usedBy !== undefined || pending !== undefined;
 }
 
+export function isCancelled({ usedBy }: Ticket): boolean {
+  return usedBy?.body !== undefined && cancelsTicket(usedBy.body);
+}
+
+/** The order's own ticket, and then those of its aliases. */
+export async function readEveryTicket(ask: Ask, genesisHash: string, order: Order): Promise<NamedTicket[]> {
+  const [own, aliases] = await Promise.all([readTicket(ask, order), readAliases(ask, genesisHash, order)]);
+  return [own, ...aliases];
+}
+
 /** The ticket that decides for an order: its own, unless that is free and the ticket of an alias is taken. */
 export async function readDecidingTicket(
   ask: Ask,
@@ -64,8 +74,7 @@ export function visibleCancellation(genesisHash: string, ticket: NamedTicket, st
  * chain would still accept a payment with that file's ticket.
  */
 export function leavesOpen(ticket: NamedTicket, order: Order): boolean {
-  const by = ticket.usedBy?.body;
-  return order.cancels === true && ticket.order !== order && by !== undefined && cancelsTicket(by);
+  return order.cancels === true && ticket.order !== order && isCancelled(ticket);
 }
 
 /** Looks at all nodes for the transaction that has used a ticket, unless the record shows it. */
@@ -86,8 +95,8 @@ export async function lookUp(ask: Ask, genesisHash: string, order: Order): Promi
     const account = await ask(accountQuestion(order.want.from));
     if (!hasTickets(account)) throw noTickets();
 
-    const [own, aliases] = await Promise.all([readTicket(ask, order), readAliases(ask, genesisHash, order)]);
-    const statuses = await Promise.all([own, ...aliases].map((ticket) => statusOf(ask, ticket)));
+    const tickets = await readEveryTicket(ask, genesisHash, order);
+    const statuses = await Promise.all(tickets.map((ticket) => statusOf(ask, ticket)));
     return statuses.reduce((best, next) => (rank(next) < rank(best) ? next : best));
   } catch (error) {
     return { status: "unknown", reason: reason(error) };

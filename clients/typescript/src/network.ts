@@ -25,6 +25,7 @@ import { SharedRequests } from "./shared-requests.js";
 import { SharedSubmissions } from "./shared-submissions.js";
 import type { Signer } from "./signed.js";
 import { Turns } from "./turns.js";
+import { warnOfOneTicket } from "./warnings.js";
 
 /**
  * Connects to a network by some of its nodes, of which one must answer. A URL may contain `user:password@`.
@@ -119,13 +120,25 @@ export class Network {
   }
 
   /**
-   * `cancel` for several signatures. The name is cancelled when `send` returns or throws `cancelled` for the file.
-   * A file cancels one ticket. To stop a payroll's file that has lost its name, cancel NAME#1 in a second file.
+   * A file that cancels one ticket of a name, with a warning that `proposeCancellations` is safer. The name is cancelled
+   * when `send` returns or throws `cancelled` for the file.
    */
   async proposeCancellation(name: Name & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile> {
     const whole = withOptions(name, options, ["once", "for"]);
     const order = cancellationOrder(this.#connection.nodes.chain.genesisHash, whole.for, whole);
-    return approvals.propose(this.#connection, order, options, [name]);
+    const file = await approvals.propose(this.#connection, order, options, [name]);
+    warnOfOneTicket(order.name);
+    return file;
+  }
+
+  /**
+   * `cancel` for several signatures: a file for each ticket of the name and its aliases that is not cancelled yet.
+   * Approve and send them in order. It throws `already_paid` if a payment was first.
+   */
+  async proposeCancellations(name: Name & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile[]> {
+    const whole = withOptions(name, options, ["once", "for"]);
+    const order = cancellationOrder(this.#connection.nodes.chain.genesisHash, whole.for, whole);
+    return approvals.proposeEveryTicket(this.#connection, order, options, [name]);
   }
 
   /**

@@ -144,7 +144,10 @@ export class TicketCall {
   /** One round in which the ticket of an alias decides. */
   async #followAlias(state: State): Promise<Paid | undefined> {
     const { order, usedBy, pending, account, height } = state;
-    if (!this.#signer && leavesOpen(state, this.#order)) return this.#followOwn({ account, height, order: this.#order });
+    if (!this.#signer && leavesOpen(state, this.#order)) {
+      this.#awaited = undefined; // it was this alias's cancellation
+      return this.#followOwn({ account, height, order: this.#order });
+    }
     if (usedBy) return this.#concludeAlias(order, usedBy, account);
 
     if (order.cancels && this.#signer) {

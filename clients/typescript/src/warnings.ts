@@ -32,6 +32,11 @@ export function warnOfUnusedTicket(name: string, refusal: unknown): void {
   warn(`${fact}. To prevent that, cancel that name too: ${reason(refusal)}`);
 }
 
+export function warnOfOneTicket(name: string): void {
+  const fact = `the file cancels only one ticket of ${quote(name)}, so a payroll's file that has lost its name can be paid`;
+  warn(`${fact}. To prevent that, use \`proposeCancellations\``);
+}
+
 export function warnIfNameless(file: ApprovalFile, name: string | undefined): void {
   if (name || paymentsOf(file.tx).length === 0 || cancelsTicket(file.tx)) return;
 

@@ -22,7 +22,7 @@ interface Config {
 type Part = { from?: string; to: string; asset?: string; amount: string; memo?: string };
 type Named = { name: string; for?: string; memo?: string; parts?: Part[] };
 type Pay = { op: "pay"; ticket?: boolean; timeoutMs?: number } & Named & Part;
-type Deals = { op: "deal" | "cancel" | "propose" } & Named;
+type Deals = { op: "deal" | "cancel" | "propose" | "proposeCancellations" } & Named;
 type Files = { op: "approve" | "send"; file: string; for?: string };
 type Merge = { op: "merge"; files: string[] };
 type Lookup = { op: "lookup"; name: string; for?: string };
@@ -166,6 +166,10 @@ async function run(request: Request): Promise<object> {
       case "propose": {
         const file = await net.propose({ ...dealOf(request), for: request.for || config.address });
         return { result: "ok", file: String(file) };
+      }
+      case "proposeCancellations": {
+        const files = await net.proposeCancellations({ once: request.name, for: request.for || config.address });
+        return { result: "ok", files: files.map(String) };
       }
       case "approve":
         return await approve(net, request);

@@ -141,11 +141,19 @@ test("an alias does not make a payment fail while its own transaction may become
   assert.deepEqual(chain.sent.map(({ nonce, to }) => [nonce, to]), [[payment("wages").nonce, acme.address]]);
 });
 
-test("a second file cancels the first deal of a cancelled name", async (t) => {
+test("files cancel every ticket that is not used, and first that of a pending alias", async (t) => {
   const [chain, net] = await start(t);
-  chain.final.push(cancellation("wages"));
-  await net.send(await net.approve(acme, await net.proposeCancellation({ once: "wages#1", for: acme.address })));
-  assert.deepEqual(chain.sent.map(({ nonce }) => nonce), [payment("wages#1").nonce]);
+  chain.final.push(cancellation("wages#1"), payment("paid#1"));
+  chain.pending = [payment("pending#1")];
+  const propose = (once: string) => net.proposeCancellations({ once, for: acme.address });
+
+  await assert.rejects(net.proposeCancellation({ once: "wages", for: acme.address }), { code: "cancelled" });
+  await assert.rejects(propose("paid"), { code: "already_paid" });
+  assert.deepEqual((await propose("pending")).map(({ name }) => name), ["pending#1", "pending"]);
+
+  for (const each of await propose("wages")) await net.send(await net.approve(acme, each));
+  assert.deepEqual(chain.sent.map(({ nonce }) => nonce), [payment("wages").nonce]);
+  assert.deepEqual(await propose("wages"), []);
 });
 
 test("a name's own ticket decides before its aliases", async (t) => {

@@ -66,6 +66,19 @@ func (d *driver) propose(ctx context.Context, net *client.Network, r request) re
 	return response{Result: "ok", File: string(file.Marshal())}
 }
 
+func (d *driver) proposeCancellations(ctx context.Context, net *client.Network, r request) response {
+	files, err := net.ProposeCancellations(ctx, r.Name, cmp.Or(r.For.Address, d.Address))
+	if err != nil {
+		return failure("error", err)
+	}
+
+	out := response{Result: "ok"}
+	for _, file := range files {
+		out.Files = append(out.Files, string(file.Marshal()))
+	}
+	return out
+}
+
 func (d *driver) approve(ctx context.Context, net *client.Network, r request) response {
 	signer, err := d.signer()
 	if err != nil {

@@ -54,6 +54,8 @@ func (d *driver) perform(ctx context.Context, r request) response {
 		return d.cancel(ctx, net, r)
 	case r.Op == "propose":
 		return d.propose(ctx, net, r)
+	case r.Op == "proposeCancellations":
+		return d.proposeCancellations(ctx, net, r)
 	case r.Op == "approve":
 		return d.approve(ctx, net, r)
 	case r.Op == "merge":

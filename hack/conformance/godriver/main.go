@@ -68,6 +68,7 @@ type response struct {
 	Earlier  bool          `json:"earlier"`
 	Status   client.Status `json:"status,omitempty"`
 	File     string        `json:"file,omitempty"`
+	Files    []string      `json:"files,omitempty"`
 	Missing  uint64        `json:"missing"`
 	Address  chain.Address `json:"address,omitzero"`
 	Decimals int           `json:"decimals"`

@@ -29,7 +29,7 @@ var nameGuards = []guard{
 		inCLI("internal/pay/payer/proposal_new.go", `file.Name = t.paymentName`, ``),
 		inGo("client/approvals.go", `file.Name = o.name`, ``),
 		inTypeScript("approvals.ts", `, [], proposed.name)`, `, [])`),
-		inPython("approvals.py", `ApprovalFile(genesis_hash, tx, name=name)`, `ApprovalFile(genesis_hash, tx)`),
+		inPython("approvals.py", `, tx, name=named.name)`, `, tx)`),
 	}},
 	{"the aliases of a file's name are read", "the file of a payroll whose name is cancelled pays nothing", []removal{
 		inCLI("internal/pay/payer/proposal_name.go", `carried != "" {`, `false {`),
@@ -38,9 +38,15 @@ var nameGuards = []guard{
 		inPython("approvals.py", `held=held, aliases=aliases`, `held=held`),
 	}},
 	{"a cancellation uses up its aliases", "a reformatted file of a cancelled payroll pays nothing", []removal{
-		inCLI("internal/pay/payer/cancel_aliases.go", `|| !isName ||`, `|| isName ||`),
+		inCLI("internal/pay/payer/cancel_aliases.go", `|| !isName:`, `|| isName:`),
 		inGo("client/cancel.go", `settlement.Aliases(o.name)...`, `settlement.Aliases(o.name)[:0]...`),
 		inTypeScript("pay.ts", `[order.name, ...order.aliases]`, `[order.name]`),
 		inPython("payer.py", `in (order.name, *aliases_of(order.name)):`, `in (order.name,):`),
+	}},
+	{"several keys cancel the aliases too", "a reformatted file of a payroll that several keys have cancelled pays nothing", []removal{
+		inCLI("internal/pay/payer/cancel_aliases.go", `t.proposeOthers(ctx, result, names)`, `t.proposeOthers(ctx, result, nil)`),
+		inGo("client/approvals.go", `settlement.Aliases(o.name)...`, `settlement.Aliases(o.name)[:0]...`),
+		inTypeScript("approvals.ts", `open.map(`, `open.slice(0, 1).map(`),
+		inPython("approvals.py", `[name, *aliases_of(name)]`, `[name]`),
 	}},
 }

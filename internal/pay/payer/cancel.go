@@ -30,13 +30,13 @@ func (t Target) Subject(terms Terms) Subject {
 }
 
 // Cancel stops a payment by using its nonce for a transfer to its own account. For a name with a ticket, it does the
-// same with the tickets of its aliases, unless it only proposes the cancellation.
+// same with the tickets of its aliases.
 func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result {
 	if terms.Signer == nil {
 		return resultOf(nil, AsRefused(ErrNoSigner))
 	}
 	c := e.newCall(Order{Terms: terms})
-	c.needsOwnTicket = target.ReadFile != nil || target.AnyName && terms.ProposeAs != ""
+	c.needsOwnTicket = target.ReadFile != nil
 	if target.ReadFile == nil {
 		target.Label = c.journal.storedSpelling(terms.Signer.Account, target.Label)
 	}
@@ -116,7 +116,8 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 	case target.AnyName:
 		t, err := f.readTicketToCancel(ctx, account, label)
 		if err == nil && !f.isKnown(ctx, t) {
-			f.warnOfUnknownName(t, label)
+			f.warn("no payment of %s is known by the name %q. This cancels only that name: it stops no transaction with "+
+				"this ID, and no file with this path", account, label)
 		}
 		return t, err
 	}
@@ -130,17 +131,6 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 		return nil, err
 	}
 	return t, nil
-}
-
-// warnOfUnknownName says what the cancellation of a name does not stop, if no payment is known by it.
-func (f finder) warnOfUnknownName(t *ticket, name string) {
-	f.warn("no payment of %s is known by the name %q. This cancels only that name: it stops no transaction with "+
-		"this ID, and no file with this path", t.From, name)
-
-	if _, _, isDeal := settlement.PayrollOf(name); f.order.ProposeAs != "" && !isDeal {
-		f.warn("a file cancels one name. If %q is a payroll, cancel the name %q too, in a second file: "+
-			"otherwise a copy of its approval file that has lost its name can still be paid", name, firstDeal(name))
-	}
 }
 
 // readTicketToCancel returns the ticket that a name is about to use, which for a payroll is that of its first deal.

@@ -18,10 +18,35 @@ func (t *ticket) cancelName(ctx context.Context, label string) Result {
 	result := t.cancel(ctx)
 	names := append([]string{label}, t.call.journal.aliases(t.From, label)...)
 	isName := slices.Contains(names, t.paymentName)
-	if result.Err != nil || !isName || t.call.order.ProposeAs != "" {
+	switch {
+	case result.Err != nil || !isName:
 		return result
+	case t.call.order.ProposeAs != "":
+		return t.proposeOthers(ctx, result, names)
 	}
 	return resultOf(t.cancelOthers(ctx, result.Sent, names))
+}
+
+// proposeOthers adds to the result for t a proposal for each other ticket of names that is not cancelled yet.
+func (t *ticket) proposeOthers(ctx context.Context, first Result, names []string) Result {
+	for _, name := range names {
+		if name == t.paymentName {
+			continue
+		}
+		other, err := t.unrecorded(ctx, name)
+		if err != nil {
+			return resultOf(nil, notAllCancelled(t.label, name, err))
+		}
+
+		result := other.cancel(ctx)
+		if result.Err != nil {
+			return result
+		}
+		if result.Proposal != nil {
+			first.Others = append(first.Others, result.Proposal)
+		}
+	}
+	return first
 }
 
 // cancelOthers uses up the tickets of names, apart from t, whose cancellation is first. It returns the transaction to
@@ -55,7 +80,7 @@ func (t *ticket) cancelOthers(ctx context.Context, first *Sent, names []string) 
 			return result.Sent, result.Err
 		case result.Outcome == Refused && other.isBeyondSigner(ctx, result.Err):
 			t.call.warn("the name %q is still unused, so an approval file that has lost that name can be paid. "+
-				"To prevent that, cancel that name too, with --ticket: %v", name, result.Err)
+				"To prevent that, repeat the cancellation with the fee, or with --out if one key is not enough: %v", name, result.Err)
 		default:
 			return nil, notAllCancelled(t.label, name, result.Err)
 		}

@@ -34,6 +34,8 @@ type Result struct {
 	Sent *Sent
 	// Proposal is the answer to [Terms.ProposeAs]. It is not signed yet.
 	Proposal *Proposal
+	// Others cancel the remaining tickets of a name, if a cancellation is proposed. They are not signed yet either.
+	Others []*Proposal
 	// HasVersion3 means that the call has seen that the chain has protocol version 3.
 	HasVersion3 bool
 

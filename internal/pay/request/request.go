@@ -149,9 +149,16 @@ func (r *Request) SharesName(other *Request) bool {
 }
 
 // Competes reports whether two requests are different versions of one name, which should not wait together. A
-// cancellation competes only with other cancellations.
+// cancellation competes only with other cancellations of the same ticket, since each alias needs its own.
 func (r *Request) Competes(other *Request) bool {
-	return r.id != other.id && r.IsCancellation() == other.IsCancellation() && r.SharesName(other)
+	if r.id == other.id || r.IsCancellation() != other.IsCancellation() || !r.SharesName(other) {
+		return false
+	}
+	return !r.IsCancellation() || slices.ContainsFunc(other.files, r.hasTicketOf)
+}
+
+func (r *Request) hasTicketOf(file *approval.File) bool {
+	return slices.ContainsFunc(r.files, func(own *approval.File) bool { return own.Tx.Nonce == file.Tx.Nonce })
 }
 
 // ticketsOf returns the ticket of a file, followed by those of the aliases of its name.

@@ -3,8 +3,11 @@ package txcmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +17,7 @@ import (
 	requests "github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 func cancelCommand(s *txFlags) *cobra.Command {
@@ -32,7 +36,7 @@ Where minFee is 0, an account without POS can cancel a name too, unless a node h
 
 A payroll is cancelled by its name until its first deal is final, and afterwards by that of its next deal, such as suppliers#2.
 Cancelling NAME also uses up NAME#1, for a second fee, so that the chain refuses every copy of a payroll's approval file.
-A file of --out cancels only one name: if this machine does not know the payroll, cancel its file, or both names.
+That takes a second approval: --out stop.json also writes a file such as stop-1a2b3c4d.json, and --desk makes a second request.
 
 With the file of a whole run, one approval cancels all its unpaid deals. With a link, or with --desk, the cancellation waits at that
 desk. Rows that are paid before the cancellation is final stay paid: 'posnet tx show' lists them.
@@ -82,12 +86,30 @@ func cancelPayment(cmd *cobra.Command, s *txFlags, label string) error {
 			return out.cancelAtDesk(ctx, s, target, out.terms(s, by))
 		}
 
-		result := out.engine.Cancel(ctx, target, out.terms(s, by))
-		if result.Proposal != nil {
-			return out.writeFile(ctx, result.Proposal, s.out)
-		}
-		return out.show(result)
+		return out.showCancellation(ctx, out.engine.Cancel(ctx, target, out.terms(s, by)), s.out)
 	})
+}
+
+// showCancellation shows a result, and signs its proposals into files: the first at a path, and the others beside it.
+func (s *session) showCancellation(ctx context.Context, result payer.Result, path string) error {
+	extension := filepath.Ext(path)
+	for _, other := range result.Others {
+		beside := fmt.Sprintf("%s-%.8s%s", strings.TrimSuffix(path, extension), other.File.Tx.ID(), extension)
+		if _, err := s.createFile(ctx, other, beside); err != nil {
+			return err
+		}
+		s.warnOfOtherTicket(other, "have "+terminal.Path(beside)+" approved")
+	}
+
+	if result.Proposal != nil {
+		return s.writeFile(ctx, result.Proposal, path)
+	}
+	return s.show(result)
+}
+
+func (s *session) warnOfOtherTicket(cancellation *payer.Proposal, remedy string) {
+	s.warn("until the name %q is cancelled too, an approval file that has lost that name can be paid: %s",
+		cancellation.Name(), remedy)
 }
 
 // readTarget returns the place of a link or of a whole run, or nil. It lets the target read any other file.
@@ -137,6 +159,7 @@ func (s *session) cancelAtDesk(ctx context.Context, flags *txFlags, target payer
 	}
 
 	result := s.engine.Cancel(ctx, target, terms)
+	defer s.depositOthers(flags, result.Others, desk, terms) // last, because a desk of release 0.5.0 takes only one
 	if result.Proposal == nil {
 		return s.show(result)
 	}
@@ -145,6 +168,23 @@ func (s *session) cancelAtDesk(ctx context.Context, flags *txFlags, target payer
 		return err
 	}
 	return s.publish(flags, made, desk, terms)
+}
+
+// depositOthers stores the cancellations of a name's remaining tickets at a desk.
+func (s *session) depositOthers(flags *txFlags, others []*payer.Proposal, desk *deskapi.Client, terms payer.Terms) {
+	for _, other := range others {
+		var r *openRequest
+		made, err := requests.New(other.Name(), other.File)
+		if err == nil {
+			r, err = s.deposit(flags, made, desk, terms)
+		}
+
+		if err != nil {
+			s.warnOfOtherTicket(other, "repeat this command later: "+err.Error())
+		} else {
+			s.warnOfOtherTicket(other, "have "+r.place.Path+" approved")
+		}
+	}
 }
 
 // isFile reports whether a text is the path of a file.

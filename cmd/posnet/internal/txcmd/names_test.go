@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -76,13 +77,16 @@ func TestASecondFileCancelsAPayrollThatHasLostItsName(t *testing.T) {
 	o.rename("wages.json", "")
 
 	const elsewhere = asBob + " --ticket --outbox @elsewhere"
-	o.tx(0, "cancel may --out @stop.json"+elsewhere, `cancel the name "may#1" too`)
+	o.tx(0, "cancel may --out @stop.json"+elsewhere, `until the name "may#1" is cancelled too`)
 	o.tx(0, "approve @stop.json --for @acme --key-file @carol --wait")
 	o.tx(0, "cancel may"+elsewhere, `the name "may#1" is still unused`)
-	o.tx(0, "cancel may#1 --out @second.json"+elsewhere)
-	o.tx(0, "approve @second.json --for @acme --key-file @carol --wait")
+
+	out := o.tx(0, "cancel may --out @again.json -o json"+elsewhere, `"status": "cancelled"`)
+	second := regexp.MustCompile(`@again-[0-9a-f]{8}\.json`).FindString(out)
+	o.tx(0, "approve "+second+" --for @acme --key-file @carol --wait")
 
 	o.tx(1, "approve @wages.json --for @acme --key-file @carol --wait", "cancelled")
+	o.saysNot(o.tx(0, "cancel may --out @third.json"+elsewhere), "is cancelled too")
 }
 
 func TestAPayrollThatIsCancelledByNameIsNeverPaid(t *testing.T) {

@@ -34,31 +34,42 @@ func (s *session) classifyProposal(flags *txFlags, sender chain.Address, name st
 	return cosign.ClassifyWaiting(ctx, desk, sender, name, err)
 }
 
-// publish signs a new request as its author, if there is a key, and stores it: in the file of --out, or else at the desk
-// of --desk, or else at the given one. A desk shows the warnings of the request's file to its approvers.
+// publish is [session.deposit], and shows the request.
 func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms, fileWarnings ...string) error {
+	r, err := s.deposit(flags, made, desk, terms, fileWarnings...)
+	if err != nil {
+		return err
+	}
+	return r.finish(terms, terms.Wait, cosign.ShowRequest)
+}
+
+// deposit signs a new request as its author, if there is a key, and stores it: in the file of --out, or else at the desk
+// of --desk, or else at the given one. A desk shows the warnings of the request's file to its approvers.
+func (s *session) deposit(
+	flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms, fileWarnings ...string,
+) (*openRequest, error) {
 	place, err := s.placeFor(flags, made, desk)
 	if err != nil {
-		return s.classifyProposal(flags, made.Sender(), made.Name(), err)
+		return nil, s.classifyProposal(flags, made.Sender(), made.Name(), err)
 	}
 	place.FileWarnings = fileWarnings
 	r, err := s.openRequest(place)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	if r.IsOpen() && terms.Signer.HasKey() {
 		if err := r.signAsAuthor(terms); err != nil {
-			return place.Classify(r.Opened, err)
+			return nil, place.Classify(r.Opened, err)
 		}
 	}
 	isPaidFile := place.Desk == nil && r.Status == requests.Final // so that a script's next step finds it
 	if r.IsOpen() || isPaidFile {
 		if err := r.store(); err != nil {
-			return place.Classify(r.Opened, err)
+			return nil, place.Classify(r.Opened, err)
 		}
 	}
-	return r.finish(terms, terms.Wait, cosign.ShowRequest)
+	return r, nil
 }
 
 func (s *session) placeFor(flags *txFlags, made *requests.Request, desk *deskapi.Client) (_ *cosign.Place, err error) {
