@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import functools
-import threading
 from typing import Any
 from unittest import mock
 
 import posnet
-from posnet.deadline import cancellation
 from posnet.memos import escape
 
 from . import test_names
@@ -20,14 +18,8 @@ MISSING = "it waits for transactions of the same account that are missing, with 
 
 class Delays(test_names.Scene):
     def assert_reason(self, reason: str, call: Any, **options: Any) -> None:
-        """The call's deadline passes when the node sets `time_is_up`."""
-        self.time_is_up = threading.Event()
-        token = cancellation.set(self.time_is_up)
-        try:
-            with self.assertRaises(posnet.OutcomeUnknown) as caught:
-                call("wages", timeout=PATIENCE, **options)
-        finally:
-            cancellation.reset(token)
+        with self.deadline_by_hand(), self.assertRaises(posnet.OutcomeUnknown) as caught:
+            call("wages", timeout=PATIENCE, **options)
         self.assertEqual(caught.exception.code, "not_known")
         self.assertEqual(str(caught.exception).partition("; a node last reported: ")[2], reason)
 

@@ -8,7 +8,9 @@ import json
 import logging
 import sqlite3
 import sys
+import threading
 import unittest
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 from unittest import mock
@@ -18,11 +20,12 @@ from cryptography.hazmat.primitives import serialization
 import pay
 import posnet
 from posnet import ApprovalFile, Part, PaymentStatus, Transaction, cli, keys
-from posnet.deadline import Deadline
+from posnet.deadline import Deadline, cancellation
 from posnet.names import aliases_of, visible_name
 from posnet.tickets import is_ticket, ticket_for
 
 from .fixtures import CLIENT, GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS, directory, key_of
+from .threads import PATIENCE
 from .ticket_node import TicketNode, named
 
 PAYMENT = Transaction("transfer", SENDER, 0, RECIPIENT, amount=5, fee=1000, valid_until=1 << 42)
@@ -75,6 +78,16 @@ class Scene(unittest.TestCase):
             self.net = posnet.connect(self.node.url)
             yield path, call
 
+    @contextlib.contextmanager
+    def deadline_by_hand(self) -> Iterator[None]:
+        """The deadline of a call passes when the node sets `time_is_up`, however slow the machine is."""
+        self.time_is_up = threading.Event()
+        token = cancellation.set(self.time_is_up)
+        try:
+            yield
+        finally:
+            cancellation.reset(token)
+
     def assert_code(self, code: str, call: Any, *args: Any, **options: Any) -> None:
         with self.assertRaises(posnet.PosnetError) as caught:
             call(*args, **options)
@@ -110,10 +123,15 @@ class Aliases(Scene):
         self.assertEqual(self.node.sent, [])
 
     def test_nothing_is_sent_if_an_alias_cannot_be_read(self) -> None:
+        def end_at_the_alias() -> None:
+            if self.node.ticket_reads[-1] == ticket_for(GENESIS, "a#1"):
+                self.time_is_up.set()
+
         self.node.garble("a#1")
+        self.node.after_ticket_read = end_at_the_alias
         for path, call in self.each_path():
-            with self.subTest(path):
-                self.assert_code("not_known", call, "a", timeout=0.2)
+            with self.subTest(path), self.deadline_by_hand():
+                self.assert_code("not_known", call, "a", timeout=PATIENCE)
         self.assertEqual(self.node.sent, [])
 
     def test_a_used_alias_decides_before_a_pending_one_and_the_own_ticket_before_both(self) -> None:

@@ -146,9 +146,12 @@ class Requests(Scene):
     def test_payments_deals_and_cancellations_share_one_read_and_one_submission(self) -> None:
         deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(RECIPIENT, 1), posnet.Part(OTHER, 2)])
         cancel = functools.partial(self.net.cancel, KEY, "c")
-        self.assertEqual(self.together(self.payment("a"), deal, cancel), ["paid", "paid", "None"])
+        with mock.patch.object(shared_requests, "_BUSY", PATIENCE):
+            self.assertEqual(self.together(self.payment("a"), deal, cancel), ["paid", "paid", "None"])
 
-        self.assertEqual(len(self.node.server.exchanges), 2)
+        # The cancellation then reads its record, in two requests at this node, and takes two more for its alias.
+        self.assertEqual(self.counts("shared read", "shared put"), [1 + 2, 1 + 1])
+        self.assertEqual(len(self.node.server.exchanges), 2 + 4)
         asked = query(self.node.paths("shared read")[0])["tickets"].split(",")
         self.assertCountEqual(asked, [str(ticket_for(GENESIS, name + end)) for name in "abc" for end in ("", "#1")])
         used = self.node.tickets[ticket_for(GENESIS, "a")]["usedBy"]
