@@ -111,10 +111,14 @@ func retryingAfter(seconds int, b behaviour) behaviour {
 }
 
 // expectCheapRepetition pays a crowd, and repeats it with a new caller. That must take at most twice as many requests,
-// and fewer than one for two names.
+// and fewer than one for two names besides the shared reads, whose size depends on the speed of the machine.
 func (s *scene) expectCheapRepetition(size int, newCaller func() *caller) {
 	s.t.Helper()
+	var reads atomic.Int64 // the shared ones of a run
+	s.front.become(on(sharedReads, thenDoing(s.honest, func(*request) { reads.Add(1) }), s.honest))
+
 	run := func(crowd []order) int {
+		reads.Store(0)
 		c := newCaller()
 		defer c.kill()
 
@@ -126,7 +130,8 @@ func (s *scene) expectCheapRepetition(size int, newCaller func() *caller) {
 	s.untilShared(size, func(crowd []order) bool {
 		toPay, toRepeat := run(crowd), run(crowd)
 		s.t.Logf("%d names: %d requests to pay them, %d to repeat them", size, toPay, toRepeat)
-		return toRepeat <= 2*toPay && toRepeat < size/2
+		together := int(reads.Load())
+		return toRepeat <= 2*toPay && together < size && toRepeat-together < size/2
 	})
 }
 

@@ -64,6 +64,7 @@ export class FakeChain {
     const height = this.final.length;
     if (kind === "genesis") return { params: { minFee: 1000 } };
     if (kind === "status") return this.status;
+    if (kind === "blocks") return { time: new Date(this.time) };
     if (kind === "transactions") return { height, ...this.#submit(request, waits) };
     if (kind === "assets") return { asset: euro, height, decimals: 2, issuer, limit: "0", outstanding: "0" };
     if (ticket) return { account: address, ticket: Number(ticket), height, ...this.#ticket(address, BigInt(ticket)) };

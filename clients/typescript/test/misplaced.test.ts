@@ -74,7 +74,7 @@ test("unrelated fields, and options that change nothing, stay allowed", async (t
   await net.pay(acme, plus(payment, { from: acme.address.toUpperCase(), validFor: 86_400_000 }));
   await net.payDeal(acme, plus(deal, { ticket: true, amount: 5n, parts: [{ ...payment, for: "March" }] }));
   await net.cancel(acme, { ...payment, once: "other" });
-  assert.equal(chain.sent.length, 2);
+  assert.equal(chain.sent.length, 3); // the payment, and the cancellations of a name and its alias
 });
 
 test("an outbox among the options is used", async (t) => {

@@ -10,6 +10,7 @@ const routes = {
   account: /\/accounts\/\w+$/,
   ticket: /\/tickets\/\d+$/,
   asset: /\/assets\//,
+  block: /\/blocks\//,
   submission: /\/transactions\/\w+$/,
   sharedRead: /\/tickets$/,
   sharedSubmission: /\/transactions$/,

@@ -164,7 +164,7 @@ test("records decide without another request, also if the balance is spent", asy
   chain.behaviours.sharedRead = edited((json) => Object.assign(json, { records, account: { ...json.account, balance: "0" } }));
 
   assert.deepEqual(await payAll(["own", "alias", "other"]), ["paid", "paid", "other_payment"]);
-  assert.deepEqual(chain.counts(), { sharedRead: 1 });
+  assert.deepEqual(chain.counts(), { sharedRead: 1, block: 1 }); // the date for the warning about the alias
 });
 
 for (const [fault, behaviour] of Object.entries({
