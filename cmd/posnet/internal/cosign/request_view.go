@@ -94,7 +94,11 @@ func ShowRequestSigned(w io.Writer, v *RequestView) {
 	if v.Cancellation {
 		label = "cancels"
 	}
-	cli.Row(w, label, cmp.Or(v.Name, "(the file has no name)"))
+	name := v.Name
+	if name == "" && v.Transaction != nil {
+		name = withoutName(v.Transaction.Nonce)
+	}
+	cli.Row(w, label, name)
 
 	if v.Transaction != nil && !v.IsRun() {
 		ShowFields(w, v.Transaction.Fields())

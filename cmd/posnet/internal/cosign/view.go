@@ -96,11 +96,16 @@ func showName(w io.Writer, v *View) {
 	case v.proposal.Name() != "":
 		cli.Row(w, label, v.Name)
 	case v.Kind != chain.TxKeys: // a change of keys needs no name
-		cli.Row(w, label, "(the file has no name)")
+		cli.Row(w, label, withoutName(v.Nonce))
 	}
 	if v.Payroll != nil {
 		cli.Row(w, "payroll", fmt.Sprintf("deal %d of %q", v.Payroll.Deal, v.Payroll.Name))
 	}
+}
+
+// withoutName stands for the name of a file that has lost it. Only the ticket then tells which payment it makes or cancels.
+func withoutName(ticket uint64) string {
+	return fmt.Sprintf("(the file has no name, only its number %d)", ticket)
 }
 
 // ShowState writes who has approved the file, and what has become of it.

@@ -28,8 +28,9 @@ and with --wait this command does too. The token is POSNET_DESK_TOKEN, and the d
 
 Copies of the file that others have approved in parallel are merged first. That needs no key either.
 
-You approve for the account that lists your key; if several do, --for chooses. If that pays in a deal of another account, only the other can cancel the deal, and it can
-wait to send it. So a deal that is valid for more than two hours is refused, unless --valid-until covers its expiry.
+You approve for the account that lists your key; if several do, --for chooses. If your account pays in a deal of another,
+only the other can cancel the deal, and it can wait to send it. So a deal that is valid for more than two hours is refused,
+unless --valid-until covers its expiry.
 
 With --once NAME, this machine refuses a later file for another payment under that name, so that you do not pay twice.
 
@@ -87,8 +88,8 @@ func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) e
 	})
 }
 
-// accountOfKey is the default of --for: the key's own account if that counts, or else the only account that must approve
-// tx and lists the key. Otherwise it is the key's own, which approving refuses with the reason.
+// accountOfKey is the default of --for: the only account that must approve tx and lists the key. If there are none or
+// several, it is the key's own, which approving refuses unless it is among them.
 func (s *session) accountOfKey(ctx context.Context, tx *chain.Tx, key chain.Address) chain.Address {
 	agreement, err := approval.ReadAgreement(ctx, s.client, tx)
 	if err != nil { // opening the file reads it again, and gives the error an outcome

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // consentTo is a file or a request that is not sent yet, as a signer is asked about it.
@@ -26,7 +28,7 @@ func (a approver) consent(to *consentTo) error {
 	case err != nil:
 		return err
 	case signs:
-		return a.confirm(fmt.Sprintf("Approve %s for the account %s?", to.subject, a.by.account))
+		return a.confirm(fmt.Sprintf("Approve %s for the account %s?", to.subject, terminal.Line(a.book.Label(a.by.account))))
 	case to.complete:
 		return a.confirm(fmt.Sprintf("Send %s?", to.subject))
 	}

@@ -1,6 +1,7 @@
 package txcmd_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -45,7 +46,7 @@ func TestAFileSaysWhichDealOfAPayrollItIsOrThatItHasNoName(t *testing.T) {
 	o.tx(0, "show @a -o json", `"deal": 2`, `"assetTotals"`)
 
 	o.rename("a", "")
-	o.tx(0, "show @a", "the file has no name")
+	o.tx(0, "show @a", fmt.Sprintf("the file has no name, only its number %d", o.read("a").Tx.Nonce))
 }
 
 func TestACancellationDoesNotReadAsAPayment(t *testing.T) {
