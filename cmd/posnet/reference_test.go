@@ -47,7 +47,7 @@ With '-o json', errors are also written as JSON.
 | 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key that signs elsewhere](signers.md) |
 | 'POSNET_ADDRESS_BOOK' | the default of '--address-book', an [address book](files.md#address-book) |
 | 'POSNET_DESK_TOKEN', 'POSNET_DESKS' | the token for a [desk](desk.md), and the desks whose links may get it |
-| 'NO_COLOR' | no colour at a terminal, if it is not empty |
+| 'NO_COLOR' | no colour at a terminal, if it is not empty. On Windows, results have none |
 
 'posnet node' and 'posnet doctor' have [a variable for each flag](files.md#settings).
 

@@ -4,6 +4,7 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"runtime"
 	"strings"
 )
 
@@ -30,6 +31,9 @@ func (s style) paint(text string) string {
 func hasColour(w io.Writer) bool {
 	if wrapper, wraps := w.(interface{ Unwrap() io.Writer }); wraps {
 		return hasColour(wrapper.Unwrap())
+	}
+	if runtime.GOOS == "windows" { // its console prints the sequences as text, unless a program changes its mode
+		return false
 	}
 	return IsTerminal(w) && os.Getenv("TERM") != "dumb"
 }
