@@ -54,9 +54,9 @@ func ShowTxs(w io.Writer, txs []api.Tx) {
 		return
 	}
 	fmt.Fprintln(w)
-	Row(w, "ID", "KIND", "FROM", "NONCE", "TO", "AMOUNT", "FEE", "MEMO")
+	Row(w, "ID", "KIND", "FROM", "TO", "AMOUNT", "FEE", "MEMO")
 	for _, t := range txs {
-		Row(w, t.Id, t.Kind, Short(t.From), t.Nonce, Short(t.To), Amount(&t), POS(t.Fee), strconv.Quote(t.Memo))
+		Row(w, t.Id, t.Kind, Short(t.From), Short(t.To), Amount(&t), POS(t.Fee), strconv.Quote(t.Memo))
 	}
 }
 
@@ -73,10 +73,11 @@ type Sent = payer.Sent
 
 // TxStatus is a status, with the missing earlier transactions that it waits for.
 func TxStatus(status string, missing []uint64) string {
-	if text := api.WaitsFor(missing); text != "" {
-		return status + ": " + text
+	if len(missing) == 0 {
+		return status
 	}
-	return status
+	return fmt.Sprintf("%s: it waits for %s of the same account: send the one with --nonce %d first",
+		status, Plural(len(missing), "missing transaction"), missing[0])
 }
 
 // Submit signs and sends a transaction, and returns its id.

@@ -81,9 +81,9 @@ const (
 func (o *Order) Check() error {
 	switch {
 	case o.wantsTicket() && o.Nonce != 0:
-		return errors.New("this transaction has a ticket in place of a nonce: leave --nonce out")
+		return errors.New("the chain records the name of this transaction in place of a nonce: leave --nonce out")
 	case o.Nonce >= chain.FirstTicket:
-		return errors.New("--nonce is in the range of tickets: ask for one with --once NAME --ticket. " +
+		return errors.New("--nonce is in the range that stands for names: give --once NAME --ticket instead. " +
 			"To raise the fee of such a payment, repeat its command with --fee")
 	}
 	return nil

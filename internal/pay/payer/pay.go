@@ -56,7 +56,7 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	}
 
 	if order.Nonce != 0 {
-		c.warn("--nonce has no effect: payment %s has a ticket", order.Name)
+		c.warn("--nonce has no effect: the chain records the name %s instead", order.Name)
 	}
 	sent, err := payByTicket(ctx, c)
 	c.warnIfByAlias(ctx, sent, err)

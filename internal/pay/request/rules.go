@@ -40,7 +40,7 @@ func (r *Request) checkFile(i int) error {
 	case file.Tx.From != r.Sender():
 		return errors.New("has another sender than the first")
 	case name != "" && !settlement.IsTicketOf(file.Genesis, name, file.Tx.Nonce):
-		return fmt.Errorf("does not have the ticket of the name %q", name)
+		return fmt.Errorf("does not belong to the name %q", name)
 	case len(r.files) == 1:
 		return nil
 	case r.IsCancellation() && !review.IsCancellation(&file.Tx):

@@ -50,7 +50,7 @@ func NewCommand() *cobra.Command {
 		Long: `The desk is where a company's payments wait for approval. A clerk enters a payment or uploads a CSV file. Approvers sign
 in a browser, with a passkey or a key file, or at a terminal with 'posnet tx approve LINK'. The desk then sends the payments.
 
-It has no key. It needs protocol version 3, and a token for its nodes that may submit transactions, if they ask for one.
+It has no key. It needs a chain with assets, and a token for its nodes that may submit transactions, if they ask for one.
 
 Every path needs a token of --token-file, which has lines of TOKEN [NAME [read-only]]. Browsers send it as the password.
 On a loopback address, the desk generates one. Signing in a browser needs HTTPS or localhost. The token file, the address

@@ -22,6 +22,8 @@ import (
 type account struct {
 	*api.Account
 	Verified string `json:"verified,omitempty"` // by which signatures; empty without --verify
+
+	proven string // Verified for a table, which has no nonce
 }
 
 func queryAccount(r *cli.Remote) *cobra.Command {
@@ -122,16 +124,13 @@ func showAccount(w io.Writer, a account) {
 	if a.Stake.Leaving > 0 {
 		cli.Row(w, "coming back", cli.POS(a.Stake.Leaving)+"; 'posnet query stake' shows when")
 	}
-	if a.NextNonce > 1 { // an account that names its payments uses none
-		cli.Row(w, "nonce", fmt.Sprintf("%d (next %d)", a.Nonce, a.NextNonce))
-	}
 	if a.Keys != nil && a.Keys.Serial > 0 {
 		showKeys(w, a.Keys)
 	}
 	cli.Row(w, "at height", a.Height)
 	if a.Verified != "" {
 		cli.Row(w, "as of", cli.Time(a.BlockTime.Time))
-		cli.Row(w, "verified", a.Verified)
+		cli.Row(w, "verified", a.proven)
 	}
 }
 

@@ -93,26 +93,26 @@ func verifiedAccount(
 	a.Balance, a.Nonce, a.Height = api.Units(proven.Balance), proven.Nonce, a.Proof.Height
 	a.BlockTime = new(api.TimeOfMillis(a.Proof.Header.Time)) // only this shows that a node has proven an old block
 
-	what := "balance and nonce"
+	what, inTable := "balance and nonce", "balance"
 	if a.Keys != nil || proven.Serial > 0 { // a node must not hide that the keys were changed
-		what = "balance, nonce and keys"
+		what, inTable = "balance, nonce and keys", "balance and keys"
 		a.Keys, err = verifier.VerifyKeys(set, a)
 		if err != nil {
 			return account{}, err
 		}
 	}
 	if a.Holding != nil {
-		what = "holding, " + what
+		what, inTable = "holding, "+what, "holding, "+inTable
 		a.Holding, err = verifier.VerifyHolding(set, a, asset.String())
 		if err != nil {
 			return account{}, err
 		}
 	}
 
-	verified := fmt.Sprintf("%s, by %s on block %d of genesis %s",
-		what, cli.Plural(len(a.Proof.Certificate.Signatures), "signature"), a.Proof.Height, g.Hash())
+	by := fmt.Sprintf(", by %s on block %d of genesis %s",
+		cli.Plural(len(a.Proof.Certificate.Signatures), "signature"), a.Proof.Height, g.Hash())
 	if recoveries != nil {
-		verified += " and recovery " + recoveries.Fingerprint().String()
+		by += " and recovery " + recoveries.Fingerprint().String()
 	}
-	return account{Account: a, Verified: verified}, nil
+	return account{Account: a, Verified: what + by, proven: inTable + by}, nil
 }

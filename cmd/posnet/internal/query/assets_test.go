@@ -77,7 +77,8 @@ func TestTheBalanceOfAnAssetIsProven(t *testing.T) {
 	verify := func(party httpapitest.Party) []string {
 		return []string{"account", party.Address.String(), "--verify", "--asset", httpapitest.Euro}
 	}
-	clitest.Shows(t, b.query(verify(m.Acme)...), "829.50 EURB.3.0", "holding, balance, nonce and keys, by 1 signature")
+	clitest.Shows(t, b.query(verify(m.Acme)...), "829.50 EURB.3.0", "holding, balance and keys, by 1 signature")
+	clitest.Shows(t, b.query(append(verify(m.Acme), "-o", "json")...), `"verified": "holding, balance, nonce and keys, by 1 signature`)
 	clitest.Shows(t, b.query(verify(m.Mill)...), "80.50 EURB.3.0 (frozen)")
 	clitest.Shows(t, b.query(verify(m.Bank)...), "-980.00 EURB.3.0 (issued by this account)")
 	clitest.Shows(t, b.query(verify(m.Alice)...), " 0.00 EURB.3.0")

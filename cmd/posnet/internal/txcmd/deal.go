@@ -25,10 +25,11 @@ func dealCommand(s *txFlags) *cobra.Command {
 		Long: `Make up to 100 payments in one transaction, in any assets: all of them happen, or none. Every account that pays must
 approve. If that is not only yours, write the deal to a file with --once and --out, and let the others run 'posnet tx approve'.
 
-A part is FROM,TO,AMOUNT,ASSET[,MEMO]. FROM and TO are addresses or key files, and ASSET is POS or a full name such as EURB.812.3.
-A memo has at most 40 bytes; a part without one has that of --memo. Your account pays the fee, and need not occur in any part.
+Each --part is a payment: FROM,TO,AMOUNT,ASSET[,MEMO]. FROM and TO are addresses or key files, and ASSET is POS or a full
+name such as EURB.812.3. A memo has at most 40 bytes; a payment without one has that of --memo. Your account pays the fee,
+and need not occur in any payment.
 
---parts pays a payroll: a CSV file with one part in each row, all from your account. It checks every row and the sum, and then pays deals
+--parts pays a payroll: a CSV file with one payment in each row, all from your account. It checks every row and the sum, and then pays deals
 of 100 rows, named NAME#1, NAME#2 and so on. It waits for each, up to --timeout. The same command continues an interrupted payroll,
 from any machine. With --out, it writes the next unpaid deal to a file. With --out and --whole, or with --desk, up to 10,000 rows
 wait as one request, which each person approves once.
@@ -36,7 +37,7 @@ wait as one request, which each person approves once.
 The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
 and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.
 
-POSNET_ASSET is the asset of a part that is only FROM,TO,AMOUNT, and of a file without a column for it.`,
+POSNET_ASSET is the asset of a --part that is only FROM,TO,AMOUNT, and of a file without a column for it.`,
 		Example: `  posnet tx deal --part acme.pem,mill.pem,100,EURB.812.3 --part mill.pem,acme.pem,5,BOLT.815.0 \
     --once trade-1 --key-file acme.pem --out trade.json
   posnet tx deal --parts suppliers.csv --once suppliers-2027-01 --key-file acme.pem
@@ -66,10 +67,10 @@ POSNET_ASSET is the asset of a part that is only FROM,TO,AMOUNT, and of a file w
 // dealOf sends the deal of the values of --part.
 func dealOf(cmd *cobra.Command, s *txFlags, texts []string) error {
 	if len(texts) == 0 {
-		return errors.New("a deal needs parts: give --part FROM,TO,AMOUNT,ASSET for each payment, or --parts FILE")
+		return errors.New("a deal needs payments: give --part FROM,TO,AMOUNT,ASSET for each, or --parts FILE")
 	}
 	if len(texts) > chain.MaxParts {
-		return fmt.Errorf("a deal has at most %d parts, not %d", chain.MaxParts, len(texts))
+		return fmt.Errorf("a deal has at most %d payments, not %d", chain.MaxParts, len(texts))
 	}
 
 	parts := make([]amounts.WrittenPart, len(texts))
@@ -122,7 +123,7 @@ func dealRequest(by *signer, written []amounts.WrittenPart) request {
 			parts[i], err = s.assets.Part(ctx, w)
 			err = cli.OfferAssets(ctx, s.client, w.From, err)
 			if err != nil && len(written) > 1 {
-				return fmt.Errorf("part %d: %w", i+1, err)
+				return fmt.Errorf("payment %d: %w", i+1, err)
 			}
 			if err != nil {
 				return err

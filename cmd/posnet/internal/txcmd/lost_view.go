@@ -82,7 +82,7 @@ func newLostView(losses api.Losses, publishesLosses bool) *lostView {
 func (v *lostView) noteLimits(complete bool) {
 	note := func(format string, args ...any) { v.Notes = append(v.Notes, fmt.Sprintf(format, args...)) }
 	if !complete {
-		note("some files of the outbox cannot be read")
+		note("some records of payments on this machine cannot be read")
 	}
 	if v.Archive == nil {
 		note("this machine keeps no final payment without a name, and none of other machines or programs: --archive lists those")

@@ -34,7 +34,7 @@ func (s *txFlags) warnOfCombinations(cmd *cobra.Command) {
 	}
 	impliesTicket := s.once != "" && (s.account != "" || s.proposes())
 	if impliesTicket && !s.ticket {
-		warnNoEffect(cmd, "ticket", "when it is false: --for and --out imply a ticket")
+		warnNoEffect(cmd, "ticket", "when it is false: --for and --out imply it")
 	}
 }
 

@@ -48,7 +48,7 @@ The exit code is 0 whatever the status is.`,
 			})
 		},
 	}
-	s.addOutboxFlag(cmd.Flags(), "`directory` of the outbox to read (default: that of 'posnet tx')")
+	s.addOutboxFlag(cmd.Flags(), "`directory` with this machine's records of payments (default: that of 'posnet tx')")
 	cli.AddAddressBookFlag(cmd.Flags())
 	return cmd
 }

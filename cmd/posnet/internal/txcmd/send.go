@@ -91,7 +91,7 @@ func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
 
 	switch {
 	case s.ticket && s.once == "":
-		return order, errors.New("--ticket needs --once NAME: the ticket is derived from the name")
+		return order, errors.New("--ticket needs --once NAME, which is the name that the chain records")
 	case s.desk != "" && s.once == "":
 		return order, errors.New("--desk needs --once NAME, such as --once invoice-17: the chain then pays that name once")
 	case s.out != "" && s.once == "" && tx.Kind != chain.TxKeys:

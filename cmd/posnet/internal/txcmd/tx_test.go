@@ -374,10 +374,11 @@ func TestATransactionThatWaitsForOthersNamesThem(t *testing.T) {
 	if err := json.Unmarshal(beforeNote(text), &out); err != nil || len(out.MissingNonces) != 2 {
 		t.Fatalf("%v: %s", err, text)
 	}
-	const why = "missing, with nonce 1, 2"
+	const why = "2 missing transactions of the same account: send the one with --nonce 1 first"
 	clitest.Shows(t, clitest.Must(t, commands.New(), "tx", "transfer", solo.Spare.String(), "2", "--key-file", faucet, "--nonce", "4", "--node", url), why)
 	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "tx", out.ID.String(), "--node", url), "pending", why)
-	clitest.RefusedAtTimeout(t, commands.New, 100*time.Millisecond, why, "query", "tx", out.ID.String(), "--wait", "--node", url)
+	clitest.RefusedAtTimeout(t, commands.New, 100*time.Millisecond, "missing, with nonce 1, 2", "query", "tx", out.ID.String(), "--wait", "--node", url)
 	clitest.Must(t, commands.New(), "tx", "transfer", solo.Spare.String(), "1", "--key-file", faucet, "--node", url)
-	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "tx", out.ID.String(), "--node", url), "missing, with nonce 2:")
+	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "tx", out.ID.String(), "--node", url),
+		"1 missing transaction of the same account: send the one with --nonce 2 first")
 }
