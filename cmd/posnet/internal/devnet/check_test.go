@@ -77,4 +77,5 @@ func TestTheDemoLeavesAForeignDirectoryOfItsNameAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	clitest.Refused(t, NewCommand(), "name a new one with --data", "--demo")
+	clitest.Refused(t, NewCommand(), "name a new one with --data", "--demo", "--data", ".")
 }

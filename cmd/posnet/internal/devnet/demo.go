@@ -1,6 +1,7 @@
 package devnet
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -24,11 +25,11 @@ const demoDir = "demo"
 // deskTokensFile has the one token of the demo's desk.
 const deskTokensFile = "desk-tokens"
 
-// useDemoDir refuses a directory of that name that belongs to something else.
+// useDemoDir refuses a directory that belongs to something else, whose keys the demo would use, and whose files it would replace.
 func (d *devnet) useDemoDir() error {
-	d.data = demoDir
-	if files, _ := os.ReadDir(demoDir); len(files) > 0 && countNodes(demoDir) == 0 {
-		return fmt.Errorf("the directory %s has other files than a demo's: name a new one with --data", demoDir)
+	d.data = cmp.Or(d.data, demoDir)
+	if files, _ := os.ReadDir(d.data); len(files) > 0 && countNodes(d.data) == 0 {
+		return fmt.Errorf("the directory %s has other files than a demo's: name a new one with --data", d.data)
 	}
 	return nil
 }

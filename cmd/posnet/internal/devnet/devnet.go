@@ -88,7 +88,7 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 			if d.seedRoles {
 				d.setSeedRoles()
 			}
-			if d.demo && d.data == "" {
+			if d.demo {
 				if err := d.useDemoDir(); err != nil {
 					return err
 				}
