@@ -16,11 +16,13 @@ const (
 	day
 	padded
 	struck
+	wholeDollars
 )
 
 const styles = `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="#,##0.00\ &quot;€&quot;"/>
 <numFmt numFmtId="165" formatCode="00000"/></numFmts><fonts><font/><font><strike/></font></fonts>
-<cellXfs><xf/><xf numFmtId="164"/><xf numFmtId="14"/><xf numFmtId="165"/><xf fontId="1" applyFont="1"/></cellXfs></styleSheet>`
+<cellXfs><xf/><xf numFmtId="164"/><xf numFmtId="14"/><xf numFmtId="165"/><xf fontId="1" applyFont="1"/>
+<xf numFmtId="5"/></cellXfs></styleSheet>`
 
 // parts are the files in a workbook, by name.
 type parts map[string]string
@@ -84,7 +86,11 @@ func number(stored string, style int) string {
 
 func merged(cells string) string { return `<mergeCells><mergeCell ref="` + cells + `"/></mergeCells>` }
 
-var one = row(number("1", general))
+var (
+	one = row(number("1", general))
+	// wideLines are cells in the last column, each in another line than the one before.
+	wideLines = strings.Repeat(`<c r="XFD1"/><c r="XFD2"/>`, 10)
+)
 
 var readable = map[string]struct {
 	file        []byte
@@ -99,6 +105,7 @@ var readable = map[string]struct {
 	"texts":                {workbook(row(text("1.234"), `<c t="s"><v>0</v></c>`, text("a;\nb"))), "1.234;Müller;\"a; / b\"\n", ""},
 	"a currency":           {workbook(row(number("2450.5", euros))), "2,450.50 €\n", "2450.5"},
 	"a rounded number":     {workbook(row(number("10.126", euros))), "10.13 €\n", "10.126"},
+	"a built-in currency":  {workbook(row(number("1210.4", wholeDollars))), "1,210\n", "1210.4"},
 	"a date":               {workbook(row(number("46418", day))), "2027-01-31\n", "46418"},
 	"leading zeros":        {workbook(row(number("42", padded))), "00042\n", "42"},
 	"an exponent":          {workbook(row(number("2.0270001234E+13", general))), "20270001234000\n", "20270001234000"},
@@ -107,6 +114,7 @@ var readable = map[string]struct {
 	"an empty result":      {workbook(row(text("a"), `<c t="str"><f>""</f><v></v></c>`)), "a;\n", ""},
 	"gaps":                 {workbook(one + `<row r="4"><c r="C4" t="b"><v>1</v></c></row>`), "1;;\n\n\n;;TRUE\n", "1"},
 	"a hidden empty row":   {workbook(one + `<row hidden="1"><c/></row>`), "1\n", "1"},
+	"a list of formulas":   {workbook(one, parts{"xl/calcChain.xml": inNamespace("<calcChain>" + wideLines + "</calcChain>")}), "1\n", "1"},
 	"an empty sheet":       {workbook(one, sheets(june+may, ""), sheetWith(2, "", "", "")), "1\n", "1"},
 	"a hidden sheet":       {workbook(one, sheets(hiddenJune+may, ""), sheetWith(2, "", row(text("x")), "")), "1\n", "1"},
 	"merged cells are one": {workbook("", sheetWith(1, "", one+row("<c/>", text("b")), merged("A1:A2"))), "1;\n;b\n", "1"},
@@ -144,6 +152,9 @@ var doubtful = []struct {
 	{workbook(row(number("1.23456789012346E+17", general))), "may have lost some"},
 	{workbook(row(text(strings.Repeat("a", maxLineBytes)))), "line 1 has more than"},
 	{workbook(strings.Repeat(`<row><c r="XFD1"/></row>`, 20)), "too many cells"},
+	{workbook(row(text("a"), wideLines)), "too many cells"},
+	{workbook(one + "<row" + strings.Repeat(` a=""`, maxTokenBytes/4) + "/>"), "when unpacked"},
+	{workbook(one, sheets(may, strings.Repeat("<x/>", maxOtherElements))), "when unpacked"},
 	{workbook(one, parts{"xl/sharedStrings.xml": "<sst><si><t>" + strings.Repeat("a", maxStringBytes+1)}), "a cell of the workbook has"},
 }
 

@@ -38,12 +38,12 @@ type sheetRow struct {
 }
 
 func decodeWorkbook(content []byte) (_ *Text, err error) {
+	decoding.Lock()
+	defer decoding.Unlock()
 	if err := checkPackage(content); err != nil {
 		return nil, err
 	}
 
-	decoding.Lock()
-	defer decoding.Unlock()
 	defer func() {
 		if recover() != nil { // the library trusts some indexes in a file
 			err = errDamaged

@@ -86,8 +86,22 @@ func (s *sheet) styleOf(name string) *excelize.Style {
 	if s.styles[index] == nil {
 		style, _ := s.book.GetStyle(index)
 		s.styles[index] = cmp.Or(style, &excelize.Style{})
+		if style != nil && style.CustomNumFmt == nil {
+			s.replaceCurrencyFormat(index)
+		}
 	}
 	return s.styles[index]
+}
+
+// plainFormats has, for the built-in currency formats that the library ignores, those that round in the same way.
+var plainFormats = map[int]int{5: 3, 6: 3, 7: 4, 8: 4}
+
+// replaceCurrencyFormat applies [plainFormats] to a style that the workbook has.
+func (s *sheet) replaceCurrencyFormat(index int) {
+	if id := s.book.Styles.CellXfs.Xf[index].NumFmtID; id != nil && plainFormats[*id] != 0 {
+		*id = plainFormats[*id]
+		s.styles[index].NumFmt = *id
+	}
 }
 
 // format applies the format of a number. It keeps all digits where only the width of the column would round them.

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/xml"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -18,8 +19,13 @@ const (
 	maxUnpackedBytes = 16 << 20
 	maxCells         = 250_000
 	maxElements      = 4 * maxCells
+	maxOtherElements = maxCells         // those that are not cellElements
 	maxStringBytes   = 2 * maxLineBytes // of a string that cells share
+	maxTokenBytes    = 1 << 20          // of one tag or text: an attribute takes ten times its size in memory
 )
+
+// cellElements are those of cells and their texts. Others, such as styles and rules, take more memory each.
+var cellElements = map[string]bool{"c": true, "v": true, "f": true, "is": true, "si": true, "t": true}
 
 // maxByElement has the elements of which the library searches a list again and again.
 var maxByElement = map[string]int{"sheet": 100, "row": 60_000, "col": 5_000, "mergeCell": 5_000}
@@ -49,12 +55,14 @@ func checkPackage(content []byte) error {
 
 // usage counts what the limits apply to.
 type usage struct {
-	bytes           uint64
-	elements, cells int
-	byElement       map[string]int
+	bytes                   uint64
+	elements, others, cells int
+	byElement               map[string]int
 
-	column, rowWidth int // of the last cell, and of the rightmost in its row
-	stringBytes      int // of the last shared string
+	hasRows      bool // the part is a sheet; another one lists the cells with formulas again
+	line, column int  // of the last cell; the line is 0 if no cell of the row has a name
+	rowWidth     int  // the rightmost column in that line
+	stringBytes  int  // of the last shared string
 }
 
 func (u *usage) addPart(part *zip.File) error {
@@ -68,12 +76,18 @@ func (u *usage) addPart(part *zip.File) error {
 		return errDamaged
 	}
 	defer content.Close()
-	decoder := xml.NewDecoder(content)
+	limited := &io.LimitedReader{R: content}
+	decoder := xml.NewDecoder(limited)
 	decoder.CharsetReader = charset.NewReaderLabel
 
+	u.hasRows = false
 	inString := false
 	for {
+		limited.N = maxTokenBytes
 		token, _ := decoder.Token() // a part need not be XML, and the library reports one that has to be
+		if limited.N == 0 {
+			return errTooLarge
+		}
 		switch token := token.(type) {
 		case nil:
 			return nil
@@ -98,28 +112,39 @@ func (u *usage) addElement(element xml.StartElement) bool {
 	case "si":
 		u.stringBytes = 0
 	case "row":
-		u.column, u.rowWidth = 0, 0
+		u.hasRows = true
+		u.line, u.column, u.rowWidth = 0, 0, 0
 	case "c":
-		u.addCell(element.Attr)
+		if u.hasRows {
+			u.addCell(element.Attr)
+		}
 	}
 
 	u.elements++
+	if !cellElements[name] {
+		u.others++
+	}
 	if limit, isLimited := maxByElement[name]; isLimited {
 		u.byElement[name]++
 		if u.byElement[name] > limit {
 			return false
 		}
 	}
-	return u.elements <= maxElements && u.cells <= maxCells
+	return u.elements <= maxElements && u.others <= maxOtherElements && u.cells <= maxCells
 }
 
-// addCell counts a cell, and the gap to its left.
+// addCell counts a cell, and the gap to its left. The library may put a cell into the line that it names, not into its row.
 func (u *usage) addCell(attributes []xml.Attr) {
 	u.column++
 	for _, attribute := range attributes {
-		if attribute.Name.Local == "r" {
-			u.column, _, _ = excelize.CellNameToCoordinates(attribute.Value) // the library refuses a wrong name
+		if attribute.Name.Local != "r" {
+			continue
 		}
+		column, line, _ := excelize.CellNameToCoordinates(attribute.Value) // the library refuses a wrong name
+		if line != u.line {
+			u.rowWidth = 0
+		}
+		u.line, u.column = line, column
 	}
 	if u.column > u.rowWidth {
 		u.cells += u.column - u.rowWidth

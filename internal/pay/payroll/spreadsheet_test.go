@@ -30,6 +30,9 @@ func TestAnAmountInAWorkbookIsPaidOnlyAsItIsShown(t *testing.T) {
 		{"2027-01-31", "46418", "is shown as"},
 		{"100%", "1", "is shown as"},
 		{"(5.00)", "-5", "is negative"},
+		{"-5.00", "5", "is shown as"},
+		{"(5.00)", "5", "is shown as"},
+		{"5.-", "5", "Mill 5 "},
 		{"$5.00", "5", `formatted as "$", and one above as "€"`},
 	} {
 		text := &csvtext.Text{

@@ -12,6 +12,8 @@ import (
 var (
 	// shownNumber matches the number in a formatted cell, such as "2,450.00 €".
 	shownNumber = regexp.MustCompile(`\d([\d,' ]*\d)?(\.\d+)?`)
+	// shownSign matches a number that is formatted as a negative one, as some books do with credits.
+	shownSign = regexp.MustCompile(`^\D*[-−(]\D*\d`)
 	// shownUnit matches the currency in it.
 	shownUnit = regexp.MustCompile(`[\pL\p{Sc}]+`)
 )
@@ -33,7 +35,7 @@ func (l *layout) amountOf(r record) (string, error) {
 	}
 
 	numbers := shownNumber.FindAllString(shown, 2)
-	if len(numbers) == 1 && !strings.Contains(shown, "%") {
+	if len(numbers) == 1 && !strings.Contains(shown, "%") && !shownSign.MatchString(shown) {
 		plain, _ := plainNumber(strings.NewReplacer(",", "", "'", "", " ", "").Replace(numbers[0]))
 		if strings.TrimLeft(plain, "0") == strings.TrimLeft(stored, "0") {
 			return stored, nil
