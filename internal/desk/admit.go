@@ -31,10 +31,9 @@ type limits struct {
 	copies int // of one request
 	checks int // the closed requests that one round or one list compares with the chain, as after a loss
 	recent int // closed requests that keep their directories
-	packed int // records from which on those without a directory are moved into one file
 }
 
-var defaultLimits = limits{open: 100, copies: 4 * chain.MaxApprovals, checks: 200, recent: 100, packed: 1000}
+var defaultLimits = limits{open: 100, copies: 4 * chain.MaxApprovals, checks: 200, recent: 100}
 
 // Submit stores the text of a request or of an approval file, or adds its signatures to the stored request. It can be
 // repeated. A request that is rejected or has ended stays as it is, and is returned. One that is lost is

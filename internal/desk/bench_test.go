@@ -79,7 +79,7 @@ func BenchmarkPages(b *testing.B) {
 	o.settle()
 	o.restart()
 	pages, paid := o.pagesToTime()
-	pages["old"] = old.Link // its record will be in a pack
+	pages["old"] = old.Link // its record has no directory
 
 	for _, records := range []int{100, 100_000} {
 		o.Desk = o.newDesk(unsyncedFS{vfs.Default}, o.dir)

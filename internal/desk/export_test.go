@@ -17,12 +17,6 @@ func (d *Desk) SetLimits(open, copies int) {
 // SetRecent sets how many closed requests keep their directories.
 func (d *Desk) SetRecent(recent int) { d.limits.recent = recent }
 
-// SetPacked sets how many records are packed together.
-func (d *Desk) SetPacked(packed int) { d.limits.packed = packed }
-
-// Pack does what a round does with the files of records.
-func (d *Desk) Pack() error { return d.config.Store.Pack(d.limits.packed) }
-
 // SetChecks sets how many closed requests a round or a list checks after a loss.
 func (d *Desk) SetChecks(checks int) { d.limits.checks = checks }
 

@@ -2,6 +2,7 @@ package desk_test
 
 import (
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"html"
 	"net/url"
@@ -10,8 +11,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/internal/desk"
@@ -69,11 +75,10 @@ func (o *office) hasHistory(search string, want ...string) {
 	}
 }
 
-// retireAll leaves only packed records, and starts a desk that knows nothing else.
+// retireAll leaves only records, and starts a desk that knows nothing else.
 func (o *office) retireAll() {
 	o.t.Helper()
 	o.SetRecent(0)
-	o.SetPacked(1)
 	o.settle()
 	o.settle()
 	o.restart()
@@ -422,30 +427,74 @@ func TestADamagedRecordIsWrittenAgainOrReported(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	e := o.pay(o.propose("invoice"))
-	damage := func(pattern string) {
-		paths, _ := filepath.Glob(filepath.Join(o.dir, "*", "records", pattern))
+	damage := func() {
+		paths, _ := filepath.Glob(filepath.Join(o.dir, "*", "records", e.ID.String()+".json"))
 		o.must(os.Truncate(paths[0], 100))
 	}
 
-	damage("*.json")
-	o.SetRecent(0)
-	o.settle()
-	o.settle()
-	o.restart()
+	damage()
+	o.retireAll()
 	o.hasHistory("", "invoice Paid 1")
 
-	damage(e.ID.String() + ".json")
+	damage()
 	o.hasHistory("", "invoice Damaged record 1")
 	o.restart()
 	o.reads("/history", "cannot read 1 record")
-
-	o.retireAll()
-	damage("packs/*.zip")
-	o.restart()
-	if _, err := o.History(o.ctx, history.Query{}, 0, 1); err == nil {
-		t.Error("the history hides that it lacks a pack")
-	}
 	o.reads(o.propose("next").Link, "next")
+}
+
+func TestARecordIsWrittenOnceAFullDiskHasRoom(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	paid, rejected := o.propose("paid"), o.entry(o.RejectFor(o.ctx, o.propose("rejected").ID, "late"))
+	o.approve(paid, o.Alice)
+	o.approve(paid, o.Bob)
+
+	var isFull atomic.Bool
+	o.Desk = o.newDesk(errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if isFull.Load() && op.Kind == errorfs.OpFileWrite {
+			return syscall.ENOSPC
+		}
+		return nil
+	})), o.dir)
+	o.SetRecent(0)
+	isFull.Store(true)
+	if round := o.Settle(o.ctx); !errors.Is(round.Err, syscall.ENOSPC) {
+		t.Errorf("the round reports %v", round.Err)
+	}
+	o.is(paid, request.Final)
+
+	isFull.Store(false)
+	o.retireAll()
+	o.hasHistory("", "paid Paid 1", "rejected Rejected 1")
+	o.reads(rejected.Link, "late")
+	o.paidRowsEqualTheStatements()
+}
+
+func TestARecordThatCannotBeReadForNowIsNotReplaced(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	e := o.pay(o.propose("invoice"))
+	paths, _ := filepath.Glob(filepath.Join(o.dir, "*", "records", "*.json"))
+	written, err := os.ReadFile(paths[0])
+	o.must(err)
+	newer := strings.Replace(string(written), `{"format":1,`, `{"format":2,`, 1)
+	o.must(os.WriteFile(paths[0], []byte(newer), 0o600))
+
+	failing := errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpOpen && op.Path == paths[0] {
+			return syscall.EIO
+		}
+		return nil
+	}))
+	for _, disk := range []vfs.FS{failing, vfs.Default} {
+		o.Desk = o.newDesk(disk, o.dir)
+		o.SetRecent(0)
+		o.Settle(o.ctx)
+		if kept, _ := os.ReadFile(paths[0]); string(kept) != newer || len(o.files(e, "*")) == 0 {
+			t.Fatalf("the directory is gone, or the record is now %.200s", kept)
+		}
+	}
 }
 
 // The fixture was written by the program of release 0.5.0, for the chain of these tests. It must never change.

@@ -23,7 +23,7 @@ func (w *watcher) retire(closed []store.Record) (failures error) {
 		}
 		d.cache.forget(record.ID)
 	}
-	return errors.Join(failures, d.config.Store.Pack(d.limits.packed))
+	return failures
 }
 
 // mayRetire reports whether nothing needs the directory of a closed request.

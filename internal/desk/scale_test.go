@@ -31,9 +31,6 @@ func (o *office) copyRecord(e *desk.Entry, count int) {
 		deal.ID, deal.Transaction = record.ID, record.ID
 		deal.Payments[0].Amount = api.Units(1000 + o.copied)
 		o.must(o.Index().Save(record, text))
-		if o.copied%1000 == 0 {
-			o.must(o.Pack())
-		}
 	}
 }
 
@@ -59,7 +56,7 @@ func TestPagesDoNoMoreWorkWithManyRecords(t *testing.T) {
 	t.Parallel()
 	many := 100_000
 	if testing.Short() {
-		many = 1100
+		many = 1000
 	}
 
 	o := newOffice(t)

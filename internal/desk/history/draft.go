@@ -3,6 +3,7 @@ package history
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -43,9 +44,12 @@ func (e *Source) Note(now time.Time) store.CopyNote {
 // Draft returns the record of a request as it would be written now. What the stored record says about the past stays.
 func (x *Index) Draft(ctx context.Context, catalog *amounts.Catalog, e *Source) (*Record, error) {
 	stored, err := x.Load(e.ID)
-	isFirst := err != nil // a damaged record is written again
-	if isFirst {
+	isFirst := errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrDamaged) // a damaged record is written again
+	switch {
+	case isFirst:
 		stored = &Record{Record: e.Stored}
+	case err != nil: // it may be the only source of names and times
+		return nil, err
 	}
 	record := &Record{
 		Record: e.Stored, Name: e.Name, Sender: e.Sender, Kind: e.Opened.Request().Files()[0].Tx.Kind, Cancellation: e.Cancellation,

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"slices"
 	"strings"
 
@@ -19,6 +18,9 @@ const (
 	// retiredSuffix ends the name of a request's directory while that is being removed.
 	retiredSuffix = ".retired"
 )
+
+// ErrDamaged means that the file of a record was read, and has the wrong content.
+var ErrDamaged = errors.New("is damaged: restore it from a backup")
 
 // SaveRecord writes or replaces the file that outlasts a request's directory: a line with the JSON of head, and then the
 // text of one copy. head must embed a [Record] with the digest of that copy. A crash leaves the old file or the new one.
@@ -43,20 +45,10 @@ func (r *Record) record() *Record { return r }
 
 // LoadRecord decodes the head of [Store.SaveRecord], and returns the text. Without a record it returns [ErrNotFound].
 func (s *Store) LoadRecord(id chain.Hash, head Head) (text []byte, _ error) {
-	text, err := s.loadKnownRecord(id, head)
-	if !errors.Is(err, ErrNotFound) {
-		return text, err
-	}
-	_ = s.readPacks() // another desk may have packed it; RecordIDs reports a failure
-	return s.loadKnownRecord(id, head)
-}
-
-// loadKnownRecord is [Store.LoadRecord] without a look for new packs.
-func (s *Store) loadKnownRecord(id chain.Hash, head Head) (text []byte, _ error) {
 	path := s.recordPath(id)
 	data, err := s.read(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		data, path, err = s.readPacked(id)
+		return nil, ErrNotFound
 	}
 	if err != nil {
 		return nil, err
@@ -65,34 +57,13 @@ func (s *Store) loadKnownRecord(id chain.Hash, head Head) (text []byte, _ error)
 	line, text, _ := bytes.Cut(data, []byte("\n"))
 	err = json.Unmarshal(line, head)
 	if saved := head.record(); err != nil || saved.ID != id || !slices.Equal(saved.Copies, []chain.Hash{chain.Sum(text)}) {
-		return nil, damaged(path)
+		return nil, fmt.Errorf("%s %w", path, ErrDamaged)
 	}
 	return text, nil
 }
 
-func damaged(path string) error { return fmt.Errorf("%s is damaged: restore it from a backup", path) }
-
-// RecordIDs returns the requests that have a record, in the order in which they are read fastest. With an error, it
-// returns those that it has found.
+// RecordIDs returns the requests that have a record.
 func (s *Store) RecordIDs() ([]chain.Hash, error) {
-	unpacked, err := s.unpackedIDs() // first, because another desk may move them meanwhile
-	err = errors.Join(err, s.readPacks())
-
-	s.packs.mu.Lock()
-	defer s.packs.mu.Unlock()
-	ids := slices.SortedFunc(maps.Keys(s.packs.places), func(a, b chain.Hash) int {
-		return strings.Compare(s.packs.places[a].pack, s.packs.places[b].pack)
-	})
-	for _, id := range unpacked {
-		if _, isPacked := s.packs.places[id]; !isPacked {
-			ids = append(ids, id)
-		}
-	}
-	return ids, err
-}
-
-// unpackedIDs returns the records that have files of their own.
-func (s *Store) unpackedIDs() ([]chain.Hash, error) {
 	names, err := s.fs.List(s.recordsPath())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("list the records: %w", err)

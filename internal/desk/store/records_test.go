@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-func TestACrashWhileARequestIsRetiredPackedOrRevivedLosesNoMark(t *testing.T) {
+func TestACrashWhileARequestIsRetiredOrRevivedLosesNoMark(t *testing.T) {
 	t.Parallel()
 	disk, random := vfs.NewCrashableMem(), rand.New(rand.NewPCG(1, 2))
 	var crashes []*vfs.MemFS
@@ -35,7 +35,6 @@ func TestACrashWhileARequestIsRetiredPackedOrRevivedLosesNoMark(t *testing.T) {
 	isWatched = true
 	must(t, s.SaveRecord(id, want, text))
 	must(t, s.Retire(id))
-	must(t, s.Pack(1))
 	must(t, s.End(id, store.End{Mark: mark}))
 	if revived, err := s.Load(id); err != nil || revived.Ended == nil {
 		t.Fatalf("got %+v, %v", revived, err)
@@ -50,46 +49,4 @@ func TestACrashWhileARequestIsRetiredPackedOrRevivedLosesNoMark(t *testing.T) {
 			t.Fatalf("crash %d leaves %+v, %q, %v", i, got, copied, err)
 		}
 	}
-}
-
-func TestTheLatestVersionOfARecordCountsWhereverItIs(t *testing.T) {
-	t.Parallel()
-	disk, id, text := vfs.NewMem(), chain.Hash{2}, []byte("text\n")
-	open := func(files vfs.FS) *store.Store {
-		s, err := store.Open(files, "/data", chain.Hash{1})
-		must(t, err)
-		return s
-	}
-	save := func(s *store.Store, version int) {
-		must(t, s.SaveRecord(id, store.Record{ID: id, Origin: store.Origin{Bytes: version}, Copies: []chain.Hash{chain.Sum(text)}}, text))
-	}
-	has := func(version, files int) {
-		t.Helper()
-		s := open(disk)
-		ids, err := s.RecordIDs()
-		must(t, err)
-		record, err := s.Load(id)
-		must(t, err)
-		names, _ := disk.List(disk.PathJoin("/data", chain.Hash{1}.String(), "records"))
-		if record.Origin.Bytes != version || len(ids) != 1 || len(names) != files {
-			t.Fatalf("got version %d of %v in %v, want version %d and %d names", record.Origin.Bytes, ids, names, version, files)
-		}
-	}
-
-	s := open(disk)
-	for version := 1; version <= 3; version++ {
-		save(s, version)
-		must(t, s.Pack(1))
-		has(version, 1)
-	}
-
-	save(s, 4)
-	slow := open(errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if op.Kind == errorfs.OpRename { // the pack has the old version
-			save(s, 5)
-		}
-		return nil
-	})))
-	must(t, slow.Pack(1))
-	has(5, 2)
 }

@@ -8,7 +8,6 @@
 //	GENESIS/ID/checked.json      after a loss: whether the chain still has the request
 //	GENESIS/losses.json          after a loss: the losses that a desk has seen
 //	GENESIS/records/ID.json      the marks, one copy and the result of a closed request
-//	GENESIS/records/packs/*.zip  older files of records, which [Store.Pack] has moved there
 //
 // A record is never deleted. After [Store.Retire] it stands for the directory, which a write then makes again.
 //
@@ -92,14 +91,12 @@ type Record struct {
 type Store struct {
 	fs     vfs.FS
 	dir    string
-	packs  packs
 	failed atomic.Pointer[error]
 }
 
 // Open returns the store of a chain below a directory. It creates what is missing, and fails unless it can write there.
 func Open(files vfs.FS, dir string, genesis chain.Hash) (*Store, error) {
 	s := &Store{fs: files, dir: files.PathJoin(dir, genesis.String())}
-	s.packs = packs{isRead: map[string]bool{}, places: map[chain.Hash]place{}}
 	if err := s.prepare(); err != nil {
 		return nil, fmt.Errorf("open the data directory: %w", err)
 	}
@@ -163,8 +160,12 @@ func (s *Store) Load(id chain.Hash) (Record, error) {
 
 	if record.Rejected == nil { // a directory from a backup can be older than its record
 		var saved Record
-		if _, err := s.loadKnownRecord(id, &saved); err == nil {
+		_, err := s.LoadRecord(id, &saved)
+		switch {
+		case err == nil:
 			record.Rejected = saved.Rejected
+		case !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrDamaged):
+			return Record{}, fmt.Errorf("read a record: %w", err)
 		}
 	}
 	return record, nil
