@@ -178,8 +178,13 @@ func (s *Settings) applyInvitation(flags *pflag.FlagSet, cfg *node.Config) error
 	if in == nil {
 		return fmt.Errorf("%s is a genesis, not an invitation: use --genesis and --peers, or ask for the file of 'posnet invite'", s.invitation)
 	}
-	if given, _, err := cfg.ReadGenesis(cfg.Genesis); err == nil && given.Hash() != g.Hash() {
+	given, _, err := cfg.ReadGenesis(cfg.Genesis)
+	switch {
+	case err != nil: // the node reports it
+	case given.Hash() != g.Hash():
 		return fmt.Errorf("%s is of chain %s, --genesis %s of %s: leave one of them out", s.invitation, g.Hash().Short(), cfg.Genesis, given.Hash().Short())
+	case given.Protocol < g.Protocol: // the hash does not cover it, and the API serves a genesis without it
+		cfg.Genesis = s.invitation
 	}
 	cfg.InvitedRecoveries = in.Recoveries
 	if len(cfg.Peers) == 0 {
