@@ -188,8 +188,9 @@ func adjust(cmd *cobra.Command, s *txFlags, validator string, r request, target 
 			return err
 		}
 		if uint64(a.Balance) < tx.Fee {
-			return fmt.Errorf("your balance is %s POS, and the fee of %s POS is taken from there: send a little POS to %s from another account, "+
-				"then run this again; if the key signs for another account, name that with --for",
+			return fmt.Errorf("your balance is %s POS, and the fee of %s POS is taken from there: "+
+				"send a little POS to %s from another account, then run this again; "+
+				"if the key signs for another account, name that with --for",
 				chain.FormatPOS(uint64(a.Balance)), chain.FormatPOS(tx.Fee), tx.From)
 		}
 		own, err := s.client.StakeOf(ctx, tx.From)
