@@ -22,6 +22,8 @@ const (
 	writerName   = testName + "-backup"
 	verifierName = testName + "-backup-verify"
 	surveyorName = testName + "-backup-survey"
+
+	backupRecipient = "age1lrhhg2hunrhm39qwvhn2lwwh9c7tv3395cumunjrlk0zf8kkdfzser6y8n"
 )
 
 // Writer is that of a cluster in which none runs.
@@ -86,7 +88,7 @@ func (w *backedUpCluster) declare(url string) {
 	w.t.Helper()
 	w.edit(func(n *v1alpha1.PoSNetwork) {
 		n.Spec.Backup = &v1alpha1.BackupSpec{
-			ArchiveLocation: v1alpha1.ArchiveLocation{URL: url, CredentialsSecret: "bucket"}, Recipients: []string{"age1key"},
+			ArchiveLocation: v1alpha1.ArchiveLocation{URL: url, CredentialsSecret: "bucket"}, Recipients: []string{backupRecipient},
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -28,6 +29,8 @@ func TestAMistypedFieldReplacesNoExportOrWebhook(t *testing.T) {
 	for says, mistype := range map[string]func(*v1alpha1.PoSNetworkSpec){
 		"its url is not valid": func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].URL = "https://erp.example:8O80" },
 		"in its accounts":      func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].Accounts = mistyped },
+		"is not an asset":      func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].Assets = []string{"*", "EURB.0812.3"} },
+		"812-3-1 in its skip":  func(s *v1alpha1.PoSNetworkSpec) { s.Webhooks[0].Skip = []string{"812-3-1"} },
 		"has a typing error":   func(s *v1alpha1.PoSNetworkSpec) { s.Exports[0].Accounts = mistyped },
 		"a memory limit of 128m": func(s *v1alpha1.PoSNetworkSpec) {
 			s.Exports[0].PodTemplate = &v1alpha1.CompanionTemplate{Resources: milli}
@@ -75,6 +78,34 @@ func TestAMistypedFieldChangesNeitherTheWriterNorTheVerification(t *testing.T) {
 	w.wantFailing("PersistentVolumeClaim typo does not exist")
 	if !reflect.DeepEqual(writer, w.writerTemplate()) {
 		t.Error("the writer has got a claim that does not exist")
+	}
+}
+
+func TestAMistypedRecipientOrEndpointReplacesNoWriter(t *testing.T) {
+	t.Parallel()
+	w := newBackedUpCluster(t, `{validators: {replicas: 1}}`)
+	w.declare("s3://books")
+	w.settle()
+	backup, writer := w.network().Spec.Backup, w.writerTemplate()
+	identity, err := age.GenerateHybridIdentity()
+	w.must(err)
+	mistyped, postQuantum := backupRecipient[:20]+backupRecipient[21:]+"q", identity.Recipient().String()
+
+	for says, mistype := range map[string]func(*v1alpha1.BackupSpec){
+		"recipients[1] has a typing error": func(b *v1alpha1.BackupSpec) { b.Recipients = append(b.Recipients, mistyped) },
+		"or none must be post-quantum":     func(b *v1alpha1.BackupSpec) { b.Recipients = append(b.Recipients, postQuantum) },
+		"endpoint is not valid":            func(b *v1alpha1.BackupSpec) { b.Endpoint = "https://s3.example:9OOO" },
+	} {
+		w.edit(func(n *v1alpha1.PoSNetwork) {
+			n.Spec.Backup = backup.DeepCopy()
+			mistype(n.Spec.Backup)
+		})
+		w.settle()
+		w.wantFailing(says)
+		w.wantFailing(runsAsBefore)
+		if !reflect.DeepEqual(writer, w.writerTemplate()) {
+			t.Errorf("the writer was replaced, although %q", says)
+		}
 	}
 }
 

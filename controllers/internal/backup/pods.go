@@ -2,8 +2,12 @@ package backup
 
 import (
 	"cmp"
+	"fmt"
+	"io"
+	"net/url"
 	"strings"
 
+	"filippo.io/age"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -50,6 +54,9 @@ func archiveCommand(in *Input, command string, readOnly bool) companion.Spec {
 		Template:       in.Network.Spec.Backup.PodTemplate,
 		Stopped:        in.Stopped,
 	}
+	if _, err := url.Parse(at.Endpoint); err != nil {
+		spec.Invalid = "spec.backup.endpoint is not valid: write it like https://s3.example:9000"
+	}
 	if in.Genesis == "" {
 		return spec
 	}
@@ -77,6 +84,7 @@ func writer(in *Input) companion.Spec {
 	spec.Resources = writerResources()
 
 	declared := in.Network.Spec.Backup
+	spec.Invalid = cmp.Or(spec.Invalid, recipientsMistake(declared.Recipients))
 	for _, key := range declared.Recipients {
 		spec.Args = append(spec.Args, "--recipient="+key)
 	}
@@ -84,6 +92,29 @@ func writer(in *Input) companion.Spec {
 		spec.Args = append(spec.Args, "--unencrypted")
 	}
 	return spec
+}
+
+// recipientsMistake describes why the writer would refuse the keys. It is empty if the writer accepts them. The API server
+// checks the form of a key, but not its checksum.
+func recipientsMistake(keys []string) string {
+	if len(keys) == 0 {
+		return ""
+	}
+
+	var recipients []age.Recipient
+	for i, key := range keys {
+		//nolint:staticcheck // owners may have keys that are not post-quantum
+		parsed, err := age.ParseRecipients(strings.NewReader(key))
+		if err != nil { // a post-quantum key is too long for a message
+			return fmt.Sprintf("spec.backup.recipients[%d] has a typing error: copy the key again", i)
+		}
+		recipients = append(recipients, parsed...)
+	}
+
+	if _, err := age.Encrypt(io.Discard, recipients...); err != nil {
+		return "either all keys in spec.backup.recipients or none must be post-quantum, which begin with age1pq"
+	}
+	return ""
 }
 
 // surveyor has the access of the writer: a new volume cannot be attached read-only, because it has no file system yet.

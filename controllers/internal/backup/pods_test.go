@@ -63,7 +63,9 @@ telemetry: {datadog: {enabled: false}}`},
 private: true
 backup:
   {url: s3://books/web, endpoint: "https://s3.example", credentialsSecret: bucket, caConfigMap: ca, serviceAccountName: writer,
-   recipients: [age1a, age1b], verify: {schedule: "@daily", identitySecret: key, since: latest}}
+   recipients: [age1lrhhg2hunrhm39qwvhn2lwwh9c7tv3395cumunjrlk0zf8kkdfzser6y8n,
+     age188q8uenqlqqux98tuk8t2n42mzekvjz0j7ckrrhk4f9wrgkz9stq8meknl],
+   verify: {schedule: "@daily", identitySecret: key, since: latest}}
 image: {pullSecrets: [registry]}
 resources: {limits: {cpu: "2", memory: 2Gi}}
 scheduling: {nodeSelector: {disk: ssd}, tolerations: [{key: dedicated}], topologySpread: [{topologyKey: rack}]}

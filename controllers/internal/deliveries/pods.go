@@ -13,6 +13,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // signingKey is the key of a signing Secret.
@@ -78,9 +80,7 @@ func follower(in *Input, d *target, from int64, knownLosses string) companion.Sp
 	spec.Resources = companion.Resources{
 		CPU: resource.MustParse("10m"), Memory: resource.MustParse("32Mi"), MemoryLimit: resource.MustParse("128Mi"),
 	}
-	if u, err := url.Parse(w.URL); err != nil || u.Hostname() == "" { // err repeats the URL, which may be a secret
-		spec.Invalid = "its url is not valid: write it like https://erp.example/posnet"
-	}
+	spec.Invalid = webhookMistake(w)
 	companion.AddFlag(&spec, "--post", w.URL)
 	companion.AddAccounts(&spec, w.Accounts)
 	companion.AddFlag(&spec, "--asset", w.Assets...)
@@ -107,4 +107,22 @@ func follower(in *Input, d *target, from int64, knownLosses string) companion.Sp
 		companion.AddFlag(&spec, "--post-ca-file", ca)
 	}
 	return spec
+}
+
+// webhookMistake describes a field that the API server accepts and posnet follow refuses. It is empty if there is none.
+func webhookMistake(w *v1alpha1.WebhookSpec) string {
+	if u, err := url.Parse(w.URL); err != nil || u.Hostname() == "" { // err repeats the URL, which may be a secret
+		return "its url is not valid: write it like https://erp.example/posnet"
+	}
+	for _, asset := range w.Assets {
+		if _, err := chain.ParseAssetName(asset); err != nil && asset != api.AllAssets {
+			return fmt.Sprintf("in its assets, %v", err)
+		}
+	}
+	for _, id := range w.Skip {
+		if !delivery.IsEntryID(id) {
+			return fmt.Sprintf("%s in its skip is not the id of an entry: write it like 812-3-1-c1571854", id)
+		}
+	}
+	return ""
 }

@@ -2,22 +2,19 @@ package follow
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
+	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
 )
-
-// entryID matches an id as nodes write it: height, index, line, and the beginning of the genesis hash.
-var entryID = regexp.MustCompile(`^[1-9]\d*(-(0|[1-9]\d*)){2}-[0-9a-f]{8}$`)
 
 // parseSkips returns the ids of --skip.
 func parseSkips(values []string) ([]string, error) {
 	var ids []string
 	for _, value := range values {
 		id := strings.TrimSpace(value)
-		if !entryID.MatchString(id) {
+		if !delivery.IsEntryID(id) {
 			return nil, fmt.Errorf("--skip: %s is not the id of an entry, such as 812-3-1-c1571854", textfile.Quote(value))
 		}
 		ids = append(ids, id)

@@ -198,8 +198,8 @@ spec:
         - s3://books/web
         - --genesis-hash=GENESIS
         - --recovery=/etc/posnet/files/recovery.json
-        - --recipient=age1a
-        - --recipient=age1b
+        - --recipient=age1lrhhg2hunrhm39qwvhn2lwwh9c7tv3395cumunjrlk0zf8kkdfzser6y8n
+        - --recipient=age188q8uenqlqqux98tuk8t2n42mzekvjz0j7ckrrhk4f9wrgkz9stq8meknl
         - --node=web-0.web-p2p.shop.svc.cluster.local.:8050,web-1.web-p2p.shop.svc.cluster.local.:8050
         - --metrics-address=:9464
         - --log-format=json
