@@ -114,7 +114,7 @@ func (s *Settings) measureIdle(ctx context.Context, w *workspace.Workspace, n *p
 		}
 		all = append(all, metrics...)
 	}
-	r.add("syncsMs", "the seven syncs that a transfer waits for, mean ms", syncMillis(all), none)
+	r.add("syncsMs", "the six syncs that a transfer waits for, mean ms", syncMillis(all), none)
 
 	w.Notef("resting for %s", s.Idle)
 	before, err := n.Usage(ctx)
@@ -137,11 +137,12 @@ func (s *Settings) measureIdle(ctx context.Context, w *workspace.Workspace, n *p
 	return nil
 }
 
-// syncMillis adds up the mean times of consecutive syncs: log and signer for proposal, prevote and precommit, and the store's.
+// syncMillis adds up the mean times of consecutive syncs: the signer's for the proposal, log and signer for each of the two
+// votes, and the store's.
 func syncMillis(m posnet.Metrics) float64 {
 	seconds, counts := m.By("file", "posnet_fsync_seconds_sum", ""), m.By("file", "posnet_fsync_seconds_count", "")
 	mean := func(file string) float64 { return figure.Ratio(seconds[file], counts[file]) }
-	return 1000 * (3*mean("wal") + 3*mean("signer") + mean("store"))
+	return 1000 * (2*mean("wal") + 3*mean("signer") + mean("store"))
 }
 
 // readUpTimes returns the lines of "KIND SECONDS" that 'make up' has noted, if there are any.
