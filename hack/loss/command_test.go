@@ -81,6 +81,7 @@ func (c *commandLine) cancelNonce() {
 	must(c.w.t, err)
 	o := c.w.oracle.newCancellation(c.self, c.from)
 	o.nonce, o.command = account.NextNonce+1, c.tx("cancel", o.name)
+	o.aliasTicket = 0
 
 	c.w.must(c.from.name, c.transfer(o.name, "--once", o.name, "--nonce", strconv.FormatUint(o.nonce, 10))...)
 	c.w.must(c.from.name, o.command...)

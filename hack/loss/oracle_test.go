@@ -111,6 +111,11 @@ func (s *chainState) has(o *order) bool {
 	return !slices.ContainsFunc(o.memos, func(memo string) bool { return s.count(memo) == 0 })
 }
 
+// lacksAlias reports whether the second transaction of a cancellation is missing. A loss can divide the two.
+func (s *chainState) lacksAlias(o *order) bool {
+	return o.aliasTicket != 0 && !s.cancelled[slot{o.from.address, o.aliasTicket}]
+}
+
 // oracle compares what programs report with the chain.
 type oracle struct {
 	w      *world
@@ -173,7 +178,7 @@ func (c *oracle) checkNamed(p payer, named []*order, kept *chainState) {
 		switch isNamed := slices.Contains(named, o); {
 		case !isNamed && !kept.has(o):
 			c.w.t.Errorf("%s is lost, and its payer is not told", o.name)
-		case isNamed && kept.has(o):
+		case isNamed && kept.has(o) && !kept.lacksAlias(o):
 			c.w.t.Errorf("%s is on the chain, and is called lost", o.name)
 		}
 	}
