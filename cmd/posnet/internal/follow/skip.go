@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/posnet/posnet/internal/service/delivery"
+	reports "github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -14,7 +14,7 @@ func parseSkips(values []string) ([]string, error) {
 	var ids []string
 	for _, value := range values {
 		id := strings.TrimSpace(value)
-		if !delivery.IsEntryID(id) {
+		if !reports.IsEntryID(id) {
 			return nil, fmt.Errorf("--skip: %s is not the id of an entry, such as 812-3-1-c1571854", textfile.Quote(value))
 		}
 		ids = append(ids, id)
