@@ -22,8 +22,9 @@ type newFile struct {
 
 // publications lets the concurrent writes to one directory share their syncs.
 var publications = gather.Queue[DirOutbox, newFile, error]{
-	Send:     func(_ context.Context, d DirOutbox, files []newFile) []error { return d.publishAll(files) },
-	SendsOne: func() bool { return true },
+	Send:        func(_ context.Context, d DirOutbox, files []newFile) []error { return d.publishAll(files) },
+	SendsOne:    func() bool { return true },
+	AwaitsWaves: true,
 }
 
 // publish creates a file, unless another writer was first, and returns when that is durable.

@@ -79,11 +79,13 @@ func newSharing(node func() *client.Client) *sharing {
 
 	s.reads.Send = s.readAll
 	s.reads.Patience = gatherTime
+	s.reads.AwaitsWaves = true
 	s.reads.MaxSize = maxSharedTickets
 	s.reads.Size = func(tickets []uint64) int { return len(tickets) }
 
 	s.submissions.Send = s.submitAll
 	s.submissions.Patience = gatherTime
+	s.submissions.AwaitsWaves = true
 	s.submissions.MaxItems = maxSharedTxs
 	s.submissions.MaxSize = maxSharedBody
 	s.submissions.Size = func(tx submission) int { return 2*len(tx.raw) + len(`"",`) }

@@ -1,8 +1,11 @@
-// Package gather lets concurrent calls share one request, and never delays a call that is alone.
+// Package gather lets concurrent calls share one request, and does not delay calls that come one at a time.
 //
 // A call that finds no request in flight makes its own at once. Calls that arrive meanwhile form a group, which leaves
 // when a request ends, when it has waited long enough, or when it is full. A call joins only a request that has not begun,
 // so its result is never older than the call.
+//
+// Callers whose payments became final in one block return together, as a wave. If the first of them left at once, it would
+// take a sync and a block for itself, and the others would wait for both. [Queue.AwaitsWaves] keeps them together.
 package gather
 
 import (
@@ -10,6 +13,15 @@ import (
 	"slices"
 	"sync"
 	"time"
+)
+
+const (
+	// waveGap is the pause between two calls that ends a wave.
+	waveGap = time.Millisecond
+	// longestWave is for how long a group takes further calls of a wave.
+	longestWave = 10 * time.Millisecond
+	// waveMemory is for how long a wave is expected after a group of several calls.
+	waveMemory = time.Second
 )
 
 // Queue gathers the calls that have the same key. Set its fields before the first call. It keeps nothing for a key
@@ -22,6 +34,8 @@ type Queue[Key comparable, Item, Result any] struct {
 	SendsOne func() bool
 	// Patience is for how long a group waits for a request to end. 0 is no limit, so requests overlap only if a group is full.
 	Patience time.Duration
+	// AwaitsWaves lets a call that finds no request in flight wait for others, if calls have just shared a request.
+	AwaitsWaves bool
 	// MaxItems is the number of items with which a group is full. 0 is no limit.
 	MaxItems int
 	// MaxSize limits the sum of Size over the items of a group. Without Size, there is no limit.
@@ -30,7 +44,8 @@ type Queue[Key comparable, Item, Result any] struct {
 
 	mu       sync.Mutex
 	inFlight map[Key]int                       // the number of requests
-	waiting  map[Key]*group[Key, Item, Result] // only for keys with a request in flight
+	waiting  map[Key]*group[Key, Item, Result] // for a request in flight, or for the rest of a wave
+	sharedAt time.Time                         // when the last group of several calls left
 }
 
 // group is the calls of one request.
@@ -38,6 +53,7 @@ type group[Key comparable, Item, Result any] struct {
 	key   Key
 	calls []*call[Item, Result] // they do not change once the group is sent
 	size  int
+	began time.Time
 	timer *time.Timer // nil: it waits without a limit, or not at all
 
 	sent    bool
@@ -110,7 +126,7 @@ func (q *Queue[Key, Item, Result]) add(key Key, c *call[Item, Result]) *group[Ke
 		q.send(g)
 	}
 	if q.waiting[key] == nil {
-		q.waiting[key] = &group[Key, Item, Result]{key: key, ready: make(chan struct{})}
+		q.waiting[key] = &group[Key, Item, Result]{key: key, began: time.Now(), ready: make(chan struct{})}
 	}
 
 	g := q.waiting[key]
@@ -118,13 +134,28 @@ func (q *Queue[Key, Item, Result]) add(key Key, c *call[Item, Result]) *group[Ke
 	g.size += c.size
 
 	isFull := len(g.calls) == q.MaxItems || q.Size != nil && g.size >= q.MaxSize
+	expectsWave := q.AwaitsWaves && time.Since(q.sharedAt) < waveMemory
 	switch {
-	case isFull || q.inFlight[key] == 0:
+	case isFull:
+		q.send(g)
+	case q.inFlight[key] == 0 && expectsWave:
+		q.awaitWave(g)
+	case q.inFlight[key] == 0:
 		q.send(g)
 	case g.timer == nil && q.Patience > 0:
 		g.timer = time.AfterFunc(q.Patience, func() { q.expire(g) })
 	}
 	return g
+}
+
+// awaitWave sends a group once no further call arrives, or once the wave has lasted too long. It needs the lock.
+func (q *Queue[Key, Item, Result]) awaitWave(g *group[Key, Item, Result]) {
+	wait := min(waveGap, longestWave-time.Since(g.began))
+	if g.timer == nil {
+		g.timer = time.AfterFunc(wait, func() { q.expire(g) })
+		return
+	}
+	g.timer.Reset(wait)
 }
 
 // expire sends a group that has waited long enough.
@@ -143,6 +174,9 @@ func (q *Queue[Key, Item, Result]) send(g *group[Key, Item, Result]) {
 	g.sent = true
 	g.callers = len(g.calls)
 	g.alone = len(g.calls) == 1 && (q.SendsOne == nil || !q.SendsOne())
+	if len(g.calls) > 1 {
+		q.sharedAt = time.Now()
+	}
 
 	if g.alone {
 		g.end = func() { q.finish(g.key) }

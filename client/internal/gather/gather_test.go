@@ -159,6 +159,59 @@ func TestAGroupLeavesWhenItsOldestCallHasWaitedLongEnough(t *testing.T) {
 	})
 }
 
+// shareOnce makes a queue expect waves. Its later requests end at once.
+func (d *desk) shareOnce() {
+	d.AwaitsWaves = true
+	first := d.join("a")
+	d.expectAlone(first)
+	d.join("b")
+	d.join("c")
+	first.End()
+	close(d.release)
+	d.expectRequests("b c")
+}
+
+func TestAWaveLeavesTogetherAfterItsLastCall(t *testing.T) {
+	atDesk(t, func(_ *testing.T, d *desk) {
+		d.shareOnce()
+		for _, word := range []string{"d", "e", "f"} {
+			d.join(word)
+			time.Sleep(time.Millisecond - time.Nanosecond)
+		}
+		d.expectRequests("b c")
+
+		time.Sleep(time.Nanosecond)
+		d.expectRequests("b c", "d e f")
+	})
+}
+
+func TestAWaveWithoutAPauseLeavesAfterTenMilliseconds(t *testing.T) {
+	atDesk(t, func(_ *testing.T, d *desk) {
+		d.shareOnce()
+		for range 16 {
+			d.join("x")
+			time.Sleep(625 * time.Microsecond)
+		}
+		d.expectRequests("b c", strings.TrimSpace(strings.Repeat("x ", 16)))
+	})
+}
+
+func TestALoneCallWaitsForAWaveOnlySoonAfterAGroup(t *testing.T) {
+	atDesk(t, func(t *testing.T, d *desk) {
+		d.shareOnce()
+		soon := d.join("d")
+		if !soon.waits() {
+			t.Fatal("the call has not waited for others")
+		}
+		time.Sleep(time.Millisecond)
+		d.expectAlone(soon)
+		soon.End()
+
+		time.Sleep(time.Second - time.Millisecond)
+		d.expectAlone(d.join("e"))
+	})
+}
+
 func TestWithoutPatienceRequestsDoNotOverlap(t *testing.T) {
 	atDesk(t, func(t *testing.T, d *desk) {
 		d.Patience = 0
@@ -232,7 +285,13 @@ func TestARequestEndsOnlyWhenAllItsCallersHaveLeft(t *testing.T) {
 }
 
 func TestRandomCallsGetTheirOwnResultsAndLeaveNothingInFlight(t *testing.T) {
+	t.Run("without waves", func(t *testing.T) { testRandomCalls(t, false) })
+	t.Run("with waves", func(t *testing.T) { testRandomCalls(t, true) })
+}
+
+func testRandomCalls(t *testing.T, awaitsWaves bool) {
 	atDesk(t, func(t *testing.T, d *desk) {
+		d.AwaitsWaves = awaitsWaves
 		random := rand.New(rand.NewPCG(1, 2))
 		upTo := func(ms int) time.Duration { return time.Duration(random.IntN(ms)) * time.Millisecond }
 		d.MaxItems = 4
