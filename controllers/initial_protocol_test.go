@@ -51,6 +51,33 @@ func TestOnlyTheInvitationOfANewChainMakesNodesWantVersion3(t *testing.T) {
 	}
 }
 
+// This is the remedy of docs/membership.md for an owner whose chain has begun with version 2 after all.
+func TestAnInvitedNetworkStopsWantingVersion3WithoutItsAnnotation(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, joinSpec)
+	r := w.operator()
+	file, err := w.chainOfOthers().MarshalFile()
+	w.must(err)
+	w.applyConfigMap(testName, map[string]string{
+		invitation.GenesisKey: string(file), invitation.PeersKey: seed, invitation.ProtocolKey: "3",
+	})
+	w.rounds(r, 6)
+	w.wantLiveUpgrade("3@1")
+
+	genesis := &corev1.ConfigMap{}
+	w.get(desired.GenesisName(testName), genesis)
+	delete(genesis.Annotations, "posnet.dev/initial-protocol")
+	w.must(w.api.Update(t.Context(), genesis))
+
+	for range 3 {
+		w.rounds(r, 1)
+		w.wantLiveUpgrade("")
+	}
+	if len(w.evicted) != 0 {
+		t.Errorf("%v were evicted", w.evicted)
+	}
+}
+
 func TestAChainGetsVersion3OnlyByAnUpgradeOnceItExists(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{initialProtocol: 2}`)
