@@ -31,7 +31,11 @@ func waitsText(item deskapi.Item) string {
 }
 
 func heldUpText(item deskapi.Item) string {
-	return fmt.Sprintf("%s is held up: %s. Do not pay it another way.", subject(item), inert(item.Refusal))
+	state := "is held up"
+	if item.PaidRows > 0 { // the reason says that too, but at its end, which may be cut off
+		state = fmt.Sprintf("is held up after %d of its rows", item.PaidRows)
+	}
+	return fmt.Sprintf("%s %s: %s. Do not pay it another way.", subject(item), state, inert(item.Refusal))
 }
 
 func expiresText(item deskapi.Item) string {
