@@ -55,6 +55,22 @@ func (x *Index) Rest(v Version) *Summary {
 	return x.next(v, RestName(v.Name))
 }
 
+// Target returns the latest version of the name that a cancellation is about, or nil.
+func (x *Index) Target(cancellation Version) (latest *Summary) {
+	if cancellation.Name == "" {
+		return nil
+	}
+
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	for _, s := range x.byName[nameKey(cancellation.Name)] {
+		if s.Sender == cancellation.Sender && !s.Cancellation && (latest == nil || s.Entered.After(latest.Entered)) {
+			latest = s
+		}
+	}
+	return latest
+}
+
 // PaidAs returns a request that has paid rows under a name, or nil.
 func (x *Index) PaidAs(sender chain.Address, name string) *Summary {
 	x.mu.RLock()

@@ -18,6 +18,8 @@ type errorPage struct {
 	Outcome string // of an approval
 	// Retry has the fields of a form that may succeed later, so that a person need not type or sign again.
 	Retry url.Values
+	// Without has the rows to leave out of a run, as they were typed, if the visitor can correct them.
+	Without string
 }
 
 // Refuse answers with a page that explains an error.
@@ -49,6 +51,9 @@ func showError(w http.ResponseWriter, r *http.Request, refusal *deskapi.Error, b
 	}
 	if isPosted && strings.HasSuffix(r.URL.Path, "/approve") {
 		body.Outcome = outcomeOfApproval(refusal.Status)
+	}
+	if isPosted && strings.HasSuffix(r.URL.Path, "/rest") && refusal.Status == http.StatusUnprocessableEntity {
+		body.Without = r.Form.Get("without")
 	}
 	if isTemporary(refusal.Status) && r.MultipartForm == nil { // a page cannot hold a file
 		body.Retry = r.PostForm

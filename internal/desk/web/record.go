@@ -25,7 +25,11 @@ type outcome struct {
 	// LacksApprovers means that the nodes had pruned a block before the record was written.
 	LacksApprovers bool
 
+	// Cancellation has ended the request. It is nil if that was made elsewhere.
+	Cancellation *related
+
 	Successor   *related
+	LeftOut     int      // how many of the unpaid rows the successor lacks, at least
 	Earlier     *related // that has paid the first rows
 	EarlierRows int
 	RestName    string // under which the visitor can enter the unpaid rows, or ""
@@ -53,6 +57,11 @@ func (s *site) recordOf(ctx context.Context, e *desk.Entry) (*history.Record, *a
 
 // addHistory adds what the desk remembers: of a closed request its record, and of an open one the warnings.
 func (s *site) addHistory(ctx context.Context, p *requestPage, e *desk.Entry, record *history.Record, book *addressbook.Book) (err error) {
+	if e.Cancellation {
+		if target := s.desk.Index().Target(history.VersionOf(e.Record, e.Opened.Request())); target != nil {
+			p.Target = s.related(target.ID)
+		}
+	}
 	if record == nil {
 		p.addTimes(s.desk.Index().Approvals(e.Record, e.Opened))
 		p.Cautions, err = s.desk.Cautions(ctx, e)
@@ -116,13 +125,32 @@ func (s *site) outcomeOf(ctx context.Context, e *desk.Entry, record *history.Rec
 		case deal.Status == request.Final && o.Successor == nil:
 			o.Earlier = s.related(deal.Other)
 			o.EarlierRows += len(deal.Payments)
+		case deal.Status == request.Cancelled:
+			if owner := s.desk.Index().Owner(deal.Transaction); owner != nil && owner.Cancellation && !e.Cancellation {
+				o.Cancellation = s.related(owner.ID)
+			}
 		}
 	}
+	o.LeftOut = leftOutBy(s.desk.Index().Get(e.SupersededBy), e)
 
 	if !desk.CallerOf(ctx).ReadOnly && s.isAbandoned(e.SupersededBy) {
 		o.RestName = s.desk.RestName(e)
 	}
 	return o
+}
+
+// leftOutBy returns how many rows the paid successor of a stopped run has fewer than it would need to pay them all.
+func leftOutBy(successor *history.Summary, e *desk.Entry) int {
+	isStopped := e.Status == request.Cancelled || e.Status == request.Expired
+	if !isStopped || successor == nil || successor.Status != request.Final {
+		return 0
+	}
+
+	wanted := e.Rows // under the same name, the successor repeats the paid rows
+	if successor.Name == history.RestName(e.Name) {
+		wanted -= e.Opened.PaidRows
+	}
+	return max(wanted-successor.Rows, 0)
 }
 
 // isAbandoned reports whether a successor is missing, or was rejected like all its later versions.

@@ -28,6 +28,7 @@ type requestPage struct {
 	Refusal  string
 	Damaged  bool
 	Stopping *desk.Entry // the cancellation that waits, or nil
+	Target   *related    // the request that a cancellation stops, or nil
 	// NameCancelled means that the chain has lost a cancellation of the name, so the desk never sends the request.
 	NameCancelled bool
 
