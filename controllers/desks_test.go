@@ -350,7 +350,8 @@ func TestADeskIsNotKnownToServeWhileTheNetworkCannotBeObserved(t *testing.T) {
 
 func TestADeskReadsItsWebhookFromASecretAndMayReachIt(t *testing.T) {
 	t.Parallel()
-	const desk = `{name: finance, accounts: [pos1a], ingress: {host: desk.example.com}, webhook: {urlSecret: chat, format: Teams}}`
+	const desk = `{name: finance, accounts: [` + acme + `], ingress: {host: desk.example.com},
+  webhook: {urlSecret: chat, format: Teams}}`
 	w := deskCluster{newBooksCluster(t, `{validators: {replicas: 1}, networkPolicy: {egress: {}}, desks: [`+desk+`]}`)}
 	w.wantDesks(v1alpha1.ReasonFailing, "Secret chat does not exist")
 

@@ -184,7 +184,7 @@ func TestHostileAnswersAreBounded(t *testing.T) {
 		"no answer at all": {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, ""},
 		"a redirect": {func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, "http://127.0.0.1:1/", http.StatusFound)
-		}, "answered 302"},
+		}, "answered with a redirect to http://127.0.0.1:1/"},
 		"something that is not JSON": {func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, "<html>") }, "something else than was expected"},
 		"a hash that is none":        {func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, `{"genesisHash":"../.."}`) }, "genesis hash"},
 		"an error page": {func(w http.ResponseWriter, _ *http.Request) {

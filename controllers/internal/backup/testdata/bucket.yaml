@@ -179,7 +179,7 @@ spec:
         ad.datadoghq.com/backup.checks: '{"openmetrics":{"init_config":{},"instances":[{"histogram_buckets_as_distributions":true,"metrics":["backup_failing","backup_gap_blocks","backup_height","backup_lag_seconds","backup_snapshot_age_seconds"],"namespace":"posnet","openmetrics_endpoint":"http://%%host%%:9464/metrics","raw_metric_prefix":"posnet_","rename_labels":{"owner":"posnet_owner"},"tag_by_endpoint":false,"tags":["posnet_network:web","pod_name:%%kube_pod_name%%"]}]}}'
         ad.datadoghq.com/backup.logs: '[{"service":"posnet-backup","source":"posnet","tags":["posnet_network:web"]}]'
         ad.datadoghq.com/tolerate-unready: "true"
-        posnet.dev/inputs: 93bf09da9a9a4adb
+        posnet.dev/inputs: 2f693a86ec818012
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/instance: web
