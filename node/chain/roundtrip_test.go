@@ -40,14 +40,14 @@ func TestEveryStructureComesBackAsItWas(t *testing.T) {
 	})
 }
 
-// fillRandomly sets every exported field of a value at random, often to edge cases:
+// fillRandomly sets every encoded field of a value at random, often to edge cases:
 // integers of every length, empty and long slices, nil pointers. Slices are
 // never nil, since an encoding does not distinguish nil from empty.
 func fillRandomly(rng *rand.Rand, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() {
+			if field := v.Type().Field(i); field.IsExported() && field.Tag.Get("cbor") != "-" {
 				fillRandomly(rng, v.Field(i))
 			}
 		}
