@@ -227,7 +227,7 @@ func (c *Client) authorize(req *http.Request, token string) {
 // send makes one HTTP request for a path of the API.
 func (c *Client) send(req *http.Request, path string, out any) error {
 	method := req.Method
-	res, err := c.http.Do(req)
+	res, err := keepingMethod(c.http).Do(req)
 	if err != nil && res != nil { // the HTTP client has refused a redirect, and closed the body
 		return unusableRedirect(c.Address(), res.Request, res.Header.Get("Location"))
 	}
@@ -236,9 +236,6 @@ func (c *Client) send(req *http.Request, path string, out any) error {
 	}
 	defer func() { _ = res.Body.Close() }()
 
-	if got := res.Request; got != nil && got.Method != method {
-		return unusableRedirect(c.Address(), req, got.URL.String())
-	}
 	if err := c.visit.readHeaders(res.Header); err != nil {
 		return err
 	}

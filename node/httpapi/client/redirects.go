@@ -1,11 +1,33 @@
 package client
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
 )
+
+// maxRedirects is the default limit of net/http.
+const maxRedirects = 10
+
+// keepingMethod returns a copy of h that refuses a redirect which would turn a submission into a read. That read could
+// wait for a transaction that was never sent.
+func keepingMethod(h *http.Client) *http.Client {
+	guarded := *h
+	guarded.CheckRedirect = func(next *http.Request, via []*http.Request) error {
+		switch {
+		case next.Method != via[0].Method:
+			return errors.New("the redirect changes the method")
+		case h.CheckRedirect != nil:
+			return h.CheckRedirect(next, via)
+		case len(via) >= maxRedirects:
+			return errors.New("too many redirects")
+		}
+		return nil
+	}
+	return &guarded
+}
 
 // unusableRedirect is the error of a request that cannot follow a redirect, or would lose its body. req may be nil.
 func unusableRedirect(address string, req *http.Request, location string) error {
