@@ -87,7 +87,7 @@ func (o *Opened) sendDeal(ctx context.Context, i int, terms payer.Terms) error {
 	progress, result := p.Send(ctx)
 	switch {
 	case result.Err != nil && len(o.Deals) > 1:
-		return fmt.Errorf("deal %d of %d: %w", i+1, len(o.Deals), result.Err)
+		return fmt.Errorf("%s: %w", o.describeDeal(i), result.Err)
 	case result.Err != nil:
 		return result.Err
 	case result.Outcome != payer.Paid && terms.Wait:
@@ -99,4 +99,13 @@ func (o *Opened) sendDeal(ctx context.Context, i int, terms payer.Terms) error {
 		o.update()
 	}
 	return nil
+}
+
+// describeDeal names a deal and its rows, because a node's refusal counts only within the deal.
+func (o *Opened) describeDeal(i int) string {
+	before := 0
+	for _, deal := range o.Deals[:i] {
+		before += deal.Rows
+	}
+	return fmt.Sprintf("deal %d of %d (rows %d to %d)", i+1, len(o.Deals), before+1, before+o.Deals[i].Rows)
 }

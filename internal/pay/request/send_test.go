@@ -123,7 +123,10 @@ func TestAKeyThatIsReplacedMidwayStopsTheRunUntilAnotherApproves(t *testing.T) {
 			c.solo.Commit(c.dropAlice())
 		}
 	}
-	c.send(t.Context(), r, payer.Unknown)
+	err := c.open(r).Send(t.Context(), payer.Terms{}, nil)
+	if c.engine.Classify(err, payer.Subject{}).Outcome != payer.Unknown || !strings.Contains(err.Error(), "(rows 101 to 200)") {
+		t.Fatalf("got %v, want an unknown outcome that names the rows of the second deal", err)
+	}
 	c.is(r, request.Incomplete, 100)
 
 	void := request.Approval{Signer: chain.Signer{Account: c.Acme.Address, Key: c.Alice.Address}, Void: true}
