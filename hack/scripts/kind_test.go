@@ -85,6 +85,12 @@ func TestUpEndsWithTheCompaniesAndDownRemovesTheirKeys(t *testing.T) {
 	contains(t, out, "Bank paid Acme\n\nIt took", "8050 &\n  posnet tx approve\n", "  - {address: pos1bank, name: Bank}")
 }
 
+func TestUpLeavesAPathAloneThatHasKubectlAndHelm(t *testing.T) {
+	t.Parallel()
+	out, _ := succeeds(t, `hack/scripts/up.sh`, nil, withKind)
+	lacks(t, out, "export PATH=")
+}
+
 func TestABuildShowsHowMuchOfItIsDone(t *testing.T) {
 	t.Parallel()
 	compiler := map[string]string{"go": `case "$GOFLAGS" in
