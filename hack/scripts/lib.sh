@@ -131,6 +131,7 @@ progress() {
     total && /^[a-z][^ ]*$/ { reached++ }
     END {
       if (reached && reached <= total) printf "%d %% (%d of %d packages)\n", 100 * reached / total, reached, total
+      else if (last ~ /packages to compile: 0$/) print "linking"
       else print (NR ? substr(last, 1, 100) : "preparing")
     }' "$1"
 }
