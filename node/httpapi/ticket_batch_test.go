@@ -58,7 +58,10 @@ func TestTheRecordsOfTakenTicketsAreThoseOfSingleRequests(t *testing.T) {
 	w.ForgeWith([][]byte{w.withTicket(1)})
 	w.putBatch("", w.withTicket(2)).hasOutcomes("pending")
 
-	var batch struct{ Records []json.RawMessage }
+	var batch struct {
+		Account, Unused json.RawMessage
+		Records         []json.RawMessage
+	}
 	w.get(ticketsPath(owner, 1, 2)).is(http.StatusOK, &batch)
 	if len(batch.Records) != 0 {
 		t.Errorf("got %d records without asking for them", len(batch.Records))
