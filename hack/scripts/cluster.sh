@@ -297,6 +297,6 @@ write_image_tar() {
     --entrypoint /usr/local/bin/posnet --env PATH=/usr/local/bin \
     --label org.opencontainers.image.title=posnet --label org.opencontainers.image.version="${VERSION:-dev}" \
     --label org.opencontainers.image.revision="${REVISION:-}" --label org.opencontainers.image.licenses=Apache-2.0 \
-    --output "$IMAGE_TAR.new" >&2
+    --output "$IMAGE_TAR.new" | sed 's/\.tar\.new/.tar/' >&2
   mv "$IMAGE_TAR.new" "$IMAGE_TAR"
 }

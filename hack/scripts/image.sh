@@ -10,7 +10,7 @@ if [[ -z "$why_not_docker" ]]; then
   note "$IMAGE_REPOSITORY:$IMAGE_TAG"
 else
   on_linux || die "on this system the image is built with Docker, but $why_not_docker"
-  phase "image without an engine ($why_not_docker)"
+  phase "image without Docker"
   build_localkube
   hack/scripts/build.sh
   IMAGE_TAR="$ROOT/dist/posnet-$IMAGE_TAG.tar"
