@@ -54,7 +54,7 @@ func TestTicketsThatAreNeitherUsedNorPendingAreListedInTheOrderAsked(t *testing.
 func TestTheRecordsOfTakenTicketsAreThoseOfSingleRequests(t *testing.T) {
 	t.Parallel()
 	w := newVersion3World(t)
-	owner := w.Faucet.Public()
+	owner := chain.Address(w.Faucet.Public())
 	w.ForgeWith([][]byte{w.withTicket(1)})
 	w.putBatch("", w.withTicket(2)).hasOutcomes("pending")
 

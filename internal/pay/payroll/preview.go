@@ -101,7 +101,10 @@ func (l *layout) guessMeanings(t *table) []string {
 			found[0].role = use
 		}
 	}
-	for r := range t.rows() {
+	for r, err := range t.rows() {
+		if err != nil {
+			break // reading the payments reports it
+		}
 		for i, c := range l.columns {
 			if c.role == "" && !isDoubtful[c] && r.field(i) != "" {
 				what, _ := l.resemblance(c.words, r.field(i))

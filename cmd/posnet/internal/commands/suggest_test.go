@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
+//nolint:misspell // the commands are mistyped on purpose
 func TestAMistypedCommandOrFlagGetsASuggestion(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{

@@ -46,7 +46,7 @@ func CompleteAssets(cmd *cobra.Command, remote *cli.Remote, accountOf func(args 
 				names = append(names, cobra.CompletionWithDesc(terminal.Line(balance.Asset), amount))
 			}
 		}
-		if strings.HasPrefix(api.AssetPOS, typed) {
+		if strings.HasPrefix(api.AssetPOS, typed) { //nolint:gocritic // what was typed is the prefix
 			names = append(names, api.AssetPOS)
 		}
 		return names, cobra.ShellCompDirectiveNoFileComp
