@@ -27,6 +27,8 @@ func (p *tracked) sendFirst(ctx context.Context) {
 			p.State = settlement.Sent // later calls skip its nonce, also at a node that has not received it
 			p.storeOrWarn()
 		}
+	case client.Blocked(err) && ctx.Err() == nil:
+		p.blocked = err
 	case client.NotAccepted(err):
 		p.refusal = err
 		p.State = settlement.Refused

@@ -122,6 +122,8 @@ func (p *tracked) ask(ctx context.Context, longPoll bool) (*api.Outcome, error) 
 		return o, nil
 	case p.State == settlement.Cancelling:
 		return cancellation{p}.sendCancellation(ctx, longPoll)
+	case p.blocked != nil:
+		return nil, p.blocked
 	}
 	return p.call.submit(ctx, p.Raw(), longPoll)
 }

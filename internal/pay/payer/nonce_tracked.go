@@ -32,6 +32,8 @@ type tracked struct {
 
 	// newOutcome is a node's answer that is not recorded yet. The next step uses it instead of asking, and clears it.
 	newOutcome *api.Outcome
+	// blocked is a proxy's answer to the first submission, if a second one would get the same. The call ends with it.
+	blocked error
 	// lastOutcome is the answer that record has applied last; nil before the first.
 	lastOutcome *api.Outcome
 	// refusal is the error with which the nodes have refused the transaction in this call. None has accepted it.

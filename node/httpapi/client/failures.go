@@ -59,6 +59,13 @@ func Garbled(err error) bool {
 	return ok && strange.code/100 == 2
 }
 
+// Blocked reports whether an error is a proxy's answer that would be the same for a repetition of the request: a redirect
+// that cannot be followed, or a limit on its size. It says nothing about a transaction.
+func Blocked(err error) bool {
+	strange, ok := errors.AsType[*unexpectedResponse](err)
+	return ok && strange.concernsRequest()
+}
+
 // passing are the codes after which the same request may work.
 var passing = map[string]bool{
 	api.CodeTooManyWaiters: true, api.CodeRateLimited: true, api.CodeUnavailable: true, api.CodeShuttingDown: true,
