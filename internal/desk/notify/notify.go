@@ -154,7 +154,7 @@ func (n *Notifier) Run(ctx context.Context) {
 	}
 }
 
-// deliver posts the text of a file until the receiver takes it, refuses it for good, or it is stale.
+// deliver posts the text of a file until the receiver takes it, refuses it permanently, or it is stale.
 func (n *Notifier) deliver(ctx context.Context, name string) {
 	id, _, _ := strings.Cut(name, ".")
 	log := n.config.Log.With("id", id)

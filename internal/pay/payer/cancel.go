@@ -50,7 +50,8 @@ func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result 
 	case p.Tx().From != terms.Signer.Account:
 		err = AsRefused(fmt.Errorf("the payment is by %s: give its key with --key-file", p.Tx().From))
 	case terms.ProposeAs != "":
-		err = AsRefused(fmt.Errorf("--out: the chain does not record a name for payment %s, so its cancellation cannot wait in a file", p.Label()))
+		err = AsRefused(fmt.Errorf(
+			"--out: the chain does not record a name for payment %s, so its cancellation cannot wait in a file", p.Label()))
 	default:
 		sent, err = cancellation{p}.stop(ctx)
 	}

@@ -186,7 +186,8 @@ func (l *layout) checkComplete(options *Options) error {
 		if l.column(use) == nil {
 			return fmt.Errorf("there is no column %q: %s", use, l.audience.Choose(
 				fmt.Sprintf("choose one of %s with --column %s=NAME", listColumns(l.columns), use),
-				fmt.Sprintf(`choose it in this form, rename one of %s to %q, or use the headings "payee" and "amount"`, listColumns(l.columns), use)))
+				fmt.Sprintf(`choose it in this form, rename one of %s to %q, or use the headings "payee" and "amount"`,
+					listColumns(l.columns), use)))
 		}
 	}
 	if l.column(roleAsset) == nil && len(options.symbols) > 0 {

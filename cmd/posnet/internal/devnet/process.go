@@ -57,8 +57,8 @@ func (d *devnet) supervise(ctx context.Context, fail context.CancelCauseFunc, c 
 	}
 }
 
-// runChild runs a child until it ends, and returns how it ended and its last log line. When ctx ends it stops the child, and kills it if that
-// takes too long.
+// runChild runs a child until it ends, and returns how it ended and its last log line. When ctx ends it stops
+// the child, and kills it if that takes too long.
 func (d *devnet) runChild(ctx context.Context, c child) (how *os.ProcessState, last string, err error) {
 	self, err := os.Executable()
 	if err != nil {

@@ -126,8 +126,10 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 			return err
 		}
 		if a.Balance >= status.TotalStake/2 { // staked, that is a third
-			cli.Warn(cmd, fmt.Sprintf("%s has %s free and %s are at stake in all, so it could stake enough to stop or take over the chain; stake its own share, and send the others theirs: "+
-				"posnet tx transfer ADDRESS AMOUNT --asset POS --key-file KEY --wait", holder.Address, cli.POS(a.Balance), cli.POS(status.TotalStake)))
+			cli.Warn(cmd, fmt.Sprintf("%s has %s free and %s are at stake in all, "+
+				"so it could stake enough to stop or take over the chain; stake its own share, and send the others theirs: "+
+				"posnet tx transfer ADDRESS AMOUNT --asset POS --key-file KEY --wait",
+				holder.Address, cli.POS(a.Balance), cli.POS(status.TotalStake)))
 		}
 	}
 	return nil

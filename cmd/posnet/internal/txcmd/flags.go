@@ -82,7 +82,8 @@ func (s *txFlags) addSignerFlags(f *pflag.FlagSet) {
 
 // addApprovalFlags adds the flags for tickets and for accounts with several keys.
 func (s *txFlags) addApprovalFlags(f *pflag.FlagSet) {
-	f.BoolVar(&s.ticket, "ticket", false, "require that the chain records the name of --once, and refuse to pay where it cannot; this is rarely needed")
+	f.BoolVar(&s.ticket, "ticket", false,
+		"require that the chain records the name of --once, and refuse to pay where it cannot; this is rarely needed")
 	f.StringVar(&s.account, "for", "", "`address` or key file of the account for which the key signs (default: the key's own)")
 	cli.PathVar(f, &s.out, "out", "", "send nothing, and write the signed transaction to this new `file` for 'posnet tx approve'")
 	f.Func("desk", "send nothing, and let it wait for approvals at the desk with this `URL`; needs POSNET_DESK_TOKEN, but no key",

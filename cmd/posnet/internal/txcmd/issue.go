@@ -18,8 +18,9 @@ func issueCommand(s *txFlags) *cobra.Command {
 		Long: `Create an asset, with your account as its issuer. NAME has 1 to 12 letters and digits, and is not unique. The asset's full
 name, such as EURB.812.3, is known when the transaction is final, and --wait prints it. --memo describes the asset.
 
-What the issuer pays with 'posnet tx transfer --asset' is minted, and what it receives is burnt. Nothing about an asset can be changed later.
-A thief of the issuer's key can mint up to --limit, so set one, and give the account several keys with 'posnet tx keys'.`,
+What the issuer pays with 'posnet tx transfer --asset' is minted, and what it receives is burnt. Nothing about an asset
+can be changed later. A thief of the issuer's key can mint up to --limit, so set one, and give the account several keys
+with 'posnet tx keys'.`,
 		Example: `  posnet tx issue EURB --decimals 2 --limit 5000000 --control freeze --memo "Euros held at the bank" --key-file bank.pem --wait
   posnet tx issue BOLT --decimals 0 --limit 10000 --key-file mill.pem --wait`,
 		Args: cobra.ExactArgs(1),
