@@ -56,13 +56,16 @@ func TestFilesOfEveryFormatAreRead(t *testing.T) {
 		require.NoError(t, sample(t).Write(*newFixture, RecipientsOf(identities)))
 	}
 
-	const fixture = "testdata/format-1.age"
-	f, err := ReadFile(fixture, identities)
-	require.NoError(t, err)
-	if !sameJSON(f, sample(t)) {
-		t.Errorf("got %+v", f)
+	withTreasury := sample(t)
+	withTreasury.Treasury = "pos1treasury"
+	for fixture, want := range map[string]*File{"testdata/format-1.age": sample(t), "testdata/0.6.0.age": withTreasury} {
+		f, err := ReadFile(fixture, identities)
+		require.NoError(t, err)
+		if !sameJSON(f, want) {
+			t.Errorf("%s is read as %+v", fixture, f)
+		}
+		require.NoError(t, f.checkReplaces(fixture))
 	}
-	require.NoError(t, f.checkReplaces(fixture))
 }
 
 func TestTheFileOfTheCronJobIsRead(t *testing.T) {

@@ -230,3 +230,21 @@ func TestAnInvalidURLIsNotRepeated(t *testing.T) {
 		}
 	}
 }
+
+// Release 0.6.0 has posted the notices of the fixture, except that "a" is paid. Never change it.
+func TestStoredNoticesAreNeitherRepeatedNorLost(t *testing.T) {
+	t.Parallel()
+	c := newChat(t)
+	require.NoError(t, os.CopyFS(c.config.Dir, os.DirFS("testdata/0.6.0")))
+	c.restart()
+	c.hears("“a” is paid")
+
+	held := item("b", request.Incomplete)
+	held.Refusal = "the funds are missing"
+	c.ahead = 6*day + time.Hour
+	c.Observe(held)
+	c.ahead = 0
+	c.Observe(item("b", request.Expired))
+	c.Observe(item("a", request.Final))
+	c.hears()
+}

@@ -1,0 +1,81 @@
+package desk_test
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/internal/desk/history"
+	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// A desk of release 0.6.0 wrote this directory, for the chain of these tests. It paid "rent" and cancelled "wrong", and
+// a recovery undid both. Then "mistake" was rejected, and "waiting" was entered. Never change it.
+const releasedAfterLoss = "testdata/0.6.0"
+
+var releasedLoss = api.Loss{Recovery: chain.Hash{1}, FirstHeight: firstLostHeight, EmptyUntil: firstLostHeight + 2}
+
+func TestTheLostRequestsOfRelease060AreSentOnlyWhenAPersonAsks(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	for o.solo.Tip() < releasedLoss.EmptyUntil {
+		o.solo.Forge()
+	}
+	o.useNode(recovered{o.solo, api.Losses{releasedLoss}})
+	o.must(os.CopyFS(o.dir, os.DirFS(releasedAfterLoss)))
+
+	o.restart()
+	o.SetClockAhead(90 * day) // past every period of the desk, whatever the age of the fixture
+	o.settle()
+	o.hasPaid(0)
+	o.hasHistory("name=mistake", "mistake Rejected 1")
+	list := o.listsLost("wrong wrong rent")
+
+	o.entry(o.Resend(o.ctx, list.Lost[2].ID))
+	o.settle()
+	o.hasPaid(100)
+}
+
+// A desk replaces the marks that it cannot read, so this test reads them without one.
+func TestTheRecordsAndLossMarksOfRelease060Open(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS(releasedAfterLoss)))
+	chains, err := os.ReadDir(dir)
+	require.NoError(t, err)
+	var genesis chain.Hash
+	require.NoError(t, genesis.UnmarshalText([]byte(chains[0].Name())))
+	s, err := store.Open(vfs.Default, dir, genesis)
+	require.NoError(t, err)
+	require.NoError(t, history.New(s).Scan(func(err error) { t.Error(err) }))
+
+	want := api.Losses{releasedLoss}
+	if got, err := s.Losses(); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got the losses %v, %v; want %v", got, err, want)
+	}
+
+	ids, err := s.IDs()
+	require.NoError(t, err)
+	var lost, cancelled int
+	for _, id := range ids {
+		record, err := s.Load(id)
+		require.NoError(t, err)
+		if !slices.Equal(record.Seen(), want) {
+			t.Errorf("request %s has seen the losses %v, want %v", id, record.Seen(), want)
+		}
+		if record.IsLost() && record.Checked.FirstHeight == firstLostHeight {
+			lost++
+		}
+		if record.IsNameCancelled() {
+			cancelled++
+		}
+	}
+	if len(ids) != 4 || lost != 3 || cancelled != 2 {
+		t.Errorf("of %d requests, %d are lost and %d have a cancelled name; want 4, 3 and 2", len(ids), lost, cancelled)
+	}
+}
