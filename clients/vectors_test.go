@@ -37,6 +37,10 @@ type vectors struct {
 
 	Aliases            []aliasVector     `json:"aliases"`
 	NamedApprovalFiles []namedFileVector `json:"namedApprovalFiles"`
+
+	AssetAmounts    []assetAmount    `json:"assetAmounts"`
+	BadAssetAmounts []badAssetAmount `json:"badAssetAmounts"`
+	PrintedAmounts  []assetAmount    `json:"printedAmounts"`
 }
 
 type keyVector struct {
@@ -136,6 +140,9 @@ func makeVectors(t *testing.T) *vectors {
 	v.BadApprovalFiles = badApprovalFiles(t, v.Approved)
 	v.Aliases = aliases()
 	v.NamedApprovalFiles = namedApprovalFiles(t)
+	v.AssetAmounts = assetAmounts(t)
+	v.BadAssetAmounts = badAssetAmounts(t)
+	v.PrintedAmounts = printedAmounts(t)
 	return v
 }
 

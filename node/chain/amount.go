@@ -45,11 +45,12 @@ func FormatPOS(units uint64) string {
 }
 
 // ParsePOS reads a non-negative decimal number of POS with at most six
-// decimals into base units: "1.5" is 1500000. White space around it is ignored.
+// decimals into base units: "1.5" is 1500000. Further zeros, and white space around it, are ignored.
 func ParsePOS(s string) (uint64, error) {
 	s = strings.TrimSpace(s)
-	whole, part, hasPart := strings.Cut(s, ".")
-	if len(s) > maxTextBytes || len(part) > 6 || (hasPart && part == "") || whole == "" || strings.Trim(whole+part, "0123456789") != "" {
+	whole, fraction, hasPoint := strings.Cut(s, ".")
+	part := strings.TrimRight(fraction, "0")
+	if len(s) > maxTextBytes || len(part) > 6 || (hasPoint && fraction == "") || whole == "" || strings.Trim(whole+part, "0123456789") != "" {
 		return 0, fmt.Errorf("%s is not an amount: write POS with at most 6 decimals, such as 25 or 0.5", textfile.Quote(s))
 	}
 	v, err := strconv.ParseUint(whole+part+strings.Repeat("0", 6-len(part)), 10, 64)

@@ -73,6 +73,15 @@ func FormatAmount(units, decimals uint64) string {
 	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 }
 
+// FormatSignedAmount is [FormatAmount] for an amount that may be negative, such as that of an entry: -150 with 2
+// decimals is "-1.5".
+func FormatSignedAmount(units int64, decimals uint64) string {
+	if units < 0 {
+		return "-" + FormatAmount(-uint64(units), decimals)
+	}
+	return FormatAmount(uint64(units), decimals)
+}
+
 // FormatAmountFixed writes base units of an asset with all its decimals, at most MaxDecimals: 150 with 2 decimals is "1.50".
 func FormatAmountFixed(units, decimals uint64) string {
 	places := int(min(decimals, MaxDecimals))
@@ -86,7 +95,8 @@ func FormatAmountFixed(units, decimals uint64) string {
 }
 
 // ParseAmount reads a non-negative decimal number into base units of an asset: "1.5" with 2 decimals is 150. It accepts digits and one
-// point between them, and never rounds. White space around it is ignored.
+// point between them, and never rounds. White space around it is ignored. So are zeros beyond the asset's decimals, as in
+// "12.5000", unless the point could separate thousands, as in "12.500".
 func ParseAmount(s string, decimals uint64) (uint64, error) {
 	if decimals > MaxDecimals {
 		return 0, fmt.Errorf("an asset has at most %d decimals, not %d", MaxDecimals, decimals)
@@ -95,16 +105,21 @@ func ParseAmount(s string, decimals uint64) (uint64, error) {
 	s = strings.TrimSpace(s)
 	whole, fraction, hasPoint := strings.Cut(s, ".")
 	onlyDigits := strings.Trim(whole+fraction, "0123456789") == ""
+	significant := strings.TrimRight(fraction, "0")
+	mayBeThousands := len(fraction) == 3 && len(whole) <= 3 && !strings.HasPrefix(whole, "0")
 	switch {
 	case len(s) > maxTextBytes || !onlyDigits || whole == "" || (hasPoint && fraction == ""):
 		return 0, fmt.Errorf("%s is not an amount: write digits with at most one point, such as 25 or 0.5", textfile.Quote(s))
-	case hasPoint && decimals == 0:
+	case significant != "" && decimals == 0:
 		return 0, fmt.Errorf("%s is not an amount of this asset, which has no decimals", textfile.Quote(s))
-	case len(fraction) > int(decimals):
+	case len(significant) > int(decimals):
 		return 0, fmt.Errorf("%s is not an amount of this asset: write at most %d decimals", textfile.Quote(s), decimals)
+	case mayBeThousands && len(fraction) > int(decimals):
+		return 0, fmt.Errorf("%s is not an amount of this asset: write %s for thousands, or else at most %d decimals",
+			textfile.Quote(s), whole+fraction, decimals)
 	}
 
-	units, err := strconv.ParseUint(whole+fraction+strings.Repeat("0", int(decimals)-len(fraction)), 10, 64)
+	units, err := strconv.ParseUint(whole+significant+strings.Repeat("0", int(decimals)-len(significant)), 10, 64)
 	if err != nil || units > MaxSupply {
 		return 0, fmt.Errorf("%s is not an amount: more than the largest supply of %s", textfile.Quote(s), FormatAmount(MaxSupply, decimals))
 	}

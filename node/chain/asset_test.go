@@ -71,7 +71,7 @@ func TestAnAmountIsNeverGuessedOrRounded(t *testing.T) {
 		wantError(t, err, "is not an amount")
 	}
 
-	_, err := ParseAmount("1.0", 0)
+	_, err := ParseAmount("1.5", 0)
 	wantError(t, err, "has no decimals")
 	_, err = ParseAmount("1", MaxDecimals+1)
 	wantError(t, err, "at most 12 decimals")
