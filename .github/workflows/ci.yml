@@ -69,6 +69,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup-go
+      - name: Install system packages
+        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh
       - name: Unit tests with the race detector
         run: make race
 

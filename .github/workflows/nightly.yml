@@ -32,6 +32,17 @@ jobs:
       - name: All tests, with seeds of their own each night
         run: make test-all SEED="$GITHUB_RUN_ID" SUDO=1
 
+  race:
+    name: The race detector in packages that start no goroutines
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
+      - name: Install system packages
+        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh
+      - run: hack/scripts/gotest.sh race-rest
+
   conformance:
     name: Fresh histories of the four payment clients
     runs-on: ubuntu-24.04

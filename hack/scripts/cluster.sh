@@ -21,6 +21,12 @@ why_not_embedded() {
   [[ "$(id -u)" == 0 ]] || { echo "it needs root (sudo env \"PATH=\$PATH\" make up)"; return; }
   have apt-get || have containerd runc || { echo "it needs Debian's apt-get, or containerd and runc installed"; return; }
   have go || { echo "it needs Go, in the version that go.mod names"; return; }
+
+  local advice="as in a container that is not privileged"
+  have unshare setpriv findmnt || { echo "it needs util-linux"; return; }
+  unshare --mount --net true 2>/dev/null || { echo "root may not create namespaces (CAP_SYS_ADMIN), $advice"; return; }
+  [[ "$(setpriv --dump)" == *net_admin* ]] || { echo "root may not configure networks (CAP_NET_ADMIN), $advice"; return; }
+  findmnt --types cgroup,cgroup2 --options rw >/dev/null || echo "no control group is writable, $advice"
 }
 why_not_kind() {
   have docker || { echo "docker is not installed"; return; }
@@ -40,6 +46,13 @@ why_not_current() {
 # choose_cluster sets CLUSTER to embedded, kind or current, and reports which and why. Unasked it takes the one that is up, then kind,
 # then the embedded one. It never takes the current context unasked: that may be a production cluster.
 choose_cluster() {
+  choose_cluster_or_none
+  [[ "$CLUSTER" != none ]] || die "this needs a cluster, but $WHY_NO_CLUSTER"
+}
+
+# choose_cluster_or_none is choose_cluster for a command that also works without one. It then sets CLUSTER to none, and
+# WHY_NO_CLUSTER to the reasons and the remedy. If a cluster was asked for, and in CI, its absence ends the script.
+choose_cluster_or_none() {
   local embedded kind current up="" why
   if [[ -n "${KUBERNETES_VERSION:-}" && ! "${KUBERNETES_VERSION#v}" =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]]; then
     die "KUBERNETES_VERSION=$KUBERNETES_VERSION is not a version of Kubernetes: give all three numbers, such as 1.34.3"
@@ -50,6 +63,7 @@ choose_cluster() {
       [[ -z "$why" ]] || die "CLUSTER=$CLUSTER cannot work here: $why"
       note "cluster: $CLUSTER, as asked for"
       ;;
+    none) WHY_NO_CLUSTER="CLUSTER=none asks for no cluster. Leave it out to get one." ;;
     "")
       embedded="$(why_not_embedded)" kind="$(why_not_kind)"
       if [[ -f "$CLUSTER_RECORD" ]]; then up="$(cat "$CLUSTER_RECORD")"; fi
@@ -64,13 +78,16 @@ choose_cluster() {
         note "cluster: embedded, the usual choice where ${kind%%:*}"
       else
         current="$(why_not_current)"
-        die "no cluster can work here. Install and start Docker, or use the current context.
+        WHY_NO_CLUSTER="no cluster can work here. Install and start Docker, or use the current context.
     kind: $kind
     embedded: $embedded
     current: ${current:-would work, ask for it with CLUSTER=current}"
+        [[ -z "${CI:-}" ]] || die "CI is set, and $WHY_NO_CLUSTER"
+        CLUSTER=none
+        note "cluster: none, because neither kind nor the embedded one can work here"
       fi
       ;;
-    *) die "CLUSTER=$CLUSTER: want embedded, kind or current" ;;
+    *) die "CLUSTER=$CLUSTER: want embedded, kind, current or none" ;;
   esac
   export CLUSTER
 }

@@ -8,10 +8,13 @@ import (
 
 // Stand-ins that make a machine: what each does when it is called.
 var (
-	rootOnDebian = map[string]string{"uname": `[ "$1" = -s ] && echo Linux || echo x86_64`, "id": "echo 0", "apt-get": "exit 0", "go": "exit 0"}
-	docker       = map[string]string{"docker": "exit 0"}
-	noEngine     = map[string]string{"docker": "exit 1"}
-	macOS        = map[string]string{"uname": `[ "$1" = -s ] && echo Darwin || echo arm64`, "id": "echo 501"}
+	rootOnDebian = map[string]string{
+		"uname": `[ "$1" = -s ] && echo Linux || echo x86_64`, "id": "echo 0", "apt-get": "exit 0", "go": "exit 0",
+		"unshare": "exit 0", "findmnt": "exit 0", "setpriv": "echo Capability bounding set: net_admin,sys_admin",
+	}
+	docker   = map[string]string{"docker": "exit 0"}
+	noEngine = map[string]string{"docker": "exit 1"}
+	macOS    = map[string]string{"uname": `[ "$1" = -s ] && echo Darwin || echo arm64`, "id": "echo 501"}
 )
 
 func TestTheClusterIsChosenByWhatTheMachineHas(t *testing.T) {
@@ -32,7 +35,7 @@ func TestTheClusterIsChosenByWhatTheMachineHas(t *testing.T) {
 		"nothing":                                           {machine: []map[string]string{{"uname": "echo Plan9"}}, says: "embedded: it needs Linux"},
 		"the embedded one is asked for":                     {machine: []map[string]string{rootOnDebian, docker}, asked: "embedded", want: "embedded"},
 		"kind is asked for where it cannot work":            {machine: []map[string]string{rootOnDebian}, asked: "kind", says: "docker is not installed"},
-		"something else is asked for":                       {machine: []map[string]string{rootOnDebian}, asked: "k3s", says: "want embedded, kind or current"},
+		"something else is asked for":                       {machine: []map[string]string{rootOnDebian}, asked: "k3s", says: "want embedded, kind, current or none"},
 		"the embedded one is up":                            {machine: []map[string]string{rootOnDebian, docker}, up: "embedded", want: "embedded"},
 		"kind was up and Docker has ended":                  {machine: []map[string]string{rootOnDebian, noEngine}, up: "kind", want: "embedded"},
 		"the current context was used and is not asked for": {machine: []map[string]string{docker}, up: "current production", want: "kind"},

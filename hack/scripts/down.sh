@@ -1,7 +1,11 @@
 #!/usr/bin/env bash
 # Takes away what `make up` made. With the embedded cluster: every process, mount, namespace, link and rule of it. With
 # kind: the cluster and the images built for it. With the current context: the demo network and the operator.
+# Without a cluster: the processes and the files of the demo.
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
+
+hack/scripts/local-demo.sh remove
+if [[ "${CLUSTER:-}" == none ]]; then exit 0; fi
 
 # What was brought up is what is taken down, unless CLUSTER says otherwise. A context that became current since then is another cluster.
 if [[ -z "${CLUSTER:-}" && -f "$CLUSTER_RECORD" ]]; then
@@ -12,7 +16,12 @@ if [[ -z "${CLUSTER:-}" && -f "$CLUSTER_RECORD" ]]; then
     CLUSTER=current
   fi
 fi
-choose_cluster
+CI="" choose_cluster_or_none # there is nothing to test, so CI needs no cluster either
+if [[ "$CLUSTER" == none ]]; then
+  [[ ! -f "$CLUSTER_RECORD" ]] || die "the $(cat "$CLUSTER_RECORD") cluster of make up cannot be removed: $WHY_NO_CLUSTER"
+  exit 0
+fi
+
 phase "taking the $CLUSTER cluster down"
 if [[ "$CLUSTER" == current ]]; then
   namespace="${NAMESPACE:-posnet-demo}"

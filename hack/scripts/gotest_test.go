@@ -36,6 +36,7 @@ func TestEachKindTestsItsPackages(t *testing.T) {
 	for kind, want := range map[string]string{
 		"unit":      "-short toy/decoder toy/slow toy/plain",
 		"full":      "toy/decoder toy/slow",
+		"rest":      "toy/plain",
 		"race":      "-short -race toy/decoder",
 		"race-all":  "-short -race toy/decoder",
 		"race-rest": "-short -race toy/slow toy/plain",

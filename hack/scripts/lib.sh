@@ -56,6 +56,14 @@ have() {
 # on_linux succeeds if this machine runs Linux.
 on_linux() { [[ "$(uname -s)" == Linux ]]; }
 
+# runs PID TEXT succeeds if that process exists, and has the text in its command line: a saved PID may have been reused.
+# Containers often lack ps.
+runs() {
+  local line
+  line="$(if on_linux; then tr '\0' ' ' <"/proc/$1/cmdline"; else ps -o command= -p "$1"; fi 2>/dev/null)" || return
+  [[ "$line" == *"$2"* ]]
+}
+
 # cores prints the number of processors.
 cores() { if have nproc; then nproc; else getconf _NPROCESSORS_ONLN; fi; }
 
@@ -67,7 +75,7 @@ need_modern_bash() {
 }
 
 # need_jq ends the script if that program is missing.
-need_jq() { have jq || die "the tests need jq: install it"; }
+need_jq() { have jq || die "the end-to-end tests need jq: install it"; }
 
 # need_c_compiler installs gcc if there is no compiler and this is root on Debian. Elsewhere, it then ends the script.
 need_c_compiler() {
@@ -202,6 +210,9 @@ heartbeat() {
   if [[ -z "${LOG:-}" ]]; then rm -f "$log"; fi
 }
 
+# Debian keeps servers off PATH.
+SERVERS_PATH="${SERVERS_PATH:-/usr/sbin$(printf ':%s' /usr/lib/postgresql/*/bin)}"
+
 # can_apt_install succeeds if this is root on Debian.
 can_apt_install() { have apt-get && [[ "$(id -u)" == 0 ]]; }
 
@@ -219,6 +230,15 @@ minio_ready() {
   PATH="$PATH:$prefix/bin"
   have minio || conda_install "installing MinIO (once)" "$prefix" "minio-server==$version"
 }
+
+# has_postgres succeeds if the tests will find PostgreSQL. It adds the one of postgres_ready to PATH.
+has_postgres() {
+  if [[ -d "$CACHE/postgresql/bin" ]]; then PATH="$PATH:$CACHE/postgresql/bin"; fi
+  PATH="$PATH:$SERVERS_PATH" have initdb
+}
+
+# postgres_ready installs PostgreSQL from conda-forge if it is missing. Unlike a system package, that needs no root.
+postgres_ready() { has_postgres || conda_install "installing PostgreSQL (once)" "$CACHE/postgresql" postgresql=17; }
 
 # conda_install TEXT PREFIX ARGUMENT... replaces PREFIX with packages of conda-forge. It fails without a package manager.
 conda_install() {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -19,8 +20,9 @@ const repository = "../.."
 
 // commonPrograms are taken from the machine that runs the tests.
 var commonPrograms = []string{
-	"awk", "base64", "bash", "cat", "chmod", "cut", "dirname", "env", "find", "getconf", "git", "grep", "gzip", "head", "ln",
-	"mkdir", "mktemp", "mv", "ps", "rm", "rmdir", "sed", "sleep", "sort", "tail", "tar", "touch", "tr", "uname", "xargs",
+	"awk", "base64", "basename", "bash", "cat", "chmod", "cut", "dirname", "env", "find", "getconf", "git", "grep", "gzip", "head", "ln",
+	"mkdir", "mktemp", "mv", "nice", "nohup", "rm", "rmdir", "sed", "sleep", "sort", "tail", "tar", "tee", "touch", "tr",
+	"uname", "xargs",
 }
 
 // sourced runs bash commands after cluster.sh, in a tree with a copy of the scripts, on a machine that has the given
@@ -57,11 +59,11 @@ func install(t *testing.T, machine []map[string]string) string {
 		write(t, filepath.Join(dir, name), "#!/bin/sh\n"+does)
 	}
 
-	checksum := "sha256sum"
-	if _, err := exec.LookPath(checksum); err != nil {
-		checksum = "shasum" // macOS
+	ofSystem := []string{"sha256sum"}
+	if runtime.GOOS == "darwin" {
+		ofSystem = []string{"shasum", "ps"}
 	}
-	for _, name := range append([]string{checksum}, commonPrograms...) {
+	for _, name := range append(ofSystem, commonPrograms...) {
 		if _, replaced := standIns[name]; replaced {
 			continue
 		}

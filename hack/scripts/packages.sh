@@ -6,15 +6,15 @@
 #   packages.sh all   also for make test-all
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-# A package, a program that shows that it is there, and the first run that needs it. Outside CI, the tests that need a
-# package of the run ci are skipped.
+# A package, a program that shows that it is there, and the first run that needs it. Outside CI, make test skips the tests
+# that need a package of the run ci.
 PACKAGES="
 openssl           openssl                  test
 jq                jq                       test
+postgresql        initdb                   test
 chromium          ${CHROMIUM:-chromium}    ci
 softhsm2          softhsm2-util            ci
 opensc            pkcs11-tool              ci
-postgresql        initdb                   e2e
 pgbouncer         pgbouncer                e2e
 libreoffice-calc  localc                   all
 firefox-esr       ${FIREFOX:-firefox-esr}  all
@@ -23,15 +23,13 @@ firefox-esr       ${FIREFOX:-firefox-esr}  all
 case "${1:-test}" in
   test) runs="test" ;;
   e2e) runs="test e2e" ;;
-  all) runs="test e2e all" ;;
+  all) runs="test ci e2e all" ;;
   *) die "usage: packages.sh [e2e|all]" ;;
 esac
 if [[ -n "${CI:-}" ]]; then runs="$runs ci"; fi
 can_apt_install || exit 0
 
-# Debian keeps servers off PATH.
-PATH="$PATH:${SERVERS_PATH:-/usr/sbin$(printf ':%s' /usr/lib/postgresql/*/bin)}"
-
+PATH="$PATH:$SERVERS_PATH"
 missing=()
 while read -r package program run; do
   if [[ -n "$package" && " $runs " == *" $run "* ]] && ! have "$program"; then missing+=("$package"); fi

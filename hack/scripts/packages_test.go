@@ -21,8 +21,12 @@ func TestOnlyMissingPackagesOfTheRunAreInstalled(t *testing.T) {
 		has     map[string]string
 		want    string
 	}{
-		"make test":    {"packages.sh", nil, "openssl jq"},
-		"in CI":        {"CI=true packages.sh", nil, "openssl jq chromium softhsm2 opensc"},
+		"make test": {"packages.sh", nil, "openssl jq postgresql\npostgresql stop"},
+		"make test-all": {
+			"packages.sh all", map[string]string{"initdb": "", "pgbouncer": ""},
+			"openssl jq chromium softhsm2 opensc libreoffice-calc firefox-esr",
+		},
+		"in CI":        {"CI=true packages.sh", nil, "openssl jq postgresql chromium softhsm2 opensc\npostgresql stop"},
 		"without root": {"packages.sh all", map[string]string{"id": "echo 1000"}, ""},
 		"a runner of GitHub": {
 			"CI=true CHROMIUM=google-chrome FIREFOX=firefox packages.sh all",

@@ -14,7 +14,8 @@ func reportMatches(t *testing.T, file string, patterns []string) {
 	missing := regexp.MustCompile(strings.Join(patterns, "|"))
 	for n, line := range strings.Split(read(t, file), "\n") {
 		found := missing.FindString(line)
-		if found != "" && !strings.HasPrefix(strings.TrimSpace(line), "#") {
+		onlyOnLinux := found == "/proc/" && strings.Contains(line, "if on_linux; then")
+		if found != "" && !onlyOnLinux && !strings.HasPrefix(strings.TrimSpace(line), "#") {
 			t.Errorf("%s:%d has %q, which macOS lacks: %s", file, n+1, found, line)
 		}
 	}
@@ -27,7 +28,7 @@ func TestScriptsOfTheFirstMinutesRunInTheBashOfMacOS(t *testing.T) {
 		`\b(declare|local|typeset) -[a-zA-Z]*[Ang]`,
 		`\$\{[A-Za-z_]+(\^|,|@)`, `&>>`, `\|&`, `\bwait -n`, `\[\[ -v `, `;;?&`,
 	}
-	for _, name := range []string{"lib", "cluster", "up", "down", "build", "image", "tool", "released-program"} {
+	for _, name := range []string{"lib", "cluster", "up", "down", "build", "image", "local-demo", "tool", "released-program"} {
 		reportMatches(t, name+".sh", afterBash32)
 	}
 }
@@ -72,7 +73,7 @@ var recordingGo = map[string]string{
 
 func TestAMacSkipsVisiblyWhatNeedsLinux(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []string{"hack", "linearizable", "endurance"} {
+	for _, kind := range []string{"localkube", "bench", "linearizable", "endurance"} {
 		out, said := succeeds(t, modulesAndGo+"hack/scripts/gotest.sh "+kind, nil, macOS, recordingGo)
 		lacks(t, out, "tested")
 		contains(t, said, "skipped: ", "needs Linux")

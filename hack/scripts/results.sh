@@ -1,21 +1,31 @@
 #!/usr/bin/env bash
-# Summarizes a test run, and fails if the run has failed: results.sh DIRECTORY
+# Summarizes a test run, and fails if the run has failed: results.sh DIRECTORY...
 # Kinds of tests run side by side, so a failure may be hundreds of lines above the end of the output, which is often all that CI shows.
-# The directory has, at any depth, NAME.json with the events of tests, KIND.failed with the output of each kind that has failed, and
-# left-out with a line for each thing that the scripts have not run.
+# The directories have, at any depth, NAME.json with the events of tests, KIND.failed with the output of each kind that has failed,
+# KIND.time with its row of the table of times, and left-out with a line for each thing that the scripts have not run.
+# REPEAT is the command to suggest after a failure.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-results="${1:-}"
-[[ -d "$results" ]] || die "usage: results.sh DIRECTORY, absolute or relative to the repository"
+results=("$@")
+[[ -d "${1:-}" ]] || die "usage: results.sh DIRECTORY..., absolute or relative to the repository"
 
 # The lines with which gotestsum, Node.js and Python begin and end the report of a failed test.
 FAILURE_BEGINS='^ *(=== FAIL:|not ok|✖|FAIL:|ERROR:) [^ ]'
 FAILURE_ENDS='^(DONE |Ran [0-9]| *[.][.][.]$)'
 
 # events prints the action, package, test and message of each result and each message of a test, separated by tabs.
+# It does without jq, which make test does not require.
 events() {
-  find "$results" -name '*.json' -exec grep -ahE '"Action":"(pass|fail|skip)"|"Output":" +[^ ]+:[0-9]+: ' {} + |
-    jq -rR 'fromjson? | select(.Test) | [.Action, .Package, .Test, (.Output // "" | rtrimstr("\n"))] | @tsv' || true
+  find "${results[@]}" -name '*.json' -exec grep -ahE '"Action":"(pass|fail|skip)"|"Output":" +[^ ]+:[0-9]+: ' {} + |
+    awk '
+      function field(name, text) {
+        if (!match($0, "\"" name "\":\"([^\"\\\\]|\\\\.)*\"")) return ""
+        text = substr($0, RSTART + length(name) + 4, RLENGTH - length(name) - 5)
+        sub(/\\n$/, "", text)
+        gsub(/\\"/, "\"", text)
+        return text
+      }
+      field("Test") != "" { print field("Action") "\t" field("Package") "\t" field("Test") "\t" field("Output") }' || true
 }
 
 # outcomes prints one line for each test and subtest: its result, its name, and the reason if it was skipped, which is its last message.
@@ -42,6 +52,12 @@ skipped_tests() {
     }' | LC_ALL=C sort -k 1,1nr -k 2
 }
 
+# left_out_lines prints the files left-out in a fixed order.
+left_out_lines() {
+  local file
+  find "${results[@]}" -name left-out | LC_ALL=C sort -r | while IFS= read -r file; do cat "$file"; done
+}
+
 # section TITLE TEXT prints both, unless the text is empty.
 section() {
   if [[ -n "$2" ]]; then printf '%s\n%s\n' "$1" "$2"; fi
@@ -61,13 +77,13 @@ failures() {
     END { flush(); exit !found }'
 }
 
-need_jq
 tests="$(outcomes)"
+section "kind           result   wall s   CPU s  commit" "$(find "${results[@]}" -name '*.time' -exec cat {} + | LC_ALL=C sort)"
 section "skipped tests and subtests, by reason:" "$(skipped_tests)"
-section "left out by the scripts:" "$(find "$results" -name left-out -exec cat {} + | LC_ALL=C sort -u | sed 's/^/  /')"
+section "left out by the scripts:" "$(left_out_lines | awk '!seen[$0]++ { print "  " $0 }')"
 
 logs=()
-while IFS= read -r log; do logs+=("$log"); done < <(find "$results" -name '*.failed' | sort)
+while IFS= read -r log; do logs+=("$log"); done < <(find "${results[@]}" -name '*.failed' | sort)
 
 for log in "${logs[@]}"; do
   printf -- '--- %s\n' "$(basename "$log" .failed)"
@@ -77,6 +93,7 @@ for log in "${logs[@]}"; do
   printf 'failed: %s\n' "$(basename "$log" .failed)"
   grep -aE -m 5 "$FAILURE_BEGINS" "$log" | sed 's/^/  /' || true
 done
+if ((${#logs[@]})) && [[ -n "${REPEAT:-}" ]]; then echo "to repeat only these kinds: $REPEAT"; fi
 
 failed="$(counted fail)"
 ((failed > 0)) || failed="${#logs[@]}" # a package that did not compile has no test to count

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -106,18 +104,6 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 	}
 }
 
-// withPrograms returns stand-ins that call the real programs of this machine.
-func withPrograms(t *testing.T, names ...string) map[string]string {
-	t.Helper()
-	programs := map[string]string{}
-	for _, name := range names {
-		path, err := exec.LookPath(name)
-		must(t, err)
-		programs[name] = fmt.Sprintf(`exec '%s' "$@"`, path)
-	}
-	return programs
-}
-
 func TestTheTestsOfTheClientsAreCountedFromTheirLogs(t *testing.T) {
 	t.Parallel()
 	const commands = `source hack/scripts/clients.sh
@@ -132,42 +118,8 @@ hack/scripts/results.sh results`
 		"✔ pays (1ms)\n﹣ a page (0.2ms) # no browser\nℹ pass 2\nℹ fail 0\nℹ skipped 1":      "    1  no browser (a page)",
 		"Ran 3 tests in 1s\n\nOK (skipped=1)":                                               "    1  no reason given (client 3)",
 	} {
-		if out, _ := succeeds(t, commands, []string{"LOG=" + log}, withPrograms(t, "jq")); out != heading+want+total {
+		if out, _ := succeeds(t, commands, []string{"LOG=" + log}); out != heading+want+total {
 			t.Errorf("for the log\n%s\ngot\n%s\nwant\n%s", log, out, heading+want+total)
-		}
-	}
-}
-
-func TestMakeTestEndsByNamingWhatItLeavesOut(t *testing.T) {
-	t.Parallel()
-	// Each kind only says that it has run, apart from hack, which a Mac skips.
-	const commands = `cd hack/scripts
-mv gotest.sh real.sh
-printf '#!/bin/sh\n' >build.sh
-printf '#!/bin/sh\n' >tool.sh
-printf '#!/bin/sh\necho "ran $1"\n[ "$1" != hack ] || hack/scripts/real.sh hack\n' >gotest.sh
-chmod +x gotest.sh
-./test.sh $MODE`
-	idle := map[string]string{"go": "", "cc": "", "minio": "", "renice": "", "kubectl": ""}
-	run := func(mode string) (kinds []string, end string) {
-		out, _ := succeeds(t, commands, []string{"CLUSTER=current", "MODE=" + mode}, macOS, idle, withPrograms(t, "jq", "tee"))
-		for _, match := range regexp.MustCompile(`\| ran (\S+)`).FindAllStringSubmatch(out, -1) {
-			kinds = append(kinds, match[1])
-		}
-		_, end, _ = strings.Cut(out, "left out by the scripts:\n")
-		return kinds, end
-	}
-
-	all, end := run("all")
-	lacks(t, end, "only in make test-all")
-	contains(t, strings.Join(all, " "), "endurance")
-
-	ran, end := run("")
-	contains(t, end, "testing localkube and the benchmarks needs Linux\ntotal: 0 passed, 0 failed, 0 skipped")
-	named := strings.Fields(strings.ReplaceAll(end, ",", ""))
-	for _, kind := range all {
-		if slices.Contains(ran, kind) == slices.Contains(named, kind) {
-			t.Errorf("make test must either run the kind %s or name it; it runs %v, and ends with\n%s", kind, ran, end)
 		}
 	}
 }
@@ -177,22 +129,4 @@ func TestAShortRunNamesTheTestsThatItDoesNotSelect(t *testing.T) {
 	const commands = toyModule + `RESULTS="$PWD" SHORT=1 hack/scripts/gotest.sh unit >/dev/null; cat left-out`
 	out, _ := succeeds(t, commands, nil, toyGo)
 	contains(t, out, "only in make test-all: ", "unit tests that need a long chain")
-}
-
-func TestFourMachinesAreTestedWhileNoOtherClusterIsUp(t *testing.T) {
-	t.Parallel()
-	const commands = `cd hack/scripts
-printf '#!/bin/sh\n' >build.sh
-printf '#!/bin/sh\necho "$1"\n' >tool.sh
-printf '#!/bin/sh\ncase "$1" in e2e | machines) echo "$1" >>"$HOME/order" ;; esac\n' >gotest.sh
-./test.sh all >&2
-tr '\n' ' ' <"$HOME/order"`
-	idle := map[string]string{
-		"go": "", "cc": "", "minio": "", "renice": "", "docker": "",
-		"kind": `if [ "$1" = delete ]; then echo down >>"$HOME/order"; fi`,
-	}
-	out, _ := succeeds(t, commands, []string{"CLUSTER=kind"}, macOS, idle, withPrograms(t, "jq", "tee"))
-	if want := "e2e down e2e down machines down down"; out != want {
-		t.Errorf("got %q, want %q", out, want)
-	}
 }

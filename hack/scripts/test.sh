@@ -1,148 +1,201 @@
 #!/usr/bin/env bash
-# The tests of the project, from a clean clone on a fresh machine: it installs the system packages that it needs, runs side by side what mostly
-# computes and what mostly waits, and ends with what it has skipped and a line that counts.
-#   test.sh       what every change must pass, apart from the race detector: the tree is compiled once
-#   test.sh all   everything: the race detector everywhere, slow tests whole, upgrades from every release, monitoring with real waits, two
-#                 versions of Kubernetes, four machines, building and installing a release, and a comparison of speed with the last release
-# KEEP_CLUSTER=1 uses the cluster that is up, and leaves it up.
+# Runs the kinds of test in kinds.sh, from a clean clone on a fresh machine. It installs what they need, runs their lanes side by
+# side, and ends with the time of each kind, what it has left out, and a line that counts. The results stay in dist/tests.
+#   test.sh       the short run, which every change must pass
+#   test.sh all   the full run
+# KINDS="unit e2e" runs only these, and KINDS=failed those that failed or did not finish last time.
+# KEEP_CLUSTER=1 uses the cluster that is up, and leaves it up. No operator may run there.
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 need_modern_bash
+# shellcheck source=hack/scripts/kinds.sh
+source "$ROOT/hack/scripts/kinds.sh"
 
-OLDER_KUBERNETES=1.33.4
+case "${1:-}" in
+  "") run=short target=test SHORT=1 ;;
+  all) run=full target=test-all SHORT="" ;;
+  *) die "usage: test.sh [all]" ;;
+esac
+export SHORT
+KINDS="${KINDS:-}"
+results="$ROOT/dist/tests/$run" # has a directory for each kind
+selected=()
 
-# These checks come before on_exit, so that a missing program does not cost the cluster that is up.
-choose_cluster
-phase "preparing"
-have go || die "go is not on PATH; install the version that go.mod names"
-hack/scripts/packages.sh "$@"
-need_jq
-if [[ "${1:-}" == all ]]; then
-  need_c_compiler
-  minio_ready || die "the tests of S3 need MinIO: put minio on PATH, or install micromamba, mamba or conda, which fetch it"
-fi
-if [[ "$CLUSTER" == embedded ]]; then build_localkube; fi
+# is_selected KIND succeeds if this run includes the kind.
+is_selected() {
+  case "$KINDS" in
+    "") [[ "${RUNS_OF[$1]}" == "$run" || "${RUNS_OF[$1]}" == both ]] ;;
+    failed) [[ -f "$results/$1/$1.failed" ]] ;;
+    *) [[ " ${KINDS//,/ } " == *" $1 "* ]] ;;
+  esac
+}
 
-results="$(mktemp -d)"
-export RESULTS="$results"
+select_kinds() {
+  local kind
+  if [[ "$KINDS" == failed ]]; then
+    [[ -d "$results" ]] || die "make $target has not run here, so no kind has failed"
+  else
+    for kind in ${KINDS//,/ }; do check_kind "$kind"; done
+  fi
+
+  for kind in "${ALL_KINDS[@]}"; do
+    if is_selected "$kind"; then selected+=("$kind"); fi
+  done
+  [[ "$KINDS" == failed ]] || ((${#selected[@]})) || die "KINDS names no kind of test"
+}
+
+# run_needs NEED succeeds if a selected kind has that need.
+run_needs() {
+  local kind
+  for kind in "${selected[@]}"; do
+    if kind_needs "$kind" "$1"; then return 0; fi
+  done
+  return 1
+}
+
+# prepare_machine chooses the cluster, and installs or asks for programs. It changes nothing that is up.
+prepare_machine() {
+  have go || die "go is not on PATH; install the version that go.mod names"
+  if ! run_needs cluster; then
+    CLUSTER=none
+  elif [[ "$run" == short && -z "$KINDS" ]]; then
+    choose_cluster_or_none
+  else
+    choose_cluster
+  fi
+
+  if ! hack/scripts/packages.sh "$@"; then
+    [[ "$run" == short && -z "${CI:-}" ]] || die "the system packages of the tests could not be installed"
+    note "continuing without these packages: their tests are skipped"
+  fi
+  if [[ "$CLUSTER" != none ]]; then need_jq; fi
+  if run_needs cgo; then need_c_compiler; fi
+  if run_needs postgres; then postgres_ready || note "PostgreSQL is missing, and cannot be installed here"; fi
+  if [[ "$run" == full ]] && run_needs minio; then
+    minio_ready || die "the tests of S3 need MinIO: put minio on PATH, or install micromamba, mamba or conda, which fetch it"
+  fi
+  if [[ "$CLUSTER" == embedded ]]; then build_localkube; fi
+}
+
+# reset_results marks each selected kind as failed until it has finished, so that KINDS=failed continues an interrupted run.
+reset_results() {
+  local kind only_full=()
+  if [[ -z "$KINDS" ]]; then rm -rf "$results"; fi
+  for kind in "${selected[@]}"; do
+    rm -rf "${results:?}/$kind"
+    mkdir -p "$results/$kind"
+    echo "it did not finish" >"$results/$kind/$kind.failed"
+  done
+  if [[ "$run" == full || -n "$KINDS" ]]; then return 0; fi
+
+  for kind in "${ALL_KINDS[@]}"; do
+    if [[ "${RUNS_OF[$kind]}" == full ]]; then only_full+=("$kind"); fi
+  done
+  RESULTS="$results" skipped "only in make test-all: the kinds ${only_full[*]}"
+}
 
 # own_cluster succeeds if this script creates and deletes the cluster.
-own_cluster() { [[ -z "${KEEP_CLUSTER:-}" && "$CLUSTER" != current ]]; }
+own_cluster() { [[ -z "${KEEP_CLUSTER:-}" && "$CLUSTER" != current && "$CLUSTER" != none ]]; }
 
-on_exit() {
-  local rc=0
-  if own_cluster; then
-    phase "taking the cluster down"
-    cluster_down >&2 || rc=1
-    phase_end
+# run_kind KIND [COMMAND...] runs a kind, through a command such as nice. It keeps the log, the result and the times.
+# The CPU time does not include the cluster's servers and pods.
+run_kind() {
+  local kind="$1" file="$results/$1/$1" result=passed line wall user system TIMEFORMAT='%0R %0U %0S'
+  shift
+  if ! { time RESULTS="$results/$kind" "$@" hack/scripts/gotest.sh "$kind" 2>&1; } 2>"$file.seconds" | tee "$file.log" |
+    while IFS= read -r line; do printf '%-13s | %s\n' "$kind" "$line"; done; then
+    result=failed
   fi
-  rm -rf "$results"
-  return "$rc"
+
+  read -r wall user system < <(tail -n 1 "$file.seconds")
+  rm "$file.seconds"
+  printf '%-14s %-7s %7d %7d  %s\n' "$kind" "$result" "$wall" $((user + system)) "${VERSION:-unknown}" >"$file.time"
+  printf '%-13s : %s in %d s\n' "$kind" "$result" "$wall"
+  if [[ "$result" == passed ]]; then rm "$file.failed"; else mv "$file.log" "$file.failed"; fi
 }
 
-# lane KIND... runs kinds of tests one after the other, and goes on after a failure: one run shows all that is broken.
-lane() {
-  local kind began log
-  for kind in "$@"; do
-    began=$SECONDS log="$results/$kind${KUBERNETES_VERSION:+ on Kubernetes $KUBERNETES_VERSION}"
-    if ! hack/scripts/gotest.sh "$kind" 2>&1 | tee "$log" | while IFS= read -r line; do printf '%-11s | %s\n' "$kind" "$line"; done; then
-      mv "$log" "$log.failed"
-    fi
-    printf '%-11s : %d s\n' "$kind" $((SECONDS - began))
+# leave_out KIND TEXT... records that a kind cannot run.
+leave_out() {
+  echo "${*:2}" >"$results/$1/left-out"
+  rm "$results/$1/$1.failed"
+}
+
+# kinds_in LANE prints the selected kinds of a lane, on one line.
+kinds_in() {
+  local kind found=()
+  for kind in "${selected[@]}"; do
+    if [[ "${LANE_OF[$kind]}" == "$1" ]]; then found+=("$kind"); fi
   done
+  echo "${found[*]}"
 }
 
-# on_the_cluster runs what needs a cluster, in a full run on an older Kubernetes too.
-on_the_cluster() {
-  lane controllers e2e
-  if [[ -z "${SHORT:-}" ]]; then lane release; fi
-  if [[ -z "${SHORT:-}" && "$CLUSTER" != current && -z "${KUBERNETES_VERSION:-}" ]]; then
-    cluster_down
-    export KUBERNETES_VERSION="$OLDER_KUBERNETES" RESULTS="$results/older" SHORT=1
-    mkdir "$RESULTS"
-    lane controllers e2e
-  fi
+# lane NAME [COMMAND...] runs the kinds of a lane in order, and continues after a failure: one run shows all that is broken.
+lane() {
+  local kind
+  for kind in $(kinds_in "$1"); do run_kind "$kind" "${@:2}"; done
+}
+
+# cluster_lane is the lane cluster. It replaces the cluster before a kind that needs another one.
+cluster_lane() {
+  local kind wanted up=usual
+  for kind in $(kinds_in cluster); do
+    wanted=usual
+    if kind_needs "$kind" older_kubernetes; then wanted=older; fi
+    if kind_needs "$kind" four_machines; then wanted=larger; fi
+
+    if [[ "$CLUSTER" == none ]]; then
+      leave_out "$kind" "the tests on Kubernetes (the kinds $(kinds_in cluster)): $WHY_NO_CLUSTER"
+    elif [[ "$wanted" != "$up" ]] && ! own_cluster; then
+      leave_out "$kind" "the kind $kind, which would replace the cluster"
+    else
+      if [[ "$wanted" != "$up" ]]; then cluster_down; fi
+      up="$wanted"
+      run_kind "$kind"
+    fi
+  done
+
   # An idle cluster takes CPU time from the other lanes. If this fails, on_exit tries again and reports the error.
   if own_cluster; then cluster_down >/dev/null 2>&1 || true; fi
 }
 
-# on_four_machines runs the tests that need a cluster of their own. No other may be up.
-on_four_machines() {
-  if ! own_cluster; then
-    skipped "the tests on four machines replace the cluster: make down machines-test"
-    return
-  fi
-  lane machines
-  cluster_down >/dev/null 2>&1 || true # if this fails, on_exit tries again and reports the error
+# summarize reports the kinds that were named, or else all that have a result.
+summarize() {
+  local directories=("$results")
+  if [[ -n "$KINDS" && "$KINDS" != failed ]]; then directories=("${selected[@]/#/"$results"/}"); fi
+  note "logs and results are in ${results#"$ROOT"/}"
+  REPEAT="make $target KINDS=failed" hack/scripts/results.sh "${directories[@]}"
 }
 
+select_kinds
+if ((${#selected[@]} == 0)); then
+  note "no kind has failed; these are the last results"
+  summarize
+  exit
+fi
+
+phase "preparing"
+prepare_machine "$@" # before on_exit, so that a missing program does not cost the cluster that is up
+reset_results
+
+on_exit() {
+  local output
+  if own_cluster && ! output="$(cluster_down 2>&1)"; then
+    note "the cluster could not be removed, and make down tries again: $output"
+    return 1
+  fi
+}
+hack/scripts/local-demo.sh stop
 if own_cluster && is_up; then
-  note "taking away the cluster that is up: the tests begin with an empty one (KEEP_CLUSTER=1 uses it)"
+  note "taking away the cluster that is up: the tests begin with an empty one"
   cluster_down >&2 || die "the cluster that is up cannot be removed; see above"
 fi
 tool gotestsum >/dev/null
 hack/scripts/build.sh # lanes that start with an empty cache would each compile the same packages
+export POSNET="$ROOT/bin/posnet"
 
-others=(process namespaces clients conformance hack monitoring)
-after_cluster=()
-if [[ "${1:-}" == all ]]; then
-  compute=(race-rest sim darwin)
-  others+=(full loss ageing)
-  # Its networks run in real time, and time out at a low priority.
-  after_cluster=(race-all)
-else
-  export SHORT=1
-  compute=(unit)
-  skipped "only in make test-all: the kinds race-all, race-rest, full, sim, darwin, release, compatibility, released," \
-    "linearizable, endurance, loss, ageing and machines of hack/scripts/gotest.sh, and Kubernetes $OLDER_KUBERNETES"
-fi
-
-# What computes gives way to the cluster, whose tests wait for it.
-computing() {
-  renice -n 10 -p "$BASHPID" >/dev/null
-  export POSNET="$ROOT/bin/posnet" # otherwise the tests of cmd/posnet link it again
-  lane "${compute[@]}"
-}
-
-cluster_first() {
-  (on_the_cluster) # it changes variables for the older Kubernetes
-  lane "${after_cluster[@]}"
-}
-
-phase "testing side by side: ${compute[*]}; controllers and e2e${after_cluster[*]:+, then ${after_cluster[*]}}; ${others[*]}"
-background computing
-lanes=("$!")
-background cluster_first
-lanes+=("$!")
-background lane "${others[@]}"
-lanes+=("$!")
-for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane ended early" >"$results/lanes.failed"; done
+phase "testing"
+background lane compute nice -n 10 # it gives way to the tests that run in real time
+background cluster_lane
+background lane local
+wait # a lane that ends early leaves its kinds marked as failed
 phase_end
-
-if [[ -z "${SHORT:-}" ]]; then
-  # These tests mostly wait. From here on the cluster is free, and only one other kind runs at a time.
-  background on_four_machines
-  machines=$!
-
-  phase "checking compatibility with every release"
-  lane compatibility released
-
-  phase "checking linearizability"
-  lane linearizable
-
-  phase "testing endurance"
-  lane endurance
-
-  phase "finishing the tests on four machines"
-  wait "$machines" || echo "a lane ended early" >"$results/lanes.failed"
-  phase_end
-
-  phase "comparing speed and memory with the last release (a report: it fails nothing)"
-  if on_linux; then
-    make bench-networks FLAGS="--rounds 2 --duration 10s" || note "the comparison did not finish"
-  else
-    skipped "the comparison of speed reads /proc, which needs Linux"
-  fi
-  phase_end
-fi
-
-hack/scripts/results.sh "$results"
+summarize

@@ -139,6 +139,12 @@ func TestGitHubRunsTheTestsOnFourMachines(t *testing.T) {
 	contains(t, readYAML[workflow](t, "workflows/nightly.yml").commands("machines"), "make machines-test")
 }
 
+// make test-all runs these packages without it.
+func TestGitHubRunsTheRaceDetectorInPackagesWithoutGoroutines(t *testing.T) {
+	t.Parallel()
+	contains(t, readYAML[workflow](t, "workflows/nightly.yml").commands("race"), "gotest.sh race-rest")
+}
+
 func TestCIRunsTheTestsWithAndWithoutTheRaceDetector(t *testing.T) {
 	t.Parallel()
 	ci := readYAML[workflow](t, "workflows/ci.yml")
