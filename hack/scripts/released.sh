@@ -18,6 +18,8 @@ RELEASED=(
   "05f9aeea22643eedacddb451de2153dd1c2c05d4 0.6.0"
 )
 
+use_build_flags # the first releases have other flags, and would compile their dependencies again
+
 building=""
 on_exit() { if [[ -n "$building" ]]; then rm -rf "$building"; fi; }
 
