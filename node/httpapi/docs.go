@@ -54,6 +54,7 @@ func (s *Server) serveDocs(c echo.Context) error {
 		InternalBasePath: docsPath,
 	})
 	c.Response().Header().Add(echo.HeaderVary, HeaderForwardedPrefix)
+	c.Response().Header().Set(echo.HeaderCacheControl, "no-cache") // a browser may keep the large scripts, and revalidate them
 	w := &unlessMissing{ResponseWriter: c.Response()}
 	page.ServeHTTP(w, c.Request())
 	if w.missing {

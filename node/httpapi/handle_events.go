@@ -253,7 +253,6 @@ type eventWriter struct {
 func newEventWriter(c echo.Context) *eventWriter {
 	h := c.Response().Header()
 	h.Set(echo.HeaderContentType, eventStream)
-	h.Set(echo.HeaderCacheControl, "no-store")
 	h.Set("X-Accel-Buffering", "no") // for nginx
 	return &eventWriter{out: c.Response(), control: http.NewResponseController(c.Response())}
 }

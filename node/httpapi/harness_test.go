@@ -21,11 +21,16 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// spec is the specification as kin-openapi sees it.
+// spec is the specification as kin-openapi sees it. Unlike the file, it allows no undocumented field in a response.
 var spec = sync.OnceValues(func() (*openapi3.T, error) {
 	doc, err := openapi3.NewLoader().LoadFromFile("openapi.yaml")
 	if err != nil {
 		return nil, err
+	}
+	for object := range responseObjects(doc) {
+		if object.AdditionalProperties.Has == nil {
+			object.WithoutAdditionalProperties()
+		}
 	}
 	return doc, doc.Validate(context.Background())
 })
@@ -110,6 +115,9 @@ func (w *world) check(method, url, body string, valid bool, a answer) {
 		if err := openapi3filter.ValidateRequest(context.Background(), in); err != nil {
 			w.t.Errorf("%s %s: the request does not fit openapi.yaml: %v", method, url, err)
 		}
+	}
+	if got := a.header.Get("Cache-Control"); got != "no-store" && !strings.Contains(url, "/docs") {
+		w.t.Errorf("%s %s: Cache-Control is %q, want no-store", method, url, got)
 	}
 	out := &openapi3filter.ResponseValidationInput{
 		RequestValidationInput: in, Status: a.code, Header: a.header,

@@ -26,6 +26,7 @@ func (s *Server) access(next echo.HandlerFunc) echo.HandlerFunc {
 		id := requestID(c.Request().Header.Get(echo.HeaderXRequestID))
 		c.Response().Header().Set(echo.HeaderXRequestID, id)
 		c.Response().Header().Set(echo.HeaderXContentTypeOptions, "nosniff")
+		c.Response().Header().Set(echo.HeaderCacheControl, "no-store") // handlers of static files replace it
 		ctx, cancel := context.WithTimeout(telemetry.WithAttrs(c.Request().Context(), slog.String("request_id", id)), s.timeoutOf(c))
 		defer cancel()
 		c.SetRequest(c.Request().WithContext(ctx))

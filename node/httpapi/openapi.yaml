@@ -15,6 +15,7 @@ info:
     - **Assets** are written in full: `POS`, or name, height and index of the issue, as in `EURB.812.3`. Anyone can issue an asset of any name, so compare all of it.
     - Heights, counts and milliseconds are numbers. Hashes, keys and signatures are lower-case hexadecimal; addresses are bech32m, `pos1…`; times are RFC 3339 in UTC with milliseconds.
     - **Final means final**: a block that is listed here was executed by this node, is certified by more than two thirds of the stake, and is on its disk. There are no forks and no reorganisations. Only owners who recover a chain and accept a loss undo blocks: see `losses` in `/status`.
+    - Later releases may add fields to responses: ignore those that you do not know. Responses have `Cache-Control: no-store`.
     - Lists come in pages: pass `next` of one page as `cursor` of the next until there is no `next`.
     - Every answer carries `X-Request-Id`; send your own (at most 64 letters, digits, `.`, `_`, `-`) to find the request in the node's log.
 
@@ -25,7 +26,7 @@ info:
     |---|---|
     | `X-Genesis-Hash` | the chain that the node belongs to |
     | `X-Final-Height` | the node's last final block when it began to answer |
-    | `X-Node-Synced` | `false` while the node is catching up, or hears validators with at most two thirds of the stake; otherwise `true` |
+    | `X-Node-Synced` | `false` while the node is catching up, hears validators with at most two thirds of the stake, or lacks a recovery that a seed or a validator reports; otherwise `true` |
     | `X-Losses` | `0`, or the number of `losses` in `/status`, a colon, and the fingerprint of the last |
 
     ### Errors
@@ -1473,7 +1474,6 @@ components:
     Pong:
       type: object
       required: [success]
-      additionalProperties: false
       properties:
         success: {type: string, enum: ["pong!"], x-go-type: string}
     ErrorCode:
@@ -1532,12 +1532,10 @@ components:
     Error:
       type: object
       required: [error]
-      additionalProperties: false
       properties:
         error:
           type: object
           required: [code, message]
-          additionalProperties: false
           x-go-type: ErrorBody
           properties:
             code: {$ref: "#/components/schemas/ErrorCode"}
@@ -1563,7 +1561,6 @@ components:
     Disk:
       type: object
       description: What the data directory of a node takes, and may take.
-      additionalProperties: false
       required: [usedBytes, sizeBytes, freeBytes]
       properties:
         usedBytes: {type: integer, format: int64, x-go-type: uint64, description: Of the files in it.}
@@ -1573,7 +1570,6 @@ components:
         waitsForBackup: {type: boolean, description: True while the node keeps old blocks only because the backup lacks them. At 90 % of its size it removes them anyway.}
     Protocol:
       type: object
-      additionalProperties: false
       required: [known]
       description: Versions of the protocol. Absent from older nodes, which know version 1 only.
       properties:
@@ -1582,7 +1578,6 @@ components:
         upgrade: {type: integer, format: int64, x-go-type: uint64, x-go-type-skip-optional-pointer: true, description: The height from which this node wants the next version; absent if it wants none.}
     Node:
       type: object
-      additionalProperties: false
       required: [version, chainID, genesisHash, state, reason, message, networkUID, ordinal, address, consensusKey, vrfKey, peerKey, peerID, p2pPort, height, firstHeight, validator, stake]
       properties:
         version: {type: string}
@@ -1640,7 +1635,6 @@ components:
     RecoveryStatus:
       type: object
       description: The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
-      additionalProperties: false
       required: [fingerprint, blockHeight, pending]
       properties:
         fingerprint: {$ref: "#/components/schemas/Hash"}
@@ -1661,7 +1655,6 @@ components:
     RefusedRecovery:
       type: object
       description: Why the node has not adopted the recovery in its live settings.
-      additionalProperties: false
       required: [message]
       properties:
         fingerprint: {type: string, x-go-type-skip-optional-pointer: true, description: Absent if the file is damaged.}
@@ -1670,7 +1663,6 @@ components:
       type: object
       x-go-type: chain.RecoveryValidator
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
-      additionalProperties: false
       required: [address, keys, stake]
       properties:
         address: {$ref: "#/components/schemas/Address"}
@@ -1681,7 +1673,6 @@ components:
       description: A record that replaces the validators of a halted chain. Section 19 of the protocol explains its fields.
       x-go-type: chain.Recovery
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
-      additionalProperties: false
       required: [genesisHash, previous, height, parent, round, acceptLoss, emptyUntil, members, reason]
       properties:
         genesisHash: {$ref: "#/components/schemas/Hash"}
@@ -1700,7 +1691,6 @@ components:
           maxItems: 4096
           items:
             type: object
-            additionalProperties: false
             required: [address, lost]
             properties:
               address: {$ref: "#/components/schemas/Address"}
@@ -1710,7 +1700,6 @@ components:
     BlockRecovery:
       type: object
       description: The recovery record that a block contains.
-      additionalProperties: false
       required: [fingerprint, record]
       properties:
         fingerprint: {$ref: "#/components/schemas/Hash"}
@@ -1719,12 +1708,10 @@ components:
       type: object
       x-go-type: chain.SignedVote
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
-      additionalProperties: false
       required: [vote, validator, signature]
       properties:
         vote:
           type: object
-          additionalProperties: false
           required: [kind, height, round, blockHash]
           properties:
             kind: {type: integer, enum: [1]}
@@ -1738,7 +1725,6 @@ components:
       description: The open height is the one after `height`.
       x-go-type: recovery.Report
       x-go-type-import: {path: github.com/posnet/posnet/internal/recovery}
-      additionalProperties: false
       required: [genesisHash, height, blockHash, protocol, maxBytes, validators, nextValidators, records, inEffect, address, round, online, hasQuorum]
       properties:
         genesisHash: {$ref: "#/components/schemas/Hash"}
@@ -1753,7 +1739,6 @@ components:
           maxItems: 4096
           items:
             type: object
-            additionalProperties: false
             required: [validator, stakers]
             properties:
               validator: {$ref: "#/components/schemas/Address"}
@@ -1771,7 +1756,6 @@ components:
           description: The other validators that it hears, with the round that each claims.
           items:
             type: object
-            additionalProperties: false
             required: [address, round]
             properties:
               address: {$ref: "#/components/schemas/Address"}
@@ -1784,7 +1768,6 @@ components:
       description: What a person should know or do. Absent if there is nothing, and from older nodes.
     Warning:
       type: object
-      additionalProperties: false
       required: [reason, message]
       properties:
         reason:
@@ -1808,12 +1791,10 @@ components:
       type: object
       x-go-type: chain.Attestation
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
-      additionalProperties: false
       required: [identity, mac]
       properties:
         identity:
           type: object
-          additionalProperties: false
           required: [networkUID, ordinal, address, keys, accountProof, consensusProof, vrfProof, peerProof]
           properties:
             networkUID: {type: string}
@@ -1829,7 +1810,6 @@ components:
       type: object
       x-go-type: chain.ValidatorKeys
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
-      additionalProperties: false
       required: [consensusKey, vrfKey, peerKey]
       properties:
         consensusKey: {$ref: "#/components/schemas/PublicKey"}
@@ -1837,7 +1817,6 @@ components:
         peerKey: {$ref: "#/components/schemas/PublicKey"}
     Status:
       type: object
-      additionalProperties: false
       required: [chainID, genesisHash, height, blockHash, blockTime, round, step, catchingUp, syncTarget, validators, totalStake, onlineStake, faultTolerant, peers, mempool, idle]
       properties:
         chainID: {type: string}
@@ -1873,7 +1852,6 @@ components:
       description: |
         Blocks that were final, and that a recovery has undone. An answer from before it about a height from `firstHeight` on
         must be checked again.
-      additionalProperties: false
       required: [recovery, firstHeight, emptyUntil]
       properties:
         recovery: {$ref: "#/components/schemas/Hash"}
@@ -1882,7 +1860,6 @@ components:
     Privacy:
       type: object
       description: The connected peers of a private node (`--private-chain`), by admission. Absent if the node is not private.
-      additionalProperties: false
       required: [members, guests, strangers, notPrivate]
       properties:
         members: {type: integer}
@@ -1891,14 +1868,12 @@ components:
         notPrivate: {type: integer, description: The members and guests that serve any peer.}
     MempoolSize:
       type: object
-      additionalProperties: false
       required: [transactions, bytes]
       properties:
         transactions: {type: integer}
         bytes: {type: integer}
     BlockSummary:
       type: object
-      additionalProperties: false
       required: [height, hash, round, forger, time, txCount, size]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64}
@@ -1911,7 +1886,6 @@ components:
         finalityMs: {type: integer, format: int64, description: Milliseconds from when this node first saw the block to when it was final and durable here; absent if it was fetched later.}
     BlockPage:
       type: object
-      additionalProperties: false
       required: [blocks, height]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64, description: Of the newest block.}
@@ -1922,7 +1896,6 @@ components:
       description: What the block's hash covers, in the protocol's own JSON form.
       x-go-type: chain.Header
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
-      additionalProperties: false
       required: [version, genesisHash, height, round, forger, time, parent, certificate, txRoot, evidenceRoot, stateRoot, resultsRoot, setHash, nextSetHash, vrfProof]
       properties:
         version: {type: integer}
@@ -1945,7 +1918,6 @@ components:
       description: "The proof of finality: precommits of validators with more than two thirds of the stake, in the protocol's own JSON form."
       x-go-type: chain.Certificate
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
-      additionalProperties: false
       required: [height, round, blockHash, signers, signatures]
       properties:
         height: {type: integer, format: int64}
@@ -1955,7 +1927,6 @@ components:
         signatures: {type: array, items: {$ref: "#/components/schemas/Signature"}}
     Block:
       type: object
-      additionalProperties: false
       required: [height, hash, round, forger, time, txCount, size, header, signature, certificate, txs, evidence]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64}
@@ -1976,7 +1947,6 @@ components:
     Tx:
       type: object
       description: A transaction's contents.
-      additionalProperties: false
       required: [id, kind, from, nonce, to, amount, fee, validUntil, memo, signature]
       properties:
         id: {$ref: "#/components/schemas/Hash"}
@@ -2006,7 +1976,6 @@ components:
     Approval:
       type: object
       description: One key's signature for one account.
-      additionalProperties: false
       required: [account, key, signature]
       properties:
         account: {$ref: "#/components/schemas/Address"}
@@ -2015,7 +1984,6 @@ components:
     Part:
       type: object
       description: One payment of a deal.
-      additionalProperties: false
       required: [from, to, asset, amount, memo]
       properties:
         from: {$ref: "#/components/schemas/Address"}
@@ -2027,7 +1995,6 @@ components:
     Issue:
       type: object
       description: The asset that an issue creates.
-      additionalProperties: false
       required: [name, decimals, limit, control]
       properties:
         name: {type: string, description: It is not unique.}
@@ -2042,7 +2009,6 @@ components:
     Keys:
       type: object
       description: The keys that speak for an account. An account starts with its own key, serial 0 and both thresholds 1.
-      additionalProperties: false
       required: [serial, pay, admin, keys]
       properties:
         serial: {type: integer, format: int64, x-go-type: uint64, description: The number of changes of the account's keys. The next change has this plus 1.}
@@ -2052,7 +2018,6 @@ components:
     MissingApprovals:
       type: object
       description: An account that must agree to a transaction, and has not.
-      additionalProperties: false
       required: [account, level, more, keys]
       properties:
         account: {$ref: "#/components/schemas/Address"}
@@ -2063,7 +2028,6 @@ components:
     Asset:
       type: object
       description: A unit that one account has issued.
-      additionalProperties: false
       required: [asset, number, name, issuer, decimals, limit, control, about, outstanding, height]
       properties:
         asset: {type: string, description: The full name.}
@@ -2081,7 +2045,6 @@ components:
     Ticket:
       type: object
       description: The state of one ticket of one account.
-      additionalProperties: false
       required: [account, ticket, status, height]
       properties:
         account: {$ref: "#/components/schemas/Address"}
@@ -2094,7 +2057,6 @@ components:
     TicketBatch:
       type: object
       description: An account, and the unused ones among some of its tickets.
-      additionalProperties: false
       required: [account, unused]
       properties:
         account: {$ref: "#/components/schemas/Account"}
@@ -2112,7 +2074,6 @@ components:
     UsedBy:
       type: object
       description: The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
-      additionalProperties: false
       required: [id, height]
       properties:
         id: {$ref: "#/components/schemas/Hash"}
@@ -2162,7 +2123,6 @@ components:
         approvals: {type: array, maxItems: 16, items: {$ref: "#/components/schemas/Approval"}, description: In any order. From protocol 3 on.}
     BatchResult:
       type: object
-      additionalProperties: false
       required: [accepted, refused]
       properties:
         accepted:
@@ -2173,7 +2133,6 @@ components:
           items: {$ref: "#/components/schemas/RefusedTx"}
     RefusedTx:
       type: object
-      additionalProperties: false
       required: [index, code, message]
       properties:
         index:
@@ -2185,7 +2144,6 @@ components:
         details: {type: object, additionalProperties: true, description: As in an error.}
     Accepted:
       type: object
-      additionalProperties: false
       required: [id, status]
       properties:
         id: {$ref: "#/components/schemas/Hash"}
@@ -2195,7 +2153,6 @@ components:
       enum: [pending, final]
     Transaction:
       type: object
-      additionalProperties: false
       required: [id, status, tx]
       properties:
         id: {$ref: "#/components/schemas/Hash"}
@@ -2217,7 +2174,6 @@ components:
         them. Absent if there are none, and from older nodes.
     Outcome:
       type: object
-      additionalProperties: false
       required: [id, status, payAgain, height]
       properties:
         id: {$ref: "#/components/schemas/Hash"}
@@ -2245,7 +2201,6 @@ components:
     BatchOutcomes:
       type: object
       description: What became of the transactions of one request.
-      additionalProperties: false
       required: [height, outcomes]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64, description: The last final height that the answer considers.}
@@ -2254,7 +2209,6 @@ components:
     BatchOutcome:
       type: object
       description: What became of one transaction of a request. `id` is absent if it cannot be decoded.
-      additionalProperties: false
       required: [status]
       properties:
         id: {$ref: "#/components/schemas/Hash"}
@@ -2264,14 +2218,12 @@ components:
         message: {type: string, x-go-type-skip-optional-pointer: true, description: The same for a person.}
     EventPage:
       type: object
-      additionalProperties: false
       required: [events, next]
       properties:
         events: {type: array, items: {$ref: "#/components/schemas/Event"}}
         next: {type: string, description: The position to continue at.}
     Event:
       type: object
-      additionalProperties: false
       required: [id, event, data]
       properties:
         id: {type: string, description: The position behind it.}
@@ -2279,7 +2231,6 @@ components:
         data: {type: object, description: "A `HistoryTx` or a `BlockSummary`.", x-go-type: json.RawMessage}
     HistoryPage:
       type: object
-      additionalProperties: false
       required: [transactions, resume, height, firstHeight]
       properties:
         transactions: {type: array, items: {$ref: "#/components/schemas/HistoryTx"}}
@@ -2291,7 +2242,6 @@ components:
         firstHeight: {type: integer, format: int64, x-go-type: uint64, description: The first height whose transactions this node has.}
     HistoryTx:
       type: object
-      additionalProperties: false
       required: [position, height, time, tx]
       properties:
         position: {type: string, description: Of this transaction.}
@@ -2301,7 +2251,6 @@ components:
     Payout:
       type: object
       description: An amount that an account got without a transfer.
-      additionalProperties: false
       required: [position, height, time, kind, amount, validator]
       properties:
         position: {type: string, description: "That of its transaction, or behind the last one of the block."}
@@ -2320,7 +2269,6 @@ components:
     Entry:
       type: object
       description: One change of one account's balance of one asset.
-      additionalProperties: false
       required: [id, position, height, time, account, asset, amount, kind, memo]
       properties:
         id: {type: string, x-go-name: ID, description: "Height, index, line and chain, such as `812-3-0-c1571854`. The same on every node."}
@@ -2348,7 +2296,6 @@ components:
           description: The keys that signed for this account, written as addresses. Absent if it did not sign.
     EntryPage:
       type: object
-      additionalProperties: false
       required: [entries, more, firstHeight, height, blockHash]
       properties:
         entries: {type: array, items: {$ref: "#/components/schemas/Entry"}}
@@ -2360,7 +2307,6 @@ components:
     Balance:
       type: object
       description: What an account has of one asset, without stake.
-      additionalProperties: false
       required: [account, asset, amount]
       properties:
         account: {$ref: "#/components/schemas/Address"}
@@ -2370,7 +2316,6 @@ components:
         frozen: {type: boolean, x-go-type-skip-optional-pointer: true, x-omitempty: false, description: The account can neither give nor receive the asset. Absent from older nodes.}
     BalancePage:
       type: object
-      additionalProperties: false
       required: [balances, height, blockHash, time]
       properties:
         balances: {type: array, items: {$ref: "#/components/schemas/Balance"}}
@@ -2381,7 +2326,6 @@ components:
     InclusionProof:
       type: object
       description: Shows that `transaction` is item `index` of `count` under `txRoot` (RFC 9162, section 2.1.3).
-      additionalProperties: false
       required: [txRoot, index, count, path, transaction]
       properties:
         txRoot: {$ref: "#/components/schemas/Hash"}
@@ -2394,7 +2338,6 @@ components:
       description: A final block without its body. Bytes are base64 here, of the protocol's canonical encodings.
       x-go-type: notary.Block
       x-go-type-import: {path: github.com/posnet/posnet/node/notary}
-      additionalProperties: false
       required: [header, certificate, validators]
       properties:
         header: {type: string, format: byte}
@@ -2403,7 +2346,6 @@ components:
     BlockProof:
       type: object
       description: Leads from the genesis to a final block.
-      additionalProperties: false
       required: [blocks]
       properties:
         recovery:
@@ -2418,7 +2360,6 @@ components:
       description: Bytes are base64 here, of the protocol's canonical encodings.
       x-go-type: notary.Proof
       x-go-type-import: {path: github.com/posnet/posnet/node/notary}
-      additionalProperties: false
       required: [format, time, chainID, genesis, blocks, transaction]
       properties:
         format: {type: string, enum: [posnet-proof-1, posnet-proof-2], description: The second is that of a proof with `recovery`.}
@@ -2436,7 +2377,6 @@ components:
         transaction:
           type: object
           description: The signed transaction, and how it is under the `txRoot` of the last block (RFC 9162, section 2.1.3).
-          additionalProperties: false
           required: [bytes, index, count, path]
           properties:
             bytes: {type: string, format: byte}
@@ -2445,7 +2385,6 @@ components:
             path: {type: array, items: {$ref: "#/components/schemas/Hash"}}
     PoolPage:
       type: object
-      additionalProperties: false
       required: [transactions, total, bytes]
       properties:
         total: {type: integer, description: How many wait in all.}
@@ -2454,7 +2393,6 @@ components:
         next: {type: string, description: Cursor of the next page; absent on the last.}
     Draw:
       type: object
-      additionalProperties: false
       required: [height, round, seed, reference, total, attempts, winner, arcs, excluded]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64}
@@ -2471,7 +2409,6 @@ components:
           items: {$ref: "#/components/schemas/Excluded"}
     Arc:
       type: object
-      additionalProperties: false
       required: [address, stake, start, end, offset]
       properties:
         address: {$ref: "#/components/schemas/Address"}
@@ -2481,14 +2418,12 @@ components:
         offset: {allOf: [{$ref: "#/components/schemas/Amount"}], description: Clockwise from the reference to its nearest lot; the winner's is 0.}
     Excluded:
       type: object
-      additionalProperties: false
       required: [address, stake]
       properties:
         address: {$ref: "#/components/schemas/Address"}
         stake: {$ref: "#/components/schemas/Amount"}
     Account:
       type: object
-      additionalProperties: false
       required: [address, balance, nonce, nextNonce, stake, height]
       properties:
         address: {$ref: "#/components/schemas/Address"}
@@ -2507,7 +2442,6 @@ components:
     Holding:
       type: object
       description: What an account has of the asset that the request names, at the height of the account.
-      additionalProperties: false
       required: [asset, amount, decimals, frozen]
       properties:
         asset: {type: string}
@@ -2518,7 +2452,6 @@ components:
         assetProof: {allOf: [{$ref: "#/components/schemas/AccountProof"}], description: "With `proof`: that of the asset, which has its name, issuer and decimals."}
     AccountStake:
       type: object
-      additionalProperties: false
       required: [bonded]
       properties:
         bonded: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the account has bonded to validators, as it is worth now."}
@@ -2526,7 +2459,6 @@ components:
         leaving: {allOf: [{$ref: "#/components/schemas/Amount"}], x-go-type-skip-optional-pointer: true, description: "What is on its way back to the balance; absent if it is 0, and from older nodes."}
     StakeOfAccount:
       type: object
-      additionalProperties: false
       required: [address, height, total, validators, leaving]
       properties:
         address: {$ref: "#/components/schemas/Address"}
@@ -2538,7 +2470,6 @@ components:
         more: {type: boolean, x-go-type-skip-optional-pointer: true, description: "There are more than 1000 entries on their way, and neither the list nor the sums have the others."}
     AccountBond:
       type: object
-      additionalProperties: false
       required: [validator, bonded, earned, leaving]
       properties:
         validator: {$ref: "#/components/schemas/Address"}
@@ -2548,7 +2479,6 @@ components:
         note: {type: string, x-go-type-skip-optional-pointer: true, description: "Why the bond earns nothing now, or soon will not, for people; absent if it earns."}
     LeavingStake:
       type: object
-      additionalProperties: false
       required: [validator, amount, since, blocks, until]
       properties:
         validator: {allOf: [{$ref: "#/components/schemas/Address"}], description: To which it was bonded.}
@@ -2562,7 +2492,6 @@ components:
       description: The parameters of a chain, as in its genesis file; amounts are numbers of base units here. A chain of protocol 1 has no `staking`.
       x-go-type: chain.Params
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
-      additionalProperties: false
       required: [minTxs, maxTxs, maxIdleMs, maxBytes, minFee, blockReward, setDelay, clockDriftMs, proposeTimeoutMs, proposeTimeoutStepMs, prevoteTimeoutMs, prevoteTimeoutStepMs, precommitTimeoutMs, precommitTimeoutStepMs, slashPermille, evidenceMaxAge, authority]
       properties:
         minTxs: {type: integer, format: int64, description: Transactions that make a block due.}
@@ -2584,7 +2513,6 @@ components:
         authority: {allOf: [{$ref: "#/components/schemas/Address"}], description: "The account that may decide alone; `pos1qqqq…` means none."}
         staking:
           type: object
-          additionalProperties: false
           required: [minStake, commissionPermille, absentLimit, closed, unbondingMs]
           properties:
             minStake: {type: integer, format: int64, description: What a validator needs to be in the set.}
@@ -2594,7 +2522,6 @@ components:
             unbondingMs: {type: integer, format: int64, description: For how long at least stake that left can be punished.}
     Rules:
       type: object
-      additionalProperties: false
       required: [height, protocol, params, totalStake, decisions]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64, description: The height this was read at; the parameters are those of the next.}
@@ -2606,7 +2533,6 @@ components:
     Decision:
       type: object
       description: About the parameters, or about a validator. Of one that was first voted for before this node's history began it knows only the id.
-      additionalProperties: false
       required: [id, stake, votes]
       properties:
         id: {allOf: [{$ref: "#/components/schemas/Hash"}], description: Of what it says. The same contents have the same id.}
@@ -2618,7 +2544,6 @@ components:
         votes: {type: array, items: {$ref: "#/components/schemas/Vote"}}
     Vote:
       type: object
-      additionalProperties: false
       required: [voter, stake, validUntil]
       properties:
         voter: {$ref: "#/components/schemas/Address"}
@@ -2630,7 +2555,6 @@ components:
       description: |
         Shows the record of an account, its keys, a holding, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
         which is in `header`, whose hash `certificate` certifies.
-      additionalProperties: false
       required: [height, stateRoot, header, certificate, tree, value]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64}
@@ -2641,7 +2565,6 @@ components:
         value: {allOf: [{$ref: "#/components/schemas/Hex"}], description: The encoded record; empty if it does not exist.}
     Validators:
       type: object
-      additionalProperties: false
       required: [height, totalStake, setHash, validators]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64}
@@ -2660,7 +2583,6 @@ components:
       description: >-
         The members of the set whose nodes claim the same owner (`--owner`). The chain does not check the claim: any node can
         use any name, and one party can use several.
-      additionalProperties: false
       required: [name, stake, share, validators, online, onlineStake]
       properties:
         name: {type: string, description: Empty for the members without a claim that this node knows.}
@@ -2672,7 +2594,6 @@ components:
     Validator:
       type: object
       description: A registered validator.
-      additionalProperties: false
       required: [address, stake, share, bonded, consensusKey, vrfKey, peerKey, peerID, online, forged, jailed]
       properties:
         address: {$ref: "#/components/schemas/Address"}
@@ -2696,7 +2617,6 @@ components:
         owner: {type: string, x-go-type-skip-optional-pointer: true, description: "The owner that its node last claimed (`--owner`); the chain does not check it. Absent if this node knows no claim."}
     Bond:
       type: object
-      additionalProperties: false
       required: [staker, validator, amount]
       properties:
         staker: {$ref: "#/components/schemas/Address"}
@@ -2704,7 +2624,6 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
     StakePage:
       type: object
-      additionalProperties: false
       required: [height, totalBonded, bonds]
       properties:
         height: {type: integer, format: int64, x-go-type: uint64}
@@ -2713,13 +2632,11 @@ components:
         next: {type: string, description: Cursor of the next page; absent on the last.}
     Peers:
       type: object
-      additionalProperties: false
       required: [peers]
       properties:
         peers: {type: array, items: {$ref: "#/components/schemas/Peer"}}
     Peer:
       type: object
-      additionalProperties: false
       required: [peerID, address, direction, validator, height, connectedSince, latencyMs]
       properties:
         peerID: {type: string}
