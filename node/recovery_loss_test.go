@@ -6,7 +6,9 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
@@ -147,6 +149,48 @@ func TestNodesNameEachOfTwoLossesAndAStaleOneReportsNoOutcome(t *testing.T) {
 		t.Errorf("the payment is in block %d, and the blocks up to %d must be empty", repeated.Height, last)
 	}
 	network.listsLosses(secondHeir, second.Path()...)
+}
+
+// The validator cannot tell whether its seed has continued the real chain, rehearses, or lies. The client's list decides.
+func TestAValidatorThatLacksTheRecoveryOfItsSeedYieldsToItAndStopsNoPayment(t *testing.T) {
+	t.Parallel()
+	const validator, heir = 0, 1
+	network := haltedNet{newPrivateNet(t, 1, 1, nil)}
+	network.run(validator, notPrivate)
+	network.run(heir, notPrivate)
+	network.reaches(heir, 2)
+	network.stop(validator)
+
+	network.restartAll([]int{heir}, notPrivate)
+	list, _ := network.planHeir(heir, validator)
+	network.adoptLive(heir, list)
+	network.recovers(heir, list)
+	network.run(validator, notPrivate, network.seed(heir))
+	network.warning(validator, api.WarningRecoveryDiffers)
+
+	id, raw := network.signPayment(1, 1)
+	payAt := func(addresses ...string) {
+		c, err := client.NewFailover(nil, addresses...)
+		network.must(err)
+		defer c.Close()
+		c.Token = privateToken
+		ctx := connection.WithFirstTimeout(t.Context(), time.Minute)
+		network.eventually("the payment is final", func() bool {
+			outcome, err := c.Put(ctx, raw, time.Second)
+			return err == nil && outcome.Status == api.OutcomeFinal
+		})
+	}
+	old, recovered := "http://"+network.apiAddress(validator), "http://"+network.apiAddress(heir)
+
+	payAt(old)
+	if _, err := network.ask(heir).Transaction(t.Context(), id); client.Code(err) != api.CodeTxNotFound {
+		t.Fatalf("the recovered node answers %v for a payment of the other branch, want %s", err, api.CodeTxNotFound)
+	}
+
+	payAt(old, recovered)
+	if tx, err := network.ask(heir).Transaction(t.Context(), id); err != nil || tx.Status != api.Final {
+		t.Errorf("the client has reported the payment as final, and the recovered node answers %+v, %v", tx, err)
+	}
 }
 
 func TestPaymentsThatOneSurvivorAcceptedDuringTheHaltBecomeFinalAfterALiveAdoption(t *testing.T) {

@@ -10,11 +10,31 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// A node is stale if it hears no quorum, and a seed or a validator has adopted a recovery that it lacks. That recovery may
-// have undone its last blocks, so it does not say how a transaction has ended. Its books stay readable.
+// A seed or a validator may report a recovery that this node lacks, and which may have undone its last blocks. Other peers
+// count only on a node that has no connection at all. Such a report is only a claim, so it must not stop a working chain:
 //
-// The recovery of another node is only a claim. A false one has no effect while the node hears a quorum, and other peers
-// count only on a node that has no connection at all.
+//   - A node that hears a quorum answers as usual, but says that it is not synced. Clients then ask their other nodes first,
+//     and a recovered one shows them the loss. If none does, they use this node's answer.
+//   - A node that hears no quorum is stale. It does not say how a transaction has ended. Its books stay readable.
+
+// missedRecovery returns the fingerprint of a recovery that another node reports, and this one lacks.
+func (c *servedChain) missedRecovery() (fingerprint chain.Hash, found bool) {
+	for _, other := range c.otherRecoveries() {
+		if !other.Theirs.IsZero() && c.View().Recoveries.Find(other.Theirs) == nil {
+			return other.Theirs, true
+		}
+	}
+	return chain.Hash{}, false
+}
+
+// Freshness implements httpapi.Chain.
+func (c *servedChain) Freshness() httpapi.Freshness {
+	now := c.Chain.Freshness()
+	if _, missed := c.missedRecovery(); missed {
+		now.Synced = false
+	}
+	return now
+}
 
 // stale returns an [httpapi.ErrUnavailable] if the node is stale, and otherwise nil.
 func (c *servedChain) stale() error {
@@ -23,11 +43,9 @@ func (c *servedChain) stale() error {
 		return nil
 	}
 
-	for _, other := range c.otherRecoveries() {
-		if !other.Theirs.IsZero() && v.Recoveries.Find(other.Theirs) == nil {
-			return fmt.Errorf("%w: this node hears no quorum and lacks the recovery %s, which may have undone its last blocks: "+
-				"use a node that has adopted it", httpapi.ErrUnavailable, other.Theirs.Short())
-		}
+	if fingerprint, missed := c.missedRecovery(); missed {
+		return fmt.Errorf("%w: this node hears no quorum and lacks the recovery %s, which may have undone its last blocks: "+
+			"use a node that has adopted it", httpapi.ErrUnavailable, fingerprint.Short())
 	}
 	return nil
 }

@@ -75,6 +75,16 @@ var lossScenarios = []scenario{
 		s.expectPayments(o, 1)
 	}},
 
+	{"new payments are not final on the abandoned branch", allClients, func(s *scene) {
+		old := s.losingChain(withVersion3)().returned
+		s.payAloneAndTogether(s.caller(via(s.gateway(unsynced(old.serve)), s.front)))
+	}},
+
+	{"payments continue while a claimed recovery makes every node unsynced", allClients, onVersion3(func(s *scene) {
+		s.front.become(unsynced(s.honest))
+		s.payAloneAndTogether(s.caller(via(s.gateway(unsynced(s.honest)), s.front)))
+	})},
+
 	{"a running caller forgets the heights of lost blocks", allClients, func(s *scene) {
 		lose := s.losingChain(nil)
 		o := s.order("order-1")
@@ -141,7 +151,17 @@ func waits(r *request) bool { return r.query.Has("wait") }
 
 func statusReads(r *request) bool { return r.path == "/status" }
 
-// unsynced makes a node report that it hears no quorum.
+// payAloneAndTogether expects new names to be paid once on the scene's chain, in their own requests and in shared ones.
+func (s *scene) payAloneAndTogether(c *caller) {
+	orders := []order{s.order("order-1"), s.order("order-2"), s.order("order-3"), s.order("order-4")}
+	s.expectAll(paid, payEach(c.payByTicket, orders[1:])...)
+	s.expect(c.payByTicket(orders[0]), paid)
+	for _, o := range orders {
+		s.expectPayments(o, 1)
+	}
+}
+
+// unsynced makes a node report that it hears no quorum, or lacks the recovery of a seed.
 func unsynced(b behaviour) behaviour {
 	return func(r *request) *answer {
 		a := b(r)

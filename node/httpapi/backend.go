@@ -152,7 +152,7 @@ type Chain interface {
 type Freshness struct {
 	GenesisHash string // in hexadecimal
 	Height      uint64 // of the last final block
-	Synced      bool   // the node is not catching up, and hears validators with more than two thirds of the stake
+	Synced      bool   // see [api.HeaderSynced]
 
 	Losses api.LossMark // of the blocks up to Height
 }

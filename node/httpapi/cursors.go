@@ -98,7 +98,7 @@ func (s *Server) awaitCursor(next echo.HandlerFunc) echo.HandlerFunc {
 			return next(c)
 		}
 
-		// Clients stop at cursor_ahead, so a node that may only be lagging must not answer with it.
+		// Clients stop at cursor_ahead, so a node that may only be lagging, or on an abandoned branch, must not answer with it.
 		waitWasCut := s.closing.Err() != nil || c.Request().Context().Err() != nil
 		if waitWasCut || !now.Synced || !s.backend.Chain().EndsBelow(ahead.Height) {
 			return askToReconnect(c, behind(c, ahead.Height, now.Height))

@@ -19,9 +19,23 @@ func (s *Server) describeNode(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		if s.needChain() == nil {
 			s.setNodeHeaders(c)
+			s.recheckSyncAfterWait(c)
 		}
 		return next(c)
 	}
+}
+
+// recheckSyncAfterWait corrects the header of a request that waits. A node that has just started may learn of a missed
+// recovery between receiving a payment and reporting it as final.
+func (s *Server) recheckSyncAfterWait(c echo.Context) {
+	if c.QueryParam("wait") == "" {
+		return
+	}
+	c.Response().Before(func() {
+		if !s.backend.Chain().Freshness().Synced {
+			c.Response().Header().Set(api.HeaderSynced, "false")
+		}
+	})
 }
 
 // setNodeHeaders describes the node as it is now. There must be a chain.

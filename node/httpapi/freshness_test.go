@@ -163,6 +163,14 @@ func TestWaitingForMinHeightTakesASlot(t *testing.T) {
 	w.get("/status?minHeight=1").isBehind(1, 0)
 }
 
+func TestANodeThatStopsBeingSyncedDuringAWaitSaysSo(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, httpapi.Options{})
+	w.whileWaiting(httpapi.Options{}, func() { w.CutOff = true })
+
+	w.get("/transactions/"+chain.Sum(nil).String()+"?wait=final").hasHeader(api.HeaderSynced, "false")
+}
+
 func TestWaitingForATransactionThatTheNodeHasNotSeen(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

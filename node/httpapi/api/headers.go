@@ -6,8 +6,8 @@ const (
 	HeaderGenesisHash = "X-Genesis-Hash"
 	// HeaderFinalHeight is the height of the node's last final block when it began to answer.
 	HeaderFinalHeight = "X-Final-Height"
-	// HeaderSynced is "false" while the node is catching up, or hears validators with at most two thirds of the stake.
-	// Otherwise it is "true".
+	// HeaderSynced is "false" while the node is catching up, hears validators with at most two thirds of the stake,
+	// or lacks a recovery that a seed or a validator reports. Otherwise it is "true".
 	HeaderSynced = "X-Node-Synced"
 	// HeaderLosses is the [LossMark] of the node's chain. Nodes up to release 0.5.0 do not send it.
 	HeaderLosses = "X-Losses"
