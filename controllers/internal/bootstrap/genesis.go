@@ -201,7 +201,7 @@ func (s *Syncer) storeGenesis(ctx context.Context, in *Input, g *chain.Genesis, 
 	if err := s.Objects.Create(ctx, configMap); err != nil {
 		return nil, err
 	}
-	return &view.Genesis{Genesis: g, ConfigMap: configMap}, nil
+	return view.NewGenesis(g, configMap), nil
 }
 
 // confirmNoGenesis reads the network and its genesis again from the API server, right before a genesis is created. It

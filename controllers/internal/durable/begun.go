@@ -22,7 +22,7 @@ func (s *Syncer) RecordBegun(ctx context.Context, genesis *view.Genesis, begun s
 	if err != nil {
 		return genesis, err
 	}
-	return &view.Genesis{Genesis: genesis.Genesis, ConfigMap: next.(*corev1.ConfigMap)}, nil
+	return genesis.WithConfigMap(next.(*corev1.ConfigMap)), nil
 }
 
 // PatchBegunSetting corrects the live setting where Apply does not. That step is skipped during a pause, which

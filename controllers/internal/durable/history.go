@@ -44,7 +44,7 @@ func (s *Syncer) RecordHistory(ctx context.Context, in *Input, history view.Hist
 	}
 
 	if configMap, isGenesis := next.(*corev1.ConfigMap); isGenesis {
-		return &view.Genesis{Genesis: in.Genesis.Genesis, ConfigMap: configMap}, nil
+		return in.Genesis.WithConfigMap(configMap), nil
 	}
 	return nil, nil
 }

@@ -42,7 +42,7 @@ func (s *Syncer) RecordRestore(ctx context.Context, in *Input) (*view.Genesis, e
 		return nil, err
 	}
 	if configMap, isGenesis := next.(*corev1.ConfigMap); isGenesis {
-		return &view.Genesis{Genesis: in.Genesis.Genesis, ConfigMap: configMap}, nil
+		return in.Genesis.WithConfigMap(configMap), nil
 	}
 	return nil, nil
 }

@@ -36,7 +36,7 @@ func (r *Reader) observeGenesis(ctx context.Context, o *view.Observation) error 
 			"ConfigMap %s holds no valid genesis: %v; delete it, and it is restored from a node that has the right one",
 			stored.Name, err)
 	}
-	o.Genesis = &view.Genesis{Genesis: g, ConfigMap: stored}
+	o.Genesis = view.NewGenesis(g, stored)
 	return nil
 }
 

@@ -56,11 +56,29 @@ func (g *Genesis) LastInvitation() *invitation.Invitation {
 	return &invitation.Invitation{Genesis: g.Genesis, Trusted: trusted, Peers: strings.Fields(kept[desired.PeersAnnotation])}
 }
 
-// Genesis is a genesis and the ConfigMap that holds it.
+// Genesis is a genesis and the ConfigMap that holds it. Make one with [NewGenesis].
 type Genesis struct {
 	*chain.Genesis
 	ConfigMap *corev1.ConfigMap
+
+	hash chain.Hash
 }
+
+// NewGenesis hashes a genesis once, because that encodes all of it, and a reconcile asks for the hash many times for
+// each pod. The genesis must not change afterwards.
+func NewGenesis(genesis *chain.Genesis, configMap *corev1.ConfigMap) *Genesis {
+	return &Genesis{Genesis: genesis, ConfigMap: configMap, hash: genesis.Hash()}
+}
+
+// WithConfigMap returns the same genesis with a newer version of its ConfigMap.
+func (g *Genesis) WithConfigMap(configMap *corev1.ConfigMap) *Genesis {
+	next := *g
+	next.ConfigMap = configMap
+	return &next
+}
+
+// Hash returns the genesis hash without computing it again.
+func (g *Genesis) Hash() chain.Hash { return g.hash }
 
 // HashText is empty without a genesis.
 func (g *Genesis) HashText() string {
