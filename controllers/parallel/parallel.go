@@ -1,5 +1,5 @@
-// Package parallel asks many nodes concurrently. It is the only place where the operator starts goroutines for itself, so that its tests,
-// which run with the race detector, cover what is concurrent in a reconcile.
+// Package parallel asks many nodes concurrently. It is the only place where the operator starts goroutines for itself.
+// For each file that calls it, controllers/concurrent_test.go names a test that runs with the race detector.
 package parallel
 
 import "sync"

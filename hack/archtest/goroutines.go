@@ -16,6 +16,9 @@ import (
 // Concurrent returns the sorted import paths of the packages below tree that start goroutines, in their own files or in
 // their tests. It ignores files that the race detector skips ("//go:build !race || full"). It reads syntax only, so
 // anything else that has the name of a function that starts goroutines counts too.
+//
+// The goroutines of an internal package also count for the package above it, whose tests are often the only ones that
+// run them.
 func Concurrent(tree fs.FS) ([]string, error) {
 	concurrent := map[string]bool{}
 	err := fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
@@ -35,8 +38,14 @@ func Concurrent(tree fs.FS) ([]string, error) {
 		if err != nil {
 			return err
 		}
-		if !bytes.HasPrefix(src, []byte("//go:build !race")) && startsGoroutines(file) {
-			concurrent[path.Join(Module, path.Dir(name))] = true
+		if bytes.HasPrefix(src, []byte("//go:build !race")) || !startsGoroutines(file) {
+			return nil
+		}
+
+		concurrent[path.Join(Module, path.Dir(name))] = true
+		owner, _, isInternal := strings.Cut(name, "/internal/")
+		if isInternal && !strings.HasSuffix(name, "_test.go") {
+			concurrent[path.Join(Module, owner)] = true
 		}
 		return nil
 	})
@@ -53,8 +62,14 @@ func notOfModule(tree fs.FS, folder string) bool {
 	return err == nil
 }
 
+// starters run their caller's functions in other goroutines.
+var starters = []string{
+	"gather.Queue", "health.Serve", "parallel.Map", "proxytest.Start",
+	"httptest.NewServer", "httptest.NewTLSServer", "httptest.NewUnstartedServer",
+}
+
 // startsGoroutines looks for the go statement, and for what starts goroutines on behalf of its caller: Go of a sync.WaitGroup or an
-// errgroup.Group, AfterFunc of time and context, the servers of httptest and proxytest, and the workers of a controller.
+// errgroup.Group, AfterFunc of time and context, the [starters], and the workers of a controller.
 func startsGoroutines(file *ast.File) (yes bool) {
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -65,8 +80,8 @@ func startsGoroutines(file *ast.File) (yes bool) {
 			switch n.Sel.Name {
 			case "Go", "AfterFunc", "MaxConcurrentReconciles":
 				yes = true
-			case "NewServer", "NewTLSServer", "NewUnstartedServer":
-				yes = yes || from != nil && (from.Name == "httptest" || from.Name == "proxytest")
+			default:
+				yes = yes || (from != nil && slices.Contains(starters, from.Name+"."+n.Sel.Name))
 			}
 		case *ast.KeyValueExpr:
 			key, ok := n.Key.(*ast.Ident)

@@ -210,6 +210,11 @@ func TestPackagesThatStartGoroutinesAreTestedWithTheRaceDetector(t *testing.T) {
 		"other/go.mod":           &fstest.MapFile{Data: []byte("module other\n")},
 		"other/statement/a.go":   src("func f() { go f() }"),
 		".hidden/statement/a.go": src("func f() { go f() }"),
+
+		"proxy/a_test.go":           src("func f() { proxytest.Start(t, url, hook) }"),
+		"owner/internal/ask/a.go":   src("func f() { parallel.Map(pods, ask) }"),
+		"none/internal/b/a_test.go": src("func f() { go f() }"),
+		"none/b.go":                 src("func f() { strings.Map(nil, text) }"),
 	})
 	paths := func(names ...string) (list []string) {
 		for _, name := range names {
@@ -217,7 +222,7 @@ func TestPackagesThatStartGoroutinesAreTestedWithTheRaceDetector(t *testing.T) {
 		}
 		return list
 	}
-	want := paths("group", "server", "statement", "timer", "workers")
+	want := paths("group", "none/internal/b", "owner", "owner/internal/ask", "proxy", "server", "statement", "timer", "workers")
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("found %q, %v; want %q", got, err, want)
 	}

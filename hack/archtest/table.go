@@ -63,13 +63,12 @@ var Table = map[string]Rule{
 
 	"api/...":                          {Only: kubeTypes},
 	"controllers/...":                  {May: operatorImports, Never: slices.Concat(peerToPeer, payments)},
-	"controllers":                      {Sequential: true},
 	"controllers/chainclient":          {May: append([]string{"node/httpapi/client"}, operatorImports...)},
 	"controllers/desired":              {May: []string{"api/...", "node/chain", "node/keys"}, Pure: true, Sequential: true},
 	"controllers/policy":               {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
 	"controllers/internal/archivepods": {Pure: true, Sequential: true},
 	// These never import the package controllers, which calls them.
-	"controllers/internal/...": {Sequential: true, May: append([]string{
+	"controllers/internal/...": {May: append([]string{
 		"controllers/desired", "controllers/policy", "controllers/chainclient", "controllers/parallel",
 	}, operatorImports...)},
 
