@@ -107,24 +107,6 @@ type scenario struct {
 	play    func(*scene)
 }
 
-var scenarios = slices.Concat(
-	nameScenarios, replacementScenarios, refusalScenarios, feeScenarios, outboxScenarios, failoverScenarios,
-	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
-	connectionScenarios, sampled(ticketScenarios, ticketFaultScenarios), sampled(approvalScenarios, dealScenarios),
-	sampled(aliasScenarios, newOutboxScenarios, namedFileScenarios, lookupScenarios, releaseScenarios),
-	sampled(whiteSpaceScenarios, silenceScenarios),
-	sampled(sharingScenarios), sampled(batchFaultScenarios, unsharedScenarios), sampled(lossScenarios),
-	sampled(loadScenarios), sampled(redirectScenarios),
-)
-
-// sampled joins lists, and keeps only the first scenario if SHORT is set, unless RUN selects tests.
-func sampled(lists ...[]scenario) []scenario {
-	if os.Getenv("SHORT") != "" && os.Getenv("RUN") == "" {
-		return lists[0][:1]
-	}
-	return slices.Concat(lists...)
-}
-
 func TestScenarios(t *testing.T) {
 	t.Parallel()
 	for _, sc := range scenarios {

@@ -114,4 +114,11 @@ var releaseScenarios = []scenario{
 		s.expectOnlyTicket(o.name)
 		s.expect(old.pay(s.order("order-2")), paid)
 	})},
+
+	{"one payment among many is refused by a node of release 0.4.0", libraries, func(s *scene) {
+		s.foundChainWith(s.releasedClient("cli").command[0], withVersion3)
+		s.expectOneRefused(s.honest, func(o order) bool {
+			return s.wasBatched(o) || s.journal.wasReadTogether(s.ticketOf(o.name))
+		})
+	}},
 }

@@ -159,13 +159,6 @@ var unsharedScenarios = []scenario{
 	{"a refusal after a node has not known batches is a refusal", libraries, onVersion3(func(s *scene) {
 		s.expectOneRefused(on(batches, unknownPath, s.honest), s.wasBatched)
 	})},
-
-	{"one payment among many is refused by a node of release 0.4.0", libraries, func(s *scene) {
-		s.foundChainWith(s.releasedClient("cli").command[0], withVersion3)
-		s.expectOneRefused(s.honest, func(o order) bool {
-			return s.wasBatched(o) || s.journal.wasReadTogether(s.ticketOf(o.name))
-		})
-	}},
 }
 
 // sharingPause is for how long a client makes no request that a proxy has blocked.

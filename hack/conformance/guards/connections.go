@@ -1,4 +1,4 @@
-package main
+package guards
 
 // connectionGuards are the guards of a connection that lasts while its surroundings change.
 var connectionGuards = []guard{

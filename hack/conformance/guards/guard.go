@@ -1,4 +1,6 @@
-package main
+// Package guards lists the checks of the four clients, each with an edit that removes it and the scenario that must then
+// fail. Those scenarios are the short set of the conformance suite.
+package guards
 
 import "slices"
 
@@ -49,4 +51,16 @@ func allRows() (rows []row) {
 		}
 	}
 	return rows
+}
+
+// Pair is one scenario, played with one client.
+type Pair struct{ Client, Scenario string }
+
+// Pairs returns the set of those that notice the removal of a guard.
+func Pairs() map[Pair]bool {
+	pairs := map[Pair]bool{}
+	for _, r := range allRows() {
+		pairs[Pair{r.client, r.scenario}] = true
+	}
+	return pairs
 }

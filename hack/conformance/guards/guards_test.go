@@ -1,34 +1,12 @@
-package main
+package guards
 
-import (
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
-	"testing"
-)
+import "testing"
 
-func TestEveryRowFitsTheSourceAndNamesAScenario(t *testing.T) {
+func TestEveryRowFitsTheSource(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("../*_test.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var scenarios strings.Builder
-	for _, file := range files {
-		source, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		scenarios.Write(source)
-	}
-
 	for _, r := range allRows() {
 		if _, err := r.apply("../../.."); err != nil {
 			t.Errorf("%s/%s: %v", r.client, r.guard, err)
-		}
-		if !strings.Contains(scenarios.String(), "{"+strconv.Quote(r.scenario)+",") {
-			t.Errorf("%s/%s: the suite has no scenario %q", r.client, r.guard, r.scenario)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package main
+package guards
 
 // lossGuards keep a client from trusting blocks that a recovery has undone.
 var lossGuards = []guard{

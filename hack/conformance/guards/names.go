@@ -1,4 +1,4 @@
-package main
+package guards
 
 const (
 	cliNameRules = "internal/pay/payer/name_rules.go"

@@ -1,4 +1,4 @@
-package main
+package guards
 
 const (
 	goBatches      = goNodes + "batches.go"

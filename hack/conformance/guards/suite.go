@@ -1,4 +1,4 @@
-package main
+package guards
 
 import (
 	"cmp"
@@ -51,7 +51,6 @@ func (s suite) run(ctx context.Context, client, command string, scenarios ...str
 	cmd := exec.CommandContext(ctx, string(s), "-test.v", "-test.timeout=30m", "-test.parallel=4", "-test.run="+pattern)
 	cmd.Env = append(os.Environ(),
 		variableOf(client)+"="+command,
-		"SHORT=", // a guard's scenario may be outside the sample
 		"POSNET_CONFORMANCE_PATIENCE="+cmp.Or(os.Getenv("POSNET_CONFORMANCE_PATIENCE"), defaultPatience),
 	)
 	printed, err := cmd.CombinedOutput()

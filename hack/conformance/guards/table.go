@@ -1,4 +1,4 @@
-package main
+package guards
 
 const (
 	goPayment    = "client/payment.go"

@@ -1,4 +1,4 @@
-package main
+package guards
 
 const (
 	goTicket     = "client/ticket.go"

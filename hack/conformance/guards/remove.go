@@ -1,32 +1,17 @@
-// Guards shows that the conformance suite notices when a client loses a guard. For each row of table.go it builds the
-// client without that guard, outside the checkout, and runs the scenario that should fail.
-//
-// It runs in the root of the checkout, with the suite's variables naming the intact clients: use
-// `make conformance-guards`. The optional argument is a regular expression that selects rows by CLIENT/GUARD.
-package main
+package guards
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"regexp"
-	"syscall"
 )
 
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, os.Args[1:])
-	stop()
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "guards:", err)
-		os.Exit(1)
-	}
-}
-
-func run(ctx context.Context, args []string) error {
-	rows, err := selectRows(args)
+// RemoveEach builds a client without a guard, outside the checkout, and runs the scenario that should fail. It does so
+// for each row whose CLIENT/GUARD matches the regular expression, and fails unless the suite notices every removal.
+func RemoveEach(ctx context.Context, pattern string) error {
+	rows, err := selectRows(pattern)
 	if err != nil {
 		return err
 	}
@@ -64,11 +49,7 @@ func run(ctx context.Context, args []string) error {
 }
 
 // selectRows leaves out the clients whose variables are not set.
-func selectRows(args []string) ([]row, error) {
-	pattern := ""
-	if len(args) > 0 {
-		pattern = args[0]
-	}
+func selectRows(pattern string) ([]row, error) {
 	wanted, err := regexp.Compile(pattern)
 	if err != nil {
 		return nil, err

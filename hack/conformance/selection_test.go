@@ -1,0 +1,62 @@
+//go:build unix
+
+package conformance
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/posnet/posnet/hack/conformance/guards"
+)
+
+// currentScenarios are all that need no program of a release.
+var currentScenarios = slices.Concat(
+	nameScenarios, replacementScenarios, refusalScenarios, feeScenarios, outboxScenarios, failoverScenarios,
+	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
+	connectionScenarios, ticketScenarios, ticketFaultScenarios, approvalScenarios, dealScenarios, aliasScenarios,
+	newOutboxScenarios, namedFileScenarios, lookupScenarios, whiteSpaceScenarios, silenceScenarios, sharingScenarios,
+	batchFaultScenarios, unsharedScenarios, lossScenarios, loadScenarios, redirectScenarios,
+)
+
+// scenarios are those of this run.
+var scenarios = selectScenarios()
+
+func selectScenarios() []scenario {
+	switch {
+	case os.Getenv("SHORT") == "" || os.Getenv("RUN") != "":
+		return slices.Concat(currentScenarios, releaseScenarios)
+	case os.Getenv("WITH_RELEASE") != "":
+		return slices.Concat(shortSet(), releaseScenarios)
+	default:
+		return shortSet()
+	}
+}
+
+// shortSet keeps each scenario only for the clients in which it tests a guard.
+func shortSet() (short []scenario) {
+	guarded := guards.Pairs()
+	for _, sc := range currentScenarios {
+		sc.clients = slices.DeleteFunc(slices.Clone(sc.clients), func(client string) bool {
+			return !guarded[guards.Pair{Client: client, Scenario: sc.name}]
+		})
+		if len(sc.clients) > 0 {
+			short = append(short, sc)
+		}
+	}
+	return short
+}
+
+func TestEveryGuardNamesAScenarioThatItsClientPlays(t *testing.T) {
+	t.Parallel()
+	missing := guards.Pairs()
+	for _, sc := range shortSet() {
+		for _, client := range sc.clients {
+			delete(missing, guards.Pair{Client: client, Scenario: sc.name})
+		}
+	}
+
+	for pair := range missing {
+		t.Errorf("the client %s has no scenario %q", pair.Client, pair.Scenario)
+	}
+}
