@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi"
 )
@@ -67,6 +68,7 @@ func typeScriptShop(t *testing.T) exampleShop {
 	if _, err := os.Stat("../../clients/typescript/dist/index.js"); err != nil {
 		t.Skipf("it is not built: run make clients-test (%v)", err)
 	}
+	require.Programs(t, "node")
 	return exampleShop{program: []string{"node", "../../clients/typescript/examples/shop.js"}, book: bookFile}
 }
 

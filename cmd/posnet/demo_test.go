@@ -5,7 +5,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/browsertest"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // millsEuros prints Mill's balance of euros in cents, in a shell that the demo has prepared.
@@ -23,15 +23,13 @@ const millsEuros = `echo "Mill has $(posnet query balances mill.pem -o json | jq
 
 func startDemo(t *testing.T, parent string, nodes int) *testDevnet {
 	t.Helper()
+	require.Programs(t, "bash", "jq") // for typedBeside
 	return startDevnet(t, filepath.Join(parent, "demo"), nodes, "--demo", "--desk-port", fmt.Sprint(process.Ports(t, 1)))
 }
 
 // typedBeside runs a script in the directory in which a devnet was started.
 func typedBeside(t *testing.T, d *testDevnet, script string) string {
 	t.Helper()
-	if _, err := exec.LookPath("jq"); err != nil {
-		t.Skip(err)
-	}
 	return runWithJobs(t, fmt.Sprintf("cd %q\nexport POSNET_NODE=%s\n%s", filepath.Dir(d.dir), d.urls[0], script), posnetDir(t))
 }
 

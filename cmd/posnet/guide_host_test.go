@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // A host stands for one machine of a recipe. It has a directory and loopback ports of its own, which variables make
@@ -28,11 +29,7 @@ type host struct {
 
 func newHost(t *testing.T) *host {
 	t.Helper()
-	for _, tool := range []string{"bash", "jq"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skip(err)
-		}
-	}
+	require.Programs(t, "bash", "jq")
 	return &host{t: t, dir: t.TempDir(), bin: posnetDir(t), apiPort: process.Ports(t, 3)}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // All commands of the guide run in one shell. Only the ports and the address of the database differ, and Bob has an
@@ -22,6 +23,7 @@ import (
 func TestTheGuideToInvoicesWorks(t *testing.T) {
 	t.Parallel()
 	database := pgtest.New(t)
+	require.Programs(t, "bash", "curl", "jq")
 	ports := process.Ports(t, 8)
 	script := strings.NewReplacer(
 		"8010", strconv.Itoa(ports),

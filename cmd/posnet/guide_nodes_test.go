@@ -39,7 +39,7 @@ func (h *host) save(name, language string) string {
 func TestSystemdAcceptsTheUnitOfTheManual(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("systemd-analyze"); err != nil {
-		t.Skip(err)
+		t.Skip("needs systemd-analyze on PATH") // also in CI, which may be a container without systemd
 	}
 	h := newHost(t)
 	unit := h.save("posnet.service", "ini")

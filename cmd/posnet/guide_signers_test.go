@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 func TestTheRecipesForKeyServicesWorkWithStandIns(t *testing.T) {
@@ -19,7 +20,7 @@ func TestTheRecipesForKeyServicesWorkWithStandIns(t *testing.T) {
 		t.Skip("starts a devnet")
 	}
 	if version, _ := exec.Command("openssl", "version").Output(); !strings.HasPrefix(string(version), "OpenSSL 3") {
-		t.Skip("needs OpenSSL 3")
+		require.Missing(t, "needs OpenSSL 3")
 	}
 
 	services := map[string]string{"aws": "aws.pub", "gcloud": "google.pub", "vault": "vault.pub", "pkcs11-tool": "hsm.pub.pem"}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // The second example needs SoftHSM and OpenSC, which make test installs in CI.
@@ -26,7 +27,7 @@ func TestClientsSignWithOpenSSLAndAnHSMAsTheGuideSays(t *testing.T) {
 		t.Skip("starts a devnet")
 	}
 	if version, _ := exec.Command("openssl", "version").Output(); !strings.HasPrefix(string(version), "OpenSSL 3") {
-		t.Skip("needs OpenSSL 3")
+		require.Missing(t, "needs OpenSSL 3")
 	}
 	scripts, typed := guide(t, "signers.md")
 	run := func(t *testing.T, script string) string {
@@ -43,7 +44,7 @@ func TestClientsSignWithOpenSSLAndAnHSMAsTheGuideSays(t *testing.T) {
 	t.Run("SoftHSM", func(t *testing.T) {
 		const module = "/usr/lib/softhsm/libsofthsm2.so"
 		if exec.Command("sh", "-c", "command -v pkcs11-tool && test -f "+module).Run() != nil {
-			t.Skip("needs the packages softhsm2 and opensc")
+			require.Missing(t, "needs the packages softhsm2 and opensc")
 		}
 		token := "export PIN=1234 MODULE=" + module + ` SOFTHSM2_CONF=$PWD/softhsm.conf
 mkdir tokens && echo "directories.tokendir = $PWD/tokens" > softhsm.conf
@@ -108,11 +109,7 @@ func runsOn(t *testing.T, node *exec.Cmd) {
 // guide starts a devnet, and returns what a page has its readers type there, and how to.
 func guide(t *testing.T, page string) (scripts []string, typed func(script string) *exec.Cmd) {
 	t.Helper()
-	for _, tool := range []string{"bash", "curl", "jq"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skip(err)
-		}
-	}
+	require.Programs(t, "bash", "curl", "jq")
 	dir, bin := t.TempDir(), posnetDir(t)
 	d := startDevnet(t, filepath.Join(dir, "net"), 4)
 	typed = func(script string) *exec.Cmd {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -31,11 +32,7 @@ func newOwners(t *testing.T, count int) *owners {
 	if testing.Short() {
 		t.Skip("halts a network of real processes")
 	}
-	for _, tool := range []string{"bash", "curl", "jq"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skip(err)
-		}
-	}
+	require.Programs(t, "bash", "curl", "jq")
 
 	o := &owners{processNet: newProcessNet(t, filepath.Join(t.TempDir(), "net"), count, "--upgrade", "3@1")}
 	o.set("PATH", filepath.Dir(o.Program)+":"+os.Getenv("PATH"))

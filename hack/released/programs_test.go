@@ -3,11 +3,12 @@ package released
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // paid is what each program pays, in base units.
@@ -172,9 +173,7 @@ func (r release) typeScript(t *testing.T, n *network, receiver string) string {
 // buildTypeScript returns the directory of the release's package.
 func (r release) buildTypeScript(t *testing.T) string {
 	t.Helper()
-	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("npm is not installed")
-	}
+	require.Programs(t, "node", "npm")
 
 	// The build writes into its tree, and reads the OpenAPI document.
 	tree := t.TempDir()

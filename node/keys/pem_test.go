@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -180,17 +181,14 @@ func TestTheErrorOfAWrongPublicKeyFileNamesItsKind(t *testing.T) {
 
 func TestOpenSSLAndWeReadEachOther(t *testing.T) {
 	t.Parallel()
-	openssl, err := exec.LookPath("openssl")
-	if err != nil {
-		t.Skip("no openssl on PATH; the RFC 8410 vectors cover the format")
-	}
-	if err := exec.Command(openssl, "genpkey", "-algorithm", "ed25519").Run(); err != nil {
+	require.Programs(t, "openssl")
+	if err := exec.Command("openssl", "genpkey", "-algorithm", "ed25519").Run(); err != nil {
 		t.Skipf("this openssl has no Ed25519, like that of macOS: %v", err)
 	}
 
 	run := func(stdin []byte, args ...string) []byte {
 		t.Helper()
-		cmd := exec.Command(openssl, args...)
+		cmd := exec.Command("openssl", args...)
 		cmd.Stdin = bytes.NewReader(stdin)
 		out, err := cmd.Output()
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
 )
@@ -46,7 +47,7 @@ func newCalc(t *testing.T) *calc {
 	}
 	program, err := exec.LookPath("localc")
 	if err != nil {
-		t.Skip("this test needs LibreOffice Calc (on Debian: apt-get install libreoffice-calc)")
+		require.Missing(t, "this test needs LibreOffice Calc (on Debian: apt-get install libreoffice-calc)")
 	}
 	return &calc{t: t, program: program, dir: t.TempDir()}
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 func TestLineShowsWhatATerminalWouldObey(t *testing.T) {
@@ -48,10 +50,7 @@ func TestJSONKeepsItsValue(t *testing.T) {
 // The only judge of what a shell understands is a shell.
 func TestAShellReadsTheArgumentsThatWerePrinted(t *testing.T) {
 	t.Parallel()
-	bash, err := exec.LookPath("bash")
-	if err != nil {
-		t.Skip("there is no bash here")
-	}
+	require.Programs(t, "bash")
 	args := []string{
 		"", "My Net", "it's", "~", "a\nb\n", "$HOME", "`x`", "ä", `a\b`, "#1", "a&b", "plain/path-1.pem", "!!", "=ls",
 		"\x1b[2J'\\n7", "\u202e1", "\xff",
@@ -64,7 +63,7 @@ func TestAShellReadsTheArgumentsThatWerePrinted(t *testing.T) {
 	if Line(command) != command {
 		t.Errorf("a terminal cannot show %q", command)
 	}
-	out, err := exec.CommandContext(t.Context(), bash, "-c", command).Output()
+	out, err := exec.CommandContext(t.Context(), "bash", "-c", command).Output()
 	if got := strings.Split(string(out), "\x00"); err != nil || !slices.Equal(got, append(args, "")) {
 		t.Errorf("%q became %q: %v", args, got, err)
 	}

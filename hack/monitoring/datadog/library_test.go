@@ -96,8 +96,11 @@ func faults(t *testing.T, inputs []any) (found [][]string) {
 // unpackLibrary returns a directory with the packages. npm keeps their archives in its own cache.
 func unpackLibrary(t *testing.T) string {
 	t.Helper()
-	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("Datadog's client library needs Node.js with npm")
+	// This module cannot import hack/testing/require. In CI, a missing program fails where it is called.
+	for _, program := range []string{"node", "npm", "tar", "gzip"} {
+		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") == "" {
+			t.Skipf("needs %s on PATH", program)
+		}
 	}
 
 	modules := t.TempDir()

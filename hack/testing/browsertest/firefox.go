@@ -46,11 +46,7 @@ func OpenFirefox(t *testing.T) *Firefox {
 	t.Helper()
 	program := cmp.Or(os.Getenv("FIREFOX"), "firefox-esr")
 	if _, err := exec.LookPath(program); err != nil {
-		const missing = "this test needs Firefox (on Debian: apt-get install firefox-esr)"
-		if os.Getenv("CI") != "" {
-			t.Fatal(missing)
-		}
-		t.Skip(missing)
+		require.Missing(t, "this test needs Firefox (on Debian: apt-get install firefox-esr)")
 	}
 
 	port := process.Ports(t, 2)

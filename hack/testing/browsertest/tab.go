@@ -19,6 +19,8 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // actionTimeout ends a test that is stuck in one action. Between actions, a tab may be idle for any time.
@@ -71,11 +73,7 @@ type Tab struct {
 func Open(t *testing.T, url string) *Tab {
 	t.Helper()
 	if program() == "" {
-		const missing = "these tests need Chromium (on Debian: apt-get install chromium)"
-		if os.Getenv("CI") != "" {
-			t.Fatal(missing)
-		}
-		t.Skip(missing)
+		require.Missing(t, "these tests need Chromium (on Debian: apt-get install chromium)")
 	}
 	browser, err := chromium()
 	if err != nil {

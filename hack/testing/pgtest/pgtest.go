@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 const (
@@ -89,17 +91,8 @@ func findPrograms(t testing.TB) string {
 		return filepath.Dir(found[len(found)-1])
 	}
 
-	lacks(t, "needs PostgreSQL: install it, or put initdb on PATH")
+	require.Missing(t, "needs PostgreSQL: install it, or put initdb on PATH")
 	return ""
-}
-
-// lacks ends a test whose program is missing. In CI that is a failure.
-func lacks(t testing.TB, message string) {
-	t.Helper()
-	if os.Getenv("CI") != "" {
-		t.Fatal(message)
-	}
-	t.Skip(message)
 }
 
 func (s *Server) must(err error) {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/pause"
 )
 
@@ -56,6 +57,6 @@ func findPgBouncer(t testing.TB) string {
 		}
 	}
 
-	lacks(t, "needs PgBouncer: install it, or put pgbouncer on PATH")
+	require.Missing(t, "needs PgBouncer: install it, or put pgbouncer on PATH")
 	return ""
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // Bucket exists on every server.
@@ -80,11 +81,7 @@ func findProgram(t testing.TB) string {
 	if err == nil {
 		return program
 	}
-	const missing = "needs MinIO: put minio on PATH, or run the test with hack/scripts/gotest.sh, which installs it"
-	if os.Getenv("CI") != "" {
-		t.Fatal(missing)
-	}
-	t.Skip(missing)
+	require.Missing(t, "needs MinIO: put minio on PATH, or run the test with hack/scripts/gotest.sh, which installs it")
 	return ""
 }
 
