@@ -98,8 +98,8 @@ func find(t *testing.T, name string) sim.Fault {
 	return f
 }
 
-// TestTenThousandHeightsUnderFaults is one long life of a network.
-func TestTenThousandHeightsUnderFaults(t *testing.T) {
+// The network runs for POSNET_SIM_HEIGHTS heights, or for 100 with -short.
+func TestOneNetworkOutlastsCrashesPartitionsAndMessageFaults(t *testing.T) {
 	t.Parallel()
 	heights := number(t, "POSNET_SIM_HEIGHTS", 10_000)
 	if testing.Short() {
