@@ -110,56 +110,18 @@ func retryingAfter(seconds int, b behaviour) behaviour {
 	}
 }
 
-// expectCheapRepetition pays a crowd, and repeats it with a new caller. That must take at most twice as many requests,
-// and fewer than one for two names besides the shared reads, whose size depends on the speed of the machine.
-// These counts vary with the groups, so they get several attempts. expectOnlySharedReads gets only one.
+// expectCheapRepetition pays a crowd, and repeats it with a new caller. Each call may then make only the shared read with
+// which a payment begins too.
 func (s *scene) expectCheapRepetition(size int, newCaller func() *caller) {
 	s.t.Helper()
-	var reads atomic.Int64 // the shared ones of a run
-	s.front.become(on(sharedReads, thenDoing(s.honest, func(*request) { reads.Add(1) }), s.honest))
+	crowd := s.crowd(size)
+	payer := newCaller()
+	s.expectAll(paid, payEach(payer.payByTicket, crowd)...)
+	payer.kill()
 
-	run := func(crowd []order) int {
-		reads.Store(0)
-		c := newCaller()
-		defer c.kill()
-
-		start := s.journal.requestCount()
-		s.expectAll(paid, payEach(c.payByTicket, crowd)...)
-		return s.journal.requestCount() - start
-	}
-
-	var paidCrowd []order
-	s.untilShared(size, func(crowd []order) bool {
-		paidCrowd = crowd
-		toPay, toRepeat := run(crowd), run(crowd)
-		s.t.Logf("%d names: %d requests to pay them, %d to repeat them", size, toPay, toRepeat)
-		together := int(reads.Load())
-		return toRepeat <= 2*toPay && together < size && toRepeat-together < size/2
-	})
-
-	s.expectOnlySharedReads(newCaller(), paidCrowd)
-}
-
-// expectOnlySharedReads repeats paid orders. Each call may make only the shared read with which a payment begins too.
-// That holds for any grouping, and makes a repetition cheaper than payments that are grouped alike.
-func (s *scene) expectOnlySharedReads(c *caller, crowd []order) {
-	s.t.Helper()
-
-	// Until a connection has seen that the chain has tickets, a call that arrives alone makes its own requests.
-	s.expect(c.payByTicket(s.crowd(1)[0]), paid)
-
-	var tickets, others atomic.Int64
-	countTickets := thenDoing(s.honest, func(r *request) { tickets.Add(int64(len(r.tickets()))) })
-	countOthers := thenDoing(s.honest, func(*request) { others.Add(1) })
-	s.front.become(on(sharedReads, countTickets, countOthers))
-	s.expectAll(paid, payEach(c.payByTicket, crowd)...)
-
-	if got, want := int(tickets.Load()), 2*len(crowd); got != want {
-		s.t.Errorf("the repetition has read %d tickets, want %d: those of each name and its alias", got, want)
-	}
-	if got := others.Load(); got > 0 {
-		s.t.Errorf("the repetition has made %d requests besides shared reads, want none", got)
-	}
+	repeat := newCaller().payByTicket
+	s.payFirst(repeat)
+	s.expectCost(cost{ticketsRead: ticketsOfAName * size}, s.honest, repeat, crowd)
 }
 
 // slowedBy lets a proxy refuse one shared request of several calls. The group must repeat it as it was, after the delay.

@@ -35,11 +35,7 @@ var sharingScenarios = []scenario{
 	})},
 
 	{"a lone payment takes two requests after the first", libraries, onVersion3(func(s *scene) {
-		finalising := func(r *request) *answer { // no wait ends early on a slow machine
-			s.finalise(r)
-			return s.honest(r)
-		}
-		s.front.become(on(waits, finalising, s.honest))
+		s.front.become(on(waits, s.finalising, s.honest))
 		c := s.caller()
 		s.expect(c.pay(s.order("order-1")), paid)
 
@@ -137,14 +133,16 @@ var sharingScenarios = []scenario{
 	})},
 }
 
-// expectFewRequests requires that 40 payments at once can do with 1.5 requests each.
+// expectFewRequests requires that each of 40 payments at once takes part in one shared read and one submission.
 func (s *scene) expectFewRequests(pay func(order) *call) {
 	s.t.Helper()
-	s.untilShared(40, func(crowd []order) bool {
-		s.front.become(gathering(s.honest))
-		earlier := s.journal.requestCount()
-		s.expectAll(paid, payEach(pay, crowd)...)
-		return s.journal.requestCount()-earlier <= len(crowd)*3/2
+	const size = 40
+	want := cost{ticketsRead: ticketsOfAName * size, transactionsSent: size}
+
+	s.payFirst(pay)
+	s.untilShared(size, func(crowd []order) bool {
+		s.expectCost(want, gathering(on(waits, s.finalising, s.honest)), pay, crowd)
+		return slices.ContainsFunc(crowd, s.wasBatched)
 	})
 }
 

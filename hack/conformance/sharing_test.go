@@ -121,7 +121,8 @@ const (
 )
 
 // untilShared plays with new orders until play reports that the calls have shared the request under test. Which calls
-// share one depends on timing, so play must expect the right results either way.
+// share one depends on timing, so play must expect the right results either way. What it returns must never be a claim
+// about results or costs, which would then pass as the best of all attempts.
 func (s *scene) untilShared(size int, play func(crowd []order) bool) {
 	s.t.Helper()
 	for range maxCrowds {
