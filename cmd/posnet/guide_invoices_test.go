@@ -23,7 +23,7 @@ import (
 func TestTheGuideToInvoicesWorks(t *testing.T) {
 	t.Parallel()
 	database := pgtest.New(t)
-	require.Programs(t, "bash", "curl", "jq")
+	require.Programs(t, "bash", "jq")
 	ports := process.Ports(t, 8)
 	script := strings.NewReplacer(
 		"8010", strconv.Itoa(ports),

@@ -32,6 +32,8 @@ var shared struct {
 // as [New] does.
 func NewDatabase(t testing.TB) *Database {
 	t.Helper()
+	skipInShort(t)
+
 	shared.Lock()
 	defer shared.Unlock()
 

@@ -1,5 +1,5 @@
 // Package pgtest runs a real PostgreSQL and PgBouncer for a test, in temporary directories. It takes the programs from
-// PATH, or else from Debian's packages, which `make test-all` installs.
+// PATH, or else from Debian's packages, which hack/scripts/packages.sh installs.
 package pgtest
 
 import (
@@ -43,7 +43,8 @@ type Server struct {
 	ended   chan struct{}
 }
 
-// New starts a server. It skips the test with -short, and outside CI if PostgreSQL is not installed.
+// New starts a server. It skips the test with -short, unless that has called [AlsoInShort], and outside CI if
+// PostgreSQL is not installed.
 func New(t testing.TB) *Server {
 	t.Helper()
 	return NewAt(t, socketOnly)
@@ -52,6 +53,7 @@ func New(t testing.TB) *Server {
 // NewAt is [New] for a server that also accepts TCP connections at an address.
 func NewAt(t testing.TB, address netip.AddrPort) *Server {
 	t.Helper()
+	skipInShort(t)
 	s := newServer(t, address)
 	t.Cleanup(s.remove)
 	s.initialize()
@@ -76,12 +78,22 @@ func (s *Server) remove() {
 	_ = os.RemoveAll(s.dir)
 }
 
+const notInstalled = "needs PostgreSQL: install it, or put initdb on PATH"
+
 func findPrograms(t testing.TB) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs PostgreSQL, and runs without -short only: make test-all")
+	dir := programsDirectory()
+	if dir == "" {
+		require.Missing(t, notInstalled)
 	}
+	if exec.Command("id", "-un").Run() != nil { // as in a container that is started with any user ID
+		require.Missing(t, "needs a user with a name, without which PostgreSQL's initdb does not run")
+	}
+	return dir
+}
 
+// programsDirectory is that of initdb, or "" if there is none.
+func programsDirectory() string {
 	if initdb, err := exec.LookPath("initdb"); err == nil {
 		if target, err := filepath.EvalSymlinks(initdb); err == nil {
 			return filepath.Dir(target)
@@ -90,8 +102,6 @@ func findPrograms(t testing.TB) string {
 	if found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb"); len(found) > 0 {
 		return filepath.Dir(found[len(found)-1])
 	}
-
-	require.Missing(t, "needs PostgreSQL: install it, or put initdb on PATH")
 	return ""
 }
 

@@ -50,6 +50,7 @@ func continueStoredExport(t *testing.T, db *pgtest.Database, url string) *Books 
 
 func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
 	t.Parallel()
+	pgtest.AlsoInShort(t)
 	for release, itsAdditions := range map[string]string{"0.4.0": "", "0.5.0": additions} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -31,6 +32,7 @@ func (w *world) hasAllBalances() {
 
 func TestTheBooksHaveEachAssetWithItsIssuerAndDecimals(t *testing.T) {
 	t.Parallel()
+	pgtest.AlsoInShort(t)
 	w := newWorld(t)
 	m := w.node.Trade()
 	w.settle()

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -20,6 +21,7 @@ import (
 
 func TestTheBooksHaveEveryEntryAndOpenWithTheGenesis(t *testing.T) {
 	t.Parallel()
+	pgtest.AlsoInShort(t)
 	w := newWorld(t)
 	w.settle() // the chain has no block yet
 	w.node.trade()
@@ -85,6 +87,7 @@ func TestAnExportOfSomeAccountsHasNoOthers(t *testing.T) {
 
 func TestTheDailyCheckReportsDifferencesAndCorrectsNothing(t *testing.T) {
 	t.Parallel()
+	pgtest.AlsoInShort(t)
 	w := newWorld(t)
 	w.node.trade()
 	w.scope.From = 2
@@ -298,6 +301,7 @@ func background(t *testing.T, run func(context.Context) error) {
 
 func TestASecondExporterWaitsForTheFirst(t *testing.T) {
 	t.Parallel()
+	pgtest.AlsoInShort(t)
 	w := newWorld(t)
 	first := w.session()
 	w.node.trade()
@@ -324,6 +328,7 @@ func TestASecondExporterWaitsForTheFirst(t *testing.T) {
 }
 
 func TestTheCommandExportsAPrivateChainWithAReadOnlyToken(t *testing.T) {
+	pgtest.AlsoInShort(t)
 	const secret = "a-token-that-may-only-read-the-chain"
 	tokens := &httpapi.Tokens{}
 	tokens.Set(tokenfile.Token{Secret: secret, ReadOnly: true})

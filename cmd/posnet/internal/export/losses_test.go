@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -89,6 +90,7 @@ func (w *world) waits(texts ...string) error {
 
 func TestLostEntriesLeaveTheBooksAndStayReadable(t *testing.T) {
 	t.Parallel()
+	pgtest.AlsoInShort(t)
 	for name, c := range map[string]struct {
 		exported, recovered string
 		lost                []string

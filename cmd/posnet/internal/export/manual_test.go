@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/golden"
+	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -69,6 +70,7 @@ func dropKind(kind string) func(*api.EntryPage) {
 
 func TestTheManualsStatementAndBalancesAddUp(t *testing.T) {
 	t.Parallel()
+	pgtest.AlsoInShort(t)
 	w := newWorld(t)
 	n := w.node
 	shop, supplier, faucet := addressOf(1), addressOf(2), chain.Address(n.Faucet.Public())
@@ -183,6 +185,7 @@ func TestQueriesByAccountMemoAndTimeUseAnIndex(t *testing.T) {
 // Programs read these columns. The golden file may only gain lines.
 func TestTheViewsKeepTheirColumnsAndExplainThem(t *testing.T) {
 	t.Parallel()
+	pgtest.AlsoInShort(t)
 	w := newWorld(t)
 	w.settle()
 

@@ -1,0 +1,28 @@
+package pgtest
+
+import (
+	"strings"
+	"sync"
+	"testing"
+)
+
+// shortTests has the names of the tests that have called [AlsoInShort].
+var shortTests sync.Map
+
+// AlsoInShort lets a top-level test and its subtests use PostgreSQL with -short too, and so in `make test`.
+func AlsoInShort(t testing.TB) {
+	t.Helper()
+	if raceDetector && programsDirectory() == "" {
+		t.Skip(notInstalled) // also in CI, because `make race` installs no packages
+	}
+	shortTests.Store(t.Name(), true)
+}
+
+func skipInShort(t testing.TB) {
+	t.Helper()
+	topLevel, _, _ := strings.Cut(t.Name(), "/")
+	_, found := shortTests.Load(topLevel)
+	if testing.Short() && !found {
+		t.Skip("needs PostgreSQL, and runs without -short only: make test-all")
+	}
+}
