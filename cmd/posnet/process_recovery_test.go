@@ -40,7 +40,7 @@ func TestProcessTheRunbookRecoversAChainWithEverythingOnIt(t *testing.T) {
 	o.lose(o.Nodes[2])
 	height, block := o.awaitHalt(first, second)
 	stopFollower()
-	o.refused(payInHalt + " --timeout 1s")
+	o.refused(payInHalt+" --timeout 1s", "within --timeout 1s")
 	o.readBooks(first, "in-the-halt")
 
 	second.Kill()
@@ -66,7 +66,7 @@ func TestProcessTheRunbookRecoversAChainWithEverythingOnIt(t *testing.T) {
 	o.run(payInHalt)
 	o.run("XDG_STATE_HOME=$PWD/without-outbox " + payByTicket)
 	o.run(`posnet tx approve invoice.json --for acme.pem --key-file bob.pem --wait`)
-	o.refused(`posnet tx transfer $PAYEE 1 --asset $EUR --key-file acme.pem --wait`)
+	o.refused(`posnet tx transfer $PAYEE 1 --asset $EUR --key-file acme.pem --wait`, "has replaced its keys")
 	o.run(`posnet query balances $PAYEE -o json | jq -c '[.balances[].amount] | sort'`, `["16000000","37"]`)
 
 	o.background(followPayee+" --cursor-file cursor", "entries")

@@ -164,9 +164,7 @@ func TestSignStateComesAlongWithItsKeysOnly(t *testing.T) {
 	other := brought(t)
 	move(other)
 	third := filepath.Join(t.TempDir(), "third")
-	if _, err := clitest.Run(t, commands.New(), "keys", "install", "--from", other, "--data-dir", third); err == nil {
-		t.Error("the sign-state of other keys was taken")
-	}
+	clitest.Refused(t, commands.New(), "belongs to other keys", "keys", "install", "--from", other, "--data-dir", third)
 	if _, err := os.Stat(filepath.Join(third, "validator")); err == nil {
 		t.Error("a refused installation left a validator directory")
 	}

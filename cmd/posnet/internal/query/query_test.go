@@ -141,20 +141,26 @@ func TestANodeThatLiesAboutADrawIsFoundOut(t *testing.T) {
 	swap := func(old, with string) func(string) string {
 		return func(s string) string { return strings.Replace(s, old, with, 1) }
 	}
+	otherSeed := func(s string) string {
+		before, seed, _ := strings.Cut(s, `"seed":"`)
+		return before + `"seed":"00000000` + seed[8:]
+	}
 	validator := chain.Address(solo.Validator.Public()).String()
+	const wrongDraw = "draw of height 4 round 0 is wrong"
 	for name, c := range map[string]struct {
 		path   string
 		change func(string) string
+		says   string
 	}{
-		"another winner":      {"/4/draw", swap(`"winner":"`+validator, `"winner":"`+solo.Spare.String())},
-		"another reference":   {"/4/draw", swap(`"reference":"`, `"reference":"1`)},
-		"another total":       {"/4/draw", swap(`"total":"`, `"total":"1`)},
-		"another seed":        {"/4/draw", swap(`"seed":"`, `"seed":"00`)},
-		"more stake":          {"/validators", swap(`"stake":"25000000"`, `"stake":"26000000"`)},
-		"another seed before": {"/3/draw", func(s string) string { i := strings.Index(s, `"seed":"`) + 8; return s[:i] + "00000000" + s[i+8:] }},
+		"another winner":      {"/4/draw", swap(`"winner":"`+validator, `"winner":"`+solo.Spare.String()), wrongDraw},
+		"another reference":   {"/4/draw", swap(`"reference":"`, `"reference":"1`), wrongDraw},
+		"another total":       {"/4/draw", swap(`"total":"`, `"total":"1`), wrongDraw},
+		"another seed":        {"/4/draw", otherSeed, "the seed does not follow"},
+		"more stake":          {"/validators", swap(`"stake":"25000000"`, `"stake":"26000000"`), "do not have the hash"},
+		"another seed before": {"/3/draw", otherSeed, "vrf proof does not verify"},
 	} {
-		if out, err := clitest.Run(t, commands.New(), "query", "draw", "4", "--node", lying(t, url, c.path, c.change)); err == nil {
-			t.Errorf("%s was believed:\n%s", name, out)
-		}
+		t.Run(name, func(t *testing.T) {
+			clitest.Refused(t, commands.New(), c.says, "query", "draw", "4", "--node", lying(t, url, c.path, c.change))
+		})
 	}
 }

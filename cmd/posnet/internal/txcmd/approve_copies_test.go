@@ -61,7 +61,7 @@ func TestAFileWithAnotherTransactionIsNoCopy(t *testing.T) {
 	o.tx(0, invoice+" --out @a --valid-until 500")
 	o.tx(0, invoice+" --out @b --valid-until 501 --key-file @bob")
 	for _, command := range []string{"show", "approve"} {
-		if out := o.tx(1, command+" @a @b"); !strings.Contains(out, "@b is not a copy of @a") {
+		if out := o.tx(1, command+" @a @b", "is not a copy"); !strings.Contains(out, "@b is not a copy of @a") {
 			t.Errorf("%s does not name the file: %s", command, out)
 		}
 	}

@@ -150,7 +150,7 @@ func TestASignerCommandApprovesAFile(t *testing.T) {
 	o.write("signature", string(o.read("b").Approvals[0].Signature[:]))
 
 	const approve = "approve @a --for @acme --signer-command cat<'@signature' --wait --signer "
-	o.tx(1, approve+o.Carol.Address.String())
+	o.tx(1, approve+o.Carol.Address.String(), "signature is not valid")
 	o.tx(0, approve+o.Bob.Address.String(), "signing for "+o.Acme.Address.String(), "final")
 	o.hasEuros(o.Worker.Address, "75.00")
 }

@@ -47,7 +47,7 @@ func TestAMistakeInTheRetryOfAPaidOrderIsNoRefusal(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--node", node, "--outbox", t.TempDir(), "--once", "a", "--key-file"}
-	exits(t, 1, append(pay, "missing.pem")...)
+	fails(t, "open key file", append(pay, "missing.pem")...)
 	exits(t, 0, append(pay, faucet)...)
 	exits(t, cli.ExitUnknown, append(pay, "missing.pem")...)
 }
@@ -56,7 +56,7 @@ func TestARefusedFeeIsNotPaidByTheCorrectedCommand(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--node", node, "--outbox", t.TempDir(), "--once", "a", "--key-file", faucet}
-	exits(t, 1, append(pay, "--fee", "5000")...)
+	fails(t, "insufficient_balance", append(pay, "--fee", "5000")...)
 	clitest.Shows(t, exits(t, 0, pay...), "0.001 POS")
 }
 

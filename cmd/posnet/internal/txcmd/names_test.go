@@ -269,7 +269,7 @@ func TestAnImpliedTicketKeepsANameToOneAccount(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	const pay = "transfer @worker 1 --once rent --outbox @box --wait --key-file "
-	o.tx(1, pay+"@carol") // it has no funds, so the name stays free
+	o.tx(1, pay+"@carol", "insufficient_balance") // it has no funds, so the name stays free
 	o.tx(0, pay+"@bank")
 	o.tx(1, pay+"@mill", "this name was given to a payment from")
 	o.tx(1, pay+"@mill --valid-until 0", "this name was given to a payment from")

@@ -2,7 +2,6 @@ package txcmd_test
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -12,7 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
@@ -82,6 +80,10 @@ func (o *office) write(name, text string) {
 // line and in the returned output, @ stands for the directory.
 func (o *office) tx(code int, line string, says ...string) string {
 	o.t.Helper()
+	if code == 1 && len(says) == 0 {
+		o.t.Fatal("any mistake exits with 1: require a text too")
+	}
+
 	prefix := o.dir + string(filepath.Separator)
 	args := []string{"tx", "--node", o.node}
 	for _, arg := range strings.Fields(line) {
@@ -98,16 +100,11 @@ func (o *office) tx(code int, line string, says ...string) string {
 	cmd.SetOut(&out)
 	cmd.SetErr(&out)
 	err := cmd.ExecuteContext(ctx)
-
-	got := 0
 	if err != nil {
-		got = 1
 		out.WriteString(err.Error())
 	}
-	if exit, ok := errors.AsType[*cli.ExitError](err); ok {
-		got = exit.Code
-	}
-	if got != code {
+
+	if got := exitCode(err); got != code {
 		o.t.Fatalf("%s exits with %d, want %d:\n%s", line, got, code, &out)
 	}
 	clitest.Shows(o.t, out.String(), says...)

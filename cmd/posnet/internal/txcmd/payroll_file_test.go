@@ -56,7 +56,7 @@ func TestADryRunNeedsNeitherAllKeysNorAny(t *testing.T) {
 	o.tx(0, check+" --for @acme --key-file @alice", "0 of 1 rows")
 	o.tx(0, check+" --for @acme", "0 of 1 rows")
 	o.tx(0, check+" --for @bank", "0 of 1 rows")
-	o.tx(1, check+" --for @acme --key-file @worker")
+	o.tx(1, check+" --for @acme --key-file @worker", "may not sign for")
 	o.tx(1, check, "--for ACCOUNT")
 	if got := o.puts.Load(); got != 0 {
 		t.Errorf("%d transactions were sent, want none", got)

@@ -127,7 +127,7 @@ func TestARefusedStakeIsCheckedBeforeItIsSentAgain(t *testing.T) {
 
 	s.refused("spare", stake, wouldHalt)
 	s.refused("spare", "resume a", wouldHalt)
-	exits(t, 1, s.args("spare", stake)...)
+	fails(t, "would halt the chain", s.args("spare", stake)...)
 	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "pool", "--node", s.remote[1]), "0 transactions")
 
 	clitest.Shows(t, s.by("spare", "resume a --force"), "warning: this "+wouldHalt)

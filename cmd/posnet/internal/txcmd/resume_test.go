@@ -9,15 +9,15 @@ import (
 func TestResumeTakesTheNameOfOnce(t *testing.T) {
 	t.Parallel()
 	c := newClerk(t)
-	c.pay(1, "7", "refused")
+	c.failsToPay("insufficient_balance", "7", "refused")
 	c.pay(0, "7", "rent", "--for", c.faucet)
 	c.solo.Forge()
 
-	c.tx(1, "resume", "--once", "refused", "--wait")
-	c.tx(1, "resume", "rent", "--once", "refused")
-	c.tx(1, "resume", "--once", "misspelt")
+	c.fails("insufficient_balance", "resume", "--once", "refused", "--wait")
+	c.fails("insufficient_balance", "resume", "rent", "--once", "refused")
+	c.fails("has not paid", "resume", "--once", "misspelt")
 	clitest.Shows(t, c.tx(0, "resume", "--once", "rent"), "rent", "final")
-	c.tx(1, "resume", "--once", "")
+	c.fails("--once is empty", "resume", "--once", "")
 }
 
 func TestResumeRaisesTheFeeOfATicket(t *testing.T) {
@@ -34,8 +34,8 @@ func TestResumeRaisesTheFeeOfATicket(t *testing.T) {
 func TestResumeGivesATicketTheMinimumFee(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(1, "transfer @worker 5 --once rent --ticket --fee 0.0001 --key-file @bank --outbox @box")
-	o.tx(1, "resume rent --outbox @box")
+	o.tx(1, "transfer @worker 5 --once rent --ticket --fee 0.0001 --key-file @bank --outbox @box", "fee_too_low")
+	o.tx(1, "resume rent --outbox @box", "fee_too_low")
 	o.tx(0, "resume rent --wait --key-file @bank --outbox @box", "final", "0.001 POS")
 }
 
@@ -57,5 +57,5 @@ func TestResumeDoesNotOutbidACancellationFromAnotherMachine(t *testing.T) {
 
 	clitest.Shows(t, c.tx(0, "resume", "rent", "--fee", "0.5", "--for", c.faucet), "0.002 POS")
 	c.solo.Forge()
-	clitest.Shows(t, c.tx(1, "resume", "rent"), "cancelled")
+	c.fails("cancelled", "resume", "rent")
 }

@@ -36,18 +36,36 @@ func (c *clerk) asOwner(args ...string) {
 
 func (c *clerk) tx(code int, args ...string) string {
 	c.t.Helper()
-	return exits(c.t, code, append([]string{"tx", "--key-file", c.key, "--node", c.node, "--outbox", c.box}, args...)...)
+	return exits(c.t, code, c.command(args)...)
+}
+
+func (c *clerk) fails(says string, args ...string) {
+	c.t.Helper()
+	fails(c.t, says, c.command(args)...)
 }
 
 func (c *clerk) pay(code int, amount, name string, flags ...string) string {
 	c.t.Helper()
-	return c.tx(code, append([]string{"transfer", c.solo.Spare.String(), amount, "--once", name}, flags...)...)
+	return c.tx(code, c.transfer(amount, name, flags)...)
+}
+
+func (c *clerk) failsToPay(says, amount, name string, flags ...string) {
+	c.t.Helper()
+	c.fails(says, c.transfer(amount, name, flags)...)
+}
+
+func (c *clerk) command(args []string) []string {
+	return append([]string{"tx", "--key-file", c.key, "--node", c.node, "--outbox", c.box}, args...)
+}
+
+func (c *clerk) transfer(amount, name string, flags []string) []string {
+	return append([]string{"transfer", c.solo.Spare.String(), amount, "--once", name}, flags...)
 }
 
 func TestAKeyDoesNotPayANameWithAndWithoutFor(t *testing.T) {
 	t.Parallel()
 	c := newClerk(t)
-	c.pay(1, "7", "refused")
+	c.failsToPay("insufficient_balance", "7", "refused")
 	c.pay(0, "7", "refused", "--for", c.faucet)
 	c.asOwner("transfer", c.key, "100")
 	c.pay(3, "7", "refused")
@@ -56,23 +74,23 @@ func TestAKeyDoesNotPayANameWithAndWithoutFor(t *testing.T) {
 	c.pay(0, "7", "company", "--for", c.faucet)
 	c.pay(3, "7", "company")
 	c.pay(3, "7", "company", "--ticket")
-	c.tx(1, "cancel", "company", "--ticket")
+	c.fails("only the sender", "cancel", "company", "--ticket")
 	c.tx(0, "resume", "company")
 
-	c.pay(1, "200", "large")
+	c.failsToPay("insufficient_balance", "200", "large")
 	c.pay(0, "200", "large", "--for", c.faucet)
 	c.tx(0, "cancel", "large", "--for", c.faucet)
 
 	c.pay(0, "7", "own")
-	c.pay(1, "7", "own", "--for", c.faucet)
+	c.failsToPay("leave --for out", "7", "own", "--for", c.faucet)
 }
 
 func TestResumeDoesNotSendAPaymentThatWasCorrected(t *testing.T) {
 	t.Parallel()
 	c := newClerk(t)
-	c.pay(1, "90", "sent", "--ticket")
-	c.pay(1, "9", "sent", "--ticket")
-	c.pay(1, "80", "filed", "--ticket")
+	c.failsToPay("insufficient_balance", "90", "sent", "--ticket")
+	c.failsToPay("insufficient_balance", "9", "sent", "--ticket")
+	c.failsToPay("insufficient_balance", "80", "filed", "--ticket")
 	c.pay(0, "8", "filed", "--out", filepath.Join(t.TempDir(), "filed.json"))
 	c.asOwner("transfer", c.key, "200")
 
@@ -87,7 +105,7 @@ func TestCancelWithTicketDoesNotTakeAnIDForAName(t *testing.T) {
 
 	c.tx(0, "cancel", strings.Fields(rest)[0], "--ticket", "--for", c.faucet)
 	c.solo.Forge()
-	clitest.Shows(t, c.tx(1, "resume", "rent"), "cancelled")
+	c.fails("cancelled", "resume", "rent")
 }
 
 func TestANameOfALibraryGetsNoTicket(t *testing.T) {
@@ -120,6 +138,6 @@ func TestTheNameOfAPayrollDoesNotLookUnused(t *testing.T) {
 	c.pay(3, "7", "wages")
 
 	c.box = t.TempDir()
-	c.tx(1, "cancel", "wages", "--for", c.faucet)
-	c.tx(1, "cancel", "wages", "--for", c.faucet, "--ticket")
+	c.fails("cannot be cancelled", "cancel", "wages", "--for", c.faucet)
+	c.fails("cannot be cancelled", "cancel", "wages", "--for", c.faucet, "--ticket")
 }

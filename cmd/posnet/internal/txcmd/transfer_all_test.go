@@ -82,7 +82,7 @@ func TestARefusedTransferOfAllIsRepeatedWithTheBalanceOfThen(t *testing.T) {
 	}), faucet)
 
 	refuses.Store(true)
-	exits(t, 1, transfer("all", "--once", "close")...)
+	fails(t, "insufficient_balance", transfer("all", "--once", "close")...)
 	refuses.Store(false)
 	exits(t, 0, transferrer(t, solo, node, faucet)("7", "--fee", "1")...)
 

@@ -42,21 +42,38 @@ func beforeNote(out string) []byte {
 // exits checks the exit code of a command. One whose payment stays unknown asks until its time is over.
 func exits(t *testing.T, code int, args ...string) string {
 	t.Helper()
-	if code == cli.ExitUnknown {
+	switch code {
+	case 1:
+		t.Fatal("any mistake exits with 1: use fails, which requires a text too")
+	case cli.ExitUnknown:
 		args = append(slices.Clone(args), "--timeout", "2s")
 	}
+
 	out, err := clitest.Run(t, commands.New(), args...)
-	var exit *cli.ExitError
-	got := 0
-	if errors.As(err, &exit) {
-		got = exit.Code
-	} else if err != nil {
-		got = 1
-	}
-	if got != code {
+	if got := exitCode(err); got != code {
 		t.Fatalf("%v exits with %d, want %d: %v\n%s", args, got, code, err, out)
 	}
 	return out
+}
+
+// fails checks that a command exits with 1, and what it says.
+func fails(t *testing.T, says string, args ...string) {
+	t.Helper()
+	out, err := clitest.Run(t, commands.New(), args...)
+	if got := exitCode(err); got != 1 {
+		t.Fatalf("%v exits with %d, want 1: %v\n%s", args, got, err, out)
+	}
+	clitest.Shows(t, out+err.Error(), says)
+}
+
+func exitCode(err error) int {
+	if exit, ok := errors.AsType[*cli.ExitError](err); ok {
+		return exit.Code
+	}
+	if err != nil {
+		return 1
+	}
+	return 0
 }
 
 // lossy passes requests on, and loses the answers to payments while on is set.
@@ -113,8 +130,8 @@ func TestOnlyAPaymentThatWasBegunMayHaveHappened(t *testing.T) {
 	solo, url, faucet := clitest.Served(t)
 	box, dead := t.TempDir(), unanswered(t)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", box, "--once", "order-4711", "--timeout", "10ms", "--node"}
-	exits(t, 1, append(pay, dead)...)
-	exits(t, 1, "tx", "resume", "--outbox", box, "--timeout", "10ms", "--node", dead)
+	fails(t, "no answer within --timeout", append(pay, dead)...)
+	fails(t, "no answer within --timeout", "tx", "resume", "--outbox", box, "--timeout", "10ms", "--node", dead)
 	pay[len(pay)-2] = "1m"
 	exits(t, 0, append(pay, url)...)
 	exits(t, cli.ExitUnknown, append(pay, dead)...)
