@@ -9,13 +9,19 @@ import (
 // shortTests has the names of the tests that have called [AlsoInShort].
 var shortTests sync.Map
 
-// AlsoInShort lets a top-level test and its subtests use PostgreSQL with -short too, and so in `make test`.
+// AlsoInShort lets a top-level test and its subtests use PostgreSQL with -short too, and so in `make test`. Call it before
+// t.Parallel: the shared server then stays up while the test waits for its turn.
 func AlsoInShort(t testing.TB) {
 	t.Helper()
 	if raceDetector && programsDirectory() == "" {
 		t.Skip(notInstalled) // also in CI, because `make race` installs no packages
 	}
 	shortTests.Store(t.Name(), true)
+
+	shared.Lock()
+	defer shared.Unlock()
+	shared.users++
+	t.Cleanup(releaseShared)
 }
 
 func skipInShort(t testing.TB) {

@@ -75,8 +75,8 @@ func TestAPasswordNeverBecomesTheNameOfAHostOrDatabase(t *testing.T) {
 }
 
 func TestRowsAndCursorChangeTogetherOrNotAtAll(t *testing.T) {
-	t.Parallel()
 	pgtest.AlsoInShort(t)
+	t.Parallel()
 	db := pgtest.NewDatabase(t)
 
 	if err := connect(t, db).Append(t.Context(), firstBlock("1-0-0-01000000", "bad"), time.Time{}); err == nil {

@@ -49,8 +49,8 @@ func continueStoredExport(t *testing.T, db *pgtest.Database, url string) *Books 
 }
 
 func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
-	t.Parallel()
 	pgtest.AlsoInShort(t)
+	t.Parallel()
 	for release, itsAdditions := range map[string]string{"0.4.0": "", "0.5.0": additions} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()

@@ -31,8 +31,8 @@ func (w *world) hasAllBalances() {
 }
 
 func TestTheBooksHaveEachAssetWithItsIssuerAndDecimals(t *testing.T) {
-	t.Parallel()
 	pgtest.AlsoInShort(t)
+	t.Parallel()
 	w := newWorld(t)
 	m := w.node.Trade()
 	w.settle()

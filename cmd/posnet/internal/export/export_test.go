@@ -20,8 +20,8 @@ import (
 )
 
 func TestTheBooksHaveEveryEntryAndOpenWithTheGenesis(t *testing.T) {
-	t.Parallel()
 	pgtest.AlsoInShort(t)
+	t.Parallel()
 	w := newWorld(t)
 	w.settle() // the chain has no block yet
 	w.node.trade()
@@ -86,8 +86,8 @@ func TestAnExportOfSomeAccountsHasNoOthers(t *testing.T) {
 }
 
 func TestTheDailyCheckReportsDifferencesAndCorrectsNothing(t *testing.T) {
-	t.Parallel()
 	pgtest.AlsoInShort(t)
+	t.Parallel()
 	w := newWorld(t)
 	w.node.trade()
 	w.scope.From = 2
@@ -300,8 +300,8 @@ func background(t *testing.T, run func(context.Context) error) {
 }
 
 func TestASecondExporterWaitsForTheFirst(t *testing.T) {
-	t.Parallel()
 	pgtest.AlsoInShort(t)
+	t.Parallel()
 	w := newWorld(t)
 	first := w.session()
 	w.node.trade()

@@ -90,7 +90,6 @@ func (w *world) waits(texts ...string) error {
 
 func TestLostEntriesLeaveTheBooksAndStayReadable(t *testing.T) {
 	t.Parallel()
-	pgtest.AlsoInShort(t)
 	for name, c := range map[string]struct {
 		exported, recovered string
 		lost                []string
@@ -134,6 +133,7 @@ func TestLostEntriesLeaveTheBooksAndStayReadable(t *testing.T) {
 }
 
 func TestLostEntriesKeepAllTheirColumns(t *testing.T) {
+	pgtest.AlsoInShort(t)
 	t.Parallel()
 	w := newWorld(t)
 	var log strings.Builder

@@ -69,8 +69,8 @@ func dropKind(kind string) func(*api.EntryPage) {
 }
 
 func TestTheManualsStatementAndBalancesAddUp(t *testing.T) {
-	t.Parallel()
 	pgtest.AlsoInShort(t)
+	t.Parallel()
 	w := newWorld(t)
 	n := w.node
 	shop, supplier, faucet := addressOf(1), addressOf(2), chain.Address(n.Faucet.Public())
@@ -184,8 +184,8 @@ func TestQueriesByAccountMemoAndTimeUseAnIndex(t *testing.T) {
 
 // Programs read these columns. The golden file may only gain lines.
 func TestTheViewsKeepTheirColumnsAndExplainThem(t *testing.T) {
-	t.Parallel()
 	pgtest.AlsoInShort(t)
+	t.Parallel()
 	w := newWorld(t)
 	w.settle()
 
