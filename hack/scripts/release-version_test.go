@@ -19,12 +19,12 @@ func TestReleaseVersionFollowsTheTagAndTheChart(t *testing.T) {
 		commit
 	`
 	for _, c := range []struct{ name, commands, want string }{
-		{"snapshot", "", `^1\.10\.0-dev\.g[0-9a-f]{8}\n$`},
+		{"snapshot", "", `^1\.9\.3-dev\.g[0-9a-f]{8}\n$`},
 		{"tag", "git tag v1.9.3", `^1\.9\.3\n$`},
 		{"candidate", "git tag v2.0.0-rc.1", `^2\.0\.0-rc\.1\n$`},
 		{"promoted candidate", "git tag v1.9.3-rc.1; git tag v1.9.3", `^1\.9\.3\n$`},
 		{"selected tag", "git tag v1.9.3-rc.1; git tag v1.9.3; export RELEASE_TAG=v1.9.3-rc.1", `^1\.9\.3-rc\.1\n$`},
-		{"modified tree", "git tag v1.9.3; touch new", `^1\.10\.0-dev\..*\.dirty\n$`},
+		{"modified tree", "git tag v1.9.3; touch new", `^1\.9\.3-dev\..*\.dirty\n$`},
 		{"missing tag", "export RELEASE_TAG=v1.9.3", "^error: this is not a clean checkout"},
 		{"malformed tag", "git tag v1.9", "^error: tag v1.9 is not a version"},
 		{"unreleased changes", `printf '## Unreleased\n## 1.9.3\n' >CHANGELOG.md; commit; git tag v1.9.3`, "^error: CHANGELOG.md lists changes after"},
