@@ -11,6 +11,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 PACKAGES="
 openssl           openssl                  test
 jq                jq                       test
+curl              curl                     test
 postgresql        initdb                   test
 chromium          ${CHROMIUM:-chromium}    ci
 softhsm2          softhsm2-util            ci

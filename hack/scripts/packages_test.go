@@ -21,16 +21,16 @@ func TestOnlyMissingPackagesOfTheRunAreInstalled(t *testing.T) {
 		has     map[string]string
 		want    string
 	}{
-		"make test": {"packages.sh", nil, "openssl jq postgresql\npostgresql stop"},
+		"make test": {"packages.sh", nil, "openssl jq curl postgresql\npostgresql stop"},
 		"make test-all": {
 			"packages.sh all", map[string]string{"initdb": "", "pgbouncer": ""},
-			"openssl jq chromium softhsm2 opensc libreoffice-calc firefox-esr",
+			"openssl jq curl chromium softhsm2 opensc libreoffice-calc firefox-esr",
 		},
-		"in CI":        {"CI=true packages.sh", nil, "openssl jq postgresql chromium softhsm2 opensc\npostgresql stop"},
+		"in CI":        {"CI=true packages.sh", nil, "openssl jq curl postgresql chromium softhsm2 opensc\npostgresql stop"},
 		"without root": {"packages.sh all", map[string]string{"id": "echo 1000"}, ""},
 		"a runner of GitHub": {
 			"CI=true CHROMIUM=google-chrome FIREFOX=firefox packages.sh all",
-			map[string]string{"openssl": "", "jq": "", "google-chrome": "", "firefox": "", "initdb": ""},
+			map[string]string{"openssl": "", "jq": "", "curl": "", "google-chrome": "", "firefox": "", "initdb": ""},
 			"softhsm2 opensc pgbouncer libreoffice-calc\npgbouncer stop",
 		},
 	} {
