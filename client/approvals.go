@@ -31,6 +31,7 @@ func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor tim
 		return nil, err
 	}
 
+	n.warnIfPOSIsImplied(ctx, name, d.Parts...)
 	file, err := n.propose(ctx, o, validFor)
 	if err != nil {
 		return nil, fmt.Errorf("propose %s: %w", name, withoutForeignCause(ctx, err))
@@ -109,6 +110,8 @@ func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration)
 		return nil, fmt.Errorf("its validity of %s is negative", validFor)
 	case validFor == 0:
 		validFor = approval.Validity(&o.want)
+	case validFor < time.Second:
+		warnOfShortValidity(ctx, validFor)
 	}
 
 	account, err := n.senderOfFile(ctx, o)
@@ -251,6 +254,9 @@ func (n *Network) Merge(ctx context.Context, file *approval.File, copies ...*app
 	merged.Name = file.VerifiedName()
 	merged.DropVoid(agreement)
 	for i, other := range copies {
+		if other == nil {
+			return nil, fmt.Errorf("merge copy %d: it is nil", i+1)
+		}
 		verified, err := approval.Parse(other.Marshal()) // the caller may have changed its fields
 		if err == nil {
 			err = merged.Merge(agreement, verified)
@@ -272,6 +278,9 @@ func (n *Network) agreement(ctx context.Context, file *approval.File) (chain.Agr
 }
 
 func (n *Network) checkChain(file *approval.File) error {
+	if file == nil {
+		return errors.New("the file is nil: give the result of Propose or of approval.Parse")
+	}
 	if file.Genesis != n.genesis {
 		return fmt.Errorf("the file is for the chain %s, and the nodes belong to %s", file.Genesis.Short(), n.genesis.Short())
 	}

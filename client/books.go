@@ -18,6 +18,7 @@ var errNoPosition = errors.New("the node sent a page of entries without a positi
 // An ascending query without Cursor and Since begins at block 1. If no node has the block at which a query begins, the
 // error has the code pruned. With Since or Descending, FirstHeight tells from which block on a page is complete.
 func (n *Network) Entries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.EntryPage, error] {
+	warnOfOddSelection(ctx, q.Accounts, q.Assets, q.Limit)
 	if q.Cursor == "" && q.Since.IsZero() && !q.Descending {
 		q.Cursor = api.CursorAt(n.genesis, 1) // a node that has pruned would begin at its own first block
 	}
@@ -42,6 +43,7 @@ func (n *Network) Entries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.
 // pruned or other_chain, or one with the code cursor_ahead if the chain was restored and has other blocks. After
 // a recovery that has accepted the loss, that is a [LossError].
 func (n *Network) FollowEntries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.EntryPage, error] {
+	warnOfOddSelection(ctx, q.Accounts, q.Assets, q.Limit)
 	if q.Cursor == "" && q.Since.IsZero() {
 		q.Cursor = api.CursorNow
 	}
@@ -78,6 +80,7 @@ func (n *Network) entryPage(ctx context.Context, q api.EntryQuery, wait time.Dur
 
 // Balances yields pages of balances, each at its own height. An error ends the sequence.
 func (n *Network) Balances(ctx context.Context, q api.BalanceQuery) iter.Seq2[*api.BalancePage, error] {
+	warnOfOddSelection(ctx, q.Accounts, q.Assets, q.Limit)
 	return func(yield func(*api.BalancePage, error) bool) {
 		for q := q; ; {
 			page, err := n.RetryingNode().Balances(ctx, q)

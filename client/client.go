@@ -1,7 +1,7 @@
 // Package client pays and follows accounts of a posnet network from Go programs. It needs neither a node nor Kubernetes.
 //
 //	net, err := client.Connect(ctx, "https://a.example", "https://b.example")
-//	receipt, err := net.Pay(ctx, key, "order-4711", client.Payment{To: shop, Amount: 1_500_000}, outbox)
+//	receipt, err := net.Pay(ctx, key, "order-4711", client.Payment{To: shop, Asset: "POS", Amount: 1_500_000}, outbox)
 //	err = net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error { … })
 //
 // A payment has a name and happens once, however often it is requested: [Network.Pay] stores what it has signed in an [Outbox] and sends
@@ -50,6 +50,8 @@ type Network struct {
 	inFlight inFlight
 	survey   *survey
 	dates    dates
+
+	warnedOfPOS atomic.Bool // a payment has named no asset, which gets one warning
 
 	sharing    *sharing
 	assetNames *assetNames

@@ -21,7 +21,7 @@ type Deal struct {
 type Part struct {
 	From   chain.Address // zero: the deal's sender
 	To     chain.Address
-	Asset  string // a full name such as EURB.812.3; "" is POS
+	Asset  string // POS, or a full name such as EURB.812.3; "" is POS with a warning
 	Amount uint64 // in the asset's base units
 	Memo   string // at most 40 bytes
 }
@@ -45,6 +45,7 @@ func (n *Network) PayDeal(ctx context.Context, signer crypto.Signer, name string
 	if err != nil {
 		return nil, err
 	}
+	n.warnIfPOSIsImplied(ctx, name, d.Parts...)
 	return n.pay(ctx, key, o, true, box)
 }
 

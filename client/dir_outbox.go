@@ -47,6 +47,9 @@ func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
 // Put implements [Outbox]. A crash leaves the old value or the new one, and perhaps a temporary file. Concurrent
 // calls share the sync of the directory, and on Linux that of their files.
 func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) error {
+	if d == "" {
+		return errors.New("the DirOutbox is empty: name its directory")
+	}
 	if len(signed) > maxOutboxValue {
 		return fmt.Errorf("a value of %d bytes is too large for the outbox: at most %d are allowed", len(signed), maxOutboxValue)
 	}

@@ -68,5 +68,8 @@ func (t *namedTicket) refusal(want *chain.Tx) error {
 	case err == nil:
 		err = fmt.Errorf("%w, by transaction %s in block %d", ErrPaid, receipt.ID, receipt.Height)
 	}
+	if errors.Is(err, ErrCancelled) {
+		err = fmt.Errorf("%w, but its own ticket is still open: cancel this name too", err)
+	}
 	return t.explain(err)
 }

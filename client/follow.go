@@ -41,6 +41,8 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 	if len(accounts) == 0 {
 		return errors.New("no account is named to follow")
 	}
+	warnOfOddSelection(ctx, accounts, nil, 0)
+
 	names := make([]string, 0, len(accounts))
 	for _, a := range accounts {
 		names = append(names, a.String())
@@ -56,6 +58,9 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 		page, err := n.RetryingNode().Events(ctx, query, position, client.LongPoll)
 		if err != nil {
 			return explainLoss(err)
+		}
+		if do == nil {
+			return errors.New("the function do is nil")
 		}
 		for _, e := range page.Events {
 			var tx api.HistoryTx

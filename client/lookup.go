@@ -46,6 +46,7 @@ type NameState struct {
 // nothing. The chain does not know names that were paid with an ordinary nonce.
 //
 // If the tickets differ, the status is the first of paid, unknown, pending, cancelled and unused that one of them has.
+// A cancelled name that still has an unused ticket gets a warning.
 func (n *Network) Lookup(ctx context.Context, account chain.Address, name string) (*NameState, error) {
 	if err := checkName(name); err != nil {
 		return nil, err
@@ -74,15 +75,23 @@ func (n *Network) lookup(ctx context.Context, address chain.Address, name string
 	if account.Protocol < chain.Version3 {
 		return &NameState{Status: StatusUnknown, Name: name}, nil
 	}
+	return n.readName(ctx, address, name, shownTickets{})
+}
 
+// readName returns what the tickets of a name say together. If that is "cancelled", it warns of each unused one.
+func (n *Network) readName(ctx context.Context, address chain.Address, name string, shown shownTickets) (*NameState, error) {
+	var unused []string
 	best := &NameState{Status: StatusUnused, Name: name}
 	for _, spelling := range append([]string{name}, settlement.Aliases(name)...) {
-		ticket, err := n.readTicket(ctx, address, spelling, shownTickets{})
+		ticket, err := n.readTicket(ctx, address, spelling, shown)
 		if err != nil {
 			return nil, err
 		}
 
 		state := ticket.state()
+		if state.Status == StatusUnused {
+			unused = append(unused, spelling)
+		}
 		if slices.Index(precedence, state.Status) < slices.Index(precedence, best.Status) {
 			best = state
 		}
@@ -90,7 +99,24 @@ func (n *Network) lookup(ctx context.Context, address chain.Address, name string
 			break
 		}
 	}
+
+	if best.Status == StatusCancelled {
+		for _, other := range unused {
+			warnOfUncancelledTicket(ctx, name, other, StatusUnused)
+		}
+	}
 	return best, nil
+}
+
+// warnIfPartlyCancelled reads all tickets of a name of which one is cancelled.
+func (n *Network) warnIfPartlyCancelled(ctx context.Context, address chain.Address, name string, shown shownTickets) {
+	state, err := n.readName(ctx, address, name, shown)
+	switch {
+	case err != nil:
+		warnOfUncancelledTicket(ctx, name, name, StatusUnknown)
+	case state.Status != StatusCancelled:
+		warnOfUncancelledTicket(ctx, name, state.Name, state.Status)
+	}
 }
 
 // state is what one ticket says about its name.

@@ -22,7 +22,8 @@ type Payment struct {
 	// needs protocol version 3. The chain does not know names that were paid without a ticket. A [TicketOutbox], such as
 	// a new [DirOutbox], implies it where the chain has tickets.
 	Ticket bool
-	// Asset is a full name such as EURB.812.3, and Amount is in its base units. "" is POS. Any other asset implies Ticket.
+	// Asset is POS or a full name such as EURB.812.3, and Amount is in its base units. "" is POS too, with one warning for
+	// each Network. Any other asset implies Ticket.
 	Asset string
 	// For is the account that pays, if it is not the key's own. That implies Ticket. The key alone must suffice for the
 	// account; otherwise see [Network.Propose].
@@ -83,6 +84,7 @@ func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string
 		return nil, err
 	}
 
+	n.warnIfPOSIsImplied(ctx, name, Part{Asset: p.Asset})
 	withTicket := p.Ticket || !isPOS(p.Asset) || from != key.address
 	if !withTicket && box == nil {
 		return nil, fmt.Errorf("payment %s: it needs an outbox or a ticket", name)

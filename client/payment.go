@@ -152,6 +152,9 @@ func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
 	if !p.affords(account) {
 		return nil, lackOfFunds(account, p.Amount, p.fee(account))
 	}
+	if account.Height == 0 && account.Protocol < chain.Version3 {
+		warnBeforeFirstBlock(ctx, p.name)
+	}
 
 	tx := &chain.Tx{
 		Kind: chain.TxTransfer, From: p.from, To: p.To, Amount: p.Amount, Memo: []byte(p.Memo),

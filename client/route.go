@@ -29,6 +29,10 @@ const maxRoutes = 6
 // pay pays an order with the kind of nonce that is asked for, unless the outbox or the chain has the name already, or
 // the outbox implies a ticket. A call changes its route only while it has nothing under way.
 func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket bool, box Outbox) (*Receipt, error) {
+	if err := o.check(); err != nil {
+		return nil, fmt.Errorf("payment %s: %w", o.name, err)
+	}
+
 	name, askedForTicket := o.name, withTicket
 	var (
 		receipt *Receipt

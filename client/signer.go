@@ -5,6 +5,7 @@ import (
 	"crypto"
 	"crypto/ed25519"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
 
@@ -35,13 +36,23 @@ type signingKey struct {
 }
 
 func keyOf(signer crypto.Signer) (signingKey, error) {
+	local, isLocal := signer.(keySigner)
+	standard, isStandard := signer.(ed25519.PrivateKey)
+	switch {
+	case signer == nil:
+		return signingKey{}, errors.New("the signer is nil")
+	case isLocal && local.key.IsZero():
+		return signingKey{}, errors.New("the key is empty: read one with keys.LoadPrivateFile")
+	case isStandard && len(standard) != ed25519.PrivateKeySize:
+		return signingKey{}, fmt.Errorf("the signer's key has %d bytes instead of %d", len(standard), ed25519.PrivateKeySize)
+	}
+
 	public, ok := signer.Public().(ed25519.PublicKey)
 	if !ok || len(public) != ed25519.PublicKeySize {
 		return signingKey{}, fmt.Errorf("the signer's key is a %T, not an Ed25519 key", signer.Public())
 	}
 
 	sign := func(message []byte) ([]byte, error) { return signer.Sign(rand.Reader, message, crypto.Hash(0)) }
-	local, _ := signer.(keySigner)
 	return signingKey{address: chain.Address(public), sign: sign, private: local.key}, nil
 }
 

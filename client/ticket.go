@@ -32,6 +32,7 @@ type ticketCall struct {
 	refusal error   // the last answer to held, if no node has accepted it
 
 	account *api.Account // the sender, as last read
+	shown   shownTickets // what came with that read
 	byAlias bool         // an alias has decided in place of the name's own ticket
 	alone   bool         // the order has its final name, whose aliases do not count
 	wasOpen bool         // the call has seen that the payment is not final
@@ -64,6 +65,9 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	}
 	if err == nil && c.aliasName != "" && !settlement.CancelsTicket(&c.want) {
 		c.net.warnOfAlias(ctx, c.name, c.aliasName, receipt)
+	}
+	if errors.Is(err, ErrCancelled) && c.name != "" && !settlement.CancelsTicket(&c.want) {
+		c.net.warnIfPartlyCancelled(ctx, c.want.From, c.name, c.shown)
 	}
 	return receipt, c.delay.explain(withoutForeignCause(ctx, err))
 }
@@ -144,6 +148,7 @@ func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 func (c *ticketCall) readTickets(ctx context.Context, shown shownTickets) (ticketState, error) {
 	account := shown.account
 	c.account = account
+	c.shown = shown
 	if account.Protocol < chain.Version3 { // such a node may not know the request
 		return ticketState{account: account, Ticket: &api.Ticket{}}, nil
 	}

@@ -3,13 +3,47 @@ package client
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
 )
 
 // The warnings of docs/client-rules.md, "Warnings". They go to the default logger of package slog.
+
+// warnIfPOSIsImplied points out the first payment that names no asset, perhaps because a variable is unset.
+func (n *Network) warnIfPOSIsImplied(ctx context.Context, name string, parts ...Part) {
+	isImplied := slices.ContainsFunc(parts, func(p Part) bool { return p.Asset == "" })
+	if isImplied && !n.warnedOfPOS.Swap(true) {
+		slog.WarnContext(ctx, "posnet: the payment is in POS, because it names no asset",
+			"name", name, "remedy", "set Asset to the full name of an asset, or to POS")
+	}
+}
+
+// warnOfOddSelection points out the values in the selection of a list that have no effect.
+func warnOfOddSelection(ctx context.Context, accounts []chain.Address, assets []string, limit int) {
+	if slices.Contains(accounts, chain.Address{}) {
+		slog.WarnContext(ctx, "posnet: one of the accounts is the zero address, which has no payments")
+	}
+	if slices.Equal(assets, []string{""}) {
+		slog.WarnContext(ctx, "posnet: the list has only POS, because the name in Assets is empty")
+	}
+	if limit < 0 {
+		slog.WarnContext(ctx, "posnet: the limit is negative, so pages have their default size", "limit", limit)
+	}
+}
+
+func warnOfShortValidity(ctx context.Context, validFor time.Duration) {
+	slog.WarnContext(ctx, "posnet: the file expires within a second",
+		"validFor", validFor, "remedy", "multiply the number by a unit, such as time.Second")
+}
+
+func warnBeforeFirstBlock(ctx context.Context, name string) {
+	slog.WarnContext(ctx, "posnet: the name gets no ticket before the chain's first block, so only this outbox knows it",
+		"name", name, "remedy", "repeat it only with this outbox")
+}
 
 // warnOfAlias points out that a name was not paid, because the payment of another name counts for it.
 func (n *Network) warnOfAlias(ctx context.Context, name, alias string, paid *Receipt) {
@@ -36,6 +70,11 @@ func (c *ticketCall) wasPaidElsewhere(ctx context.Context) bool {
 func warnOfUnusedTicket(ctx context.Context, name string, refusal error) {
 	slog.WarnContext(ctx, "posnet: a ticket of the cancelled name is unused, so a file that has lost its name can be paid",
 		"name", name, "error", refusal, "remedy", "cancel this name too")
+}
+
+func warnOfUncancelledTicket(ctx context.Context, name, other string, status Status) {
+	slog.WarnContext(ctx, "posnet: the name may be only partly cancelled, and an open ticket can still pay",
+		"name", name, "ticket", other, "status", status, "remedy", "cancel the name again before you pay under another")
 }
 
 func warnOfOneTicket(ctx context.Context, name string) {

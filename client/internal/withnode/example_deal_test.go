@@ -22,8 +22,8 @@ func ExampleNetwork_Propose() {
 	shop := must(chain.ParseAddress("pos13r8pf7ssfvgsljpl62s2hg3fw2afhtq8e4eenc9r5h0h6fvz4zjqm3pr89"))
 
 	deal := client.Deal{For: key.Public(), Parts: []client.Part{
-		{To: shop, Amount: 1_500_000, Memo: "invoice-17"},
-		{To: shop, Amount: 2_000_000, Memo: "invoice-18"},
+		{To: shop, Asset: "POS", Amount: 1_500_000, Memo: "invoice-17"},
+		{To: shop, Asset: "POS", Amount: 2_000_000, Memo: "invoice-18"},
 	}}
 	text := must(net.Propose(ctx, "invoices-march", deal, 0)).Marshal()
 

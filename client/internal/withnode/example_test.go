@@ -34,7 +34,8 @@ func Example() {
 		}
 
 		for range 2 {
-			receipt, err := net.Pay(ctx, customer, "order-4711", client.Payment{To: shop, Amount: 1_500_000, Memo: "order-4711"}, client.DirOutbox("outbox"))
+			payment := client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Memo: "order-4711"}
+			receipt, err := net.Pay(ctx, customer, "order-4711", payment, client.DirOutbox("outbox"))
 			if err != nil {
 				return err
 			}

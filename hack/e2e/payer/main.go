@@ -94,7 +94,7 @@ func (p *payer) payNext() error {
 	defer cancel()
 
 	name := fmt.Sprint("salary-", p.paid.Load()+1)
-	if _, err := p.network.Pay(ctx, p.key, name, client.Payment{To: p.payee, Amount: 1, Memo: name}, p.outbox); err != nil {
+	if _, err := p.network.Pay(ctx, p.key, name, client.Payment{To: p.payee, Asset: "POS", Amount: 1, Memo: name}, p.outbox); err != nil {
 		return fmt.Errorf("pay %s: %w", name, err)
 	}
 	p.paid.Add(1)

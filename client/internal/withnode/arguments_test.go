@@ -1,0 +1,149 @@
+package withnode_test
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"fmt"
+	"iter"
+	"log/slog"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/keys"
+)
+
+// complaints collects the warnings of calls. It replaces the default logger, so its test cannot be parallel.
+type complaints struct {
+	t   *testing.T
+	log bytes.Buffer
+}
+
+func newComplaints(t *testing.T) *complaints {
+	c := &complaints{t: t}
+	previous := slog.Default()
+	slog.SetDefault(slog.New(slog.NewTextHandler(&c.log, &slog.HandlerOptions{Level: slog.LevelWarn})))
+	t.Cleanup(func() { slog.SetDefault(previous) })
+	return c
+}
+
+// expect fails unless the error or a new warning has the text. "" expects neither an error nor a warning.
+func (c *complaints) expect(text string, err error) {
+	c.t.Helper()
+	if err != nil {
+		fmt.Fprint(&c.log, err)
+	}
+	if said := c.log.String(); !strings.Contains(said, text) || (text == "" && said != "") {
+		c.t.Errorf("the call said %q, want %q", said, text)
+	}
+	c.log.Reset()
+}
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func errorOfFirst[T any](pages iter.Seq2[T, error]) error {
+	for _, err := range pages {
+		return err
+	}
+	return nil
+}
+
+func TestAWrongFieldOfAPaymentIsNamed(t *testing.T) {
+	const negative = math.MaxUint64 // -1 after a conversion
+	o, c := newOffice(t), newComplaints(t)
+	for _, row := range []struct {
+		text   string
+		change func(*client.Payment)
+	}{
+		{"to is", func(p *client.Payment) { p.To = chain.Address{} }},
+		{"amount", func(p *client.Payment) { p.Amount = 0 }},
+		{"amount", func(p *client.Payment) { p.Amount = negative }},
+		{"fee", func(p *client.Payment) { p.Fee = negative }},
+		{"memo", func(p *client.Payment) { p.Memo = strings.Repeat("m", 129) }},
+		{"asset", func(p *client.Payment) { p.Asset = "EUR" }},
+		{"asset", func(p *client.Payment) { p.Asset = " " }},
+	} {
+		p := client.Payment{To: wage.To, Asset: "POS", Amount: 5}
+		row.change(&p)
+		deal := client.Deal{For: o.from, Fee: p.Fee, Parts: []client.Part{{To: p.To, Asset: p.Asset, Amount: p.Amount, Memo: p.Memo}}}
+
+		c.expect(row.text, errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "a", p, o.oldOutbox())))
+		c.expect(row.text, errorOf(o.net.PayDeal(t.Context(), client.KeySigner(o.solo.Faucet), "a", deal, nil)))
+		c.expect(row.text, errorOf(o.net.Propose(t.Context(), "a", deal, 0)))
+	}
+	o.expectNothingSent()
+}
+
+func TestAnUnsetOrNegativeArgumentIsNamed(t *testing.T) {
+	o, c := newOffice(t), newComplaints(t)
+	ctx, net := t.Context(), o.net
+	var nobody chain.Address
+
+	c.expect("has no name", errorOf(o.pay("", nil)))
+	c.expect("outbox", errorOf(o.pay("a", nil)))
+	c.expect("DirOutbox", errorOf(o.pay("a", client.DirOutbox(""))))
+	c.expect("key", errorOf(net.Pay(ctx, keys.PrivateKey{}, "a", wage, nil)))
+	c.expect("signer", errorOf(net.PayWith(ctx, ed25519.PrivateKey{}, "a", wage, nil)))
+	c.expect("signer", net.Cancel(ctx, nil, "a", nobody, nil))
+	c.expect("account", errorOf(net.Lookup(ctx, nobody, "a")))
+
+	c.expect("parts", errorOf(net.Propose(ctx, "a", client.Deal{For: o.from}, 0)))
+	c.expect("sender", errorOf(net.ProposeCancellations(ctx, "a", nobody)))
+	c.expect("validity", errorOf(net.Propose(ctx, "a", o.deal(), -1)))
+	c.expect("validFor", errorOf(net.Propose(ctx, "a", o.deal(), 3600)))
+	c.expect("file", o.approve(nil))
+	c.expect("file", errorOf(net.Missing(ctx, nil)))
+	c.expect("file", errorOf(net.Send(ctx, nil)))
+	c.expect("copy 1", errorOf(net.Merge(ctx, o.file("a"), nil)))
+
+	o.commit(o.payment("b", 1))
+	c.expect("asset", errorOf(net.Asset(ctx, "")))
+	c.expect("account", net.Follow(ctx, nil, "", nil))
+	c.expect("function do", net.Follow(ctx, []chain.Address{o.from}, api.CursorAt(net.Genesis(), 1), nil))
+	c.expect("accounts", errorOfFirst(net.Entries(ctx, api.EntryQuery{Accounts: []chain.Address{nobody}})))
+	c.expect("cursor", errorOfFirst(net.Entries(ctx, api.EntryQuery{Cursor: "17"})))
+	c.expect("Assets", errorOfFirst(net.FollowEntries(ctx, api.EntryQuery{Assets: []string{""}})))
+	c.expect("limit", errorOfFirst(net.Balances(ctx, api.BalanceQuery{Limit: -1})))
+	o.expectNothingSent()
+}
+
+func TestImpliedPOSGetsOneWarningForEachConnection(t *testing.T) {
+	c := newComplaints(t)
+	for _, call := range []func(o *office, name string) error{
+		func(o *office, name string) error { return errorOf(o.pay(name, o.newOutbox())) },
+		func(o *office, name string) error { return errorOf(o.net.Propose(t.Context(), name, o.deal(), 0)) },
+		func(o *office, name string) error {
+			return errorOf(o.net.PayDeal(t.Context(), client.KeySigner(o.solo.Faucet), name, o.deal(), nil))
+		},
+	} {
+		o := newOffice(t)
+		named := client.Payment{To: wage.To, Asset: "POS", Amount: 5, Ticket: true}
+		c.expect("", errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "a", named, nil)))
+		c.expect("names no asset", call(o, "b"))
+		c.expect("", call(o, "c"))
+	}
+}
+
+func TestANameWithoutATicketGetsAWarningOnlyBeforeTheFirstBlock(t *testing.T) {
+	o, c := officeOn(t, httpapitest.New(t)), newComplaints(t)
+	c.expect("only this outbox knows", errorOf(o.pay("a", o.newOutbox())))
+	c.expect("", errorOf(o.pay("b", o.newOutbox())))
+}
+
+func TestAPartlyCancelledNameGetsAWarning(t *testing.T) {
+	o, c := newOffice(t), newComplaints(t)
+	o.commit(o.cancellation("a"))
+	c.expect("ticket=a#1 status=unused", errorOf(o.net.Lookup(t.Context(), o.from, "a")))
+	c.expect("ticket=a#1 status=unused", errorOf(o.pay("a", o.newOutbox())))
+	c.expect("still open", o.approve(o.file("a#1")))
+
+	o.commit(o.payment("a#1", 1))
+	c.expect("ticket=a#1 status=paid", errorOf(o.pay("a", o.newOutbox())))
+
+	c.expect("", o.cancel("b", nil))
+	c.expect("", errorOf(o.net.Lookup(t.Context(), o.from, "b")))
+}
