@@ -64,8 +64,10 @@ function encode(publicKey: Uint8Array): string {
 }
 
 function decode(address: string): Uint8Array {
+  if (typeof address !== "string") throw new TypeError(`a value of type ${typeof address} is not an address: give a string`);
+
   const wrong = (why: string) => new TypeError(`${JSON.stringify(address)} is not an address: ${why}; copy it again`);
-  if (typeof address !== "string" || (address !== address.toLowerCase() && address !== address.toUpperCase())) {
+  if (address !== address.toLowerCase() && address !== address.toUpperCase()) {
     throw wrong("it must be text in small letters");
   }
   const text = address.toLowerCase();

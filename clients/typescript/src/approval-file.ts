@@ -3,6 +3,7 @@ import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 
 import { parseAddress } from "./address.js";
 import type { Approval } from "./api.js";
+import { asText } from "./arguments.js";
 import { reason } from "./errors.js";
 import { nameIn, withName } from "./file-name.js";
 import { normalised } from "./order.js";
@@ -50,7 +51,7 @@ export class ApprovalFile {
   /** Reads a file of any client or of the command line, and verifies its signatures. It throws a TypeError. */
   static parse(text: string): ApprovalFile {
     try {
-      return read(text);
+      return read(asText("text", text));
     } catch (cause) {
       throw new TypeError(`this is not a valid approval file: ${reason(cause)}`, { cause });
     }

@@ -5,6 +5,7 @@ import { type Agreement, type Ask, counts, readAgreement, readAssets, stillMissi
 import { accountQuestion } from "./answers.js";
 import type { Approval, MissingApprovals } from "./api.js";
 import { ApprovalFile, compareApprovals, mostApprovals } from "./approval-file.js";
+import { addressOfSigner, asAddress, asObject, asTime } from "./arguments.js";
 import { assetQuestion } from "./asset.js";
 import { withoutPos } from "./cancellation.js";
 import { Delay } from "./delay.js";
@@ -14,7 +15,7 @@ import {
   findUsedBy, isCancelled, isTaken, leavesOpen, type NamedTicket, readDecidingTicket, readEveryTicket, visibleCancellation,
 } from "./name-state.js";
 import { aliasesOf, isDealOf } from "./names.js";
-import { feeRate, normalised, type Order } from "./order.js";
+import { feeRate, type Order } from "./order.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf, samePayments, weightOf } from "./parts.js";
 import { storedWithTicket } from "./pay.js";
@@ -23,7 +24,7 @@ import { signApproval, type Signer } from "./signed.js";
 import { TicketCall } from "./ticket-call.js";
 import { cancelsTicket, hasTickets, ticketFor } from "./ticket.js";
 import { type Body, firstTime } from "./transaction.js";
-import { warnIfNameless } from "./warnings.js";
+import { warnIfNameless, warnIfPOSIsImplied } from "./warnings.js";
 
 const hour = 3_600_000;
 const usualValidity = 7 * 24 * hour;
@@ -70,6 +71,7 @@ export async function propose(
 ): Promise<ApprovalFile> {
   const { genesisHash } = connection.nodes.chain;
   const { ask, stored, fileFor } = await draft(connection, order, options, given);
+  warnIfPOSIsImplied(connection.nodes, order);
 
   const ticket = await readDecidingTicket(ask, genesisHash, order);
   const cancelsAlias = order.cancels && ticket.pending;
@@ -151,8 +153,8 @@ export async function approve(
 ): Promise<ApprovalFile> {
   const deadline = Date.now() + connection.timeout;
   const tx = transactionOf(connection, file);
-  const key = normalised(signer.address);
-  const account = normalised(options.for ?? key);
+  const key = addressOfSigner(signer);
+  const account = asAddress("for", asObject("options", options).for ?? key);
   checkExpiry(tx, account, options.validUntil);
   misplaced.checkChain(file.genesisHash, options);
   misplaced.checkFrom(options, account);
@@ -248,7 +250,10 @@ async function refuse(ask: Ask, order: Order, ticket: NamedTicket): Promise<neve
   const { id } = ticket.usedBy;
   const body = await findUsedBy(ask, ticket);
   if (!body) throw new PosnetError("not_known", `${fact}, which transaction ${id} has used: ask a node with its block`);
-  if (cancelsTicket(body)) throw new PosnetError("cancelled", `${fact}, which transaction ${id} has cancelled`);
+  if (cancelsTicket(body)) {
+    const remedy = "Its own ticket is still open: cancel this name too";
+    throw new PosnetError("cancelled", `${fact}, which transaction ${id} has cancelled. ${remedy}`);
+  }
 
   const code = order.cancels || samePayments(order.want, body) ? "already_paid" : "other_payment";
   throw new PosnetError(code, `${fact}, which transaction ${id} has paid`);
@@ -259,7 +264,8 @@ export function checkExpiry(tx: Body, account: string, accepted: Date | undefine
   const gives = paymentsOf(tx).some(({ from }) => from === account);
   if (account === tx.from || !gives) return;
 
-  const latest = Math.max(Date.now() + longestOption, accepted?.getTime() ?? 0);
+  const acceptedTime = asTime("validUntil", accepted);
+  const latest = Math.max(Date.now() + longestOption, acceptedTime ? Date.parse(acceptedTime) : 0);
   const isTime = tx.validUntil >= firstTime; // the time at which a height is reached is unknown
   if (isTime && tx.validUntil <= latest) return;
 

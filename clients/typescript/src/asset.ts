@@ -2,6 +2,7 @@
 import { parseAddress } from "./address.js";
 import { expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
+import { shown } from "./arguments.js";
 import type { Question } from "./chain.js";
 
 /** The record of an asset. Amounts are in its base units. */
@@ -19,8 +20,8 @@ export function assetNumber(asset: string): bigint {
 
   const [, name, height = "", index = ""] = fullName.exec(asset) ?? [];
   const fits = BigInt(height) < 1n << 48n && BigInt(index) < 1n << 16n;
-  if (!name || name.toUpperCase() === "POS" || !fits) {
-    throw new TypeError(`${JSON.stringify(asset)} is not an asset: write POS, or a full name such as EURB.812.3`);
+  if (typeof asset !== "string" || !name || name.toUpperCase() === "POS" || !fits) {
+    throw new TypeError(`${shown(asset)} is not an asset: write POS, or a full name such as EURB.812.3`);
   }
   return (BigInt(height) << 16n) | BigInt(index);
 }

@@ -1,5 +1,5 @@
 // Lists and follows entries, and lists balances, page by page. Any node can continue where another one stopped.
-import { parseAddress } from "./address.js";
+import { asAddress, asTime, checkEndless, shown, wrongType } from "./arguments.js";
 import { type BalancePage, type EntryPage, readAscendingPage, readBalancePage, readEntryPage } from "./book-pages.js";
 import type { Endpoint } from "./endpoint.js";
 import { hasCode, PosnetError } from "./errors.js";
@@ -46,7 +46,7 @@ export async function* entries(
   checkFilters("entries", options, ["direction"]);
   const { order, since, until } = options;
   const ascending = order !== "desc";
-  const query = { ...selection(options), order, since: since?.toISOString(), until: until?.toISOString() };
+  const query = { ...selection(options), order, since: asTime("since", since), until: asTime("until", until) };
 
   let cursor = startOf(nodes, options);
   if (ascending && !since) cursor ??= cursorAt(nodes, 1); // a node that has pruned would begin at its own first block
@@ -73,6 +73,7 @@ export async function* followEntries(
   options: FollowEntriesOptions,
 ): AsyncGenerator<Required<EntryPage>, never, void> {
   checkFilters("followEntries", options, ["direction", "order", "since", "until"]);
+  checkEndless(options);
   const query = selection(options);
   let cursor = startOf(nodes, options) ?? "now";
   let blockHash = options.blockHash;
@@ -124,19 +125,25 @@ export async function* balances(
 /** The parameters that entries and balances share. */
 function selection(options: BalanceOptions): Record<string, string | undefined> {
   const { accounts = "*", assets, limit } = withPlurals(options);
+  if (accounts !== "*" && !Array.isArray(accounts)) throw wrongType("accounts", accounts, 'an array of addresses, or "*"');
 
   // The API would take an empty list for its default.
   if (accounts.length === 0 || assets?.length === 0) {
     throw new TypeError('name at least one account and one asset, or "*" for all');
   }
-  if (accounts !== "*") accounts.forEach((account) => parseAddress(account));
+  if (accounts !== "*") accounts.forEach((account) => asAddress("accounts", account));
 
   return { accounts: accounts.toString(), asset: assets?.toString(), limit: limit?.toString() };
 }
 
 function startOf(nodes: Nodes, { cursor, fromHeight }: StartOptions): string | undefined {
   if (cursor) return cursor;
-  return fromHeight === undefined ? undefined : cursorAt(nodes, fromHeight);
+  if (fromHeight === undefined) return undefined;
+
+  if (!/^[0-9]+$/.test(String(fromHeight))) {
+    throw new TypeError(`\`fromHeight\` is ${shown(fromHeight)}: give the height of a block`);
+  }
+  return cursorAt(nodes, fromHeight);
 }
 
 /** The position at the start of a block. */

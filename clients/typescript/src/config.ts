@@ -1,4 +1,5 @@
 // Decides where each setting of a connection comes from: an argument, the environment or the connection directory.
+import { asText, warn } from "./arguments.js";
 import { checkGenesisHash, Directory } from "./directory.js";
 import { variable } from "./runtime.js";
 import { from, Setting } from "./setting.js";
@@ -34,6 +35,10 @@ export interface Config {
 /** Reads the settings. It throws a TypeError that names the source of one that is not valid. */
 export function configure(urls: string[], options: ConnectOptions): Config {
   const { connectionDir, token, genesisHash, onOutage } = options;
+  if (token !== undefined) asText("token", token);
+  if (genesisHash !== undefined) asText("genesisHash", genesisHash);
+  if (onOutage && typeof onOutage !== "function") warn("`onOutage` is not a function, so no outage is reported");
+
   const isOption = connectionDir !== undefined;
   const path = connectionDir ?? variable("POSNET_CONNECTION_DIR");
   const source = isOption ? "connectionDir" : "POSNET_CONNECTION_DIR";
@@ -45,7 +50,7 @@ export function configure(urls: string[], options: ConnectOptions): Config {
     authorities: directory?.follow("ca.crt") ?? new Setting(""),
     genesisHash: genesisHash === undefined ? defaultChain(directory) : checkGenesisHash(genesisHash, "genesisHash"),
     hasDirectory: directory !== undefined,
-    onOutage,
+    onOutage: typeof onOutage === "function" ? onOutage : undefined,
   };
 }
 

@@ -1,5 +1,6 @@
 // Follows the chain by long polling. The cursor lets any node continue where another one stopped.
 import { type Event, readEventPage } from "./answers.js";
+import { checkEndless } from "./arguments.js";
 import type { Endpoint } from "./endpoint.js";
 import { checkFilters, withPlurals } from "./misplaced.js";
 import type { Nodes } from "./nodes.js";
@@ -19,6 +20,7 @@ export interface FollowOptions {
 
 export async function* follow(nodes: Nodes, options: FollowOptions): AsyncGenerator<Event, never, void> {
   checkFilters("follow", options, ["assets", "direction", "fromHeight", "order", "since", "until"]);
+  checkEndless(options);
   const { accounts } = withPlurals(options);
 
   let cursor = options.cursor;

@@ -1,6 +1,7 @@
 // Lists an account's final transactions, page by page, from the nodes that have them.
 import { parseAddress } from "./address.js";
 import { type HistoryPage, type HistoryTx, readHistoryPage } from "./answers.js";
+import { asFlag, asTime } from "./arguments.js";
 import { hasCode, PosnetError } from "./errors.js";
 import { checkFilters, signalIn } from "./misplaced.js";
 import type { Nodes } from "./nodes.js";
@@ -27,9 +28,10 @@ export async function* history(
   parseAddress(address);
   checkFilters("history", options, ["assets", "fromHeight"]);
 
+  const complete = asFlag("complete", options.complete);
   let cursor = options.cursor;
   for (;;) {
-    const page = await fetchPage(nodes, Date.now() + timeout, address, { ...options, cursor });
+    const page = await fetchPage(nodes, Date.now() + timeout, address, { ...options, cursor, complete });
     yield* page.transactions;
     if (!page.next) return page.resume;
     cursor = page.next;
@@ -52,7 +54,7 @@ async function fetchPage(nodes: Nodes, deadline: number, address: string, option
   try {
     const { answer } = await nodes.ask({
       path: `/accounts/${address}/transactions`,
-      query: { direction, order, cursor, since: since?.toISOString(), until: until?.toISOString(), limit: "100" },
+      query: { direction, order, cursor, since: asTime("since", since), until: asTime("until", until), limit: "100" },
       read: readHistoryPage,
       heightOf: (page) => page.height,
       refuse,

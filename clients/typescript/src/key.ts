@@ -2,6 +2,7 @@ import * as ed25519 from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
 
 import { formatAddress, parseAddress } from "./address.js";
+import { asText } from "./arguments.js";
 import { type NativeKey, nativeKey, pkcs8, verifiesNatively } from "./native-ed25519.js";
 
 ed25519.hashes.sha512 = sha512; // browsers have none of their own on plain HTTP
@@ -26,7 +27,7 @@ export class Key {
 
   /** The key in the text of a file that `posnet keys generate` wrote. */
   static fromPEM(text: string): Key {
-    const blocks = [...text.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g)];
+    const blocks = [...asText("text", text).matchAll(/-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g)];
     const [block] = blocks;
     if (!block || blocks.length > 1) throw new TypeError("this is not a key file with one key: make one with 'posnet keys generate'");
     if (block[1] !== "PRIVATE KEY") {

@@ -2,6 +2,7 @@
 // TypeScript after a spread. Each is honoured if its meaning is clear, and refused if ignoring it gives a wrong result.
 // A field that only shares its name with an option, such as `from: "warehouse"`, is left alone.
 import { units } from "./amount.js";
+import { asObject, warnOfEmptyOptions, wrongType } from "./arguments.js";
 import { assetNumber } from "./asset.js";
 import { PosnetError } from "./errors.js";
 import { type Deal, normalised, type Part } from "./order.js";
@@ -13,6 +14,7 @@ type Fields = Record<string, unknown>;
 
 /** The outbox of a call: its argument, else one among its options, else that of the connection. */
 export function outboxOf(given: Outbox | undefined, places: object[], usual: Outbox | undefined): Outbox | undefined {
+  if (given && typeof given.get !== "function") throw wrongType("outbox", given, "one such as fileOutbox(directory)");
   if (given) return given;
 
   const values = valuesOf("outbox", places);
@@ -87,6 +89,7 @@ export function checkDeal(deal: Deal, sender: string): void {
 
 /** Completes the first argument of a proposal with those of its fields that are among the options. */
 export function withOptions<T extends object>(proposal: T, options: object, fields: (keyof T & string)[]): T {
+  asObject("options", options);
   const moved: Fields = {};
   for (const field of fields) {
     const [own] = valuesOf(field, [proposal]);
@@ -133,8 +136,9 @@ const filters = {
   until: ({ until }: Fields) => until instanceof Date,
 };
 
-/** Refuses the filters that a list does not have. */
+/** Refuses the filters that a list does not have, and warns of empty ones. */
 export function checkFilters(method: string, options: object, lacks: (keyof typeof filters)[]): void {
+  warnOfEmptyOptions(options);
   const fields = withPlurals(options) as Fields;
   const filter = lacks.find((name) => filters[name](fields));
   if (!filter) return;

@@ -7,6 +7,7 @@ import { type Order, renamed } from "./order.js";
 import type { Shown } from "./shared-reads.js";
 import { cancelsTicket, hasTickets, type Ticket, ticketQuestion } from "./ticket.js";
 import { type Body, idOf } from "./transaction.js";
+import { warnOfUncancelledTicket } from "./warnings.js";
 
 /** A ticket, and the order under the name that gives it. */
 export interface NamedTicket extends Ticket {
@@ -97,9 +98,22 @@ export async function lookUp(ask: Ask, genesisHash: string, order: Order): Promi
 
     const tickets = await readEveryTicket(ask, genesisHash, order);
     const statuses = await Promise.all(tickets.map((ticket) => statusOf(ask, ticket)));
-    return statuses.reduce((best, next) => (rank(next) < rank(best) ? next : best));
+    const result = statuses.reduce((best, next) => (rank(next) < rank(best) ? next : best));
+
+    const open = result.status === "cancelled" ? tickets.filter((ticket) => !isTaken(ticket)) : [];
+    for (const ticket of open) warnOfUncancelledTicket(order.name, ticket.order.name, "unused");
+    return result;
   } catch (error) {
     return { status: "unknown", reason: reason(error) };
+  }
+}
+
+/** Reads all tickets of a name of which one is cancelled, unless they are shown. */
+export async function warnIfPartlyCancelled(ask: Ask, genesisHash: string, order: Order, shown?: Shown): Promise<void> {
+  for (const name of [order.name, ...order.aliases]) {
+    const ticket = await readTicket(ask, aliasOrder(genesisHash, order, name), shown).catch(() => undefined);
+    const status = ticket ? (await statusOf(ask, ticket)).status : "unknown";
+    if (status !== "cancelled") warnOfUncancelledTicket(order.name, name, status);
   }
 }
 

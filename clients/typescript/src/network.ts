@@ -3,6 +3,7 @@ import { type Account, accountQuestion, type Event, type HistoryTx } from "./ans
 import type { MissingApprovals } from "./api.js";
 import type { ApprovalFile } from "./approval-file.js";
 import * as approvals from "./approvals.js";
+import { asAddress, asObject, timeoutIn } from "./arguments.js";
 import { type Asset, assetNumber, assetQuestion } from "./asset.js";
 import type { BalancePage, EntryPage } from "./book-pages.js";
 import * as books from "./books.js";
@@ -48,7 +49,7 @@ function isOptions(value: object): boolean {
 }
 
 async function open(urls: string[], options: ConnectOptions): Promise<Network> {
-  const { timeout = 60_000 } = options;
+  const timeout = timeoutIn([asObject("options", options)], 60_000);
   const config = configure(urls, options);
 
   const nodes = new Nodes(config);
@@ -94,12 +95,12 @@ export class Network {
   // The last signature is what `Parameters<Network["pay"]>` gives, and is that of earlier releases.
   pay(signer: Signer, payment: Payment, outbox: Outbox): Promise<Paid>;
   async pay(signer: Signer, payment: Payment, outbox?: Outbox): Promise<Paid> {
-    return pay(this.#connection, signer, payment, outbox);
+    return pay(this.#within(payment), signer, asObject("payment", payment), outbox);
   }
 
   /** `pay` with a ticket, for a deal in which only the sender gives. Other deals begin with `propose`. */
   async payDeal(signer: Signer, deal: Deal, outbox?: Outbox): Promise<Paid> {
-    return payDeal(this.#connection, signer, deal, outbox);
+    return payDeal(this.#within(deal), signer, asObject("deal", deal), outbox);
   }
 
   /**
@@ -108,15 +109,15 @@ export class Network {
    * refuse a name that has no ticket there.
    */
   async cancel(signer: Signer, name: Name, outbox?: Outbox): Promise<void> {
-    return cancel(this.#connection, signer, name, outbox);
+    return cancel(this.#within(name), signer, asObject("name", name), outbox);
   }
 
   /** The file in which a deal collects its approvals, without any. */
   async propose(deal: Deal & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile> {
-    const whole = withOptions(deal, options, ["once", "for", "asset", "memo"]);
+    const whole = withOptions(asObject("deal", deal), options, ["once", "for", "asset", "memo"]);
     const order = dealOrder(this.#connection.nodes.chain.genesisHash, whole.for, whole);
     checkFrom(options, order.want.from);
-    return approvals.propose(this.#connection, order, options, [deal, ...deal.parts]);
+    return approvals.propose(this.#within(options, deal), order, options, [deal, ...deal.parts]);
   }
 
   /**
@@ -124,9 +125,9 @@ export class Network {
    * when `send` returns or throws `cancelled` for the file.
    */
   async proposeCancellation(name: Name & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile> {
-    const whole = withOptions(name, options, ["once", "for"]);
+    const whole = withOptions(asObject("name", name), options, ["once", "for"]);
     const order = cancellationOrder(this.#connection.nodes.chain.genesisHash, whole.for, whole);
-    const file = await approvals.propose(this.#connection, order, options, [name]);
+    const file = await approvals.propose(this.#within(options, name), order, options, [name]);
     warnOfOneTicket(order.name);
     return file;
   }
@@ -136,9 +137,9 @@ export class Network {
    * Approve and send them in order. It throws `already_paid` if a payment was first.
    */
   async proposeCancellations(name: Name & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile[]> {
-    const whole = withOptions(name, options, ["once", "for"]);
+    const whole = withOptions(asObject("name", name), options, ["once", "for"]);
     const order = cancellationOrder(this.#connection.nodes.chain.genesisHash, whole.for, whole);
-    return approvals.proposeEveryTicket(this.#connection, order, options, [name]);
+    return approvals.proposeEveryTicket(this.#within(options, name), order, options, [name]);
   }
 
   /**
@@ -148,6 +149,7 @@ export class Network {
   async lookup(account: string, name: string): Promise<NameStatus> {
     const { nodes, timeout } = this.#connection;
     const { genesisHash } = nodes.chain;
+    asAddress("account", account);
     const order = cancellationOrder(genesisHash, account, { once: name }); // any order of the name has its tickets
     return lookUp(nodes.asker(Date.now() + timeout), genesisHash, order);
   }
@@ -167,7 +169,7 @@ export class Network {
    * It sends nothing. It signs whatever the file says, so check `parts` and `file.tx` first.
    */
   async approve(signer: Signer, file: ApprovalFile, options: approvals.ApproveOptions = {}): Promise<ApprovalFile> {
-    return approvals.approve(this.#connection, signer, file, options);
+    return approvals.approve(this.#within(options), signer, file, options);
   }
 
   /** Joins copies of one file that were approved in parallel. It takes only the approvals that are still missing. */
@@ -206,7 +208,7 @@ export class Network {
 
   /** The final transactions of an account. It returns a cursor from which `follow` or a later `history` resumes. */
   history(address: string, options: HistoryOptions = {}): AsyncGenerator<HistoryTx, string, void> {
-    return history(this.#connection.nodes, this.#connection.timeout, address, options);
+    return history(this.#connection.nodes, this.#within(options).timeout, address, options);
   }
 
   /** Events as they become final, without gaps: when a node fails, the next one continues at the same position. */
@@ -216,7 +218,7 @@ export class Network {
 
   /** Pages of the changes of balances that are final now, fees and stake included. */
   entries(options: books.EntryOptions = {}): AsyncGenerator<EntryPage, void, void> {
-    return books.entries(this.#connection.nodes, this.#connection.timeout, options);
+    return books.entries(this.#connection.nodes, this.#within(options).timeout, options);
   }
 
   /** Pages of entries as they become final. The first comes at once, and an empty one only advances the cursor. */
@@ -226,6 +228,11 @@ export class Network {
 
   /** Pages of balances, each at its own height. */
   balances(options: books.BalanceOptions = {}): AsyncGenerator<BalancePage, void, void> {
-    return books.balances(this.#connection.nodes, this.#connection.timeout, options);
+    return books.balances(this.#connection.nodes, this.#within(options).timeout, options);
+  }
+
+  /** The connection of one call, with the `timeout` among its arguments. */
+  #within(...places: object[]): Connection {
+    return { ...this.#connection, timeout: timeoutIn(places, this.#connection.timeout) };
   }
 }

@@ -1,8 +1,7 @@
 // What a caller wants to happen under a name, as a transaction with the name's ticket.
-import { utf8ToBytes } from "@noble/hashes/utils.js";
-
 import { formatAddress, parseAddress } from "./address.js";
 import { units } from "./amount.js";
+import { asAddress, asMemo, asObject, isUnset, wrongType } from "./arguments.js";
 import { assetNumber } from "./asset.js";
 import { checkDeal, checkFrom, checkPayment } from "./misplaced.js";
 import { aliasesOf } from "./names.js";
@@ -35,7 +34,7 @@ export interface Name {
 /** 1 to 100 payments, of which all happen or none. */
 export interface Deal extends Name {
   parts: Part[];
-  /** The full name of the asset of each part that names none. The default is "POS". */
+  /** The full name of the asset of each part that names none. The default is "POS", with a warning. */
   asset?: string | undefined;
   /** At most 128 bytes. */
   memo?: string | undefined;
@@ -51,38 +50,47 @@ export interface Order {
   assets: string[];
   /** A cancellation must outbid a pending payment. */
   cancels?: boolean;
+  /** Whether a payment is in POS only because the caller has named no asset. */
+  impliesPOS?: boolean;
 }
 
 export function paymentOrder(genesisHash: string, from: string, payment: Payment): Order {
   const { once, to, asset = "POS", amount, memo } = payment;
   checkPayment(payment, from);
-  if (asset === "POS") return newOrder(genesisHash, from, once, contentsOf(payment));
+  if (asset === "POS") {
+    return { ...newOrder(genesisHash, from, once, contentsOf(payment)), impliesPOS: isUnset(payment.asset) };
+  }
   return dealOrder(genesisHash, from, { once, memo, parts: [{ to, asset, amount }] });
 }
 
 /** A single payment of POS by the sender becomes a transfer, which every program can read. */
 export function dealOrder(genesisHash: string, from: string, deal: Deal): Order {
-  const { once, memo = "" } = deal;
+  const { once, memo } = deal;
+  asAddress("for", from);
+  if (!Array.isArray(deal.parts)) throw wrongType("parts", deal.parts, "an array");
+  for (const [i, part] of deal.parts.entries()) asObject(`parts[${i}]`, part);
   checkDeal(deal, from);
 
+  const impliesPOS = deal.parts.some((part) => isUnset(part.asset ?? deal.asset));
   const parts = deal.parts.map((part) => withAsset(part, deal.asset ?? "POS"));
   const payload = encodeParts(parts.map((part) => encodedPart(from, part)));
-  const contents: Contents = { kind: "deal", to: noAddress, amount: 0n, memo: utf8ToBytes(memo), payload };
+  const contents: Contents = { kind: "deal", to: noAddress, amount: 0n, memo: asMemo(memo), payload };
   const order = newOrder(genesisHash, from, once, contents);
 
   const first = paymentsOf(order.want)[0]!;
   if (parts.length === 1 && first.asset === 0n && first.from === order.want.from) {
-    return newOrder(genesisHash, from, once, { kind: "transfer", to: first.to, amount: first.amount, memo: first.memo });
+    const transfer: Contents = { kind: "transfer", to: first.to, amount: first.amount, memo: first.memo };
+    return { ...newOrder(genesisHash, from, once, transfer), impliesPOS };
   }
 
   const assets = new Set(parts.map(({ asset = "POS" }) => asset));
   assets.delete("POS");
-  return { ...order, assets: [...assets] };
+  return { ...order, assets: [...assets], impliesPOS };
 }
 
 export function cancellationOrder(genesisHash: string, from: string, name: Name): Order {
   checkFrom(name, from);
-  const contents: Contents = { kind: "transfer", to: normalised(from), amount: 1n, memo: new Uint8Array() };
+  const contents: Contents = { kind: "transfer", to: asAddress("for", from), amount: 1n, memo: new Uint8Array() };
   return { ...newOrder(genesisHash, from, name.once, contents), cancels: true };
 }
 
@@ -110,7 +118,7 @@ export function normalised(address: string): string {
 
 function newOrder(genesisHash: string, from: string, name: string, contents: Contents): Order {
   checkName(name);
-  const want = { ...contents, from: normalised(from), nonce: ticketFor(genesisHash, name), fee: 0n, validUntil: 0n };
+  const want = { ...contents, from: asAddress("for", from), nonce: ticketFor(genesisHash, name), fee: 0n, validUntil: 0n };
   checkBody(want);
   return { name, aliases: aliasesOf(name), want, assets: [] };
 }
@@ -120,10 +128,10 @@ function withAsset(part: Part, usual: string): Part {
   return { from, to, asset, amount, memo };
 }
 
-function encodedPart(sender: string, { from = sender, to, asset = "POS", amount, memo = "" }: Part): EncodedPart {
+function encodedPart(sender: string, { from = sender, to, asset = "POS", amount, memo }: Part): EncodedPart {
   const number = assetNumber(asset);
   if (number !== 0n && typeof amount !== "bigint") {
     throw new TypeError(`give the amount of ${asset} as a bigint of base units: parseUnits converts text`);
   }
-  return { from, to, asset: number, amount: units(amount), memo: utf8ToBytes(memo) };
+  return { from: asAddress("from", from), to: asAddress("to", to), asset: number, amount: units(amount), memo: asMemo(memo) };
 }

@@ -1,11 +1,10 @@
 // Chooses between an ordinary nonce and a ticket for what one key signs alone.
+import { addressOfSigner, asFlag } from "./arguments.js";
 import { Delay } from "./delay.js";
 import { hasCode, OtherName, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import * as misplaced from "./misplaced.js";
 import { aliasOrder } from "./name-state.js";
-import {
-  cancellationOrder, type Deal, dealOrder, type Name, normalised, type Order, paymentOrder, renamed,
-} from "./order.js";
+import { cancellationOrder, type Deal, dealOrder, type Name, type Order, paymentOrder, renamed } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf } from "./parts.js";
@@ -15,7 +14,7 @@ import type { Signed, Signer } from "./signed.js";
 import { TicketCall } from "./ticket-call.js";
 import { isTicket } from "./ticket.js";
 import { unlessAborted } from "./time.js";
-import { warnOfAlias, warnOfUnusedTicket } from "./warnings.js";
+import { warnIfPOSIsImplied, warnOfAlias, warnOfUnusedTicket } from "./warnings.js";
 
 /** How often a call changes its name or its kind of nonce. More takes an outbox that contradicts itself. */
 const mostChanges = 5;
@@ -33,17 +32,17 @@ interface Caller {
 }
 
 export async function pay(connection: Connection, signer: Signer, payment: Payment, outbox?: Outbox): Promise<Paid> {
-  const key = normalised(signer.address);
+  const key = addressOfSigner(signer);
   const order = paymentOrder(connection.nodes.chain.genesisHash, payment.for ?? key, payment);
   const caller = callerOf(connection, signer, outbox, [payment]);
   misplaced.checkValidity(payment);
 
-  const withTicket = payment.ticket || order.want.kind === "deal" || order.want.from !== key;
+  const withTicket = asFlag("ticket", payment.ticket) || order.want.kind === "deal" || order.want.from !== key;
   return abortable(caller, order, () => payOrder(connection, caller, order, withTicket));
 }
 
 export async function payDeal(connection: Connection, signer: Signer, deal: Deal, outbox?: Outbox): Promise<Paid> {
-  const key = normalised(signer.address);
+  const key = addressOfSigner(signer);
   const order = dealOrder(connection.nodes.chain.genesisHash, deal.for ?? key, deal);
   const caller = callerOf(connection, signer, outbox, [deal, ...deal.parts]);
   misplaced.checkValidity(deal, ...deal.parts);
@@ -54,7 +53,8 @@ export async function payDeal(connection: Connection, signer: Signer, deal: Deal
 }
 
 export async function cancel(connection: Connection, signer: Signer, name: Name, outbox?: Outbox): Promise<void> {
-  const order = cancellationOrder(connection.nodes.chain.genesisHash, name.for ?? signer.address, name);
+  const key = addressOfSigner(signer);
+  const order = cancellationOrder(connection.nodes.chain.genesisHash, name.for ?? key, name);
   const caller = callerOf(connection, signer, outbox, [name]);
   const stops = await storedWithTicket(connection, order, caller.outbox);
   const deadline = Date.now() + connection.timeout;
@@ -107,6 +107,8 @@ export async function storedWithTicket(
 
 /** Begins with the kind of nonce that is asked for, and follows what the outbox and the chain know about the name. */
 async function payOrder(connection: Connection, caller: Caller, order: Order, withTicket: boolean): Promise<Paid> {
+  warnIfPOSIsImplied(connection.nodes, order);
+
   const { signer, outbox, delay } = caller;
   const deadline = Date.now() + connection.timeout;
   const { name } = order;

@@ -1,9 +1,7 @@
 // The state machine of one call of `pay` with an ordinary nonce. The rules are in "Pay once" in docs/client-rules.md.
-import { utf8ToBytes } from "@noble/hashes/utils.js";
-
-import { parseAddress } from "./address.js";
 import { pos, units } from "./amount.js";
 import { type Account, accountQuestion } from "./answers.js";
+import { asAddress, asMemo } from "./arguments.js";
 import type { Delay } from "./delay.js";
 import { Delivery, type Result } from "./delivery.js";
 import { OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
@@ -22,6 +20,7 @@ import { cancelsTicket, hasTickets, isTicket } from "./ticket.js";
 import { sleep } from "./time.js";
 import { type Body, type Contents, equalContents, fieldsOf, validUntil } from "./transaction.js";
 import type { Turns } from "./turns.js";
+import { warnBeforeFirstBlock } from "./warnings.js";
 
 /** The pause before a payment that has failed repeatedly is signed again, in milliseconds. */
 const failurePause = 50;
@@ -37,7 +36,7 @@ export interface Payment {
   once: string;
   /** Makes the chain itself pay the name once for the account, so that no outbox is needed. It needs protocol 3. */
   ticket?: boolean | undefined;
-  /** A full name, such as "EURB.812.3". The default is "POS". Any other asset implies `ticket`. */
+  /** A full name, such as "EURB.812.3". The default is "POS", with a warning. Any other asset implies `ticket`. */
   asset?: string | undefined;
   /** The account that pays, if it is not the signer's address. That implies `ticket`. The key alone must suffice. */
   for?: string | undefined;
@@ -198,6 +197,8 @@ export class PaymentCall {
       if (failed && expired && account.nonce >= failed.body.nonce) return storedByOthers(failed);
 
       await this.#checkOtherPaths(failed);
+      if (account.height === 0 && !hasTickets(account)) warnBeforeFirstBlock(this.#name);
+
       signed = await this.#sign({
         ...fieldsOf(this.#contents),
         nonce: chooseNonce(account, failed),
@@ -369,12 +370,10 @@ export function checkName(name: string): void {
 }
 
 export function contentsOf({ to, amount, memo }: Payment): Contents {
-  parseAddress(to);
-
   const value = units(amount);
   if (value === 0n) throw new RangeError("the amount is 0: pay at least 0.000001 POS");
 
-  return { kind: "transfer", to: to.toLowerCase(), amount: value, memo: utf8ToBytes(memo ?? "") };
+  return { kind: "transfer", to: asAddress("to", to), amount: value, memo: asMemo(memo) };
 }
 
 function ambiguous(name: string, by: string): PosnetError {

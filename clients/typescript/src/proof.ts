@@ -2,6 +2,7 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { formatAddress } from "./address.js";
+import { asText, wrongType } from "./arguments.js";
 import { verify } from "./key.js";
 import { carries, checkBranch, findRecovery, parseRecoveries, type Recoveries, type Recovery } from "./recovery.js";
 
@@ -23,6 +24,8 @@ export interface Fact {
 
 /** The SHA-256 of a file of any size, in hexadecimal. Nothing leaves this machine. */
 export async function hashFile(file: Blob): Promise<string> {
+  if (typeof file?.stream !== "function") throw wrongType("file", file, "a Blob");
+
   const hash = sha256.create();
   const reader = file.stream().getReader();
   for (let part = await reader.read(); !part.done; part = await reader.read()) hash.update(part.value);
@@ -35,6 +38,9 @@ export async function hashFile(file: Blob): Promise<string> {
  * whoever brought the proof. So must `recoveryFile`, the text of the chain's recovery file, which a proof from after a recovery needs.
  */
 export function checkProof(text: string, genesisHash: string, fileHash: string, recoveryFile?: string): Fact {
+  asText("genesisHash", genesisHash);
+  asText("fileHash", fileHash);
+
   const proof = parse(text);
   const file = `sha256:${fileHash}`;
   if (proof.file !== file) throw new Error(`this proof is of another file: it names ${quote(proof.file)}, and this file is ${file}`);

@@ -9,7 +9,9 @@ import type { Delay } from "./delay.js";
 import { Delivery } from "./delivery.js";
 import { hasCode, noTickets, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import { hasExpired } from "./in-flight.js";
-import { findUsedBy, leavesOpen, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
+import {
+  findUsedBy, leavesOpen, type NamedTicket, readDecidingTicket, visibleCancellation, warnIfPartlyCancelled,
+} from "./name-state.js";
 import { pauseAfter } from "./nodes.js";
 import { feeRate, type Order, ticketsOf } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
@@ -65,6 +67,8 @@ export class TicketCall {
   readonly #stops: Signed | undefined;
   readonly #entry: Entry | undefined;
   #shown: Shown | undefined;
+  /** The shared read on which the current round relies. */
+  #shownInRound: Shown | undefined;
   readonly #unasked: boolean = false;
   #held: Held | undefined;
   /** The held transaction as an outbox has it, unless it comes from a file. */
@@ -93,8 +97,20 @@ export class TicketCall {
     this.#entry = source.outbox && new Entry(source.outbox, order.name, genesisHash, this.#deadline);
   }
 
-  /** Each round reads the ticket first, so that no refusal is reported for a payment that another machine has made. */
   async run(): Promise<Paid> {
+    try {
+      return await this.#rounds();
+    } catch (error) {
+      const isNamedPayment = !this.#order.cancels && this.#order.aliases.length > 0;
+      if (isNamedPayment && hasCode(error, "cancelled")) {
+        await warnIfPartlyCancelled(this.#ask, this.#connection.nodes.chain.genesisHash, this.#order, this.#shownInRound);
+      }
+      throw error;
+    }
+  }
+
+  /** Each round reads the ticket first, so that no refusal is reported for a payment that another machine has made. */
+  async #rounds(): Promise<Paid> {
     for (let round = 0; ; round++) {
       await this.#load();
       const state = await this.#read();
@@ -219,6 +235,7 @@ export class TicketCall {
   async #readRest(shown?: Shown): Promise<State> {
     const { want } = this.#order;
     const { nodes, inFlight } = this.#connection;
+    this.#shownInRound = shown;
     try {
       const account = shown?.account ?? (await this.#account());
       if (!hasTickets(account)) return { account, height: account.height, order: this.#order };

@@ -1,7 +1,9 @@
 // The warnings of "Warnings" in docs/client-rules.md. They go to console.warn.
 import type { ApprovalFile } from "./approval-file.js";
+import { warn } from "./arguments.js";
 import { reason } from "./errors.js";
 import type { Nodes } from "./nodes.js";
+import type { Order } from "./order.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf } from "./parts.js";
 import { Recent } from "./recent.js";
@@ -12,6 +14,22 @@ const dateTimeLimit = 5_000;
 
 /** The dates of blocks by height, so that the warnings of many payments in one block need one request. */
 const dates = new WeakMap<Nodes, Recent<number, Promise<string>>>();
+
+/** The connections that have warned of implied POS, which each does once. */
+const warnedOfPOS = new WeakSet<Nodes>();
+
+export function warnIfPOSIsImplied(nodes: Nodes, { name, impliesPOS }: Order): void {
+  if (!impliesPOS || warnedOfPOS.has(nodes)) return;
+
+  warnedOfPOS.add(nodes);
+  const remedy = 'To pay another asset, give its name; `asset: "POS"` omits this warning';
+  warn(`${quote(name)} pays POS, because it names no asset. ${remedy}`);
+}
+
+export function warnBeforeFirstBlock(name: string): void {
+  const fact = `${quote(name)} gets no ticket before the chain's first block, so only this outbox knows the name`;
+  warn(`${fact}. Repeat it only with this outbox`);
+}
 
 /** A name was not paid, because the payment of another name counts for it. */
 export async function warnOfAlias(nodes: Nodes, name: string, alias: string, { height }: Paid): Promise<void> {
@@ -30,6 +48,11 @@ export async function warnOfOtherOutbox(nodes: Nodes, name: string, { height }: 
 export function warnOfUnusedTicket(name: string, refusal: unknown): void {
   const fact = `the ticket of ${quote(name)} is still unused, so an approval file that has lost that name can be paid`;
   warn(`${fact}. To prevent that, cancel that name too: ${reason(refusal)}`);
+}
+
+export function warnOfUncancelledTicket(name: string, other: string, status: string): void {
+  const fact = `${quote(name)} may be only partly cancelled: the ticket of ${quote(other)} is ${status}`;
+  warn(`${fact}, and an open ticket can still pay. Cancel the name again before you pay under another`);
 }
 
 export function warnOfOneTicket(name: string): void {
@@ -59,8 +82,4 @@ function readDate(nodes: Nodes, height: number): Promise<string> {
 
 function quote(name: string): string {
   return JSON.stringify(name);
-}
-
-function warn(text: string): void {
-  console.warn(`posnet: warning: ${text}`);
 }

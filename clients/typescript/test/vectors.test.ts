@@ -6,7 +6,7 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { formatAddress, parseAddress } from "../dist/address.js";
-import { pos, units } from "../dist/amount.js";
+import { formatUnits, parseUnits, pos, units } from "../dist/amount.js";
 import { Key, verify } from "../dist/key.js";
 import { type Body, encode, idOf, messageOf, validUntil } from "../dist/transaction.js";
 
@@ -32,6 +32,18 @@ test("amounts are read and written without rounding", () => {
   for (const v of vectors.badAmounts) assert.throws(() => units(v.text), /is not an amount/, v.why);
   assert.throws(() => units(1.5 as unknown as string), /as a string/);
   assert.throws(() => units(-1n), /is not an amount/);
+});
+
+test("amounts of assets are read, and printed with any sign, as in the vectors", () => {
+  for (const v of vectors.assetAmounts) {
+    assert.equal(parseUnits(v.text, v.decimals), BigInt(v.units));
+    if (v.decimals === 6) assert.equal(units(v.text), BigInt(v.units));
+  }
+  for (const v of vectors.badAssetAmounts) assert.throws(() => parseUnits(v.text, v.decimals), /is not an amount/, v.why);
+  for (const v of vectors.printedAmounts) {
+    assert.equal(formatUnits(BigInt(v.units), v.decimals), v.text);
+    if (v.decimals === 6) assert.equal(pos(BigInt(v.units)), v.text);
+  }
 });
 
 test("transactions are encoded, named and signed as the chain does it", () => {

@@ -32,7 +32,7 @@ export interface FileOutbox extends Outbox {
  * support hard links. Permissions follow the umask. If the directory holds no payments yet, its names imply tickets.
  */
 export function fileOutbox(directory: string): FileOutbox {
-  if (!directory) throw new TypeError('name the directory of the outbox, such as "outbox"');
+  if (typeof directory !== "string" || !directory) throw new TypeError('name the directory of the outbox, such as "outbox"');
   const root = resolve(directory);
   const firstCreated = mkdirSync(root, { recursive: true });
   const durable = new Recent<string, true>(mostRemembered);

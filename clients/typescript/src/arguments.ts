@@ -1,0 +1,101 @@
+// Checks of the values that programs pass, which in JavaScript can be anything. Each error or warning names its argument.
+import { utf8ToBytes } from "@noble/hashes/utils.js";
+
+import { parseAddress } from "./address.js";
+import { reason } from "./errors.js";
+
+export function warn(text: string): void {
+  console.warn(`posnet: warning: ${text}`);
+}
+
+/** A value for a message. JSON would print NaN as null, and throw for a bigint. */
+export function shown(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (value instanceof Uint8Array) return "a byte array";
+  return Object(value) === value ? "an object" : String(value);
+}
+
+export function isUnset(value: unknown): value is undefined | null {
+  return value === undefined || value === null;
+}
+
+/** The error does not show the value, which may be a secret. */
+export function wrongType(argument: string, value: unknown, expected: string): TypeError {
+  const found = isUnset(value) ? String(value) : `of type ${typeof value}`;
+  return new TypeError(`\`${argument}\` is ${found}: give ${expected}`);
+}
+
+export function asText(argument: string, value: unknown): string {
+  if (typeof value !== "string") throw wrongType(argument, value, "a string");
+  return value;
+}
+
+export function asObject<T>(argument: string, value: T): T {
+  if (Object(value) !== value) throw wrongType(argument, value, "an object");
+  return value;
+}
+
+/** An address in small letters. */
+export function asAddress(argument: string, value: string): string {
+  try {
+    parseAddress(value);
+  } catch (cause) {
+    throw new TypeError(`\`${argument}\`: ${reason(cause)}`, { cause });
+  }
+  return value.toLowerCase();
+}
+
+export function addressOfSigner(signer: { address: string }): string {
+  return asAddress("signer.address", asObject("signer", signer).address);
+}
+
+export function asMemo(value: unknown): Uint8Array {
+  return utf8ToBytes(asText("memo", value ?? ""));
+}
+
+/** A time in RFC 3339. The objects of date libraries will do, if they have `toISOString`. */
+export function asTime(argument: string, value: Date | undefined): string | undefined {
+  if (isUnset(value)) return undefined;
+
+  try {
+    return asText(argument, value.toISOString());
+  } catch (cause) {
+    throw new TypeError(`\`${argument}\` is ${shown(value)}: give a valid Date`, { cause });
+  }
+}
+
+export function asFlag(argument: string, value: unknown): boolean {
+  const isClear = isUnset(value) || typeof value === "boolean" || value === 0 || value === 1;
+  if (!isClear) warn(`\`${argument}\` is ${shown(value)}, which counts as ${Boolean(value)}: give true or false`);
+  return Boolean(value);
+}
+
+/** The `timeout` of the first place that has one, in milliseconds. The environment gives it as a string. */
+export function timeoutIn(places: unknown[], usual: number): number {
+  const given = places.map((place) => (place as { timeout?: unknown } | undefined)?.timeout).find((t) => !isUnset(t));
+  if (given === undefined) return usual;
+
+  const isNumeric = ["number", "bigint", "string"].includes(typeof given);
+  if (isNumeric && Number(given) > 0) return Math.ceil(Number(given));
+
+  warn(`\`timeout\` is ${shown(given)}, so the limit stays ${usual} ms: give a number of milliseconds above 0`);
+  return usual;
+}
+
+/** Warns of the options of a list that never reach the nodes, which check all others. */
+export function warnOfEmptyOptions(options: object): void {
+  for (const [name, value] of Object.entries(asObject("options", options))) {
+    const selects = ["account", "accounts", "asset", "assets"].includes(name);
+    const selectsNothing = selects && (!value || String(value) === "");
+
+    const isText = ["cursor", "blockHash", "direction", "order"].includes(name);
+    const isDropped = isText && !value && !isUnset(value) && value !== "";
+    if (selectsNothing || isDropped) warn(`\`${name}\` is empty, so its default applies: give a value, or omit it`);
+  }
+}
+
+/** Checks the options of a list that has no end. */
+export function checkEndless({ signal, timeout }: { signal?: AbortSignal | undefined; timeout?: unknown }): void {
+  if (!isUnset(signal) && typeof signal.addEventListener !== "function") throw wrongType("signal", signal, "an AbortSignal");
+  if (!isUnset(timeout)) warn("`timeout` has no effect on following: use `signal`");
+}
