@@ -22,6 +22,7 @@ from posnet.addresses import LETTERS, checksum, format_address, parse_address
 from posnet.amounts import parse_amount
 from posnet.cli import main, parse_duration
 from posnet.deadline import Deadline
+from posnet.deals import Intent
 from posnet.drafts import EXPIRY, EXPIRY_BLOCKS
 from posnet.errors import Cancelled, InvalidPayment, OutcomeUnknown, PosnetError, Refused
 from posnet.failures import Failure
@@ -148,11 +149,12 @@ def sign(
 
     Raises OutcomeUnknown if the payment exists with a ticket or under an alias: `pay` continues it.
     """
-    drafts.check_name(name)
+    order = Intent.cancellation(name, address_of(key))  # any order of the name has its tickets
     _check_fields(payment, address_of(key))
     check_no_alias(posnet.SQLiteOutbox(db), name)
 
     def draft_and_sign(connection: _Connection) -> Signed:
+        connection.network._payer.review(order, posnet.SQLiteOutbox(db), _NO_DEADLINE)
         account = connection.network.account(address_of(key))
         nonce = account.next_nonce
         if dead and Signed.parse(dead).tx.nonce > account.nonce:  # it has expired, and its nonce is free
@@ -191,9 +193,9 @@ def pay(
     except ValueError as error:
         raise InvalidPayment(f"the amount is not in base units: {error}") from None
 
-    drafts.check_name(name)
-    outbox = posnet.SQLiteOutbox(db)
-    return _call(nodes, lambda c: c.network.pay(key, str(name), to=to, amount=units, memo=memo, outbox=outbox)).id
+    outbox = _OutboxByText(db)
+    paid = _call(nodes, lambda c: c.network.pay(key, name, to=to, amount=units, asset="POS", memo=memo, outbox=outbox))
+    return paid.id
 
 
 def follow(nodes: Iterable[str], db: sqlite3.Connection, account: str) -> Iterator[dict[str, Any]]:
@@ -206,6 +208,13 @@ def follow(nodes: Iterable[str], db: sqlite3.Connection, account: str) -> Iterat
         if _has_other_chain(error):
             _connections.pop(_identity(urls), None)
         raise _with_response_text(error) from None
+
+
+class _OutboxByText(posnet.SQLiteOutbox):
+    """Unlike `Network.pay`, `pay` stores every name as its text."""
+
+    def _key(self, db: sqlite3.Connection, name: object) -> object:
+        return str(name)
 
 
 class _Connection(NamedTuple):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 import operator
-from collections.abc import Iterable
+from collections.abc import Iterable, Sized
 
 LETTERS = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
 _PREFIX = (3, 3, 3, 0, 16, 15, 19)  # "pos", expanded for the checksum
@@ -27,7 +27,9 @@ def checksum(values: Iterable[int]) -> int:
 
 
 def format_address(public_key: bytes) -> str:
-    """Returns the address of a public key of 32 bytes."""
+    """Returns the address of a public key of 32 bytes. Raises ValueError."""
+    if isinstance(public_key, str) or not isinstance(public_key, Sized) or len(public_key) != 32:
+        raise ValueError("public_key must have 32 bytes")
     return _format(int.from_bytes(public_key, "big"))
 
 
@@ -41,6 +43,9 @@ def _format(public_key: int) -> str:
 @functools.lru_cache(maxsize=1024)
 def parse_address(address: str) -> bytes:
     """Returns the public key of an address. Raises ValueError if the text is not an address."""
+    if not isinstance(address, str):
+        raise ValueError(f"{address!r} is not an address: give a str")
+
     values = [LETTERS.find(letter) for letter in address[4:]]
     has_form = address.startswith("pos1") and len(values) == 58 and -1 not in values
     if not has_form or checksum(values) != _BECH32M or values[51] & 15:

@@ -7,7 +7,7 @@ import time
 from collections.abc import Sequence
 from dataclasses import replace
 
-from . import keys, reads
+from . import arguments, keys, reads
 from .agreement import Missing, counts, read_agreement, read_assets, still_missing
 from .approval_file import MAX_APPROVALS, ApprovalFile
 from .assets import read_asset
@@ -36,6 +36,10 @@ _LONGEST_OPTION = 2 * _HOUR  # for which an account lets another one decide whet
 def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Deadline) -> ApprovalFile:
     if valid_for is None:
         valid_for = _EXCHANGE_VALIDITY if order.others_give() else _USUAL_VALIDITY
+    try:
+        valid_for = arguments.seconds("valid_for", valid_for)
+    except ValueError as error:
+        raise InvalidPayment(str(error)) from None
     if not 0 < valid_for < _LONGEST_VALIDITY:
         raise InvalidPayment("valid_for must be a number of seconds above 0 and below 2^40")
 
@@ -119,6 +123,7 @@ def approve(
     deadline: Deadline,
 ) -> ApprovalFile:
     _check_chain(nodes, file)
+    arguments.address("account", account)
     check_expiry(file.tx, account, accepted)
 
     signer = keys.address_of(key)
@@ -143,6 +148,7 @@ def approve(
 def merge(nodes: Nodes, file: ApprovalFile, copies: Sequence[ApprovalFile], deadline: Deadline) -> ApprovalFile:
     _check_chain(nodes, file)
     for copy in copies:
+        _check_type(copy)
         if (copy.genesis_hash, copy.tx) != (file.genesis_hash, file.tx):
             message = f"the files are not copies of one: they hold the transactions {file.tx.id} and {copy.tx.id}"
             raise Refused(message, code="other_transaction")
@@ -170,8 +176,8 @@ def send(payer: Payer, file: ApprovalFile, deadline: Deadline) -> Receipt:
 
 def check_expiry(tx: Transaction, account: str, accepted: datetime.datetime | None) -> None:
     """Only the sender can cancel a transaction, and any holder of the complete file can send it until it expires."""
-    if accepted and accepted.utcoffset() is None:
-        raise ValueError(f"{accepted} has no time zone: give one, such as tzinfo=datetime.timezone.utc")
+    if accepted:
+        arguments.moment("valid_until", accepted)
     gives = any(part.sender == account for part in payments_of(tx))
     if account == tx.sender or not gives:
         return
@@ -203,13 +209,20 @@ def _refusal(nodes: Nodes, name: str, alias: NamedTicket, deadline: Deadline) ->
     if by is None:
         return Refused(f"{fact}, whose ticket transaction {used_by.id} has used", code="name_in_use")
     if cancels_ticket(by):
-        return Cancelled(f"{fact}, which was cancelled by transaction {used_by.id}")
+        remedy = "Its own ticket is still open: cancel this name too"
+        return Cancelled(f"{fact}, which was cancelled by transaction {used_by.id}. {remedy}")
     if same_payments(alias.want, by) or cancels_ticket(alias.want):
         return Refused(f"{fact}, which was paid by transaction {used_by.id}", code="already_paid")
     return Refused(f"{fact}, which was given to another payment, {used_by.id}", code="other_payment")
 
 
+def _check_type(file: object) -> None:
+    if not isinstance(file, ApprovalFile):
+        raise arguments.wrong_type("the file", file, "the result of propose or of ApprovalFile.parse")
+
+
 def _check_chain(nodes: Nodes, file: ApprovalFile) -> None:
+    _check_type(file)
     if file.genesis_hash != nodes.genesis_hash:
         message = f"the file is for the chain {file.genesis_hash}, and the nodes belong to {nodes.genesis_hash}"
         raise Refused(message, code="other_chain")

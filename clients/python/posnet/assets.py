@@ -15,6 +15,13 @@ from .nodes import Nodes, Request
 _FULL_NAME = re.compile(r"([A-Za-z0-9]{1,12})\.([1-9][0-9]{0,14})\.(0|[1-9][0-9]{0,4})")
 
 
+class ImpliedPOS(str):
+    """The type of a default that equals "POS", but shows that the caller has named no asset."""
+
+
+IMPLIED_POS = ImpliedPOS("POS")
+
+
 @dataclass(frozen=True)
 class Asset:
     """The record of an asset at `height`. Amounts are in its base units."""
@@ -49,7 +56,7 @@ def asset_number(asset: str) -> int:
     if asset == "POS":
         return 0
 
-    match = _FULL_NAME.fullmatch(asset)
+    match = _FULL_NAME.fullmatch(asset) if isinstance(asset, str) else None
     if not match or match[1].upper() == "POS" or int(match[2]) >= 1 << 48 or int(match[3]) >= 1 << 16:
         raise ValueError(f"{asset!r} is not an asset: write POS, or a full name such as EURB.812.3")
     return int(match[2]) << 16 | int(match[3])
@@ -57,7 +64,7 @@ def asset_number(asset: str) -> int:
 
 def read_asset(nodes: Nodes, asset: str | int, deadline: Deadline) -> Asset:
     """Reads an asset by its full name or its number."""
-    if isinstance(asset, str):
+    if not isinstance(asset, int):
         asset_number(asset)
 
     def parse(json: Any) -> Asset:

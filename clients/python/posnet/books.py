@@ -8,7 +8,7 @@ import urllib.parse
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TypeVar
 
-from .addresses import parse_address
+from . import arguments
 from .book_pages import BalancePage, EntryPage
 from .deadline import Deadline
 from .errors import Refused
@@ -20,24 +20,25 @@ T = TypeVar("T")
 
 def selection(accounts: str | Iterable[str], assets: str | Iterable[str], limit: int | None) -> dict[str, object]:
     """Returns the parameters that entries and balances share."""
-    addresses = _names(accounts)
+    addresses = _names("accounts", accounts)
     if addresses != ["*"]:
         for address in addresses:
-            parse_address(address)
-    return {"accounts": ",".join(addresses), "asset": ",".join(_names(assets)), "limit": limit}
+            arguments.address("accounts", address)
+    return {"accounts": ",".join(addresses), "asset": ",".join(_names("assets", assets)), "limit": limit}
 
 
-def format_time(time: datetime.datetime | None) -> str | None:
-    """Returns a time in RFC 3339. One without a zone is refused, because it would depend on the machine."""
+def format_time(argument: str, time: datetime.datetime | None) -> str | None:
+    """Returns a time in RFC 3339."""
     if time is None:
         return None
-    if time.utcoffset() is None:
-        raise ValueError(f"{time} has no time zone: give one, such as tzinfo=datetime.timezone.utc")
-    return time.astimezone(datetime.timezone.utc).isoformat()
+    return arguments.moment(argument, time).astimezone(datetime.timezone.utc).isoformat()
 
 
 def cursor_at(genesis_hash: str, height: int) -> str:
     """Returns the position at the start of a block."""
+    height = arguments.integer("from_height", height)
+    if height < 0:
+        raise ValueError(f"from_height is {height}: give the height of a block")
     return f"{height}.0.{genesis_hash[:8]}"
 
 
@@ -95,17 +96,15 @@ def balances(nodes: Nodes, query: Mapping[str, object], deadline: Callable[[], D
         cursor = page.next
 
 
-def _names(given: str | Iterable[str]) -> list[str]:
-    names = [given] if isinstance(given, str) else list(given)
+def _names(argument: str, given: str | Iterable[str]) -> list[str]:
+    names = arguments.texts(argument, given)
     if not names or not all(names):  # the API would take an empty list for its default
-        raise ValueError('name at least one account and one asset, or "*" for all')
+        raise ValueError(f'{argument} lacks a name: give at least one account and one asset, or "*" for all')
     return names
 
 
 def _path(route: str, query: Mapping[str, object], cursor: str | None, block_hash: str | None = None) -> str:
-    if cursor == "":
-        raise ValueError("the cursor is empty: give the `next` of a page, or None")
-
+    arguments.check_cursor(cursor)
     parameters = {**query, "cursor": cursor, "blockHash": block_hash}
     given = {name: value for name, value in parameters.items() if value is not None}
     return f"{route}?{urllib.parse.urlencode(given)}"

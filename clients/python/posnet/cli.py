@@ -102,7 +102,7 @@ def _pay(args: argparse.Namespace) -> None:
             raise
 
         network = Network(nodes, args.timeout)
-        receipt = network.pay(key, args.name, to=args.to, amount=amount, memo=args.memo, outbox=outbox)
+        receipt = network.pay(key, args.name, to=args.to, amount=amount, asset="POS", memo=args.memo, outbox=outbox)
 
     try:
         print(receipt.id, flush=True)

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
+from . import arguments
 from .directory import Directory, parse_genesis_hash
 from .settings import Setting, reading, variable
 from .tokens import check_token, token_file_of_environment, token_from_environment
@@ -34,9 +35,12 @@ def configure(
     is_argument = connection_dir is not None
     path = variable("POSNET_CONNECTION_DIR") if connection_dir is None else connection_dir
     with reading("connection_dir" if is_argument else "POSNET_CONNECTION_DIR"):
-        directory = Directory(Path(path)) if path else None
+        directory = Directory(Path(arguments.path("it", path))) if path else None
 
-    given = [urls] if isinstance(urls, str) else list(urls or [])
+    if token is not None:
+        arguments.text("token", token)
+
+    given = [] if urls is None else arguments.texts("urls", urls)
     return Config(
         urls=given or _default_urls(directory, is_argument),
         token=_default_token(directory, is_argument) if token is None else Setting(check_token(token.strip())),

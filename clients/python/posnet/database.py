@@ -8,6 +8,8 @@ import secrets
 import sqlite3
 from collections.abc import Iterator
 
+from . import arguments
+
 _TABLES = (
     "outbox (name TEXT PRIMARY KEY, signed TEXT)",
     "received (id TEXT PRIMARY KEY, memo TEXT, amount TEXT)",
@@ -24,9 +26,13 @@ def open_database(path: str | os.PathLike[str], *, allow_empty: bool = False) ->
     SQLite takes a file that has lost its contents for a new database, in which every name would pay again. Such a
     file is therefore an error, unless `allow_empty` is set.
     """
-    if os.fspath(path) not in ("", ":memory:"):
+    path = arguments.path("the database", path)
+    if not path:
+        arguments.warn("the path of the database is empty, so its payments are forgotten when it is closed")
+
+    if path not in ("", ":memory:"):
         if not os.path.exists(path):
-            _create(os.fspath(path))
+            _create(path)
         elif os.path.getsize(path) < _SMALLEST_DATABASE and not allow_empty:
             raise sqlite3.DatabaseError(f"{path} is empty: restore it, or delete it if it has never had a payment")
     return _connect(path)

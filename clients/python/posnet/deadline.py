@@ -10,6 +10,8 @@ import time
 from collections.abc import Callable
 from typing import TypeVar
 
+from . import arguments
+
 T = TypeVar("T")
 
 # In a thread of `aio`: the event that is set when its task is cancelled.
@@ -26,6 +28,8 @@ class Deadline:
     @classmethod
     def of_call(cls, seconds: float | None) -> Deadline:
         """The deadline of a program's call. It passes early if the task that awaits the call is cancelled."""
+        if seconds is not None:
+            seconds = arguments.seconds("timeout", seconds)
         return cls(seconds, cancellation.get())
 
     def half(self) -> Deadline:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, fields, replace
 
-from .addresses import parse_address
-from .assets import asset_number
-from .drafts import Order, check_name, raised_fee
+from . import arguments
+from .assets import IMPLIED_POS, ImpliedPOS, asset_number
+from .drafts import Order, raised_fee
 from .errors import InvalidPayment
+from .name_values import check_name
 from .parts import EncodedPart, check_form, encode_parts, payments_of
 from .tickets import cancels_ticket, ticket_for
 from .transactions import NO_ADDRESS, Transaction
@@ -20,7 +21,7 @@ class Part:
 
     to: str
     amount: int  # in the asset's base units
-    asset: str = "POS"  # or a full name, such as EURB.812.3
+    asset: str = IMPLIED_POS  # "POS", or a full name, such as EURB.812.3
     memo: str | bytes = b""  # at most 40 bytes; empty: the deal's memo
     sender: str | None = None  # the account that gives; None: the deal's sender
 
@@ -33,10 +34,11 @@ class Intent:
     want: Transaction
     assets: tuple[str, ...] = ()  # the full names other than POS, which only a node can confirm
     cancels: bool = False
+    implies_pos: bool = False  # a payment is in POS only because the caller has named no asset
 
     @classmethod
-    def transfer(cls, order: Order) -> Intent:
-        return cls(order.name, order.draft(nonce=0, fee=0, valid_until=0))
+    def transfer(cls, order: Order, *, implies_pos: bool = False) -> Intent:
+        return cls(order.name, order.draft(nonce=0, fee=0, valid_until=0), implies_pos=implies_pos)
 
     @classmethod
     def cancellation(cls, name: str, sender: str) -> Intent:
@@ -46,20 +48,21 @@ class Intent:
     def deal(cls, name: str, sender: str, parts: Iterable[Part], memo: str | bytes) -> Intent:
         """Raises InvalidPayment. A single payment of POS by the sender is a transfer, which every program can read."""
         check_name(name)
-        parts = list(parts)
+        parts = _listed(parts)
         try:
-            parse_address(sender)
-            memo = memo.encode() if isinstance(memo, str) else bytes(memoryview(memo))
+            arguments.address("account", sender)
+            memo = arguments.memo(memo)
             payload = encode_parts(_encoded(name, sender, part) for part in parts)
             want = Transaction("deal", sender, nonce=0, to=NO_ADDRESS, amount=0, fee=0, memo=memo, payload=payload)
             check_form(want)
         except (ValueError, TypeError) as error:
             raise InvalidPayment(str(error)) from None
 
+        implies_pos = any(isinstance(part.asset, ImpliedPOS) for part in parts)
         first = payments_of(want)[0]
         if len(parts) == 1 and first.asset == 0 and first.sender == sender:
-            return cls.transfer(Order(name, sender, first.to, first.amount, first.memo))
-        return cls(name, want, tuple(sorted({part.asset for part in parts} - {"POS"})))
+            return cls.transfer(Order(name, sender, first.to, first.amount, first.memo), implies_pos=implies_pos)
+        return cls(name, want, tuple(sorted({part.asset for part in parts} - {"POS"})), implies_pos=implies_pos)
 
     def on_chain(self, genesis_hash: str) -> Intent:
         return replace(self, want=replace(self.want, nonce=ticket_for(genesis_hash, self.name)))
@@ -78,6 +81,16 @@ class Intent:
         return min_fee
 
 
+def _listed(parts: Iterable[Part]) -> list[Part]:
+    """Any object with the fields of a Part will do."""
+    listed = list(parts) if isinstance(parts, Iterable) else None
+    if listed is None or not all(hasattr(part, field.name) for field in fields(Part) for part in listed):
+        raise InvalidPayment("parts must be a list of posnet.Part")
+    return listed
+
+
 def _encoded(name: str, sender: str, part: Part) -> EncodedPart:
+    if part.sender is not None:
+        arguments.address("sender", part.sender)
     checked = Order.checked(name, sender if part.sender is None else part.sender, part.to, part.amount, part.memo)
     return EncodedPart(checked.sender, checked.to, asset_number(part.asset), checked.amount, checked.memo)

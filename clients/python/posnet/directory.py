@@ -41,7 +41,7 @@ class Directory:
 
 
 def parse_genesis_hash(value: str) -> str:
-    if not re.fullmatch("[0-9a-fA-F]{64}", value):
+    if not isinstance(value, str) or not re.fullmatch("[0-9a-fA-F]{64}", value):
         raise ValueError(f"{value!r} is not a genesis hash: it has 64 hexadecimal digits")
     return value.lower()
 

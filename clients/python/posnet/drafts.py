@@ -8,10 +8,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .addresses import parse_address
+from . import arguments
 from .amounts import MAX_SUPPLY
 from .errors import InvalidPayment
 from .memos import MAX_MEMO_BYTES
+from .name_values import check_name
 from .records import parse_time
 from .transactions import Transaction
 
@@ -34,10 +35,10 @@ class Order:
         """Raises InvalidPayment for what no node would accept, and for a name that cannot identify a payment."""
         check_name(name)
         try:
-            parse_address(sender)
-            recipient = parse_address(to)
-            memo = memo.encode() if isinstance(memo, str) else bytes(memoryview(memo))
-        except (ValueError, TypeError) as error:
+            arguments.address("account", sender)
+            recipient = arguments.address("to", to)
+            memo = arguments.memo(memo)
+        except ValueError as error:
             raise InvalidPayment(str(error)) from None
 
         if not any(recipient):
@@ -53,12 +54,6 @@ class Order:
 
     def draft(self, nonce: int, fee: int, valid_until: int) -> Transaction:
         return Transaction("transfer", self.sender, nonce, self.to, self.amount, fee, valid_until, self.memo)
-
-
-def check_name(name: object) -> None:
-    """Raises InvalidPayment for a missing or blank name, which would make unrelated payments one."""
-    if name is None or not str(name).strip():
-        raise InvalidPayment("the payment's name is empty: give each payment its own, such as order-4711")
 
 
 def valid_until(account: Mapping[str, Any], milliseconds: int = EXPIRY, blocks: int = EXPIRY_BLOCKS) -> int:

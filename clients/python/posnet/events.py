@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .addresses import parse_address
+from . import arguments
 from .deadline import Deadline
 from .failover import read
 from .failures import Failure, Kind
@@ -29,11 +29,12 @@ def poll(nodes: Nodes, accounts: Sequence[str], cursor: str | None, deadline: De
 
     Raises Refused if every node says that it cannot continue at the cursor.
     """
-    if not accounts or cursor == "":
-        raise ValueError("give at least one account, and a cursor that is not empty or None")
+    arguments.check_cursor(cursor)
+    if not accounts:
+        raise ValueError("accounts is empty: give at least one account")
     for account in accounts:
         if account != "*":
-            parse_address(account)
+            arguments.address("accounts", account)
 
     query = {"accounts": ",".join(accounts)}
     if cursor:

@@ -6,6 +6,7 @@ import sqlite3
 import sys
 from collections.abc import Iterator
 
+from . import arguments
 from .database import transaction
 from .network import Network
 from .records import Entry, Event
@@ -17,6 +18,12 @@ def receive(network: Network, db: sqlite3.Connection, account: str, *, timeout: 
     The first call for an account begins at the current block, and says so on standard error. If several followers
     share the database, each payment is yielded by one of them. Errors are those of `Network.follow`.
     """
+    arguments.address("account", account)
+    if not hasattr(network, "follow"):
+        raise arguments.wrong_type("network", network, "the result of connect")
+    if not hasattr(db, "execute"):
+        raise arguments.wrong_type("db", db, "the result of open_database")
+
     while True:
         cursor = _cursor(db, account)
         batch: list[Entry] = []

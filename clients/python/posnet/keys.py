@@ -11,9 +11,10 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 
+from . import arguments
 from .addresses import format_address, parse_address
 from .deadline import Deadline
-from .errors import Refused
+from .errors import InvalidPayment, Refused
 from .parts import weight_of
 from .transactions import NO_SIGNATURE, Approval, Signed, Transaction
 
@@ -41,6 +42,10 @@ Key = Union[Ed25519PrivateKey, Signer]
 
 def load_key(path: str | os.PathLike[str]) -> Ed25519PrivateKey:
     """Reads a key file, as `posnet keys generate` writes it. Raises OSError or ValueError."""
+    is_descriptor = isinstance(path, int) and not isinstance(path, bool)
+    if not is_descriptor and not arguments.path("the key's path", path):
+        raise FileNotFoundError("the key's path is empty")
+
     with open(path, "rb") as file:
         pem = file.read(_MAX_KEY_BYTES + 1)
     if len(pem) > _MAX_KEY_BYTES:
@@ -59,6 +64,8 @@ def address_of(key: Key) -> str:
     """Returns the address of a key or a signer."""
     if isinstance(key, Signer):
         return key.address
+    if not hasattr(key, "public_key"):
+        raise InvalidPayment(f"key is of type {type(key).__name__}: give the result of load_key, or a Signer")
     return format_address(key.public_key().public_bytes(serialization.Encoding.Raw, serialization.PublicFormat.Raw))
 
 

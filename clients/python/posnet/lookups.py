@@ -12,6 +12,7 @@ from .deals import Intent
 from .errors import PosnetError
 from .names import aliases_of
 from .nodes import Nodes
+from .notices import warn_of_uncancelled_ticket
 from .tickets import Shown, Ticket, UsedBy, cancels_ticket, has_tickets, no_tickets, ticket_for
 from .transactions import Transaction
 
@@ -50,17 +51,38 @@ class NamedTicket:
 def lookup(nodes: Nodes, account: str, name: str, deadline: Deadline) -> PaymentStatus:
     """Raises InvalidPayment for a blank name or an invalid address."""
     want = Intent.cancellation(name, account).want  # only its sender matters
-    states = []
     try:
         if not has_tickets(reads.account(nodes, account, deadline)):
             raise no_tickets()
+        states = []
         for named in read_tickets(nodes, want, [name, *aliases_of(name)], deadline):
             states.append(_status(nodes, named, deadline))
             if states[-1].status == "paid":
                 break
     except PosnetError as error:
         return PaymentStatus("unknown", name, reason=str(error))
-    return min(states, key=lambda state: _PRECEDENCE.index(state.status))
+
+    best = min(states, key=lambda state: _PRECEDENCE.index(state.status))
+    if best.status == "cancelled":
+        _warn_of_uncancelled(name, states)
+    return best
+
+
+def warn_if_partly_cancelled(
+    nodes: Nodes, order: Intent, others: list[str], deadline: Deadline, shown: Shown | None
+) -> None:
+    """Reads the tickets of the `others` among the names of an order, of which one is cancelled."""
+    try:
+        states = [_status(nodes, named, deadline) for named in read_tickets(nodes, order.want, others, deadline, shown)]
+    except PosnetError:
+        states = [PaymentStatus("unknown", name) for name in others]
+    _warn_of_uncancelled(order.name, states)
+
+
+def _warn_of_uncancelled(name: str, states: Iterable[PaymentStatus]) -> None:
+    for state in states:
+        if state.status != "cancelled":
+            warn_of_uncancelled_ticket(name, state.name, state.status)
 
 
 def first_taken(

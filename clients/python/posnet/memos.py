@@ -6,6 +6,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from . import arguments
+
 MAX_MEMO_BYTES = 128
 
 _UNSAFE = re.compile(
@@ -19,6 +21,8 @@ _UNSAFE = re.compile(
 
 def memo_of(tx: Mapping[str, Any]) -> bytes:
     """Returns the memo of a transaction in the API's JSON form."""
+    if not hasattr(tx, "get"):
+        raise arguments.wrong_type("tx", tx, "a transaction in the API's JSON form")
     if "memoHex" in tx:
         return bytes.fromhex(tx["memoHex"])
     return str.encode(tx.get("memo", ""))
@@ -37,8 +41,8 @@ def escape(memo: str | bytes) -> str:
 
     Ordinary text is unchanged. An unsafe character becomes \uXXXX, and a byte that is not UTF-8 becomes \xXX.
     """
-    if isinstance(memo, bytes):
-        memo = memo.decode(errors="surrogateescape")
+    if not isinstance(memo, str):
+        memo = arguments.memo(memo).decode(errors="surrogateescape")
     return _UNSAFE.sub(_escape_character, memo)
 
 

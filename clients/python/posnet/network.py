@@ -7,14 +7,14 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal
 
-from . import approvals, books, drafts, events, lookups, reads
+from . import approvals, arguments, books, drafts, events, lookups, reads
 from .agreement import Missing
 from .approval_file import ApprovalFile
-from .assets import Asset, read_asset
+from .assets import IMPLIED_POS, Asset, ImpliedPOS, read_asset
 from .book_pages import BalancePage, EntryPage
 from .deadline import Deadline
 from .deals import Intent, Part
-from .errors import InvalidPayment
+from .errors import InvalidPayment, OutcomeUnknown
 from .keys import Key, address_of, as_signer
 from .lookups import PaymentStatus
 from .losses import Loss
@@ -82,7 +82,7 @@ class Network:
         memo: str | bytes = "",
         outbox: Outbox | None = None,
         ticket: bool = False,
-        asset: str = "POS",
+        asset: str = IMPLIED_POS,
         account: str | None = None,
         timeout: float | None = None,
     ) -> Receipt:
@@ -93,16 +93,17 @@ class Network:
 
         With `ticket`, the chain itself pays the name once, and the outbox is optional. Another asset than POS implies
         that, and so does an `account` other than the key's own. On protocol version 3, a new SQLiteOutbox implies it
-        too. A payment in the outbox keeps its kind of nonce.
+        too. A payment in the outbox keeps its kind of nonce. Without `asset`, it pays POS with a warning.
         """
         key = as_signer(key)
         sender = _sender(key, account)
         if asset == "POS":
-            order = Intent.transfer(drafts.Order.checked(name, sender, to, amount, memo))
+            transfer = drafts.Order.checked(name, sender, to, amount, memo)
+            order = Intent.transfer(transfer, implies_pos=isinstance(asset, ImpliedPOS))
         else:
             order = Intent.deal(name, sender, [Part(to, amount, asset)], memo)
 
-        ticket = ticket or asset != "POS" or sender != address_of(key)
+        ticket = arguments.flag("ticket", ticket) or asset != "POS" or sender != address_of(key)
         return self._payer.pay(key, order, outbox, self._deadline(timeout), ticket=ticket)
 
     def pay_deal(
@@ -137,6 +138,7 @@ class Network:
         Raises OutcomeUnknown if it should be called again, and Refused with the code already_paid if a payment was
         first. The outbox is only read, to refuse a name that has no ticket there.
         """
+        key = as_signer(key)
         self._payer.cancel(key, Intent.cancellation(name, _sender(key, account)), outbox, self._deadline(timeout))
 
     def lookup(self, account: str, name: str, *, timeout: float | None = None) -> PaymentStatus:
@@ -144,7 +146,11 @@ class Network:
 
         The chain does not know names that were paid without a ticket. The status is unknown if the nodes cannot tell.
         """
-        return lookups.lookup(self._nodes, account, name, self._deadline(timeout))
+        try:
+            deadline = self._begin(Intent.cancellation(name, account), timeout)
+        except OutcomeUnknown as error:
+            return PaymentStatus("unknown", name, reason=str(error))
+        return lookups.lookup(self._nodes, account, name, deadline)
 
     def propose(
         self,
@@ -162,14 +168,15 @@ class Network:
         another account gives. Raises Refused if an alias of the name is used or pending.
         """
         order = Intent.deal(name, account, parts, memo)
-        return approvals.propose(self._nodes, order, valid_for, self._deadline(timeout))
+        return approvals.propose(self._nodes, order, valid_for, self._begin(order, timeout))
 
     def propose_cancellation(self, account: str, name: str, *, timeout: float | None = None) -> ApprovalFile:
         """Returns a file that cancels one ticket of a name, and warns that `propose_cancellations` is safer.
 
         The name is cancelled when `send` returns or raises Cancelled.
         """
-        file = approvals.propose(self._nodes, Intent.cancellation(name, account), None, self._deadline(timeout))
+        order = Intent.cancellation(name, account)
+        file = approvals.propose(self._nodes, order, None, self._begin(order, timeout))
         warn_of_one_ticket(name)
         return file
 
@@ -178,7 +185,8 @@ class Network:
 
         Approve and send them in order. Raises Refused with the code already_paid if a payment was first.
         """
-        return approvals.propose_every_ticket(self._nodes, Intent.cancellation(name, account), self._deadline(timeout))
+        order = Intent.cancellation(name, account)
+        return approvals.propose_every_ticket(self._nodes, order, self._begin(order, timeout))
 
     def parts(self, file: ApprovalFile, *, timeout: float | None = None) -> list[Part]:
         """Returns what a file pays, with all fields set. Raises ValueError unless it is a transfer or a deal."""
@@ -257,7 +265,7 @@ class Network:
         After a recovery that has accepted a loss, that is a LossError.
         Raises Unreachable if no node answers for `timeout` seconds. Unlike in other methods, the default is no limit.
         """
-        addresses = [accounts] if isinstance(accounts, str) else list(accounts)
+        addresses = arguments.texts("accounts", accounts)
         wait = False
         while True:
             page = events.poll(self._nodes, addresses, cursor, Deadline.of_call(timeout), wait)
@@ -289,8 +297,10 @@ class Network:
         another block at the cursor; after a recovery, that is a LossError. Raises Unreachable if a page takes longer
         than `timeout`.
         """
+        order = order or "asc"
+        arguments.text("order", order)
         query = books.selection(accounts, assets, limit)
-        query.update(since=books.format_time(since), until=books.format_time(until), order=order)
+        query.update(since=books.format_time("since", since), until=books.format_time("until", until), order=order)
 
         if from_height is None and order == "asc" and since is None:
             from_height = 1  # a node that has pruned would begin at its own first block
@@ -329,6 +339,12 @@ class Network:
     ) -> Iterator[BalancePage]:
         """Yields pages of balances, each at its own height. Raises Unreachable or Refused."""
         return books.balances(self._nodes, books.selection(accounts, assets, limit), lambda: self._deadline(timeout))
+
+    def _begin(self, order: Intent, timeout: float | None) -> Deadline:
+        """Reviews the order of a call that has no outbox, and returns the call's deadline."""
+        deadline = self._deadline(timeout)
+        self._payer.review(order, None, deadline)
+        return deadline
 
     def _deadline(self, timeout: float | None) -> Deadline:
         return Deadline.of_call(self._timeout if timeout is None else timeout)

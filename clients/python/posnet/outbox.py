@@ -9,9 +9,10 @@ import threading
 from collections.abc import Callable, Iterator
 from typing import Protocol
 
+from . import arguments
 from .commits import commit
 from .database import implies_tickets, open_database
-from .errors import StoredAlias, unknown_outcome
+from .errors import InvalidPayment, StoredAlias, unknown_outcome
 from .fields import MALFORMED
 from .names import visible_alias, visible_name
 from .transactions import Signed
@@ -49,13 +50,16 @@ class SQLiteOutbox:
     _shared_lock = threading.Lock()
 
     def __init__(self, database: str | os.PathLike[str] | sqlite3.Connection) -> None:
+        if not isinstance(database, sqlite3.Connection):
+            arguments.path("database", database)
+
         self._database = database
         self._opened: sqlite3.Connection | None = None
         self._lock = self._shared_lock if isinstance(database, sqlite3.Connection) else threading.Lock()
 
     def get(self, name: str) -> str | None:
         with self._connection() as db:
-            row = db.execute("SELECT signed FROM outbox WHERE name = ?", [name]).fetchone()
+            row = db.execute("SELECT signed FROM outbox WHERE name = ?", [self._key(db, name)]).fetchone()
 
         if row is None:
             return None
@@ -66,16 +70,18 @@ class SQLiteOutbox:
     def put(self, name: str, signed: str, old: str | None) -> None:
         def apply(db: sqlite3.Connection) -> None:
             if old is None:
-                db.execute("INSERT OR IGNORE INTO outbox (name, signed) VALUES (?, ?)", [name, signed])
+                db.execute("INSERT OR IGNORE INTO outbox (name, signed) VALUES (?, ?)", [self._key(db, name), signed])
             else:
-                db.execute("UPDATE outbox SET signed = ? WHERE name = ? AND signed = ?", [signed, name, old])
+                db.execute(
+                    "UPDATE outbox SET signed = ? WHERE name = ? AND signed = ?", [signed, self._key(db, name), old]
+                )
 
         self._write(apply)
 
     def remember(self, tx_id: str, name: str) -> None:
         def apply(db: sqlite3.Connection) -> None:
             db.execute("CREATE TABLE IF NOT EXISTS outbox_index (id TEXT PRIMARY KEY, name TEXT NOT NULL)")
-            db.execute("INSERT OR IGNORE INTO outbox_index VALUES (?, ?)", [tx_id, name])
+            db.execute("INSERT OR IGNORE INTO outbox_index VALUES (?, ?)", [tx_id, self._key(db, name)])
 
         self._write(apply)
 
@@ -107,6 +113,15 @@ class SQLiteOutbox:
                 self._opened.close()
             self._opened = None
 
+    def _key(self, db: sqlite3.Connection, name: object) -> object:
+        """A name that SQLite can store, such as bytes, may have a row already. Others, such as UUIDs, are text."""
+        if not isinstance(name, str):
+            try:
+                db.execute("SELECT ?", [name]).fetchall()
+            except (sqlite3.InterfaceError, sqlite3.ProgrammingError, OverflowError):
+                return str(name)
+        return name
+
     def _write(self, apply: Callable[[sqlite3.Connection], None]) -> None:
         database = self._database if isinstance(self._database, sqlite3.Connection) else self
         commit(database, self._connection(), apply)
@@ -121,6 +136,11 @@ class SQLiteOutbox:
             if self._opened is None:
                 self._opened = open_database(self._database)
             yield self._opened
+
+
+def check_outbox(outbox: Outbox | None) -> None:
+    if outbox is not None and not hasattr(outbox, "get"):
+        raise InvalidPayment(f"outbox is of type {type(outbox).__name__}: give one such as SQLiteOutbox(path)")
 
 
 def wants_ticket(outbox: Outbox, name: str) -> bool:
@@ -143,10 +163,13 @@ def implies_new_ticket(outbox: Outbox, name: str) -> bool:
 def holds_alias(outbox: Outbox | None, name: str) -> bool:
     """Reports whether a name has another visible form, which the outbox holds. Raises OutcomeUnknown."""
     visible = visible_alias(name)
-    if outbox is None or visible is None:
-        return False
+    return visible is not None and holds(outbox, visible)
+
+
+def holds(outbox: Outbox | None, name: str) -> bool:
+    """Raises OutcomeUnknown."""
     try:
-        return outbox.get(visible) is not None
+        return outbox is not None and outbox.get(name) is not None
     except Exception as error:
         raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error
 

@@ -25,11 +25,12 @@ from .errors import (
 from .in_flight import InFlight
 from .keys import Key
 from .lookups import first_taken
+from .name_values import is_plain, plain_text
 from .names import aliases_of, visible_name
 from .nodes import Nodes
 from .nonces import Claim, Sequence
-from .notices import Notices, warn_of_unused_ticket
-from .outbox import Outbox, check_no_alias, holds_alias, implies_new_ticket, wants_ticket
+from .notices import Notices, warn_before_first_block, warn_of_unused_ticket
+from .outbox import Outbox, check_no_alias, check_outbox, holds, holds_alias, implies_new_ticket, wants_ticket
 from .payment import Payment
 from .records import Account, Receipt
 from .sharing import Sharing
@@ -62,8 +63,18 @@ class Payer:
     def __post_init__(self) -> None:
         self._notices = Notices(self.nodes)
 
+    def review(self, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
+        """Warns of what the caller may not have meant. Raises InvalidPayment or OutcomeUnknown."""
+        check_outbox(outbox)
+        if not is_plain(order.name):
+            self._notices.warn_of_name_type(order.name)
+            _check_plain_text(self.nodes, order, outbox, deadline)
+        if order.implies_pos:
+            self._notices.warn_of_implied_pos(order.name)
+
     def pay(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline, *, ticket: bool) -> Receipt:
         """Pays under the name, or continues the payment that the outbox holds under its visible form."""
+        self.review(order, outbox, deadline)
         try:
             # Before an alias in the outbox counts, the name's tickets are read. No answer then means "unknown".
             return self._pay(key, order, outbox, deadline, ticket or holds_alias(outbox, order.name))
@@ -84,6 +95,7 @@ class Payer:
 
     def cancel(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
         """Cancels the name, or the payment that the outbox holds under its visible form, and then all its aliases."""
+        self.review(order, outbox, deadline)
         try:
             self._cancel(key, order, outbox, deadline)
         except StoredAlias:
@@ -191,10 +203,35 @@ class Payer:
                 error.failed = failed
                 raise error
             check_no_alias(outbox, order.name)
+            if account.height == 0 and not has_tickets(account):
+                warn_before_first_block(order.name)
 
         transfer = Order(order.name, want.sender, want.to, want.amount, want.memo)
         claim = Claim(self.sequences.setdefault(want.sender, Sequence()))
         return Payment(self.nodes, outbox, key, transfer, claim, deadline, self.valid_until, before_signing)
+
+
+def _check_plain_text(nodes: Nodes, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
+    """Refuses a new name whose plain text is used. A name that is used itself continues its own payment."""
+    name = order.name
+    plain = plain_text(name)
+    if plain == str(name) or holds(outbox, name):
+        return
+
+    try:
+        account = reads.account(nodes, order.want.sender, deadline)
+    except PosnetError as error:
+        raise unknown_outcome(name, str(error)) from error
+
+    is_used = ticket_is_taken(nodes, account, plain, order.want, deadline)
+    try:
+        is_used = is_used or holds(outbox, plain)
+    except OutcomeUnknown as error:
+        if not isinstance(error.__cause__, (TypeError, AttributeError)):  # a program's outbox may take only bytes
+            raise
+
+    if is_used and not ticket_is_taken(nodes, account, name, order.want, deadline):
+        raise InvalidPayment(f"the name {name!r} would be another payment than {plain!r}, which is used: give that str")
 
 
 def _run_cancellation(call: TicketCall) -> None:

@@ -23,7 +23,7 @@ from .errors import Cancelled, OtherNonce, OutcomeUnknown, PosnetError, Refused,
 from .failover import pause
 from .fields import MALFORMED
 from .in_flight import InFlight, has_expired
-from .lookups import NamedTicket, first_taken, read_ticket, transaction_of
+from .lookups import NamedTicket, first_taken, read_ticket, transaction_of, warn_if_partly_cancelled
 from .names import visible_name
 from .nodes import Nodes
 from .outbox import Outbox
@@ -68,6 +68,7 @@ class TicketCall:
     def __post_init__(self) -> None:
         self.paid_as: str | None = None  # after `run`: the alias whose transaction is the result
         self._has_signed = False
+        self._shown_in_round: Shown | None = None
         self._delay = Delay()
         self._awaited: Transaction | None = None  # makes the same payments, and was pending under an alias
 
@@ -150,6 +151,7 @@ class TicketCall:
 
     def _read_rest(self, shown: Shown | None = None) -> tuple[Account, Ticket, NamedTicket | None]:
         """Returns the account, the own ticket, and the alias that decides in its place. It reads what is not shown."""
+        self._shown_in_round = shown
         account, ticket = self._read(shown)
         return account, ticket, self._taken_alias(account, ticket, shown)
 
@@ -373,8 +375,15 @@ class TicketCall:
         if same_payments(self.order.want, by):
             return Receipt(used_by.id, used_by.height, earlier)
         if cancels_ticket(by):
+            self._warn_of_other_tickets(want.nonce)
             raise Cancelled(f"payment {self.order.name!r} was cancelled by transaction {used_by.id}")
         raise self._other_payment(fact)
+
+    def _warn_of_other_tickets(self, cancelled: int) -> None:
+        if not self.order.cancels:  # a cancellation goes on to use them up
+            names = (self.order.name, *self.aliases)
+            others = [name for name, ticket in zip(names, self._tickets()) if ticket != cancelled]
+            warn_if_partly_cancelled(self.nodes, self.order, others, self.deadline, self._shown_in_round)
 
     def _own_is_open(self, account: Account) -> bool:
         """Reports whether a node may have accepted a transaction with the own ticket that has not expired."""

@@ -3,6 +3,7 @@
 import datetime
 import time
 import unittest
+from decimal import Decimal
 
 import pay
 import posnet
@@ -27,6 +28,22 @@ class Vectors(unittest.TestCase):
         for v in VECTORS["badAmounts"]:
             with self.subTest(v["why"]), self.assertRaises(ValueError):
                 pay.parse_amount(v["text"])
+
+    def test_amounts_of_assets(self):
+        for v in VECTORS["assetAmounts"]:
+            for amount in (v["text"], Decimal(v["text"]), Decimal(v["text"]).normalize()):
+                self.assertEqual(posnet.parse_units(amount, v["decimals"]), int(v["units"]))
+        for v in VECTORS["badAssetAmounts"]:
+            with self.subTest(v["why"]), self.assertRaisesRegex(ValueError, "is not an amount"):
+                posnet.parse_units(v["text"], v["decimals"])
+        self.assertEqual(posnet.parse_units(Decimal("12.500"), 2), 1250)  # only text can have thousands
+
+    def test_printed_amounts(self):
+        for v in VECTORS["printedAmounts"]:
+            for units in (int(v["units"]), v["units"], Decimal(v["units"] + ".00")):
+                self.assertEqual(posnet.format_units(units, v["decimals"]), v["text"])
+            if v["decimals"] == 6:
+                self.assertEqual(posnet.format_amount(int(v["units"])), v["text"])
 
     def test_transactions(self):
         key = key_of(VECTORS["testKeys"][0]["seedOf"])

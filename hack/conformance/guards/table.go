@@ -12,7 +12,7 @@ var table = []guard{
 		inCLI("cmd/posnet/internal/txcmd/declare.go", `strings.TrimSpace(name) == ""`, `strings.TrimSpace(name) == "-"`),
 		inGo("client/order.go", `strings.TrimSpace(name) == ""`, `false`),
 		inTypeScript("payment.ts", `name.trim() === ""`, `false`),
-		inPython("drafts.py", `not str(name).strip()`, `False`),
+		inPython("name_values.py", `not plain_text(name).strip()`, `False`),
 	}},
 	{"a name belongs to one payment", "the name of another payment is refused", []removal{
 		inCLI("internal/pay/payer/match.go", ` && old.Amount == tx.Amount`, ``),
