@@ -70,6 +70,12 @@ var whiteSpaceScenarios = []scenario{
 		s.expectCancelled("wages")
 	})},
 
+	{"a payment under a partly cancelled name points out the open ticket", libraries, onVersion3(func(s *scene) {
+		s.cancelByHand("wages")
+		c := s.machine()
+		s.expectWarning(c, s.expect(c.payDeal(s.wages(2)), cancelled), "wages#1", "unused")
+	})},
+
 	{"a cancellation's file is sent although its alias is cancelled", allClients, onVersion3(func(s *scene) {
 		s.cancelByHand("wages")
 		tx := s.ticketTransfer(order{name: "wages" + firstDeal, to: addressOf(s.payer), amount: 1})
