@@ -24,6 +24,7 @@ type Entry struct {
 
 	losses          api.Losses   // of the chain that has described the request
 	expiredApproved bool         // it was open at a loss, and has expired with all approvals
+	outsideLosses   bool         // it was open at none of the losses since its last check
 	others          []chain.Hash // for each deal, the other request for which its transaction counts, or zero
 }
 
@@ -93,6 +94,7 @@ func (d *Desk) open(ctx context.Context, record store.Record, copies []*request.
 	if err := d.learnOwners(e); err != nil {
 		return nil, d.storeFailed(err)
 	}
+	e.outsideLosses = d.isOutsideLosses(ctx, e)
 	if e.expiredApproved, err = d.hasExpiredApproved(ctx, e); err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func (e *Entry) isLost() bool {
 		return e.hasLostItsEnd()
 	case record.IsLost():
 		return true
-	case !isUnchecked(record, e.losses):
+	case !isUnchecked(record, e.losses) || e.outsideLosses:
 		return false
 	}
 
@@ -87,6 +87,29 @@ func (e *Entry) loss() *deskapi.Loss {
 		Urgent:      e.Cancellation || kind == chain.TxFreeze || kind == chain.TxKeys,
 		Cancelled:   check.NameCancelled && !e.Cancellation,
 	}
+}
+
+// isOutsideLosses reports whether a request without an end was open at none of the losses since its last check. It had
+// expired before them, or was entered afterwards: release 0.5.0 has not stored the losses that a request follows.
+func (d *Desk) isOutsideLosses(ctx context.Context, e *Entry) bool {
+	later := e.losses.Since(e.Record.Seen())
+	if len(later) == 0 || len(e.Record.Copies) == 0 || e.Record.Ended != nil {
+		return false
+	}
+
+	engine, origin := d.config.Engine, e.Record.Origin
+	isDated := origin.Bytes > 0 // a damaged origin has only the time of its file
+	for _, loss := range later {
+		wasValid := func(file *approval.File) bool {
+			expired, _ := engine.ExpiredBefore(ctx, loss, file.Tx.ValidUntil)
+			return !expired
+		}
+		cameLater := isDated && engine.RecoveredBefore(ctx, loss, origin.Time)
+		if !cameLater && slices.ContainsFunc(e.Opened.Request().Files(), wasValid) {
+			return false
+		}
+	}
+	return true
 }
 
 // hasExpiredApproved reports whether a request that was open at a loss has expired with all approvals.

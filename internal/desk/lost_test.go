@@ -56,8 +56,13 @@ func (o *office) lose(kept ...[]byte) {
 	}
 
 	loss := api.Loss{Recovery: chain.Hash{byte(len(o.losses) + 1)}, FirstHeight: o.solo.Tip() + 1, EmptyUntil: tip + 1}
+	// The recovery follows the entry of all requests so far.
+	recoveredAt := uint64(time.Now().Add(time.Second).UnixMilli())
+	usual := o.solo.Pace
+	o.solo.Pace = recoveredAt - o.solo.View().Time
 	for o.solo.Tip() < loss.EmptyUntil {
 		o.solo.Forge()
+		o.solo.Pace = usual
 	}
 	o.losses = append(slices.Clone(o.losses), loss)
 	o.useNode(recovered{o.solo, o.losses})
@@ -312,5 +317,35 @@ func TestLostRequestsAreFoundAlthoughTheNodesPublishNoLosses(t *testing.T) {
 
 	o.settle()
 	o.listsLost("a b")
+	o.hasPaid(100)
+}
+
+// recoverAll publishes a loss that keeps all blocks so far.
+func (o *office) recoverAll() {
+	first := o.solo.Forge()
+	o.useNode(recovered{o.solo, api.Losses{{Recovery: chain.Hash{1}, FirstHeight: first, EmptyUntil: first}}})
+}
+
+func TestARequestThatHadExpiredBeforeALossIsNotLost(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	e := o.propose("late")
+	o.approve(e, o.Alice, o.Bob)
+	o.expire(e)
+	o.recoverAll()
+
+	o.settle()
+	o.listsLost("")
+	o.is(e, request.Expired)
+}
+
+func TestARequestThatWasEnteredAfterAnUnpublishedLossIsNotLost(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.approve(o.propose("later"), o.Alice, o.Bob)
+	o.recoverAll() // the times of its blocks are long past
+
+	o.settle()
+	o.listsLost("")
 	o.hasPaid(100)
 }

@@ -290,7 +290,7 @@ func (o *office) hasPaid(cents int) {
 // expire forges a block after the expiry of a request.
 func (o *office) expire(e *desk.Entry) {
 	usual := o.solo.Pace
-	o.solo.Pace = e.ValidUntil - httpapitest.Time
+	o.solo.Pace += e.ValidUntil - min(e.ValidUntil, o.solo.View().Time)
 	o.solo.Forge()
 	o.solo.Pace = usual
 }

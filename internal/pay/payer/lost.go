@@ -22,7 +22,7 @@ const (
 	LostOvertaken  LostStatus = "overtaken"       // it is a cancellation, and the payment has happened after all
 	LostSuperseded LostStatus = "superseded"      // another transaction was made in its place
 	LostAsset      LostStatus = "asset lost"      // the issue of its asset is lost too
-	LostUnknown    LostStatus = "unknown"         // no node shows what has used its nonce, or whether it was made again
+	LostUnknown    LostStatus = "unknown"         // nothing shows what has used its nonce, or whether it is still owed
 
 	LostPossiblyRepeated LostStatus = "possibly repeated" // an equal transaction with another nonce was made after the loss
 )
@@ -47,6 +47,8 @@ type Lost struct {
 	entry    *outbox.Entry
 	record   *outbox.Ticket
 	archived bool
+	// inArchive means that the archive shows a lost block with this payment of the outbox.
+	inArchive bool
 	// stopsOther means that its nonce is also that of a cancelled payment, which can happen while the nonce is free.
 	stopsOther bool
 }
@@ -108,8 +110,13 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 	if unreadable != nil {
 		c.warn("the list may be incomplete: %v", unreadable)
 	}
-	moved := &movedSearch{call: c, archived: search.Archived, stored: stored, final: map[senderSince][]*chain.Tx{}}
-	for _, l := range search.suspects(e.genesis, stored) {
+	moved := newMovedSearch(c, search.Archived, stored)
+
+	// This precedes the merge with the archive, which may have a later transaction for the same payment.
+	hadExpired := func(l *Lost) bool { return search.selects(l) && c.expiredBeforeLosses(ctx, l) }
+	candidates := slices.DeleteFunc(slices.Clone(stored), hadExpired)
+
+	for _, l := range search.suspects(e.genesis, candidates) {
 		ctx, cancel := e.stepContext(ctx)
 		isLost, err := c.checkLost(ctx, l)
 		if isLost {

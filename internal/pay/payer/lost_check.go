@@ -34,6 +34,13 @@ func (c *call) checkLost(ctx context.Context, l *Lost) (isLost bool, err error) 
 		}
 	}
 	l.Remedy = l.remedy()
+
+	if client.Expired(sender, l.Tx.ValidUntil) {
+		if reason := c.whyUnproven(ctx, l); reason != "" {
+			l.Status = LostUnknown
+			l.Remedy = reason + ": finish it with 'posnet tx resume', and pay again only if it is still owed"
+		}
+	}
 	return true, nil
 }
 

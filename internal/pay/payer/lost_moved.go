@@ -11,12 +11,24 @@ import (
 
 // movedSearch finds archived payments that may have been made again with another nonce. The command line and the
 // libraries do that for a name whose transaction has expired, and the archive does not have the name.
+//
+// It also finds payments of the outbox that may have been made again under another name, with a release up to 0.5.0.
+// Those could not list what was lost.
 type movedSearch struct {
 	call     *call
 	archived []Archived
 	stored   []*Lost // all that the outbox has
 
 	final map[senderSince][]*chain.Tx // the histories that have been read
+	// unnoted caches the results of [movedSearch.paidWithoutNote].
+	unnoted map[senderSince][]*chain.Tx
+}
+
+func newMovedSearch(c *call, archived []Archived, stored []*Lost) *movedSearch {
+	return &movedSearch{
+		call: c, archived: archived, stored: stored,
+		final: map[senderSince][]*chain.Tx{}, unnoted: map[senderSince][]*chain.Tx{},
+	}
 }
 
 // senderSince identifies what an account has sent from a height on.
@@ -25,19 +37,21 @@ type senderSince struct {
 	height uint64
 }
 
-// check changes the status of a lost payment if signing it again could pay twice.
+// check changes the status of a lost payment if repeating it could pay twice.
 func (m *movedSearch) check(ctx context.Context, l *Lost) {
-	mayHaveMoved := l.archived && l.entry != nil && l.Status == LostUnsigned && !l.Cancellation
-	if !mayHaveMoved {
-		return
+	var later []*chain.Tx
+	switch {
+	case l.Cancellation || !l.IsRepeatable():
+	case !l.archived && !l.IsUrgent():
+		later = m.paidWithoutNote(ctx, l)
+	case l.archived && l.entry != nil && l.Status == LostUnsigned:
+		var err error
+		if later, err = m.sentAfter(ctx, l); err != nil {
+			l.Status = LostUnknown
+			l.Remedy = l.remedy()
+		}
 	}
 
-	later, err := m.sentAfter(ctx, l)
-	if err != nil {
-		l.Status = LostUnknown
-		l.Remedy = l.remedy()
-		return
-	}
 	for _, tx := range later {
 		if sameEffect(l.Tx, tx) && !m.wasLostToo(tx, l) {
 			l.Status = LostPossiblyRepeated
@@ -45,6 +59,31 @@ func (m *movedSearch) check(ctx context.Context, l *Lost) {
 			return
 		}
 	}
+}
+
+// paidWithoutNote returns the transactions of a lost payment's sender that became final after its loss, and that the
+// outbox has stored without that loss. It returns none if no node has the sender's history.
+func (m *movedSearch) paidWithoutNote(ctx context.Context, l *Lost) []*chain.Tx {
+	since := senderSince{l.Tx.From, l.Loss.FirstHeight}
+	if known, ok := m.unnoted[since]; ok {
+		return known
+	}
+
+	ids := map[chain.Hash]bool{}
+	for _, other := range m.stored {
+		mayBeLater := other.Height == 0 || other.Height > l.Loss.EmptyUntil
+		if other.Tx.From == since.from && mayBeLater && !slices.Contains(other.seen(), l.Loss) {
+			ids[other.ID] = true
+		}
+	}
+
+	var found []*chain.Tx
+	if len(ids) > 0 {
+		final, _ := m.finalSince(ctx, since)
+		found = slices.DeleteFunc(slices.Clone(final), func(tx *chain.Tx) bool { return !ids[tx.ID()] })
+	}
+	m.unnoted[since] = found
+	return found
 }
 
 // sentAfter returns what the chain and the outbox have of the sender of a lost payment, since its loss.

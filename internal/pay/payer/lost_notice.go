@@ -39,8 +39,7 @@ func (e *Engine) StillLost(ctx context.Context, warn func(string)) ([]*Lost, err
 
 	var lost []*Lost
 	for _, l := range all {
-		isUnfinished := l.entry != nil && l.entry.Open() || l.record != nil && l.record.State.Open()
-		if !isUnfinished && l.Status != LostSuperseded {
+		if !l.isUnfinished() && l.Status != LostSuperseded {
 			lost = append(lost, l)
 		}
 	}

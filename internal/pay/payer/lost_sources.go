@@ -63,7 +63,11 @@ func mergeSlot(newestFirst []*Lost) []*Lost {
 		i := slices.IndexFunc(distinct, func(known *Lost) bool { return l.archived && known.covers(l) })
 		if i < 0 {
 			distinct = append(distinct, l)
-		} else if known := distinct[i]; known.Height == 0 && known.ID == l.ID && !slices.Contains(known.seen(), l.Loss) {
+			continue
+		}
+		known := distinct[i]
+		known.inArchive = true
+		if known.Height == 0 && known.ID == l.ID && !slices.Contains(known.seen(), l.Loss) {
 			known.Height = l.Height
 		}
 	}

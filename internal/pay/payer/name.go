@@ -48,6 +48,8 @@ type NameStatus struct {
 	sender *api.Account
 	// losses are those of the chain when it was asked.
 	losses api.Losses
+	// expiredBeforeLosses means that no lost block can have had the transaction of the record.
+	expiredBeforeLosses bool
 	// ofEntry is what the chain has of the account's own entry; nil if it was not asked.
 	ofEntry *finding
 	// onChain is the state of the ticket at a node; nil if no node was asked.

@@ -109,6 +109,9 @@ func (c *call) askChain(ctx context.Context, s *NameStatus, record *outbox.Ticke
 		c.readLosses(ctx)
 		s.losses = c.losses
 		s.onChain, err = c.nodes.Ticket(ctx, record.From, record.Nonce, false)
+		if err == nil && s.lacksRecord() {
+			s.expiredBeforeLosses = c.expiredBeforeLosses(ctx, lostOfRecord(s.record))
+		}
 		if err != nil || s.onChain.UsedBy == nil || !c.learnsOfLoss(ctx) {
 			return err
 		}

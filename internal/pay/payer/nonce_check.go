@@ -55,9 +55,15 @@ func (c *call) checkEntry(ctx context.Context, e *outbox.Entry) (finding, error)
 	}
 }
 
+// mayHaveLost reports whether a lost block may have had the transaction of an entry.
+func (c *call) mayHaveLost(ctx context.Context, e *outbox.Entry) bool {
+	_, hasLoss := lossSince(c.losses, e.Losses, e.Height)
+	return hasLoss && !c.expiredBeforeLosses(ctx, lostOfEntry(e))
+}
+
 // checkUnused is checkEntry for a nonce that no block has used.
 func (c *call) checkUnused(ctx context.Context, account *api.Account, e *outbox.Entry) (finding, error) {
-	_, mayBeUndone := lossSince(c.losses, e.Losses, e.Height)
+	mayBeUndone := c.mayHaveLost(ctx, e)
 	isValid := MayStillHappen(account, e.Tx())
 	switch {
 	case e.Open() && !mayBeUndone && isValid:
@@ -90,7 +96,7 @@ func (c *call) checkUsed(ctx context.Context, e *outbox.Entry) finding {
 		return finding{state: NameCancelled, height: height}
 	}
 
-	_, mayBeUndone := lossSince(c.losses, e.Losses, e.Height)
+	mayBeUndone := c.mayHaveLost(ctx, e)
 	if !mayBeUndone && e.State != settlement.Final {
 		return asStored(e)
 	}

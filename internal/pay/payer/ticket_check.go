@@ -8,7 +8,7 @@ import (
 
 // lacksRecord reports whether a node calls a ticket unused that the outbox knows as used, or has sent before a loss.
 func (s *NameStatus) lacksRecord() bool {
-	if s.onChain == nil || s.isOnChain() || s.record == nil {
+	if s.onChain == nil || s.isOnChain() || s.record == nil || s.expiredBeforeLosses {
 		return false
 	}
 	isProposedAgain := !isCancelled(s.record) && liveTransaction(s.record, s.sender) == nil && len(s.liveFiles()) > 0
@@ -37,7 +37,8 @@ func isCancelled(record *outbox.Ticket) bool {
 
 // refuseLostCancellation keeps a cancelled name from paying while the chain lacks its cancellation.
 func (t *ticket) refuseLostCancellation() error {
-	if t.onChain.UsedBy != nil || !isCancelled(&t.Ticket) || !wasUsed(&t.Ticket, t.status.losses) {
+	mayHaveBeenFinal := wasUsed(&t.Ticket, t.status.losses) && !t.status.expiredBeforeLosses
+	if t.onChain.UsedBy != nil || !isCancelled(&t.Ticket) || !mayHaveBeenFinal {
 		return nil
 	}
 	pending := t.pending()
