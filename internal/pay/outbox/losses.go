@@ -16,6 +16,8 @@ const lossNotes = "losses"
 type LossNote struct {
 	// Warned are the losses of which a command has warned.
 	Warned api.Losses `json:"warned,omitempty"`
+	// Listed are the losses for which a command has listed the lost payments.
+	Listed api.Losses `json:"listed,omitempty"`
 	// Cleared are the losses after which the chain lacked nothing of this outbox, so that it need not be searched again.
 	Cleared api.Losses `json:"cleared,omitempty"`
 }
@@ -23,11 +25,16 @@ type LossNote struct {
 // LossNote returns the note of a chain. One that is missing or damaged is empty, which only repeats a warning or a search.
 func (b *Box) LossNote(genesis chain.Hash) LossNote {
 	var note LossNote
-	text, err := textfile.ReadBytes(filepath.Join(b.dir, lossNotes, fileOfKey(genesis)), maxEntryBytes)
+	text, err := textfile.ReadBytes(b.LossNotePath(genesis), maxEntryBytes)
 	if err != nil || json.Unmarshal(text, &note) != nil {
 		return LossNote{}
 	}
 	return note
+}
+
+// LossNotePath is the file of a chain's note.
+func (b *Box) LossNotePath(genesis chain.Hash) string {
+	return filepath.Join(b.dir, lossNotes, fileOfKey(genesis))
 }
 
 // PutLossNote writes the note of a chain. A crash leaves the old note or the new one.

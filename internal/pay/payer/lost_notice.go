@@ -25,6 +25,41 @@ func (e *Engine) NoticeLoss(ctx context.Context) (firstLost uint64, isNew bool) 
 	return firstLost, isNew && !e.boxIsNew
 }
 
+// NoteListed stores the losses that a person has been shown, for [Engine.WarnOfMissedLoss]. It writes even to an outbox
+// that is only read, but creates none.
+func (e *Engine) NoteListed(losses api.Losses) {
+	if e.box == nil || !e.box.Exists() {
+		return
+	}
+	if note := e.box.LossNote(e.genesis); len(losses.Since(note.Listed)) > 0 {
+		note.Listed = losses
+		_ = e.box.PutLossNote(e.genesis, note) // only a warning depends on it
+	}
+}
+
+// WarnOfMissedLoss warns if all nodes show fewer losses than the outbox has noted. That is no reason to refuse a payment,
+// because the rehearsal of a restore leaves such a note too.
+func (e *Engine) WarnOfMissedLoss(ctx context.Context, warn func(format string, args ...any)) {
+	if e.box == nil {
+		return
+	}
+	note := e.box.LossNote(e.genesis)
+	noted := note.Warned
+	if len(note.Listed) > len(noted) {
+		noted = note.Listed
+	}
+
+	if mark, _ := e.config.Nodes.LossMark(); mark.Count >= len(noted) {
+		return
+	}
+	e.AskAllNodes(ctx)
+	if mark, _ := e.config.Nodes.LossMark(); mark.Count < len(noted) {
+		warn("this machine has seen a recovery that the nodes do not show, so what they call final from height %d on may "+
+			"be lost: ask a recovered node with --node. If that recovery was a rehearsal, delete %s",
+			noted[mark.Count].FirstHeight, e.box.LossNotePath(e.genesis))
+	}
+}
+
 // StillLost is [Engine.FindLost] for the whole outbox, without what [Engine.Resume] sends anyway. On a chain without a
 // loss, or after it has once found nothing, it only asks all nodes for their losses.
 func (e *Engine) StillLost(ctx context.Context, warn func(string)) ([]*Lost, error) {

@@ -37,12 +37,22 @@ func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*ch
 
 	switch {
 	case d.order.Name != "":
+		d.warnBeforeFirstBlock(account)
 	case d.order.Nonce != 0:
 		return &tx, d.inheritExpiry(ctx, account, inFlight, &tx)
 	case d.order.Summary == "":
 		d.warnOfEqual(account, inFlight)
 	}
 	return &tx, nil
+}
+
+// warnBeforeFirstBlock points out a name that would get a ticket a moment later: a chain that is founded for version 3
+// has version 2 until block 1.
+func (d newPayment) warnBeforeFirstBlock(account *api.Account) {
+	if account.Height == 0 && !d.order.Reusable && d.order.fitsTicket() {
+		d.warn("the node has no block yet, so the chain will not record the name %q. Repeat this payment only with this "+
+			"outbox: another machine would pay it again", d.order.Name)
+	}
 }
 
 func (d newPayment) warnOfEqual(account *api.Account, inFlight []*outbox.Entry) {

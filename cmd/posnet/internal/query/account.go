@@ -36,7 +36,7 @@ func queryAccount(r *cli.Remote) *cobra.Command {
 		Long: `Balance of POS and stake of an account, as the node reports them, and its keys if they were ever changed.
 --asset adds its balance of that asset, and 'posnet query balances' shows all of them.
 
-With --verify the account is proven: a Merkle proof leads from the account to the state root of a
+With --verify the balances and keys are proven, but not the stake: a Merkle proof leads from the account to the state root of a
 block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Give the genesis you
 trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.
 A recovered chain also needs the recovery file that you trust, with --recovery.`,
@@ -117,12 +117,17 @@ func showAccount(w io.Writer, a account) {
 		amount := assets.Unit{Asset: h.Asset, Decimals: h.Decimals}.Amount(h.Amount)
 		cli.Row(w, "holding", amount+balanceRemark(h.Amount, h.Frozen))
 	}
-	cli.Row(w, "bonded", cli.POS(a.Stake.Bonded))
+
+	unproven := ""
+	if a.Verified != "" {
+		unproven = " (not proven)"
+	}
+	cli.Row(w, "bonded", cli.POS(a.Stake.Bonded)+unproven)
 	if a.Stake.Earned > 0 {
-		cli.Row(w, "earned", cli.POS(a.Stake.Earned)+", not collected yet")
+		cli.Row(w, "earned", cli.POS(a.Stake.Earned)+unproven+", not collected yet")
 	}
 	if a.Stake.Leaving > 0 {
-		cli.Row(w, "coming back", cli.POS(a.Stake.Leaving)+"; 'posnet query stake' shows when")
+		cli.Row(w, "coming back", cli.POS(a.Stake.Leaving)+unproven+"; 'posnet query stake' shows when")
 	}
 	if a.Keys != nil && a.Keys.Serial > 0 {
 		showKeys(w, a.Keys)

@@ -101,6 +101,7 @@ func (f *lostFlags) find(ctx context.Context, out *session, search payer.LostSea
 	if search.Losses, err = out.engine.Losses(ctx); err != nil {
 		return nil, nil, err
 	}
+	out.engine.NoteListed(search.Losses)
 	_, publishesLosses := out.client.LossMark()
 	view := newLostView(search.Losses, publishesLosses)
 	if len(search.Losses) == 0 {
