@@ -62,6 +62,8 @@ type Item struct {
 	SupersededBy chain.Hash `json:"supersededBy,omitzero"`
 	// Warnings are those that only the desk can know. Only the answer to GET /api/requests/ID has them.
 	Warnings []string `json:"warnings,omitempty"`
+	// OpenTickets are the names of a cancelled payment whose tickets can still be used. Lists omit them.
+	OpenTickets []string `json:"openTickets,omitempty"`
 }
 
 // Loss describes a lost request.

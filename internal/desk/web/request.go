@@ -31,6 +31,8 @@ type requestPage struct {
 	Target   *related    // the request that a cancellation stops, or nil
 	// NameCancelled means that the chain has lost a cancellation of the name, so the desk never sends the request.
 	NameCancelled bool
+	// OpenTickets are the names of a cancelled payment whose tickets can still be used.
+	OpenTickets []string
 
 	Cautions []history.Caution // of an open request
 	Outcome  *outcome          // nil for an open request
@@ -106,7 +108,7 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	p := &requestPage{
 		summary: summaryOf(e, book), content: contentOf(description, book), Record: e.Record,
 		Refusal: withNames(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
-		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled,
+		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled, OpenTickets: e.OpenTickets,
 	}
 	for _, warning := range s.desk.AccountWarnings(ctx, e) {
 		p.Warnings = append(p.Warnings, withNames(book, warning))

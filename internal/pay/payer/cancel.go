@@ -46,7 +46,9 @@ func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result 
 	switch {
 	case err != nil:
 	case t != nil:
-		return t.cancelName(ctx, target.Label)
+		result := t.cancelName(ctx, target.Label)
+		c.addOpenTickets(ctx, result.Sent, t.paymentName)
+		return result
 	case p.Tx().From != terms.Signer.Account:
 		err = AsRefused(fmt.Errorf("the payment is by %s: give its key with --key-file", p.Tx().From))
 	case terms.ProposeAs != "":
@@ -150,7 +152,7 @@ func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, n
 	case alias.isFullDeal():
 		return nil, f.explainPaidPayroll(ctx, account, name)
 	case alias.ticketState() == NameAwaitsApproval:
-		return t.switchTo(ctx, alias)
+		return t.switchTo(ctx, alias.name)
 	}
 	return t.resolve(ctx)
 }

@@ -79,13 +79,13 @@ func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (r
 				return nil, AsRefused(err)
 			}
 		}
+		t.cancelsAliases = t.paymentName != ""
 		return func(ctx context.Context, wait bool) (*Sent, error) {
 			sent, err := t.sendAndReportCancellation(ctx, signed, wait)
-			if err != nil || t.paymentName == "" {
+			if err != nil || !t.cancelsAliases {
 				return sent, err
 			}
-			c.order.Wait = wait
-			return t.cancelOthers(ctx, sent, c.journal.aliases(t.From, t.paymentName))
+			return t.cancelAliases(ctx, *sent, wait)
 		}, nil
 	}
 

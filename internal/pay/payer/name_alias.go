@@ -75,6 +75,9 @@ func (s *NameStatus) takenAlias() *NameStatus {
 // resolve returns the ticket with which a call must continue: that of a taken alias, or else t.
 // An error carries an outcome.
 func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
+	if t.inFile == nil && t.status.ticketState() == NameCancelled {
+		return t.resolveCancelled(ctx)
+	}
 	alias := t.status.takenAlias()
 	if alias == nil {
 		return t, nil
@@ -88,17 +91,31 @@ func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
 	if alias.onChain.UsedBy != nil {
 		t.finish(settlement.Superseded, alias.onChain.UsedBy.Height)
 	}
-	return t.switchTo(ctx, alias)
+	return t.switchTo(ctx, alias.name)
+}
+
+// resolveCancelled is [ticket.resolve] for a name whose own ticket is cancelled. An alias may have been paid before the
+// cancellation has reached it.
+func (t *ticket) resolveCancelled(ctx context.Context) (*ticket, error) {
+	rest, err := t.call.uncancelled(ctx, t.From, t.paymentName)
+	if err != nil {
+		return nil, Undecided(err)
+	}
+	if len(rest.paid) == 0 {
+		return t, nil
+	}
+	t.finish(settlement.Cancelled, t.onChain.UsedBy.Height)
+	return t.switchTo(ctx, rest.paid[0])
 }
 
 // switchTo opens the ticket of an alias in place of t.
-func (t *ticket) switchTo(ctx context.Context, alias *NameStatus) (*ticket, error) {
-	other, err := t.call.openOwnTicket(ctx, t.call.recordOf(t.From, alias.name), t.label)
+func (t *ticket) switchTo(ctx context.Context, alias string) (*ticket, error) {
+	other, err := t.call.openOwnTicket(ctx, t.call.recordOf(t.From, alias), t.label)
 	if err != nil {
 		return nil, err
 	}
 
-	other.paymentName = alias.name
+	other.paymentName = alias
 	other.requestedName = t.paymentName
 	other.inFile = t.inFile
 	return other, nil

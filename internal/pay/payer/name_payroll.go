@@ -146,6 +146,9 @@ func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
 		return Comparison{State: NameUnknown}, err
 	}
 	found := Comparison{State: t.initialState, Name: t.paymentName}
+	if _, deal, _ := settlement.PayrollOf(order.Name); deal == 0 && found.State == NameCancelled {
+		c.warnOfOpenTickets(ctx, t.From, t.paymentName)
+	}
 
 	if used := t.onChain.UsedBy; used != nil {
 		if by, state, _ := t.compareUse(used, c.order.isFulfilledBy); by != nil && state != settlement.Final {

@@ -60,6 +60,7 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	}
 	sent, err := payByTicket(ctx, c)
 	c.warnIfByAlias(ctx, sent, err)
+	c.addOpenTickets(ctx, sent, c.order.Name)
 	c.warnIfPaidElsewhere(ctx, sent, err)
 	return c.result(subject, sent, err)
 }

@@ -28,6 +28,7 @@ func propose(ctx context.Context, c *call) Result {
 	if used := t.onChain.UsedBy; used != nil {
 		sent, err := t.reportUsed(used, isFulfilledBy)
 		if err != nil {
+			c.addOpenTickets(ctx, sent, t.paymentName)
 			return resultOf(sent, err)
 		}
 		c.warnIfByAlias(ctx, sent, nil)

@@ -94,6 +94,8 @@ type Sent struct {
 	Alias string `json:"alias,omitempty"`
 	// AlsoCancelled are the other names of the payment whose tickets a cancellation uses up.
 	AlsoCancelled []string `json:"alsoCancelled,omitempty"`
+	// OpenTickets are the names of a cancelled payment whose tickets can still be used.
+	OpenTickets []string `json:"openTickets,omitempty"`
 	// File is where the transaction waits for approvals.
 	File string `json:"file,omitempty"`
 

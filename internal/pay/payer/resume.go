@@ -43,6 +43,9 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 
 	allPaid := errs == nil
 	for _, result := range each {
+		if result.Sent != nil {
+			c.addOpenTickets(ctx, result.Sent, result.Sent.Name)
+		}
 		allPaid = allPaid && result.Outcome == Paid
 		if result.Outcome == Unknown { // the first error decides the outcome of the call
 			errs = errors.Join(result.Err, errs)

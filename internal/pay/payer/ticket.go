@@ -41,6 +41,9 @@ type ticket struct {
 	// refused means that the nodes have refused the transaction that this call sent last. storeAndSend sets it after
 	// each request. An earlier transaction may still be accepted.
 	refused bool
+	// cancelsAliases is set by a call that cancels the name's other tickets after this one. Until it has, a record that
+	// is cancelling stays so, and [Engine.Resume] finds it after an interruption or a crash.
+	cancelsAliases bool
 }
 
 // readTicket returns the ticket that decides a name: its own, or that of an alias. It signs nothing.

@@ -39,7 +39,9 @@ func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 		return sent, nil
 	case settlement.Cancelled:
 		t.keepUser(used)
-		t.finish(settlement.Cancelled, used.Height)
+		if !t.cancelsAliases || t.State != settlement.Cancelling {
+			t.finish(settlement.Cancelled, used.Height)
+		}
 		sent.Status = string(settlement.Cancelled)
 		return sent, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+
 			"to make it after all, give it another name", t.label))

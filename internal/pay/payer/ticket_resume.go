@@ -33,8 +33,11 @@ func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
 	if signed != nil && !cancelling {
 		isFulfilledBy = doesSameAs(&signed.Tx)
 	}
+	t.cancelsAliases = cancelling && t.paymentName != ""
 
 	switch {
+	case t.onChain.UsedBy != nil && t.cancelsAliases:
+		return t.resumeAliases(ctx, wait)
 	case t.onChain.UsedBy != nil:
 		return t.reportUsed(t.onChain.UsedBy, isFulfilledBy)
 	case signed == nil:
@@ -61,9 +64,39 @@ func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
 func (t *ticket) resumeCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
 	sent, err := t.sendAndReportCancellation(ctx, signed, wait)
 	if sent != nil && sent.Height > 0 {
-		return resumeTicket(ctx, t.call, &t.Ticket, false)
+		return resumeTicket(ctx, t.call, &t.Ticket, wait)
+	}
+	if err == nil && t.cancelsAliases && t.hasSigner() && !t.call.order.Wait {
+		return t.cancelAliases(ctx, *sent, false)
 	}
 	return sent, err
+}
+
+// resumeAliases reports the used ticket of a cancellation, and cancels the name's other tickets. Without the key, the
+// record stays unfinished while one of them is open.
+func (t *ticket) resumeAliases(ctx context.Context, wait bool) (*Sent, error) {
+	first, outcome := t.reportUsed(t.onChain.UsedBy, isPayment)
+	if first == nil || first.Status != string(settlement.Cancelled) {
+		return first, outcome
+	}
+	if !t.hasSigner() {
+		if rest, err := t.call.uncancelled(ctx, t.From, t.paymentName); err == nil && len(rest.open) == 0 {
+			t.finishCancellation(first)
+		}
+		return first, outcome
+	}
+
+	all := resultOf(t.cancelAliases(ctx, *first, wait))
+	switch {
+	case all.Outcome == Paid:
+		return all.Sent, nil
+	case all.Outcome == Cancelled:
+		return all.Sent, outcome
+	case all.Outcome == Pending && !t.call.order.Wait:
+		first.AlsoCancelled = all.Sent.AlsoCancelled
+		return first, outcome
+	}
+	return all.Sent, all.Err
 }
 
 // raiseFee returns a stored payment with the order's fee or the network's minimum, if that is higher and the signer

@@ -2,6 +2,7 @@ package request
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -69,4 +70,16 @@ func (o *Opened) Classify(err error) error {
 		return payer.AsUnknown(fmt.Errorf("%v; a transaction with this name may still become final", err))
 	}
 	return result.Err
+}
+
+// OpenTickets is [payer.Engine.OpenTickets] for a request that is cancelled, or is a final cancellation. It asks no node
+// about any other request.
+func (o *Opened) OpenTickets(ctx context.Context, warn func(string)) []string {
+	isCancelled := o.Status == Cancelled || (o.Status == Final && o.request.IsCancellation())
+	if !isCancelled {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, o.tracker.timeout)
+	defer cancel()
+	return o.tracker.engine.OpenTickets(ctx, o.request.Sender(), o.request.name, warn)
 }

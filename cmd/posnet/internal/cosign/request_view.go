@@ -25,6 +25,7 @@ type RequestView struct {
 	File string `json:"file,omitempty"`
 	Link string `json:"link,omitempty"`
 	*request.Description
+	Remainder
 	// Refusal is the desk's account of why it could not send the request.
 	Refusal string `json:"refusal,omitempty"`
 	// Lost is what the desk or the outbox knows of a loss. A desk does not send a lost request by itself.

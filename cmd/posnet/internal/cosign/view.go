@@ -27,6 +27,7 @@ type View struct {
 	GenesisHash chain.Hash     `json:"genesisHash"`
 	Approvals   []approvalView `json:"approvals"`
 	payer.Progress
+	Remainder
 	// Lost is what the outbox knows of a loss under the file's name. Only 'posnet tx show' sets it.
 	Lost *payer.LossReport `json:"lost,omitempty"`
 

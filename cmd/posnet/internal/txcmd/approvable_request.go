@@ -59,7 +59,7 @@ func (a *approvableRequest) show(context.Context) error {
 		defer cancel()
 		view.Lost = s.lossOfName(ctx, view.From, view.Name)
 	}
-	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, view, cosign.ShowRequest)
+	return a.request.render(view, cosign.ShowRequest)
 }
 
 func (a *approvableRequest) showSigned(w io.Writer) { cosign.ShowRequestSigned(w, a.request.view()) }

@@ -37,6 +37,7 @@ Where minFee is 0, an account without POS can cancel a name too, unless a node h
 A payroll is cancelled by its name until its first deal is final, and afterwards by that of its next deal, such as suppliers#2.
 Cancelling NAME also uses up NAME#1, for a second fee, so that the chain refuses every copy of a payroll's approval file.
 That takes a second approval: --out stop.json also writes a file such as stop-1a2b3c4d.json, and --desk makes a second request.
+The answer in JSON lists them in "others".
 
 With the file of a whole run, one approval cancels all its unpaid deals. With a link, or with --desk, the cancellation waits at that
 desk. Rows that are paid before the cancellation is final stay paid: 'posnet tx show' lists them.
@@ -93,18 +94,20 @@ func cancelPayment(cmd *cobra.Command, s *txFlags, label string) error {
 // showCancellation shows a result, and signs its proposals into files: the first at a path, and the others beside it.
 func (s *session) showCancellation(ctx context.Context, result payer.Result, path string) error {
 	extension := filepath.Ext(path)
+	var others []cosign.OtherCancellation
 	for _, other := range result.Others {
 		beside := fmt.Sprintf("%s-%.8s%s", strings.TrimSuffix(path, extension), other.File.Tx.ID(), extension)
 		if _, err := s.createFile(ctx, other, beside); err != nil {
 			return err
 		}
 		s.warnOfOtherTicket(other, "have "+terminal.Path(beside)+" approved")
+		others = append(others, cosign.OtherCancellation{Name: other.Name(), File: beside})
 	}
 
 	if result.Proposal != nil {
-		return s.writeFile(ctx, result.Proposal, path)
+		return s.writeFile(ctx, result.Proposal, path, others...)
 	}
-	return s.show(result)
+	return s.show(result, others...)
 }
 
 func (s *session) warnOfOtherTicket(cancellation *payer.Proposal, remedy string) {
@@ -159,19 +162,27 @@ func (s *session) cancelAtDesk(ctx context.Context, flags *txFlags, target payer
 	}
 
 	result := s.engine.Cancel(ctx, target, terms)
-	defer s.depositOthers(flags, result.Others, desk, terms) // last, because a desk of release 0.5.0 takes only one
 	if result.Proposal == nil {
-		return s.show(result)
+		return s.show(result, s.depositOthers(flags, result.Others, desk, terms)...)
 	}
 	made, err := requests.New(result.Proposal.Name(), result.Proposal.File)
 	if err != nil {
 		return err
 	}
-	return s.publish(flags, made, desk, terms)
+	r, err := s.deposit(flags, made, desk, terms)
+	if err != nil {
+		return err
+	}
+
+	outcome := r.settle(terms, terms.Wait)
+	r.others = s.depositOthers(flags, result.Others, desk, terms) // last, because a desk of release 0.5.0 takes only one
+	return r.report(outcome, cosign.ShowRequest)
 }
 
 // depositOthers stores the cancellations of a name's remaining tickets at a desk.
-func (s *session) depositOthers(flags *txFlags, others []*payer.Proposal, desk *deskapi.Client, terms payer.Terms) {
+func (s *session) depositOthers(
+	flags *txFlags, others []*payer.Proposal, desk *deskapi.Client, terms payer.Terms,
+) (all []cosign.OtherCancellation) {
 	for _, other := range others {
 		var r *openRequest
 		made, err := requests.New(other.Name(), other.File)
@@ -181,10 +192,13 @@ func (s *session) depositOthers(flags *txFlags, others []*payer.Proposal, desk *
 
 		if err != nil {
 			s.warnOfOtherTicket(other, "repeat this command later: "+err.Error())
+			all = append(all, cosign.OtherCancellation{Name: other.Name(), Error: err.Error()})
 		} else {
 			s.warnOfOtherTicket(other, "have "+r.place.Path+" approved")
+			all = append(all, cosign.OtherCancellation{Name: other.Name(), Link: r.place.Path})
 		}
 	}
+	return all
 }
 
 // isFile reports whether a text is the path of a file.

@@ -24,11 +24,12 @@ func (s *session) propose(ctx context.Context, order payer.Order) error {
 }
 
 // writeFile signs a proposal into a new file, and shows it.
-func (s *session) writeFile(ctx context.Context, p *payer.Proposal, path string) error {
+func (s *session) writeFile(ctx context.Context, p *payer.Proposal, path string, others ...cosign.OtherCancellation) error {
 	view, err := s.createFile(ctx, p, path)
 	if err != nil {
 		return err
 	}
+	view.Others = others
 	s.addKeyFiles(&view.Parties)
 	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, view, cosign.Show)
 }

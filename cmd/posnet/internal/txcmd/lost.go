@@ -113,7 +113,7 @@ func (f *lostFlags) find(ctx context.Context, out *session, search payer.LostSea
 			return nil, nil, err
 		}
 	}
-	lost, complete, err := out.engine.FindLost(ctx, search, func(text string) { cli.Warn(out.cmd, text) })
+	lost, complete, err := out.engine.FindLost(ctx, search, out.warnText)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -162,7 +162,7 @@ const maxNamedLost = 20
 
 // warnOfLost names the payments that were finished, and that the chain lacks.
 func (s *session) warnOfLost() {
-	lost, err := s.engine.StillLost(s.cmd.Context(), func(text string) { cli.Warn(s.cmd, text) })
+	lost, err := s.engine.StillLost(s.cmd.Context(), s.warnText)
 	if err != nil {
 		s.warn("payments may be lost: %v; see %s", err, s.engine.LostCommand())
 	}

@@ -17,11 +17,13 @@ import (
 )
 
 // show writes the outcome of a payment, and returns the error with which the command ends.
-func (s *session) show(r payer.Result) error {
+func (s *session) show(r payer.Result, others ...cosign.OtherCancellation) error {
 	if r.Sent == nil {
 		return exit(r)
 	}
-	return exitAfterOutput(cli.Render(s.cmd.OutOrStdout(), s.remote.Output, s.withEffect(r.Sent), showSent), r)
+	view := s.withEffect(r.Sent)
+	view.Others = others
+	return exitAfterOutput(cli.Render(s.cmd.OutOrStdout(), s.remote.Output, view, showSent), r)
 }
 
 // shown is an outcome with the payload of a kind of protocol version 3.
@@ -29,6 +31,7 @@ type shown struct {
 	*cli.Sent
 	*review.Effect
 	review.Parties
+	Others []cosign.OtherCancellation `json:"others,omitempty"`
 }
 
 // withEffect has a time limit of its own, since the transaction may have used up that of the command.
@@ -68,6 +71,7 @@ func showSent(w io.Writer, o shown) {
 	for _, name := range o.AlsoCancelled {
 		cli.Row(w, "also cancels", name)
 	}
+	cli.Rows(w, "still open", o.OpenTickets...)
 	if o.File != "" {
 		cli.Row(w, "waits in", o.File)
 	}

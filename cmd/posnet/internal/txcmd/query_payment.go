@@ -56,6 +56,7 @@ The exit code is 0 whatever the status is.`,
 // nameView is the answer of 'posnet query payment'.
 type nameView struct {
 	payer.Report
+	cosign.Remainder
 	Time *api.Time `json:"time,omitempty"` // of the block
 	// Transaction is what a single payment does.
 	Transaction *review.Transaction `json:"transaction,omitempty"`
@@ -71,6 +72,9 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 
 	view := nameView{Report: status.Report()}
 	view.Time = s.engine.BlockTime(ctx, view.Height)
+	if view.Status == payer.NameCancelled {
+		view.OpenTickets = s.engine.OpenTickets(ctx, account, name, s.warnText)
+	}
 	if view.Tx != nil && view.Payroll == nil {
 		view.Transaction, err = review.Of(ctx, s.client, s.assets, s.book, view.Tx)
 		if err != nil && view.Lost == nil { // the asset of a lost payment may be lost too
@@ -89,6 +93,7 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 func showName(w io.Writer, v nameView) {
 	cli.Row(w, "name", v.Name)
 	cli.Row(w, "status", v.Status)
+	cli.Rows(w, "still open", v.OpenTickets...)
 	if v.Time != nil {
 		cli.Row(w, "time", v.Time)
 	}

@@ -35,6 +35,7 @@ type openRequest struct {
 	session     *session
 	place       *cosign.Place
 	description *requests.Description
+	others      []cosign.OtherCancellation // that the command has stored beside this one
 }
 
 func (s *session) tracker() *requests.Tracker { return requests.NewTracker(s.engine, s.remote.Timeout) }
@@ -86,23 +87,33 @@ func (r *openRequest) send(terms payer.Terms) error {
 
 // finish sends the request if that is asked for, writes it with show, and returns the error with which the command ends.
 func (r *openRequest) finish(terms payer.Terms, sends bool, show func(io.Writer, *cosign.RequestView)) error {
-	var err error
+	return r.report(r.settle(terms, sends), show)
+}
+
+// settle is the first half of [openRequest.finish], and returns the outcome.
+func (r *openRequest) settle(terms payer.Terms, sends bool) error {
 	switch {
 	case sends && r.IsSendable():
-		err = r.send(terms)
+		return r.send(terms)
 	case terms.Wait || !r.IsOpen():
-		err = r.Err()
+		return r.Err()
 	}
+	return nil
+}
 
-	writeErr := r.render(show)
+// report is the second half, for the error of the first.
+func (r *openRequest) report(err error, show func(io.Writer, *cosign.RequestView)) error {
+	writeErr := r.render(r.view(), show)
 	if err == nil {
 		return writeErr
 	}
 	return exitAfterOutput(writeErr, r.session.engine.Classify(err, payer.Subject{}))
 }
 
-func (r *openRequest) render(show func(io.Writer, *cosign.RequestView)) error {
-	return cli.Render(r.session.cmd.OutOrStdout(), r.session.remote.Output, r.view(), show)
+func (r *openRequest) render(view *cosign.RequestView, show func(io.Writer, *cosign.RequestView)) error {
+	view.Others = r.others
+	view.OpenTickets = r.OpenTickets(r.session.cmd.Context(), r.session.warnText)
+	return cli.Render(r.session.cmd.OutOrStdout(), r.session.remote.Output, view, show)
 }
 
 // warningOnce returns terms that pass each warning on once, although every deal of a run may have it.

@@ -26,7 +26,8 @@ has paid, give the account with --for, or its key.
 
 Payments that a recovery has undone are only named: 'posnet tx lost' repeats them.
 
-With the payer's key, a fee that is below the network's minimum or below --fee is raised.`,
+With the payer's key, a fee that is below the network's minimum or below --fee is raised, and a cancellation that was
+interrupted is finished.`,
 		Example: "  posnet tx resume --wait",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, labels []string) error {

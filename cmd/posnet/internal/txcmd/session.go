@@ -96,7 +96,7 @@ func (s *session) terms(flags *txFlags, by *signer) payer.Terms {
 		ProposeAs:   flags.proposeAs(),
 		Review:      s.warnBeforeSigning,
 		KeepsQuorum: quorum.Guard{Nodes: s.client, Force: flags.force, Warn: s.warn}.Check,
-		Warn:        func(text string) { cli.Warn(s.cmd, text) },
+		Warn:        s.warnText,
 	}
 }
 
@@ -124,3 +124,5 @@ func (s *session) stepContext() (context.Context, context.CancelFunc) {
 }
 
 func (s *session) warn(format string, args ...any) { cli.Warn(s.cmd, fmt.Sprintf(format, args...)) }
+
+func (s *session) warnText(text string) { cli.Warn(s.cmd, text) }
