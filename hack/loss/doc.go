@@ -12,11 +12,14 @@
 //   - Each program names what it has reported and the chain has lost, and nothing else.
 //   - After the payers have repeated what is lost, each payment is on the chain once, and no cancelled one is.
 //   - The books and the receivers then equal the chain, and no receiver has ever held a payment twice.
+//   - A payment that had expired before the loss is neither called lost nor repeated.
+//   - 'posnet tx resume' uses up both tickets of a cancellation that was killed.
+//   - When the old validator returns, a new payment becomes final on the recovered chain.
 //
 // `make loss-test` runs the test, and `make test-all` includes it. It is skipped with -short, without POSNET, and without
 // PostgreSQL.
 //
-//	POSNET            the absolute path of the program under test; with release 0.5.0 the test must fail
+//	POSNET            the absolute path of the program under test; with release 0.6.0 the test must fail
 //	POSNET_LOSS_SEED  selects the order of the payments, the last kept block and the number of empty ones (default 1)
 //
 // The libraries are called through the drivers of hack/conformance, which POSNET_CONFORMANCE_GO, _TYPESCRIPT and _PYTHON

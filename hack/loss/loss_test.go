@@ -34,6 +34,8 @@ func playLoss(w *world) {
 	books := startExport(w)
 	keepsCursor, losesCursor := startWebhook(w, "webhook"), startWebhook(w, "webhook-without-cursor")
 	readers := []reader{books, keepsCursor, losesCursor}
+	unlucky := newUnlucky(w)
+	expired := unlucky.letPaymentExpire()
 
 	// The loss begins within the first round, so it always includes an order of every kind.
 	playRound(w, payers)
@@ -66,6 +68,7 @@ func playLoss(w *world) {
 	for _, p := range payers {
 		p.repeatLost(lost[p])
 	}
+	unlucky.checkNotLost(expired)
 	after := w.readChain()
 
 	keepsCursor.awaitStop(lastKept + 1)
@@ -80,6 +83,10 @@ func playLoss(w *world) {
 	for _, p := range payers {
 		p.repeatAll()
 	}
+	if w.hasTickets {
+		unlucky.resumeCancellation()
+	}
+	unlucky.payBesideOldValidator()
 	w.oracle.checkEachOnce(w.readChain())
 	w.t.Logf("%d orders made %d payments, of which the loss above block %d has undone %d",
 		len(w.oracle.orders), len(before.payments), lastKept, len(before.payments)-len(kept.payments))

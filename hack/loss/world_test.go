@@ -37,7 +37,8 @@ type world struct {
 
 	net                 *process.Network
 	validator, follower *process.Node
-	genesis             string // its hash
+	oldValidator        *process.Node // has the validator's directory from before the loss
+	genesis             string        // its hash
 	accounts            map[string]account
 	payee               chain.Address // receives every payment
 }
@@ -58,7 +59,7 @@ func newWorld(t *testing.T, program string, seed uint64, hasTickets bool) *world
 	w.payee = w.newAccount("payee").address
 
 	config := process.Config{Program: program, Dir: w.dir, Validators: 1, GenesisFlags: []string{"--max-idle", "1s"}}
-	for _, name := range slices.Concat([]string{"clerk", "script", "desk"}, libraries) {
+	for _, name := range slices.Concat([]string{"clerk", "script", "desk", "unlucky"}, libraries) {
 		w.accounts[name] = w.newAccount(name)
 		config.GenesisFlags = append(config.GenesisFlags, "--account", w.accounts[name].keyFile+"=1000")
 	}
@@ -125,7 +126,7 @@ func (w *world) awaitHeight(n *process.Node, least uint64) (height uint64) {
 	return height
 }
 
-// loseBlocksAbove destroys the validator, and follows "On machines" in docs/backup.md. The archive has the lost
+// loseBlocksAbove replaces the validator, and follows "On machines" in docs/backup.md. The archive has the lost
 // blocks too. The follower misses the recovery, and returns without peers, so that nothing tells it.
 func (w *world) loseBlocksAbove(lastKept uint64) {
 	recipient := strings.TrimSpace(w.must("owner", "archive", "keygen", "--out", w.path("backup.key")))
@@ -135,7 +136,8 @@ func (w *world) loseBlocksAbove(lastKept uint64) {
 	w.follower.Kill()
 	w.validator.Kill()
 
-	must(w.t, os.RemoveAll(w.validator.Dir))
+	w.oldValidator = w.net.Add("old-validator", w.net.NodeFlags...)
+	must(w.t, os.Rename(w.validator.Dir, w.oldValidator.Dir))
 	w.must("owner", "archive", "restore", w.path("archive"), "--genesis-hash", w.genesis, "--identity", w.path("backup.key"),
 		"--until", strconv.FormatUint(lastKept, 10), "--data-dir", w.validator.Dir)
 	w.net.Start(w.validator)
