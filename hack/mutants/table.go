@@ -517,4 +517,5 @@ var table = slices.Concat(
 	plans,
 	requests,
 	desks,
+	lostPayments,
 )
