@@ -10,10 +10,10 @@ spec:
   watchedAccounts: [ACCOUNT]
   faucet: {enabled: true}
   storage: {archives: 2}
+  resources: {requests: {cpu: 50m}} # fits a laptop; for production, see docs/performance.md#size-a-network
   api:
     tlsSecret: company-tls
-    clients:
-    - name: payroll
+    clients: [{name: payroll}]
   backup:
     url: s3://BUCKET/company
     region: REGION

@@ -171,7 +171,7 @@ func evictedAgain(n *network) {
 
 func limits(memory string) *v1alpha1.ResourcesSpec {
 	return &v1alpha1.ResourcesSpec{
-		Requests: map[string]resource.Quantity{"cpu": resource.MustParse("50m"), "memory": resource.MustParse("64Mi")},
+		Requests: map[string]resource.Quantity{"cpu": resource.MustParse(podCPU), "memory": resource.MustParse("64Mi")},
 		Limits:   map[string]resource.Quantity{"memory": resource.MustParse(memory)},
 	}
 }

@@ -126,8 +126,13 @@ func (e *env) applyCompany(t *testing.T, edits ...string) *company {
 	if lines := strings.Count(string(text), "\n"); lines > 60 {
 		t.Errorf("the sample has %d lines, want at most 60", lines)
 	}
+	const lowRequest = "podTemplate: {resources: {requests: {cpu: " + podCPU + "}}}\n    "
 	filled := strings.NewReplacer(
 		"s3://BUCKET/company", "s3://books/company\n    endpoint: "+bucket.Endpoint,
+		"cpu: 50m", "cpu: "+podCPU,
+		"databaseSecret:", lowRequest+"databaseSecret:",
+		"credentialsSecret:", lowRequest+"credentialsSecret:",
+		"accounts:", lowRequest+"accounts:",
 		"REGION", "us-east-1",
 		"PUBLIC-KEY", strings.TrimSpace(recipient),
 		"https://RECEIVER/posnet", c.receiver.url,

@@ -12,6 +12,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -41,13 +42,17 @@ func (e *env) apply(t *testing.T, namespace string, n *v1alpha1.PoSNetwork) *net
 	return &network{env: e, t: t, namespace: namespace, name: n.Name, urls: map[int]string{}}
 }
 
-// sample reads a PoSNetwork of config/samples.
+// podCPU is what a pod of a test requests. On kind with two CPUs, all tests together have only 1000m.
+const podCPU = "10m"
+
+// sample reads a PoSNetwork of config/samples, and lowers its request to [podCPU].
 func sample(t *testing.T, file string) *v1alpha1.PoSNetwork {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(repository, "config", "samples", file))
 	must(t, err)
 	n := &v1alpha1.PoSNetwork{}
 	must(t, yaml.UnmarshalStrict(text, n))
+	n.Spec.Resources.Requests["cpu"] = resource.MustParse(podCPU)
 	return n
 }
 

@@ -112,7 +112,7 @@ func upgrade(t *testing.T, e *env, released string) {
 	n.ready()
 
 	// A change of the spec reaches every pod: the released nodes understand what the new operator gives them.
-	cpu := resource.MustParse("60m")
+	cpu := resource.MustParse("5m")
 	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Resources.Requests["cpu"] = cpu })
 	for i := range ids {
 		n.runs(i, image, cpu)
