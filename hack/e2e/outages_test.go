@@ -26,7 +26,7 @@ const (
 	failureGoal = 5 * time.Second
 )
 
-// Lines of the spec. Every test sets replaceLostAfter, because [statusWatch.isDown] changes it.
+// Lines of the spec. Every test sets replaceLostAfter, because [statusWatch.nextGeneration] changes it.
 const (
 	replaceSoon = "validators: {replaceLostAfter: 30s}"
 	replaceLate = "validators: {replaceLostAfter: 1h}"
@@ -124,6 +124,7 @@ func TestMachinesInZonesTakeBackOneThatWasCutOff(t *testing.T) {
 	c.status("has the payments in the backup and the export", func(s *v1alpha1.PoSNetworkStatus) bool {
 		return min(s.Backup.Height, s.Exports[0].Height) >= paid
 	})
+	c.condition(v1alpha1.ConditionFaultTolerant, metav1.ConditionFalse)
 
 	o.watch.mayReturn()
 	must(t, z.reconnect(machine))
@@ -271,6 +272,7 @@ func (o *outage) paysWithThree() {
 			apimeta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionFaultTolerant)
 	})
 	o.payers.awaitMore(30)
+	o.watch.isMissed()
 }
 
 // doubts waits until some conditions are not True.

@@ -27,6 +27,7 @@ import (
 //   - It invents no disaster: no lost or forked chain, no stopped or damaged node, and new keys only for a lost disk.
 //   - If it was computed after a validator went down, it shows neither that validator as Running nor the network as
 //     Stable. The test changes the spec after each failure, so observedGeneration proves that order without a clock.
+//   - The other nodes take a moment to miss its votes. From then until it may return, the network is not FaultTolerant.
 //
 // What the status must say at some time, the tests wait for. How long that takes is only logged.
 
@@ -37,9 +38,10 @@ var disasters = []string{
 
 // reality is what a test has done to the validators.
 type reality struct {
-	addresses []string // by ordinal; empty once its disk is lost
-	down      string   // the address of the validator that is down; empty if none is
-	downSince int64    // the first generation of the spec after it went down
+	addresses   []string // by ordinal; empty once its disk is lost
+	down        string   // the address of the validator that is down; empty if none is
+	downSince   int64    // the first generation of the spec after it went down
+	missedSince int64    // the first generation after the other nodes have missed its votes; 0 before that
 }
 
 // contradictions lists what is false in a status that was read before r.
@@ -61,6 +63,11 @@ func (r reality) contradictions(s *v1alpha1.PoSNetworkStatus) (found []string) {
 		if wasDown && (v.State == api.StateRunning || s.Reason == v1alpha1.ReasonStable) {
 			found = append(found, fmt.Sprintf("validator %d is down, and is shown as %s in a network that is %s",
 				v.Ordinal, v.State, s.Reason))
+		}
+
+		wasMissed := wasDown && r.missedSince > 0 && s.ObservedGeneration >= r.missedSince
+		if wasMissed && apimeta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionFaultTolerant) {
+			found = append(found, fmt.Sprintf("validator %d is down, and the network is shown as FaultTolerant", v.Ordinal))
 		}
 	}
 	return found
@@ -109,8 +116,7 @@ func (c *company) watchStatus() *statusWatch {
 // isDown must be called after a validator has gone down. It returns when the status is newer than that.
 func (w *statusWatch) isDown(ordinal int, withDisk bool) {
 	w.t.Helper()
-	w.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Validators.ReplaceLostAfter.Duration += time.Second }) // no pod reads it
-	generation := w.get().Generation
+	generation := w.nextGeneration()
 
 	w.mu.Lock()
 	w.reality.down, w.reality.downSince = w.reality.addresses[ordinal], generation
@@ -122,11 +128,26 @@ func (w *statusWatch) isDown(ordinal int, withDisk bool) {
 	w.status("is newer than the failure", func(s *v1alpha1.PoSNetworkStatus) bool { return s.ObservedGeneration >= generation })
 }
 
+// isMissed must be called after the other nodes have missed the votes of the validator that is down.
+func (w *statusWatch) isMissed() {
+	generation := w.nextGeneration()
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.reality.missedSince = generation
+}
+
+// nextGeneration changes a field of the spec that no pod reads.
+func (w *statusWatch) nextGeneration() int64 {
+	w.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Validators.ReplaceLostAfter.Duration += time.Second })
+	return w.get().Generation
+}
+
 // mayReturn must be called before the validator that is down can run again.
 func (w *statusWatch) mayReturn() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.reality.down = ""
+	w.reality.down, w.reality.missedSince = "", 0
 }
 
 // sample leaves out what it cannot read.
@@ -242,7 +263,8 @@ func TestAFalseStatusIsNoticedAndAnOldOneIsNot(t *testing.T) {
 	t.Parallel()
 	type status = v1alpha1.PoSNetworkStatus
 	// The second validator has lost its disk.
-	r := reality{addresses: []string{"first", ""}, down: "second", downSince: 2}
+	r := reality{addresses: []string{"first", ""}, down: "second", downSince: 2, missedSince: 3}
+	tolerant := []metav1.Condition{{Type: v1alpha1.ConditionFaultTolerant, Status: metav1.ConditionTrue}}
 
 	for _, c := range []struct {
 		name    string
@@ -256,6 +278,8 @@ func TestAFalseStatusIsNoticedAndAnOldOneIsNot(t *testing.T) {
 		{"a successor runs", func(s *status) {
 			s.Reason, s.Validators[1].Address, s.Validators[1].State = v1alpha1.ReasonStable, "successor", api.StateRunning
 		}, false},
+		{"it is FaultTolerant before votes are missed", func(s *status) { s.Conditions = tolerant }, false},
+		{"it is FaultTolerant after that", func(s *status) { s.ObservedGeneration, s.Conditions = 3, tolerant }, true},
 		{"the dead validator runs", func(s *status) { s.Validators[1].State = api.StateRunning }, true},
 		{"it is Stable", func(s *status) { s.Reason = v1alpha1.ReasonStable }, true},
 		{"another validator is replaced", func(s *status) { s.Validators[0].LostAddress = "first" }, true},

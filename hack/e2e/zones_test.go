@@ -48,7 +48,7 @@ func (l localkubeHardware) run(args ...string) error {
 type dockerHardware struct{}
 
 // These rules drop all traffic of a container and its pods, and end with the container. docker network disconnect would
-// take its address away.
+// take its address away. The network of kind has IPv6 too, over which a kubelet can reach the API server.
 const (
 	dropIncoming = "PREROUTING -t mangle -i eth0 -j DROP"
 	dropOutgoing = "POSTROUTING -t mangle -o eth0 -j DROP"
@@ -75,12 +75,21 @@ func (d dockerHardware) killWithDisk(machine string) error {
 func (d dockerHardware) start(machine string) error { return d.run("start", machine) }
 
 func (d dockerHardware) isolate(machine string) error {
-	return d.shell(machine, "iptables -w -I "+dropIncoming+"; iptables -w -I "+dropOutgoing)
+	return d.forEachRule(machine, "$tables -w -I $rule")
 }
 
 func (d dockerHardware) reconnect(machine string) error {
-	const removeAll = "while iptables -w -C %[1]s; do iptables -w -D %[1]s; done\n"
-	return d.shell(machine, fmt.Sprintf(removeAll, dropIncoming)+fmt.Sprintf(removeAll, dropOutgoing))
+	return d.forEachRule(machine, "while $tables -w -C $rule; do $tables -w -D $rule; done")
+}
+
+// forEachRule runs a command for both directions, and for each version of IP that the machine has.
+func (d dockerHardware) forEachRule(machine, command string) error {
+	return d.shell(machine, fmt.Sprintf(`
+		programs=iptables
+		if grep -qsw eth0 /proc/net/if_inet6; then programs="iptables ip6tables"; fi
+		for tables in $programs; do
+			for rule in %q %q; do %s; done
+		done`, dropIncoming, dropOutgoing, command))
 }
 
 func (d dockerHardware) shell(machine, script string) error {
