@@ -18,6 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/httpapi/api"
+	nodeclient "github.com/posnet/posnet/node/httpapi/client"
 )
 
 // A network is changed all day, by people who make mistakes, under a light load. Each part begins where the one before
@@ -74,19 +76,30 @@ func (n *network) steady() func() {
 	}
 }
 
-// quick fails if a height from this one on needed more than two rounds beyond its first. With -short it only tells: there the tests share
-// the processor with others, and a node that is not given any is as good as away.
+// quick fails if a height from this one on needed more than two rounds beyond its first. It counts rounds instead of
+// seconds, which depend on the machine.
 func (n *network) quick(ordinal int, from uint64) {
 	n.t.Helper()
-	c, worst := n.node(ordinal), uint64(0)
-	for h := max(from, 1); h <= n.height(ordinal); h++ {
-		b, err := c.Block(n.t.Context(), fmt.Sprint(h))
-		must(n.t, err)
-		if worst = max(worst, b.Round); b.Round > 2 {
-			n.t.Errorf("block %d needed round %d", h, b.Round)
+	quickBetween(n.t, n.node(ordinal), from, n.height(ordinal))
+}
+
+// quickBetween is [network.quick] for a range of heights, with both ends.
+func quickBetween(t *testing.T, node *nodeclient.Client, from, to uint64) {
+	t.Helper()
+	var worst uint64
+	for height := max(from, 1); height <= to; height++ {
+		var block *api.Block
+		eventually(t, fmt.Sprint("a node has block ", height), func(ctx context.Context) (err error) {
+			block, err = node.Block(ctx, fmt.Sprint(height))
+			return err
+		})
+
+		worst = max(worst, block.Round)
+		if block.Round > 2 {
+			t.Errorf("block %d needed round %d", height, block.Round)
 		}
 	}
-	n.t.Logf("no height from %d on needed a round above %d", from, worst)
+	t.Logf("no height from %d to %d needed a round above %d", from, to, worst)
 }
 
 func firstApplyCorrected(n *network) {

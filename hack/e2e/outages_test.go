@@ -20,7 +20,8 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// The goals for the longest pause of payments. A test logs them beside what it has measured, and never fails for them.
+// The goals for the longest pause of payments. A test only logs them beside the seconds that it has measured, and fails
+// if a block needs too many rounds.
 const (
 	drainGoal   = 2 * time.Second
 	failureGoal = 5 * time.Second
@@ -312,6 +313,7 @@ func (o *outage) end(event string, goal time.Duration) {
 
 	node := o.payers.connect(c.network).RetryingNode()
 	height := max(o.watch.highest(), o.noValidatorSignedTwice(node))
+	quickBetween(t, node, times.afterHeight+1, height)
 	entries := c.chainEntries(node, height)
 	o.deskPaidOnce(entries)
 	c.booksEqual(entries, height)

@@ -40,6 +40,7 @@ type payers struct {
 
 // paymentTimes describe the payments since [payers.resetTimes].
 type paymentTimes struct {
+	afterHeight  uint64        // the block of the last payment before them
 	payments     int           // how many became final
 	last         time.Time     // when the last one did
 	longestPause time.Duration // in which none of any payer became final
@@ -160,7 +161,7 @@ func (p *payers) pay(ctx context.Context, books *payments.Network, one *payer, n
 func (p *payers) resetTimes() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.times = paymentTimes{last: time.Now()}
+	p.times = paymentTimes{afterHeight: p.height, last: time.Now()}
 }
 
 func (p *payers) progress() (final int, height uint64) {
