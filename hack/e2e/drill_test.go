@@ -64,7 +64,7 @@ func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 
 // beginDrill adds lines to the spec of the sample.
 func (e *env) beginDrill(t *testing.T, spec ...string) *companyDrill {
-	spec = append(spec, "networkPolicy: {egress: {}}") // kind enforces it
+	spec = append(spec, "networkPolicy: {egress: {}}") // kind enforces it, as TestTwoNetworksDoNotMeet shows for ingress
 	c := e.applyCompany(t,
 		"- name: erp", "- name: erp\n    assets: [\"*\"]", // the payers also pay an issued asset
 		"private: true", "private: true\n  "+strings.Join(spec, "\n  "))

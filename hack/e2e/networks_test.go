@@ -1,6 +1,11 @@
 package e2e
 
 import (
+	"context"
+	"errors"
+	"net"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -86,4 +91,37 @@ func TestTwoNetworksDoNotMeet(t *testing.T) {
 	if _, err := b.node(0).Submit(t.Context(), raw); err == nil {
 		t.Error("a network accepts a transaction signed for another")
 	}
+
+	t.Run("a NetworkPolicy keeps the other network out", func(t *testing.T) {
+		if os.Getenv("POSNET_E2E_KIND") == "" {
+			t.Skip("needs a cluster that is known to enforce NetworkPolicy: CLUSTER=kind")
+		}
+		b.within(t).closesAPITo(a)
+	})
+}
+
+// closesAPITo checks that the pods of another network reach the API by default, and not with an empty apiFrom.
+func (n *network) closesAPITo(other *network) {
+	target, err := n.getPod(n.t.Context(), 0)
+	must(n.t, err)
+	askFrom := func(from *network) error {
+		_, err := kubectl("exec", "--namespace", from.namespace, from.pod(1), "--",
+			"posnet", "query", "status", "--timeout", "3s", "--node", "http://"+net.JoinHostPort(target.Status.PodIP, "8050"))
+		return err
+	}
+	eventually(n.t, "the other network reaches the API", func(context.Context) error { return askFrom(other) })
+
+	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.NetworkPolicy.APIFrom = &[]v1alpha1.PolicyPeer{} })
+	eventually(n.t, "only the network's own pods reach the API", func(context.Context) error {
+		denied := askFrom(other)
+		if denied == nil {
+			return errors.New("the other network still reaches it")
+		}
+		if !strings.Contains(denied.Error(), "command terminated with exit code") {
+			return denied // kubectl has failed, and not the query
+		}
+		n.t.Log(denied)
+		return askFrom(n)
+	})
+	n.ready() // so the operator reaches it too
 }
