@@ -20,9 +20,13 @@ import (
 	"testing"
 	"time"
 
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
+	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/hack/testing/process"
 )
 
@@ -48,6 +52,7 @@ func (e *env) prometheus(t *testing.T, namespace string) *prometheus {
 	alerts, err := os.ReadFile(repository + "/config/monitoring/prometheus/alerts.yaml")
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(dir, "alerts.yaml"), sooner(t, alerts), 0o600))
+	e.openMetrics(t, namespace)
 	through := e.apiServer(t)
 	config, err := yaml.Marshal(map[string]any{
 		"global":     map[string]any{"scrape_interval": "1s", "evaluation_interval": "1s"},
@@ -88,6 +93,19 @@ func (e *env) prometheus(t *testing.T, namespace string) *prometheus {
 		return err
 	})
 	return p
+}
+
+// openMetrics lets the API server's proxy read the metrics of the networks in a namespace. Their own policies admit only
+// pods, and Kubernetes adds only the pod's own machine.
+func (e *env) openMetrics(t *testing.T, namespace string) {
+	t.Helper()
+	port := networkingv1.NetworkPolicyPort{Port: new(intstr.FromInt32(desired.PrivatePort))}
+	must(t, e.api.Create(t.Context(), &networkingv1.NetworkPolicy{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "outside-metrics"},
+		Spec: networkingv1.NetworkPolicySpec{
+			Ingress: []networkingv1.NetworkPolicyIngressRule{{Ports: []networkingv1.NetworkPolicyPort{port}}},
+		},
+	}))
 }
 
 // apiServer is a loopback address that passes requests on to the API server with the rights of these tests.
