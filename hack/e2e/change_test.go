@@ -26,7 +26,7 @@ import (
 // ended, and is judged from the chain: it makes transfers final all the time.
 func TestADayOfChanges(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallelFirst(t)
 	e := cluster(t)
 	s := sample(t, "demo.yaml")
 	// Never: an image that does not exist must not be asked for at a registry that is not the tests' own.

@@ -12,7 +12,7 @@ import (
 // One clock is three seconds ahead: transfers become final, and somebody is told which machine it is.
 func TestClocksDiffer(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	needsLocalCluster(t)
 	s := sample(t, "demo.yaml")

@@ -67,7 +67,7 @@ func needsCluster(t *testing.T) {
 	}
 }
 
-// cluster returns the cluster with the operator that all parallel tests share. Call it after t.Parallel.
+// cluster returns the cluster with the operator that all parallel tests share. Call it after [parallel].
 func cluster(t *testing.T) *env {
 	t.Helper()
 	needsCluster(t)
@@ -166,7 +166,7 @@ func (e *env) installAs(name, chart, image string, more ...string) error {
 	args := []string{
 		"--kubeconfig", os.Getenv("POSNET_TEST_KUBECONFIG"), "upgrade", "--install", name, chart, "--namespace", namespace, "--create-namespace",
 		"--set", "image.repository=" + image[:colon], "--set", "image.tag=" + image[colon+1:], "--set", "pollInterval=3s",
-		"--wait", "--timeout", "180s",
+		"--wait", "--timeout", patience.String(),
 	}
 	_, err := run(context.Background(), e.helm, append(args, more...)...)
 	return err
@@ -183,8 +183,8 @@ func run(ctx context.Context, name string, args ...string) (string, error) {
 	return out.String(), nil
 }
 
-// patience is how long a condition may take on a machine that does other work too.
-const patience = 3 * time.Minute
+// patience is how long a condition may take on a machine that does other work too, while other tests stop the operator.
+const patience = 6 * time.Minute
 
 // eventually waits until done returns nil and fails with what it returned last.
 func eventually(t *testing.T, what string, done func(context.Context) error) {

@@ -76,7 +76,7 @@ type company struct {
 // The sample is applied once. An application then pays through the events that months of operation bring.
 func TestTheCompanySampleKeepsItsBooksThroughOrdinaryEvents(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallelFirst(t)
 	c := cluster(t).applyCompany(t)
 	c.startPayer()
 	validators, exporter := c.podsOf("company-[0-9]"), c.podsOf("company-export-*")
@@ -143,7 +143,7 @@ func (e *env) applyCompany(t *testing.T, edits ...string) *company {
 	must(t, os.WriteFile(filepath.Join(dir, "company.yaml"), []byte(filled), 0o600))
 
 	began := time.Now()
-	n.typed(dir, "kubectl apply -f company.yaml\nkubectl wait job/invoice-1 --for=condition=Complete --timeout=170s")
+	n.typed(dir, "kubectl apply -f company.yaml\nkubectl wait job/invoice-1 --for=condition=Complete --timeout=5m")
 	c.hasBooksOf(1)
 	c.isCurrent()
 	t.Logf("%.0f s after the apply, the payment is in the books and the backup", time.Since(began).Seconds())

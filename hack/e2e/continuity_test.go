@@ -19,7 +19,7 @@ import (
 
 func TestAnEmptyVolumeStartsNoSecondChain(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "keys", Namespace: e.namespace(t)}, Data: map[string][]byte{}}
 	for _, role := range []string{"account", "consensus", "vrf", "node"} {
@@ -47,7 +47,7 @@ func TestAnEmptyVolumeStartsNoSecondChain(t *testing.T) {
 
 func TestANetworkContinuesInAnotherNamespace(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e, dir := cluster(t), t.TempDir()
 	n := e.apply(t, e.namespace(t), small(t, v1alpha1.RetainData))
 	n.ready()

@@ -65,7 +65,7 @@ func (n *network) remembers(height uint64, who chain.Address) memory {
 // What was retained is used again, whether the PoSNetwork was stopped or deleted, or the whole namespace.
 func TestRetainedDataIsUsedAgain(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	n := e.apply(t, e.namespace(t), small(t, v1alpha1.RetainData))
 	n.ready()
@@ -193,7 +193,7 @@ func namespaceRestored(n *network) {
 // Keys that were made elsewhere are the ones the validator signs with, and the node's container never sees the Secret. Data that is not to be
 // retained is deleted with the network, and the brought keys stay.
 func TestBroughtKeysAreUsedAndOtherDataIsDeleted(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	namespace := e.namespace(t)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "my-keys", Namespace: namespace}, Data: map[string][]byte{}}

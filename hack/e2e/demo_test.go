@@ -21,7 +21,7 @@ import (
 
 // The demo network lives through a day: each part begins where the one before ended.
 func TestDemo(t *testing.T) {
-	t.Parallel()
+	parallelFirst(t)
 	e := cluster(t)
 	n := e.apply(t, e.namespace(t), sample(t, "demo.yaml"))
 	for _, part := range []struct {

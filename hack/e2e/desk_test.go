@@ -20,7 +20,7 @@ import (
 // by itself, to an API that requires a token.
 func TestADeclaredDeskKeepsARequestThroughARestartAndPaysItOnce(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	needsLocalCluster(t)
 	e := cluster(t)
 	s := small(t, v1alpha1.DeleteData)

@@ -37,7 +37,7 @@ type companyDrill struct {
 // The company rehearses beside its running network, and then loses that network while the bucket is behind.
 func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallelFirst(t)
 	d := cluster(t).beginDrill(t)
 	c := d.company
 	d.save()

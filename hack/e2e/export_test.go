@@ -23,7 +23,7 @@ import (
 // The example Deployment, with a copy of a client's Secret, exports to a PostgreSQL on this machine, also after an update.
 func TestTheExampleDeploymentExportsTheBooks(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	withClient := small(t, v1alpha1.DeleteData)
 	withClient.Spec.API.Clients = []v1alpha1.ClientSpec{{Name: "books", ReadOnly: true}}

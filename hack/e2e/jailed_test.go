@@ -81,6 +81,11 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
+
+	if err := takeOverParallelLimit(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
 	os.Exit(m.Run())
 }
 

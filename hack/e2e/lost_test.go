@@ -23,7 +23,7 @@ func TestKeysAreSavedAndALostValidatorIsReplaced(t *testing.T) {
 	if testing.Short() || os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
 		t.Skip("takes minutes, and needs the local volumes of the embedded cluster")
 	}
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	s := sample(t, "demo.yaml")
 	s.Spec.Validators.ReplaceLostAfter = &metav1.Duration{Duration: 20 * time.Second}

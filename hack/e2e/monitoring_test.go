@@ -21,7 +21,7 @@ import (
 // While an alert fires, the commands of its runbook are run.
 func TestMonitoring(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallelFirst(t)
 	e := cluster(t)
 	s := sample(t, "demo.yaml")
 	s.Name = "web" // as in the manual

@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	nodeclient "github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/pause"
 )
 
 // network is one PoSNetwork under test.
@@ -230,6 +231,9 @@ func pay(ctx context.Context, c *nodeclient.Client, from keys.PrivateKey, to cha
 	return c.WaitFinal(ctx, id)
 }
 
+// paymentGap separates the payments of a light load. Without it, one network takes all the CPU time that it can get.
+const paymentGap = 300 * time.Millisecond
+
 // traffic pays without end through one node. stop waits for a first payment, and returns those that became final.
 func (n *network) traffic(through int) (stop func() []*api.Transaction) {
 	n.t.Helper()
@@ -244,7 +248,7 @@ func (n *network) traffic(through int) (stop func() []*api.Transaction) {
 	go func() {
 		defer paid()
 		var final []*api.Transaction
-		for ctx.Err() == nil {
+		for pause.For(ctx, paymentGap) {
 			one, cancelOne := context.WithTimeout(ctx, 30*time.Second)
 			if tx, err := pay(one, c, faucet, to, 1); err == nil {
 				final = append(final, tx)

@@ -14,7 +14,7 @@ import (
 
 // The original's demonstration: seven transactions, three blocks, one left waiting, the same on every node.
 func TestOriginalSample(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	n := e.apply(t, e.namespace(t), sample(t, "original-demo.yaml"))
 	n.ready()
@@ -42,7 +42,7 @@ func TestOriginalSample(t *testing.T) {
 
 // Two networks of one name, in two namespaces, are two chains with different people in them.
 func TestTwoNetworksDoNotMeet(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	two := func() *v1alpha1.PoSNetwork {
 		s, replicas := small(t, v1alpha1.DeleteData), int32(2)

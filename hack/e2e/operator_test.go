@@ -91,7 +91,7 @@ func TestTheOperatorReportsAMissingPermission(t *testing.T) {
 
 // Everything that can be rendered is what the API server would take.
 func TestRenderedManifestsPassADryRun(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	// The namespaces that the values name.
 	for _, name := range []string{"team-a", "team-b"} {
@@ -129,7 +129,7 @@ func TestRenderedManifestsPassADryRun(t *testing.T) {
 
 // The ClusterRole admin in one namespace is enough to install the operator for it, with Helm and without.
 func TestWhoAdministersANamespaceInstallsTheOperatorThere(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	namespace := e.namespace(t)
 	owner := "owner-of-" + namespace

@@ -21,7 +21,7 @@ import (
 
 // Machines begin a chain. A PoSNetwork joins it without a Service of its own, receives one transfer, validates, and leaves again.
 func TestAPoSNetworkJoinsTheChainOfMachinesAndLeaves(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := clusterWithMachines(t)
 	acme, globex := e.machine(t, "acme"), e.machine(t, "globex")
 	beginTogether(t, []machine{acme, globex}, nil, "5000")
@@ -69,7 +69,7 @@ var treasuryNeeds = regexp.MustCompile(`treasury (pos1\w+) .*needs ([0-9.]*[0-9]
 // A PoSNetwork invites through node ports. Two machines join, one of which cannot be dialled.
 func TestMachinesJoinTheChainOfAPoSNetwork(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := clusterWithMachines(t)
 	n := e.trade(t, "acme", "validators: {replicas: 2}, params: {maxIdle: 500ms}, faucet: {enabled: true}, "+e.peering(t, 1))
 	n.ready()
@@ -106,7 +106,7 @@ func TestMachinesJoinTheChainOfAPoSNetwork(t *testing.T) {
 // Two PoSNetworks and two machines begin together, with a quarter of the stake each.
 func TestAnyOneOfFourEqualOwnersMayVanish(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := clusterWithMachines(t)
 	const spec = "join: {invitation: trade}, validators: {replicas: 1, stake: 1000}"
 	acme, globex := e.trade(t, "acme", spec+", "+e.peering(t, 1)), e.trade(t, "globex", spec)

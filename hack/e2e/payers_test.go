@@ -78,7 +78,7 @@ func (n *network) startPayers(token string, trust *tls.Config) *payers {
 	var working sync.WaitGroup
 	for _, one := range p.each {
 		working.Go(func() {
-			for pause.For(ctx, 300*time.Millisecond) {
+			for pause.For(ctx, paymentGap) {
 				one.names++
 				_ = p.pay(ctx, books, one, one.names) // repeatAll repeats every name
 			}

@@ -20,12 +20,13 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	nodeclient "github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/pause"
 )
 
 // A chain becomes private, replaces a pod's keys, adds a pod, admits an owner and removes it. No transfer fails meanwhile.
 func TestAChainBecomesPrivateAdmitsAnOwnerAndRemovesIt(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	const quick = "podTemplate: {shutdownDelaySeconds: 1}, "
 	acme := &host{
@@ -98,7 +99,7 @@ func (h *host) payAllTheTime() (stop func()) {
 	var failure error
 	go func() {
 		defer close(done)
-		for failure == nil && paying.Err() == nil {
+		for failure == nil && pause.For(paying, paymentGap) {
 			paid++
 			failure = transfer(key, fmt.Sprint("invoice-", paid), payments.Payment{To: faucet.Public(), Amount: 1})
 		}

@@ -29,7 +29,7 @@ var realActions = []scenario.Action{
 // validators, and the chain survives every reset that the status allows.
 func TestRandomSequencesKeepTheChainAndATrueStatus(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallelFirst(t)
 	e := cluster(t)
 
 	const sequences, steps = 3, 3

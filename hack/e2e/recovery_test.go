@@ -22,7 +22,7 @@ import (
 // One of three equal owners is deleted with its volumes while payments run. The other two follow the runbook.
 func TestTwoOfThreeOwnersRecoverTheChain(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	const spec = "join: {invitation: trade}, validators: {replicas: 1, stake: 1000}, podTemplate: {shutdownDelaySeconds: 1}"
 	reachable := spec + ", " + e.peering(t, 1)

@@ -67,7 +67,7 @@ type drill struct {
 // must need no new step, also for a declared client.
 func TestADeletedNetworkComesBackByTheReleasedRunbook(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	d := &drill{env: e, t: t, dir: t.TempDir(), since: time.Now()}
 	d.bucket = e.startBucket(t)

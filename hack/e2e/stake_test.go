@@ -19,7 +19,7 @@ import (
 // hand, a volume that is destroyed, and four again. Operators are killed in between.
 func TestTheChainHasTheDeclaredStake(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	n := e.apply(t, e.namespace(t), sample(t, "demo.yaml"))
 	n.ready()

@@ -19,7 +19,7 @@ import (
 // down with the third.
 func TestANetworkScalesAfterTheKeyOfItsTreasuryIsReplaced(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	n := e.apply(t, e.namespace(t), sample(t, "demo.yaml"))
 	n.ready()

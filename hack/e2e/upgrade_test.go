@@ -265,7 +265,7 @@ func (n *network) upgradesProtocol(version uint64) {
 // uninstall takes an operator away that an earlier run or `make up` has left. The CRD and all networks stay.
 func (e *env) uninstall(ctx context.Context) error {
 	_, err := run(ctx, e.helm, "--kubeconfig", os.Getenv("POSNET_TEST_KUBECONFIG"),
-		"uninstall", release, "--namespace", system, "--ignore-not-found", "--wait", "--timeout", "180s")
+		"uninstall", release, "--namespace", system, "--ignore-not-found", "--wait", "--timeout", patience.String())
 	return err
 }
 

@@ -19,7 +19,7 @@ import (
 
 // Volumes grow while the chain goes on; where their class does not allow it, status says so, and the next size is tried at once.
 func TestVolumesGrow(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
 		t.Skip("needs the embedded cluster, whose volumes can grow")
@@ -66,7 +66,7 @@ func TestVolumesGrow(t *testing.T) {
 // What was declared about storage can be taken back: a class that does not exist, and a size together with the rest of the spec.
 func TestStorageCanBeReverted(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
 		t.Skip("needs the embedded cluster, whose volumes can grow")
@@ -127,7 +127,7 @@ func (n *network) kept() string {
 // the first of them: it takes over a state from a block that the operator vouches for, and nobody types a hash.
 func TestAPodJoinsAChainWhoseFirstBlocksAreGone(t *testing.T) {
 	onlyInFull(t)
-	t.Parallel()
+	parallel(t)
 	e := cluster(t)
 	s := sample(t, "demo.yaml")
 	tiny, keep := resource.MustParse("4Mi"), int64(100)
