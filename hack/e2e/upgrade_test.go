@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -22,7 +25,8 @@ import (
 //
 // POSNET_E2E_RELEASED lists the directories that hack/scripts/released.sh prints, separated like PATH.
 //
-// It is not parallel, because it replaces the operator and the CRD.
+// It is not parallel, because it replaces the operator and the CRD. So the Helm upgrades run in turn, oldest first.
+// Then all networks roll at once, which is enough work for two CPUs.
 func TestUpgradeFromEveryReleasedVersion(t *testing.T) {
 	onlyInFull(t)
 	needsCluster(t)
@@ -43,17 +47,39 @@ func TestUpgradeFromEveryReleasedVersion(t *testing.T) {
 	}
 	e, err := connect()
 	must(t, err)
+	var networks []*releasedNetwork
 	for _, dir := range released {
-		t.Run(filepath.Base(dir), func(t *testing.T) { upgrade(t, e, dir) })
+		networks = append(networks, e.upgradeOperator(t, dir))
 	}
+
+	must(t, e.install()) // this operator watches all namespaces
+	var rolling sync.WaitGroup
+	for _, r := range networks {
+		rolling.Go(func() { t.Run(r.commit, r.upgradeNodes) })
+	}
+	rolling.Wait()
 }
 
-func upgrade(t *testing.T, e *env, released string) {
+// releasedNetwork is a network that a release has begun, with what it had before any upgrade.
+type releasedNetwork struct {
+	network       *network
+	commit, image string // of the release
+
+	genesis string
+	payee   chain.Address // has received 42 base units
+	block   *api.Block    // with that payment
+	pods    []string
+	ids     [4][5]string
+}
+
+// upgradeOperator lets the release in a directory begin a network, and then upgrades its chart to that of this tree.
+func (e *env) upgradeOperator(t *testing.T, released string) *releasedNetwork {
 	ctx := t.Context()
 	text, err := os.ReadFile(filepath.Join(released, "image"))
 	must(t, err)
 	image := strings.TrimSpace(string(text))
 	namespace := e.namespace(t)
+	t.Logf("release %s begins a network in %s", filepath.Base(released), namespace)
 
 	// The released version runs a network, and somebody is paid.
 	must(t, e.uninstall(ctx))
@@ -67,22 +93,41 @@ func upgrade(t *testing.T, e *env, released string) {
 	must(t, err)
 	paid, err := pay(ctx, n.node(0), faucet, someone.Public(), 42)
 	must(t, err)
-	block, genesis, pods := n.sameBlock(paid.Height, 4), n.get().Status.GenesisHash, n.pods()
-	var ids [4][5]string
-	for i := range ids {
-		ids[i] = n.identity(i)
+	r := &releasedNetwork{
+		network: n, commit: filepath.Base(released), image: image,
+		genesis: n.get().Status.GenesisHash, payee: someone.Public(), block: n.sameBlock(paid.Height, 4), pods: n.pods(),
+	}
+	for i := range r.ids {
+		r.ids[i] = n.identity(i)
 	}
 
-	// A new operator restarts nothing by itself, however often it looks.
 	must(t, e.installFor(namespace, repository+"/charts/posnet", e.image, "--set", canary))
+	n.seenByOperator(paid.Height)
+
+	// The CRD was upgraded too: those of 0.1.0 and 0.2.0 would prune this field.
+	eventually(t, "status.reason is stored", func(context.Context) error {
+		if status := n.get().Status; status.Reason == "" {
+			return fmt.Errorf("status is %+v", status)
+		}
+		return nil
+	})
+	return r
+}
+
+// upgradeNodes restarts the released nodes under this tree's operator, and then replaces them.
+func (r *releasedNetwork) upgradeNodes(t *testing.T) {
+	ctx, n := t.Context(), r.network.within(t)
+	faucet, _ := n.faucet()
+
+	// A new operator restarts nothing by itself, however often it looks.
 	for range 3 {
 		paid, err := pay(ctx, n.node(0), faucet, faucet.Public(), 1)
 		must(t, err)
 		n.seenByOperator(paid.Height)
 	}
 	n.ready()
-	if now := n.pods(); !slices.Equal(now, pods) {
-		t.Errorf("the upgrade restarted pods; they were\n%v\nand are\n%v", pods, now)
+	if now := n.pods(); !slices.Equal(now, r.pods) {
+		t.Errorf("the upgrade restarted pods; they were\n%v\nand are\n%v", r.pods, now)
 	}
 
 	eventually(t, "Datadog checks the old pods while they are not ready", func(ctx context.Context) error {
@@ -93,20 +138,12 @@ func upgrade(t *testing.T, e *env, released string) {
 		return err
 	})
 
-	// The CRD was upgraded too: those of 0.1.0 and 0.2.0 would prune this field.
-	eventually(t, "status.reason is stored", func(context.Context) error {
-		if status := n.get().Status; status.Reason == "" {
-			return fmt.Errorf("status is %+v", status)
-		}
-		return nil
-	})
-
 	// Each pod can be restarted at any time, as by a node that is drained.
-	for i := range ids {
+	for i := range r.ids {
 		old, err := n.getPod(ctx, i)
 		must(t, err)
-		must(t, e.api.Delete(ctx, old))
-		n.paysThrough((i + 1) % len(ids))
+		must(t, n.api.Delete(ctx, old))
+		n.paysThrough((i + 1) % len(r.ids))
 		n.podReplaced(i, old)
 	}
 	n.ready()
@@ -114,18 +151,18 @@ func upgrade(t *testing.T, e *env, released string) {
 	// A change of the spec reaches every pod: the released nodes understand what the new operator gives them.
 	cpu := resource.MustParse("5m")
 	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Resources.Requests["cpu"] = cpu })
-	for i := range ids {
-		n.runs(i, image, cpu)
+	for i := range slices.Backward(r.ids[:]) { // in the order of a rollout, so that each pod has its own time limit
+		n.runs(i, r.image, cpu)
 	}
 	n.ready()
 
 	// This tree's nodes take over the data and the votes of the released ones, one after the other.
-	colon, from := strings.LastIndex(e.image, ":"), n.height(0)
+	colon, from := strings.LastIndex(n.image, ":"), n.height(0)
 	n.edit(func(o *v1alpha1.PoSNetwork) {
-		o.Spec.Image.Repository, o.Spec.Image.Tag = e.image[:colon], e.image[colon+1:]
+		o.Spec.Image.Repository, o.Spec.Image.Tag = n.image[:colon], n.image[colon+1:]
 	})
-	for i := range ids {
-		n.runs(i, e.image, cpu)
+	for i := range slices.Backward(r.ids[:]) {
+		n.runs(i, n.image, cpu)
 		n.paysThrough(i)
 	}
 	n.ready()
@@ -133,21 +170,21 @@ func upgrade(t *testing.T, e *env, released string) {
 
 	// It is the same chain with the same validators, and it goes on.
 	n.condition(v1alpha1.ConditionDegraded, metav1.ConditionFalse)
-	if now := n.get().Status.GenesisHash; now != genesis {
-		t.Errorf("genesis was %s and is %s", genesis, now)
+	if now := n.get().Status.GenesisHash; now != r.genesis {
+		t.Errorf("genesis was %s and is %s", r.genesis, now)
 	}
-	for i := range ids {
-		if now := n.identity(i); now != ids[i] {
-			t.Errorf("identity of validator %d was %v and is %v", i, ids[i], now)
+	for i := range r.ids {
+		if now := n.identity(i); now != r.ids[i] {
+			t.Errorf("identity of validator %d was %v and is %v", i, r.ids[i], now)
 		}
 	}
-	if now := n.sameBlock(block.Height, 4); now.Hash != block.Hash {
-		t.Errorf("block %d was %s and is %s", block.Height, block.Hash, now.Hash)
+	if now := n.sameBlock(r.block.Height, 4); now.Hash != r.block.Hash {
+		t.Errorf("block %d was %s and is %s", r.block.Height, r.block.Hash, now.Hash)
 	}
-	paid, err = pay(ctx, n.node(0), faucet, someone.Public(), 42)
+	paid, err := pay(ctx, n.node(0), faucet, r.payee, 42)
 	must(t, err)
 	n.sameBlock(paid.Height, 4)
-	account, err := n.node(3).Account(ctx, someone.Public(), false)
+	account, err := n.node(3).Account(ctx, r.payee, false)
 	must(t, err)
 	if uint64(account.Balance) != 84 {
 		t.Errorf("balance is %d, want 84", account.Balance)
@@ -158,7 +195,7 @@ func upgrade(t *testing.T, e *env, released string) {
 	if who.Protocol == nil {
 		t.Fatalf("node 0 names no version of the protocol: %+v", who)
 	}
-	if want := initialProtocol(filepath.Base(released)); who.Protocol.Version != want {
+	if want := initialProtocol(r.commit); who.Protocol.Version != want {
 		t.Fatalf("the chain has version %d of the protocol, want %d: its spec requests no upgrade", who.Protocol.Version, want)
 	}
 	switch who.Protocol.Version {
