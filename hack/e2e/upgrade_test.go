@@ -239,13 +239,19 @@ func (n *network) staysAsItBegan() {
 	if keeps := n.kept(); keeps != "" {
 		n.t.Errorf("a network of the released version keeps only %s blocks, and its spec does not ask for that", keeps)
 	}
-	larger, keep := resource.MustParse("2Gi"), int64(100)
-	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Storage.Size, o.Spec.Storage.KeepBlocks = &larger, &keep })
-	n.volumesHold("2Gi")
+	n.t.Run("its volumes grow", func(t *testing.T) {
+		if os.Getenv("POSNET_E2E_KIND") != "" {
+			t.Skip("the volumes of kind cannot grow")
+		}
+		n := n.within(t)
+		n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Storage.Size = new(resource.MustParse("2Gi")) })
+		n.volumesHold("2Gi")
+	})
+	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Storage.KeepBlocks = new(int64(100)) })
+	n.ready()
 	if keeps := n.kept(); keeps != "100" {
 		n.t.Errorf("its nodes are told to keep %q blocks, want 100", keeps)
 	}
-	n.ready()
 	n.upgradesProtocol(2)
 
 	// Its operator only reports stake, and people add validators by hand.
