@@ -29,11 +29,11 @@ const (
 
 // Lines of the spec. Every test sets replaceLostAfter, because [statusWatch.nextGeneration] changes it.
 const (
-	replaceSoon = "validators: {replaceLostAfter: 30s}"
+	replaceSoon = "validators: {replaceLostAfter: 10s}"
 	replaceLate = "validators: {replaceLostAfter: 1h}"
 	// evictSoon spares a test the five minutes for which Kubernetes leaves pods on a silent machine.
 	evictSoon = "scheduling: {tolerations: " +
-		"[{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10}]}"
+		"[{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 1}]}"
 )
 
 // As in a cluster upgrade, each machine is drained, restarted and uncordoned, and the next drain begins at once.

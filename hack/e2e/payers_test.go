@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"testing"
 	"time"
 
 	payments "github.com/posnet/posnet/client"
@@ -194,13 +195,20 @@ func (p *payers) repeatAll(restored *network) (names int) {
 	t.Helper()
 	books := p.connect(restored)
 	want := map[string]int{}
-	for _, one := range p.each {
+	var repeating sync.WaitGroup
+	for i, one := range p.each {
 		want[one.asset] += one.names
 		names += one.names
-		for number := range one.names {
-			eventually(t, "a repeated payment is final", func(ctx context.Context) error { return p.pay(ctx, books, one, number+1) })
+		repeat := func(t *testing.T) {
+			for number := range one.names {
+				eventually(t, "a repeated payment is final", func(ctx context.Context) error {
+					return p.pay(ctx, books, one, number+1)
+				})
+			}
 		}
+		repeating.Go(func() { t.Run(fmt.Sprintf("payer %d repeats its names", i), repeat) })
 	}
+	repeating.Wait()
 
 	query := api.BalanceQuery{Accounts: []chain.Address{p.payee}, Assets: []string{api.AllAssets}}
 	page, err := books.RetryingNode().Balances(t.Context(), query)
