@@ -149,7 +149,7 @@ func (r *releasedNetwork) upgradeNodes(t *testing.T) {
 	n.ready()
 
 	// A change of the spec reaches every pod: the released nodes understand what the new operator gives them.
-	cpu := resource.MustParse("5m")
+	cpu := resource.MustParse("15m")
 	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Resources.Requests["cpu"] = cpu })
 	for i := range slices.Backward(r.ids[:]) { // in the order of a rollout, so that each pod has its own time limit
 		n.runs(i, r.image, cpu)
