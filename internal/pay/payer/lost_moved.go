@@ -20,14 +20,14 @@ type movedSearch struct {
 	stored   []*Lost // all that the outbox has
 
 	final map[senderSince][]*chain.Tx // the histories that have been read
-	// unnoted caches the results of [movedSearch.paidWithoutNote].
-	unnoted map[senderSince][]*chain.Tx
+	// unnoted caches the results of [movedSearch.storedWithoutNote].
+	unnoted map[senderSince][]*Lost
 }
 
 func newMovedSearch(c *call, archived []Archived, stored []*Lost) *movedSearch {
 	return &movedSearch{
 		call: c, archived: archived, stored: stored,
-		final: map[senderSince][]*chain.Tx{}, unnoted: map[senderSince][]*chain.Tx{},
+		final: map[senderSince][]*chain.Tx{}, unnoted: map[senderSince][]*Lost{},
 	}
 }
 
@@ -40,16 +40,18 @@ type senderSince struct {
 // check changes the status of a lost payment if repeating it could pay twice.
 func (m *movedSearch) check(ctx context.Context, l *Lost) {
 	var later []*chain.Tx
+	var err error
 	switch {
 	case l.Cancellation || !l.IsRepeatable():
 	case !l.archived && !l.IsUrgent():
-		later = m.paidWithoutNote(ctx, l)
+		later, err = m.paidWithoutNote(ctx, l)
 	case l.archived && l.entry != nil && l.Status == LostUnsigned:
-		var err error
-		if later, err = m.sentAfter(ctx, l); err != nil {
-			l.Status = LostUnknown
-			l.Remedy = l.remedy()
-		}
+		later, err = m.sentAfter(ctx, l)
+	}
+	if err != nil {
+		l.Status = LostUnknown
+		l.Remedy = l.remedy()
+		return
 	}
 
 	for _, tx := range later {
@@ -61,26 +63,39 @@ func (m *movedSearch) check(ctx context.Context, l *Lost) {
 	}
 }
 
-// paidWithoutNote returns the transactions of a lost payment's sender that became final after its loss, and that the
-// outbox has stored without that loss. It returns none if no node has the sender's history.
-func (m *movedSearch) paidWithoutNote(ctx context.Context, l *Lost) []*chain.Tx {
+// paidWithoutNote returns the transactions that equal a lost payment, became final after its loss, and are stored without
+// that loss. It needs the sender's history only if the outbox has a candidate.
+func (m *movedSearch) paidWithoutNote(ctx context.Context, l *Lost) ([]*chain.Tx, error) {
+	equal := map[chain.Hash]bool{}
+	for _, other := range m.storedWithoutNote(l) {
+		if other.ID != l.ID && sameEffect(l.Tx, other.Tx) {
+			equal[other.ID] = true
+		}
+	}
+	if len(equal) == 0 {
+		return nil, nil
+	}
+
+	final, err := m.finalSince(ctx, l)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(final), func(tx *chain.Tx) bool { return !equal[tx.ID()] }), nil
+}
+
+// storedWithoutNote returns what a lost payment's sender may have sent after the loss, without storing that loss.
+func (m *movedSearch) storedWithoutNote(l *Lost) []*Lost {
 	since := senderSince{l.Tx.From, l.Loss.FirstHeight}
 	if known, ok := m.unnoted[since]; ok {
 		return known
 	}
 
-	ids := map[chain.Hash]bool{}
+	var found []*Lost
 	for _, other := range m.stored {
 		mayBeLater := other.Height == 0 || other.Height > l.Loss.EmptyUntil
 		if other.Tx.From == since.from && mayBeLater && !slices.Contains(other.seen(), l.Loss) {
-			ids[other.ID] = true
+			found = append(found, other)
 		}
-	}
-
-	var found []*chain.Tx
-	if len(ids) > 0 {
-		final, _ := m.finalSince(ctx, since)
-		found = slices.DeleteFunc(slices.Clone(final), func(tx *chain.Tx) bool { return !ids[tx.ID()] })
 	}
 	m.unnoted[since] = found
 	return found
@@ -88,7 +103,7 @@ func (m *movedSearch) paidWithoutNote(ctx context.Context, l *Lost) []*chain.Tx 
 
 // sentAfter returns what the chain and the outbox have of the sender of a lost payment, since its loss.
 func (m *movedSearch) sentAfter(ctx context.Context, l *Lost) ([]*chain.Tx, error) {
-	final, err := m.finalSince(ctx, senderSince{l.Tx.From, l.Loss.FirstHeight})
+	final, err := m.finalSince(ctx, l)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +118,9 @@ func (m *movedSearch) sentAfter(ctx context.Context, l *Lost) ([]*chain.Tx, erro
 	return later, nil
 }
 
-func (m *movedSearch) finalSince(ctx context.Context, since senderSince) ([]*chain.Tx, error) {
+// finalSince returns all that the sender of a lost payment has sent since its loss. It fails if some may be pruned.
+func (m *movedSearch) finalSince(ctx context.Context, l *Lost) ([]*chain.Tx, error) {
+	since := senderSince{l.Tx.From, l.Loss.FirstHeight}
 	if known, ok := m.final[since]; ok {
 		return known, nil
 	}
@@ -112,6 +129,9 @@ func (m *movedSearch) finalSince(ctx context.Context, since senderSince) ([]*cha
 	for page, err := range m.call.sentPages(ctx, since.from, since.height) {
 		if err != nil {
 			return nil, err
+		}
+		if page.FirstHeight > l.Loss.EmptyUntil+1 {
+			return nil, fmt.Errorf("the node has no transactions below height %d", page.FirstHeight)
 		}
 		for _, final := range page.Transactions {
 			if final.Tx.From == since.from && final.Height >= since.height {

@@ -115,6 +115,10 @@ func TestWhatWasPaidUnderAnotherNameAfterAnUnpublishedLossIsNotRepeated(t *testi
 
 	s.repeat(s.lostAre(nil, "rent possibly repeated", "wages lost"), s.terms, payer.Refused, payer.Paid)
 	s.payeeHas(2)
+
+	s.solo.Prune(s.solo.Forge()) // without the history, the outbox's equal payment is reason enough
+	s.repeat(s.lostAre(nil, "rent unknown"), s.terms, payer.Unknown)
+	s.payeeHas(2)
 }
 
 func TestEqualLostNamesAreAllRepeatedAfterAnInterruption(t *testing.T) {
