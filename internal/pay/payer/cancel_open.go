@@ -28,7 +28,8 @@ func (c *call) warnOfOpenTickets(ctx context.Context, account chain.Address, nam
 	}
 	for _, other := range rest.open {
 		c.warn("the ticket of %q is still open, so an approval file that has lost that name can be paid. To prevent that, "+
-			"finish the cancellation with the account's keys: %s", other, terminal.Command("posnet", "tx", "cancel", name))
+			"approve its cancellation if one waits. Otherwise run %s --key-file KEY, with --out FILE if one key is not enough",
+			other, terminal.Command("posnet", "tx", "cancel", name, "--for", account.String()))
 	}
 	return rest.open
 }

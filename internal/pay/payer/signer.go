@@ -79,15 +79,19 @@ func (c *call) checkSignerSuffices(ctx context.Context, from *api.Account, tx *c
 	missing := agreement.Missing([]chain.Signer{alone})
 	mayBeNodeKey := tx.Kind == chain.TxEnter && !ownKey && !agreement.Counts(alone) // the nodes decide
 
+	flags := "--once NAME --out FILE"
+	if settlement.CancelsTicket(tx) {
+		flags = "--out FILE"
+	}
 	switch {
 	case len(missing) == 0 || mayBeNodeKey:
 		return nil
 	case !agreement.Counts(alone) && tx.From == by.Account:
-		return fmt.Errorf("nothing was sent: %w. If one key is not enough, add --once NAME --out FILE, "+
-			"and let the others run 'posnet tx approve FILE'", notASignerError(agreement, alone))
+		return fmt.Errorf("nothing was sent: %w. If one key is not enough, add %s, "+
+			"and let the others run 'posnet tx approve FILE'", notASignerError(agreement, alone), flags)
 	}
-	return fmt.Errorf("nothing was sent: this key alone does not suffice: %s. Add --once NAME --out FILE, "+
-		"and let the others run 'posnet tx approve FILE --key-file KEY'", listMissing(missing))
+	return fmt.Errorf("nothing was sent: this key alone does not suffice: %s. Add %s, "+
+		"and let the others run 'posnet tx approve FILE --key-file KEY'", listMissing(missing), flags)
 }
 
 // agreementOf is [approval.ReadAgreement] for a sender that was just read. For a payment from that account alone, it

@@ -1,6 +1,7 @@
 package txcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -72,6 +73,11 @@ func showSent(w io.Writer, o shown) {
 		cli.Row(w, "also cancels", name)
 	}
 	cli.Rows(w, "still open", o.OpenTickets...)
+	for _, other := range o.Others {
+		if place := cmp.Or(other.File, other.Link); place != "" {
+			cli.Row(w, "needs approval", place)
+		}
+	}
 	if o.File != "" {
 		cli.Row(w, "waits in", o.File)
 	}
