@@ -87,7 +87,7 @@ func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string
 	n.warnIfPOSIsImplied(ctx, name, Part{Asset: p.Asset})
 	withTicket := p.Ticket || !isPOS(p.Asset) || from != key.address
 	if !withTicket && box == nil {
-		return nil, fmt.Errorf("payment %s: it needs an outbox or a ticket", name)
+		return nil, fmt.Errorf("payment %s: a payment of POS needs an outbox or a ticket", name)
 	}
 	return n.pay(ctx, key, o, withTicket, box)
 }

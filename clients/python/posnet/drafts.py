@@ -44,7 +44,8 @@ class Order:
         if not any(recipient):
             raise InvalidPayment("the recipient is the zero address")
         if isinstance(amount, bool) or not isinstance(amount, int) or not 0 < amount <= MAX_SUPPLY:
-            raise InvalidPayment(f"{amount!r} is not an amount: give an integer of base units from 1 to 2^60")
+            remedy = "give an integer of base units from 1 to 2^60, as parse_units(amount, decimals) returns"
+            raise InvalidPayment(f"{amount!r} is not an amount: {remedy}")
         if len(memo) > MAX_MEMO_BYTES:
             raise InvalidPayment(f"the memo has {len(memo)} bytes, but at most {MAX_MEMO_BYTES} are allowed")
         return cls(name, sender, to, amount, memo)

@@ -16,7 +16,7 @@ from . import arguments
 from .errors import InvalidPayment
 
 _MISSING = ("None", "nan", "NaN", "NaT", "<NA>")  # how empty cells of tables print
-_MEMORY_ADDRESS = re.compile(" at 0x[0-9a-fA-F]+")
+_MEMORY_ADDRESS = re.compile("<.* at 0x[0-9a-fA-F]+")
 
 
 def check_name(name: object) -> None:

@@ -34,11 +34,15 @@ class Notices:
         remedy = 'To pay another asset, give its name; asset="POS" omits this warning'
         self._warn_once("asset", f"{name!r} pays POS, because it names no asset. {remedy}")
 
-    def warn_of_name_type(self, name: object) -> None:
+    def warn_of_name_type(self, name: object, *, always: bool) -> None:
         fact = f"the name {name!r} is of type {type(name).__name__}, and is the payment {str(name)!r}"
         if plain_text(name) != str(name):
             fact += f", not {plain_text(name)!r}"
-        self._warn_once(type(name), f"{fact}. Give new payments a str, but repeat earlier ones with the same value")
+        text = f"{fact}. Give new payments a str, but repeat earlier ones with the same value, or they are paid again"
+        if always:
+            warn(text)
+        else:
+            self._warn_once(type(name), text)
 
     def warn_of_alias(self, name: str, alias: str, paid: Receipt) -> None:
         """A name was not paid, because the payment of another name counts for it."""

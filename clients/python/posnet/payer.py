@@ -67,7 +67,8 @@ class Payer:
         """Warns of what the caller may not have meant. Raises InvalidPayment or OutcomeUnknown."""
         check_outbox(outbox)
         if not is_plain(order.name):
-            self._notices.warn_of_name_type(order.name)
+            # Cancelling b"a" leaves "a" payable, so one warning for all names is not enough there.
+            self._notices.warn_of_name_type(order.name, always=order.cancels)
             _check_plain_text(self.nodes, order, outbox, deadline)
         if order.implies_pos:
             self._notices.warn_of_implied_pos(order.name)
@@ -187,7 +188,7 @@ class Payer:
     def _with_nonce(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> Payment:
         want = order.want
         if outbox is None:
-            raise InvalidPayment("a payment needs an outbox, or ticket=True")
+            raise InvalidPayment("a payment of POS needs an outbox, or ticket=True")
         if want.kind != "transfer":
             raise Refused(f"{order.name} was given to another payment, a transfer of POS", code="other_payment")
 

@@ -25,6 +25,10 @@ class NamesThatAreNoText(Scene):
         self.assertTrue(self.pay(b"a", ticket=True).earlier)
         self.assertEqual([tx.nonce for tx in self.node.sent], [ticket_for(GENESIS, "b'a'")])
 
+    def test_each_cancellation_of_bytes_warns(self) -> None:
+        for name in (b"a", b"b"):
+            self.assertIn(f"the name {name!r} is of type bytes", complaints(self.net.cancel, KEY, name))
+
     def test_bytes_keep_their_rows_in_an_outbox(self) -> None:
         stored = replace(PAYMENT, nonce=1)
         with contextlib.closing(posnet.open_database(":memory:")) as db:

@@ -119,7 +119,7 @@ async function payOrder(connection: Connection, caller: Caller, order: Order, wi
   const run = (): Promise<Paid> => {
     const rest = { ...connection, timeout: deadline - Date.now() };
     if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces, shown, unasked }, delay).run();
-    if (!outbox) throw new TypeError("a payment needs an outbox, or `ticket: true`");
+    if (!outbox) throw new TypeError("a payment of POS needs an outbox, or `ticket: true`");
     if (order.want.kind !== "transfer") {
       throw new PosnetError("other_payment", `"${order.name}" was given to a transfer of POS: choose another name`);
     }
