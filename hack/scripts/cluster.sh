@@ -78,11 +78,12 @@ choose_cluster_or_none() {
         note "cluster: embedded, the usual choice where ${kind%%:*}"
       else
         current="$(why_not_current)"
-        WHY_NO_CLUSTER="no cluster can work here. Install and start Docker, or use the current context.
+        WHY_NO_CLUSTER="no cluster can work here. Install and start Docker, or name your own cluster with CLUSTER=current.
     kind: $kind
     embedded: $embedded
     current: ${current:-would work, ask for it with CLUSTER=current}"
-        [[ -z "${CI:-}" ]] || die "CI is set, and $WHY_NO_CLUSTER"
+        [[ -z "${CI:-}" ]] || die "$WHY_NO_CLUSTER
+    That is an error because CI is set. CLUSTER=none continues without a cluster."
         CLUSTER=none
         note "cluster: none, because neither kind nor the embedded one can work here"
       fi

@@ -19,6 +19,7 @@ fi
 CI="" choose_cluster_or_none # there is nothing to test, so CI needs no cluster either
 if [[ "$CLUSTER" == none ]]; then
   [[ ! -f "$CLUSTER_RECORD" ]] || die "the $(cat "$CLUSTER_RECORD") cluster of make up cannot be removed: $WHY_NO_CLUSTER"
+  note "nothing of make up is left"
   exit 0
 fi
 

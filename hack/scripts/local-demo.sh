@@ -42,12 +42,15 @@ start() {
     fi
     sleep 0.1
   done
-  grep -v "$READY" "$STATE/log"
+  sed "/$READY/d; s/in another terminal, //" "$STATE/log"
 }
 
 remove() {
   stop
-  if [[ -f "$STATE/created-directory" ]]; then rm -rf demo; fi
+  if [[ -f "$STATE/created-directory" ]]; then
+    rm -rf demo
+    note "removed the directory demo, with its keys and its chain"
+  fi
   rm -rf "$STATE"
   rmdir .localkube 2>/dev/null || true # it may hold the files of a cluster
 }

@@ -11,6 +11,12 @@ is_short() { [[ -n "${SHORT:-}" ]]; }
 # only_in_test_all TEXT... reports what a short run leaves out, where no skipped test would show it.
 only_in_test_all() { if is_short; then skipped "only in make test-all: $*"; fi; }
 
+# skip_kind ends the script successfully, after its caller has said why the kind cannot run.
+skip_kind() {
+  touch "$RESULTS/$KIND.skipped"
+  exit 0
+}
+
 # need_short is for a kind that has only a short form.
 need_short() { SHORT=1; }
 
@@ -24,7 +30,7 @@ need_owners() { export POSNET_TEST_OWNERS=1; }
 need_linux() {
   if on_linux; then return 0; fi
   skipped "the kind $KIND needs Linux"
-  exit 0
+  skip_kind
 }
 
 need_cgo() {
@@ -75,7 +81,7 @@ need_releases_if_any() {
 need_release_tools() {
   if ! have npm || ! { have micromamba || have mamba || have conda; }; then
     left_out "building a release needs npm, and micromamba, mamba or conda"
-    exit 0
+    skip_kind
   fi
   POSNET_E2E_RELEASE_TOOLS="$(hack/scripts/release-tools.sh)"
   export POSNET_E2E_RELEASE_TOOLS
@@ -167,7 +173,7 @@ need_scenarios() {
 need_older_kubernetes() {
   if [[ -n "${KUBERNETES_VERSION:-}${KIND_IMAGE:-}" ]]; then
     skipped "Kubernetes $OLDER_KUBERNETES, because KUBERNETES_VERSION or KIND_IMAGE names another"
-    exit 0
+    skip_kind
   fi
   export KUBERNETES_VERSION="$OLDER_KUBERNETES"
 }

@@ -31,6 +31,7 @@ is_selected() {
 
 select_kinds() {
   local kind
+  [[ -z "${RUN:-}" || -n "$KINDS" ]] || die "RUN selects tests within a kind: name that too, as in KINDS=unit"
   if [[ "$KINDS" == failed ]]; then
     [[ -d "$results" ]] || die "make $target has not run here, so no kind has failed"
   else
@@ -104,13 +105,15 @@ run_kind() {
   if ! { time RESULTS="$results/$kind" "$@" hack/scripts/gotest.sh "$kind" 2>&1; } 2>"$file.seconds" | tee "$file.log" |
     while IFS= read -r line; do printf '%-13s | %s\n' "$kind" "$line"; done; then
     result=failed
+  elif [[ -f "$file.skipped" ]]; then
+    result=skipped
   fi
 
   read -r wall user system < <(tail -n 1 "$file.seconds")
   rm "$file.seconds"
   printf '%-14s %-7s %7d %7d  %s\n' "$kind" "$result" "$wall" $((user + system)) "${VERSION:-unknown}" >"$file.time"
   printf '%-13s : %s in %d s\n' "$kind" "$result" "$wall"
-  if [[ "$result" == passed ]]; then rm "$file.failed"; else mv "$file.log" "$file.failed"; fi
+  if [[ "$result" == failed ]]; then mv "$file.log" "$file.failed"; else rm "$file.failed"; fi
 }
 
 # leave_out KIND TEXT... records that a kind cannot run.
