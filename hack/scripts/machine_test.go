@@ -20,7 +20,7 @@ const repository = "../.."
 
 // commonPrograms are taken from the machine that runs the tests.
 var commonPrograms = []string{
-	"awk", "base64", "basename", "bash", "cat", "chmod", "cut", "dirname", "env", "find", "getconf", "git", "grep", "gzip", "head", "ln",
+	"awk", "base64", "basename", "bash", "cat", "chmod", "cut", "dirname", "env", "find", "git", "grep", "gzip", "head", "ln",
 	"mkdir", "mktemp", "mv", "nice", "nohup", "rm", "rmdir", "sed", "sleep", "sort", "tail", "tar", "tee", "touch", "tr",
 	"uname", "xargs",
 }
@@ -59,9 +59,9 @@ func install(t *testing.T, machine []map[string]string) string {
 		write(t, filepath.Join(dir, name), "#!/bin/sh\n"+does)
 	}
 
-	ofSystem := []string{"sha256sum"}
+	ofSystem := []string{"sha256sum", "nproc"}
 	if runtime.GOOS == "darwin" {
-		ofSystem = []string{"shasum", "ps"}
+		ofSystem = []string{"shasum", "getconf", "ps"}
 	}
 	for _, name := range append(ofSystem, commonPrograms...) {
 		if _, replaced := standIns[name]; replaced {
