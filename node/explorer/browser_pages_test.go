@@ -38,6 +38,20 @@ func TestEveryPageIsAccessible(t *testing.T) {
 	s.Expect("404")
 }
 
+func TestTheFirstScreenOfAPhoneShowsPayments(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 40, 25, 25, 10)
+	pay(t, w, 1, "")
+	w.Forge()
+	s := open(t, w)
+	s.do(chromedp.EmulateViewport(390, 660))
+	s.visit("/")
+
+	if !eval[bool](s, `document.querySelector(".transactions tbody tr").getBoundingClientRect().bottom < innerHeight`) {
+		t.Error("the latest payment is below the first screen")
+	}
+}
+
 func TestTheRingIsTheDrawOfTheAPI(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, unequal(30)...)

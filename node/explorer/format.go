@@ -20,7 +20,7 @@ var functions = template.FuncMap{
 	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
-	"amount": amount, "units": inUnit, "thresholds": assets.Thresholds, "change": change, "ending": ending, "grouped": Grouped,
+	"amount": amount, "units": inUnit, "thresholds": assets.Thresholds, "change": change, "grouped": Grouped,
 	"copyable": func(what string, value any) copyable { return copyable{what, value} },
 	"add":      func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }

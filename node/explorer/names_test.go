@@ -65,6 +65,18 @@ func TestPagesShowTheCurrentNamesOfAccounts(t *testing.T) {
 	}
 }
 
+func TestTheRingNamesValidatorsAsFarAsItHasRoom(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25, 25)
+	w.Name(t, map[chain.Address]string{w.Set.At(0).Address: "Bank", w.Set.At(1).Address: strings.Repeat("ü", 48)})
+	w.Forge()
+	h := w.Serve(t, httpapi.Options{}).Handler()
+
+	for _, path := range []string{"/", "/blocks/1"} {
+		shows(t, h, path, http.StatusOK, ">Bank</textPath>", "ü…</textPath>")
+	}
+}
+
 func TestSearchFindsAnAccountByItsName(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 25)

@@ -12,10 +12,13 @@ import (
 // The ring in the units of its drawing, whose middle is 0, 0.
 const (
 	ringRadius = 166.0 // of the middle of its band
-	labelAt    = 194.0
+	labelAt    = 199.0
 	gap        = 1.5   // half of the space between two arcs
 	leastArc   = 0.004 // smaller arcs are drawn together with their neighbours
 	leastLabel = 0.035 // smaller arcs have no room for a name
+
+	letterWidth = 10.3 // of a label on a phone, where it is largest
+	maxLetters  = 24   // of a label
 )
 
 // lottery is a draw as a ring, and as a table.
@@ -44,11 +47,23 @@ func (l *lot) Stake() uint64 { return l.End - l.Start }
 
 // arc is a lot, or several small ones, as the ring shows them.
 type arc struct {
-	Path  string
-	Won   bool
-	Label string // "" without room
-	X, Y  string // of the label
-	Side  string // of the ring where the label is: "left", "right", or "" above and below
+	Path string
+	Won  bool
+
+	Validator chain.Address
+	LabelPath string // the line that the label follows; "" without room
+	letters   int    // how many fit beside the arc
+}
+
+// Label is as much of the validator's name as fits, or the end of its address if it has no name.
+func (a arc) Label(name string) string {
+	if name == "" {
+		return ending(a.Validator)
+	}
+	if letters := []rune(name); len(letters) > a.letters {
+		return string(letters[:a.letters-1]) + "…"
+	}
+	return name
 }
 
 // lotteryOf draws the ring, and lists at most so many lots in the table.
@@ -100,19 +115,24 @@ func (l *lottery) keepLargest(most int) {
 }
 
 func (l *lot) arc(from, to float64) arc {
-	a := arc{Path: arcPath(from, to), Won: l.Won}
+	a := arc{Path: arcPath(from, to), Won: l.Won, Validator: l.Validator}
 	if to-from >= leastLabel {
-		x, y := at(labelAt, (from+to)/2)
-		a.Label = ending(l.Validator) // there is room for the end only
-		a.X, a.Y = fmt.Sprintf("%.1f", x), fmt.Sprintf("%.1f", y*1.02)
-		switch {
-		case x > labelAt/5:
-			a.Side = "right"
-		case x < -labelAt/5:
-			a.Side = "left"
-		}
+		a.LabelPath = labelPath((from + to) / 2)
+		a.letters = min(int((to-from)*2*math.Pi*labelAt/letterWidth), maxLetters)
 	}
 	return a
+}
+
+// labelPath is a line outside the ring, with its middle at a part of the way around. In the lower half it runs
+// anticlockwise, so that no label is upside down.
+func labelPath(middle float64) string {
+	reach, clockwise := 0.2, 1
+	if middle > 0.25 && middle < 0.75 {
+		reach, clockwise = -reach, 0
+	}
+	x1, y1 := at(labelAt, middle-reach)
+	x2, y2 := at(labelAt, middle+reach)
+	return fmt.Sprintf("M%.1f %.1fA%g %g 0 0 %d %.1f %.1f", x1, y1, labelAt, labelAt, clockwise, x2, y2)
 }
 
 // at is the point at a part of the way around, clockwise from the top.

@@ -70,6 +70,11 @@ func TestScreenshotsForTheREADME(t *testing.T) {
 	}
 	w := newWorld(t, 30, 25, 25, 20)
 	w.away = nil
+	names := map[chain.Address]string{}
+	for i, company := range []string{"Bank", "Acme", "Mill", "Carrier"} {
+		names[w.Set.At(i).Address] = company + "'s node"
+	}
+	w.Name(t, names)
 	w.ForgeMany(1013)
 
 	s := open(t, w)
