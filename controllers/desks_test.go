@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
@@ -375,4 +377,14 @@ func TestADeskReadsItsWebhookFromASecretAndMayReachIt(t *testing.T) {
 	if !slices.ContainsFunc(policy.Spec.Egress, isAllOfTCP) {
 		t.Errorf("the desk may reach only %+v", policy.Spec.Egress)
 	}
+}
+
+// The tests of hack/monitoring check the monitors against this file.
+func TestTheDatadogCheckOfADeskIsTheGoldenOne(t *testing.T) {
+	t.Parallel()
+	w := newServingDesk(t, "")
+
+	const annotation = "ad.datadoghq.com/desk-finance.checks"
+	got := fmt.Sprintf("%s: '%s'\n", annotation, w.companionPod(deskName).Annotations[annotation])
+	golden.Check(t, "testdata/desk-annotations.yaml", got)
 }

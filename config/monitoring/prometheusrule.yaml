@@ -275,6 +275,26 @@ spec:
         description: Its payments are neither approved nor sent, and waiting requests may expire. The condition DesksReady says why.
         runbook: docs/troubleshooting.md#posnetdesknotserving
 
+    - alert: PosnetDeskCannotWrite
+      expr: max by (namespace, network, component) (posnet_desk_disk_unwritable) == 1
+      for: 2m
+      labels:
+        severity: warning
+      annotations:
+        summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.component }} cannot write to its disk'
+        description: It refuses requests, approvals and rejections. Its log says why.
+        runbook: docs/troubleshooting.md#posnetdeskcannotwrite
+
+    - alert: PosnetDeskChatFailing
+      expr: max by (namespace, network, component) (posnet_desk_chat_failing) == 1
+      for: 10m
+      labels:
+        severity: warning
+      annotations:
+        summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.component }} cannot post to its chat'
+        description: Approvers are not told what waits for them. The desk's log says why.
+        runbook: docs/troubleshooting.md#posnetdeskchatfailing
+
     - alert: PosnetNetworkHeld
       expr: |
         max by (namespace, network) (label_replace(

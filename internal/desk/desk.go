@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
@@ -16,7 +17,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// Config is what a desk needs. Only Book and Observe may be left out.
+// Config is what a desk needs. Book, Observe, IsChatFailing and DemoKeyFile may be left out.
 type Config struct {
 	Engine *payer.Engine // without an outbox
 	Store  *store.Store  // of the engine's chain
@@ -27,6 +28,10 @@ type Config struct {
 	// Observe is called by [Desk.Run] with each request that it looks at: with an open one in every round, and with one that
 	// has ended at least once. It must not wait for the network.
 	Observe func(deskapi.Item)
+	// IsChatFailing reports whether the last notice has failed to reach the chat.
+	IsChatFailing func() bool
+	// DemoKeyFile is the path that the pages ask a visitor of the demo to choose. The desk never opens it.
+	DemoKeyFile string
 	// Timeout limits each step that asks the nodes.
 	Timeout time.Duration
 	Log     *slog.Logger
@@ -42,6 +47,8 @@ type Desk struct {
 	cache   *cache
 	sender  *sender
 	seen    seenLosses
+
+	isUnwritable atomic.Bool // the last probe of the data directory has failed
 
 	admitting sync.Mutex      // held while a new request is compared with the others, and stored
 	deciding  sync.Mutex      // held while the check of a request is replaced
@@ -65,6 +72,9 @@ func New(config Config) *Desk {
 
 // Accounts returns the company's accounts. The caller must not change them.
 func (d *Desk) Accounts() []chain.Address { return d.config.Accounts }
+
+// DemoKeyFile returns that of the [Config]. It is empty outside the demo.
+func (d *Desk) DemoKeyFile() string { return d.config.DemoKeyFile }
 
 // Genesis is the genesis hash of the desk's chain.
 func (d *Desk) Genesis() chain.Hash { return d.config.Engine.Genesis() }

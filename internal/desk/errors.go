@@ -54,7 +54,7 @@ func ErrorOf(err error) *deskapi.Error {
 	if known, ok := errors.AsType[*deskapi.Error](err); ok {
 		return known
 	}
-	if errors.Is(err, syscall.ENOSPC) {
+	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		return refuse(http.StatusInsufficientStorage, CodeFull, "the desk's disk is full: tell its administrator, and then try again")
 	}
 	return refuse(http.StatusInternalServerError, CodeInternal, "the desk has failed: try again, or ask its administrator to read its log")

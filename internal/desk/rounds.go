@@ -82,6 +82,8 @@ func newWatcher(d *Desk) *watcher { return &watcher{desk: d, warned: map[chain.H
 // round advances each request that may wait, and the latest rejected ones, which only the chain ends.
 func (w *watcher) round(ctx context.Context) Round {
 	d := w.desk
+	d.probeDisk()
+
 	round := Round{Open: map[string]int{}}
 	if round.Err = d.ping(ctx); round.Err != nil {
 		return round

@@ -1200,6 +1200,32 @@ tests:
     - {labels: 'ALERTS{alertname="PosnetDeskNotServing",alertstate="firing",severity="warning",namespace="shop",network="web",component="desk-audit"}', value: 1}
     - {labels: 'ALERTS{alertname="PosnetDeskNotServing",alertstate="firing",severity="warning",namespace="shop",network="web",component="desk-finance"}', value: 1}
 
+- name: a desk cannot write to its disk, and is repaired
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_desk_disk_unwritable{job="posnet-desk",namespace="shop",network="web",component="desk-finance",pod="d"}', values: '1x15 0x24'}
+  promql_expr_test:
+  - {eval_time: 1m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 3m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetDeskCannotWrite",alertstate="firing",severity="warning",namespace="shop",network="web",component="desk-finance"}', value: 1}
+  - {eval_time: 17m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: a desk cannot post to its chat, and is repaired
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_desk_chat_failing{job="posnet-desk",namespace="shop",network="web",component="desk-finance",pod="d"}', values: '1x15 0x24'}
+  promql_expr_test:
+  - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 11m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetDeskChatFailing",alertstate="firing",severity="warning",namespace="shop",network="web",component="desk-finance"}', value: 1}
+  - {eval_time: 17m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
 - name: the Secret of a client cannot be written
   interval: 1m
   input_series:

@@ -119,6 +119,7 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 		ReadsAPI:    true,
 		Submits:     true,
 		MetricsPort: "desk-metrics",
+		Metrics:     []string{"desk_chat_failing", "desk_disk_unwritable"},
 		Port:        port,
 		Ingress:     desk.Ingress,
 		Stopped:     in.Stopped || in.Held != "",

@@ -86,6 +86,7 @@ func TestBooksLookCurrentOnlyWhileTheyAre(t *testing.T) {
 func TestDesksLookServingOnlyWhileTheyAre(t *testing.T) {
 	t.Parallel()
 	const serving, stuck, failing, noAnswer, stopped, starting, refused = 0, 1, 2, 3, 4, 6, 7
+	const cannotWrite, chatFailing = 10, 11
 	const isStuck, serves = "posnet_desk_stuck{DESK}", `SERVING{state="Serving"}`
 	const operator = `posnet_operator_network_ready{namespace="shop",name="web"}`
 	checkPanels(t, []firstScreenCase{
@@ -96,6 +97,8 @@ func TestDesksLookServingOnlyWhileTheyAre(t *testing.T) {
 		{"it hangs", "Desks", history{"up{DESK}": "0x10", serves: "1x10"}, noAnswer},
 		{"it starts", "Desks", history{`SERVING{state="Starting"}`: "0x10"}, starting},
 		{"an approved payment fails", "Desks", history{"posnet_desk_refused_requests{DESK}": "1x10", serves: "1x10"}, refused},
+		{"its disk is full", "Desks", history{"posnet_desk_disk_unwritable{DESK}": "1x10", serves: "1x10"}, cannotWrite},
+		{"its chat refuses", "Desks", history{"posnet_desk_chat_failing{DESK}": "1x10", serves: "1x10"}, chatFailing},
 		{"desk and operator are gone", "Desks", history{"up{DESK}": "1x5 stale"}, noAnswer},
 		{"the desk was removed", "Desks", history{"up{DESK}": "1x5 stale", operator: "1x10"}, nil},
 		{"a stopped network", "Desks", history{`SERVING{state="Stopped"}`: "0x10"}, stopped},

@@ -1,6 +1,6 @@
 package datadog
 
-// eachProgram has a group for each declared export or webhook, whose service tag ends with its component.
+// eachProgram has a group for each declared export, webhook or desk, whose service tag ends with its component.
 var eachProgram = []string{"kube_namespace", "posnet_network", "service"}
 
 // clientAlerts are about the access to the API. Ten refusals are more than clients cause when they reread a token.
@@ -42,6 +42,18 @@ var clientAlerts = []alert{
 		message: "The payments of {{component.name}} are neither approved nor sent, and waiting requests may expire. " + why,
 		window:  "max(last_5m)", expression: "max:operator_network_desk_serving", by: append([]string{"component"}, eachNetwork...),
 		only: "!state:stopped,!state:held", comparator: "<", threshold: 1, transient: true,
+	},
+	{
+		heading: "PosnetDeskCannotWrite", priority: 2, name: "A desk cannot write to its disk",
+		message: "{{service.name}} refuses requests, approvals and rejections. Its log says why.",
+		window:  "min(last_2m)", expression: "max:desk_disk_unwritable", by: eachProgram,
+		comparator: ">=", threshold: 1, transient: true,
+	},
+	{
+		heading: "PosnetDeskChatFailing", priority: 2, name: "A desk cannot post to its chat",
+		message: "The approvers of {{service.name}} are not told what waits for them. Its log says why.",
+		window:  "min(last_10m)", expression: "max:desk_chat_failing", by: eachProgram,
+		comparator: ">=", threshold: 1, transient: true,
 	},
 	{
 		// The reason is also Held while the chain is restored, which may take hours.

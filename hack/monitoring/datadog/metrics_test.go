@@ -48,6 +48,7 @@ func allSent(t *testing.T) map[string]*sent {
 	arrives(t, metrics, "controllers/testdata/export-annotations.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/webhook-annotations.yaml", "cmd/posnet/internal/follow/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/writer-annotations.yaml", "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
+	arrives(t, metrics, "controllers/testdata/desk-annotations.yaml", "cmd/posnet/internal/deskcmd/testdata/metrics.golden")
 	return metrics
 }
 

@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
@@ -62,7 +63,8 @@ type Notifier struct {
 	now    func() time.Time
 	pause  func(context.Context, time.Duration) bool
 
-	prunedAt time.Time // only [Notifier.Observe] uses it
+	prunedAt  time.Time // only [Notifier.Observe] uses it
+	isFailing atomic.Bool
 }
 
 // Open returns a notifier with the notices that an earlier one has left. It posts nothing until [Notifier.Run] is called.
@@ -142,6 +144,9 @@ func (n *Notifier) enqueue(name string) {
 	}
 }
 
+// IsFailing reports whether the last post has failed. Only a post that succeeds can show that the receiver is repaired.
+func (n *Notifier) IsFailing() bool { return n.isFailing.Load() }
+
 // Run posts notices until the context ends.
 func (n *Notifier) Run(ctx context.Context) {
 	for {
@@ -170,7 +175,8 @@ func (n *Notifier) deliver(ctx context.Context, name string) {
 
 		err = errStale
 		if age < staleAfter {
-			err = post(ctx, n.config.URL(), n.config.Format.body(text, n.link(id)))
+			err = post(ctx, n.config.URL(), n.config.Format, text, n.link(id))
+			n.isFailing.Store(err != nil)
 		}
 		if errors.Is(err, errStale) || errors.Is(err, errBadMessage) {
 			log.Warn("a notice is dropped", "error", err)

@@ -169,6 +169,46 @@ func TestAFailingReceiverGetsTheNoticesInOrderAndTheLogLacksItsURL(t *testing.T)
 	}
 }
 
+func TestARefusalIsReportedWithItsReasonUntilAPostSucceeds(t *testing.T) {
+	t.Parallel()
+	for _, refusal := range []struct {
+		format       Format
+		status       int
+		body, logged string
+		isRetried    bool
+	}{
+		{Teams, 400, `{"error":{"code":"WorkflowTriggerIsNotEnabled"}}`, "WorkflowTriggerIsNotEnabled", true},
+		{Slack, 410, "channel_is_archived", "410 Gone: channel_is_archived", true},
+		{Slack, 400, "invalid_blocks", "invalid_blocks", false},
+		{Slack, 404, "Cannot POST " + secretPath, "404", true},
+		{Slack, 403, "the-secret is revoked", "403", true},
+	} {
+		c := newChat(t)
+		c.config.Format = refusal.format
+		c.restart()
+		c.failures = append(c.failures, func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, refusal.body, refusal.status)
+		})
+		var failing []bool // after each post
+		c.pause = func(context.Context, time.Duration) bool {
+			failing = append(failing, c.IsFailing())
+			return true
+		}
+
+		c.Observe(item("a", request.Incomplete))
+		if !refusal.isRetried {
+			c.Observe(item("b", request.Incomplete))
+		}
+		c.hears("")
+		if !slices.Equal(failing, []bool{true, false}) {
+			t.Errorf("%s: IsFailing was %v, want true and then false", refusal.body, failing)
+		}
+		if log := c.log.String(); !strings.Contains(log, refusal.logged) || strings.Contains(log, "secret") {
+			t.Errorf("%s: the log is:\n%s", refusal.body, log)
+		}
+	}
+}
+
 // The names and contents of these files are a stored format.
 func TestTheFilesOfAnEarlierDeskArePostedUntilTheyAreOld(t *testing.T) {
 	t.Parallel()

@@ -6,8 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -32,8 +34,8 @@ var client = &http.Client{
 var errBadMessage = errors.New("the receiver refuses the message: check its format")
 
 // post sends one message. Its error has at most the host of the URL.
-func post(ctx context.Context, target string, message object) error {
-	body, err := json.Marshal(message)
+func post(ctx context.Context, target string, format Format, text, link string) error {
+	body, err := json.Marshal(format.body(text, link))
 	if err != nil {
 		return fmt.Errorf("encode a message: %w", err)
 	}
@@ -50,14 +52,48 @@ func post(ctx context.Context, target string, message object) error {
 	}
 	defer response.Body.Close()
 
-	switch status := response.StatusCode; {
-	case status/100 == 2:
+	status := response.StatusCode
+	if status/100 == 2 {
 		return nil
-	case status == http.StatusBadRequest || status == http.StatusRequestEntityTooLarge:
-		return fmt.Errorf("%w (status %d)", errBadMessage, status)
-	default:
-		return fmt.Errorf("the receiver answers %d %s", status, http.StatusText(status))
 	}
+
+	answer := fmt.Sprintf("%d %s", status, http.StatusText(status))
+	if reason := reasonOf(response.Body, request.URL); reason != "" {
+		answer += ": " + reason
+	}
+	// Teams also answers 400 while its workflow is turned off.
+	if status == http.StatusRequestEntityTooLarge || (status == http.StatusBadRequest && format != Teams) {
+		return fmt.Errorf("%w (%s)", errBadMessage, answer)
+	}
+	return fmt.Errorf("the receiver answers %s", answer)
+}
+
+// maxAnswerBytes is how much of a refusal is read.
+const maxAnswerBytes = 8 << 10
+
+var (
+	// plainReason matches a code or a short sentence, but neither a URL nor a page.
+	plainReason = regexp.MustCompile(`^[\w .,:'-]{1,200}$`)
+	// secretPart matches the parts of a path or a query that are long enough to be a secret.
+	secretPart = regexp.MustCompile(`[\w-]{10,}`)
+)
+
+// reasonOf returns the reason in a refusal: Slack sends it as text, and Teams as a code in JSON. It returns "" for
+// anything that may repeat the secret of the URL.
+func reasonOf(body io.Reader, target *url.URL) string {
+	content, _ := io.ReadAll(io.LimitReader(body, maxAnswerBytes)) // without it, the status still says enough
+	reason := strings.TrimSpace(string(content))
+	var answer struct{ Error struct{ Code string } }
+	if json.Unmarshal(content, &answer) == nil {
+		reason = answer.Error.Code
+	}
+
+	for _, secret := range secretPart.FindAllString(target.RequestURI(), -1) {
+		if strings.Contains(reason, secret) {
+			return ""
+		}
+	}
+	return plainReason.FindString(reason)
 }
 
 // withoutURL removes the URL from an error of package http, and what that quotes from a response, which may repeat it.

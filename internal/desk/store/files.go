@@ -18,6 +18,8 @@ const (
 	directoryMode = 0o700
 	// maxFileBytes is above the size of any file that a desk writes.
 	maxFileBytes = 32 << 20
+	// minProbeBytes is about the space that the files of one payment take.
+	minProbeBytes = 16 << 10
 )
 
 // prepare makes the store's directory durable, and tries a write.
@@ -30,6 +32,21 @@ func (s *Store) prepare() error {
 		return err
 	}
 	return errors.Join(s.fs.Remove(probe), s.removeRetired(), s.syncDir(s.fs.PathDir(s.dir)))
+}
+
+// Probe writes a file and removes it. The file is as large as the last one that was refused, so a disk that has room
+// only for small requests does not count as repaired. A crash leaves a temporary file, which readers ignore.
+func (s *Store) Probe() error {
+	refused := s.refusedBytes.Load()
+	content := make([]byte, max(refused, minProbeBytes))
+	_, _ = rand.Read(content) // it never fails; zeros take no space on a disk that compresses
+
+	probe, err := s.writeTemporary(s.dir, content)
+	if err != nil {
+		return err
+	}
+	s.refusedBytes.CompareAndSwap(refused, 0)
+	return s.fs.Remove(probe)
 }
 
 // makeDir creates a directory and those above it, and syncs the name of each that was missing.
@@ -67,6 +84,7 @@ func (s *Store) replace(dir, name string, text []byte) error {
 	}
 	temporary, err := s.writeTemporary(dir, text)
 	if err != nil {
+		s.refusedBytes.Store(int64(len(text)))
 		return fmt.Errorf("write %s: %w", name, err)
 	}
 	if err := s.fs.Rename(temporary, s.fs.PathJoin(dir, name)); err != nil {

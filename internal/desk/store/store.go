@@ -92,6 +92,9 @@ type Store struct {
 	fs     vfs.FS
 	dir    string
 	failed atomic.Pointer[error]
+
+	// refusedBytes is the size of the last file that could not be written, until [Store.Probe] has written as much.
+	refusedBytes atomic.Int64
 }
 
 // Open returns the store of a chain below a directory. It creates what is missing, and fails unless it can write there.

@@ -34,16 +34,18 @@ func parseTemplates(names ...string) map[string]*template.Template {
 
 // page is what every template gets.
 type page struct {
-	Title     string
-	Root      string // leads from the page to the desk's first one, and ends with a slash
-	Path      string // of the page, after Root
-	Visitor   string // the name of the token; may be empty
-	ReadOnly  bool
-	StaleBook bool
-	Form      url.Values // as it was submitted
-	Problems  []string
-	Link      string // after Root, of the request that a problem is about
-	Body      any
+	Title    string
+	Root     string // leads from the page to the desk's first one, and ends with a slash
+	Path     string // of the page, after Root
+	Visitor  string // the name of the token; may be empty
+	ReadOnly bool
+	Faults   desk.Faults
+	Form     url.Values // as it was submitted
+	Problems []string
+	Link     string // after Root, of the request that a problem is about
+	Body     any
+
+	DemoKeyFile string // if set, approving with this file is offered before the passkey
 
 	status int
 }
@@ -56,10 +58,11 @@ func newPage(r *http.Request, title string, body any) *page {
 	}
 }
 
-// page is [newPage] with the state of the address book.
+// page is [newPage] with the state of the desk.
 func (s *site) page(r *http.Request, title string, body any) *page {
 	p := newPage(r, title, body)
-	_, p.StaleBook = s.desk.Book()
+	p.Faults = s.desk.Faults()
+	p.DemoKeyFile = s.desk.DemoKeyFile()
 	return p
 }
 

@@ -144,7 +144,8 @@ func TestWhatCannotSignIsExplained(t *testing.T) {
 	p.Do(click("[data-key=passkey]"))
 	p.isTold("No passkey was used")
 
-	p.choosesFile("book.csv")
+	p.Until(`document.querySelector(".file").open`)
+	p.Do(attach(".file input", o.path("book.csv")))
 	p.Do(click("[data-key=file]"))
 	p.isTold("Choose the file of your private key")
 

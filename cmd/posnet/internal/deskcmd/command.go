@@ -39,6 +39,7 @@ type options struct {
 	publicURL         string
 	metricsAddress    string
 	logFormat         string
+	demoKeyFile       string
 }
 
 // NewCommand returns posnet desk.
@@ -89,6 +90,8 @@ rely on it.`,
 	f.StringVar(&o.publicURL, "public-url", "", "`URL` at which people open the desk, for the links in the webhook's messages")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
+	cli.PathVar(f, &o.demoKeyFile, "demo-key-file", "", "key `file` that the pages ask an approver to choose")
+	f.Lookup("demo-key-file").Hidden = true // only 'posnet devnet --demo' may rely on it
 	return cmd
 }
 

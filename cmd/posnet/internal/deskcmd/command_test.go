@@ -216,10 +216,26 @@ func TestWrongFlagsEndTheCommandAtOnce(t *testing.T) {
 }
 
 // docs/metrics.md is made from this list.
+func TestEachFaultHasItsGaugeUntilItIsRepaired(t *testing.T) {
+	t.Parallel()
+	m := newMetrics(health.NewMonitor(slog.New(slog.DiscardHandler)))
+	for _, want := range []desk.Faults{{Unwritable: true}, {ChatFailing: true}, {StaleBook: true}, {}} {
+		m.record(desk.Round{}, want)
+		got := desk.Faults{
+			StaleBook:   testutil.ToFloat64(m.staleBook) == 1,
+			Unwritable:  testutil.ToFloat64(m.unwritable) == 1,
+			ChatFailing: testutil.ToFloat64(m.chatFailing) == 1,
+		}
+		if got != want {
+			t.Errorf("the gauges say %+v, want %+v", got, want)
+		}
+	}
+}
+
 func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 	t.Parallel()
 	m := newMetrics(health.NewMonitor(slog.New(slog.DiscardHandler)))
-	m.record(desk.Round{}, false)
+	m.record(desk.Round{}, desk.Faults{})
 	m.answers.WithLabelValues("200")
 	families, err := m.registry.Gather()
 	must(t, err)

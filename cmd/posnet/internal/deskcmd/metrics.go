@@ -23,6 +23,7 @@ type metrics struct {
 
 	open                        *prometheus.GaugeVec
 	refused, damaged, staleBook prometheus.Gauge
+	unwritable, chatFailing     prometheus.Gauge
 	answers                     *prometheus.CounterVec
 
 	mu        sync.Mutex
@@ -48,6 +49,10 @@ func newMetrics(monitor *health.Monitor) *metrics {
 		damaged: gauge("posnet_desk_damaged_requests", "Waiting requests that cannot be read in full. The log names them."),
 		staleBook: gauge("posnet_desk_address_book_stale",
 			"1 while the file of the address book is invalid, and the desk uses the last valid one, else 0."),
+		unwritable: gauge("posnet_desk_disk_unwritable",
+			"1 while the data directory is full, read-only or failing, else 0. The log says why."),
+		chatFailing: gauge("posnet_desk_chat_failing",
+			"1 from a notice that the chat has not accepted until one that it accepts, else 0. The log says why."),
 		answers: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "posnet_desk_http_responses_total", Help: "Answers of the pages and the JSON routes, by HTTP status.",
 		}, []string{"code"}),
@@ -55,12 +60,10 @@ func newMetrics(monitor *health.Monitor) *metrics {
 }
 
 // record publishes a round. After one that has failed, the counts stay as they were.
-func (m *metrics) record(round desk.Round, isBookStale bool) {
-	stale := 0.0
-	if isBookStale {
-		stale = 1
-	}
-	m.staleBook.Set(stale)
+func (m *metrics) record(round desk.Round, faults desk.Faults) {
+	m.staleBook.Set(oneIf(faults.StaleBook))
+	m.unwritable.Set(oneIf(faults.Unwritable))
+	m.chatFailing.Set(oneIf(faults.ChatFailing))
 	if round.Err != nil {
 		m.monitor.Failed(round.Err)
 		return
@@ -76,6 +79,13 @@ func (m *metrics) record(round desk.Round, isBookStale bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.delivered.CurrentAt = time.Now()
+}
+
+func oneIf(condition bool) float64 {
+	if condition {
+		return 1
+	}
+	return 0
 }
 
 // status returns the answer to GET /status. Its currentAt is the end of the last round that has succeeded.

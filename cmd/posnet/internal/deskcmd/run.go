@@ -90,7 +90,7 @@ func (s *service) load(cmd *cobra.Command) (err error) {
 	if err := s.check(); err != nil {
 		return err
 	}
-	s.config = desk.Config{Timeout: s.remote.Timeout, Log: s.log}
+	s.config = desk.Config{Timeout: s.remote.Timeout, Log: s.log, DemoKeyFile: s.demoKeyFile}
 	if s.config.Accounts, err = s.readAccounts(cmd); err != nil {
 		return err
 	}
@@ -202,8 +202,7 @@ func (s *service) work(ctx context.Context, address net.Addr, out io.Writer) (er
 	}
 
 	return d.Run(ctx, func(round desk.Round) {
-		_, isBookStale := d.Book()
-		s.metrics.record(round, isBookStale)
+		s.metrics.record(round, d.Faults())
 		if s.metrics.monitor.State().Stuck {
 			s.nodes.ForgetHeight() // the chain may have been restored from a backup
 		}

@@ -56,6 +56,7 @@ func (s *service) startWebhook(ctx context.Context) (stop func(), _ error) {
 		return nil, err
 	}
 	s.config.Observe = notifier.Observe
+	s.config.IsChatFailing = notifier.IsFailing
 
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})

@@ -20,6 +20,15 @@ async function derive(allowCredentials) {
   return seed;
 }
 
+// askForFile opens the browser's dialog, and resolves when that is closed.
+function askForFile(input) {
+  return new Promise((resolve) => {
+    input.onchange = resolve;
+    input.oncancel = resolve;
+    input.click();
+  });
+}
+
 // A button names one of these in data-key. Each returns a private key in PKCS #8.
 const keys = {
   passkey: async () => withPrefix(seedPrefix, await derive([])),
@@ -42,7 +51,9 @@ const keys = {
   },
 
   async file(form) {
-    const text = await form.querySelector("[type=file]").files[0]?.text();
+    const input = form.querySelector("[type=file]");
+    if (input.files.length === 0) await askForFile(input);
+    const text = await input.files[0]?.text();
     const [, base64] = text?.match(/BEGIN PRIVATE KEY-+([A-Za-z0-9+/=\s]+)/) ?? [];
     if (!base64) throw new Error("Choose the file of your private key, without a password.");
     return decode(base64);
@@ -81,7 +92,7 @@ async function publicKeysThroughX25519(seed) {
 }
 
 const explanations = {
-  NotAllowedError: "No passkey was used, so nothing has happened. Try again, on the device that has your passkey.",
+  NotAllowedError: "No passkey was used, so nothing has happened. Try again on a device that has one, or use a key file.",
   SecurityError: "Passkeys do not work at an IP address. Open the desk by its host name.",
   NotSupportedError: "This browser is too old to sign. Update it, or use another one.",
   DataError: "This file is not a key of posnet.",
@@ -89,7 +100,8 @@ const explanations = {
 
 // A browser also refuses passkeys after a warning about the certificate, which only its own message tells.
 function explain(error) {
-  const detail = error.name === "NotAllowedError" ? ` The browser says: ${error.message}` : "";
+  const isAboutCertificate = error.name === "NotAllowedError" && /certificate|TLS/i.test(error.message);
+  const detail = isAboutCertificate ? ` The browser says: ${error.message}` : "";
   return (explanations[error.name] ?? error.message) + detail;
 }
 
@@ -112,6 +124,7 @@ for (const form of document.querySelectorAll("form[data-sign]")) {
     problem.textContent = "";
     signAndSubmit(form, keys[event.submitter.dataset.key]).catch((error) => {
       problem.textContent = explain(error);
+      form.querySelector("details.file")?.setAttribute("open", "");
     });
   });
   for (const button of form.querySelectorAll("[data-key]")) button.disabled = false;
