@@ -73,9 +73,16 @@ func TestAVisitorApprovesTheInvoiceOfTheDemoInABrowser(t *testing.T) {
 	desk.Do(chromedp.Navigate(link[0]))
 	sees(desk, "1 open request", "invoice-17", "waits for you")
 	desk.Follow(click(".open a"))
-	sees(desk, "420.50", "Mill", "Approved by Ann")
-	desk.Do(click(".file summary"), chromedp.SetUploadFiles(chromedp.CSS(".file input"), []string{filepath.Join(d.dir, "ben.pem")}))
-	desk.Follow(click("[data-key=file]"))
+	sees(desk, "420.50", "Mill", "Approved by Ann", "ben.pem")
+	desk.Until(`/Entered\s+.* by Ann/.test(document.querySelector("main").innerText)`)
+
+	// The prominent button asks for the file, and choosing that approves. The test takes the place of the dialog.
+	desk.Do(chromedp.Evaluate[chromedp.Void](`document.querySelector("[type=file]").addEventListener("click", (event) => {
+		event.preventDefault();
+		window.isAsked = true;
+	})`), click("button.first:enabled"))
+	desk.Until("window.isAsked === true")
+	desk.Follow(chromedp.SetUploadFiles(chromedp.CSS("[type=file]"), []string{filepath.Join(d.dir, "ben.pem")}))
 	desk.Do(chromedp.WaitVisible(chromedp.CSS("#status.final")))
 
 	for range 2 { // the second start finds a request that still waits

@@ -2,6 +2,7 @@ package devnet
 
 import (
 	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -78,4 +80,14 @@ func TestTheDemoLeavesAForeignDirectoryOfItsNameAlone(t *testing.T) {
 	}
 	clitest.Refused(t, NewCommand(), "name a new one with --data", "--demo")
 	clitest.Refused(t, NewCommand(), "name a new one with --data", "--demo", "--data", ".")
+}
+
+func TestASecondStartSaysThatTheDemoAlreadyRuns(t *testing.T) {
+	t.Parallel()
+	desk, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer desk.Close()
+
+	_, port, _ := net.SplitHostPort(desk.Addr().String())
+	clitest.Refused(t, NewCommand(), "the demo already runs", "--demo", "--data", t.TempDir(), "--desk-port", port)
 }

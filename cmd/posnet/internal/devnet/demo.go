@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/tokenfile"
 )
@@ -22,7 +24,7 @@ import (
 // demoDir is the default of --data for --demo. The README names its files, and a browser must be able to open a key.
 const demoDir = "demo"
 
-// deskTokensFile has the one token of the demo's desk.
+// deskTokensFile has the tokens of the demo's desk: Ben's for the visitor, and Ann's, who enters the invoice.
 const deskTokensFile = "desk-tokens"
 
 // useDemoDir refuses a directory that belongs to something else, whose keys the demo would use, and whose files it would replace.
@@ -53,14 +55,46 @@ func (d *devnet) prepareDemo() error {
 		return err
 	}
 
-	tokens := filepath.Join(d.dir, deskTokensFile)
-	if err := writeIfMissing(tokens, []byte(rand.Text()+" Ben\n")); err != nil {
+	var err error
+	if d.visitorToken, err = d.deskTokenOf("Ben"); err != nil {
 		return err
 	}
-	var err error
-	d.scene.deskToken, err = tokenfile.ReadFirst(tokens)
+	d.scene.deskToken, err = d.deskTokenOf("Ann")
 	return err
 }
+
+// deskTokenOf returns a person's token, which it adds to the file if that has none. A crash leaves the old file or the new one.
+func (d *devnet) deskTokenOf(name string) (string, error) {
+	path := filepath.Join(d.dir, deskTokensFile)
+	file, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", err
+	}
+	tokens, _ := tokenfile.Parse(file) // the desk reports invalid lines
+	for _, token := range tokens {
+		if token.Name == name {
+			return token.Secret, nil
+		}
+	}
+
+	if len(file) > 0 && file[len(file)-1] != '\n' {
+		file = append(file, '\n')
+	}
+	secret := rand.Text()
+	return secret, durable.Replace(path, fmt.Appendln(file, secret, name))
+}
+
+// checkDeskPort stops a second start before it takes the nodes of the first one for its own.
+func (d *devnet) checkDeskPort(ctx context.Context) error {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", d.deskAddress())
+	if err != nil {
+		return fmt.Errorf("the demo already runs at http://%s, or that port is not available: "+
+			"stop the demo, or choose another --desk-port (%w)", d.deskHost(), err)
+	}
+	return listener.Close()
+}
+
+func (d *devnet) deskAddress() string { return net.JoinHostPort(d.ip, strconv.Itoa(d.deskPort)) }
 
 // deskHost is no IP address, because passkeys refuse those.
 func (d *devnet) deskHost() string { return "localhost:" + strconv.Itoa(d.deskPort) }
@@ -69,9 +103,9 @@ func (d *devnet) deskHost() string { return "localhost:" + strconv.Itoa(d.deskPo
 func (d *devnet) desk() child {
 	at := func(name string) string { return filepath.Join(d.dir, name) }
 	return child{name: "desk", title: "the desk", colour: d.nodes, args: []string{
-		"desk", "--node", d.url(0), "--listen", net.JoinHostPort(d.ip, strconv.Itoa(d.deskPort)), "--data-dir", at("desk"),
+		"desk", "--node", d.url(0), "--listen", d.deskAddress(), "--data-dir", at("desk"),
 		"--accounts", at(keyFile("Carrier")), "--token-file", at(deskTokensFile), "--address-book", at(bookFile),
-		"--log-format", d.logFormat(),
+		"--log-format", d.logFormat(), "--demo-key-file", at(keyFile("Ben")),
 	}}
 }
 
@@ -119,7 +153,7 @@ func (d *devnet) writeEnv() error {
 		{"POSNET_ADDRESS_BOOK", filepath.Join(d.dir, bookFile)},
 		{"POSNET_FAUCET_KEY", d.faucet()},
 		{"POSNET_DESKS", d.scene.deskURL},
-		{"POSNET_DESK_TOKEN", d.scene.deskToken},
+		{"POSNET_DESK_TOKEN", d.visitorToken},
 		{"EUR", d.scene.euros},
 	} {
 		file = fmt.Appendf(file, "export %s=%s\n", v[0], terminal.Command(v[1]))
@@ -148,5 +182,5 @@ API docs  %[3]s/api/v1/docs/
 a shell   %s && . ./env
 
 Ctrl-C stops the network. It continues at the next start, unless you delete the directory %s.
-`, s.deskToken, d.deskHost(), d.url(0), terminal.Command("cd", terminal.Path(d.data)), terminal.Line(d.data))
+`, d.visitorToken, d.deskHost(), d.url(0), terminal.Command("cd", terminal.Path(d.data)), terminal.Line(d.data))
 }

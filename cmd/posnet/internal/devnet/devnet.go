@@ -50,6 +50,8 @@ type devnet struct {
 	scene   *scene      // nil without --demo
 	outMu   sync.Mutex  // held while a line of a node is written to out
 	restart atomic.Bool // set once the network was ready
+
+	visitorToken string // for the desk of --demo
 }
 
 const (
@@ -138,6 +140,11 @@ func (d *devnet) run(ctx context.Context) (err error) {
 	began := time.Now()
 	if err := d.check(); err != nil {
 		return err
+	}
+	if d.demo {
+		if err := d.checkDeskPort(ctx); err != nil {
+			return err
+		}
 	}
 	// The reader of a pipe may end first, as with Ctrl-C. Without this, writing to the pipe would kill this process.
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGPIPE)
