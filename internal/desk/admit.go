@@ -21,8 +21,6 @@ const (
 	day = 24 * time.Hour
 	// maxValidity is for how long a new request may be valid.
 	maxValidity = 31 * day
-	// maxWarnings bounds those that a caller adds to a request. A file has fewer.
-	maxWarnings = 50
 )
 
 // limits bound what waits at the desk, and its work. Records count against none of them.
@@ -37,8 +35,13 @@ var defaultLimits = limits{open: 100, copies: 4 * chain.MaxApprovals, checks: 20
 
 // Submit stores the text of a request or of an approval file, or adds its signatures to the stored request. It can be
 // repeated. A request that is rejected or has ended stays as it is, and is returned. One that is lost is
-// sent again, as by [Desk.Resend], if it has all approvals. A new request keeps the warnings about its file.
-func (d *Desk) Submit(ctx context.Context, text []byte, warnings ...string) (*Entry, error) {
+// sent again, as by [Desk.Resend], if it has all approvals.
+func (d *Desk) Submit(ctx context.Context, text []byte) (*Entry, error) {
+	return d.SubmitWithReport(ctx, text, payroll.Report{})
+}
+
+// SubmitWithReport is [Desk.Submit] for a request that was made from a file. A new one keeps the report on that file.
+func (d *Desk) SubmitWithReport(ctx context.Context, text []byte, report payroll.Report) (*Entry, error) {
 	if len(text) > request.MaxBytes {
 		return nil, ErrTooLarge
 	}
@@ -51,23 +54,18 @@ func (d *Desk) Submit(ctx context.Context, text []byte, warnings ...string) (*En
 			r.Genesis().Short(), d.Genesis().Short())
 	}
 
-	var notes []string
-	for _, warning := range warnings[:min(len(warnings), maxWarnings)] {
-		notes = append(notes, payroll.WarningPrefix+warning)
-	}
-
-	e, err := d.submit(ctx, r, shortened(notes))
+	e, err := d.submit(ctx, r, report)
 	if err != nil || e.Lost == nil || !e.Opened.IsSendable() {
 		return e, err
 	}
 	return d.release(ctx, e)
 }
 
-// submit is [Desk.Submit] with the notes of a new request.
-func (d *Desk) submit(ctx context.Context, r *request.Request, notes []string) (*Entry, error) {
+// submit admits a new request, or merges a known one.
+func (d *Desk) submit(ctx context.Context, r *request.Request, report payroll.Report) (*Entry, error) {
 	record, err := d.cache.record(r.ID())
 	if errors.Is(err, store.ErrNotFound) {
-		return d.admit(ctx, r, notes)
+		return d.admit(ctx, r, report)
 	}
 	if err != nil {
 		return nil, d.storeFailed(err)
@@ -76,14 +74,14 @@ func (d *Desk) submit(ctx context.Context, r *request.Request, notes []string) (
 }
 
 // admit checks and stores a new request. If another call stores it meanwhile, the request has both copies.
-func (d *Desk) admit(ctx context.Context, r *request.Request, notes []string) (*Entry, error) {
+func (d *Desk) admit(ctx context.Context, r *request.Request, report payroll.Report) (*Entry, error) {
 	e, err := d.open(ctx, store.Record{ID: r.ID()}, []*request.Request{r})
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
 	text := e.Opened.Request().Marshal() // without spare and void approvals
 	caller := CallerOf(ctx)
-	origin := store.Origin{Mark: d.mark(ctx), Token: caller.ID, Bytes: len(text), Notes: notes, Losses: e.losses}
+	origin := store.Origin{Mark: d.mark(ctx), Token: caller.ID, Bytes: len(text), Report: *report.Shortened(), Losses: e.losses}
 
 	if err := cmp.Or(d.checkWanted(e), d.checkExpiry(e)); err != nil {
 		return nil, err

@@ -111,7 +111,11 @@ func (d *Desk) keep(ctx context.Context, e *Entry, isChanged bool) (*Entry, erro
 			"the request has been changed %d times, which is the most: reject it, and propose it again", d.limits.copies)
 	}
 
-	if err := d.config.Store.NoteCopy(e.ID, text, d.sourceOf(e).Note(d.now())); err != nil {
+	note, err := d.noteWithWarnings(ctx, e)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.config.Store.NoteCopy(e.ID, text, note); err != nil {
 		return nil, d.storeFailed(err)
 	}
 	if err := d.config.Store.AddCopy(e.ID, text); err != nil {

@@ -11,21 +11,9 @@ import (
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/amounts"
-	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
-
-// FileWarnings are those about the file of a request that waits for approvals.
-func (e *Entry) FileWarnings() (warnings []string) {
-	if e.Status != request.Incomplete {
-		return nil
-	}
-	for _, warning := range payroll.Warnings(e.Record.Origin.Notes) {
-		warnings = append(warnings, "in the uploaded file, "+warning)
-	}
-	return warnings
-}
 
 // Cautions warns the approvers of an open request of payees whose addresses have changed, and of duplicates.
 func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error) {
@@ -33,12 +21,25 @@ func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error
 		return nil, nil
 	}
 	catalog := amounts.NewCatalog(d.Nodes())
+	rows, err := d.rowsToPay(ctx, catalog, e)
+	if err != nil {
+		return nil, err
+	}
+	unrecorded, err := d.unrecordedDuplicates(ctx, catalog, e, rows)
+	if err != nil {
+		return nil, err
+	}
+	return append(d.recordedCautions(e, rows), unrecorded...), nil
+}
+
+// rowsToPay returns those of a request that the desk's accounts have yet to pay.
+func (d *Desk) rowsToPay(ctx context.Context, catalog *amounts.Catalog, e *Entry) ([]history.Row, error) {
 	deals, _, err := history.PaymentsOf(ctx, catalog, e.Opened.Request())
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
 
-	var rows []history.Row // that the desk's accounts have yet to pay
+	var rows []history.Row
 	number := 0
 	for i, deal := range deals {
 		for _, p := range deal {
@@ -50,13 +51,13 @@ func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error
 			}
 		}
 	}
+	return rows, nil
+}
 
-	unrecorded, err := d.unrecordedDuplicates(ctx, catalog, e, rows)
-	if err != nil {
-		return nil, err
-	}
+// recordedCautions compares rows with the records. It asks no node.
+func (d *Desk) recordedCautions(e *Entry, rows []history.Row) []history.Caution {
 	book, _ := d.Book()
-	return slices.Concat(d.history.ChangedAddresses(rows, book), d.history.PaidDuplicates(e.ID, rows), unrecorded), nil
+	return append(d.history.ChangedAddresses(rows, book), d.history.PaidDuplicates(e.ID, rows)...)
 }
 
 // unrecordedDuplicates compares rows with the requests that wait, and with those that have ended a moment ago.

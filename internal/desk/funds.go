@@ -34,7 +34,7 @@ func (n Needs) Add(rows []review.Row) {
 }
 
 // AccountWarnings are those about an open request that take the desk's other requests and accounts to find.
-func (d *Desk) AccountWarnings(ctx context.Context, e *Entry) []string {
+func (d *Desk) AccountWarnings(ctx context.Context, e *Entry) []review.Warning {
 	rows := e.Opened.UnpaidRows()
 	if !e.IsOpen() || len(rows) == 0 {
 		return nil
@@ -49,7 +49,10 @@ func (d *Desk) AccountWarnings(ctx context.Context, e *Entry) []string {
 	if e.Status == request.Pending { // a balance may already include it
 		return warnings
 	}
-	return append(warnings, d.fundsWarnings(ctx, catalog, e.ID, rows)...)
+	for _, text := range d.fundsWarnings(ctx, catalog, e.ID, rows) {
+		warnings = append(warnings, review.Warning{Text: text})
+	}
+	return warnings
 }
 
 // fundsWarnings warns of each holding that covers a request, but not also the others that wait. A page can do without them.

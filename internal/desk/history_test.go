@@ -273,7 +273,7 @@ func TestApproversAreWarnedOfAPaymentThatEqualsAWaitingOrPaidOne(t *testing.T) {
 	o.reads("/api"+run.Link, "may be a duplicate")
 
 	o.pay(run)
-	o.reads(o.entry(o.ProposeRun(o.ctx, o.payroll("may again", 4))).Link, "3 rows, of which row 1 is the first")
+	o.reads(o.entry(o.ProposeRun(o.ctx, o.payroll("may again", 4))).Link, "rows 1 to 3 may be duplicates")
 }
 
 func TestUnpaidRowsAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T) {

@@ -22,12 +22,8 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-const (
-	// maxLines bounds the memory for reading a payroll, of which a row takes far more than its text.
-	maxLines = 5 * request.MaxRows
-	// maxNoteBytes bounds a note, which may list most lines of a payroll, and is read with each list of the requests.
-	maxNoteBytes = 500
-)
+// maxLines bounds the memory for reading a payroll, of which a row takes far more than its text.
+const maxLines = 5 * request.MaxRows
 
 // The methods in this file store unsigned requests. They can be repeated: if the same payments wait under the name, or
 // are final, that request is returned. Their errors are for a person who has filled in a form.
@@ -69,7 +65,7 @@ func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
 	if err != nil {
 		return nil, d.explainName(ctx, err, p.From, name)
 	}
-	return d.propose(ctx, r, nil)
+	return d.propose(ctx, r, payroll.Report{})
 }
 
 // parseAmount reads an amount by the rule for files.
@@ -90,6 +86,8 @@ type Payroll struct {
 	CSV []byte
 	// Asset is that of the rows which name none, or several SYMBOL=ASSET with spaces between them. It may be empty.
 	Asset string
+	// ControlTotal and ControlCount are the sum and the number of payments that the file must have. Each may be empty.
+	ControlTotal, ControlCount string
 
 	// Meanings are those that a person has chosen for the columns of [Payroll.Preview]. Without them, the headings decide.
 	Meanings []string
@@ -139,19 +137,7 @@ func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
 	if err != nil {
 		return nil, d.explainName(ctx, err, p.From, name)
 	}
-	return d.propose(ctx, r, shortened(file.Notes))
-}
-
-// shortened leaves out the middle of each long note. Its end has the reason.
-func shortened(notes []string) (short []string) {
-	const half = maxNoteBytes / 2
-	for _, note := range notes {
-		if len(note) > maxNoteBytes {
-			note = strings.ToValidUTF8(note[:half]+" … "+note[len(note)-half:], "")
-		}
-		short = append(short, note)
-	}
-	return short
+	return d.propose(ctx, r, file.Report)
 }
 
 // parse reads the rows. isName tells a payee that is called Total from the label of a total.
@@ -167,6 +153,9 @@ func (p *Payroll) parse(isName func(written string) bool) (*payroll.File, error)
 			return nil, fmt.Errorf("%s cannot stand for %s: correct the file", textfile.Quote(currency), textfile.Quote(asset))
 		}
 	}
+	if err := p.setControl(&options); err != nil {
+		return nil, fmt.Errorf("control total: %w", err)
+	}
 
 	text, err := p.decode()
 	if err != nil {
@@ -181,6 +170,18 @@ func (p *Payroll) parse(isName func(written string) bool) (*payroll.File, error)
 			len(file.Rows), request.MaxRows)
 	}
 	return file, nil
+}
+
+func (p *Payroll) setControl(options *payroll.Options) error {
+	if strings.TrimSpace(p.ControlTotal) != "" {
+		if err := options.SetControlTotal(p.ControlTotal); err != nil {
+			return err
+		}
+	}
+	if strings.TrimSpace(p.ControlCount) != "" {
+		return options.SetControlCount(p.ControlCount)
+	}
+	return nil
 }
 
 func (p *Payroll) decode() (*csvtext.Text, error) {
@@ -213,12 +214,12 @@ func (d *Desk) ProposeCancellation(ctx context.Context, id chain.Hash) (*Entry, 
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
-	return d.propose(ctx, r, nil)
+	return d.propose(ctx, r, payroll.Report{})
 }
 
 // propose is [Desk.submit] for a request that was just made, and so differs from any other by its expiry.
-func (d *Desk) propose(ctx context.Context, r *request.Request, notes []string) (*Entry, error) {
-	e, err := d.submit(ctx, r, notes)
+func (d *Desk) propose(ctx context.Context, r *request.Request, report payroll.Report) (*Entry, error) {
+	e, err := d.submit(ctx, r, report)
 	waits, isRefused := errors.AsType[*nameWaitsError](err)
 	if isRefused && waits.rival.Opened.Request().SamePayments(r) {
 		return d.keep(ctx, waits.rival, false)

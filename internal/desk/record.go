@@ -2,6 +2,7 @@ package desk
 
 import (
 	"context"
+	"slices"
 
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/pay/amounts"
@@ -74,6 +75,52 @@ func (d *Desk) History(ctx context.Context, q history.Query, skip, limit int) ([
 		return nil, d.storeFailed(err)
 	}
 	return d.history.Search(q, skip, limit), nil
+}
+
+// Gaps is what the statement may have, and the records lack.
+type Gaps struct {
+	// Unrecorded has the requests that have paid more rows than their records say, such as a run that is held up.
+	Unrecorded []*Entry
+	// Unknown counts the requests without a present record that are unreadable, or too many to check at once.
+	Unknown int
+	// Damaged counts the records that cannot be read.
+	Damaged int
+}
+
+// IsEmpty reports whether the records have all payments of the desk.
+func (g *Gaps) IsEmpty() bool { return len(g.Unrecorded) == 0 && g.Unknown == 0 && g.Damaged == 0 }
+
+// HistoryGaps returns what a following call of [Desk.History] lacks at most.
+func (d *Desk) HistoryGaps(ctx context.Context) (*Gaps, error) {
+	records, unreadable, err := d.cache.records()
+	if err != nil {
+		return nil, d.storeFailed(err)
+	}
+	gaps := &Gaps{Unknown: len(unreadable)}
+	gaps.Damaged, _ = d.history.Damaged() // History reports the error
+
+	closed := slices.DeleteFunc(closedOf(records), d.history.IsCurrent)
+	checked := min(len(closed), d.limits.checks)
+	gaps.Unknown += len(closed) - checked
+	for _, record := range append(slices.DeleteFunc(records, isClosed), closed[:checked]...) {
+		e, err := d.openListed(ctx, record)
+		switch {
+		case err != nil:
+			return nil, err
+		case e == nil:
+			gaps.Unknown++
+		case e.ownRows() > d.recordedRows(e):
+			gaps.Unrecorded = append(gaps.Unrecorded, e)
+		}
+	}
+	return gaps, nil
+}
+
+func (d *Desk) recordedRows(e *Entry) int {
+	if s := d.history.Get(e.ID); s != nil {
+		return s.PaidRows
+	}
+	return 0
 }
 
 // Index returns that of the desk's requests, which callers only read.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/history"
@@ -14,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -65,14 +67,33 @@ func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int) (*
 		return nil, d.explainName(ctx, err, e.Sender, name)
 	}
 
-	notes := []string{"the rows are those of " + e.Name}
+	return d.propose(ctx, r, reportOnRest(e, rows, leftOut))
+}
+
+// reportOnRest passes on what a stopped run's file has said, because the rows still come from there.
+func reportOnRest(e *Entry, rows []payroll.Row, leftOut []int) payroll.Report {
+	report := payroll.Report{Notes: []string{"the rows are those of " + e.Name}}
 	if len(leftOut) > 0 {
-		notes = append(notes, fmt.Sprint("these rows were left out: ", leftOut))
+		report.Notes = append(report.Notes, fmt.Sprint("these rows were left out: ", leftOut))
 	}
-	for _, warning := range payroll.Warnings(e.Record.Origin.Notes) { // the rows still come from that file
-		notes = append(notes, payroll.WarningPrefix+warning)
+
+	const wholeFile = " (in the whole file)"
+	for _, group := range e.Record.Origin.Groups {
+		report.Groups = append(report.Groups, strings.TrimSuffix(group, wholeFile)+wholeFile)
 	}
-	return d.propose(ctx, r, shortened(notes))
+	for _, warning := range e.Record.Origin.Warnings() {
+		before := warning.Rows.Numbers(e.Rows)
+		var now []int
+		for i, row := range rows {
+			if _, isWarned := slices.BinarySearch(before, row.Line); isWarned {
+				now = append(now, i+1)
+			}
+		}
+		if len(before) == 0 || len(now) > 0 {
+			report.Warn(review.Warning{Text: warning.Text, Rows: review.RangesOf(now)})
+		}
+	}
+	return report
 }
 
 // restOf returns the rows of the new request, whose lines are their numbers in the stopped run. Under the same name

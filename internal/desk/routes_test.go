@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/server"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/tokenfile"
@@ -34,7 +35,7 @@ func TestTheClientOfTheCommandLineWorksBelowAPathPrefix(t *testing.T) {
 
 	r := o.wage("invoice")
 	for _, other := range []*request.Request{r, o.signed(r, o.Alice), r} {
-		_, err := c.Submit(o.ctx, other)
+		_, err := c.Submit(o.ctx, other, payroll.Report{})
 		o.must(err)
 	}
 	list, err := c.List(o.ctx)
@@ -45,7 +46,7 @@ func TestTheClientOfTheCommandLineWorksBelowAPathPrefix(t *testing.T) {
 		t.Errorf("got %v, or a file without the approval", err)
 	}
 
-	_, err = c.Submit(o.ctx, o.wage("invoice#1"))
+	_, err = c.Submit(o.ctx, o.wage("invoice#1"), payroll.Report{})
 	o.refused(err, deskapi.CodeNameWaits, c.Link(r.ID()))
 	_, err = c.Item(o.ctx, chain.Hash{1})
 	o.refused(err, desk.CodeNotFound)

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -17,8 +18,6 @@ import (
 const (
 	// maxAnswerBytes is room for a request, or for a list of thousands.
 	maxAnswerBytes = 4 * request.MaxBytes
-	// maxQueryBytes is well below the 8 KiB that proxies accept in a URL.
-	maxQueryBytes = 6000
 )
 
 // Client calls one desk, which it does not trust. It follows no redirect, so that the token goes nowhere else, and makes
@@ -70,27 +69,10 @@ func (c *Client) Item(ctx context.Context, id chain.Hash) (*Item, error) {
 	return c.callForItem(ctx, id, http.MethodGet, RequestsPath+"/"+id.String(), nil)
 }
 
-// Submit stores a request, or adds its signatures to the stored one. It can be repeated. The warnings are about the file
-// from which a new request was made. A desk of release 0.5.0 ignores them.
-func (c *Client) Submit(ctx context.Context, r *request.Request, warnings ...string) (*Item, error) {
-	return c.callForItem(ctx, r.ID(), http.MethodPost, RequestsPath+queryOf(warnings), r.Marshal())
-}
-
-// queryOf has as many warnings as fit, and then their number.
-func queryOf(warnings []string) string {
-	if len(warnings) == 0 {
-		return ""
-	}
-
-	query := url.Values{}
-	for i, warning := range warnings {
-		if len(query.Encode())+len(url.QueryEscape(warning)) > maxQueryBytes {
-			query.Add("warning", fmt.Sprintf("only its author has seen %d of the warnings: ask for them", len(warnings)-i))
-			break
-		}
-		query.Add("warning", warning)
-	}
-	return "?" + query.Encode()
+// Submit stores a request, or adds its signatures to the stored one. It can be repeated. The report is about the file
+// from which a new request was made. A desk of release 0.5.0 ignores it, and one of 0.6.0 keeps only its warnings.
+func (c *Client) Submit(ctx context.Context, r *request.Request, report payroll.Report) (*Item, error) {
+	return c.callForItem(ctx, r.ID(), http.MethodPost, RequestsPath+queryOf(report), r.Marshal())
 }
 
 // Reject closes an incomplete or lost request. The reason may be empty, and a desk of release 0.5.0 ignores it.

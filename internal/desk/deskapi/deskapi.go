@@ -1,8 +1,8 @@
 // Package deskapi is the HTTP interface of 'posnet desk': its paths and JSON, and the client of the command line.
 //
 //	GET  /api/requests            the open and the lost requests, as a [List]
-//	POST /api/requests            stores a request or merges its signatures, and returns its [Item]; ?warning=TEXT,
-//	                              which can be repeated, tells the approvers of a new one about its file
+//	POST /api/requests            stores a request or merges its signatures, and returns its [Item]; the query
+//	                              tells the approvers of a new one about its file: see [ReportOf]
 //	GET  /api/requests/ID         the [Item] of a request, also after it has ended
 //	POST /api/requests/ID/reject  closes an incomplete or lost request, and returns its [Item]; ?reason=TEXT says why
 //	POST /api/requests/ID/resend  sends a lost request again, and returns its [Item]
@@ -62,6 +62,8 @@ type Item struct {
 	SupersededBy chain.Hash `json:"supersededBy,omitzero"`
 	// Warnings are those that only the desk can know. Only the answer to GET /api/requests/ID has them.
 	Warnings []string `json:"warnings,omitempty"`
+	// Notes are other facts for approvers, such as the control total. They come with the warnings.
+	Notes []string `json:"notes,omitempty"`
 	// OpenTickets are the names of a cancelled payment whose tickets can still be used. Lists omit them.
 	OpenTickets []string `json:"openTickets,omitempty"`
 }

@@ -5,12 +5,16 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 )
 
-// Caution is a warning that comes from comparing a request with another.
+// maxNamedRows is how many rows the text of a caution lists. A page marks them all.
+const maxNamedRows = 20
+
+// Caution is a warning, and the request whose comparison has led to it, if there is one.
 type Caution struct {
-	Text  string
+	review.Warning
 	Other chain.Hash
 }
 
@@ -25,22 +29,32 @@ func (x *Index) ChangedAddresses(rows []Row, book *addressbook.Book) (cautions [
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 
-	seen := map[chain.Address]bool{}
+	byPayee := map[chain.Address][]Row{}
+	for _, row := range rows {
+		byPayee[row.To] = append(byPayee[row.To], row)
+	}
+
 	for _, row := range rows {
 		name := book.Name(row.To)
-		if name == "" || seen[row.To] {
+		if name == "" || row.Number != byPayee[row.To][0].Number {
 			continue
 		}
-		seen[row.To] = true
 
 		// A loss may have undone that payment, so the text does not call it paid.
 		if last := x.payments.names[addressbook.NameKey(name)]; last.by != nil && last.address != row.To {
-			cautions = append(cautions, Caution{Other: last.by.ID, Text: fmt.Sprintf(
+			cautions = append(cautions, cautionAbout(byPayee[row.To], last.by.ID, fmt.Sprintf(
 				"the address of “%s” has changed: it was %s in %s. Confirm the new one through a contact that you had before",
-				name, last.address, last.by.Label())})
+				name, last.address, last.by.Label())))
 		}
 	}
 	return cautions
+}
+
+// HasPaid reports whether a record has had a payment to an address.
+func (x *Index) HasPaid(address chain.Address) bool {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	return x.payments.addresses[address]
 }
 
 // PaidDuplicates warns of the rows of a request that equal those in other records. It leaves out the records that a loss
@@ -72,12 +86,26 @@ func (x *Index) PaidDuplicates(id chain.Hash, rows []Row) (cautions []Caution) {
 func Duplicates(rows []Row, other chain.Hash, where string) Caution {
 	subject := "this may be a duplicate"
 	switch {
+	case len(rows) > 1 && len(rows) <= maxNamedRows:
+		subject = fmt.Sprintf("rows %s may be duplicates", rangesOf(rows))
 	case len(rows) > 1:
 		subject = fmt.Sprintf("%d rows, of which row %d is the first, may be duplicates", len(rows), rows[0].Number)
 	case rows[0].Number > 0:
 		subject = fmt.Sprintf("row %d may be a duplicate", rows[0].Number)
 	}
-	return Caution{Other: other, Text: subject + ": the same payee, amount and memo were " + where}
+	return cautionAbout(rows, other, subject+": the same payee, amount and memo were "+where)
+}
+
+func cautionAbout(rows []Row, other chain.Hash, text string) Caution {
+	return Caution{Warning: review.Warning{Text: text, Rows: rangesOf(rows)}, Other: other}
+}
+
+func rangesOf(rows []Row) review.RowRanges {
+	numbers := make([]int, len(rows))
+	for i, row := range rows {
+		numbers[i] = max(row.Number, 1)
+	}
+	return review.RangesOf(numbers)
 }
 
 // Label names a recorded request in a sentence, with its date.

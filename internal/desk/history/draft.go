@@ -63,6 +63,7 @@ func (x *Index) Draft(ctx context.Context, catalog *amounts.Catalog, e *Source) 
 	}
 	notes := x.store.CopyNotes(e.Stored)
 	record.Approvals = approvalsOf(e.Opened, stored.Approvals, notes)
+	record.Warnings = warningsOf(stored.Warnings, notes)
 	record.Time = timeOf(e, record)
 
 	// The earliest name of an address counts. A payee that had none when the record was first written gets none later.
@@ -182,6 +183,19 @@ func approvalsOf(o *request.Opened, known []Approval, notes []store.CopyNote) []
 	}
 	for _, a := range o.Approvals {
 		add(a.Signer, time.Time{})
+	}
+	return all
+}
+
+// warningsOf adds those of the notes to the warnings that are known.
+func warningsOf(known []review.Warning, notes []store.CopyNote) []review.Warning {
+	all := slices.Clone(known)
+	for _, note := range notes {
+		for _, warning := range note.Warnings {
+			if !slices.Contains(all, warning) {
+				all = append(all, warning)
+			}
+		}
 	}
 	return all
 }

@@ -33,6 +33,7 @@ type payments struct {
 	minRows     int       // comparedRows, except in tests
 	forgotUntil time.Time // rows lacks the records up to this time
 	names       map[string]paidAddress
+	addresses   map[chain.Address]bool
 }
 
 type paidAddress struct {
@@ -41,7 +42,9 @@ type paidAddress struct {
 }
 
 func newPayments() payments {
-	return payments{rows: map[RowKey]*Summary{}, minRows: comparedRows, names: map[string]paidAddress{}}
+	return payments{
+		rows: map[RowKey]*Summary{}, minRows: comparedRows, names: map[string]paidAddress{}, addresses: map[chain.Address]bool{},
+	}
 }
 
 func (x *Index) addPayments(r *Record, s *Summary) {
@@ -55,6 +58,7 @@ func (x *Index) addPayments(r *Record, s *Summary) {
 			continue
 		}
 		for _, row := range deal.Payments {
+			p.addresses[row.To] = true
 			if key := row.Key(); s.Time.After(p.forgotUntil) && replaces(p.rows[key]) {
 				p.rows[key] = s
 			}

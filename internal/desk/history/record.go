@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -39,6 +40,8 @@ type Record struct {
 
 	Approvals []Approval `json:"approvals,omitempty"` // that the desk has stored
 	Deals     []Deal     `json:"deals"`
+	// Warnings are those that the request had when the desk stored an approval. Release 0.6.0 has written none.
+	Warnings []review.Warning `json:"warnings,omitempty"`
 	// Decimals has those of each asset in the payments.
 	Decimals map[string]int `json:"decimals,omitempty"`
 	// Names are those that the parties had in the address book. It is nil if the desk had no book.

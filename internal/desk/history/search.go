@@ -11,7 +11,7 @@ import (
 
 // Query selects records. An empty field selects all.
 type Query struct {
-	Name string // a part of the request's name, with any capitals
+	Name string // a part of the request's name or of a row's memo, with any capitals
 	// Payee is a part of the name that a payee had. A payee also matches if it has the Address.
 	Payee   string
 	Address chain.Address
@@ -22,6 +22,12 @@ type Query struct {
 // HasPayee reports whether a payee matches.
 func (q Query) HasPayee(payee Payee) bool {
 	return contains(payee.Name, q.Payee) || !q.Address.IsZero() && payee.Address == q.Address
+}
+
+// HasRow reports whether a row of a record matches the name and the payee.
+func (q Query) HasRow(r *Record, row Payment) bool {
+	hasName := contains(r.Name, q.Name) || contains(row.Memo, q.Name)
+	return hasName && q.HasPayee(Payee{Address: row.To, Name: r.Names[row.To]})
 }
 
 // Overlaps reports whether the period has an instant from first to last.
@@ -67,7 +73,8 @@ func (x *Index) Search(q Query, skip, limit int) (found []Found) {
 		if len(found) == limit {
 			break
 		}
-		matches := q.Overlaps(s.since, s.Time) && contains(s.Name, q.Name) && (q.Payee == "" || slices.ContainsFunc(s.payees, hasPayee))
+		hasName := contains(s.Name, q.Name) || strings.Contains(s.memos, strings.ToLower(q.Name))
+		matches := q.Overlaps(s.since, s.Time) && hasName && (q.Payee == "" || slices.ContainsFunc(s.payees, hasPayee))
 		switch {
 		case matches && skip > 0:
 			skip--

@@ -3,6 +3,7 @@ package history
 import (
 	"math"
 	"slices"
+	"strings"
 	"time"
 	"unique"
 
@@ -33,6 +34,7 @@ type Summary struct {
 	Totals, Paid   assets.Totals
 
 	payees    []unique.Handle[Payee] // each once
+	memos     string                 // in lower case, one in each line
 	own, paid []chain.Hash           // the request's transactions, and those that count for it
 	since     time.Time              // of its first paid deal; at the latest Time
 	height    uint64                 // a loss from this height or below can change the record
@@ -82,10 +84,12 @@ func (r *Record) Summary() *Summary {
 		since: r.Time, losses: r.Seen(),
 	}
 
+	var memos []string
 	listed := map[chain.Address]bool{}
 	for _, deal := range r.Deals {
 		s.addDeal(&deal)
 		for _, p := range deal.Payments {
+			memos = append(memos, p.Memo)
 			s.Exchange = s.Exchange || !p.From.IsZero()
 			s.Totals.Add(r.Unit(p), uint64(p.Amount))
 			if deal.IsPaid() {
@@ -98,6 +102,7 @@ func (r *Record) Summary() *Summary {
 		}
 	}
 
+	s.memos = strings.ToLower(strings.Join(slices.Compact(memos), "\n"))
 	if s.PaidRows == s.Rows {
 		s.Paid = s.Totals // saves memory
 	}

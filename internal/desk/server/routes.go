@@ -9,6 +9,8 @@ import (
 
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -69,7 +71,7 @@ func (s *server) submit(w http.ResponseWriter, r *http.Request) error {
 		return refusal(http.StatusBadRequest, desk.CodeInvalid, "the upload was interrupted, or too slow: try again")
 	}
 
-	e, err := s.Desk.Submit(r.Context(), text, r.URL.Query()["warning"]...)
+	e, err := s.Desk.SubmitWithReport(r.Context(), text, deskapi.ReportOf(r.URL.Query()))
 	if err != nil {
 		return err
 	}
@@ -94,7 +96,11 @@ func (s *server) withWarnings(ctx context.Context, id chain.Hash) (*desk.Entry, 
 		return nil, err
 	}
 
-	e.Warnings = append(s.Desk.AccountWarnings(ctx, e), e.FileWarnings()...)
+	e.Notes = s.Desk.Notes(e)
+	e.Warnings = review.Texts(s.Desk.AccountWarnings(ctx, e))
+	if e.Status == request.Incomplete {
+		e.Warnings = append(e.Warnings, review.Texts(e.FileWarnings())...)
+	}
 	for _, caution := range cautions {
 		e.Warnings = append(e.Warnings, caution.Text)
 	}

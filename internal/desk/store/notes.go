@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -14,6 +15,8 @@ type CopyNote struct {
 	Signers []chain.Signer `json:"signers,omitempty"` // whose approvals the copy has
 	// Names are from the address book: those of the signers, and with the first copy those of all parties.
 	Names map[chain.Address]string `json:"names,omitempty"`
+	// Warnings are those that the request had when these approvals were added. Release 0.6.0 has written none.
+	Warnings []review.Warning `json:"warnings,omitempty"`
 }
 
 // NoteCopy writes the note of a copy that is about to be stored, which makes both durable. Readers ignore a note

@@ -36,6 +36,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -71,8 +72,8 @@ type Origin struct {
 	Mark
 	Token string `json:"token"` // identifies the token whose limits the request counts for
 	Bytes int    `json:"bytes"` // of its first copy
-	// Notes say how the file of a payroll was read.
-	Notes []string `json:"notes,omitempty"`
+	// Report says how the file of a payroll was read.
+	payroll.Report
 	// Losses are those that the chain had then. Release 0.5.0 has written none.
 	Losses api.Losses `json:"losses,omitempty"`
 }

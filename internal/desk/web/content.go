@@ -18,7 +18,6 @@ type content struct {
 	Sender     party
 	Fee        amount
 	ValidUntil uint64
-	Warnings   []string
 	IsExchange bool
 	HasBook    bool
 
@@ -53,6 +52,8 @@ type row struct {
 	Amount   amount
 	Memo     string
 	Paid     bool
+	Warnings []int // the numbers of those that are about it
+	IsFirst  bool  // the desk has never paid its address
 }
 
 // payee is all that one account receives.
@@ -82,15 +83,6 @@ var commonLabels = []string{"transaction", "kind", "fee", "valid until"}
 func contentOf(d *request.Description, book *addressbook.Book) *content {
 	c := &content{
 		Sender: partyOf(book, d.From), Fee: amountOf(amounts.POS, d.Fee), ValidUntil: d.ValidUntil, HasBook: book != nil,
-	}
-	for _, warning := range d.Warnings {
-		c.Warnings = append(c.Warnings, withNames(book, warning))
-	}
-	if d.NewPayeeNote != "" {
-		c.Warnings = append(c.Warnings, d.NewPayeeNote) // with its addresses: the book may have the wrong one
-	}
-	if d.FeeWarning != "" {
-		c.Warnings = append(c.Warnings, withNames(book, d.FeeWarning))
 	}
 	c.addTotals(d, book)
 	c.addRows(d, book)

@@ -109,13 +109,17 @@ func (s *site) downloadHistory(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}
 	}
+	gaps, err := s.desk.HistoryGaps(r.Context())
+	if err != nil {
+		return err
+	}
 	all, err := s.desk.History(r.Context(), q, 0, math.MaxInt)
 	if err != nil {
 		return err
 	}
 
 	name := "history"
-	if damaged, _ := s.desk.Index().Damaged(); damaged > 0 {
+	if !gaps.IsEmpty() {
 		name = "incomplete-" + name
 	}
 	beginDownload(w, name)
@@ -172,7 +176,7 @@ func csvLinesOf(record *history.Record, found history.Found, q history.Query) (l
 
 		for _, p := range deal.Payments {
 			number++
-			if !q.Overlaps(at, at) || !q.HasPayee(history.Payee{Address: p.To, Name: record.Names[p.To]}) {
+			if !q.Overlaps(at, at) || !q.HasRow(record, p) {
 				continue
 			}
 			line := csvLine{

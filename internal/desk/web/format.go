@@ -9,7 +9,6 @@ import (
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/explorer"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/terminal"
 )
@@ -39,12 +38,12 @@ func recipientOf(book *addressbook.Book, address chain.Address) party {
 type amount struct{ Number, Asset string }
 
 func amountOf(asset amounts.Asset, units api.Units) amount {
-	return amount{Number: explorer.Grouped(unitOf(asset).Unsigned(uint64(units))), Asset: asset.Name}
+	return amount{Number: assets.Grouped(unitOf(asset).Unsigned(uint64(units))), Asset: asset.Name}
 }
 
 func amountsOf(totals assets.Totals) (all []amount) {
 	for _, total := range totals {
-		all = append(all, amount{Number: explorer.Grouped(total.Number()), Asset: total.Unit.Asset})
+		all = append(all, amount{Number: assets.Grouped(total.Number()), Asset: total.Unit.Asset})
 	}
 	return all
 }
@@ -53,7 +52,7 @@ func unitOf(asset amounts.Asset) assets.Unit {
 	return assets.Unit{Asset: asset.Name, Decimals: int(asset.Decimals)}
 }
 
-func count(n int) string { return explorer.Grouped(strconv.Itoa(n)) }
+func count(n int) string { return assets.Grouped(strconv.Itoa(n)) }
 
 func plural(n int, word string) string {
 	if n == 1 {

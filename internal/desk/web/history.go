@@ -6,10 +6,12 @@ import (
 	"html/template"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -22,7 +24,7 @@ const recordsPerPage = 50
 type historyPage struct {
 	Records    []recorded
 	IsFiltered bool
-	Damaged    int
+	desk.Gaps
 	// These are links. Newer and Older are empty if there is no such page.
 	Download, Newer, Older template.URL
 }
@@ -35,6 +37,7 @@ type recorded struct {
 	Sender      *party // nil if the desk has one account
 	Payee       *party // of a single payment, or nil
 	Rows        int
+	OfRows      int // all rows of the request, if the other fields describe only those that a search has found
 	Totals      []amount
 	Result      statusText
 	IsPaid      bool
@@ -52,13 +55,16 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 	}
 	written, _ := strconv.ParseUint(r.Form.Get("page"), 10, 24) // anything else is the first page
 	number := max(int(written), 1)
+	gaps, err := s.desk.HistoryGaps(r.Context())
+	if err != nil {
+		return err
+	}
 	found, err := s.desk.History(r.Context(), q, (number-1)*recordsPerPage, recordsPerPage+1)
 	if err != nil {
 		return err
 	}
 
-	body := historyPage{IsFiltered: q != history.Query{} || number > 1, Download: searchLink(r, "history.csv", 0)}
-	body.Damaged, _ = s.desk.Index().Damaged() // History has reported the error
+	body := historyPage{Gaps: *gaps, IsFiltered: q != history.Query{} || number > 1, Download: searchLink(r, "history.csv", 0)}
 	if number > 1 {
 		body.Newer = searchLink(r, "history", number-1)
 	}
@@ -67,7 +73,9 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 		found = found[:recordsPerPage]
 	}
 	for _, each := range found {
-		body.Records = append(body.Records, s.recordedOf(each))
+		if row, matches := s.matchOf(each, q); matches {
+			body.Records = append(body.Records, row)
+		}
 	}
 	return s.page(r, "History", body).write(w, "history")
 }
@@ -120,6 +128,32 @@ func dayOf(written string) (time.Time, error) {
 		return day, fmt.Errorf("%q is not a date: write it like 2027-01-31", written)
 	}
 	return day, nil
+}
+
+// matchOf describes only those rows of a run that a search by memo or payee selects, and reports whether there are any.
+func (s *site) matchOf(found history.Found, q history.Query) (recorded, bool) {
+	whole := s.recordedOf(found)
+	if found.Rows <= 1 || (q.Name == "" && q.Payee == "") {
+		return whole, true
+	}
+	record, err := s.desk.Index().Load(found.ID)
+	if err != nil { // the download reports the damage
+		return whole, true
+	}
+
+	for i, deal := range record.Deals {
+		record.Deals[i].Payments = slices.DeleteFunc(deal.Payments, func(p history.Payment) bool { return !q.HasRow(record, p) })
+	}
+	selected := found
+	selected.Summary = record.Summary()
+	if selected.Rows == found.Rows {
+		return whole, true
+	}
+
+	part := s.recordedOf(selected)
+	part.Kind, part.OfRows = whole.Kind, found.Rows
+	paidByEarlierVersion := whole.IsPaid && selected.PaidRows == 0
+	return part, selected.Rows > 0 && !paidByEarlierVersion
 }
 
 func (s *site) recordedOf(found history.Found) recorded {

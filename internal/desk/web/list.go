@@ -52,6 +52,7 @@ type listed struct {
 	Totals     []amount
 	ValidUntil uint64
 	IsTooLarge bool // it is open, and needs more than the balance
+	IsWarned   bool // it is open, and its page has a warning
 }
 
 type listPage struct {
@@ -74,13 +75,18 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 	if body.Treasury, err = s.treasuryOf(ctx, catalog, book, list.Open); err != nil {
 		return s.desk.Explain(ctx, err)
 	}
+	warned, err := s.desk.Warned(ctx, catalog, list.Open)
+	if err != nil {
+		return err
+	}
+
 	for _, e := range slices.Concat(list.Lost, list.Open, list.Ended) {
 		totals, err := totalsOf(ctx, catalog, e.Opened.Request())
 		if err != nil {
 			return s.desk.Explain(ctx, err)
 		}
 
-		item := listed{summary: summaryOf(e, book), Rows: e.Rows, Totals: totals, ValidUntil: e.ValidUntil}
+		item := listed{summary: summaryOf(e, book), Rows: e.Rows, Totals: totals, ValidUntil: e.ValidUntil, IsWarned: warned[e.ID]}
 		if !slices.Equal(s.desk.Accounts(), []chain.Address{e.Sender}) {
 			item.Sender = new(partyOf(book, e.Sender))
 		}
@@ -106,7 +112,7 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 // feeWarnings has a warning for each account of the desk that is running out of POS. The list can do without them.
 func (s *site) feeWarnings(ctx context.Context, book *addressbook.Book) (warnings []string) {
 	for _, warning := range review.AccountFeeWarnings(ctx, s.desk.Nodes(), s.desk.Accounts(), audience.Form) {
-		warnings = append(warnings, withNames(book, warning))
+		warnings = append(warnings, desk.Readable(book, warning))
 	}
 	return warnings
 }

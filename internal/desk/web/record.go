@@ -55,8 +55,8 @@ func (s *site) recordOf(ctx context.Context, e *desk.Entry) (*history.Record, *a
 	return record, addressbook.OfNames(record.Names), nil
 }
 
-// addHistory adds what the desk remembers: of a closed request its record, and of an open one the warnings.
-func (s *site) addHistory(ctx context.Context, p *requestPage, e *desk.Entry, record *history.Record, book *addressbook.Book) (err error) {
+// addHistory adds what the desk remembers: of a closed request its record, and of an open one the times of approvals.
+func (s *site) addHistory(ctx context.Context, p *requestPage, e *desk.Entry, record *history.Record, book *addressbook.Book) {
 	if e.Cancellation {
 		if target := s.desk.Index().Target(history.VersionOf(e.Record, e.Opened.Request())); target != nil {
 			p.Target = s.related(target.ID)
@@ -64,8 +64,7 @@ func (s *site) addHistory(ctx context.Context, p *requestPage, e *desk.Entry, re
 	}
 	if record == nil {
 		p.addTimes(s.desk.Index().Approvals(e.Record, e.Opened))
-		p.Cautions, err = s.desk.Cautions(ctx, e)
-		return err
+		return
 	}
 
 	p.addTimes(record.Approvals)
@@ -80,7 +79,6 @@ func (s *site) addHistory(ctx context.Context, p *requestPage, e *desk.Entry, re
 	if p.Outcome.Successor != nil {
 		p.showOwnRows(record)
 	}
-	return nil
 }
 
 func (p *requestPage) addTimes(approvals []history.Approval) {

@@ -9,11 +9,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/desk"
-	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/audience"
-	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -34,8 +32,9 @@ type requestPage struct {
 	// OpenTickets are the names of a cancelled payment whose tickets can still be used.
 	OpenTickets []string
 
-	Cautions []history.Caution // of an open request
-	Outcome  *outcome          // nil for an open request
+	Warnings      []warning
+	FirstPayments string   // a note, or ""
+	Outcome       *outcome // nil for an open request
 
 	Approvals    []approval
 	JustApproved *party  // the key with which the visitor has approved, or nil
@@ -107,16 +106,13 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 
 	p := &requestPage{
 		summary: summaryOf(e, book), content: contentOf(description, book), Record: e.Record,
-		Refusal: withNames(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
+		Refusal: desk.Readable(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
 		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled, OpenTickets: e.OpenTickets,
 	}
-	for _, warning := range s.desk.AccountWarnings(ctx, e) {
-		p.Warnings = append(p.Warnings, withNames(book, warning))
-	}
-	p.addNotes(e)
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
-	if err := s.addHistory(ctx, p, e, record, book); err != nil {
+	s.addHistory(ctx, p, e, record, book)
+	if err := s.addWarnings(ctx, p, e, record, description); err != nil {
 		return err
 	}
 	if e.Opened.IsOpen() && !e.Cancellation {
@@ -135,15 +131,6 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set("Refresh", strconv.Itoa(2+e.Rows/1000)) // in seconds: a long page takes longer to load
 	}
 	return s.page(r, p.Title, p).write(w, "request")
-}
-
-// addNotes puts those that are warnings with the others.
-func (p *requestPage) addNotes(e *desk.Entry) {
-	warnings := e.FileWarnings()
-	p.Warnings = append(p.Warnings, warnings...)
-	p.Notes = slices.DeleteFunc(slices.Clone(e.Record.Origin.Notes), func(note string) bool {
-		return len(warnings) > 0 && strings.HasPrefix(note, payroll.WarningPrefix)
-	})
 }
 
 // addApprovals lists who has signed. by comes from the URL, so it counts only if that key is among them.

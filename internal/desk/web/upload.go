@@ -32,6 +32,11 @@ func (*uploadedFile) Meanings() []struct{ Value, Label string } {
 	}
 }
 
+// NamesAssets reports whether a column is chosen for the currency or asset.
+func (f *uploadedFile) NamesAssets() bool {
+	return slices.ContainsFunc(f.Columns, func(c payroll.PreviewColumn) bool { return c.Meaning == "asset" })
+}
+
 // uploadRun serves both steps of an upload. The first has the field preview, and leads to the page of columns. Without
 // it, a file is entered at once, and its headings decide.
 func (s *site) uploadRun(w http.ResponseWriter, r *http.Request) error {
@@ -63,7 +68,10 @@ func attachedName(r *http.Request) string {
 func isReplacement(r *http.Request) bool { return r.Form.Has("content") && attachedName(r) != "" }
 
 func runOf(r *http.Request) (run desk.Payroll, err error) {
-	run = desk.Payroll{Name: r.Form.Get("name"), Asset: r.Form.Get("asset"), Meanings: r.Form["meaning"]}
+	run = desk.Payroll{
+		Name: r.Form.Get("name"), Asset: r.Form.Get("asset"), Meanings: r.Form["meaning"],
+		ControlTotal: r.Form.Get("control-total"), ControlCount: r.Form.Get("control-count"),
+	}
 	if run.From, err = accountOf(r); err != nil {
 		return run, err
 	}

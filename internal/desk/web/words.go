@@ -3,7 +3,6 @@ package web
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -19,13 +18,14 @@ type statusText struct {
 	Word     string
 	Advice   string
 	Alarming bool // a person must act, or payments may be missing
+	Done     bool // the request has been carried out
 }
 
 var statusTexts = map[string]statusText{
 	request.Incomplete: {Word: "Waits for approval"},
 	request.Complete:   {Word: "Approved", Advice: "The desk is carrying it out."},
 	request.Pending:    {Word: "Approved", Advice: "The desk is carrying it out."},
-	request.Final:      {Word: "Paid"},
+	request.Final:      {Word: "Paid", Done: true},
 	request.Cancelled:  {Word: "Cancelled", Advice: "To pay what is unpaid after all, enter only that under a new name."},
 	deskapi.Rejected:   {Word: "Rejected", Advice: "A corrected request can have the same name."},
 	request.Expired: {
@@ -52,7 +52,7 @@ func statusTextOf(item deskapi.Item) statusText {
 		advice := "It is approved, and may still be carried out: the desk tries until it expires. Do not enter it under a new name."
 		return statusText{Word: "Held up", Advice: advice, Alarming: true}
 	case item.Status == request.Final && item.Rows == 0:
-		return statusText{Word: "Done"}
+		return statusText{Word: "Done", Done: true}
 	case item.Cancellation && item.Status == request.Replaced:
 		return statusText{Word: "Too late", Advice: "The payment was made first.", Alarming: true}
 	case item.Cancellation && item.Status == request.Expired:
@@ -194,17 +194,4 @@ func (m missing) Before(index int) string {
 		return " or "
 	}
 	return " and "
-}
-
-var addressInText = regexp.MustCompile(`\bpos1[a-z0-9]{58}\b`)
-
-// withNames replaces the addresses in a message by their names in the address book, as far as it has them.
-func withNames(book *addressbook.Book, message string) string {
-	return addressInText.ReplaceAllStringFunc(message, func(written string) string {
-		address, _ := chain.ParseAddress(written) // the book lacks the zero address
-		if name := book.Name(address); name != "" {
-			return "“" + name + "”"
-		}
-		return written
-	})
 }

@@ -31,6 +31,7 @@ type Text struct {
 	Format Format
 	// Numbers has the cells of a workbook that hold a number or a date, in plain digits with a decimal point.
 	Numbers map[Cell]string
+	Doubts
 }
 
 // Cell is the place of a field. Both numbers begin at 1.

@@ -27,8 +27,10 @@ type sheet struct {
 	rows  []sheetRow // only those with a value or a formula
 	width int        // of the widest of them
 
-	uncalculated bool                    // the workbook asks to be calculated, so its results may be placeholders
-	styles       map[int]*excelize.Style // those that were looked up, by index
+	uncalculated  bool // the workbook asks to be calculated, so its results may be placeholders
+	mayBeOutdated bool // that, or it is calculated only on request
+	strikes       *strikes
+	styles        map[int]*excelize.Style // those that were looked up, by index
 }
 
 type sheetRow struct {
@@ -40,7 +42,8 @@ type sheetRow struct {
 func decodeWorkbook(content []byte) (_ *Text, err error) {
 	decoding.Lock()
 	defer decoding.Unlock()
-	if err := checkPackage(content); err != nil {
+	strikes := newStrikes()
+	if err := checkPackage(content, strikes); err != nil {
 		return nil, err
 	}
 
@@ -64,6 +67,8 @@ func decodeWorkbook(content []byte) (_ *Text, err error) {
 	if err != nil {
 		return nil, err
 	}
+	s.strikes = strikes
+	s.readCalculation()
 	return s.text()
 }
 
@@ -91,8 +96,6 @@ func onlySheet(book *excelize.File) (*sheet, error) {
 	if found == nil {
 		return nil, errors.New("the visible sheets of the workbook are empty")
 	}
-	calculation, _ := book.GetCalcProps() // it fails only if the list of sheets has
-	found.uncalculated = calculation.FullCalcOnLoad != nil && *calculation.FullCalcOnLoad
 	return found, nil
 }
 
@@ -156,7 +159,7 @@ func (s *sheet) text() (*Text, error) {
 		}
 		lastLine = row.line
 	}
-	return &Text{CSV: out.String(), Format: Workbook, Numbers: numbers}, nil
+	return &Text{CSV: out.String(), Format: Workbook, Numbers: numbers, Doubts: s.doubts()}, nil
 }
 
 // lineBreaks keeps a row in one line. A space would join the amounts 100 and 200 to "100 200".

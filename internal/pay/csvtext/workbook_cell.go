@@ -61,9 +61,10 @@ func (s *sheet) read(row sheetRow, column int) (value, error) {
 func (s *sheet) lacksResult(name string, kind excelize.CellType, result string) bool {
 	isMissing := result == "" && kind != excelize.CellTypeFormula // that type means a text, which may be empty
 	isPlaceholder := s.uncalculated && (result == "" || result == "0")
-	if !isMissing && !isPlaceholder {
-		return false
-	}
+	return (isMissing || isPlaceholder) && s.hasFormula(name)
+}
+
+func (s *sheet) hasFormula(name string) bool {
 	formula, err := s.book.GetCellFormula(s.name, name)
 	return err != nil || formula != ""
 }

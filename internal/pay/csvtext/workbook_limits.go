@@ -33,8 +33,8 @@ var maxByElement = map[string]int{"sheet": 100, "row": 60_000, "col": 5_000, "me
 var errTooLarge = fmt.Errorf("the workbook has more than %d MiB when unpacked, or too many cells: "+
 	"copy the table into a new one, or save it as CSV UTF-8", maxUnpackedBytes>>20)
 
-// checkPackage refuses a zip file that is no workbook, or exceeds a limit.
-func checkPackage(content []byte) error {
+// checkPackage refuses a zip file that is no workbook, or exceeds a limit. It passes all elements on to strikes.
+func checkPackage(content []byte, strikes *strikes) error {
 	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
 	if err != nil {
 		return errDamaged
@@ -46,7 +46,7 @@ func checkPackage(content []byte) error {
 
 	used := usage{byElement: map[string]int{}}
 	for _, part := range archive.File {
-		if err := used.addPart(part); err != nil {
+		if err := used.addPart(part, strikes); err != nil {
 			return err
 		}
 	}
@@ -65,7 +65,7 @@ type usage struct {
 	stringBytes  int  // of the last shared string
 }
 
-func (u *usage) addPart(part *zip.File) error {
+func (u *usage) addPart(part *zip.File, strikes *strikes) error {
 	if part.UncompressedSize64 > maxUnpackedBytes-u.bytes { // package zip reads no more than is announced
 		return errTooLarge
 	}
@@ -96,6 +96,9 @@ func (u *usage) addPart(part *zip.File) error {
 			if !u.addElement(token) {
 				return errTooLarge
 			}
+			strikes.start(token)
+		case xml.EndElement:
+			strikes.end(token)
 		case xml.CharData:
 			u.stringBytes += len(token)
 			if inString && u.stringBytes > maxStringBytes {

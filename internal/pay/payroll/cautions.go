@@ -3,6 +3,7 @@ package payroll
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/audience"
@@ -14,6 +15,10 @@ var scheduleWords = strings.Fields(`date due when execution schedule scheduled m
 	status state hold held block blocked stop approved approval release released paid disputed cancelled canceled
 	datum termin fällig fälligkeit zahlungsziel sperre gesperrt zahlsperre zahlungssperre freigabe freigegeben bezahlt
 	échéance statut bloqué fecha vencimiento estado scadenza stato`)
+
+// invoiceDateHeadings name a date that does not say when to pay, as [simplify] writes them.
+var invoiceDateHeadings = strings.Fields(`invoicedate documentdate billdate issuedate postingdate
+	rechnungsdatum belegdatum buchungsdatum factuurdatum datefacture datedefacture fechafactura fechadefactura datafattura`)
 
 var (
 	// date matches 2027-01-31, 31.1.27, 1/31/2027, 31 Jan 2027 and January 31, 2027, also with a weekday or a time.
@@ -41,17 +46,25 @@ type caution struct {
 	lines   []int
 }
 
-// noteCautions records the ignored values of a payment that deserve a warning. At a terminal, --ignore-column silences
-// it, except for a desk, because those who approve there have not seen the clerk's choice.
-func (l *layout) noteCautions(r record) {
+// isQuestioned reports whether a column is ignored, and its values lead to warnings. At a terminal, --ignore-column
+// silences those, except for a desk, because those who approve there have not seen the clerk's choice.
+func (l *layout) isQuestioned(c *column) bool {
+	isSilenced := c.setByFlag && l.audience == audience.Terminal && !l.forDesk
+	return c.role == "" && !isSilenced
+}
+
+// noteCautions records the ignored values of a payment that deserve a warning. isPaidIn recognises its currency.
+func (l *layout) noteCautions(r record, isPaidIn func(unit string) bool) {
 	for i, value := range r.fields {
 		c := l.columns[i]
-		isSilenced := c.setByFlag && l.audience == audience.Terminal && !l.forDesk
-		if value == "" || c.role != "" || isSilenced {
+		if value == "" || !l.isQuestioned(c) {
 			continue
 		}
 
 		level := l.concernOf(c, value)
+		if level < byResemblance && isCurrency(value) && !isPaidIn(value) {
+			level = byResemblance
+		}
 		if level > c.caution.concern {
 			c.caution = caution{concern: level, example: value}
 		}
@@ -68,6 +81,9 @@ func (l *layout) concernOf(c *column, value string) concern {
 	if what, _ := l.resemblance(c.words, value); what != "" {
 		return byResemblance
 	}
+	if slices.Contains(invoiceDateHeadings, strings.Join(c.words, "")) {
+		return noConcern
+	}
 	if date.MatchString(value) {
 		return byValue
 	}
@@ -78,14 +94,14 @@ func (l *layout) concernOf(c *column, value string) concern {
 }
 
 // cautions returns a warning for each of the first columns that have one.
-func (l *layout) cautions() (warnings []string) {
+func (l *layout) cautions() (warnings []lineWarning) {
 	for _, c := range l.matching(func(c *column) bool { return c.caution.concern != noConcern }) {
 		if len(warnings) == maxErrors {
 			break
 		}
-		warnings = append(warnings, WarningPrefix+fmt.Sprintf(
+		warnings = append(warnings, lineWarning{lines: c.caution.lines, text: fmt.Sprintf(
 			"the column %s is not used, so every row is paid at once, whatever it says there: check values such as %s in %s",
-			c, textfile.Quote(c.caution.example), listLines(c.caution.lines)))
+			c, textfile.Quote(c.caution.example), listLines(c.caution.lines))})
 	}
 	return warnings
 }

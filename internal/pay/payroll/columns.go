@@ -22,6 +22,7 @@ type column struct {
 	setByFlag bool // a flag or a preview has chosen its role, which is therefore not guessed or questioned
 	reported  bool // checkIgnored has reported one of its values, and reports no other
 	caution   caution
+	groups    []*group // of an ignored column; it stops growing above maxGroups
 }
 
 // String is how messages and flags name the column.

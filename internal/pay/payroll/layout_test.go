@@ -14,6 +14,7 @@ func optionsOf(t *testing.T, flags string) Options {
 	options := Options{IsKeyFile: func(written string) bool { return written == "sum" }}
 	apply := map[string]func(string) error{
 		"--asset": options.SetAsset, "--column": options.SetColumn, "--ignore-column": options.IgnoreColumn,
+		"--control-total": options.SetControlTotal, "--control-count": options.SetControlCount,
 	}
 	for flag := range slices.Chunk(strings.Fields(flags), 2) {
 		if err := apply[flag[0]](flag[1]); err != nil {

@@ -31,6 +31,7 @@ type Options struct {
 	ignored   []string          // names or numbers of columns
 	asset     string            // of every row
 	symbols   map[string]string // the asset for a value of the asset column, which is in lower case
+	control   control
 }
 
 // SetColumn applies a value of --column: ROLE=COLUMN.

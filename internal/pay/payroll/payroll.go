@@ -2,6 +2,7 @@
 package payroll
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -45,21 +46,7 @@ func (e *Errors) Err() error {
 // File is the content of a payroll file.
 type File struct {
 	Rows []Row // at least one
-	// Notes say which columns were used, and what was left out, and what may be a mistake.
-	Notes []string
-}
-
-// WarningPrefix begins each note of a [File] that is a warning.
-const WarningPrefix = "warning: "
-
-// Warnings returns the warnings among some notes, without their prefix.
-func Warnings(notes []string) (warnings []string) {
-	for _, note := range notes {
-		if warning, isWarning := strings.CutPrefix(note, WarningPrefix); isWarning {
-			warnings = append(warnings, warning)
-		}
-	}
-	return warnings
+	Report
 }
 
 // Parse reads a file's content. An error names the wrong lines.
@@ -90,7 +77,7 @@ func ParseText(text *csvtext.Text, options Options) (*File, error) {
 		return nil, err
 	}
 
-	p := &parser{options: &options, layout: layout, units: map[string]string{}}
+	p := &parser{options: &options, layout: layout, units: map[string]assetUnit{}}
 	for record, err := range table.rows() {
 		if err != nil {
 			return nil, err
@@ -107,7 +94,7 @@ func ParseText(text *csvtext.Text, options Options) (*File, error) {
 	if len(p.rows) == 0 {
 		return nil, errNoPayments
 	}
-	return &File{Rows: p.rows, Notes: p.notes(table)}, nil
+	return p.finish(table)
 }
 
 // parser sorts the records below the header into payments, skipped rows and faults.
@@ -118,13 +105,17 @@ type parser struct {
 	sums    sums
 	errs    Errors
 
-	units        map[string]string // by asset, the currency with which a workbook shows its amounts
-	wrongAssets  []string          // reported once, because one field of a form corrects all their rows
-	guessedLines []int             // whose memo depends on the code page
+	warnings  []lineWarning // whose texts lack their lines
+	payeeRows *payeeRows    // the last payments so far, or nil
 
-	zeroLines, totalLines          []int // skipped
-	bareTotalLines                 []int // totals without a label, below the last payment so far
-	possibleTotalLines, splitLines []int // paid with a warning
+	units             map[string]assetUnit // by asset
+	wrongAssets       []string             // reported once, because one field of a form corrects all their rows
+	lastNamedAsset    string               // of the last row whose field for it is not empty
+	namesDefaultAsset bool                 // a row has named the asset of the options
+
+	zeroLines, totalLines []int // skipped
+	unpaidLines           []int // skipped with a warning: they have a payee, and the amount 0
+	bareTotalLines        []int // totals without a label, below the last payment so far
 }
 
 func (p *parser) add(r record) {
@@ -139,7 +130,7 @@ func (p *parser) addRow(r record) error {
 		return err
 	}
 	if strings.Trim(row.Amount, "0") == "" {
-		p.zeroLines = append(p.zeroLines, r.line)
+		p.skipZero(row)
 		return nil
 	}
 
@@ -147,21 +138,34 @@ func (p *parser) addRow(r record) error {
 		return p.skipTotal(row, r)
 	}
 	p.refuseBareTotals()
-	if err := p.checkNoTotal(row, r); err != nil {
+	if err := cmp.Or(p.checkCells(row), p.checkNoTotal(row, r)); err != nil {
 		return err
 	}
+	p.checkSubtotal(row, r)
 	if p.layout.mayBeSplit(r) || p.layout.mayBeSplitUnseen(r) {
-		p.splitLines = append(p.splitLines, r.line)
+		p.warn(r.line, "the amount ends at the comma, but may continue in the next field")
 	}
 	if p.layout.certain(row.Memo) != row.Memo {
-		p.guessedLines = append(p.guessedLines, r.line)
+		p.warn(r.line, "the memo was read as Windows-1252: if its letters are wrong, save the file as CSV UTF-8")
 	}
 	p.sums.add(row)
 
-	p.layout.noteCautions(r)
 	for _, err := range p.layout.checkIgnored(r) {
 		p.errs.Add(r.line, err)
 	}
+	return p.addPayment(row, p.layout.asShown(r))
+}
+
+func (p *parser) skipZero(row Row) {
+	if p.hasRecipient(row) {
+		p.unpaidLines = append(p.unpaidLines, row.Line)
+	} else {
+		p.zeroLines = append(p.zeroLines, row.Line)
+	}
+}
+
+// addPayment finds the asset of a row, and keeps the row.
+func (p *parser) addPayment(row Row, r record) (err error) {
 	if row.Asset == "" && p.layout.standard && p.options.asset == "" {
 		return fmt.Errorf("%s; the asset %s", p.layout.expected(),
 			p.options.Audience.Choose("must not be empty without --asset", "is empty: fill it in, or choose it in this form"))
@@ -178,33 +182,24 @@ func (p *parser) addRow(r record) error {
 		return err
 	}
 	p.rows = append(p.rows, row)
+
+	p.layout.noteCautions(r, func(unit string) bool { return p.options.isUnitOf(unit, row.Asset) })
+	p.layout.addToGroups(row, r)
+	p.checkCredit(row, r)
+	p.checkEmptyAsset(row, written)
 	return p.checkUnit(row, r)
 }
 
-func (p *parser) notes(t *table) []string {
-	notes := p.layout.describe()
-	skipped := func(lines []int, why string) {
-		if len(lines) > 0 {
-			notes = append(notes, fmt.Sprintf("skipped %s: %s", listLines(lines), why))
-		}
+// finish makes the checks that need all rows.
+func (p *parser) finish(t *table) (*File, error) {
+	stated, err := p.options.control.check(p.rows, &p.sums.all.amount)
+	if err != nil {
+		return nil, err
 	}
-	skipped(t.titleLines(), "above the header")
-	skipped(p.zeroLines, "the amount is 0")
-	skipped(p.totalLines, "a total of the rows above")
+	p.endPayeeRows()
+	p.checkDirections()
 
-	warn := func(lines []int, why string) {
-		if len(lines) > 0 {
-			notes = append(notes, WarningPrefix+listLines(lines)+": "+why)
-		}
-	}
-	warn(p.possibleTotalLines, "read as a payment, but may be a total: the amount is the sum of the rows above")
-	warn(p.splitLines, "the amount ends at the comma, but may continue in the next field")
-	warn(p.guessedLines, "the memo was read as Windows-1252: if its letters are wrong, save the file as CSV UTF-8")
-
-	hasKnownHeading := p.options.hasHeading(t.top, roleTo) || p.options.hasHeading(t.top, roleAmount)
-	isConfirmed := p.options.previewed && p.options.mayBeHeader(t.top)
-	if t.hasHeader && !hasKnownHeading && !isConfirmed {
-		warn([]int{t.top.line}, "read as the header, and not as a payment")
-	}
-	return append(notes, p.layout.cautions()...)
+	file := &File{Rows: p.rows, Report: p.report(t)}
+	file.ControlTotal = stated
+	return file, nil
 }

@@ -6,6 +6,8 @@ import (
 	"math/big"
 	"regexp"
 	"slices"
+
+	"github.com/posnet/posnet/node/assets"
 )
 
 const totalWord = `(?i)^((grand|sub)[ -]?)?(totals?|totale|totaal|sum|summe|gesamt|gesamtsumme)`
@@ -21,6 +23,11 @@ var (
 type sum struct {
 	amount big.Rat
 	rows   int
+}
+
+func (s *sum) add(amount *big.Rat) {
+	s.amount.Add(&s.amount, amount)
+	s.rows++
 }
 
 // sums are what a total may add up: all payments so far, those since the last total, or those in one asset.
@@ -39,8 +46,7 @@ func (s *sums) add(row Row) {
 
 	amount := amountOf(row)
 	for _, part := range []*sum{&s.all, &s.section, s.byAsset[row.Asset]} {
-		part.amount.Add(&part.amount, amount)
-		part.rows++
+		part.add(amount)
 	}
 }
 
@@ -78,8 +84,11 @@ func (p *parser) skipTotal(row Row, r record) error {
 	case labelled:
 		digits, _ := p.sums.all.amount.FloatPrec()
 		return fmt.Errorf("the total is %s, but the rows above add up to %s: correct or remove it",
-			row.Amount, p.sums.all.amount.FloatString(digits))
+			assets.Grouped(row.Amount), assets.Grouped(p.sums.all.amount.FloatString(digits)))
 	case !hasText && p.sums.match(row, 2):
+		if p.layout.asShown(r).field(p.layout.column(roleTo).number-1) != "" {
+			p.warn(r.line, "skipped as a total, although a merged cell shows a payee there")
+		}
 		p.bareTotalLines = append(p.bareTotalLines, r.line)
 	default:
 		return errNoRecipient
@@ -111,7 +120,7 @@ func (p *parser) checkNoTotal(row Row, r record) error {
 	}
 	mayBeLabel := func(c *column, value string) bool { return c.role != roleTo && possibleLabel.MatchString(value) }
 	if p.layout.hasValue(r, mayBeLabel) {
-		p.possibleTotalLines = append(p.possibleTotalLines, r.line)
+		p.warn(r.line, mayBeTotalAbove)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package payroll
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -45,16 +46,53 @@ func (l *layout) amountOf(r record) (string, error) {
 		"round it with ROUND, or format it as a number with all its decimals", textfile.Quote(shown), stored)
 }
 
-// checkUnit refuses amounts of one asset that a workbook formats as different currencies.
-func (p *parser) checkUnit(row Row, r record) error {
-	unit := shownUnit.FindString(r.field(p.layout.column(roleAmount).number - 1))
-	if unit == "" {
-		return nil
+// checkCells refuses a payment that a person reads differently in the workbook, and warns if that is only possible.
+func (p *parser) checkCells(row Row) error {
+	text := p.layout.text
+	for _, c := range p.layout.columns {
+		cell := csvtext.Cell{Line: row.Line, Column: c.number}
+		switch {
+		case text.PartlyStruck[cell] && c.role != "" && c.role != roleMemo:
+			return fmt.Errorf("text in the column %s is struck through: delete it, or remove that format", c)
+		case text.PartlyStruck[cell] && (c.role == roleMemo || p.layout.isQuestioned(c)):
+			p.warn(row.Line, "some text is struck through, but the row is paid as if it were not")
+		case text.Uncalculated[cell] && c.role != "":
+			p.warn(row.Line, "the saved result of a formula may be outdated: recalculate the workbook in a spreadsheet, and save it")
+		case text.Merged[cell] != "" && c.role != "":
+			if err := p.checkMerged(row, c, text.Merged[cell]); err != nil {
+				return err
+			}
+		}
 	}
-	if first := p.units[row.Asset]; first != "" && first != unit {
-		return fmt.Errorf("the amount is formatted as %s, and one above as %s, but both would be paid in %s: "+
-			"correct the format, or add a column asset", textfile.Quote(unit), textfile.Quote(first), row.Asset)
-	}
-	p.units[row.Asset] = unit
 	return nil
+}
+
+// checkMerged handles a field that is read as empty, although a merged cell shows a value there.
+func (p *parser) checkMerged(row Row, c *column, shown string) error {
+	isSame := c.role == roleFrom // the row above has it, and a file has one paying account
+	if c.role == roleAsset {
+		asset, err := p.options.assetOf(shown, c)
+		isSame = err == nil && asset == p.options.asset
+	}
+
+	switch {
+	case c.role == roleMemo:
+		p.warn(row.Line, "the row has no memo, because a merged cell counts only for its first row")
+	case !isSame:
+		return fmt.Errorf("%s in the column %s is merged across rows: unmerge the cells, and fill in each", textfile.Quote(shown), c)
+	}
+	return nil
+}
+
+// asShown returns a record with the values that merged cells show in it.
+func (l *layout) asShown(r record) record {
+	if len(l.text.Merged) == 0 {
+		return r
+	}
+	fields := make([]string, len(l.columns))
+	for i := range fields {
+		fields[i] = cmp.Or(r.field(i), l.text.Merged[csvtext.Cell{Line: r.line, Column: i + 1}])
+	}
+	r.fields = fields
+	return r
 }

@@ -30,6 +30,8 @@ type Description struct {
 	ValidUntil uint64    `json:"validUntil"`
 	// Warnings are about what was unpaid. A request that has ended has none.
 	Warnings []string `json:"warnings,omitempty"`
+	// WarnedRows has the rows of those warnings that are about some, by their texts.
+	WarnedRows map[string]review.RowRanges `json:"-"`
 	// FeeWarning and NewPayeeNote are about what was unpaid too, and may be empty. A command writes them to standard error.
 	FeeWarning   string `json:"-"`
 	NewPayeeNote string `json:"-"`

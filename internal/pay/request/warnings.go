@@ -44,8 +44,14 @@ func (d *Description) addWarnings(
 		return err
 	}
 
-	d.Warnings = slices.Concat(reviewer.PayeeWarnings(ctx, o.UnpaidRows()), warnings,
-		FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries)
+	payees, repeats := reviewer.PayeeWarnings(ctx, o.UnpaidRows()), d.repeatedRows()
+	d.WarnedRows = map[string]review.RowRanges{}
+	for _, warning := range slices.Concat(payees, repeats) {
+		d.WarnedRows[warning.Text] = warning.Rows
+	}
+
+	d.Warnings = slices.Concat(review.Texts(payees), warnings,
+		FundsWarnings(ctx, nodes, assets, d.From, unpaid), review.Texts(repeats), expiries)
 	if reader == audience.Form && o.request.files[0].LacksName() { // at a terminal, the engine warns of it
 		d.Warnings = append(d.Warnings, "the file has no name, so it is not checked whether its payment was made in another "+
 			"way: upload the file as it was written, or check the statement")
@@ -129,8 +135,9 @@ func FundsWarnings(
 }
 
 // repeatedRows warns of unpaid rows that equal an earlier row.
-func (d *Description) repeatedRows() []string {
+func (d *Description) repeatedRows() []review.Warning {
 	var repeats []Row
+	var numbers []int
 	first := map[review.Part]int{}
 	for _, row := range d.Payments {
 		switch {
@@ -138,6 +145,7 @@ func (d *Description) repeatedRows() []string {
 			first[row.Part] = row.Number
 		case !row.Paid:
 			repeats = append(repeats, row)
+			numbers = append(numbers, row.Number)
 		}
 	}
 	if len(repeats) == 0 {
@@ -148,5 +156,5 @@ func (d *Description) repeatedRows() []string {
 	if len(repeats) > 1 {
 		warning += fmt.Sprintf(", and %d rows in all repeat an earlier one", len(repeats))
 	}
-	return []string{warning + ": each is a separate payment"}
+	return []review.Warning{{Text: warning + ": each is a separate payment", Rows: review.RangesOf(numbers)}}
 }

@@ -26,7 +26,7 @@ func RowsOf(parts []chain.Part, before int) []Row {
 }
 
 // PayeeWarnings warns of frozen holdings, and of payees that are signing keys of the accounts that pay.
-func (r *Reviewer) PayeeWarnings(ctx context.Context, rows []Row) []string {
+func (r *Reviewer) PayeeWarnings(ctx context.Context, rows []Row) []Warning {
 	var payers []chain.Address
 	for _, row := range rows {
 		if row.From != row.To {
@@ -36,16 +36,16 @@ func (r *Reviewer) PayeeWarnings(ctx context.Context, rows []Row) []string {
 	return append(r.frozenWarnings(ctx, rows), r.SigningKeyWarnings(ctx, payers, rows)...)
 }
 
-func (r *Reviewer) frozenWarnings(ctx context.Context, rows []Row) (warnings []string) {
+func (r *Reviewer) frozenWarnings(ctx context.Context, rows []Row) (warnings []Warning) {
 	isFrozen, err := r.frozenHoldings(ctx, rows)
 	if err != nil {
-		warnings = append(warnings, "not all payees could be checked for a frozen holding")
+		warnings = append(warnings, Warning{Text: "not all payees could be checked for a frozen holding"})
 	}
 
 	var frozen []Row
 	for _, row := range rows {
 		if isFrozen[holding{row.From, row.Asset}] {
-			warnings = addMissing(warnings, fmt.Sprintf("the account %s is frozen, so it cannot pay", row.From))
+			warnings = addMissing(warnings, Warning{Text: fmt.Sprintf("the account %s is frozen, so it cannot pay", row.From)})
 		}
 		if isFrozen[holding{row.To, row.Asset}] {
 			frozen = append(frozen, row)
@@ -57,9 +57,11 @@ func (r *Reviewer) frozenWarnings(ctx context.Context, rows []Row) (warnings []s
 	case len(frozen) == 0:
 		return warnings
 	case len(rows) == 1:
-		return append(warnings, fmt.Sprintf("the payee %s is frozen, so the payment is held up %s", frozen[0].To, until))
+		text := fmt.Sprintf("the payee %s is frozen, so the payment is held up %s", frozen[0].To, until)
+		return append(warnings, About(frozen, text))
 	}
-	return append(warnings, fmt.Sprintf("a payee is frozen: %s. That holds up other rows too, %s", describeRows(frozen), until))
+	text := fmt.Sprintf("a payee is frozen: %s. That holds up other rows too, %s", describeRows(frozen), until)
+	return append(warnings, About(frozen, text))
 }
 
 // holding is an asset in an account.
@@ -104,7 +106,7 @@ func (r *Reviewer) frozenHoldings(ctx context.Context, rows []Row) (map[holding]
 
 // SigningKeyWarnings has a warning for each of the accounts whose keys some rows pay. It stops at the first account that no
 // node shows.
-func (r *Reviewer) SigningKeyWarnings(ctx context.Context, accounts []chain.Address, rows []Row) (warnings []string) {
+func (r *Reviewer) SigningKeyWarnings(ctx context.Context, accounts []chain.Address, rows []Row) (warnings []Warning) {
 	ctx, cancel := withLookupLimit(ctx)
 	defer cancel()
 
@@ -124,9 +126,11 @@ func (r *Reviewer) SigningKeyWarnings(ctx context.Context, accounts []chain.Addr
 		switch {
 		case len(toKeys) == 0:
 		case len(rows) == 1:
-			warnings = append(warnings, fmt.Sprintf("the payee %s is a signing key of %s. %s", toKeys[0].To, address, advice))
+			text := fmt.Sprintf("the payee %s is a signing key of %s. %s", toKeys[0].To, address, advice)
+			warnings = append(warnings, About(toKeys, text))
 		default:
-			warnings = append(warnings, fmt.Sprintf("a payee is a signing key of %s: %s. %s", address, describeRows(toKeys), advice))
+			text := fmt.Sprintf("a payee is a signing key of %s: %s. %s", address, describeRows(toKeys), advice)
+			warnings = append(warnings, About(toKeys, text))
 		}
 	}
 	return warnings

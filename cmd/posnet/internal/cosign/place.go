@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/durable"
 )
@@ -16,8 +17,8 @@ type Place struct {
 	Request *request.Request // as it was read or made
 	Path    string           // of the file, or the link
 	Desk    *deskapi.Client  // nil for a file
-	// FileWarnings are about the file from which a new request was made. Only a desk keeps them.
-	FileWarnings []string
+	// FileReport is about the file from which a new request was made. Only a desk keeps it.
+	FileReport payroll.Report
 
 	isNew     bool          // the place does not have the request yet
 	item      *deskapi.Item // what the desk said last; may be nil

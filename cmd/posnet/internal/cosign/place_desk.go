@@ -152,6 +152,14 @@ func (p *Place) DeskWarnings() []string {
 	return p.item.Warnings
 }
 
+// DeskNotes are the other facts that the desk has given for approvers, such as the control total.
+func (p *Place) DeskNotes() []string {
+	if p.item == nil {
+		return nil
+	}
+	return p.item.Notes
+}
+
 // CheckNotRejected fails if the desk has closed the request.
 func (p *Place) CheckNotRejected() error {
 	if p.item == nil || p.item.Status != deskapi.Rejected {
@@ -165,7 +173,7 @@ var errNotKept = errors.New("the desk has not kept the approval: its nodes and y
 	"if those have just changed, repeat the command in a minute")
 
 func (p *Place) submit(ctx context.Context, o *request.Opened) error {
-	item, err := p.Desk.Submit(ctx, o.Request(), p.FileWarnings...)
+	item, err := p.Desk.Submit(ctx, o.Request(), p.FileReport)
 	if err != nil {
 		return ClassifyDesk(err)
 	}

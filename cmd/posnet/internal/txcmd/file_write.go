@@ -48,7 +48,7 @@ func (s *session) warnOfPayments(ctx context.Context, account chain.Address, tx 
 		return
 	}
 	parts := tx.Payments()
-	warnings := s.reviewer.PayeeWarnings(ctx, review.RowsOf(parts, 0))
+	warnings := review.Texts(s.reviewer.PayeeWarnings(ctx, review.RowsOf(parts, 0)))
 	for _, warning := range append(warnings, requests.FundsWarnings(ctx, s.client, s.assets, account, parts)...) {
 		cli.Warn(s.cmd, warning)
 	}

@@ -61,11 +61,11 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", path, cli.OfferAssets(ctx, out.client, by.account, err))
 		}
-		for _, warning := range run.EqualRows() {
-			cli.Warn(cmd, warning)
+		if err := file.checkWarnings(cmd, read, run); err != nil {
+			return err
 		}
 		if (file.whole || s.desk != "") && !file.dryRun {
-			return proposeRun(out, s, run, terms, payroll.Warnings(read.Notes))
+			return proposeRun(out, s, run, terms, read.Report)
 		}
 		out.warnOfUnknownPayees(run)
 		if file.dryRun {
@@ -92,13 +92,14 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 }
 
 // proposeRun makes one request of all deals.
-func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms, warnings []string) error {
+func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms, report payroll.Report) error {
 	made, err := requests.ProposeRun(s.cmd.Context(), run)
 	if err != nil {
 		return s.classifyProposal(flags, terms.Signer.Account, flags.once, err)
 	}
 	run.Record()
-	return s.publish(flags, made, nil, terms, warnings...)
+	s.fileReport = report
+	return s.publish(flags, made, nil, terms)
 }
 
 func proposeDeal(s *session, deal *payroll.Deal) error {

@@ -3,21 +3,24 @@ package txcmd
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/node/textfile"
 )
 
 // payrollFlags are --parts and the flags that need it.
 type payrollFlags struct {
-	path                     string
-	dryRun, whole            bool
-	assets, columns, ignored []string
+	path                       string
+	dryRun, whole, strict      bool
+	assets, columns, ignored   []string
+	controlTotal, controlCount string
 }
 
 func (p *payrollFlags) define(f *pflag.FlagSet) {
@@ -29,6 +32,9 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringArrayVar(&p.columns, "column", nil,
 		"`ROLE=COLUMN`: the name or number of the column of --parts for from, to, amount, asset or memo, such as to=Wallet")
 	f.StringArrayVar(&p.ignored, "ignore-column", nil, "name or number of a `column` of --parts that has no bearing on the payments")
+	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
+	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
+	f.BoolVar(&p.strict, "strict", false, "refuse the file of --parts if it gets a warning")
 }
 
 // refuseWithoutFile fails if a flag is given that only --parts uses.
@@ -39,7 +45,7 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 	if p.whole {
 		return errors.New("--whole needs --parts")
 	}
-	for _, name := range []string{"asset", "column", "ignore-column"} {
+	for _, name := range []string{"asset", "column", "ignore-column", "control-total", "control-count", "strict"} {
 		if cmd.Flags().Changed(name) {
 			return fmt.Errorf("--%s needs --parts; a --part is always FROM,TO,AMOUNT,ASSET[,MEMO]", name)
 		}
@@ -47,7 +53,7 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 	return nil
 }
 
-func (p *payrollFlags) options(book *addressbook.Book) (payroll.Options, error) {
+func (p *payrollFlags) options(cmd *cobra.Command, book *addressbook.Book) (payroll.Options, error) {
 	options := payroll.Options{IsKeyFile: func(written string) bool {
 		_, isName := book.Address(written)
 		return isName || isFile(written)
@@ -61,7 +67,12 @@ func (p *payrollFlags) options(book *addressbook.Book) (payroll.Options, error) 
 		{"asset", p.assets, options.SetAsset},
 		{"column", p.columns, options.SetColumn},
 		{"ignore-column", p.ignored, options.IgnoreColumn},
+		{"control-total", []string{p.controlTotal}, options.SetControlTotal},
+		{"control-count", []string{p.controlCount}, options.SetControlCount},
 	} {
+		if !cmd.Flags().Changed(flag.name) {
+			continue
+		}
 		for _, value := range flag.values {
 			if err := flag.apply(value); err != nil {
 				return options, fmt.Errorf("--%s %s: %w", flag.name, textfile.Quote(value), err)
@@ -77,7 +88,7 @@ func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, er
 	if err != nil {
 		return nil, err
 	}
-	options, err := p.options(book)
+	options, err := p.options(cmd, book)
 	if err != nil {
 		return nil, err
 	}
@@ -91,12 +102,28 @@ func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, er
 		return nil, fmt.Errorf("%s: %w", p.path, err)
 	}
 
-	for _, note := range file.Notes {
+	for _, note := range slices.Concat(file.Notes, file.Figures()) {
 		if err := cli.Printf(cmd.ErrOrStderr(), "posnet: %s", note); err != nil {
 			return nil, err
 		}
 	}
 	return file, nil
+}
+
+// checkWarnings prints the warnings about equal rows, which need their addresses. With --strict it fails if the file has
+// these or others.
+func (p *payrollFlags) checkWarnings(cmd *cobra.Command, file *payroll.File, run *payroll.Run) error {
+	equal := run.EqualRows()
+	for _, warning := range equal {
+		cli.Warn(cmd, warning)
+	}
+
+	warnings := len(file.Warnings()) + len(equal)
+	if p.strict && warnings > 0 {
+		return payer.AsRefused(fmt.Errorf("%s has %s, so --strict refuses it: correct the file, or check it and omit --strict",
+			p.path, cli.Plural(warnings, "warning")))
+	}
+	return nil
 }
 
 // parseWithDefaultAsset applies the default asset only to a file that has no column for it.

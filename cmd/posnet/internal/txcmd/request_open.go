@@ -57,6 +57,9 @@ func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
 
 	cli.Warn(s.cmd, description.FeeWarning)
 	s.note(description.NewPayeeNote)
+	for _, note := range place.DeskNotes() {
+		s.note("the desk says: " + terminal.Line(note))
+	}
 	for _, warning := range place.DeskWarnings() {
 		s.warn("the desk says: %s", terminal.Line(warning))
 	}

@@ -35,8 +35,8 @@ func (s *session) classifyProposal(flags *txFlags, sender chain.Address, name st
 }
 
 // publish is [session.deposit], and shows the request.
-func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms, fileWarnings ...string) error {
-	r, err := s.deposit(flags, made, desk, terms, fileWarnings...)
+func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms) error {
+	r, err := s.deposit(flags, made, desk, terms)
 	if err != nil {
 		return err
 	}
@@ -44,15 +44,13 @@ func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.
 }
 
 // deposit signs a new request as its author, if there is a key, and stores it: in the file of --out, or else at the desk
-// of --desk, or else at the given one. A desk shows the warnings of the request's file to its approvers.
-func (s *session) deposit(
-	flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms, fileWarnings ...string,
-) (*openRequest, error) {
+// of --desk, or else at the given one.
+func (s *session) deposit(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms) (*openRequest, error) {
 	place, err := s.placeFor(flags, made, desk)
 	if err != nil {
 		return nil, s.classifyProposal(flags, made.Sender(), made.Name(), err)
 	}
-	place.FileWarnings = fileWarnings
+	place.FileReport = s.fileReport
 	r, err := s.openRequest(place)
 	if err != nil {
 		return nil, err

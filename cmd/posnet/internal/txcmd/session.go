@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/quorum"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
@@ -32,6 +33,8 @@ type session struct {
 	reviewer *review.Reviewer
 	// reviewsAsRun is set when the command warns of fees and new payees for a whole run, and so not for each deal.
 	reviewsAsRun bool
+	// fileReport is about the file of --parts, once it is proposed as a whole. A desk shows it to the approvers.
+	fileReport payroll.Report
 	// expectsNewPayees is set by a command whose purpose is to fund new addresses.
 	expectsNewPayees bool
 	// impliesPOS is set by a command that pays POS because no asset was named, until it has checked that.

@@ -1,0 +1,165 @@
+package desk
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/desk/history"
+	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Warnings returns all that the approvers of an open request are warned of, in the words of its page.
+func (d *Desk) Warnings(ctx context.Context, e *Entry, described *request.Description) ([]history.Caution, error) {
+	if !e.IsOpen() {
+		return nil, nil
+	}
+	all, err := d.Cautions(ctx, e)
+	if err != nil {
+		return nil, err
+	}
+
+	book, _ := d.Book()
+	warnings := slices.Concat(e.FileWarnings(), d.describedWarnings(e, described))
+	for _, warning := range append(d.AccountWarnings(ctx, e), review.Warning{Text: described.FeeWarning}) {
+		if warning.Text != "" {
+			warnings = append(warnings, review.Warning{Text: Readable(book, warning.Text), Rows: warning.Rows})
+		}
+	}
+	for _, warning := range warnings {
+		all = append(all, history.Caution{Warning: warning})
+	}
+	return all, nil
+}
+
+// FileWarnings are those about the file of a request.
+func (e *Entry) FileWarnings() []review.Warning {
+	warnings := e.Record.Origin.Warnings()
+	for i := range warnings {
+		warnings[i].Text = "in the uploaded file, " + warnings[i].Text
+	}
+	return warnings
+}
+
+// describedWarnings are those that follow from the request itself, the chain and the address book.
+func (d *Desk) describedWarnings(e *Entry, described *request.Description) (warnings []review.Warning) {
+	var unknown, unseen []review.Row
+	for _, row := range e.Opened.UnpaidRows() {
+		if described.IsUnknown(row.From, row.To) {
+			unknown = append(unknown, row)
+		}
+		if described.NewPayeeNote != "" && strings.Contains(described.NewPayeeNote, row.To.String()) {
+			unseen = append(unseen, row)
+		}
+	}
+
+	switch count := countPayees(unknown); {
+	case count == 1:
+		warnings = append(warnings, review.About(unknown, "1 payee is not in the address book. Check the address with its owner"))
+	case count > 1:
+		text := fmt.Sprintf("%d payees are not in the address book. Check each address with its owner", count)
+		warnings = append(warnings, review.About(unknown, text))
+	}
+
+	book, _ := d.Book()
+	for _, text := range described.Warnings {
+		warnings = append(warnings, review.Warning{Text: Readable(book, text), Rows: described.WarnedRows[text]})
+	}
+	if described.NewPayeeNote != "" { // it keeps its addresses: the book may have the wrong one
+		warnings = append(warnings, review.About(unseen, described.NewPayeeNote))
+	}
+	return warnings
+}
+
+func countPayees(rows []review.Row) int {
+	payees := map[chain.Address]bool{}
+	for _, row := range rows {
+		payees[row.To] = true
+	}
+	return len(payees)
+}
+
+// FirstPayments notes the rows of an open request to whose addresses no record has a payment. Without such rows, its
+// text is empty. It is not among the warnings, because every payee begins that way.
+func (d *Desk) FirstPayments(e *Entry) review.Warning {
+	rows := slices.DeleteFunc(e.Opened.UnpaidRows(), func(row review.Row) bool {
+		leavesCompany := slices.Contains(d.Accounts(), row.From) && !slices.Contains(d.Accounts(), row.To)
+		return !leavesCompany || d.history.HasPaid(row.To)
+	})
+
+	switch {
+	case !e.IsOpen() || len(rows) == 0:
+		return review.Warning{}
+	case e.Rows == 1:
+		return review.About(rows, "this is the desk's first payment to this address")
+	}
+	return review.About(rows, fmt.Sprintf("this is the desk's first payment to %d of the addresses", countPayees(rows)))
+}
+
+// Notes returns what approvers at a terminal are told besides the warnings.
+func (d *Desk) Notes(e *Entry) (notes []string) {
+	if e.Status != request.Incomplete {
+		return nil
+	}
+	if e.Rows > 1 && e.Record.Origin.ControlTotal == "" {
+		notes = append(notes, "no control total was checked")
+	}
+	notes = append(notes, e.Record.Origin.Figures()...)
+	if first := d.FirstPayments(e); first.Text != "" {
+		notes = append(notes, first.Text)
+	}
+	return notes
+}
+
+// noteWithWarnings returns the note of a copy with new approvals, from which the record takes what they were warned of.
+func (d *Desk) noteWithWarnings(ctx context.Context, e *Entry) (store.CopyNote, error) {
+	note := d.sourceOf(e).Note(d.now())
+	book, _ := d.Book()
+	described, err := e.Opened.Describe(ctx, book, audience.Form)
+	if err != nil {
+		return note, d.Explain(ctx, err)
+	}
+
+	warnings, err := d.Warnings(ctx, e, described)
+	for _, warning := range warnings {
+		note.Warnings = append(note.Warnings, warning.Warning)
+	}
+	return note, err
+}
+
+// Warned reports which of all open requests have a warning about their payments. It reads each request once, whereas
+// [Desk.Warnings] compares one with all others.
+func (d *Desk) Warned(ctx context.Context, catalog *amounts.Catalog, open []*Entry) (map[chain.Hash]bool, error) {
+	warned := map[chain.Hash]bool{}
+	requestedBy := map[history.RowKey]*Entry{}
+	for _, e := range open {
+		rows, err := d.rowsToPay(ctx, catalog, e)
+		if err != nil {
+			return nil, err
+		}
+		warned[e.ID] = len(e.FileWarnings()) > 0 || len(d.recordedCautions(e, rows)) > 0
+		for _, row := range rows {
+			key := row.Key()
+			if other := requestedBy[key]; other != nil {
+				warned[e.ID], warned[other.ID] = true, true
+			}
+			requestedBy[key] = e
+		}
+	}
+
+	book, _ := d.Book()
+	for _, e := range open {
+		if warned[e.ID] || e.Status != request.Incomplete { // the rest takes requests to the nodes
+			continue
+		}
+		described, err := e.Opened.Describe(ctx, book, audience.Form)
+		warned[e.ID] = err != nil || len(d.describedWarnings(e, described)) > 0 // its page shows the error
+	}
+	return warned, nil
+}

@@ -1,0 +1,71 @@
+package payroll
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// An export may write what a payee owes as a positive amount, with its direction in another column. The words below
+// cannot be complete: the control total and the groups of a [Report] show what they miss.
+
+const creditNoteWords = `(credit.?(note|memo|nota|factuur)|(vendor|supplier|bill) credit|\pL*gutschrift|rechnungskorrektur|` +
+	`sz?torno|note de cr[eé]dit|facture d.avoir|avoir( fournisseur| n[°o]| ?\pL{0,3}-?\d)|nota (d[ei] )?(cr[eé]dito|abono|accredito)|` +
+	`(factura )?rectificativa|kredit(nota|faktura)|hyvityslasku|dobropis|(faktura )?korygująca|jóváír)`
+
+var (
+	creditNote = regexp.MustCompile(`(?i)(^|\PL)` + creditNoteWords)
+	// creditMemo does not match "Invoice 17 less credit note 3".
+	creditMemo = regexp.MustCompile(`(?i)^` + creditNoteWords)
+
+	// creditValues count as a whole value, and only beside others: a run may consist of refunds.
+	creditValues = strings.Fields(`credit crédit crédito credito kredit crn refund reversal return rebate chargeback
+		receivable incoming erstattung rückerstattung retoure avoir remboursement abono reembolso devolución rimborso korekta`)
+	// directions are the pairs of values by which books tell debits from credits.
+	directions = strings.Fields(`d/c dr/cr dbit/crdt debit/credit s/h soll/haben d/h debe/haber dare/avere af/bij +/- in/out
+		inv/cn re/gs kr/kg`)
+)
+
+const mayBeCredit = "may be money that the payee owes, such as a credit note, but is paid to the payee"
+
+// checkCredit warns of a payment whose memo or unused fields call it a credit note.
+func (p *parser) checkCredit(row Row, r record) {
+	isCredit := func(c *column, value string) bool { return p.layout.isQuestioned(c) && creditNote.MatchString(value) }
+	if creditMemo.MatchString(row.Memo) || p.layout.hasValue(r, isCredit) {
+		p.warn(r.line, "the amount "+mayBeCredit)
+	}
+}
+
+// checkDirections warns of the rows that an unused column sets against the others. It needs the groups of all rows.
+func (p *parser) checkDirections() {
+	for _, c := range p.layout.matching(p.layout.isQuestioned) {
+		for _, g := range c.opposedGroups() {
+			reason := fmt.Sprintf("the column %s says %s, so the amount %s", c, textfile.Quote(g.value), mayBeCredit)
+			for _, line := range g.lines {
+				p.warn(line, reason)
+			}
+		}
+	}
+}
+
+func (c *column) opposedGroups() []*group {
+	if len(c.groups) < 2 || len(c.groups) > maxGroups {
+		return nil
+	}
+
+	// Which side of a pair is paid depends on whose books they are, so the rarer one is suspected.
+	usual, rare := c.groups[0], c.groups[1]
+	if len(rare.lines) > len(usual.lines) {
+		usual, rare = rare, usual
+	}
+	isPair := hasAny([]string{strings.ToLower(usual.value + "/" + rare.value), strings.ToLower(rare.value + "/" + usual.value)}, directions)
+	if len(c.groups) == 2 && (isPair || creditNote.MatchString(c.name)) {
+		return []*group{rare}
+	}
+	return slices.DeleteFunc(slices.Clone(c.groups), func(g *group) bool {
+		return !slices.Contains(creditValues, strings.ToLower(g.value))
+	})
+}

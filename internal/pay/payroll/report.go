@@ -1,0 +1,157 @@
+package payroll
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/review"
+)
+
+// WarningPrefix begins each note of a [Report] that is a warning.
+const WarningPrefix = "warning: "
+
+// Report is what clerks and approvers are told about a file. A desk stores it; up to release 0.6.0, only its notes.
+type Report struct {
+	// Notes say which columns were used, what was left out, and what may be a mistake.
+	Notes []string `json:"notes,omitempty"`
+	// WarnedRows has the payments that each warning among the notes is about, in the same order.
+	WarnedRows []review.RowRanges `json:"warnedRows,omitempty"`
+	// ControlTotal has the figures that the clerk has stated, and that the file agrees with. It is empty without any.
+	ControlTotal string `json:"controlTotal,omitempty"`
+	// Groups has a line for each unused column that has few values, with the sum of the rows for each value.
+	Groups []string `json:"groups,omitempty"`
+}
+
+// Warn adds a warning.
+func (r *Report) Warn(warning review.Warning) {
+	r.Notes = append(r.Notes, WarningPrefix+warning.Text)
+	r.WarnedRows = append(r.WarnedRows, warning.Rows)
+}
+
+// Warnings returns those among the notes, without their prefix.
+func (r *Report) Warnings() (warnings []review.Warning) {
+	for _, note := range r.Notes {
+		text, isWarning := strings.CutPrefix(note, WarningPrefix)
+		if !isWarning {
+			continue
+		}
+		warning := review.Warning{Text: text}
+		if len(warnings) < len(r.WarnedRows) {
+			warning.Rows = r.WarnedRows[len(warnings)]
+		}
+		warnings = append(warnings, warning)
+	}
+	return warnings
+}
+
+// Figures has the control total and the groups as sentences for a terminal.
+func (r *Report) Figures() (lines []string) {
+	if r.ControlTotal != "" {
+		lines = append(lines, "the control total matches: "+r.ControlTotal)
+	}
+	for _, group := range r.Groups {
+		lines = append(lines, "unused column "+group)
+	}
+	return lines
+}
+
+// Shortened returns the report within bounds, because a desk reads it with each list of its requests.
+func (r *Report) Shortened() *Report {
+	const maxLines, maxNoteBytes, maxGroupBytes = 100, 500, 2000
+
+	short := &Report{
+		WarnedRows:   r.WarnedRows[:min(len(r.WarnedRows), maxLines)],
+		ControlTotal: withoutMiddle(r.ControlTotal, maxNoteBytes),
+	}
+	for _, note := range r.Notes[:min(len(r.Notes), maxLines)] {
+		short.Notes = append(short.Notes, withoutMiddle(note, maxNoteBytes))
+	}
+	for _, group := range r.Groups[:min(len(r.Groups), maxLines)] {
+		short.Groups = append(short.Groups, withoutMiddle(group, maxGroupBytes))
+	}
+	return short
+}
+
+// withoutMiddle shortens a text that may list most lines of a file. Its end has the reason.
+func withoutMiddle(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:limit/2]+" … "+text[len(text)-limit/2:], "")
+}
+
+// lineWarning is a warning about some lines of a file.
+type lineWarning struct {
+	text  string
+	lines []int
+}
+
+// warn records that a line is paid with a warning. Lines with the same reason share one.
+func (p *parser) warn(line int, reason string) {
+	at := slices.IndexFunc(p.warnings, func(w lineWarning) bool { return w.text == reason })
+	if at < 0 {
+		at = len(p.warnings)
+		p.warnings = append(p.warnings, lineWarning{text: reason})
+	}
+	p.warnings[at].lines = append(p.warnings[at].lines, line)
+}
+
+func (p *parser) report(t *table) Report {
+	report := Report{Notes: p.layout.describe(), Groups: p.layout.describeGroups()}
+	skipped := func(lines []int, why string) {
+		if len(lines) > 0 {
+			report.Notes = append(report.Notes, fmt.Sprintf("skipped %s: %s", listLines(lines), why))
+		}
+	}
+	skipped(t.titleLines(), "above the header")
+	skipped(p.zeroLines, "the amount is 0")
+	skipped(p.totalLines, "a total of the rows above")
+
+	for _, w := range slices.Concat(p.lineWarnings(), p.fileWarnings(t), p.layout.cautions()) {
+		report.Warn(review.Warning{Text: w.text, Rows: p.rowsIn(w.lines)})
+	}
+	return report
+}
+
+func (p *parser) lineWarnings() (warnings []lineWarning) {
+	for _, w := range p.warnings {
+		lines := slices.Compact(slices.Sorted(slices.Values(w.lines)))
+		warnings = append(warnings, lineWarning{text: listLines(lines) + ": " + w.text, lines: lines})
+	}
+	return warnings
+}
+
+// fileWarnings are those that are about no particular payment.
+func (p *parser) fileWarnings(t *table) (warnings []lineWarning) {
+	warn := func(format string, args ...any) {
+		warnings = append(warnings, lineWarning{text: fmt.Sprintf(format, args...)})
+	}
+
+	hasKnownHeading := p.options.hasHeading(t.top, roleTo) || p.options.hasHeading(t.top, roleAmount)
+	isConfirmed := p.options.previewed && p.options.mayBeHeader(t.top)
+	if t.hasHeader && !hasKnownHeading && !isConfirmed {
+		warn("line %d: read as the header, and not as a payment", t.top.line)
+	}
+	if len(p.unpaidLines) > 0 {
+		warn("skipped %s: the amount is 0, so the payee gets nothing", listLines(p.unpaidLines))
+	}
+	if t.text.StrikesByRule {
+		warn("a conditional format may show rows as struck through, but all rows are paid: delete such rows and the format")
+	}
+	if unit := p.foreignHeading(t); unit != "" {
+		warn("a heading names the currency %s, but the amounts are paid in %s without conversion", unit, p.options.asset)
+	}
+	return warnings
+}
+
+// rowsIn returns the numbers of the payments in some lines.
+func (p *parser) rowsIn(lines []int) review.RowRanges {
+	var numbers []int
+	for _, line := range lines {
+		if at, found := slices.BinarySearchFunc(p.rows, line, func(row Row, line int) int { return row.Line - line }); found {
+			numbers = append(numbers, at+1)
+		}
+	}
+	return review.RangesOf(numbers)
+}
