@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/posnet/posnet/internal/desk/history"
@@ -12,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -63,7 +65,7 @@ func (d *Desk) describedWarnings(e *Entry, described *request.Description) (warn
 	case count == 1:
 		warnings = append(warnings, review.About(unknown, "1 payee is not in the address book. Check the address with its owner"))
 	case count > 1:
-		text := fmt.Sprintf("%d payees are not in the address book. Check each address with its owner", count)
+		text := assets.Grouped(strconv.Itoa(count)) + " payees are not in the address book. Check each address with its owner"
 		warnings = append(warnings, review.About(unknown, text))
 	}
 

@@ -8,10 +8,10 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 )
 
-// returnLookalike rids Acme of the second EURB, of which every request would warn.
+// returnLookalike rids Acme and the worker of the second EURB, of which every request would warn.
 func (o *office) returnLookalike() {
-	deal := httpapitest.Deal(o.Acme.Gives(o.Stranger, 7000, o.LookalikeID, ""))
-	o.solo.Commit(o.solo.Approve(deal, o.Alice.For(o.Acme), o.Bob.For(o.Acme)))
+	deal := httpapitest.Deal(o.Acme.Gives(o.Stranger, 7000, o.LookalikeID, ""), o.Worker.Gives(o.Stranger, 7000, o.LookalikeID, ""))
+	o.solo.Commit(o.solo.Approve(deal, o.Alice.For(o.Acme), o.Bob.For(o.Acme), o.Worker.Own()))
 }
 
 func TestApproversSeeTheControlTotalTheGroupsAndTheWarnedRows(t *testing.T) {

@@ -28,7 +28,7 @@ func TestApproversSeeWhatWillGoWrong(t *testing.T) {
 	if strings.Contains(first.text, "other waiting requests") {
 		t.Errorf("a request is warned although the balance covers all:\n%s", first.text)
 	}
-	o.shows(second, http.StatusOK, others)
+	o.shows(second, http.StatusOK, strings.ReplaceAll(others, "3000", "3,000,"))
 	clitest.Shows(t, o.posnet("tx", "show", o.url+second.Request.URL.Path), others)
 
 	o.post(first.Request.URL.Path+"/reject", nil)
@@ -45,11 +45,20 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.write("run.csv", "to;amount;Due;Status\n"+o.Worker.Address.String()+";5;31.01.2031;on hold\n")
-	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status")
+	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status", "--control-total", "5")
 
 	warnings := []string{`in the uploaded file, the column "Due" is not used`, `in the uploaded file, the column "Status" is not used`}
+	warnings = append(warnings, "atches: 5.00", "Status: on hold, 1 row, 5.00")
 	o.shows(o.get(token, page), http.StatusOK, warnings...)
 	clitest.Shows(t, o.posnet("tx", "show", o.url+page), warnings...)
+}
+
+func TestTheRowsOfATerminalsWarningAreMarked(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.write("run.csv", "to;amount;Type\n"+o.Worker.Address.String()+";5;Invoice\n"+o.Bank.Address.String()+";1;Credit note\n")
+	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro)
+	o.shows(o.get(token, page), http.StatusOK, "Go to row 2", `<tr id="row-2" class="warned">`)
 }
 
 func TestATerminalShowsASupersededRequestAsNoSecondPayment(t *testing.T) {

@@ -77,7 +77,7 @@ func TestTwoPasskeysPayAThousandRowsOnceThoughTheDeskIsKilled(t *testing.T) {
 	}
 	run := clerk.uploads("suppliers-01", csv)
 	clerk.sees(".totals", "500,500.00 "+euro)
-	clerk.sees("#unknown", "1,000 payees")
+	clerk.sees("#warnings", "1,000 payees")
 	if rows := clerk.count(".payments tbody tr"); rows != 1000 {
 		t.Fatalf("the page has %d rows", rows)
 	}

@@ -69,7 +69,12 @@ func TestAClerkSaysWhatTheColumnsOfAWorkbookMean(t *testing.T) {
 	o.shows(o.submitRun(fields, ""), http.StatusUnprocessableEntity, "choose what it stands for", fields.Get("content"), `"to" selected`)
 
 	fields.Set("currency-asset", euro)
-	o.shows(o.submitRun(fields, ""), http.StatusOK, "2,380.50", `in the uploaded file, the column "Status" is not used`)
+	fields.Set("control-total", "2000")
+	fields.Set("control-count", "1")
+	o.shows(o.submitRun(fields, ""), http.StatusUnprocessableEntity, "is 2,000.00 in 1 payment, but the file has 2,380.50", `value="2000"`)
+
+	fields.Set("control-total", "2.380,50")
+	o.shows(o.submitRun(fields, ""), http.StatusOK, "Matches: 2,380.50", `in the uploaded file, the column "Status" is not used`)
 }
 
 func TestACorrectedFileIsShownBeforeItIsEntered(t *testing.T) {

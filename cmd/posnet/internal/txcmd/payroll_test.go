@@ -53,6 +53,29 @@ func TestAChangedPayrollStopsBeforeItSigns(t *testing.T) {
 	}
 }
 
+func TestAControlTotalAndStrictRefuseBeforeAnyRowIsPaid(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	write := func(amounts ...string) {
+		text := "to;asset;amount"
+		for _, amount := range amounts {
+			text += "\n" + o.Worker.Address.String() + ";EURB.3.0;" + amount
+		}
+		o.write("wages.csv", text)
+	}
+
+	write("1", "2", "3")
+	o.tx(1, payWages+" --control-total 3 --control-count 2", "is 3.00 in 2 payments, but the file has 6.00 in 3 payments")
+	o.tx(1, payWages+" --control-total=", "--control-total")
+	o.tx(1, payWages+" --strict", "may be a total", "--strict refuses it")
+	write("1", "1")
+	o.tx(1, payWages+" --strict", "same recipient", "--strict refuses it")
+
+	write("1", "2")
+	o.tx(0, payWages+" --control-total 3 --control-count 2 --strict", "the control total matches")
+	o.hasEuros(o.Worker.Address, "73.00")
+}
+
 func TestAFaultInTheLastRowPaysNoRow(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
