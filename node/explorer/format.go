@@ -20,7 +20,7 @@ var functions = template.FuncMap{
 	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
-	"amount": amount, "units": inUnit, "thresholds": assets.Thresholds, "change": change, "grouped": Grouped,
+	"amount": amount, "units": inUnit, "thresholds": assets.Thresholds, "change": change, "grouped": assets.Grouped,
 	"copyable": func(what string, value any) copyable { return copyable{what, value} },
 	"add":      func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }
@@ -52,12 +52,8 @@ func unsigned(n any) uint64 {
 func pos(units any) string { return inUnit(assets.POS(), units) }
 
 // inUnit writes base units with the decimals of their asset.
-func inUnit(unit assets.Unit, units any) string { return Grouped(unit.Unsigned(unsigned(units))) }
-
-// Grouped separates the thousands of a decimal number without a sign.
-func Grouped(text string) string {
-	whole, _, _ := strings.Cut(text, ".")
-	return group(whole) + text[len(whole):]
+func inUnit(unit assets.Unit, units any) string {
+	return assets.Grouped(unit.Unsigned(unsigned(units)))
 }
 
 // amount is [inUnit] for an amount that may be negative.
@@ -77,14 +73,7 @@ func change(unit assets.Unit, units api.SignedUnits) string {
 }
 
 // count writes 31415 as "31,415".
-func count(n any) string { return group(fmt.Sprint(n)) }
-
-func group(digits string) string {
-	for i := len(digits) - 3; i > 0; i -= 3 {
-		digits = digits[:i] + "," + digits[i:]
-	}
-	return digits
-}
+func count(n any) string { return assets.Grouped(fmt.Sprint(n)) }
 
 // until writes the end of a transaction's validity.
 func until(validUntil uint64) string {

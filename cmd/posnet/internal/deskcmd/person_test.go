@@ -144,11 +144,14 @@ func (p *person) approvesWithFile(page, name string) {
 }
 
 // uploads submits a payment run, and returns the path of its page.
-func (p *person) uploads(name, csv string) string {
+func (p *person) uploads(name, csv string, onColumns ...chromedp.Action[chromedp.Void]) string {
 	p.o.t.Helper()
 	p.Visit("/upload")
 	p.Do(attach("#file", p.o.write("run.csv", csv)), choose("#asset", euro), fill("#name", name))
 	p.submits("[name=preview]", http.StatusOK)
+	for _, action := range onColumns {
+		p.Do(action)
+	}
 	p.submits("form[action=upload] button", http.StatusOK)
 	return p.page()
 }

@@ -79,7 +79,7 @@ func (p *person) tour(look func(name string)) {
 
 	run := p.uploads("suppliers-2027-01", "payee;amount;memo\nLindqvist Consulting;12450,00;Invoice 2027-0117\n"+
 		"Müller & Söhne Logistik GmbH;8320,40;Order 4711: two pallets of coffee\nHarbour Packaging;615,25;Invoice 2291\n"+
-		"Harbour Packaging;1980,00;Invoice 2304\n")
+		"Harbour Packaging;1980,00;Invoice 2304\n", fill("#control-total", "23365,65"), fill("#control-count", "4"))
 	p.approvesWithFile(run, "alice.pem")
 	look("approved")
 
