@@ -27,7 +27,7 @@
 // pod proxy, which works wherever a kubeconfig does, or with a token through node ports.
 // Tests wait for conditions and never for time.
 //
-// Parallel tests share one operator, and the longest start first. Each must tolerate that another stops the operator for a while. A test that
-// changes what the operator reports about other networks must not be parallel, and installs the operator itself: go test finishes such
-// tests before the parallel ones.
+// Parallel tests share one operator, and the longest start first. Each must tolerate that another stops the operator for
+// a while. A test that changes what the operator reports about other networks must not be parallel, and installs the
+// operator itself: go test finishes such tests before the parallel ones.
 package e2e

@@ -26,7 +26,7 @@ import (
 // POSNET_E2E_RELEASED lists the directories that hack/scripts/released.sh prints, separated like PATH.
 //
 // It is not parallel, because it replaces the operator and the CRD. So the Helm upgrades run in turn, oldest first.
-// Then all networks roll at once, which is enough work for two CPUs.
+// Then three networks roll at a time. More would starve two CPUs, and their blocks would need more rounds.
 func TestUpgradeFromEveryReleasedVersion(t *testing.T) {
 	onlyInFull(t)
 	needsCluster(t)
@@ -54,8 +54,13 @@ func TestUpgradeFromEveryReleasedVersion(t *testing.T) {
 
 	must(t, e.install()) // this operator watches all namespaces
 	var rolling sync.WaitGroup
+	slots := make(chan struct{}, 3)
 	for _, r := range networks {
-		rolling.Go(func() { t.Run(r.commit, r.upgradeNodes) })
+		slots <- struct{}{}
+		rolling.Go(func() {
+			defer func() { <-slots }()
+			t.Run(r.commit, r.upgradeNodes)
+		})
 	}
 	rolling.Wait()
 }
