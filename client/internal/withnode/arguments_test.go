@@ -81,18 +81,18 @@ func TestAWrongFieldOfAPaymentIsNamed(t *testing.T) {
 func TestAnUnsetOrNegativeArgumentIsNamed(t *testing.T) {
 	o, c := newOffice(t), newComplaints(t)
 	ctx, net := t.Context(), o.net
-	var nobody chain.Address
+	var unset chain.Address
 
 	c.expect("has no name", errorOf(o.pay("", nil)))
 	c.expect("outbox", errorOf(o.pay("a", nil)))
 	c.expect("DirOutbox", errorOf(o.pay("a", client.DirOutbox(""))))
 	c.expect("key", errorOf(net.Pay(ctx, keys.PrivateKey{}, "a", wage, nil)))
 	c.expect("signer", errorOf(net.PayWith(ctx, ed25519.PrivateKey{}, "a", wage, nil)))
-	c.expect("signer", net.Cancel(ctx, nil, "a", nobody, nil))
-	c.expect("account", errorOf(net.Lookup(ctx, nobody, "a")))
+	c.expect("signer", net.Cancel(ctx, nil, "a", unset, nil))
+	c.expect("account", errorOf(net.Lookup(ctx, unset, "a")))
 
 	c.expect("parts", errorOf(net.Propose(ctx, "a", client.Deal{For: o.from}, 0)))
-	c.expect("sender", errorOf(net.ProposeCancellations(ctx, "a", nobody)))
+	c.expect("sender", errorOf(net.ProposeCancellations(ctx, "a", unset)))
 	c.expect("validity", errorOf(net.Propose(ctx, "a", o.deal(), -1)))
 	c.expect("validFor", errorOf(net.Propose(ctx, "a", o.deal(), 3600)))
 	c.expect("file", o.approve(nil))
@@ -104,7 +104,7 @@ func TestAnUnsetOrNegativeArgumentIsNamed(t *testing.T) {
 	c.expect("asset", errorOf(net.Asset(ctx, "")))
 	c.expect("account", net.Follow(ctx, nil, "", nil))
 	c.expect("function do", net.Follow(ctx, []chain.Address{o.from}, api.CursorAt(net.Genesis(), 1), nil))
-	c.expect("accounts", errorOfFirst(net.Entries(ctx, api.EntryQuery{Accounts: []chain.Address{nobody}})))
+	c.expect("accounts", errorOfFirst(net.Entries(ctx, api.EntryQuery{Accounts: []chain.Address{unset}})))
 	c.expect("cursor", errorOfFirst(net.Entries(ctx, api.EntryQuery{Cursor: "17"})))
 	c.expect("Assets", errorOfFirst(net.FollowEntries(ctx, api.EntryQuery{Assets: []string{""}})))
 	c.expect("limit", errorOfFirst(net.Balances(ctx, api.BalanceQuery{Limit: -1})))
