@@ -143,7 +143,7 @@ func TestScreenshots(t *testing.T) {
 		}
 		if name == "run" {
 			save("run-dark", "dark", chromedp.EmulateViewport(1280, 800), chromedp.FullScreenshot(100))
-			save("desk", "light", chromedp.EmulateViewport(1220, 720), chromedp.CaptureScreenshot())
+			save("desk", "light", chromedp.EmulateViewport(1220, 790), chromedp.CaptureScreenshot())
 		}
 	})
 }
