@@ -2,6 +2,7 @@ package desk
 
 import (
 	"regexp"
+	"strings"
 
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/assets"
@@ -10,18 +11,23 @@ import (
 
 var (
 	addressInText = regexp.MustCompile(`\bpos1[a-z0-9]{58}\b`)
-	// amountInText matches the digits before the decimal point of an amount, and its rest with the asset.
-	amountInText = regexp.MustCompile(` (\d{4,})((?:\.\d+)? (?:POS|\w+\.\d+\.\d+))\b`)
+	// amountInText matches what precedes an amount, its whole part, and its fraction with the asset.
+	amountInText = regexp.MustCompile(`(^|[ (])(\d{4,})((?:\.\d+)? (?:POS|\w+\.\d+\.\d+))\b`)
 )
+
+// WithSeparators separates the thousands of the amounts in a text, up to a quotation such as a memo.
+func WithSeparators(text string) string {
+	own, _, _ := strings.Cut(text, `"`)
+	return amountInText.ReplaceAllStringFunc(own, func(written string) string {
+		match := amountInText.FindStringSubmatch(written)
+		return match[1] + assets.Grouped(match[2]) + match[3]
+	}) + text[len(own):]
+}
 
 // Readable rewrites a message that a terminal shows too, for a page. Addresses become their names in the address book,
 // as far as it has them, and amounts get thousands separators.
 func Readable(book *addressbook.Book, message string) string {
-	message = amountInText.ReplaceAllStringFunc(message, func(written string) string {
-		match := amountInText.FindStringSubmatch(written)
-		return " " + assets.Grouped(match[1]) + match[2]
-	})
-	return addressInText.ReplaceAllStringFunc(message, func(written string) string {
+	return addressInText.ReplaceAllStringFunc(WithSeparators(message), func(written string) string {
 		address, _ := chain.ParseAddress(written) // the book lacks the zero address
 		if name := book.Name(address); name != "" {
 			return "“" + name + "”"

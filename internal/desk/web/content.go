@@ -3,6 +3,7 @@ package web
 import (
 	"slices"
 
+	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -193,7 +194,7 @@ func linesOf(t *review.Transaction) (lines []line) {
 	for _, field := range t.Fields() {
 		escaped := line{Label: field.Label}
 		for _, value := range field.Values {
-			escaped.Values = append(escaped.Values, terminal.Line(value))
+			escaped.Values = append(escaped.Values, desk.WithSeparators(terminal.Line(value)))
 		}
 		lines = append(lines, escaped)
 	}

@@ -31,6 +31,8 @@ type Text struct {
 	Format Format
 	// Numbers has the cells of a workbook that hold a number or a date, in plain digits with a decimal point.
 	Numbers map[Cell]string
+	// Units has the text that a format shows beside a number, if CSV lacks it.
+	Units map[Cell]string
 	Doubts
 }
 

@@ -135,7 +135,7 @@ func (s *sheet) text() (*Text, error) {
 	var out strings.Builder
 	writer := csv.NewWriter(&out)
 	writer.Comma = sheetSeparator
-	numbers := map[Cell]string{}
+	numbers, units := map[Cell]string{}, map[Cell]string{}
 
 	lastLine := 0
 	for _, row := range s.rows {
@@ -150,6 +150,9 @@ func (s *sheet) text() (*Text, error) {
 			if value.number != "" {
 				numbers[cell] = value.number
 			}
+			if value.unit != "" {
+				units[cell] = value.unit
+			}
 		}
 
 		out.WriteString(strings.Repeat("\n", row.line-lastLine-1))
@@ -159,7 +162,7 @@ func (s *sheet) text() (*Text, error) {
 		}
 		lastLine = row.line
 	}
-	return &Text{CSV: out.String(), Format: Workbook, Numbers: numbers, Doubts: s.doubts()}, nil
+	return &Text{CSV: out.String(), Format: Workbook, Numbers: numbers, Units: units, Doubts: s.doubts()}, nil
 }
 
 // lineBreaks keeps a row in one line. A space would join the amounts 100 and 200 to "100 200".

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -17,6 +18,7 @@ import (
 type value struct {
 	shown  string
 	number string // empty unless it is a number or a date
+	unit   string // that its format shows, and that shown lacks
 }
 
 // read returns the value of a cell, unless a person who looks at the sheet may take it for another.
@@ -94,8 +96,9 @@ func (s *sheet) styleOf(name string) *excelize.Style {
 	return s.styles[index]
 }
 
-// plainFormats has, for the built-in currency formats that the library ignores, those that round in the same way.
-var plainFormats = map[int]int{5: 3, 6: 3, 7: 4, 8: 4}
+// plainFormats has, for the built-in currency formats, whose symbol depends on the reader's country, those
+// that round in the same way.
+var plainFormats = map[int]int{5: 3, 6: 3, 7: 4, 8: 4, 42: 3, 44: 4}
 
 // replaceCurrencyFormat applies [plainFormats] to a style that the workbook has.
 func (s *sheet) replaceCurrencyFormat(index int) {
@@ -104,6 +107,9 @@ func (s *sheet) replaceCurrencyFormat(index int) {
 		s.styles[index].NumFmt = *id
 	}
 }
+
+// generalWithUnit matches a format such as General" HUF", whose text the library drops.
+var generalWithUnit = regexp.MustCompile(`^(?:"([^"]+)"[\\ ]*General|General[\\ ]*"([^"]+)")$`)
 
 // format applies the format of a number. It keeps all digits where only the width of the column would round them.
 func (s *sheet) format(name string, kind excelize.CellType, stored string, style *excelize.Style) (value, error) {
@@ -121,6 +127,9 @@ func (s *sheet) format(name string, kind excelize.CellType, stored string, style
 	isGeneral := style.NumFmt == 0
 	if style.CustomNumFmt != nil {
 		isGeneral = strings.EqualFold(*style.CustomNumFmt, "General")
+		if match := generalWithUnit.FindStringSubmatch(*style.CustomNumFmt); match != nil {
+			return value{shown: number, number: number, unit: match[1] + match[2]}, nil
+		}
 	}
 	if isGeneral {
 		return value{shown: number, number: number}, nil

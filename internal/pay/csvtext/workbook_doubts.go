@@ -57,10 +57,8 @@ func (s *sheet) addDoubts(d *Doubts, row sheetRow) {
 
 // readCalculation finds out whether the saved results of formulas can be trusted.
 func (s *sheet) readCalculation() {
-	is := func(setting *bool, value bool) bool { return setting != nil && *setting == value }
-
 	settings, _ := s.book.GetCalcProps() // it fails only if the list of sheets has
 	isManual := settings.CalcMode != nil && *settings.CalcMode == "manual"
-	s.uncalculated = is(settings.FullCalcOnLoad, true)
-	s.mayBeOutdated = s.uncalculated || (isManual && !is(settings.CalcOnSave, true))
+	s.uncalculated = settings.FullCalcOnLoad != nil && *settings.FullCalcOnLoad
+	s.mayBeOutdated = s.uncalculated || isManual
 }

@@ -39,3 +39,12 @@ func TestWhatAPersonMaySeeDifferentlyIsReported(t *testing.T) {
 		}
 	}
 }
+
+func TestTheUnitOfAGeneralFormatIsKept(t *testing.T) {
+	t.Parallel()
+	forints := inNamespace(strings.Replace(styles, `"00000"`, `"General&quot; HUF&quot;"`, 1))
+	got, err := Decode(workbook(row(number("98000", padded)), parts{"xl/styles.xml": forints}))
+	if err != nil || got.CSV != "98000\n" || got.Units[Cell{1, 1}] != " HUF" {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}

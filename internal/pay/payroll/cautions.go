@@ -16,6 +16,9 @@ var scheduleWords = strings.Fields(`date due when execution schedule scheduled m
 	datum termin fällig fälligkeit zahlungsziel sperre gesperrt zahlsperre zahlungssperre freigabe freigegeben bezahlt
 	échéance statut bloqué fecha vencimiento estado scadenza stato`)
 
+// payableValues are statuses that ask for a payment.
+var payableValues = strings.Fields("approved authorised authorized released open unpaid due overdue freigegeben offen fällig")
+
 // invoiceDateHeadings name a date that does not say when to pay, as [simplify] writes them.
 var invoiceDateHeadings = strings.Fields(`invoicedate documentdate billdate issuedate postingdate
 	rechnungsdatum belegdatum buchungsdatum factuurdatum datefacture datedefacture fechafactura fechadefactura datafattura`)
@@ -36,6 +39,7 @@ const (
 	byHeading             // such as any value below "Status"
 	byValue               // a date
 	byResemblance         // an asset, a sender or a lockup, which a clerk has chosen to ignore
+	byCurrency            // another than the one that is paid
 	byHoldingBack         // such as "on hold"
 )
 
@@ -62,8 +66,8 @@ func (l *layout) noteCautions(r record, isPaidIn func(unit string) bool) {
 		}
 
 		level := l.concernOf(c, value)
-		if level < byResemblance && isCurrency(value) && !isPaidIn(value) {
-			level = byResemblance
+		if isCurrency(value) && !isPaidIn(value) {
+			level = byCurrency
 		}
 		if level > c.caution.concern {
 			c.caution = caution{concern: level, example: value}
@@ -87,7 +91,7 @@ func (l *layout) concernOf(c *column, value string) concern {
 	if date.MatchString(value) {
 		return byValue
 	}
-	if hasAny(c.words, scheduleWords) {
+	if hasAny(c.words, scheduleWords) && !slices.Contains(payableValues, strings.ToLower(value)) {
 		return byHeading
 	}
 	return noConcern
@@ -99,9 +103,13 @@ func (l *layout) cautions() (warnings []lineWarning) {
 		if len(warnings) == maxErrors {
 			break
 		}
+		result := "every row is paid at once"
+		if c.caution.concern == byCurrency {
+			result = "no amount is converted"
+		}
 		warnings = append(warnings, lineWarning{lines: c.caution.lines, text: fmt.Sprintf(
-			"the column %s is not used, so every row is paid at once, whatever it says there: check values such as %s in %s",
-			c, textfile.Quote(c.caution.example), listLines(c.caution.lines))})
+			"the column %s is not used, so %s, whatever it says there: check values such as %s in %s",
+			c, result, textfile.Quote(c.caution.example), listLines(c.caution.lines))})
 	}
 	return warnings
 }

@@ -12,18 +12,25 @@ import (
 // An export may write what a payee owes as a positive amount, with its direction in another column. The words below
 // cannot be complete: the control total and the groups of a [Report] show what they miss.
 
-const creditNoteWords = `(credit.?(note|memo|nota|factuur)|(vendor|supplier|bill) credit|\pL*gutschrift|rechnungskorrektur|` +
-	`sz?torno|note de cr[eé]dit|facture d.avoir|avoir( fournisseur| n[°o]| ?\pL{0,3}-?\d)|nota (d[ei] )?(cr[eé]dito|abono|accredito)|` +
-	`(factura )?rectificativa|kredit(nota|faktura)|hyvityslasku|dobropis|(faktura )?korygująca|jóváír)`
+const creditNoteWords = `(credit.?(note|memo|nota|factuur)|(vendor|supplier|bill|purchase|accpay) ?credit|in_refund|` +
+	`(lieferanten|kreditoren|einkaufs|eingangs|bonus|teil)?gutschrift|rechnungskorrektur|korrekturrechnung|sz?torno(rechnung)?\b|` +
+	`note de cr[eé]dit|facture d.avoir|avoir( fournisseur| n[°o]| ?\pL{0,3}-?\d)|nota (d[ei] )?(cr[eé]dito|abono|accredito)|` +
+	`(factura )?rectificativa|kredit(nota|faktura)|hyvityslasku|dobropis|(faktura )?korygująca|jóváír|(cn|crn)[-/ ]?\d)`
 
 var (
-	creditNote = regexp.MustCompile(`(?i)(^|\PL)` + creditNoteWords)
-	// creditMemo does not match "Invoice 17 less credit note 3".
-	creditMemo = regexp.MustCompile(`(?i)^` + creditNoteWords)
+	// creditNote allows one word before it, and so does not match "Invoice 17 less credit note 3".
+	creditNote = regexp.MustCompile(`(?i)^(\S+ )?\PL*` + creditNoteWords)
+	// shownCredit matches an amount that a workbook formats as a credit.
+	shownCredit = regexp.MustCompile(`(?i)(\d ?[-−]|\bcr)$`)
 
 	// creditValues count as a whole value, and only beside others: a run may consist of refunds.
 	creditValues = strings.Fields(`credit crédit crédito credito kredit crn refund reversal return rebate chargeback
-		receivable incoming erstattung rückerstattung retoure avoir remboursement abono reembolso devolución rimborso korekta`)
+		receivable incoming erstattung rückerstattung retoure avoir remboursement abono reembolso devolución rimborso korekta iade`)
+	// creditCodes count like those, but only below one of the typeWords. 381 is the code of electronic invoices.
+	creditCodes = strings.Fields("cn cm cr gs gu kg pc av nc td04 381")
+	typeWords   = strings.Fields("type typ tipo kind art belegart doc document soort")
+	// methodWords head columns whose "Credit" or "D" says nothing about the direction.
+	methodWords = strings.Fields("terms method card department dept country land")
 	// directions are the pairs of values by which books tell debits from credits.
 	directions = strings.Fields(`d/c dr/cr dbit/crdt debit/credit s/h soll/haben d/h debe/haber dare/avere af/bij +/- in/out
 		inv/cn re/gs kr/kg`)
@@ -32,10 +39,15 @@ var (
 const mayBeCredit = "may be money that the payee owes, such as a credit note, but is paid to the payee"
 
 // checkCredit warns of a payment whose memo or unused fields call it a credit note.
-func (p *parser) checkCredit(row Row, r record) {
-	isCredit := func(c *column, value string) bool { return p.layout.isQuestioned(c) && creditNote.MatchString(value) }
-	if creditMemo.MatchString(row.Memo) || p.layout.hasValue(r, isCredit) {
-		p.warn(r.line, "the amount "+mayBeCredit)
+func (p *parser) checkCredit(r record) {
+	isCredit := func(c *column, value string) bool {
+		if c.role == roleAmount {
+			return shownCredit.MatchString(value)
+		}
+		return (c.role == roleMemo || p.layout.isQuestioned(c)) && creditNote.MatchString(value)
+	}
+	if p.layout.hasValue(r, isCredit) {
+		p.warn(r.line, "this reads like a credit note, but its amount is paid to the payee")
 	}
 }
 
@@ -52,7 +64,7 @@ func (p *parser) checkDirections() {
 }
 
 func (c *column) opposedGroups() []*group {
-	if len(c.groups) < 2 || len(c.groups) > maxGroups {
+	if len(c.groups) < 2 || len(c.groups) > maxGroups || hasAny(c.words, methodWords) {
 		return nil
 	}
 
@@ -61,11 +73,17 @@ func (c *column) opposedGroups() []*group {
 	if len(rare.lines) > len(usual.lines) {
 		usual, rare = rare, usual
 	}
-	isPair := hasAny([]string{strings.ToLower(usual.value + "/" + rare.value), strings.ToLower(rare.value + "/" + usual.value)}, directions)
+	a, b := strings.ToLower(usual.value), strings.ToLower(rare.value)
+	isPair := slices.Contains(directions, a+"/"+b) || slices.Contains(directions, b+"/"+a)
 	if len(c.groups) == 2 && (isPair || creditNote.MatchString(c.name)) {
+		if len(rare.lines) == len(usual.lines) {
+			return c.groups
+		}
 		return []*group{rare}
 	}
 	return slices.DeleteFunc(slices.Clone(c.groups), func(g *group) bool {
-		return !slices.Contains(creditValues, strings.ToLower(g.value))
+		value := strings.ToLower(g.value)
+		isCode := hasAny(c.words, typeWords) && slices.Contains(creditCodes, value)
+		return !isCode && !slices.Contains(creditValues, value)
 	})
 }

@@ -9,6 +9,7 @@ import (
 
 	iso "golang.org/x/text/currency"
 
+	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -26,58 +27,71 @@ var currencySymbols = sync.OnceValue(func() map[string][]string {
 	return symbols
 })
 
-// isCurrency reports whether a word is a currency's code or sign. Some codes are far more often ordinary words.
+var (
+	// ordinaryCodes are currencies, but far more often words, names or other abbreviations.
+	ordinaryCodes = strings.Fields("ALL AMD BOB CUP GEL MAD MOP PEN PHP SOS TOP")
+	// letterSymbols are the symbols without a currency sign that are hardly ever anything else.
+	letterSymbols = strings.Fields("Kč zł Ft kr lei лв грн")
+)
+
+// isCurrency reports whether a word is a currency's code or symbol.
 func isCurrency(word string) bool {
-	isCode := currencySymbols()[word] != nil && !slices.Contains([]string{"ALL", "BOB", "CUP", "PEN", "TOP"}, word)
-	return isCode || (word != "" && strings.TrimFunc(word, func(r rune) bool { return unicode.Is(unicode.Sc, r) }) == "")
+	isCode := currencySymbols()[word] != nil && !slices.Contains(ordinaryCodes, word)
+	isSign := word != "" && strings.TrimFunc(word, func(r rune) bool { return unicode.Is(unicode.Sc, r) }) == ""
+	return isCode || isSign || slices.Contains(letterSymbols, word)
 }
 
-// isUnitOf reports whether a unit such as € or EUR fits an asset: by the asset's symbol, or by --asset SYMBOL=ASSET.
-func (o *Options) isUnitOf(unit, asset string) bool {
-	own, _, _ := strings.Cut(asset, ".")
-	names := []string{own}
-	for written, meant := range o.symbols {
-		if meant == asset {
-			names = append(names, strings.ToUpper(written))
+// codesIn returns the currencies whose codes are a part of a name, as EUR is of EURB.812.3.
+func codesIn(name string) (codes []string) {
+	const length = 3
+	for i := 0; i+length <= len(name); i++ {
+		if code := name[i : i+length]; currencySymbols()[code] != nil {
+			codes = append(codes, code)
 		}
 	}
+	return codes
+}
 
-	for code, symbols := range currencySymbols() {
-		meansCode := slices.Contains(symbols, strings.ToLower(unit)) || strings.HasPrefix(strings.ToUpper(unit), code)
-		if meansCode && strings.Contains(strings.Join(names, " "), code) {
+// isUnitIn reports whether a unit such as €, EUR or Euro is the currency or the symbol in the name of an asset.
+func isUnitIn(unit, name string) bool {
+	symbol, _, _ := strings.Cut(name, ".")
+	return strings.EqualFold(unit, symbol) || slices.ContainsFunc(codesIn(symbol), func(code string) bool {
+		return slices.Contains(currencySymbols()[code], strings.ToLower(unit)) || strings.HasPrefix(strings.ToUpper(unit), code)
+	})
+}
+
+// isUnitOf reports whether a unit fits an asset: by the asset's name, or by --asset SYMBOL=ASSET.
+func (o *Options) isUnitOf(unit, asset string) bool {
+	for written, meant := range o.symbols {
+		if meant == asset && isUnitIn(unit, strings.ToUpper(written)) {
 			return true
 		}
 	}
-	return slices.Contains(names, strings.ToUpper(unit))
-}
-
-// assetUnit is the currency with which a workbook shows the amounts of an asset.
-type assetUnit struct {
-	shown string
-	fits  bool
+	return isUnitIn(unit, asset)
 }
 
 // checkUnit refuses amounts of one asset that a workbook formats as different currencies, and warns of one that is
 // formatted as another currency than its asset's.
 func (p *parser) checkUnit(row Row, r record) error {
-	shown := shownUnit.FindString(r.field(p.layout.column(roleAmount).number - 1))
+	cell := csvtext.Cell{Line: r.line, Column: p.layout.column(roleAmount).number}
+	shown := shownUnit.FindString(r.field(cell.Column-1) + p.layout.text.Units[cell])
 	if shown == "" {
 		return nil
 	}
-	unit, isKnown := p.units[row.Asset]
-	if !isKnown {
-		unit = assetUnit{shown: shown, fits: p.options.isUnitOf(shown, row.Asset)}
-		p.units[row.Asset] = unit
-	}
-
-	if unit.shown != shown {
+	if first := p.units[row.Asset]; first != "" && first != shown {
 		return fmt.Errorf("the amount is formatted as %s, and one above as %s, but both would be paid in %s: "+
-			"correct the format, or add a column asset", textfile.Quote(shown), textfile.Quote(unit.shown), row.Asset)
+			"correct the format, or add a column asset", textfile.Quote(shown), textfile.Quote(first), row.Asset)
 	}
-	if !unit.fits {
-		p.warn(r.line, fmt.Sprintf("the amount is shown in %s, but is paid in %s without conversion", textfile.Quote(shown), row.Asset))
+	p.units[row.Asset] = shown
+
+	if !p.options.isUnitOf(shown, row.Asset) {
+		p.warnOfUnit(row, shown)
 	}
 	return nil
+}
+
+func (p *parser) warnOfUnit(row Row, unit string) {
+	p.warn(row.Line, fmt.Sprintf("the amount is shown in %s, but is paid in %s without conversion", textfile.Quote(unit), row.Asset))
 }
 
 // foreignHeading returns a currency that the amount's heading or else a title names, unless that also names the one
@@ -103,15 +117,29 @@ func (p *parser) foreignHeading(t *table) string {
 	return ""
 }
 
-// checkEmptyAsset warns of an empty field that may mean "as above", as when merged cells are saved as CSV. A file that
-// never names the default asset leaves it out on purpose.
-func (p *parser) checkEmptyAsset(row Row, written string) {
-	if written != "" {
-		p.lastNamedAsset = row.Asset
-		p.namesDefaultAsset = p.namesDefaultAsset || row.Asset == p.options.asset
+// checkWrittenAsset warns of a currency that a clerk has mapped to the asset of another one, and notes an empty field.
+func (p *parser) checkWrittenAsset(row Row, written string) {
+	if written == "" {
+		if p.lastNamedAsset != "" && p.lastNamedAsset != row.Asset {
+			p.emptyAssetLines = append(p.emptyAssetLines, row.Line)
+		}
 		return
 	}
-	if p.namesDefaultAsset && p.lastNamedAsset != row.Asset {
-		p.warn(row.Line, fmt.Sprintf("the asset is empty, so the row is paid in %s, unlike the one above", row.Asset))
+
+	p.lastNamedAsset = row.Asset
+	p.namesDefaultAsset = p.namesDefaultAsset || row.Asset == p.options.asset
+	if isCurrency(written) && slices.ContainsFunc(codesIn(row.Asset), isCurrency) && !isUnitIn(written, row.Asset) {
+		p.warnOfUnit(row, written)
+	}
+}
+
+// checkEmptyAssets warns of empty fields that may mean "as above", as when merged cells are saved as CSV. A file that
+// never names the default asset leaves it out on purpose.
+func (p *parser) checkEmptyAssets() {
+	if !p.namesDefaultAsset {
+		return
+	}
+	for _, line := range p.emptyAssetLines {
+		p.warn(line, fmt.Sprintf("the asset is empty, so the row is paid in %s, unlike the one above", p.options.asset))
 	}
 }

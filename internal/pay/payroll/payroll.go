@@ -77,7 +77,7 @@ func ParseText(text *csvtext.Text, options Options) (*File, error) {
 		return nil, err
 	}
 
-	p := &parser{options: &options, layout: layout, units: map[string]assetUnit{}}
+	p := &parser{options: &options, layout: layout, units: map[string]string{}, subtotals: subtotals{byPayee: map[string]*sum{}}}
 	for record, err := range table.rows() {
 		if err != nil {
 			return nil, err
@@ -106,12 +106,13 @@ type parser struct {
 	errs    Errors
 
 	warnings  []lineWarning // whose texts lack their lines
-	payeeRows *payeeRows    // the last payments so far, or nil
+	subtotals subtotals
 
-	units             map[string]assetUnit // by asset
-	wrongAssets       []string             // reported once, because one field of a form corrects all their rows
-	lastNamedAsset    string               // of the last row whose field for it is not empty
-	namesDefaultAsset bool                 // a row has named the asset of the options
+	units             map[string]string // by asset, the currency with which a workbook shows its amounts
+	wrongAssets       []string          // reported once, because one field of a form corrects all their rows
+	lastNamedAsset    string            // of the last row whose field for it is not empty
+	namesDefaultAsset bool              // a row has named the asset of the options
+	emptyAssetLines   []int             // whose asset is empty below another than that
 
 	zeroLines, totalLines []int // skipped
 	unpaidLines           []int // skipped with a warning: they have a payee, and the amount 0
@@ -185,21 +186,25 @@ func (p *parser) addPayment(row Row, r record) (err error) {
 
 	p.layout.noteCautions(r, func(unit string) bool { return p.options.isUnitOf(unit, row.Asset) })
 	p.layout.addToGroups(row, r)
-	p.checkCredit(row, r)
-	p.checkEmptyAsset(row, written)
+	p.checkCredit(r)
+	p.checkWrittenAsset(row, written)
 	return p.checkUnit(row, r)
 }
 
 // finish makes the checks that need all rows.
 func (p *parser) finish(t *table) (*File, error) {
+	p.checkTotalOnTop()
+	p.checkDirections()
+	p.checkEmptyAssets()
+	file := &File{Rows: p.rows, Report: p.report(t)}
+
 	stated, err := p.options.control.check(p.rows, &p.sums.all.amount)
 	if err != nil {
+		for _, warning := range file.Warnings() { // they often explain the difference
+			err = fmt.Errorf("%w\n%s", err, WarningPrefix+warning.Text)
+		}
 		return nil, err
 	}
-	p.endPayeeRows()
-	p.checkDirections()
-
-	file := &File{Rows: p.rows, Report: p.report(t)}
 	file.ControlTotal = stated
 	return file, nil
 }

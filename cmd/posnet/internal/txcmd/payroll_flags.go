@@ -120,8 +120,8 @@ func (p *payrollFlags) checkWarnings(cmd *cobra.Command, file *payroll.File, run
 
 	warnings := len(file.Warnings()) + len(equal)
 	if p.strict && warnings > 0 {
-		return payer.AsRefused(fmt.Errorf("%s has %s, so --strict refuses it: correct the file, or check it and omit --strict",
-			p.path, cli.Plural(warnings, "warning")))
+		return payer.AsRefused(fmt.Errorf("%s has %s, so --strict refuses it: correct the file, "+
+			"give --ignore-column for a harmless column, or check the rows and omit --strict", p.path, cli.Plural(warnings, "warning")))
 	}
 	return nil
 }
