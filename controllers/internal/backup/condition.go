@@ -118,6 +118,8 @@ func evaluateReport(in *Input, report *progress.Status, extent *v1alpha1.BackupS
 	case shrunk:
 		return bad(v1alpha1.ReasonGap, "objects were deleted or hidden: the backup has begun at block %d before; "+
 			"put them back, or change spec.backup.url", extent.Previous.FirstHeight)
+	case report.ColdObject != "": // the writer's warning follows, with the remedy
+		return bad(v1alpha1.ReasonGap, "a part of the backup cannot be read")
 	case report.SnapshotOverdue(in.Now) > maxSnapshotDelay:
 		return bad(v1alpha1.ReasonBehind, "a snapshot has been due for more than a day: %s",
 			cmp.Or(withFields(report.SnapshotProblem), logs))

@@ -27,6 +27,7 @@ func TestTheConditionNamesTheMostUrgentFault(t *testing.T) {
 			f.report.WeighsSnapshots, f.report.SnapshotTime = true, now.AddDate(-1, 0, 0)
 		}, "BackedUp", "blocks 1 to 9"},
 		"a gap being filled": {func(_ *Input, f *facts) { f.report.Gap, f.report.Filling = gap, true }, "Gap", "is storing"},
+		"cold storage":       {func(_ *Input, f *facts) { f.report.ColdObject = "segment" }, "Gap", "cannot be read"},
 		"no beginning":       {func(_ *Input, f *facts) { f.report.FirstHeight = 0 }, "Gap", "no restore can begin"},
 		"an end of encryption": {func(_ *Input, f *facts) {
 			f.writer.Problem = "posnet: give --recipient, or accept with --unencrypted"

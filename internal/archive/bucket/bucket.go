@@ -37,6 +37,8 @@ type Entry struct {
 	// Modified is when the object was last stored, by the storage's clock, or zero if the storage does not report it.
 	// A copy of an archive may have the times of the copying.
 	Modified time.Time
+
+	cold bool // see [Tiered]
 }
 
 // Errors of [Bucket.Get].

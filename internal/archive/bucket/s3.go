@@ -14,6 +14,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -53,6 +54,7 @@ type s3 struct {
 
 	patient  bool
 	answered atomic.Bool // a call has succeeded, or has found that an object is missing
+	cold     sync.Map    // the result of ColdIn for each directory that has one
 }
 
 // request is one attempt of a call.
@@ -206,6 +208,10 @@ func (s *s3) entriesFrom(ctx context.Context, dir, first string) (entries []Entr
 	if err != nil {
 		return nil, err
 	}
+	if first == "" {
+		s.noteCold(dir, entries)
+	}
+
 	entries = slices.DeleteFunc(entries, func(e Entry) bool { return e.Name < first })
 	slices.SortFunc(entries, func(a, b Entry) int { return strings.Compare(a.Name, b.Name) })
 	return slices.CompactFunc(entries, func(a, b Entry) bool { return a.Name == b.Name }), nil
@@ -228,6 +234,7 @@ func (s *s3) listPages(ctx context.Context, client minio.Core, opts minio.ListOb
 		}
 
 		entry := Entry{Name: strings.Clone(name), Size: max(object.Size, 0), Modified: object.LastModified}
+		entry.cold = isCold(object.StorageClass)
 		if first, _, nested := strings.Cut(name, "/"); nested {
 			entry = Entry{Name: first + "/"}
 		}

@@ -32,6 +32,10 @@ type Status struct {
 
 	Gap           *Gap   `json:"gap,omitempty"`           // the newest one
 	MissingBlocks uint64 `json:"missingBlocks,omitempty"` // in all gaps
+	// LowestFirstHeight is the lowest FirstHeight that the archive is known to have had; 0: it has had none.
+	LowestFirstHeight uint64 `json:"lowestFirstHeight,omitempty"`
+	// ColdObject is an object that a restore may need, and that must be thawed before it can be read; empty: none is known.
+	ColdObject string `json:"coldObject,omitempty"`
 	// Filling means that a node has missing blocks, and that the writer is storing them.
 	Filling bool `json:"filling,omitempty"`
 	// UncheckedBlocks is the number of older blocks whose names the writer has yet to list. They may hide a gap.

@@ -36,8 +36,8 @@ type audit struct {
 	// newestListedAt is when the newest directory was last listed; zero if a segment was stored since.
 	newestListedAt time.Time
 
-	// emptiedAt is the height of [Config.Reported] if the first listing found no block, and else 0.
-	emptiedAt uint64
+	// lowestFirst is the lowest height from which the archive could ever be restored; 0: none is known.
+	lowestFirst uint64
 }
 
 // begin reads the listings with which a session starts.
@@ -65,8 +65,8 @@ func (a *audit) checkEnd(e *archive.Extent) {
 				reported = min(reported, record.Height-1)
 			}
 		}
-		if e.Height == 0 {
-			a.emptiedAt = reported
+		if e.Height == 0 && reported > 0 && a.lowestFirst == 0 { // nothing shows where the lost archive began
+			a.lowestFirst = 1
 		}
 	}
 
@@ -93,7 +93,7 @@ func (a *audit) step(ctx context.Context) error {
 	return nil
 }
 
-// checkNewest lists a directory of one page after each segment, and a larger one less often.
+// checkNewest lists the newest directory after a segment, once it has rested for each of its pages.
 func (a *audit) checkNewest(ctx context.Context) error {
 	if time.Since(a.newestListedAt) < idleInterval || time.Now().Before(a.newestAt) {
 		return nil
@@ -102,7 +102,7 @@ func (a *audit) checkNewest(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a.newestListedAt, a.newestAt = time.Now(), time.Now().Add(time.Duration(segments/namesPerPage)*pageRest)
+	a.newestListedAt, a.newestAt = time.Now(), time.Now().Add(time.Duration(max(1, segments/namesPerPage))*pageRest)
 	return nil
 }
 
@@ -165,4 +165,14 @@ func (a *audit) grew(s archive.Segment) {
 
 func (a *audit) publish() { a.status.covered(a.coverage()) }
 
-func (a *audit) coverage() coverage { return coverageOf(a.inventory.Extent(), a.sources, a.emptiedAt) }
+// coverage also lowers lowestFirst.
+func (a *audit) coverage() coverage {
+	e := a.inventory.Extent()
+	if e.First > 0 && (a.lowestFirst == 0 || e.First < a.lowestFirst) {
+		a.lowestFirst = e.First
+	}
+
+	c := coverageOf(e, a.sources, a.lowestFirst)
+	c.coldObject = a.inventory.ColdObject()
+	return c
+}

@@ -109,3 +109,33 @@ func TestTheListingsOfAnHourDoNotGrowWithTheArchiveAndReachEveryPrefix(t *testin
 		})
 	}
 }
+
+func TestObjectsInColdStorageAreReported(t *testing.T) {
+	t.Parallel()
+	inWorld(t, grown(t, 2), 2, 1, func(w *world) {
+		w.mustOnce()
+		for _, part := range []string{"/blocks/", "/bases/", "/recoveries/", ""} {
+			w.bucket.cold = part
+			s, want := w.mustOnce(), part != ""
+			if (s.ColdObject != "") != want || (len(s.Warnings) > 0) != want {
+				w.t.Errorf("with cold objects in %q: got %+v", part, s)
+			}
+		}
+	})
+}
+
+func TestAYoungDirectoryIsNotListedAfterEachSegment(t *testing.T) {
+	t.Parallel()
+	inWorld(t, grown(t, 0), 0, 1, func(w *world) {
+		a := newOldArchive(w, 1)
+		a.begin()
+		before := w.bucket.listings()
+		for range 12 {
+			a.audit.grew(*a.audit.inventory.Extent().Last)
+			a.check(transactionDelay)
+		}
+		if n := w.bucket.listings() - before; n != 2 {
+			w.t.Errorf("%d listings in a minute, want 2", n)
+		}
+	})
+}

@@ -9,24 +9,24 @@ import (
 
 // coverage is what the archive lacks, and what follows from that for the nodes. [progress.Status] explains the fields.
 type coverage struct {
-	first              uint64
+	first, lowestFirst uint64
+	coldObject         string
 	gap                *progress.Gap
 	missing, unchecked uint64
 	filling            bool
 	held               *progress.Mark
 }
 
-// coverageOf compares an extent with what the nodes have. emptiedAt is the height that the archive had reached before
-// it was found empty at the writer's start, or 0.
-func coverageOf(e *archive.Extent, nodes *sources, emptiedAt uint64) coverage {
+// coverageOf compares an extent with what the nodes have. lowestFirst is the lowest e.First so far, or 0.
+func coverageOf(e *archive.Extent, nodes *sources, lowestFirst uint64) coverage {
 	c := coverage{first: e.First, gap: e.Gap, missing: countBlocks(e.Holes), unchecked: countBlocks(e.Unchecked)}
 	c.filling = slices.ContainsFunc(wanted(e, nodes), func(s archive.Range) bool { return nodes.fillerOf(s, s.Above) != nil })
 	c.held = heldMark(e, nodes)
+	c.lowestFirst = lowestFirst
 
-	// By its names such an archive began late, and its owner may have meant that. So this gap ends with the process.
-	hasLostHistory := emptiedAt > 0 && e.First > 1 && e.First >= emptiedAt
-	if hasLostHistory && c.gap == nil {
-		c.gap = &progress.Gap{First: 1, Last: e.First - 1}
+	// By its names, an archive that was emptied and continued from a base has only begun late.
+	if e.First > lowestFirst && c.gap == nil {
+		c.gap = &progress.Gap{First: lowestFirst, Last: e.First - 1}
 		c.missing = c.gap.Blocks()
 	}
 	return c
@@ -34,6 +34,7 @@ func coverageOf(e *archive.Extent, nodes *sources, emptiedAt uint64) coverage {
 
 func (c coverage) apply(s *progress.Status) {
 	s.FirstHeight, s.Gap, s.Held = c.first, c.gap, c.held
+	s.LowestFirstHeight, s.ColdObject = c.lowestFirst, c.coldObject
 	s.MissingBlocks, s.UncheckedBlocks, s.Filling = c.missing, c.unchecked, c.filling
 }
 

@@ -249,6 +249,26 @@ func TestTheProgressOfAnEarlierWriterRevealsAnEmptiedArchive(t *testing.T) {
 	}
 }
 
+func TestTheGapOfAnEmptiedArchiveOutlastsRestartsUntilItIsFilled(t *testing.T) {
+	t.Parallel()
+	h := grown(t, 12)
+	inWorld(t, h, 12, 1, func(w *world) {
+		w.nodes[0].first, w.cfg.Reported = 5, progress.Mark{Height: 9, Hash: h.BlockHash(9)}
+		for start := range 3 {
+			s := w.mustOnce()
+			if s.Gap == nil || *s.Gap != (progress.Gap{First: 1, Last: 11}) {
+				w.t.Errorf("start %d: got the gap %v, want 1 to 11", start, s.Gap)
+			}
+			w.cfg.Reported, w.cfg.LowestFirstHeight = s.Mark(), s.LowestFirstHeight
+		}
+
+		w.setAll(func(b *behaviour) { b.first = 1 })
+		if s := w.mustOnce(); s.Gap != nil {
+			w.t.Errorf("a node has all blocks, and the gap is %v", s.Gap)
+		}
+	})
+}
+
 func TestBlocksThatARecoveryGaveUpAreNoLossOfObjects(t *testing.T) {
 	t.Parallel()
 	c := archivetest.New(t, "writer").GrowTo(8)

@@ -103,7 +103,7 @@ func (l *losses) disturb() {
 		l.note("restart")
 		_ = l.writer.stop()
 		status := l.writer.Status()
-		l.cfg.Reported = status.Mark()
+		l.cfg.Reported, l.cfg.LowestFirstHeight = status.Mark(), status.LowestFirstHeight
 		l.writer = l.start()
 	}
 }

@@ -43,6 +43,9 @@ func (r *reporter) get() progress.Status {
 	defer r.mu.Unlock()
 	status := r.status
 	status.Warnings = slices.Concat(status.Warnings, currentTexts(r.warnings))
+	if status.ColdObject != "" {
+		status.Warnings = append(status.Warnings, coldWarning(status.ColdObject))
+	}
 	return status
 }
 
@@ -78,6 +81,7 @@ func (r *reporter) listed(e *archive.Extent, c coverage) {
 		r.log.Info("archive listed", "first_height", e.First, "height", e.Height)
 	}
 	r.logGap(before.Gap, c.gap)
+	r.logCold(before.ColdObject, c.coldObject)
 }
 
 // snapshotListed records the newest snapshot of a listing, which may be nil.
@@ -99,10 +103,11 @@ func applySnapshot(s *progress.Status, newest *archive.Snapshot) {
 func (r *reporter) covered(c coverage) {
 	before := r.get()
 	r.update(c.apply)
-	if after := r.get(); after.Mark() != before.Mark() {
+	if after := r.get(); after.Mark() != before.Mark() || after.LowestFirstHeight != before.LowestFirstHeight {
 		r.notify()
 	}
 	r.logGap(before.Gap, c.gap)
+	r.logCold(before.ColdObject, c.coldObject)
 }
 
 // logGap is silent about a gap that only shrinks. Both may be nil.
@@ -112,6 +117,12 @@ func (r *reporter) logGap(before, gap *progress.Gap) {
 		r.log.Info("the archive has no gap any more")
 	case gap != nil && (before == nil || gap.First < before.First || gap.Last > before.Last):
 		r.log.Error("the archive has a gap", "first_missing", gap.First, "last_missing", gap.Last)
+	}
+}
+
+func (r *reporter) logCold(before, object string) {
+	if before == "" && object != "" {
+		r.log.Warn("objects are in cold storage", "detail", coldWarning(object))
 	}
 }
 

@@ -42,3 +42,8 @@ func currentTexts(warnings []warning) (texts []string) {
 	}
 	return texts
 }
+
+func coldWarning(object string) string {
+	return "Objects are in cold storage, where no restore can read them. Remove the lifecycle rule that moves them, " +
+		"thaw them, copy them to the standard class, and restart the writer. One of them is " + object + "."
+}

@@ -187,6 +187,15 @@ type faultyBucket struct {
 	down  bool
 	// writeOnly refuses to read objects, like a bucket that gives a writer only the rights that it needs.
 	writeOnly bool
+	// cold is a part of the names of the directories that have an object in cold storage; empty: none has.
+	cold string
+}
+
+func (b *faultyBucket) ColdIn(dir string) string {
+	if b.cold == "" || !strings.Contains(dir, b.cold) {
+		return ""
+	}
+	return "object"
 }
 
 func (b *faultyBucket) set(down bool, onPut func(name string, store func() error) error) {

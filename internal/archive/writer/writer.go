@@ -56,8 +56,11 @@ type Config struct {
 	Once bool
 	// Reported is the mark that the writer before this one has given to the nodes; zero: unknown.
 	Reported progress.Mark
+	// LowestFirstHeight is that of the status of the writer before this one; 0: unknown.
+	LowestFirstHeight uint64
 
-	// OnProgress is called when the listing was read, and whenever [progress.Status.Mark] may have changed. It may be nil.
+	// OnProgress is called when the listing was read, and whenever [progress.Status.Mark] or LowestFirstHeight may have
+	// changed. It may be nil.
 	OnProgress func(progress.Status)
 	Monitor    Monitor      // nil: none
 	Log        *slog.Logger // nil: none
@@ -98,6 +101,7 @@ func New(cfg Config) *Writer {
 	w.rivals = &rivals{status: w.status}
 	w.audit = &audit{
 		cfg: &cfg, inventory: cfg.Archive.NewInventory(), sources: w.sources, copies: w.copies, rivals: w.rivals, status: w.status,
+		lowestFirst: cfg.LowestFirstHeight,
 	}
 	w.filler = &filler{archive: cfg.Archive, asker: w.asker, sources: w.sources, status: w.status, window: firstWindow}
 	return w

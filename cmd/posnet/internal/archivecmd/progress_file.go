@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
+	"strconv"
 	"strings"
 
 	"github.com/posnet/posnet/internal/archive/progress"
@@ -13,33 +14,82 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// openProgressFile returns the function that keeps the file of --progress-file. A new file says at once that nothing is
-// stored, so that nodes stop pruning also while the bucket does not answer. It also returns the mark that the file had.
-func openProgressFile(path string, log *slog.Logger) (func(progress.Status), progress.Mark, error) {
-	write := func(value string) error {
-		share := func(name string) error { return os.Chmod(name, 0o644) } //nolint:gosec // the node may run as another user
-		return durable.ReplaceVia(fmt.Sprintf("%s.%d.tmp", path, os.Getpid()), path, []byte(value+"\n"), share)
+// firstSuffix names the file beside the progress file that has [progress.Status].LowestFirstHeight. It is a file of its own
+// because nodes accept only a mark in the other.
+const firstSuffix = ".first"
+
+const maxProgressBytes = 1 << 10
+
+// progressFile keeps the file of --progress-file.
+type progressFile struct {
+	path string
+	log  *slog.Logger
+
+	reported    progress.Mark // what the file had at the start
+	lowestFirst uint64        // what the file with firstSuffix has; 0: it does not exist
+}
+
+// openProgressFile makes a new file say at once that nothing is stored, so that nodes stop pruning also while the bucket
+// does not answer.
+func openProgressFile(path string, log *slog.Logger) (*progressFile, error) {
+	mark, err := readProgressFile(path)
+	if err != nil {
+		return nil, err
+	}
+	first, err := loadLowestFirst(path)
+	if err != nil {
+		return nil, err
 	}
 
-	mark, err := readProgressFile(path)
-	if err == nil {
-		err = write(mark.String()) // also an unchanged value, to fail now if the file cannot be written
+	f := &progressFile{path: path, log: log, reported: mark, lowestFirst: first}
+	return f, replaceShared(path, mark.String()) // also an unchanged value, to fail now if the file cannot be written
+}
+
+// update writes the first height before the mark. A crash between them leaves the earlier mark, as one before them does.
+func (f *progressFile) update(s progress.Status) {
+	var firstErr error
+	if s.LowestFirstHeight != f.lowestFirst {
+		firstErr = replaceShared(f.path+firstSuffix, strconv.FormatUint(s.LowestFirstHeight, 10))
+	}
+	if firstErr == nil {
+		f.lowestFirst = s.LowestFirstHeight
+	}
+
+	if err := errors.Join(firstErr, replaceShared(f.path, s.Archived())); err != nil {
+		f.log.Error("progress file not written", "error", err)
+	}
+}
+
+func replaceShared(path, value string) error {
+	share := func(name string) error { return os.Chmod(name, 0o644) } //nolint:gosec // the node may run as another user
+	return durable.ReplaceVia(fmt.Sprintf("%s.%d.tmp", path, os.Getpid()), path, []byte(value+"\n"), share)
+}
+
+// loadLowestFirst returns the height beside a progress file, or 0. Whoever removes the progress file begins anew, so the
+// height is then removed too.
+func loadLowestFirst(progressPath string) (uint64, error) {
+	path := progressPath + firstSuffix
+	content, err := textfile.Read(path, maxProgressBytes)
+	if errors.Is(err, fs.ErrNotExist) {
+		return 0, nil
 	}
 	if err != nil {
-		return nil, mark, fmt.Errorf("--progress-file: %w", err)
+		return 0, err
+	}
+	height, err := strconv.ParseUint(strings.TrimSpace(string(content)), 10, 63)
+	if err != nil {
+		return 0, fmt.Errorf("%s has something else than the first height of an archive: remove it", path)
 	}
 
-	return func(s progress.Status) {
-		if err := write(s.Archived()); err != nil {
-			log.Error("progress file not written", "error", err)
-		}
-	}, mark, nil
+	if _, err := os.Stat(progressPath); errors.Is(err, fs.ErrNotExist) {
+		return 0, os.Remove(path)
+	}
+	return height, nil
 }
 
 // readProgressFile refuses a file that has something else than a writer's progress, so that it is not overwritten.
 func readProgressFile(path string) (progress.Mark, error) {
-	const maxBytes = 1 << 10
-	content, err := textfile.Read(path, maxBytes)
+	content, err := textfile.Read(path, maxProgressBytes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return progress.Mark{}, err
 	}

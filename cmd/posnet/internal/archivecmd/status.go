@@ -103,6 +103,7 @@ func (o *statusOptions) show(w io.Writer, survey *progress.Survey) {
 	if len(survey.Chains) == 1 {
 		genesis = survey.Chains[0].GenesisHash.String()
 	}
+	cli.Row(w, "Only the first and last blocks were listed: there may be gaps between them.")
 	cli.Row(w, "This is what the names claim, and no proof. Compare the genesis hash with your own records. Then verify, or restore:")
 	cli.Row(w, "  "+terminal.Command("posnet", "archive", "verify", url, "--genesis-hash", genesis))
 	cli.Row(w, "  "+terminal.Command("posnet", "archive", "restore", url, "--genesis-hash", genesis, "--data-dir", "new"))

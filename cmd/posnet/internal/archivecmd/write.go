@@ -147,8 +147,14 @@ func (o *writeOptions) writerConfig(url string, log *slog.Logger) (cfg writer.Co
 	}
 
 	cfg = writer.Config{Archive: a, URL: url, Nodes: nodes, Unencrypted: o.unencrypted, Once: o.once, Log: log}
-	if o.progressFile != "" {
-		cfg.OnProgress, cfg.Reported, err = openProgressFile(o.progressFile, log)
+	if o.progressFile == "" {
+		return cfg, nil
 	}
-	return cfg, err
+
+	file, err := openProgressFile(o.progressFile, log)
+	if err != nil {
+		return cfg, fmt.Errorf("--progress-file: %w", err)
+	}
+	cfg.OnProgress, cfg.Reported, cfg.LowestFirstHeight = file.update, file.reported, file.lowestFirst
+	return cfg, nil
 }

@@ -86,12 +86,33 @@ func TestTheProgressFileBeginsAtZeroAndReplacesNoOtherFile(t *testing.T) {
 			replaceFile(t, path, c.before)
 		}
 
-		_, _, err := openProgressFile(path, slog.New(slog.DiscardHandler))
+		_, err := openProgressFile(path, slog.New(slog.DiscardHandler))
 		after, _ := os.ReadFile(path)
 		if string(after) != c.after || (err != nil) != (c.says != "") || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: got %v, and the file has %q", name, err, after)
 		}
 	}
+}
+
+func TestTheFirstHeightIsRememberedUntilTheProgressFileIsRemoved(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "archived")
+	open := func(want uint64) *progressFile {
+		t.Helper()
+		f, err := openProgressFile(path, slog.New(slog.DiscardHandler))
+		if err != nil || f.lowestFirst != want {
+			t.Fatalf("got %+v and %v, want the first height %d", f, err, want)
+		}
+		return f
+	}
+
+	open(0).update(progress.Status{LowestFirstHeight: 7})
+	open(7)
+	if err := os.Remove(path); err != nil {
+		t.Fatal(err)
+	}
+	open(0)
+	open(0)
 }
 
 func TestAnEmptyProgressFileDoesNotEndTheWaitOfPruning(t *testing.T) {
