@@ -42,7 +42,7 @@ func (b *Books) lockTransaction(ctx context.Context, tx pgx.Tx) error {
 // Do not call it behind a pooler, where the lock would outlive the connection.
 func (b *Books) TryLock(ctx context.Context) (locked bool, err error) {
 	// These settings release the lock of an exporter whose machine has failed, or whose proxy keeps a dead connection.
-	idleLimit := max(3*b.target.timeout, time.Minute)
+	idleLimit := max(2*b.target.timeout, time.Minute)
 	settings := fmt.Sprintf(`
 		SET tcp_keepalives_idle = 20;
 		SET tcp_keepalives_interval = 10;

@@ -2,6 +2,7 @@ package export
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -19,6 +20,7 @@ type exporter struct {
 
 	checkEvery time.Duration // from the end of one check to the start of the next
 	interval   time.Duration // between requests for new blocks, and before the first attempt after a failure
+	patience   time.Duration // with a node that may be cut off; 0: stalePatience
 	pageSize   int           // entries or balances in one request
 
 	log     *slog.Logger
@@ -38,6 +40,11 @@ func (e *exporter) run(ctx context.Context) error {
 		err := e.runSession(ctx)
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // the end of ctx has caused the error
+		}
+		if errors.Is(err, errGivesWay) {
+			e.log.Info("the node hears no quorum, so another exporter may take over", "schema", e.target.Schema)
+			pause.For(ctx, handoverPolls*e.interval)
+			continue
 		}
 		if e.needsPerson(err) {
 			return err
@@ -74,8 +81,12 @@ func (e *exporter) runSession(ctx context.Context) error {
 			return err
 		}
 		e.succeeded()
-		if !s.checkIsDue() {
-			pause.For(ctx, e.interval)
+		if s.checkIsDue() {
+			continue
 		}
+		if s.mustGiveWay() {
+			return errGivesWay
+		}
+		pause.For(ctx, e.interval)
 	}
 }

@@ -60,7 +60,11 @@ func (e *exporter) backOff(ctx context.Context, err error) {
 	if errors.Is(err, database.ErrTooSlow) {
 		e.target = e.target.WithMoreTime()
 	}
-	pause.For(ctx, e.retries.nextDelay(e.interval))
+	delay := e.retries.nextDelay(e.interval)
+	if errors.Is(err, client.ErrCallTimeout) {
+		delay = max(delay, handoverPolls*e.interval)
+	}
+	pause.For(ctx, delay)
 }
 
 // needsPerson reports whether an error ends the command. During a restore, the database, its roles and their privileges

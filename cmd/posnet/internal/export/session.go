@@ -23,6 +23,8 @@ type session struct {
 	genesis   *chain.Genesis  // kept only while the openings of an export from block 1 are written
 	described map[string]bool // the assets that this session has looked up
 	hasWaited bool            // for another exporter
+	// staleSince is since when the node has had no new block, and has not known that there is none. It is zero otherwise.
+	staleSince time.Time
 }
 
 // step exports up to the newest block, and compares one page of balances if a check is due.
@@ -45,6 +47,7 @@ func (s *session) advance(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.noteFreshness(status)
 	if err := s.followLosses(ctx, status); err != nil {
 		return err
 	}

@@ -1,14 +1,29 @@
 package export
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"time"
 
 	"github.com/posnet/posnet/internal/books/database"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
 )
 
 // silentPolls is for how many intervals the books must be unchanged before an exporter behind a pooler takes them over.
 const silentPolls = 5
+
+// An exporter on a machine that is cut off may still reach the database, and must not keep its successor waiting.
+const (
+	// stalePatience is how long it keeps its turn while its node has no new block, and hears no quorum.
+	stalePatience = 30 * time.Second
+	// handoverPolls is for how many intervals it stays away after that, or after no node has answered.
+	handoverPolls = silentPolls + 2
+)
+
+// errGivesWay ends a session so that another exporter can take over. It is no failure: the chain may be halted.
+var errGivesWay = errors.New("the node may be cut off")
 
 // awaitTurn returns when no other exporter works on the schema. It polls, because a statement that waits would keep the
 // database from vacuuming.
@@ -75,4 +90,19 @@ func (s *session) standBy(other database.Activity) {
 		s.hasWaited = true
 		s.log.Info("waiting for another exporter to release the schema", "schema", s.target.Schema)
 	}
+}
+
+// noteFreshness takes the status with which a step begins.
+func (s *session) noteFreshness(status *api.Status) {
+	switch {
+	case knowsNewestBlock(status) || status.Height > s.books.State().Height:
+		s.staleSince = time.Time{}
+	case s.staleSince.IsZero():
+		s.staleSince = time.Now()
+	}
+}
+
+// mustGiveWay reports whether the node has been stale for too long.
+func (s *session) mustGiveWay() bool {
+	return !s.staleSince.IsZero() && time.Since(s.staleSince) > cmp.Or(s.patience, stalePatience)
 }
