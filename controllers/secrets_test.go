@@ -67,3 +67,23 @@ func TestASecretThatAStoreTakesOverIsReleased(t *testing.T) {
 		t.Errorf("its owners are %v", treasury.OwnerReferences)
 	}
 }
+
+func TestOnlySecretsThatTheOperatorMadeAreDeletedWithTheNetwork(t *testing.T) {
+	t.Parallel()
+	w, r := readyNetwork(t,
+		`{validators: {replicas: 1}, faucet: {enabled: true}, api: {requireToken: true}, storage: {retention: Delete}}`)
+	for _, nameOf := range []func(string) string{desired.TreasuryName, desired.FaucetName, desired.CeremonyName, desired.TokenName} {
+		secret := &corev1.Secret{}
+		if w.get(nameOf(testName), secret); len(secret.OwnerReferences) != 1 {
+			t.Errorf("the generated %s has the owners %v", secret.Name, secret.OwnerReferences)
+		}
+
+		secret.Labels = nil // as one of the user that release 0.6.0 has adopted
+		w.must(w.api.Update(t.Context(), secret))
+		w.rounds(r, 2)
+		if w.get(secret.Name, secret); len(secret.OwnerReferences) > 0 {
+			t.Errorf("the user's %s has the owners %v", secret.Name, secret.OwnerReferences)
+		}
+	}
+	w.wantNoProblem()
+}

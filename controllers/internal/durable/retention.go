@@ -87,7 +87,8 @@ func (s *Syncer) durableObjects(ctx context.Context, in *Input) (durable []clien
 	if n.Spec.Faucet.Enabled {
 		names = append(names, desired.FaucetName(n.Name))
 	}
-	if desired.GeneratesToken(n, in.Private) {
+	// Releases up to 0.6.0 adopted a token of the user, which must be released even if it is no longer in use.
+	if desired.GeneratesToken(n, in.Private) || !desired.Retained(n) {
 		names = append(names, desired.TokenName(n.Name))
 	}
 

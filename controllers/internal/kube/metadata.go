@@ -14,7 +14,7 @@ import (
 
 // SyncMetadata edits the metadata of an object that is not applied as a whole, and adds spec.metadata. It removes the
 // network from the owners, unless edit adds it again: for a reference with the UID of a deleted one, the garbage
-// collector would delete the object.
+// collector would delete the object. The network never owns a Secret that the user has made.
 func (k *Objects) SyncMetadata(
 	ctx context.Context, o client.Object, edit func(*metav1.ObjectMeta),
 ) error {
@@ -25,6 +25,9 @@ func (k *Objects) SyncMetadata(
 		OwnerReferences: WithoutOwner(next.GetOwnerReferences(), v1alpha1.Kind, k.Network.Name),
 	}
 	edit(&m)
+	if _, isSecret := o.(*corev1.Secret); isSecret && !hasOwnLabels(k.Network, o) {
+		m.OwnerReferences = WithoutOwner(m.OwnerReferences, v1alpha1.Kind, k.Network.Name)
+	}
 	desired.InheritMetadata(k.Network, &m)
 	next.SetLabels(m.Labels)
 	next.SetAnnotations(m.Annotations)
