@@ -75,6 +75,18 @@ func TestRightsEndAtTheWatchedNamespaces(t *testing.T) {
 	}
 }
 
+func TestTheRightToChangeVolumesCanBeWithheld(t *testing.T) {
+	t.Parallel()
+	for value, want := range map[string][]string{"null": {"get", "patch"}, "false": {"get"}} {
+		objects := render(t, "--set", "rbac.aggregate=false,rbac.patchVolumes="+value)
+		rules := convert[rbacv1.ClusterRole](t, objects["ClusterRole "]).Rules
+		i := slices.IndexFunc(rules, func(r rbacv1.PolicyRule) bool { return slices.Contains(r.Resources, "persistentvolumes") })
+		if !slices.Equal(rules[i].Verbs, want) {
+			t.Errorf("with %s the operator may %q, want %q", value, rules[i].Verbs, want)
+		}
+	}
+}
+
 func TestAnEmptyValueLeavesAProtectionOn(t *testing.T) {
 	t.Parallel()
 	for value, protected := range map[string]bool{"null": true, "false": false} {

@@ -24,6 +24,7 @@ crds:
   keep: true
 
 # Namespaces whose networks are looked after; empty: all. With a list, the operator's rights end at these namespaces.
+# One that does not exist is left out: upgrade the release after you create it.
 watchNamespaces: []
 # DNS domain of the cluster.
 clusterDomain: cluster.local
@@ -51,6 +52,8 @@ rbac:
   create: true
   # Let users who may edit or view a namespace edit or view its networks, and those who administer one install an operator for it.
   aggregate: true
+  # Let the operator change PersistentVolumes. Only replaceLostAfter does, to retain the volume of a lost validator.
+  patchVolumes: true
 
 metrics:
   # A Service for the operator's own metrics, port 8080, path /metrics.

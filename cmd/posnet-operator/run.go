@@ -45,7 +45,11 @@ func run(ctx context.Context, o options) error {
 	}
 	kube.QPS, kube.Burst = o.kubeAPIQPS, o.kubeAPIBurst
 	kube.UserAgent = "posnet-operator/" + telemetry.Build().Version
-	mgr, err := newManager(kube, o)
+	namespaces, err := checkNamespaces(ctx, kube, o.watchNamespaces, logger)
+	if err != nil {
+		return err
+	}
+	mgr, err := newManager(kube, o, namespaces.Served)
 	if err != nil {
 		return err
 	}
@@ -54,16 +58,23 @@ func run(ctx context.Context, o options) error {
 	}
 	nodes := chainclient.New(o.nodeTimeout)
 	defer nodes.CloseIdle()
-	if err := manager.Add(mgr, controllers.New(mgr, nodes, o.Config), o.workers); err != nil {
-		return err
+	if len(o.watchNamespaces) == 0 || len(namespaces.Served) > 0 { // a cache without namespaces would watch all
+		if err := manager.Add(mgr, controllers.New(mgr, nodes, o.Config), o.workers); err != nil {
+			return err
+		}
 	}
-	if err := addChecks(mgr); err != nil {
+	if err := errors.Join(mgr.Add(namespaces), addChecks(mgr)); err != nil {
 		return err
 	}
 	build := telemetry.Build()
 	logger.InfoContext(ctx, "operator starts", slog.String("version", build.Version), slog.String("revision", build.Revision),
 		slog.String("image", o.Image), slog.String("namespace", o.Namespace))
-	if err := mgr.Start(ctx); err != nil {
+	err = mgr.Start(ctx)
+	if errors.Is(err, manager.ErrNamespacesChanged) && ctx.Err() == nil {
+		logger.Info("operator starts again", slog.String("reason", err.Error()))
+		return restart()
+	}
+	if err != nil {
 		return fmt.Errorf("run the operator: %w", err)
 	}
 	logger.Info("operator stopped")
@@ -89,21 +100,25 @@ func setupLogging(o options) (*slog.Logger, error) {
 	return logging.Logger, nil
 }
 
-func newManager(kube *rest.Config, o options) (ctrl.Manager, error) {
+func newScheme() *runtime.Scheme {
 	scheme := runtime.NewScheme()
 	utilruntime.Must(clientgoscheme.AddToScheme(scheme))
 	utilruntime.Must(v1alpha1.AddToScheme(scheme))
+	return scheme
+}
+
+func newManager(kube *rest.Config, o options, served []string) (ctrl.Manager, error) {
 	// Caches hold what the operator made and nothing else of the cluster.
 	byObject := map[client.Object]cache.ByObject{}
 	for _, kind := range manager.Owned {
 		byObject[kind] = cache.ByObject{Label: labels.SelectorFromSet(labels.Set{desired.ManagedByLabel: desired.ManagedBy})}
 	}
 	namespaces := map[string]cache.Config{} // if empty: all
-	for _, n := range o.watchNamespaces {
+	for _, n := range served {
 		namespaces[n] = cache.Config{}
 	}
 	mgr, err := ctrl.NewManager(kube, ctrl.Options{
-		Scheme:                        scheme,
+		Scheme:                        newScheme(),
 		Metrics:                       metricsserver.Options{BindAddress: o.metricsAddress},
 		HealthProbeBindAddress:        o.healthAddress,
 		LeaderElection:                o.leaderElect,

@@ -72,3 +72,28 @@ monitors written for version 0.1.0 query them in that form.
 {{- printf "%s/blob/v%s/docs/troubleshooting.md" .Chart.Home .Chart.AppVersion -}}
 {{- end -}}
 {{- end -}}
+
+{{/*
+watchNamespaces without those that the cluster is known to lack, as JSON: an object in one of them would fail the release.
+A forbidden lookup fails it too, so the first is one that whoever grants the operator's Role may make.
+Without a cluster, as in helm template, not even kube-system is found. A parent chart may create the namespace itself.
+*/}}
+{{- define "posnet.presentNamespaces" -}}
+{{- $present := list -}}
+{{- range .Values.watchNamespaces -}}
+{{- $missing := false -}}
+{{- if and (ne . $.Release.Namespace) (not (contains "/charts/" $.Template.BasePath)) -}}
+{{- if not (lookup "v1" "ServiceAccount" . "default") -}}
+{{- with lookup "v1" "Namespace" "" . -}}
+{{- $missing = eq .status.phase "Terminating" -}}
+{{- else -}}
+{{- $missing = not (empty (lookup "v1" "Namespace" "" "kube-system")) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if not $missing -}}
+{{- $present = append $present . -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $present -}}
+{{- end -}}

@@ -11,14 +11,18 @@
 {{- /* A Role cannot grant rights to objects of the cluster, and the administrator of a namespace may not write one that names them. */}}
 {{- $namespaced := list }}
 {{- range $rules }}
+{{- if and (has "persistentvolumes" .resources) (not (include "posnet.unlessFalse" $.Values.rbac.patchVolumes)) }}
+{{- $_ := set . "verbs" (without .verbs "patch") }}
+{{- end }}
 {{- if not (or (has "nodes" .resources) (has "persistentvolumes" .resources) (has "priorityclasses" .resources) (has "runtimeclasses" .resources)) }}
 {{- $namespaced = append $namespaced . }}
 {{- end }}
 {{- end }}
-{{- range $.Values.watchNamespaces }}
+{{- range include "posnet.presentNamespaces" $ | fromJsonArray }}
 {{- /* Another name than in earlier charts, which bound a ClusterRole: a binding cannot change its role. */}}
 {{- include "posnet.role" (list $ (printf "%s-networks" $cluster) . $namespaced) }}
-{{- else }}
+{{- end }}
+{{- if not $.Values.watchNamespaces }}
 {{- include "posnet.role" (list $ $cluster "" $rules) }}
 {{- end }}
 {{- end }}
