@@ -59,6 +59,9 @@ func networkGauge(name, help string, labels ...string) *prometheus.GaugeVec {
 // updateMetrics exports the status of a network.
 func (r *Reconciler) updateMetrics(o *view.Observation, next *v1alpha1.PoSNetworkStatus) {
 	r.updateConditionMetrics(o.Network, next)
+	if isRehearsal(next.Restore) {
+		return
+	}
 	r.updateCompanionMetrics(o.Network, next)
 	updateCertificateMetrics(o.Network, &o.TLS, r.Now)
 
@@ -82,7 +85,7 @@ func (r *Reconciler) updateMetrics(o *view.Observation, next *v1alpha1.PoSNetwor
 	}
 }
 
-// updateConditionMetrics exports the conditions of a network.
+// updateConditionMetrics exports the conditions of a network. A rehearsal has no series, so that it alerts nobody.
 func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
 	truth := func(kind string) float64 {
 		if apimeta.IsStatusConditionTrue(next.Conditions, kind) {
@@ -92,10 +95,15 @@ func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alph
 	}
 
 	m := r.memoryOf(n) // first: it deletes the series of an earlier network with this name
+	if isRehearsal(next.Restore) {
+		forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name})
+		return
+	}
+
 	reasons := map[string]string{}
 	for _, c := range next.Conditions {
 		reasons[c.Type] = c.Reason
-		if c.Reason == v1alpha1.ReasonNotConfigured || c.Reason == v1alpha1.ReasonRehearsal {
+		if c.Reason == v1alpha1.ReasonNotConfigured {
 			continue // no alert is about what is not meant to run
 		}
 		networkCondition.WithLabelValues(n.Namespace, n.Name, c.Type, c.Reason).Set(truth(c.Type))

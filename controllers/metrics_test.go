@@ -171,3 +171,18 @@ func TestTheExpiryOfACertificateIsExportedWhileItIsServed(t *testing.T) {
 		t.Error("a stopped network would raise the alerts of its certificate")
 	}
 }
+
+func TestARehearsalHasNoSeries(t *testing.T) {
+	r := &Reconciler{}
+	o := &view.Observation{Network: &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "rehearsal", Name: "web"}}}
+	status := &v1alpha1.PoSNetworkStatus{Conditions: []metav1.Condition{{Type: "Ready", Reason: "Restored"}}}
+	r.updateMetrics(o, status)
+	status.Restore = &v1alpha1.RestoreStatus{Rehearsal: true}
+	r.updateMetrics(o, status)
+
+	for _, gauge := range ofNetworks {
+		if series := gauge.DeletePartialMatch(map[string]string{"namespace": "rehearsal"}); series > 0 {
+			t.Errorf("a gauge has %d series of the rehearsal", series)
+		}
+	}
+}

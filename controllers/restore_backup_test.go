@@ -354,3 +354,27 @@ func TestOnlySpecRestoreBeforeAddsItsFlag(t *testing.T) {
 		t.Errorf("the arguments are %q without the field, and %q with it", without, with)
 	}
 }
+
+func TestPodsReachTheArchiveAsTheWriterDoesOnlyWhileTheyRestore(t *testing.T) {
+	t.Parallel()
+	own := &v1alpha1.RestoreTemplate{
+		Labels: map[string]string{"egress": "own"}, Env: []v1alpha1.EnvVar{{Name: "HTTPS_PROXY", Value: "own$"}},
+	}
+	for want, template := range map[string]*v1alpha1.RestoreTemplate{"writer": nil, "own": own} {
+		w := lostClusterWith(t, `{backup: {claimName: books,
+			podTemplate: {labels: {egress: writer}, env: [{name: HTTPS_PROXY, value: writer$}]}}}`)
+		w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Restore.PodTemplate, n.Spec.Restore.Endpoint = template, "" })
+		w.restoreTreasury()
+		w.run(3, time.Second)
+
+		pod := w.set().Spec.Template
+		env := pod.Spec.InitContainers[0].Env
+		if pod.Labels["egress"] != want || env[len(env)-1].Value != want+"$$" {
+			t.Errorf("got the labels %v and the variables %v, want those of %q", pod.Labels, env, want)
+		}
+		w.untilRestored()
+		if labels := w.set().Spec.Template.Labels; labels["egress"] != "" {
+			t.Errorf("the restored pods have the labels %v", labels)
+		}
+	}
+}

@@ -1,6 +1,8 @@
 package controllers
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,7 +19,8 @@ import (
 // connectedSpec has everything that reaches the outside, or is reached from there.
 const connectedSpec = `{backup: {claimName: books, verify: {}},
 	exports: [{name: books, databaseSecret: database}], webhooks: [{name: erp, url: "https://erp.example/"}],
-	desks: [{name: finance, accounts: [` + acme + `], ingress: {host: desk.example}}], api: {ingress: {host: api.example}},
+	desks: [{name: finance, accounts: [` + acme + `], ingress: {host: desk.example}, webhook: {urlSecret: chat}}],
+	api: {ingress: {host: api.example}},
 	service: {type: LoadBalancer}, peering: {type: NodePort, host: peer.example},
 	podTemplate: {env: [{name: POSNET_PEERS, value: "other.example:8050"}]}}`
 
@@ -39,7 +42,12 @@ func (w *restorable) wantIsolated(when string) {
 		if d.Name != deskName {
 			w.t.Errorf("%s there is the Deployment %s", when, d.Name)
 		}
+		if args := fmt.Sprint(d.Spec.Template.Spec.Containers[0].Args); strings.Contains(args, "webhook") {
+			w.t.Errorf("%s the desk posts to the chat: %s", when, args)
+		}
+		w.wantUnmonitored(when, d.Spec.Template.ObjectMeta)
 	}
+	w.wantUnmonitored(when, w.set().Spec.Template.ObjectMeta)
 	for _, s := range services.Items {
 		if s.Spec.Type == corev1.ServiceTypeLoadBalancer || s.Spec.Type == corev1.ServiceTypeNodePort {
 			w.t.Errorf("%s Service %s has the type %s", when, s.Name, s.Spec.Type)
@@ -54,6 +62,24 @@ func (w *restorable) wantIsolated(when string) {
 		w.t.Errorf("%s the nodes are told of %s", when, peers)
 	}
 	w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionFalse, v1alpha1.ReasonRehearsal, "")
+}
+
+func (w *restorable) wantUnmonitored(when string, pod metav1.ObjectMeta) {
+	w.t.Helper()
+	if pod.Labels[desired.RehearsalLabel] == "" || strings.Contains(fmt.Sprint(pod.Annotations), "openmetrics") {
+		w.t.Errorf("%s a pod is monitored, with %v and %v", when, pod.Labels, pod.Annotations)
+	}
+}
+
+func TestARehearsalKeepsTheInputsOfItsPods(t *testing.T) {
+	t.Parallel()
+	n := lostClusterWith(t, `{backup: {claimName: books}, resources: {requests: {cpu: "0.5"}}}`).network()
+	inputs := func(n *v1alpha1.PoSNetwork) string {
+		return desired.PodInputs(desired.Input{Network: n, Restore: true})
+	}
+	if inputs(n) != inputs(desired.Isolated(n)) {
+		t.Error("an upgrade of the operator would restart the pods of a rehearsal")
+	}
 }
 
 func TestARehearsalReachesNothingAndNeverBecomesReal(t *testing.T) {

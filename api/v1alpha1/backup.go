@@ -154,8 +154,8 @@ type RestoreSpec struct {
 	Before string `json:"before,omitempty"`
 
 	// rehearsal makes a new network a copy for practice, which may run beside the original. It contacts no outside peer,
-	// runs no backup, export or webhook, and has no Ingress, load balancer or node port. Set it at creation: it is
-	// permanent. A payment that is signed in a rehearsal is valid on the real chain.
+	// runs no backup, export or webhook, posts to no chat, is not monitored, and has no Ingress, load balancer or node
+	// port. Set it at creation: it is permanent. A payment that is signed in a rehearsal is valid on the real chain.
 	Rehearsal bool `json:"rehearsal,omitempty"`
 
 	// trustHash is the hash of a block that the pods must restore. Only a snapshot without a proof needs it.
@@ -166,6 +166,27 @@ type RestoreSpec struct {
 	// resources replace the requests and limits of the init container that fills a volume. Those that are not named are
 	// as in spec.resources.
 	Resources *CompanionResources `json:"resources,omitempty"`
+
+	// podTemplate has what the pods need to reach the archive, such as a proxy. They have it only while they restore.
+	// Default, except in a rehearsal: that of spec.backup when the restore begins, if both have the same endpoint.
+	PodTemplate *RestoreTemplate `json:"podTemplate,omitempty"`
+}
+
+// RestoreTemplate adds to the pods that restore. The operator's settings and spec.podTemplate take precedence.
+type RestoreTemplate struct {
+	// labels to add.
+	// +kubebuilder:validation:MaxProperties=32
+	Labels map[string]string `json:"labels,omitempty"`
+
+	// annotations to add.
+	// +kubebuilder:validation:MaxProperties=32
+	Annotations map[string]string `json:"annotations,omitempty"`
+
+	// env are further environment variables of the init container, such as HTTPS_PROXY.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=map
+	// +listMapKey=name
+	Env []EnvVar `json:"env,omitempty"`
 }
 
 // Keys in the objects that a backup or a restore names.

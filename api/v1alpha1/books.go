@@ -90,6 +90,7 @@ type WebhookSpec struct {
 
 	// from is the height of the first block to post. It has no effect once the webhook has a position. Default: the block
 	// after status.height when the webhook is declared. That is block 1 if you declare it with the network, or during a restore.
+	// `kubectl posnet restore` sets it to the block at which the saved webhook began.
 	// +kubebuilder:validation:Minimum=1
 	From int64 `json:"from,omitempty"`
 

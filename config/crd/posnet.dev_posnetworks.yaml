@@ -1954,6 +1954,48 @@ spec:
                     maxLength: 253
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
+                  podTemplate:
+                    description: |-
+                      podTemplate has what the pods need to reach the archive, such as a proxy. They have it only while they restore.
+                      Default, except in a rehearsal: that of spec.backup when the restore begins, if both have the same endpoint.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: annotations to add.
+                        maxProperties: 32
+                        type: object
+                      env:
+                        description: env are further environment variables of the
+                          init container, such as HTTPS_PROXY.
+                        items:
+                          description: EnvVar is an environment variable.
+                          properties:
+                            name:
+                              description: 'name of the variable, such as POSNET_CACHE_MIB:
+                                every flag of `posnet node` has one.'
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                            value:
+                              description: value of the variable.
+                              maxLength: 4096
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels to add.
+                        maxProperties: 32
+                        type: object
+                    type: object
                   region:
                     description: |-
                       region is the region to try first. If the server names another one for the bucket, that one is used.
@@ -1964,8 +2006,8 @@ spec:
                   rehearsal:
                     description: |-
                       rehearsal makes a new network a copy for practice, which may run beside the original. It contacts no outside peer,
-                      runs no backup, export or webhook, and has no Ingress, load balancer or node port. Set it at creation: it is
-                      permanent. A payment that is signed in a rehearsal is valid on the real chain.
+                      runs no backup, export or webhook, posts to no chat, is not monitored, and has no Ingress, load balancer or node
+                      port. Set it at creation: it is permanent. A payment that is signed in a rehearsal is valid on the real chain.
                     type: boolean
                   resources:
                     description: |-
@@ -2506,6 +2548,7 @@ spec:
                       description: |-
                         from is the height of the first block to post. It has no effect once the webhook has a position. Default: the block
                         after status.height when the webhook is declared. That is block 1 if you declare it with the network, or during a restore.
+                        `kubectl posnet restore` sets it to the block at which the saved webhook began.
                       format: int64
                       minimum: 1
                       type: integer

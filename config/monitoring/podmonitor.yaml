@@ -15,6 +15,7 @@ spec:
       app.kubernetes.io/name: posnet
     matchExpressions:
     - {key: posnet.dev/network, operator: Exists}
+    - {key: posnet.dev/rehearsal, operator: DoesNotExist} # a rehearsal alerts nobody
   # Dashboards and alerts read the classic buckets; a Prometheus that takes native histograms would drop them.
   scrapeClassicHistograms: true
   podMetricsEndpoints:

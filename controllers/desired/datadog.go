@@ -76,6 +76,8 @@ const (
 	logsAnnotation   = "ad.datadoghq.com/" + NodeContainer + ".logs"
 	// Without unreadyAnnotation the agent ignores a pod that is not ready, such as one that starts during a halt.
 	unreadyAnnotation = "ad.datadoghq.com/tolerate-unready"
+	// With excludeAnnotation the agent collects nothing of a pod, also if it collects all logs by default.
+	excludeAnnotation = "ad.datadoghq.com/exclude"
 )
 
 // Unified service tags.
@@ -85,7 +87,9 @@ const (
 	versionTag = "tags.datadoghq.com/version"
 )
 
-func datadogEnabled(in Input) bool { return enabled(in.Network.Spec.Telemetry.Datadog.Enabled) }
+func datadogEnabled(in Input) bool {
+	return enabled(in.Network.Spec.Telemetry.Datadog.Enabled) && !isIsolated(in.Network)
+}
 
 // datadogEnv sets the same tags for the process, so that log lines and metrics have them.
 func datadogEnv(in Input) []corev1.EnvVar {

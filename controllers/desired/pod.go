@@ -72,7 +72,11 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 		spec.Volumes = append(spec.Volumes, secretVolume(tokenVolume, secret, corev1.KeyToPath{Key: TokenKey, Path: TokenKey}))
 		node.VolumeMounts = append(node.VolumeMounts, corev1.VolumeMount{Name: tokenVolume, MountPath: accessDir, ReadOnly: true})
 	}
-	return corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: annotations}, Spec: spec}, nil
+
+	restore := restoreTemplate(in)
+	meta := metav1.ObjectMeta{Labels: merged(restore.Labels, labels), Annotations: merged(restore.Annotations, annotations)}
+	HideRehearsal(n, &meta)
+	return corev1.PodTemplateSpec{ObjectMeta: meta, Spec: spec}, nil
 }
 
 // container is what all containers of a pod have in common.

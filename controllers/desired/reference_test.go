@@ -47,6 +47,7 @@ later, and how; [config/samples](../config/samples) has examples.
 Quote amounts of POS that have decimals: `+"`minFee: \"0.01\"`"+`. Whole amounts and resources need no quotes: `+"`stake: 1000`, `cpu: 0.5`"+`.
 
 This page is generated: `+"`make generate`"+` writes it from the schema, which `+"`kubectl explain posnet.spec`"+` shows too.
+Under Flux or Argo CD, commit a change of the spec, or first [suspend the sync](operations.md#gitops).
 
 ## spec
 

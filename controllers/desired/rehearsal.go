@@ -1,35 +1,70 @@
 package desired
 
 import (
-	"slices"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/restorerules"
 )
 
-// RehearsalAnnotation on the genesis ConfigMap and the volume claims marks those of a rehearsal. It is never removed.
-const RehearsalAnnotation = v1alpha1.Group + "/rehearsal"
+const (
+	// RehearsalAnnotation on the genesis ConfigMap and the volume claims marks those of a rehearsal. It is never removed.
+	RehearsalAnnotation = v1alpha1.Group + "/rehearsal"
+	// RehearsalLabel marks the pods of a rehearsal, which the PodMonitor leaves out.
+	RehearsalLabel = RehearsalAnnotation
 
-// peerVariables are the settings with which spec.podTemplate.env could connect a node to the real chain.
-var peerVariables = []string{"POSNET_PEERS", "POSNET_INVITATION", "POSNET_ANNOUNCE"}
+	// isolatedMark is an annotation of the copy that [Isolated] returns. No stored object can have a key with a space.
+	isolatedMark = "isolated copy"
+	// scrapeAnnotation is the convention by which a Prometheus without PodMonitors finds pods.
+	scrapeAnnotation = "prometheus.io/scrape"
+)
 
-// Isolated returns a copy of a network without all that a rehearsal must not share with the original: its archive,
-// databases and receivers, its outside peers, and the host names and addresses at which it is reached.
-//
-// spec.join stays, because the invitation has the recovery records. The caller leaves out its peers.
+// Isolated returns a copy of a network without all that a rehearsal must not share with the original, as
+// [restorerules.Table] lists it. The caller leaves out the peers of spec.join.
 func Isolated(original *v1alpha1.PoSNetwork) *v1alpha1.PoSNetwork {
+	fields := recoded[map[string]any](&original.Spec)
+	restorerules.Isolate(fields)
+
 	n := original.DeepCopy()
-	spec := &n.Spec
-	spec.Backup, spec.Exports, spec.Webhooks = nil, nil, nil
+	n.Spec = recoded[v1alpha1.PoSNetworkSpec](fields)
+	metav1.SetMetaDataAnnotation(&n.ObjectMeta, isolatedMark, "true")
 
-	spec.Peering, spec.Guests = nil, nil
-	spec.PodTemplate.Env = slices.DeleteFunc(spec.PodTemplate.Env, func(v v1alpha1.EnvVar) bool {
-		return slices.Contains(peerVariables, v.Name)
-	})
-
-	spec.Service = v1alpha1.ServiceSpec{}
-	spec.API.Ingress = nil
-	for i := range spec.Desks {
-		spec.Desks[i].Ingress, spec.Desks[i].Service = nil, nil
+	for i := range n.Spec.Desks {
+		template := cmp.Or(n.Spec.Desks[i].PodTemplate, &v1alpha1.CompanionTemplate{})
+		pod := metav1.ObjectMeta{Labels: template.Labels, Annotations: template.Annotations}
+		HideRehearsal(n, &pod)
+		template.Labels, template.Annotations = pod.Labels, pod.Annotations
+		n.Spec.Desks[i].PodTemplate = template
 	}
 	return n
+}
+
+// recoded converts between a spec and its JSON. That cannot fail, because the spec was decoded from JSON.
+func recoded[T any](from any) (to T) {
+	decoder := json.NewDecoder(strings.NewReader(encode(json.Marshal, from)))
+	decoder.UseNumber()
+	if err := decoder.Decode(&to); err != nil {
+		panic(fmt.Sprintf("decode a spec again: %v", err))
+	}
+	return to
+}
+
+func isIsolated(n *v1alpha1.PoSNetwork) bool { return metav1.HasAnnotation(n.ObjectMeta, isolatedMark) }
+
+// HideRehearsal keeps Prometheus and Datadog away from a pod if its network is [Isolated], so that it alerts nobody.
+func HideRehearsal(n *v1alpha1.PoSNetwork, pod *metav1.ObjectMeta) {
+	if !isIsolated(n) {
+		return
+	}
+	metav1.SetMetaDataLabel(pod, RehearsalLabel, "true")
+	maps.DeleteFunc(pod.Annotations, func(key, _ string) bool {
+		return key == scrapeAnnotation || strings.HasPrefix(key, "ad.datadoghq.com/")
+	})
+	metav1.SetMetaDataAnnotation(pod, excludeAnnotation, "true")
 }

@@ -3,6 +3,7 @@ package desired
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -52,6 +53,20 @@ func restoreInputsOf(in Input) *restoreInputs {
 	return inputs
 }
 
+// restoreTemplate is empty unless the pods restore. Its default is no part of [restoreInputs], so that an upgrade of
+// the operator interrupts no restore.
+func restoreTemplate(in Input) v1alpha1.RestoreTemplate {
+	switch restore, backup := in.Network.Spec.Restore, in.Network.Spec.Backup; {
+	case !in.Restore:
+	case restore.PodTemplate != nil:
+		return *restore.PodTemplate
+	case backup != nil && backup.PodTemplate != nil && backup.Endpoint == restore.Endpoint:
+		writer := backup.PodTemplate
+		return v1alpha1.RestoreTemplate{Labels: writer.Labels, Annotations: writer.Annotations, Env: writer.Env}
+	}
+	return v1alpha1.RestoreTemplate{}
+}
+
 // addRestore adds the init container to a pod, after those that install keys. Only it mounts the identity and the archive.
 func addRestore(in Input, pod *corev1.PodSpec) {
 	inputs := restoreInputsOf(in)
@@ -65,6 +80,12 @@ func addRestore(in Input, pod *corev1.PodSpec) {
 		"--genesis-hash="+spec.GenesisHash, "--data-dir="+dataDir, "--if-empty")
 	OverrideResources(c.Resources, spec.Resources)
 	c.Env = access.Env
+	for _, v := range restoreTemplate(in).Env {
+		if !slices.ContainsFunc(c.Env, func(own corev1.EnvVar) bool { return own.Name == v.Name }) {
+			literal := strings.ReplaceAll(v.Value, "$", "$$") // Kubernetes would expand $(NAME)
+			c.Env = append(c.Env, corev1.EnvVar{Name: v.Name, Value: literal})
+		}
+	}
 	c.VolumeMounts = append([]corev1.VolumeMount{{Name: dataVolume, MountPath: volumeDir}}, access.Mounts...)
 	pod.Volumes = append(pod.Volumes, access.Volumes...)
 

@@ -64,7 +64,7 @@ var Table = map[string]Rule{
 	"api/...":                          {Only: kubeTypes},
 	"controllers/...":                  {May: operatorImports, Never: slices.Concat(peerToPeer, payments)},
 	"controllers/chainclient":          {May: append([]string{"node/httpapi/client"}, operatorImports...)},
-	"controllers/desired":              {May: []string{"api/...", "node/chain", "node/keys"}, Pure: true, Sequential: true},
+	"controllers/desired":              {May: []string{"api/...", "node/chain", "node/keys", "internal/restorerules"}, Pure: true, Sequential: true},
 	"controllers/policy":               {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
 	"controllers/internal/archivepods": {Pure: true, Sequential: true},
 	// These never import the package controllers, which calls them.
@@ -76,7 +76,8 @@ var Table = map[string]Rule{
 	"internal/desk/...":         {May: []string{"node/...", "internal/pay/...", "internal/books/changes", "internal/service/..."}},
 	"internal/books/...":        {May: []string{"node/...", "internal/pay/addressbook"}},
 	"internal/pay/...":          {May: []string{"node/..."}},
-	"internal/saved":            {May: []string{"node/...", "internal/recovery"}, Sequential: true, Never: servers},
+	"internal/saved":            {May: []string{"node/...", "internal/recovery", "internal/restorerules"}, Sequential: true, Never: servers},
+	"internal/restorerules":     {Pure: true, Sequential: true},
 	"internal/service/...":      {May: []string{"node/..."}},
 	"internal/service/delivery": {Sequential: true, Never: servers},
 	"internal/archive/...":      {May: []string{"node/...", "internal/connection", "internal/recovery"}},
@@ -134,4 +135,5 @@ var sequential = Rule{Sequential: true}
 var operatorImports = []string{
 	"api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api",
 	"internal/recovery", "internal/archive/progress", "internal/service/delivery", "internal/service/certchain",
+	"internal/restorerules",
 }

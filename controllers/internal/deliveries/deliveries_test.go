@@ -194,3 +194,13 @@ func TestPodsAreAskedAtOnceAndTheConditionNamesOnlySome(t *testing.T) {
 		t.Errorf("the message is %q", message)
 	}
 }
+
+func TestTheClaimOfARestoredWebhookKeepsItsFirstBlock(t *testing.T) {
+	t.Parallel()
+	in := &Input{Network: &v1alpha1.PoSNetwork{}, Restoring: true}
+	d := &target{webhook: &v1alpha1.WebhookSpec{From: 28}}
+	d.last.From = 1 // as the status had it while the network waited for the restore
+	if from := claimAnnotations(in, d)[fromAnnotation]; from != "28" {
+		t.Errorf("the claim begins at block %s, want 28", from)
+	}
+}

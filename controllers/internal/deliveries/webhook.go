@@ -92,7 +92,12 @@ func ensureSecret(ctx context.Context, data companion.Data, d *target) (created 
 
 // claimAnnotations are those of a claim that is created now.
 func claimAnnotations(in *Input, d *target) map[string]string {
-	annotations := map[string]string{fromAnnotation: strconv.FormatInt(defaultFrom(in, d), 10)}
+	from := defaultFrom(in, d)
+	if in.Restoring && d.webhook.From > 0 {
+		from = d.webhook.From // kubectl posnet restore has set it, and GitOps may remove it again
+	}
+
+	annotations := map[string]string{fromAnnotation: strconv.FormatInt(from, 10)}
 	if d.last.Height > 0 {
 		annotations[resumeAnnotation] = strconv.FormatInt(d.last.Height, 10)
 	}

@@ -7,15 +7,11 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/policy"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/internal/restorerules"
 )
 
-const (
-	// maxNamed is how many pods a message names.
-	maxNamed = 3
-	// skipMargin is how many blocks the suggested recovery skips, in addition to those that are known to be lost.
-	skipMargin = recovery.DefaultSkip
-)
+// maxNamed is how many pods a message names.
+const maxNamed = 3
 
 // filling reports the first failure, or else the progress.
 func (in *Input) filling() []policy.Problem {
@@ -98,9 +94,9 @@ func (in *Input) planCommand() string {
 		return fmt.Sprintf("kubectl posnet recovery plan %s --adopt -n %s, and add the flags that it prints",
 			in.Network, in.Namespace)
 	}
-	knownLost := max(in.Reached, in.Record.Height) - in.Record.Height
-	return fmt.Sprintf("kubectl posnet recovery plan %s --accept-loss --replace-all --skip %d --adopt -n %s, "+
-		"and raise --skip if more blocks may be lost", in.Network, knownLost+skipMargin, in.Namespace)
+	skip := restorerules.Skip(in.Record.Height, in.Reached, in.Spec != nil && in.Spec.Before != "")
+	return fmt.Sprintf("kubectl posnet recovery plan %s --accept-loss --replace-all --skip %d --adopt -n %s, where %s",
+		in.Network, skip, in.Namespace, restorerules.SkipAdvice)
 }
 
 func list(names []string) string { return policy.FirstOf(names, maxNamed, ", ", "%s") }

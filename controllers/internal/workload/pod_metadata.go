@@ -88,6 +88,7 @@ func (s *Syncer) SyncPodMetadata(
 		annotations.addTo(&next.ObjectMeta, v)
 		desired.InheritMetadata(n, &next.ObjectMeta)
 		desired.MonitorWhileUnready(n, &next.ObjectMeta)
+		desired.HideRehearsal(n, &next.ObjectMeta) // the template may be that of an earlier operator
 		if equality.Semantic.DeepEqual(v.Pod.ObjectMeta, next.ObjectMeta) {
 			continue
 		}
