@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // The variables of AWS, which are also the keys of a Secret with credentials.
@@ -60,6 +61,7 @@ func (r *restoration) newAccess(backup Fields) (*Object, error) {
 		APIVersion: "v1", Kind: kindSecret, Data: map[string]string{},
 		Metadata: Metadata{Name: ref.Name, Labels: map[string]string{managedByLabel: managedByPlugin}},
 	}
+	access.Metadata.Annotations = map[string]string{savedAtAnnotation: r.file.SavedAt.Format(time.RFC3339)}
 	if err := r.addCredentials(access, backup); err != nil {
 		return nil, err
 	}

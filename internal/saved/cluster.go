@@ -114,13 +114,17 @@ func (c *Cluster) writeAll(ctx context.Context, objects []*Object) error {
 	return nil
 }
 
+// fieldManager keeps Flux from undoing a patch: it removes the fields of every manager whose name begins with kubectl.
+const fieldManager = "--field-manager=posnet-plugin"
+
 // patch is not for a Secret: the patch is an argument of kubectl. kind is "merge" or "json".
 func (c *Cluster) patch(ctx context.Context, ref Ref, kind string, patch any) error {
 	text, err := json.Marshal(patch)
 	if err != nil {
 		return err
 	}
-	if _, err := c.Kubectl(ctx, nil, "patch", ref.argument(), "--type="+kind, "--patch="+string(text)); err != nil {
+	_, err = c.Kubectl(ctx, nil, "patch", ref.argument(), "--type="+kind, "--patch="+string(text), fieldManager)
+	if err != nil {
 		return fmt.Errorf("patch %s: %w", ref, err)
 	}
 	return nil
@@ -133,21 +137,11 @@ func (c *Cluster) delete(ctx context.Context, ref Ref) error {
 	return nil
 }
 
-// missingNamespace returns the namespace to create, or nothing. One that the user may not read counts as existing.
-func (c *Cluster) missingNamespace(ctx context.Context, name string) ([]*Object, error) {
-	ref := Ref{kindNamespace, name}
-	found, err := c.get(ctx, ref)
-	switch {
-	case isForbidden(err):
-		return nil, nil
-	case err != nil:
-		return nil, err
-	case found[ref] == nil:
-		return []*Object{{APIVersion: "v1", Kind: kindNamespace, Metadata: Metadata{Name: name}}}, nil
-	case found[ref].Metadata.DeletionTimestamp != "":
-		return nil, fmt.Errorf("the namespace %s is being deleted: wait until it is gone, and repeat this command", name)
-	}
-	return nil, nil
+// in returns another namespace of the cluster, only for reading. Of two flags, kubectl takes the last.
+func (c *Cluster) in(namespace string) *Cluster {
+	return &Cluster{Kubectl: func(ctx context.Context, input []byte, args ...string) ([]byte, error) {
+		return c.Kubectl(ctx, input, append(args, "--namespace="+namespace)...)
+	}}
 }
 
 func isForbidden(err error) bool {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -16,15 +15,30 @@ func (c *Cluster) Collect(ctx context.Context, name string) (f *File, notSaved [
 	if err != nil {
 		return nil, nil, err
 	}
-	f, err = newFile(n)
+	f, err = c.collect(ctx, n)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	named := lastingReferencesOf(n.Spec)
-	objects, err := c.collectObjects(ctx, n, named)
+	c.warnOfMissing(f, named)
+	return f, describeUnsaved(n.Spec, named), nil
+}
+
+// collect returns the file that a save would write now.
+func (c *Cluster) collect(ctx context.Context, n *Object) (*File, error) {
+	f, err := newFile(n)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
+	}
+	f.NamespaceLabels, err = c.namespaceLabels(ctx, f.Namespace)
+	if err != nil {
+		return nil, err
+	}
+
+	objects, err := c.collectObjects(ctx, n, lastingReferencesOf(n.Spec))
+	if err != nil {
+		return nil, err
 	}
 	for _, o := range objects {
 		f.Objects = append(f.Objects, o.portable())
@@ -32,9 +46,7 @@ func (c *Cluster) Collect(ctx context.Context, name string) (f *File, notSaved [
 	slices.SortFunc(f.Objects, func(a, b *Object) int {
 		return cmp.Or(cmp.Compare(b.Kind, a.Kind), cmp.Compare(a.Metadata.Name, b.Metadata.Name))
 	})
-
-	c.warnOfMissing(f, named)
-	return f, describeUnsaved(n.Spec, named), nil
+	return f, nil
 }
 
 // newFile returns a file without objects.
@@ -73,9 +85,7 @@ func (c *Cluster) collectObjects(ctx context.Context, n *Object, named []referen
 		return nil, err
 	}
 	for _, o := range labelled {
-		component := o.Metadata.Labels[componentLabel]
-		isCompanion := strings.HasPrefix(component, "desk-") || strings.HasPrefix(component, "webhook-")
-		if o.Kind == kindClaim || isCompanion && o.Metadata.Name == name+"-"+component {
+		if o.Kind == kindClaim || o.isOfCompanion(name) {
 			objects[o.Ref()] = o
 		}
 	}

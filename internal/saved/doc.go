@@ -7,6 +7,9 @@
 // Each of them reads all that it needs and refuses before its first change, and can be repeated after an interruption.
 // The only state is in the cluster: the Secret NAME-restore exists from a restore until the network is opened.
 //
+// [Cluster.RecordSave] leaves digests on the PoSNetwork, with which [Cluster.CheckLastSave] notices an outdated file.
+// Package restorerules says what happens to each field of the spec.
+//
 // The cluster is reached through kubectl, because the program that runs validators must not link a Kubernetes client.
 // Secrets travel on its standard input. They are created or replaced, and never applied, which would copy them into an
 // annotation.

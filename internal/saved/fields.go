@@ -1,6 +1,10 @@
 package saved
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/posnet/posnet/internal/restorerules"
+)
 
 // Fields is a JSON object. Its methods take paths such as "exports.databaseSecret", which lead through every element
 // of a list on their way.
@@ -8,15 +12,24 @@ type Fields map[string]any
 
 // visit calls do with each object that the path leads to without its last part, and with that part.
 func (f Fields) visit(path string, do func(parent Fields, key string)) {
+	restorerules.Visit(map[string]any(f), path, func(parent map[string]any, key string) { do(parent, key) })
+}
+
+// copyFrom copies a field unless it is missing or empty, and creates its parents. The path must lead through no list.
+func (f Fields) copyFrom(source Fields, path string) {
 	first, rest, nested := strings.Cut(path, ".")
-	if !nested {
-		do(f, first)
-		return
-	}
-	for _, element := range elements(f[first]) {
-		if child, isObject := element.(map[string]any); isObject {
-			Fields(child).visit(rest, do)
+	switch {
+	case !source.has(path) || source[first] == "":
+	case !nested:
+		f[first] = source[first]
+	default:
+		child, exists := f[first].(map[string]any)
+		if !exists {
+			child = map[string]any{}
+			f[first] = child
 		}
+		from, _ := source[first].(map[string]any)
+		Fields(child).copyFrom(from, rest)
 	}
 }
 

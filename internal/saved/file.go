@@ -36,6 +36,8 @@ type File struct {
 	Image      string      `json:"image,omitempty"`
 	Validators []Validator `json:"validators,omitempty"`
 
+	NamespaceLabels map[string]string `json:"namespaceLabels,omitempty"`
+
 	Network *Object `json:"network"`
 	// Objects are Secrets, ConfigMaps and volume claims.
 	Objects []*Object `json:"objects"`
@@ -50,6 +52,11 @@ func (f *File) find(ref Ref) *Object {
 		return f.Objects[i]
 	}
 	return nil
+}
+
+// treasuryKey is the private key in base64, or "".
+func (f *File) treasuryKey() string {
+	return f.find(secret(f.Name() + treasurySuffix)).value(accountKey)
 }
 
 // Parse reads a decrypted file, or the backup.json of posnet-operator backup. Its errors quote no secret.

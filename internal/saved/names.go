@@ -9,7 +9,6 @@ const (
 	kindConfigMap = "ConfigMap"
 	kindClaim     = "PersistentVolumeClaim"
 	kindVolume    = "PersistentVolume"
-	kindAccount   = "ServiceAccount"
 	kindNamespace = "Namespace"
 
 	networks = "posnetworks.posnet.dev" // the resource
@@ -37,8 +36,11 @@ const (
 	networkUIDAnnotation  = group + "network-uid"
 	privateAnnotation     = group + "private"
 	openAnnotation        = group + "open"
+	fromAnnotation        = group + "from"     // on the claim of a webhook
+	savedAtAnnotation     = group + "saved-at" // on NAME-restore
 
 	accountKey  = "account.pem"
+	issuedKey   = "tokens.json"
 	tokenKey    = "token"
 	recoveryKey = "recovery.json" // in the ConfigMap of spec.recovery
 )

@@ -52,7 +52,7 @@ func (o *Object) portable() *Object {
 		// Tools such as kubectl apply keep a copy of the object, with its secrets, in an annotation.
 		isCopy := strings.Contains(key, "applied") || strings.HasSuffix(key, "/original")
 		marksBound := strings.HasPrefix(key, "pv.") || strings.HasPrefix(key, "volume.")
-		return isCopy || marksBound
+		return isCopy || marksBound || key == MarkerAnnotation
 	})
 
 	return &Object{
@@ -99,6 +99,18 @@ func (o *Object) controller() (kind, uid string) {
 		}
 	}
 	return "", ""
+}
+
+// isOfClient reports whether it is the Secret of a declared client, which the operator makes from the issued tokens.
+func (o *Object) isOfClient(network string) bool {
+	return strings.HasPrefix(o.Metadata.Name, network+clientInfix) && o.Metadata.Labels[networkLabel] == network
+}
+
+// isOfCompanion reports whether it is the claim or the generated Secret of a desk or a webhook.
+func (o *Object) isOfCompanion(network string) bool {
+	component := o.Metadata.Labels[componentLabel]
+	isCompanion := strings.HasPrefix(component, "desk-") || strings.HasPrefix(component, "webhook-")
+	return isCompanion && o.Metadata.Name == network+"-"+component
 }
 
 // encoded returns a text as the value of a Secret.

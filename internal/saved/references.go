@@ -1,41 +1,10 @@
 package saved
 
-import "slices"
+import (
+	"slices"
 
-// referringFields are all fields of the spec that name another object. A test compares them with the CRD.
-var referringFields = []struct {
-	path, kind string
-	optional   bool // the owner may delete the object once the operator has used it
-}{
-	{path: "api.ingress.tlsSecretName", kind: kindSecret},
-	{path: "api.tlsSecret", kind: kindSecret},
-	{path: "api.tokenSecret", kind: kindSecret},
-	{path: "backup.caConfigMap", kind: kindConfigMap},
-	{path: "backup.claimName", kind: kindClaim},
-	{path: "backup.credentialsSecret", kind: kindSecret},
-	{path: "backup.serviceAccountName", kind: kindAccount},
-	{path: "backup.verify.identitySecret", kind: kindSecret},
-	{path: "desks.addressBookConfigMap", kind: kindConfigMap},
-	{path: "desks.ingress.tlsSecretName", kind: kindSecret},
-	{path: "desks.tokenSecret", kind: kindSecret},
-	{path: "desks.webhook.urlSecret", kind: kindSecret},
-	{path: "exports.caSecret", kind: kindSecret},
-	{path: "exports.databaseSecret", kind: kindSecret},
-	{path: "exports.serviceAccountName", kind: kindAccount},
-	{path: "image.pullSecrets", kind: kindSecret},
-	{path: "join.invitation", kind: kindConfigMap, optional: true},
-	{path: "podTemplate.serviceAccountName", kind: kindAccount},
-	{path: "recovery.configMap", kind: kindConfigMap, optional: true},
-	{path: "restore.caConfigMap", kind: kindConfigMap},
-	{path: "restore.claimName", kind: kindClaim},
-	{path: "restore.credentialsSecret", kind: kindSecret},
-	{path: "restore.identitySecret", kind: kindSecret},
-	{path: "restore.serviceAccountName", kind: kindAccount},
-	{path: keysField, kind: kindSecret},
-	{path: "webhooks.caSecret", kind: kindSecret},
-	{path: "webhooks.serviceAccountName", kind: kindAccount},
-	{path: "webhooks.signingSecret", kind: kindSecret},
-}
+	"github.com/posnet/posnet/internal/restorerules"
+)
 
 // keysField names the Secret with the keys of validators that the owner has supplied.
 const keysField = "validators.keysSecretRef.name"
@@ -49,11 +18,15 @@ type reference struct {
 
 // referencesOf lists each object once.
 func referencesOf(spec Fields) (all []reference) {
-	for _, field := range referringFields {
-		for _, name := range spec.texts(field.path) {
-			ref := Ref{field.kind, name}
-			if !slices.Contains(refsOf(all), ref) {
-				all = append(all, reference{Ref: ref, path: "spec." + field.path, optional: field.optional})
+	for _, rule := range restorerules.Table {
+		if rule.Names == "" {
+			continue
+		}
+		for _, path := range rule.Paths {
+			for _, name := range spec.texts(path) {
+				if ref := (Ref{rule.Names, name}); !slices.Contains(refsOf(all), ref) {
+					all = append(all, reference{Ref: ref, path: specPrefix + path, optional: rule.Optional})
+				}
 			}
 		}
 	}
@@ -63,7 +36,7 @@ func referencesOf(spec Fields) (all []reference) {
 // lastingReferencesOf leaves out what only spec.restore names. That is used once, and has the key of the backup.
 func lastingReferencesOf(spec Fields) []reference {
 	lasting := spec.clone()
-	lasting.remove("restore")
+	lasting.remove(restorerules.Cleared.Paths()...)
 	return referencesOf(lasting)
 }
 

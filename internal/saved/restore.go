@@ -47,6 +47,9 @@ type Result struct {
 	// State is ObjectsRestored, Restoring, Restored, Recovering, Ready or Open.
 	State  string `json:"state"`
 	Height uint64 `json:"height,omitempty"`
+	Dates
+	// Changed names what the original network has changed since the file was saved.
+	Changed []string `json:"changed,omitempty"`
 	// Commit has the fields that the owner adds to the spec, after a restore of only the objects.
 	Commit Fields `json:"commit,omitempty"`
 	// Next are the commands that come next.
@@ -73,6 +76,14 @@ type restoration struct {
 	spec    Fields  // what the network's spec is to be
 	present present // the objects that the file or that spec names, as the namespace has them
 	access  *Object // the Secret NAME-restore of an earlier run; nil if there is none
+
+	changed      []string // see [Result.Changed]
+	setsWebhooks bool     // spec.webhooks has got the first block of a webhook
+}
+
+// isSavedNetwork reports whether the PoSNetwork that was saved still exists in the namespace.
+func (r *restoration) isSavedNetwork() bool {
+	return r.live != nil && r.live.Metadata.UID == r.file.UID
 }
 
 // begin reads the namespace, and refuses one that has another chain under this name.
@@ -137,6 +148,12 @@ func (c *Cluster) Restore(ctx context.Context, f *File, options Options) (*Resul
 	if err != nil {
 		return nil, err
 	}
+	r.compareWithOriginal(ctx)
+	r.warnOfOldSecrets()
+
+	if err := r.ensureNamespace(ctx); err != nil {
+		return nil, err
+	}
 	if err := c.writeAll(ctx, writes); err != nil {
 		return nil, err
 	}
@@ -181,13 +198,9 @@ func (r *restoration) prepare(ctx context.Context) ([]*Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	namespace, err := r.missingNamespace(ctx, r.Namespace)
-	if err != nil {
-		return nil, err
-	}
 
 	// NAME-restore follows the objects, so it proves that they are back. It precedes the token that it keeps aside.
-	writes = slices.Concat(namespace, writes, r.accessWrites(access), temporaryToken)
+	writes = slices.Concat(writes, r.accessWrites(access), temporaryToken)
 	r.warnOfAbsent(referencesOf(r.spec), writes)
 	return writes, nil
 }
@@ -215,7 +228,7 @@ func (r *restoration) declare(ctx context.Context) error {
 	}
 
 	var patch []operation
-	for _, field := range []string{"recovery", "restore"} {
+	for _, field := range []string{"recovery", "restore", "webhooks"} {
 		if r.spec.has(field) && !sameJSON(r.spec[field], r.live.Spec[field]) {
 			patch = append(patch, operation{"add", "/spec/" + field, r.spec[field]})
 		}
@@ -245,9 +258,15 @@ func (r *restoration) leaveToOwner() *Result {
 	if r.spec.has("recovery") {
 		result.Commit["recovery"] = r.spec["recovery"]
 	}
+	if r.setsWebhooks {
+		result.Commit["webhooks"] = r.spec["webhooks"]
+	}
 	return result
 }
 
 func (r *restoration) result(state string, next ...string) *Result {
-	return &Result{Network: r.name, Namespace: r.Namespace, State: state, Next: next}
+	return &Result{
+		Network: r.name, Namespace: r.Namespace, State: state, Next: next,
+		Dates: Dates{SavedAt: r.file.SavedAt}, Changed: r.changed,
+	}
 }

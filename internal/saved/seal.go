@@ -34,7 +34,7 @@ type mark struct {
 
 func (f *File) mark() mark {
 	digest := func(text string) string { return chain.Sum([]byte(markType + text)).String()[:16] }
-	key := f.find(secret(f.Name() + treasurySuffix)).value(accountKey)
+	key := f.treasuryKey()
 
 	m := mark{genesis: f.GenesisHash.String(), key: digest(key)}
 	if f.Treasury != "" && key != "" {

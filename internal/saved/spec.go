@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"strconv"
 	"strings"
 
 	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/internal/restorerules"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -24,7 +26,7 @@ func (r *restoration) backup() Fields {
 // adaptSpec makes the spec one that restores from a backup, with the keys and credentials in access.
 func (r *restoration) adaptSpec(backup Fields, access *Object) error {
 	if r.live == nil {
-		r.spec.remove("stopped", "paused")
+		r.spec.remove(restorerules.Cleared.Paths()...)
 		genesis := r.file.find(configMap(r.name + genesisSuffix))
 		if genesis != nil && genesis.Metadata.Annotations[privateAnnotation] != "" && !r.spec.has("private") {
 			r.spec["private"] = true // only the genesis ConfigMap said so, which comes from the backup without that
@@ -33,6 +35,7 @@ func (r *restoration) adaptSpec(backup Fields, access *Object) error {
 	if r.Rehearsal && r.live == nil {
 		isolate(r.spec)
 	}
+	r.keepWebhookStarts()
 	r.spec["restore"] = r.restoreSpec(backup, access)
 	return r.checkValidatorKeys()
 }
@@ -42,16 +45,45 @@ func isolate(spec Fields) {
 	if spec.text("api.tokenSecret") != "" {
 		spec.set("api.requireToken", true)
 	}
-	spec.remove("backup", "exports", "webhooks", "service",
-		"api.tokenSecret", "api.tlsSecret", "api.allowHTTP", "api.ingress", "desks.tokenSecret", "desks.ingress")
+	spec.remove(restorerules.Withheld.Paths()...)
+	restorerules.Isolate(spec)
+}
+
+// keepWebhookStarts has each webhook begin where it began. Its receiver would take earlier payments for new ones.
+func (r *restoration) keepWebhookStarts() {
+	if r.isSavedNetwork() {
+		return // its status has these heights
+	}
+	r.spec.visit("webhooks.from", func(webhook Fields, key string) {
+		name := webhook.text("name")
+		if webhook.has(key) {
+			return
+		}
+
+		switch from := r.file.webhookStart(name); {
+		case from == 0:
+			r.Warn(fmt.Sprintf("the file does not say where the webhook %s began, so it posts from block 1: if it was "+
+				"added to a running network, set its field from before you plan the recovery", name))
+		case from > 1:
+			webhook[key], r.setsWebhooks = from, true
+			r.Note(fmt.Sprintf("the webhook %s begins where it began: if Git holds your spec, commit its from: %d", name, from))
+		}
+	})
+}
+
+// webhookStart is the first block of a webhook whose spec names none, or 0 if that is unknown.
+func (f *File) webhookStart(name string) uint64 {
+	claim := f.find(Ref{kindClaim, f.Name() + "-webhook-" + name})
+	if claim == nil {
+		return 0
+	}
+	from, _ := strconv.ParseUint(claim.Metadata.Annotations[fromAnnotation], 10, 63)
+	return from
 }
 
 func (r *restoration) restoreSpec(backup Fields, access *Object) map[string]any {
 	texts := map[string]string{
 		"genesisHash": r.file.GenesisHash.String(), "before": r.Before, "since": r.Since, "trustHash": r.TrustHash,
-	}
-	for _, field := range []string{"url", "endpoint", "region", "caConfigMap", "claimName"} {
-		texts[field] = backup.text(field)
 	}
 	if access.value(identityKey) != "" {
 		texts["identitySecret"] = access.Metadata.Name
@@ -62,7 +94,10 @@ func (r *restoration) restoreSpec(backup Fields, access *Object) map[string]any 
 		texts["serviceAccountName"] = backup.text("serviceAccountName")
 	}
 
-	restore := map[string]any{}
+	restore := Fields{}
+	for _, path := range restorerules.ReachesArchive.Paths() {
+		restore.copyFrom(backup, strings.TrimPrefix(path, "backup."))
+	}
 	for field, text := range texts {
 		if text != "" {
 			restore[field] = text

@@ -2,6 +2,7 @@ package saved
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 )
 
@@ -117,6 +118,14 @@ func (s *Status) hasSurvivor() bool {
 		}
 	}
 	return false
+}
+
+// pods names those of the validators of a PoSNetwork.
+func (o *Object) pods() (names []string) {
+	for _, v := range o.Status.Validators {
+		names = append(names, fmt.Sprintf("%s-%d", o.Metadata.Name, v.Ordinal))
+	}
+	return names
 }
 
 // isCurrent reports whether the status of a PoSNetwork describes its present spec.

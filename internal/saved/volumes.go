@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // RestoreVolumes brings a network back on its own volumes, which were retained when its namespace was deleted. No block
@@ -32,6 +31,10 @@ func (c *Cluster) RestoreVolumes(ctx context.Context, f *File, options Options) 
 		return nil, err
 	}
 
+	r.warnOfOldSecrets()
+	if err := r.ensureNamespace(ctx); err != nil {
+		return nil, err
+	}
 	for _, volume := range released {
 		forgetOldClaim := Fields{"claimRef": Fields{"namespace": r.Namespace, "uid": nil, "resourceVersion": nil}}
 		if err := c.patch(ctx, volume, "merge", Fields{"spec": forgetOldClaim}); err != nil {
@@ -81,12 +84,11 @@ func (r *restoration) warnOfRetainedVolumes(ctx context.Context) {
 	}
 }
 
-// prepareBesideClaims returns the namespace, the Secrets and the ConfigMaps that must be written.
+// prepareBesideClaims returns the Secrets and the ConfigMaps that must be written.
 func (r *restoration) prepareBesideClaims(ctx context.Context) ([]*Object, error) {
 	var wanted []*Object
 	for _, o := range r.file.Objects {
-		isOfClient := strings.HasPrefix(o.Metadata.Name, r.name+clientInfix) && o.Metadata.Labels[networkLabel] == r.name
-		if o.Ref().isData() && !isOfClient { // see hasTokens
+		if o.Ref().isData() && !o.isOfClient(r.name) { // see hasTokens
 			wanted = append(wanted, o)
 		}
 	}
@@ -108,12 +110,8 @@ func (r *restoration) prepareBesideClaims(ctx context.Context) ([]*Object, error
 	if err != nil {
 		return nil, err
 	}
-	namespace, err := r.missingNamespace(ctx, r.Namespace)
-	if err != nil {
-		return nil, err
-	}
 	r.warnOfAbsent(lastingReferencesOf(r.spec), writes)
-	return slices.Concat(namespace, writes), nil
+	return writes, nil
 }
 
 // placeClaims returns the claims to create, and their volumes.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/internal/restorerules"
 	"github.com/posnet/posnet/node/pause"
 )
 
@@ -17,7 +18,14 @@ const (
 	pollInterval = 2 * time.Second
 	// patience is how long a problem may last that often passes by itself, or whose remedy the status does not show yet.
 	patience = 40 * time.Second
+	// operatorSilence is how long an operator that watches the namespace may take for its first status.
+	operatorSilence = 20 * time.Second
 )
+
+// watchAdvice takes the namespace. The operator's Role is deleted with a namespace, and only Helm creates it again.
+const watchAdvice = "the operator does not answer: check that it runs. If it has watchNamespaces, run " +
+	"helm upgrade posnet charts/posnet -n posnet-system --reuse-values --set 'watchNamespaces={%s,OTHERS}', " +
+	"also if this namespace is listed already; see docs/restoring.md#with-watchnamespaces"
 
 // progress is what a wait has found in a current status.
 type progress struct {
@@ -39,6 +47,8 @@ func (c *Cluster) await(ctx context.Context, name string, limit time.Duration, c
 			p = progress{text: err.Error(), problem: err}
 		} else if n.isCurrent() {
 			p = check(&n.Status)
+		} else if time.Since(start) >= min(limit, operatorSilence) {
+			p.text = fmt.Sprintf(watchAdvice, n.Metadata.Namespace)
 		}
 
 		switch {
@@ -102,7 +112,7 @@ func (r *restoration) awaitRestored(ctx context.Context) (*Result, error) {
 	}
 	height := cmp.Or(n.Status.Restore.Height, n.Status.Height)
 	result := r.result(reasonRestored, r.planCommand(height, &n.Status), r.plugin("open", r.name))
-	result.Height = height
+	result.Height, result.BlockTime = height, r.blockTime(ctx, n.pods(), height)
 	return result, nil
 }
 
@@ -127,13 +137,6 @@ func (r *restoration) restoreFailure(s *Status) error {
 	return fmt.Errorf("%s\n%s", failure.describe(), remedy)
 }
 
-// The empty blocks of a recovery must pass every height that a client has seen. These margins are beyond the highest
-// block that is known to have been final.
-const (
-	skipMargin       = 1000  // for the blocks that the backup lacks
-	skipMarginBefore = 10000 // also for those that --before leaves out; plan counts them, and refuses too few
-)
-
 // planCommand is the command that continues the chain after the restored block.
 func (r *restoration) planCommand(restored uint64, s *Status) string {
 	if s.hasSurvivor() { // --replace-all refuses its keys
@@ -141,14 +144,12 @@ func (r *restoration) planCommand(restored uint64, s *Status) string {
 		return r.plugin("recovery", "plan", r.name, "--adopt")
 	}
 
-	highest := max(restored, r.file.Block.Height)
+	highest := r.file.Block.Height
 	if r.live != nil {
 		highest = max(highest, r.live.Status.HighestBlock.Height)
 	}
-	skip := highest - restored + skipMargin
-	if r.Before != "" {
-		skip = highest - restored + skipMarginBefore
-	}
+	skip := restorerules.Skip(restored, highest, r.Before != "")
+	r.Note(restorerules.SkipAdvice)
 
 	args := []string{"recovery", "plan", r.name, "--accept-loss", "--replace-all", "--skip", strconv.FormatUint(skip, 10)}
 	if isShared := r.spec.has("join") || r.spec.has("peering"); isShared && !r.Rehearsal {

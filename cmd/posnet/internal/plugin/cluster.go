@@ -190,12 +190,14 @@ type network struct {
 	Metadata struct {
 		Name, Namespace string
 		Generation      int64
+		Annotations     map[string]string
 	}
 	Spec struct {
 		API           struct{ TokenSecret string }
 		Recovery      struct{ ConfigMap, Fingerprint string }
 		Validators    declaredStakes
 		Join, Peering *struct{}
+		Backup        *struct{}
 	}
 	Status struct {
 		status

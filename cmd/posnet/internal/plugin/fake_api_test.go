@@ -98,6 +98,9 @@ func (f *fakeAPI) kubectl(_ context.Context, stdin io.Reader, w io.Writer, args 
 	switch verb := words[0]; verb {
 	case "get":
 		return f.get(w, flags, words[1:])
+	case "exec":
+		_, err := io.WriteString(w, `{"height":40,"blockTime":"1999-12-01T10:00:00.000Z"}`)
+		return err
 	case "create", "replace":
 		return f.write(verb, namespace, stdin)
 	}

@@ -117,11 +117,7 @@ func (p *planner) begunAdoption(ctx context.Context) (*recovery.List, error) {
 
 // resume continues after an interruption.
 func (p *planner) resume(cmd *cobra.Command, list *recovery.List) error {
-	show := recoverycmd.Show
-	if p.state.Status.Restore.Rehearsal {
-		show = recoverycmd.ShowRehearsal
-	}
-	if err := show(cmd, list); err != nil {
+	if err := recoverycmd.ShowAdopted(cmd, list, p.state.Status.Restore.Rehearsal); err != nil {
 		return err
 	}
 	cmd.PrintErrln("the spec names this record already, so nothing was planned")
@@ -130,7 +126,6 @@ func (p *planner) resume(cmd *cobra.Command, list *recovery.List) error {
 
 // adoptRecord sets spec.recovery to the record in a ConfigMap.
 func (p *planner) adoptRecord(cmd *cobra.Command, configMap string, proposal *recoverycmd.Proposal) error {
-	proposal.Remind(cmd)
 	patch := recoveryPatch(p.network, configMap, proposal.List.Fingerprint())
 	if _, err := p.cluster.kubectl(cmd.Context(), patch...); err != nil {
 		return explainForbidden(fmt.Errorf("set spec.recovery: %w", err), "patch posnetworks")
@@ -222,5 +217,5 @@ func (p *planner) nextSteps(record *recovery.Record) []string {
 		lines = append(lines, "- Replace the lost pods, as the status says:", "  "+p.cluster.hint("status", name))
 	}
 	return append(lines, "- Save the network again, because a later restore needs this recovery:",
-		"  "+p.cluster.hint("save", name, "--out", name+".age", "--identity", "backup.key"))
+		"  "+p.cluster.saveCommand(name))
 }

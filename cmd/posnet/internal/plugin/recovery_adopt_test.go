@@ -75,6 +75,11 @@ func (r *afterRestore) kubectl(ctx context.Context, w io.Writer, args []string) 
 	case strings.HasPrefix(line, "exec deployment/web-backup"):
 		chains := []progress.Chain{{GenesisHash: r.genesis, Branches: []progress.Branch{r.stored}}}
 		err = json.NewEncoder(w).Encode(progress.Survey{Chains: chains})
+	case strings.HasPrefix(line, "get secret/web-restore"):
+		_, err = io.WriteString(w, `{"kind":"Secret","metadata":{"name":"web-restore",
+			"annotations":{"posnet.dev/saved-at":"1999-10-01T08:00:00Z"}}}`)
+	case strings.Contains(line, "query status"):
+		_, err = io.WriteString(w, `{"height":41,"blockTime":"1999-12-31T22:00:00.000Z"}`)
 	case args[0] == "exec":
 		err = r.answerAsPod(w, args[1][len("web-")]-'0', slices.Contains(args, "query"))
 	case args[0] == "patch":
@@ -150,6 +155,19 @@ func TestAdoptWaitsUntilReadyAndIsSafeToRepeat(t *testing.T) {
 		clitest.Shows(t, out, "posnet tx lost", "kubectl posnet open web", "kubectl posnet save web")
 		if r.patches != 1 || len(r.configMaps) != 1 {
 			t.Errorf("got %d patches and %d ConfigMaps, want one of each", r.patches, len(r.configMaps))
+		}
+	})
+}
+
+func TestAdoptFitsOneScreenAndBeginsWithTheDates(t *testing.T) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, r *afterRestore) {
+		r.stored.WrittenAt = time.Now().Add(-time.Minute) // which adds a warning
+		out := clitest.Must(t, r.plugin(), r.plan("--adopt")...)
+		clitest.Shows(t, out, "saved at 1999-10-01 08:00:00 UTC, 91 days ago", "made at 1999-12-31 22:00:00 UTC, 2h0m0s ago",
+			"the first lost height is 42", "3 replaced, 0 dropped")
+		if strings.Count(out, "\n") > 24 || strings.Contains(out, "other owner") || strings.Contains(out, "Before any node") {
+			t.Errorf("want at most 24 lines, without advice that comes too late or is for several owners:\n%s", out)
 		}
 	})
 }

@@ -71,6 +71,7 @@ func (p *planner) run(cmd *cobra.Command, args []string) error {
 		}
 	}
 
+	p.showDates(cmd)
 	proposal, err := p.propose(cmd)
 	if err != nil {
 		return err
@@ -125,7 +126,7 @@ func (p *planner) observe(cmd *cobra.Command, args []string) (err error) {
 }
 
 func (p *planner) propose(cmd *cobra.Command) (_ *recoverycmd.Proposal, err error) {
-	facts := recoverycmd.Facts{Rehearsal: p.state.Status.Restore.Rehearsal}
+	facts := recoverycmd.Facts{Rehearsal: p.state.Status.Restore.Rehearsal, Adopts: p.adopt}
 	facts.Reports, err = p.flags.AddReportFiles(p.reports)
 	if err != nil {
 		return nil, err

@@ -177,7 +177,7 @@ func (c *cluster) chooseNamespace(savedIn string, rehearsal bool) (string, error
 		return flag.Value.String(), nil
 	}
 	if rehearsal {
-		savedIn += "-rehearsal"
+		savedIn += saved.RehearsalSuffix
 	}
 	return savedIn, c.flags.Set("namespace", savedIn)
 }
@@ -187,6 +187,15 @@ func showResult(w io.Writer, r *saved.Result) {
 	cli.Row(w, "state", r.State)
 	if r.Height > 0 {
 		cli.Row(w, "height", r.Height)
+	}
+	if r.State == "Restored" {
+		cli.Row(w, "last block", "made at "+withAge(r.BlockTime)+": later payments are missing")
+	}
+	if !r.SavedAt.IsZero() {
+		cli.Row(w, "file", "saved at "+withAge(r.SavedAt))
+	}
+	if len(r.Changed) > 0 {
+		cli.Row(w, "out of date", strings.Join(r.Changed, ", "))
 	}
 	label := "add to spec"
 	for _, field := range slices.Sorted(maps.Keys(r.Commit)) {

@@ -114,7 +114,7 @@ func TestRestoreAndOpenBringTheCompanyBackAndAreSafeToRepeat(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t).lose()
 	clitest.Shows(t, c.restore("--since", "latest"), "the saved Secret bucket", "needs ServiceAccount exporter",
-		"kubectl posnet recovery plan web --accept-loss --replace-all --skip 1010 --adopt --namespace=shop")
+		"kubectl posnet recovery plan web --accept-loss --replace-all --skip 1000 --adopt --namespace=shop")
 	c.wantObjects("shop", "book web bucket database tls web-api-token web-desk-finance web-desk-removed web-issued-tokens "+
 		"web-restore web-treasury web-webhook-erp")
 	wantJSON(t, c.restored().Spec["restore"], `{"credentialsSecret":"web-restore","genesisHash":"`+companyGenesis+
@@ -506,4 +506,63 @@ func TestANamespaceComesBackOnItsRetainedVolumes(t *testing.T) {
 	wantJSON(t, c.objects["moved/persistentvolumeclaim/data-web-0"].Metadata.Annotations, "null")
 	c.wantObjects("moved", "book web-genesis data-web-0 web bucket database tls web-api-token web-desk-finance web-desk-removed "+
 		"web-issued-tokens web-treasury web-webhook-erp")
+}
+
+func TestARehearsalHasTheProxyOfTheWriterAndNoChat(t *testing.T) {
+	t.Parallel()
+	const template = `{"env":[{"name":"HTTPS_PROXY","value":"http://proxy"}],"labels":{"egress":"bucket"}`
+	c := newCompany(t)
+	c.setSpec(`{"backup":{"url":"s3://books","credentialsSecret":"bucket","podTemplate":` + template + `,"resources":{}}},
+		"desks":[{"name":"finance","webhook":{"urlSecret":"chat"}}]}`)
+	c.addSecret("shop", "chat", "url", "SECRET chat")
+	c.lose().restore("--rehearsal")
+
+	spec := c.objects["shop-rehearsal/posnetwork/web"].Spec
+	wantJSON(t, spec["restore"].(map[string]any)["podTemplate"], template+"}")
+	wantJSON(t, spec["desks"], `[{"name":"finance"}]`)
+	c.wantObjects("shop-rehearsal", "web web-restore web-treasury")
+}
+
+func TestARestoredWebhookBeginsWhereItBegan(t *testing.T) {
+	t.Parallel()
+	const want = `[{"from":28,"name":"erp"},{"from":5,"name":"own"},{"name":"unknown"}]`
+	for _, lose := range []func(*company){func(c *company) { c.lose() }, (*company).applyByGitOps} {
+		c := newCompany(t)
+		c.setSpec(`{"webhooks":[{"name":"erp"},{"name":"own","from":5},{"name":"unknown"}]}`)
+		for _, name := range []string{"erp", "own"} {
+			c.add("shop", `{"kind":"PersistentVolumeClaim","metadata":{"name":"web-webhook-`+name+`",
+				"labels":{"posnet.dev/network":"web"},"annotations":{"posnet.dev/from":"28"}}}`)
+		}
+		lose(c)
+		clitest.Shows(t, c.restore("--objects-only"), want)
+		clitest.Shows(t, c.restore(), "where the webhook unknown began")
+		wantJSON(t, c.restored().Spec["webhooks"], want)
+	}
+}
+
+func TestTheNamespaceKeepsItsLabels(t *testing.T) {
+	t.Parallel()
+	const labels = `{"enforce":"restricted","kustomize.toolkit.fluxcd.io/name":"apps","team":"old"}`
+	c := newCompany(t)
+	c.add("", `{"kind":"Namespace","metadata":{"name":"shop","labels":`+labels+`}}`)
+	c.lose().restore()
+	wantJSON(t, c.objects["/namespace/shop"].Metadata.Labels, labels)
+
+	created := c.add("", `{"kind":"Namespace","metadata":{"name":"shop-rehearsal","labels":{"team":"new"}}}`)
+	c.restore("--rehearsal")
+	wantJSON(t, created.Metadata.Labels, `{"enforce":"restricted","team":"new"}`)
+
+	shared := c.add("", `{"kind":"Namespace","metadata":{"name":"shared"}}`)
+	clitest.Shows(t, c.restore("--rehearsal", "-n", "shared"), "kubectl label namespace shared enforce=restricted")
+	wantJSON(t, shared.Metadata.Labels, "null")
+}
+
+func TestARestoreNamesTheHelmStepIfNoStatusComes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newCompany(t).lose()
+		c.operator = func(*saved.Object) {}
+		c.restore("--wait", "0")
+		c.refuses("--reuse-values --set 'watchNamespaces={shop,", c.restoreArgs("--wait", "5s")...)
+	})
 }

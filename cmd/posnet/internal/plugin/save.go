@@ -66,6 +66,7 @@ The file has the treasury's key, so it is always encrypted with age, and only fo
 		if err := writeSaved(cmd, file, path, recipients); err != nil {
 			return err
 		}
+		c.forSaving(cmd).RecordSave(cmd.Context(), file)
 		return cli.Render(cmd.OutOrStdout(), c.output, c.describeSaved(path, file, notSaved, identityFiles), showSaved)
 	}
 	return cmd

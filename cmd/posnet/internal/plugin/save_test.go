@@ -67,9 +67,14 @@ func newCompany(t *testing.T) *company {
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
+// save checks that the marker is the only write, and leaves that out of c.writes.
 func (c *company) save() string {
 	c.t.Helper()
-	return c.must("save", "-n", "shop", "--out", c.file, "--identity", c.key)
+	before := len(c.writes)
+	out := c.must("save", "-n", "shop", "--out", c.file, "--identity", c.key)
+	wantJSON(c.t, c.writes[before:], `["patch shop/posnetwork/web"]`)
+	c.writes = c.writes[:before]
+	return out
 }
 
 // must runs a command that has to succeed, and to show no secret.

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/saved"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -39,6 +40,7 @@ type status struct {
 	Recovery *recoveryStatus  `json:"recovery,omitempty"`
 	Restore  *restoreStatus   `json:"restore,omitempty"`
 	Backup   *backupStatus    `json:"backup,omitempty"`
+	Saved    *saved.LastSave  `json:"saved,omitempty"`
 	Exports  []deliveryStatus `json:"exports,omitempty"`
 	Webhooks []deliveryStatus `json:"webhooks,omitempty"`
 	Desks    []deskStatus     `json:"desks,omitempty"`
@@ -81,6 +83,7 @@ func newStatus(c *cluster) *cobra.Command {
 			s := &n.Status.status
 			s.Name, s.Namespace = n.Metadata.Name, n.Metadata.Namespace
 			s.Next = c.nextSteps(n)
+			c.addLastSave(cmd, n)
 			s.LiveError = "no node is running"
 
 			pods := n.runningPods()
@@ -240,6 +243,9 @@ func showStatus(w io.Writer, s *status) {
 	}
 	if s.Restore != nil {
 		cli.Row(w, "restore", s.Restore.Message)
+	}
+	if s.Saved != nil {
+		showLastSave(w, s.Saved)
 	}
 	if s.Recovery != nil {
 		showRecovery(w, s.Recovery)

@@ -39,6 +39,8 @@ type Facts struct {
 	Backup     Backup
 	// Rehearsal means that the nodes are a copy of a chain that runs elsewhere. They give up nothing.
 	Rehearsal bool
+	// Adopts means that a sole owner adopts the record with the same command, which then prints only a summary.
+	Adopts bool
 }
 
 // allLostReason is the default of --reason with --replace-all.
@@ -100,7 +102,7 @@ func (p *PlanFlags) Plan(cmd *cobra.Command, facts Facts) (*Proposal, error) {
 	if p.acceptLoss && !list.Newest().AcceptLoss {
 		cli.Warn(cmd, "--accept-loss was not needed, and has no effect: the survivors hold a third of the stake or more")
 	}
-	if p.replaceAll {
+	if p.replaceAll && !facts.Adopts {
 		facts.Succession.report(cmd, list.Newest(), reports)
 	}
 	return proposal, nil
@@ -110,7 +112,7 @@ func (p *PlanFlags) Plan(cmd *cobra.Command, facts Facts) (*Proposal, error) {
 func (p *PlanFlags) propose(cmd *cobra.Command, list *recovery.List, facts *Facts) *Proposal {
 	proposal := &Proposal{
 		List: list, Stored: facts.Backup.compare(list),
-		File: p.out, namesFile: cmd.Flags().Changed("out"), rehearsal: facts.Rehearsal,
+		File: p.out, namesFile: cmd.Flags().Changed("out"), rehearsal: facts.Rehearsal, adopts: facts.Adopts,
 	}
 	if !facts.Rehearsal {
 		proposal.warnings = proposal.Stored.warnings(time.Now())

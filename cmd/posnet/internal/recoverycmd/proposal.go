@@ -24,6 +24,7 @@ type Proposal struct {
 
 	namesFile bool // the user has chosen File
 	rehearsal bool
+	adopts    bool
 	warnings  []string // about the backup
 }
 
@@ -45,10 +46,8 @@ func (p *Proposal) Write(cmd *cobra.Command) error {
 
 // Show prints the record as [Show] does. Its JSON also has the stored blocks that are given up.
 func (p *Proposal) Show(cmd *cobra.Command) error {
-	if p.rehearsal {
-		return ShowRehearsal(cmd, p.List)
-	}
-	s := describe(p.List)
+	s := describeFor(p.List, p.rehearsal)
+	s.brief = p.adopts
 	s.GivesUp = p.Stored.GivenUp
 	return render(cmd, s)
 }

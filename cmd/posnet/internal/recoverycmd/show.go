@@ -38,6 +38,7 @@ type shown struct {
 	GivesUp        []StoredBlocks  `json:"givesUp,omitempty"` // only from a plan that has asked a backup
 
 	rehearsal bool // no other owner compares the fingerprint
+	brief     bool // the table is a summary
 }
 
 type earlierRecord struct {
@@ -50,17 +51,29 @@ type earlierRecord struct {
 // command has an --output that says so.
 func Show(cmd *cobra.Command, list *recovery.List) error { return render(cmd, describe(list)) }
 
-// ShowRehearsal is [Show] without the advice for a real loss, which would harm the chain that still runs.
-func ShowRehearsal(cmd *cobra.Command, list *recovery.List) error {
-	s := describe(list)
-	s.Warnings, s.rehearsal = []string{rehearsalAdvice}, true
+// ShowAdopted is [Show] for a record that a sole owner has adopted. Its table is a summary.
+func ShowAdopted(cmd *cobra.Command, list *recovery.List, rehearsal bool) error {
+	s := describeFor(list, rehearsal)
+	s.brief = true
 	return render(cmd, s)
+}
+
+// describeFor gives a rehearsal no advice for a real loss, which would harm the chain that still runs.
+func describeFor(list *recovery.List, rehearsal bool) *shown {
+	s := describe(list)
+	if rehearsal {
+		s.Warnings, s.rehearsal = []string{rehearsalAdvice}, true
+	}
+	return s
 }
 
 func render(cmd *cobra.Command, s *shown) error {
 	output := "table"
 	if flag := cmd.Flag("output"); flag != nil {
 		output = flag.Value.String()
+	}
+	if s.brief {
+		return cli.Render(cmd.OutOrStdout(), output, s, showSummary)
 	}
 	return cli.Render(cmd.OutOrStdout(), output, s, showTable)
 }
@@ -113,6 +126,23 @@ func showTable(w io.Writer, s *shown) {
 	fmt.Fprintln(w, "Adopt the file only if all have the same fingerprint. An adoption cannot be undone.")
 }
 
+// showSummary leaves out what only other owners need, and what is to be done before an adoption.
+func showSummary(w io.Writer, s *shown) {
+	r := &s.Record
+	showLoss(w, s)
+	validators := fmt.Sprintf("%d replaced, %d dropped", len(r.Heirs), len(r.Removed)-len(r.Heirs))
+	if s.rehearsal {
+		validators += ", only in this rehearsal: no node of the real chain may adopt the record"
+	} else if r.AcceptLoss {
+		validators += ": the old ones must never run again"
+	}
+	cli.Row(w, "validators", validators)
+	cli.Row(w, "FINGERPRINT", s.Fingerprint)
+	if r.Round > highRound {
+		fmt.Fprintf(w, "WARNING: "+roundAdvice+"\n", r.Round)
+	}
+}
+
 func showFields(w io.Writer, s *shown) {
 	r := &s.Record
 	cli.Row(w, "reason", r.Reason)
@@ -129,14 +159,7 @@ func showFields(w io.Writer, s *shown) {
 	}
 	cli.Row(w, "carried block", carried)
 	cli.Row(w, "record in", fmt.Sprintf("block %d, on which the members vote from round %d on", s.BlockHeight, r.Round))
-	empty := cli.Thousands(r.EmptyUntil - s.BlockHeight + 1)
-	cli.Row(w, "empty blocks", fmt.Sprintf("%s, up to block %d; then payments continue", empty, r.EmptyUntil))
-
-	loss := "no"
-	if r.AcceptLoss {
-		loss = fmt.Sprintf("YES, of all blocks above %d: the first lost height is %d", r.Height-1, r.Height)
-	}
-	cli.Row(w, "accepts a loss", loss)
+	showLoss(w, s)
 	cli.Row(w, "surviving stake",
 		fmt.Sprintf("%s of %s, %s", pos(s.SurvivingStake), pos(s.TotalStake), share(s.SurvivingStake, s.TotalStake)))
 
@@ -146,6 +169,18 @@ func showFields(w io.Writer, s *shown) {
 	for _, replaced := range r.Replaces {
 		cli.Row(w, "replaces", replaced)
 	}
+}
+
+func showLoss(w io.Writer, s *shown) {
+	r := &s.Record
+	empty := cli.Thousands(r.EmptyUntil - s.BlockHeight + 1)
+	cli.Row(w, "empty blocks", fmt.Sprintf("%s, up to block %d; then payments continue", empty, r.EmptyUntil))
+
+	loss := "no"
+	if r.AcceptLoss {
+		loss = fmt.Sprintf("YES, of all blocks above %d: the first lost height is %d", r.Height-1, r.Height)
+	}
+	cli.Row(w, "accepts a loss", loss)
 }
 
 func showValidators(w io.Writer, heading string, validators []chain.RecoveryValidator, total uint64) {

@@ -1,0 +1,48 @@
+package plugin
+
+import (
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/saved"
+)
+
+// addLastSave adds to the status whether the saved file is current. It is silent while the ledger is lost or being
+// restored, when that file must not be replaced.
+func (c *cluster) addLastSave(cmd *cobra.Command, n *network) {
+	s := &n.Status.status
+	isRehearsal := s.Restore != nil && s.Restore.Rehearsal
+	switch {
+	case isRehearsal || s.brokenChain() != "" || s.restoreStage() != "":
+	case n.Metadata.Annotations[saved.MarkerAnnotation] != "":
+		s.Saved = c.forSaving(cmd).CheckLastSave(cmd.Context(), s.Name)
+		if len(s.Saved.Changed) > 0 {
+			s.Next = append(s.Next, c.saveCommand(s.Name))
+		}
+	case n.Spec.Backup != nil:
+		s.Saved = &saved.LastSave{}
+	}
+}
+
+func (c *cluster) saveCommand(name string) string {
+	return c.hint("save", name, "--out", name+".age", "--identity", "backup.key")
+}
+
+func showLastSave(w io.Writer, last *saved.LastSave) {
+	var lines []string
+	switch {
+	case len(last.Changed) > 0:
+		lines = []string{"out of date: saved at " + withAge(last.Time), "  changed since: " + strings.Join(last.Changed, ", ")}
+	case !last.Time.IsZero():
+		lines = []string{"saved at " + withAge(last.Time)}
+	case last.Unchecked == "":
+		lines = []string{"none is recorded: see docs/backup.md#save-the-network"}
+	}
+	if last.Unchecked != "" {
+		lines = append(lines, "  "+last.Unchecked)
+	}
+	cli.Rows(w, "saved file", lines...)
+}
