@@ -34,16 +34,24 @@ type companyDrill struct {
 	apiToken, deskToken string // as they were before the disaster
 }
 
-// The company rehearses beside its running network, and then loses that network while the bucket is behind.
+// The company rehearses beside its running network, and then loses that network while the bucket is behind. The test
+// is not parallel, because the operator watches only its namespaces.
 func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 	onlyInFull(t)
-	parallelFirst(t)
-	d := cluster(t).beginDrill(t)
+	needsCluster(t)
+	e, err := prepare()
+	must(t, err)
+	t.Cleanup(func() { must(t, e.install()) })
+
+	d := e.beginDrill(t)
 	c := d.company
+	must(t, e.installFor(c.namespace, repository+"/charts/posnet", e.image, "--set", canary))
 	d.save()
+	changes := d.outdateSavedFile()
 	d.outside.finished("saving the network")
 
-	d.rehearse()
+	d.rehearse(changes)
+	d.save()
 	d.outside.finished("the rehearsal")
 
 	seen := d.loseNamespace()
@@ -83,9 +91,22 @@ func (e *env) beginDrill(t *testing.T, spec ...string) *companyDrill {
 
 // manual returns the scripts of a section of docs/backup.md, with the names of the company.
 func (d *companyDrill) manual(heading string) []string {
-	all := scripts(d.t, "backup.md", heading)
+	return d.adapted(scripts(d.t, "backup.md", heading))
+}
+
+// watchSteps returns the scripts for an operator with watchNamespaces.
+func (d *companyDrill) watchSteps() (beforeRehearsal, afterRehearsal, forRestore string) {
+	steps := d.adapted(scripts(d.t, "restoring.md", "### With watchNamespaces"))
+	return steps[0], steps[1], steps[2]
+}
+
+func (d *companyDrill) adapted(all []string) []string {
+	chart, err := filepath.Abs(repository + "/charts/posnet")
+	must(d.t, err)
+	replacer := strings.NewReplacer("web", "company", "shop", d.company.namespace,
+		"helm ", `"$POSNET_E2E_HELM" `, "charts/posnet", strconv.Quote(chart))
 	for i, script := range all {
-		all[i] = strings.NewReplacer("web", "company", "shop", d.company.namespace).Replace(script)
+		all[i] = replacer.Replace(script)
 	}
 	return all
 }
@@ -101,7 +122,28 @@ func (d *companyDrill) types(script string, prints ...string) {
 	}
 }
 
-func (d *companyDrill) save() { d.types(d.manual("## Save the network")[0]) }
+func (d *companyDrill) save() {
+	d.types(d.manual("## Save the network")[0])
+	status := d.outside.types(d.company.network, "kubectl posnet status company")
+	if !strings.Contains(status, "saved at") || strings.Contains(status, "out of date") {
+		d.t.Error("the status does not show a current saved file")
+	}
+}
+
+// outdateSavedFile changes the spec and a Secret, and returns the names of both changes. Neither restarts a validator.
+func (d *companyDrill) outdateSavedFile() (changes string) {
+	d.types(`kubectl patch posnet company --type json -p '[{"op":"add","path":"/spec/api/clients/0/overlapSeconds","value":77}]'`)
+	d.types(`kubectl patch secret company-database -p '{"stringData":{"note":"added after the save"}}'`)
+
+	changes = "spec.api.clients, Secret company-database"
+	d.types("kubectl posnet status company", "out of date", changes, "kubectl posnet save company")
+	return changes
+}
+
+// hasPodSecurity checks the label that every namespace of these tests has when it is saved.
+func (d *companyDrill) hasPodSecurity(namespace string) {
+	d.types("kubectl get namespace --show-labels "+namespace, "pod-security.kubernetes.io/enforce=restricted")
+}
 
 // backupIsCurrent waits until the backup verifies up to the last payment, without a recovery.
 func (d *companyDrill) backupIsCurrent() {
@@ -115,7 +157,7 @@ func withSkip(script string, blocks uint64) string {
 }
 
 // rehearse pays in a copy of the network, and checks that nothing of that copy has reached the outside.
-func (d *companyDrill) rehearse() {
+func (d *companyDrill) rehearse(changes string) {
 	t, c := d.t, d.company
 	copied := c.within(t)
 	copied.namespace += "-rehearsal"
@@ -127,9 +169,15 @@ func (d *companyDrill) rehearse() {
 	})
 
 	steps := d.manual("## Rehearse")
-	for command := range strings.Lines(steps[0]) {
+	watch, unwatch, _ := d.watchSteps()
+	d.types(watch)
+	first, rest, _ := strings.Cut(steps[0], "\n")
+	d.types(first, "real chain", "the file is out of date", changes)
+	for command := range strings.Lines(rest) {
 		d.types(withSkip(command, 10), "real chain") // each warns of payments
 	}
+	d.hasPodSecurity(copied.namespace)
+	d.types("kubectl get pods -l posnet.dev/rehearsal -n "+copied.namespace, "company-0", "company-desk-finance")
 	if restore := copied.get().Status.Restore; restore == nil || !restore.Rehearsal || restore.Hold != "" {
 		t.Fatalf("status.restore is %+v, want an open rehearsal", restore)
 	}
@@ -147,6 +195,7 @@ func (d *companyDrill) rehearse() {
 	if names := copied.deployments(); !slices.Equal(names, []string{"company-desk-finance"}) {
 		t.Errorf("the rehearsal has the Deployments %q, want only the desk", names)
 	}
+	d.types(unwatch)
 	d.types(steps[1] + " --wait=false")
 	copied.deleteNamespace()
 
@@ -238,12 +287,20 @@ func (d *companyDrill) restore(seen uint64) (firstLost uint64) {
 	t, c := d.t, d.company
 	steps := d.manual("## Restore")
 	commands := strings.Split(strings.Join(steps, "\n"), "\n")
-	if len(commands) != 4 || !strings.HasPrefix(commands[0], "helm ") {
+	if len(commands) != 4 || !strings.Contains(commands[0], "upgrade --install") {
 		t.Fatalf("the restore has the commands %q, want four, the first of which installs the operator", commands)
 	}
-	restore, plan, open := commands[1], commands[2], commands[3] // all tests share the operator
+	restore, plan, open := commands[1], commands[2], commands[3]
+	_, _, install := d.watchSteps()
+	if !strings.Contains(install, commands[0]) {
+		t.Errorf("the steps for watchNamespaces lack %q", commands[0])
+	}
+	d.types(install)
+	d.types("kubectl get deployment -o yaml -n "+system+" "+operator, "--watch-namespaces="+c.namespace)
 
-	d.types(restore, "kubectl posnet recovery plan company --accept-loss --replace-all --skip")
+	const fileDate, blockDate = "saved at 2", "made at 2" // the first digit of a year
+	d.types(restore, fileDate, blockDate, "kubectl posnet recovery plan company --accept-loss --replace-all --skip 1000 ")
+	d.hasPodSecurity(c.namespace)
 	status := c.get().Status
 	restored := uint64(status.Height)
 	if restored >= d.payers.highest() {
@@ -254,7 +311,7 @@ func (d *companyDrill) restore(seen uint64) (firstLost uint64) {
 	}
 	c.hasNoPodsOf("export-books", "webhook-erp", "desk-finance")
 
-	d.types(withSkip(plan, seen-restored+10), "kubectl posnet open company")
+	d.types(withSkip(plan, seen-restored+10), fileDate, blockDate, "kubectl posnet open company")
 	eventually(t, "the export continues before the network is opened", func(context.Context) error {
 		if d.number(`SELECT count(*) FROM posnet.lost_entries WHERE kind = 'received'`) == 0 {
 			return errors.New("it has no lost receipt")
