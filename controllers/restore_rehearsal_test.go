@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/rehearsal"
 )
 
 // connectedSpec has everything that reaches the outside, or is reached from there.
@@ -66,7 +67,7 @@ func (w *restorable) wantIsolated(when string) {
 
 func (w *restorable) wantUnmonitored(when string, pod metav1.ObjectMeta) {
 	w.t.Helper()
-	if pod.Labels[desired.RehearsalLabel] == "" || strings.Contains(fmt.Sprint(pod.Annotations), "openmetrics") {
+	if pod.Labels[rehearsal.Label] == "" || strings.Contains(fmt.Sprint(pod.Annotations), "openmetrics") {
 		w.t.Errorf("%s a pod is monitored, with %v and %v", when, pod.Labels, pod.Annotations)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/rehearsal"
 )
 
 // datadogMetrics is the allow-list of the openmetrics check, without the "posnet_" prefix and the "_total" of counters. Each name
@@ -76,8 +77,6 @@ const (
 	logsAnnotation   = "ad.datadoghq.com/" + NodeContainer + ".logs"
 	// Without unreadyAnnotation the agent ignores a pod that is not ready, such as one that starts during a halt.
 	unreadyAnnotation = "ad.datadoghq.com/tolerate-unready"
-	// With excludeAnnotation the agent collects nothing of a pod, also if it collects all logs by default.
-	excludeAnnotation = "ad.datadoghq.com/exclude"
 )
 
 // Unified service tags.
@@ -88,7 +87,7 @@ const (
 )
 
 func datadogEnabled(in Input) bool {
-	return enabled(in.Network.Spec.Telemetry.Datadog.Enabled) && !isIsolated(in.Network)
+	return enabled(in.Network.Spec.Telemetry.Datadog.Enabled) && !rehearsal.IsIsolated(in.Network)
 }
 
 // datadogEnv sets the same tags for the process, so that log lines and metrics have them.

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/rehearsal"
 )
 
 // NodeContainer is the name of the container that runs the node.
@@ -75,7 +76,7 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 
 	restore := restoreTemplate(in)
 	meta := metav1.ObjectMeta{Labels: merged(restore.Labels, labels), Annotations: merged(restore.Annotations, annotations)}
-	HideRehearsal(n, &meta)
+	rehearsal.Hide(n, &meta)
 	return corev1.PodTemplateSpec{ObjectMeta: meta, Spec: spec}, nil
 }
 

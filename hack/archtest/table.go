@@ -64,8 +64,9 @@ var Table = map[string]Rule{
 	"api/...":                          {Only: kubeTypes},
 	"controllers/...":                  {May: operatorImports, Never: slices.Concat(peerToPeer, payments)},
 	"controllers/chainclient":          {May: append([]string{"node/httpapi/client"}, operatorImports...)},
-	"controllers/desired":              {May: []string{"api/...", "node/chain", "node/keys", "internal/restorerules"}, Pure: true, Sequential: true},
+	"controllers/desired":              {May: []string{"api/...", "node/chain", "node/keys", "controllers/internal/rehearsal"}, Pure: true, Sequential: true},
 	"controllers/policy":               {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
+	"controllers/internal/rehearsal":   {May: []string{"api/...", "internal/restorerules"}, Pure: true, Sequential: true},
 	"controllers/internal/archivepods": {Pure: true, Sequential: true},
 	// These never import the package controllers, which calls them.
 	"controllers/internal/...": {May: append([]string{

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/rehearsal"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -88,7 +89,7 @@ func (s *Syncer) SyncPodMetadata(
 		annotations.addTo(&next.ObjectMeta, v)
 		desired.InheritMetadata(n, &next.ObjectMeta)
 		desired.MonitorWhileUnready(n, &next.ObjectMeta)
-		desired.HideRehearsal(n, &next.ObjectMeta) // the template may be that of an earlier operator
+		rehearsal.Hide(n, &next.ObjectMeta) // the template may be that of an earlier operator
 		if equality.Semantic.DeepEqual(v.Pod.ObjectMeta, next.ObjectMeta) {
 			continue
 		}
