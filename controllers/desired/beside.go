@@ -3,6 +3,7 @@ package desired
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,7 +52,7 @@ func ComponentPod(
 		SecurityContext:              node.Spec.SecurityContext,
 		ImagePullSecrets:             node.Spec.ImagePullSecrets,
 		NodeSelector:                 node.Spec.NodeSelector,
-		Tolerations:                  node.Spec.Tolerations,
+		Tolerations:                  leavingDeadMachines(node.Spec.Tolerations),
 		PriorityClassName:            node.Spec.PriorityClassName,
 		SchedulerName:                node.Spec.SchedulerName,
 		RuntimeClassName:             node.Spec.RuntimeClassName,
@@ -67,6 +68,21 @@ func ComponentPod(
 		ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: merged(meta.Annotations, added.Annotations)},
 		Spec:       spec,
 	}, nil
+}
+
+// deadMachineSeconds is how long a component stays on a machine that is not ready. Kubernetes' default is 300.
+const deadMachineSeconds = 20
+
+// leavingDeadMachines adds tolerations with that limit. Kubernetes uses the first that matches, so the owner's prevail.
+func leavingDeadMachines(declared []corev1.Toleration) []corev1.Toleration {
+	all := slices.Clone(declared)
+	for _, taint := range []string{corev1.TaintNodeUnreachable, corev1.TaintNodeNotReady} {
+		all = append(all, corev1.Toleration{
+			Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute,
+			TolerationSeconds: new(int64(deadMachineSeconds)),
+		})
+	}
+	return all
 }
 
 // OverrideResources puts the owner's values, which may be nil, in place of the defaults in r. A default gives way to a

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -31,9 +32,6 @@ const (
 const (
 	replaceSoon = "validators: {replaceLostAfter: 10s}"
 	replaceLate = "validators: {replaceLostAfter: 1h}"
-	// evictSoon spares a test the five minutes for which Kubernetes leaves pods on a silent machine.
-	evictSoon = "scheduling: {tolerations: " +
-		"[{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 1}]}"
 )
 
 // As in a cluster upgrade, each machine is drained, restarted and uncordoned, and the next drain begins at once.
@@ -72,9 +70,11 @@ func TestMachinesInZonesHealAfterOneDiesWithItsDisk(t *testing.T) {
 	o.payers.resetTimes()
 	must(t, z.killWithDisk(machine))
 	o.watch.isDown(ordinal, true)
+	o.doubts(v1alpha1.ConditionBackedUp) // first, because the writer soon moves
 	o.paysWithThree()
 	z.awaitMachine(machine, corev1.ConditionUnknown)
-	o.doubts(v1alpha1.ConditionBackedUp, v1alpha1.ConditionBooksCurrent, v1alpha1.ConditionDesksReady)
+	o.doubts(v1alpha1.ConditionBooksCurrent, v1alpha1.ConditionDesksReady)
+	o.companionsLeave(machine)
 	c.status("has a warning", func(s *v1alpha1.PoSNetworkStatus) bool { return s.Warning != "" })
 
 	taint := scripts(t, "operations.md", "### A machine that died")[0]
@@ -107,7 +107,7 @@ func TestMachinesInZonesHealAfterOneDiesWithItsDisk(t *testing.T) {
 // The machine has a validator and all pods beside the nodes, and they all keep running. It stays away for longer than
 // replaceLostAfter, which must not replace a validator that may be alive.
 func TestMachinesInZonesTakeBackOneThatWasCutOff(t *testing.T) {
-	o := beginOutage(t, replaceSoon, evictSoon)
+	o := beginOutage(t, replaceSoon)
 	c, z := o.company, o.zones
 	machine := o.gatherCompanions()
 	ordinal := o.validatorOn(machine)
@@ -118,13 +118,11 @@ func TestMachinesInZonesTakeBackOneThatWasCutOff(t *testing.T) {
 	o.paysWithThree()
 	z.awaitMachine(machine, corev1.ConditionUnknown)
 	o.doubts(v1alpha1.ConditionBooksCurrent, v1alpha1.ConditionDesksReady)
-	c.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonPodStuck) // a minute after the grace period of its pod
 
-	// The writer and the exporter have no volume, so a second pod of each continues elsewhere.
-	paid := int64(o.payers.highest())
-	c.status("has the payments in the backup and the export", func(s *v1alpha1.PoSNetworkStatus) bool {
-		return min(s.Backup.Height, s.Exports[0].Height) >= paid
-	})
+	// Kubernetes would delete the validator's pod after five minutes.
+	z.kubectl("delete", "pod", c.pod(ordinal), "--namespace", c.namespace, "--wait=false")
+	o.companionsLeave(machine)
+	c.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonPodStuck) // a minute after the grace period of its pod
 	c.condition(v1alpha1.ConditionFaultTolerant, metav1.ConditionFalse)
 
 	o.watch.mayReturn()
@@ -234,6 +232,29 @@ func (o *outage) gatherCompanions() (machine string) {
 	o.company.isCurrent()
 	o.openRequest() // the desk may have a new volume
 	return machine
+}
+
+// companionsLeave waits until the writer and the exporter, which have no volume, continue without a machine that
+// Kubernetes has found silent, and until the desk names the remedy for its volume.
+func (o *outage) companionsLeave(machine string) {
+	o.t.Helper()
+	c, paid := o.company, int64(o.payers.highest())
+	c.status("has the payments in the backup and the export", func(s *v1alpha1.PoSNetworkStatus) bool {
+		return min(s.Backup.Height, s.Exports[0].Height) >= paid
+	})
+
+	node := &corev1.Node{}
+	must(o.t, c.api.Get(o.t.Context(), client.ObjectKey{Name: machine}, node))
+	for _, condition := range node.Status.Conditions {
+		if condition.Type == corev1.NodeReady {
+			o.t.Logf("backup and export continue %.0f s after Kubernetes has noticed; the goal is 90 s",
+				time.Since(condition.LastTransitionTime.Time).Seconds())
+		}
+	}
+
+	c.status("says how to free the desk's volume", func(s *v1alpha1.PoSNetworkStatus) bool {
+		return strings.Contains(s.Desks[0].Message, "kubectl taint node "+machine)
+	})
 }
 
 // validatorOn returns the ordinal of the validator whose volume is on a machine.

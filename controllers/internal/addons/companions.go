@@ -97,6 +97,7 @@ func (s *Syncer) companionRunner(in *Input, plan Plan) *companion.Runner {
 	}
 	runner := &companion.Runner{
 		Cluster:     companionObjects{s.Objects},
+		LastWarning: s.Objects.LastWarning,
 		Nodes:       nodes,
 		Untried:     in.PodTemplate.Untried(desired.PodInputs(plan.Nodes)),
 		Pods:        plan.Replicas,

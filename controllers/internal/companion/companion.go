@@ -30,6 +30,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -142,6 +143,8 @@ type Cluster interface {
 // Runner runs the companions of a network, during one reconcile. It writes nothing while the network is paused.
 type Runner struct {
 	Cluster Cluster
+	// LastWarning returns the newest warning event about an object, or an empty message. It is asked only about Jobs.
+	LastWarning func(ctx context.Context, about types.UID, reason string) (message string, at time.Time, err error)
 	// Nodes is what the pods of the nodes are made from.
 	Nodes desired.Input
 	// Untried means that no node has started as Nodes declares. Its image or its choice of machines may be mistyped.

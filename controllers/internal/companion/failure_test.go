@@ -68,7 +68,8 @@ func TestAJobIsStuckOnlyIfItsPodHasNeverRun(t *testing.T) {
 		{Terminated: &corev1.ContainerStateTerminated{}}:                               false,
 	} {
 		pod := &corev1.Pod{Status: corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{State: state}}}}
-		if why := new(Runner).whyStuck(&batchv1.Job{}, pod); (why != "") != stuck {
+		pod.OwnerReferences = []metav1.OwnerReference{{}} // the Job has no UID
+		if why, err := new(Runner).whyStuck(t.Context(), &batchv1.Job{}, []corev1.Pod{*pod}); err != nil || (why != "") != stuck {
 			t.Errorf("with %v, the Job is stuck because of %q", state, why)
 		}
 	}

@@ -122,6 +122,11 @@ func deployment(meta metav1.ObjectMeta, pods *metav1.LabelSelector, spec *Spec, 
 func cronJob(meta metav1.ObjectMeta, spec *Spec, pod *corev1.PodTemplateSpec) *batchv1.CronJob {
 	job := batchv1.JobSpec{BackoffLimit: new(int32(1)), Template: *pod}
 	job.Template.Spec.RestartPolicy = corev1.RestartPolicyNever
+	// A run that is evicted, as by a drain, begins again and has not failed.
+	job.PodFailurePolicy = &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{{
+		Action:          batchv1.PodFailurePolicyActionIgnore,
+		OnPodConditions: []batchv1.PodFailurePolicyOnPodConditionsPattern{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}},
+	}}}
 	return &batchv1.CronJob{
 		TypeMeta:   kind("batch/v1", "CronJob"),
 		ObjectMeta: meta,

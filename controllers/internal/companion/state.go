@@ -13,20 +13,29 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/view"
 )
 
-// pods are those of a companion that are not being deleted, the newest first.
-func (r *Runner) pods(ctx context.Context, spec *Spec) ([]corev1.Pod, error) {
+// allPods are those of a companion, the newest first.
+func (r *Runner) allPods(ctx context.Context, spec *Spec) ([]corev1.Pod, error) {
 	var list corev1.PodList
 	if err := r.Cluster.List(ctx, r.labels(spec), &list); err != nil {
 		return nil, err
 	}
-	pods := slices.DeleteFunc(list.Items, func(p corev1.Pod) bool { return !p.DeletionTimestamp.IsZero() })
-	slices.SortFunc(pods, func(a, b corev1.Pod) int {
+	slices.SortFunc(list.Items, func(a, b corev1.Pod) int {
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	return pods, nil
+	return list.Items, nil
 }
+
+// pods is [Runner.allPods] without those that are being deleted.
+func (r *Runner) pods(ctx context.Context, spec *Spec) ([]corev1.Pod, error) {
+	pods, err := r.allPods(ctx, spec)
+	return slices.DeleteFunc(pods, isTerminating), err
+}
+
+func isTerminating(pod corev1.Pod) bool { return !pod.DeletionTimestamp.IsZero() }
 
 func (r *Runner) labels(spec *Spec) map[string]string {
 	return desired.ComponentSelector(r.Nodes.Network.Name, spec.Name).MatchLabels
@@ -34,17 +43,17 @@ func (r *Runner) labels(spec *Spec) map[string]string {
 
 // deploymentState looks only at a pod with the present inputs. An earlier one may work for another spec.
 func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string, reread []any) (State, error) {
-	pods, err := r.pods(ctx, spec)
+	pods, err := r.allPods(ctx, spec)
 	if err != nil || spec.Stopped {
 		return State{}, err
 	}
 	for _, pod := range pods {
-		if pod.Annotations[inputsAnnotation] != inputs {
+		if pod.Annotations[inputsAnnotation] != inputs || isTerminating(pod) {
 			continue
 		}
 		state := podState(&pod, r.Now)
 		if state.Host == "" {
-			return state, nil
+			return withVolumeAdvice(state, &pod, pods, r.Now), nil
 		}
 		return state, r.refresh(ctx, &pod, reread)
 	}
@@ -81,7 +90,7 @@ func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err
 	if err := r.Cluster.List(ctx, r.labels(spec), &jobs); err != nil {
 		return state, err
 	}
-	pods, err := r.pods(ctx, spec)
+	pods, err := r.allPods(ctx, spec)
 	if err != nil {
 		return state, err
 	}
@@ -99,7 +108,11 @@ func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err
 			failedAt = at
 			state.Failure = fmt.Sprintf("Job %s has failed: %s", job.Name, cmp.Or(terminationMessage(pod), end.Message))
 		case end.Type == "":
-			state.Problem = cmp.Or(state.Problem, r.whyStuck(&job, pod))
+			why, err := r.whyStuck(ctx, &job, pods)
+			if err != nil {
+				return state, err
+			}
+			state.Problem = cmp.Or(state.Problem, why)
 		}
 	}
 	if failedAt.Before(state.Succeeded) {
@@ -108,21 +121,39 @@ func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err
 	return state, nil
 }
 
-// whyStuck is why an unfinished Job cannot start, which also keeps later ones from starting. pod may be nil.
-func (r *Runner) whyStuck(job *batchv1.Job, pod *corev1.Pod) string {
-	var why string
-	switch {
-	case pod == nil && r.Now.Sub(job.CreationTimestamp.Time) >= startTimeout && job.Status.Failed+job.Status.Succeeded == 0:
-		why = fmt.Sprintf("it has no pod, and kubectl describe job %s shows why, such as a LimitRange against %s",
-			job.Name, ResourcesField)
+// whyStuck is why an unfinished Job cannot run, which also keeps later ones from starting.
+func (r *Runner) whyStuck(ctx context.Context, job *batchv1.Job, newestFirst []corev1.Pod) (why string, err error) {
+	// The Job repeats these like the pods of a drain, although they may lack disk or memory on every machine.
+	evicted := lists.Filter(newestFirst, func(p corev1.Pod) bool { return isOwner(job, &p) && p.Status.Reason == "Evicted" })
+
+	switch pod := newestPodOf(job, newestFirst); {
+	case len(evicted) > 1:
+		why = "its pods are evicted again and again: " + evicted[0].Status.Message
+	case pod == nil:
+		why, err = r.whyNoPod(ctx, job)
+	case isOverdue(pod, r.Now, view.TerminationTimeout):
+		return fmt.Sprintf("Job %s waits for pod %s, which stays Terminating: %s", job.Name, pod.Name, view.TerminationAdvice(pod)), nil
+	case isTerminating(*pod):
 	case terminationMessage(pod) != "": // it has run, which the phase of a short run shows later
-	case pod != nil && pod.Status.Phase == corev1.PodPending:
+	case pod.Status.Phase == corev1.PodPending:
 		why = podState(pod, r.Now).Problem
 	}
 	if why == "" {
-		return ""
+		return "", err
 	}
-	return fmt.Sprintf("Job %s cannot start: %s; after a change of the spec, delete that Job", job.Name, why)
+	return fmt.Sprintf("Job %s cannot start: %s; after a change of the spec, delete that Job", job.Name, why), nil
+}
+
+// whyNoPod is empty unless the pod of a Job is refused. Only an event tells that from the pause after an eviction.
+func (r *Runner) whyNoPod(ctx context.Context, job *batchv1.Job) (string, error) {
+	if r.Now.Sub(job.CreationTimestamp.Time) < startTimeout {
+		return "", nil
+	}
+	refusal, _, err := r.LastWarning(ctx, job.UID, "FailedCreate")
+	if refusal == "" {
+		return "", err
+	}
+	return "it has no pod: " + withResourcesField(refusal), nil
 }
 
 func isOwner(owner, o metav1.Object) bool {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -128,21 +127,14 @@ func (r *Reader) lostSince(ctx context.Context, v *view.Pod, volume *corev1.Pers
 	return since, nil
 }
 
-// lostSinceByScheduler is [Reconciler.LostSince] for an operator that may read neither volumes nor machines.
+// lostSinceByScheduler is [Reconciler.LostSince] for an operator that may read neither volumes nor machines. The scheduler
+// does not name taints, so a tainted machine may be a working one that has the volume.
 func lostSinceByScheduler(v *view.Pod) time.Time {
 	refusals := view.SchedulerRefusals(v.Condition(corev1.PodScheduled).Message)
-	fitsLoss := func(refusal string) bool { return view.IsVolumeConflict(refusal) || isTaintOfOtherMachine(refusal) }
-	if !v.Unschedulable() || !slices.ContainsFunc(refusals, view.IsVolumeConflict) || !lists.Every(refusals, fitsLoss) {
+	if !v.Unschedulable() || !lists.Every(refusals, view.IsVolumeConflict) {
 		return time.Time{}
 	}
 	return blockedSince(v)
-}
-
-// isTaintOfOtherMachine is false if the scheduler does not name the taint.
-func isTaintOfOtherMachine(refusal string) bool {
-	_, taint, _ := strings.Cut(refusal, "had untolerated taint {")
-	key, _, _ := strings.Cut(taint, ":")
-	return slices.Contains(view.TaintsOfOtherMachines, key)
 }
 
 // machinesMatching lists the Nodes that match a selector, and more if it has other requirements than "label in values".

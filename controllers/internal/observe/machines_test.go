@@ -14,16 +14,12 @@ func TestTheSchedulerShowsALossOnlyIfNoWorkingMachineMayHaveTheVolume(t *testing
 	t.Parallel()
 	const preemption = " preemption: 0/4 nodes are available: 1 No preemption victims found for incoming pod, 3 Preemption is not helpful."
 	for refusal, want := range map[string]bool{
-		"node(s) didn't match PersistentVolume's node affinity":                           true,
-		"node(s) had untolerated taint {node.kubernetes.io/unreachable: }":                true,
-		"node(s) had untolerated taint {node.kubernetes.io/not-ready: }":                  true,
-		"node(s) had untolerated taint {node.kubernetes.io/out-of-service: nodeshutdown}": true,
-		"node(s) had untolerated taint {node-role.kubernetes.io/control-plane: }":         true,
-		"node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }":              false,
-		"node(s) had untolerated taint {maintenance: true}":                               false,
-		"node(s) had untolerated taint(s)":                                                false,
-		"node(s) didn't match pod anti-affinity rules":                                    false,
-		"node(s) didn't match Pod's node affinity/selector":                               false,
+		"node(s) didn't match PersistentVolume's node affinity":              true,
+		"node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }": false,
+		"node(s) had untolerated taint {maintenance: true}":                  false,
+		"node(s) had untolerated taint(s)":                                   false,
+		"node(s) didn't match pod anti-affinity rules":                       false,
+		"node(s) didn't match Pod's node affinity/selector":                  false,
 		"Insufficient cpu": false,
 	} {
 		for _, format := range []string{

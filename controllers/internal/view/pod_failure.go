@@ -16,17 +16,7 @@ import (
 )
 
 // Only the scheduler's message shows why it refuses a pod. Kubernetes 1.33 changed the wording of the conflict.
-var (
-	volumeAffinityConflicts = []string{"had volume node affinity conflict", "didn't match PersistentVolume's node affinity"}
-	// TaintsOfOtherMachines mark a machine that is down, or one that runs no validators. Any other refusal may come from
-	// a working machine that has the volume.
-	TaintsOfOtherMachines = []string{
-		corev1.TaintNodeUnreachable,
-		corev1.TaintNodeNotReady,
-		corev1.TaintNodeOutOfService,
-		"node-role.kubernetes.io/control-plane",
-	}
-)
+var volumeAffinityConflicts = []string{"had volume node affinity conflict", "didn't match PersistentVolume's node affinity"}
 
 // SchedulerRefusals splits a message such as "0/3 nodes are available: 1 node(s) A, 2 node(s) B. preemption: C."
 // into "1 node(s) A" and "2 node(s) B".
@@ -121,4 +111,21 @@ func (v *Pod) startTimedOut(now time.Time) bool {
 	}
 	since := v.Condition(corev1.PodReady).LastTransitionTime
 	return !since.IsZero() && now.Sub(since.Time) >= startTimeout
+}
+
+// TerminationAdvice is the remedy for a pod that stays Terminating. It never suggests a forced deletion: a node may still
+// run, and its successor would sign twice.
+func TerminationAdvice(pod *corev1.Pod) string {
+	var advice []string
+	if machine := pod.Spec.NodeName; machine != "" {
+		advice = append(advice, fmt.Sprintf("if machine %[1]s has died, make sure that it is off, and run "+
+			"kubectl taint node %[1]s node.kubernetes.io/out-of-service=nodeshutdown:NoExecute "+
+			"(docs/operations.md#a-machine-that-died)", machine))
+	}
+	if len(pod.Finalizers) > 0 {
+		advice = append(advice, fmt.Sprintf("it has the finalizers %s: if their controller is gone, run "+
+			`kubectl patch pod %s --type merge -p '{"metadata":{"finalizers":null}}'`,
+			strings.Join(pod.Finalizers, ", "), pod.Name))
+	}
+	return cmp.Or(strings.Join(advice, "; "), "kubectl describe pod "+pod.Name+" shows why")
 }

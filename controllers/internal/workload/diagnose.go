@@ -1,12 +1,7 @@
 package workload
 
 import (
-	"cmp"
-	"fmt"
-	"strings"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/problem"
@@ -39,26 +34,10 @@ func (in *Input) DiagnoseTerminatingPods(now time.Time) (found problem.List) {
 		gracePeriodEnd := pod.DeletionTimestamp.Time
 		if now.Sub(gracePeriodEnd) >= view.TerminationTimeout {
 			found.Add(v1alpha1.ReasonPodStuck,
-				"pod %s is still Terminating a minute after its grace period: %s", pod.Name, terminationAdvice(pod))
+				"pod %s is still Terminating a minute after its grace period: %s", pod.Name, view.TerminationAdvice(pod))
 		}
 	}
 	return found
-}
-
-// terminationAdvice never suggests a forced deletion: the node may still run, and its successor would sign twice.
-func terminationAdvice(pod *corev1.Pod) string {
-	var advice []string
-	if machine := pod.Spec.NodeName; machine != "" {
-		advice = append(advice, fmt.Sprintf("if machine %[1]s has died, make sure that it is off, and run "+
-			"kubectl taint node %[1]s node.kubernetes.io/out-of-service=nodeshutdown:NoExecute "+
-			"(docs/operations.md#a-machine-that-died)", machine))
-	}
-	if len(pod.Finalizers) > 0 {
-		advice = append(advice, fmt.Sprintf("it has the finalizers %s: if their controller is gone, run "+
-			`kubectl patch pod %s --type merge -p '{"metadata":{"finalizers":null}}'`,
-			strings.Join(pod.Finalizers, ", "), pod.Name))
-	}
-	return cmp.Or(strings.Join(advice, "; "), "kubectl describe pod "+pod.Name+" shows why")
 }
 
 // DiagnoseMissingPods reports why pods are not created.

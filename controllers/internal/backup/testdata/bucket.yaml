@@ -179,7 +179,7 @@ spec:
         ad.datadoghq.com/backup.checks: '{"openmetrics":{"init_config":{},"instances":[{"histogram_buckets_as_distributions":true,"metrics":["backup_failing","backup_gap_blocks","backup_height","backup_lag_seconds","backup_snapshot_age_seconds"],"namespace":"posnet","openmetrics_endpoint":"http://%%host%%:9464/metrics","raw_metric_prefix":"posnet_","rename_labels":{"owner":"posnet_owner"},"tag_by_endpoint":false,"tags":["posnet_network:web","pod_name:%%kube_pod_name%%"]}]}}'
         ad.datadoghq.com/backup.logs: '[{"service":"posnet-backup","source":"posnet","tags":["posnet_network:web"]}]'
         ad.datadoghq.com/tolerate-unready: "true"
-        posnet.dev/inputs: 2f693a86ec818012
+        posnet.dev/inputs: be4e5043f4e0293e
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/instance: web
@@ -311,6 +311,14 @@ spec:
       serviceAccountName: writer
       tolerations:
       - key: dedicated
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 20
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 20
       volumes:
       - configMap:
           defaultMode: 292
@@ -446,6 +454,12 @@ spec:
         team: chain
     spec:
       backoffLimit: 1
+      podFailurePolicy:
+        rules:
+        - action: Ignore
+          onPodConditions:
+          - status: "True"
+            type: DisruptionTarget
       template:
         metadata:
           annotations:
@@ -564,6 +578,14 @@ spec:
           serviceAccountName: writer
           tolerations:
           - key: dedicated
+          - effect: NoExecute
+            key: node.kubernetes.io/unreachable
+            operator: Exists
+            tolerationSeconds: 20
+          - effect: NoExecute
+            key: node.kubernetes.io/not-ready
+            operator: Exists
+            tolerationSeconds: 20
           volumes:
           - configMap:
               defaultMode: 292

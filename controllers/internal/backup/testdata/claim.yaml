@@ -53,7 +53,7 @@ spec:
   template:
     metadata:
       annotations:
-        posnet.dev/inputs: d4ee0f7b8e7d2858
+        posnet.dev/inputs: fe40429770672c90
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/instance: web
@@ -123,6 +123,15 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: web
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 20
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 20
       volumes:
       - name: archive
         persistentVolumeClaim:
@@ -181,6 +190,12 @@ spec:
         posnet.dev/network: web
     spec:
       backoffLimit: 1
+      podFailurePolicy:
+        rules:
+        - action: Ignore
+          onPodConditions:
+          - status: "True"
+            type: DisruptionTarget
       template:
         metadata:
           labels:
@@ -251,6 +266,15 @@ spec:
             seccompProfile:
               type: RuntimeDefault
           serviceAccountName: web
+          tolerations:
+          - effect: NoExecute
+            key: node.kubernetes.io/unreachable
+            operator: Exists
+            tolerationSeconds: 20
+          - effect: NoExecute
+            key: node.kubernetes.io/not-ready
+            operator: Exists
+            tolerationSeconds: 20
           volumes:
           - name: archive
             persistentVolumeClaim:

@@ -53,7 +53,7 @@ spec:
   template:
     metadata:
       annotations:
-        posnet.dev/inputs: d90c2ead74a5b3dc
+        posnet.dev/inputs: bcd3ed39b2062ccd
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/instance: web
@@ -126,6 +126,15 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: web
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 20
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 20
       volumes:
       - name: archive
         persistentVolumeClaim:
@@ -184,6 +193,12 @@ spec:
         posnet.dev/network: web
     spec:
       backoffLimit: 1
+      podFailurePolicy:
+        rules:
+        - action: Ignore
+          onPodConditions:
+          - status: "True"
+            type: DisruptionTarget
       template:
         metadata:
           labels:
@@ -257,6 +272,15 @@ spec:
             seccompProfile:
               type: RuntimeDefault
           serviceAccountName: web
+          tolerations:
+          - effect: NoExecute
+            key: node.kubernetes.io/unreachable
+            operator: Exists
+            tolerationSeconds: 20
+          - effect: NoExecute
+            key: node.kubernetes.io/not-ready
+            operator: Exists
+            tolerationSeconds: 20
           volumes:
           - name: archive
             persistentVolumeClaim:
