@@ -5,7 +5,7 @@
 {{- /* Where nodes are selected, and read by rules, only in the namespace of the object: one of each there. */ -}}
 {{- $apart := $monitoring.namespaces }}
 {{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
-{{- $apart = $apart | default .Values.watchNamespaces }}
+{{- $apart = $apart | default (include "posnet.presentNamespaces" . | fromJsonArray) }}
 {{- end }}
 {{- with $monitoring.podMonitor }}
 {{- if .enabled }}
