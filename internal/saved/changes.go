@@ -109,10 +109,15 @@ func (r *restoration) compareWithOriginal(ctx context.Context) {
 		r.changed = append(r.changed, now.objectParts().changedSince(r.file.objectParts())...)
 	}
 
-	if len(r.changed) > 0 {
-		r.Warn(fmt.Sprintf("the file is out of date. In %s/%s, this has changed since it was saved: %s.\n"+
-			"Save the network again, delete this copy, and use the new file", namespace, r.name, strings.Join(r.changed, ", ")))
+	if len(r.changed) == 0 {
+		return
 	}
+	warning := fmt.Sprintf("the file is out of date. In %s/%s, this has changed since it was saved: %s",
+		namespace, r.name, strings.Join(r.changed, ", "))
+	if r.Rehearsal { // otherwise the original may be damaged, and must not replace the file
+		warning += ".\nSave the network again, delete this copy, and use the new file"
+	}
+	r.Warn(warning)
 }
 
 // findOriginal returns nil if the user can see none. An earlier restore may have moved it to another namespace.

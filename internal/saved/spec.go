@@ -98,6 +98,9 @@ func (r *restoration) restoreSpec(backup Fields, access *Object) map[string]any 
 	for _, path := range restorerules.ReachesArchive.Paths() {
 		restore.copyFrom(backup, strings.TrimPrefix(path, "backup."))
 	}
+	if earlier, exists := r.spec["restore"].(map[string]any); exists && r.stage != stageLost {
+		restore.copyFrom(earlier, "podTemplate") // its owner may have corrected it after a failure
+	}
 	for field, text := range texts {
 		if text != "" {
 			restore[field] = text

@@ -127,7 +127,7 @@ func (r *Runner) whyStuck(ctx context.Context, job *batchv1.Job, newestFirst []c
 	evicted := lists.Filter(newestFirst, func(p corev1.Pod) bool { return isOwner(job, &p) && p.Status.Reason == "Evicted" })
 
 	switch pod := newestPodOf(job, newestFirst); {
-	case len(evicted) > 1:
+	case len(evicted) > 1 && pod.Status.Phase != corev1.PodRunning:
 		why = "its pods are evicted again and again: " + evicted[0].Status.Message
 	case pod == nil:
 		why, err = r.whyNoPod(ctx, job)

@@ -3,6 +3,7 @@ package companion
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,6 +34,9 @@ func withVolumeAdvice(state State, pod *corev1.Pod, all []corev1.Pod, now time.T
 	refused := podfailure.Unschedulable(pod)
 	if refused == nil || !slices.ContainsFunc(view.SchedulerRefusals(refused.Message), view.IsVolumeConflict) {
 		return state
+	}
+	if strings.Contains(refused.Message, "Insufficient ") || strings.Contains(refused.Message, "were unschedulable") {
+		return state // the volume's machine may only be full or drained
 	}
 	advice := fmt.Sprintf("it needs the machine with its volume: if that will not return, give up the volume's data with "+
 		"kubectl delete pvc %s (docs/operations.md#a-machine-that-died); ", claim)

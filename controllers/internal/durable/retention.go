@@ -88,7 +88,7 @@ func (s *Syncer) durableObjects(ctx context.Context, in *Input) (durable []clien
 		names = append(names, desired.FaucetName(n.Name))
 	}
 	// Releases up to 0.6.0 adopted a token of the user, which must be released even if it is no longer in use.
-	if desired.GeneratesToken(n, in.Private) || !desired.Retained(n) {
+	if desired.GeneratesToken(n, in.Private) || n.Spec.API.TokenSecret != "" || !desired.Retained(n) {
 		names = append(names, desired.TokenName(n.Name))
 	}
 
