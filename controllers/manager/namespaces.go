@@ -11,7 +11,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/node/pause"
 )
 
 const (
@@ -49,12 +48,19 @@ var ErrNamespacesChanged = errors.New("the rights in a watched namespace have ch
 func (n Namespaces) Start(ctx context.Context) error {
 	isAllowed := func(name string) bool { return n.list(ctx, name) == nil }
 	isForbidden := func(name string) bool { return apierrors.IsForbidden(n.list(ctx, name)) }
-	for pause.For(ctx, namespaceInterval) {
+	ticker := time.NewTicker(namespaceInterval)
+	defer ticker.Stop()
+
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticker.C:
+		}
 		if slices.ContainsFunc(n.Forbidden, isAllowed) || slices.ContainsFunc(n.Served, isForbidden) {
 			return ErrNamespacesChanged
 		}
 	}
-	return nil
 }
 
 // NeedLeaderElection is false, because an operator that waits for the lease must be able to fill its caches later.

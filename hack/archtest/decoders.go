@@ -158,6 +158,7 @@ var Decoders = []Decoder{
 	{"internal/pay/outbox.parseTicket", "disk", "internal/pay/outbox.FuzzTicket"},
 	{"internal/pay/csvtext.Decode", "user", "internal/pay/csvtext.FuzzDecode"},
 	{"internal/pay/payroll.Parse", "user", "internal/pay/payroll.FuzzParse"},
+	{"internal/pay/review.RowRanges.Numbers", "user, disk", "internal/pay/review.FuzzRowRanges"},
 	{"internal/pay/request.Parse", "user, disk", "internal/pay/request.FuzzParse"},
 	{"cmd/posnet/internal/recoverycmd.parseReports", "user", "cmd/posnet/internal/recoverycmd.FuzzReports"},
 	{"internal/pay/signing.parseSignature", "user", "internal/pay/signing.FuzzASignatureIsReadInEveryForm"},

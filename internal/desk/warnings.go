@@ -31,7 +31,7 @@ func (d *Desk) Warnings(ctx context.Context, e *Entry, described *request.Descri
 	warnings := slices.Concat(e.FileWarnings(), d.describedWarnings(e, described))
 	for _, warning := range append(d.AccountWarnings(ctx, e), review.Warning{Text: described.FeeWarning}) {
 		if warning.Text != "" {
-			warnings = append(warnings, review.Warning{Text: Readable(book, warning.Text), Rows: warning.Rows})
+			warnings = append(warnings, review.Warning{Text: ForPage(book, warning.Text), Rows: warning.Rows})
 		}
 	}
 	for _, warning := range warnings {
@@ -71,7 +71,7 @@ func (d *Desk) describedWarnings(e *Entry, described *request.Description) (warn
 
 	book, _ := d.Book()
 	for _, text := range described.Warnings {
-		warnings = append(warnings, review.Warning{Text: Readable(book, text), Rows: described.WarnedRows[text]})
+		warnings = append(warnings, review.Warning{Text: ForPage(book, text), Rows: described.WarnedRows[text]})
 	}
 	if described.NewPayeeNote != "" { // it keeps its addresses: the book may have the wrong one
 		warnings = append(warnings, review.About(unseen, described.NewPayeeNote))

@@ -90,7 +90,7 @@ func TestASearchShowsOnlyTheRowsOfARunThatMatch(t *testing.T) {
 
 func TestAmountsInMessagesGetSeparators(t *testing.T) {
 	t.Parallel()
-	got := desk.Readable(nil, "row 1204 needs 1000117537.50 EURB.8123.3, 2500 POS and 0.00012 POS")
+	got := desk.ForPage(nil, "row 1204 needs 1000117537.50 EURB.8123.3, 2500 POS and 0.00012 POS")
 	if want := "row 1204 needs 1,000,117,537.50 EURB.8123.3, 2,500 POS and 0.00012 POS"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -112,7 +112,7 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 // feeWarnings has a warning for each account of the desk that is running out of POS. The list can do without them.
 func (s *site) feeWarnings(ctx context.Context, book *addressbook.Book) (warnings []string) {
 	for _, warning := range review.AccountFeeWarnings(ctx, s.desk.Nodes(), s.desk.Accounts(), audience.Form) {
-		warnings = append(warnings, desk.Readable(book, warning))
+		warnings = append(warnings, desk.ForPage(book, warning))
 	}
 	return warnings
 }

@@ -75,7 +75,7 @@ func rootOf(r *http.Request) string {
 func (p *page) explain(refusal *deskapi.Error, book *addressbook.Book) {
 	p.status = refusal.Status
 	for line := range strings.SplitSeq(cmp.Or(refusal.InForm, refusal.Message), "\n") {
-		p.Problems = append(p.Problems, desk.Readable(book, line))
+		p.Problems = append(p.Problems, desk.ForPage(book, line))
 	}
 	p.Link = strings.TrimPrefix(refusal.Link, "/")
 }

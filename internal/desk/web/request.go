@@ -106,7 +106,7 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 
 	p := &requestPage{
 		summary: summaryOf(e, book), content: contentOf(description, book), Record: e.Record,
-		Refusal: desk.Readable(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
+		Refusal: desk.ForPage(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
 		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled, OpenTickets: e.OpenTickets,
 	}
 	p.addApprovals(e, book, r.Form.Get("by"))

@@ -232,5 +232,5 @@ func (c *Comparison) confirmation() string {
 	if c.backup.Survey == nil || len(c.branches) == 0 || len(c.GivenUp) > 0 || len(c.rehearsed) > 0 {
 		return ""
 	}
-	return fmt.Sprintf("the backup %s has no block that this plan gives up", c.backup.Location)
+	return fmt.Sprintf("the backup %s has no block that this plan gives up; no other location was checked", c.backup.Location)
 }

@@ -4,7 +4,7 @@ server-name: web-api.shop.svc
 ---
 metadata:
   annotations:
-    posnet.dev/inputs: 10d657de50839ee8
+    posnet.dev/inputs: 6b5c5ceb2bae6deb
   labels:
     app.kubernetes.io/component: export-books
     app.kubernetes.io/instance: web
@@ -94,6 +94,15 @@ spec:
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: books
+  tolerations:
+  - effect: NoExecute
+    key: node.kubernetes.io/unreachable
+    operator: Exists
+    tolerationSeconds: 20
+  - effect: NoExecute
+    key: node.kubernetes.io/not-ready
+    operator: Exists
+    tolerationSeconds: 20
   volumes:
   - name: database
     secret:
@@ -146,7 +155,7 @@ server-name: web-api.shop.svc
 ---
 metadata:
   annotations:
-    posnet.dev/inputs: 24edfd88d2b37bb0
+    posnet.dev/inputs: 7d30376da68d525f
     sidecar.istio.io/inject: "false"
   labels:
     app.kubernetes.io/component: webhook-erp
@@ -242,6 +251,15 @@ spec:
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: web
+  tolerations:
+  - effect: NoExecute
+    key: node.kubernetes.io/unreachable
+    operator: Exists
+    tolerationSeconds: 20
+  - effect: NoExecute
+    key: node.kubernetes.io/not-ready
+    operator: Exists
+    tolerationSeconds: 20
   volumes:
   - name: position
     persistentVolumeClaim:

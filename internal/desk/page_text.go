@@ -24,9 +24,9 @@ func WithSeparators(text string) string {
 	}) + text[len(own):]
 }
 
-// Readable rewrites a message that a terminal shows too, for a page. Addresses become their names in the address book,
+// ForPage rewrites a message that a terminal shows too, for a page. Addresses become their names in the address book,
 // as far as it has them, and amounts get thousands separators.
-func Readable(book *addressbook.Book, message string) string {
+func ForPage(book *addressbook.Book, message string) string {
 	return addressInText.ReplaceAllStringFunc(WithSeparators(message), func(written string) string {
 		address, _ := chain.ParseAddress(written) // the book lacks the zero address
 		if name := book.Name(address); name != "" {
