@@ -14,10 +14,8 @@ const lossNotes = "losses"
 
 // LossNote records which losses of a chain the users of an outbox know. No payment depends on it.
 type LossNote struct {
-	// Warned are the losses of which a command has warned.
+	// Warned are the losses of which a command has warned, or whose payments it has listed.
 	Warned api.Losses `json:"warned,omitempty"`
-	// Listed are the losses for which a command has listed the lost payments.
-	Listed api.Losses `json:"listed,omitempty"`
 	// Cleared are the losses after which the chain lacked nothing of this outbox, so that it need not be searched again.
 	Cleared api.Losses `json:"cleared,omitempty"`
 }

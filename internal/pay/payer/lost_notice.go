@@ -31,8 +31,8 @@ func (e *Engine) NoteListed(losses api.Losses) {
 	if e.box == nil || !e.box.Exists() {
 		return
 	}
-	if note := e.box.LossNote(e.genesis); len(losses.Since(note.Listed)) > 0 {
-		note.Listed = losses
+	if note := e.box.LossNote(e.genesis); len(losses.Since(note.Warned)) > 0 {
+		note.Warned = losses
 		_ = e.box.PutLossNote(e.genesis, note) // only a warning depends on it
 	}
 }
@@ -43,12 +43,7 @@ func (e *Engine) WarnOfMissedLoss(ctx context.Context, warn func(format string, 
 	if e.box == nil {
 		return
 	}
-	note := e.box.LossNote(e.genesis)
-	noted := note.Warned
-	if len(note.Listed) > len(noted) {
-		noted = note.Listed
-	}
-
+	noted := e.box.LossNote(e.genesis).Warned
 	if mark, _ := e.config.Nodes.LossMark(); mark.Count >= len(noted) {
 		return
 	}
