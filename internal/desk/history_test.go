@@ -307,6 +307,18 @@ func TestUnpaidRowsAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T) {
 	o.hasPaid(200)
 }
 
+func TestEachPageThatCallsANameCancelledShowsItsOpenTicket(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	e := o.propose("invoice")
+	o.pay(o.entry(o.ProposeCancellation(o.ctx, e.ID)))
+	o.settle()
+
+	for _, path := range []string{e.Link, "/", "/history", "/history.csv"} {
+		o.reads(path, "Cancelled", "name invoice#1")
+	}
+}
+
 func TestTheUnpaidRowsKeepTheWarningsOfTheirFile(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

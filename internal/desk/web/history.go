@@ -44,6 +44,7 @@ type recorded struct {
 	PaidRows    int      // 0 unless only some are paid
 	Paid        []amount // of these rows
 	Successor   chain.Hash
+	OpenTickets []string // of a cancelled request
 }
 
 func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
@@ -74,6 +75,7 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 	}
 	for _, each := range found {
 		if row, matches := s.matchOf(each, q); matches {
+			row.OpenTickets = s.desk.OpenTickets(r.Context(), each.Summary)
 			body.Records = append(body.Records, row)
 		}
 	}

@@ -46,13 +46,14 @@ func summaryOf(e *desk.Entry, book *addressbook.Book) summary {
 // listed is a row of the list.
 type listed struct {
 	summary
-	Sender     *party // nil if it is the desk's only account
-	Payee      *party // of a single payment, or nil
-	Rows       int
-	Totals     []amount
-	ValidUntil uint64
-	IsTooLarge bool // it is open, and needs more than the balance
-	IsWarned   bool // it is open, and its page has a warning
+	Sender      *party // nil if it is the desk's only account
+	Payee       *party // of a single payment, or nil
+	Rows        int
+	Totals      []amount
+	ValidUntil  uint64
+	IsTooLarge  bool     // it is open, and needs more than the balance
+	IsWarned    bool     // it is open, and its page has a warning
+	OpenTickets []string // of a cancelled request
 }
 
 type listPage struct {
@@ -103,6 +104,7 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 			item.IsTooLarge = e.Status != request.Pending && body.Treasury.isExceededBy(e)
 			body.Open = append(body.Open, item)
 		default:
+			item.OpenTickets = e.Opened.OpenTickets(ctx, nil)
 			body.Ended = append(body.Ended, item)
 		}
 	}
