@@ -34,7 +34,7 @@ func checkNamespaces(ctx context.Context, kube *rest.Config, watched []string, l
 func restart() error {
 	program, err := os.Executable()
 	if err == nil {
-		err = syscall.Exec(program, os.Args, os.Environ())
+		err = syscall.Exec(program, os.Args, os.Environ()) //nolint:gosec // it is this program, with its own arguments
 	}
 	return fmt.Errorf("start again for other namespaces: %w", err)
 }

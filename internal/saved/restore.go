@@ -144,7 +144,7 @@ func (c *Cluster) Restore(ctx context.Context, f *File, options Options) (*Resul
 		return r.result(stateRecovering, r.plugin("open", r.name)), nil
 	}
 
-	writes, err := r.prepare(ctx)
+	writes, err := r.prepare()
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +171,7 @@ func (c *Cluster) Restore(ctx context.Context, f *File, options Options) (*Resul
 }
 
 // prepare computes the spec, and returns the objects to write before it, in their order. It changes nothing.
-func (r *restoration) prepare(ctx context.Context) ([]*Object, error) {
+func (r *restoration) prepare() ([]*Object, error) {
 	backup := r.backup()
 	if backup == nil {
 		return nil, errors.New("the network was saved without spec.backup, so only its volumes have the ledger: " +

@@ -26,7 +26,7 @@ func (c *Cluster) RestoreVolumes(ctx context.Context, f *File, options Options) 
 	if err != nil {
 		return nil, err
 	}
-	writes, err := r.prepareBesideClaims(ctx)
+	writes, err := r.prepareBesideClaims()
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +85,7 @@ func (r *restoration) warnOfRetainedVolumes(ctx context.Context) {
 }
 
 // prepareBesideClaims returns the Secrets and the ConfigMaps that must be written.
-func (r *restoration) prepareBesideClaims(ctx context.Context) ([]*Object, error) {
+func (r *restoration) prepareBesideClaims() ([]*Object, error) {
 	var wanted []*Object
 	for _, o := range r.file.Objects {
 		if o.Ref().isData() && !o.isOfClient(r.name) { // see hasTokens

@@ -36,7 +36,7 @@ var (
 		inv/cn re/gs kr/kg`)
 )
 
-const mayBeCredit = "may be money that the payee owes, such as a credit note, but is paid to the payee"
+const mayBeOwed = "may be money that the payee owes, such as a credit note, but is paid to the payee"
 
 // checkCredit warns of a payment whose memo or unused fields call it a credit note.
 func (p *parser) checkCredit(r record) {
@@ -55,7 +55,7 @@ func (p *parser) checkCredit(r record) {
 func (p *parser) checkDirections() {
 	for _, c := range p.layout.matching(p.layout.isQuestioned) {
 		for _, g := range c.opposedGroups() {
-			reason := fmt.Sprintf("the column %s says %s, so the amount %s", c, textfile.Quote(g.value), mayBeCredit)
+			reason := fmt.Sprintf("the column %s says %s, so the amount %s", c, textfile.Quote(g.value), mayBeOwed)
 			for _, line := range g.lines {
 				p.warn(line, reason)
 			}

@@ -19,7 +19,7 @@ var (
 	shownUnit = regexp.MustCompile(`[\pL\p{Sc}]+`)
 )
 
-const netCredit = "subtract a credit note from an invoice of its payee, and remove its row"
+const nettingAdvice = "subtract a credit note from an invoice of its payee, and remove its row"
 
 // amountOf returns the amount of a record in plain digits. A number in a workbook is never ambiguous, but its format
 // may round it, or make it a date or a percentage.
@@ -28,7 +28,7 @@ func (l *layout) amountOf(r record) (string, error) {
 	shown := r.field(at - 1)
 	stored, isStored := l.text.Numbers[csvtext.Cell{Line: r.line, Column: at}]
 	if !isStored && shownSign.MatchString(shown) && isNumber(strings.Trim(shown, "-−() ")) {
-		return "", fmt.Errorf("%s is not an amount that can be paid: %s", textfile.Quote(shown), netCredit)
+		return "", fmt.Errorf("%s is not an amount that can be paid: %s", textfile.Quote(shown), nettingAdvice)
 	}
 	if !isStored {
 		return PlainAmount(shown, "remove it, or format the column as a number and save the file again")
@@ -37,7 +37,7 @@ func (l *layout) amountOf(r record) (string, error) {
 		return stored, nil
 	}
 	if strings.HasPrefix(stored, "-") {
-		return "", fmt.Errorf("the amount %s is negative: %s", stored, netCredit)
+		return "", fmt.Errorf("the amount %s is negative: %s", stored, nettingAdvice)
 	}
 
 	numbers := shownNumber.FindAllString(shown, 2)
