@@ -2,6 +2,7 @@
 #
 #   RUNS      short: in make test; full: in make test-all; both; or alone: only on request, as in the workflows
 #   LANE      The three lanes run side by side, each in the order of the table. compute has a low priority.
+#             In make test-all, the lane cluster begins when local has ended.
 #   NEEDS     need_NAME in needs.sh checks or prepares each of them.
 #   PACKAGES  for go test, after MODULE: if they are in another module. @NAME is the set NAME_packages in gotest.sh.
 #             A function run_KIND there replaces go test.

@@ -160,6 +160,13 @@ cluster_lane() {
   if own_cluster; then cluster_down >/dev/null 2>&1 || true; fi
 }
 
+# lanes_in_turn is for the full run, in which each of these lanes fills two cores. Side by side, they starve each other:
+# blocks then need more rounds than the end-to-end tests allow, and clients time out.
+lanes_in_turn() {
+  lane local
+  cluster_lane
+}
+
 # summarize reports the kinds that were named, or else all that have a result.
 summarize() {
   local directories=("$results")
@@ -197,8 +204,12 @@ export POSNET="$ROOT/bin/posnet"
 
 phase "testing"
 background lane compute nice -n 10 # it gives way to the tests that run in real time
-background cluster_lane
-background lane local
+if [[ "$run" == full ]]; then
+  background lanes_in_turn
+else
+  background cluster_lane
+  background lane local
+fi
 wait # a lane that ends early leaves its kinds marked as failed
 phase_end
 summarize
