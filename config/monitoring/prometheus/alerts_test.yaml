@@ -1200,6 +1200,16 @@ tests:
     - {labels: 'ALERTS{alertname="PosnetDeskNotServing",alertstate="firing",severity="warning",namespace="shop",network="web",component="desk-audit"}', value: 1}
     - {labels: 'ALERTS{alertname="PosnetDeskNotServing",alertstate="firing",severity="warning",namespace="shop",network="web",component="desk-finance"}', value: 1}
 
+- name: the disk and the chat of a desk fail for a moment
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_desk_disk_unwritable{job="posnet-desk",namespace="shop",network="web",component="desk-finance",pod="d"}', values: '0x4 1 0x34'}
+  - {series: 'posnet_desk_chat_failing{job="posnet-desk",namespace="shop",network="web",component="desk-finance",pod="d"}', values: '1x5 0x34'}
+  promql_expr_test:
+  - {eval_time: 5m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - {eval_time: 15m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
 - name: a desk cannot write to its disk, and is repaired
   interval: 1m
   input_series:
