@@ -253,7 +253,7 @@ func (o *outage) companionsLeave(machine string) {
 	}
 
 	c.status("says how to free the desk's volume", func(s *v1alpha1.PoSNetworkStatus) bool {
-		return strings.Contains(s.Desks[0].Message, "kubectl taint node "+machine)
+		return strings.Contains(s.Desks[0].Message, "kubectl -n "+c.namespace+" taint node "+machine)
 	})
 }
 
