@@ -29,10 +29,10 @@ func TestLostPaymentsAreListedAndRepeatedOnlyWhenAsked(t *testing.T) {
 	o = o.afterLoss()
 	o.nameIs("bank", "rent", "box", `"status": "lost"`, `"firstLostHeight"`, "posnet tx lost")
 	o.nameIs("bank", "wrong", "box", `"status": "lost"`, `"cancellation": true`)
-	o.tx(0, "lost --outbox @box", "cancellation", "5.00 EURB.3.0", `"May"`, "without a name")
-	o.tx(0, "lost @worker --outbox @box -o json", `"lost": []`)
 	o.tx(0, "resume --outbox @box", "Before you pay more", "wrong, rent")
 	o.saysNot(o.tx(0, "resume --outbox @box", "wrong, rent"), "Before you pay more")
+	o.tx(0, "lost --outbox @box", "cancellation", "5.00 EURB.3.0", `"May"`, "without a name")
+	o.tx(0, "lost @worker --outbox @box -o json", `"lost": []`)
 	o.tx(1, "transfer @worker 5 --once wrong --key-file @bank --outbox @box", "the cancellation is lost")
 	if puts := o.puts.Load(); puts != 0 {
 		t.Fatalf("%d transactions were sent", puts)
