@@ -85,7 +85,7 @@ func (r *Reconciler) updateMetrics(o *view.Observation, next *v1alpha1.PoSNetwor
 	}
 }
 
-// updateConditionMetrics exports the conditions of a network. A rehearsal has no series, so that it alerts nobody.
+// updateConditionMetrics exports the conditions of a network. A rehearsal has no series, so that it fires no alert.
 func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
 	truth := func(kind string) float64 {
 		if apimeta.IsStatusConditionTrue(next.Conditions, kind) {

@@ -61,10 +61,13 @@ var Table = map[string]Rule{
 		"controllers/...", "api/...", "node/telemetry", "node/keys", "node/signals", "node/flagvalue", "node/terminal",
 	}},
 
-	"api/...":                          {Only: kubeTypes},
-	"controllers/...":                  {May: operatorImports, Never: slices.Concat(peerToPeer, payments)},
-	"controllers/chainclient":          {May: append([]string{"node/httpapi/client"}, operatorImports...)},
-	"controllers/desired":              {May: []string{"api/...", "node/chain", "node/keys", "controllers/internal/rehearsal"}, Pure: true, Sequential: true},
+	"api/...":                 {Only: kubeTypes},
+	"controllers/...":         {May: operatorImports, Never: slices.Concat(peerToPeer, payments)},
+	"controllers/chainclient": {May: append([]string{"node/httpapi/client"}, operatorImports...)},
+	"controllers/desired": {
+		May:  []string{"api/...", "node/chain", "node/keys", "controllers/internal/rehearsal"},
+		Pure: true, Sequential: true,
+	},
 	"controllers/policy":               {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
 	"controllers/internal/rehearsal":   {May: []string{"api/...", "internal/restorerules"}, Pure: true, Sequential: true},
 	"controllers/internal/archivepods": {Pure: true, Sequential: true},

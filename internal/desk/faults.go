@@ -17,7 +17,7 @@ func (d *Desk) Faults() Faults {
 	}
 }
 
-// probeDisk finds a fault of the data directory, or its repair, even while nobody uses the desk. A fault does not fail the
+// probeDisk finds a fault of the data directory, or its repair, even while the desk is idle. A fault does not fail the
 // round: the desk would become unready, and a load balancer would hide the page that explains it.
 func (d *Desk) probeDisk() {
 	err := d.config.Store.Probe()

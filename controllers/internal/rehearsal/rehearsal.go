@@ -65,7 +65,7 @@ func recoded[T any](from any) (to T) {
 // IsIsolated reports whether a network is a result of [Isolated].
 func IsIsolated(n *v1alpha1.PoSNetwork) bool { return metav1.HasAnnotation(n.ObjectMeta, isolatedMark) }
 
-// Hide keeps Prometheus and Datadog away from a pod if its network is [Isolated], so that it alerts nobody.
+// Hide keeps Prometheus and Datadog away from a pod if its network is [Isolated], so that it fires no alert.
 func Hide(n *v1alpha1.PoSNetwork, pod *metav1.ObjectMeta) {
 	if !IsIsolated(n) {
 		return

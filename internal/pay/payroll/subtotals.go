@@ -13,8 +13,9 @@ const (
 
 var (
 	// subtotalLabel only adds weight to an amount that equals a sum, so it can be broad.
-	subtotalLabel = regexp.MustCompile(`(?i)totaa?l|\bsum\b|summ[ae]|\bsuma\b|gesamt|ergebnis|saldo|celkem|součet|razem|összesen|итого`)
-	digit         = regexp.MustCompile(`\d`)
+	subtotalLabel = regexp.MustCompile(`(?i)totaa?l|\bsum\b|summ[ae]|\bsuma\b|` +
+		`gesamt|ergebnis|saldo|celkem|součet|razem|összesen|итого`)
+	digit = regexp.MustCompile(`\d`)
 )
 
 // subtotals finds totals that name a payee, and so look like payments.

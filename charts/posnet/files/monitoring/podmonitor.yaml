@@ -15,7 +15,7 @@ spec:
       app.kubernetes.io/name: posnet
     matchExpressions:
     - {key: posnet.dev/network, operator: Exists}
-    - {key: posnet.dev/rehearsal, operator: DoesNotExist} # a rehearsal alerts nobody
+    - {key: posnet.dev/rehearsal, operator: DoesNotExist} # a rehearsal fires no alert
   # Dashboards and alerts read the classic buckets; a Prometheus that takes native histograms would drop them.
   scrapeClassicHistograms: true
   podMetricsEndpoints:

@@ -65,7 +65,7 @@ func replaceShared(path, value string) error {
 	return durable.ReplaceVia(fmt.Sprintf("%s.%d.tmp", path, os.Getpid()), path, []byte(value+"\n"), share)
 }
 
-// loadLowestFirst returns the height beside a progress file, or 0. Whoever removes the progress file begins anew, so the
+// loadLowestFirst returns the height beside a progress file, or 0. Removing the progress file resets the writer, so the
 // height is then removed too.
 func loadLowestFirst(progressPath string) (uint64, error) {
 	path := progressPath + firstSuffix
