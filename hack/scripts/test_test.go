@@ -83,8 +83,10 @@ echo REPEATED
 FAILING= INTERRUPTED= KINDS=failed ./test.sh all`
 
 	for fault, want := range map[string]string{
-		"FAILING=loss":             "loss",
-		"INTERRUPTED=linearizable": "endurance linearizable",
+		"FAILING=loss":          "loss",
+		"INTERRUPTED=older-e2e": "machines older-e2e",
+		// The lane cluster has not begun.
+		"INTERRUPTED=linearizable": "controllers e2e endurance linearizable machines older-api older-e2e release",
 	} {
 		out, _ := succeeds(t, commands, []string{fault, "VERSION=abc"}, testMachine)
 		first, second, _ := strings.Cut(out, "REPEATED")
