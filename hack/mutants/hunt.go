@@ -40,6 +40,7 @@ type hunt struct {
 
 // judges says whose tests ought to notice a bug in a package: its own, then those built on it, the slowest last.
 var judges = map[string][]string{
+	"node":           {"node", "node/integration"},
 	"node/chain":     {"node/chain", "node/stake", "node/ledger", "node/consensus", "node/replica"},
 	"node/keys":      {"node/keys", "node/stake", "node/ledger", "node/consensus"},
 	"node/stake":     {"node/stake", "node/consensus", "node/ledger"},

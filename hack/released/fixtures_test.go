@@ -10,8 +10,8 @@ import (
 func TestEveryReleaseHasADataDirectory(t *testing.T) {
 	for line := range strings.Lines(run(t, "", "../scripts/released.sh", "--list")) {
 		version := strings.Fields(line)[1]
-		if _, err := os.Stat("../../node/testdata/data-" + version + ".tar.gz"); err != nil {
-			t.Errorf("release %s has no data directory; node/released_test.go says how to make it: %v", version, err)
+		if _, err := os.Stat("../../node/integration/testdata/data-" + version + ".tar.gz"); err != nil {
+			t.Errorf("release %s has no data directory; node/integration/released_test.go says how to make it: %v", version, err)
 		}
 	}
 }
