@@ -8,7 +8,10 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/history"
+	"github.com/posnet/posnet/node/internal/availability"
 	"github.com/posnet/posnet/node/internal/feed"
+	"github.com/posnet/posnet/node/internal/peerkey"
+	"github.com/posnet/posnet/node/internal/privacy"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
@@ -30,17 +33,17 @@ type chainNode struct {
 	pruner       *pruning.Pruner
 
 	net         *gossip.Network
-	peerKey     *peerKeyWatcher
+	peerKey     *peerkey.Watcher
 	blockServer peers.BlockServer
 	catchup     *catchup.Catchup
-	search      *search // nil unless the chain is private
+	search      *privacy.Search // nil unless the chain is private
 
-	loop    *loop
-	halt    *halt
-	entrant *entrant
+	loop      *loop
+	halt      *halt
+	registrar *registrar
 
 	reader       *query.Chain // answers the API
-	served       *servedChain
+	served       *availability.Chain
 	feed         *feed.Feed
 	recorder     *measure.Recorder
 	warnings     *warnings.Monitor
@@ -73,4 +76,19 @@ func (c *chainNode) close() (err error) {
 // of only one block, or for up to half a second, does not count.
 func behind(p catchup.Progress) bool {
 	return p.Target > p.Height+1 && time.Since(p.Since) > 500*time.Millisecond
+}
+
+// discoveryTime is how long after its start a node may not have found all its peers.
+const discoveryTime = time.Minute
+
+// mayHashCursors reports whether cursors may name their block. Release 0.4.0 refuses such a cursor, and during a rolling
+// update a client takes it there next.
+func (c *chainNode) mayHashCursors(started time.Time) bool {
+	v := c.reader.View()
+	if v.Recoveries.Newest() != nil {
+		return true // no such release follows a recovered chain
+	}
+
+	isDiscovering := time.Since(started) < discoveryTime && v.Online < v.Set.Total()
+	return !isDiscovering && !c.net.HasOldPeer()
 }

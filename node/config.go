@@ -9,7 +9,10 @@ import (
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/gossip"
-	"github.com/posnet/posnet/node/pruning"
+	"github.com/posnet/posnet/node/internal/adoption"
+	"github.com/posnet/posnet/node/internal/livesettings"
+	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -114,7 +117,7 @@ type Config struct {
 	// Upgrade is VERSION@HEIGHT: from that height on the node votes for the next version of the protocol. Empty: never.
 	Upgrade string
 
-	// LiveDir is a directory of settings that may change while the node runs, each in a file named like its flag: see live.go. Empty: none.
+	// LiveDir is a directory of settings that may change while the node runs, each in a file named like its flag. Empty: none.
 	LiveDir string
 
 	// Log takes the node's messages.
@@ -125,28 +128,11 @@ type Config struct {
 	Started   func(Ports)
 
 	// What the runs of one process share.
-	resumeAtStart uint64         // see [liveSettings.permissionToResume]
-	restarted     bool           // this is not the first run
-	keptPool      *keptPool      // what the previous run has left for this one, or nil
-	recovery      *recovery.List // the content of Recovery, or nil
-	givenKeys     keyCache       // of KeyFile and FaucetKeyFile
-	givenGenesis  genesisCache   // of Genesis, and of an invitation
-	pipedTokens   []byte         // the text of API.TokenFile, if that is a pipe
-
-	certificate *apiCertificate // of API.TLSCert, once a run has read it
-}
-
-// APISettings are what clients of the API may do. Zero values are the defaults of [httpapi.Limits].
-type APISettings struct {
-	CORSOrigins    []string // origins whose pages may read the API; "*" is all
-	TrustedProxies []string // networks, as 10.0.0.0/8, whose X-Forwarded-For names the client
-	Rate           float64  // requests a second of one client address
-	Burst          int      // and at once
-	Streams        int      // of events open at once, a sixteenth of them for one address
-	TokenFile      string   // tokens of which clients need one; empty: they need none, unless the chain is private
-	TLSCert        string   // PEM file of the certificate and its chain; empty: the API serves plain HTTP
-	TLSKey         string   // PEM file of the certificate's key
-	PlainHTTP      string   // who may use plain HTTP despite the certificate: none, local or all; empty: none
+	liveMemory   livesettings.Memory // of the live settings
+	keptPool     *adoption.KeptPool  // what the previous run has left for this one, or nil
+	recovery     *recovery.List      // the content of Recovery, or nil
+	givenKeys    keyCache            // of KeyFile and FaucetKeyFile
+	givenGenesis genesisCache        // of Genesis, and of an invitation
 }
 
 // Ports are the TCP ports a node listens on.
@@ -157,6 +143,9 @@ const ShutdownTimeout = 5 * time.Second
 
 // MinCacheBytes is the smallest cache of the state: less would not hold what one block touches.
 const MinCacheBytes = 16 << 20
+
+// MinKeepBlocks is the smallest [Config.KeepBlocks] other than 0.
+const MinKeepBlocks = livesettings.MinKeepBlocks
 
 // DefaultConfig is a node on this machine with the default ports.
 func DefaultConfig() Config {
@@ -197,7 +186,7 @@ func (c *Config) Check() error {
 	if err := c.API.check(); err != nil {
 		return err
 	}
-	if err := checkKeepBlocks(c.KeepBlocks); err != nil {
+	if err := livesettings.CheckKeepBlocks(c.KeepBlocks); err != nil {
 		return fmt.Errorf("--keep-blocks: %w", err)
 	}
 	if _, err := c.trust(); err != nil {
@@ -217,10 +206,10 @@ func (c *Config) Check() error {
 			return fmt.Errorf("--peers %w", err)
 		}
 	}
-	if _, err := parseGuests(c.Guests); err != nil {
+	if _, err := livesettings.ParseGuests(c.Guests); err != nil {
 		return fmt.Errorf("--guests: %w", err)
 	}
-	if _, err := parseWatched(c.WatchedAccounts); err != nil {
+	if _, err := livesettings.ParseWatched(c.WatchedAccounts); err != nil {
 		return fmt.Errorf("--watched-accounts: %w", err)
 	}
 	if err := gossip.CheckOwner(c.Owner); err != nil {
@@ -241,5 +230,25 @@ func (c *Config) checkPorts() error {
 	return nil
 }
 
-// DiskSpace returns the size of the files below a directory, the free space, and the size of the file system, in bytes.
-func DiskSpace(dir string) (used, free, size uint64) { return pruning.DiskSpace(dir) }
+// trust reads the trusted block; nil if there is none.
+func (c *Config) trust() (*snapshot.Trust, error) {
+	switch {
+	case c.TrustHeight == 0 && c.TrustHash == "":
+		return nil, nil
+	case c.TrustHeight == 0 || c.TrustHash == "":
+		return nil, errors.New("--trust-height and --trust-hash name one block: give both, or none of them")
+	}
+	t := &snapshot.Trust{Height: c.TrustHeight}
+	err := t.Hash.UnmarshalText([]byte(c.TrustHash))
+	if err != nil || t.Hash.IsZero() {
+		return nil, fmt.Errorf("--trust-hash %q is not the hash of a block: "+
+			"it has 64 hexadecimal digits, as GET /api/v1/blocks/%d shows them", c.TrustHash, c.TrustHeight)
+	}
+	return t, nil
+}
+
+// ParseSize reads a number of bytes, as Kubernetes writes them: 10737418240, 10Gi, 512Mi.
+func ParseSize(value string) (uint64, error) { return livesettings.ParseSize(value) }
+
+// ParseUpgrade reads "VERSION@HEIGHT"; empty is none.
+func ParseUpgrade(value string) (replica.Upgrade, error) { return livesettings.ParseUpgrade(value) }

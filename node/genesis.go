@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/pause"
-	"github.com/posnet/posnet/node/textfile"
 )
 
-// filePollInterval is how often a node that waits for a file checks whether it exists.
-const filePollInterval = 250 * time.Millisecond
+// genesisPollInterval is how often a node that waits for its genesis checks whether the file exists.
+const genesisPollInterval = 250 * time.Millisecond
 
 // loadGenesis returns the genesis of a data directory: its own copy, which must equal the configured file if there is
 // one. At the first start it copies the file, and waits for it with [Config.AwaitGenesis].
@@ -34,15 +35,14 @@ func loadGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Genes
 		return nil, fmt.Errorf("%s has no genesis: give one with --genesis FILE or --invitation FILE", c.DataDir)
 	}
 
-	stored := filepath.Join(c.DataDir, genesisFile)
-	if exists(stored) {
+	if datadir.Has(c.DataDir, datadir.GenesisFile) {
 		return g, nil
 	}
 	file, err := g.MarshalFileWithProtocol()
 	if err != nil {
 		return nil, err
 	}
-	if err := writeDurably(stored, file); err != nil {
+	if err := durable.Replace(filepath.Join(c.DataDir, datadir.GenesisFile), file); err != nil {
 		return nil, fmt.Errorf("keep a copy of the genesis: %w", err)
 	}
 	log.Info("genesis stored", "chain_id", g.ChainID, "genesis", g.Hash().String())
@@ -61,7 +61,7 @@ func awaitGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Gene
 		if attempt == 0 {
 			log.Info("waiting for the genesis", "path", c.Genesis)
 		}
-		if !pause.For(ctx, filePollInterval) {
+		if !pause.For(ctx, genesisPollInterval) {
 			return nil, nil, ctx.Err()
 		}
 	}
@@ -71,7 +71,7 @@ func awaitGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Gene
 // c.Genesis itself. It is nil where the node has none yet. fieldWarnings are the doubts of [chain.ReadGenesis] about
 // c.Genesis. It writes nothing, and works while the node runs.
 func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err error) {
-	stored, err := readStoredGenesis(c.DataDir)
+	stored, err := datadir.Genesis(c.DataDir)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -81,8 +81,8 @@ func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err er
 
 	file := c.givenGenesis.load(c.Genesis)
 	given, fieldWarnings, err := file.genesis, file.doubts, file.err
-	if c.AwaitGenesis {
-		err = ignoreMissing(err)
+	if c.AwaitGenesis && errors.Is(err, fs.ErrNotExist) {
+		err = nil
 	}
 	switch {
 	case err != nil:
@@ -154,35 +154,4 @@ func (c *Config) checkFirstGenesis(g *chain.Genesis) error {
 		return fmt.Errorf("%w; if a chain already runs by this file, leave it as it is and name a node with --peers", err)
 	}
 	return nil
-}
-
-// readStoredGenesis reads the copy of the genesis in a data directory. It returns nil if there is none.
-func readStoredGenesis(dataDir string) (*chain.Genesis, error) {
-	path := filepath.Join(dataDir, genesisFile)
-	g, _, _, err := invitation.ReadGenesis(path)
-	if errors.Is(err, chain.ErrTooLarge) {
-		return readExpandedGenesis(path)
-	}
-	if ignoreMissing(err) != nil {
-		return nil, err
-	}
-	return g, nil
-}
-
-// readExpandedGenesis reads a copy that is too large even without its white space. Releases up to 0.3.0 stored one for a
-// file that [Config.checkFirstGenesis] refuses.
-func readExpandedGenesis(path string) (*chain.Genesis, error) {
-	file, err := textfile.Read(path, chain.MaxGenesisFileBytes)
-	if err != nil {
-		return nil, err
-	}
-
-	g := new(chain.Genesis)
-	if _, err := textfile.JSON(file, g); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	if err := g.Check(); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return g, nil
 }

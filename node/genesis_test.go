@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/invitation"
 )
 
@@ -58,9 +59,9 @@ func TestAGenesisThatIsRefusedAtTheFirstStartOpensWhereAReleaseHasStoredIt(t *te
 		"list fewer accounts": genesisWithAccounts(t, 5400, 1e12),
 	} {
 		c := withGenesisFile(t, g)
-		stored := filepath.Join(c.DataDir, genesisFile)
+		stored := filepath.Join(c.DataDir, datadir.GenesisFile)
 		_, err := loadGenesis(t.Context(), c, slog.New(slog.DiscardHandler))
-		if err == nil || !strings.Contains(err.Error(), says) || exists(stored) {
+		if err == nil || !strings.Contains(err.Error(), says) || datadir.Has(c.DataDir, datadir.GenesisFile) {
 			t.Errorf("the first start: %v, want %q and no copy", err, says)
 		}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/textfile"
@@ -30,10 +31,10 @@ func (id *Identity) Close() error { return id.Signer.Close() }
 // [Identity.Close]. When keys are missing in a directory that has joined a network, it fails instead of generating
 // others: the network would lose its validator unnoticed.
 func OpenIdentity(c *Config, log *slog.Logger) (*Identity, error) {
-	if err := os.MkdirAll(c.DataDir, directoryMode); err != nil {
-		return nil, fmt.Errorf("create the data directory: %w", err)
+	if err := datadir.Create(c.DataDir); err != nil {
+		return nil, err
 	}
-	dir := filepath.Join(c.DataDir, validatorDir)
+	dir := filepath.Join(c.DataDir, datadir.ValidatorDir)
 	if err := ensureValidatorKeys(c, dir, log); err != nil {
 		return nil, err
 	}
@@ -42,7 +43,7 @@ func OpenIdentity(c *Config, log *slog.Logger) (*Identity, error) {
 	if err != nil {
 		return nil, err
 	}
-	peer, err := loadOrGenerate(c, nodeKeyFile, log)
+	peer, err := loadOrGenerate(c, datadir.NodeKeyFile, log)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +79,7 @@ func loadAccountKey(c *Config, log *slog.Logger) (keys.PrivateKey, error) {
 	if c.KeyFile != "" {
 		return c.givenKeys.load(c.KeyFile, log)
 	}
-	return loadOrGenerate(c, accountFile, log)
+	return loadOrGenerate(c, datadir.AccountFile, log)
 }
 
 func newKey() keys.PrivateKey {
@@ -89,9 +90,9 @@ func newKey() keys.PrivateKey {
 func createSigner(dataDir, dir string) error {
 	consensus, vrf := newKey(), newKey()
 
-	// generatedKeyFile is written before the keys: a crash in between leaves only the name of a key that does not exist.
+	// datadir.GeneratedKeyFile is written before the keys: a crash in between leaves only the name of a key that does not exist.
 	name := fmt.Appendf(nil, "%x", consensus.Public())
-	if err := os.WriteFile(filepath.Join(dataDir, generatedKeyFile), name, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dataDir, datadir.GeneratedKeyFile), name, 0o600); err != nil {
 		return fmt.Errorf("record the new keys: %w", err)
 	}
 	if err := signer.Create(vfs.Default, dir, consensus, vrf); err != nil {
@@ -103,7 +104,7 @@ func createSigner(dataDir, dir string) error {
 // signStateMissing reports whether the validator's keys were imported without their sign-state, so that it is unknown
 // what they have signed. Keys that were generated in this data directory have signed nothing if it is empty.
 func (id *Identity) signStateMissing(dataDir string) bool {
-	name, err := textfile.ReadBytes(filepath.Join(dataDir, generatedKeyFile), keys.MaxPEM)
+	name, err := textfile.ReadBytes(filepath.Join(dataDir, datadir.GeneratedKeyFile), keys.MaxPEM)
 	generatedHere := err == nil && string(name) == fmt.Sprintf("%x", id.Signer.ConsensusPublic())
 	return !generatedHere && id.Signer.State() == (signer.Slot{})
 }

@@ -3,23 +3,21 @@ package node
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"time"
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/history"
+	"github.com/posnet/posnet/node/internal/availability"
+	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/internal/feed"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/measure"
-	"github.com/posnet/posnet/node/mempool"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/query"
-	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/warnings"
 )
 
@@ -49,8 +47,8 @@ func (p *process) openChain(
 	if err != nil {
 		return nil, err
 	}
-	c.blockServer = peers.NewBlockServer(c.store, genesis, p.adopter.adopted.Load, p.log)
-	if err := p.syncRecoveries(c.store, genesis); err != nil {
+	c.blockServer = peers.NewBlockServer(c.store, genesis, p.adopter.Adopted, p.log)
+	if err := p.adopter.SyncWith(c.store, genesis); err != nil {
 		return nil, err
 	}
 
@@ -72,96 +70,6 @@ func (p *process) openChain(
 	}
 	p.logNextStep(c.loop.view())
 	return c, nil
-}
-
-// addNetwork creates the network and the catch-up, which pass frames and blocks to the loop.
-func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
-	key, mode := choosePeerKey(p.identity, lastErr)
-	config := p.gossipConfig(c.genesisHash)
-	config.Key = key
-	if p.cfg.PrivateChain {
-		roster := peers.NewRoster(c.loop.view, c.store.StateReader())
-		c.search = &search{view: c.loop.view}
-		config.Privacy = &gossip.Privacy{Standing: roster.Standing, Searching: c.search.active}
-		p.logAdmission(key)
-	}
-
-	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
-	c.net, err = peers.NewNetwork(peers.Config{
-		Gossip:    config,
-		View:      c.loop.view,
-		Deliver:   c.loop.enqueue,
-		Connected: c.loop.peerUp,
-		Pool:      c.loop.pool,
-		Accepted:  admissions.Accepted,
-		Refused:   admissions.Refused,
-		Blocks:    c.blockServer,
-		Log:       p.log,
-	})
-	if err != nil {
-		return err
-	}
-	c.peerKey = &peerKeyWatcher{
-		mode:     mode,
-		patience: cutOffPatience(p.cfg.PrivateChain, lastErr),
-		self:     &p.identity.Public,
-		started:  time.Now(),
-		halt:     c.halt,
-		view:     c.loop.view,
-		peers:    c.net.Peers,
-	}
-
-	trust, err := p.cfg.trust()
-	if err != nil {
-		return err
-	}
-	blocks := &applier{
-		loop:    c.loop,
-		halt:    c.halt,
-		genesis: c.genesisHash,
-		trust:   trust,
-		metrics: &p.metrics.Catchup,
-		log:     p.log,
-	}
-	c.catchup, err = peers.NewCatchup(peers.CatchupConfig{
-		Network: c.net,
-		View:    c.loop.view,
-		Apply:   blocks.apply,
-		Log:     p.log,
-	})
-	if err != nil {
-		return err
-	}
-
-	if c.search != nil {
-		c.search.progress = c.catchup.Progress
-		c.search.confirmed = func() bool { return peers.ConfirmHeight(c.net.Peers(), c.loop.view(), key.Public()) }
-	}
-	return nil
-}
-
-// gossipConfig has the key, addresses and seeds of the node, for the download of a snapshot and for the running chain.
-func (p *process) gossipConfig(genesis chain.Hash) gossip.Config {
-	file := filepath.Join(p.cfg.DataDir, knownPeersFile)
-	known, err := textfile.Read(file, gossip.MaxKnownPeersBytes)
-	if ignoreMissing(err) != nil {
-		p.log.Warn("known peers ignored", "error", err)
-	}
-
-	return gossip.Config{
-		Key:            p.identity.Peer,
-		Genesis:        genesis,
-		Recovery:       p.adopter.adopted.Load().Fingerprint(),
-		ListenIP:       p.cfg.IP,
-		Port:           p.cfg.PeerPort,
-		Seeds:          p.cfg.Peers,
-		Service:        p.cfg.PeerService,
-		Live:           p.live.forPeers,
-		KnownPeers:     known,
-		SaveKnownPeers: func(b []byte) error { return writeDurably(file, b) },
-		Log:            p.log,
-		Metrics:        p.metrics.Peers,
-	}
 }
 
 // openAccountIndex opens the index of accounts. With [Config.NoHistory] it deletes the index and returns nil.
@@ -188,7 +96,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Uptime:       uptime,
 		Log:          p.log,
 
-		RestoredHeight: p.cfg.readOrigin().Height,
+		RestoredHeight: datadir.LoadOrigin(p.cfg.DataDir).Height,
 		HasSeeds:       len(p.cfg.Peers) > 0,
 	})
 
@@ -214,7 +122,12 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 
 		MayHashCursors: func() bool { return c.mayHashCursors(started) },
 	})
-	c.served = &servedChain{Chain: c.reader, search: c.search, peerID: c.net.ID().String(), otherRecoveries: c.net.OtherRecoveries}
+	c.served = &availability.Chain{
+		Chain:           c.reader,
+		Search:          c.search,
+		PeerID:          c.net.ID().String(),
+		OtherRecoveries: c.net.OtherRecoveries,
+	}
 	reader := c.reader // no part refers back to c
 	c.feed = &feed.Feed{
 		Genesis:     c.genesis,
@@ -236,11 +149,11 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Store:         c.store,
 		Pool:          c.loop.pool,
 		SyncTarget:    func() uint64 { return progress().Target },
-		Upgrade:       p.live.wantsUpgrade,
+		Upgrade:       p.live.Upgrade,
 		Owners:        c.reader.Owners,
 		Peers:         c.net.Peers,
 		Privacy:       c.reader.Privacy,
-		Watched:       func() []chain.Address { return *p.live.watched.Load() },
+		Watched:       p.live.WatchedAccounts,
 		Account:       c.reader.Account,
 	})
 }
@@ -251,7 +164,7 @@ func (p *process) addMaintenance(c *chainNode) {
 	backup := &pruning.Backup{
 		Store:      c.store,
 		HeightOf:   c.store.HeightOf,
-		Mark:       p.live.archived.Load,
+		Mark:       p.live.Archived,
 		PeerHeight: func() uint64 { return highestOf(c.net.Peers()) },
 		Metrics:    p.metrics,
 		Log:        p.log,
@@ -261,8 +174,8 @@ func (p *process) addMaintenance(c *chainNode) {
 		Store:   c.store,
 		Metrics: p.metrics,
 		Log:     p.log,
-		Keep:    p.live.blocksToKeep,
-		Size:    p.live.diskSize.Load,
+		Keep:    p.live.BlocksToKeep,
+		Size:    p.live.DiskSize,
 		Height:  c.reader.Tip,
 		Pinned:  c.blockServer.Oldest,
 		Unpin:   c.blockServer.Release,
@@ -271,8 +184,8 @@ func (p *process) addMaintenance(c *chainNode) {
 	c.missingBlock = join.NewWatcher(join.WatcherConfig{
 		Height:      c.reader.Tip,
 		Peers:       c.net.Peers,
-		Trust:       p.live.trusted.Load,
-		Prunes:      p.live.prunes,
+		Trust:       p.live.TrustedBlock,
+		Prunes:      p.live.Prunes,
 		Backup:      backup,
 		HasOperator: p.cfg.NetworkUID != "",
 		Log:         p.log,
@@ -280,14 +193,14 @@ func (p *process) addMaintenance(c *chainNode) {
 	c.proofKeeper = &join.ProofKeeper{
 		Genesis:    c.genesis,
 		Store:      c.store,
-		Recoveries: p.adopter.adopted.Load,
+		Recoveries: p.adopter.Adopted,
 		Peers:      c.net,
 		Log:        p.log,
 	}
-	c.entrant = &entrant{
+	c.registrar = &registrar{
 		identity: p.identity,
 		genesis:  c.genesisHash,
-		register: p.live.register.Load,
+		register: p.live.ShouldRegister,
 		progress: c.catchup.Progress,
 		loop:     c.loop,
 		reader:   c.reader,
@@ -301,58 +214,4 @@ func highestOf(connected []gossip.Peer) (height uint64) {
 		height = max(height, peer.Height)
 	}
 	return height
-}
-
-// openReplica completes the loop with its publisher and its replica, and publishes the first view. It comes last
-// because the replica calls the other parts while it recovers from its log.
-func (p *process) openReplica(c *chainNode) (err error) {
-	c.loop.publisher = &publisher{
-		self:         p.identity.Public.Address,
-		reader:       c.reader,
-		recorder:     c.recorder,
-		warnings:     c.warnings,
-		halt:         c.halt,
-		net:          c.net,
-		peerKey:      c.peerKey,
-		blockServer:  c.blockServer,
-		accountIndex: c.accountIndex,
-		changed:      true, // so that the first view is published
-	}
-
-	reader := c.reader // OnDrop must not refer to c
-	config := p.replicaConfig(c.store, c.genesis)
-	config.Pool.OnDrop = func(tx *mempool.Tx, why chain.RefusalCode) { reader.NotifyDropped(tx.ID, why) }
-	config.Pool.OnFinal = measure.Admissions{Metrics: &p.metrics.Mempool}.Final
-	config.Ports = replicaPorts(c.loop, c.net, c.catchup.Hint)
-	config.Upgrade = p.live.wantsUpgrade
-	config.ResumeAbove = p.live.permissionToResume
-	config.ChainBegun = p.live.chainHasBegun
-	config.Observer = c.loop.publisher.observer()
-	c.loop.replica, err = replica.Open(config)
-	if err != nil {
-		return err
-	}
-
-	c.loop.publish()
-	return nil
-}
-
-// replicaPorts gives the replica its clocks, its timers and its way to the peers. hint is told each height that a peer
-// claims.
-func replicaPorts(l *loop, net *gossip.Network, hint func(height uint64)) replica.Ports {
-	return replica.Ports{
-		Now:       func() uint64 { return uint64(time.Now().UnixMilli()) },
-		Uptime:    func() uint64 { return uint64(uptime().Milliseconds()) },
-		SetTimer:  l.setTimer,
-		Broadcast: func(kind byte, payload []byte) { net.Broadcast(gossip.FrameKind(kind), payload) },
-		Send: func(peer string, kind byte, payload []byte) {
-			net.Send(gossip.PeerID(peer), gossip.FrameKind(kind), payload)
-		},
-		BroadcastDraft: net.BroadcastDraft,
-		BroadcastSeal:  net.BroadcastSeal,
-		PeerHeight: func(peer string, height uint64) {
-			net.SetPeerHeight(gossip.PeerID(peer), height)
-			hint(height)
-		},
-	}
 }

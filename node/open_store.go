@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/store"
@@ -16,7 +17,7 @@ import (
 
 // openStore opens the database. On a full disk it waits until there is room: restarting the process would not help.
 func (p *process) openStore(ctx context.Context, genesis chain.Hash) (*store.Store, error) {
-	dir := filepath.Join(p.cfg.DataDir, databaseDir)
+	dir := filepath.Join(p.cfg.DataDir, datadir.DatabaseDir)
 	options := store.Options{
 		Genesis:       genesis,
 		Logger:        p.log,

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/history"
+	"github.com/posnet/posnet/node/internal/peerkey"
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/query"
@@ -26,7 +27,7 @@ type publisher struct {
 	warnings     *warnings.Monitor
 	halt         *halt
 	net          *gossip.Network
-	peerKey      *peerKeyWatcher
+	peerKey      *peerkey.Watcher
 	blockServer  peers.BlockServer
 	accountIndex *history.Index // nil if the node keeps no history of accounts
 
@@ -73,7 +74,7 @@ func (p *publisher) decided(b replica.FinalBlock) {
 		p.reader.Timed(height, b.Took)
 	}
 	p.recorder.Decided(&b)
-	p.peerKey.decided(&b)
+	p.peerKey.Decided(&b)
 
 	p.final = append(p.final, &b)
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"github.com/posnet/posnet/node/internal/peerkey"
 )
 
 // pipeOf is the path that a shell gives for <(COMMAND).
@@ -36,7 +38,7 @@ func TestAGenesisFromAPipeLastsForAllRuns(t *testing.T) {
 	if err := runUntilListening(t, cfg, nil); err != nil {
 		t.Fatal(err)
 	}
-	if err := runUntilListening(t, cfg, errYieldPeerKey); err != nil {
+	if err := runUntilListening(t, cfg, peerkey.ErrYield); err != nil {
 		t.Errorf("the second run: %v", err)
 	}
 }
@@ -48,14 +50,14 @@ func TestTokensFromAPipeLastForAllRuns(t *testing.T) {
 	cfg.API.TokenFile = pipeOf(t, []byte(token))
 
 	for run := range 2 {
-		cfg.restarted = run > 0
+		cfg.liveMemory.Restarted = run > 0
 		live, err := newLiveSettings(cfg)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		live.reload()
-		if !live.apiTokens.Accepts(token) || live.apiTokens.Accepts("") {
+		live.Reload()
+		if !live.APITokens().Accepts(token) || live.APITokens().Accepts("") {
 			t.Errorf("run %d does not accept exactly the token of the pipe", run)
 		}
 	}

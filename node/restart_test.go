@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/peerkey"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
@@ -50,7 +51,7 @@ func TestKeyFilesAreReadOnceInAProcess(t *testing.T) {
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
-	if err := runUntilListening(t, cfg, errYieldPeerKey); err != nil {
+	if err := runUntilListening(t, cfg, peerkey.ErrYield); err != nil {
 		t.Errorf("the second run: %v", err)
 	}
 }
@@ -65,7 +66,7 @@ func TestOnlyTheFirstRunNeedsAToken(t *testing.T) {
 	if err := runUntilListening(t, cfg, nil); err == nil {
 		t.Error("a process starts without a token")
 	}
-	if err := runUntilListening(t, cfg, errYieldPeerKey); err != nil {
+	if err := runUntilListening(t, cfg, peerkey.ErrYield); err != nil {
 		t.Errorf("a later run: %v", err)
 	}
 
@@ -74,7 +75,7 @@ func TestOnlyTheFirstRunNeedsAToken(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if live.apiTokens.Accepts("") {
+	if live.APITokens().Accepts("") {
 		t.Error("the API is open")
 	}
 }
@@ -93,22 +94,22 @@ func TestAStoppedNodeDownloadsASnapshotWithATemporaryKey(t *testing.T) {
 	t.Cleanup(func() { _ = id.Close() })
 
 	p := newProcess(*cfg, live, id)
-	usesOwnKeyAfter := func(mode peerKeyMode) bool {
-		lastErr := (&peerKeyWatcher{mode: mode}).carryOver(join.ErrReplaceState)
+	usesOwnKeyAfter := func(mode peerkey.Mode) bool {
+		lastErr := (&peerkey.Watcher{Mode: mode}).CarryOver(join.ErrReplaceState)
 		key := p.downloadNetwork(chain.Hash{}, lastErr).Key
 		return key.Public() == id.Peer.Public()
 	}
-	if !usesOwnKeyAfter(ownPeerKey) {
+	if !usesOwnKeyAfter(peerkey.Own) {
 		t.Error("a validator that signs uses a temporary key")
 	}
 
 	if err := id.Signer.Stop(api.ReasonDoubleIdentity, signer.Slot{Height: 1, Kind: signer.Precommit}); err != nil {
 		t.Fatal(err)
 	}
-	if usesOwnKeyAfter(temporaryPeerKey) {
+	if usesOwnKeyAfter(peerkey.Temporary) {
 		t.Error("a copy uses the key of its original")
 	}
-	if !usesOwnKeyAfter(regainedPeerKey) {
+	if !usesOwnKeyAfter(peerkey.Regained) {
 		t.Error("a node that was cut off with a temporary key uses one again")
 	}
 }

@@ -1,33 +1,23 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
+	"net"
 	"path/filepath"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
+	"strconv"
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/invitation"
-	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/signer"
-	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/node/internal/datadir"
+	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/terminal"
 )
 
-// A restore makes the database in restoreDir, writes the other files, and moves the database into place. No node starts
-// while restoreDir exists, so a crash at any point leaves a directory that is simply filled again.
-
 // ErrHasChain means that a data directory is not restored, because it has blocks.
-var ErrHasChain = errors.New("it has blocks already, and nothing was changed")
-
-// installingFile, in restoreDir, means that a database in the data directory is that of the unfinished restore.
-const installingFile = "installing"
+var ErrHasChain = datadir.ErrHasChain
 
 // Restoration fills a data directory with a chain from elsewhere.
 type Restoration struct {
@@ -59,8 +49,8 @@ func (c *Config) Restore(r Restoration, log *slog.Logger) (_ *Restored, err erro
 	}
 	defer func() { err = errors.Join(err, identity.Close()) }()
 
-	d := &restoringDir{cfg: c, work: filepath.Join(c.DataDir, restoreDir), identity: identity, genesis: r.Genesis}
-	if err := d.checkEmpty(r.Recoveries); err != nil {
+	restore := &datadir.Restore{DataDir: c.DataDir, Genesis: r.Genesis, Identity: identity.Public, Signer: identity.Signer}
+	if err := restore.CheckEmpty(r.Recoveries); err != nil {
 		return nil, err
 	}
 	if r.Check != nil {
@@ -68,205 +58,68 @@ func (c *Config) Restore(r Restoration, log *slog.Logger) (_ *Restored, err erro
 			return nil, err
 		}
 	}
-	if err := d.begin(); err != nil {
+	if err := restore.Begin(); err != nil {
 		return nil, fmt.Errorf("prepare %s: %w", c.DataDir, err)
 	}
 
-	g, private, err := r.Fill(d.newDatabase())
+	g, private, err := r.Fill(restore.NewDatabase())
 	if err != nil {
-		_ = emptyDir(d.work) // its files only take space: the next restore begins again
+		restore.Abort()
 		return nil, fmt.Errorf("%w; no node starts in %s until a restore has succeeded", err, c.DataDir)
 	}
 	var archive string
 	if r.Archive != nil {
 		archive = r.Archive()
 	}
-	stopped, err := d.adapt(private, archive)
+	stopped, err := restore.Adapt(private, archive)
 	if err != nil {
 		return nil, err
 	}
-	if err := d.install(g, private); err != nil {
+	if err := restore.Install(g, private); err != nil {
 		return nil, fmt.Errorf("finish %s: %w", c.DataDir, err)
 	}
 	return &Restored{Identity: identity.Public, SignerStopped: stopped}, nil
 }
 
 // CheckRestored returns an error if a restore of the data directory has begun and not finished. No node starts there.
-func (c *Config) CheckRestored() error {
-	if work := filepath.Join(c.DataDir, restoreDir); exists(work) {
-		return fmt.Errorf("the restore of %s has not finished (%s exists): run 'posnet archive restore' again", c.DataDir, work)
+func (c *Config) CheckRestored() error { return datadir.CheckRestored(c.DataDir) }
+
+// PlanCommand is the command with which the validator of a restored directory takes the place of the lost ones, while
+// its node runs with these settings.
+func (c *Config) PlanCommand() string {
+	args := []string{"posnet", "recovery", "plan", "--accept-loss", "--replace-all", terminal.Path(c.DataDir)}
+	if archive := datadir.LoadOrigin(c.DataDir).Archive; archive != "" {
+		args = append(args, "--archive", terminal.Path(archive))
 	}
-	return nil
+	if c.APIPort != 0 {
+		args = append(args, "--node", c.localURL())
+	}
+	if c.IsPrivate() || c.API.TokenFile != "" {
+		tokens := cmp.Or(c.API.TokenFile, filepath.Join(c.DataDir, datadir.APITokensFile))
+		args = append(args, "--api-token-file", terminal.Path(tokens))
+	}
+	return terminal.Command(args...)
 }
 
-// restoringDir is a locked data directory during a restore.
-type restoringDir struct {
-	cfg      *Config
-	work     string
-	identity *Identity
-	genesis  chain.Hash
+// localURL is where a program on the node's machine reaches its API.
+func (c *Config) localURL() string {
+	scheme, host := "http://", c.IP
+	if c.API.TLSCert != "" {
+		scheme = "https://"
+	}
+	if net.ParseIP(host).IsUnspecified() {
+		host = "127.0.0.1"
+	}
+	return scheme + net.JoinHostPort(host, strconv.Itoa(c.APIPort))
 }
 
-func (d *restoringDir) database() string    { return filepath.Join(d.cfg.DataDir, databaseDir) }
-func (d *restoringDir) newDatabase() string { return filepath.Join(d.work, databaseDir) }
-
-// checkEmpty refuses a directory that has anything to lose, or is bound to another chain.
-func (d *restoringDir) checkEmpty(recoveries *recovery.List) error {
-	dir := d.cfg.DataDir
-	stored, err := readStoredGenesis(dir)
-	if err != nil {
-		return err
+// logNextStep tells the owner of a node that has not advanced since its restore how the chain continues. In a pod, the
+// status of the network does that. The command names paths, so it is not among the warnings of the API.
+func (p *process) logNextStep(v *replica.View) {
+	restoredHeight := datadir.LoadOrigin(p.cfg.DataDir).Height
+	isAsRestored := restoredHeight > 0 && v.Height == restoredHeight && v.Recovery == nil
+	if isAsRestored && p.cfg.NetworkUID == "" {
+		p.log.Info("restored from an archive: if all validators are permanently lost, plan a recovery",
+			"height", restoredHeight, "next", p.cfg.PlanCommand())
 	}
-	if stored != nil && stored.Hash() != d.genesis {
-		return fmt.Errorf("%s belongs to genesis %s, and nothing was changed: restore into another directory", dir, stored.Hash())
-	}
-
-	if !exists(filepath.Join(d.work, installingFile)) {
-		height, err := d.storedHeight()
-		if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrNoSpace) { // a node deals with both
-			return fmt.Errorf("%s: %w (%v)", dir, ErrHasChain, err)
-		}
-		if err != nil {
-			return err
-		}
-		if height > 0 {
-			return fmt.Errorf("%s: %w", dir, ErrHasChain)
-		}
-	}
-
-	adopted, err := recovery.ReadFile(filepath.Join(dir, adoptedRecoveryFile))
-	if ignoreMissing(err) != nil {
-		return err
-	}
-	if !recoveries.Includes(adopted) {
-		return fmt.Errorf("%s has adopted the recovery %s: restore with its file as --recovery", dir, adopted.Fingerprint())
-	}
-	return nil
-}
-
-func (d *restoringDir) storedHeight() (height uint64, err error) {
-	if err := store.ClearImport(vfs.Default, d.database()); err != nil || !exists(d.database()) {
-		return 0, err
-	}
-	db, err := store.Open(vfs.Default, d.database(), store.Options{Genesis: d.genesis})
-	if err != nil {
-		return 0, fmt.Errorf("open the database in %s: %w", d.cfg.DataDir, err)
-	}
-	defer func() { err = errors.Join(err, db.Close()) }()
-
-	tip, err := db.Tip()
-	if errors.Is(err, store.ErrNoGenesis) {
-		return 0, nil
-	}
-	return tip.Height, err
-}
-
-// begin creates an empty work directory, and removes the database, which has no blocks or is that of an unfinished restore.
-func (d *restoringDir) begin() error {
-	if err := os.MkdirAll(d.work, directoryMode); err != nil {
-		return err
-	}
-	if err := durable.SyncDir(d.cfg.DataDir); err != nil {
-		return err
-	}
-	installing := filepath.Join(d.work, installingFile)
-	if err := writeDurably(installing, nil); err != nil { // a database that is half removed does not open
-		return err
-	}
-	if err := os.RemoveAll(d.database()); err != nil {
-		return err
-	}
-	if err := durable.SyncDir(d.cfg.DataDir); err != nil {
-		return err
-	}
-	return emptyDir(d.work)
-}
-
-func emptyDir(dir string) error {
-	entries, err := os.ReadDir(dir)
-	for _, entry := range entries {
-		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, entry.Name())))
-	}
-	return errors.Join(err, durable.SyncDir(dir))
-}
-
-// adapt marks the new database as private, records its origin, and stops the signer if that database knows its keys.
-func (d *restoringDir) adapt(private bool, archive string) (stopped bool, err error) {
-	db, err := store.Open(vfs.Default, d.newDatabase(), store.Options{Genesis: d.genesis})
-	if err != nil {
-		return false, fmt.Errorf("open the restored database: %w", err)
-	}
-	defer func() { err = errors.Join(err, db.Close()) }()
-
-	if err := db.MarkPrivate(private); err != nil {
-		return false, err
-	}
-	tip, err := db.Tip()
-	if err != nil {
-		return false, err
-	}
-	if err := d.cfg.writeOrigin(archive, tip.Height); err != nil {
-		return false, fmt.Errorf("record the restore: %w", err)
-	}
-
-	owner, err := db.StateReader().Get(ledger.OwnerKey(d.identity.Public.Keys.Consensus))
-	if err != nil || owner == nil {
-		return false, err
-	}
-	seen := signer.Slot{Height: tip.Height, Kind: signer.Precommit}
-	return true, d.identity.Signer.Stop(api.ReasonDoubleIdentity, seen)
-}
-
-// writeIdentity leaves the file that posnet init does, from which a recovery takes a new validator. One with these keys
-// stays, because it may have an announced address.
-func (d *restoringDir) writeIdentity() error {
-	path, public := filepath.Join(d.cfg.DataDir, invitation.IdentityKey), d.identity.Public
-	text, _ := textfile.ReadBytes(path, invitation.MaxBytes) // a file that cannot be read is replaced
-	before, err := invitation.ParseIdentities(text)
-	if err == nil && before[0].Address == public.Address && before[0].Keys == public.Keys {
-		return nil
-	}
-
-	text, err = invitation.MarshalIdentities(invitation.Identity{Identity: public})
-	if err != nil {
-		return err
-	}
-	share := func(temporary string) error { return os.Chmod(temporary, 0o644) } //nolint:gosec // public keys and proofs
-	return durable.ReplaceVia(filepath.Join(d.work, invitation.IdentityKey), path, text, share)
-}
-
-// install writes the remaining files, and lets the node start.
-func (d *restoringDir) install(g *chain.Genesis, private bool) error {
-	if private {
-		if err := recordPrivacy(&Config{DataDir: d.cfg.DataDir, PrivateChain: true}); err != nil {
-			return err
-		}
-	}
-	if err := d.writeIdentity(); err != nil {
-		return err
-	}
-	file, err := g.MarshalFile()
-	if err != nil {
-		return err
-	}
-	if err := writeDurably(filepath.Join(d.cfg.DataDir, genesisFile), file); err != nil {
-		return err
-	}
-
-	if err := writeDurably(filepath.Join(d.work, installingFile), nil); err != nil {
-		return err
-	}
-	if err := os.Rename(d.newDatabase(), d.database()); err != nil {
-		return err
-	}
-	if err := durable.SyncDir(d.cfg.DataDir); err != nil {
-		return err
-	}
-
-	// One rename ends the restore. Removing the files one by one could leave the directory without installingFile.
-	finished := d.work + ".finished"
-	if err := errors.Join(os.RemoveAll(finished), os.Rename(d.work, finished), durable.SyncDir(d.cfg.DataDir)); err != nil {
-		return err
-	}
-	return os.RemoveAll(finished)
 }

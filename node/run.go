@@ -10,6 +10,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/internal/adoption"
+	"github.com/posnet/posnet/node/internal/datadir"
+	"github.com/posnet/posnet/node/internal/livesettings"
+	"github.com/posnet/posnet/node/internal/peerkey"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/replica"
@@ -46,15 +50,15 @@ func Run(ctx context.Context, cfg Config) error {
 // startsAgain reports whether a run that ended with err is followed by another: one that waits for the repair of
 // damaged data, or one that the run has asked for.
 func startsAgain(cfg *Config, err error) bool {
-	awaitsRepair := cfg.AwaitRepair && damagedDir(err) != ""
+	awaitsRepair := cfg.AwaitRepair && datadir.DamagedDir(err) != ""
 	return awaitsRepair || asksForRestart(err)
 }
 
 // asksForRestart reports whether a run has ended to replace its state by a snapshot, to change its peer ID, to vote again,
 // or to adopt a recovery.
 func asksForRestart(err error) bool {
-	return errors.Is(err, join.ErrReplaceState) || errors.Is(err, errChangePeerKey) || errors.Is(err, replica.ErrResumed) ||
-		errors.Is(err, errRecoveryOffered)
+	return errors.Is(err, join.ErrReplaceState) || errors.Is(err, peerkey.ErrChange) || errors.Is(err, replica.ErrResumed) ||
+		errors.Is(err, adoption.ErrOffered)
 }
 
 // process is what all stages of one run share. Its fields are set before the first server listens, and do not change.
@@ -62,13 +66,13 @@ type process struct {
 	cfg      Config
 	log      *slog.Logger
 	metrics  *telemetry.Metrics
-	live     *liveSettings
+	live     *livesettings.Settings
 	identity *Identity
-	adopter  *adopter
+	adopter  *adoption.Adopter
 	status   *status // the stages report their progress here, and the servers read it
 }
 
-func newProcess(cfg Config, live *liveSettings, identity *Identity) *process {
+func newProcess(cfg Config, live *livesettings.Settings, identity *Identity) *process {
 	p := &process{cfg: cfg, log: cfg.Log.Logger, metrics: telemetry.NewMetrics(), live: live, identity: identity}
 	p.metrics.Registry.MustRegister(cfg.Log.Messages)
 	p.status = newStatus(&p.cfg, live, &identity.Public)
@@ -79,7 +83,7 @@ func newProcess(cfg Config, live *liveSettings, identity *Identity) *process {
 // runOnce takes a node through its stages, until ctx ends or something fails. lastErr is the error that ended the
 // previous run, or nil in the first.
 func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
-	cfg.restarted = lastErr != nil
+	cfg.liveMemory.Restarted = lastErr != nil
 	kept := cfg.keptPool
 	cfg.keptPool = nil // frees its transactions once they are restored
 
@@ -87,14 +91,10 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	if err != nil {
 		return err
 	}
-	if !cfg.restarted {
-		cfg.resumeAtStart = live.resume.Load() // the later runs are the same process
-	}
-	live.resumeAtStart = cfg.resumeAtStart
 
 	reloadCtx, stopReloading := context.WithCancel(ctx)
 	defer stopReloading()
-	go live.run(reloadCtx)
+	go live.Run(reloadCtx)
 
 	identity, err := OpenIdentity(cfg, cfg.Log.Logger)
 	if err != nil {
@@ -110,7 +110,7 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	p := newProcess(*cfg, live, identity)
 
 	// Read the stored genesis before the API listens: if no node reports one, the operator may create a second.
-	stored, err := readStoredGenesis(cfg.DataDir)
+	stored, err := datadir.Genesis(cfg.DataDir)
 	if err != nil {
 		return err
 	}
@@ -134,7 +134,7 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	if err != nil {
 		return ignoreCancel(err)
 	}
-	kept.restore(c.loop.pool(), c.loop.view().Recoveries, p.log)
+	kept.Restore(c.loop.pool(), c.loop.view().Recoveries, p.log)
 	if err := p.connect(c); err != nil {
 		return err
 	}
@@ -143,7 +143,7 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	}
 
 	if err := p.runParts(ctx, c); err != nil {
-		return c.peerKey.carryOver(err)
+		return c.peerKey.CarryOver(err)
 	}
 	p.log.Info("node stopped")
 	return nil
@@ -159,18 +159,15 @@ func (p *process) prepareChain(ctx context.Context, lastErr error) (*chainNode, 
 		return nil, err
 	}
 	p.status.genesis.Store(genesis)
-	p.live.reload() // an invitation or an upgrade at height 1 may have arrived with the genesis
+	p.live.Reload() // an invitation or an upgrade at height 1 may have arrived with the genesis
 
-	if dir := damagedDir(lastErr); dir != "" {
+	if dir := datadir.DamagedDir(lastErr); dir != "" {
 		if err := p.awaitRepair(ctx, dir); err != nil {
 			return nil, err
 		}
 	}
 
 	if err := p.adoptRecoveries(ctx, genesis); err != nil {
-		return nil, err
-	}
-	if err := p.adoptInvited(ctx, genesis); err != nil {
 		return nil, err
 	}
 	trustedTime, err := p.joinBySnapshot(ctx, genesis, lastErr)
@@ -204,15 +201,15 @@ func (p *process) runParts(ctx context.Context, c *chainNode) error {
 		c.proofKeeper.Run,
 		c.warnings.Run,
 		c.blockServer.Run,
-		c.entrant.run,
-		c.peerKey.run,
-		func(ctx context.Context) error { return p.adopter.watch(ctx, c.loop.checkAdoption) },
-		func(ctx context.Context) error { return p.adopter.watchInvitation(ctx, isEmpty) },
-		func(ctx context.Context) error { return removeDamaged(ctx, p.cfg.DataDir, p.status.isReady) },
+		c.registrar.run,
+		c.peerKey.Run,
+		func(ctx context.Context) error { return p.adopter.Watch(ctx, c.loop.checkAdoption) },
+		func(ctx context.Context) error { return p.adopter.WatchInvitation(ctx, isEmpty) },
+		func(ctx context.Context) error { return datadir.RemoveDamaged(ctx, p.cfg.DataDir, p.status.isReady) },
 		func(ctx context.Context) error { return c.pruner.RunState(ctx, p.cfg.KeepVersions) },
 	}
 	if c.search != nil {
-		parts = append(parts, c.search.run)
+		parts = append(parts, c.search.Run)
 	}
 	if c.accountIndex != nil {
 		parts = append(parts, c.accountIndex.Run)

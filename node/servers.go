@@ -10,9 +10,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/posnet/posnet/node/explorer"
-	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/listen"
 	"github.com/posnet/posnet/node/telemetry"
 )
@@ -81,7 +78,7 @@ func (p *process) privatePortHandler() http.Handler {
 	}
 
 	guarded := http.NewServeMux()
-	guarded.Handle("/", p.live.apiTokens.Require(handler))
+	guarded.Handle("/", p.live.APITokens().Require(handler))
 	for _, public := range []string{"/metrics", "/healthz", "/readyz"} {
 		guarded.Handle(public, handler)
 	}
@@ -112,60 +109,4 @@ func (s *servers) stop(ctx context.Context) (err error) {
 		err = errors.Join(err, shutdown(ctx))
 	}
 	return errors.Join(err, s.serving.Wait())
-}
-
-func (p *process) newAPI() (*httpapi.Server, error) {
-	settings := &p.cfg.API
-	proxies, err := settings.proxies()
-	if err != nil {
-		return nil, err
-	}
-	options := httpapi.Options{
-		CORSOrigins:    settings.CORSOrigins,
-		TrustedProxies: proxies,
-		PrivateChain:   p.cfg.PrivateChain,
-		Limits: httpapi.Limits{
-			Rate:          settings.Rate,
-			Burst:         settings.Burst,
-			Streams:       settings.Streams,
-			ClientStreams: settings.Streams / 16, // so that one client cannot take them all
-		},
-		Logger:   p.log,
-		Metrics:  &p.metrics.HTTP,
-		Ready:    p.status.isReady,
-		Recovery: p.status.recoveryReport,
-		Feed:     func() httpapi.Feed { return p.status.chain.Load().feed },
-	}
-
-	if settings.TokenFile != "" {
-		options.Tokens = &p.live.apiTokens
-	}
-	if certificate := p.live.certificate; certificate != nil {
-		options.Certificate = certificate.pair.Get
-		options.PlainHTTP = func() httpapi.PlainHTTP { return *p.live.plainHTTP.Load() }
-		options.TLSFailures = p.metrics.WatchCertificate(certificate.expiry)
-	}
-
-	if !p.cfg.NoExplorer {
-		faucet, err := p.loadFaucetKey()
-		if err != nil {
-			return nil, err
-		}
-		options.Site = explorer.New(p.status, explorer.Options{
-			FaucetKey: faucet, Names: p.live.accountNames.current.Load, Recoveries: p.adopter.adopted.Load,
-		})
-	}
-	return httpapi.New(p.status, options)
-}
-
-// loadFaucetKey returns the zero key if the node has no faucet. One with tokens has none, because browsers only read there.
-func (p *process) loadFaucetKey() (keys.PrivateKey, error) {
-	if p.cfg.FaucetKeyFile == "" || p.cfg.API.TokenFile != "" {
-		return keys.PrivateKey{}, nil
-	}
-	key, err := p.cfg.givenKeys.load(p.cfg.FaucetKeyFile, p.log)
-	if err != nil {
-		return keys.PrivateKey{}, fmt.Errorf("read the faucet's key: %w", err)
-	}
-	return key, nil
 }

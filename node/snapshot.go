@@ -12,6 +12,9 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/adoption"
+	"github.com/posnet/posnet/node/internal/datadir"
+	"github.com/posnet/posnet/node/internal/peerkey"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/snapshot"
@@ -21,12 +24,12 @@ import (
 // joinBySnapshot downloads the state of a recent height, if a block is trusted and the node needs one. It returns the
 // time of the trusted block in milliseconds, or 0 if the node keeps its state.
 func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, lastErr error) (uint64, error) {
-	dir := filepath.Join(p.cfg.DataDir, databaseDir)
+	dir := filepath.Join(p.cfg.DataDir, datadir.DatabaseDir)
 	if err := store.ClearImport(vfs.Default, dir); err != nil {
 		return 0, err
 	}
 
-	trust := p.live.trusted.Load()
+	trust := p.live.TrustedBlock()
 	if trust == nil {
 		return 0, nil
 	}
@@ -34,27 +37,27 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 	// The flag or an invitation asks for a snapshot. Any other trusted block is only a fallback, since the peers may
 	// have the whole chain.
 	fromFlag := p.cfg.TrustHeight != 0
-	invitedToJoin := p.live.hasInvitation() && !p.live.archive.Load()
+	invitedToJoin := p.live.HasInvitation() && !p.live.IsArchive()
 
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	if _, mode := choosePeerKey(p.identity, lastErr); mode == temporaryPeerKey && p.cfg.PrivateChain {
-		watch := time.AfterFunc(cutOffPatience(true, lastErr), func() { p.regainKeyIfCutOff(cancel) })
+	if _, mode := peerkey.Choose(p.identity.Peer, p.identity.Signer, lastErr); mode == peerkey.Temporary && p.cfg.PrivateChain {
+		watch := time.AfterFunc(peerkey.Timeout(true, lastErr), func() { p.regainKeyIfCutOff(cancel) })
 		defer watch.Stop()
 	}
 
 	go func() { // peers may have a snapshot only under the protocol ids of a recovery
-		cancel(p.adopter.watch(ctx, func(context.Context, *recovery.List) error { return nil }))
+		cancel(p.adopter.Watch(ctx, func(context.Context, *recovery.List) error { return nil }))
 	}()
-	go func() { cancel(p.adopter.watchInvitation(ctx, func() bool { return true })) }()
+	go func() { cancel(p.adopter.WatchInvitation(ctx, func() bool { return true })) }()
 
 	trustedTime, err := join.Run(ctx, join.Config{
 		Genesis:          genesis,
 		DataDir:          p.cfg.DataDir,
 		DatabaseDir:      dir,
-		Recoveries:       p.adopter.adopted.Load(),
+		Recoveries:       p.adopter.Adopted(),
 		Trust:            *trust,
-		CurrentTrust:     p.live.trusted.Load,
+		CurrentTrust:     p.live.TrustedBlock,
 		PreferSnapshot:   fromFlag || invitedToJoin,
 		ReplaceState:     errors.Is(lastErr, join.ErrReplaceState),
 		Self:             &p.identity.Public,
@@ -65,37 +68,37 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 		Metrics:          p.metrics.Catchup,
 		Log:              p.log,
 	})
-	if err != nil && errors.Is(context.Cause(ctx), errRegainPeerKey) {
+	if err != nil && errors.Is(context.Cause(ctx), peerkey.ErrRegain) {
 		return 0, regainForDownload(lastErr)
 	}
-	if err != nil && errors.Is(context.Cause(ctx), errRecoveryOffered) {
-		return 0, errRecoveryOffered
+	if err != nil && errors.Is(context.Cause(ctx), adoption.ErrOffered) {
+		return 0, adoption.ErrOffered
 	}
 	return trustedTime, err
 }
 
 // regainKeyIfCutOff ends a download that has found no snapshot. On a private chain a temporary key is a stranger's, and
-// no [peerKeyWatcher] runs yet.
+// no [peerkey.Watcher] runs yet.
 func (p *process) regainKeyIfCutOff(cancel context.CancelCauseFunc) {
 	download := p.status.download.Load()
 	if download == nil || download.Phase == snapshot.Discovering {
-		cancel(errRegainPeerKey)
+		cancel(peerkey.ErrRegain)
 	}
 }
 
 // regainForDownload returns the error after which the next run repeats a download with the node's own key.
 func regainForDownload(lastErr error) error {
 	if errors.Is(lastErr, join.ErrReplaceState) {
-		return errors.Join(join.ErrReplaceState, errRegainPeerKey)
+		return errors.Join(join.ErrReplaceState, peerkey.ErrRegain)
 	}
-	return errRegainPeerKey
+	return peerkey.ErrRegain
 }
 
 // downloadNetwork returns [join.Config].Network. A copy of a validator must not take the connections of its original
 // during the download either.
 func (p *process) downloadNetwork(genesis chain.Hash, lastErr error) gossip.Config {
 	config := p.gossipConfig(genesis)
-	config.Key, _ = choosePeerKey(p.identity, lastErr)
+	config.Key, _ = peerkey.Choose(p.identity.Peer, p.identity.Signer, lastErr)
 	if p.cfg.PrivateChain {
 		config.Privacy = &gossip.Privacy{ // without a state, it knows no member
 			Standing:  func(chain.PublicKey) gossip.Standing { return gossip.StandingBarred },

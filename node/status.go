@@ -2,14 +2,18 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/adoption"
+	"github.com/posnet/posnet/node/internal/livesettings"
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
@@ -19,11 +23,11 @@ import (
 // that runs. Any goroutine may use it.
 type status struct {
 	cfg    *Config
-	live   *liveSettings
+	live   *livesettings.Settings
 	self   *chain.Identity
 	peerID string
 
-	adopter *adopter
+	adopter *adoption.Adopter
 	reports pacer // of the reports for a recovery
 
 	// The stages of a run set these, in this order.
@@ -36,10 +40,10 @@ type status struct {
 
 var _ httpapi.Backend = (*status)(nil)
 
-func newStatus(cfg *Config, live *liveSettings, self *chain.Identity) *status {
+func newStatus(cfg *Config, live *livesettings.Settings, self *chain.Identity) *status {
 	return &status{
 		cfg: cfg, live: live, self: self, peerID: gossip.IDOf(self.Keys.Peer).String(),
-		adopter: newAdopter(cfg, live), reports: newPacer(),
+		adopter: adoption.New(cfg.DataDir, live, cfg.Log.Logger), reports: newPacer(),
 	}
 }
 
@@ -53,7 +57,7 @@ func (s *status) Chain() httpapi.Chain {
 
 // Node implements httpapi.Backend.
 func (s *status) Node() api.Node {
-	settings := s.live.forPeers()
+	settings := s.live.Gossip()
 	info := api.Node{
 		Version:      telemetry.Build().Version,
 		State:        api.StateAwaitingGenesis,
@@ -68,7 +72,7 @@ func (s *status) Node() api.Node {
 		Announced:    settings.Announce,
 		Owner:        settings.Owner,
 		Private:      s.cfg.PrivateChain,
-		ClientsHash:  s.live.clientsInEffect(),
+		ClientsHash:  s.live.ClientsHash(),
 		Protocol:     &api.Protocol{Known: chain.HeaderVersion},
 		Signed:       new(uint64),
 	}
@@ -79,7 +83,7 @@ func (s *status) Node() api.Node {
 		s.describeStarting(&info, genesis)
 	}
 
-	info.Recovery, info.RefusedRecovery = s.describeRecovery(), s.adopter.refused()
+	info.Recovery, info.RefusedRecovery = s.describeRecovery(), s.adopter.Refused()
 
 	_, announcedPort, _ := gossip.ParseAnnounced(settings.Announce) // 0 if none is announced
 	info.P2pPort = cmp.Or(announcedPort, info.ListenPort)
@@ -106,7 +110,7 @@ func (s *status) describeRunning(info *api.Node, c *chainNode) {
 	info.Disk = describeDisk(c.pruner.Usage())
 
 	info.Protocol.Version = v.Protocol
-	if u := s.live.wantsUpgrade(); u.Version > info.Protocol.Version {
+	if u := s.live.Upgrade(); u.Version > info.Protocol.Version {
 		info.Protocol.Upgrade = u.Height
 	}
 	if v.Height == 0 && c.genesis.Protocol > v.Protocol {
@@ -175,4 +179,27 @@ func (s *status) Genesis() []byte {
 		return nil
 	}
 	return file
+}
+
+// describeRecovery returns how far the node is with the recovery that it has adopted last, or nil if there is none.
+func (s *status) describeRecovery() *api.RecoveryStatus {
+	if c := s.chain.Load(); c != nil {
+		return c.reader.Recovery()
+	}
+
+	record := s.adopter.Adopted().Newest()
+	if record == nil {
+		return nil
+	}
+	return &api.RecoveryStatus{Fingerprint: record.ID, BlockHeight: record.BlockHeight(), Pending: true}
+}
+
+// recoveryReport is [httpapi.Options].Recovery. The API calls it only when the node has its chain. A report
+// reads the whole consensus log on the event loop, and any client may ask for one.
+func (s *status) recoveryReport(ctx context.Context, withStakers bool) (report *recovery.Report, err error) {
+	err = s.reports.run(ctx, func() error {
+		report, err = s.chain.Load().loop.report(ctx, withStakers)
+		return err
+	})
+	return report, err
 }

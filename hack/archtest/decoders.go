@@ -243,6 +243,12 @@ var NoDecoders = map[string]string{
 
 	"cmd/posnet/internal/archivecmd.Source.ReadLost": "calls archive.Archive.ReadLost",
 
+	"node/internal/livesettings.ParseGuests":    "reads a setting that the owner of the node wrote",
+	"node/internal/livesettings.ParsePlainHTTP": "reads a setting that the owner of the node wrote",
+	"node/internal/livesettings.ParseSize":      "reads a setting that the owner of the node wrote",
+	"node/internal/livesettings.ParseUpgrade":   "reads a setting that the owner of the node wrote",
+	"node/internal/livesettings.ParseWatched":   "reads a setting that the owner of the node wrote",
+
 	"node/ledger.ReadAsset":            "reads from the store through Load",
 	"node/ledger.ReadKeys":             "reads from the store through Load",
 	"node/ledger.ReadTicket":           "reads from the store through Load",

@@ -61,7 +61,7 @@ func loadAhead(t *testing.T, image string) {
 	put("node/telemetry/ahead.go", threeSeconds)
 	put("node/ahead.go", "package node\n\nimport \"github.com/posnet/posnet/node/telemetry\"\n\nvar ahead = telemetry.Ahead\n")
 	for _, change := range []struct{ file, old, replacement string }{
-		{"node/open_chain.go", "time.Now().UnixMilli())", "ahead(time.Now()).UnixMilli())"},
+		{"node/forger.go", "time.Now().UnixMilli())", "ahead(time.Now()).UnixMilli())"},
 		{"node/telemetry/json.go", "a.Value.Time()", "Ahead(a.Value.Time())"},
 	} {
 		text, err := os.ReadFile(filepath.Join(root, change.file))

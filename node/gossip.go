@@ -1,0 +1,109 @@
+package node
+
+import (
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/internal/datadir"
+	"github.com/posnet/posnet/node/internal/peerkey"
+	"github.com/posnet/posnet/node/internal/privacy"
+	"github.com/posnet/posnet/node/measure"
+	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// addNetwork creates the network and the catch-up, which pass frames and blocks to the loop.
+func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
+	key, mode := peerkey.Choose(p.identity.Peer, p.identity.Signer, lastErr)
+	config := p.gossipConfig(c.genesisHash)
+	config.Key = key
+	if p.cfg.PrivateChain {
+		roster := peers.NewRoster(c.loop.view, c.store.StateReader())
+		c.search = &privacy.Search{View: c.loop.view, Uptime: uptime}
+		config.Privacy = &gossip.Privacy{Standing: roster.Standing, Searching: c.search.Active}
+		p.logAdmission(key)
+	}
+
+	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
+	c.net, err = peers.NewNetwork(peers.Config{
+		Gossip:    config,
+		View:      c.loop.view,
+		Deliver:   c.loop.enqueue,
+		Connected: c.loop.peerUp,
+		Pool:      c.loop.pool,
+		Accepted:  admissions.Accepted,
+		Refused:   admissions.Refused,
+		Blocks:    c.blockServer,
+		Log:       p.log,
+	})
+	if err != nil {
+		return err
+	}
+	c.peerKey = &peerkey.Watcher{
+		Mode:    mode,
+		Timeout: peerkey.Timeout(p.cfg.PrivateChain, lastErr),
+		Self:    &p.identity.Public,
+		Started: time.Now(),
+		Halted:  c.halt.reason,
+		View:    c.loop.view,
+		Peers:   c.net.Peers,
+	}
+
+	trust, err := p.cfg.trust()
+	if err != nil {
+		return err
+	}
+	blocks := &applier{
+		loop:    c.loop,
+		halt:    c.halt,
+		genesis: c.genesisHash,
+		trust:   trust,
+		metrics: &p.metrics.Catchup,
+		log:     p.log,
+	}
+	c.catchup, err = peers.NewCatchup(peers.CatchupConfig{
+		Network: c.net,
+		View:    c.loop.view,
+		Apply:   blocks.apply,
+		Log:     p.log,
+	})
+	if err != nil {
+		return err
+	}
+
+	if c.search != nil {
+		progress := c.catchup.Progress
+		c.search.Behind = func() bool { return behind(progress()) }
+		c.search.Confirmed = func() bool { return peers.ConfirmHeight(c.net.Peers(), c.loop.view(), key.Public()) }
+	}
+	return nil
+}
+
+// gossipConfig has the key, addresses and seeds of the node, for the download of a snapshot and for the running chain.
+func (p *process) gossipConfig(genesis chain.Hash) gossip.Config {
+	file := filepath.Join(p.cfg.DataDir, datadir.KnownPeersFile)
+	known, err := textfile.Read(file, gossip.MaxKnownPeersBytes)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		p.log.Warn("known peers ignored", "error", err)
+	}
+
+	return gossip.Config{
+		Key:            p.identity.Peer,
+		Genesis:        genesis,
+		Recovery:       p.adopter.Adopted().Fingerprint(),
+		ListenIP:       p.cfg.IP,
+		Port:           p.cfg.PeerPort,
+		Seeds:          p.cfg.Peers,
+		Service:        p.cfg.PeerService,
+		Live:           p.live.Gossip,
+		KnownPeers:     known,
+		SaveKnownPeers: func(b []byte) error { return durable.Replace(file, b) },
+		Log:            p.log,
+		Metrics:        p.metrics.Peers,
+	}
+}

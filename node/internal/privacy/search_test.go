@@ -1,0 +1,60 @@
+package privacy
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/stake"
+)
+
+// newView returns the view of a chain whose validators have a total stake of 10.
+func newView(t *testing.T) *replica.View {
+	t.Helper()
+	key := func(seed byte) chain.PublicKey { return keys.FromSeed(chain.Hash{seed}).Public() }
+	set, err := stake.NewSet([]stake.Validator{{
+		Address: chain.Address(key(1)),
+		Keys:    chain.ValidatorKeys{Consensus: key(2), VRF: key(3), Peer: key(4)},
+		Stake:   10,
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &replica.View{Set: set}
+}
+
+func TestANodeSearchesUntilAQuorumConfirmsItsHeight(t *testing.T) {
+	t.Parallel()
+	v := newView(t)
+
+	s := &Search{View: func() *replica.View { return v }}
+	for _, step := range []struct {
+		name            string
+		online          uint64
+		behind          bool
+		confirmed, want bool
+	}{
+		{"it has just heard a quorum that is far ahead", 10, false, false, true},
+		{"it has caught up", 10, false, true, false},
+		{"it lags for a moment", 10, false, false, false},
+		{"it stays behind", 10, true, false, true},
+		{"it has caught up again", 10, false, true, false},
+		{"it hears no quorum", 6, false, false, true},
+		{"the quorum is back, and far ahead", 10, false, false, true},
+		{"it has caught up once more", 10, false, true, false},
+	} {
+		v.Online = step.online
+		s.Behind = func() bool { return step.behind }
+		s.Confirmed = func() bool { return step.confirmed }
+		s.check()
+		if got := s.Active(); got != step.want {
+			t.Errorf("%s: searching is %t", step.name, got)
+		}
+	}
+
+	v.Online = 6
+	if !s.Active() {
+		t.Error("without a quorum, the search waits for the next check")
+	}
+}

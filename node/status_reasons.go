@@ -1,0 +1,148 @@
+package node
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+
+	"github.com/posnet/posnet/node/catchup"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/join"
+	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/snapshot"
+	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/warnings"
+)
+
+// diskFull is the reason of a node without room to continue.
+var diskFull = telemetry.Reason{
+	Code:    api.ReasonDiskFull,
+	Message: "no room on the disk of the data directory: the node signs and commits nothing until there is",
+}
+
+// awaitingChain is the reason of a node that may not take part in height 1.
+var awaitingChain = telemetry.Reason{
+	Code: api.ReasonAwaitingChain,
+	Message: "the chain has begun (--chain-begun), and this node has none of its blocks: " +
+		"it signs nothing until a peer sends them",
+}
+
+// halt records why a node does not vote until a person acts. Any goroutine may use it.
+type halt struct {
+	metrics *telemetry.ValidatorMetrics
+	why     atomic.Pointer[telemetry.Reason]
+}
+
+// set reports a halt to the API and the metrics.
+func (h *halt) set(reason, message string) {
+	h.why.Store(&telemetry.Reason{Code: reason, Message: message})
+	h.metrics.Stopped(reason)
+}
+
+// reason returns why the node has halted, or nil if it has not.
+func (h *halt) reason() *telemetry.Reason { return h.why.Load() }
+
+// startDelay returns why a node has not opened its chain yet: it waits, or downloads a snapshot. It is nil otherwise.
+func (s *status) startDelay() *telemetry.Reason {
+	if why := s.waiting.Load(); why != nil {
+		return why
+	}
+	download := s.download.Load()
+	if download == nil {
+		return nil
+	}
+
+	code := api.ReasonJoiningBySnapshot
+	if download.TooOld && (s.cfg.Invited || s.live.HasInvitation()) {
+		code = api.ReasonTrustedBlockTooOld
+	}
+	message := join.Describe(download)
+	if s.cfg.PrivateChain && download.Phase == snapshot.Discovering {
+		message += "; " + admissionAdvice(s.peerID)
+	}
+	return &telemetry.Reason{Code: code, Message: message}
+}
+
+// conditions are what may keep a node that has its chain from working normally.
+type conditions struct {
+	halted       *telemetry.Reason // why the node does not vote until a person acts, or nil
+	diskFull     bool
+	awaitsChain  bool
+	catchingUp   string // how far a node that is behind has come, or ""
+	missingBlock string // which block no peer has, or ""
+	recovering   string // what a pending recovery waits for, or ""
+	unheard      string // which validators the node waits for, or ""
+}
+
+func (c *chainNode) conditions(v *replica.View) conditions {
+	return conditions{
+		halted:       c.halt.reason(),
+		diskFull:     v.DiskFull,
+		awaitsChain:  v.AwaitsChain,
+		catchingUp:   describeCatchingUp(c.catchup.Progress()),
+		missingBlock: c.missingBlock.Missing(),
+		recovering:   c.recovering(v),
+		unheard:      c.unheard(v),
+	}
+}
+
+// state returns the state of the node, and the most important reason why it does not work normally.
+func (c conditions) state() (state, reason, message string) {
+	withUnheard := func(message string) string {
+		if c.unheard == "" {
+			return message
+		}
+		return message + "; " + c.unheard
+	}
+
+	switch {
+	case c.halted != nil:
+		return api.StateStopped, c.halted.Code, withUnheard(c.halted.Message)
+	case c.diskFull:
+		return api.StateRunning, diskFull.Code, withUnheard(diskFull.Message)
+	case c.catchingUp != "" && c.missingBlock != "":
+		return api.StateCatchingUp, api.ReasonHistoryMissing, c.missingBlock
+	case c.catchingUp != "":
+		return api.StateCatchingUp, "", c.catchingUp
+	case c.missingBlock != "":
+		return api.StateRunning, api.ReasonHistoryMissing, withUnheard(c.missingBlock)
+	case c.recovering != "":
+		return api.StateRunning, api.ReasonRecovering, c.recovering
+	case c.awaitsChain:
+		return api.StateRunning, awaitingChain.Code, withUnheard(awaitingChain.Message)
+	case c.unheard != "":
+		return api.StateRunning, api.ReasonListening, c.unheard
+	}
+	return api.StateRunning, "", ""
+}
+
+// describeCatchingUp returns how far a node has come, or "" if it is not behind.
+func describeCatchingUp(p catchup.Progress) string {
+	if !behind(p) {
+		return ""
+	}
+	return fmt.Sprintf("at height %d of %d", p.Height, p.Target)
+}
+
+// unheard lists the validators that the node waits for and the errors of its seeds, or returns "" if it waits for none.
+func (c *chainNode) unheard(v *replica.View) string {
+	missing := warnings.MissingValidators(v)
+	if missing == "" {
+		return ""
+	}
+
+	causes := c.net.SeedErrors() // that of a seed that refuses this node has the advice too
+	if others := warnings.OtherRecoveries(c.net.OtherRecoveries()); others != "" {
+		causes = []string{others}
+	}
+	mayBeStranger := c.search != nil && !v.Validator
+	if mayBeStranger && len(causes) == 0 {
+		causes = []string{admissionAdvice(c.net.ID().String())}
+	}
+	return strings.Join(append([]string{missing}, causes...), "; ")
+}
+
+// recovering says what a pending recovery waits for, or returns "" if none is pending.
+func (c *chainNode) recovering(v *replica.View) string {
+	return warnings.Recovering(v, c.loop.publisher.self)
+}
