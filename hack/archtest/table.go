@@ -78,7 +78,7 @@ var Table = map[string]Rule{
 
 	"internal/...":              {May: []string{"node/..."}, Never: commandLine},
 	"internal/desk/...":         {May: []string{"node/...", "internal/pay/...", "internal/books/changes", "internal/service/..."}},
-	"internal/books/...":        {May: []string{"node/...", "internal/pay/addressbook"}},
+	"internal/books/...":        {May: []string{"node/...", "internal/advice", "internal/pay/addressbook", "internal/service/..."}},
 	"internal/pay/...":          {May: []string{"node/..."}},
 	"internal/saved":            {May: []string{"node/...", "internal/recovery", "internal/restorerules"}, Sequential: true, Never: servers},
 	"internal/restorerules":     {Pure: true, Sequential: true},

@@ -14,7 +14,9 @@ import (
 const (
 	nodeMetrics     = "node/telemetry/testdata/metrics.golden"
 	operatorMetrics = "controllers/testdata/metrics.golden"
-	exportMetrics   = "cmd/posnet/internal/export/testdata/metrics.golden"
+	exportMetrics   = "internal/books/exporter/testdata/metrics.golden"
+
+	oldExportMetrics = "cmd/posnet/internal/export/testdata/metrics.golden" // up to release 0.6.0
 )
 
 var (
@@ -29,6 +31,9 @@ func readMetrics(_ context.Context, tree Tree) (inventory, error) {
 	}
 
 	err := addListedMetrics(metrics, tree.path(exportMetrics))
+	if errors.Is(err, fs.ErrNotExist) {
+		err = addListedMetrics(metrics, tree.path(oldExportMetrics))
+	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // releases up to 0.3.0 have no exporter
 		return nil, err
 	}

@@ -61,8 +61,8 @@ func TestTheReferenceOfMetricsIsUpToDate(t *testing.T) {
 	const page = "docs/metrics.md"
 	nodes := metricsTable(t, "node/telemetry/testdata/metrics.golden")
 	operator := metricsTable(t, "controllers/testdata/metrics.golden")
-	exporter := metricsTable(t, "cmd/posnet/internal/export/testdata/metrics.golden")
-	follower := metricsTable(t, "cmd/posnet/internal/follow/testdata/metrics.golden")
+	exporter := metricsTable(t, "internal/books/exporter/testdata/metrics.golden")
+	follower := metricsTable(t, "internal/books/follower/testdata/metrics.golden")
 	desk := metricsTable(t, "cmd/posnet/internal/deskcmd/testdata/metrics.golden")
 	writer := metricsTable(t, "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
 	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter, follower, desk, writer)

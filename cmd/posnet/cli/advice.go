@@ -8,26 +8,16 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/posnet/posnet/internal/advice"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // AskForOldBlocks is the advice for a reader of blocks that its nodes have pruned.
-const AskForOldBlocks = "ask another with --node: an archive pod (Service NAME-archive), " +
-	"or a node that 'posnet archive restore' has filled from the backup"
+const AskForOldBlocks = advice.AskForOldBlocks
 
 // Advise adds to an error how to fix it, if nothing accepts a connection or the node does not know the request.
-func Advise(err error) error {
-	switch {
-	case errors.Is(err, syscall.ECONNREFUSED):
-		return fmt.Errorf("%w; does a node run there? --node URL or POSNET_NODE names another", err)
-	case errors.Is(err, client.ErrCallTimeout):
-		return fmt.Errorf("%w; --timeout sets the limit of each request", err)
-	case client.Code(err) == api.CodeNotFound:
-		return fmt.Errorf("%w; the node is too old for this command: update it, or ask another with --node", err)
-	}
-	return err
-}
+func Advise(err error) error { return advice.AddTo(err) }
 
 // adviseOnNodes is [Advise] for a command whose --node is known. That may be the address of a page, and not of a node.
 func adviseOnNodes(err error, nodes string) error {

@@ -44,9 +44,9 @@ func allSent(t *testing.T) map[string]*sent {
 	metrics := map[string]*sent{}
 	arrives(t, metrics, nodes, "node/telemetry/testdata/metrics.golden")
 	arrives(t, metrics, operator, "controllers/testdata/metrics.golden")
-	arrives(t, metrics, "examples/export/deployment.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
-	arrives(t, metrics, "controllers/testdata/export-annotations.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
-	arrives(t, metrics, "controllers/testdata/webhook-annotations.yaml", "cmd/posnet/internal/follow/testdata/metrics.golden")
+	arrives(t, metrics, "examples/export/deployment.yaml", "internal/books/exporter/testdata/metrics.golden")
+	arrives(t, metrics, "controllers/testdata/export-annotations.yaml", "internal/books/exporter/testdata/metrics.golden")
+	arrives(t, metrics, "controllers/testdata/webhook-annotations.yaml", "internal/books/follower/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/writer-annotations.yaml", "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/desk-annotations.yaml", "cmd/posnet/internal/deskcmd/testdata/metrics.golden")
 	return metrics

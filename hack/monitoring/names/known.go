@@ -22,8 +22,8 @@ var lists = []struct {
 }{
 	{"node/telemetry/testdata/metrics.golden", nodeTarget},
 	{"controllers/testdata/metrics.golden", operatorTarget},
-	{"cmd/posnet/internal/export/testdata/metrics.golden", booksTarget},
-	{"cmd/posnet/internal/follow/testdata/metrics.golden", booksTarget},
+	{"internal/books/exporter/testdata/metrics.golden", booksTarget},
+	{"internal/books/follower/testdata/metrics.golden", booksTarget},
 	{"cmd/posnet/internal/deskcmd/testdata/metrics.golden", booksTarget},
 	{"cmd/posnet/internal/archivecmd/testdata/metrics.golden", nodeTarget},
 }

@@ -1,18 +1,18 @@
+// Package export is 'posnet export': its flags and environment variables. Package exporter does the work.
 package export
 
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/time/rate"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/books/database"
+	"github.com/posnet/posnet/internal/books/exporter"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -25,10 +25,6 @@ const (
 	targetVariable = "POSNET_EXPORT_TO"
 	// targetFileVariable names a file with the value of targetVariable.
 	targetFileVariable = "POSNET_EXPORT_TO_FILE"
-
-	pollInterval = time.Second
-	// pageSize makes the cost of a commit small, and keeps two pages in a few MiB.
-	pageSize = 2000
 )
 
 // options are the flags of the command.
@@ -41,8 +37,6 @@ type options struct {
 	checkEvery     time.Duration
 	metricsAddress string
 	logFormat      string
-
-	monitor *health.Monitor // set by run
 }
 
 // NewCommand returns posnet export.
@@ -105,24 +99,18 @@ func (o *options) run(cmd *cobra.Command) error {
 			"advice", "if it is meant for this database, set the parameter "+parameter+" in the URL")
 	}
 
-	o.monitor = health.NewMonitor(logging.Logger)
-	e := &exporter{
-		target: target.WithTimeout(o.remote.Timeout), scope: scope, dial: o.dialer(cmd, scope.Genesis, logging.Logger),
-		checkEvery: o.checkEvery, interval: pollInterval, pageSize: pageSize,
-		log: logging.Logger, metrics: newMetrics(target),
+	dial := func() (*client.Client, error) {
+		node, _, _, err := o.remote.Dial(cmd) // the same client each time, because its token may have come from a pipe
+		return node, err
 	}
-	e.metrics.watch(o.monitor)
-
-	if o.metricsAddress != "" {
-		server, err := health.Serve(cmd.Context(), o.metricsAddress, health.Endpoints{
-			Metrics: e.metrics.registry, Monitor: o.monitor, Status: func() any { return e.metrics.status() }, Logging: logging,
-		})
-		if err != nil {
-			return err
-		}
-		defer func() { _ = server.Close() }()
-	}
-	return e.run(cmd.Context())
+	return exporter.Run(cmd.Context(), &exporter.Config{
+		Dial:           dial,
+		Target:         target.WithTimeout(o.remote.Timeout),
+		Scope:          scope,
+		CheckEvery:     o.checkEvery,
+		Log:            logging,
+		MetricsAddress: o.metricsAddress,
+	})
 }
 
 func (o *options) scope() (database.Scope, error) {
@@ -163,28 +151,4 @@ func (o *options) target() (database.Target, error) {
 	}
 	return database.Target{}, fmt.Errorf("set %s to the database, like postgres://user:password@host/database, or %s to a file with that",
 		targetVariable, targetFileVariable)
-}
-
-// dialer returns a function that prepares the client of the nodes for a session. It is the same client each time, because
-// its token may have come from a pipe.
-func (o *options) dialer(cmd *cobra.Command, genesis chain.Hash, log *slog.Logger) func() (*client.Client, error) {
-	warnings := &rate.Sometimes{Interval: repeatWarningAfter}
-	retrying := func(err error) {
-		err = cli.Advise(err)
-		warnings.Do(func() { log.Warn("no node answers", "error", err) })
-		o.monitor.Failed(fmt.Errorf("no node answers: %w", err))
-	}
-
-	return func() (*client.Client, error) {
-		node, _, _, err := o.remote.Dial(cmd)
-		if err != nil {
-			return nil, err
-		}
-
-		node.ForgetHeight()
-		node.Expect(genesis)
-		node.Retrying = retrying
-		node.FallsBack = false
-		return node, nil
-	}
 }

@@ -1,30 +1,31 @@
-// Package follow is 'posnet follow': it prints each new entry, or posts it to a receiver as a Standard Webhook.
-//
-// Entries are delivered one at a time, in the order of the chain. The cursor file advances only behind a transaction
-// whose entries have all been delivered, so a crash repeats at most one transaction and never skips an entry.
-//
-// If a recovery has undone entries that the receiver may hold, no later entry leaves before the receiver has accepted a
-// notice, or a person has acknowledged the loss.
+// Package follow is 'posnet follow': its flags, and the lines that it prints. Package follower does the work.
 package follow
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/books/follower"
 	reports "github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/internal/service/health"
-	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// The values of --on-loss.
+const (
+	onLossStop   = "stop"
+	onLossNotify = "notify"
 )
 
 type options struct {
@@ -107,68 +108,16 @@ func (o *options) run(cmd *cobra.Command) error {
 	if err := o.checkAssets(); err != nil {
 		return err
 	}
-	f, err := o.newFollower(cmd)
+
+	config, err := o.config(cmd)
 	if err != nil {
 		return err
 	}
-
-	if o.post != "" {
-		hook, err := o.webhook(f.log, f.progress)
-		if err != nil {
-			return err
-		}
-		defer hook.close()
-		f.deliver, f.notify, f.posts = hook.deliver, hook.notify, true
-	}
-
-	f.cursor, err = openCursor(o.cursorFile)
-	if err != nil {
-		return err
-	}
-	defer f.cursor.close()
-
-	if o.metricsAddress != "" {
-		server, err := health.Serve(cmd.Context(), o.metricsAddress, health.Endpoints{
-			Metrics: f.progress.registry, Monitor: f.progress.monitor, Logging: f.log.Logging,
-			Status: func() any { return f.progress.status() },
-		})
-		if err != nil {
-			return err
-		}
-		defer func() { _ = server.Close() }()
-	}
-
-	node, ctx, done, err := o.remote.Dial(cmd)
-	if err != nil {
-		return err
-	}
-	defer done()
-	node.FallsBack = false
-	f.node = node
-	f.catalog = assets.NewCatalog(node)
-	if o.post == "" {
-		f.deliver = f.printer(cmd.OutOrStdout(), o.remote.Output)
-		f.notify = noticePrinter(cmd.OutOrStdout(), o.remote.Output)
-	}
-
-	start, err := f.findStart(ctx, o.remote.GenesisHash(), o.from)
-	if err != nil {
-		return err
-	}
-	if err := f.findAssets(ctx); err != nil {
-		if client.Code(err) == api.CodeAssetNotFound {
-			return cmp.Or(f.reportLoss(ctx, start), err)
-		}
-		return err
-	}
-
-	f.warnOfForeignSkips(start.GenesisHash)
-	f.log.note("following the chain", "following from position "+start.Cursor)
-	return f.run(ctx, start)
+	return follower.Run(cmd.Context(), config)
 }
 
-// newFollower returns a follower that has no node, cursor file or destination yet.
-func (o *options) newFollower(cmd *cobra.Command) (*follower, error) {
+// config turns the flags and the environment into the input of the follower.
+func (o *options) config(cmd *cobra.Command) (*follower.Config, error) {
 	accounts, err := o.addresses(cmd)
 	if err != nil {
 		return nil, err
@@ -182,18 +131,25 @@ func (o *options) newFollower(cmd *cobra.Command) (*follower, error) {
 		return nil, err
 	}
 
-	f := &follower{
-		query:       api.EntryQuery{Accounts: accounts, Assets: o.assets, Limit: pageSize},
-		hold:        min(client.LongPoll, o.remote.Timeout/2),
-		skips:       skips,
-		notifies:    o.onLoss == onLossNotify,
-		undone:      o.undone,
-		log:         log,
-		progress:    newProgress(health.NewMonitor(log.Logger)),
-		measuresLag: o.metricsAddress != "",
+	dial := func() (*client.Client, error) {
+		node, _, _, err := o.remote.Dial(cmd)
+		return node, err
 	}
-	if f.measuresLag {
-		f.hold = min(f.hold, lagInterval)
+	config := &follower.Config{
+		Dial:           dial,
+		Timeout:        o.remote.Timeout,
+		Genesis:        o.remote.GenesisHash(),
+		Accounts:       accounts,
+		Assets:         o.assets,
+		Skips:          skips,
+		From:           o.from,
+		CursorFile:     o.cursorFile,
+		Receiver:       follower.Receiver{URL: o.post, SecretFile: o.secretFile, CAFile: o.caFile},
+		Printer:        newPrinter(cmd.OutOrStdout(), o.remote.Output),
+		NotifyOfLoss:   o.onLoss == onLossNotify,
+		Undone:         o.undone,
+		Log:            log,
+		MetricsAddress: o.metricsAddress,
 	}
 
 	if text := os.Getenv(reports.KnownLossesVariable); text != "" {
@@ -201,32 +157,9 @@ func (o *options) newFollower(cmd *cobra.Command) (*follower, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", reports.KnownLossesVariable, err)
 		}
-		f.knownLosses = &mark
+		config.KnownLosses = &mark
 	}
-	return f, nil
-}
-
-// webhook returns the sender for --post.
-func (o *options) webhook(log *logger, p *progress) (*webhook, error) {
-	warn := func(text string) { log.warn("an entry was not delivered", text) }
-	hook, err := newWebhook(o.post, o.secretFile, o.remote.Timeout, warn)
-	if err != nil {
-		return nil, err
-	}
-
-	hook.refused = p.refused
-	hook.reloaded = func(flag string, err error) {
-		if err != nil {
-			log.warn("a file was not reloaded", fmt.Sprintf("%s: %v; its last valid content stays in use", flag, err))
-			return
-		}
-		log.note("a file was reloaded", flag+" has changed, and its new content is in use")
-	}
-
-	if o.caFile == "" {
-		return hook, nil
-	}
-	return hook, hook.trust(o.caFile)
+	return config, nil
 }
 
 // check refuses flags that contradict each other, and the empty values that an unset shell variable leaves.
@@ -244,7 +177,7 @@ func (o *options) check(cmd *cobra.Command) error {
 	case given("cursor-file") && o.cursorFile == "":
 		return errors.New("--cursor-file is empty: give the name of a file")
 	case o.post != "" && o.secretFile == "":
-		return fmt.Errorf("--post needs --secret-file; %s", secretAdvice)
+		return fmt.Errorf("--post needs --secret-file; %s", follower.SecretAdvice)
 	case o.post != "" && o.cursorFile == "":
 		return errors.New("--post needs --cursor-file, so that no entry is missed after a restart")
 	case o.post == "" && given("secret-file"):
@@ -297,4 +230,17 @@ func (o *options) addresses(cmd *cobra.Command) ([]chain.Address, error) {
 		addresses = append(addresses, address)
 	}
 	return addresses, nil
+}
+
+// parseSkips returns the ids of --skip.
+func parseSkips(values []string) ([]string, error) {
+	var ids []string
+	for _, value := range values {
+		id := strings.TrimSpace(value)
+		if !reports.IsEntryID(id) {
+			return nil, fmt.Errorf("--skip: %s is not the id of an entry, such as 812-3-1-c1571854", textfile.Quote(value))
+		}
+		ids = append(ids, id)
+	}
+	return ids, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/internal/books/follower"
 	reports "github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -88,7 +89,7 @@ func (b *books) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		Data json.RawMessage
 	}
 	var entry api.Entry
-	var n notice
+	var n follower.Notice
 	if json.NewDecoder(r.Body).Decode(&body) != nil || json.Unmarshal(body.Data, &entry) != nil || json.Unmarshal(body.Data, &n) != nil {
 		w.WriteHeader(http.StatusGone)
 		return
@@ -233,7 +234,7 @@ func (s *lossScene) loseVolume() { must(s.t, os.Remove(s.cursor)) }
 // downgrade leaves the fields that release 0.5.0 writes.
 func (s *lossScene) downgrade() {
 	b := s.stored()
-	text, err := json.Marshal(bookmark{GenesisHash: b.GenesisHash, Cursor: b.Cursor, PageEnd: b.PageEnd, BlockHash: b.BlockHash})
+	text, err := json.Marshal(follower.Checkpoint{GenesisHash: b.GenesisHash, Cursor: b.Cursor, PageEnd: b.PageEnd, BlockHash: b.BlockHash})
 	must(s.t, err)
 	must(s.t, os.WriteFile(s.cursor, text, 0o600))
 }

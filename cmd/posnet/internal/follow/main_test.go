@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/internal/books/follower"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -49,7 +50,7 @@ func writeFile(t *testing.T, text string) string {
 
 // secretOf returns a secret whose 32 bytes repeat a letter.
 func secretOf(letter string) string {
-	return secretPrefix + base64.StdEncoding.EncodeToString([]byte(strings.Repeat(letter, 32)))
+	return "whsec_" + base64.StdEncoding.EncodeToString([]byte(strings.Repeat(letter, 32)))
 }
 
 // testChain is a chain in memory, and its API.
@@ -127,7 +128,7 @@ func (s *scene) posting(flags ...string) []string {
 	return s.printing(append(files, flags...)...)
 }
 
-func (s *scene) stored() (b bookmark) {
+func (s *scene) stored() (b follower.Checkpoint) {
 	s.t.Helper()
 	text, err := os.ReadFile(s.cursor)
 	must(s.t, err)
@@ -233,7 +234,7 @@ type receiver struct {
 
 type delivery struct {
 	id     string
-	body   message
+	body   follower.Message
 	status chan int
 }
 
@@ -288,7 +289,7 @@ func (r *receiver) expect(want api.Entry) *delivery {
 	r.t.Helper()
 	d := r.next()
 	got, _ := json.Marshal(d.body)
-	wanted, _ := json.Marshal(message{Type: "entry." + want.Kind, Timestamp: want.Time, Data: &want})
+	wanted, _ := json.Marshal(follower.Message{Type: "entry." + want.Kind, Timestamp: want.Time, Data: &want})
 	if d.id != want.ID || string(got) != string(wanted) {
 		r.t.Fatalf("got %s with the id %s, want %s", got, d.id, wanted)
 	}

@@ -2,9 +2,7 @@ package follow
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -12,37 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus/testutil"
-
 	"github.com/posnet/posnet/hack/testing/clitest"
-	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/hack/testing/process"
 	reports "github.com/posnet/posnet/internal/service/delivery"
-	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
-
-// Dashboards, alerts and docs/metrics.md are checked against this list.
-func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
-	t.Parallel()
-	registry := newProgress(health.NewMonitor(slog.New(slog.DiscardHandler))).registry
-	families, err := registry.Gather()
-	must(t, err)
-
-	var list strings.Builder
-	var names []string
-	for _, f := range families {
-		if strings.HasPrefix(f.GetName(), "posnet_") {
-			names = append(names, f.GetName())
-			fmt.Fprintf(&list, "%s{} %s\n    %s\n", f.GetName(), strings.ToLower(f.GetType().String()), f.GetHelp())
-		}
-	}
-	if problems, err := testutil.GatherAndLint(registry, names...); err != nil || len(problems) > 0 {
-		t.Errorf("the metrics break conventions: %v %v", problems, err)
-	}
-
-	golden.Check(t, "testdata/metrics.golden", list.String())
-}
 
 // observed is a command with --metrics-address.
 type observed struct {
@@ -184,7 +156,7 @@ func TestTheStatusShowsANodeThatIsDown(t *testing.T) {
 	s := newScene(t)
 	run := observe(t, s.printing())
 
-	s.serve(respond(http.StatusBadGateway))
+	s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }))
 	run.awaitStatus(func(s reports.Status) bool { return strings.Contains(s.Problem, "502") })
 	s.serve(s.chain)
 	run.awaitStatus(func(s reports.Status) bool { return s.Problem == "" })

@@ -1,0 +1,95 @@
+package follower
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/pause"
+)
+
+// findStart returns the stored checkpoint, or else one at the height from, or at the current position if that is 0.
+// A genesis hash of zero is any chain.
+func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint64) (Checkpoint, error) {
+	if f.cursor.stored.Cursor != "" {
+		return f.storedStart(ctx, genesis)
+	}
+
+	status, err := f.statusBefore(ctx, from)
+	if err != nil {
+		return Checkpoint{}, err
+	}
+	f.noteRunning(status)
+	start := Checkpoint{GenesisHash: status.GenesisHash, Losses: status.Losses, QuietFrom: 1}
+	if f.posts() {
+		start.UnsureAbove = f.unsureAbove(status, from)
+		start.QuietFrom = max(from, 1) // an earlier sender may have delivered the blocks before it
+	}
+
+	if from > 0 {
+		if !f.posts() {
+			f.warnOfLossesAbove(status.Losses, from)
+		}
+		f.progress.completeTo(from - 1)
+		return start.movedTo(api.CursorAt(status.GenesisHash, from), chain.Hash{}), nil
+	}
+
+	now, err := f.read(ctx, api.CursorNow, chain.Hash{}, 0)
+	if err != nil {
+		return Checkpoint{}, err
+	}
+	start = start.movedTo(now.Next, now.BlockHash)
+	return start, f.cursor.store(start)
+}
+
+func (f *follower) storedStart(ctx context.Context, genesis chain.Hash) (Checkpoint, error) {
+	stored := f.cursor.stored
+	if !genesis.IsZero() && genesis != stored.GenesisHash {
+		return Checkpoint{}, fmt.Errorf("%s belongs to chain %s, but --genesis-hash names chain %s",
+			f.cursor.path, stored.GenesisHash.Short(), genesis.Short())
+	}
+	f.node.Expect(stored.GenesisHash)
+
+	if stored.UsedUndone == 0 || stored.UsedUndone == f.cfg.Undone {
+		return stored, nil
+	}
+	stored.UsedUndone = 0
+	return stored, f.store(ctx, stored)
+}
+
+// statusBefore returns the status of a node that has the blocks before a height. It fails if the chain is shorter.
+func (f *follower) statusBefore(ctx context.Context, from uint64) (*api.Status, error) {
+	for attempt := 0; ; attempt++ {
+		status, err := f.status(ctx)
+		if err != nil {
+			return nil, err
+		}
+
+		_, skipsToIt := status.Losses.Covering(from - 1)
+		switch {
+		case from <= status.Height+1:
+			return status, nil
+		case attempt == 0:
+			f.node.FindNewest(ctx) // the height may come from a node that is a block ahead of this one
+			continue
+		case !status.CatchingUp && !isRecovering(status) && !skipsToIt:
+			return nil, fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)
+		case attempt == 1:
+			f.log.warn("the node is not current", fmt.Sprintf("the node is catching up; waiting for block %d", from-1))
+		}
+		pause.For(ctx, firstDelay)
+	}
+}
+
+// warnOfForeignSkips names the ids that can never match. They are no error, because they lose nothing.
+func (f *follower) warnOfForeignSkips(genesis chain.Hash) {
+	suffix := fmt.Sprintf("-%x", genesis[:4])
+	for _, id := range f.cfg.Skips {
+		if !strings.HasSuffix(id, suffix) {
+			f.log.warn("an id of --skip has no effect",
+				fmt.Sprintf("--skip %s has no effect: the ids of this chain end with %s", id, suffix))
+		}
+	}
+}
