@@ -31,7 +31,7 @@ type ExportSpec struct {
 	// +kubebuilder:validation:Pattern=`^[-._a-zA-Z0-9]+$`
 	DatabaseKey string `json:"databaseKey,omitempty"`
 
-	// caSecret is a Secret whose key "ca.crt" has the authority of the database's certificate. With it, sslmode defaults
+	// caSecret is a Secret whose key "ca.crt" has the CA of the database's certificate. With it, sslmode defaults
 	// to verify-full.
 	CASecret ObjectName `json:"caSecret,omitempty"`
 
@@ -71,7 +71,7 @@ type WebhookSpec struct {
 	// "<network>-webhook-<name>", which the operator creates if it is missing.
 	SigningSecret ObjectName `json:"signingSecret,omitempty"`
 
-	// caSecret is a Secret whose key "ca.crt" has the authority of the receiver's certificate. Default: those of the image.
+	// caSecret is a Secret whose key "ca.crt" has the CA of the receiver's certificate. Default: those of the image.
 	CASecret ObjectName `json:"caSecret,omitempty"`
 
 	// accounts whose entries are posted. Default: all.

@@ -37,7 +37,7 @@ func TestTheReferenceOfPoSNetworkIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	resource := crd.Spec.Versions[0].Schema.OpenAPIV3Schema
-	var b bytes.Buffer
+	b := referencePage{listedAt: map[reflect.Type]string{}}
 	fmt.Fprintf(&b, `# PoSNetwork
 
 %s
@@ -55,7 +55,7 @@ Under Flux or Argo CD, commit a change of the spec, or first [suspend the sync](
 	spec := reflect.TypeFor[v1alpha1.PoSNetworkSpec]()
 	for name, field := range fields(spec) {
 		if s := resource.Properties["spec"].Properties[name]; len(s.Properties) == 0 {
-			describe(&b, "", name, s, field)
+			b.describe("", "spec", name, s, field)
 		}
 	}
 	for name, field := range fields(spec) {
@@ -64,13 +64,19 @@ Under Flux or Argo CD, commit a change of the spec, or first [suspend the sync](
 			continue
 		}
 		fmt.Fprintf(&b, "\n### spec.%s\n\n%s\n\n", name, opening(name, s.Description))
-		describeFields(&b, "", s, field)
+		b.describeFields("", "spec."+name, s, field)
 	}
 	fmt.Fprintf(&b, "\n## status\n\n%s\n\n", opening("status", resource.Properties["status"].Description))
-	describeFields(&b, "", resource.Properties["status"], reflect.TypeFor[v1alpha1.PoSNetworkStatus]())
+	b.describeFields("", "status", resource.Properties["status"], reflect.TypeFor[v1alpha1.PoSNetworkStatus]())
 	b.WriteString("\n## Conditions\n\nEach has a reason and a message; [troubleshooting](troubleshooting.md) explains how to fix each.\n\n")
-	conditions(t, &b)
+	conditions(t, &b.Buffer)
 	golden.Check(t, "../../docs/posnetwork.md", b.Bytes())
+}
+
+// referencePage is the page while it is written.
+type referencePage struct {
+	bytes.Buffer
+	listedAt map[reflect.Type]string // the path at which the fields of a type are listed
 }
 
 // fieldSchema is what the page needs of a field's OpenAPI schema.
@@ -120,8 +126,8 @@ func opening(name, description string) string {
 	return "**`" + name + "`**: " + description
 }
 
-// describe writes one field, and the fields in it.
-func describe(b *bytes.Buffer, indent, name string, s fieldSchema, field reflect.Type) {
+// describe writes one field, and the fields in it unless the page has them already.
+func (b *referencePage) describe(indent, parent, name string, s fieldSchema, field reflect.Type) {
 	text := opening(name, s.Description)
 	facts := []string{kind(s, field)}
 	if s.Default != nil && len(s.Properties) == 0 {
@@ -132,17 +138,24 @@ func describe(b *bytes.Buffer, indent, name string, s fieldSchema, field reflect
 		facts = append(facts, "default `"+value+"`")
 		text = regexp.MustCompile(`\sDefault "?`+regexp.QuoteMeta(value)+`"?\.`).ReplaceAllString(text, "")
 	}
+	earlier, listed := b.listedAt[element(field)]
+	if listed {
+		facts = append(facts, "with the fields of `"+earlier+"`")
+	}
 	fmt.Fprintf(b, "%s- %s\\\n%s  *%s*\n", indent, strings.ReplaceAll(text, "\n", "\n"+indent+"  "), indent, strings.Join(facts, ", "))
 	if s.Items != nil {
 		s = *s.Items
 	}
-	if name := element(field).Name(); name != "LabelSelector" && name != "Condition" && len(s.Properties) > 0 {
-		describeFields(b, indent+"  ", s, field)
+	ofKubernetes := slices.Contains([]string{"LabelSelector", "Condition"}, element(field).Name())
+	if !listed && !ofKubernetes && len(s.Properties) > 0 {
+		path := parent + "." + name
+		b.listedAt[element(field)] = path
+		b.describeFields(indent+"  ", path, s, field)
 	}
 }
 
 // describeFields writes the fields of an object, each with the rules about it.
-func describeFields(b *bytes.Buffer, indent string, s fieldSchema, object reflect.Type) {
+func (b *referencePage) describeFields(indent, path string, s fieldSchema, object reflect.Type) {
 	for name, field := range fields(object) {
 		of := s.Properties[name]
 		for _, r := range s.Rules {
@@ -151,7 +164,7 @@ func describeFields(b *bytes.Buffer, indent string, s fieldSchema, object reflec
 				of.Description += "\n" + sentence(rule)
 			}
 		}
-		describe(b, indent, name, of, field)
+		b.describe(indent, path, name, of, field)
 	}
 }
 

@@ -766,7 +766,7 @@ spec:
                       x-kubernetes-list-type: set
                     caSecret:
                       description: |-
-                        caSecret is a Secret whose key "ca.crt" has the authority of the database's certificate. With it, sslmode defaults
+                        caSecret is a Secret whose key "ca.crt" has the CA of the database's certificate. With it, sslmode defaults
                         to verify-full.
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -2539,8 +2539,7 @@ spec:
                       x-kubernetes-list-type: set
                     caSecret:
                       description: 'caSecret is a Secret whose key "ca.crt" has the
-                        authority of the receiver''s certificate. Default: those of
-                        the image.'
+                        CA of the receiver''s certificate. Default: those of the image.'
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
