@@ -70,3 +70,9 @@ func TestTheFlagsOfAPaymentAreGroupedAfterItsOwn(t *testing.T) {
 	}
 	clitest.Shows(t, help, "Payment Flags:", "Account Flags:", "Approval Flags:", "Connection Flags:")
 }
+
+func TestTheHelpNamesTheDemoThePluginAndTheManual(t *testing.T) {
+	t.Parallel()
+	help := clitest.Must(t, commands.New(), "--help")
+	clitest.Shows(t, help, "posnet devnet --demo", "kubectl posnet", "docs/README.md")
+}
