@@ -33,11 +33,11 @@ func typedBeside(t *testing.T, d *testDevnet, script string) string {
 	return runWithJobs(t, fmt.Sprintf("cd %q\nexport POSNET_NODE=%s\n%s", filepath.Dir(d.dir), d.urls[0], script), posnetDir(t))
 }
 
-func TestTheREADMEApprovesAnInvoiceAndItsExampleRunsTwice(t *testing.T) {
+func TestTheREADMEApprovesAnInvoiceAndTheFirstExampleRunsTwice(t *testing.T) {
 	t.Parallel()
 	d := startDemo(t, t.TempDir(), 1)
 	approve := strings.Replace(blockWith(t, "../README.md", "demo/invoice.json"), "bin/posnet", "posnet", 1)
-	example := blockWith(t, "../README.md", "posnet tx issue")
+	example := blockWith(t, "getting-started.md", "posnet tx issue")
 
 	said := typedBeside(t, d, strings.Join([]string{approve, "cd demo && . ./env", "demos=$EUR", example, example,
 		`test "$EUR" = "$demos"`, millsEuros}, "\n"))

@@ -113,11 +113,11 @@ func (h *host) awaitBlock() {
 	h.repeat(`posnet query status -o json | jq -e '.height > 0 and (.catchingUp | not)'`)
 }
 
-// runsTheREADME runs the README's example at the host's node, with the POS of a key file.
-func (h *host) runsTheREADME(keyFile string) {
+// runsTheExample runs the example of Getting started at the host's node, with the POS of a key file.
+func (h *host) runsTheExample(keyFile string) {
 	h.t.Helper()
 	h.awaitBlock()
-	clitest.Shows(h.t, h.run("export POSNET_FAUCET_KEY="+keyFile+"\n"+readmeExample(h.t)), readmeBalances)
+	clitest.Shows(h.t, h.run("export POSNET_FAUCET_KEY="+keyFile+"\n"+firstExample(h.t)), exampleBalances)
 }
 
 // lineFrom returns the first line of a page that begins with the text.

@@ -51,7 +51,7 @@ func TestSystemdAcceptsTheUnitOfTheManual(t *testing.T) {
 	}
 }
 
-func TestTheServiceOfTheManualRunsTheExampleOfTheREADME(t *testing.T) {
+func TestTheServiceOfTheManualRunsTheFirstExample(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts two nodes")
@@ -62,7 +62,7 @@ func TestTheServiceOfTheManualRunsTheExampleOfTheREADME(t *testing.T) {
 
 	execStart := server.unprivileged(strings.TrimPrefix(lineFrom(t, nodesPage, "ExecStart="), "ExecStart="))
 	stop := server.start(execStart)
-	server.runsTheREADME("faucet.pem")
+	server.runsTheExample("faucet.pem")
 	server.run(server.unprivileged(blockWith(t, nodesPage, "live/chain-begun")))
 	if err := stop(); err != nil {
 		t.Fatalf("the node does not end cleanly when systemd stops it: %v", err)

@@ -7,15 +7,15 @@ import (
 	"testing"
 )
 
-func TestANewcomerToAPrivateChainRunsTheExampleOfTheREADME(t *testing.T) {
+func TestANewcomerToAPrivateChainRunsTheFirstExample(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts two nodes")
 	}
 	founder, newcomer := newHost(t), newHost(t)
-	useToken := lineFrom(t, "private.md", "export POSNET_API_TOKEN_FILE")
+	useToken := lineFrom(t, "owners.md", "export POSNET_API_TOKEN_FILE")
 
-	create, flags, _ := strings.Cut(blockWith(t, "private.md", "posnet genesis create"), "posnet node")
+	create, flags, _ := strings.Cut(blockWith(t, "owners.md", "--private-chain"), "posnet node")
 	founder.run(create)
 	founder.start("posnet node" + flags)
 	founder.profile = useToken
@@ -28,16 +28,16 @@ func TestANewcomerToAPrivateChainRunsTheExampleOfTheREADME(t *testing.T) {
 	address := newcomer.run("posnet query node -o json | jq -er .address")
 
 	filled := strings.NewReplacer("12D3KooW…", peerID, "ADDRESS", address, "AMOUNT", "4001")
-	founder.run(filled.Replace(lineFrom(t, "private.md", "mkdir -p live")))
+	founder.run(filled.Replace(lineFrom(t, "owners.md", "mkdir -p live")))
 	founder.run(filled.Replace(lineFrom(t, "owners.md", "posnet tx transfer ADDRESS AMOUNT --once stake-of-initech")))
 
 	newcomer.profile = useToken
 	newcomer.awaitBlock()
 	newcomer.repeat(lineFrom(t, "owners.md", "posnet tx stake"))
-	newcomer.runsTheREADME(founder.dir + "/posnet-data/account.pem")
+	newcomer.runsTheExample(founder.dir + "/posnet-data/account.pem")
 }
 
-func TestOwnersWhoBeginTogetherRunTheExampleOfTheREADME(t *testing.T) {
+func TestOwnersWhoBeginTogetherRunTheFirstExample(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts two nodes")
@@ -59,5 +59,5 @@ func TestOwnersWhoBeginTogetherRunTheExampleOfTheREADME(t *testing.T) {
 	node := lineFrom(t, page, "posnet node --data-dir")
 	initech.start(node)
 	globex.start(asGlobex.Replace(node))
-	initech.runsTheREADME("n0/account.pem")
+	initech.runsTheExample("n0/account.pem")
 }

@@ -3,15 +3,33 @@
 package main
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 // The guide to payments works as it is written: its commands are run in one shell, on a devnet with other ports.
+func TestTheRecipeForCIGivesTestsANetworkWithAssets(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts a devnet")
+	}
+	runner := newHost(t)
+	port := runner.apiPort
+	script := strings.NewReplacer(
+		"-n 1", fmt.Sprintf("-n 1 --api-port %d --node-port %d --private-port %d", port, port+1, port+2),
+		"127.0.0.1:8050", process.Loopback(port),
+		"npm test", firstExample(t),
+	).Replace(codeBlocks(t, "payments.md", "bash")[0])
+
+	clitest.Shows(t, runner.run(script), exampleBalances)
+}
+
 func TestTheGuideToPaymentsWorks(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

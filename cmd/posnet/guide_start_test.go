@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/hack/testing/process"
 )
 
-// readmeBalances is what [readmeExample] prints last: Acme's euros and bolts, in base units.
-const readmeBalances = `["90000","5"]`
+// exampleBalances is what [firstExample] prints last: Acme's euros and bolts, in base units.
+const exampleBalances = `["90000","5"]`
 
 // The pages continue each other, so their commands run in one shell, in the order in which a newcomer reads them.
 func TestThePagesForPayersWorkOnADevnet(t *testing.T) {
@@ -24,11 +24,10 @@ func TestThePagesForPayersWorkOnADevnet(t *testing.T) {
 	_, typed := guide(t, "getting-started.md")
 	script := []string{
 		blockWith(t, "getting-started.md", "net/faucet.pem"),
-		readmeExample(t),
+		firstExample(t),
 		"echo a contract > contract.pdf",
-		blockWith(t, "explorer.md", "posnet query draw"),
 	}
-	for _, page := range []string{"assets.md", "paying.md", "books.md", "proofs.md", "payroll.md", "approvals.md"} {
+	for _, page := range []string{"paying.md", "books.md", "proofs.md", "approvals.md"} {
 		script = append(script, codeBlocks(t, page, "sh")...)
 	}
 	script = append(script, `for name in bank acme mill; do
@@ -40,18 +39,18 @@ done`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	clitest.Shows(t, string(out), readmeBalances, "The mill", "bank has -942500\n", "acme has 230450\n", "mill has 712050\n")
-	printsAsShown(t, string(out), "explorer.md", "assets.md", "paying.md", "books.md", "proofs.md", "approvals.md")
+	clitest.Shows(t, string(out), exampleBalances, "The mill", "bank has -942500\n", "acme has 230450\n", "mill has 712050\n")
+	printsAsShown(t, string(out), "paying.md", "books.md", "proofs.md", "approvals.md")
 }
 
-func TestTheExampleOfTheREADMEWorksOnNodesThatAreStartedByHand(t *testing.T) {
+func TestTheFirstExampleWorksOnNodesThatAreStartedByHand(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts three nodes")
 	}
-	const page = "node-reference.md"
+	const page = "nodes.md"
 
-	script := []string{"export POSNET_NODE=http://127.0.0.1:8050", blockWith(t, page, "posnet genesis create")}
+	script := []string{"export POSNET_NODE=http://127.0.0.1:8050", blockWith(t, page, "posnet init --data-dir n1")}
 	for i := range 3 {
 		node := blockWith(t, page, fmt.Sprintf("--api-port %d", 8050+i))
 		script = append(script, fmt.Sprintf("%s >n%d.log 2>&1 &", node, i))
@@ -59,7 +58,7 @@ func TestTheExampleOfTheREADMEWorksOnNodesThatAreStartedByHand(t *testing.T) {
 	script = append(script,
 		"posnet query node --node http://127.0.0.1:8052", // retries until the third node has made its keys
 		blockWith(t, page, "posnet tx register"),
-		readmeExample(t),
+		firstExample(t),
 		"kill $(jobs -p); wait",
 	)
 
@@ -69,17 +68,17 @@ func TestTheExampleOfTheREADMEWorksOnNodesThatAreStartedByHand(t *testing.T) {
 		ports = append(ports, written, strconv.Itoa(first+i))
 	}
 	said := runWithJobs(t, strings.NewReplacer(ports...).Replace(strings.Join(script, "\n")), posnetDir(t))
-	clitest.Shows(t, said, readmeBalances)
+	clitest.Shows(t, said, exampleBalances)
 }
 
-// readmeExample returns a script that creates the accounts of the README's example, runs it twice, and prints
-// [readmeBalances]. POSNET_FAUCET_KEY must name an account with 31 POS.
-func readmeExample(t *testing.T) string {
+// firstExample returns a script that creates the accounts of the example in Getting started, runs it twice, and prints
+// [exampleBalances]. POSNET_FAUCET_KEY must name an account with 31 POS.
+func firstExample(t *testing.T) string {
 	t.Helper()
 	return strings.Join([]string{
 		blockWith(t, "getting-started.md", "for name in bank acme mill"),
-		blockWith(t, "../README.md", "posnet tx issue"),
-		blockWith(t, "../README.md", "posnet tx issue"),
+		blockWith(t, "getting-started.md", "posnet tx issue"),
+		blockWith(t, "getting-started.md", "posnet tx issue"),
 		`posnet query balances acme.pem -o json | jq -c '[.balances[] | select(.asset != "POS") | .amount]'`,
 	}, "\n")
 }

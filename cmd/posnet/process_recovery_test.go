@@ -24,7 +24,7 @@ const followPayee = `posnet follow --accounts $PAYEE --from 1 -o json`
 
 func TestProcessTheRunbookRecoversAChainWithEverythingOnIt(t *testing.T) {
 	t.Parallel()
-	steps := runbook(t, "recovery.md", "On machines", 5)
+	steps := runbook(t, "recovery.md", "Without Kubernetes", 5)
 	list, plan, show, adopt, status := steps[0], steps[1], steps[2], steps[3], steps[4]
 	o := newOwners(t, 3)
 	first, second := o.Nodes[0], o.Nodes[1]
@@ -132,7 +132,7 @@ func TestProcessAQuarterOfTheStakeContinuesOnlyIfItAcceptsALoss(t *testing.T) {
 
 func TestProcessFourCommandsRestoreAChainOnMachines(t *testing.T) {
 	t.Parallel()
-	steps := runbook(t, "backup.md", "On machines", 5)
+	steps := runbook(t, "backup.md", "Without Kubernetes", 5)
 	write, restore, start, plan, adopt := steps[0], steps[1], steps[2], steps[3], steps[4]
 	o := newOwners(t, 1)
 	o.set("URL", t.TempDir())

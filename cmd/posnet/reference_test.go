@@ -40,11 +40,11 @@ With '-o json', errors are also written as JSON.
 |---|---|
 | 'POSNET_NODE' | the default of '--node' |
 | 'POSNET_API_TOKEN' | the [token](api.md#tokens) for the nodes |
-| 'POSNET_CONNECTION_DIR' | a [directory](applications.md#the-connection-directory) with nodes, token, genesis hash and authorities |
+| 'POSNET_CONNECTION_DIR' | a [directory](connections.md#the-connection-directory) with nodes, token, genesis hash and CAs |
 | 'POSNET_KEY_FILE' | the default of '--key-file' |
 | 'POSNET_ASSET' | the [default asset](#the-default-asset) of payments |
 | 'POSNET_FAUCET_KEY' | the key file of the faucet |
-| 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key that signs elsewhere](signers.md) |
+| 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key in a KMS or HSM](signers.md) |
 | 'POSNET_ADDRESS_BOOK' | the default of '--address-book', an [address book](files.md#address-book) |
 | 'POSNET_DESK_TOKEN', 'POSNET_DESKS' | the token for a [desk](desk.md), and the desks whose links may get it |
 | 'NO_COLOR' | no colour at a terminal, if it is not empty. On Windows, results have none |
@@ -53,7 +53,7 @@ With '-o json', errors are also written as JSON.
 
 ## The default asset
 
-'POSNET_ASSET' is a full name, or 'POS'. It is the asset of 'tx transfer' without '--asset', of a '--part FROM,TO,AMOUNT', and of a
+'POSNET_ASSET' is an asset ID, or 'POS'. It is the asset of 'tx transfer' without '--asset', of a '--part FROM,TO,AMOUNT', and of a
 '--parts' file that has no column for the asset. It does not change fees, stake, 'tx faucet', the commands of an issuer, or queries.
 
 Without the variable and the flag, 'tx transfer' pays POS. It warns if the account has an asset, so a script should write '--asset POS'.

@@ -84,13 +84,12 @@ func TestTheRouteOfTheProductionPageLeadsToTheAPI(t *testing.T) {
 	}
 }
 
-// productionExamples are the YAML blocks of docs/production.md and docs/platforms.md: parts of PoSNetworks, and one
-// HTTPRoute.
+// productionExamples are the YAML blocks of docs/production.md: parts of PoSNetworks, and one HTTPRoute.
 func productionExamples(t *testing.T) (specs []string, route string) {
 	t.Helper()
 	var routes []string
-	pages := readFile(t, "../../docs/production.md") + readFile(t, "../../docs/platforms.md")
-	for _, block := range strings.Split(pages, "```yaml\n")[1:] {
+	page := readFile(t, "../../docs/production.md")
+	for _, block := range strings.Split(page, "```yaml\n")[1:] {
 		block, _, _ = strings.Cut(block, "```")
 		if strings.Contains(block, "kind: HTTPRoute\n") {
 			routes = append(routes, block)
@@ -99,7 +98,7 @@ func productionExamples(t *testing.T) (specs []string, route string) {
 		}
 	}
 	if len(specs) == 0 || len(routes) != 1 {
-		t.Fatalf("the pages have %d specs and %d routes, want some specs and one route", len(specs), len(routes))
+		t.Fatalf("the page has %d specs and %d routes, want some specs and one route", len(specs), len(routes))
 	}
 	return specs, routes[0]
 }

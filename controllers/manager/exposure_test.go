@@ -13,15 +13,11 @@ import (
 func TestClusterAcceptsTheSpecsOfTheProductionPage(t *testing.T) {
 	t.Parallel()
 	c := onCluster(t)
-	var specs []string
-	for _, name := range []string{"production.md", "platforms.md"} {
-		page, err := os.ReadFile("../../docs/" + name)
-		c.must(err)
-		found := strings.Split(string(page), "```yaml\nspec:")[1:]
-		if len(found) == 0 {
-			t.Fatalf("%s has no specs", name)
-		}
-		specs = append(specs, found...)
+	page, err := os.ReadFile("../../docs/production.md")
+	c.must(err)
+	specs := strings.Split(string(page), "```yaml\nspec:")[1:]
+	if len(specs) == 0 {
+		t.Fatal("the page has no specs")
 	}
 
 	for i, spec := range specs {

@@ -53,6 +53,27 @@ save web-api-token > tokens.json
 kubectl get posnet web -o json | jq '{apiVersion, kind, metadata: {name: .metadata.name}, spec}' |
   kubectl patch --local -f - --type merge -p '{}' -o yaml > web.yaml`
 
+// These are the five steps of a restore in the manual of release 0.5.0, which must keep working.
+const (
+	secretsAsReleased = `kubectl create -f keys.json
+kubectl create secret generic web-restore --from-file=identity=backup.key \
+  --from-literal=AWS_ACCESS_KEY_ID="$AWS_ACCESS_KEY_ID" --from-literal=AWS_SECRET_ACCESS_KEY="$AWS_SECRET_ACCESS_KEY"
+kubectl create secret generic web-bucket \
+  --from-literal=AWS_ACCESS_KEY_ID="$AWS_ACCESS_KEY_ID" --from-literal=AWS_SECRET_ACCESS_KEY="$AWS_SECRET_ACCESS_KEY"
+if [ -f verify.key ]; then kubectl create secret generic web-verify --from-file=identity=verify.key; fi`
+
+	applyAsReleased = `kubectl apply -f web.yaml
+kubectl wait posnet web --for=jsonpath='{.status.reason}'=Restored --timeout=1h`
+
+	planAsReleased = `kubectl posnet recovery plan web --accept-loss --replace-all --skip 1000 --reason "the cluster was deleted"`
+
+	adoptAsReleased = `kubectl patch posnet web --type merge -p '{"spec":{"recovery":{"configMap":"web-recovery-FFFFFFFF","fingerprint":"FINGERPRINT"}}}'
+kubectl wait posnet web --for=condition=Ready --timeout=10m`
+
+	openAsReleased = `if [ -s tokens.json ]; then kubectl replace -f tokens.json; fi
+kubectl delete secret web-restore`
+)
+
 // drill is what survives the loss of a cluster: a bucket, and a directory with the files that the manual says to keep.
 type drill struct {
 	*env
@@ -142,21 +163,16 @@ func (d *drill) begin() *network {
 	return n
 }
 
-// restore follows the runbook in a new namespace. seen is the highest block that a client knows.
+// restore follows the steps of release 0.5.0 in a new namespace. seen is the highest block that a client knows.
 func (d *drill) restore(seen uint64) *network {
 	t := d.t
-	runbook := scripts(t, "restoring.md", "## Restore without a saved file")
-	if len(runbook) != 5 {
-		t.Fatalf("the runbook has %d scripts, and that of release 0.5.0 has five", len(runbook))
-	}
-	secrets, apply, plan, adopt, open := runbook[0], runbook[1], runbook[2], runbook[3], runbook[4]
 	genesisHash, err := os.ReadFile(filepath.Join(d.dir, "genesis-hash"))
 	must(t, err)
 	d.spec += fmt.Sprintf(webRestore, d.bucket.Endpoint, genesisHash)
 
 	n := d.newWeb()
-	d.types(n, secrets)
-	d.types(n, apply)
+	d.types(n, secretsAsReleased)
+	d.types(n, applyAsReleased)
 	d.types(n, "kubectl posnet status web")
 	restored := uint64(n.get().Status.Height)
 	if restored >= seen {
@@ -172,13 +188,13 @@ func (d *drill) restore(seen uint64) *network {
 	before := n.validatorPods()
 	d.finished("restoring")
 
-	d.types(n, strings.Replace(plan, "--skip 1000", fmt.Sprint("--skip ", seen-restored+10), 1))
+	d.types(n, strings.Replace(planAsReleased, "--skip 1000", fmt.Sprint("--skip ", seen-restored+10), 1))
 	list, err := recovery.ReadFile(filepath.Join(d.dir, "recovery.json"))
 	must(t, err)
 	fingerprint := list.Fingerprint().String()
-	d.types(n, strings.NewReplacer("FFFFFFFF", fingerprint[:8], "FINGERPRINT", fingerprint).Replace(adopt))
+	d.types(n, strings.NewReplacer("FFFFFFFF", fingerprint[:8], "FINGERPRINT", fingerprint).Replace(adoptAsReleased))
 	n.status("holds the client", func(s *v1alpha1.PoSNetworkStatus) bool { return s.Reason == v1alpha1.ReasonHeld })
-	d.types(n, open)
+	d.types(n, openAsReleased)
 	n.settles("has the old stakes", func(s *v1alpha1.PoSNetworkStatus) bool {
 		return s.TotalStake == "2500" && s.Validators[1].Stake == "1500"
 	})

@@ -126,7 +126,7 @@ func (w *world) awaitHeight(n *process.Node, least uint64) (height uint64) {
 	return height
 }
 
-// loseBlocksAbove replaces the validator, and follows "On machines" in docs/backup.md. The archive has the lost
+// loseBlocksAbove replaces the validator, and follows "Without Kubernetes" in docs/backup.md. The archive has the lost
 // blocks too. The follower misses the recovery, and returns without peers, so that nothing tells it.
 func (w *world) loseBlocksAbove(lastKept uint64) {
 	recipient := strings.TrimSpace(w.must("owner", "archive", "keygen", "--out", w.path("backup.key")))

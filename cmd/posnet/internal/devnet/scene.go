@@ -60,7 +60,7 @@ func (s *scene) play(ctx context.Context) error {
 		return err
 	}
 
-	// The example in the README has the same two issues, and so finds these assets.
+	// The example in docs/getting-started.md has the same two issues, and so finds these assets.
 	issued, err := s.run(ctx, "tx issue EURB --limit 1000000 --once euros --key-file bank.pem --wait")
 	if err != nil {
 		return err
