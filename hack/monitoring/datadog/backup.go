@@ -15,19 +15,20 @@ const running = "clamp_max(max:operator_network_validators, 1)"
 // backup shows how far the continuous backups reach. Two writers overlap during an update, and the better one counts.
 func backup() widget {
 	return group("Backup",
-		table(8, 3, "Backups; blank for a network without one",
-			ofNetworks("lag, seconds", "min:backup_lag_seconds", red(">", maxLag), green("<=", maxLag)),
-			ofNetworks("failing", "min:backup_failing", red(">", 0)),
-			ofNetworks("last block", "max:backup_height"),
-			ofNetworks("height of the chain", "max:chain_height"),
-			ofNetworks("snapshot age, hours", "min:backup_snapshot_age_seconds / 3600"),
-			ofNetworks("snapshot overdue, hours", snapshotOverdue+" / 3600", red(">", maxSnapshotDelay/3600)),
-			ofNetworks("blocks in a gap", "max:backup_gap_blocks", red(">", 0)),
-			ofNetworks("warnings", "max:operator_network_backup_warnings", red(">", 0)),
-			ofNetworks("other chains", "max:operator_network_backup_other_chains", red(">", 0)),
-			ofNetworks("verification failed", "max:operator_network_backup_verification_failed", red(">", 0)),
+		table(8, 3, "Backup status", "Empty without a running backup. Normal: nothing is red.",
+			ofNetworks("Lag (s)", "min:backup_lag_seconds", red(">", maxLag), green("<=", maxLag)),
+			ofNetworks("Failing", "min:backup_failing", red(">", 0)),
+			ofNetworks("Last block", "max:backup_height"),
+			ofNetworks("Chain height", "max:chain_height"),
+			ofNetworks("Snapshot age (h)", "min:backup_snapshot_age_seconds / 3600"),
+			ofNetworks("Snapshot overdue (h)", snapshotOverdue+" / 3600", red(">", maxSnapshotDelay/3600)),
+			ofNetworks("Missing blocks", "max:backup_gap_blocks", red(">", 0)),
+			ofNetworks("Warnings", "max:operator_network_backup_warnings", red(">", 0)),
+			ofNetworks("Other chains", "max:operator_network_backup_other_chains", red(">", 0)),
+			ofNetworks("Verification failed", "max:operator_network_backup_verification_failed", red(">", 0)),
 		),
-		graph("Lag of the backup, seconds", "line", ofNetworks("lag", "min:backup_lag_seconds")).
+		graph("Backup lag (s)", "Normal: seconds under load, and up to five minutes for empty blocks.", "line",
+			ofNetworks("lag", "min:backup_lag_seconds")).
 			with("markers", []object{{"value": "y = 600", "display_type": "error dashed", "label": "behind"}}),
 	)
 }

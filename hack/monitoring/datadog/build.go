@@ -97,7 +97,9 @@ func request(format string, wanted ...series) object {
 func overTime(t []string) string {
 	aggregation, counted := t[1], t[3]
 	switch {
-	case counted != "":
+	case counted == ".rate":
+		return "avg"
+	case counted == ".count":
 		return "sum"
 	case strings.HasPrefix(aggregation, "p"):
 		return "percentile"
@@ -124,20 +126,24 @@ type widget struct {
 	definition    object
 }
 
-// table has a row for each group and a column for each series.
-func table(width, height int, title string, columns ...series) widget {
+// table has a row for each group and a column for each series. It covers the last five minutes: over a longer time, a
+// program that has ended would keep its last value and its colour.
+func table(width, height int, title, about string, columns ...series) widget {
 	r := request("scalar", columns...)
 	r["sort"] = object{"count": 100, "order_by": []object{{"type": "formula", "index": 0, "order": "asc"}}}
-	return widget{width, height, object{"type": "query_table", "title": title, "requests": []object{r}, "has_search_bar": "auto"}}
+	return widget{width, height, object{
+		"type": "query_table", "title": title, "description": about, "requests": []object{r}, "has_search_bar": "never",
+		"time": object{"live_span": "5m"},
+	}}
 }
 
 // graph has time on its x axis; display is line, bars or area.
-func graph(title, display string, lines ...series) widget {
+func graph(title, about, display string, lines ...series) widget {
 	r := request("timeseries", lines...)
 	r["display_type"] = display
 	return widget{4, 3, object{
-		"type": "timeseries", "title": title, "requests": []object{r}, "show_legend": true, "legend_layout": "auto",
-		"legend_columns": []string{"value", "max"},
+		"type": "timeseries", "title": title, "description": about, "requests": []object{r},
+		"show_legend": true, "legend_layout": "auto", "legend_columns": []string{"value", "max"},
 	}}
 }
 

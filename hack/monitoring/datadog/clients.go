@@ -20,13 +20,13 @@ var clientAlerts = []alert{
 	{
 		// The operator's check sends its expiry, which includes ca.crt, under the name of the nodes' metric. The earliest counts.
 		heading: "PosnetCertificateExpiring", priority: 2, name: "The certificate of the API expires within a week",
-		message: "Renew it, or the authority that ends before it. Afterwards, every client refuses the API.",
+		message: "Renew it, or its CA if that expires first. Afterwards, every client refuses the API.",
 		window:  "max(last_15m)", expression: "min:http_certificate_remaining_seconds", by: eachNetwork,
 		comparator: "<", threshold: minCertificateLife, transient: true,
 	},
 	{
 		heading: "PosnetCertificateExpired", priority: 1, name: "The certificate of the API has expired",
-		message: "Every client refuses the API until the certificate or its authority is renewed.",
+		message: "Every client refuses the API until the certificate or its CA is renewed.",
 		window:  "max(last_1m)", expression: "min:http_certificate_remaining_seconds", by: eachNetwork,
 		comparator: "<=", threshold: 0, transient: true,
 	},
@@ -58,7 +58,7 @@ var clientAlerts = []alert{
 	{
 		// The reason is also Held while the chain is restored, which may take hours.
 		heading: "Held", priority: 3, name: "A restored network is still closed",
-		message: "Its clients and desks wait until the chain runs again and you open it. " + why,
+		message: "It has been closed for four hours. Its clients and desks wait until the chain runs again and you open it. " + why,
 		window:  "max(last_4h)", expression: "max:operator_network_condition", by: eachNetwork,
 		scope: "reason:held", comparator: "<", threshold: 1,
 	},

@@ -45,6 +45,40 @@ func TestNoMonitorWaitsForAFeatureThatANetworkLacks(t *testing.T) {
 	}
 }
 
+// Datadog evaluates a window that has only begun, unless the monitor's options prevent it.
+func TestNoMonitorFiresEarlierThanItsTextSays(t *testing.T) {
+	t.Parallel()
+	type timing struct {
+		Delay      int  `json:"new_group_delay"`
+		FullWindow bool `json:"require_full_window"`
+	}
+	var monitors []struct {
+		Name    string
+		Options timing
+	}
+	if err := json.Unmarshal(files(t)["monitors.json"], &monitors); err != nil {
+		t.Fatal(err)
+	}
+	timings := map[string]timing{}
+	for _, m := range monitors {
+		timings[m.Name] = m.Options
+	}
+
+	for name, want := range map[string]timing{
+		"A restored network is still closed":        {4 * 3600, true},
+		"An export or a webhook is not current":     {600, true},
+		"The backup's writer is absent or failing":  {600, true},
+		"A network is not ready":                    {600, false},
+		"The verification of the backup is overdue": {24 * 3600, false},
+		"Too little stake is online":                {300, false},
+		"Pods disagree about a block":               {0, false},
+	} {
+		if got, exists := timings["posnet: "+name]; !exists || got != want {
+			t.Errorf("%s has %+v (exists: %t), want %+v", name, got, exists, want)
+		}
+	}
+}
+
 // Companions have the log source and the tags of nodes, and another container.
 func TestTheLogsOfNodesLeaveOutCompanions(t *testing.T) {
 	t.Parallel()

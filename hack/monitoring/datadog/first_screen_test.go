@@ -2,12 +2,13 @@ package datadog_test
 
 import (
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 )
 
-// screenHeight is how many units of the grid, of about 100 pixels each, a laptop shows.
-const screenHeight = 6
+// screenHeight is how many units of the grid, of about 100 pixels each, fit below the toolbars in 900 pixels.
+const screenHeight = 7
 
 func TestTheFirstScreenAnswersWhatUsersAskInTheirOrder(t *testing.T) {
 	t.Parallel()
@@ -30,17 +31,16 @@ func TestTheFirstScreenAnswersWhatUsersAskInTheirOrder(t *testing.T) {
 	all := strings.Join(visible, "\n")
 	rest := all
 	for _, answer := range []string{
-		"transactions_final", "transaction_latency_seconds",
-		"code:401", "code:403", "code:426", "code:429", "http_tls_failures", "mempool_rejected",
-		"fault_tolerant", "disk_full_in_seconds", "type:backedup", "component:export-", "component:webhook-",
-		"desk_serving", "type:degraded", "http_certificate_remaining_seconds",
+		"operator_network_ready", "online_stake", "validators_offline", "fault_tolerant", "disk_full_in_seconds", "type:backedup",
+		"validator_signing", "pod_name", "chain_height", "transactions_final", "transaction_latency_seconds",
+		"http_refusals", "http_tls_failures", "mempool_rejected", "delivery_current", "desk_serving",
 	} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, answer); !found {
 			t.Fatalf("the first screen lacks %s, or has it too early:\n%s", answer, all)
 		}
 	}
-	if strings.Contains(all, "posnet.validator_") || strings.Contains(all, "posnet.owner_") {
+	if regexp.MustCompile(`posnet\.(owner_|validator_(stake|bonded|rewards|outside))`).MatchString(all) {
 		t.Errorf("staking or owners are on the first screen:\n%s", all)
 	}
 }

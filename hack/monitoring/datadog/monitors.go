@@ -40,7 +40,7 @@ const (
 var alerts = []alert{
 	{
 		heading: "PosnetNoQuorum", priority: 1, name: "Too little stake is online",
-		message: "Two thirds of the stake or less is online: nothing becomes final.",
+		message: "No quorum: at most two thirds of the stake is online, so the chain has halted.",
 		window:  "max(last_2m)", expression: "max:online_stake / max:total_stake", by: eachNetwork,
 		comparator: "<=", threshold: 0.66667,
 	},
@@ -48,7 +48,7 @@ var alerts = []alert{
 		// A block that comes outweighs that one is due. An idle chain owes none, however long it stands, and one node that is cut off
 		// with a transaction of its own does not speak for the others.
 		heading: "PosnetChainHalted", priority: 1, name: "The chain stands",
-		message: "A block has been due for minutes, and none came.",
+		message: "The chain has halted: a block has been due for three minutes.",
 		window:  "min(last_3m)", expression: "avg:block_due - diff(max:chain_height)", by: eachNetwork, comparator: ">=", threshold: 0.5,
 	},
 	{
@@ -67,18 +67,18 @@ var alerts = []alert{
 	},
 	{
 		heading: "ChainLost", priority: 1, name: "Too many volumes are lost",
-		message: "Nothing becomes final. Delete nothing, because a recovery needs the surviving volumes. " + why,
+		message: "The chain has halted. Delete nothing, because a recovery needs the surviving volumes. " + why,
 		window:  "max(last_5m)", expression: "max:operator_network_condition", scope: chainLost, by: eachNetwork,
 		comparator: ">=", threshold: 1,
 	},
 	{
 		heading: "PosnetNodeStopped", priority: 2, name: "A node has stopped signing permanently",
-		message: "{{pod_name.name}} signs no more: {{reason.name}}. No restart alone lifts this.",
+		message: "{{pod_name.name}} has stopped signing: {{reason.name}}. A restart alone does not fix this.",
 		window:  "max(last_5m)", expression: "max:node_stopped", by: append([]string{"reason"}, eachPod...), comparator: ">=", threshold: 1,
 	},
 	{
 		heading: "PosnetDiskFillsUp", priority: 2, name: "A disk is nearly full",
-		message: "{{pod_name.name}} has less than 256 MiB left. Below 64 MiB it signs nothing, and the others' disks fill as fast.",
+		message: "{{pod_name.name}} has less than 256 MiB left. Below 64 MiB it stops signing, and the others' disks fill as fast.",
 		window:  "max(last_5m)", expression: "max:disk_free_bytes", by: eachPod, comparator: "<", threshold: 256 << 20,
 	},
 	{
@@ -97,18 +97,18 @@ var alerts = []alert{
 	{
 		// Some networks are made without room for a failure. They are well while everybody is there.
 		heading: "PosnetNotFaultTolerant", priority: 3, name: "One more failure halts the chain",
-		message: "A validator is away, and if one more stops, nothing becomes final.",
+		message: "A validator is offline. If one more fails, the chain may lose its quorum.",
 		window:  "min(last_10m)", expression: "clamp_max(min:validators_offline, 1) - max:fault_tolerant", by: eachNetwork,
 		comparator: ">=", threshold: 1,
 	},
 	{
 		heading: "Listening", priority: 3, name: "A validator does not sign",
-		message: "{{pod_name.name}} is in the validator set and may not sign: it hears too few others since it started, or its disk is full.",
+		message: "{{pod_name.name}} is in the validator set but is not signing: it has reached too few validators since it started, or its disk is full.",
 		window:  "min(last_5m)", expression: "max:validator_active - max:validator_signing", by: eachPod, comparator: ">=", threshold: 1,
 	},
 	{
 		heading: "PosnetValidatorOutside", priority: 3, name: "A validator is kept out of the set",
-		message: "{{pod_name.name}} has stake and is absent, barred, jailed or below the least stake. Its stakers earn nothing.",
+		message: "{{pod_name.name}} has stake and is absent, barred, jailed or below the minimum stake. Its stakers earn nothing.",
 		window:  "min(last_15m)", expression: "max:validator_outside * clamp_max(max:validator_bonded_stake, 1)", by: eachPod,
 		comparator: ">=", threshold: 1,
 	},
@@ -174,16 +174,12 @@ func (a alert) monitor() object {
 	if a.heading != "" {
 		link += "#" + strings.ToLower(a.heading)
 	}
-	// Who is new has five minutes to begin.
 	options := object{
-		"thresholds": object{"critical": a.threshold}, "include_tags": true, "require_full_window": false,
-		"notify_no_data": a.noData > 0, "new_group_delay": 300,
+		"thresholds": object{"critical": a.threshold}, "include_tags": true, "require_full_window": a.needsFullWindow(),
+		"notify_no_data": a.noData > 0, "new_group_delay": a.newGroupDelay(),
 	}
 	if a.noData > 0 {
 		options["no_data_timeframe"] = a.noData
-	}
-	if a.scope != "" {
-		options["new_group_delay"] = 0 // the group is new when the problem begins
 	}
 	if a.scope != "" || a.transient {
 		options["on_missing_data"] = "resolve"

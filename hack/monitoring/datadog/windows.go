@@ -1,0 +1,44 @@
+package datadog
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// startupGrace is how many seconds a new network or pod has to become healthy.
+const startupGrace = 5 * 60
+
+// windowForm matches the window of a monitor, such as "min(last_5m)".
+var windowForm = regexp.MustCompile(`^(min|max|sum)\(last_(\d+)([mhd])\)$`)
+
+// mustLast is for how many seconds a problem must last before the monitor fires: the whole window if it judges the best
+// value in it, and else 0.
+func (a alert) mustLast() int {
+	best := "min"
+	if strings.HasPrefix(a.comparator, "<") {
+		best = "max"
+	}
+
+	parts := windowForm.FindStringSubmatch(a.window)
+	if parts[1] != best {
+		return 0
+	}
+	count, _ := strconv.Atoi(parts[2]) // it has only digits
+	return count * map[string]int{"m": 60, "h": 60 * 60, "d": day}[parts[3]]
+}
+
+// newGroupDelay keeps Datadog from judging a window by the first samples of a new group.
+func (a alert) newGroupDelay() int {
+	if a.scope != "" {
+		return a.mustLast() // the group is new when the problem begins
+	}
+	return max(startupGrace, a.mustLast())
+}
+
+// needsFullWindow does the same for series that end and return, as when a network is stopped and started. Datadog
+// remembers their group, so it is not new.
+func (a alert) needsFullWindow() bool {
+	selectsByState := a.scope != "" || a.only != ""
+	return selectsByState && a.mustLast() > 0
+}
