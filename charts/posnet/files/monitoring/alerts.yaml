@@ -25,8 +25,8 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: 0 nodes answer'
-      description: The API is unavailable. Nothing becomes final until validators with more than two thirds of the stake are online, here or at other owners.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: all nodes are down'
+      description: The API is unavailable. The chain is halted until validators with more than two thirds of the stake are online, here or at other owners.
       runbook: docs/troubleshooting.md#posnetnetworkdown
 
   # A node that has just started, or is cut off, has no votes of others: the best informed node counts.
@@ -37,8 +37,8 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: only {{ $value | humanizePercentage }} of the stake is online'
-      description: Nothing becomes final until validators with more than two thirds of the stake are online. Transfers wait, and the chain then continues automatically. On a chain of several owners, the nodes here may only be cut off from the others. If the missing validators are permanently lost, see docs/recovery.md.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: no quorum, only {{ $value | humanizePercentage }} of the stake is online'
+      description: The chain is halted until validators with more than two thirds of the stake are online. Transactions stay pending, and the chain then resumes automatically. On a chain of several owners, the nodes here may only be cut off from the others. If the missing validators are permanently lost, see docs/recovery.md.
       runbook: docs/troubleshooting.md#posnetnoquorum
 
   # An idle chain has no block due. Only validators that hear a quorum now and then are asked, since one that is cut off waits alone; and
@@ -56,8 +56,8 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: a block is due and none follows height {{ printf "%.0f" $value }}'
-      description: Nothing becomes final although enough validators are online. Transfers wait, and are refused once the pools are full. A pending recovery waits for all its members, see docs/recovery.md.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the chain has halted at height {{ printf "%.0f" $value }}'
+      description: A block is due, but none is produced although a quorum is online. Transactions stay pending, and are rejected once the mempools are full. A pending recovery waits for all its members, see docs/recovery.md.
       runbook: docs/troubleshooting.md#posnetchainhalted
 
   # The volumes of a network fill at the same pace, so they are full at the same time. Below 64 MiB a node signs nothing. A few minutes
@@ -85,8 +85,8 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: validators with {{ $value | humanizePercentage }} of the stake have a full disk within 4 hours'
-      description: Without a third of the stake nothing becomes final. Larger volumes prevent it, and end it; so do fewer old blocks, where nodes keep them all.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: validators with {{ $value | humanizePercentage }} of the stake will run out of disk space within 4 hours'
+      description: The chain halts when a third of the stake stops signing. Enlarge the volumes, or enable pruning on nodes that keep all blocks.
       runbook: docs/troubleshooting.md#posnetdisksfull
 
   # Networks that are made without room for a failure, such as of one validator, are well as long as everybody is there.
@@ -99,8 +99,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: validators offline: {{ $value }}; one more may halt the chain'
-      description: Transfers become final as before. If the heaviest of the other validators stops too, nothing does.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: validators offline: {{ $value }}; another failure may halt the chain'
+      description: Transactions are still finalized. The chain loses its quorum if the largest remaining validator fails.
       runbook: docs/troubleshooting.md#posnetnotfaulttolerant
 
   - alert: PosnetSlowFinality
@@ -110,8 +110,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: one block in twenty takes more than {{ $value | humanizeDuration }} to become final'
-      description: Transfers take seconds instead of a fraction of one. A disk, a processor or the network between the nodes is too slow.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: block finality p95 is {{ $value | humanizeDuration }}'
+      description: Finality is normally below one second. A disk, a CPU or the network between the nodes is too slow.
       runbook: docs/troubleshooting.md#posnetslowfinality
 
   - alert: PosnetPoolFull
@@ -121,8 +121,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: a node refuses {{ $value | humanize }} transactions a second because too many wait'
-      description: Clients get the error pool_full and have to send again. More comes in than the blocks take.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: a mempool is full, and rejects {{ $value | humanize }} transactions per second'
+      description: Clients get the error pool_full and must retry. Transactions arrive faster than they are finalized.
       runbook: docs/troubleshooting.md#posnetpoolfull
 
   # Which clock is wrong cannot be told from here: blocks follow the fastest one, so that the others seem slow. A chain at rest keeps its
@@ -136,8 +136,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the clocks of the nodes differ by {{ $value | humanizeDuration }}'
-      description: Transfers become final as before. Beyond spec.params.clockDrift a validator's blocks are refused, and it adds nothing to finality.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: clock skew between nodes is {{ $value | humanizeDuration }}'
+      description: Transactions are still finalized. Beyond spec.params.clockDrift a validator's blocks are rejected, and it no longer counts towards the quorum.
       runbook: docs/troubleshooting.md#posnetclocksdiffer
 
   # Only private nodes have this metric. The delay leaves time for a rollout that makes the pods private.
@@ -149,7 +149,7 @@ groups:
       severity: warning
     annotations:
       summary: '{{ $labels.namespace }}/{{ $labels.network }}: admitted peers that are not private: {{ $value }}'
-      description: Anyone who reaches such a peer can copy the chain. Transfers become final as before.
+      description: Anyone who reaches such a peer can copy the chain. Transactions are still finalized.
       runbook: docs/troubleshooting.md#posnetpeernotprivate
 
   # Only watched accounts have this metric. 2,000 fees are at most 1,000 payments of an asset, which a busy account makes in
@@ -214,7 +214,7 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the certificate of the API or its authority expires in {{ $value | humanizeDuration }}'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the API certificate or its CA expires in {{ $value | humanizeDuration }}'
       description: Once it has expired, every client refuses the API.
       runbook: docs/troubleshooting.md#posnetcertificateexpiring
 
@@ -228,7 +228,7 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the certificate of the API or its authority has expired'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the API certificate or its CA has expired'
       description: The chain continues, but every client refuses the API until the certificate is renewed.
       runbook: docs/troubleshooting.md#posnetcertificateexpired
 
@@ -262,7 +262,7 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.component }} does not serve'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.component }} is unavailable'
       description: Its payments are neither approved nor sent, and waiting requests may expire. The condition DesksReady says why.
       runbook: docs/troubleshooting.md#posnetdesknotserving
 
@@ -311,8 +311,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} does not answer'
-      description: Transfers become final while the other validators have more than two thirds of the stake. If the pod runs, only its metrics are missing.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} is down'
+      description: The chain continues while the other validators have more than two thirds of the stake. If the pod runs, only its metrics are missing.
       runbook: docs/troubleshooting.md#posnetnodedown
 
   - alert: PosnetNodeStopped
@@ -321,8 +321,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} has stopped its validator: {{ $labels.reason }}'
-      description: The node follows the chain and signs nothing more, so its stake is missing until a person has found the cause.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} has stopped signing: {{ $labels.reason }}'
+      description: The node follows the chain without signing, so its stake is offline until a person has found the cause.
       runbook: docs/troubleshooting.md#posnetnodestopped
 
   # A validator that contradicts itself is mostly one that has also stopped: that comes first.
@@ -335,7 +335,7 @@ groups:
       severity: warning
     annotations:
       summary: '{{ $labels.namespace }}/{{ $labels.network }}: the validator of {{ $labels.pod }} is jailed'
-      description: It signed two different things at once and has lost a part of its stake. Its node enters the set again once the unbonding time is over.
+      description: It has double-signed, and part of its stake was slashed. It rejoins the validator set once the unbonding time is over.
       runbook: docs/troubleshooting.md#posnetvalidatorjailed
 
   # A node that was away enters again within seconds. A validator without stake matters to no one.
@@ -348,8 +348,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the validator of {{ $labels.pod }} has stake and is kept out: {{ $labels.reason }}'
-      description: It neither votes nor forges, so its stakers earn nothing. The others continue without it.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the validator of {{ $labels.pod }} has stake but is excluded from the set: {{ $labels.reason }}'
+      description: It neither votes nor proposes blocks, so its stakers earn nothing. The others continue without it.
       runbook: docs/troubleshooting.md#posnetvalidatoroutside
 
   # Nodes of the first release do not have the metric. One that fetches old blocks wants what the others have already.
@@ -364,8 +364,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} does not go over to the version of the protocol that others want'
-      description: At the height that is set, the chain waits until two thirds of the stake want one version. A node that does not know the new one stays behind.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} is not configured for the scheduled protocol upgrade'
+      description: At the upgrade height, the chain waits until more than two thirds of the stake agree on a version. A node that does not support the new one falls behind.
       runbook: docs/troubleshooting.md#posnetupgradenotwanted
 
   - alert: PosnetNodeBehind
@@ -376,8 +376,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} is {{ printf "%.0f" $value }} blocks behind and comes no closer'
-      description: The node gets no requests and its validator adds nothing to finality. The others continue.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} is {{ printf "%.0f" $value }} blocks behind and is not catching up'
+      description: The node gets no requests and its validator does not count towards the quorum. The others continue.
       runbook: docs/troubleshooting.md#posnetnodebehind
 
   - alert: PosnetDiskFull
@@ -388,7 +388,7 @@ groups:
       severity: warning
     annotations:
       summary: '{{ $labels.namespace }}/{{ $labels.network }}: the disk of {{ $labels.pod }} is full'
-      description: The node signs nothing and follows no further until there is room. The volumes of the other nodes fill as fast.
+      description: The node neither signs nor stores blocks until space is freed. The volumes of the other nodes fill as fast.
       runbook: docs/troubleshooting.md#posnetdiskfull
 
   - alert: PosnetDiskFillsUp
@@ -403,8 +403,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} has {{ $value | humanize1024 }}B left, for less than 3 days'
-      description: Below 64 MiB the node signs nothing. The volumes of the other nodes fill as fast, and then nothing becomes final.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.pod }} has {{ $value | humanize1024 }}B of disk space left, and will run out within 3 days'
+      description: Below 64 MiB the node stops signing. The volumes of the other nodes fill as fast, and then the chain halts.
       runbook: docs/troubleshooting.md#posnetdiskfillsup
 
   # The state takes half of the space, or will take 70 % after seven more days like the last one: then pruning frees nothing more.
@@ -457,7 +457,7 @@ groups:
       severity: critical
     annotations:
       summary: '{{ $labels.namespace }}/{{ $labels.network }}: too many volumes are lost to continue the chain'
-      description: Nothing becomes final. Delete nothing, because a recovery needs the surviving volumes.
+      description: The chain has halted. Delete nothing, because a recovery needs the surviving volumes.
       runbook: docs/troubleshooting.md#chainlost
 
   - alert: PosnetNoAPI
@@ -468,8 +468,8 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: 0 pods are ready to answer requests'
-      description: The chain continues, but its users cannot reach it, since the network's Service answers neither transfers nor reads.
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the API is unavailable, because no pod is ready'
+      description: The chain continues, but its users cannot reach it, since the network's Service has no ready endpoints.
       runbook: docs/troubleshooting.md#posnetnoapi
 
   # The reasons left out have an alert of their own.
@@ -482,7 +482,7 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: a person must act: {{ $labels.reason }}'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: manual action needed: {{ $labels.reason }}'
       description: The operator cannot fix the problem automatically. If finality had stopped, another alert would say so.
       runbook: docs/troubleshooting.md#posnetactionneeded
 
@@ -494,8 +494,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: 'the posnet operator in {{ $labels.namespace }} fails again and again: {{ printf "%.0f" $value }} times in 20 minutes'
-      description: Networks keep running. At least one is not repaired, changed or scaled, and its conditions may be old.
+      summary: 'the posnet operator in {{ $labels.namespace }} keeps failing: {{ printf "%.0f" $value }} reconcile errors in 20 minutes'
+      description: Networks keep running. At least one is not repaired, changed or scaled, and its conditions may be stale.
       runbook: docs/troubleshooting.md#posnetoperatorfails
 
   # A pod that is gone has no "up". One that has been gone for days was taken away, and a network outside Kubernetes never had one.
@@ -507,7 +507,7 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: 'no posnet operator in {{ $labels.namespace }} answers'
+      summary: 'the posnet operator in {{ $labels.namespace }} is down'
       description: Networks keep running. Nothing is repaired, changed or scaled, and the alerts that rely on the operator are silent.
       runbook: docs/troubleshooting.md#posnetoperatordown
 
@@ -606,7 +606,7 @@ groups:
       severity: warning
     annotations:
       summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.component }} is not current, and does not report why'
-      description: Its pod does not start, or ends soon after each start. The condition BooksCurrent says why.
+      description: Its pod does not start, or is in a crash loop. The condition BooksCurrent says why.
       runbook: docs/troubleshooting.md#posnetbooksnotcurrent
 
 # A backup never stops payments, so these are warnings. Two writers overlap during an update, and the better one counts.
@@ -638,7 +638,7 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.network }}: spec.backup is set, and no writer answers'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the backup writer is down'
       description: Nothing is backed up, and pruning waits. The condition BackedUp and the events of the pod say why it does not run.
       runbook: docs/troubleshooting.md#posnetbackupwriterdown
 
