@@ -69,9 +69,9 @@ func (s *surroundings) issue(n *network, authority *tlstest.Certificate, validFo
 func (s *surroundings) clientsAndBooksFail(n *network, p *prometheus) {
 	n.condition(v1alpha1.ConditionBooksCurrent, metav1.ConditionTrue)
 	healthy := []reading{
-		{"State", "", "Alive"}, {"Exports", "", "Current"}, {"Webhooks", "", "Current"}, {"The certificate lasts", "", "green"},
-		{"Are clients refused?", "401", "green"}, {"Are clients refused?", "TLS", "green"},
-		{"Are clients refused?", "transactions", "green"}, {"Secrets of clients", "", "Ready"},
+		{"Chain status", "", "Healthy"}, ofService("Exports", "Current"), ofService("Webhooks", "Current"),
+		ofService("Certificate expiry", "green"), ofService("Refused requests (5m)", "green"), ofService("TLS errors (5m)", "green"),
+		ofService("Rejected tx (5m)", "green"), ofService("Client Secrets", "Ready"),
 	}
 
 	// One application has copied its token, and another one the authority.
@@ -93,9 +93,9 @@ func (s *surroundings) clientsAndBooksFail(n *network, p *prometheus) {
 	}
 	p.fires(alerts...)
 	p.shows(n,
-		reading{"State", "", "Some clients refused"}, reading{"Exports", "", "Stuck"}, reading{"Webhooks", "", "Stuck"},
-		reading{"Are clients refused?", "401", "red"}, reading{"Are clients refused?", "TLS", "red"},
-		reading{"The certificate lasts", "", "red"})
+		reading{"Chain status", "", "Some clients refused"}, ofService("Exports", "Stuck"), ofService("Webhooks", "Stuck"),
+		ofService("Refused requests (5m)", "red"), ofService("TLS errors (5m)", "red"), ofService("Certificate expiry", "red"),
+		reading{"Alerts", "PosnetExportStuck", "Warning"})
 	speedUp()
 	for _, alert := range append(alerts, "PosnetExportBehind", "PosnetWebhookBehind", "PosnetBooksNotCurrent", "PosnetClientsNotReady") {
 		n.runbook(alert)
@@ -116,8 +116,7 @@ func removeBooks(n *network, p *prometheus) {
 }
 
 func booksNotConfigured(n *network, p *prometheus) {
-	const unused = "Not configured"
-	p.shows(n, reading{"Exports", "", unused}, reading{"Webhooks", "", unused}, reading{"Backup", "", unused})
+	p.shows(n, ofService("Exports", notShown), ofService("Webhooks", notShown), reading{"Backup", "", "Not configured"})
 }
 
 func (n *network) clientToken(client string) string {

@@ -96,6 +96,9 @@ func panelsFilled(n *network, p *prometheus) {
 	for _, file := range files {
 		board := strings.TrimSuffix(filepath.Base(file), ".json")
 		for _, panel := range readPanels(n.t, board) {
+			if panel.Title == "Alerts" {
+				continue // empty on a healthy network; clientsAndBooksFail reads it
+			}
 			for _, target := range panel.Targets {
 				if !hasSurroundings && ofSurroundings.MatchString(target.Expr) {
 					continue

@@ -15,30 +15,63 @@ import (
 // panel is one of a Grafana dashboard.
 type panel struct {
 	Title       string
-	Targets     []struct{ Expr, LegendFormat string }
+	Panels      []panel // of a row
+	Targets     []struct{ RefID, Expr, LegendFormat string }
 	FieldConfig struct {
-		Defaults struct {
-			NoValue  string
-			Mappings []struct {
-				Options map[string]struct{ Text string }
-			}
-			Thresholds struct {
-				Steps []struct {
-					Value *float64
-					Color string
-				}
+		Defaults  json.RawMessage
+		Overrides []struct {
+			Matcher    struct{ Options string }
+			Properties []struct {
+				ID    string
+				Value json.RawMessage
 			}
 		}
 	}
 }
 
+// fieldLook is how a panel shows the values of a query.
+type fieldLook struct {
+	NoValue  string
+	Mappings []struct {
+		Options map[string]struct{ Text string }
+	}
+	Thresholds struct {
+		Steps []struct {
+			Value *float64
+			Color string
+		}
+	}
+}
+
+// lookOf applies the overrides of a query to the panel's defaults.
+func (p *panel) lookOf(t *testing.T, refID string) *fieldLook {
+	t.Helper()
+	look := &fieldLook{}
+	must(t, json.Unmarshal(p.FieldConfig.Defaults, look))
+	for _, override := range p.FieldConfig.Overrides {
+		if override.Matcher.Options != refID {
+			continue
+		}
+		for _, set := range override.Properties {
+			must(t, json.Unmarshal(fmt.Appendf(nil, "{%q: %s}", set.ID, set.Value), look))
+		}
+	}
+	return look
+}
+
+// readPanels lists the panels of a dashboard, including those in collapsed rows.
 func readPanels(t *testing.T, dashboard string) []panel {
 	t.Helper()
 	text, err := os.ReadFile(repository + "/config/monitoring/grafana/" + dashboard + ".json")
 	must(t, err)
 	var board struct{ Panels []panel }
 	must(t, json.Unmarshal(text, &board))
-	return board.Panels
+
+	all := slices.Clone(board.Panels)
+	for _, row := range board.Panels {
+		all = append(all, row.Panels...)
+	}
+	return all
 }
 
 // variable is how Grafana's variables are written in a query.
@@ -58,6 +91,12 @@ type reading struct {
 	legend string // empty if the panel has one value
 	want   string
 }
+
+// notShown is the reading of a value that its panel omits.
+const notShown = "nothing"
+
+// ofService is a reading of the panel that has a value for each optional feature.
+func ofService(legend, want string) reading { return reading{"Clients and services", legend, want} }
 
 // shows waits until the panels of the network's dashboard read so. Their queries run as fast as the alerts.
 func (p *prometheus) shows(n *network, readings ...reading) {
@@ -85,18 +124,20 @@ func (p *prometheus) read(ctx context.Context, n *network, from *panel, legend s
 			return "", err
 		}
 		for _, s := range found {
-			name := strings.ReplaceAll(target.LegendFormat, "{{code}}", s.Metric["code"])
+			name := strings.ReplaceAll(target.LegendFormat, "{{alertname}}", s.Metric["alertname"])
 			if legend == "" || legend == name {
-				return from.display(fmt.Sprint(s.Value[1]))
+				return from.lookOf(p.t, target.RefID).display(fmt.Sprint(s.Value[1]))
 			}
 		}
 	}
-	return from.FieldConfig.Defaults.NoValue, nil
+	if legend != "" {
+		return notShown, nil
+	}
+	return from.lookOf(p.t, "").NoValue, nil
 }
 
 // display applies the mappings and thresholds of a panel, as Grafana does.
-func (p *panel) display(value string) (colour string, err error) {
-	look := &p.FieldConfig.Defaults
+func (look *fieldLook) display(value string) (colour string, err error) {
 	for _, mapping := range look.Mappings {
 		if word, found := mapping.Options[value]; found {
 			return word.Text, nil

@@ -66,6 +66,6 @@ func isCompanion(job string) bool { return job != "posnet-node" && job != "posne
 
 func showsCompanions(q grafana.Query) bool {
 	return slices.ContainsFunc([]string{"Backup", "Export", "Webhook", "Desk"}, func(kind string) bool {
-		return strings.Contains(q.Panel, kind)
+		return strings.Contains(q.Panel, kind) || strings.Contains(q.Legend, kind)
 	})
 }

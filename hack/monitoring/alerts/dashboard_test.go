@@ -4,10 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
-
-	"github.com/posnet/posnet/hack/monitoring/grafana"
 )
 
 // stateCase is a test for promtool, of a network whose nodes all answer and hear each other.
@@ -23,13 +20,11 @@ const stateCase = `
   - {eval_time: 5m, expr: %q, exp_samples: [{labels: '{}', value: %d}]}
 `
 
-func TestTheDashboardCallsNoSplitOrLostChainAlive(t *testing.T) {
+func TestTheDashboardCallsNoSplitOrLostChainHealthy(t *testing.T) {
 	t.Parallel()
-	queries := grafana.Queries()
-	at := slices.IndexFunc(queries, func(q grafana.Query) bool { return q.Dashboard == "posnet-network" && q.Panel == "State" })
-	expr := grafana.Expand(queries[at].Expr, map[string]string{"namespace": "shop", "network": "web"})
+	expr := networkQuery("Chain status")
 
-	const alive, disagree, lost = 3, 6, 7
+	const idle, disagree, lost = 4, 6, 7
 	text := []byte("tests:")
 	for _, c := range []struct {
 		heights, network, reason string
@@ -37,8 +32,8 @@ func TestTheDashboardCallsNoSplitOrLostChainAlive(t *testing.T) {
 	}{
 		{"1+1x20", "web", "NodesDisagree", disagree},
 		{"0x20", "web", "ChainLost", lost},
-		{"1+1x20", "web", "DiskNearlyFull", alive},
-		{"1+1x20", "other", "NodesDisagree", alive},
+		{"1+1x20", "web", "DiskNearlyFull", idle},
+		{"1+1x20", "other", "NodesDisagree", idle},
 	} {
 		text = fmt.Appendf(text, stateCase, c.heights, c.network, c.reason, expr, c.want)
 	}
@@ -62,7 +57,6 @@ const backupCase = `
 
 func TestTheDashboardTellsAnAbsentWriterFromNoBackupAndFromANode(t *testing.T) {
 	t.Parallel()
-	queries := grafana.Queries()
 	text := []byte("tests:")
 	for _, c := range []struct{ panel, reason, metric, want string }{
 		{"Backup", "NotConfigured", "other", ""},
@@ -71,11 +65,9 @@ func TestTheDashboardTellsAnAbsentWriterFromNoBackupAndFromANode(t *testing.T) {
 		{"Backup", "Behind", "posnet_backup_lag_seconds", "{value: 2}"},
 		{"Backup", "Gap", "posnet_backup_gap_blocks", "{value: 3}"},
 		{"Backup", "BackedUp", "posnet_backup_warnings", "{value: 9}"},
-		{"Nodes", "BackedUp", "up", "{value: 0}"},
+		{"Validators", "BackedUp", "up", ""},
 	} {
-		at := slices.IndexFunc(queries, func(q grafana.Query) bool { return q.Dashboard == "posnet-network" && q.Panel == c.panel })
-		expr := grafana.Expand(queries[at].Expr, map[string]string{"namespace": "shop", "network": "web"})
-		text = fmt.Appendf(text, backupCase, c.reason, c.metric, expr, c.want)
+		text = fmt.Appendf(text, backupCase, c.reason, c.metric, networkQuery(c.panel), c.want)
 	}
 
 	file := filepath.Join(t.TempDir(), "backup.yaml")

@@ -18,6 +18,8 @@ type history map[string]string
 // targets abbreviate the labels of the series in a history.
 var targets = strings.NewReplacer(
 	"NODE", `namespace="shop",network="web",job="posnet-node",pod="web-0"`,
+	"PEER", `namespace="shop",network="web",job="posnet-node",pod="web-1"`,
+	"WRITER", `namespace="shop",network="web",job="posnet-backup"`,
 	"EXPORT", `namespace="shop",network="web",job="posnet-export",component="export-books"`,
 	"WEBHOOK", `namespace="shop",network="web",job="posnet-webhook",component="webhook-orders"`,
 	"DESK", `namespace="shop",network="web",job="posnet-desk",component="desk-finance",pod="web-desk-finance-a"`,
@@ -39,28 +41,28 @@ var emptyBlocks = history{
 type firstScreenCase struct {
 	name, panel string
 	changes     history
-	want        any // a value, a sample of promtool, or nil for none
+	want        any // a value, one or more samples of promtool, or nil for none
 }
 
-func TestTheStateIsNotAliveWhileClientsAreRefused(t *testing.T) {
+func TestTheStateIsNotHealthyWhileClientsAreRefused(t *testing.T) {
 	t.Parallel()
-	const alive, refused, someRefused, expired, noAPI = 3, 8, 9, 10, 11
+	const healthy, idle, refused, someRefused, expired, noAPI = 3, 4, 8, 9, 10, 11
 	const unauthorized, final = `posnet_http_refusals_total{NODE,code="401"}`, "posnet_transactions_final_total{NODE}"
 	const requests, rejected = `posnet_http_requests_total{NODE,code="401"}`, "posnet_mempool_rejected_total{NODE,reason="
 	checkPanels(t, []firstScreenCase{
-		{"every client has an old token", "State", history{unauthorized: "0x9 20"}, refused},
-		{"others still pay", "State", history{unauthorized: "0+20x10", final: "0+9x10"}, someRefused},
-		{"one 401 before a reread", "State", history{unauthorized: "0x9 1"}, alive},
-		{"the refusals have ended", "State", history{unauthorized: "0+20x7 140x2"}, alive},
-		{"only the operator and browsers", "State", history{unauthorized: "0x10", requests: "0+20x10"}, alive},
-		{"a node of an earlier release", "State", history{requests: "0+20x10"}, refused},
-		{"no client trusts the certificate", "State", history{"posnet_http_tls_failures_total{NODE}": "0+20x10"}, refused},
-		{"every fee is too low", "State", history{rejected + `"fee_too_low"}`: "0+20x10"}, refused},
-		{"some payers lack funds", "State", history{rejected + `"insufficient_balance"}`: "0+20x10", final: "0+9x10"}, alive},
-		{"repeated transactions", "State", history{rejected + `"duplicate"}`: "0+20x10"}, alive},
-		{"an expired certificate", "State", history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "500x10"}, expired},
-		{"an expired authority", "State", history{authorityExpiry: "500x10"}, expired},
-		{"no pod is ready", "State", history{`CONDITION{type="Ready",reason="NoAPI"}`: "0x10"}, noAPI},
+		{"every client has an old token", "Chain status", history{unauthorized: "0x9 20"}, refused},
+		{"others still pay", "Chain status", history{unauthorized: "0+20x10", final: "0+9x10"}, someRefused},
+		{"one 401 before a reread", "Chain status", history{unauthorized: "0x9 1"}, idle},
+		{"the refusals have ended", "Chain status", history{unauthorized: "0+20x7 140x2"}, idle},
+		{"only the operator and browsers", "Chain status", history{unauthorized: "0x10", requests: "0+20x10"}, idle},
+		{"a node of an earlier release", "Chain status", history{requests: "0+20x10"}, refused},
+		{"no client trusts the certificate", "Chain status", history{"posnet_http_tls_failures_total{NODE}": "0+20x10"}, refused},
+		{"every fee is too low", "Chain status", history{rejected + `"fee_too_low"}`: "0+20x10"}, refused},
+		{"some payers lack funds", "Chain status", history{rejected + `"insufficient_balance"}`: "0+20x10", final: "0+9x10"}, healthy},
+		{"repeated transactions", "Chain status", history{rejected + `"duplicate"}`: "0+20x10"}, idle},
+		{"an expired certificate", "Chain status", history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "500x10"}, expired},
+		{"an expired authority", "Chain status", history{authorityExpiry: "500x10"}, expired},
+		{"no pod is ready", "Chain status", history{`CONDITION{type="Ready",reason="NoAPI"}`: "0x10"}, noAPI},
 	})
 }
 
@@ -102,13 +104,13 @@ func TestDesksLookServingOnlyWhileTheyAre(t *testing.T) {
 		{"desk and operator are gone", "Desks", history{"up{DESK}": "1x5 stale"}, noAnswer},
 		{"the desk was removed", "Desks", history{"up{DESK}": "1x5 stale", operator: "1x10"}, nil},
 		{"a stopped network", "Desks", history{`SERVING{state="Stopped"}`: "0x10"}, stopped},
-		{"a desk is no node", "Nodes", history{"up{DESK}": "1x10"}, 1},
+		{"a desk is no node", "Validators", history{"up{DESK}": "1x10", "up{NODE}": "0x10"}, ofPod("web-0", 0)},
 	})
 }
 
 func TestTheFirstScreenTellsWhatIsUnknownFromWhatIsWell(t *testing.T) {
 	t.Parallel()
-	const certificate, disk, says = "The certificate lasts", "How long does the disk last?", "The operator says"
+	const certificate, disk, says = "Certificate expiry", "Disk full in", "PoSNetwork: {{reason}}"
 	const stable, fullIn = `CONDITION{type="Progressing",reason="Stable"}`, "posnet_disk_full_in_seconds{NODE}"
 	const starting = `posnet_disk_full_in_seconds{namespace="shop",network="web",pod="web-1"}`
 	reason := func(name string, value int) any {
@@ -124,20 +126,41 @@ func TestTheFirstScreenTellsWhatIsUnknownFromWhatIsWell(t *testing.T) {
 			history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "660x10", authorityExpiry: "4200x10"}, 60},
 		{"all nodes have just started", disk, history{starting: "-1x10"}, -1},
 		{"one node has just started", disk, history{starting: "-1x10", fullIn: "7200x10"}, 7200},
-		{"no payments", "How fast?", history{`posnet_transaction_latency_seconds_bucket{NODE,le="+Inf"}`: "5x10"}, nil},
-		{"no operator", says, nil, reason("Unknown", -1)},
+		{"no payments", "Finality p99", history{`posnet_transaction_latency_seconds_bucket{NODE,le="+Inf"}`: "5x10"}, nil},
+		{"no operator", says, nil, nil},
+		{"the operator is gone", says, history{`posnet_operator_network_ready{namespace="shop",name="web"}`: "1x5 stale"}, reason("Unknown", -1)},
+		{"no backup", "Backup", nil, nil},
+		{"nothing can tell of a backup", "Backup", history{"up{NODE}": "0x10"}, -1},
+		{"writer and operator are gone", "Backup", history{"up{WRITER}": "1x5 stale"}, 5},
+		{"the writer hangs", "Backup", history{"up{WRITER}": "0x10", `CONDITION{type="BackedUp",reason="BackedUp"}`: "1x10"}, 5},
 		{"all is well", says, history{stable: "0x10"}, reason("Stable", 0)},
 		{"a problem", says, history{stable: "0x10", `CONDITION{type="Degraded",reason="DiskFull"}`: "1x10"}, reason("DiskFull", 2)},
 	})
 }
+
+// networkQuery is the first query of the network's dashboard with this title or legend.
+func networkQuery(name string) string {
+	queries := grafana.Queries()
+	at := slices.IndexFunc(queries, func(q grafana.Query) bool {
+		return q.Dashboard == "posnet-network" && (q.Panel == name || q.Legend == name)
+	})
+	return grafana.Expand(queries[at].Expr, variables)
+}
+
+var variables = map[string]string{"namespace": "shop", "network": "web", "pod": "web-0"}
 
 // checkPanels lets promtool evaluate the cases.
 func checkPanels(t *testing.T, cases []firstScreenCase) {
 	t.Helper()
 	tests := make([]any, 0, len(cases))
 	for _, c := range cases {
-		tests = append(tests, c.forPromtool())
+		tests = append(tests, c.forPromtool(networkQuery(c.panel)))
 	}
+	runTests(t, tests)
+}
+
+func runTests(t *testing.T, tests []any) {
+	t.Helper()
 	text, err := json.Marshal(map[string]any{"tests": tests})
 	if err != nil {
 		t.Fatal(err)
@@ -150,7 +173,7 @@ func checkPanels(t *testing.T, cases []firstScreenCase) {
 	runPromtool(t, "test", "rules", file)
 }
 
-func (c firstScreenCase) forPromtool() map[string]any {
+func (c firstScreenCase) forPromtool(query string) map[string]any {
 	all := maps.Clone(emptyBlocks)
 	maps.Copy(all, c.changes)
 	input := make([]any, 0, len(all))
@@ -161,17 +184,16 @@ func (c firstScreenCase) forPromtool() map[string]any {
 	var samples []any
 	switch want := c.want.(type) {
 	case nil:
+	case []any:
+		samples = want
 	case int:
 		samples = []any{map[string]any{"value": want}}
 	default:
 		samples = []any{want}
 	}
 
-	queries := grafana.Queries()
-	at := slices.IndexFunc(queries, func(q grafana.Query) bool { return q.Dashboard == "posnet-network" && q.Panel == c.panel })
-	expr := grafana.Expand(queries[at].Expr, map[string]string{"namespace": "shop", "network": "web"})
 	return map[string]any{
 		"name": c.name, "interval": "1m", "input_series": input,
-		"promql_expr_test": []any{map[string]any{"eval_time": "10m", "expr": expr, "exp_samples": samples}},
+		"promql_expr_test": []any{map[string]any{"eval_time": "10m", "expr": query, "exp_samples": samples}},
 	}
 }

@@ -18,7 +18,7 @@ or 0 * max(posnet_operator_network_delivery_current{$declared})
 or 0 * (max(max_over_time(up{$S, job="posnet-$kind"}[1h])) unless max(posnet_operator_network_ready{` + ofNetwork + `})) + 4`
 
 var deliveryWords = []word{
-	{"0", "Current", "green"}, {"1", "Stuck", "red"}, {"2", "Failing", "red"}, {"3", "Behind", "red"}, {"4", "No answer", "red"},
+	{"0", "Current", "green"}, {"1", "Stuck", "red"}, {"2", "Failing", "red"}, {"3", "Behind", "red"}, {"4", "Down", "red"},
 	{"5", "Stopped", "blue"}, {"6", "Starting", "blue"}, {"7", "Books differ", "red"}, {"8", "Held", "blue"},
 }
 
@@ -28,33 +28,26 @@ func stateOf(kind, program string) string {
 	return strings.NewReplacer("$declared", declared, "$kind", kind, "$program", program).Replace(deliveryState)
 }
 
-// bookTiles show whether the copies of the chain are current, and whether the desks serve.
-func bookTiles(p *page) {
-	q := from(oneNetwork)
-	const means = "Stuck: all attempts have failed for 30 seconds. Behind: it lags by minutes. Failing: the status of the network says why."
-	p.add(6, 3, backupVerdict())
-	p.add(6, 3, verdict("Exports", "The worst of the exports to PostgreSQL. "+means,
-		q("0 * max(posnet_export_differences{$S} > 0) + 7\nor "+stateOf("export", "export")), deliveryWords...).NoValue(notConfigured))
-	p.add(6, 3, verdict("Webhooks", "The worst of the webhooks. "+means,
-		q(stateOf("webhook", "follow")), deliveryWords...).NoValue(notConfigured))
-	p.add(6, 3, deskVerdict())
-}
+var (
+	exportState  = "0 * max(posnet_export_differences{$S} > 0) + 7\nor " + stateOf("export", "export")
+	webhookState = stateOf("webhook", "follow")
+)
 
 // books shows how far each export and webhook lags, and what waits at each desk.
 func books(p *page) {
 	q := from(oneNetwork)
-	const about = "For how long a final entry may have been waiting. Seconds are normal. Empty if the network has none."
+	const about = "How long a final entry may have been waiting. Normal: a few seconds. Empty if none is running."
 	p.row("Exports, webhooks and desks")
 	p.line(7,
-		bounded(chart("Lag of exports", about, "s",
+		bounded(chart("Export lag", about, "s",
 			series{"{{database}}.{{schema}} {{component}}", q(`min by (component, database, schema) (posnet_export_lag_seconds{$S})`)}),
 			step{300, "red"}),
-		bounded(chart("Lag of webhooks", about, "s",
+		bounded(chart("Webhook lag", about, "s",
 			series{"{{component}}", q(`min by (component) (posnet_follow_lag_seconds{$S})`)}),
 			step{300, "red"}),
-		chart("Webhooks a second", "Entries that receivers have accepted, and attempts that have failed.", "none",
+		chart("Webhook deliveries", "Entries that receivers have accepted, and failed attempts. Normal: no failures.", "reqps",
 			series{"{{component}} accepted", q(`sum by (component) (rate(posnet_follow_entries_total{$S}[$R]))`)},
-			series{"{{component}} failed", q(`sum by (component) (rate(posnet_follow_failures_total{$S}[$R]))`)}),
+			series{"{{component}} failed", q(`sum by (component) (rate(posnet_follow_failures_total{$S}[$R]))`)}).AxisSoftMax(1),
 		deskRequests(),
 	)
 }

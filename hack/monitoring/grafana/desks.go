@@ -1,9 +1,6 @@
 package grafana
 
-import (
-	"github.com/grafana/grafana-foundation-sdk/go/stat"
-	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
-)
+import "github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 // deskState gives one number for the worst of a network's desks. The first line that is true counts.
 // Only the operator knows of one that has no pod. Without the operator, a target that has gone must not look unused.
@@ -22,21 +19,16 @@ or 0 * max(posnet_desk_stuck{$S})
 or 0 * max(posnet_operator_network_desk_serving{` + ofNetwork + `})
 or 0 * (max(max_over_time(up{$S, job="posnet-desk"}[1h])) unless max(posnet_operator_network_ready{` + ofNetwork + `})) + 3`
 
-func deskVerdict() *stat.PanelBuilder {
-	return verdict("Desks",
-		"The worst of the approval desks. Stuck: all attempts have failed for 30 seconds. Failing: the status of the network says why. "+
-			"Request refused: one has all approvals, and cannot be sent. The desk's log names a damaged request, and the fault of an "+
-			"address book, a disk or a chat.",
-		from(oneNetwork)(deskState),
-		word{"0", "Serving", "green"}, word{"1", "Stuck", "red"}, word{"2", "Failing", "red"}, word{"3", "No answer", "red"},
-		word{"4", "Stopped", "blue"}, word{"5", "Held", "blue"}, word{"6", "Starting", "blue"},
-		word{"7", "Request refused", "orange"}, word{"8", "Request damaged", "orange"}, word{"9", "Invalid address book", "orange"},
-		word{"10", "Cannot write", "red"}, word{"11", "Chat failing", "orange"},
-	).NoValue(notConfigured)
+var deskWords = []word{
+	{"0", "Serving", "green"}, {"1", "Stuck", "red"}, {"2", "Failing", "red"}, {"3", "Down", "red"},
+	{"4", "Stopped", "blue"}, {"5", "Held", "blue"}, {"6", "Starting", "blue"},
+	{"7", "Request refused", "orange"}, {"8", "Request damaged", "orange"}, {"9", "Bad address book", "orange"},
+	{"10", "Cannot write", "red"}, {"11", "Chat failing", "orange"},
 }
 
 func deskRequests() *timeseries.PanelBuilder {
-	return chart("Requests that wait at desks",
-		"Incomplete: approvals are missing. Complete: it is about to be sent. Pending: it is sent, and not final yet.", "none",
+	return chart("Open desk requests",
+		"Incomplete: approvals are missing. Complete: about to be sent. Pending: sent, but not final. "+
+			"Normal: only incomplete requests wait for more than seconds.", "none",
 		series{"{{component}} {{status}}", from(oneNetwork)(`max by (component, status) (posnet_desk_open_requests{$S})`)}).Decimals(0)
 }

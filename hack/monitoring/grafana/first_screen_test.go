@@ -4,10 +4,26 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 )
 
-// screenHeight is how many units of the grid, of 38 pixels each, a browser shows on a screen of 768 pixels.
-const screenHeight = 13
+// screenHeight is how many units of the grid, of 38 pixels each, fit below Grafana's toolbars in 900 pixels.
+const screenHeight = 19
+
+func TestWhatIsBelowTheFirstScreenIsCollapsed(t *testing.T) {
+	t.Parallel()
+	for _, d := range boards(t) {
+		for _, p := range d.Panels {
+			if row := p.RowPanel; row != nil && (!row.Collapsed || len(row.Panels) == 0) {
+				t.Errorf("%s: the row %s is open or empty", *d.Uid, *row.Title)
+			}
+			if panel := p.Panel; panel != nil && panel.GridPos.Y+panel.GridPos.H > screenHeight {
+				t.Errorf("%s: %s needs scrolling", *d.Uid, *panel.Title)
+			}
+		}
+	}
+}
 
 func TestTheFirstScreenAnswersWhatUsersAskInTheirOrder(t *testing.T) {
 	t.Parallel()
@@ -15,19 +31,24 @@ func TestTheFirstScreenAnswersWhatUsersAskInTheirOrder(t *testing.T) {
 		title   string
 		metrics []string
 	}{
-		{"State", []string{"chain_height", "http_refusals_total", "http_tls_failures_total"}},
-		{"Do payments go through?", []string{"transactions_final_total"}},
-		{"How fast?", []string{"transaction_latency_seconds"}},
-		{"Are clients refused?", []string{"http_refusals_total", "http_tls_failures_total", "mempool_rejected_total"}},
-		{"May one more validator fail?", []string{"fault_tolerant"}},
-		{"How long does the disk last?", []string{"disk_full_in_seconds"}},
+		{"Chain status", []string{"chain_height", "http_refusals_total", "http_tls_failures_total"}},
+		{"Last block", []string{"last_block_timestamp_seconds"}},
+		{"Validators offline", []string{"validators_offline"}},
+		{"Fault tolerance", []string{"fault_tolerant"}},
+		{"Disk full in", []string{"disk_full_in_seconds"}},
 		{"Backup", []string{"backup_lag_seconds"}},
-		{"Exports", []string{"export_stuck", "export_lag_seconds", "operator_network_delivery_current"}},
-		{"Webhooks", []string{"follow_stuck", "follow_lag_seconds", "operator_network_delivery_current"}},
-		{"Desks", []string{"desk_stuck", "operator_network_desk_serving"}},
-		{"The operator says", []string{"operator_network_condition"}},
-		{"The certificate lasts", []string{"http_certificate_expiry_timestamp_seconds", "operator_network_certificate_expiry"}},
-		{"Secrets of clients", []string{"operator_network_condition"}},
+		{"Validators", []string{"validator_signing", "disk_free_bytes"}},
+		{"Alerts", nil},
+		{"Transactions", []string{"transactions_final_total", "mempool_transactions"}},
+		{"Throughput", []string{"transactions_final_total"}},
+		{"Finality p99", []string{"transaction_latency_seconds"}},
+		{"Finality", []string{"transaction_latency_seconds"}},
+		{"Clients and services", []string{
+			"http_refusals_total", "http_tls_failures_total", "mempool_rejected_total",
+			"export_stuck", "export_lag_seconds", "follow_stuck", "follow_lag_seconds", "operator_network_delivery_current",
+			"desk_stuck", "operator_network_desk_serving", "operator_network_condition",
+			"http_certificate_expiry_timestamp_seconds", "operator_network_certificate_expiry",
+		}},
 	}
 
 	d, err := network()
@@ -45,7 +66,7 @@ func TestTheFirstScreenAnswersWhatUsersAskInTheirOrder(t *testing.T) {
 		}
 		var queries strings.Builder
 		for _, target := range d.Panels[i].Panel.Targets {
-			queries.WriteString(exprOf(target))
+			queries.WriteString(target.(prometheus.Dataquery).Expr)
 		}
 		for _, metric := range question.metrics {
 			if !strings.Contains(queries.String(), "posnet_"+metric) {

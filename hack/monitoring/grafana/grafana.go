@@ -2,7 +2,7 @@
 // and the operator. Each is written in a file of its own; page.go places the panels, panels.go and table.go make them.
 //
 // Three rules keep the numbers true. Every node counts every block and transaction, so these are never summed over nodes.
-// An idle chain makes no blocks and is well. Where nothing has happened a panel shows zero, not "No data".
+// An idle chain may make no blocks, and is healthy. A panel shows zero or green only while its source is up.
 package grafana
 
 import (

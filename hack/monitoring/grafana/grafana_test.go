@@ -22,22 +22,21 @@ func TestEveryPanelTellsWhatItShows(t *testing.T) {
 	t.Parallel()
 	for _, d := range boards(t) {
 		titles := map[string]bool{}
-		for _, p := range d.Panels {
-			if p.Panel == nil {
-				continue
-			}
-			title := *p.Panel.Title
+		for _, p := range panelsOf(d) {
+			title := *p.Title
 			if title == "" || titles[title] {
-				t.Errorf("%s: panel %d has no title, or that of another: %q", *d.Uid, *p.Panel.Id, title)
+				t.Errorf("%s: panel %d has no title, or that of another: %q", *d.Uid, *p.Id, title)
 			}
 			titles[title] = true
-			if p.Panel.Description == nil || !strings.HasSuffix(*p.Panel.Description, ".") {
+			if p.Description == nil || !strings.HasSuffix(*p.Description, ".") {
 				t.Errorf("%s, %s: no description, or one that is no sentence", *d.Uid, title)
+			} else if !strings.Contains(*p.Description, "Normal: ") {
+				t.Errorf("%s, %s: the description does not say what is normal", *d.Uid, title)
 			}
-			if u := p.Panel.FieldConfig.Defaults.Unit; u == nil || *u == "" {
+			if u := p.FieldConfig.Defaults.Unit; u == nil || *u == "" {
 				t.Errorf("%s, %s: no unit", *d.Uid, title)
 			}
-			if len(p.Panel.Targets) == 0 {
+			if len(p.Targets) == 0 {
 				t.Errorf("%s, %s: no query", *d.Uid, title)
 			}
 		}
@@ -51,14 +50,27 @@ type place struct {
 	dashboard.GridPos
 }
 
+// places lists the panels and rows with all rows open. Opening one moves the later ones down.
 func places(d dashboard.Dashboard) []place {
 	var all []place
+	var shift, bottom uint32
+	add := func(id uint32, title string, at dashboard.GridPos) {
+		at.Y += shift
+		bottom = max(bottom, at.Y+at.H)
+		all = append(all, place{id, title, at})
+	}
+
 	for _, p := range d.Panels {
-		if p.RowPanel != nil {
-			all = append(all, place{p.RowPanel.Id, *p.RowPanel.Title, *p.RowPanel.GridPos})
-		} else {
-			all = append(all, place{*p.Panel.Id, *p.Panel.Title, *p.Panel.GridPos})
+		row := p.RowPanel
+		if row == nil {
+			add(*p.Panel.Id, *p.Panel.Title, *p.Panel.GridPos)
+			continue
 		}
+		add(row.Id, *row.Title, *row.GridPos)
+		for _, inner := range row.Panels {
+			add(*inner.Id, *inner.Title, *inner.GridPos)
+		}
+		shift = bottom - row.GridPos.Y - 1
 	}
 	return all
 }

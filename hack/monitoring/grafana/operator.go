@@ -18,7 +18,7 @@ func operator() (dashboard.Dashboard, error) {
 	q := from(theOperator)
 	p.row("Process")
 	p.line(8, processor(q), memory(q), files(q))
-	return p.on(board("posnet-operator", "posnet / Operator", "All networks at a glance, and the operator that looks after them.").
+	return p.on(board("posnet-operator", "posnet / Operator", "The status of all networks, and the health of the operator.").
 		Variables([]cog.Builder[dashboard.VariableModel]{
 			datasource(),
 			several("namespace", "Namespace", `label_values(posnet_operator_network_ready, namespace)`),
@@ -30,27 +30,32 @@ func operator() (dashboard.Dashboard, error) {
 
 func overview(p *page) {
 	q, own := from(someNetworks), from(theOperator)
-	// Without a network there are no series, and zero is true as long as the operator answers.
-	total := func(title, about, expr string) *stat.PanelBuilder {
-		return number(title, about, "none", series{title, q(expr) + own(` or 0 * max(up{$S} == 1)`)})
+	// Without a network there are no series. Zero is true as long as the leader is up: a standby reports no networks.
+	orZero := own(`
+or 0 * (max(up{$S} == 1) unless max(leader_election_master_status{$S}) == 0)`)
+	total := func(title, about, selected string) *stat.PanelBuilder {
+		return number(title, about, "none", series{title, q(`count(max by (namespace, name) (`+selected+`))`) + orZero})
 	}
-	p.row("At a glance")
-	p.line(4,
-		total("Networks", "PoSNetworks that the operator looks after.", `count(max by (namespace, name) (posnet_operator_network_ready{$S}))`),
-		total("Ready", "A transfer sent now becomes final. Should be as many as there are networks.",
-			`sum(max by (namespace, name) (posnet_operator_network_ready{$S}))`).Thresholds(colours("text", step{1, "green"})),
-		total("Degraded", "Something needs a person, even while transfers become final. Should be 0; the table says what it is.",
-			`sum(max by (namespace, name) (posnet_operator_network_degraded{$S}))`).Thresholds(judged("green", step{1, "orange"})),
-		total("Stalled", "Nothing more happens until a person acts. Should be 0; the table says why.",
-			`sum(max by (namespace, name) (posnet_operator_network_condition{$S, type="Stalled"}))`).Thresholds(judged("green", fine...)),
-		verdict("Operator", "While it is down networks run on, and nothing is repaired, scaled or updated.",
-			own(`max(up{$S}) or vector(0)`), word{"0", "Down", "red"}, word{"1", "Up", "green"}),
-		number("Leader", "The pod that does the work; its log is the one to read. An operator that runs alone needs no election.", "none",
+
+	p.add(4, 3, verdict("Operator", "Normal: Up. While it is down, networks keep running, but nothing is repaired, scaled or updated.",
+		own(`max(up{$S}) or vector(0)`), word{"0", "Down", "red"}, word{"1", "Up", "green"}))
+	p.add(3, 3, total("Networks", "PoSNetworks that the operator manages. Normal: all that you have created, except rehearsals.",
+		`posnet_operator_network_ready{$S}`))
+	p.add(4, 3, total("Not ready", "Networks that cannot finalize a payment now, except those that you have stopped. Normal: 0.",
+		`posnet_operator_network_ready{$S} == 0
+unless on (namespace, name) posnet_operator_network_condition{$S, type="Available", reason="Stopped"}`).
+		Thresholds(judged("green", step{1, "red"})))
+	p.add(4, 3, total("Degraded", "Networks that need attention, even if payments succeed. Normal: 0.",
+		`posnet_operator_network_degraded{$S} == 1`).Thresholds(judged("green", step{1, "orange"})))
+	p.add(4, 3, total("Stalled", "Networks that the operator cannot repair until a person acts. Normal: 0.",
+		`posnet_operator_network_condition{$S, type="Stalled"} == 1`).Thresholds(judged("green", step{1, "red"})))
+	p.add(5, 3,
+		number("Leader", "The operator pod that reconciles, and whose log to read. Normal: one pod.", "none",
 			series{"{{pod}}", own(`max by (pod) (leader_election_master_status{$S} == 1)
 or on () label_replace(0 * (max(leader_election_master_status{$S}) == 0), "pod", "none", "", "")
 or on () max by (pod) (up{$S} == 1)
 or on () label_replace(vector(0), "pod", "none", "", "")`)}).
-			Thresholds(judged("red", step{1, "green"})).TextMode(common.BigValueTextModeName),
+			Thresholds(judged("red", step{1, "green"})).TextMode(common.BigValueTextModeName).Text(fontSize(14)),
 	)
 }
 
@@ -78,11 +83,11 @@ var reason = strings.Join([]string{
 }, "\nor on (namespace, name) ")
 
 func networks(p *page) {
-	toNetwork := leads("Look at this network",
+	toNetwork := leads("Network dashboard",
 		"/d/posnet-network?${datasource:queryparam}&var-namespace=${__data.fields.namespace}&var-network=${__value.text}&${__url_time_range}")
-	p.add(width, 9, lines("Each network",
-		"One line a network, with its conditions. Reason: what is wrong, or the change that is being carried out; "+
-			"it is a heading of docs/troubleshooting.md, which says what to do.",
+	p.add(width, 8, lines("Network status",
+		"The conditions of each network, unready ones first. Reason names a problem or a change in progress, and is a heading in "+
+			"docs/troubleshooting.md. Normal: nothing is red or orange, and all desired validators are ready.",
 		"key",
 		column{
 			title: "Network", label: "name", look: toNetwork,
@@ -90,40 +95,37 @@ func networks(p *page) {
 		},
 		column{title: "Namespace", label: "namespace"},
 		condition("Ready", "green", "red"),
-		condition("Available", "green", "red"),
-		condition("Stalled", "red", "green"),
-		condition("Degraded", "orange", "green"),
-		condition("Progressing", "blue", "green"),
+		condition("Stalled", "red", "transparent"),
+		condition("Degraded", "orange", "transparent"),
+		condition("Progressing", "blue", "transparent"),
 		condition("FaultTolerant", "green", "orange"),
 		column{title: "Reason", label: "reason", wide: 190, expr: strings.Replace(each(reason), "max by (key)", "max by (key, reason)", 1)},
-		column{title: "Height", expr: each(`posnet_operator_network_height{$S}`), look: unit("locale", 0)},
 		column{title: "Stake online", expr: each(`posnet_operator_network_online_stake_ratio{$S}`),
 			look: append(unit("percentunit", 1), property{Id: "custom.cellOptions", Value: map[string]any{"type": "color-text"}},
 				limits(grey, step{0, "red"}, step{0.66667, "orange"}, step{0.75001, "green"})[0])},
-		column{title: "Validators ready", expr: each(`posnet_operator_network_validators_ready{$S}`), look: unit("none", 0)},
-		column{title: "Declared", expr: each(`posnet_operator_network_validators{$S}`), look: unit("none", 0)},
-	))
+		column{title: "Validators ready", wide: 130, expr: each(`posnet_operator_network_validators_ready{$S}`), look: unit("none", 0)},
+		column{title: "Desired", wide: 80, expr: each(`posnet_operator_network_validators{$S}`), look: unit("none", 0)},
+	).SortBy(ascending("Ready", "Network")))
 }
 
 func work(p *page) {
 	q := from(theOperator)
-	p.row("Work of the operator")
 	p.line(8,
-		chart("Time of a pass", "Seconds to look at a network and put right what differs. Below a second is normal.", "s",
-			series{"p50", q(`histogram_quantile(0.5, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket{$S}[$R])))`)},
-			series{"p95", q(`histogram_quantile(0.95, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket{$S}[$R])))`)}),
-		chart("Failed passes a second", "By the step that failed. Single ones are tried again and do no harm; a line that stays is in the operator's log.", "none",
-			series{"{{step}}", q(`sum by (step) (rate(posnet_operator_step_errors_total{$S}[$R])) or on () label_replace(vector(0), "step", "none", "", "")`)}),
-		chart("Writes to the Kubernetes API a second", "By verb and kind. Flat at 0 while nothing changes; otherwise another client reverts what the operator corrects.", "none",
-			series{"{{verb}} {{kind}}", q(`sum by (verb, kind) (rate(posnet_operator_api_writes_total{$S}[$R]))`)}),
+		chart("Reconcile duration", "Time to check one network and correct it. Normal: below one second.", "s",
+			percentiles(q, "controller_runtime_reconcile_time_seconds")...),
+		rare("Reconcile errors", "By the failed step. Normal: 0, or single errors, which are retried. The log has the causes.", "suffix:/s",
+			series{"{{step}}", q(`sum by (step) (rate(posnet_operator_step_errors_total{$S}[$R]))` + orNone("step", "$S"))}),
+		rare("Work queue depth", "Networks that wait to be reconciled. Normal: near 0. Otherwise add workers or CPU.", "none",
+			series{"{{name}}", q(`sum by (name) (workqueue_depth{$S})` + orNone("name", "$S"))}),
 	)
+
+	p.row("Requests")
 	p.line(8,
-		chart("Networks that wait for a pass", "Near 0 is normal. If it stays above, the operator does not keep up: give it more workers or processor.", "none",
-			series{"{{name}}", q(`sum by (name) (workqueue_depth{$S}) or on () label_replace(vector(0), "name", "none", "", "")`)}),
-		chart("Failed requests to nodes a second", "The operator asks nodes over port 8050. Some fail while pods start; "+
-			"if it lasts, a NetworkPolicy may be in the way.", "none",
-			series{"failed", q(`sum(rate(posnet_operator_node_errors_total{$S}[$R])) or vector(0)`)}),
-		chart("Answers of the Kubernetes API a second", "By status code. 409 means that two wrote at once, and is tried again; 403 that a role lacks a right.", "reqps",
-			series{"{{code}}", q(`sum by (code) (rate(rest_client_requests_total{$S}[$R])) or on () label_replace(vector(0), "code", "none", "", "")`)}),
+		chart("Kubernetes API requests", "By status code. Normal: 2xx, and a few 404 and 409. 403 means that a role lacks a permission.",
+			"reqps", series{"{{code}}", q(`sum by (code) (rate(rest_client_requests_total{$S}[$R]))` + orNone("code", "$S"))}),
+		rare("Kubernetes API writes", "Normal: 0 while nothing changes. Constant writes mean that another client reverts them.", "reqps",
+			series{"{{verb}} {{kind}}", q(`sum by (verb, kind) (rate(posnet_operator_api_writes_total{$S}[$R]))`)}),
+		rare("Failed node requests", "Normal: 0, except while pods start. Otherwise a NetworkPolicy may block port 8050.", "reqps",
+			series{"failed", q(`sum(rate(posnet_operator_node_errors_total{$S}[$R]))`)}),
 	)
 }

@@ -11,6 +11,13 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 )
 
+const (
+	// grey is the colour of what is neither good nor bad, because it is unknown or not in use.
+	grey = "#808080"
+	// noData is what a panel shows while its source is down.
+	noData = "No data"
+)
+
 // series are the lines of one query; the legend may name labels, as in {{pod}}.
 type series struct{ legend, expr string }
 
@@ -71,7 +78,8 @@ func words(all ...word) []dashboard.ValueMapping {
 // number is one or a few large values.
 func number(title, about, unit string, all ...series) *stat.PanelBuilder {
 	b := stat.NewPanelBuilder().Title(title).Description(about).Datasource(source).Targets(now(all)).
-		Unit(unit).Thresholds(plain()).ColorScheme(byThreshold()).NoValue("–").
+		Unit(unit).Thresholds(plain()).ColorScheme(byThreshold()).NoValue(noData).
+		Text(fontSize(22)).WideLayout(false).
 		ColorMode(common.BigValueColorModeValue).GraphMode(common.BigValueGraphModeNone).
 		JustifyMode(common.BigValueJustifyModeCenter).Orientation(common.VizOrientationAuto).
 		ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"}).Values(false).Fields(""))
@@ -79,6 +87,11 @@ func number(title, about, unit string, all ...series) *stat.PanelBuilder {
 		b.TextMode(common.BigValueTextModeValueAndName)
 	}
 	return b
+}
+
+// fontSize fixes the size of a number's values, in pixels. Grafana would otherwise fill the panel with "No data".
+func fontSize(value float64) *common.VizTextDisplayOptionsBuilder {
+	return common.NewVizTextDisplayOptionsBuilder().TitleSize(13).ValueSize(value)
 }
 
 // verdict is a number that is shown as a word on its colour; on grey if there is none.
@@ -105,8 +118,13 @@ func chart(title, about, unit string, all ...series) *timeseries.PanelBuilder {
 	return timeseries.NewPanelBuilder().Title(title).Description(about).Datasource(source).Targets(overTime(all)).
 		Unit(unit).Thresholds(plain()).AxisSoftMin(0).
 		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).
-		DrawStyle(common.GraphDrawStyleLine).LineWidth(1).FillOpacity(10).ShowPoints(common.VisibilityModeAuto).PointSize(3).
+		DrawStyle(common.GraphDrawStyleLine).LineWidth(2).FillOpacity(0).ShowPoints(common.VisibilityModeAuto).PointSize(3).
 		Legend(legend()).Tooltip(tooltip())
+}
+
+// rare is a chart of what is normally zero. Grafana would give a flat line an axis up to 100.
+func rare(title, about, unit string, all ...series) *timeseries.PanelBuilder {
+	return chart(title, about, unit, all...).AxisSoftMax(1)
 }
 
 // stacked are series that add up to something.

@@ -3,7 +3,6 @@ package grafana
 import (
 	"regexp"
 
-	"github.com/grafana/grafana-foundation-sdk/go/cog/variants"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 )
 
@@ -11,6 +10,7 @@ import (
 type Query struct {
 	Dashboard string // its uid
 	Panel     string // its title, or that of the mark in the charts
+	Legend    string // empty in a table or a mark
 	Expr      string
 }
 
@@ -24,28 +24,20 @@ func Queries() []Query {
 	var all []Query
 	for _, d := range boards {
 		for _, mark := range d.Annotations.List {
-			all = append(all, Query{*d.Uid, mark.Name, *mark.Expr})
+			all = append(all, Query{Dashboard: *d.Uid, Panel: mark.Name, Expr: *mark.Expr})
 		}
-		for _, p := range d.Panels {
-			if p.Panel == nil {
-				continue
-			}
-			for _, target := range p.Panel.Targets {
-				all = append(all, Query{*d.Uid, *p.Panel.Title, exprOf(target)})
+		for _, p := range panelsOf(d) {
+			for _, target := range p.Targets {
+				q := target.(prometheus.Dataquery)
+				query := Query{Dashboard: *d.Uid, Panel: *p.Title, Expr: q.Expr}
+				if q.LegendFormat != nil {
+					query.Legend = *q.LegendFormat
+				}
+				all = append(all, query)
 			}
 		}
 	}
 	return all
-}
-
-func exprOf(target variants.Dataquery) string {
-	switch q := target.(type) {
-	case prometheus.Dataquery:
-		return q.Expr
-	case *prometheus.Dataquery:
-		return q.Expr
-	}
-	panic("a query that is not for Prometheus")
 }
 
 // variable is a variable as Grafana knows it: $name, ${name} or ${name:format}.

@@ -37,11 +37,8 @@ func TestEveryLabelThatIsShownIsInTheResult(t *testing.T) {
 	}
 	inLegend := regexp.MustCompile(`\{\{(\w+)\}\}`)
 	for _, d := range boards(t) {
-		for _, p := range d.Panels {
-			if p.Panel == nil {
-				continue
-			}
-			for _, target := range p.Panel.Targets {
+		for _, p := range panelsOf(d) {
+			for _, target := range p.Targets {
 				q := target.(prometheus.Dataquery)
 				var shown []string
 				if q.LegendFormat != nil {
@@ -49,12 +46,12 @@ func TestEveryLabelThatIsShownIsInTheResult(t *testing.T) {
 						shown = append(shown, m[1])
 					}
 				}
-				if len(p.Panel.Transformations) > 0 {
-					shown = append(shown, p.Panel.Transformations[0].Options.(map[string]any)["byField"].(string))
+				if len(p.Transformations) > 0 {
+					shown = append(shown, p.Transformations[0].Options.(map[string]any)["byField"].(string))
 				}
 				for _, label := range shown {
 					if err := known.Check("max by (" + label + ") (" + Expand(q.Expr, sample) + ")"); err != nil {
-						t.Errorf("%s, %s: %v", *d.Uid, *p.Panel.Title, err)
+						t.Errorf("%s, %s: %v", *d.Uid, *p.Title, err)
 					}
 				}
 			}

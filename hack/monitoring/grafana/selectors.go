@@ -24,12 +24,37 @@ func from(selector string) func(string) string {
 	return func(query string) string { return full.Replace(query) }
 }
 
-// fine is the colour rule of what should be zero.
-var fine = []step{{1, "red"}}
+// whileUp ends a query of a time window as soon as no node is up. Its old samples would still look healthy.
+const whileUp = `
+and on () max(up{$N}) == 1`
 
-// counted leaves out of a chart by label what never happened in the chosen range: the one that did is not found among twenty zeros.
+// whilePodUp does the same for each pod.
+const whilePodUp = `
+and on (pod) up{$N} == 1`
+
+// orNone gives an empty chart a line at zero, as long as one of the selected targets is up.
+func orNone(label, selector string) string {
+	return `
+or on () label_replace(0 * max(up{` + selector + `} == 1), "` + label + `", "none", "", "")`
+}
+
+// counted omits the values of a label that were never counted in the time range, which would crowd the legend.
 func counted(metric, label string) string {
 	return `
-and on (` + label + `) sum by (` + label + `) (increase(` + metric + `{$S}[$__range] @ end())) > 0
-or on () label_replace(vector(0), "` + label + `", "none", "", "")`
+and on (` + label + `) sum by (` + label + `) (increase(` + metric + `{$S}[$__range] @ end())) > 0` + orNone(label, "$N")
+}
+
+// quantile is one of a histogram, for each value of the labels. Without observations it is NaN: a gap in a chart.
+func quantile(rank, histogram, window string, labels ...string) string {
+	by := strings.Join(append(labels, "le"), ", ")
+	return `histogram_quantile(` + rank + `, sum by (` + by + `) (rate(` + histogram + `_bucket{$S}[` + window + `])))`
+}
+
+// percentiles are the usual lines of a histogram's chart.
+func percentiles(q func(string) string, histogram string) []series {
+	return []series{
+		{"p50", q(quantile("0.5", histogram, "$R"))},
+		{"p95", q(quantile("0.95", histogram, "$R"))},
+		{"p99", q(quantile("0.99", histogram, "$R"))},
+	}
 }

@@ -13,6 +13,7 @@ import (
 // written is a panel as Grafana reads it, with the settings that decide whether it can show its values.
 type written struct {
 	Title, Type string
+	Panels      []*written // of a row
 	Targets     []struct {
 		RefID, Expr, LegendFormat, Format string
 		Instant, Range                    bool
@@ -58,7 +59,7 @@ type look struct {
 	CellOptions struct{ Type string } `json:"custom.cellOptions"`
 }
 
-// lookOf applies the overrides of the field with a name to the defaults.
+// lookOf applies the overrides of a field or a query to the defaults.
 func (p *written) lookOf(t *testing.T, name string) look {
 	t.Helper()
 	result := p.FieldConfig.Defaults
@@ -93,7 +94,11 @@ func TestEveryPanelHasTheSettingsThatItsKindNeeds(t *testing.T) {
 		if err := json.Unmarshal(text, &d); err != nil {
 			t.Fatal(err)
 		}
-		for _, p := range slices.DeleteFunc(d.Panels, func(p *written) bool { return p.Type == "row" }) {
+		all := slices.Clone(d.Panels)
+		for _, row := range d.Panels {
+			all = append(all, row.Panels...)
+		}
+		for _, p := range slices.DeleteFunc(all, func(p *written) bool { return p.Type == "row" }) {
 			t.Run(name+"/"+p.Title, func(t *testing.T) {
 				check, known := checks[p.Type]
 				if !known {
@@ -128,7 +133,11 @@ func checkStat(t *testing.T, p *written) {
 	}
 
 	checkMissingValue(t, defaults)
-	checkWords(t, defaults, p.Targets[0].Expr)
+	for _, q := range p.Targets {
+		value := p.lookOf(t, q.RefID)
+		checkSteps(t, value)
+		checkWords(t, value, q.Expr)
+	}
 }
 
 func checkChart(t *testing.T, p *written) {

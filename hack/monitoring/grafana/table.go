@@ -54,13 +54,21 @@ func leads(title, url string) []property {
 	return []property{{Id: "links", Value: []map[string]any{{"title": title, "url": url, "targetBlank": false}}}}
 }
 
+// ascending sorts a table by the columns with these titles.
+func ascending(titles ...string) (order []cog.Builder[common.TableSortByFieldState]) {
+	for _, title := range titles {
+		order = append(order, common.NewTableSortByFieldStateBuilder().DisplayName(title).Desc(false))
+	}
+	return order
+}
+
 // lines is a table that has one line for each value of the label key. Every query has to give one series for each.
 func lines(title, about, key string, columns ...column) *table.PanelBuilder {
 	b := table.NewPanelBuilder().Title(title).Description(about).Datasource(source).
 		Unit("none").Thresholds(plain()).ColorScheme(byThreshold()).NoValue("–").
-		CellHeight(common.TableCellHeightSm).ShowHeader(true).
+		CellHeight(common.TableCellHeightSm).ShowHeader(true).MinWidth(70).
 		Footer(common.NewTableFooterOptionsBuilder().Show(false).Reducer([]string{"sum"})).
-		SortBy([]cog.Builder[common.TableSortByFieldState]{common.NewTableSortByFieldStateBuilder().DisplayName(columns[0].title).Desc(false)})
+		SortBy(ascending(columns[0].title))
 
 	hidden := map[string]bool{"Time": true, key: true}
 	order, names := map[string]int{}, map[string]string{}

@@ -1,85 +1,96 @@
 package grafana
 
-import "strings"
-
-// State of a node's validator, as a number for each pod and in words.
-const state = `0 * (max by (pod) (posnet_node_stopped{$S}) == 1) + 5
-or 0 * (max by (pod) (posnet_validator_jailed{$S}) == 1) + 4
-or 0 * (max by (pod) (posnet_validator_active{$S} * posnet_validator_signing{$S}) == 1) + 3
-or 0 * (max by (pod) (posnet_validator_active{$S}) == 1) + 2
-or 0 * max by (pod) (posnet_validator_active{$S}) + 1
-or 0 * max by (pod) (up{$N})`
-
-var stateWords = []word{
-	{"0", "Down", "red"}, {"1", "Follows", "blue"}, {"2", "Silent", "orange"},
-	{"3", "Signs", "green"}, {"4", "Jailed", "red"}, {"5", "Stopped", "dark-red"},
-}
-
-// stateOrGone also has the pods that are no target now. A pod that does not start has no address, so Prometheus does not scrape it.
-const stateOrGone = state + `
-or 0 * max by (pod) (max_over_time(up{$N}[$__range])) - 1`
-
-const stateMeans = "Signs: as it should be. Silent: in the set and not signing, as in its first seconds or with a full disk. " +
-	"Follows: is not in the set, and Stake and rewards says why. Jailed: out of the set for its misdeeds, until the unbonding time is over. Stopped: refuses to sign until a person has seen to it. Down: does not answer."
-
-// ownerState is how much of each owner's stake is online, as the best informed node sees it.
-const ownerState = `max by (owner) ((posnet_owner_online_stake{$S} > bool 0) + (posnet_owner_online_stake{$S} == bool posnet_owner_stake{$S}))`
-
-var ownerWords = []word{{"0", "Away", "red"}, {"1", "Partly", "orange"}, {"2", "Online", "green"}}
-
-// The forger of each block is drawn by stake. Of N blocks a validator with the share p of the stake forges p, and luck takes it
-// more than twice sqrt(p(1-p)/N) away in one of twenty cases. One point more is left for scrapes that are not of one moment.
-const (
-	blocks = `clamp_min(max(increase(posnet_consensus_finality_seconds_count{$S}[$__range])), 1)`
-	stake  = `(max by (pod) (posnet_validator_stake{$S}) / on () group_left () max(posnet_total_stake{$S} > 0))`
-	forged = `(max by (pod) (increase(posnet_blocks_forged_total{$S}[$__range])) / on () group_left () $blocks)`
-	luck   = `(2 * sqrt($stake * (1 - $stake) / on () group_left () $blocks) + 0.01)`
+import (
+	"github.com/grafana/grafana-foundation-sdk/go/statetimeline"
+	"github.com/grafana/grafana-foundation-sdk/go/table"
 )
 
-// spell puts the terms above into a query.
-func spell(query string) string {
-	for _, term := range []struct{ name, means string }{{"$luck", luck}, {"$forged", forged}, {"$stake", stake}, {"$blocks", blocks}} {
-		query = strings.ReplaceAll(query, term.name, term.means)
-	}
-	return query
+// nodeState is the status of each pod. The first line that is true counts. Lower numbers are worse, and sort first.
+const nodeState = `0 * (max by (pod) (posnet_node_stopped{$S}) == 1) + 1
+or 0 * (max by (pod) (posnet_validator_jailed{$S}) == 1) + 2
+or 0 * (` + isolated + `) + 3
+or 0 * (max by (pod) (posnet_catchup_lag_blocks{$S}) > 20) + 5
+or 0 * (max by (pod) (posnet_validator_active{$S} * posnet_validator_signing{$S}) == 1) + 7
+or 0 * (max by (pod) (posnet_validator_active{$S}) == 1) + 4
+or 0 * max by (pod) (posnet_validator_active{$S}) + 6
+or 0 * max by (pod) (up{$N})`
+
+// isolated selects the pods that see no quorum, and less stake than another node does.
+const isolated = `max by (pod) (posnet_online_stake{$S} <= 2/3 * posnet_total_stake{$S})
+  < on () group_left () max(posnet_online_stake{` + oneNetwork + `})`
+
+// missingPods are no longer scraped, such as one that cannot be scheduled. While no validator is missing, they were
+// removed on purpose.
+const missingPods = `
+or 0 * (max by (pod) (max_over_time(up{$N}[$__range])) and on () ` + validatorMissing + `) - 1`
+
+var nodeWords = []word{
+	{"-1", "Missing", "red"}, {"0", "Down", "red"}, {"1", "Stopped", "red"}, {"2", "Jailed", "red"},
+	{"3", "Isolated", "red"}, {"4", "Not signing", "orange"}, {"5", "Catching up", "orange"},
+	{"6", "Not in set", "blue"}, {"7", "Up", "green"},
+}
+
+const nodeWordsMean = `
+
+- Down: the scrape fails.
+- Missing: the pod ran earlier in the time range, and does not run now.
+- Stopped: refuses to sign until a person acts.
+- Jailed: has double-signed, and is excluded for the unbonding time.
+- Isolated: reaches no quorum, and fewer validators than other nodes do.
+- Not signing: has just started, or its disk is full.
+- Not in set: only follows the chain. The network's Staking table says why.`
+
+// blockLag compares with the highest node a minute ago, since nodes are not scraped at one moment.
+const blockLag = `clamp_min(
+  max(posnet_chain_height{` + oneNetwork + `} offset 1m) - on () group_right () max by (pod) (posnet_chain_height{$S}), 0)`
+
+// stakeShare keeps the last value of a pod that is down, because that much stake is missing.
+const stakeShare = `(max by (pod) (posnet_validator_stake{$S})
+  or max by (pod) (last_over_time(posnet_validator_stake{$S}[$__range])) and on (pod) up{$N})
+/ on () group_left () max(posnet_total_stake{` + oneNetwork + `} > 0)`
+
+// nodeTable lists the selected nodes. Failed ones come first, so that they are visible in a network of any size.
+func nodeTable(title, selector string) *table.PanelBuilder {
+	q := from(selector)
+	percent, count := unit("percentunit", 0), unit("locale", 0)
+	toNode := leads("Node dashboard",
+		"/d/posnet-node?${datasource:queryparam}&${namespace:queryparam}&${network:queryparam}&var-pod=${__value.text}&${__url_time_range}")
+	return lines(title, "The nodes that Prometheus scrapes, failed ones first. Normal: Up, without block lag."+nodeWordsMean, "pod",
+		column{title: "Pod", label: "pod", wide: 170, look: toNode},
+		column{title: "Status", expr: q(nodeState + missingPods), wide: 120, look: filled(nodeWords...)},
+		column{title: "Stake", expr: q(stakeShare), look: percent},
+		column{title: "Block lag", expr: q(blockLag), look: append(tinted(step{1, "orange"}, step{100, "red"}), count...)},
+		column{title: "Peers", expr: q(`sum by (pod) (posnet_peers{$S})`), look: count},
+		column{title: "Disk free", expr: q(diskFree),
+			look: append(tinted(step{0, "red"}, step{0.1, "orange"}, step{0.2, "text"}), percent...)},
+		column{title: "Uptime", expr: q(`time() - max by (pod) (process_start_time_seconds{$N})`), look: unit("s", 1)},
+		column{title: "Version", expr: q(`max by (pod, version) (posnet_build_info{$S})`), label: "version",
+			look: []property{{Id: "custom.align", Value: "right"}}},
+	).SortBy(ascending("Status", "Pod"))
+}
+
+func statusHistory(selector string) *statetimeline.PanelBuilder {
+	return history("Status history", "Normal: Up."+nodeWordsMean, nodeWords, series{"{{pod}}", from(selector)(nodeState)})
 }
 
 func validators(p *page) {
 	q := from(oneNetwork)
-	share, count := unit("percentunit", 1), unit("none", 0)
-	p.row("Validators")
-	p.add(width, 9, lines("Validators that run here",
-		"One line a node. A validator should forge its share of the stake; Least and Most are what luck explains in the chosen range. "+
-			"Too few: it is often away or slow, and the others have more. Missed votes come with every restart; they should not grow otherwise. "+
-			"Gone: the pod was here in the chosen range; it does not start, or was scaled away.",
-		"pod",
-		column{title: "Pod", label: "pod", look: leads("Look at this node",
-			"/d/posnet-node?${datasource:queryparam}&${namespace:queryparam}&${network:queryparam}&var-pod=${__value.text}&${__url_time_range}")},
-		column{title: "State", expr: q(stateOrGone), wide: 110, look: filled(append([]word{{"-1", "Gone", "orange"}}, stateWords...)...)},
-		column{title: "Stake", expr: q(spell(`$stake`)), look: share},
-		column{title: "Blocks forged", expr: q(spell(`$forged`)), look: share},
-		column{title: "Least", expr: q(spell(`clamp_min($stake - $luck, 0)`)), look: share},
-		column{title: "Most", expr: q(spell(`clamp_max($stake + $luck, 1)`)), look: share},
-		column{title: "Luck?", expr: q(spell(`($forged > bool $stake + $luck) - ($forged < bool $stake - $luck)`)), wide: 110,
-			look: filled(word{"-1", "Too few", "orange"}, word{"0", "As it should", "green"}, word{"1", "More", "blue"})},
-		column{title: "Missed votes", expr: q(`max by (pod) (increase(posnet_votes_missed_total{$S}[$__range]))`),
-			look: append(tinted(step{10, "orange"}), count...)},
-		column{title: "Missed proposals", expr: q(`max by (pod) (increase(posnet_proposals_missed_total{$S}[$__range]))`),
-			look: append(tinted(step{10, "orange"}), count...)},
-		column{title: "Blocks behind", expr: q(behind), look: append(tinted(step{1, "orange"}, step{100, "red"}), count...)},
-		column{title: "Version", expr: q(`max by (pod, version) (posnet_build_info{$S})`), label: "version"},
-	))
-	p.add(width/2, 7, lines("Owners", "Stake by the owner that each validator's node claims, wherever it runs. The chain does not check the name; "+
-		"no_owner is the rest. An owner with a third of the stake can halt the chain. Empty if no validator claims an owner.",
-		"owner",
-		column{title: "Owner", label: "owner"},
-		column{title: "Stake", expr: q(`max by (owner) (posnet_owner_stake{$S}) / on () group_left () max(posnet_total_stake{$S} > 0)`), look: share},
-		column{title: "Now", expr: q(ownerState), look: filled(ownerWords...)},
-	))
-	p.add(width/2, 7, history("Owners over time", "Online: all validators of the owner vote. Partly: some do, as during a restart. Away: none does.",
-		ownerWords, series{"{{owner}}", q(ownerState)}))
-	p.add(width, 7, history("Validators over time", stateMeans, stateWords, series{"{{pod}}", q(state)}))
-}
+	perMinute := func(counter string) series {
+		return series{"{{pod}}", q(`60 * max by (pod) (rate(` + counter + `{$S}[$R]))`)}
+	}
 
-// behind compares with the highest node a minute ago, since nodes are not scraped at one moment.
-const behind = `clamp_min(max(posnet_chain_height{$S} offset 1m) - on () group_right () max by (pod) (posnet_chain_height{$S}), 0)`
+	p.row("Validator history")
+	p.add(20, 6, statusHistory(oneNetwork))
+	p.add(4, 6, number("Double signs", "How often a key signed two different messages for one round, in the time range. "+
+		"Normal: 0. Otherwise two processes share a key, or there is an attack.", "none",
+		series{"Double signs", q(`sum(max by (kind) (increase(posnet_consensus_equivocations_total{$S}[$__range])))` + whileUp)}).
+		Decimals(0).Thresholds(judged("green", step{0.5, "red"})))
+	p.line(8,
+		chart("Blocks proposed", "Final blocks by proposer. Normal: proportional to stake, on average.", "suffix:/min",
+			perMinute("posnet_blocks_forged_total")),
+		rare("Missed proposals", "Rounds in which it was the validator's turn, and its block was not finalized. Normal: 0.",
+			"suffix:/min", perMinute("posnet_proposals_missed_total")),
+		rare("Missed votes", "Blocks finalized without the validator's vote. Normal: near 0, except after a restart.",
+			"suffix:/min", perMinute("posnet_votes_missed_total")),
+	)
+}

@@ -43,11 +43,11 @@ func mark(name, colour, expr, title, text string) *dashboard.AnnotationQueryBuil
 
 // starts marks when processes began; the query gives the second for each.
 func starts(expr string) cog.Builder[dashboard.AnnotationQuery] {
-	return mark("Starts", "blue", expr+" * 1000", "Started", "{{pod}}").UseValueForTime(true)
+	return mark("Restarts", "blue", expr+" * 1000", "Started", "{{pod}}").UseValueForTime(true)
 }
 
 func alerts(selector string) cog.Builder[dashboard.AnnotationQuery] {
-	return mark("Alerts", "red", `ALERTS{alertstate="firing", alertname=~"(?i)posnet.*", `+selector+`}`, "{{alertname}}", "{{severity}} {{pod}}")
+	return mark("Firing alerts", "red", `ALERTS{alertstate="firing", alertname=~"(?i)posnet.*", `+selector+`}`, "{{alertname}}", "{{severity}} {{pod}}")
 }
 
 // others links to all other dashboards of posnet. The network that is chosen stays chosen.

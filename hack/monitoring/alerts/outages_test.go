@@ -1,0 +1,102 @@
+package alerts
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql/parser"
+
+	"github.com/posnet/posnet/hack/monitoring/grafana"
+)
+
+func ofPod(pod string, value int) any {
+	return map[string]any{"labels": `{pod="` + pod + `"}`, "value": value}
+}
+
+func TestTheStatusTellsLoadFromIdlenessAndFailures(t *testing.T) {
+	t.Parallel()
+	const down, noQuorum, healthy, idle, degraded, exceeded = 0, 1, 3, 4, 13, 2
+	const status, final, online = "Chain status", "posnet_transactions_final_total{NODE}", "posnet_online_stake{NODE}"
+	checkPanels(t, []firstScreenCase{
+		{"payments", status, history{final: "0+9x10"}, healthy},
+		{"empty blocks", status, nil, idle},
+		{"no blocks are due", status, history{"posnet_chain_height{NODE}": "7x10"}, idle},
+		{"a pod is down", status, history{final: "0+9x10", "up{PEER}": "0x10"}, degraded},
+		{"another owner's validator is down", status, history{"posnet_validators_offline{NODE}": "1x10"}, degraded},
+		{"half are down", status, history{online: "2x10", "up{PEER}": "0x10"}, noQuorum},
+		{"too many have failed", "Fault tolerance", history{online: "2x10", "posnet_fault_tolerant{NODE}": "0x10"}, exceeded},
+		{"all have just failed", status, history{
+			"up{NODE}": "1x9 0", final: "0+9x9 stale", online: "4x9 stale", "posnet_chain_height{NODE}": "1+6x9 stale",
+		}, down},
+	})
+}
+
+func TestTheTableNamesTheValidatorThatHasFailed(t *testing.T) {
+	t.Parallel()
+	const missing, down, isolated, up = -1, 0, 3, 7
+	const table, online = "Validators", "posnet_online_stake{NODE}"
+	signing := func(h history, pods ...string) history {
+		for _, pod := range pods {
+			h["posnet_validator_active{"+pod+"}"], h["posnet_validator_signing{"+pod+"}"] = "1x10", "1x10"
+		}
+		return h
+	}
+	states := func(first, second int) []any { return []any{ofPod("web-0", first), ofPod("web-1", second)} }
+
+	checkPanels(t, []firstScreenCase{
+		{"the survivor has no quorum", table, signing(history{"up{PEER}": "0x10", online: "2x10"}, "NODE"), states(up, down)},
+		{"one is cut off", table,
+			signing(history{online: "1x10", "posnet_online_stake{PEER}": "3x10"}, "NODE", "PEER"), states(isolated, up)},
+		{"a pod cannot be scheduled", table,
+			signing(history{"up{PEER}": "1x5 stale", "posnet_validators_offline{NODE}": "1x10"}, "NODE"), states(up, missing)},
+		{"a pod was scaled away", table, signing(history{"up{PEER}": "1x5 stale"}, "NODE"), ofPod("web-0", up)},
+	})
+}
+
+func TestNoPanelShowsAValueWhileItsSourceIsDown(t *testing.T) {
+	t.Parallel()
+	// These have a word for that case, and so has the status of each pod.
+	reportOutages := []string{
+		"Chain status", "Backup", "Exports", "Webhooks", "Desks", "Certificate expiry", "PoSNetwork: {{reason}}", "Operator", "Leader",
+	}
+
+	var tests []any
+	for _, q := range grafana.Queries() {
+		isPodStatus := strings.Contains(q.Expr, "posnet_validator_jailed")
+		if isPodStatus || slices.Contains(reportOutages, q.Panel) || slices.Contains(reportOutages, q.Legend) {
+			continue
+		}
+		query := grafana.Expand(q.Expr, variables)
+		tests = append(tests, map[string]any{
+			"name": q.Dashboard + ", " + q.Panel, "interval": "1m", "input_series": endedSeries(t, query),
+			"promql_expr_test": []any{map[string]any{"eval_time": "10m", "expr": query}},
+		})
+	}
+	runTests(t, tests)
+}
+
+// endedSeries has a series for each selector of a query, from a target that fails in the eighth minute.
+func endedSeries(t *testing.T, query string) (input []any) {
+	t.Helper()
+	expr, err := parser.NewParser(parser.Options{}).ParseExpr(query)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, selector := range parser.ExtractSelectors(expr) {
+		series := map[string]string{"pod": "web-0"}
+		for _, m := range selector {
+			if m.Matches(m.Value) {
+				series[m.Name] = m.Value
+			}
+		}
+		values := "1+1x7 stale"
+		if series["__name__"] == "up" {
+			values = "1x7 0x2"
+		}
+		input = append(input, map[string]any{"series": labels.FromMap(series).String(), "values": values})
+	}
+	return input
+}
