@@ -45,7 +45,7 @@ func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
 }
 
 // Put implements [Outbox]. A crash leaves the old value or the new one, and perhaps a temporary file. Concurrent
-// calls share the sync of the directory, and on Linux that of their files.
+// calls share the sync of the directory.
 func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) error {
 	if d == "" {
 		return errors.New("the DirOutbox is empty: name its directory")

@@ -20,7 +20,7 @@ type newFile struct {
 	value []byte
 }
 
-// publications lets the concurrent writes to one directory share their syncs.
+// publications lets the concurrent writes to one directory share its sync.
 var publications = gather.Queue[DirOutbox, newFile, error]{
 	Send:        func(_ context.Context, d DirOutbox, files []newFile) []error { return d.publishAll(files) },
 	SendsOne:    func() bool { return true },

@@ -1,4 +1,7 @@
-// Package newfiles creates many small files durably, where possible with one sync for all of them.
+// Package newfiles creates many small files durably.
+//
+// Each file has its own sync. One syncfs for all would take less CPU time, but it also writes the data of every other
+// program on the file system, and a caller cannot tell how much that is.
 package newfiles
 
 import (
@@ -8,18 +11,10 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
-	"time"
 )
 
-const (
-	// maxGroup limits the files that are open at once, and the threads that sync them.
-	maxGroup = 256
-	// minShared is the number of files from which they share a sync of their file system.
-	minShared = 4
-	// patience is for how long files wait for that sync. It also writes the data of other programs, which may be much.
-	patience = 100 * time.Millisecond
-)
+// maxGroup limits the files that are open at once, and the threads that sync them.
+const maxGroup = 256
 
 // File is a file to create.
 type File struct {
@@ -27,46 +22,32 @@ type File struct {
 	Content []byte
 }
 
-// disk makes files durable. Tests replace its functions.
-type disk struct {
-	syncFile       func(*os.File) error
-	syncFileSystem func(dir *os.File) error // fails if any write has failed since dir was opened
-	busy           atomic.Bool              // a call of syncFileSystem has not returned
-}
-
-var system = &disk{syncFile: (*os.File).Sync, syncFileSystem: syncFileSystem}
-
 // Create writes files that must not exist yet, and returns an error, or nil, for each. Without an error, the content is
 // durable. The names are not, until the directory is synced. A failure or a crash may leave a file with any content.
 func Create(dir string, files []File, mode fs.FileMode) []error {
 	var results []error
 	for group := range slices.Chunk(files, maxGroup) {
-		results = append(results, system.create(dir, group, mode)...)
+		results = append(results, create(dir, group, mode, (*os.File).Sync)...)
 	}
 	return results
 }
 
-func (d *disk) create(dir string, files []File, mode fs.FileMode) []error {
-	var shared *os.File // nil: each file is synced by itself
-	if len(files) >= minShared {
-		shared, _ = os.Open(dir) // before the writes, so that its sync reports their failures
-	}
-
+// create writes all files before it syncs the first, so that a journaling file system commits them together. A disk
+// also merges concurrent syncs in part.
+func create(dir string, files []File, mode fs.FileMode, syncFile func(*os.File) error) []error {
 	opened := make([]*os.File, len(files))
 	results := make([]error, len(files))
 	for i, file := range files {
 		opened[i], results[i] = write(filepath.Join(dir, file.Name), file.Content, mode)
 	}
 
-	if shared == nil || !d.syncTogether(shared) {
-		d.syncEach(opened, results)
-	}
-
+	var all sync.WaitGroup
 	for i, f := range opened {
 		if f != nil {
-			results[i] = errors.Join(results[i], f.Close())
+			all.Go(func() { results[i] = errors.Join(syncFile(f), f.Close()) })
 		}
 	}
+	all.Wait()
 	return results
 }
 
@@ -80,38 +61,4 @@ func write(path string, content []byte, mode fs.FileMode) (*os.File, error) {
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil
-}
-
-// syncTogether reports whether it has synced the file system of a directory in time. It closes the directory.
-func (d *disk) syncTogether(dir *os.File) bool {
-	if !d.busy.CompareAndSwap(false, true) { // a sync that began earlier may miss these files
-		dir.Close()
-		return false
-	}
-
-	done := make(chan error, 1)
-	go func() {
-		err := d.syncFileSystem(dir)
-		dir.Close()
-		d.busy.Store(false)
-		done <- err
-	}()
-
-	select {
-	case err := <-done:
-		return err == nil // after a failure, each file's own sync shows whether it is concerned
-	case <-time.After(patience):
-		return false
-	}
-}
-
-// syncEach syncs the files that are not nil, and sets their results. A disk merges concurrent syncs in part.
-func (d *disk) syncEach(files []*os.File, results []error) {
-	var all sync.WaitGroup
-	for i, f := range files {
-		if f != nil {
-			all.Go(func() { results[i] = d.syncFile(f) })
-		}
-	}
-	all.Wait()
 }

@@ -19,35 +19,6 @@ func numbered(count int) (files []File) {
 	return files
 }
 
-// countingDisk counts its syncs. That of the file named "0" fails.
-type countingDisk struct {
-	disk
-	ofFiles, ofFileSystem atomic.Int64
-}
-
-func newCountingDisk(syncFileSystem func(dir string) error) *countingDisk {
-	d := new(countingDisk)
-	d.syncFile = func(f *os.File) error {
-		d.ofFiles.Add(1)
-		if filepath.Base(f.Name()) == "0" {
-			return errDisk
-		}
-		return nil
-	}
-	d.syncFileSystem = func(dir *os.File) error {
-		d.ofFileSystem.Add(1)
-		return syncFileSystem(dir.Name())
-	}
-	return d
-}
-
-func (d *countingDisk) expectSyncs(t *testing.T, ofFiles, ofFileSystem int64) {
-	t.Helper()
-	if files, all := d.ofFiles.Load(), d.ofFileSystem.Load(); files != ofFiles || all != ofFileSystem {
-		t.Errorf("got %d syncs of files and %d of the file system, want %d and %d", files, all, ofFiles, ofFileSystem)
-	}
-}
-
 func expectContents(t *testing.T, dir string, files []File) {
 	t.Helper()
 	for _, file := range files {
@@ -57,56 +28,47 @@ func expectContents(t *testing.T, dir string, files []File) {
 	}
 }
 
-func TestManyFilesShareOneSyncAfterAllAreWritten(t *testing.T) {
+func TestTheFilesAreSyncedConcurrentlyAfterAllAreWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		files := numbered(100)
-		d := newCountingDisk(func(dir string) error {
+		dir, files := t.TempDir(), numbered(16)
+		var syncs atomic.Int64
+		synced := make(chan error)
+		syncFile := func(*os.File) error {
 			expectContents(t, dir, files)
-			return nil
-		})
+			syncs.Add(1)
+			return <-synced
+		}
 
-		if err := errors.Join(d.create(t.TempDir(), files, 0o600)...); err != nil {
+		results := make(chan []error, 1)
+		go func() { results <- create(dir, files, 0o600, syncFile) }()
+		synctest.Wait()
+		if got := int(syncs.Load()); got != len(files) {
+			t.Errorf("%d syncs have begun, want %d", got, len(files))
+		}
+		if len(results) > 0 {
+			t.Error("the files count as created before their syncs have ended")
+		}
+
+		close(synced)
+		if err := errors.Join(<-results...); err != nil {
 			t.Error(err)
 		}
-		d.expectSyncs(t, 0, 1)
 	})
 }
 
-func TestFewFilesLeaveTheFileSystemAlone(t *testing.T) {
+func TestAFailedSyncFailsOnlyItsFile(t *testing.T) {
 	t.Parallel()
-	d := newCountingDisk(func(string) error { return nil })
-	d.create(t.TempDir(), numbered(minShared-1), 0o600)
-	d.expectSyncs(t, minShared-1, 0)
-}
-
-func TestAfterAFailedSharedSyncEachFileHasItsOwnResult(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		d := newCountingDisk(func(string) error { return errDisk })
-		results := d.create(t.TempDir(), numbered(minShared), 0o600)
-
-		if !errors.Is(results[0], errDisk) || errors.Join(results[1:]...) != nil {
-			t.Errorf("got %v, want an error for the first file only", results)
+	results := create(t.TempDir(), numbered(16), 0o600, func(f *os.File) error {
+		if filepath.Base(f.Name()) == "0" {
+			return errDisk
 		}
-		d.expectSyncs(t, minShared, 1)
+		return nil
 	})
-}
 
-func TestASlowSharedSyncIsNeitherAwaitedNorTrustedByLaterFiles(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		written := make(chan error)
-		d := newCountingDisk(func(string) error { return <-written })
-		d.create(t.TempDir(), numbered(minShared), 0o600)
-		d.create(t.TempDir(), numbered(minShared), 0o600)
-		d.expectSyncs(t, 2*minShared, 1)
-
-		close(written)
-		synctest.Wait()
-		d.create(t.TempDir(), numbered(minShared), 0o600)
-		d.expectSyncs(t, 2*minShared, 2)
-	})
+	if !errors.Is(results[0], errDisk) || errors.Join(results[1:]...) != nil {
+		t.Errorf("got %v, want an error for the first file only", results)
+	}
 }
 
 func TestAFileThatExistsFailsNoOther(t *testing.T) {
