@@ -7,6 +7,9 @@ import { type NativeKey, nativeKey, pkcs8, verifiesNatively } from "./native-ed2
 
 ed25519.hashes.sha512 = sha512; // browsers have none of their own on plain HTTP
 
+/** The true address of each `Key`. JavaScript can change a property that is `readonly`. */
+const addresses = new WeakMap<object, string>();
+
 /** The private key of an account. Its secret shows in no log and in no JSON. */
 export class Key {
   readonly address: string;
@@ -17,6 +20,7 @@ export class Key {
     this.#seed = seed;
     this.#native = nativeKey(seed);
     this.address = formatAddress(this.#native?.publicKey ?? ed25519.getPublicKey(seed));
+    addresses.set(this, this.address);
   }
 
   /** The key of a seed of 32 secret bytes. */
@@ -49,6 +53,13 @@ export class Key {
     if (this.#native && message instanceof Uint8Array) return this.#native.sign(message);
     return ed25519.sign(message, this.#seed);
   }
+}
+
+const originalSign = Key.prototype.sign;
+
+/** Whether a signer is a `Key` with its own address and method, whose signatures therefore need no verification. */
+export function isUnchangedKey(signer: { address: string; sign: unknown }): boolean {
+  return signer.sign === originalSign && addresses.get(signer) === signer.address;
 }
 
 /** Whether the account with this address has signed the message. */

@@ -10,7 +10,7 @@ import type { Paid } from "./outcome.js";
 import { paymentsOf } from "./parts.js";
 import { type Connection, type Payment, PaymentCall } from "./payment.js";
 import type { Shown } from "./shared-reads.js";
-import type { Signed, Signer } from "./signed.js";
+import { AbortableSigner, type Signed, type Signer } from "./signed.js";
 import { TicketCall } from "./ticket-call.js";
 import { isTicket } from "./ticket.js";
 import { unlessAborted } from "./time.js";
@@ -154,8 +154,7 @@ function callerOf(connection: Connection, signer: Signer, given: Outbox | undefi
   const outbox = misplaced.outboxOf(given, options, connection.outbox);
   const signal = misplaced.signalIn(...options);
 
-  const sign: Signer["sign"] = (message) => unlessAborted(signal, async () => signer.sign(message));
-  return { signer: { address: signer.address, sign }, outbox, signal, delay: new Delay() };
+  return { signer: new AbortableSigner(signer, signal), outbox, signal, delay: new Delay() };
 }
 
 /** After an abort nothing more is signed, but what is signed may still become final. */

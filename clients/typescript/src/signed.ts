@@ -4,8 +4,8 @@ import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/
 import { parseAddress } from "./address.js";
 import type * as api from "./api.js";
 import { PosnetError, reason } from "./errors.js";
-import { verify } from "./key.js";
-import { until } from "./time.js";
+import { isUnchangedKey, verify } from "./key.js";
+import { unlessAborted, until } from "./time.js";
 import { type Body, bodyOf, encodeSigned, idOf, messageOf } from "./transaction.js";
 
 /** The signature of a transaction that has approvals instead. */
@@ -18,7 +18,24 @@ export interface Signer {
   sign(message: Uint8Array): Uint8Array | PromiseLike<Uint8Array>;
 }
 
-/** A transaction whose signature was verified. */
+/** Signs nothing after its signal has aborted. */
+export class AbortableSigner implements Signer {
+  readonly address: string;
+  readonly inner: Signer;
+  readonly #signal: AbortSignal | undefined;
+
+  constructor(inner: Signer, signal: AbortSignal | undefined) {
+    this.address = inner.address;
+    this.inner = inner;
+    this.#signal = signal;
+  }
+
+  sign(message: Uint8Array): Promise<Uint8Array> {
+    return unlessAborted(this.#signal, async () => this.inner.sign(message));
+  }
+}
+
+/** A transaction with a valid signature. */
 export interface Signed {
   /** Exactly as the outbox has it. */
   text: string;
@@ -30,19 +47,20 @@ export interface Signed {
 /** A transaction, and the JSON that submits it. */
 export type Sendable = Pick<Signed, "id" | "body"> & { request: Signed["request"] | { transaction: string } };
 
-/** Signs a transaction and verifies the signature, because an invalid one in the outbox would block the name. */
+/** Signs a transaction. An outside signer's signature is verified: an invalid one in the outbox would block the name. */
 export async function sign(signer: Signer, genesisHash: string, tx: api.TxFields, deadline: number): Promise<Signed> {
+  const body = bodyOf(tx);
+  const id = idOf(body);
   if (needsApproval(tx, signer.address.toLowerCase())) {
-    const body = bodyOf(tx);
-    const id = idOf(body);
     const approval = await signApproval(signer, genesisHash, tx.from, id, deadline);
     const request = { tx, signature: noSignature, approvals: [approval] };
     return { text: JSON.stringify(request), id, body, request };
   }
 
   try {
-    const signature = await until(deadline, signer.sign(messageOf(genesisHash, bodyOf(tx))));
-    return decode(JSON.stringify({ tx, signature: bytesToHex(signature) }), genesisHash);
+    const request = { tx, signature: await signatureOf(signer, messageOf(genesisHash, body), deadline) };
+    const text = JSON.stringify(request);
+    return isLocal(signer) ? { text, id, body, request } : decode(text, genesisHash);
   } catch (cause) {
     throw signerFailed(tx.from, cause);
   }
@@ -75,7 +93,7 @@ export function needsApproval(tx: Pick<Body, "kind" | "from">, key: string): boo
   return key !== tx.from || tx.kind === "deal";
 }
 
-/** Returns the signer's verified approval, for an account, of the transaction with this ID. */
+/** Returns the signer's valid approval, for an account, of the transaction with this ID. */
 export async function signApproval(
   signer: Signer,
   genesisHash: string,
@@ -85,9 +103,9 @@ export async function signApproval(
 ): Promise<api.Approval> {
   const key = signer.address.toLowerCase();
   try {
-    const signature = await until(deadline, signer.sign(approvalMessage(genesisHash, account, id)));
-    const approval = { account, key, signature: bytesToHex(signature) };
-    checkApproval(genesisHash, id, approval);
+    const signature = await signatureOf(signer, approvalMessage(genesisHash, account, id), deadline);
+    const approval = { account, key, signature };
+    if (!isLocal(signer)) checkApproval(genesisHash, id, approval);
     return approval;
   } catch (cause) {
     throw signerFailed(key, cause);
@@ -98,6 +116,16 @@ export function checkApproval(genesisHash: string, id: string, { account, key, s
   if (!verify(key, approvalMessage(genesisHash, account, id), hexToBytes(signature))) {
     throw new Error(`the signature of key ${key} for ${account} is not of this transaction and chain`);
   }
+}
+
+/** Whether a signer is a key in memory, which can neither hang nor sign for another address. */
+function isLocal(signer: Signer): boolean {
+  return isUnchangedKey(signer instanceof AbortableSigner ? signer.inner : signer);
+}
+
+async function signatureOf(signer: Signer, message: Uint8Array, deadline: number): Promise<string> {
+  const signing = signer.sign(message);
+  return bytesToHex(await (isLocal(signer) ? signing : until(deadline, signing)));
 }
 
 function approvalMessage(genesisHash: string, account: string, id: string): Uint8Array {

@@ -57,7 +57,7 @@ for (const [runtime, module] of Object.entries({ "has no node:crypto": undefined
   });
 }
 
-test("a payment is signed once and verified once, by the platform", async (t) => {
+test("the platform signs a payment once, and verifies only an outside signer's signature", async (t) => {
   const net = await new FakeChain(t).connect({ timeout: 60_000 });
   const key = Key.fromSeed(seed);
   const to = Key.fromSeed(new Uint8Array(32)).address;
@@ -67,7 +67,28 @@ test("a payment is signed once and verified once, by the platform", async (t) =>
 
   for (const asset of ["POS", euro]) await net.pay(key, { once: asset, to, asset, amount: 5n, ticket: true }, outbox);
   assert.equal(signs.mock.callCount(), 2);
+  assert.equal(verifies.mock.callCount(), 0);
+
+  const outside = { address: key.address, sign: (bytes: Uint8Array): Uint8Array => key.sign(bytes) };
+  for (const asset of ["POS", euro]) {
+    await net.pay(outside, { once: `outside-${asset}`, to, asset, amount: 5n, ticket: true }, outbox);
+  }
+  assert.equal(signs.mock.callCount(), 4);
   assert.deepEqual(verifies.mock.calls.map(({ result }) => result), [true, true]);
+});
+
+test("a key with another address or method is verified like an outside signer", async (t) => {
+  const net = await new FakeChain(t).connect({ timeout: 60_000 });
+  const other = Key.fromSeed(new Uint8Array(32).fill(2));
+  const to = Key.fromSeed(new Uint8Array(32)).address;
+
+  for (const change of [{ address: other.address }, { sign: other.sign.bind(other) }]) {
+    const changed = Object.assign(Key.fromSeed(seed), change);
+    for (const asset of ["POS", euro]) {
+      const payment = net.pay(changed, { once: asset, to, asset, amount: 5n, ticket: true });
+      await assert.rejects(payment, { code: "signer_failed" });
+    }
+  }
 });
 
 test("signed transactions are encoded for a shared request as in the vectors", () => {
