@@ -13,7 +13,9 @@ from .deadline import Deadline
 Item = TypeVar("Item")
 Result = TypeVar("Result")
 
-_DELAY = 0.01  # seconds for which the oldest call of a group waits for others
+_DELAY = 0.01  # seconds for which the oldest call of a group waits for a request to end
+_WAVE_GAP = 0.002  # seconds without a new call that end a wave
+_LONGEST_WAVE = 0.05  # seconds for which a group takes further calls of a wave
 
 # Seconds after which a call stops waiting for its leader. An asynchronous exception can hit even the leader's cleanup.
 _LONGEST_WAIT = 30.0
@@ -46,6 +48,9 @@ class Gatherer(Generic[Item, Result]):
     A call goes at once if no request is in flight. Otherwise its group goes when a request ends, when it is full, or
     after 10 ms. The call with the latest deadline leads: it sends the request in its own thread, so the request ends
     when its last caller leaves. If the leader is interrupted, the others get no result.
+
+    Callers that have shared an answer return one after the other, as a wave. If the first went at once, it would take a
+    request and a block for itself. So if a wave is expected, a group also waits for as long as calls keep arriving.
     """
 
     def __init__(
@@ -53,6 +58,7 @@ class Gatherer(Generic[Item, Result]):
         send: Callable[[list[Item], Deadline], Sequence[Result | None]],
         capacity: int,
         sends_one: Callable[[], bool] = lambda: False,
+        expects_wave: Callable[[], bool] = lambda: False,
     ) -> None:
         """`send` returns one result for each item. The sizes of a group's items add up to at most `capacity`.
 
@@ -61,6 +67,7 @@ class Gatherer(Generic[Item, Result]):
         self._send = send
         self._capacity = capacity
         self._sends_one = sends_one
+        self._expects_wave = expects_wave
         self._lock = threading.Lock()
         self._waiting: list[_Call[Item, Result]] = []
         self._size = 0  # of the waiting items
@@ -89,11 +96,16 @@ class Gatherer(Generic[Item, Result]):
             is_oldest = not self._waiting
             self._waiting.append(call)
             self._size += call.size
-            if not self._in_flight or self._size >= self._capacity:
+            awaits_request = bool(self._in_flight)
+            awaits_wave = self._expects_wave()
+            if self._size >= self._capacity or not (awaits_request or awaits_wave):
                 self._dispatch()
 
         if is_oldest:
-            call.wait(_DELAY)
+            if awaits_request:
+                call.wait(_DELAY)
+            if awaits_wave:
+                self._await_wave(call)
             with self._lock:
                 if call in self._waiting:
                     self._dispatch()
@@ -102,6 +114,17 @@ class Gatherer(Generic[Item, Result]):
         with self._lock:
             self._withdraw(call)
             return self._in_flight.get(call, [])
+
+    def _await_wave(self, oldest: _Call[Item, Result]) -> None:
+        """Returns when no further call arrives, the wave has lasted too long, or the group has gone."""
+        limit = Deadline(_LONGEST_WAVE)
+        arrived = 0
+        while not limit.passed():
+            with self._lock:
+                if oldest not in self._waiting or len(self._waiting) <= arrived:
+                    return
+                arrived = len(self._waiting)
+            oldest.wait(_WAVE_GAP)
 
     def _leave(self, call: _Call[Item, Result]) -> None:
         """Ends a call's part, at any stage and any number of times."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import threading
 import weakref
 from collections.abc import Iterator
 
@@ -24,10 +25,34 @@ _MAX_BODY_BYTES = 500 * _LEAST_SIZE
 _PUNCTUATION = len('"", ')
 
 
+class _Callers:
+    """The threads that are in any queue of a connection."""
+
+    def __init__(self, requests: SharedRequests) -> None:
+        self._requests = requests
+        self._threads: set[int] = set()
+
+    @contextlib.contextmanager
+    def enter(self) -> Iterator[None]:
+        thread = threading.get_ident()
+        try:
+            self._threads.add(thread)
+            yield
+        finally:
+            self._threads.discard(thread)
+
+    def expects_wave(self) -> bool:
+        """Whether calls have just shared a request, and another is still under way. A lone call thus never waits."""
+        return len(self._threads) > 1 and self._requests.is_busy()
+
+
 class _Queues:
     def __init__(self, nodes: Nodes, requests: SharedRequests) -> None:
+        self.callers = _Callers(requests)
         self.assets = ConfirmedAssets(nodes)
-        self.submissions: Gatherer[Submission, Report] = Gatherer(requests.submit, _MAX_BODY_BYTES, requests.is_busy)
+        self.submissions: Gatherer[Submission, Report] = Gatherer(
+            requests.submit, _MAX_BODY_BYTES, requests.is_busy, self.callers.expects_wave
+        )
 
         # The queue of an account lasts only while a call is in it.
         self.reads: weakref.WeakValueDictionary[str, Gatherer[list[int], Shown]] = weakref.WeakValueDictionary()
@@ -57,9 +82,12 @@ class Sharing:
 
         self._nodes.await_backoff(deadline)  # the calls that arrive meanwhile then form one group
         send = functools.partial(self._requests.read, address)
-        new: Gatherer[list[int], Shown] = Gatherer(send, _MAX_TICKETS, lambda: self.has_tickets)
-        queue = self._queues.get().reads.setdefault(address, new)
-        with queue.join(tickets, len(tickets), self._patience(deadline)) as turn:
+        queues = self._queues.get()
+        new: Gatherer[list[int], Shown] = Gatherer(
+            send, _MAX_TICKETS, lambda: self.has_tickets, queues.callers.expects_wave
+        )
+        queue = queues.reads.setdefault(address, new)
+        with queues.callers.enter(), queue.join(tickets, len(tickets), self._patience(deadline)) as turn:
             yield turn.result
 
     @contextlib.contextmanager
@@ -72,7 +100,8 @@ class Sharing:
         self._nodes.await_backoff(deadline)
         submission = Submission(signed.tx, signed.encode().hex(), self._patience(deadline))
         size = max(len(submission.encoding) + _PUNCTUATION, _LEAST_SIZE)
-        with self._queues.get().submissions.join(submission, size, submission.deadline) as turn:
+        queues = self._queues.get()
+        with queues.callers.enter(), queues.submissions.join(submission, size, submission.deadline) as turn:
             is_unanswered = turn.was_shared and turn.result is None
             yield Report(may_have_accepted=True) if is_unanswered else turn.result
 

@@ -70,6 +70,33 @@ class Gathering(unittest.TestCase):
             self.assertEqual([ending(call).result for call in calls], ["CCCC", "DDDD", None])
         self.assertEqual(self.requests, [["aaaaa", "bbbbb"], ["cccc", "dddd"]])
 
+    def wave(self, items: str) -> list[str | None]:
+        """Lets the next item arrive during each pause of the first. Returns the results of those that have arrived."""
+        self.queue = Gatherer(self.send, capacity=10, expects_wave=lambda: True)
+        coming = list(items[1:])
+        others: list[Future[Any]] = []
+        wait = gathering._Call.wait
+
+        def pause(call: Any, seconds: float) -> None:
+            if seconds != gathering._WAVE_GAP:
+                wait(call, seconds)
+            elif coming:
+                others.append(self.waiting(coming.pop(0)))
+                clock.monotonic.return_value += 0.3 * gathering._LONGEST_WAVE
+
+        with mock.patch("posnet.deadline.time") as clock, mock.patch.object(gathering._Call, "wait", pause):
+            clock.monotonic.return_value = 0.0
+            return [self.call(items[0]).result, *(ending(call).result for call in others)]
+
+    def test_the_calls_of_a_wave_share_one_request(self) -> None:
+        self.assertEqual((self.wave("abc"), self.requests), (list("ABC"), [list("abc")]))
+
+    def test_a_group_does_not_wait_for_the_end_of_a_long_wave(self) -> None:
+        self.assertEqual((self.wave("abcdefgh"), self.requests), (list("ABCDE"), [list("abcde")]))
+
+    def test_a_call_goes_alone_if_the_wave_does_not_come(self) -> None:
+        self.assertEqual((self.wave("a"), self.requests), ([None], []))
+
     def test_a_call_never_joins_a_request_that_was_sent(self) -> None:
         late: list[Future[Any]] = []
         self.on_send = lambda _: late.append(self.waiting("c"))

@@ -16,6 +16,7 @@ from unittest import mock
 import posnet
 from posnet import Transaction, confirmed_assets, delivery, keys, shared_requests, throttle
 from posnet.deadline import Deadline
+from posnet.gathering import Gatherer
 from posnet.shared_requests import Submission
 from posnet.tickets import ticket_for
 from posnet.transactions import Approval, Signed
@@ -142,6 +143,18 @@ class Requests(Scene):
         busy_until.__init__(0)
         self.payment("d")()
         self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [0, 1, 2, 1])
+
+    def test_a_payment_waits_for_a_wave_only_after_a_group_and_beside_another_call(self) -> None:
+        def waves_of(name: str) -> int:
+            with mock.patch.object(Gatherer, "_await_wave") as await_wave:
+                self.assertIsInstance(ending(start(self.payment(name))), posnet.Receipt)
+            return await_wave.call_count
+
+        with self.sharing.read(OTHER, [1], Deadline(None)):
+            self.assertEqual(waves_of("before a group"), 0)
+            self.sharing._requests._busy_until = Deadline(None)
+            self.assertEqual(waves_of("after a group"), 2)
+        self.assertEqual(waves_of("alone"), 0)
 
     def test_payments_deals_and_cancellations_share_one_read_and_one_submission(self) -> None:
         deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(RECIPIENT, 1), posnet.Part(OTHER, 2)])
