@@ -53,9 +53,9 @@ func (b *backupBench) measureAge(t *testing.T) {
 	snapshots, err := c.archive.Snapshots(t.Context())
 	mustSucceed(t, err)
 	young, old := verifySeconds[youngDays], verifySeconds[oldDays]
-	b.row(fmt.Sprint("chain of ", oldDays, " days"), fmt.Sprintf("%d payments a day; %d snapshots", c.NewPayees, len(snapshots)), "")
-	b.row("  bytes of all snapshots but one, at the worst age", fmt.Sprintf("%.2f times those of the blocks", worst), "at most 1")
-	b.row("  CPU time of verify at ten times the age", fmt.Sprintf("%.1f times (%.2f s, %.2f s)", old/young, young, old), "at most 12")
+	b.row(fmt.Sprint("chain of ", oldDays, " days"), fmt.Sprintf("%d payments a day; %d snapshots", c.NewPayees, len(snapshots)))
+	b.row("  bytes of all snapshots but one, at the worst age", fmt.Sprintf("%.2f times those of the blocks", worst))
+	b.row("  CPU time of verify at ten times the age", fmt.Sprintf("%.1f times (%.2f s, %.2f s)", old/young, young, old))
 	if worst > 1 {
 		t.Errorf("the snapshots have %.2f times the bytes of the blocks", worst)
 	}

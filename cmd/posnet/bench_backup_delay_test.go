@@ -49,12 +49,12 @@ func (b *backupBench) measureDelay(t *testing.T) {
 	writer.await(load.LastBlock, 1)
 	delays := watch.delays(first, load.LastBlock)
 
-	b.row("peak of four validators", fmt.Sprintf("%.0f tx/s", peak), "")
-	b.row("load with the writer", fmt.Sprintf("%.0f tx/s", load.TxPerSecond), "half of the peak")
-	b.row("  first snapshot stored during the load", fmt.Sprint(atEnd.SnapshotHeight > 0), "true")
-	b.row("  from a final payment to the bucket, p50", fmt.Sprintf("%.1f s", delayAtPercentile(delays, 50).Seconds()), "")
-	b.row("  from a final payment to the bucket, p99", fmt.Sprintf("%.1f s", delayAtPercentile(delays, 99).Seconds()), "10 s")
-	b.row("  archive per payment", fmt.Sprint(n.segmentBytes("delay")/watch.transactions(), " bytes"), "")
+	b.row("peak of four validators", fmt.Sprintf("%.0f tx/s", peak))
+	b.row("load with the writer", fmt.Sprintf("%.0f tx/s", load.TxPerSecond))
+	b.row("  first snapshot stored during the load", fmt.Sprint(atEnd.SnapshotHeight > 0))
+	b.row("  from a final payment to the bucket, p50", fmt.Sprintf("%.1f s", delayAtPercentile(delays, 50).Seconds()))
+	b.row("  from a final payment to the bucket, p99", fmt.Sprintf("%.1f s", delayAtPercentile(delays, 99).Seconds()))
+	b.row("  archive per payment", fmt.Sprint(n.segmentBytes("delay")/watch.transactions(), " bytes"))
 }
 
 // measurePeak uses a network of its own, so that the writer later has few blocks to catch up with.

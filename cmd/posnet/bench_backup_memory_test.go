@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/s3test"
 )
 
-const writerGoalMiB = 128
+const writerLimitMiB = 128
 
 // measureMemory measures each task of the writer in a process of its own, with a state and with ten times that state.
 func (b *backupBench) measureMemory(t *testing.T) {
@@ -30,9 +30,9 @@ func (n *benchNet) measureWriters(total, added uint64) {
 		memory := peakMiB(n.t, w.cmd.Process.Pid)
 		w.kill()
 		figure := fmt.Sprintf("writer's memory, %d accounts: %s", total, task)
-		n.bench.row(figure, fmt.Sprint(memory, " MiB"), fmt.Sprint(writerGoalMiB, " MiB"))
-		if memory > writerGoalMiB {
-			n.t.Errorf("%s: %d MiB, want at most %d", figure, memory, writerGoalMiB)
+		n.bench.row(figure, fmt.Sprint(memory, " MiB"))
+		if memory > writerLimitMiB {
+			n.t.Errorf("%s: %d MiB, want at most %d", figure, memory, writerLimitMiB)
 		}
 	}
 

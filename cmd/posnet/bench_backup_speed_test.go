@@ -31,7 +31,7 @@ func (b *backupBench) measureFullBlocks(t *testing.T) {
 	n.killNodes()
 
 	peer, content := n.startPeer("full")
-	b.row("chain of full blocks", fmt.Sprintf("%d transfers in %d blocks", content.Transactions, content.Height), "")
+	b.row("chain of full blocks", fmt.Sprintf("%d transfers in %d blocks", content.Transactions, content.Height))
 	n.compareReaders("full", peer, content.Height, content.Transactions, "tx/s")
 }
 
@@ -44,9 +44,9 @@ func (b *backupBench) measureEmptyBlocks(t *testing.T) {
 	n.splitSegments("hurried", "small", 1)
 
 	peer, content := n.startPeer("empty")
-	b.row("chain of empty blocks", fmt.Sprint(content.Height, " blocks"), "")
+	b.row("chain of empty blocks", fmt.Sprint(content.Height, " blocks"))
 	n.compareReaders("empty", peer, content.Height, content.Height, "blocks/s")
-	b.row("  archive per empty block", fmt.Sprint(n.segmentBytes("empty")/content.Height, " bytes"), "")
+	b.row("  archive per empty block", fmt.Sprint(n.segmentBytes("empty")/content.Height, " bytes"))
 	n.compareDistances("small", content.Height)
 }
 
@@ -72,9 +72,9 @@ func (n *benchNet) compareDistances(name string, height uint64) {
 	for range benchSize(n.t, "ROUNDS") {
 		near, far = append(near, restore(0)), append(far, restore(distantRequest))
 	}
-	n.bench.row("  restore of one block in each segment", fmt.Sprintf("%.0f blocks/s", medianOf(near)), "")
+	n.bench.row("  restore of one block in each segment", fmt.Sprintf("%.0f blocks/s", medianOf(near)))
 	n.bench.row(fmt.Sprintf("    with %s for each request", distantRequest),
-		fmt.Sprintf("%.2f times the speed", medianOf(far)/medianOf(near)), "at least 0.5")
+		fmt.Sprintf("%.2f times the speed", medianOf(far)/medianOf(near)))
 }
 
 // splitSegments copies the blocks of an archive into objects with so many blocks.
@@ -134,12 +134,12 @@ func (n *benchNet) compareReaders(name string, peer *process.Node, height, amoun
 	}
 	report := func(verb string, costs []readerCost) {
 		speed, ratio := describe(costs)
-		n.bench.row("  "+verb, speed, "")
-		n.bench.row("    compared with the new node", ratio, "at least 1")
+		n.bench.row("  "+verb, speed)
+		n.bench.row("    compared with the new node", ratio)
 	}
 
 	speed, _ := describe(node)
-	n.bench.row("  a new node catches up", speed, "")
+	n.bench.row("  a new node catches up", speed)
 	report("restore", restore)
 	report("verify", verify)
 }

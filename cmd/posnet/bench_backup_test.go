@@ -44,14 +44,14 @@ func newBackupBench(t *testing.T) *backupBench {
 	return &backupBench{server: server, identity: identity}
 }
 
-// row adds a line to the table. The goal may be empty.
-func (b *backupBench) row(figure, measured, goal string) {
-	b.rows = append(b.rows, figure+"\t"+measured+"\t"+goal)
+// row adds a line to the table.
+func (b *backupBench) row(figure, measured string) {
+	b.rows = append(b.rows, figure+"\t"+measured)
 }
 
 func (b *backupBench) print() {
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
-	fmt.Fprintln(table, "\nfigure\tmeasured\tgoal")
+	fmt.Fprintln(table, "\nfigure\tmeasured")
 	for _, row := range b.rows {
 		fmt.Fprintln(table, row)
 	}

@@ -36,6 +36,15 @@ func findModules() (modules, error) {
 	}
 }
 
+// buildOther builds another version of posnet, and this one, which makes its load.
+func buildOther(ctx context.Context, w *workspace.Workspace, name string) (program, error) {
+	if _, err := w.BuildPosnet(ctx); err != nil {
+		return program{}, err
+	}
+	other, err := w.Other(ctx, name)
+	return program{exe: other.Exe, version: other.Name}, err
+}
+
 // buildComet builds CometBFT in the version that this module pins.
 func buildComet(ctx context.Context, w *workspace.Workspace) (program, error) {
 	m, err := findModules()

@@ -89,9 +89,12 @@ func (b *bench) build(ctx context.Context, r *figure.Report) error {
 	for _, s := range b.systems {
 		var p program
 		var err error
-		if s == posnetName {
+		switch s {
+		case posnetName:
 			p.version, err = b.w.BuildPosnet(ctx)
-		} else {
+		case otherName:
+			p, err = buildOther(ctx, b.w, b.other)
+		default:
 			p, err = buildComet(ctx, b.w)
 		}
 		if err != nil {
@@ -113,11 +116,12 @@ func (b *bench) setup(validators int) round.Setup {
 // turn measures one system once, and removes its data.
 func (b *bench) turn(ctx context.Context, t turn) (r figure.Run, err error) {
 	s := b.setup(b.validators)
-	if t.system == posnetName {
-		return posnet.Run(ctx, b.w, s)
+	s.Exe = b.programs[t.system].exe
+	if t.system == posnetName || t.system == otherName {
+		return posnet.Run(ctx, b.w, t.system, s)
 	}
 
-	s.Exe, s.Dir, s.Records = b.programs[t.system].exe, filepath.Join(b.w.Data, t.system), b.w.Records
+	s.Dir, s.Records = filepath.Join(b.w.Data, t.system), b.w.Records
 	if err := os.Mkdir(s.Dir, 0o700); err != nil {
 		return r, err
 	}

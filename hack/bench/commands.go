@@ -23,7 +23,7 @@ var commands = []command{
 	{
 		name: "payments", declare: declarePayments,
 		summary: "Named payments of an asset through the clients: beside PostgreSQL and a release, and over slow links.",
-		quick:   "--rounds 1 --duration 1s --callers 1,100 --payments 2000 --later 10000 --accounts 2000 --idle 10s",
+		quick:   "--rounds 1 --duration 1s --callers 1,100 --payments 2000 --later 10000 --idle 10s",
 	},
 	{
 		name: "deals", declare: declareDeals, quick: quickPeak + " --accounts 5000",
@@ -72,8 +72,8 @@ var (
 func declarePayments(f *flag.FlagSet) benchmark {
 	var s payments.Settings
 	choicesVar(f, &s.Parts, "parts", payments.Parts, "the `parts` to run")
-	f.StringVar(&s.Other, "other", "0.4.0", "the `release` or commit to compare with, or "+payments.NoOther)
-	numberVar(f, &s.Rounds, "rounds", 2, roundBounds, "`number` of rounds of the parts clients and cost")
+	f.StringVar(&s.Other, "other", workspace.LastRelease, "the `release` or commit to compare with, or "+payments.NoOther)
+	numberVar(f, &s.Rounds, "rounds", 3, roundBounds, "`number` of rounds of the parts headline, clients and cost")
 	durationVar(f, &s.Duration, "duration", 3*time.Second, 100*time.Millisecond,
 		"`time` for which 100 callers pay; the other loads take between half and four times as long")
 	choicesVar(f, &s.Clients, "clients", payments.Clients, "the `clients` of the part clients")
@@ -81,7 +81,6 @@ func declarePayments(f *flag.FlagSet) benchmark {
 	numberVar(f, &s.Payments, "payments", 10_000, bounds{1, 1_000_000},
 		"`number` of transfers, and of payments, in a round of the part cost")
 	numberVar(f, &s.Later, "later", 60_000, bounds{1, 10_000_000}, "`number` of payments after the period of the statement")
-	numberVar(f, &s.Accounts, "accounts", 20_000, accountBounds, "`number` of accounts of the part memory")
 	durationVar(f, &s.Idle, "idle", 30*time.Second, 0,
 		"`time` for which the egress of idle validators is counted, or 0; they make a block every 10s")
 
@@ -141,6 +140,7 @@ func declareLarge(f *flag.FlagSet) benchmark {
 	t := &payments.Tickets{}
 	numberVar(f, &t.Count, "tickets", 10*payments.CachedTickets, transferBounds,
 		"`number` of used tickets; the default is ten times what the cache holds")
+	f.StringVar(&t.Other, "other", payments.NoOther, "a `release` or commit that takes turns in the part tickets")
 	var parts []string
 	choicesVar(f, &parts, "parts", []string{"accounts", "tickets"}, "the `parts` to run")
 

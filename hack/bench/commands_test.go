@@ -39,7 +39,7 @@ func TestFlagsWinOverQuickWhereverTheyStand(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]string{"rounds": "5", "callers": "8,3", "duration": "1s", "other": "0.4.0"} {
+	for name, want := range map[string]string{"rounds": "5", "callers": "8,3", "duration": "1s", "other": "last"} {
 		if got := r.flags.Lookup(name).Value.String(); got != want {
 			t.Errorf("--%s is %s, want %s", name, got, want)
 		}
@@ -51,7 +51,7 @@ func TestAWrongCommandLineSaysWhatWouldBeRight(t *testing.T) {
 	for args, want := range map[string]string{
 		"":                             "name a command",
 		"speed":                        "bench help lists them",
-		"payments --parts link":        "choose from clients, cost, statement, memory, links",
+		"payments --parts link":        "choose from headline, clients, cost, statement, links",
 		"payments --parts cost,cost":   "names cost twice",
 		"payments --callers 1,,8":      "from 1 to 1000",
 		"payments --rounds 0":          "from 1 to 100",

@@ -21,7 +21,8 @@ type options struct {
 	warmup     time.Duration
 	duration   time.Duration
 	systems    []string
-	curve      []int // sizes of the curve; none: the comparison
+	other      string // the build of the system otherName
+	curve      []int  // sizes of the curve; none: the comparison
 	limit      time.Duration
 }
 
@@ -31,6 +32,9 @@ const (
 	cometName        = "cometbft"
 	cometDefaultName = "cometbft-default"
 )
+
+// otherName is the system that --other adds.
+const otherName = "other"
 
 const maxValidators = 32
 
@@ -59,6 +63,7 @@ usage: bench chain [flags]
 	f.DurationVar(&o.warmup, "warmup", 10*time.Second, "how long the load runs before it is measured")
 	f.DurationVar(&o.duration, "duration", time.Minute, "how long it is measured")
 	f.StringVar(&only, "only", "", "measure only `SYSTEM`: posnet, cometbft or cometbft-default (or several, with commas)")
+	f.StringVar(&o.other, "other", "", "also measure this `release`, commit or program of posnet")
 	o.declare(f)
 	f.StringVar(&curve, "curve", "", "instead of comparing, measure posnet with these `numbers` of validators, such as 4,7,13,25")
 	f.BoolVar(&quick, "quick", false, "a first look: one round, 10 s after 3 s, 50 one at a time")
@@ -81,7 +86,13 @@ usage: bench chain [flags]
 	if only != "" {
 		o.systems = strings.Split(only, ",")
 	}
-	return o, o.check()
+	if err := o.check(); err != nil {
+		return nil, err
+	}
+	if o.other != "" {
+		o.systems = slices.Insert(o.systems, 1, otherName)
+	}
+	return o, nil
 }
 
 // given are the flags on the command line.
@@ -113,6 +124,8 @@ func (o *options) check() error {
 		return fmt.Errorf("--rounds %d: from 1 to 100", o.rounds)
 	case o.validators < 1 || o.validators > maxValidators:
 		return fmt.Errorf("--validators %d: from 1 to %d", o.validators, maxValidators)
+	case o.other != "" && len(o.curve) > 0:
+		return errors.New("a curve measures one build: leave --other out")
 	case o.rate < 0 || o.idle < 0:
 		return errors.New("--rate and --idle must not be negative")
 	case o.inFlight < 250 || o.inFlight > 1_000_000:

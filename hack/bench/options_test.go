@@ -33,6 +33,14 @@ func TestOptions(t *testing.T) {
 	}
 }
 
+func TestAnotherBuildTakesItsTurnBeforeCometBFT(t *testing.T) {
+	t.Parallel()
+	o, err := parse([]string{"--other", "0.6.0"}, io.Discard)
+	if err != nil || !slices.Equal(o.systems, []string{"posnet", "other", "cometbft"}) {
+		t.Errorf("%+v (%v)", o, err)
+	}
+}
+
 func TestACurveHasItsOwnMeasure(t *testing.T) {
 	t.Parallel()
 	o, err := parse([]string{"--curve", "4,7", "--quick", "--idle", "7"}, io.Discard)

@@ -39,8 +39,7 @@ func Run(ctx context.Context, s round.Setup, v Variant) (r figure.Run, err error
 	if r.Peak.Final == 0 {
 		return r, errors.New("at the peak no transaction was committed")
 	}
-	warmup, duration := s.Paced()
-	if r.Paced, err = l.phase(ctx, "paced", r.Peak.TxPerSecond()/2, warmup, duration); err != nil {
+	if r.Paced, err = l.phase(ctx, "paced", r.Peak.TxPerSecond()/2, s.Warmup, s.Duration); err != nil {
 		return r, fmt.Errorf("at half of the peak: %w", err)
 	}
 	return r, nil

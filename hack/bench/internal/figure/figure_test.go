@@ -80,7 +80,7 @@ func TestTableTellsMedianRangeAndRatio(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range [][]string{
-		{"FIGURE", "UNIT", "POSNET", "COMETBFT", "RATIO"},
+		{"FIGURE", "UNIT", "POSNET", "COMETBFT", "POSNET/COMETBFT"},
 		{"final transactions", "tx/s", "11,000 [10,000-12,000]", "4,400 [4,000-4,800]", "2.50x"},
 		{"one at a time, p50", "ms", "10.0", "10.0", "1.00x"},
 		{"the generator's share", "%", "10.0", "10.0"},

@@ -54,8 +54,17 @@ func (r *Report) spread(f Figure, system string) (Spread, bool) {
 	return SpreadOf(values), true
 }
 
-// Table writes the one table: a row a figure, a column a system, and with two
-// systems the first one's median over the second one's.
+// ratio divides a system's median by that of the last system. It is not a number if either is missing.
+func (r *Report) ratio(f Figure, system string) float64 {
+	own, ok := r.spread(f, system)
+	if !ok {
+		return math.NaN()
+	}
+	last, _ := r.spread(f, r.Systems[len(r.Systems)-1])
+	return Ratio(own.Median, last.Median)
+}
+
+// Table writes a row for each figure, with a column for each system and for its ratio to the last one.
 func (r *Report) Table(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s on %s (%s), %s; medians and ranges\n\n", count(r.Setting.Validators, "validator"), count(r.Machine.Cores, "core"),
@@ -65,24 +74,23 @@ func (r *Report) Table(w io.Writer) error {
 	for _, s := range r.Systems {
 		head = append(head, strings.ToUpper(s))
 	}
-	if len(r.Systems) == 2 {
-		head = append(head, "RATIO")
+	last := len(r.Systems) - 1
+	for _, s := range r.Systems[:last] {
+		head = append(head, strings.ToUpper(s+"/"+r.Systems[last]))
 	}
 	fmt.Fprintln(t, strings.Join(head, "\t"))
 	for _, f := range All() {
 		row := []string{f.Title, f.Unit}
-		var medians []float64
 		for _, s := range r.Systems {
 			v, ok := r.spread(f, s)
 			if !ok {
 				row = append(row, "-")
 				continue
 			}
-			medians = append(medians, v.Median)
 			row = append(row, f.text(v))
 		}
-		if len(r.Systems) == 2 {
-			row = append(row, times(medians))
+		for _, s := range r.Systems[:last] {
+			row = append(row, times(r.ratio(f, s)))
 		}
 		fmt.Fprintln(t, strings.Join(row, "\t"))
 	}
@@ -115,11 +123,10 @@ func (f Figure) text(v Spread) string {
 	return fmt.Sprintf("%s [%s-%s]", median, low, high)
 }
 
-func times(medians []float64) string {
-	if len(medians) != 2 || medians[1] == 0 {
-		return "-"
+func times(x float64) string {
+	if !Measured(x) {
+		return notMeasured
 	}
-	x := medians[0] / medians[1]
 	if x >= 10 {
 		return number(x, 1) + "x"
 	}
@@ -146,7 +153,7 @@ func count(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// JSON writes the medians as one line.
+// JSON writes the medians as one line, with the ratios of the first system to the last.
 func (r *Report) JSON(w io.Writer) error {
 	type line struct {
 		Machine  Machine                       `json:"machine"`
@@ -157,20 +164,18 @@ func (r *Report) JSON(w io.Writer) error {
 	}
 	l := line{Machine: r.Machine, Setting: r.Setting, Versions: r.Versions, Medians: map[string]map[string]float64{}, Ratios: map[string]float64{}}
 	for _, f := range All() {
-		var medians []float64
 		for _, s := range r.Systems {
 			v, ok := r.spread(f, s)
 			if !ok {
 				continue
 			}
-			medians = append(medians, v.Median)
 			if l.Medians[s] == nil {
 				l.Medians[s] = map[string]float64{}
 			}
 			l.Medians[s][f.Key] = round(v.Median, f.Decimals+1)
 		}
-		if len(r.Systems) == 2 && len(medians) == 2 && medians[1] != 0 {
-			l.Ratios[f.Key] = round(medians[0]/medians[1], 3)
+		if x := r.ratio(f, r.Systems[0]); len(r.Systems) > 1 && Measured(x) {
+			l.Ratios[f.Key] = round(x, 3)
 		}
 	}
 	return json.NewEncoder(w).Encode(l)

@@ -146,11 +146,3 @@ func decimals(x float64) int {
 		return 2
 	}
 }
-
-// Verdict is the remark on a figure that has a target.
-func Verdict(met bool) string {
-	if met {
-		return "met"
-	}
-	return "MISSED"
-}

@@ -10,7 +10,7 @@ func TestASheetIsTablesAndThenOneLineOfJSON(t *testing.T) {
 	t.Parallel()
 	s := &Sheet{Machine: Machine{CPU: "cpu", Cores: 2, Filesystem: "ext4"}, Version: "v1"}
 	loads := s.Table("loads", "load", Column("rate", "a second"), Column("p50", "p50 ms"))
-	loads.Add("small", "small one", 12345.6, 1.234).Remark = Verdict(true)
+	loads.Add("small", "small one", 12345.6, 1.234).Remark = "a remark"
 	loads.Add("large", "large", 12.34, math.NaN())
 	s.Table("empty", "nothing")
 	s.Table("disk", "disk").Add("bytes", "bytes", 3)
@@ -19,7 +19,7 @@ func TestASheetIsTablesAndThenOneLineOfJSON(t *testing.T) {
 posnet v1 on 2 cores (cpu), ext4
 
 LOAD       a second  p50 ms
-small one  12,346    1.23    met
+small one  12,346    1.23    a remark
 large      12.3      -
 
 DISK

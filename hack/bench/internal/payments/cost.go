@@ -25,13 +25,15 @@ func (b *benchmark) measureCost(ctx context.Context) error {
 			return err
 		}
 	}
-	for range b.Rounds {
-		for _, s := range b.sides {
+
+	plain, named := map[*side][]sample{}, map[*side][]sample{}
+	for round := range b.Rounds {
+		for _, s := range b.inTurns(round) {
 			transfers, payments, err := all[s].sendBothKinds(ctx, b.Payments)
 			if err != nil {
 				return err
 			}
-			s.transfers, s.payments = append(s.transfers, transfers), append(s.payments, payments)
+			plain[s], named[s] = append(plain[s], transfers), append(named[s], payments)
 			b.w.Notef("  %s: %.0f µs for a transfer, %.0f µs for a payment", s.Name, transfers.ServerMicros, payments.ServerMicros)
 		}
 	}
@@ -41,7 +43,7 @@ func (b *benchmark) measureCost(ctx context.Context) error {
 		figure.Column("paymentsPerSecond", "named payments a second"))
 	for _, s := range b.sides {
 		table.Add(s.key, s.Name,
-			figure.Median(s.transfers, serverMicros), figure.Median(s.payments, serverMicros), figure.Median(s.payments, perSecond))
+			figure.Median(plain[s], serverMicros), figure.Median(named[s], serverMicros), figure.Median(named[s], perSecond))
 	}
 	return all.verify(ctx)
 }

@@ -80,7 +80,7 @@ func (b *benchmark) openAll(ctx context.Context, spec posnet.Spec, payees int) (
 
 var (
 	oneValidator   = posnet.Spec{Validators: 1}
-	fourValidators = posnet.Spec{Name: "-four", Validators: owners, PortOffset: 16}
+	fourValidators = posnet.Spec{Name: "-four", Validators: owners}
 )
 
 type ledgers map[*side]*ledger

@@ -20,13 +20,10 @@ var (
 	slow    = wan.Link{Delay: 40 * time.Millisecond, BitsPerSecond: 10e6}
 )
 
-// The keys of the trials that have a goal.
-const (
-	bytesTrial  = "40ms/batches"
-	roundsTrial = "40ms-10mbit/batches"
-)
+// bytesTrial is the key of the trial that gives the size of a payment.
+const bytesTrial = "40ms/batches"
 
-// trial is a load over a link. Callers use the Go client with an outbox. Batches are the same load for every build, whatever
+// trial is a load over a link. Callers use the Go client. Batches are the same load for every build, whatever
 // its client can do, so only they are compared.
 type trial struct {
 	key, title     string
@@ -43,7 +40,7 @@ var trials = []trial{
 	{key: bytesTrial, title: "40 ms, batches of 150", link: distant, batch: 150, length: 2},
 	{key: "40ms-10mbit/1", title: "40 ms, 10 Mbit/s, 1 at once", link: slow, callers: 1, length: 1},
 	{key: "40ms-10mbit/100", title: "40 ms, 10 Mbit/s, 100 at once", link: slow, callers: manyCallers, length: 2},
-	{key: roundsTrial, title: "40 ms, 10 Mbit/s, batches of 500", link: slow, batch: 500, length: 4},
+	{key: "40ms-10mbit/batches", title: "40 ms, 10 Mbit/s, batches of 500", link: slow, batch: 500, length: 4},
 }
 
 // linkFindings are the figures of one build over links.
@@ -63,10 +60,6 @@ func (s linkSample) bytesPerPayment() float64 { return figure.Ratio(s.Sent, floa
 // copies is how many times the size of a payment the validators send for it.
 func (s linkSample) copies() float64 { return figure.Ratio(s.bytesPerPayment(), s.TxBytes) }
 
-func (s linkSample) failedRoundsPercent() float64 {
-	return 100 * figure.Ratio(s.Rounds-s.Heights, s.Rounds)
-}
-
 // measureLinks runs the trials of each build in an enclosed process.
 func (b *benchmark) measureLinks(ctx context.Context) error {
 	for _, s := range b.sides {
@@ -75,31 +68,31 @@ func (b *benchmark) measureLinks(ctx context.Context) error {
 			j.OnlyBatches, j.Idle = true, 0
 		}
 
-		var err error
-		if s.links, err = b.enclose(ctx, j); err != nil {
+		found, err := b.enclose(ctx, j)
+		if err != nil {
 			return fmt.Errorf("%s: %w", s.Name, err)
 		}
-		b.addLinks(s)
+		b.addLinks(s, found)
 	}
 	return nil
 }
 
-func (b *benchmark) addLinks(s *side) {
+func (b *benchmark) addLinks(s *side, found linkFindings) {
 	table := b.sheet.Table("links/"+s.key, "four validators of "+s.Name,
 		figure.Column("perSecond", "a second"), figure.Column("p50Ms", "p50 ms"), figure.Column("p99Ms", "p99 ms"),
 		figure.Column("rounds", "rounds"), figure.Column("failedRounds", "failed"),
 		figure.Column("sentBytes", "bytes a payment"), figure.Column("copies", "times its size"))
 	for _, t := range trials {
-		if got, measured := s.links.Trials[t.key]; measured {
+		if got, measured := found.Trials[t.key]; measured {
 			table.Add(t.key, t.title,
 				got.PerSecond, got.P50, got.P99, got.Rounds, got.Rounds-got.Heights, got.bytesPerPayment(), got.copies())
 		}
 	}
 
-	if s.links.IdleBytesPerDay > 0 {
+	if found.IdleBytesPerDay > 0 {
 		egress := b.sheet.Table("egress", "egress")
-		egress.Add("idleMBPerDay", "an idle validator, MB a day", s.links.IdleBytesPerDay/1e6)
-		egress.Add("paymentBytes", "size of a payment, bytes", s.links.Trials[bytesTrial].TxBytes)
+		egress.Add("idleMBPerDay", "an idle validator, MB a day", found.IdleBytesPerDay/1e6)
+		egress.Add("paymentBytes", "size of a payment, bytes", found.Trials[bytesTrial].TxBytes)
 	}
 }
 
@@ -155,7 +148,7 @@ func (o distantOwners) try(ctx context.Context, t trial, unit time.Duration) (li
 	if t.batch > 0 {
 		got, err = o.run(ctx, batches, job{Batch: t.batch, Parts: 1, Seconds: duration.Seconds()})
 	} else {
-		got, err = o.pay(ctx, calling{client: clientGo, callers: t.callers, outbox: true}, duration)
+		got, err = o.pay(ctx, calling{client: clientGo, callers: t.callers}, duration)
 	}
 	return linkSample{got, o.wan.Sent() - before}, err
 }

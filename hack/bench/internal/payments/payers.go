@@ -81,6 +81,8 @@ type sample struct {
 
 	TxBytes         float64 // of a signed transaction
 	Heights, Rounds float64 // of consensus, in all
+
+	latencies []time.Duration // of each call or batch
 }
 
 // newSample combines the output of a payer with what the nodes have used meanwhile.
@@ -107,7 +109,7 @@ func newSample(output []byte, used posnet.Usage) (sample, error) {
 	s := sample{
 		Paid: r.Paid, PerSecond: paid / r.Seconds, Requests: used.Requests / paid,
 		ClientMicros: 1e6 * r.CPUSeconds / paid, ServerMicros: 1e6 * used.CPU / paid,
-		TxBytes: r.TxBytes, Heights: used.Heights, Rounds: used.Rounds,
+		TxBytes: r.TxBytes, Heights: used.Heights, Rounds: used.Rounds, latencies: latencies,
 	}
 	s.P50, s.P99 = percentiles(latencies)
 	return s, nil
@@ -122,5 +124,4 @@ func (s sample) String() string {
 }
 
 func perSecond(s sample) float64    { return s.PerSecond }
-func requests(s sample) float64     { return s.Requests }
 func serverMicros(s sample) float64 { return s.ServerMicros }

@@ -2,7 +2,7 @@
 //
 // This build takes turns with PostgreSQL and with another build, so that their ratios hold on a machine whose speed varies.
 // The payments come from the programs in hack/payers. A payment that fails ends the benchmark, and so do balances that differ
-// from the payments that were counted. A missed goal fails it only if that is a count, and never if it is a timing.
+// from the payments that were counted.
 package payments
 
 import (
@@ -17,10 +17,10 @@ import (
 )
 
 const (
+	partHeadline  = "headline"
 	partClients   = "clients"
 	partCost      = "cost"
 	partStatement = "statement"
-	partMemory    = "memory"
 	partLinks     = "links"
 
 	clientGo         = "go"
@@ -34,7 +34,7 @@ const (
 
 // The choices for [Settings.Parts] and [Settings.Clients].
 var (
-	Parts   = []string{partClients, partCost, partStatement, partMemory, partLinks}
+	Parts   = []string{partHeadline, partClients, partCost, partStatement, partLinks}
 	Clients = []string{clientGo, clientTypeScript, clientPython, clientPostgres}
 )
 
@@ -42,36 +42,21 @@ var (
 type Settings struct {
 	Parts    []string
 	Other    string        // the build to compare with
-	Rounds   int           // of the parts clients and cost
+	Rounds   int           // of the parts headline, clients and cost
 	Duration time.Duration // of 100 callers; the other loads are multiples of it
 
 	Clients  []string      // of the part clients
 	Callers  []int         // of the part clients
 	Payments int           // of each kind, in a round of the part cost
 	Later    int           // payments between the two readings of the statement
-	Accounts int           // of the part memory
 	Idle     time.Duration // for which the egress of idle validators is counted; 0: not at all
 }
 
-// side is one of the builds, and what was measured with it.
+// side is one of the builds.
 type side struct {
 	key string // in the JSON line, and in the names of its networks
 	workspace.Build
 	payers payers
-	findings
-}
-
-// findings are the figures of one build. What was not measured is 0 or empty.
-type findings struct {
-	calls map[calling][]sample // a sample for each round
-
-	transfers, payments []sample // in batches
-
-	freshMillis, laterMillis float64 // CPU time of a statement
-
-	peak, peakMiB float64
-
-	links linkFindings
 }
 
 // benchmark is one run.
@@ -81,32 +66,29 @@ type benchmark struct {
 	sheet *figure.Sheet
 
 	this, other *side
-	sides       []*side          // this one, and then the other if there is one
-	postgres    map[int][]sample // by callers
+	sides       []*side // this one, and then the other if there is one
 }
 
 func newBenchmark(w *workspace.Workspace, sheet *figure.Sheet, s Settings) *benchmark {
 	return &benchmark{
 		Settings: s, w: w, sheet: sheet,
-		this:     &side{key: "this", Build: w.This(), findings: findings{calls: map[calling][]sample{}}},
-		other:    &side{key: "other", findings: findings{calls: map[calling][]sample{}}},
-		postgres: map[int][]sample{},
+		this:  &side{key: "this", Build: w.This()},
+		other: &side{key: "other"},
 	}
 }
 
-// Run measures the parts, and ends the sheet with the goals. After an error, the sheet has what was measured until then.
+// Run measures the parts. After an error, the sheet has what was measured until then.
 func Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet, s Settings) error {
 	b := newBenchmark(w, sheet, s)
 	if err := b.prepare(ctx); err != nil {
 		return err
 	}
-	defer b.addGoals()
 
 	parts := map[string]func(context.Context) error{
+		partHeadline:  b.measureHeadline,
 		partClients:   b.measureClients,
 		partCost:      b.measureCost,
 		partStatement: b.measureStatement,
-		partMemory:    b.measureMemory,
 		partLinks:     b.measureLinks,
 	}
 	for i, part := range s.Parts {
@@ -115,7 +97,16 @@ func Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet, s Set
 			return fmt.Errorf("%s: %w", part, err)
 		}
 	}
-	return b.checkCounts()
+	return nil
+}
+
+// inTurns returns the sides in the order of a round, counted from 0. They take turns at being first.
+func (b *benchmark) inTurns(round int) []*side {
+	order := slices.Clone(b.sides)
+	if round%2 == 1 {
+		slices.Reverse(order)
+	}
+	return order
 }
 
 // uses reports whether the part clients runs with a client.

@@ -2,116 +2,84 @@ package payments
 
 import (
 	"encoding/json"
+	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/hack/bench/internal/figure"
 	"github.com/posnet/posnet/hack/bench/internal/posnet"
 	"github.com/posnet/posnet/hack/bench/internal/workspace"
 )
 
-func rates(perSecond ...float64) []sample {
-	var rounds []sample
-	for _, rate := range perSecond {
-		rounds = append(rounds, sample{PerSecond: rate, Requests: 0.5})
-	}
-	return rounds
+func twoBuilds() *benchmark {
+	b := newBenchmark(&workspace.Workspace{}, &figure.Sheet{}, Settings{})
+	b.other.Name = "0.6.0"
+	b.sides = []*side{b.this, b.other}
+	return b
 }
 
-// goalRows returns the rows of the table of goals, with single spaces.
-func goalRows(t *testing.T, b *benchmark) []string {
+// expectRows compares the rows of all tables that begin with a prefix, with single spaces between their cells.
+func expectRows(t *testing.T, b *benchmark, prefix string, want ...string) {
 	t.Helper()
-	b.addGoals()
 	var text strings.Builder
 	if err := b.sheet.Write(&text); err != nil {
 		t.Fatal(err)
 	}
 
-	var rows []string
+	var got []string
 	for line := range strings.Lines(text.String()) {
-		if strings.Contains(line, "at least") || strings.Contains(line, "at most") {
-			rows = append(rows, strings.Join(strings.Fields(line), " "))
+		if strings.HasPrefix(line, prefix) {
+			got = append(got, strings.Join(strings.Fields(line), " "))
 		}
 	}
-	return rows
-}
-
-func TestEachGoalIsARatioOfFiguresOfOneRun(t *testing.T) {
-	t.Parallel()
-	b := newBenchmark(&workspace.Workspace{}, &figure.Sheet{}, Settings{})
-	b.other.Name = "0.4.0"
-	b.postgres = map[int][]sample{1: rates(900), 8: rates(100, 1000, 5000), 100: rates(400)}
-
-	inGo, inPython := calling{client: clientGo, callers: 100}, calling{client: clientPython, callers: 100, outbox: true}
-	b.this.calls = map[calling][]sample{inGo: rates(2000), inPython: {{PerSecond: 400, Requests: 1.25}}, {client: clientGo, callers: 1}: {{Requests: 4}}}
-	b.this.calls[headline] = rates(700)
-	b.other.calls = map[calling][]sample{inGo: rates(300), inPython: {{PerSecond: 100, Requests: 5}}}
-	b.this.transfers, b.this.payments = []sample{{ServerMicros: 50}}, []sample{{ServerMicros: 85}}
-	b.this.freshMillis, b.this.laterMillis = 10, 40
-	b.this.peakMiB, b.other.peakMiB = 900, 1000
-	b.this.links.Trials = map[string]linkSample{
-		bytesTrial:  {sample{Paid: 10, TxBytes: 400}, 16_000},
-		roundsTrial: {sample{Rounds: 20, Heights: 19}, 0},
-	}
-
-	want := []string{
-		"Go, 100 at once, outbox, four validators, times PostgreSQL's best - 0.70 0.60 at least, met",
-		"Go, 100 at once, times PostgreSQL's best 0.30 2 1.50 at least, met",
-		"Python, 100 at once, outbox, times 0.4.0 1 4 5 at least, MISSED",
-		"requests for a payment, 100 at once, the most of any client 5 1.25 1.50 at most, met",
-		"requests for a lone payment, the most of any client - 4 2.10 at most, MISSED",
-		"node's CPU time for a named payment, times a transfer's - 1.70 1.70 at most, met",
-		"bytes that four validators send, times the payment's size - 4 5 at most, met",
-		"failed rounds at 40 ms and 10 Mbit/s, % - 5 10 at most, met",
-		"an old statement, times its first cost - 4 3 at most, MISSED",
-		"memory of four nodes at the peak, times 0.4.0 1 0.90 1 at most, met",
-	}
-	if got := goalRows(t, b); !reflect.DeepEqual(got, want) {
-		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-func TestAGoalWithoutItsComparisonIsLeftOut(t *testing.T) {
+func TestWhatBothBuildsHaveMeasuredIsAlsoShownAsARatio(t *testing.T) {
 	t.Parallel()
-	b := newBenchmark(&workspace.Workspace{}, &figure.Sheet{}, Settings{})
-	b.this.calls[calling{client: clientGo, callers: 100}] = rates(2000)
-	b.this.calls[calling{client: clientTypeScript, callers: 100}] = rates(500)
-	b.this.peakMiB = 900
+	b := twoBuilds()
+	lone, many := headline[0], headline[1]
+	b.addComparison(partHeadline, "four validators", headline, map[*side]calls{
+		b.this: {
+			lone: {{Paid: 60, Heights: 60, PerSecond: 60, ServerMicros: 14_000}},
+			many: {{Paid: 900, Heights: 18, PerSecond: 900, ServerMicros: 800}},
+		},
+		b.other: {lone: {{Paid: 40, Heights: 40, PerSecond: 40, ServerMicros: 20_000}}},
+	})
 
-	if got := goalRows(t, b); len(got) != 1 || !strings.HasPrefix(got[0], "requests") {
-		t.Errorf("got %q, want only the goal for requests", got)
-	}
+	expectRows(t, b, "Go",
+		"Go, 1 at once 60 0 0 0 0 14,000 1 14",
+		"Go, 100 at once 900 0 0 0 0 800 50 40",
+		"Go, 1 at once 40 0 0 0 0 20,000 1 20",
+		"Go, 1 at once 1.50 - - - - 0.70 1 0.70")
 }
 
-func TestOnlyAMissedCountFailsTheRun(t *testing.T) {
+func TestTheBuildsTakeTurnsAtBeingFirst(t *testing.T) {
 	t.Parallel()
-	inGo := calling{client: clientGo, callers: 100}
-	sending := func(bytes float64) linkFindings {
-		return linkFindings{Trials: map[string]linkSample{bytesTrial: {sample{Paid: 1, TxBytes: 400}, bytes}}}
-	}
-	for name, c := range map[string]struct {
-		found findings
-		want  string // in the error; empty: none
-	}{
-		"nothing is measured": {},
-		"counts at the limit": {found: findings{calls: map[calling][]sample{inGo: {{Requests: 1.5}}}, links: sending(2000)}},
-		"too many requests":   {findings{calls: map[calling][]sample{inGo: {{Requests: 1.6}}}}, "requests for a payment"},
-		"too many copies":     {findings{links: sending(2100)}, "bytes that four validators send"},
-		"a slow machine": {found: findings{
-			calls: map[calling][]sample{inGo: rates(1)}, freshMillis: 1, laterMillis: 100,
-			links: linkFindings{Trials: map[string]linkSample{roundsTrial: {sample{Rounds: 20, Heights: 1}, 0}}},
-		}},
-	} {
-		b := newBenchmark(&workspace.Workspace{}, &figure.Sheet{}, Settings{})
-		b.postgres[100] = rates(1000)
-		b.this.findings = c.found
-
-		err := b.checkCounts()
-		if (err != nil) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: got %v, want %q", name, err, c.want)
+	b := twoBuilds()
+	for round, want := range []*side{b.this, b.other, b.this} {
+		if got := b.inTurns(round)[0]; got != want {
+			t.Errorf("round %d begins with %s, want %s", round, got.Name, want.Name)
 		}
 	}
+}
+
+func TestGrowthShowsThePeakOfALargeStateOnly(t *testing.T) {
+	t.Parallel()
+	this, other := &growth{from: 500, peakMiB: 300}, &growth{from: 500, peakMiB: 400}
+	this.add(400, 900, []time.Duration{time.Second})
+	this.add(500, 240, []time.Duration{10 * time.Millisecond})
+	this.add(600, 200, []time.Duration{30 * time.Millisecond})
+	other.add(500, math.NaN(), []time.Duration{20 * time.Millisecond})
+
+	b := twoBuilds()
+	b.addGrowth("growth", map[*side]*growth{b.this: this, b.other: other})
+	expectRows(t, b, "this build", "this build 240 200 10 30 30 300", "this build, times 0.6.0 - - 0.50 1.50 1.50 0.75")
 }
 
 func TestASampleIsForOnePayment(t *testing.T) {
@@ -121,8 +89,9 @@ func TestASampleIsForOnePayment(t *testing.T) {
 	want := sample{
 		Paid: 4, PerSecond: 2, P50: 20, P99: 40, Requests: 1.5, ClientMicros: 125_000, ServerMicros: 62_500,
 		TxBytes: 388, Heights: 3, Rounds: 4,
+		latencies: []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 30 * time.Millisecond, 40 * time.Millisecond},
 	}
-	if err != nil || got != want {
+	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %#v (%v), want %#v", got, err, want)
 	}
 
@@ -160,14 +129,6 @@ func TestEveryChosenLibraryPaysWithAndWithoutAnOutbox(t *testing.T) {
 		keys = append(keys, c.key())
 	}
 	if got, want := strings.Join(keys, " "), "go/8 go/8/outbox python/8 python/8/outbox"; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
-}
-
-func TestTheFirstRowIsGoWithAnOutboxAtFourValidators(t *testing.T) {
-	t.Parallel()
-	s := Settings{Parts: Parts, Clients: Clients, Callers: []int{1, manyCallers}}
-	if got, want := s.callings()[0].String(), "Go, 100 at once, outbox, four validators"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -25,15 +25,14 @@ func (b *benchmark) measureStatement(ctx context.Context) error {
 	table := b.sheet.Table("statement", "CPU time of a statement of 200 payments",
 		figure.Column("freshMs", "at once, ms"), figure.Column("laterMs", fmt.Sprintf("after %d more, ms", b.Later)))
 	for _, s := range b.sides {
-		if err := b.ageStatement(ctx, s); err != nil {
+		if err := b.ageStatement(ctx, s, table); err != nil {
 			return fmt.Errorf("%s: %w", s.Name, err)
 		}
-		table.Add(s.key, s.Name, s.freshMillis, s.laterMillis)
 	}
 	return nil
 }
 
-func (b *benchmark) ageStatement(ctx context.Context, s *side) error {
+func (b *benchmark) ageStatement(ctx context.Context, s *side, table *figure.Table) error {
 	l, err := b.open(ctx, s, oneValidator, usualPayees)
 	if err != nil {
 		return err
@@ -64,7 +63,7 @@ func (b *benchmark) ageStatement(ctx context.Context, s *side) error {
 	if !bytes.Equal(fresh, later) {
 		return errors.New("later payments have changed the statement")
 	}
-	s.freshMillis, s.laterMillis = freshMillis, laterMillis
+	table.Add(s.key, s.Name, freshMillis, laterMillis)
 	return l.verify(ctx)
 }
 

@@ -14,18 +14,15 @@ const (
 	// CachedTickets is about how many tickets the cache of a node with the default memory limit holds.
 	CachedTickets = 175_000
 
-	// defaultLimitMiB is the memory limit of a pod. A node derives limitSetting from it, and its cache from that.
-	defaultLimitMiB = 512
-	limitSetting    = "GOMEMLIMIT=460MiB"
-
-	// ticketsPerJob keeps a job well within the validity of its transactions.
-	ticketsPerJob = 100_000
+	// limitSetting is what a node derives from a pod's default memory limit of 512 MiB. Its cache follows from that.
+	limitSetting = "GOMEMLIMIT=460MiB"
 )
 
 // Tickets measures what used tickets cost. A validator with the settings of the default memory limit gets many named
 // payments, and then takes turns with validators of new chains.
 type Tickets struct {
-	Count    int // of used tickets before the first round
+	Count    int    // of used tickets before the first round
+	Other    string // a build whose state grows in turns with this one's, or [NoOther]
 	Rounds   int
 	Duration time.Duration // of 100 callers
 }
@@ -39,18 +36,26 @@ type ticketLoad struct {
 
 // Run measures, and fills the sheet.
 func (t *Tickets) Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet) error {
-	b := newBenchmark(w, sheet, Settings{Other: NoOther})
+	b := newBenchmark(w, sheet, Settings{Other: t.Other})
 	if err := b.prepare(ctx); err != nil {
 		return err
 	}
-	large, err := b.openWithTickets(ctx, posnet.Spec{Name: "tickets"}, t.Count)
+	all, err := b.openAll(ctx, posnet.Spec{Name: "-tickets", Validators: 1, Env: []string{limitSetting}}, usualPayees)
+	defer all.close()
 	if err != nil {
 		return err
 	}
-	defer large.Close()
+	if err := b.measureGrowth(ctx, all, t.Count); err != nil {
+		return err
+	}
+
+	large := all[b.this]
+	if err := large.Nodes[0].Resume(); err != nil {
+		return err
+	}
 
 	// Neither load lets a new chain outgrow its cache by much.
-	callers := calling{client: clientGo, callers: manyCallers, outbox: true}
+	callers := calling{client: clientGo, callers: manyCallers}
 	batched := min(t.Count, CachedTickets/2)
 	loads := []*ticketLoad{
 		{key: "callers", title: callers.String(), run: func(l *ledger) (sample, error) {
@@ -76,28 +81,6 @@ func (t *Tickets) Run(ctx context.Context, w *workspace.Workspace, sheet *figure
 	return large.verify(ctx)
 }
 
-// openWithTickets opens a ledger of one validator, and makes so many named payments.
-func (b *benchmark) openWithTickets(ctx context.Context, spec posnet.Spec, count int) (*ledger, error) {
-	spec.Validators = 1
-	spec.Env = []string{limitSetting}
-	l, err := openLedger(ctx, b.w, spec, b.this.payers, usualPayees)
-	if err != nil {
-		return nil, err
-	}
-
-	for l.paid < count {
-		got, err := l.send(ctx, min(count-l.paid, ticketsPerJob), costBatch, 1)
-		if err != nil {
-			l.Close()
-			return nil, err
-		}
-		if count > ticketsPerJob {
-			b.w.Notef("%d of %d tickets: %s", l.paid, count, got)
-		}
-	}
-	return l, nil
-}
-
 // takeTurns runs a load on the large chain, and then on a new one.
 func (b *benchmark) takeTurns(ctx context.Context, load *ticketLoad, large *ledger) error {
 	onLarge, err := load.run(large)
@@ -105,11 +88,15 @@ func (b *benchmark) takeTurns(ctx context.Context, load *ticketLoad, large *ledg
 		return err
 	}
 
-	fresh, err := b.openWithTickets(ctx, posnet.Spec{Name: "new", Second: true}, costBatch)
+	spec := posnet.Spec{Name: "-new", Validators: 1, Env: []string{limitSetting}, PortOffset: 16}
+	fresh, err := b.open(ctx, b.this, spec, usualPayees)
 	if err != nil {
 		return err
 	}
 	defer fresh.Close()
+	if _, err := fresh.send(ctx, costBatch, costBatch, 1); err != nil { // the payees get their holdings
+		return err
+	}
 	onFresh, err := load.run(fresh)
 	if err != nil {
 		return err
@@ -122,20 +109,16 @@ func (b *benchmark) takeTurns(ctx context.Context, load *ticketLoad, large *ledg
 }
 
 func (t *Tickets) addTables(sheet *figure.Sheet, loads []*ticketLoad, peakMiB float64) {
-	rate := goal{atLeast: true, limit: 0.7}
 	table := sheet.Table("tickets", fmt.Sprintf("named payments after %d tickets", t.Count),
 		figure.Column("perSecond", "a second"), figure.Column("newPerSecond", "new chain"),
 		figure.Column("serverMicros", "server µs"), figure.Column("newServerMicros", "new chain"),
-		figure.Column("ratio", "rate, times"), figure.Column("goal", "goal"))
+		figure.Column("ratio", "rate, times"))
 	for _, load := range loads {
 		large, fresh := figure.Median(load.large, perSecond), figure.Median(load.fresh, perSecond)
 		ratio := figure.Ratio(large, fresh)
-		row := table.Add(load.key, load.title, large, fresh,
-			figure.Median(load.large, serverMicros), figure.Median(load.fresh, serverMicros), ratio, rate.limit)
-		row.Remark = rate.verdict(ratio)
+		table.Add(load.key, load.title, large, fresh,
+			figure.Median(load.large, serverMicros), figure.Median(load.fresh, serverMicros), ratio)
 	}
 
-	memory := goal{limit: defaultLimitMiB}
-	table = sheet.Table("ticketsMemory", "its node", figure.Column("mib", "MiB"), figure.Column("goal", "goal"))
-	table.Add("peak", "highest memory", peakMiB, memory.limit).Remark = memory.verdict(peakMiB)
+	sheet.Table("ticketsMemory", "its node", figure.Column("mib", "MiB")).Add("peak", "highest memory", peakMiB)
 }

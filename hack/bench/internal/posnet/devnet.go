@@ -15,9 +15,9 @@ import (
 )
 
 // StartDevnet starts 'posnet devnet', and waits until its nodes are connected. They cannot be stopped one by one, and their
-// CPU time and memory are in no particular order.
-func StartDevnet(ctx context.Context, w *workspace.Workspace, name string, validators int) (*Network, error) {
-	n, err := newNetwork(w, Spec{Name: name, Validators: validators})
+// CPU time and memory are in no particular order. It uses only the name, the program and the validators of spec.
+func StartDevnet(ctx context.Context, w *workspace.Workspace, spec Spec) (*Network, error) {
+	n, err := newNetwork(w, spec)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"syscall"
 
 	"github.com/posnet/posnet/hack/bench/internal/proc"
 )
@@ -100,6 +101,19 @@ func (n *Node) Usage(ctx context.Context) (Usage, error) {
 		Heights:  m.Sum("posnet_consensus_rounds_per_height_count"),
 		Rounds:   m.Sum("posnet_consensus_rounds_per_height_sum"),
 	}, err
+}
+
+// Suspend stops its process until [Node.Resume], so that it does no work in the background.
+func (n *Node) Suspend() error { return n.signal(syscall.SIGSTOP) }
+
+// Resume lets a suspended node continue.
+func (n *Node) Resume() error { return n.signal(syscall.SIGCONT) }
+
+func (n *Node) signal(signal syscall.Signal) error {
+	if n.process == nil || !n.process.Running() {
+		return fmt.Errorf("%s is not running", n.name)
+	}
+	return syscall.Kill(n.pid, signal)
 }
 
 // Kill ends it with SIGKILL.

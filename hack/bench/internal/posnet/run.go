@@ -15,10 +15,10 @@ import (
 const accounts = 100_000
 
 // Run measures one round of the comparison with CometBFT, on a new devnet.
-func Run(ctx context.Context, w *workspace.Workspace, s round.Setup) (r figure.Run, err error) {
-	r = figure.Run{System: "posnet", Validators: s.Validators, Cores: runtime.NumCPU(), IdleCount: s.Idle}
+func Run(ctx context.Context, w *workspace.Workspace, system string, s round.Setup) (r figure.Run, err error) {
+	r = figure.Run{System: system, Validators: s.Validators, Cores: runtime.NumCPU(), IdleCount: s.Idle}
 	s.Tell("starting")
-	n, err := StartDevnet(ctx, w, "posnet", s.Validators)
+	n, err := StartDevnet(ctx, w, Spec{Name: system, Exe: s.Exe, Validators: s.Validators})
 	if err != nil {
 		return r, fmt.Errorf("start a devnet: %w", err)
 	}
@@ -33,8 +33,7 @@ func Run(ctx context.Context, w *workspace.Workspace, s round.Setup) (r figure.R
 		return r, fmt.Errorf("at the peak: %w", err)
 	}
 
-	paced := Load{Accounts: accounts, Rate: r.Peak.TxPerSecond() / 2}
-	paced.Warmup, paced.Duration = s.Paced()
+	paced := Load{Accounts: accounts, Rate: r.Peak.TxPerSecond() / 2, Warmup: s.Warmup, Duration: s.Duration}
 	if r.Paced, err = n.phase(ctx, paced); err != nil {
 		return r, fmt.Errorf("at half of the peak: %w", err)
 	}

@@ -22,7 +22,7 @@ func Scale(ctx context.Context, w *workspace.Workspace, s round.Setup) (p figure
 	p.Validators = s.Validators
 	s.Tell("starting")
 	began := time.Now()
-	n, err := StartDevnet(ctx, w, "posnet", s.Validators)
+	n, err := StartDevnet(ctx, w, Spec{Name: "posnet", Validators: s.Validators})
 	if err != nil {
 		return p, fmt.Errorf("start a devnet: %w", err)
 	}

@@ -34,8 +34,26 @@ UPDATE balances SET units = units - 100 WHERE account = 0;
 COMMIT;
 `
 
-// Statements is the number of requests for one payment.
-const Statements = 6
+// paymentRequests is the number of statements in payment.
+const paymentRequests = 6
+
+// batch books as many payments as the variable size says, with one statement and one commit. As in a batch of posnet, a
+// name that is already paid fails no other payment.
+const batch = `WITH orders AS (
+	SELECT (random() * 4e18)::bigint::text AS name, 1 + floor(random() * 100)::integer AS payee
+	FROM generate_series(1, CAST(:size AS integer))
+), unpaid AS (
+	INSERT INTO names SELECT name FROM orders ON CONFLICT DO NOTHING RETURNING name
+), written AS (
+	INSERT INTO entries (account, units, name)
+	SELECT payee, 100, name FROM orders JOIN unpaid USING (name)
+	UNION ALL SELECT 0, -100, name FROM unpaid
+	RETURNING account, units
+), changes AS (
+	SELECT account, sum(units) AS change FROM written GROUP BY account
+)
+UPDATE balances SET units = units + change FROM changes WHERE balances.account = changes.account;
+`
 
 // audit gives the number of payments three times: by the names, the payees' entries and the payer's balance. Then follow the
 // sum of all entries, and the change of all balances.
@@ -46,16 +64,34 @@ const audit = `SELECT
 	(SELECT coalesce(sum(units), 0) FROM entries),
 	(SELECT sum(units) - 100000000000 FROM balances)`
 
+// Load is a way to pay. Each connection begins a transaction when its last one is committed.
+type Load struct {
+	script             string
+	connections        int
+	payments, requests int // of a transaction
+}
+
+// OneByOne gives each caller a connection, and each payment a commit.
+func OneByOne(callers int) Load {
+	return Load{script: payment, connections: callers, payments: 1, requests: paymentRequests}
+}
+
+// Batched commits one payment of each caller together, as posnet's clients gather concurrent calls into one request.
+func Batched(callers int) Load {
+	return Load{script: batch, connections: 1, payments: callers, requests: 1}
+}
+
 // Result is what one load has measured.
 type Result struct {
-	Latencies            []time.Duration // of each payment
-	PerSecond            float64         // without the time to connect
+	Paid, Requests       int
+	Latencies            []time.Duration // of each transaction
+	PerSecond            float64         // payments, without the time to connect
 	ClientCPU, ServerCPU float64         // seconds
 }
 
-// Pay lets clients pay one name after the other. pgbench needs whole seconds, so the duration is rounded up.
-func (s *Server) Pay(ctx context.Context, clients int, duration time.Duration) (Result, error) {
-	if err := os.WriteFile(filepath.Join(s.dir, "payment.sql"), []byte(payment), 0o644); err != nil {
+// Pay runs a load. pgbench needs whole seconds, so the duration is rounded up.
+func (s *Server) Pay(ctx context.Context, l Load, duration time.Duration) (Result, error) {
+	if err := os.WriteFile(filepath.Join(s.dir, "payment.sql"), []byte(l.script), 0o644); err != nil {
 		return Result{}, err
 	}
 	before, err := proc.FamilyCPU(s.process.PID())
@@ -66,7 +102,8 @@ func (s *Server) Pay(ctx context.Context, clients int, duration time.Duration) (
 	var summary strings.Builder
 	seconds := int(math.Ceil(duration.Seconds()))
 	pgbench := s.command("pgbench", "--no-vacuum", "--protocol", "prepared", "--file", "payment.sql",
-		"--client", strconv.Itoa(clients), "--time", strconv.Itoa(seconds), "--log", "--log-prefix", "payments")
+		"--client", strconv.Itoa(l.connections), "--define", "size="+strconv.Itoa(l.payments),
+		"--time", strconv.Itoa(seconds), "--log", "--log-prefix", "payments")
 	pgbench.Stdout = &summary
 	clientCPU, err := pgbench.Run(ctx, s.w.Records)
 	if err != nil {
@@ -82,9 +119,9 @@ func (s *Server) Pay(ctx context.Context, clients int, duration time.Duration) (
 		return Result{}, err
 	}
 
-	r, err := parseResult(summary.String(), log)
+	r, err := l.parseResult(summary.String(), log)
 	r.ClientCPU, r.ServerCPU = clientCPU, after-before
-	s.paid += len(r.Latencies)
+	s.paid += r.Paid
 	return r, err
 }
 
@@ -100,7 +137,7 @@ func (s *Server) takeLog() (string, error) {
 
 var rateLine = regexp.MustCompile(`(?m)^tps = ([0-9.]+) \((without|excluding)`)
 
-func parseResult(summary, log string) (r Result, err error) {
+func (l Load) parseResult(summary, log string) (r Result, err error) {
 	match := rateLine.FindStringSubmatch(summary)
 	if match == nil {
 		return Result{}, fmt.Errorf("pgbench reports no rate: %.300q", summary)
@@ -119,7 +156,20 @@ func parseResult(summary, log string) (r Result, err error) {
 	if len(r.Latencies) == 0 {
 		return Result{}, errors.New("pgbench has made no payment")
 	}
+
+	r.Paid = len(r.Latencies) * l.payments
+	r.Requests = len(r.Latencies) * l.requests
+	r.PerSecond *= float64(l.payments)
 	return r, nil
+}
+
+// Settle does the work that loads have left for the background, which would otherwise slow the next system down.
+func (s *Server) Settle(ctx context.Context) error {
+	if _, err := s.query(ctx, "VACUUM ANALYZE"); err != nil {
+		return err
+	}
+	_, err := s.query(ctx, "CHECKPOINT")
+	return err
 }
 
 // Verify checks that the books hold exactly the payments that were counted.

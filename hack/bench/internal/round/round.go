@@ -8,7 +8,7 @@ import (
 
 // Setup is one round of one system.
 type Setup struct {
-	// Exe is the system's program. posnet takes it, Dir and Records from its workspace instead.
+	// Exe is the system's program. posnet takes Dir, Records and an empty Exe from its workspace.
 	Exe string
 	// Dir is an empty directory on a disk for the network's data; the caller
 	// removes it. Records is where processes are remembered and write their logs.
@@ -17,7 +17,7 @@ type Setup struct {
 	Validators int
 	// Idle is how many transactions are sent one at a time; 0 leaves it out.
 	Idle int
-	// Warmup and Duration are of the peak; what happens in the warm-up is not
+	// Warmup and Duration are of each load; what happens in the warm-up is not
 	// counted.
 	Warmup, Duration time.Duration
 	// Rate is how many transactions are offered in a second at the peak; 0 is as
@@ -27,12 +27,6 @@ type Setup struct {
 	InFlight int
 	// Tell shows progress: one line that the next one replaces.
 	Tell func(text string)
-}
-
-// Paced is the second phase, at half of the peak: a third as long, but long
-// enough for a percentile to mean something.
-func (s Setup) Paced() (warmup, duration time.Duration) {
-	return s.Warmup / 2, min(s.Duration, max(s.Duration/3, 10*time.Second))
 }
 
 // Tellf is Tell with a format.

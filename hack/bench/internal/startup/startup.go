@@ -1,5 +1,5 @@
 // Package startup measures what a newcomer sees first: start times, the latency and memory of an idle network, and the size of
-// the image. A figure that misses its target fails nothing.
+// the image.
 package startup
 
 import (
@@ -26,32 +26,23 @@ type Settings struct {
 	Idle      time.Duration // before memory is read
 }
 
-// report is the table of figures with their targets.
+// report is the table of figures.
 type report struct{ *figure.Table }
 
-// none is a figure that was not measured, or has no target.
+// none is a figure that was not measured.
 var none = math.NaN()
 
-// add adds a figure with the most that it should be.
-func (r report) add(key, title string, value, target float64) {
-	row := r.Add(key, title, value, target)
-	if figure.Measured(value) && figure.Measured(target) {
-		row.Remark = figure.Verdict(value <= target)
+// addOr adds a figure that may be missing, with the command that makes it measurable.
+func (r report) addOr(key, title string, value float64, command string) {
+	row := r.Add(key, title, value)
+	if !figure.Measured(value) {
+		row.Remark = "run " + command + " first"
 	}
-}
-
-// addOr is add for a figure that may be missing, with the command that makes it measurable.
-func (r report) addOr(key, title string, value, target float64, command string) {
-	if figure.Measured(value) {
-		r.add(key, title, value, target)
-		return
-	}
-	r.Add(key, title, none, target).Remark = "run " + command + " first"
 }
 
 // Run measures, and fills the sheet.
 func (s *Settings) Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet) error {
-	r := report{sheet.Table("start", "figure", figure.Column("measured", "measured"), figure.Column("target", "at most"))}
+	r := report{sheet.Table("start", "figure", figure.Column("measured", "measured"))}
 	if err := s.measureDevnet(ctx, w, r); err != nil {
 		return err
 	}
@@ -60,17 +51,17 @@ func (s *Settings) Run(ctx context.Context, w *workspace.Workspace, sheet *figur
 	if err != nil {
 		return fmt.Errorf("compress the image: %w", err)
 	}
-	r.addOr("imageMB", "compressed image, MB", bytes/1e6, 60, "make image")
+	r.addOr("imageMB", "compressed image, MB", bytes/1e6, "make image")
 
 	seconds, err := applyToFirstBlock(ctx, w, s.Rounds)
 	if err != nil {
 		return fmt.Errorf("apply a network: %w", err)
 	}
-	r.addOr("applySeconds", "from kubectl apply to the first final block, s", seconds, 10, "make up")
+	r.addOr("applySeconds", "from kubectl apply to the first final block, s", seconds, "make up")
 
 	times := readUpTimes()
-	r.addOr("upWarmSeconds", "make up, already built, s", upTime(times, "warm"), 90, "make up")
-	r.addOr("upColdSeconds", "make up, the first time, s", upTime(times, "cold"), 1800, "make up")
+	r.addOr("upWarmSeconds", "make up, already built, s", upTime(times, "warm"), "make up")
+	r.addOr("upColdSeconds", "make up, the first time, s", upTime(times, "cold"), "make up")
 	return nil
 }
 
@@ -78,7 +69,7 @@ func (s *Settings) measureDevnet(ctx context.Context, w *workspace.Workspace, r 
 	w.Notef("starting a devnet %d times", s.Rounds)
 	var starts []float64
 	for round := 1; ; round++ {
-		n, err := posnet.StartDevnet(ctx, w, "devnet-"+strconv.Itoa(round), nodes)
+		n, err := posnet.StartDevnet(ctx, w, posnet.Spec{Name: "devnet-" + strconv.Itoa(round), Validators: nodes})
 		if err != nil {
 			return err
 		}
@@ -87,7 +78,7 @@ func (s *Settings) measureDevnet(ctx context.Context, w *workspace.Workspace, r 
 
 		last := round == s.Rounds
 		if err == nil && last {
-			r.add("devnetSeconds", "start of a devnet, s", figure.MedianOf(starts), 3)
+			r.Add("devnetSeconds", "start of a devnet, s", figure.MedianOf(starts))
 			err = s.measureIdle(ctx, w, n, r)
 		}
 		n.Close()
@@ -103,8 +94,8 @@ func (s *Settings) measureIdle(ctx context.Context, w *workspace.Workspace, n *p
 	if err != nil {
 		return err
 	}
-	r.add("p50Ms", "latency, p50 ms", p50, 30)
-	r.add("p99Ms", "latency, p99 ms", p99, none)
+	r.Add("p50Ms", "latency, p50 ms", p50)
+	r.Add("p99Ms", "latency, p99 ms", p99)
 
 	var all posnet.Metrics
 	for _, node := range n.Nodes {
@@ -114,7 +105,7 @@ func (s *Settings) measureIdle(ctx context.Context, w *workspace.Workspace, n *p
 		}
 		all = append(all, metrics...)
 	}
-	r.add("syncsMs", "the six syncs that a transfer waits for, mean ms", syncMillis(all), none)
+	r.Add("syncsMs", "the six syncs that a transfer waits for, mean ms", syncMillis(all))
 
 	w.Notef("resting for %s", s.Idle)
 	before, err := n.Usage(ctx)
@@ -132,8 +123,8 @@ func (s *Settings) measureIdle(ctx context.Context, w *workspace.Workspace, n *p
 	if err != nil {
 		return err
 	}
-	r.add("idleMiB", "memory of an idle node, MiB", mib, 64)
-	r.add("idleCPUPercent", "CPU time of an idle node, % of a core", 100*after.Since(before).CPU/nodes/s.Idle.Seconds(), none)
+	r.Add("idleMiB", "memory of an idle node, MiB", mib)
+	r.Add("idleCPUPercent", "CPU time of an idle node, % of a core", 100*after.Since(before).CPU/nodes/s.Idle.Seconds())
 	return nil
 }
 
