@@ -63,7 +63,8 @@ func parseStat(b []byte) (stat, error) {
 	return s, nil
 }
 
-// Children lists the processes that pid started and that still run.
+// Children lists the processes that pid has started and not yet waited for. Until then, the CPU time of one that has
+// ended is not part of its parent's.
 func Children(pid int) ([]int, error) {
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
@@ -75,7 +76,7 @@ func Children(pid int) ([]int, error) {
 		if err != nil {
 			continue // not a process
 		}
-		if s, err := readStat(child); err == nil && s.parent == pid && s.state != 'Z' {
+		if s, err := readStat(child); err == nil && s.parent == pid {
 			out = append(out, child)
 		}
 	}
