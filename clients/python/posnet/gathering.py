@@ -36,6 +36,7 @@ class _Call(Generic[Item, Result]):
     deadline: Deadline
     result: Result | None = None
     was_shared: bool = False
+    awaits_wave: bool = False  # it is the oldest of its group, and sends that when the wave ends
     ready: threading.Event = field(default_factory=threading.Event)  # it leads its group, or has nothing to wait for
 
     def wait(self, seconds: float) -> None:
@@ -118,6 +119,7 @@ class Gatherer(Generic[Item, Result]):
     def _await_wave(self, oldest: _Call[Item, Result]) -> None:
         """Returns when no further call arrives, the wave has lasted too long, or the group has gone."""
         limit = Deadline(_LONGEST_WAVE)
+        oldest.awaits_wave = True
         arrived = 0
         while not limit.passed():
             with self._lock:
@@ -136,7 +138,8 @@ class Gatherer(Generic[Item, Result]):
             for member in self._in_flight[call]:
                 member.ready.set()
             del self._in_flight[call]
-            self._dispatch()
+            if self._waiting and not self._waiting[0].awaits_wave:
+                self._dispatch()
 
     def _withdraw(self, call: _Call[Item, Result]) -> None:
         """Takes a call out of the group that waits. The lock is held."""

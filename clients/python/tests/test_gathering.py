@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import threading
 import unittest
 from collections.abc import Callable
@@ -93,6 +94,25 @@ class Gathering(unittest.TestCase):
 
     def test_a_group_does_not_wait_for_the_end_of_a_long_wave(self) -> None:
         self.assertEqual((self.wave("abcdefgh"), self.requests), (list("ABCDE"), [list("abcde")]))
+
+    def test_the_end_of_a_request_does_not_split_a_wave(self) -> None:
+        self.queue = Gatherer(self.send, capacity=10, expects_wave=mock.Mock(side_effect=[False, True, True]))
+        earlier = contextlib.ExitStack()
+        earlier.enter_context(self.in_flight())
+        others: list[Future[Any]] = []
+        wait = gathering._Call.wait
+
+        def pause(call: Any, seconds: float) -> None:
+            if seconds != gathering._WAVE_GAP:
+                wait(call, seconds)
+            elif not others:
+                earlier.close()
+                others.append(self.waiting("b"))
+
+        times = mock.patch.multiple(gathering, _DELAY=0, _LONGEST_WAVE=PATIENCE)
+        with times, mock.patch.object(gathering._Call, "wait", pause):
+            self.assertEqual((self.call("a").result, ending(others[0]).result), ("A", "B"))
+        self.assertEqual(self.requests, [["a", "b"]])
 
     def test_a_call_goes_alone_if_the_wave_does_not_come(self) -> None:
         self.assertEqual((self.wave("a"), self.requests), ([None], []))
