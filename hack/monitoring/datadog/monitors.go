@@ -103,8 +103,9 @@ var alerts = []alert{
 	},
 	{
 		heading: "Listening", priority: 3, name: "A validator does not sign",
-		message: "{{pod_name.name}} is in the validator set but is not signing: it has reached too few validators since it started, or its disk is full.",
-		window:  "min(last_5m)", expression: "max:validator_active - max:validator_signing", by: eachPod, comparator: ">=", threshold: 1,
+		message: "{{pod_name.name}} is in the validator set but is not signing: " +
+			"it has reached too few validators since it started, or its disk is full.",
+		window: "min(last_5m)", expression: "max:validator_active - max:validator_signing", by: eachPod, comparator: ">=", threshold: 1,
 	},
 	{
 		heading: "PosnetValidatorOutside", priority: 3, name: "A validator is kept out of the set",

@@ -113,7 +113,8 @@ func work(p *page) {
 	p.line(8,
 		chart("Reconcile duration", "Time to check one network and correct it. Normal: below one second.", "s",
 			percentiles(q, "controller_runtime_reconcile_time_seconds")...),
-		rare("Reconcile errors", "By the failed step. Normal: 0, or single errors, which are retried. The log has the causes.", "suffix:/s",
+		rare("Reconcile errors",
+			"By the failed step. Normal: 0, or single errors, which are retried. The log has the causes.", "suffix:/s",
 			series{"{{step}}", q(`sum by (step) (rate(posnet_operator_step_errors_total{$S}[$R]))` + orNone("step", "$S"))}),
 		rare("Work queue depth", "Networks that wait to be reconciled. Normal: near 0. Otherwise add workers or CPU.", "none",
 			series{"{{name}}", q(`sum by (name) (workqueue_depth{$S})` + orNone("name", "$S"))}),
@@ -121,9 +122,11 @@ func work(p *page) {
 
 	p.row("Requests")
 	p.line(8,
-		chart("Kubernetes API requests", "By status code. Normal: 2xx, and a few 404 and 409. 403 means that a role lacks a permission.",
+		chart("Kubernetes API requests",
+			"By status code. Normal: 2xx, and a few 404 and 409. 403 means that a role lacks a permission.",
 			"reqps", series{"{{code}}", q(`sum by (code) (rate(rest_client_requests_total{$S}[$R]))` + orNone("code", "$S"))}),
-		rare("Kubernetes API writes", "Normal: 0 while nothing changes. Constant writes mean that another client reverts them.", "reqps",
+		rare("Kubernetes API writes",
+			"Normal: 0 while nothing changes. Constant writes mean that another client reverts them.", "reqps",
 			series{"{{verb}} {{kind}}", q(`sum by (verb, kind) (rate(posnet_operator_api_writes_total{$S}[$R]))`)}),
 		rare("Failed node requests", "Normal: 0, except while pods start. Otherwise a NetworkPolicy may block port 8050.", "reqps",
 			series{"failed", q(`sum(rate(posnet_operator_node_errors_total{$S}[$R]))`)}),

@@ -78,7 +78,7 @@ func words(all ...word) []dashboard.ValueMapping {
 // number is one or a few large values.
 func number(title, about, unit string, all ...series) *stat.PanelBuilder {
 	b := stat.NewPanelBuilder().Title(title).Description(about).Datasource(source).Targets(now(all)).
-		Unit(unit).Thresholds(plain()).ColorScheme(byThreshold()).NoValue(noData).
+		Unit(unit).Thresholds(judged("text")).ColorScheme(byThreshold()).NoValue(noData).
 		Text(fontSize(22)).WideLayout(false).
 		ColorMode(common.BigValueColorModeValue).GraphMode(common.BigValueGraphModeNone).
 		JustifyMode(common.BigValueJustifyModeCenter).Orientation(common.VizOrientationAuto).
