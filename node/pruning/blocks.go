@@ -54,6 +54,8 @@ type Pruner struct {
 	noMoreToDrop atomic.Bool // the blocks that may be removed do not free enough space
 	waiting      atomic.Bool // more blocks would be removed if the backup had them
 	stateBytes   uint64      // as last measured
+
+	reclaimFailed bool // at the last attempt; only RunState uses it
 }
 
 // Run measures the disk until ctx ends, and removes the oldest blocks when it is nearly full and that is allowed.
@@ -165,23 +167,4 @@ func (p *Pruner) noteShortage(u Usage, dropped, below, keep uint64) {
 	if exhausted && !wasExhausted {
 		p.Log.Warn("disk is nearly full, and no more blocks may be removed", "used_bytes", u.Used, "size_bytes", u.Size, "keep_blocks", keep)
 	}
-}
-
-// RunState removes old versions of the state tree until ctx ends, a bounded piece at a time, and keeps the newest ones.
-// First it has the store count its records, if their number is unknown.
-func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
-	if err := p.Store.CountRecords(ctx); err != nil && ctx.Err() == nil {
-		p.Log.Error("records of the state not counted; its growth cannot be predicted", "error", err)
-	}
-
-	for pause.For(ctx, 10*time.Second) {
-		for more := true; more && ctx.Err() == nil; {
-			var err error
-			if more, err = p.Store.Prune(keep); err != nil {
-				p.Log.Error("old versions of the state not removed; they only take space", "error", err)
-				return nil
-			}
-		}
-	}
-	return nil
 }

@@ -97,8 +97,9 @@ const (
 	maxForecast    = 10 * 365 * 24 * time.Hour
 )
 
-// recordBytes is about what a record adds to the state. The measured bytes rise in steps and fall with compactions.
-const recordBytes = 150
+// recordBytes is the most that a record adds to the state; docs/performance.md has the measurement. The forecast counts
+// records, because the bytes rise in steps and fall when space is reclaimed.
+const recordBytes = 250
 
 // growth is the recent sizes of the data directory, or of the state. One goroutine uses it.
 type growth struct{ seen []sizeSample }

@@ -83,6 +83,51 @@ func TestACrashAtAnyWriteLeavesABlockWholeOrAbsent(t *testing.T) {
 	}
 }
 
+// With 100 % of what was not synced, a crash is that of kill -9. With -short every fourth crash is tried.
+func TestACrashAtAnyWriteOfReclaimingKeepsTheRootAndTheStoreStillShrinks(t *testing.T) {
+	t.Parallel()
+	for _, unsynced := range []int{0, 50, 100} {
+		t.Run(fmt.Sprintf("with %d%% of what was not synced", unsynced), func(t *testing.T) {
+			t.Parallel()
+			mem := &cloneFS{MemFS: vfs.NewCrashableMem()}
+			loss := vfs.CrashCloneCfg{UnsyncedDataPercent: unsynced, RNG: rand.New(rand.NewPCG(1, 2))}
+			var mu sync.Mutex
+			var crashes []*vfs.MemFS
+			recording := &errorfs.Toggle{Injector: errorfs.InjectorFunc(func(op errorfs.Op) error {
+				if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
+					mu.Lock()
+					defer mu.Unlock()
+					crashes = append(crashes, mem.CrashClone(loss))
+				}
+				return nil
+			})}
+			s, all := bloatedStore(t, errorfs.Wrap(mem, recording))
+			root := s.Root()
+
+			recording.On()
+			pruneAll(t, s, 1)
+			noError(t, s.ReclaimTree(t.Context()))
+			mustClose(t, s)
+			t.Logf("%d crashes", len(crashes))
+			if len(crashes) < 40 {
+				t.Fatalf("only %d write operations were seen", len(crashes))
+			}
+
+			for i, disk := range crashes {
+				if testing.Short() && i%4 != 0 {
+					continue
+				}
+				s := mustOpen(t, disk, oftenWritten)
+				if got := s.Root(); got != root {
+					t.Errorf("after crash %d the root is %s, want %s", i, got, root)
+				}
+				wantReclaimed(t, s, all)
+				mustClose(t, s)
+			}
+		})
+	}
+}
+
 // cloneFS is a MemFS that may be cloned while it is in use. MemFS takes its read lock twice in Link, Lock and ReuseForWrite, and
 // deadlocks if CrashClone asks for the write lock in between.
 type cloneFS struct {

@@ -13,7 +13,7 @@
 // parts with the commits of later ones, or right after them to files that the database then ingests ([Store.spill]); opening computes what a
 // crash lost ([treeBuffer]).
 //
-// [Store.Prune] writes without fsync. If a crash undoes it, it is done again.
+// [Store.Prune] writes without fsync. If a crash undoes it, it is done again. [Store.ReclaimTree] then frees the space.
 //
 // # What readers see
 //

@@ -126,20 +126,21 @@ func BenchmarkRecordSize(b *testing.B) {
 
 // peakBytesPerRecord commits records, and prunes the tree as a node does by default.
 func peakBytesPerRecord(b *testing.B, all []KV) (peak float64) {
-	const perBlock, keepVersions = 100, 1000
+	const perBlock = 100
 	s, err := Open(vfs.NewMem(), "data", Options{})
 	noError(b, err)
 	noError(b, initialize(s))
+	noError(b, s.CountRecords(b.Context()))
 
 	for done := perBlock; done <= len(all); done += perBlock {
 		noError(b, commitState(s, uint64(done/perBlock), all[done-perBlock:done]))
-		_, err := s.Prune(keepVersions)
-		noError(b, err)
 		if done >= len(all)/2 {
 			size, err := s.StateBytes()
 			noError(b, err)
 			peak = max(peak, float64(size)/float64(done))
 		}
+		pruneAll(b, s, 1)
+		noError(b, s.ReclaimTree(b.Context()))
 	}
 	noError(b, s.Close())
 	return peak

@@ -193,27 +193,21 @@ func (s *Store) dropIndexes(b *batch, height uint64, stored []byte, h History) (
 // FreeDropped returns the space of dropped blocks to the disk at once; the database alone would do so at some later compaction. It
 // may take seconds; commits continue meanwhile.
 func (s *Store) FreeDropped(ctx context.Context) error {
-	_, err := read(s, func(*View) (_ struct{}, err error) { // which keeps the database open
-		defer func() { err = recoverFatal(recover(), err) }()
-		// A blob file stays until no table refers to it, and the large records of all these spaces share blob files with blocks.
-		for _, space := range []byte{blockSpace, certificateSpace, staleSpace, changedSpace, payoutSpace} {
-			if err = s.db.Compact(ctx, []byte{space}, heightKey(space, s.Base()), false); err != nil {
-				break
-			}
+	// A blob file stays until no table refers to it, and the large records of all these spaces share blob files with blocks.
+	for _, space := range []byte{blockSpace, certificateSpace, staleSpace, changedSpace, payoutSpace} {
+		err := s.compact(ctx, []byte{space}, heightKey(space, s.Base()))
+		if ctx.Err() != nil {
+			return ctx.Err()
 		}
-		return struct{}{}, err
-	})
-	if ctx.Err() != nil {
-		return ctx.Err()
+		if err != nil {
+			return wrap("free the space of dropped blocks", err)
+		}
 	}
-	return wrap("free the space of dropped blocks", err)
+	return nil
 }
 
 // Settle compacts everything to the lowest level of the database, where a store that has grown much further would have it. It is for
 // measurements only.
 func (s *Store) Settle(ctx context.Context) error {
-	_, err := read(s, func(*View) (struct{}, error) {
-		return struct{}{}, s.db.Compact(ctx, []byte{metaSpace}, []byte{0xff}, false)
-	})
-	return wrap("settle the store", err)
+	return wrap("settle the store", s.compact(ctx, []byte{metaSpace}, []byte{0xff}))
 }

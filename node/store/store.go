@@ -43,6 +43,9 @@ type Store struct {
 	pruning    sync.Mutex // held by Prune, DropBlocks, Close and ingest
 	prunedUpTo uint64     // there is no stale record of a version below this
 
+	reclaiming  sync.Mutex // held by ReclaimTree, before the other locks
+	reclaimedTo uint64     // the smallest size of the tree, in bytes, since ReclaimTree last compacted it
+
 	// Pebble's sequence numbers up to which index entries of transfers were written or deleted, and up to which memtables are flushed.
 	indexedSeq, flushedSeq atomic.Uint64
 

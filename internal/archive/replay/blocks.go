@@ -134,7 +134,7 @@ func (r *run) executeBlock(ctx context.Context, s archive.Segment, b *archive.Bl
 	if err := r.checkFollows(b); err != nil {
 		return err
 	}
-	if err := r.follower.apply(b); err != nil {
+	if err := r.follower.apply(ctx, b); err != nil {
 		return fmt.Errorf("execute %s: %w", r.archive.Location(s.Name()), err)
 	}
 	r.result.Blocks++

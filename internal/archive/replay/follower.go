@@ -111,7 +111,7 @@ func idleObserver() replica.Observer {
 }
 
 // apply verifies, executes and commits the next block. The error may be an [invalidBlockError].
-func (f *follower) apply(b *archive.Block) error {
+func (f *follower) apply(ctx context.Context, b *archive.Block) error {
 	err := f.replica.ApplyCertified(b.Raw, b.Certificate)
 	if errors.Is(err, replica.ErrHostile) {
 		return invalidBlockError{fmt.Errorf("its block %d is not a final block of this chain: %w", b.Header.Height, causeOf(err))}
@@ -121,10 +121,28 @@ func (f *follower) apply(b *archive.Block) error {
 	}
 	f.added += len(b.Raw)
 
-	for more := b.Header.Height%pruneEvery == 0; more && err == nil; {
-		more, err = f.store.Prune(1)
+	if b.Header.Height%pruneEvery != 0 {
+		return nil
 	}
-	return err
+	return f.pruneTree(ctx)
+}
+
+// pruneTree removes the old versions of the state tree, and frees their space if the disk has room for that.
+func (f *follower) pruneTree(ctx context.Context) error {
+	for more := true; more; {
+		var err error
+		if more, err = f.store.Prune(1); err != nil {
+			return err
+		}
+	}
+
+	if err := f.store.CountRecords(ctx); err != nil {
+		return err
+	}
+	if err := f.store.ReclaimTree(ctx); !errors.Is(err, store.ErrNoSpace) {
+		return err
+	}
+	return nil
 }
 
 // causeOf removes [replica.ErrHostile] from an error, because its text is about peers.

@@ -339,7 +339,7 @@ func TestAFollowerComparesAndContinuesAfterItHasDroppedBlocks(t *testing.T) {
 
 	for i := range blocks {
 		b := &blocks[i]
-		must(t, f.apply(b))
+		must(t, f.apply(t.Context(), b))
 		if height := b.Header.Height; height == pruneEvery {
 			f.added = dropEvery
 			err := f.dropBlocks(t.Context(), height)

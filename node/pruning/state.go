@@ -1,0 +1,40 @@
+package pruning
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/node/pause"
+)
+
+// RunState removes old versions of the state tree until ctx ends, a bounded piece at a time, and keeps the newest ones.
+// First it has the store count its records, if their number is unknown.
+func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
+	if err := p.Store.CountRecords(ctx); err != nil && ctx.Err() == nil {
+		p.Log.Error("records of the state not counted; its growth cannot be predicted", "error", err)
+	}
+
+	for pause.For(ctx, CheckInterval) {
+		for more := true; more && ctx.Err() == nil; {
+			var err error
+			if more, err = p.Store.Prune(keep); err != nil {
+				p.Log.Error("old versions of the state not removed; they only take space", "error", err)
+				return nil
+			}
+		}
+		p.reclaim(ctx)
+	}
+	return nil
+}
+
+// reclaim returns the space of the removed versions to the disk. It logs a failure that lasts only once.
+func (p *Pruner) reclaim(ctx context.Context) {
+	if p.Pinned() > 0 {
+		return // the state that is kept for a joining node still has these versions
+	}
+
+	err := p.Store.ReclaimTree(ctx)
+	if err != nil && ctx.Err() == nil && !p.reclaimFailed {
+		p.Log.Warn("space of old versions of the state not reclaimed, retrying", "error", err)
+	}
+	p.reclaimFailed = err != nil
+}

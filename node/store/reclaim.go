@@ -1,0 +1,171 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/posnet/posnet/node/pause"
+)
+
+// The live nodes of the state tree take up to 100 bytes for each record. [Store.ReclaimTree] begins when the tree takes
+// more than bloatedTreeBytes for each, and ends at leanTreeBytes. A wider gap takes more space, and a narrower one more
+// CPU time.
+const (
+	bloatedTreeBytes = 140
+	leanTreeBytes    = 110
+)
+
+// maxSliceBytes is the most that the compaction of one slice writes before it deletes its inputs. Pebble ends a table
+// where it overlaps about ten tables of the next level, and the first level below L0 holds about lBaseBytes.
+const maxSliceBytes = 2 * lBaseBytes
+
+// All keys of the tree lie between these two. Pebble includes the end of a range.
+var (
+	treeStart = []byte{treeSpace}
+	treeEnd   = []byte{treeSpace, 0xff}
+)
+
+// ReclaimTree returns the space of the nodes that [Store.Prune] has deleted to the disk, if they are a large part of the
+// tree. Pebble chooses its compactions by size, and deletions are tiny, so it would leave twice as many dead bytes as
+// live ones.
+//
+// It compacts one slice of the tree at a time, and commits continue meanwhile. It changes no record, so a crash at any
+// point loses only the work on one slice. It fails with ErrNoSpace before a slice that might leave less than [MinFree].
+// It does nothing while [Store.Records] is unknown, and cannot free what an open [View] shows.
+func (s *Store) ReclaimTree(ctx context.Context) error {
+	s.reclaiming.Lock()
+	defer s.reclaiming.Unlock()
+
+	return wrap("reclaim the space of old versions of the state", s.reclaimTree(ctx))
+}
+
+func (s *Store) reclaimTree(ctx context.Context) error {
+	size, err := s.treeBytes()
+	if err != nil {
+		return err
+	}
+	s.reclaimedTo = min(s.reclaimedTo, size)
+	if !s.isBloated(size) {
+		return nil
+	}
+
+	s.renewView() // on an idle chain, the current view is older than the deletions
+	starts, err := read(s, func(*View) ([][]byte, error) { return s.sliceStarts() })
+	if err != nil {
+		return err
+	}
+
+	// Keys begin with the version. The newest slices have the most dead nodes, and the oldest have mostly live leaves.
+	end := treeEnd
+	for _, start := range slices.Backward(starts) {
+		if err := s.reclaimSlice(ctx, start, end, size); err != nil {
+			return err
+		}
+		if size, err = s.treeBytes(); err != nil {
+			return err
+		}
+		if size <= s.leanBytes() {
+			break
+		}
+		end = start
+	}
+	s.reclaimedTo = size
+	return nil
+}
+
+// treeBytes estimates what the tree takes in the database's tables.
+func (s *Store) treeBytes() (uint64, error) {
+	return read(s, func(*View) (uint64, error) { return s.db.EstimateDiskUsage(treeStart, treeEnd) })
+}
+
+// leanBytes is a size that the tip's version of the tree does not exceed.
+func (s *Store) leanBytes() uint64 {
+	records, _ := s.Records()
+	return uint64(records) * leanTreeBytes
+}
+
+// isBloated reports whether a tree of this size is worth compacting. Versions that are kept, and open views, may have
+// left it large the last time: then it must have grown by the same share since.
+func (s *Store) isBloated(size uint64) bool {
+	if _, known := s.Records(); !known || size < s.opts.MemTableBytes {
+		return false // each attempt flushes a memtable, which costs more than so small a tree
+	}
+	return size > max(s.leanBytes(), s.reclaimedTo)/leanTreeBytes*bloatedTreeBytes
+}
+
+// renewView replaces the view of the tip by one that lacks what has been deleted since.
+func (s *Store) renewView() {
+	s.write.Lock()
+	defer s.write.Unlock()
+
+	if tip, ok := s.tip(); ok && s.usable() == nil {
+		s.publishChanges(tip, nil, nil, nil)
+	}
+}
+
+// sliceStarts divides the tree where the tables of the lowest level begin. It returns the keys in ascending order.
+func (s *Store) sliceStarts() ([][]byte, error) {
+	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(treeStart, treeEnd))
+	if err != nil {
+		return nil, err
+	}
+
+	starts := [][]byte{treeStart}
+	for _, table := range levels[len(levels)-1] {
+		if key := table.Smallest.UserKey; bytes.Compare(key, treeStart) > 0 {
+			starts = append(starts, key)
+		}
+	}
+	return starts, nil
+}
+
+// reclaimSlice compacts a range of a tree that takes treeBytes. It then pauses for as long as that took, which leaves
+// the CPU and the disk to consensus.
+func (s *Store) reclaimSlice(ctx context.Context, start, end []byte, treeBytes uint64) error {
+	keepsOld, err := read(s, (*View).hasOldVersions)
+	if err != nil {
+		return err
+	}
+	output := min(treeBytes, maxSliceBytes)
+	if !keepsOld {
+		output = min(output, s.leanBytes())
+	}
+	if err := s.checkFreeSpace(MinFree + output); err != nil {
+		return err
+	}
+
+	began := time.Now()
+	if err := s.compact(ctx, start, end); err != nil {
+		return err
+	}
+	pause.For(ctx, time.Since(began))
+	return ctx.Err()
+}
+
+// hasOldVersions reports whether the tree has replaced nodes that are not pruned.
+func (v *View) hasOldVersions() (found bool, err error) {
+	for range scan(v.shared.snapshot, []byte{staleSpace}, []byte{staleSpace + 1}, &err) {
+		found = true
+		break
+	}
+	return found, err
+}
+
+// compact moves the keys from start to end into the lowest level of the database, where deleted ones take no space.
+func (s *Store) compact(ctx context.Context, start, end []byte) (err error) {
+	if err := s.usable(); err != nil {
+		return err
+	}
+	v, err := s.View() // which keeps the database open
+	if err != nil {
+		return err
+	}
+	defer v.Close()
+
+	defer func() { err = recoverFatal(recover(), err) }()
+	return s.db.Compact(ctx, start, end, false)
+}
