@@ -9,7 +9,7 @@ spec:
   params: {minFee: "0.000001"} # 10 POS pay for 5 million transfers of an asset
   watchedAccounts: [ACCOUNT]
   faucet: {enabled: true}
-  storage: {archives: 2}
+  storage: {archives: 2, maxSize: 100Gi} # volumes grow from 10Gi, if their storage class allows it
   resources: {requests: {cpu: 50m}} # fits a laptop; for production, see docs/performance.md#size-a-network
   api:
     tlsSecret: company-tls

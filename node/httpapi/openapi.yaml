@@ -1773,7 +1773,7 @@ components:
         reason:
           type: string
           description: >-
-            A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers`,
+            A CamelCase word: `ChainHalted` (a block has been due for long), `DiskFull`, `Listening`, `ClocksDiffer`, `NoPeers`,
             `Restored` (the node was restored from an archive, and the chain's validators are missing),
             `Recovering`, `SkippingBlocks` (a recovery makes its empty blocks), `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or
             `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.

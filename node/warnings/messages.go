@@ -59,6 +59,8 @@ func haltedChain(v *replica.View, since time.Time) string {
 	text := fmt.Sprintf("block %d has been due since %s and does not become final: ",
 		v.Height+1, since.UTC().Format(time.RFC3339))
 	switch {
+	case v.DiskFull: // the node handles no votes, so it cannot tell which validators are online
+		return text + diskFull
 	case v.Recovery != nil && len(v.Recovery.Waiting) > 0:
 		return text + "the recovery " + v.Recovery.Record.ID.Short() + " is pending"
 	case !v.Set.Quorum(v.Online):

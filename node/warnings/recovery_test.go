@@ -36,8 +36,8 @@ func TestAPendingRecoverySaysWhatItWaitsFor(t *testing.T) {
 	}
 }
 
-func TestAHaltPointsToARecoveryUntilOneIsPending(t *testing.T) {
-	t.Parallel()
+func networkWithoutPeers(t *testing.T) *gossip.Network {
+	t.Helper()
 	network, err := gossip.New(gossip.Config{
 		Key: keys.FromSeed([32]byte{1}), Genesis: chain.Hash{1}, ListenIP: "127.0.0.1",
 		OnFrame: func(gossip.PeerID, gossip.FrameKind, []byte) bool { return true },
@@ -48,8 +48,13 @@ func TestAHaltPointsToARecoveryUntilOneIsPending(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return network
+}
+
+func TestAHaltPointsToARecoveryUntilOneIsPending(t *testing.T) {
+	t.Parallel()
 	uptime := time.Second
-	m := NewMonitor(Config{Network: network, Uptime: func() time.Duration { return uptime }})
+	m := NewMonitor(Config{Network: networkWithoutPeers(t), Uptime: func() time.Duration { return uptime }})
 	v := &replica.View{Set: validators(t, 2), Due: true, HeardQuorum: true}
 	m.TrackDue(nil, v)
 	uptime += haltedAfter
@@ -57,6 +62,11 @@ func TestAHaltPointsToARecoveryUntilOneIsPending(t *testing.T) {
 	if got := m.halted(v); !strings.Contains(got, "permanently lost") {
 		t.Errorf("without a recovery: %q", got)
 	}
+	v.DiskFull = true
+	if got := m.halted(v); !strings.HasSuffix(got, diskFull) || strings.Contains(got, "offline") {
+		t.Errorf("with a full disk: %q", got)
+	}
+	v.DiskFull = false
 	v.Recovery = &replica.RecoveryProgress{Record: &recovery.Record{}, Waiting: []chain.Address{v.Set.At(0).Address}}
 	if got := m.halted(v); !strings.HasSuffix(got, "is pending") {
 		t.Errorf("with a pending recovery: %q", got)

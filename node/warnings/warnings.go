@@ -23,6 +23,8 @@ const haltedAfter = 30 * time.Second
 const noPeerHasChain = "the chain has begun (--chain-begun), and no peer has sent its blocks: start a node that has " +
 	"them. Remove the setting only if this genesis has never had a block"
 
+const diskFull = "the disk of this node is full, so it commits no blocks; it continues when its volume has room again"
+
 // Config is what a [Monitor] needs.
 type Config struct {
 	Self         chain.Address // the address of this node's validator
@@ -99,6 +101,9 @@ func (m *Monitor) check() []api.Warning {
 	}
 
 	v := m.cfg.View()
+	if v.DiskFull {
+		add(api.ReasonDiskFull, diskFull)
+	}
 	switch {
 	case m.cfg.Behind():
 	case v.AwaitsChain:
@@ -137,7 +142,7 @@ func (m *Monitor) halted(v *replica.View) string {
 	}
 
 	text := haltedChain(v, time.Now().Add(-lasts))
-	if v.Set.Quorum(v.Online) || v.Recovery != nil {
+	if v.DiskFull || v.Set.Quorum(v.Online) || v.Recovery != nil {
 		return text
 	}
 

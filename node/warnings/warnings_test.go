@@ -43,6 +43,23 @@ func TestAHaltedChainSaysSinceWhenAndWhoIsMissing(t *testing.T) {
 	}
 }
 
+func TestPayersAreToldOfAFullDiskAtOnceAlsoWhileTheOthersContinue(t *testing.T) {
+	t.Parallel()
+	for _, behind := range []bool{false, true} {
+		m := NewMonitor(Config{
+			Network: networkWithoutPeers(t),
+			Uptime:  func() time.Duration { return time.Second },
+			Behind:  func() bool { return behind },
+			View:    func() *replica.View { return &replica.View{Set: validators(t, 4), DiskFull: true} },
+		})
+
+		status := api.Status{Warnings: m.check()}
+		if got := status.Delay(); !strings.Contains(got, diskFull) {
+			t.Errorf("at a node that is behind (%t), a payer is told %q", behind, got)
+		}
+	}
+}
+
 func TestAWarningIsLoggedOnceItLastsAndOnce(t *testing.T) {
 	t.Parallel()
 	listening, halted, isolated := api.Warning{Reason: api.ReasonListening}, api.Warning{Reason: api.WarningChainHalted}, api.Warning{Reason: api.WarningNoPeers}

@@ -5,6 +5,9 @@ import "fmt"
 // Delay describes, for people, why no transaction becomes final through a node with this status. It is empty if the
 // status shows no reason.
 func (s *Status) Delay() string {
+	if message := s.warning(ReasonDiskFull); message != "" {
+		return "it waits for disk space: " + message
+	}
 	if message := s.warning(ReasonRecovering); message != "" {
 		return "it waits for a recovery of the chain: " + message
 	}
