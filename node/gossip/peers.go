@@ -68,6 +68,17 @@ func (n *Network) Peers() []Peer {
 	return out
 }
 
+// PeerHeights is [Network.Peers] with only the fields ID, Key, Height and Base. It is for callers that ask several times
+// for each block: the other fields take most of the time.
+func (n *Network) PeerHeights() []Peer {
+	links := n.peerLinks()
+	peers := make([]Peer, len(links))
+	for i, l := range links {
+		peers[i] = Peer{ID: l.id, Key: l.key, Height: l.height.Load(), Base: max(l.base.Load(), 1)}
+	}
+	return peers
+}
+
 // describeAdmission sets the fields of a peer that are about private chains.
 func (n *Network) describeAdmission(p *Peer, l *link) {
 	admission, hosts := n.roster.judge(l.key)

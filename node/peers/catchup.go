@@ -27,9 +27,9 @@ func NewCatchup(cfg CatchupConfig) (*catchup.Catchup, error) {
 	net := cfg.Network
 	return catchup.New(catchup.Config{
 		Height: func() uint64 { return cfg.View().Height },
-		Target: func() uint64 { return targetHeight(net.Peers(), cfg.View().Set) },
+		Target: func() uint64 { return targetHeight(net.PeerHeights(), cfg.View().Set) },
 		Peers: func() (out []catchup.Peer) {
-			for _, p := range net.Peers() {
+			for _, p := range net.PeerHeights() {
 				out = append(out, catchup.Peer{ID: string(p.ID), Height: p.Height, Base: p.Base})
 			}
 			return out
