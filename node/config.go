@@ -89,7 +89,8 @@ type Config struct {
 	// InvitedRecoveries are those of an invitation, or nil. Only a node without blocks adopts them.
 	InvitedRecoveries *recovery.List
 	// KeepVersions is the number of recent heights whose versions of the state tree stay on the disk, as far as they were written: one of
-	// each generation ([store.Options].TreeBufferHeights). Older ones are pruned in the background.
+	// each generation ([store.Options].TreeBufferHeights). Older ones are pruned in the background. Nothing reads old versions: proofs and
+	// snapshots use a [store.View], which keeps its own.
 	KeepVersions uint64
 	// KeepBlocks is the number of newest blocks that always stay: when DataDir takes more than 70 % of its room, the node removes older ones
 	// and their indexes. 0: all blocks stay. At least [MinKeepBlocks].
@@ -151,7 +152,7 @@ const MinKeepBlocks = livesettings.MinKeepBlocks
 func DefaultConfig() Config {
 	return Config{
 		DataDir: "posnet-data", IP: "0.0.0.0", APIPort: 8050, PeerPort: 8010,
-		PrivateIP: "127.0.0.1", PrivatePort: 9464, KeepVersions: 1000,
+		PrivateIP: "127.0.0.1", PrivatePort: 9464, KeepVersions: 1,
 		CacheBytes: 64 << 20,
 	}
 }

@@ -15,8 +15,8 @@ import (
 // more than bloatedTreeBytes for each, and ends at leanTreeBytes. A wider gap takes more space, and a narrower one more
 // CPU time.
 const (
-	bloatedTreeBytes = 140
-	leanTreeBytes    = 110
+	bloatedTreeBytes = 130
+	leanTreeBytes    = 105
 )
 
 // maxSliceBytes is the most that the compaction of one slice writes before it deletes its inputs. Pebble ends a table
@@ -73,7 +73,11 @@ func (s *Store) reclaimTree(ctx context.Context) error {
 		}
 		end = start
 	}
-	s.reclaimedTo = size
+
+	s.reclaimedTo = 0
+	if s.isBloated(size) {
+		s.reclaimedTo = size
+	}
 	return nil
 }
 
@@ -89,7 +93,7 @@ func (s *Store) leanBytes() uint64 {
 }
 
 // isBloated reports whether a tree of this size is worth compacting. Versions that are kept, and open views, may have
-// left it large the last time: then it must have grown by the same share since.
+// left it bloated the last time: then it must have grown by the same share since.
 func (s *Store) isBloated(size uint64) bool {
 	if _, known := s.Records(); !known || size < s.opts.MemTableBytes {
 		return false // each attempt flushes a memtable, which costs more than so small a tree

@@ -44,7 +44,7 @@ type Store struct {
 	prunedUpTo uint64     // there is no stale record of a version below this
 
 	reclaiming  sync.Mutex // held by ReclaimTree, before the other locks
-	reclaimedTo uint64     // the smallest size of the tree, in bytes, since ReclaimTree last compacted it
+	reclaimedTo uint64     // the bytes of a tree that ReclaimTree had to leave bloated; otherwise 0
 
 	// Pebble's sequence numbers up to which index entries of transfers were written or deleted, and up to which memtables are flushed.
 	indexedSeq, flushedSeq atomic.Uint64

@@ -111,7 +111,7 @@ func (s *Settings) storageFlags(cfg *node.Config) *pflag.FlagSet {
 	f.Uint64Var(&cfg.KeepBlocks, "keep-blocks", 0,
 		"remove old blocks when the disk fills, but keep this `number` of the newest (default: keep all)")
 	f.Uint64Var(&cfg.KeepVersions, "keep-versions", cfg.KeepVersions,
-		"number of recent `heights` for which old versions of the state tree stay on disk")
+		"number of recent `heights` for which old versions of the state tree stay on disk; nothing reads them")
 	f.BoolVar(&s.history, "history", true, "keep an index of the transactions of each account, or delete it if false")
 	f.Uint64Var(&s.cacheMiB, "cache-mib", 0,
 		"`MiB` of memory for caching the state (default: a share of the available memory)")
