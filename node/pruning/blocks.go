@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -55,17 +56,30 @@ type Pruner struct {
 	waiting      atomic.Bool // more blocks would be removed if the backup had them
 	stateBytes   uint64      // as last measured
 
-	reclaimFailed bool // at the last attempt; only RunState uses it
+	freeing       sync.Mutex // held while blocks are removed, or the space of the state is reclaimed
+	reclaimFailed bool       // at the last attempt; only RunState uses it
 }
 
 // Run measures the disk until ctx ends, and removes the oldest blocks when it is nearly full and that is allowed.
 func (p *Pruner) Run(ctx context.Context) error {
 	for running := true; running; running = pause.For(ctx, CheckInterval) {
-		if err := p.makeRoom(ctx, p.measure()); err != nil && ctx.Err() == nil {
+		if err := p.check(ctx); err != nil && ctx.Err() == nil {
 			p.Log.Error("old blocks not removed", "error", err)
 		}
 	}
 	return nil
+}
+
+// check measures the disk, and makes room unless the space of the state is being reclaimed. A part of the state is then
+// on the disk twice, and no block may be lost for space that is about to be free.
+func (p *Pruner) check(ctx context.Context) error {
+	if !p.freeing.TryLock() {
+		p.measure()
+		return nil
+	}
+	defer p.freeing.Unlock()
+
+	return p.makeRoom(ctx, p.measure())
 }
 
 // pinnedBytes is the space of dropped blocks that is freed only when the state of height to, which is kept for a joining node, is released.

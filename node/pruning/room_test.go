@@ -47,6 +47,31 @@ func noisy(t *testing.T, dir string, height uint64) *store.Store {
 	return s
 }
 
+func TestNoBlockIsRemovedWhileTheSpaceOfTheStateIsReclaimed(t *testing.T) {
+	t.Parallel()
+	const top, keep = 40, 10
+	dir := t.TempDir()
+	db := noisy(t, dir, top)
+	p := &Pruner{
+		Dir: dir, Store: db, Metrics: telemetry.NewMetrics(), Log: slog.New(slog.DiscardHandler),
+		Keep: func() (uint64, bool) { return keep, true }, Size: func() uint64 { return 1 << 20 },
+		Height: func() uint64 { return top }, Pinned: func() uint64 { return 0 },
+	}
+
+	p.freeing.Lock()
+	if err := p.check(t.Context()); err != nil || db.Base() != 1 || p.Usage() == nil {
+		t.Errorf("meanwhile the blocks begin at %d, and the usage is %v (%v); want 1, and a usage", db.Base(), p.Usage(), err)
+	}
+	p.freeing.Unlock()
+
+	if err := p.check(t.Context()); err != nil || db.Base() == 1 {
+		t.Errorf("afterwards no block is removed either (%v)", err)
+	}
+	if err := db.Close(); err != nil {
+		t.Error(err)
+	}
+}
+
 // A state that is offered keeps the room of dropped blocks from the disk. That must not look as if more blocks had to go.
 func TestAStateOnOfferCostsNoBlocks(t *testing.T) {
 	t.Parallel()

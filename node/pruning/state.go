@@ -32,6 +32,9 @@ func (p *Pruner) reclaim(ctx context.Context) {
 		return // the state that is kept for a joining node still has these versions
 	}
 
+	p.freeing.Lock()
+	defer p.freeing.Unlock()
+
 	err := p.Store.ReclaimTree(ctx)
 	if err != nil && ctx.Err() == nil && !p.reclaimFailed {
 		p.Log.Warn("space of old versions of the state not reclaimed, retrying", "error", err)

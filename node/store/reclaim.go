@@ -3,7 +3,6 @@ package store
 import (
 	"bytes"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -44,7 +43,7 @@ func (s *Store) ReclaimTree(ctx context.Context) error {
 }
 
 func (s *Store) reclaimTree(ctx context.Context) error {
-	size, err := s.treeBytes()
+	size, err := s.treeBytes(treeEnd)
 	if err != nil {
 		return err
 	}
@@ -54,24 +53,23 @@ func (s *Store) reclaimTree(ctx context.Context) error {
 	}
 
 	s.renewView() // on an idle chain, the current view is older than the deletions
-	starts, err := read(s, func(*View) ([][]byte, error) { return s.sliceStarts() })
+	bounds, err := read(s, (*View).sliceBounds)
 	if err != nil {
 		return err
 	}
 
 	// Keys begin with the version. The newest slices have the most dead nodes, and the oldest have mostly live leaves.
-	end := treeEnd
-	for _, start := range slices.Backward(starts) {
-		if err := s.reclaimSlice(ctx, start, end, size); err != nil {
+	last := len(bounds) - 1
+	for i := last; i > 0; i-- {
+		if err := s.reclaimSlice(ctx, bounds[i-1], bounds[i], size); err != nil {
 			return err
 		}
-		if size, err = s.treeBytes(); err != nil {
+		if size, err = s.treeBytes(bounds[last]); err != nil {
 			return err
 		}
 		if size <= s.leanBytes() {
 			break
 		}
-		end = start
 	}
 
 	s.reclaimedTo = 0
@@ -81,9 +79,9 @@ func (s *Store) reclaimTree(ctx context.Context) error {
 	return nil
 }
 
-// treeBytes estimates what the tree takes in the database's tables.
-func (s *Store) treeBytes() (uint64, error) {
-	return read(s, func(*View) (uint64, error) { return s.db.EstimateDiskUsage(treeStart, treeEnd) })
+// treeBytes estimates what the tree takes in the database's tables, up to a key.
+func (s *Store) treeBytes(end []byte) (uint64, error) {
+	return read(s, func(*View) (uint64, error) { return s.db.EstimateDiskUsage(treeStart, end) })
 }
 
 // leanBytes is a size that the tip's version of the tree does not exceed.
@@ -111,20 +109,27 @@ func (s *Store) renewView() {
 	}
 }
 
-// sliceStarts divides the tree where the tables of the lowest level begin. It returns the keys in ascending order.
-func (s *Store) sliceStarts() ([][]byte, error) {
-	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(treeStart, treeEnd))
+// sliceBounds divides the tree where the tables of the lowest level begin, and returns the keys in ascending order. They
+// end with the view's last complete version: nodes that are written later must not look like space that was not freed.
+func (v *View) sliceBounds() ([][]byte, error) {
+	written, err := readHeight(v.shared.snapshot, writtenKey, 0)
+	if err != nil {
+		return nil, err
+	}
+	end := heightKey(treeSpace, written+1)
+	levels, err := v.s.db.SSTables(pebble.WithKeyRangeFilter(treeStart, end))
 	if err != nil {
 		return nil, err
 	}
 
-	starts := [][]byte{treeStart}
+	bounds := [][]byte{treeStart}
 	for _, table := range levels[len(levels)-1] {
-		if key := table.Smallest.UserKey; bytes.Compare(key, treeStart) > 0 {
-			starts = append(starts, key)
+		key := table.Smallest.UserKey
+		if bytes.Compare(key, treeStart) > 0 && bytes.Compare(key, end) < 0 {
+			bounds = append(bounds, key)
 		}
 	}
-	return starts, nil
+	return append(bounds, end), nil
 }
 
 // reclaimSlice compacts a range of a tree that takes treeBytes. It then pauses for as long as that took, which leaves

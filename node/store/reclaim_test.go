@@ -39,7 +39,7 @@ func pruneAll(t testing.TB, s *Store, keep uint64) {
 
 func sizeOfTree(t *testing.T, s *Store) uint64 {
 	t.Helper()
-	size, err := s.treeBytes()
+	size, err := s.treeBytes(treeEnd)
 	noError(t, err)
 	return size
 }
