@@ -17,7 +17,7 @@ import (
 // diskFull is the reason of a node without room to continue.
 var diskFull = telemetry.Reason{
 	Code:    api.ReasonDiskFull,
-	Message: "no room on the disk of the data directory: the node signs and commits nothing until there is",
+	Message: warnings.DiskFull,
 }
 
 // awaitingChain is the reason of a node that may not take part in height 1.

@@ -36,6 +36,9 @@ func (l warningLog) update(now time.Duration, found []api.Warning) (fresh []api.
 		if causedBySeeds {
 			continue // the network logs the error of each seed
 		}
+		if w.Reason == api.ReasonDiskFull {
+			continue // the replica logs it
+		}
 
 		due, known := l[w.Reason]
 		switch {

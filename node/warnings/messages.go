@@ -60,7 +60,7 @@ func haltedChain(v *replica.View, since time.Time) string {
 		v.Height+1, since.UTC().Format(time.RFC3339))
 	switch {
 	case v.DiskFull: // the node handles no votes, so it cannot tell which validators are online
-		return text + diskFull
+		return text + DiskFull
 	case v.Recovery != nil && len(v.Recovery.Waiting) > 0:
 		return text + "the recovery " + v.Recovery.Record.ID.Short() + " is pending"
 	case !v.Set.Quorum(v.Online):

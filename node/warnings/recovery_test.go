@@ -63,7 +63,7 @@ func TestAHaltPointsToARecoveryUntilOneIsPending(t *testing.T) {
 		t.Errorf("without a recovery: %q", got)
 	}
 	v.DiskFull = true
-	if got := m.halted(v); !strings.HasSuffix(got, diskFull) || strings.Contains(got, "offline") {
+	if got := m.halted(v); !strings.HasSuffix(got, DiskFull) || strings.Contains(got, "offline") {
 		t.Errorf("with a full disk: %q", got)
 	}
 	v.DiskFull = false

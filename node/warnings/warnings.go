@@ -23,7 +23,8 @@ const haltedAfter = 30 * time.Second
 const noPeerHasChain = "the chain has begun (--chain-begun), and no peer has sent its blocks: start a node that has " +
 	"them. Remove the setting only if this genesis has never had a block"
 
-const diskFull = "the disk of this node is full, so it commits no blocks; it continues when its volume has room again"
+// DiskFull is what a node without room tells its owner and its payers.
+const DiskFull = "no room on the disk of the data directory: the node signs and commits nothing until there is"
 
 // Config is what a [Monitor] needs.
 type Config struct {
@@ -102,7 +103,7 @@ func (m *Monitor) check() []api.Warning {
 
 	v := m.cfg.View()
 	if v.DiskFull {
-		add(api.ReasonDiskFull, diskFull)
+		add(api.ReasonDiskFull, DiskFull)
 	}
 	switch {
 	case m.cfg.Behind():

@@ -54,7 +54,7 @@ func TestPayersAreToldOfAFullDiskAtOnceAlsoWhileTheOthersContinue(t *testing.T) 
 		})
 
 		status := api.Status{Warnings: m.check()}
-		if got := status.Delay(); !strings.Contains(got, diskFull) {
+		if got := status.Delay(); !strings.Contains(got, DiskFull) {
 			t.Errorf("at a node that is behind (%t), a payer is told %q", behind, got)
 		}
 	}

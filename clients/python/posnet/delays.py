@@ -60,6 +60,8 @@ def delay_in_outcome(json: Any) -> str:
 def _delay_in_status(json: Any) -> str:
     """Returns the reason that a node with this status would give in an outcome, or ""."""
     warnings = {warning["reason"]: warning["message"] for warning in json.get("warnings") or []}
+    if "DiskFull" in warnings:
+        return _printable(f"it waits at a node whose disk is full: {warnings['DiskFull']}")
     if "Recovering" in warnings:
         return _printable(f"it waits for a recovery of the chain: {warnings['Recovering']}")
     if "ChainHalted" in warnings:

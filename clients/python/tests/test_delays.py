@@ -52,6 +52,7 @@ class Delays(test_names.Scene):
         private = {"privacy": {}, "onlineStake": "2", "totalStake": "3"}
         for reason, status in {
             "it waits for the chain, which has halted: why": halted,
+            "it waits at a node whose disk is full: why": {"warnings": [{"reason": "DiskFull", "message": "why"}]},
             "it waits for a recovery of the chain: why": {"warnings": [{"reason": "Recovering", "message": "why"}]},
             "it waits for the end of a recovery: 120 empty blocks are left": {"recovery": {"emptyBlocksLeft": 120}},
             "it waits at a private node, which passes it on only when it hears a quorum of validators": private,

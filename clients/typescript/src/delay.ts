@@ -46,6 +46,9 @@ export function delayInOutcome({ delay, missingNonces }: Pick<api.Outcome, "dela
 /** The reason that a node with this status would give in an outcome, or "". */
 function delayInStatus(json: unknown): string {
   const { warnings, recovery, catchingUp, privacy, onlineStake, totalStake } = json as api.Status;
+  const diskFull = warnings?.find(({ reason }) => reason === "DiskFull");
+  if (diskFull) return printable(`it waits at a node whose disk is full: ${diskFull.message}`);
+
   const recovering = warnings?.find(({ reason }) => reason === "Recovering");
   if (recovering) return printable(`it waits for a recovery of the chain: ${recovering.message}`);
 

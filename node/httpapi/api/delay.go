@@ -6,7 +6,7 @@ import "fmt"
 // status shows no reason.
 func (s *Status) Delay() string {
 	if message := s.warning(ReasonDiskFull); message != "" {
-		return "it waits for disk space: " + message
+		return "it waits at a node whose disk is full: " + message
 	}
 	if message := s.warning(ReasonRecovering); message != "" {
 		return "it waits for a recovery of the chain: " + message
