@@ -25,7 +25,7 @@ var (
 	networkHeight = networkGauge("posnet_operator_network_height",
 		"Height of the chain as the operator last saw it; live, unlike status.")
 	networkOnline = networkGauge("posnet_operator_network_online_stake_ratio",
-		"Stake that is online of all stake, from 0 to 1.")
+		"Share of the stake that is online, from 0 to 1.")
 	networkDegraded = networkGauge("posnet_operator_network_degraded",
 		"1 if something about the network needs attention, else 0.")
 	networkCondition = networkGauge("posnet_operator_network_condition",
@@ -46,7 +46,7 @@ var (
 
 	stepErrors = register.NewCounterVec(prometheus.CounterOpts{
 		Name: "posnet_operator_step_errors_total",
-		Help: "Passes over a network in which a step failed, by that step.",
+		Help: "Reconciles that failed, by the failed step.",
 	}, []string{"step"})
 )
 

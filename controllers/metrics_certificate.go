@@ -9,9 +9,9 @@ import (
 
 var (
 	certificateExpiry = networkGauge("posnet_operator_network_certificate_expiry_timestamp_seconds",
-		"When the API's certificate or one of its authorities in tls.crt and ca.crt expires; only with spec.api.tlsSecret.")
+		"When the API's certificate or one of its CAs in tls.crt and ca.crt expires; only with spec.api.tlsSecret.")
 	certificateRemaining = networkGauge("posnet_operator_network_certificate_remaining_seconds",
-		"Seconds until the API's certificate or one of its authorities expires, as of the last reconcile; only with spec.api.tlsSecret.")
+		"Seconds until the API's certificate or one of its CAs expires, as of the last reconcile; only with spec.api.tlsSecret.")
 )
 
 // updateCertificateMetrics leaves the series as they are if the reconcile has not seen the certificate. A stopped

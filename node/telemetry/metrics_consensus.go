@@ -91,7 +91,7 @@ func newConsensusMetrics(factory promauto.Factory) ConsensusMetrics {
 		}),
 		Offline: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_validators_offline",
-			Help: "Validators of the current set that this node has not heard of lately.",
+			Help: "Validators of the current set whose votes this node has not seen lately.",
 		}),
 		FaultTolerant: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_fault_tolerant",
@@ -118,7 +118,7 @@ func newConsensusMetrics(factory promauto.Factory) ConsensusMetrics {
 		}),
 		Equivocations: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "posnet_consensus_equivocations_total",
-			Help: "Proofs seen that a key signed two different messages for one height, round and step, by kind of " +
+			Help: "Double signs: proofs that a key signed two different messages for one height, round and step, by kind of " +
 				"message.",
 		}, []string{"kind"}),
 		RecoveryPending: factory.NewGauge(prometheus.GaugeOpts{

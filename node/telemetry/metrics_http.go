@@ -84,11 +84,11 @@ func (m *Metrics) WatchCertificate(expiry func() time.Time) (failures prometheus
 	factory := promauto.With(m.Registry)
 	factory.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "posnet_http_certificate_expiry_timestamp_seconds",
-		Help: "When the certificate that the API serves, or an authority in its file, expires; only with TLS.",
+		Help: "When the certificate that the API serves, or a CA in its file, expires; only with TLS.",
 	}, func() float64 { return float64(expiry().Unix()) })
 	factory.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "posnet_http_certificate_remaining_seconds",
-		Help: "Seconds until the API's certificate or an authority in its file expires, for queries that cannot read a clock; only with TLS.",
+		Help: "Seconds until the API's certificate or a CA in its file expires, for queries that cannot read a clock; only with TLS.",
 	}, func() float64 { return time.Until(expiry()).Seconds() })
 
 	return factory.NewCounter(prometheus.CounterOpts{

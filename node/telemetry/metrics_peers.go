@@ -101,7 +101,7 @@ func newCatchupMetrics(factory promauto.Factory) CatchupMetrics {
 		}),
 		Snapshot: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_snapshot_progress_ratio",
-			Help: "How much of the state has been taken over while the node joins by snapshot, from 0 to 1; 0 if it " +
+			Help: "Share of the state downloaded while the node joins by snapshot, from 0 to 1; 0 if it " +
 				"does not.",
 		}),
 		Base: factory.NewGauge(prometheus.GaugeOpts{

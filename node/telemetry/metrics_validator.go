@@ -57,7 +57,7 @@ func newValidatorMetrics(factory promauto.Factory) ValidatorMetrics {
 		}, []string{"reason"}),
 		RewardsDue: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_validator_rewards_due",
-			Help: "What those who staked to this node's validator have earned and not collected yet, in base units.",
+			Help: "Rewards that the stakers of this node's validator have not collected yet, in base units.",
 		}),
 		Rewards: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "posnet_validator_rewards_total",

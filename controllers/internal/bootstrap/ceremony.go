@@ -25,7 +25,7 @@ import (
 
 var ceremonies = promauto.With(metrics.Registry).NewCounter(prometheus.CounterOpts{
 	Name: "posnet_operator_ceremonies_total",
-	Help: "Geneses made by this process.",
+	Help: "Genesis ceremonies that this process has completed.",
 })
 
 // holdCeremony creates the genesis from the identities of all validator pods. Nothing is written until each has attested

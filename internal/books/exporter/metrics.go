@@ -56,7 +56,7 @@ func newMetrics(target database.Target) *metrics {
 		complete: gauge("posnet_export_complete",
 			"1 once all opening balances are stored; 0 from a restore to its check. See also posnet_export_from_height."),
 		fromHeight: gauge("posnet_export_from_height",
-			"The first exported block. Above 1, the books opened late and lack earlier entries, even if they are complete."),
+			"The first exported block. Above 1, the books lack earlier entries, even if they are complete."),
 		checkDue: gauge("posnet_export_check_due_timestamp_seconds",
 			"Unix time at which the next check against the chain's balances is due. It advances when a check ends."),
 		differences: gauge("posnet_export_differences", "Balances that differed from the chain when they were last checked."),
