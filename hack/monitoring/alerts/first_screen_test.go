@@ -135,6 +135,14 @@ func TestTheFirstScreenTellsWhatIsUnknownFromWhatIsWell(t *testing.T) {
 		{"nothing can tell of a backup", "Backup", history{"up{NODE}": "0x10"}, -1},
 		{"writer and operator are gone", "Backup", history{"up{WRITER}": "1x5 stale"}, 5},
 		{"the writer hangs", "Backup", history{"up{WRITER}": "0x10", `CONDITION{type="BackedUp",reason="BackedUp"}`: "1x10"}, 5},
+		{"only the operator knows of a gap", "Backup",
+			history{"posnet_backup_height{WRITER}": "9x10", `CONDITION{type="BackedUp",reason="Gap"}`: "0x10"}, 3},
+		{"a validator that is down has left the set", "Validators offline", history{
+			"posnet_validators_offline{NODE}":                                       "0x10",
+			"posnet_total_stake{NODE}":                                              "75x10",
+			`posnet_operator_network_validators{namespace="shop",name="web"}`:       "4x10",
+			`posnet_operator_network_validators_ready{namespace="shop",name="web"}`: "3x10",
+		}, 1},
 		{"all is well", says, history{stable: "0x10"}, reason("Stable", 0)},
 		{"a problem", says, history{stable: "0x10", `CONDITION{type="Degraded",reason="DiskFull"}`: "1x10"}, reason("DiskFull", 2)},
 	})

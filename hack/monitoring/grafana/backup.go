@@ -24,6 +24,7 @@ or 0 * max(posnet_backup_stuck{$S} == 1) + 1
 or 0 * max(posnet_backup_lag_seconds{$S} > 600) + 2
 or 0 * max(posnet_backup_gap_blocks{$S} > 0) + 3
 or 0 * max(posnet_operator_network_backup_lost_blocks{` + ofNetwork + `} > 0) + 3
+or 0 * max(posnet_operator_network_condition{` + backedUp + `, reason="Gap"}) + 3
 or 0 * (` + snapshotOverdue + ` > 86400) + 2
 or 0 * max(posnet_operator_network_backup_verification_failed{` + ofNetwork + `} == 1) + 4
 or 0 * max(posnet_operator_network_backup_other_chains{` + ofNetwork + `} > 0) + 8
@@ -32,7 +33,6 @@ or 0 * max(posnet_backup_height{$S} > 0)
 or 0 * max(posnet_backup_height{$S}) + 7
 or 0 * max(posnet_operator_network_condition{` + backedUp + `} == 1)
 or 0 * max(posnet_operator_network_condition{` + backedUp + `, reason="Behind"}) + 2
-or 0 * max(posnet_operator_network_condition{` + backedUp + `, reason="Gap"}) + 3
 or 0 * max(posnet_operator_network_condition{` + backedUp + `, reason=~"Failing|NotYetKnown"}) + 5
 or 0 * (max(max_over_time(up{$S, job="posnet-backup"}[1d])) unless ` + operatorReports + `) + 5
 or (vector(0) unless max(up{$N}) == 1 unless ` + operatorReports + `) - 1`
@@ -44,7 +44,7 @@ func backupStatus() *stat.PanelBuilder {
 
 - Behind: the lag exceeds ten minutes, or a snapshot is a day overdue.
 - Failing: the writer cannot store blocks.
-- Gap: blocks are missing.
+- Gap: blocks are missing, or cannot be read.
 - Writer down: its pod does not answer.
 - Not verified: the last verification has failed.
 - Other chain: the location also holds another chain.

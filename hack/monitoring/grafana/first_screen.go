@@ -34,10 +34,15 @@ func lastBlock() *stat.PanelBuilder {
 		Orientation(common.VizOrientationVertical).Text(fontSize(20)).OverrideByName("Age", unit("s", 0))
 }
 
+// validatorsNotReady also counts a validator that has been down for so long that it has left the set.
+const validatorsNotReady = `(max(posnet_operator_network_validators{` + ofNetwork + `})
+  - max(posnet_operator_network_validators_ready{` + ofNetwork + `}))`
+
 func validatorsOffline() *stat.PanelBuilder {
 	return number("Validators offline",
-		"Validators in the current set without recent votes, including those of other owners. Normal: 0.", "none",
-		series{"Offline", offlineValidators}).Thresholds(judged("green", step{1, "red"}))
+		"Validators without recent votes, including those of other owners, or whose pod is not ready. Normal: 0.", "none",
+		series{"Offline", validatorsNotReady + " > " + offlineValidators + "\nor " + offlineValidators}).
+		Thresholds(judged("green", step{1, "red"}))
 }
 
 func faultTolerance() *stat.PanelBuilder {
@@ -56,7 +61,8 @@ const diskLasts = `clamp_max(min(posnet_disk_full_in_seconds{$S} >= 0), 365 * 86
 func diskForecast() *stat.PanelBuilder {
 	return number("Disk full in",
 		"Time until the first disk is full, at the growth rate of the last six hours. While pruning frees space, only the "+
-			"state's growth counts. A node measures for half an hour after it starts. Normal: more than two weeks.", "s",
+			"state's growth counts, and other programs' files on a shared disk never do. "+
+			"A node measures for half an hour after it starts. Normal: more than two weeks.", "s",
 		series{"Full in", from(oneNetwork)(diskLasts)}).
 		Decimals(0).Thresholds(judged("red", step{3 * 86400, "orange"}, step{14 * 86400, "green"})).
 		Mappings(words(word{"-1", "Measuring", grey}, word{"31536000", "> 1 year", "green"}))

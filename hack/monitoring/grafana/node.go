@@ -94,6 +94,6 @@ func api(p *page) {
 			series{"{{route}}", q(`sum by (route) (rate(posnet_http_requests_total{$S}[$R]))` +
 				counted("posnet_http_requests_total", "route"))}),
 		chart("Request duration p95", "By route. Normal: milliseconds, except for requests that wait for a block.", "s",
-			series{"{{route}}", q(quantile("0.95", "posnet_http_request_duration_seconds", "$R", "route") + orNone("route", "$N"))}),
+			series{"{{route}}", q(quantile("0.95", "posnet_http_request_duration_seconds", "$R", "route"))}),
 	)
 }

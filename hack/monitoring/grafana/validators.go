@@ -55,7 +55,8 @@ func nodeTable(title, selector string) *table.PanelBuilder {
 	percent, count := unit("percentunit", 0), unit("locale", 0)
 	toNode := leads("Node dashboard",
 		"/d/posnet-node?${datasource:queryparam}&${namespace:queryparam}&${network:queryparam}&var-pod=${__value.text}&${__url_time_range}")
-	return lines(title, "The nodes that Prometheus scrapes, failed ones first. Normal: Up, without block lag."+nodeWordsMean, "pod",
+	const about = "The nodes that Prometheus scrapes, failed ones first. Block lag compares with the highest node a minute ago. "
+	return lines(title, about+"Normal: Up, without block lag."+nodeWordsMean, "pod",
 		column{title: "Pod", label: "pod", wide: 170, look: toNode},
 		column{title: "Status", expr: q(nodeState + missingPods), wide: 120, look: filled(nodeWords...)},
 		column{title: "Stake", expr: q(stakeShare), look: percent},
