@@ -23,6 +23,7 @@ var targets = strings.NewReplacer(
 	"EXPORT", `namespace="shop",network="web",job="posnet-export",component="export-books"`,
 	"WEBHOOK", `namespace="shop",network="web",job="posnet-webhook",component="webhook-orders"`,
 	"DESK", `namespace="shop",network="web",job="posnet-desk",component="desk-finance",pod="web-desk-finance-a"`,
+	"SECOND", `namespace="shop",network="web",component="second"`,
 	"SERVING{", `posnet_operator_network_desk_serving{namespace="shop",name="web",component="desk-finance",`,
 	"CONDITION{", `posnet_operator_network_condition{namespace="shop",name="web",`,
 	"DELIVERY{", `posnet_operator_network_delivery_current{namespace="shop",name="web",`,
@@ -81,6 +82,10 @@ func TestBooksLookCurrentOnlyWhileTheyAre(t *testing.T) {
 		{"the exporter hangs", "Exports", history{"up{EXPORT}": "0x10", export + `"Current"}`: "1x10"}, noAnswer},
 		{"a second export has no pod", "Exports", history{lag: "1x10", `DELIVERY{component="export-b",state="Failing"}`: "0x10"}, failing},
 		{"exporter and operator are gone", "Exports", history{"up{EXPORT}": "1x5 stale", lag: "1x5 stale"}, noAnswer},
+		{"one of two exporters and the operator are gone", "Exports",
+			history{"up{EXPORT}": "1x5 stale", "posnet_export_lag_seconds{SECOND}": "1x10"}, noAnswer},
+		{"an export without an operator", "Exports", history{"up{EXPORT}": "1x10", lag: "1x10"}, current},
+		{"webhook and operator are gone", "Webhooks", history{"up{WEBHOOK}": "1x5 stale"}, noAnswer},
 		{"the export was removed", "Exports", history{"up{EXPORT}": "1x5 stale", operator: "1x10"}, nil},
 		{"a stopped network", "Exports", history{export + `"Stopped"}`: "0x10"}, stopped},
 	})
@@ -103,6 +108,8 @@ func TestDesksLookServingOnlyWhileTheyAre(t *testing.T) {
 		{"its disk is full", "Desks", history{"posnet_desk_disk_unwritable{DESK}": "1x10", serves: "1x10"}, cannotWrite},
 		{"its chat refuses", "Desks", history{"posnet_desk_chat_failing{DESK}": "1x10", serves: "1x10"}, chatFailing},
 		{"desk and operator are gone", "Desks", history{"up{DESK}": "1x5 stale"}, noAnswer},
+		{"one of two desks and the operator are gone", "Desks",
+			history{"up{DESK}": "1x5 stale", "posnet_desk_stuck{SECOND}": "0x10"}, noAnswer},
 		{"the desk was removed", "Desks", history{"up{DESK}": "1x5 stale", operator: "1x10"}, nil},
 		{"a stopped network", "Desks", history{`SERVING{state="Stopped"}`: "0x10"}, stopped},
 		{"a desk is no node", "Validators", history{"up{DESK}": "1x10", "up{NODE}": "0x10"}, ofPod("web-0", 0)},
@@ -148,11 +155,13 @@ func TestTheFirstScreenTellsWhatIsUnknownFromWhatIsWell(t *testing.T) {
 	})
 }
 
-// networkQuery is the first query of the network's dashboard with this title or legend.
-func networkQuery(name string) string {
+func networkQuery(name string) string { return panelQuery("posnet-network", name) }
+
+// panelQuery is the first query of a dashboard with this title or legend.
+func panelQuery(dashboard, name string) string {
 	queries := grafana.Queries()
 	at := slices.IndexFunc(queries, func(q grafana.Query) bool {
-		return q.Dashboard == "posnet-network" && (q.Panel == name || q.Legend == name)
+		return q.Dashboard == dashboard && (q.Panel == name || q.Legend == name)
 	})
 	return grafana.Expand(queries[at].Expr, variables)
 }

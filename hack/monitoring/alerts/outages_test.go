@@ -1,7 +1,6 @@
 package alerts
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -55,23 +54,50 @@ func TestTheTableNamesTheValidatorThatHasFailed(t *testing.T) {
 	})
 }
 
+func TestTheOperatorIsUpOnlyWhileAReplicaReconciles(t *testing.T) {
+	t.Parallel()
+	const up, noLeader = 1, 2
+	const first, second = `{job="posnet-operator",pod="a"}`, `{job="posnet-operator",pod="b"}`
+	const leads = "leader_election_master_status"
+
+	var tests []any
+	for _, c := range []firstScreenCase{
+		{"no leader election", "Operator", history{"up" + first: "1x10"}, up},
+		{"a leader and a standby", "Operator",
+			history{"up" + first: "1x10", leads + first: "1x10", "up" + second: "1x10", leads + second: "0x10"}, up},
+		{"only a standby", "Operator", history{"up" + first: "0x10", "up" + second: "1x10", leads + second: "0x10"}, noLeader},
+	} {
+		tests = append(tests, c.forPromtool(panelQuery("posnet-operator", c.panel)))
+	}
+	runTests(t, tests)
+}
+
 func TestNoPanelShowsAValueWhileItsSourceIsDown(t *testing.T) {
 	t.Parallel()
-	// These have a word for that case, and so has the status of each pod.
-	reportOutages := []string{
-		"Chain status", "Backup", "Exports", "Webhooks", "Desks", "Certificate expiry", "PoSNetwork: {{reason}}", "Operator", "Leader",
+	// These titles and legends have a word for that case, such as Down, and so has the status of each pod.
+	word := func(value int) any { return map[string]any{"value": value} }
+	outages := map[string]any{
+		"Chain status": word(0), "Backup": word(5), "Exports": word(4), "Webhooks": word(4), "Desks": word(3),
+		"Certificate expiry": word(-1), "Operator": word(0), "Leader": ofPod("none", 0),
+		"PoSNetwork: {{reason}}": map[string]any{"labels": `{reason="Unknown"}`, "value": -1},
 	}
 
 	var tests []any
 	for _, q := range grafana.Queries() {
-		isPodStatus := strings.Contains(q.Expr, "posnet_validator_jailed")
-		if isPodStatus || slices.Contains(reportOutages, q.Panel) || slices.Contains(reportOutages, q.Legend) {
-			continue
+		var want []any
+		switch {
+		case outages[q.Panel] != nil:
+			want = []any{outages[q.Panel]}
+		case outages[q.Legend] != nil:
+			want = []any{outages[q.Legend]}
+		case strings.Contains(q.Expr, "posnet_validator_jailed"):
+			want = []any{ofPod("web-0", 0)}
 		}
+
 		query := grafana.Expand(q.Expr, variables)
 		tests = append(tests, map[string]any{
 			"name": q.Dashboard + ", " + q.Panel, "interval": "1m", "input_series": endedSeries(t, query),
-			"promql_expr_test": []any{map[string]any{"eval_time": "10m", "expr": query}},
+			"promql_expr_test": []any{map[string]any{"eval_time": "10m", "expr": query, "exp_samples": want}},
 		})
 	}
 	runTests(t, tests)

@@ -13,9 +13,10 @@ or 0 * max(min by (component) (posnet_$program_lag_seconds{$S}) > 300) + 3
 or 0 * max(posnet_operator_network_delivery_current{$declared, state="Behind"}) + 3
 or 0 * max(max by (component) (up{$S, job="posnet-$kind"}) == 0) + 4
 or 0 * max(posnet_operator_network_delivery_current{$declared} == 0) + 6
+or 0 * (max(max_over_time(up{$S, job="posnet-$kind"}[1h]) unless on (component) posnet_$program_lag_seconds{$S})
+  unless max(posnet_operator_network_ready{` + ofNetwork + `})) + 4
 or 0 * max(posnet_$program_lag_seconds{$S})
-or 0 * max(posnet_operator_network_delivery_current{$declared})
-or 0 * (max(max_over_time(up{$S, job="posnet-$kind"}[1h])) unless max(posnet_operator_network_ready{` + ofNetwork + `})) + 4`
+or 0 * max(posnet_operator_network_delivery_current{$declared})`
 
 var deliveryWords = []word{
 	{"0", "Current", "green"}, {"1", "Stuck", "red"}, {"2", "Failing", "red"}, {"3", "Behind", "red"}, {"4", "Down", "red"},

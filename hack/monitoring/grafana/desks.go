@@ -15,9 +15,10 @@ or 0 * max(posnet_desk_refused_requests{$S} > 0) + 7
 or 0 * max(posnet_desk_damaged_requests{$S} > 0) + 8
 or 0 * max(posnet_desk_chat_failing{$S} == 1) + 11
 or 0 * max(posnet_desk_address_book_stale{$S} == 1) + 9
+or 0 * (max(max_over_time(up{$S, job="posnet-desk"}[1h]) unless on (component) posnet_desk_stuck{$S})
+  unless max(posnet_operator_network_ready{` + ofNetwork + `})) + 3
 or 0 * max(posnet_desk_stuck{$S})
-or 0 * max(posnet_operator_network_desk_serving{` + ofNetwork + `})
-or 0 * (max(max_over_time(up{$S, job="posnet-desk"}[1h])) unless max(posnet_operator_network_ready{` + ofNetwork + `})) + 3`
+or 0 * max(posnet_operator_network_desk_serving{` + ofNetwork + `})`
 
 var deskWords = []word{
 	{"0", "Serving", "green"}, {"1", "Stuck", "red"}, {"2", "Failing", "red"}, {"3", "Down", "red"},

@@ -37,8 +37,11 @@ or 0 * (max(up{$S} == 1) unless max(leader_election_master_status{$S}) == 0)`)
 		return number(title, about, "none", series{title, q(`count(max by (namespace, name) (`+selected+`))`) + orZero})
 	}
 
-	p.add(4, 3, verdict("Operator", "Normal: Up. While it is down, networks keep running, but nothing is repaired, scaled or updated.",
-		own(`max(up{$S}) or vector(0)`), word{"0", "Down", "red"}, word{"1", "Up", "green"}))
+	p.add(4, 3, verdict("Operator",
+		"Normal: Up. Otherwise networks keep running, but nothing is repaired, scaled or updated. "+
+			"No leader: only standby replicas answer.",
+		own(`0 * (max(leader_election_master_status{$S}) == 0) + 2 or max(up{$S}) or vector(0)`),
+		word{"0", "Down", "red"}, word{"1", "Up", "green"}, word{"2", "No leader", "red"}))
 	p.add(3, 3, total("Networks", "PoSNetworks that the operator manages. Normal: all that you have created, except rehearsals.",
 		`posnet_operator_network_ready{$S}`))
 	p.add(4, 3, total("Not ready", "Networks that cannot finalize a payment now, except those that you have stopped. Normal: 0.",
