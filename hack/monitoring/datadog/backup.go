@@ -38,7 +38,7 @@ var backupAlerts = []alert{
 	{
 		heading: "PosnetBackupBehind", priority: 2, name: "The backup is behind",
 		message: "Payments of the last ten minutes would be lost with the cluster, and pruning waits. Repair what the writer's log names.",
-		window:  "min(last_2m)", expression: "min:backup_lag_seconds", by: eachNetwork, comparator: ">", threshold: maxLag,
+		window:  "min(last_1m)", expression: "min:backup_lag_seconds", by: eachNetwork, comparator: ">", threshold: maxLag,
 		transient: true,
 	},
 	{

@@ -126,14 +126,14 @@ type widget struct {
 	definition    object
 }
 
-// table has a row for each group and a column for each series. It covers the last five minutes: over a longer time, a
-// program that has ended would keep its last value and its colour.
+// table has a row for each group and a column for each series. It covers one minute, the shortest span that Datadog
+// offers, because a program that has ended keeps its last value and its colour for that long.
 func table(width, height int, title, about string, columns ...series) widget {
 	r := request("scalar", columns...)
 	r["sort"] = object{"count": 100, "order_by": []object{{"type": "formula", "index": 0, "order": "asc"}}}
 	return widget{width, height, object{
 		"type": "query_table", "title": title, "description": about, "requests": []object{r}, "has_search_bar": "never",
-		"time": object{"live_span": "5m"},
+		"time": object{"live_span": "1m"},
 	}}
 }
 

@@ -74,7 +74,7 @@ var bookAlerts = []alert{
 	{
 		heading: "PosnetExportBehind", priority: 2, name: "A declared export is behind",
 		message: "{{service.name}} has not caught up for five minutes, so recent payments are missing in the database.",
-		window:  "min(last_5m)", expression: "min:export_lag_seconds * (1 - min:export_stuck)", by: eachProgram,
+		window:  "min(last_1m)", expression: "min:export_lag_seconds * (1 - min:export_stuck)", by: eachProgram,
 		comparator: ">", threshold: maxDeliveryLag, transient: true,
 	},
 	{
@@ -85,7 +85,7 @@ var bookAlerts = []alert{
 	{
 		heading: "PosnetWebhookBehind", priority: 2, name: "A webhook is behind",
 		message: "{{service.name}} has not caught up for five minutes, so its receiver learns of payments late.",
-		window:  "min(last_5m)", expression: "min:follow_lag_seconds * (1 - min:follow_stuck)", by: eachProgram,
+		window:  "min(last_1m)", expression: "min:follow_lag_seconds * (1 - min:follow_stuck)", by: eachProgram,
 		comparator: ">", threshold: maxDeliveryLag, transient: true,
 	},
 	{

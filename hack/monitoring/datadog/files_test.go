@@ -68,14 +68,39 @@ func TestNoMonitorFiresEarlierThanItsTextSays(t *testing.T) {
 		"A restored network is still closed":        {4 * 3600, true},
 		"An export or a webhook is not current":     {600, true},
 		"The backup's writer is absent or failing":  {600, true},
-		"A network is not ready":                    {600, false},
-		"The verification of the backup is overdue": {24 * 3600, false},
-		"Too little stake is online":                {300, false},
+		"A network is not ready":                    {600, true},
+		"The verification of the backup is overdue": {24 * 3600, true},
+		"Too little stake is online":                {300, true},
+		"Clients are refused":                       {300, false},
 		"Pods disagree about a block":               {0, false},
 	} {
 		if got, exists := timings["posnet: "+name]; !exists || got != want {
 			t.Errorf("%s has %+v (exists: %t), want %+v", name, got, exists, want)
 		}
+	}
+}
+
+// A lag already measures how long the problem has lasted, so the window adds to the time that the text names.
+func TestMonitorsOfALagWaitOnlyOneMoreMinute(t *testing.T) {
+	t.Parallel()
+	ofLags := regexp.MustCompile(`\(last_(\w+)\):\w+:posnet\.(\w+_lag_seconds)`)
+	monitors := ofLags.FindAllStringSubmatch(string(files(t)["monitors.json"]), -1)
+	if len(monitors) == 0 {
+		t.Fatal("no monitor reads a lag")
+	}
+	for _, m := range monitors {
+		if window, metric := m[1], m[2]; window != "1m" {
+			t.Errorf("the monitor of %s waits for %s", metric, window)
+		}
+	}
+}
+
+func TestTablesDropAValueOneMinuteAfterItsSourceEnds(t *testing.T) {
+	t.Parallel()
+	dashboard := string(files(t)["dashboard.json"])
+	tables, current := strings.Count(dashboard, `"query_table"`), strings.Count(dashboard, `"live_span": "1m"`)
+	if tables == 0 || current != tables {
+		t.Errorf("%d of %d tables cover one minute", current, tables)
 	}
 }
 

@@ -37,8 +37,8 @@ func (a alert) newGroupDelay() int {
 }
 
 // needsFullWindow does the same for series that end and return, as when a network is stopped and started. Datadog
-// remembers their group, so it is not new.
+// remembers their group, so it is not new. A full window has data at its beginning, and at most three empty intervals.
+// Both waits begin with the first sample, so they do not add up.
 func (a alert) needsFullWindow() bool {
-	selectsByState := a.scope != "" || a.only != ""
-	return selectsByState && a.mustLast() > 0
+	return a.mustLast() > 0
 }
