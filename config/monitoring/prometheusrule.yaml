@@ -417,7 +417,7 @@ spec:
         runbook: docs/troubleshooting.md#posnetdiskfillsup
 
     # The state takes half of the space, or will take 70 % after seven more days like the last one: then pruning frees nothing more.
-    # Growth is counted in records of 150 bytes, because compactions change the bytes. Only nodes with a recent block count: one that
+    # Growth is counted in records of 250 bytes, because compactions change the bytes. Only nodes with a recent block count: one that
     # catches up adds years of records within hours. A history of less than a day is not extrapolated.
     - alert: PosnetStateFillsDisk
       expr: |
@@ -426,7 +426,7 @@ spec:
           and (
             posnet_state_bytes > 0.5 * posnet_disk_limit_bytes
             or
-            posnet_state_bytes + on (namespace, network) group_left () 7 * 150 * (
+            posnet_state_bytes + on (namespace, network) group_left () 7 * 250 * (
               max by (namespace, network) (posnet_state_records)
               - min_over_time(max by (namespace, network) (
                 posnet_state_records > 0 and time() - posnet_last_block_timestamp_seconds < 3600

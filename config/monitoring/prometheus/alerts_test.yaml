@@ -711,15 +711,15 @@ tests:
 
 # --- The state grows ------------------------------------------------------------------------------------------------------------------
 
-- name: 100 tickets a second fill 10 GB, the pod gets a new address after 10 hours, and its volume grows after 20
+- name: 60 tickets a second fill 10 GB, the pod gets a new address after 10 hours, and its volume grows after 20
   interval: 4m
   input_series:
   - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '15e6+36e5x150'}
-  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '1e5+24e3x150'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '6e4+14400x150'}
   - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '1e10x150'}
   - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '0+240x150'}
   - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 5586e5+36e5x170'}
-  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 3724e3+24e3x170'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 2234400+14400x170'}
   - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 1e10x150 1e11x19'}
   - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 36240+240x170'}
   promql_expr_test:
@@ -734,7 +734,7 @@ tests:
   interval: 4m
   input_series:
   - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '6e8x30'}
-  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4e6x30'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '24e5x30'}
   - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1e9x30'}
   - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '-1e6x30'}
   - {series: 'posnet_disk_size_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1e12x30'}
@@ -765,7 +765,7 @@ tests:
   - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="upgraded",pod="upgraded-0"}', values: '0x3 1e10x56'}
   - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="upgraded",pod="upgraded-0"}', values: '0+240x60'}
   # A new network opens a million accounts in 20 minutes.
-  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '0+3e7x5 15e7x54'}
+  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '0+5e7x5 25e7x54'}
   - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '10+2e5x5 1000010x54'}
   - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '1e10x60'}
   - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '0+240x60'}

@@ -87,12 +87,12 @@ var alerts = []alert{
 		window:  "min(last_1h)", expression: "max:state_bytes / max:disk_limit_bytes", by: eachPod, comparator: ">", threshold: 0.5,
 	},
 	{
-		// Seven more days like the last one, in records of 150 bytes: compactions do not change their number. The most advanced
+		// Seven more days like the last one, in records of 250 bytes: compactions do not change their number. The most advanced
 		// node counts, because one that catches up adds years of records within hours.
 		heading: "PosnetStateFillsDisk", priority: 2, name: "The state fills the disks within days",
 		message: "It will take 70 % within a week, and pruning cannot free it. Enlarge the volumes of all nodes, or raise --disk-size.",
 		window:  "min(last_4h)", by: eachNetwork, comparator: ">", threshold: 0.7,
-		expression: "(max:state_bytes + 7 * 150 * (max:state_records - day_before(max:state_records))) / min:disk_limit_bytes",
+		expression: "(max:state_bytes + 7 * 250 * (max:state_records - day_before(max:state_records))) / min:disk_limit_bytes",
 	},
 	{
 		// Some networks are made without room for a failure. They are well while everybody is there.
