@@ -21,13 +21,6 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// The goals for the longest pause of payments. A test only logs them beside the seconds that it has measured, and fails
-// if a block needs too many rounds.
-const (
-	drainGoal   = 2 * time.Second
-	failureGoal = 5 * time.Second
-)
-
 // Lines of the spec. Every test sets replaceLostAfter, because [statusWatch.nextGeneration] changes it.
 const (
 	replaceSoon = "validators: {replaceLostAfter: 10s}"
@@ -56,7 +49,7 @@ func TestMachinesInZonesAreDrainedInTurn(t *testing.T) {
 	o.hasFourValidators()
 	c.reports(v1alpha1.ConditionFaultTolerant, v1alpha1.ReasonSurvivesOneLoss)
 	o.deskHasItsRequest()
-	o.end("every machine is drained in turn", drainGoal)
+	o.end("every machine is drained in turn")
 }
 
 // The machine has a validator and all pods beside the nodes. Its owner follows the manual.
@@ -101,7 +94,7 @@ func TestMachinesInZonesHealAfterOneDiesWithItsDisk(t *testing.T) {
 		tolerant := apimeta.FindStatusCondition(s.Conditions, v1alpha1.ConditionFaultTolerant)
 		return tolerant.Status == metav1.ConditionFalse && tolerant.Reason == v1alpha1.ReasonSharedMachine
 	})
-	o.end("a machine dies with its disk, and its validator is replaced", failureGoal)
+	o.end("a machine dies with its disk, and its validator is replaced")
 }
 
 // The machine has a validator and all pods beside the nodes, and they all keep running. It stays away for longer than
@@ -131,7 +124,7 @@ func TestMachinesInZonesTakeBackOneThatWasCutOff(t *testing.T) {
 	o.hasFourValidators()
 	c.reports(v1alpha1.ConditionFaultTolerant, v1alpha1.ReasonSurvivesOneLoss)
 	o.deskHasItsRequest()
-	o.end("a machine is cut off, and returns", failureGoal)
+	o.end("a machine is cut off, and returns")
 }
 
 // The machine also has a validator, which returns with its disk. No person helps the operator to move.
@@ -153,7 +146,7 @@ func TestMachinesInZonesLoseThatOfTheOperator(t *testing.T) {
 	o.hasFourValidators()
 	c.reports(v1alpha1.ConditionFaultTolerant, v1alpha1.ReasonSurvivesOneLoss)
 	o.deskHasItsRequest()
-	o.end("the operator's machine dies, and returns", failureGoal)
+	o.end("the operator's machine dies, and returns")
 }
 
 // outage is the company of the sample with one validator in each zone. Its payers pay, and its status is watched.
@@ -247,7 +240,7 @@ func (o *outage) companionsLeave(machine string) {
 	must(o.t, c.api.Get(o.t.Context(), client.ObjectKey{Name: machine}, node))
 	for _, condition := range node.Status.Conditions {
 		if condition.Type == corev1.NodeReady {
-			o.t.Logf("backup and export continue %.0f s after Kubernetes has noticed; the goal is 90 s",
+			o.t.Logf("backup and export continue %.0f s after Kubernetes has noticed",
 				time.Since(condition.LastTransitionTime.Time).Seconds())
 		}
 	}
@@ -314,15 +307,16 @@ func (o *outage) hasFourValidators() {
 	})
 }
 
-// end logs a row for the table in docs/performance.md, and checks what every outage must keep.
-func (o *outage) end(event string, goal time.Duration) {
+// end logs a row for the table in docs/performance.md, and checks what every outage must keep. No time fails a test, but
+// a block that needs too many rounds does.
+func (o *outage) end(event string) {
 	t, c := o.t, o.company
 	o.payers.awaitMore(30)
 	c.isCurrent()
 	o.payers.stop()
 	times := o.payers.times
-	t.Logf("pause of payments: | %s | %.1f s | %.0f s | %.1f s | %d |",
-		event, times.longestPause.Seconds(), goal.Seconds(), times.slowest.Seconds(), times.payments)
+	t.Logf("pause of payments: | %s | %.1f s | %.1f s | %d |",
+		event, times.longestPause.Seconds(), times.slowest.Seconds(), times.payments)
 
 	o.payAtDesk(deskNames...)
 	names := o.payers.repeatAll(c.network)
