@@ -138,7 +138,15 @@ func (r *restoration) warnOfAbsent(named []reference, writes []*Object) {
 	for _, needed := range append(named, treasury) {
 		isWritten := slices.ContainsFunc(writes, func(o *Object) bool { return o.Ref() == needed.Ref })
 		if r.present[needed.Ref] == nil && !isWritten && !needed.optional {
-			r.Warn(fmt.Sprintf("%s needs %s, which is not put back: create it", needed.path, needed.Ref))
+			r.Warn(fmt.Sprintf("%s needs %s, which is not put back: %s", needed.path, needed.Ref, remedyForAbsent(needed)))
 		}
 	}
+}
+
+// remedyForAbsent says how to provide an object. An empty claim is of no use to a restore.
+func remedyForAbsent(needed reference) string {
+	if needed.path == specPrefix+"restore.claimName" {
+		return "create it with a copy of the archive, as in docs/archive.md#copy-a-volume-for-a-rehearsal"
+	}
+	return "create it"
 }
