@@ -91,6 +91,10 @@ func (c *cluster) delegate(cmd *cobra.Command, name []string, command ...string)
 	if exit, ok := errors.AsType[*cli.ExitError](err); ok {
 		exit.Answered = len(out) > 0
 	}
+	if err != nil && len(out) == 0 && !slices.Contains(n.runningPods(), pod) {
+		return fmt.Errorf("%w; the node in %s may not be running: see %s", err, pod, c.kubectlCommand("describe", "pod", pod))
+	}
+
 	escape := terminal.Lines // the pod may run a release that escapes nothing
 	if c.output == "json" {
 		escape = terminal.JSON

@@ -155,6 +155,11 @@ func TestDoctorPassesOnItsOutputAndExitCode(t *testing.T) {
 	}
 }
 
+func TestDoctorNamesTheNextStepForAPodThatDoesNotRun(t *testing.T) {
+	t.Parallel()
+	clitest.Refused(t, reachable().plugin(), "may not be running: see kubectl describe pod web-0", "doctor", "web-0")
+}
+
 func TestStatusNamesTheNextStepOfAStalledNetwork(t *testing.T) {
 	t.Parallel()
 	stalled := strings.Replace(web, `"Progressing","status":"True","reason":"RestartingPods"`, `"Stalled","status":"True","reason":"ScaleDownRefused"`, 1)

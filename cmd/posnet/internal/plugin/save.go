@@ -114,6 +114,8 @@ type savedNetwork struct {
 	Saved       []saved.Ref `json:"saved"`
 	NotSaved    []string    `json:"notSaved"`
 	Next        []string    `json:"next"`
+
+	backupClaim string // empty unless the archive is on a volume
 }
 
 func (c *cluster) describeSaved(path string, f *saved.File, notSaved, identityFiles []string) savedNetwork {
@@ -129,7 +131,9 @@ func (c *cluster) describeSaved(path string, f *saved.File, notSaved, identityFi
 	if len(identityFiles) > 0 {
 		key = terminal.Path(identityFiles[0])
 	}
-	if f.Network.Spec["backup"] != nil {
+	if backup, ok := f.Network.Spec["backup"].(map[string]any); ok {
+		s.backupClaim, _ = backup["claimName"].(string)
+
 		// A rehearsal chooses a namespace of its own.
 		flags := slices.DeleteFunc(changed(&c.flags), func(flag string) bool { return strings.HasPrefix(flag, "--namespace=") })
 		rehearse := append([]string{"kubectl", "posnet", "restore", terminal.Path(path), "--identity", key, "--rehearsal"}, flags...)
@@ -151,4 +155,7 @@ func showSaved(w io.Writer, s savedNetwork) {
 	cli.Row(w, "keep it", "outside the cluster, and apart from the bucket and from its key")
 	cli.Row(w, "save again", "after a change of the spec or a Secret, a recovery, and a new or replaced validator")
 	cli.Rows(w, "rehearse", s.Next...)
+	if s.backupClaim != "" {
+		cli.Row(w, "", "first copy the volume "+s.backupClaim+", as in docs/archive.md#copy-a-volume-for-a-rehearsal")
+	}
 }

@@ -167,3 +167,14 @@ func TestANewKeyOfTheTreasuryIsSavedAndRestoredAndTheEarlierOneIsKept(t *testing
 	c.must("restore", kept[0], "--identity", c.key, "--only", "web-treasury")
 	c.wantSecret("web-treasury", "account.pem", "SECRET treasury")
 }
+
+func TestSaveSaysThatARehearsalNeedsACopyOfTheBackupVolume(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	if out := c.save(); strings.Contains(out, "first copy") {
+		t.Errorf("a bucket needs no copy:\n%s", out)
+	}
+
+	c.network.Spec["backup"] = map[string]any{"claimName": "web-backups"}
+	clitest.Shows(t, c.save(), "first copy the volume web-backups")
+}
