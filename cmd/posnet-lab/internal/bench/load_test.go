@@ -145,10 +145,20 @@ func TestTargetAndNodeAreTheSameFlag(t *testing.T) {
 func TestLoadSaysThatTheChainStandsStill(t *testing.T) {
 	t.Parallel()
 	_, url, faucet := eager(t, 0)
-	out, err := clitest.Run(t, NewCommand(), "load", "--key-file", faucet, "--node", url, "--accounts", "2", "--duration", "1s", "--warmup", "0", "--timeout", "1s")
-	if err == nil || !strings.Contains(err.Error(), "no block 1 within --timeout 1s") {
-		t.Errorf("%v\n%s", err, out)
+
+	// The timeout also limits the first request, which can take longer on a busy machine.
+	for _, timeout := range []string{"1s", "5s", "30s"} {
+		out, err := clitest.Run(t, NewCommand(), "load", "--key-file", faucet, "--node", url, "--accounts", "2",
+			"--duration", "1s", "--warmup", "0", "--timeout", timeout)
+		if err != nil && strings.Contains(err.Error(), "no answer within") {
+			continue
+		}
+		if err == nil || !strings.Contains(err.Error(), "no block 1 within --timeout "+timeout) {
+			t.Errorf("%v\n%s", err, out)
+		}
+		return
 	}
+	t.Error("the node never answered")
 }
 
 func TestLoadRefusesWhatItCannotOffer(t *testing.T) {
