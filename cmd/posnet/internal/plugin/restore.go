@@ -189,7 +189,7 @@ func showResult(w io.Writer, r *saved.Result) {
 		cli.Row(w, "height", r.Height)
 	}
 	if r.State == "Restored" {
-		cli.Row(w, "last block", "made at "+withAge(r.BlockTime)+": later payments are missing")
+		cli.Row(w, "last block", "made at "+withAge(r.BlockTime)+": any later payments are missing")
 	}
 	if !r.SavedAt.IsZero() {
 		cli.Row(w, "file", "saved at "+withAge(r.SavedAt))
