@@ -301,6 +301,7 @@ func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, erro
 	}
 
 	warnIfNameless(ctx, file)
+	n.findStaleNodes(ctx)
 	held := &stored{raw: file.Signed(), tx: &file.Tx, unaccepted: true}
 	o := &order{name: file.VerifiedName(), want: file.Tx}
 	call := &ticketCall{order: o, held: held, net: n, node: n.RetryingNode()}

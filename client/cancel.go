@@ -35,6 +35,7 @@ func (n *Network) Cancel(ctx context.Context, signer crypto.Signer, name string,
 		return err
 	}
 
+	n.findStaleNodes(ctx)
 	err = n.cancel(ctx, key, o, box)
 	if err == nil {
 		err = n.cancelEveryTicket(ctx, key, o)

@@ -48,8 +48,10 @@ type Network struct {
 
 	accounts sync.Map // of chain.Address to *nonces
 	inFlight inFlight
-	survey   *survey
 	dates    dates
+
+	survey        *survey // before the result of an earlier transaction is reported
+	paymentSurvey *survey // before a payment; its answers may be older than a loss of that payment
 
 	warnedOfPOS atomic.Bool // a payment has named no asset, which gets one warning
 
@@ -110,7 +112,8 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 	}
 
 	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee, validator: g.Validators[0].Address}
-	n.survey = newSurvey(n.node)
+	n.survey = &survey{node: n.node}
+	n.paymentSurvey = &survey{node: n.node}
 	n.sharing = newSharing(n.RetryingNode)
 	n.sharing.reads.SendsOne = n.hasTickets.Load // one request in place of one for the account and for each ticket
 	n.assetNames = newAssetNames(n.RetryingNode)

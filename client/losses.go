@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
-	"time"
 
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -55,60 +53,4 @@ func explainLoss(err error) error {
 	}
 	resume, _ := refusal.Details[api.DetailResume].(string)
 	return &LossError{FirstLostHeight: uint64(height), Resume: resume, cause: err}
-}
-
-// surveyInterval is for how long the answers of all nodes about their losses count.
-const surveyInterval = time.Minute
-
-// survey keeps a node that has missed a loss from deciding on an earlier transaction. Such a node may report that it is
-// synced, as a returned validator of the old chain does, so only the other nodes can reveal it.
-type survey struct {
-	node    *client.Client
-	turn    chan struct{}             // holds an element while a call asks the nodes
-	endedAt atomic.Pointer[time.Time] // nil: the nodes have never been asked
-}
-
-func newSurvey(node *client.Client) *survey {
-	return &survey{node: node, turn: make(chan struct{}, 1)}
-}
-
-// mark identifies the losses that are known now.
-func (s *survey) mark() api.LossMark {
-	mark, _ := s.node.LossMark()
-	return mark
-}
-
-// outdates reports whether a request must be repeated that began when the mark was seen. It asks all nodes first,
-// unless that was done recently. It also returns true if ctx ends before they were asked.
-func (s *survey) outdates(ctx context.Context, seen api.LossMark) bool {
-	if !s.isDue() {
-		return s.mark() != seen
-	}
-
-	select {
-	case s.turn <- struct{}{}:
-		defer func() { <-s.turn }()
-	case <-ctx.Done():
-		return true
-	}
-	if s.isDue() {
-		s.askAll(ctx)
-	}
-	return s.isDue() || s.mark() != seen
-}
-
-func (s *survey) isDue() bool {
-	endedAt := s.endedAt.Load()
-	return s.node.NodeCount() > 1 && (endedAt == nil || time.Since(*endedAt) >= surveyInterval)
-}
-
-// askAll leaves the caller half of its time, if a node hangs.
-func (s *survey) askAll(ctx context.Context) {
-	limited, cancel := context.WithTimeout(ctx, timeLeft(ctx)/2)
-	defer cancel()
-
-	s.node.FindNewest(limited)
-	if ctx.Err() == nil {
-		s.endedAt.Store(new(time.Now()))
-	}
 }

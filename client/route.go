@@ -32,6 +32,7 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 	if err := o.check(); err != nil {
 		return nil, fmt.Errorf("payment %s: %w", o.name, err)
 	}
+	n.findStaleNodes(ctx)
 
 	name, askedForTicket := o.name, withTicket
 	var (

@@ -43,6 +43,7 @@ var loadScenarios = []scenario{
 		crowd := s.crowd(crowdSize)
 		s.expectAll(paid, payEach(s.machine().payByTicket, crowd)...)
 		stale := lose().returned
+		s.missPaymentSurvey()
 
 		// A lone call is held, so that it does not find the loss before the others have their records.
 		shown := newEvent()

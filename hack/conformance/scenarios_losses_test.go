@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"strconv"
 
@@ -29,10 +30,12 @@ var lossScenarios = []scenario{
 			}
 		}
 
+		s.missPaymentSurvey()
 		s.expect(s.caller(staleFirst).cancelTicket(mistake.name), cancelled)
 		if s.usedBy(mistake.name) == nil {
 			s.t.Fatal("the lost cancellation was not sent again")
 		}
+		s.missPaymentSurvey()
 		s.expect(s.caller(staleFirst).payByTicket(o), paid)
 		s.expectPayments(o, 1)
 	}},
@@ -56,8 +59,10 @@ var lossScenarios = []scenario{
 		o := s.order("order-1")
 		s.byHand(cancellation(s.interrupted(o, reset)))
 		s.expect(s.caller().pay(o), cancelled)
+		staleFirst := via(s.gateway(lose().returned.serve), s.front)
 
-		s.expect(s.caller(via(s.gateway(lose().returned.serve), s.front)).pay(o), paid)
+		s.missPaymentSurvey()
+		s.expect(s.caller(staleFirst).pay(o), paid)
 	}},
 
 	{"an unsynced stale node does not decide after a wait", libraries, func(s *scene) {
@@ -77,7 +82,44 @@ var lossScenarios = []scenario{
 
 	{"new payments are not final on the abandoned branch", allClients, func(s *scene) {
 		old := s.losingChain(withVersion3)().returned
+		s.missPaymentSurvey() // only the old node's header leads to the recovered one
 		s.payAloneAndTogether(s.caller(via(s.gateway(unsynced(old.serve)), s.front)))
+	}},
+
+	{"an old validator that knows of no recovery gets no new nonce", allClients, func(s *scene) {
+		old := s.losingChain(nil)().returned
+		o := s.order("order-1")
+		s.expect(s.caller(via(s.gateway(old.serve), s.down(), s.front)).pay(o), paid)
+		s.expectPayments(o, 1)
+	}},
+
+	{"an old validator that knows of no recovery gets no new ticket", allClients, func(s *scene) {
+		old := s.losingChain(withVersion3)().returned
+		oldFirst := via(s.gateway(old.serve), s.front)
+		s.payAloneAndTogether(s.caller(oldFirst))
+
+		d := s.payroll("POS")
+		s.expect(s.machine(oldFirst).send(d, s.file(s.dealTx(d), s.payer)), paid)
+		s.expect(s.machine(oldFirst).cancelTicket("mistake"), cancelled)
+		for _, name := range []string{d.name, "mistake"} {
+			if s.usedBy(name) == nil {
+				s.t.Errorf("the ticket of %s is unused on the recovered chain", name)
+			}
+		}
+	}},
+
+	{"the height of an old validator of release 0.5.0 attracts no payment", allClients, func(s *scene) {
+		lose := s.losingChain(nil)
+		s.outgrowRecovery()
+		old := s.gateway(withoutLosses(lose().returned.serve))
+
+		o := s.order("order-1")
+		s.expect(s.caller(via(s.front, old)).pay(o), paid)
+		s.expectPayments(o, 1)
+	}},
+
+	{"a frozen second node only delays a payment", allClients, func(s *scene) {
+		s.payAndReadBy(s.caller(via(s.front, s.gateway(frozen)), usualFirstTimeout))
 	}},
 
 	{"payments continue while a claimed recovery makes every node unsynced", allClients, onVersion3(func(s *scene) {
@@ -134,8 +176,17 @@ func repeatsLostPayment(appearance func(behaviour) behaviour) func(*scene) {
 		s.outgrowRecovery()
 		stale := s.gateway(appearance(lose().returned.serve))
 
+		s.missPaymentSurvey()
 		s.expect(s.caller(via(stale, s.front)).pay(o), paid)
 		s.expectPayments(o, 1)
+	}
+}
+
+// missPaymentSurvey hides the recovered node when a library asks all nodes before it pays. The library must then find the
+// loss in another way. A command asks only once.
+func (s *scene) missPaymentSurvey() {
+	if !s.client.isCommandLine() {
+		s.front.become(on(first(1, statusReads), proxyError(http.StatusBadGateway), s.honest))
 	}
 }
 
@@ -167,6 +218,17 @@ func unsynced(b behaviour) behaviour {
 		a := b(r)
 		if a != nil {
 			a.header.Set(syncedHeader, "false")
+		}
+		return a
+	}
+}
+
+// withoutLosses makes a node omit its losses, as those up to release 0.5.0 do.
+func withoutLosses(b behaviour) behaviour {
+	return func(r *request) *answer {
+		a := b(r)
+		if a != nil {
+			a.header.Del(api.HeaderLosses)
 		}
 		return a
 	}

@@ -1,6 +1,7 @@
 package withnode_test
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -50,7 +51,7 @@ func TestLossesComeFromTheNodeThatHasTheMost(t *testing.T) {
 	}
 }
 
-func TestAllNodesAreAskedOnceAboutEarlierPaymentsAndNeverAboutNewOnes(t *testing.T) {
+func TestAllNodesAreAskedOnceBeforePayingAndOnceAboutEarlierPayments(t *testing.T) {
 	t.Parallel()
 	var surveys atomic.Int64
 	solo := httpapitest.NewVersion3(t)
@@ -59,11 +60,31 @@ func TestAllNodesAreAskedOnceAboutEarlierPaymentsAndNeverAboutNewOnes(t *testing
 		w.WriteHeader(http.StatusBadGateway)
 	})
 
-	for call, want := range []int64{0, 1, 1} {
+	for call, want := range []int64{1, 2, 2} {
 		must(net.Pay(t.Context(), solo.Faucet, "wages", byTicket, nil))
 		if got := surveys.Load(); got != want {
 			t.Errorf("after call %d, the second node was asked %d times, want %d", call+1, got, want)
 		}
+	}
+}
+
+func TestACancelledCallDoesNotHideALossFromLaterCalls(t *testing.T) {
+	t.Parallel()
+	solo := httpapitest.NewVersion3(t)
+	asked := make(chan struct{})
+	net := twoNodes(t, solo, func(http.ResponseWriter, *http.Request) { close(asked) })
+
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := net.Pay(ended, solo.Faucet, "wages", byTicket, nil); err == nil {
+		t.Fatal("a cancelled call has paid")
+	}
+
+	must(net.Pay(t.Context(), solo.Faucet, "wages", byTicket, nil))
+	select {
+	case <-asked:
+	default:
+		t.Error("the second node was not asked")
 	}
 }
 

@@ -167,6 +167,7 @@ def merge(nodes: Nodes, file: ApprovalFile, copies: Sequence[ApprovalFile], dead
 def send(payer: Payer, file: ApprovalFile, deadline: Deadline) -> Receipt:
     _check_chain(payer.nodes, file)
     warn_if_nameless(file)
+    reads.find_stale_nodes(payer.nodes, deadline)
     held = Held(Signed.approved(file.tx, file.approvals), may_happen=False)
     order = Intent(file.name or file.tx.id, file.tx)
     aliases = aliases_of(file.name) if file.name else []

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import itertools
 from collections.abc import Callable, Sequence
 from typing import TypeVar
@@ -17,7 +16,6 @@ T = TypeVar("T")
 
 _FIRST_PAUSE = 0.1  # seconds between rounds
 _LAST_PAUSE = 1.0
-_SURVEY_INTERVAL = 60  # seconds for which the answers of all nodes about their losses count
 
 
 def read(
@@ -73,36 +71,14 @@ def read(
     raise _out_of_time(reasons)
 
 
-def survey(nodes: Nodes, deadline: Deadline) -> None:
-    """Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail."""
-    if not nodes.are_several:
-        return
-
-    for node in nodes.in_order():
-        with contextlib.suppress(Failure):
-            nodes.ask_now(node, Request("/status", dict, allow_past=True), 0, deadline)
-    if not deadline.passed():
-        nodes.survey.counts_until = Deadline(_SURVEY_INTERVAL)
-
-
 def outdates(nodes: Nodes, seen: LossMark, deadline: Deadline) -> bool:
     """Reports whether a request must be repeated that began at a loss mark, or there was no time to find out.
 
     A node that has missed a loss may report that it is synced, as a returned validator of the old chain does, so only
     a recent survey can reveal it.
     """
-
-    def is_due() -> bool:
-        return nodes.are_several and nodes.survey.counts_until.passed()
-
-    turn = nodes.survey.turn.get()
-    if is_due() and deadline.acquire(turn):
-        try:
-            if is_due():
-                survey(nodes, deadline)
-        finally:
-            turn.release()
-    return is_due() or nodes.loss_mark != seen
+    nodes.survey.get().wait(nodes.ask_all, deadline.remaining() / 2)
+    return (nodes.are_several and deadline.passed()) or nodes.loss_mark != seen
 
 
 def pause(round_number: int, failures: Sequence[Failure], deadline: Deadline) -> None:

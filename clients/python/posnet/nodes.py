@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import contextlib
 import os
 import re
 import threading
@@ -17,6 +18,7 @@ from .failures import Failure, Kind
 from .fields import MALFORMED
 from .losses import LossMark
 from .per_process import PerProcess
+from .survey import Survey
 from .throttle import Throttle
 from .transport import Endpoint, NoAnswer, Response, Untrusted
 from .trust import Trust
@@ -57,14 +59,6 @@ class Answer(Generic[T]):
     loss_mark: LossMark | None  # None for a node up to release 0.5.0
 
 
-class Survey:
-    """When all nodes must be asked for their losses again. See `failover.outdates`."""
-
-    def __init__(self) -> None:
-        self.turn = PerProcess(threading.Lock)  # held while a call asks the nodes
-        self.counts_until = Deadline(0)
-
-
 class Nodes:
     """The state that all calls share: the chain, its losses and height, and the node to ask first. Thread-safe."""
 
@@ -86,7 +80,12 @@ class Nodes:
         self.genesis_hash = config.genesis_hash
         self.loss_mark = LossMark()  # the newest that a node has shown
         self.answers_are_current = False  # the last answer had X-Losses: its node is newer than release 0.5.0
-        self.survey = Survey()
+
+        # One comes before the result of an earlier transaction is reported. The other comes before a payment, so its
+        # answers may be older than a loss of that payment.
+        self.survey = PerProcess(Survey)
+        self.payment_survey = PerProcess(Survey)
+
         self._lock = threading.Lock()
         self._height = 0
         self._first = 0
@@ -159,6 +158,22 @@ class Nodes:
         self._checked.add(node)
         return status
 
+    def ask_all(self) -> list[threading.Thread]:
+        """Starts a request to each node, so that none counts afterwards that has missed a loss."""
+        if not self.are_several:
+            return []
+
+        requests = []
+        for node in self._endpoints:
+            request = threading.Thread(target=self._ask_for_losses, args=(node,), name="posnet", daemon=True)
+            request.start()
+            requests.append(request)
+        return requests
+
+    def _ask_for_losses(self, node: Endpoint) -> None:
+        with contextlib.suppress(Failure):
+            self.ask_now(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
+
     def _kind_by_experience(self, node: Endpoint, failure: Failure) -> Kind:
         """Before the settings have worked, a failure may show that they are wrong. Later it shows an outage."""
         if failure.is_denial:
@@ -201,7 +216,8 @@ class Nodes:
             raise Failure(Kind.TEMPORARY, "unavailable", f"{node.url} is at height {height}, below {min_height}")
 
         has_headers = response.genesis_hash is not None
-        self.saw(max(height or 0, response.final_height if has_headers else 0), response)
+        may_be_abandoned = response.loss_mark is None and self.loss_mark.count > 0
+        self.saw(max(height or 0, response.final_height if has_headers and not may_be_abandoned else 0), response)
         return Answer(value, node, response.synced, has_headers, response.loss_mark)
 
     def saw(self, height: int, source: Answer[Any] | Response) -> None:

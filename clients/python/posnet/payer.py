@@ -76,6 +76,7 @@ class Payer:
     def pay(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline, *, ticket: bool) -> Receipt:
         """Pays under the name, or continues the payment that the outbox holds under its visible form."""
         self.review(order, outbox, deadline)
+        reads.find_stale_nodes(self.nodes, deadline)
         try:
             # Before an alias in the outbox counts, the name's tickets are read. No answer then means "unknown".
             return self._pay(key, order, outbox, deadline, ticket or holds_alias(outbox, order.name))
@@ -97,6 +98,7 @@ class Payer:
     def cancel(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
         """Cancels the name, or the payment that the outbox holds under its visible form, and then all its aliases."""
         self.review(order, outbox, deadline)
+        reads.find_stale_nodes(self.nodes, deadline)
         try:
             self._cancel(key, order, outbox, deadline)
         except StoredAlias:

@@ -10,7 +10,8 @@ from typing import Any
 
 from .addresses import format_address, parse_address
 from .deadline import Deadline
-from .failover import outdates, read, survey
+from .errors import PosnetError
+from .failover import outdates, read
 from .fields import number, text
 from .losses import Loss, parse_losses
 from .nodes import Nodes, Request
@@ -36,9 +37,20 @@ def first_validator(nodes: Nodes, deadline: Deadline) -> str:
     return read(nodes, request, deadline).value
 
 
+def find_stale_nodes(nodes: Nodes, deadline: Deadline) -> None:
+    """Keeps a payment or a cancellation from going to a branch that a recovery has abandoned."""
+    if not nodes.are_several:
+        return
+    try:
+        genesis_hash(nodes, deadline.half())  # the first node chooses the chain, not the fastest
+    except PosnetError:
+        return  # the payment's own requests report this, together with what the outbox knows
+    nodes.payment_survey.get().wait(nodes.ask_all, deadline.remaining() / 4)
+
+
 def losses(nodes: Nodes, deadline: Deadline) -> list[Loss]:
     """Reads the losses from a node that has missed none."""
-    survey(nodes, deadline)
+    nodes.survey.get().wait(nodes.ask_all, deadline.remaining() / 2, max_age=0)
     return read(nodes, Request("/status", parse_losses), deadline).value
 
 

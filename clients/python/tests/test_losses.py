@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import pickle
+import threading
 
 import posnet
 from posnet.deadline import Deadline
+from posnet.reads import find_stale_nodes
 from posnet.shared_requests import Submission
 
 from . import test_sharing
@@ -43,11 +45,25 @@ class Losses(test_sharing.Scene):
                 self.node.headers = RECOVERED | UNSYNCED
                 self.assertEqual(self.net.account(SENDER).height, 6)
 
-    def test_all_nodes_are_asked_once_about_earlier_payments_and_never_about_new_ones(self) -> None:
+    def test_all_nodes_are_asked_once_before_paying_and_once_about_earlier_payments(self) -> None:
         self.node.tickets = self.old.tickets
-        for surveys in [0, 1, 1]:
+        for surveys in [1, 2, 2]:
             self.payment("wages")()
             self.assertEqual(len(self.node.paths("status")), surveys)
+
+    def test_a_call_without_time_does_not_hide_a_loss_from_later_calls(self) -> None:
+        has_left = threading.Event()
+
+        def late_status(exchange):
+            has_left.wait()
+            exchange.answer(200, {"height": 6}, RECOVERED)
+
+        self.node.behaviours["status"] = late_status
+        find_stale_nodes(self.net._nodes, Deadline(0))
+        has_left.set()
+
+        find_stale_nodes(self.net._nodes, Deadline(None))
+        self.assertEqual(self.net._nodes.loss_mark.count, 1)
 
     def test_an_asset_is_confirmed_again_after_a_loss(self) -> None:
         self.payment("first", asset=ASSET)()

@@ -107,7 +107,8 @@ export class Chain {
     }
 
     this.answersAreCurrent = source.lossMark !== undefined;
-    if (!this.#missesLoss(source)) this.saw(Math.max(height ?? 0, response.finalHeight));
+    const mayBeAbandoned = source.lossMark === undefined && countOf(this.#lossMark) > 0;
+    if (!this.#missesLoss(source)) this.saw(Math.max(height ?? 0, mayBeAbandoned ? 0 : response.finalHeight));
     return this.unlessStale({ ...source, kind: "answer", answer });
   }
 

@@ -3,7 +3,8 @@ import { Chain, type Question, type Reply } from "./chain.js";
 import type { Config } from "./config.js";
 import { Endpoint, type Failure } from "./endpoint.js";
 import { hasCode, LossError, PosnetError } from "./errors.js";
-import { sleep, unlessAborted, until } from "./time.js";
+import { Survey } from "./survey.js";
+import { sleep, unlessAborted } from "./time.js";
 
 /** How long a node may take beyond the requested wait, in the first round and at most. Only tests change it. */
 export const grace = { first: 3_000, longest: 15_000 };
@@ -13,8 +14,6 @@ const firstPause = 100;
 const longestPause = 2_000;
 /** After how many rounds a state no longer counts as an accident of a load balancer. */
 const lastingRounds = 4;
-/** For how long the answers of all nodes about their losses count. */
-const surveyInterval = 60_000;
 /** A node may answer these although it would refuse the token. */
 const publicPaths = ["/genesis", "/status"];
 
@@ -48,8 +47,10 @@ export class Nodes {
   #preferred: Endpoint;
   /** Whether a node has accepted the credentials. */
   #wasAdmitted = false;
-  /** The last time that all nodes were asked for their losses, in Unix milliseconds. */
-  #survey = { began: 0, done: Promise.resolve() };
+  /** Comes before the result of an earlier transaction is reported. */
+  readonly #survey = new Survey(() => this.#askAll());
+  /** Comes before a payment. Its answers may be older than a loss of that payment. */
+  readonly #paymentSurvey = new Survey(() => this.#askAll());
 
   constructor({ urls, token, authorities, genesisHash, onOutage }: Config) {
     this.chain = new Chain(genesisHash);
@@ -84,12 +85,12 @@ export class Nodes {
 
   /** Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail. */
   survey(deadline: number): Promise<void> {
-    if (this.#all.length === 1) return Promise.resolve();
+    return this.#survey.wait((deadline - Date.now()) / 2, 0);
+  }
 
-    const request = { path: "/status", read: () => undefined, anyHeight: true, deadline };
-    const done = Promise.all(this.#all.map((node) => this.#askOne(node, request, 0))).then(() => {});
-    this.#survey = { began: Date.now(), done };
-    return done;
+  /** Keeps a payment or a cancellation from going to a branch that a recovery has abandoned. */
+  findStaleNodes(deadline: number): Promise<void> {
+    return this.#paymentSurvey.wait((deadline - Date.now()) / 4);
   }
 
   /**
@@ -97,10 +98,15 @@ export class Nodes {
    * it is synced, as a returned validator of the old chain does, so only a recent survey can reveal it.
    */
   async outdates(seen: string, deadline: number): Promise<boolean> {
-    const isRecent = Math.abs(Date.now() - this.#survey.began) < surveyInterval; // the clock may have been set back
-    if (isRecent) await until(deadline, this.#survey.done).catch(() => {});
-    else await this.survey(deadline);
+    await this.#survey.wait(Math.max((deadline - Date.now()) / 2, shortestLimit));
     return this.chain.lossMark !== seen;
+  }
+
+  async #askAll(): Promise<void> {
+    if (this.#all.length === 1) return;
+
+    const request = { path: "/status", read: () => undefined, anyHeight: true, deadline: Infinity };
+    await Promise.all(this.#all.map((node) => this.#askOne(node, request, 0)));
   }
 
   /** Returns the first answer that counts. Throws a PosnetError after a conclusive refusal, or at the deadline. */

@@ -97,6 +97,7 @@ export class PaymentCall {
   }
 
   async run(): Promise<Paid> {
+    await this.#connection.nodes.findStaleNodes(this.#deadline);
     try {
       return await this.#settle();
     } finally {

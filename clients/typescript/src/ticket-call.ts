@@ -98,6 +98,7 @@ export class TicketCall {
   }
 
   async run(): Promise<Paid> {
+    await this.#connection.nodes.findStaleNodes(this.#deadline);
     try {
       return await this.#rounds();
     } catch (error) {

@@ -53,16 +53,16 @@ for (const [which, old] of Object.entries({ "a node": { "X-Losses": "0" }, "a no
   });
 }
 
-test("all nodes are asked once about earlier payments, and never about new ones", async (t) => {
+test("all nodes are asked once before paying, and once about earlier payments", async (t) => {
   const { chain, net } = await start(t);
   const pay = () => net.pay(acme, { ...wage, once: "wages" });
   const surveyed = () => chain.requests.filter((path) => path === "/status").length;
 
   await pay();
-  assert.equal(surveyed(), 0);
+  assert.equal(surveyed(), 2);
   await Promise.all([pay(), pay()]);
   await pay();
-  assert.equal(surveyed(), 2);
+  assert.equal(surveyed(), 4);
 });
 
 test("an asset is confirmed again after a loss", async (t) => {

@@ -18,6 +18,12 @@ var lossGuards = []guard{
 		inTypeScript("ticket.ts", `=> usedBy !== undefined`, `=> false`),
 		inPython("reads.py", `found.used_by and outdates`, `False and outdates`),
 	}},
+	{"all nodes are asked before a payment", "an old validator that knows of no recovery gets no new ticket", []removal{
+		inCLI("cmd/posnet/internal/txcmd/session.go", `s.engine.AskAllNodes(ctx)`, ``),
+		inGo("client/survey.go", `n.paymentSurvey.await(ctx, surveyInterval, timeLeft(ctx)/4)`, ``),
+		inTypeScript("ticket-call.ts", `await this.#connection.nodes.findStaleNodes(this.#deadline);`, ``),
+		inPython("reads.py", `nodes.payment_survey.get().wait(nodes.ask_all, deadline.remaining() / 4)`, `pass`),
+	}},
 	{"an unsynced node does not end a wait", "an unsynced stale node does not decide after a wait", []removal{
 		inGo(goNodes+"search.go", ` && !settlesPayment(answer)`, ``),
 		inTypeScript("nodes.ts", ` && !request.settles?.(reply.answer)`, ``),

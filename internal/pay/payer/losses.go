@@ -10,12 +10,8 @@ import (
 	"github.com/posnet/posnet/node/terminal"
 )
 
-const (
-	// surveyInterval is for how long the answers of all nodes to [Engine.AskAllNodes] count.
-	surveyInterval = time.Minute
-	// surveyTimeout is how long it waits for a node.
-	surveyTimeout = 3 * time.Second
-)
+// surveyInterval is for how long the answers of all nodes to [Engine.AskAllNodes] count.
+const surveyInterval = time.Minute
 
 // survey remembers when all nodes were last asked.
 type survey struct {
@@ -24,7 +20,8 @@ type survey struct {
 }
 
 // AskAllNodes lets every node show its losses, at most once a minute. The client then ignores nodes that have missed
-// one. Call it before reporting that something was final earlier: such a node may still have the lost block.
+// one. Call it before paying, and before reporting that something was final earlier: such a node may continue the
+// abandoned branch.
 func (e *Engine) AskAllNodes(ctx context.Context) {
 	e.survey.mu.Lock()
 	defer e.survey.mu.Unlock()
@@ -32,12 +29,12 @@ func (e *Engine) AskAllNodes(ctx context.Context) {
 		return
 	}
 
-	limit := surveyTimeout
-	if deadline, ok := ctx.Deadline(); ok {
-		limit = min(limit, time.Until(deadline)/2)
+	limited := ctx
+	if deadline, ok := ctx.Deadline(); ok { // FindNewest halves the time again, which leaves a payment three quarters
+		var cancel context.CancelFunc
+		limited, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
+		defer cancel()
 	}
-	limited, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
 	e.config.Nodes.FindNewest(limited)
 	if ctx.Err() == nil {
 		e.survey.at = time.Now()

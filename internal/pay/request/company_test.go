@@ -26,6 +26,7 @@ type company struct {
 	*httpapitest.Market
 	t       *testing.T
 	solo    *httpapitest.Solo
+	url     string
 	engine  *payer.Engine
 	tracker *request.Tracker
 
@@ -48,13 +49,18 @@ func newCompany(t *testing.T) *company {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { c.serve(handler, w, r) }))
 	t.Cleanup(web.Close)
 
-	nodes, err := client.NewFailover(nil, web.URL)
+	c.url = web.URL
+	c.connect(c.url)
+	return c
+}
+
+func (c *company) connect(urls ...string) {
+	nodes, err := client.NewFailover(nil, urls...)
 	c.must(err)
-	t.Cleanup(nodes.Close)
-	c.engine, err = payer.Connect(t.Context(), payer.Config{Nodes: nodes, Outbox: payer.Outbox{None: true}}, payer.Subject{})
+	c.t.Cleanup(nodes.Close)
+	c.engine, err = payer.Connect(c.t.Context(), payer.Config{Nodes: nodes, Outbox: payer.Outbox{None: true}}, payer.Subject{})
 	c.must(err)
 	c.restart()
-	return c
 }
 
 func (c *company) serve(node http.Handler, w http.ResponseWriter, r *http.Request) {

@@ -75,6 +75,8 @@ func (o *Opened) sendAtOnce(ctx context.Context, terms payer.Terms, _ func(int))
 
 // sendDeal sends a file as the chain is now. If it waits, the error is nil only if the ticket has the file's effect.
 func (o *Opened) sendDeal(ctx context.Context, i int, terms payer.Terms) error {
+	o.tracker.engine.AskAllNodes(ctx)
+
 	file := o.request.files[i]
 	p, err := o.tracker.engine.Open(ctx, file, labelOf(file), "", terms)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
@@ -234,13 +235,19 @@ func hasFinalOutcome(answer any) bool {
 }
 
 // FindNewest asks all nodes of a client of [NewFailover] for their height, so that later calls get answers that are at
-// least as new, and none from a node that has missed a loss. It skips nodes that do not answer in time.
+// least as new, and none from a node that has missed a loss. It skips nodes that do not answer in time, and leaves
+// the caller half of its time.
 func (c *Client) FindNewest(ctx context.Context) {
 	f := c.failover
 	if f == nil || len(f.nodes) == 1 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, connection.FirstTimeout(ctx))
+
+	limit := connection.FirstTimeout(ctx)
+	if deadline, ok := ctx.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)/2)
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
 	var all sync.WaitGroup
@@ -249,6 +256,9 @@ func (c *Client) FindNewest(ctx context.Context) {
 			v := &visit{failover: f, node: endpoint}
 			node := v.client(c)
 			status, err := node.Status(ctx)
+			if known, _ := c.LossMark(); known.Count > 0 && v.lossMark == nil {
+				return // a node of an earlier release may have the height of an abandoned branch
+			}
 			_ = v.verify(ctx, node, status, err) // it raises the height
 		})
 	}

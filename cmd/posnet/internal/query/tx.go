@@ -26,6 +26,9 @@ func queryTx(r *cli.Remote) *cobra.Command {
 			}
 
 			request := func(ctx context.Context, c *client.Client) (*api.Transaction, error) {
+				if err := findStaleNodes(ctx, c); err != nil {
+					return nil, err
+				}
 				if wait {
 					return c.WaitFinal(ctx, id)
 				}
@@ -36,6 +39,18 @@ func queryTx(r *cli.Remote) *cobra.Command {
 	}
 	cmd.Flags().BoolVarP(&wait, "wait", "w", false, "wait until it is final")
 	return cmd
+}
+
+// findStaleNodes keeps a node that has missed a recovery from calling a lost transaction final.
+func findStaleNodes(ctx context.Context, c *client.Client) error {
+	if c.NodeCount() == 1 {
+		return nil
+	}
+	if _, err := c.Status(ctx); err != nil { // the first node chooses the chain, not the fastest
+		return err
+	}
+	c.FindNewest(ctx)
+	return nil
 }
 
 func (u units) showTx(w io.Writer, t *api.Transaction) {

@@ -74,6 +74,7 @@ func connect(
 	if !nodes.NamedByFallback() {
 		remote.Remember(s.engine.Genesis(), 0)
 	}
+	s.engine.AskAllNodes(ctx)
 	s.engine.WarnOfMissedLoss(ctx, s.warn)
 	remote.AwaitOwnWrites(ctx, cmd)
 	s.warnOfNewLoss(ctx)

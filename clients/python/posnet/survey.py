@@ -1,0 +1,33 @@
+"""Limits how often all nodes are asked for their losses. Durations are in seconds."""
+
+from __future__ import annotations
+
+import math
+import threading
+import time
+from collections.abc import Callable
+
+from .deadline import Deadline
+
+_INTERVAL = 60  # for which the answers count
+
+
+class Survey:
+    """Its requests outlast the call that starts them, because other calls rely on their answers."""
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._began = -math.inf
+        self._requests: list[threading.Thread] = []
+
+    def wait(self, start: Callable[[], list[threading.Thread]], max_wait: float, max_age: float = _INTERVAL) -> None:
+        """Calls `start` unless the requests are younger than `max_age`, and waits at most `max_wait` for them."""
+        with self._lock:
+            if time.monotonic() - self._began >= max_age:
+                self._requests = start()
+                self._began = time.monotonic()
+            requests = self._requests
+
+        limit = Deadline(max_wait)
+        for request in requests:
+            request.join(min(limit.remaining(), threading.TIMEOUT_MAX))
