@@ -86,6 +86,10 @@ func (v *visit) readHeaders(h http.Header) error {
 
 // verify returns the reason why the node's answer, or its refusal in failure, does not count; nil if it does.
 func (v *visit) verify(ctx context.Context, node *Client, answer any, failure error) error {
+	if isBehind(failure) && v.lossMark != nil && v.missesLoss() { // it may never catch up
+		return fmt.Errorf("%w: %w", v.missedLoss(), failure)
+	}
+
 	answered := failure == nil || errors.Is(failure, errNoHistory) || Refused(failure) && Code(failure) != api.CodeNoGenesis
 	if !answered {
 		return nil

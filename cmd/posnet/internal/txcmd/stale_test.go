@@ -17,5 +17,10 @@ func TestALostTransactionIsNotFinalAlthoughAStaleNodeIsFirst(t *testing.T) {
 	require.NoError(t, json.NewDecoder(strings.NewReader("{"+result)).Decode(&sent))
 
 	exits(t, 0, "query", "tx", sent.ID, "--node", stale.node)
-	fails(t, "tx_not_found", "query", "tx", sent.ID, "--node", stale.node+","+stale.afterLoss().node)
+
+	recovered := stale.afterLoss()
+	fails(t, "tx_not_found", "query", "tx", sent.ID, "--node", stale.node+","+recovered.node)
+
+	recovered.solo.Forge() // the stale node now answers only that it is behind
+	fails(t, "tx_not_found", "query", "tx", sent.ID, "--node", stale.node+","+recovered.node)
 }
