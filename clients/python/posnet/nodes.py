@@ -120,9 +120,9 @@ class Nodes:
         self.await_backoff(deadline)
         patience = self._limit(request.wait, round_number, deadline)
         with self._throttles[node].admit(waits=request.wait > 0, submits=request.body is not None, patience=patience):
-            return self.ask_now(node, request, round_number, deadline)
+            return self._ask_now(node, request, round_number, deadline)
 
-    def ask_now(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
+    def _ask_now(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
         """`ask` without the limits on load."""
         try:
             answer = self._ask(node, request, round_number, deadline)
@@ -171,8 +171,9 @@ class Nodes:
         return requests
 
     def _ask_for_losses(self, node: Endpoint) -> None:
+        """Leaves the order of the nodes alone, which must not depend on which thread ends first."""
         with contextlib.suppress(Failure):
-            self.ask_now(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
+            self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
 
     def _kind_by_experience(self, node: Endpoint, failure: Failure) -> Kind:
         """Before the settings have worked, a failure may show that they are wrong. Later it shows an outage."""
