@@ -87,10 +87,9 @@ class Failure(Exception):
             message = f"{url} answered 413: raise the proxy's limit for request bodies"
             return cls(Kind.DEFINITE, "body_too_large", message, response=response)
 
-        code, message, details = response.error()
+        code, message, _ = response.error()
         temporary = response.reports_outage or code == "no_genesis"
-        behind = code == "unavailable" and "minHeight" in details
-        proof = code in _REFUSALS or code in _REJECTIONS or code == "http_401" or behind
+        proof = code in _REFUSALS or code in _REJECTIONS or code == "http_401" or is_behind(response)
 
         kind = Kind.TEMPORARY if temporary else Kind.DEFINITE
         was_redirected = response.url and not response.url.startswith(f"{url}/api/v1")
@@ -163,6 +162,12 @@ class Failure(Exception):
 
         message = f"blocks from height {height} on are lost: {self}"
         return LossError(message, first_lost_height=height, resume=str(details.get("resume", "")))
+
+
+def is_behind(response: Response) -> bool:
+    """Reports whether an error response says that the node has not reached the minHeight of the request."""
+    code, _, details = response.error()
+    return code == "unavailable" and "minHeight" in details
 
 
 def most_relevant(failures: Sequence[Failure]) -> Failure:

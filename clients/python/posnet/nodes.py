@@ -14,7 +14,7 @@ from typing import Any, Generic, TypeVar
 from .config import configure
 from .deadline import Deadline
 from .directory import parse_genesis_hash
-from .failures import Failure, Kind
+from .failures import Failure, Kind, is_behind
 from .fields import MALFORMED
 from .losses import LossMark
 from .per_process import PerProcess
@@ -200,7 +200,9 @@ class Nodes:
             self._note_losses(response.loss_mark)
         elif request.about_chain and uses_chain and node not in self._checked:
             self.status(node, round_number, deadline)
-        if request.about_chain and uses_chain and self.misses_loss(response):
+
+        may_stay_behind = failure is not None and response.loss_mark is not None and is_behind(response)
+        if request.about_chain and (uses_chain or may_stay_behind) and self.misses_loss(response):
             raise Failure.stale(node.url, may_have_accepted=failure is None or failure.may_have_accepted)
         if failure:
             raise failure

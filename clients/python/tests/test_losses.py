@@ -45,6 +45,20 @@ class Losses(test_sharing.Scene):
                 self.node.headers = RECOVERED | UNSYNCED
                 self.assertEqual(self.net.account(SENDER).height, 6)
 
+    def test_a_refusal_does_not_wait_for_a_stale_node_that_is_behind(self) -> None:
+        self.node.headers = RECOVERED
+        self.net.losses()
+
+        behind = {"error": {"code": "unavailable", "details": {"minHeight": 9}}}
+        pruned = {"error": {"code": "pruned"}}
+        self.old.behaviours["entries"] = lambda exchange: exchange.answer(503, behind, {"X-Losses": "0"})
+        self.node.behaviours["entries"] = lambda exchange: exchange.answer(410, pruned, RECOVERED)
+
+        with self.assertRaises(posnet.Refused) as caught:
+            next(self.net.follow_entries(cursor="7.0.2ae84dd0"))
+        self.assertEqual(caught.exception.code, "pruned")
+        self.assertEqual(len(self.old.paths("entries")), 1)
+
     def test_all_nodes_are_asked_once_before_paying_and_once_about_earlier_payments(self) -> None:
         self.node.tickets = self.old.tickets
         for surveys in [1, 2, 2]:

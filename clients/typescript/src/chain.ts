@@ -112,10 +112,11 @@ export class Chain {
     return this.unlessStale({ ...source, kind: "answer", answer });
   }
 
-  /** Turns an answer or a refusal into a failure if its node lacks a loss that is known by now. */
+  /** Marks a reply as stale if it depends on the blocks of a node that lacks a loss that is known by now. */
   unlessStale<T>(reply: Reply<T>): Reply<T> {
     const decides = reply.kind === "answer" || reply.kind === "refusal";
-    if (!decides || !this.#missesLoss(reply)) return reply;
+    const mayStayBehind = reply.kind === "outage" && reply.behind && reply.lossMark !== undefined;
+    if (!(decides || mayStayBehind) || !this.#missesLoss(reply)) return reply;
 
     const { node, synced, lossMark } = reply;
     const error = new Error(`${node.url} lacks a recovery, and may still have blocks that it has undone`);

@@ -37,6 +37,8 @@ export interface Failure {
   status?: number;
   /** Whether it is a 429 or a 503, or the client has held the request back. */
   busy?: boolean;
+  /** Whether the node has not reached the `minHeight` of the request. */
+  behind?: boolean;
   /** The delay that the response has asked for, in milliseconds. */
   retryAfter?: number;
 }
@@ -167,7 +169,8 @@ function failureOf(place: string, status: number, json: unknown): Failure {
 
   const temporary = status === 408 || status === 429 || status >= 500 || body?.code === "no_genesis";
   if (typeof body?.code === "string") {
-    return { kind: temporary ? "outage" : "refusal", error: errorOf(body), mayHaveAccepted: !provesRejection(body) };
+    const kind = temporary ? "outage" : "refusal";
+    return { kind, error: errorOf(body), mayHaveAccepted: !provesRejection(body), behind: isBehind(body) };
   }
 
   if (status === 413) {
@@ -184,9 +187,12 @@ function errorOf({ code, message, details }: api.Error["error"]): PosnetError {
   return namesLoss ? new LossError(message, firstLostHeight, String(resume)) : new PosnetError(code, message);
 }
 
-function provesRejection({ code, details }: api.Error["error"]): boolean {
-  if (code === "unavailable") return details?.minHeight !== undefined;
-  return transactionRefusals.includes(code) || requestRefusals.includes(code);
+function isBehind({ code, details }: api.Error["error"]): boolean {
+  return code === "unavailable" && details?.minHeight !== undefined;
+}
+
+function provesRejection(error: api.Error["error"]): boolean {
+  return isBehind(error) || transactionRefusals.includes(error.code) || requestRefusals.includes(error.code);
 }
 
 /** Whether no connection was made. Browsers do not tell, so it is always false there. */

@@ -53,6 +53,22 @@ for (const [which, old] of Object.entries({ "a node": { "X-Losses": "0" }, "a no
   });
 }
 
+test("a refusal does not wait for a stale node that is behind", async (t) => {
+  const clock = new FakeClock(t);
+  const { chain, net } = await start(t);
+  chain.headers = { old: { "X-Losses": "0" }, new: recovered };
+  await net.losses();
+
+  const refuse = (status: number, error: object, mark: Headers) =>
+    Response.json({ error }, { status, headers: { "X-Genesis-Hash": genesisHash, ...mark } });
+  t.mock.method(globalThis, "fetch", async (url: string) =>
+    new URL(url).hostname === "old"
+      ? refuse(503, { code: "unavailable", message: "behind", details: { minHeight: 9 } }, { "X-Losses": "0" })
+      : refuse(410, { code: "pruned", message: "no" }, recovered),
+  );
+  await assert.rejects(clock.finish(net.entries({ cursor: "7.0.abababab" }).next()), { code: "pruned" });
+});
+
 test("all nodes are asked once before paying, and once about earlier payments", async (t) => {
   const { chain, net } = await start(t);
   const pay = () => net.pay(acme, { ...wage, once: "wages" });
