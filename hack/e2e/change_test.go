@@ -24,10 +24,15 @@ import (
 
 // A network is changed all day, by people who make mistakes, under a light load. Each part begins where the one before
 // ended, and is judged from the chain: it makes transfers final all the time.
+//
+// The test is not parallel. While one validator is down, a round fails if any other gets no CPU time, so the load of
+// other tests would count against the limit of [network.quick].
 func TestADayOfChanges(t *testing.T) {
 	onlyInFull(t)
-	parallelFirst(t)
-	e := cluster(t)
+	needsCluster(t)
+	e, err := prepare()
+	must(t, err)
+
 	s := sample(t, "demo.yaml")
 	// Never: an image that does not exist must not be asked for at a registry that is not the tests' own.
 	s.Spec.Image.Tag, s.Spec.Image.PullPolicy = "v0-typo", "Never"
