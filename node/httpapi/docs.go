@@ -5,10 +5,12 @@ import (
 	_ "embed"
 	"encoding/hex"
 	"net/http"
+	"sync"
 
 	"github.com/labstack/echo/v4"
 	"github.com/swaggest/swgui"
 	"github.com/swaggest/swgui/v5emb"
+	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -16,6 +18,9 @@ import (
 
 //go:embed openapi.yaml
 var specYAML []byte
+
+// specJSON converts the specification once. All servers of a process share the result, and must not change it.
+var specJSON = sync.OnceValues(func() ([]byte, error) { return yaml.YAMLToJSON(specYAML) })
 
 // docsPath is where the interactive documentation is.
 const docsPath = BasePath + "/docs/"
