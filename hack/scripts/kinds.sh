@@ -23,7 +23,7 @@ row() {
   FLAGS_OF[$1]="${*:6}"
 }
 
-# slow TEXT PREFIX... names the tests of the last row that have no short form. A short run skips them, and says so.
+# slow TEXT PREFIX... names the slowest tests of the last row. A short run skips them, and says so.
 slow() {
   local kind="${ALL_KINDS[-1]}" IFS='|'
   SLOW_TEXT_OF[$kind]="$1"
@@ -44,12 +44,22 @@ long_chain=(
   TestANodeThatNobodyHasTheFirstBlockFor TestBlocksGrowByADecision TestAPrunedNodeProvesAFileAfterTheValidatorsChanged
   TestOverloadTellsWhatBecameOfTheNetwork
 )
+# The short run keeps a sample of seeds, a few recoveries, each kind of fault, and the seeds that once failed.
+long_simulations=(
+  TestOwnersRecoverTheChain TestMoreThanAThirdCanForkTheChain TestOneNetworkOutlastsCrashes TestSlowLinksDoNotMultiply
+  TestMinimiseKeepsWhatBreaks TestTheCommandToSeeAWorldAgain
+)
+large_state=(
+  TestACrashAtAnyWriteOfReclaiming TestNothingIsLeftOfOldVersions TestRestartsWithinAGeneration TestAStateOfManyChunks
+  TestTheListingsOfAnHour TestAnOldPeriodTakesOnePage
+)
 
 #   KIND          RUNS   LANE     NEEDS                       PACKAGES             FLAGS
 
 # The unit tests of every package, with a sample of the slow cases. The kind clients runs TestClients.
 row unit          short  compute  short,postgres,rare_gc      @unit                -short -p $at_once
-slow "the unit tests that need a long chain or a large state" "${long_chain[@]}" TestClients
+slow "the unit tests that need a long chain, a long simulation or a large state" \
+  "${long_chain[@]}" "${long_simulations[@]}" "${large_state[@]}" TestClients
 # The packages that neither full nor race-all tests. At a low priority, one may get little CPU time for long.
 row rest          full   compute  rare_gc                     @remaining           -timeout 2h
 # Many worlds of the simulator: SEEDS of them, from SEED on.
@@ -62,6 +72,8 @@ row controllers   both   cluster  cluster                     ./controllers/mana
 # End to end, in the full run with upgrades from every release. Six of the long tests at once would starve two cores.
 row e2e           both   cluster  cluster,image,e2e_extras    ./hack/e2e/...,./charts \
   -count=1 -timeout 100m -parallel 4 ${SHORT:+-short -parallel 6}
+slow "the end-to-end tests of growing volumes, existing keys and joining another chain" \
+  TestVolumesGrow TestBroughtKeysAreUsed TestAPoSNetworkJoinsTheChainOfMachines
 # A release for this machine, installed as its notes describe. It uninstalls the operator of the embedded cluster.
 row release       full   cluster  linux,release_tools,cluster ./hack/e2e           -count=1 -timeout 40m -run '^TestRelease$'
 # The first two in their short form, on the oldest Kubernetes that we test.
