@@ -42,7 +42,8 @@ python_ready() {
     left_out "the Python client needs python3: install it, or leave it to CI"
     return 1
   fi
-  if python3 -c 'import cryptography' 2>/dev/null; then return 0; fi
+  # The interpreter itself: the launcher of a version manager can take longer than a payment.
+  if PYTHON="$(python3 -c 'import cryptography, sys; print(sys.executable)' 2>/dev/null)"; then return 0; fi
   PYTHON="$CACHE/clients-python/bin/python"
   if "$PYTHON" -c 'import cryptography' 2>/dev/null; then return 0; fi
   if ! { python3 -m venv "$CACHE/clients-python" && "$PYTHON" -m pip install -q -r clients/python/requirements.txt; } >&2; then

@@ -45,7 +45,7 @@ func (b *benchmark) buildPayers(ctx context.Context, s *side) (payers, error) {
 	}
 	if b.uses(clientPython) {
 		// The interpreter itself: the launcher of a version manager is slow, and may not pass signals on.
-		python, err := b.w.Shell(ctx, "build", `python_ready; "$PYTHON" -c 'import sys; print(sys.executable)'`)
+		python, err := b.w.Shell(ctx, "build", `python_ready; echo "$PYTHON"`)
 		if err != nil {
 			return nil, err
 		}
