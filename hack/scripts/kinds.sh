@@ -47,11 +47,11 @@ long_chain=(
 # The short run keeps a sample of seeds, a few recoveries, each kind of fault, and the seeds that once failed.
 long_simulations=(
   TestOwnersRecoverTheChain TestMoreThanAThirdCanForkTheChain TestOneNetworkOutlastsCrashes TestSlowLinksDoNotMultiply
-  TestMinimiseKeepsWhatBreaks TestTheCommandToSeeAWorldAgain
+  TestMinimiseKeepsWhatBreaks TestTheCommandToSeeAWorldAgain TestWhoJoinedVotesAndForges TestFollowersThatComeLate
 )
 large_state=(
   TestACrashAtAnyWriteOfReclaiming TestNothingIsLeftOfOldVersions TestRestartsWithinAGeneration TestAStateOfManyChunks
-  TestTheListingsOfAnHour TestAnOldPeriodTakesOnePage
+  TestTheListingsOfAnHour TestAnOldPeriodTakesOnePage TestEachPageOfALongMonth TestTheLargestFilePassesBothSteps
 )
 
 #   KIND          RUNS   LANE     NEEDS                       PACKAGES             FLAGS
@@ -72,8 +72,9 @@ row controllers   both   cluster  cluster                     ./controllers/mana
 # End to end, in the full run with upgrades from every release. Six of the long tests at once would starve two cores.
 row e2e           both   cluster  cluster,image,e2e_extras    ./hack/e2e/...,./charts \
   -count=1 -timeout 100m -parallel 4 ${SHORT:+-short -parallel 6}
-slow "the end-to-end tests of growing volumes, existing keys and joining another chain" \
-  TestVolumesGrow TestBroughtKeysAreUsed TestAPoSNetworkJoinsTheChainOfMachines
+slow "the end-to-end tests of growing volumes, existing keys, joining a chain, and other ways to install" \
+  TestVolumesGrow TestBroughtKeysAreUsed TestAPoSNetworkJoinsTheChainOfMachines TestRenderedManifestsPassADryRun \
+  TestWhoAdministersANamespaceInstalls
 # A release for this machine, installed as its notes describe. It uninstalls the operator of the embedded cluster.
 row release       full   cluster  linux,release_tools,cluster ./hack/e2e           -count=1 -timeout 40m -run '^TestRelease$'
 # The first two in their short form, on the oldest Kubernetes that we test.
@@ -85,9 +86,9 @@ row machines      full   cluster  linux,four_machines,cluster,image,postgres,min
 
 # Real processes that are killed, and a real disk that is full.
 row process       both   local    posnet,postgres,minio       ./cmd/posnet         -count=1 -parallel 4 -run ^TestProcess
-slow "the process tests of small volumes, the export, the archive and most recoveries" \
+slow "the process tests of small volumes, joining by snapshot, the export, the archive and most recoveries" \
   TestProcessNetworkOnSmallVolumes TestProcessExport TestProcessArchiveVerifies TestProcessAQuarter TestProcessNewKeys \
-  TestProcessBadRecovery
+  TestProcessBadRecovery TestProcessKilledWhileItJoins TestProcessPrunesExactly
 # Chains of several owners, in closed network namespaces.
 row namespaces    both   local    posnet,root,releases_if_any ./hack/namespaces    -count=1 -parallel 4
 slow "private chains in network namespaces" TestAPrivateChain

@@ -124,8 +124,7 @@ need_drivers() {
   if wanted python; then
     python="${POSNET_CONFORMANCE_PYTHON:-}"
     if [[ -z "$python" ]] && python_ready; then
-      # The interpreter itself: the launcher of a version manager can take longer than a payment.
-      python="$("$PYTHON" -c 'import sys; print(sys.executable)') $ROOT/clients/python/driver.py"
+      python="$PYTHON $ROOT/clients/python/driver.py"
     fi
   fi
   export POSNET_CONFORMANCE_CLI="$cli" POSNET_CONFORMANCE_GO="$go"
@@ -161,7 +160,7 @@ released_clients() {
 # need_scenarios sets the extent of the conformance suite. WITH_RELEASE=1 adds the released clients to a short run.
 need_scenarios() {
   if ! is_short; then export POSNET_CONFORMANCE_HISTORIES="${POSNET_CONFORMANCE_HISTORIES:-25}"; fi
-  if [[ -z "${RUN:-}" ]]; then only_in_test_all "the conformance scenarios that no guard names"; fi
+  if [[ -z "${RUN:-}" ]]; then only_in_test_all "the conformance scenarios that no guard names, and those of losses"; fi
 
   if is_short && [[ -z "${WITH_RELEASE:-}" ]]; then
     only_in_test_all "conformance with the clients of release 0.4.0"
