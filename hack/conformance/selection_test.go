@@ -33,31 +33,24 @@ func selectScenarios() []scenario {
 	}
 }
 
-// shortSet leaves out the scenarios of losses, which are slow because they start and recover chains of their own.
-func shortSet() []scenario {
-	return slices.DeleteFunc(guardedSet(), func(sc scenario) bool {
-		return slices.ContainsFunc(lossScenarios, func(loss scenario) bool { return loss.name == sc.name })
-	})
-}
-
-// guardedSet keeps each scenario only for the clients in which it tests a guard.
-func guardedSet() (kept []scenario) {
+// shortSet keeps each scenario only for the clients in which it tests a guard.
+func shortSet() (short []scenario) {
 	guarded := guards.Pairs()
 	for _, sc := range currentScenarios {
 		sc.clients = slices.DeleteFunc(slices.Clone(sc.clients), func(client string) bool {
 			return !guarded[guards.Pair{Client: client, Scenario: sc.name}]
 		})
 		if len(sc.clients) > 0 {
-			kept = append(kept, sc)
+			short = append(short, sc)
 		}
 	}
-	return kept
+	return short
 }
 
 func TestEveryGuardNamesAScenarioThatItsClientPlays(t *testing.T) {
 	t.Parallel()
 	missing := guards.Pairs()
-	for _, sc := range guardedSet() {
+	for _, sc := range shortSet() {
 		for _, client := range sc.clients {
 			delete(missing, guards.Pair{Client: client, Scenario: sc.name})
 		}

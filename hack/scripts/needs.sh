@@ -160,7 +160,7 @@ released_clients() {
 # need_scenarios sets the extent of the conformance suite. WITH_RELEASE=1 adds the released clients to a short run.
 need_scenarios() {
   if ! is_short; then export POSNET_CONFORMANCE_HISTORIES="${POSNET_CONFORMANCE_HISTORIES:-25}"; fi
-  if [[ -z "${RUN:-}" ]]; then only_in_test_all "the conformance scenarios that no guard names, and those of losses"; fi
+  if [[ -z "${RUN:-}" ]]; then only_in_test_all "the conformance scenarios that no guard names"; fi
 
   if is_short && [[ -z "${WITH_RELEASE:-}" ]]; then
     only_in_test_all "conformance with the clients of release 0.4.0"
