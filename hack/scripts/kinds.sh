@@ -72,9 +72,9 @@ row controllers   both   cluster  cluster                     ./controllers/mana
 # End to end, in the full run with upgrades from every release. Six of the long tests at once would starve two cores.
 row e2e           both   cluster  cluster,image,e2e_extras    ./hack/e2e/...,./charts \
   -count=1 -timeout 100m -parallel 4 ${SHORT:+-short -parallel 6}
-slow "the end-to-end tests of growing volumes, existing keys, joining a chain, and other ways to install" \
+slow "the end-to-end tests of growing volumes, existing keys, several networks, and other ways to install" \
   TestVolumesGrow TestBroughtKeysAreUsed TestAPoSNetworkJoinsTheChainOfMachines TestRenderedManifestsPassADryRun \
-  TestWhoAdministersANamespaceInstalls
+  TestWhoAdministersANamespaceInstalls TestTwoNetworksDoNotMeet
 # A release for this machine, installed as its notes describe. It uninstalls the operator of the embedded cluster.
 row release       full   cluster  linux,release_tools,cluster ./hack/e2e           -count=1 -timeout 40m -run '^TestRelease$'
 # The first two in their short form, on the oldest Kubernetes that we test.
@@ -93,12 +93,12 @@ slow "the process tests of small volumes, joining by snapshot, the export, the a
 row namespaces    both   local    posnet,root,releases_if_any ./hack/namespaces    -count=1 -parallel 4
 slow "private chains in network namespaces" TestAPrivateChain
 # The clients in TypeScript and Python: their own tests, and a shop that is killed again and again.
-row clients       both   local    posnet,python               ./cmd/posnet         -count=1 -run ^TestClients
+row clients       both   local    posnet,python,rare_gc       ./cmd/posnet         -count=1 -run ^TestClients
 # All four payment clients, behind a gateway that misbehaves. CLIENTS selects some. The tests mostly wait.
-row conformance   both   local    posnet,drivers,scenarios    ./hack/conformance   -count=1 -timeout 2h -parallel 16
+row conformance   both   local    posnet,drivers,scenarios,rare_gc ./hack/conformance -count=1 -timeout 2h -parallel 16
 # The code of the embedded cluster, and of the benchmarks.
 row localkube     both   local    linux                       hack/localkube:./cmd/localkube/...,./internal/...
-row bench         both   local    linux                       hack/bench:./...
+row bench         full   local    linux                       hack/bench:./...
 # Dashboards and alerts. They are compared with files outside their module, so no result may come from the cache.
 row monitoring    both   local    promtool                    hack/monitoring:./... -count=1 ${SHORT:+-short}
 # The packages with slow tests, whole.
