@@ -3,6 +3,7 @@ package desk_test
 import (
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -10,6 +11,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -41,11 +43,11 @@ func TestTheLostRequestsOfRelease060AreSentOnlyWhenAPersonAsks(t *testing.T) {
 	o.hasPaid(100)
 }
 
-// A desk replaces the marks that it cannot read, so this test reads them without one.
-func TestTheRecordsAndLossMarksOfRelease060Open(t *testing.T) {
-	t.Parallel()
+// openReleased opens a copy of a desk's directory, all of whose records must be readable.
+func openReleased(t *testing.T, fixture string) *store.Store {
+	t.Helper()
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS(releasedAfterLoss)))
+	require.NoError(t, os.CopyFS(dir, os.DirFS(fixture)))
 	chains, err := os.ReadDir(dir)
 	require.NoError(t, err)
 	var genesis chain.Hash
@@ -53,6 +55,13 @@ func TestTheRecordsAndLossMarksOfRelease060Open(t *testing.T) {
 	s, err := store.Open(vfs.Default, dir, genesis)
 	require.NoError(t, err)
 	require.NoError(t, history.New(s).Scan(func(err error) { t.Error(err) }))
+	return s
+}
+
+// A desk replaces the marks that it cannot read, so this test reads them without one.
+func TestTheRecordsAndLossMarksOfRelease060Open(t *testing.T) {
+	t.Parallel()
+	s := openReleased(t, releasedAfterLoss)
 
 	want := api.Losses{releasedLoss}
 	if got, err := s.Losses(); err != nil || !slices.Equal(got, want) {
@@ -77,5 +86,38 @@ func TestTheRecordsAndLossMarksOfRelease060Open(t *testing.T) {
 	}
 	if len(ids) != 4 || lost != 3 || cancelled != 2 {
 		t.Errorf("of %d requests, %d are lost and %d have a cancelled name; want 4, 3 and 2", len(ids), lost, cancelled)
+	}
+}
+
+// A desk of release 0.7.0 has paid one run with a control total, whose second row is a credit note. Never change it.
+func TestTheWarningsAndTheControlTotalOfRelease070Open(t *testing.T) {
+	t.Parallel()
+	s := openReleased(t, "testdata/0.7.0")
+	ids, err := s.IDs()
+	require.NoError(t, err)
+	stored, err := s.Load(ids[0])
+	require.NoError(t, err)
+	record, err := history.New(s).Load(ids[0])
+	require.NoError(t, err)
+	notes := s.CopyNotes(stored)
+
+	isCreditNote := func(w review.Warning) bool {
+		return strings.Contains(w.Text, "credit note") && w.Rows == review.RangesOf([]int{2})
+	}
+	for place, warnings := range map[string][]review.Warning{
+		"the report of the file": stored.Origin.Warnings(),
+		"the last note":          notes[len(notes)-1].Warnings,
+		"the record":             record.Warnings,
+	} {
+		if !slices.ContainsFunc(warnings, isCreditNote) {
+			t.Errorf("%s has the warnings %+v, want one of a credit note in row 2", place, warnings)
+		}
+	}
+
+	groups := []string{"Type: Invoice, 1 row, 3.00; Credit note, 1 row, 1.00"}
+	for _, origin := range []store.Origin{stored.Origin, record.Origin} {
+		if origin.ControlTotal != "4.00 in 2 payments" || !slices.Equal(origin.Groups, groups) {
+			t.Errorf("got the control total %q and the groups %q", origin.ControlTotal, origin.Groups)
+		}
 	}
 }

@@ -115,6 +115,20 @@ func TestTheFirstHeightIsRememberedUntilTheProgressFileIsRemoved(t *testing.T) {
 	open(0)
 }
 
+// Release 0.7.0 has written the fixture. Never change it.
+func TestTheFirstHeightOfRelease070IsRead(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/0.7.0")); err != nil {
+		t.Fatal(err)
+	}
+
+	f, err := openProgressFile(filepath.Join(dir, "archived"), slog.New(slog.DiscardHandler))
+	if err != nil || f.lowestFirst != 7 {
+		t.Errorf("got %+v and %v, want the first height 7", f, err)
+	}
+}
+
 func TestAnEmptyProgressFileDoesNotEndTheWaitOfPruning(t *testing.T) {
 	t.Parallel()
 	clitest.Refused(t, NewCommand(), "it is empty", "write", t.TempDir(), "--progress-file", "")
