@@ -55,6 +55,17 @@ func TestASaveOfRelease070IsStillCurrent(t *testing.T) {
 	}
 }
 
+func TestACopyOfASavedNetworkDoesNotCountAsSaved(t *testing.T) {
+	t.Parallel()
+	_, objects := readReleased(t)
+	network := objects[0]
+	network.Metadata.UID = "another"
+
+	if got := clusterWith(objects).CheckLastSave(t.Context(), "web"); !sameJSON(got, &LastSave{}) {
+		t.Errorf("got %+v, want no recorded save", got)
+	}
+}
+
 func TestTheNamespaceLabelsAndTheDateOfRelease070AreRead(t *testing.T) {
 	t.Parallel()
 	f, objects := readReleased(t)
