@@ -18,22 +18,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/node/httpapi/api"
-	nodeclient "github.com/posnet/posnet/node/httpapi/client"
 )
 
 // A network is changed all day, by people who make mistakes, under a light load. Each part begins where the one before
 // ended, and is judged from the chain: it makes transfers final all the time.
 //
-// The test is not parallel. While one validator is down, a round fails if any other gets no CPU time, so the load of
-// other tests would count against the limit of [network.quick].
+// The test is not parallel. While one validator is down, a round fails if any other gets no CPU time for
+// [longProposeTimeout], so heavy load would still count against the limit of [network.quick].
 func TestADayOfChanges(t *testing.T) {
 	onlyInFull(t)
 	needsCluster(t)
 	e, err := prepare()
 	must(t, err)
 
-	s := sample(t, "demo.yaml")
+	s := demoForCountingRounds(t)
 	// Never: an image that does not exist must not be asked for at a registry that is not the tests' own.
 	s.Spec.Image.Tag, s.Spec.Image.PullPolicy = "v0-typo", "Never"
 	n := e.apply(t, e.namespace(t), s)
@@ -79,32 +77,6 @@ func (n *network) steady() func() {
 		}
 		n.quick(through, from)
 	}
-}
-
-// quick fails if a height from this one on needed more than two rounds beyond its first. It counts rounds instead of
-// seconds, which depend on the machine.
-func (n *network) quick(ordinal int, from uint64) {
-	n.t.Helper()
-	quickBetween(n.t, n.node(ordinal), from, n.height(ordinal))
-}
-
-// quickBetween is [network.quick] for a range of heights, with both ends.
-func quickBetween(t *testing.T, node *nodeclient.Client, from, to uint64) {
-	t.Helper()
-	var worst uint64
-	for height := max(from, 1); height <= to; height++ {
-		var block *api.Block
-		eventually(t, fmt.Sprint("a node has block ", height), func(ctx context.Context) (err error) {
-			block, err = node.Block(ctx, fmt.Sprint(height))
-			return err
-		})
-
-		worst = max(worst, block.Round)
-		if block.Round > 2 {
-			t.Errorf("block %d needed round %d", height, block.Round)
-		}
-	}
-	t.Logf("no height from %d to %d needed a round above %d", from, to, worst)
 }
 
 func firstApplyCorrected(n *network) {

@@ -23,7 +23,7 @@ import (
 func TestDemo(t *testing.T) {
 	parallelFirst(t)
 	e := cluster(t)
-	n := e.apply(t, e.namespace(t), sample(t, "demo.yaml"))
+	n := e.apply(t, e.namespace(t), demoForCountingRounds(t))
 	for _, part := range []struct {
 		name string
 		run  func(*network)
@@ -38,6 +38,7 @@ func TestDemo(t *testing.T) {
 		{"genesis and status are lost, and the same genesis comes back", genesisLost},
 		{"at rest nothing is written", atRest},
 		{"a new pod template reaches one validator at a time", rolled},
+		{"a fifth validator joins, and leaves again", scaledUpAndDown},
 	} {
 		if !t.Run(part.name, func(t *testing.T) { part.run(n.within(t)) }) {
 			break

@@ -43,7 +43,7 @@ func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 	must(t, err)
 	t.Cleanup(func() { must(t, e.install()) })
 
-	d := e.beginDrill(t)
+	d := e.beginDrill(t, nil)
 	c := d.company
 	must(t, e.installFor(c.namespace, repository+"/charts/posnet", e.image, "--set", canary))
 	d.save()
@@ -70,12 +70,13 @@ func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 	d.outside.finished("repeating all payments, and checking the books and the backup")
 }
 
-// beginDrill adds lines to the spec of the sample.
-func (e *env) beginDrill(t *testing.T, spec ...string) *companyDrill {
+// beginDrill adds lines to the spec of the sample. The edits are those of [env.applyCompany].
+func (e *env) beginDrill(t *testing.T, spec []string, edits ...string) *companyDrill {
 	spec = append(spec, "networkPolicy: {egress: {}}") // kind enforces it, as TestTwoNetworksDoNotMeet shows for ingress
-	c := e.applyCompany(t,
+	edits = append(edits,
 		"- name: erp", "- name: erp\n    assets: [\"*\"]", // the payers also pay an issued asset
 		"private: true", "private: true\n  "+strings.Join(spec, "\n  "))
+	c := e.applyCompany(t, edits...)
 	d := &companyDrill{
 		t: t, company: c, outside: &drill{env: e, t: t, bucket: c.bucket, dir: c.dir, since: time.Now()},
 		apiToken: c.firstToken("company-api-token"), deskToken: c.firstToken("company-desk-finance"),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -165,7 +166,13 @@ var deskNames = []string{"rent", "power"}
 // beginOutage adds lines to the spec of the sample.
 func beginOutage(t *testing.T, spec ...string) *outage {
 	z := clusterWithZones(t)
-	o := &outage{companyDrill: z.beginDrill(t, spec...), zones: z}
+
+	// The timeout lengthens the pauses of payments, so the table in docs/performance.md is measured with the default.
+	var edits []string
+	if os.Getenv("E2E_DEFAULT_TIMEOUTS") == "" {
+		edits = []string{"params: {", fmt.Sprintf("params: {timeouts: {propose: %s}, ", longProposeTimeout)}
+	}
+	o := &outage{companyDrill: z.beginDrill(t, spec, edits...), zones: z}
 	t.Cleanup(z.repairAll) // before the namespace is deleted
 	c := o.company
 
@@ -328,7 +335,7 @@ func (o *outage) end(event string) {
 
 	node := o.payers.connect(c.network).RetryingNode()
 	height := max(o.watch.highest(), o.noValidatorSignedTwice(node))
-	quickBetween(t, node, times.afterHeight+1, height)
+	c.quickBetween(node, times.afterHeight+1, height)
 	entries := c.chainEntries(node, height)
 	o.deskPaidOnce(entries)
 	c.booksEqual(entries, height)

@@ -21,7 +21,7 @@ func TestTheChainHasTheDeclaredStake(t *testing.T) {
 	onlyInFull(t)
 	parallel(t)
 	e := cluster(t)
-	n := e.apply(t, e.namespace(t), sample(t, "demo.yaml"))
+	n := e.apply(t, e.namespace(t), demoForCountingRounds(t))
 	n.ready()
 	steady := n.steady()
 	declared := pos(t, string(n.get().Spec.Validators.Stake))

@@ -21,7 +21,7 @@ func TestANetworkScalesAfterTheKeyOfItsTreasuryIsReplaced(t *testing.T) {
 	onlyInFull(t)
 	parallel(t)
 	e := cluster(t)
-	n := e.apply(t, e.namespace(t), sample(t, "demo.yaml"))
+	n := e.apply(t, e.namespace(t), demoForCountingRounds(t))
 	n.ready()
 	steady, pods := n.steady(), n.pods()
 	declared := pos(t, string(n.get().Spec.Validators.Stake))

@@ -89,7 +89,7 @@ func (e *env) upgradeOperator(t *testing.T, released string) *releasedNetwork {
 	// The released version runs a network, and somebody is paid.
 	must(t, e.uninstall(ctx))
 	must(t, e.installFor(namespace, filepath.Join(released, "chart"), image))
-	s := sample(t, "demo.yaml")
+	s := demoForCountingRounds(t)
 	s.Name = "web" // as in the manual
 	n := e.apply(t, namespace, s)
 	n.condition(v1alpha1.ConditionReady, metav1.ConditionTrue) // what the first version tells of
