@@ -86,6 +86,15 @@ func onlyInFull(t *testing.T) {
 	}
 }
 
+// onlyInFullOrOnOtherKubernetes is [onlyInFull] for a test that depends on the version of Kubernetes. A short run
+// includes it if KUBERNETES_VERSION chooses one, as the kind older-e2e does.
+func onlyInFullOrOnOtherKubernetes(t *testing.T) {
+	t.Helper()
+	if os.Getenv("KUBERNETES_VERSION") == "" {
+		onlyInFull(t)
+	}
+}
+
 func prepare() (*env, error) {
 	if os.Getenv("POSNET_E2E_POSNET") == "" {
 		return nil, errors.New("POSNET_E2E_POSNET is not set")

@@ -193,6 +193,7 @@ func namespaceRestored(n *network) {
 // Keys that were made elsewhere are the ones the validator signs with, and the node's container never sees the Secret. Data that is not to be
 // retained is deleted with the network, and the brought keys stay.
 func TestBroughtKeysAreUsedAndOtherDataIsDeleted(t *testing.T) {
+	onlyInFullOrOnOtherKubernetes(t)
 	parallel(t)
 	e := cluster(t)
 	namespace := e.namespace(t)

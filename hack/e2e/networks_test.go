@@ -42,6 +42,7 @@ func TestOriginalSample(t *testing.T) {
 
 // Two networks of one name, in two namespaces, are two chains with different people in them.
 func TestTwoNetworksDoNotMeet(t *testing.T) {
+	onlyInFullOrOnOtherKubernetes(t)
 	parallel(t)
 	e := cluster(t)
 	two := func() *v1alpha1.PoSNetwork {

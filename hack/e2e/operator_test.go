@@ -91,6 +91,7 @@ func TestTheOperatorReportsAMissingPermission(t *testing.T) {
 
 // Everything that can be rendered is what the API server would take.
 func TestRenderedManifestsPassADryRun(t *testing.T) {
+	onlyInFullOrOnOtherKubernetes(t)
 	parallel(t)
 	e := cluster(t)
 	// The namespaces that the values name.
@@ -129,6 +130,7 @@ func TestRenderedManifestsPassADryRun(t *testing.T) {
 
 // The ClusterRole admin in one namespace is enough to install the operator for it, with Helm and without.
 func TestWhoAdministersANamespaceInstallsTheOperatorThere(t *testing.T) {
+	onlyInFullOrOnOtherKubernetes(t)
 	parallel(t)
 	e := cluster(t)
 	namespace := e.namespace(t)

@@ -21,6 +21,7 @@ import (
 
 // Machines begin a chain. A PoSNetwork joins it without a Service of its own, receives one transfer, validates, and leaves again.
 func TestAPoSNetworkJoinsTheChainOfMachinesAndLeaves(t *testing.T) {
+	onlyInFullOrOnOtherKubernetes(t)
 	parallel(t)
 	e := clusterWithMachines(t)
 	acme, globex := e.machine(t, "acme"), e.machine(t, "globex")

@@ -19,6 +19,7 @@ import (
 
 // Volumes grow while the chain goes on; where their class does not allow it, status says so, and the next size is tried at once.
 func TestVolumesGrow(t *testing.T) {
+	onlyInFullOrOnOtherKubernetes(t)
 	parallel(t)
 	e := cluster(t)
 	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
