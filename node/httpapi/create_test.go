@@ -140,6 +140,7 @@ func TestBrokenTransactionsAreRefusedWithTheFieldAtFault(t *testing.T) {
 		"not JSON":               {"{\n  \"tx\": oops}", "bad_request", "line 2, column 9"},
 		"cut off":                {`{"tx":`, "bad_request", "ends too early"},
 		"two values":             {`{} {}`, "bad_request", "follows"},
+		"text after the value":   {"{}\n end", "bad_request", "line 2, column 2"},
 		"an array":               {`[]`, "bad_request", "array"},
 		"unknown field":          {`{"pickle":"gASV"}`, "bad_request", "pickle"},
 		"neither form":           {`{}`, "malformed", "either"},

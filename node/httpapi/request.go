@@ -57,8 +57,8 @@ func decodeJSON(body []byte, v any) error {
 	default: // an unknown field, or a value that explains itself
 		return fail(api.CodeBadRequest, fmt.Sprintf("the body does not fit: %v (near %s)", err, position(body, d.InputOffset())))
 	}
-	if _, err := d.Token(); err != io.EOF {
-		return fail(api.CodeBadRequest, fmt.Sprintf("something follows the JSON value, at %s", position(body, d.InputOffset())))
+	if rest := bytes.TrimLeft(body[d.InputOffset():], " \t\r\n"); len(rest) > 0 {
+		return fail(api.CodeBadRequest, "something follows the JSON value, at "+position(body, int64(len(body)-len(rest)+1)))
 	}
 	return nil
 }

@@ -52,8 +52,8 @@ func JSON(b []byte, v any) (doubts []string, err error) {
 	if err := r.value(reflect.ValueOf(v).Elem()); err != nil {
 		return nil, err
 	}
-	if _, err := r.tokens.Token(); !errors.Is(err, io.EOF) {
-		return nil, r.wrong("something follows the end of the JSON")
+	if rest := r.unread(); len(rest) > 0 {
+		return nil, fmt.Errorf("%s: something follows the end of the JSON", r.at(int64(len(b)-len(rest))))
 	}
 	return r.doubts, nil
 }
@@ -103,6 +103,19 @@ func (r *jsonReader) doubt(offset int64, what string) {
 	}
 }
 
+// unread returns the text after the last token, without leading white space.
+func (r *jsonReader) unread() []byte {
+	offset := min(r.tokens.InputOffset(), int64(len(r.text)))
+	return bytes.TrimLeft(r.text[offset:], " \t\r\n")
+}
+
+// more reports whether the current list or object continues. It replaces [json.Decoder.More], which since Go 1.27 turns
+// the early end of a file into a syntax error.
+func (r *jsonReader) more() bool {
+	rest := r.unread()
+	return len(rest) > 0 && rest[0] != ']' && rest[0] != '}'
+}
+
 func (r *jsonReader) token() (json.Token, error) {
 	t, err := r.tokens.Token()
 	var syntax *json.SyntaxError
@@ -110,8 +123,7 @@ func (r *jsonReader) token() (json.Token, error) {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, fmt.Errorf("line %d: the JSON ends too early: is the file whole?", line(r.text, int64(len(r.text))))
 	case errors.As(err, &syntax):
-		rest := r.text[min(r.tokens.InputOffset(), int64(len(r.text))):]
-		next := len(r.text) - len(bytes.TrimLeft(rest, " \t\n,:"))
+		next := len(r.text) - len(bytes.TrimLeft(r.unread(), " \t\n,:"))
 		return nil, fmt.Errorf("%s: this is not JSON: %w", r.at(int64(next)), err)
 	}
 	return t, err
@@ -177,7 +189,7 @@ func (r *jsonReader) list(v reflect.Value) error {
 	entry := v.Type().Elem()
 	v.Set(reflect.MakeSlice(v.Type(), 0, 0))
 
-	for i := 0; r.tokens.More(); i++ {
+	for i := 0; r.more(); i++ {
 		memory := int64(i-fewEntries) * int64(entry.Size())
 		if entry.Kind() == reflect.Struct && memory > r.tokens.InputOffset()-start {
 			return r.wrong("the entries of this list are empty or incomplete")
@@ -199,7 +211,7 @@ func (r *jsonReader) object(v reflect.Value) error {
 	start := r.tokens.InputOffset()
 	keys := r.keysOf(v.Type())
 	seen := make([]bool, len(keys))
-	for r.tokens.More() {
+	for r.more() {
 		t, err := r.token()
 		if err != nil {
 			return err

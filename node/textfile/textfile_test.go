@@ -135,6 +135,12 @@ func TestEveryMistakeInAFileHasItsLineAndField(t *testing.T) {
 			t.Errorf("%q in place of %q: %v, want %q", c.with, c.old, err, c.says)
 		}
 	}
+	for length := range len(good) {
+		_, err := textfile.JSON([]byte(good[:length]), new(order))
+		if err == nil || !strings.Contains(err.Error(), "is the file whole?") {
+			t.Errorf("%q: %v, want an error about its early end", good[:length], err)
+		}
+	}
 	for _, c := range []struct{ old, with, says string }{
 		{`"count": 1, `, ``, `line 4, lines[0].count: it is missing`},
 		{`"count": 1, `, `"count": 3, "Count": 1, `, `line 4, lines[0].count: it is written twice, and the last counts`},
