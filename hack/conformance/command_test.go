@@ -16,6 +16,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // The exit codes of `posnet tx`.
@@ -115,7 +116,7 @@ func (c *caller) runTx(args ...string) output {
 	}
 
 	self, _ := os.Executable()
-	sign := fmt.Sprintf("%s=%s '%s'", signerVariable, c.SignerURL, self)
+	sign := fmt.Sprintf("%s=%s %s", signerVariable, c.SignerURL, terminal.Command(self))
 	return c.run(append(args, "--signer", c.Address.String(), "--signer-command", sign)...)
 }
 

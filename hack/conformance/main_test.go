@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"cmp"
+	"context"
 	"flag"
 	"fmt"
 	"os"
@@ -12,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 // patience is how long anything that should succeed may take on an overloaded machine.
@@ -85,11 +88,18 @@ func readSettings() (err error) {
 	}
 
 	for _, name := range allClients {
-		command := strings.Fields(os.Getenv("POSNET_CONFORMANCE_" + strings.ToUpper(name)))
+		command, err := process.CommandIn(context.Background(), "POSNET_CONFORMANCE_"+strings.ToUpper(name))
+		if err != nil {
+			return err
+		}
 		if len(command) > 0 {
 			clients = append(clients, &client{name: name, command: command})
 		}
-		command = strings.Fields(os.Getenv("POSNET_CONFORMANCE_RELEASED_" + strings.ToUpper(name)))
+
+		command, err = process.CommandIn(context.Background(), "POSNET_CONFORMANCE_RELEASED_"+strings.ToUpper(name))
+		if err != nil {
+			return err
+		}
 		if len(command) > 0 {
 			releasedClients = append(releasedClients, &client{name: name, command: command, released: true})
 		}
@@ -109,12 +119,15 @@ type scenario struct {
 
 func TestScenarios(t *testing.T) {
 	t.Parallel()
-	for _, sc := range scenarios {
+	for _, sc := range allScenarios {
 		for _, c := range clients {
 			if !slices.Contains(sc.clients, c.name) {
 				continue
 			}
 			t.Run(c.name+"/"+sc.name, func(t *testing.T) {
+				if !isSelected(sc.name, c.name) {
+					t.Skip("only in make test-all: no guard of this client names the scenario")
+				}
 				t.Parallel()
 				s := newScene(t, c)
 				sc.play(s)

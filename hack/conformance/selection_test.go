@@ -19,18 +19,26 @@ var currentScenarios = slices.Concat(
 	batchFaultScenarios, unsharedScenarios, lossScenarios, loadScenarios, redirectScenarios,
 )
 
-// scenarios are those of this run.
+var allScenarios = slices.Concat(currentScenarios, releaseScenarios)
+
+// scenarios are those of this run. The others are reported as skipped.
 var scenarios = selectScenarios()
 
 func selectScenarios() []scenario {
 	switch {
 	case os.Getenv("SHORT") == "" || os.Getenv("RUN") != "":
-		return slices.Concat(currentScenarios, releaseScenarios)
+		return allScenarios
 	case os.Getenv("WITH_RELEASE") != "":
 		return slices.Concat(shortSet(), releaseScenarios)
 	default:
 		return shortSet()
 	}
+}
+
+func isSelected(name, client string) bool {
+	return slices.ContainsFunc(scenarios, func(sc scenario) bool {
+		return sc.name == name && slices.Contains(sc.clients, client)
+	})
 }
 
 // shortSet keeps each scenario only for the clients in which it tests a guard.

@@ -3,8 +3,10 @@
 package loss
 
 import (
-	"os"
 	"strings"
+
+	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // payer is a person or an application with an account, and the program with which it pays.
@@ -31,7 +33,8 @@ func newPayers(w *world) []payer {
 		payers = append(payers, newDesk(w))
 	}
 	for _, name := range libraries {
-		driver := strings.Fields(os.Getenv("POSNET_CONFORMANCE_" + strings.ToUpper(name)))
+		driver, err := process.CommandIn(w.t.Context(), "POSNET_CONFORMANCE_"+strings.ToUpper(name))
+		require.NoError(w.t, err)
 		if len(driver) == 0 {
 			w.t.Logf("the %s library is left out: it has no driver", name)
 			continue

@@ -9,6 +9,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // apply returns the text of the file without the guard. root is that of the checkout.
@@ -38,7 +41,7 @@ func buildMutant(ctx context.Context, r row, dir string) (command string, err er
 	case "typescript":
 		return buildTypeScript(ctx, r.file, mutated, dir)
 	default:
-		return buildPython(r.file, mutated, dir)
+		return buildPython(ctx, r.file, mutated, dir)
 	}
 }
 
@@ -54,7 +57,7 @@ func buildGo(ctx context.Context, pkg, file string, mutated []byte, dir string) 
 	}
 
 	program := filepath.Join(dir, filepath.Base(pkg))
-	return program, execute(ctx, "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, pkg)
+	return terminal.Command(program), execute(ctx, "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, pkg)
 }
 
 // buildTypeScript copies the built package, and compiles the changed project again. It does not check types, because a
@@ -80,22 +83,30 @@ func buildTypeScript(ctx context.Context, file string, mutated []byte, dir strin
 		project = filepath.Join(project, "src", "node")
 	}
 	err = execute(ctx, filepath.Join(modules, ".bin", "tsc"), "--project", project, "--noCheck", "--declaration", "false")
-	return withDriver("typescript", filepath.Join(dir, typeScriptDir, "dist-test", "driver.js")), err
+	if err != nil {
+		return "", err
+	}
+	return withDriver(ctx, "typescript", filepath.Join(dir, typeScriptDir, "dist-test", "driver.js"))
 }
 
-func buildPython(file string, mutated []byte, dir string) (string, error) {
+func buildPython(ctx context.Context, file string, mutated []byte, dir string) (string, error) {
 	if err := copyParts(pythonDir, dir, "driver.py", "posnet"); err != nil {
 		return "", err
 	}
-	err := os.WriteFile(filepath.Join(dir, file), mutated, 0o600)
-	return withDriver("python", filepath.Join(dir, pythonDir, "driver.py")), err
+	if err := os.WriteFile(filepath.Join(dir, file), mutated, 0o600); err != nil {
+		return "", err
+	}
+	return withDriver(ctx, "python", filepath.Join(dir, pythonDir, "driver.py"))
 }
 
 // withDriver is the command of an intact client with another script as its last word.
-func withDriver(client, script string) string {
-	words := strings.Fields(intactCommand(client))
+func withDriver(ctx context.Context, client, script string) (string, error) {
+	words, err := process.CommandIn(ctx, variableOf(client))
+	if err != nil {
+		return "", err
+	}
 	words[len(words)-1] = script
-	return strings.Join(words, " ")
+	return terminal.Command(words...), nil
 }
 
 // copyParts copies files and directories of a client to the same paths below dir.
