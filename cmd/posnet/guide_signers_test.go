@@ -4,7 +4,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,9 +18,7 @@ func TestTheRecipesForKeyServicesWorkWithStandIns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a devnet")
 	}
-	if version, _ := exec.Command("openssl", "version").Output(); !strings.HasPrefix(string(version), "OpenSSL 3") {
-		require.Missing(t, "needs OpenSSL 3")
-	}
+	require.Programs(t, "openssl")
 
 	services := map[string]string{"aws": "aws.pub", "gcloud": "google.pub", "vault": "vault.pub", "pkcs11-tool": "hsm.pub.pem"}
 	standIn, err := filepath.Abs("testdata/key-service.sh")

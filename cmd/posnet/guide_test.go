@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // The second example needs SoftHSM and OpenSC, which make test installs in CI.
@@ -26,9 +27,7 @@ func TestClientsSignWithOpenSSLAndAnHSMAsTheGuideSays(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a devnet")
 	}
-	if version, _ := exec.Command("openssl", "version").Output(); !strings.HasPrefix(string(version), "OpenSSL 3") {
-		require.Missing(t, "needs OpenSSL 3")
-	}
+	require.Programs(t, "openssl")
 	scripts, typed := guide(t, "signers.md")
 	run := func(t *testing.T, script string) string {
 		out, err := typed("export SHOP=net/faucet.pem\n" + script).CombinedOutput()
@@ -174,7 +173,8 @@ func printsAsShown(t *testing.T, out string, pages ...string) {
 func posnetDir(t *testing.T) string {
 	t.Helper()
 	bin := t.TempDir()
-	if err := os.WriteFile(filepath.Join(bin, "posnet"), []byte("#!/bin/sh\n"+clitest.AsPosnet+"=1 exec "+os.Args[0]+` "$@"`+"\n"), 0o700); err != nil {
+	script := "#!/bin/sh\n" + clitest.AsPosnet + "=1 exec " + terminal.Command(os.Args[0]) + ` "$@"` + "\n"
+	if err := os.WriteFile(filepath.Join(bin, "posnet"), []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	return bin

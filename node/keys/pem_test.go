@@ -182,9 +182,6 @@ func TestTheErrorOfAWrongPublicKeyFileNamesItsKind(t *testing.T) {
 func TestOpenSSLAndWeReadEachOther(t *testing.T) {
 	t.Parallel()
 	require.Programs(t, "openssl")
-	if err := exec.Command("openssl", "genpkey", "-algorithm", "ed25519").Run(); err != nil {
-		t.Skipf("this openssl has no Ed25519, like that of macOS: %v", err)
-	}
 
 	run := func(stdin []byte, args ...string) []byte {
 		t.Helper()

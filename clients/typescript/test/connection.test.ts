@@ -9,7 +9,7 @@ import { configure, type ConnectOptions } from "../dist/config.js";
 import { connect } from "../dist/index.js";
 import { temporaryDirectory } from "./directory.js";
 import { genesisHash } from "./fake-chain.js";
-import { address, FakeServer, type Fault, page, refusal, selfSigned } from "./fake-server.js";
+import { address, FakeServer, type Fault, needsOpenSSL, page, refusal, selfSigned } from "./fake-server.js";
 
 /** Longer than any test may take. */
 const timeout = 600_000;
@@ -181,7 +181,7 @@ test("a node that lacks a route does not speak for one that is restarting", asyn
   await assert.rejects(net.entries().next(), { code: "not_found" });
 });
 
-test("a directory that leads to no trusted node of its chain fails before the deadline", async (t) => {
+test("a directory that leads to no trusted node of its chain fails before the deadline", needsOpenSSL, async (t) => {
   const certificate = selfSigned(t);
   const misnamed = selfSigned(t, "127.0.0.2");
   const secure = await FakeServer.start(t, certificate);
@@ -199,7 +199,7 @@ test("a directory that leads to no trusted node of its chain fails before the de
   ]);
 });
 
-test("ca.crt is read again after a certificate error, and is trusted only for nodes", async (t) => {
+test("ca.crt is read again after a certificate error, and is trusted only for nodes", needsOpenSSL, async (t) => {
   stopClock(t);
   const [first, second] = [selfSigned(t), selfSigned(t)];
   const node = await FakeServer.start(t, first);
@@ -216,7 +216,7 @@ test("ca.crt is read again after a certificate error, and is trusted only for no
   assert.deepEqual(outages.filter(({ message }) => message.includes("certificate")), []);
 });
 
-test("the authorities of the process count beside ca.crt", async (t) => {
+test("the authorities of the process count beside ca.crt", needsOpenSSL, async (t) => {
   const [ofProcess, ofDirectory] = [selfSigned(t), selfSigned(t)];
   const node = await FakeServer.start(t, ofProcess);
   const directory = directoryWith(t, { url: node.url, "ca.crt": ofDirectory.cert, extra: ofProcess.cert });
@@ -227,7 +227,7 @@ test("the authorities of the process count beside ca.crt", async (t) => {
   assert.notEqual(node.tokens.length, 0);
 });
 
-test("a silent connection and a stalled body end at the deadline", async (t) => {
+test("a silent connection and a stalled body end at the deadline", needsOpenSSL, async (t) => {
   const certificate = selfSigned(t);
   const silent: Fault = () => {};
   const stalled: Fault = (response) => response.writeHead(200).write("{");

@@ -1,5 +1,5 @@
 // A node on loopback that answers reads, and certificates for it.
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import * as http from "node:http";
@@ -82,6 +82,9 @@ export interface Certificate {
   key: string;
   cert: string;
 }
+
+/** The options of a test that calls selfSigned. In CI, nothing is skipped. */
+export const needsOpenSSL = process.env.CI || !spawnSync("openssl", ["version"]).error ? {} : { skip: "needs openssl on PATH" };
 
 /** A self-signed certificate. All have the same subject, as after a renewal. */
 export function selfSigned(t: TestContext, ip = "127.0.0.1"): Certificate {

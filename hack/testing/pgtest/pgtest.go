@@ -86,6 +86,7 @@ func findPrograms(t testing.TB) string {
 	if dir == "" {
 		require.Missing(t, notInstalled)
 	}
+	require.Programs(t, filepath.Join(dir, "initdb"))
 	if exec.Command("id", "-un").Run() != nil { // as in a container that is started with any user ID
 		require.Missing(t, "needs a user with a name, without which PostgreSQL's initdb does not run")
 	}
