@@ -39,6 +39,9 @@ func TestClientsThatAreKilledPayAndCountOnce(t *testing.T) {
 
 func TestClientsInTypeScriptReportAWrongFlagOfTheShopInOneLine(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts real processes: run make clients-test")
+	}
 	shop := typeScriptShop(t)
 	server, err := httpapi.New(httpapitest.NewVersion3(t), httpapi.Options{})
 	if err != nil {
@@ -94,6 +97,9 @@ func pythonOfClients(t *testing.T) string {
 // pay.py is a program too: run twice it pays once, and the receiver is notified once.
 func TestClientsInPythonPayAndFollowAsCommands(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts real processes: run make clients-test")
+	}
 	python, dir := pythonOfClients(t), t.TempDir()
 	d := startDevnet(t, filepath.Join(dir, "net"), 4)
 	shop := address(t, filepath.Join(dir, "shop.pem")).String()

@@ -22,6 +22,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -29,6 +30,7 @@ import (
 // order and other instants.
 func TestProcessArchiveVerifiesAfterWriterServerAndNodeWereKilled(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "kills and restarts servers many times")
 	rng := rand.New(rand.NewPCG(setting(t, "POSNET_KILL_SEED", "1"), 13))
 	b := newBackedUpNet(t)
 	b.above(b.Nodes[0], 1, patience)

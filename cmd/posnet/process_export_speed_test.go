@@ -15,12 +15,14 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // This is `make bench-export`: one exporter catches up with POSNET_EXPORT_TRANSFERS transfers between a tenth as many
 // accounts. Only its memory can fail the test; the times are a report.
 func TestProcessExportCatchesUpInUnder100MiB(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "exports many transfers")
 	if runtime.GOOS != "linux" {
 		t.Skip("reads the exporter's memory from /proc, which needs Linux")
 	}

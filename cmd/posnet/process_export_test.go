@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/devnet"
 	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -126,6 +127,7 @@ func (n *processNet) payMany(count int) (height uint64) {
 // without a break. POSNET_KILL_SEED asks for another order and other instants.
 func TestProcessExportIsTheSameAfterExporterDatabaseAndNodeWereKilled(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "kills and restarts servers many times")
 	db := pgtest.New(t)
 	rng := rand.New(rand.NewPCG(setting(t, "POSNET_KILL_SEED", "1"), 11))
 	n := newProcessNet(t, filepath.Join(t.TempDir(), "net"), 1)

@@ -10,10 +10,12 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 func TestProcessExportAndStatementOfAnOldPeriodComeFromTheBackup(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	o := newOwners(t, 1)
 	db := pgtest.New(t)
 	original := o.Nodes[0]

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -22,6 +23,7 @@ func TestProcessPrunesExactlyUpToTheProgressOfItsWriter(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes: run make process-test")
 	}
+	require.Long(t, "needs a long chain")
 	p := newPruningNet(t)
 	p.pay(10)
 	if out, err := p.writer("--once").CombinedOutput(); err != nil {

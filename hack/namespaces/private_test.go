@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/machines"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // Four equal owners share a private chain. Only acme can be dialled, and the other three bar it.
 func TestAPrivateChainOutlivesBarringItsOnlyRelay(t *testing.T) {
+	require.Long(t, "runs a private chain of four owners")
 	w := newWorld(t)
 	all := w.fourOwners()
 	acme, others := all[0], all[1:]
@@ -76,6 +78,7 @@ func TestAPrivateChainOutlivesBarringItsOnlyRelay(t *testing.T) {
 // Three of four equal owners make their running chain private. The fourth still runs the last release
 // without private chains.
 func TestAPrivateChainKeepsAnOwnerOnAnOldReleaseAndReportsIt(t *testing.T) {
+	require.Long(t, "runs a private chain of four owners")
 	released := releasedPosnet(t, "0.3.0")
 	w := newWorld(t)
 	all := w.fourOwners()

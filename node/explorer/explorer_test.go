@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -168,6 +169,7 @@ func TestWhatIsMissingIsExplainedOnAPage(t *testing.T) {
 
 func TestEachViewKnowsMoreOfALongChainUntilItIsAThousandBlocks(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	w := newWorld(t, 25, 10)
 	w.LateEvery = 7
 	w.ForgeMany(1010)

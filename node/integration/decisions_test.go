@@ -4,12 +4,14 @@ import (
 	"os"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 )
 
 // A decision lets blocks become larger than the genesis allowed, and peers take them.
 func TestBlocksGrowByADecision(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	network := newTestNet(t, 2, func(p *chain.Params) { p.MaxBytes, p.MaxIdle = 64<<10, 2000 })
 	network.genesis.Params.Authority = network.faucet.Public()
 	file, err := network.genesis.MarshalFile()

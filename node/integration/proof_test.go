@@ -18,6 +18,7 @@ import (
 // A file is proven from the genesis hash alone, by a node that has removed the blocks in which the validators changed, twice.
 func TestAPrunedNodeProvesAFileAfterTheValidatorsChanged(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	network := newTestNet(t, 2, func(p *chain.Params) { p.MaxIdle, p.SetDelay = 40, 2 })
 	network.tune = func(_ int, cfg *node.Config) { cfg.KeepBlocks, cfg.DiskBytes = node.MinKeepBlocks, 1<<20 } // which it always exceeds
 	for i := range 2 {

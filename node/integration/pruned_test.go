@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -14,6 +15,7 @@ import (
 // keeps its keys, and what it has until then.
 func TestANodeThatWasAwayForTooLongTakesOverAState(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	network := newTestNet(t, 4, func(p *chain.Params) { p.MaxIdle = 60 })
 	network.tune = func(_ int, cfg *node.Config) { cfg.KeepBlocks, cfg.DiskBytes = node.MinKeepBlocks, 1<<20 } // which it always exceeds
 	for i := range 4 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
@@ -65,6 +66,7 @@ func (network *testNet) trusting(height uint64) {
 
 func TestANodeJoinsBySnapshotAmongLiars(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	network := busy(t, 20)
 	liar := newStateLiar(t, network)
 	network.trusting(5)
@@ -146,6 +148,7 @@ func (network *testNet) nonce() uint64 {
 // A new node without a trusted block needs a peer with the whole chain, and reports that.
 func TestANodeThatNobodyHasTheFirstBlockForSaysSo(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	network := busy(t, 8)
 	network.trusting(3)
 	network.start(3)
@@ -181,6 +184,7 @@ func (network *testNet) refused(cfg node.Config) error {
 // A validator's keys without their sign-state must not sign: without the blocks it is unknown what they signed before.
 func TestABroughtKeyWithoutItsSignStateMayNotJoinBySnapshot(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	network := busy(t, 8)
 	from, to := network.dirs[2], network.dirs[3]
 	network.stop(2)

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -13,6 +14,7 @@ import (
 // A chain of a released version moves to version 2 of the protocol while its node runs, and then its stake can leave.
 func TestAReleasedChainMovesToVersion2(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "needs a long chain")
 	network := &testNet{t: t, faucet: releasedKey("faucet"), dirs: []string{t.TempDir()}, nodes: make([]*testNode, 1)}
 	unpackReleased(t, releasedData("0.1.0"), network.dirs[0])
 	placeReleasedKeys(t, network.dirs[0], false)

@@ -14,12 +14,14 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 func TestOverloadTellsWhatBecameOfTheNetwork(t *testing.T) {
 	t.Parallel()
+	require.Long(t, "overloads a network")
 	_, url, faucet := busy(t)
 	metrics := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte("# HELP process_resident_memory_bytes Resident.\nprocess_resident_memory_bytes 1.048576e+06\n"))
