@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	_ "github.com/posnet/posnet/hack/testing/cleanenv"
 )
 
 func TestABackupHasWhatCannotBeMadeAgain(t *testing.T) {

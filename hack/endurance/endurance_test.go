@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	_ "github.com/posnet/posnet/hack/testing/cleanenv"
 	"github.com/posnet/posnet/node/chain"
 )
 

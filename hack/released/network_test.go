@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	_ "github.com/posnet/posnet/hack/testing/cleanenv"
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	_ "github.com/posnet/posnet/hack/testing/cleanenv"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"

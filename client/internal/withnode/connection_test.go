@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	_ "github.com/posnet/posnet/hack/testing/cleanenv"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	_ "github.com/posnet/posnet/hack/testing/cleanenv"
 )
 
 func TestOnlyAMissingLocalNodeIsAnsweredWithADevnet(t *testing.T) {

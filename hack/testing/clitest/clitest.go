@@ -1,4 +1,5 @@
 // Package clitest runs commands in tests, as a user types them. No program imports it.
+// Importing it removes the user's settings from the environment: see [cleanenv].
 package clitest
 
 import (
@@ -16,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/hack/testing/cleanenv"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
@@ -24,7 +26,7 @@ import (
 )
 
 // AsPosnet is an environment variable that makes a test binary the program, for tests of processes.
-const AsPosnet = "POSNET_TEST_MAIN"
+const AsPosnet = cleanenv.AsPosnet
 
 // Main is the TestMain of packages whose tests pay or start processes.
 func Main(m *testing.M, newRoot func() *cobra.Command) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	_ "github.com/posnet/posnet/hack/testing/cleanenv"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
