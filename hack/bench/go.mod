@@ -1,6 +1,6 @@
 module github.com/posnet/posnet/hack/bench
 
-go 1.26.0
+go 1.26.6
 
 tool github.com/cometbft/cometbft/cmd/cometbft
 
