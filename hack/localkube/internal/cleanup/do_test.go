@@ -10,7 +10,7 @@ import (
 func TestAMountPointThatAnotherProgramUsesStays(t *testing.T) {
 	t.Parallel()
 	if os.Getuid() != 0 {
-		t.Skip("only root mounts")
+		t.Skip("missing here: needs root")
 	}
 	dir := t.TempDir()
 	if err := syscall.Mount(dir, dir, "", syscall.MS_BIND, ""); err != nil {

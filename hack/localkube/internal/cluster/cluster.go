@@ -28,6 +28,9 @@ type Cluster struct {
 	Layout layout.Layout
 	Source string // hack/localkube, where binaries are built from
 	Report *progress.Reporter
+
+	// EnforceOwnerReferences applies to a cluster that Up starts; see [render.Input].
+	EnforceOwnerReferences bool
 }
 
 // ErrDown says that no cluster runs.

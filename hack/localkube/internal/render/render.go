@@ -22,6 +22,9 @@ type Input struct {
 	Plan        netplan.Plan
 	CNIBin      string // where the CNI plugins are installed
 	Snapshotter string // "overlayfs", or "native" where State is itself on an overlay
+
+	// EnforceOwnerReferences adds the admission plugin OwnerReferencesPermissionEnforcement, which OpenShift runs.
+	EnforceOwnerReferences bool
 }
 
 // Machine returns the machine that Layout names.

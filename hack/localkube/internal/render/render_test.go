@@ -22,7 +22,7 @@ func input(t *testing.T) Input {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Input{Layout: layout.New("/repo"), Plan: plan, CNIBin: "/usr/lib/cni", Snapshotter: "overlayfs"}
+	return Input{Layout: layout.New("/repo"), Plan: plan, CNIBin: "/usr/lib/cni", Snapshotter: "overlayfs", EnforceOwnerReferences: true}
 }
 
 func golden(t *testing.T, name, got string) {
