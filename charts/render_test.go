@@ -13,6 +13,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // render is what Helm makes of the chart, by kind and namespace. Without Helm the test is skipped; with a cluster it is run in any case.
@@ -27,7 +29,7 @@ func renderChart(t *testing.T, chart string, args ...string) map[string]*unstruc
 	if helm == "" {
 		var err error
 		if helm, err = exec.LookPath("helm"); err != nil {
-			t.Skip("needs helm on PATH, or in POSNET_E2E_HELM")
+			require.Unavailable(t, "needs helm on PATH, or in POSNET_E2E_HELM")
 		}
 	}
 	command := exec.CommandContext(t.Context(), helm, append([]string{"template", "ours", chart, "--namespace", "team-a"}, args...)...)

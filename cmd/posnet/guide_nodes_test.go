@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 const nodesPage = "nodes.md"
@@ -39,7 +40,7 @@ func (h *host) save(name, language string) string {
 func TestSystemdAcceptsTheUnitOfTheManual(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("systemd-analyze"); err != nil {
-		t.Skip("needs systemd-analyze on PATH") // also in CI, which may be a container without systemd
+		require.Unavailable(t, "needs systemd-analyze on PATH") // also in CI, which may be a container without systemd
 	}
 	h := newHost(t)
 	unit := h.save("posnet.service", "ini")

@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 var commandScenarios = []scenario{
@@ -100,7 +101,7 @@ var commandScenarios = []scenario{
 
 	{"two users share an outbox", commandLine, func(s *scene) {
 		if os.Geteuid() != 0 {
-			s.t.Skip("acting as two users needs root")
+			require.Unavailable(s.t, "needs root")
 		}
 		const group = 61000
 		for _, dir := range []string{filepath.Dir(s.dir), s.dir} {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/machines"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -23,7 +24,7 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	if unavailable != nil {
-		t.Skip(unavailable)
+		require.Unavailable(t, unavailable.Error())
 	}
 	t.Parallel()
 	return &world{t: t, internet: machines.NewSwitch(t, "internet")}

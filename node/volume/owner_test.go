@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/volume"
 )
 
@@ -23,7 +24,7 @@ func TestAMissingPermissionNamesTheOwnerOfTheDirectory(t *testing.T) {
 		t.Errorf("another error became %v", got)
 	}
 	if os.Getuid() != 0 {
-		t.Skip("only root can give the directory to another user")
+		require.Unavailable(t, "needs root")
 	}
 	if err := os.Chown(dir, 65532, 65532); err != nil {
 		t.Fatal(err)

@@ -99,8 +99,12 @@ func unpackLibrary(t *testing.T) string {
 	// This module cannot import hack/testing/require. In CI, a missing program fails where it is called.
 	for _, program := range []string{"node", "npm", "tar", "gzip"} {
 		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") == "" {
-			t.Skipf("needs %s on PATH", program)
+			t.Skipf("missing here: needs %s on PATH", program)
 		}
+	}
+	const checkVersion = "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)"
+	if exec.CommandContext(t.Context(), "node", "-e", checkVersion).Run() != nil && os.Getenv("CI") == "" {
+		t.Skip("missing here: needs node 20.19 or newer on PATH")
 	}
 
 	modules := t.TempDir()

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // shortTests has the names of the tests that have called [AlsoInShort].
@@ -14,7 +16,7 @@ var shortTests sync.Map
 func AlsoInShort(t testing.TB) {
 	t.Helper()
 	if raceDetector && programsDirectory() == "" {
-		t.Skip(notInstalled) // also in CI, because `make race` installs no packages
+		require.Unavailable(t, notInstalled) // also in CI, because `make race` installs no packages
 	}
 	shortTests.Store(t.Name(), true)
 

@@ -61,5 +61,12 @@ func Missing(t testing.TB, reason string) {
 	if os.Getenv("CI") != "" {
 		t.Fatal(reason)
 	}
-	t.Skip(reason)
+	Unavailable(t, reason)
+}
+
+// Unavailable skips a test that this machine cannot run, also in CI, for example without root. `make test` ends by
+// listing these reasons, which it knows by their prefix.
+func Unavailable(t testing.TB, reason string) {
+	t.Helper()
+	t.Skip("missing here: " + reason)
 }
