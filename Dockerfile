@@ -2,7 +2,10 @@
 # manager, no user but 65532. The root file system can be read-only: a node writes to its volume and /tmp only.
 
 # The workflows take their version of Go from this line.
-FROM --platform=$BUILDPLATFORM golang:1.26.12-bookworm AS build
+FROM --platform=$BUILDPLATFORM golang:1.26.12-bookworm AS toolchain
+
+FROM toolchain AS build
+ARG GOPROXY
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN --mount=type=cache,target=/go/pkg/mod go mod download
@@ -15,7 +18,8 @@ COPY node ./node
 ARG TARGETOS TARGETARCH
 ARG VERSION=dev
 ARG REVISION=
-ENV CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false" \
+# The settings of hack/scripts/go.sh, which says why.
+ENV CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false" GOGC=off GOMEMLIMIT=1GiB \
     LDFLAGS="-s -w -X github.com/posnet/posnet/node/telemetry.Version=$VERSION -X github.com/posnet/posnet/node/telemetry.Revision=$REVISION"
 
 # 'make up' shows the progress of a build from the count of its packages and the names that -v prints.
@@ -31,7 +35,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
     echo "packages to compile: $(go build -n ./cmd/posnet-operator 2>&1 | grep -c '/compile ')" && \
     go build -v -ldflags "$LDFLAGS" -o /out/posnet-operator ./cmd/posnet-operator
 
-FROM build AS files
+FROM toolchain AS files
 RUN mkdir -p /out/etc/ssl/certs /out/tmp && chmod 1777 /out/tmp && \
     printf 'root:x:0:0:root:/:/sbin/nologin\nposnet:x:65532:65532:posnet:/:/sbin/nologin\n' > /out/etc/passwd && \
     printf 'root:x:0:\nposnet:x:65532:\n' > /out/etc/group && \

@@ -45,6 +45,14 @@ jobs:
   test:
     runs-on: ubuntu-24.04 # has Docker and Chrome
     timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        kinds: # all of make test; the kind monitoring has its own job
+          - unit
+          - controllers e2e
+          - process namespaces localkube bench
+          - clients conformance
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup-go
@@ -55,8 +63,25 @@ jobs:
           node-version: 20 # the oldest that the TypeScript client supports
       - name: Install system packages
         run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh
-      - name: Unit tests, real processes, clients, and end to end
-        run: make test SUDO=1 # for the tests in network namespaces
+      - run: make test KINDS="${{ matrix.kinds }}" SUDO=1 # sudo is for the tests in network namespaces
+
+  monitoring:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
+        with:
+          cache-dependency-path: hack/monitoring/go.sum
+      - name: Evaluate the alerts and the dashboards' queries with promtool
+        run: make monitoring-test
+
+  demo:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
       - name: From nothing to final transactions, twice
         run: |
           make up

@@ -32,6 +32,21 @@ jobs:
       - name: All tests, with seeds of their own each night
         run: make test-all SEED="$GITHUB_RUN_ID" SUDO=1
 
+  # When this passes with a new Go, raise TESTED_GO in hack/scripts/go.sh, and the version in the README.
+  newest-go:
+    name: The newest stable Go
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
+        with:
+          version: stable
+          cache-dependency-path: "**/go.sum"
+      - name: Install system packages
+        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh
+      - run: make test SUDO=1
+
   race:
     name: The race detector in packages that start no goroutines
     runs-on: ubuntu-24.04

@@ -4,7 +4,7 @@
 #   build.sh posnet   the node and command line, and posnet-lab, which it calls for bench, sample and sim
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-have go || die "go is not on PATH; install the version that go.mod names"
+need_go
 OUT="${OUT:-bin}"
 mkdir -p "$OUT"
 telemetry=github.com/posnet/posnet/node/telemetry

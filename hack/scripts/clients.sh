@@ -10,9 +10,12 @@ left_out() {
   skipped "$*"
 }
 
+# has_node succeeds if npm is there, with a Node.js that the TypeScript client supports.
+has_node() { have node npm && version_at_least 20 19 "$(node --version)"; }
+
 # typescript_ready installs what the TypeScript client is built with, unless it is there, or fails if nobody can.
 typescript_ready() {
-  if ! have node npm; then
+  if ! has_node; then
     left_out "the TypeScript client needs Node.js 20.19 or newer with npm: install them, or leave it to CI"
     return 1
   fi
@@ -37,17 +40,17 @@ build_typescript() {
 
 # python_ready sets PYTHON to one that has what clients/python needs: python3 itself, or a virtual environment in the cache.
 python_ready() {
-  PYTHON=python3
-  if ! have python3; then
-    left_out "the Python client needs python3: install it, or leave it to CI"
+  local check='import cryptography, sys; assert int(cryptography.__version__.split(".")[0]) >= 38; print(sys.executable)'
+  if ! version_at_least 3 9 "$(python3 --version 2>/dev/null)"; then
+    left_out "the Python client needs python3 3.9 or newer: install it, or leave it to CI"
     return 1
   fi
   # The interpreter itself: the launcher of a version manager can take longer than a payment.
-  if PYTHON="$(python3 -c 'import cryptography, sys; print(sys.executable)' 2>/dev/null)"; then return 0; fi
+  if PYTHON="$(python3 -c "$check" 2>/dev/null)"; then return 0; fi
   PYTHON="$CACHE/clients-python/bin/python"
-  if "$PYTHON" -c 'import cryptography' 2>/dev/null; then return 0; fi
+  if "$PYTHON" -c "$check" >/dev/null 2>&1; then return 0; fi
   if ! { python3 -m venv "$CACHE/clients-python" && "$PYTHON" -m pip install -q -r clients/python/requirements.txt; } >&2; then
-    left_out "the Python client needs the package cryptography: install it (on Debian: apt-get install python3-cryptography)"
+    left_out "the Python client needs the package cryptography 38 or newer: install it (on Debian: apt-get install python3-cryptography)"
     return 1
   fi
 }

@@ -11,8 +11,13 @@ CLUSTER_RECORD=.localkube/cluster
 # The keys and files of the companies that `make up` creates.
 # shellcheck disable=SC2034 # for the scripts that source this file
 DEMO_FILES=.localkube/demo
+# Copies of kubectl and Helm, for a user of sudo, who cannot read the cache of root.
+USER_TOOLS=.localkube/tools
 # A name that no public registry can answer: what runs was built here.
 IMAGE_REPOSITORY=localhost/posnet
+# The tests run with the admission plugin OwnerReferencesPermissionEnforcement, as OpenShift does. `make up` turns it off,
+# because the plugin takes up to 30 s to learn a new CRD, and until then refuses what the operator creates.
+ENFORCE_OWNER_REFERENCES=true
 
 # Why a kind of cluster cannot work here; empty if it can.
 why_not_embedded() {
@@ -20,13 +25,27 @@ why_not_embedded() {
   [[ "$(uname -m)" == x86_64 || "$(uname -m)" == aarch64 ]] || { echo "it needs an x86-64 or arm64 machine"; return; }
   [[ "$(id -u)" == 0 ]] || { echo "it needs root (sudo env \"PATH=\$PATH\" make up)"; return; }
   have apt-get || have containerd runc || { echo "it needs Debian's apt-get, or containerd and runc installed"; return; }
-  have go || { echo "it needs Go, in the version that go.mod names"; return; }
+  has_go || { echo "it needs Go, in the version that go.mod names"; return; }
 
   local advice="as in a container that is not privileged"
   have unshare setpriv findmnt || { echo "it needs util-linux"; return; }
   unshare --mount --net true 2>/dev/null || { echo "root may not create namespaces (CAP_SYS_ADMIN), $advice"; return; }
   [[ "$(setpriv --dump)" == *net_admin* ]] || { echo "root may not configure networks (CAP_NET_ADMIN), $advice"; return; }
-  findmnt --types cgroup,cgroup2 --options rw >/dev/null || echo "no control group is writable, $advice"
+  findmnt --types cgroup,cgroup2 --options rw >/dev/null || { echo "no control group is writable, $advice"; return; }
+  if ! findmnt --types cgroup >/dev/null; then why_no_delegation; fi
+}
+# With cgroup v2, the top control group must pass its controllers on to the cluster.
+why_no_delegation() {
+  local top controller
+  top="$(findmnt --types cgroup2 --first-only --noheadings --output TARGET)"
+  # Only the machine's own root, which has no type, may do that while it has processes.
+  if [[ -f "$top/cgroup.type" && -n "$(cat "$top/cgroup.procs")" ]]; then
+    echo "the control group of this container cannot be delegated: start the container with --cgroupns=host"
+    return
+  fi
+  for controller in cpu cpuset memory pids; do
+    grep -qw "$controller" "$top/cgroup.controllers" || { echo "the cgroup controller $controller is not delegated to $top"; return; }
+  done
 }
 why_not_kind() {
   have docker || { echo "docker is not installed"; return; }
@@ -34,6 +53,10 @@ why_not_kind() {
   if ! answer="$(docker info 2>&1 >/dev/null)"; then
     # Docker prints this line after the cause.
     echo "no Docker engine answers: $(sed '/^errors pretty printing info/d' <<<"$answer" | tail -n 1)"
+    return
+  fi
+  if [[ "$(docker --version)" =~ ^Docker\ version\ ([0-9]+) ]] && ((BASH_REMATCH[1] < 23)); then
+    echo "docker is older than version 23"
     return
   fi
   docker buildx version >/dev/null 2>&1 || echo "docker lacks its buildx plugin: install docker-buildx"
@@ -114,7 +137,7 @@ cluster_up() {
   local up="$CLUSTER"
   mkdir -p .localkube
   case "$CLUSTER" in
-    embedded) "$LOCALKUBE" up --machines "$MACHINES" ;;
+    embedded) "$LOCALKUBE" up --machines "$MACHINES" --enforce-owner-references="$ENFORCE_OWNER_REFERENCES" ;;
     kind) kind_up ;;
     current) up="current $(kubectl config current-context)" ;;
   esac
@@ -148,6 +171,10 @@ kind_up() {
   export KUBECONFIG="$ROOT/.localkube/kubeconfig-kind"
 
   if ! is_up; then
+    if [[ "$ENFORCE_OWNER_REFERENCES" == false ]]; then
+      sed 's/,OwnerReferencesPermissionEnforcement//' "$config" >.localkube/kind.yaml
+      config=.localkube/kind.yaml
+    fi
     heartbeat "creating the kind cluster" "$kind" create cluster --name "$KIND_NAME" --config "$config" \
       --image "$image" --kubeconfig "$KUBECONFIG" --wait 180s
     echo "$image" >.localkube/kind-image
@@ -221,6 +248,7 @@ cluster_load() {
 
 # cluster_down takes the cluster away; the current context's stays.
 cluster_down() {
+  rm -rf "$USER_TOOLS"
   case "$CLUSTER" in
     embedded)
       if [[ ! -x "$LOCALKUBE" ]]; then build_localkube; fi
@@ -228,7 +256,7 @@ cluster_down() {
       ;;
     kind)
       "$(tool kind)" delete cluster --name "$KIND_NAME" || return
-      rm -f .localkube/kind-image .localkube/kind-machines .localkube/kubeconfig-kind
+      rm -f .localkube/{kind.yaml,kind-image,kind-machines,kubeconfig-kind}
       ;;
     current) ;;
   esac
@@ -250,9 +278,21 @@ read_image_ref() {
   esac
 }
 
+# builds_on_host succeeds if this machine's Go can compile the programs of the image. The tests then share its compiled packages.
+builds_on_host() { on_linux && has_go && [[ -z "${DOCKER_DEFAULT_PLATFORM:-}" ]]; }
+
 # build_image builds the image for the cluster and the command line for this machine, and sets IMAGE_TAG, without Docker IMAGE_TAR too. The tag is a
 # hash of what is in the image: a changed program is a new image, which is what makes the cluster roll it out.
-build_image() { if [[ "$CLUSTER" == embedded ]]; then build_image_tar; else build_image_docker; fi; }
+build_image() {
+  if [[ "$CLUSTER" == embedded ]]; then
+    build_image_tar
+  elif [[ "$CLUSTER" == kind ]] && builds_on_host; then
+    build_localkube
+    build_image_tar
+  else
+    build_image_docker
+  fi
+}
 
 build_image_docker() {
   local id
@@ -267,7 +307,10 @@ build_image_docker() {
 }
 
 docker_build() {
-  DOCKER_BUILDKIT=1 heartbeat "docker build" docker build --progress plain --build-arg VERSION="${VERSION:-dev}" --build-arg REVISION="${REVISION:-}" "$@" .
+  # The proxy may be set with go env -w. Its URL can have a password, so Docker takes it from the environment.
+  local proxy="${GOPROXY:-$(go env GOPROXY 2>/dev/null || true)}"
+  GOPROXY="$proxy" DOCKER_BUILDKIT=1 heartbeat "docker build" docker build --progress plain --build-arg GOPROXY \
+    --build-arg VERSION="${VERSION:-dev}" --build-arg REVISION="${REVISION:-}" "$@" .
 }
 
 # build_cli_docker makes bin/posnet and bin/posnet-lab for the system of this machine, which may be macOS.

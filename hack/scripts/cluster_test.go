@@ -54,6 +54,10 @@ func TestTheClusterIsChosenByWhatTheMachineHas(t *testing.T) {
 	}
 }
 
+// kubectlVersion begins a stand-in for kubectl.
+const kubectlVersion = `if [ "$1" = version ]; then echo "Client Version: v1.34.3"; exit; fi
+`
+
 // A stand-in for kind that records what it is asked to do, and remembers whether a cluster is there.
 const recordingKind = `if [ "$1" = version ]; then echo "kind v0.33.0 go1.26.6 linux/amd64"; exit; fi
 echo "$*" >>"$HOME/kind"
@@ -66,7 +70,7 @@ esac`
 func TestKindGetsTheVersionAndComesDownAgain(t *testing.T) {
 	t.Parallel()
 	tree := t.TempDir()
-	machine := []map[string]string{docker, {"kind": recordingKind, "kubectl": "exit 0"}}
+	machine := []map[string]string{docker, {"kind": recordingKind, "kubectl": kubectlVersion}}
 	out, said, err := sourced(t, tree, `
 choose_cluster
 cluster_up
@@ -117,11 +121,12 @@ cat "$HOME/kind"`, []string{"VERSION=v1", "REVISION=abc"}, macOS, withKind, map[
 	}
 	want := strings.Join([]string{
 		"info",
+		"--version",
 		"buildx version",
-		"build --progress plain --build-arg VERSION=v1 --build-arg REVISION=abc --tag localhost/posnet:new .",
+		"build --progress plain --build-arg GOPROXY --build-arg VERSION=v1 --build-arg REVISION=abc --tag localhost/posnet:new .",
 		"image inspect --format {{.Id}} localhost/posnet:new",
 		"tag localhost/posnet:new localhost/posnet:dev-0123456789ab",
-		"build --progress plain --build-arg VERSION=v1 --build-arg REVISION=abc --platform darwin/arm64 --target cli --output bin/.docker-PID .",
+		"build --progress plain --build-arg GOPROXY --build-arg VERSION=v1 --build-arg REVISION=abc --platform darwin/arm64 --target cli --output bin/.docker-PID .",
 		"load docker-image localhost/posnet:dev-0123456789ab --name posnet",
 	}, "\n")
 	if out != want {
@@ -141,6 +146,41 @@ func TestTheNameOfAnImageIsSplitAsRegistriesReadIt(t *testing.T) {
 		out, said, err := sourced(t, t.TempDir(), `read_image_ref; echo "$IMAGE_REPOSITORY $IMAGE_TAG"`, []string{"IMAGE_REF=" + ref}, docker)
 		if out != want || (err == nil) != (want != "") {
 			t.Errorf("%s became %q, want %q: %v\n%s", ref, out, want, err, said)
+		}
+	}
+}
+
+func TestDockerGetsTheProxyOfGo(t *testing.T) {
+	t.Parallel()
+	machine := map[string]string{"go": "echo https://mirror.example", "docker": `echo "$GOPROXY" >"$HOME/proxy"`}
+	out, _ := succeeds(t, `docker_build; cat "$HOME/proxy"`, nil, machine)
+	contains(t, out, "https://mirror.example")
+	contains(t, read(t, repository+"/Dockerfile"), "\nARG GOPROXY\n")
+}
+
+func TestOnLinuxDockerCompilesOnlyWithoutAUsableGo(t *testing.T) {
+	t.Parallel()
+	const commands = `build_image_tar() { echo host; }; build_image_docker() { echo docker; }; CLUSTER=kind build_image`
+	for goDoes, want := range map[string]string{"exit 0": "host", "exit 1": "docker"} {
+		if out, _ := succeeds(t, commands, nil, rootOnDebian, map[string]string{"go": goDoes}); out != want {
+			t.Errorf("if go ends with %q, the image is built by %q, want %q", goDoes, out, want)
+		}
+	}
+}
+
+func TestControlGroupsOfVersion2MustBeDelegated(t *testing.T) {
+	t.Parallel()
+	onlyVersion2 := map[string]string{"findmnt": `[ "$2" != cgroup ] && echo "$PWD"`}
+	const machine = "echo 1 >cgroup.procs; echo cpuset cpu io memory pids >cgroup.controllers\n"
+	for change, want := range map[string]string{
+		"":                                     "embedded",
+		"touch cgroup.type":                    "none",
+		"touch cgroup.type; : >cgroup.procs":   "embedded",
+		"echo memory pids >cgroup.controllers": "none",
+	} {
+		out, _ := succeeds(t, machine+change+"\nchoose_cluster_or_none; echo $CLUSTER", nil, rootOnDebian, onlyVersion2)
+		if out != want {
+			t.Errorf("after %q it chose %q, want %q", change, out, want)
 		}
 	}
 }

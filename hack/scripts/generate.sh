@@ -3,6 +3,8 @@
 #   generate.sh           write it
 #   generate.sh --check   write it, and fail if that changed anything
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+need_git
+unset_user_settings
 
 PATH="$("$ROOT/hack/scripts/tool.sh" --dir controller-gen oapi-codegen):$PATH"
 export PATH

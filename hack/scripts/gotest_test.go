@@ -1,7 +1,6 @@
 package scripts_test
 
 import (
-	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -73,15 +72,18 @@ func TestFuzzingFailsOnAPackageThatDoesNotCompile(t *testing.T) {
 // For go test, a pattern that matches nothing is no error.
 func TestEveryTestThatAScriptNamesExists(t *testing.T) {
 	t.Parallel()
-	grep := func(pattern string, files ...string) string {
-		args := append([]string{"-C", repository, "grep", "--untracked", "-ohE", pattern, "--"}, files...)
-		out, err := exec.CommandContext(t.Context(), "git", args...).Output()
-		must(t, err) // also if nothing matches
-		return string(out)
+	textOf := func(patterns ...string) string {
+		var text strings.Builder
+		for _, pattern := range patterns {
+			for _, file := range filesNamed(t, pattern) {
+				text.WriteString(read(t, repository+file))
+			}
+		}
+		return text.String()
 	}
 
-	declared := grep(`^func Test[[:alnum:]]+`, "*_test.go")
-	for name := range strings.FieldsSeq(grep(`Test[A-Z][[:alnum:]]+`, "Makefile", "*.sh", ".github")) {
+	declared := textOf("*_test.go")
+	for _, name := range regexp.MustCompile(`Test[A-Z][[:alnum:]]+`).FindAllString(textOf("Makefile", "*.sh", "*.yml"), -1) {
 		if !strings.Contains(declared, "func "+name) {
 			t.Errorf("a script selects %s, and no test begins with that name", name)
 		}
@@ -102,5 +104,47 @@ build_typescript`
 	const want = "built\nchanged\nbuilt\n"
 	if _, said := succeeds(t, commands, nil, map[string]string{"npm": "echo built"}); said != want {
 		t.Errorf("got %q, want %q", said, want)
+	}
+}
+
+func TestAShortRunDropsNoTestByItsName(t *testing.T) {
+	t.Parallel()
+	out, _ := succeeds(t, toyModule+"for kind in unit full race; do SHORT=1 hack/scripts/gotest.sh $kind; done", nil, toyGo)
+	lacks(t, out, "-skip")
+}
+
+func TestAKindThatHangsEndsAtItsTimeLimit(t *testing.T) {
+	t.Parallel()
+	// The limit passes as soon as the tests hang.
+	hanging := map[string]string{
+		"gotestsum": `touch "$HOME/hangs"; exec tail -f /dev/null`,
+		"sleep":     `[ "$1" = 420 ] || exec tail -f /dev/null; until [ -f "$HOME/hangs" ]; do :; done`,
+	}
+	_, said := succeeds(t, toyModule+"! MINUTES=7 hack/scripts/gotest.sh unit", nil, toyGo, hanging)
+	contains(t, said, "the kind unit did not end within the time limit of 420 s")
+}
+
+func TestTheSettingsOfTheTerminalDoNotReachTheTests(t *testing.T) {
+	t.Parallel()
+	variables := []string{"POSNET_NODE=a", "POSNET_OPERATOR_IMAGE=b", "POSNET_OPERATOR_SEED=7", "POSNET=c"}
+	showing := map[string]string{"gotestsum": "env\n" + toyGo["gotestsum"]}
+	out, _ := succeeds(t, toyModule+"CDPATH=. hack/scripts/gotest.sh unit", variables, toyGo, showing)
+	contains(t, out, "POSNET_OPERATOR_SEED=7", "POSNET=c")
+	lacks(t, out, "POSNET_NODE", "POSNET_OPERATOR_IMAGE", "CDPATH")
+}
+
+func TestAnInterpreterThatIsTooOldCountsAsMissing(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ ready, program, version, want string }{
+		{"typescript_ready", "node", "v18.20.4", "needs Node.js 20.19"},
+		{"typescript_ready", "node", "v20.9.0", "needs Node.js 20.19"},
+		{"typescript_ready", "node", "v20.19.0", "ready"},
+		{"typescript_ready", "node", "v24.1.0", "ready"},
+		{"python_ready", "python3", "Python 3.8.10", "needs python3 3.9"},
+		{"python_ready", "python3", "Python 3.11.2", "ready"},
+	} {
+		commands := "source hack/scripts/clients.sh; if " + c.ready + "; then note ready; fi"
+		_, said := succeeds(t, commands, nil, map[string]string{c.program: "echo " + c.version, "npm": ""})
+		contains(t, said, c.want)
 	}
 }

@@ -22,7 +22,7 @@ const issuingPosnet = `case "$1 $2" in
   "query blocks") echo '{"blocks": [{"height": 8, "txCount": 0}, {"height": 7, "txCount": 1}], "height": 8}' ;;
 esac`
 
-const forwardingKubectl = `case "$*" in
+const forwardingKubectl = kubectlVersion + `case "$*" in
   *port-forward*) echo "Forwarding from 127.0.0.1:1 -> 8050" ;;
   *.status.height*) echo 7 ;;
   *"get pods"*) echo "operator ImagePullBackOff" ;;
@@ -34,6 +34,7 @@ func TestMissingPartsOfDockerAreNamed(t *testing.T) {
 	t.Parallel()
 	for want, docker := range map[string]string{
 		"permission denied":     `printf 'ERROR: permission denied\nerrors pretty printing info\n' >&2; exit 1`,
+		"older than version 23": "echo Docker version 20.10.24",
 		"install docker-buildx": `[ "$1" != buildx ]`,
 	} {
 		out, _ := succeeds(t, "why_not_kind", nil, map[string]string{"docker": docker})
@@ -61,7 +62,7 @@ cat "$HOME/fetched"`, nil, withKind, servingCurl(sumOfProgram))
 func TestAStoppedKindNodeIsStartedAndAwaited(t *testing.T) {
 	t.Parallel()
 	slowAPI := map[string]string{
-		"kubectl": `[ -f "$HOME/asked" ] || { touch "$HOME/asked"; exit 1; }; echo "answered $*" >>"$HOME/docker"`,
+		"kubectl": kubectlVersion + `[ -f "$HOME/asked" ] || { touch "$HOME/asked"; exit 1; }; echo "answered $*" >>"$HOME/docker"`,
 	}
 	out, _ := succeeds(t, `touch "$HOME/up"; CLUSTER=kind cluster_up; cat "$HOME/docker"`, nil, withKind, slowAPI)
 	contains(t, out, "start posnet-control-plane\nanswered get --raw /readyz")
@@ -85,9 +86,9 @@ func TestUpEndsWithTheCompaniesAndDownRemovesTheirKeys(t *testing.T) {
 	contains(t, out, "Bank paid Acme\n\nIt took", "8050 &\n  posnet tx approve\n", "  - {address: pos1bank, name: Bank}")
 }
 
-func TestUpLeavesAPathAloneThatHasKubectlAndHelm(t *testing.T) {
+func TestUpLeavesAPathAloneThatHasAllPrograms(t *testing.T) {
 	t.Parallel()
-	out, _ := succeeds(t, `hack/scripts/up.sh`, nil, withKind)
+	out, _ := succeeds(t, `hack/scripts/up.sh`, nil, withKind, map[string]string{"posnet": "", "kubectl-posnet": ""})
 	lacks(t, out, "export PATH=")
 }
 
@@ -174,7 +175,7 @@ func TestAFetchedKubectlIsFoundByItsName(t *testing.T) {
 
 func TestKindGetsFourWorkersAndKeepsThem(t *testing.T) {
 	t.Parallel()
-	kubectl := map[string]string{"kubectl": `echo "$*" >>"$HOME/kubectl"`}
+	kubectl := map[string]string{"kubectl": kubectlVersion + `echo "$*" >>"$HOME/kubectl"`}
 	out, said := succeeds(t, `
 cluster_up
 cluster_up
@@ -209,4 +210,22 @@ func TestTheKindClustersDifferOnlyInFourWorkersWithZones(t *testing.T) {
 	if want := []string{"", "zone-1", "zone-2", "zone-3", "zone-4"}; !slices.Equal(zones, want) {
 		t.Errorf("the zones are %q, want %q", zones, want)
 	}
+}
+
+func TestTheLastCommandsOfUpRunBelowAPathWithASpace(t *testing.T) {
+	t.Parallel()
+	tree := t.TempDir() + "/My Projects"
+	const commands = `eval "$(hack/scripts/up.sh | grep '^  export')"; echo "$KUBECONFIG"; command -v kubectl-posnet`
+	out, said, err := sourced(t, tree, commands, nil, withKind)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, said)
+	}
+	contains(t, out, tree+"/.localkube/kubeconfig-kind", tree+"/bin/kubectl-posnet")
+}
+
+func TestTheDemoDoesNotWaitForTheAdmissionOfOwnerReferences(t *testing.T) {
+	t.Parallel()
+	out, _ := succeeds(t, `hack/scripts/up.sh; cat "$HOME/kind" .localkube/kind.yaml`, nil, withKind)
+	contains(t, out, "--config .localkube/kind.yaml", "NodeRestriction")
+	lacks(t, out, "OwnerReferencesPermissionEnforcement")
 }

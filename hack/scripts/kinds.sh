@@ -8,10 +8,12 @@
 #             A function run_KIND there replaces go test.
 #   FLAGS     for go test. -v shows the log, where that has seeds or figures.
 #
+# No list leaves out tests. A test that is too slow for make test skips itself, so that it is counted.
+#
 # shellcheck shell=bash disable=SC2034 # the variables are for the scripts that source this file
 
 ALL_KINDS=()
-declare -A RUNS_OF LANE_OF NEEDS_OF PACKAGES_OF FLAGS_OF SLOW_TESTS_OF SLOW_TEXT_OF
+declare -A RUNS_OF LANE_OF NEEDS_OF PACKAGES_OF FLAGS_OF
 
 # row KIND RUNS LANE NEEDS PACKAGES FLAG... adds a kind.
 row() {
@@ -23,13 +25,6 @@ row() {
   FLAGS_OF[$1]="${*:6}"
 }
 
-# slow TEXT PREFIX... names the slowest tests of the last row. A short run skips them, and says so.
-slow() {
-  local kind="${ALL_KINDS[-1]}" IFS='|'
-  SLOW_TEXT_OF[$kind]="$1"
-  SLOW_TESTS_OF[$kind]="${*:2}"
-}
-
 # check_kind NAME ends the script unless the table has that kind.
 check_kind() { [[ -n "$1" && -v "LANE_OF[$1]" ]] || die "there is no kind of test \"$1\"; choose from: ${ALL_KINDS[*]}"; }
 
@@ -38,28 +33,11 @@ kind_needs() { [[ " ${NEEDS_OF[$1]} " == *" $2 "* ]]; }
 
 # Tests with goroutines wait for timers and sockets, so one package for each core would leave the cores idle.
 at_once=$(($(cores) + 2))
-long_chain=(
-  TestANodeThatWasAwayForTooLong TestEachViewKnowsMoreOfALongChain TestAReleasedChainMovesToVersion2
-  TestABroughtKeyWithoutItsSignStateMayNotJoinBySnapshot TestANodeJoinsBySnapshotAmongLiars
-  TestANodeThatNobodyHasTheFirstBlockFor TestBlocksGrowByADecision TestAPrunedNodeProvesAFileAfterTheValidatorsChanged
-  TestOverloadTellsWhatBecameOfTheNetwork
-)
-# The short run keeps a sample of seeds, a few recoveries, each kind of fault, and the seeds that once failed.
-long_simulations=(
-  TestOwnersRecoverTheChain TestMoreThanAThirdCanForkTheChain TestOneNetworkOutlastsCrashes TestSlowLinksDoNotMultiply
-  TestMinimiseKeepsWhatBreaks TestTheCommandToSeeAWorldAgain TestWhoJoinedVotesAndForges TestFollowersThatComeLate
-)
-large_state=(
-  TestACrashAtAnyWriteOfReclaiming TestNothingIsLeftOfOldVersions TestRestartsWithinAGeneration TestAStateOfManyChunks
-  TestTheListingsOfAnHour TestAnOldPeriodTakesOnePage TestEachPageOfALongMonth TestTheLargestFilePassesBothSteps
-)
 
 #   KIND          RUNS   LANE     NEEDS                       PACKAGES             FLAGS
 
-# The unit tests of every package, with a sample of the slow cases. The kind clients runs TestClients.
+# The unit tests of every package, with a sample of the slow cases.
 row unit          short  compute  short,postgres,rare_gc      @unit                -short -p $at_once
-slow "the unit tests that need a long chain, a long simulation or a large state" \
-  "${long_chain[@]}" "${long_simulations[@]}" "${large_state[@]}" TestClients
 # The packages that neither full nor race-all tests. At a low priority, one may get little CPU time for long.
 row rest          full   compute  rare_gc                     @remaining           -timeout 2h
 # Many worlds of the simulator: SEEDS of them, from SEED on.
@@ -72,9 +50,6 @@ row controllers   both   cluster  cluster                     ./controllers/mana
 # End to end, in the full run with upgrades from every release. Six of the long tests at once would starve two cores.
 row e2e           both   cluster  cluster,image,e2e_extras    ./hack/e2e/...,./charts \
   -count=1 -timeout 100m -parallel 4 ${SHORT:+-short -parallel 6}
-slow "the end-to-end tests of growing volumes, existing keys, several networks, and other ways to install" \
-  TestVolumesGrow TestBroughtKeysAreUsed TestAPoSNetworkJoinsTheChainOfMachines TestRenderedManifestsPassADryRun \
-  TestWhoAdministersANamespaceInstalls TestTwoNetworksDoNotMeet
 # A release for this machine, installed as its notes describe. It uninstalls the operator of the embedded cluster.
 row release       full   cluster  linux,release_tools,cluster ./hack/e2e           -count=1 -timeout 40m -run '^TestRelease$'
 # The first two in their short form, on the oldest Kubernetes that we test.
@@ -86,23 +61,21 @@ row machines      full   cluster  linux,four_machines,cluster,image,postgres,min
 
 # Real processes that are killed, and a real disk that is full.
 row process       both   local    posnet,postgres,minio       ./cmd/posnet         -count=1 -parallel 4 -run ^TestProcess
-slow "the process tests of small volumes, joining by snapshot, the export, the archive and most recoveries" \
-  TestProcessNetworkOnSmallVolumes TestProcessExport TestProcessArchiveVerifies TestProcessAQuarter TestProcessNewKeys \
-  TestProcessBadRecovery TestProcessKilledWhileItJoins TestProcessPrunesExactly
 # Chains of several owners, in closed network namespaces.
 row namespaces    both   local    posnet,root,releases_if_any ./hack/namespaces    -count=1 -parallel 4
-slow "private chains in network namespaces" TestAPrivateChain
 # The clients in TypeScript and Python: their own tests, and a shop that is killed again and again.
 row clients       both   local    posnet,python,rare_gc       ./cmd/posnet         -count=1 -run ^TestClients
 # All four payment clients, behind a gateway that misbehaves. CLIENTS selects some. The tests mostly wait.
 row conformance   both   local    posnet,drivers,scenarios,rare_gc ./hack/conformance -count=1 -timeout 2h -parallel 16
 # The code of the embedded cluster, and of the benchmarks.
 row localkube     both   local    linux                       hack/localkube:./cmd/localkube/...,./internal/...
-row bench         full   local    linux                       hack/bench:./...
+row bench         both   local    linux                       hack/bench:./...
 # Dashboards and alerts. They are compared with files outside their module, so no result may come from the cache.
 row monitoring    both   local    promtool                    hack/monitoring:./... -count=1 ${SHORT:+-short}
 # The packages with slow tests, whole.
-row full          full   local    postgres,minio,heights      @slow                -count=1 -timeout 40m -skip '^(TestProcess|TestClients)'
+row full          full   local    postgres,minio,heights      @slow                -count=1 -timeout 40m
+# The same for cmd/posnet, without the tests of the kinds process and clients.
+row commands      full   local    postgres,minio              ./cmd/posnet         -count=1 -timeout 40m -skip '^(TestProcess|TestClients)'
 # The race detector in packages that start goroutines. Their networks run in real time, and need a normal priority.
 row race-all      full   local    cgo,posnet,postgres         @concurrent          -short -race -tags full -timeout 1h
 # What every program says after a recovery has undone final payments.
@@ -120,7 +93,6 @@ row endurance     full   local    linux,posnet                ./hack/endurance  
 
 # The race detector for a commit: race-all without its slowest tests.
 row race          alone  local    short,cgo                   @concurrent          -short -race -p $at_once
-slow "the slowest tests with the race detector" "${long_chain[@]}" TestAStateOfManyChunks TestSimTellsItsStoryAndItsFaults
 # The race detector in the packages that start no goroutines.
 row race-rest     alone  compute  cgo                         @sequential          -short -race -tags full -timeout 3h
 # 16 validators of four owners behind NAT.

@@ -3,8 +3,11 @@
 # shellcheck shell=bash
 set -euo pipefail
 
+unset CDPATH # with it, cd prints the directory, or chooses another
 ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 cd "$ROOT"
+# shellcheck source=hack/scripts/go.sh
+source "$ROOT/hack/scripts/go.sh"
 
 export HOME="${HOME:-$(echo ~)}" # without it go finds no cache
 # shellcheck disable=SC2034 # for the scripts that source this file
@@ -35,7 +38,7 @@ phase_end() {
 # note TEXT... reports something in passing.
 note() { printf '    %s\n' "$*" >&2; }
 
-# skipped TEXT... reports what is not tested, and why. In a run of test.sh, results.sh repeats it at the end.
+# skipped TEXT... reports what cannot be tested on this machine, and why. In a run of test.sh, results.sh repeats it at the end.
 skipped() {
   note "skipped: $*"
   if [[ -n "${RESULTS:-}" ]]; then echo "$*" >>"$RESULTS/left-out"; fi
@@ -74,6 +77,28 @@ need_modern_bash() {
   fi
 }
 
+# version_at_least MAJOR MINOR TEXT succeeds if the first version in the text, such as v20.19.1 or go1.27rc1, is not older.
+version_at_least() {
+  [[ "$3" =~ ([0-9]+)\.([0-9]+) ]] || return 1
+  ((BASH_REMATCH[1] > $1 || (BASH_REMATCH[1] == $1 && BASH_REMATCH[2] >= $2)))
+}
+
+# need_git ends the script in a tree that git cannot read, such as a ZIP download.
+need_git() { git rev-parse --git-dir >/dev/null || die "this needs git, and a clone of the repository or git init"; }
+
+# unset_user_settings removes the variables that configure posnet, such as those of the demo's file env.
+unset_user_settings() {
+  local name
+  for name in ${!POSNET_*}; do
+    case "${name#POSNET_}" in
+      # These configure tests, as in hack/testing/cleanenv. The scripts set the others of that list themselves.
+      TEST_* | BENCH_* | CONFORMANCE_* | E2E_* | ENDURANCE_* | SIM_* | *_SEED) ;;
+      EXPORT_TRANSFERS | MAKE_RELEASED | OPERATOR_SEQUENCES | SHOP_PAYMENTS | VOLUME | VOLUME_WRITES) ;;
+      *) unset "$name" ;;
+    esac
+  done
+}
+
 # need_jq ends the script if that program is missing.
 need_jq() { have jq || die "the end-to-end tests need jq: install it"; }
 
@@ -97,38 +122,6 @@ tree_files() {
   git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@" | while IFS= read -r file; do
     if [[ -f "$file" ]]; then echo "$file"; fi
   done
-}
-
-# go_modules lists the directories of the Go modules, except the two that only pin the programs of other projects.
-go_modules() {
-  local file
-  for file in $(tree_files go.mod '*/go.mod' ':!hack/tools' ':!hack/localkube/kube' ':!*/testdata/*'); do
-    dirname "$file"
-  done
-}
-
-# linux_only MODULE succeeds if the module in that directory does not compile for other systems.
-linux_only() { [[ "$1" == hack/localkube || "$1" == hack/bench ]]; }
-
-# What programs and tests are compiled with: the same, so that what they have in common is compiled once. Debugging information
-# costs time, and would be stripped from the programs.
-GO_FLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false"
-
-# use_build_flags makes later go commands share their compiled packages with the builds and tests.
-use_build_flags() { export CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} $GO_FLAGS"; }
-
-# The compiler is a short process for each package: collecting its garbage costs more than it saves.
-COMPILER_ENV=(GOGC=off GOMEMLIMIT=1GiB)
-
-# go_build ARGS... builds static programs.
-go_build() { env CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} $GO_FLAGS -v" "${COMPILER_ENV[@]}" go build "$@"; }
-
-# go_build_counted ARGS... is go_build, after a line from which heartbeat learns how much there is to do.
-go_build_counted() {
-  # A dry run also downloads the modules. If it fails, so does the build, with the reason.
-  GOFLAGS="${GOFLAGS:-} -n" go_build "$@" 2>&1 |
-    awk '/^go: downloading/ {print; fflush()} /\/compile / {n++} END {print "packages to compile: " n + 0}' || true
-  go_build "$@"
 }
 
 # progress LOG prints how many of its packages a build has reached, or else the last line of the log. Docker begins each
@@ -165,8 +158,22 @@ background() {
   BACKGROUND="$BACKGROUND $!"
 }
 
+# discard GROUP silently ends a process group of background that has nothing to clean up.
+discard() { { kill -KILL -- "-$1" && wait "$1"; } 2>/dev/null || true; }
+
 # on_exit is what a script defines to clean up after itself; it gets the exit code.
 on_exit() { :; }
+
+# return_files_to_user gives what sudo has created in a user's tree to that user, who continues without sudo.
+return_files_to_user() {
+  local path
+  [[ -n "${SUDO_UID:-}" && "$(id -u)" == 0 ]] || return 0
+  [[ -n "$(find "$ROOT/." -maxdepth 0 -user "$SUDO_UID")" ]] || return 0
+  for path in "$ROOT"/{bin,dist,demo,.localkube} "$ROOT"/clients/typescript/{node_modules,dist,dist-test}; do
+    # A running demo may delete a file meanwhile.
+    if [[ -e "$path" ]]; then chown -hR "$SUDO_UID:$SUDO_GID" "$path" || true; fi
+  done
+}
 
 leave() {
   local rc=$? group
@@ -176,6 +183,7 @@ leave() {
     if kill -- "-$group" 2>/dev/null; then wait "$group" 2>/dev/null || true; fi
   done
   on_exit "$rc" || rc=1
+  if [[ "$OUTERMOST_SCRIPT" == "$$" ]] && ((BASH_SUBSHELL == 0)); then return_files_to_user; fi
   exit "$rc"
 }
 end_with_the_script() {
@@ -184,7 +192,33 @@ end_with_the_script() {
   trap 'exit 130' INT
   trap 'exit 143' TERM
 }
+
+# The scripts call each other. This is the process of the one that the user has started.
+export OUTERMOST_SCRIPT="${OUTERMOST_SCRIPT:-$$}"
 end_with_the_script
+if [[ "$OUTERMOST_SCRIPT" == "$$" ]]; then select_go; fi
+
+# within SECONDS TEXT COMMAND... runs a command or a function, and ends it with all its processes when the time is over.
+within() {
+  local command watchdog rc=0
+  background "${@:3}"
+  command=$!
+  background end_after "$1" "$2" "$command" >/dev/null
+  watchdog=$!
+
+  wait "$command" || rc=$?
+  discard "$watchdog"
+  return "$rc"
+}
+
+# end_after SECONDS TEXT GROUP is the watchdog of within.
+end_after() {
+  sleep "$1"
+  printf '%serror:%s %s did not end within the time limit of %d s\n' "$RED" "$OFF" "$2" "$1" >&2
+  kill -- "-$3"
+  sleep 30
+  kill -KILL -- "-$3"
+}
 
 # heartbeat TEXT COMMAND... runs a command whose output is of no interest unless it fails, and prints its progress every 10 s so that a long
 # build never looks hung. The output is in the file named by LOG, if set, else in a temporary one.

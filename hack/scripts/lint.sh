@@ -3,6 +3,7 @@
 # later runs use its cache.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 need_modern_bash
+need_git
 # shellcheck source=hack/scripts/linters.sh
 source "$ROOT/hack/scripts/linters.sh"
 
@@ -28,7 +29,7 @@ if [[ -n "$whole_tree" ]]; then
   fi
 
   phase "Redocly"
-  if have node npm; then
+  if has_node; then
     # The package has no dependencies, so its version pins everything. npm keeps it in its own cache.
     REDOCLY_TELEMETRY=off REDOCLY_SUPPRESS_UPDATE_NOTICE=true \
       npm exec --yes --ignore-scripts --prefer-offline --no-update-notifier -- @redocly/cli@2.83.0 \

@@ -75,7 +75,7 @@ func TestEveryGoModuleOfOursIsLinted(t *testing.T) {
 		"nice":          `shift 2; exec "$@"`,
 		"golangci-lint": `echo "./$(git rev-parse --show-prefix)"`,
 	}
-	out, _ := succeeds(t, modulesAndGo+"mkdir -p clients/python; touch clients/python/requirements-lint.txt\n"+
+	out, _ := succeeds(t, modulesAndGo+"git init -q; mkdir -p clients/python; touch clients/python/requirements-lint.txt\n"+
 		"hack/scripts/lint.sh", nil, linters)
 
 	want := "./ ./hack/bench/ ./hack/localkube/ ./hack/monitoring/ ./hack/new/"

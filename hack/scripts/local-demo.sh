@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Runs `posnet devnet --demo` in the background, for `make up` on a machine without a cluster.
-#   local-demo.sh start    starts or restarts it, waits for its payments, and prints them. FLAGS are passed to posnet devnet
-#   local-demo.sh stop     ends its processes, if they run
-#   local-demo.sh remove   also deletes the directory demo, if start has created it
+#   local-demo.sh start       starts or restarts it, waits for its payments, and prints them. FLAGS are passed to posnet devnet
+#   local-demo.sh stop        ends its processes, if they run
+#   local-demo.sh remove      also deletes the directory demo, if start has created it
+#   local-demo.sh is_running  succeeds if it runs
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 STATE=.localkube/local-demo
@@ -14,7 +15,7 @@ is_running() { [[ -f "$STATE/pid" ]] && runs "$(cat "$STATE/pid")" "posnet devne
 stop() {
   if is_running; then
     note "ending the local processes of the demo"
-    kill "$(cat "$STATE/pid")" || die "the demo belongs to another user: run make down as that user"
+    kill "$(cat "$STATE/pid")" || die "the demo belongs to another user: if make up ran with sudo, so must this command"
     while is_running; do sleep 0.1; done # posnet devnet kills a node that does not end in time
   fi
   rm -f "$STATE/pid"
@@ -56,6 +57,6 @@ remove() {
 }
 
 case "${1:-}" in
-  start | stop | remove) "$1" ;;
-  *) die "usage: local-demo.sh start|stop|remove" ;;
+  start | stop | remove | is_running) "$1" ;;
+  *) die "usage: local-demo.sh start|stop|remove|is_running" ;;
 esac

@@ -67,3 +67,12 @@ func TestDownFailsIfItCannotReachTheClusterThatIsUp(t *testing.T) {
 	_, said := succeeds(t, `mkdir .localkube; echo kind >.localkube/cluster; ! hack/scripts/down.sh`, nil, onlyGo)
 	contains(t, said, "the kind cluster of make up cannot be removed")
 }
+
+func TestTheUserOfSudoGetsTheFilesOfTheDemo(t *testing.T) {
+	t.Parallel()
+	root := map[string]string{"id": "echo 0", "chown": `echo "chown $2 ${3##*/}"`}
+	const commands = fakeDevnet + `CLUSTER=none OUTERMOST_SCRIPT= SUDO_UID=$UID SUDO_GID=7 hack/scripts/up.sh
+hack/scripts/local-demo.sh stop`
+	out, _ := succeeds(t, commands, nil, onlyGo, root)
+	contains(t, out, ":7 demo", ":7 bin", `sudo env "PATH=$PATH" make down`)
+}

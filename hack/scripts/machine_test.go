@@ -3,11 +3,13 @@
 package scripts_test
 
 import (
+	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -20,7 +22,7 @@ const repository = "../.."
 
 // commonPrograms are taken from the machine that runs the tests.
 var commonPrograms = []string{
-	"awk", "base64", "basename", "bash", "cat", "chmod", "cut", "dirname", "env", "find", "git", "grep", "gzip", "head", "ln",
+	"awk", "base64", "basename", "bash", "cat", "chmod", "cut", "dirname", "env", "find", "grep", "gzip", "head", "install", "ln",
 	"mkdir", "mktemp", "mv", "nice", "nohup", "rm", "rmdir", "sed", "sleep", "sort", "tail", "tar", "tee", "touch", "tr",
 	"uname", "xargs",
 }
@@ -36,7 +38,12 @@ func sourced(
 	for _, name := range scripts {
 		write(t, filepath.Join(tree, "hack", "scripts", name), read(t, name))
 	}
+	write(t, filepath.Join(tree, "hack", "kind.yaml"), read(t, "../kind.yaml"))
 	programs := install(t, machine)
+	if strings.Contains(commands, "git init") {
+		require.Programs(t, "git")
+		link(t, programs, "git")
+	}
 
 	command := exec.CommandContext(t.Context(), filepath.Join(programs, "bash"),
 		"-c", `source "$1"; eval "$2"`, "bash", filepath.Join(tree, "hack", "scripts", "cluster.sh"), commands)
@@ -64,14 +71,42 @@ func install(t *testing.T, machine []map[string]string) string {
 		ofSystem = []string{"shasum", "getconf", "ps"}
 	}
 	for _, name := range append(ofSystem, commonPrograms...) {
-		if _, replaced := standIns[name]; replaced {
-			continue
+		if _, replaced := standIns[name]; !replaced {
+			link(t, dir, name)
 		}
-		path, err := exec.LookPath(name)
-		must(t, err)
-		must(t, os.Symlink(path, filepath.Join(dir, name)))
 	}
 	return dir
+}
+
+// link puts a program of this machine into a directory.
+func link(t *testing.T, dir, name string) {
+	t.Helper()
+	path, err := exec.LookPath(name)
+	must(t, err)
+	must(t, os.Symlink(path, filepath.Join(dir, name)))
+}
+
+// filesNamed returns the repository's source files whose name matches a pattern, such as /hack/bench/go.mod.
+func filesNamed(t *testing.T, pattern string) (files []string) {
+	t.Helper()
+	notSources := []string{".git", ".localkube", ".devnet", "bin", "demo", "dist", "dist-test", "node_modules", "testdata"}
+	must(t, fs.WalkDir(os.DirFS(repository), ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if entry.IsDir() && slices.Contains(notSources, entry.Name()) {
+			return fs.SkipDir
+		}
+		matches, err := filepath.Match(pattern, entry.Name())
+		if matches {
+			files = append(files, "/"+path)
+		}
+		return err
+	}))
+	if len(files) == 0 {
+		t.Fatalf("no file is named %s", pattern)
+	}
+	return files
 }
 
 // write creates an executable file and its directory.

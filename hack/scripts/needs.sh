@@ -9,7 +9,7 @@ source "$ROOT/hack/scripts/clients.sh"
 is_short() { [[ -n "${SHORT:-}" ]]; }
 
 # only_in_test_all TEXT... reports what a short run leaves out, where no skipped test would show it.
-only_in_test_all() { if is_short; then skipped "only in make test-all: $*"; fi; }
+only_in_test_all() { if is_short; then echo "$*" >>"$RESULTS/only-in-test-all"; fi; }
 
 # skip_kind ends the script successfully, after its caller has said why the kind cannot run.
 skip_kind() {
@@ -18,7 +18,7 @@ skip_kind() {
 }
 
 # need_short is for a kind that has only a short form.
-need_short() { SHORT=1; }
+need_short() { export SHORT=1; }
 
 # need_rare_gc is for tests with small heaps, where fewer collections cost little memory.
 need_rare_gc() { export GOGC="${GOGC:-400}"; }
@@ -40,7 +40,7 @@ need_cgo() {
 
 # need_root runs the test program, and nothing else, with sudo if SUDO=1. Without root, the tests are skipped, and say why.
 need_root() {
-  if [[ -n "${SUDO:-}" ]]; then TEST_FLAGS+=(-exec "sudo --preserve-env=POSNET,POSNET_RELEASED,POSNET_TEST_OWNERS"); fi
+  if [[ -n "${SUDO:-}" ]]; then TEST_FLAGS+=(-exec "sudo --preserve-env=POSNET,POSNET_RELEASED,POSNET_TEST_OWNERS,SHORT,RUN"); fi
 }
 
 # need_posnet builds the program for tests that start it, unless POSNET names one.
@@ -59,6 +59,7 @@ need_minio() {
   minio_ready || skipped "the tests of S3 need minio on PATH, or micromamba, mamba or conda"
 }
 
+# need_promtool is for `make monitoring-test`, which CI runs as a step of its own: promtool takes minutes to compile.
 need_promtool() {
   if is_short; then return 0; fi
   POSNET_PROMTOOL="$(tool promtool)"
@@ -79,8 +80,8 @@ need_releases_if_any() {
 }
 
 need_release_tools() {
-  if ! have npm || ! { have micromamba || have mamba || have conda; }; then
-    left_out "building a release needs npm, and micromamba, mamba or conda"
+  if ! has_node || ! { have micromamba || have mamba || have conda; }; then
+    left_out "building a release needs Node.js 20.19 or newer with npm, and micromamba, mamba or conda"
     skip_kind
   fi
   POSNET_E2E_RELEASE_TOOLS="$(hack/scripts/release-tools.sh)"
@@ -103,14 +104,15 @@ need_interfaces() {
 wanted() { [[ " ${CLIENTS:-cli go typescript python} " == *" $1 "* ]]; }
 
 # need_drivers builds the wanted clients and names them to the suite. A variable that is set already names another build.
+# Each variable is a command, quoted as for a shell.
 need_drivers() {
   local cli="" go="" typescript="" python=""
-  if wanted cli; then cli="${POSNET_CONFORMANCE_CLI:-$POSNET}"; fi
+  if wanted cli; then cli="${POSNET_CONFORMANCE_CLI:-${POSNET@Q}}"; fi
   if wanted go; then
     go="${POSNET_CONFORMANCE_GO:-}"
     if [[ -z "$go" ]]; then
-      go="$ROOT/bin/godriver"
-      go build -ldflags=-s -o "$go" ./hack/conformance/godriver
+      go="${ROOT@Q}/bin/godriver"
+      go build -ldflags=-s -o bin/godriver ./hack/conformance/godriver
     fi
   fi
   if wanted typescript; then
@@ -118,13 +120,13 @@ need_drivers() {
     if [[ -z "$typescript" ]] && typescript_ready; then
       build_typescript
       # Optimising the WebAssembly of fetch costs more than it saves in so short a process.
-      typescript="node --liftoff-only $TYPESCRIPT/dist-test/driver.js"
+      typescript="node --liftoff-only ${TYPESCRIPT@Q}/dist-test/driver.js"
     fi
   fi
   if wanted python; then
     python="${POSNET_CONFORMANCE_PYTHON:-}"
     if [[ -z "$python" ]] && python_ready; then
-      python="$PYTHON $ROOT/clients/python/driver.py"
+      python="${PYTHON@Q} ${ROOT@Q}/clients/python/driver.py"
     fi
   fi
   export POSNET_CONFORMANCE_CLI="$cli" POSNET_CONFORMANCE_GO="$go"
@@ -143,24 +145,23 @@ released_clients() {
     mv "$tree.new" "$tree"
   fi
 
-  if wanted cli; then export POSNET_CONFORMANCE_RELEASED_CLI="$release/bin/posnet"; fi
+  if wanted cli; then export POSNET_CONFORMANCE_RELEASED_CLI="${release@Q}/bin/posnet"; fi
   if wanted go; then
     go build -C "$tree" -ldflags=-s -o bin/godriver ./hack/conformance/godriver
-    export POSNET_CONFORMANCE_RELEASED_GO="$tree/bin/godriver"
+    export POSNET_CONFORMANCE_RELEASED_GO="${tree@Q}/bin/godriver"
   fi
   if wanted typescript && TYPESCRIPT="$tree/clients/typescript" typescript_ready; then
     (cd "$tree" && TYPESCRIPT="$tree/clients/typescript" build_typescript)
-    export POSNET_CONFORMANCE_RELEASED_TYPESCRIPT="node --liftoff-only $tree/clients/typescript/dist-test/driver.js"
+    export POSNET_CONFORMANCE_RELEASED_TYPESCRIPT="node --liftoff-only ${tree@Q}/clients/typescript/dist-test/driver.js"
   fi
   if wanted python && python_ready; then
-    export POSNET_CONFORMANCE_RELEASED_PYTHON="$PYTHON $tree/clients/python/driver.py"
+    export POSNET_CONFORMANCE_RELEASED_PYTHON="${PYTHON@Q} ${tree@Q}/clients/python/driver.py"
   fi
 }
 
 # need_scenarios sets the extent of the conformance suite. WITH_RELEASE=1 adds the released clients to a short run.
 need_scenarios() {
   if ! is_short; then export POSNET_CONFORMANCE_HISTORIES="${POSNET_CONFORMANCE_HISTORIES:-25}"; fi
-  if [[ -z "${RUN:-}" ]]; then only_in_test_all "the conformance scenarios that no guard names"; fi
 
   if is_short && [[ -z "${WITH_RELEASE:-}" ]]; then
     only_in_test_all "conformance with the clients of release 0.4.0"

@@ -28,7 +28,7 @@ func TestScriptsOfTheFirstMinutesRunInTheBashOfMacOS(t *testing.T) {
 		`\b(declare|local|typeset) -[a-zA-Z]*[Ang]`,
 		`\$\{[A-Za-z_]+(\^|,|@)`, `&>>`, `\|&`, `\bwait -n`, `\[\[ -v `, `;;?&`,
 	}
-	for _, name := range []string{"lib", "cluster", "up", "down", "build", "image", "local-demo", "tool", "released-program"} {
+	for _, name := range []string{"lib", "go", "cluster", "up", "down", "build", "image", "local-demo", "tool", "released-program"} {
 		reportMatches(t, name+".sh", afterBash32)
 	}
 }
@@ -58,7 +58,7 @@ func TestScriptsUseOnlyTheToolsOfMacOS(t *testing.T) {
 }
 
 // modulesAndGo prepares a tree with the modules of the project, in which gotestsum and go record where they run.
-const modulesAndGo = `git init -q
+const modulesAndGo = `
 for module in . hack/bench hack/localkube hack/localkube/kube hack/monitoring hack/new hack/tools; do
   mkdir -p "$module"
   touch "$module/go.mod"

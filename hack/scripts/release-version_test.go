@@ -5,12 +5,15 @@ import (
 	"os/exec"
 	"regexp"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 func TestReleaseVersionFollowsTheTagAndTheChart(t *testing.T) {
 	t.Parallel()
+	require.Programs(t, "git")
 	const setup = `mkdir -p "$1/hack/scripts" "$1/charts/posnet"
-		cp lib.sh release-version.sh "$1/hack/scripts"
+		cp lib.sh go.sh release-version.sh "$1/hack/scripts"
 		cd "$1"
 		echo 'version: 1.9.3' >charts/posnet/Chart.yaml
 		echo '## 1.9.3' >CHANGELOG.md

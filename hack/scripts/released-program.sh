@@ -9,11 +9,8 @@ name="${1:-}"
 suitable() {
   case "$name" in
     helm) [[ "$(helm version --template '{{.Version}}' 2>/dev/null)" == v4* ]] ;; # the chart is for Helm 4
-    kind)
-      # The pinned node image was published with kind 0.31.
-      [[ "$(kind version 2>/dev/null)" =~ v([0-9]+)\.([0-9]+)\. ]] || return 1
-      ((BASH_REMATCH[1] > 0 || BASH_REMATCH[2] >= 31))
-      ;;
+    kind) version_at_least 0 31 "$(kind version 2>/dev/null)" ;; # the pinned node image was published with that version
+    kubectl) version_at_least 1 30 "$(kubectl version --client 2>/dev/null)" ;; # the oldest Kubernetes of the chart
   esac
 }
 

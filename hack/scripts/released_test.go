@@ -6,11 +6,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // Whoever has no history is told how to get it, and no test may take that for success.
 func TestReleasedVersionsNeedTheHistory(t *testing.T) {
 	t.Parallel()
+	require.Programs(t, "git")
 	git := func(dir string, args ...string) {
 		t.Helper()
 		command := exec.CommandContext(t.Context(), "git", append([]string{"-c", "user.name=t", "-c", "user.email=t@example.org", "-C", dir}, args...)...)
@@ -37,7 +40,7 @@ func TestReleasedVersionsNeedTheHistory(t *testing.T) {
 			if c.clone != nil {
 				git(tree, append(append([]string{"clone", "--quiet"}, c.clone...), "file://"+origin, ".")...)
 			}
-			for _, name := range []string{"lib.sh", "released.sh"} {
+			for _, name := range []string{"lib.sh", "go.sh", "released.sh"} {
 				text, err := os.ReadFile(name)
 				if err != nil {
 					t.Fatal(err)

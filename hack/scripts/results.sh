@@ -1,17 +1,21 @@
 #!/usr/bin/env bash
 # Summarizes a test run, and fails if the run has failed: results.sh DIRECTORY...
-# Kinds of tests run side by side, so a failure may be hundreds of lines above the end of the output, which is often all that CI shows.
+# It prints each failure in full, and then one screen: the kinds, what this machine lacks, how to repeat a failure, and the totals.
 # The directories have, at any depth, NAME.json with the events of tests, KIND.failed with the output of each kind that has failed,
-# KIND.time with its row of the table of times, and left-out with a line for each thing that the scripts have not run.
-# REPEAT is the command to suggest after a failure.
+# and KIND.time with its row of the table of times. The files left-out and only-in-test-all list what the scripts have not run.
+#   TARGET        is the target of make that has run
+#   SKIPPED_LIST  is the file that gets the skipped tests
+#   REMINDER      is a line for the last screen
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 results=("$@")
 [[ -d "${1:-}" ]] || die "usage: results.sh DIRECTORY..., absolute or relative to the repository"
+TARGET="${TARGET:-test}"
+SKIPPED_LIST="${SKIPPED_LIST:-$1/skipped.txt}"
 
-# The lines with which gotestsum, Node.js and Python begin and end the report of a failed test.
-FAILURE_BEGINS='^ *(=== FAIL:|not ok|✖|FAIL:|ERROR:) [^ ]'
-FAILURE_ENDS='^(DONE |Ran [0-9]| *[.][.][.]$)'
+# The lines with which gotestsum, Node.js and Python begin and end the report of a failure.
+FAILURE_BEGINS='^ *(=== FAIL:|not ok|✖|FAIL:|ERROR:) [^ ]|^=== Errors'
+FAILURE_ENDS='^(DONE |Ran [0-9]|  [.][.][.]$)'
 
 # events prints the action, package, test and message of each result and each message of a test, separated by tabs.
 # It does without jq, which make test does not require.
@@ -43,19 +47,24 @@ outcomes() {
 # counted RESULT counts the test functions with a result. Subtests do not count.
 counted() { awk -F '\t' -v result="$1" '$1 == result && $2 !~ /\// { n++ } END { print n + 0 }' <<<"$tests"; }
 
-# skipped_tests prints a line for each reason, the most frequent first, with the number of its tests and the first three names.
+# skipped_tests prints each reason, and below it the tests and subtests that were skipped for it.
 skipped_tests() {
-  LC_ALL=C sort <<<"$tests" | awk -F '\t' '
-    $1 == "skip" && ++count[$3] <= 3 { names[$3] = names[$3] (count[$3] > 1 ? ", " : "") $2 }
-    END {
-      for (why in count) printf "%5d  %.120s (%s%s)\n", count[why], why, names[why], (count[why] > 3 ? ", ..." : "")
-    }' | LC_ALL=C sort -k 1,1nr -k 2
+  LC_ALL=C sort -t $'\t' -k 3 -k 2 <<<"$tests" | awk -F '\t' '
+    $1 == "skip" { if (!seen[$3]++) print "  " $3; print "    " $2 }'
 }
 
-# left_out_lines prints the files left-out in a fixed order.
-left_out_lines() {
+# missing_programs prints the reasons that require.Unavailable has given, each with the number of its tests.
+missing_programs() {
+  awk -F '\t' '
+    $1 == "skip" && sub(/^missing here: /, "", $3) { count[$3]++ }
+    END { for (why in count) printf "  %s (%d skipped)\n", why, count[why] }' <<<"$tests" | LC_ALL=C sort
+}
+
+# lines_of NAME prints the lines of the files with that name, indented, each once, and in a fixed order.
+lines_of() {
   local file
-  find "${results[@]}" -name left-out | LC_ALL=C sort -r | while IFS= read -r file; do cat "$file"; done
+  find "${results[@]}" -name "$1" | LC_ALL=C sort -r | while IFS= read -r file; do cat "$file"; done |
+    awk '!seen[$0]++ { print "  " $0 }'
 }
 
 # section TITLE TEXT prints both, unless the text is empty.
@@ -63,37 +72,48 @@ section() {
   if [[ -n "$2" ]]; then printf '%s\n%s\n' "$1" "$2"; fi
 }
 
-# failures LOG prints the reports of the first five failed tests, or fails if the log has none. It omits the middle of a long report:
-# a panic has its cause at the start, an assertion at the end.
+# failures LOG prints the reports of the failed tests, and the errors of the scripts. It fails if the log has no report.
 failures() {
+  grep -aqE "$FAILURE_BEGINS" "$1" || return
   tr -d '\000' <"$1" | awk -v begins="$FAILURE_BEGINS" -v ends="$FAILURE_ENDS" '
-    function flush(i) {
-      for (i = 1; i <= n; i++) if (i <= 10 || i > n - 10) print line[i]; else if (i == 11) print "    [" n - 20 " lines omitted]"
-      n = inside = 0
+    $0 ~ begins { inside = 1 }
+    $0 ~ ends { inside = 0 }
+    (inside && NF) || /^error: /'
+}
+
+# repeat_commands KIND LOG prints a command for each of the first five Go tests that have failed, or else one for the kind.
+repeat_commands() {
+  tr -d '\000' <"$2" | awk -v kind="$1" -v whole="make $TARGET KINDS=$1" '
+    /^=== FAIL: / && $4 ~ /^(Test|Fuzz|Example)/ {
+      sub(/\/.*/, "", $4)
+      if (seen[$3, $4]++ || ++found > 5) next
+      print "  " (kind == "unit" ? "make unit PKG=./" $3 : whole) " RUN=" $4
     }
-    $0 ~ begins { flush(); inside = ++found <= 5 }
-    $0 ~ ends { flush() }
-    inside && NF { line[++n] = $0 }
-    END { flush(); exit !found }'
+    END { if (!found || found > 5) print "  " whole }'
 }
 
 tests="$(outcomes)"
-section "kind           result   wall s   CPU s  commit" "$(find "${results[@]}" -name '*.time' -exec cat {} + | LC_ALL=C sort)"
-section "skipped tests and subtests, by reason:" "$(skipped_tests)"
-section "left out by the scripts:" "$(left_out_lines | awk '!seen[$0]++ { print "  " $0 }')"
+{
+  section "only in make test-all:" "$(lines_of only-in-test-all)"
+  section "skipped tests and subtests, by reason:" "$(skipped_tests)"
+} >"$SKIPPED_LIST"
 
 logs=()
 while IFS= read -r log; do logs+=("$log"); done < <(find "${results[@]}" -name '*.failed' | sort)
-
 for log in "${logs[@]}"; do
   printf -- '--- %s\n' "$(basename "$log" .failed)"
-  { failures "$log" || tail -n 40 "$log"; } | cut -c 1-1000
+  failures "$log" || cat "$log"
 done
+
+section "kind           result   wall s   CPU s  commit" "$(find "${results[@]}" -name '*.time' -exec cat {} + | LC_ALL=C sort)"
+section "not tested on this machine:" "$(lines_of left-out && missing_programs)"
+if [[ -s "$SKIPPED_LIST" ]]; then echo "the skipped tests are listed in $SKIPPED_LIST"; fi
 for log in "${logs[@]}"; do
-  printf 'failed: %s\n' "$(basename "$log" .failed)"
-  grep -aE -m 5 "$FAILURE_BEGINS" "$log" | sed 's/^/  /' || true
+  kind="$(basename "$log" .failed)"
+  section "failed: $kind. To repeat:" "$(repeat_commands "$kind" "$log")"
 done
-if ((${#logs[@]})) && [[ -n "${REPEAT:-}" ]]; then echo "to repeat only these kinds: $REPEAT"; fi
+if ((${#logs[@]})); then echo "to repeat all failed kinds: make $TARGET KINDS=failed"; fi
+if [[ -n "${REMINDER:-}" ]]; then echo "$REMINDER"; fi
 
 failed="$(counted fail)"
 ((failed > 0)) || failed="${#logs[@]}" # a package that did not compile has no test to count

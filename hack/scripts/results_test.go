@@ -30,16 +30,20 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 		pass = `{"Action":"pass","Test":"TestA"}` + "\n"
 		fail = `{"Action":"fail","Test":"TestB"}` + "\n"
 		skip = `{"Action":"skip","Test":"TestC"}` + "\n"
+
+		listed    = "the skipped tests are listed in DIR/skipped.txt\n"
+		repeatAll = "to repeat all failed kinds: make test KINDS=failed\n"
 	)
 	for name, c := range map[string]struct {
-		files map[string]string
-		want  string
-		fails bool
+		files   map[string]string
+		want    string
+		skipped string // a part of the file
+		fails   bool
 	}{
 		"all passed": {
-			files: map[string]string{"unit.json": pass + skip + `{"Action":"pass"}`, "older/e2e.json": pass, "unit": "DONE 2 tests"},
-			want: "skipped tests and subtests, by reason:\n    1  no reason given (TestC)\n" +
-				"total: 1 passed, 0 failed, 1 skipped\n",
+			files:   map[string]string{"unit.json": pass + skip + `{"Action":"pass"}`, "older/e2e.json": pass, "unit": "DONE 2 tests"},
+			want:    listed + "total: 1 passed, 0 failed, 1 skipped\n",
+			skipped: "  no reason given\n    TestC\n",
 		},
 		"a test function counts once, with its worst run": {
 			files: map[string]string{
@@ -52,27 +56,27 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 		"skipped tests are grouped by their last message": {
 			files: map[string]string{
 				"unit.json": skipping("TestD", "needs root") + skipping("TestC", "needs root") + skipping("TestB", "needs root") +
-					skipping("TestE/case", "needs root") + event("pass", "a", "TestE") + skipping("TestA", "the seed is 1", `needs "sh"`),
+					skipping("TestE/case", "needs root") + event("pass", "a", "TestE") + skipping("TestA", "the seed is 1", `missing here: needs "sh"`),
 				"left-out":       "the client needs python3\nthe client needs python3",
 				"older/left-out": "a release needs Linux",
 			},
-			want: "skipped tests and subtests, by reason:\n    4  needs root (TestB, TestC, TestD, ...)\n    1  needs \"sh\" (TestA)\n" +
-				"left out by the scripts:\n  a release needs Linux\n  the client needs python3\n" +
-				"total: 1 passed, 0 failed, 4 skipped\n",
+			want: "not tested on this machine:\n  a release needs Linux\n  the client needs python3\n  needs \"sh\" (1 skipped)\n" +
+				listed + "total: 1 passed, 0 failed, 4 skipped\n",
+			skipped: "  needs root\n    TestB\n    TestC\n    TestD\n    TestE/case\n",
 		},
 		"a Go test failed before others passed": {
 			files: map[string]string{
-				"e2e.json":                     pass + fail,
-				"e2e on Kubernetes 1.0.failed": "✖  e2e (1s)\n\n=== Failed\n=== FAIL: e2e TestB\n  wh\x00y\n\nDONE 1 tests, 1 failure\nok\nDONE 1 tests",
+				"e2e.json":   pass + fail,
+				"e2e.failed": "✖  e2e (1s)\n\n=== Failed\n=== FAIL: e2e TestB\n  wh\x00y\n\nDONE 1 tests, 1 failure\nok\nDONE 1 tests",
 			},
-			want: "--- e2e on Kubernetes 1.0\n=== FAIL: e2e TestB\n  why\n" +
-				"failed: e2e on Kubernetes 1.0\n  === FAIL: e2e TestB\ntotal: 1 passed, 1 failed, 0 skipped\n",
+			want: "--- e2e\n=== FAIL: e2e TestB\n  why\n" +
+				"failed: e2e. To repeat:\n  make test KINDS=e2e RUN=TestB\n" + repeatAll + "total: 1 passed, 1 failed, 0 skipped\n",
 			fails: true,
 		},
-		"a long report keeps its start and its end": {
-			files: map[string]string{"unit.failed": "=== FAIL: TestB\nfirst\n" + strings.Repeat("step\n", 50) + "last\nDONE 1 tests"},
-			want: "--- unit\n=== FAIL: TestB\nfirst\n" + strings.Repeat("step\n", 8) + "    [33 lines omitted]\n" + strings.Repeat("step\n", 9) +
-				"last\nfailed: unit\n  === FAIL: TestB\ntotal: 0 passed, 1 failed, 0 skipped\n",
+		"a long report is shown in full": {
+			files: map[string]string{"unit.failed": "=== FAIL: node/a TestB/case\n" + strings.Repeat("step\n", 50) + "DONE 1 tests"},
+			want: "--- unit\n=== FAIL: node/a TestB/case\n" + strings.Repeat("step\n", 50) +
+				"failed: unit. To repeat:\n  make unit PKG=./node/a RUN=TestB\n" + repeatAll + "total: 0 passed, 1 failed, 0 skipped\n",
 			fails: true,
 		},
 		"tests of both clients failed": {
@@ -81,12 +85,13 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 				"clients.failed": "not ok 1 - pays\n  error: why\n  ...\nok 2 - reads\nFAIL: test_pays\nAssertionError\nRan 2 tests in 1s\nFAILED",
 			},
 			want: "--- clients\nnot ok 1 - pays\n  error: why\nFAIL: test_pays\nAssertionError\n" +
-				"failed: clients\n  not ok 1 - pays\n  FAIL: test_pays\ntotal: 0 passed, 2 failed, 0 skipped\n",
+				"failed: clients. To repeat:\n  make test KINDS=clients\n" + repeatAll + "total: 0 passed, 2 failed, 0 skipped\n",
 			fails: true,
 		},
 		"no test ran": {
 			files: map[string]string{"e2e.failed": "error: no cluster"},
-			want:  "--- e2e\nerror: no cluster\nfailed: e2e\ntotal: 0 passed, 1 failed, 0 skipped\n",
+			want: "--- e2e\nerror: no cluster\nfailed: e2e. To repeat:\n  make test KINDS=e2e\n" +
+				repeatAll + "total: 0 passed, 1 failed, 0 skipped\n",
 			fails: true,
 		},
 	} {
@@ -97,7 +102,8 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 				write(t, filepath.Join(dir, file), text)
 			}
 			got, err := exec.CommandContext(t.Context(), "./results.sh", dir).CombinedOutput()
-			if string(got) != c.want || (err != nil) != c.fails {
+			contains(t, read(t, dir+"/skipped.txt"), c.skipped)
+			if strings.ReplaceAll(string(got), dir, "DIR") != c.want || (err != nil) != c.fails {
 				t.Errorf("printed (%v)\n%s\nwant (failure: %t)\n%s", err, got, c.fails, c.want)
 			}
 		})
@@ -110,23 +116,18 @@ func TestTheTestsOfTheClientsAreCountedFromTheirLogs(t *testing.T) {
 mkdir results
 printf '%s\n' "$LOG" >log
 count_tests client log >results/client.json
-hack/scripts/results.sh results`
+hack/scripts/results.sh results >summary
+cat results/skipped.txt
+tail -n 1 summary`
 
 	const heading, total = "skipped tests and subtests, by reason:\n", "\ntotal: 2 passed, 0 failed, 1 skipped"
 	for log, want := range map[string]string{
-		"ok 1 - pays\nok 3 - a \"page\" # SKIP no browser\n# pass 2\n# fail 0\n# skipped 1": "    1  no browser (a page)",
-		"✔ pays (1ms)\n﹣ a page (0.2ms) # no browser\nℹ pass 2\nℹ fail 0\nℹ skipped 1":      "    1  no browser (a page)",
-		"Ran 3 tests in 1s\n\nOK (skipped=1)":                                               "    1  no reason given (client 3)",
+		"ok 1 - pays\nok 3 - a \"page\" # SKIP no browser\n# pass 2\n# fail 0\n# skipped 1": "  no browser\n    a page",
+		"✔ pays (1ms)\n﹣ a page (0.2ms) # no browser\nℹ pass 2\nℹ fail 0\nℹ skipped 1":      "  no browser\n    a page",
+		"Ran 3 tests in 1s\n\nOK (skipped=1)":                                               "  no reason given\n    client 3",
 	} {
 		if out, _ := succeeds(t, commands, []string{"LOG=" + log}); out != heading+want+total {
 			t.Errorf("for the log\n%s\ngot\n%s\nwant\n%s", log, out, heading+want+total)
 		}
 	}
-}
-
-func TestAShortRunNamesTheTestsThatItDoesNotSelect(t *testing.T) {
-	t.Parallel()
-	const commands = toyModule + `RESULTS="$PWD" SHORT=1 hack/scripts/gotest.sh unit >/dev/null; cat left-out`
-	out, _ := succeeds(t, commands, nil, toyGo)
-	contains(t, out, "only in make test-all: ", "unit tests that need a long chain")
 }

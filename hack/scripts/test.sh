@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the kinds of test in kinds.sh, from a clean clone on a fresh machine. It installs what they need, runs their lanes side by
-# side, and ends with the time of each kind, what it has left out, and a line that counts. The results stay in dist/tests.
+# side, and ends with the time of each kind, what this machine lacks, and the totals. Logs and results stay in dist/tests.
 #   test.sh       the short run, which every change must pass
 #   test.sh all   the full run
 # KINDS="unit e2e" runs only these, and KINDS=failed those that failed or did not finish last time.
@@ -11,14 +11,15 @@ need_modern_bash
 source "$ROOT/hack/scripts/kinds.sh"
 
 case "${1:-}" in
-  "") run=short target=test SHORT=1 ;;
+  "") run=short target=test SHORT=1 MINUTES="${MINUTES:-60}" ;;
   all) run=full target=test-all SHORT="" ;;
   *) die "usage: test.sh [all]" ;;
 esac
-export SHORT
+export SHORT MINUTES
 KINDS="${KINDS:-}"
 results="$ROOT/dist/tests/$run" # has a directory for each kind
 selected=()
+ended_demo="" # what to tell a user whose demo this run has ended
 
 # is_selected KIND succeeds if this run includes the kind.
 is_selected() {
@@ -55,7 +56,7 @@ run_needs() {
 
 # prepare_machine chooses the cluster, and installs or asks for programs. It changes nothing that is up.
 prepare_machine() {
-  have go || die "go is not on PATH; install the version that go.mod names"
+  need_go
   if ! run_needs cluster; then
     CLUSTER=none
   elif [[ "$run" == short && -z "$KINDS" ]]; then
@@ -91,7 +92,7 @@ reset_results() {
   for kind in "${ALL_KINDS[@]}"; do
     if [[ "${RUNS_OF[$kind]}" == full ]]; then only_full+=("$kind"); fi
   done
-  RESULTS="$results" skipped "only in make test-all: the kinds ${only_full[*]}"
+  echo "the kinds ${only_full[*]}" >"$results/only-in-test-all"
 }
 
 # own_cluster succeeds if this script creates and deletes the cluster.
@@ -100,10 +101,9 @@ own_cluster() { [[ -z "${KEEP_CLUSTER:-}" && "$CLUSTER" != current && "$CLUSTER"
 # run_kind KIND [COMMAND...] runs a kind, through a command such as nice. It keeps the log, the result and the times.
 # The CPU time does not include the cluster's servers and pods.
 run_kind() {
-  local kind="$1" file="$results/$1/$1" result=passed line wall user system TIMEFORMAT='%0R %0U %0S'
+  local kind="$1" file="$results/$1/$1" result=passed wall user system TIMEFORMAT='%0R %0U %0S'
   shift
-  if ! { time RESULTS="$results/$kind" "$@" hack/scripts/gotest.sh "$kind" 2>&1; } 2>"$file.seconds" | tee "$file.log" |
-    while IFS= read -r line; do printf '%-13s | %s\n' "$kind" "$line"; done; then
+  if ! { time RESULTS="$results/$kind" "$@" hack/scripts/gotest.sh "$kind" >"$file.log" 2>&1; } 2>"$file.seconds"; then
     result=failed
   elif [[ -f "$file.skipped" ]]; then
     result=skipped
@@ -112,8 +112,27 @@ run_kind() {
   read -r wall user system < <(tail -n 1 "$file.seconds")
   rm "$file.seconds"
   printf '%-14s %-7s %7d %7d  %s\n' "$kind" "$result" "$wall" $((user + system)) "${VERSION:-unknown}" >"$file.time"
-  printf '%-13s : %s in %d s\n' "$kind" "$result" "$wall"
-  if [[ "$result" == failed ]]; then mv "$file.log" "$file.failed"; else rm "$file.failed"; fi
+  if [[ "$result" == failed ]]; then
+    mv "$file.log" "$file.failed"
+    note "$kind: FAILED after $wall s; its log is ${file#"$ROOT"/}.failed"
+  else
+    rm "$file.failed"
+    note "$kind: $result in $wall s"
+  fi
+}
+
+# report_progress says twice a minute which kinds are running, and how many of their tests have ended.
+report_progress() {
+  local kind ended running
+  while sleep 30; do
+    running=""
+    for kind in "${selected[@]}"; do
+      [[ -f "$results/$kind/$kind.seconds" ]] || continue
+      ended="$(grep -sacE '"Action":"(pass|fail|skip)".*"Test":"[^/"]*"' "$results/$kind/$kind.json" || true)"
+      running+="${running:+, }$kind ${ended:-0}"
+    done
+    if [[ -n "$running" ]]; then note "$((SECONDS - PHASE_STARTED)) s, tests finished: $running"; fi
+  done
 }
 
 # leave_out KIND TEXT... records that a kind cannot run.
@@ -160,8 +179,7 @@ cluster_lane() {
   if own_cluster; then cluster_down >/dev/null 2>&1 || true; fi
 }
 
-# lanes_in_turn is for the full run, in which each of these lanes fills two cores. Side by side, they starve each other:
-# blocks then need more rounds than the end-to-end tests allow, and clients time out.
+# lanes_in_turn is for the full run, in which each of these lanes fills two cores. Side by side, they starve each other.
 lanes_in_turn() {
   lane local
   cluster_lane
@@ -171,8 +189,34 @@ lanes_in_turn() {
 summarize() {
   local directories=("$results")
   if [[ -n "$KINDS" && "$KINDS" != failed ]]; then directories=("${selected[@]/#/"$results"/}"); fi
-  note "logs and results are in ${results#"$ROOT"/}"
-  REPEAT="make $target KINDS=failed" hack/scripts/results.sh "${directories[@]}"
+  TARGET="$target" SKIPPED_LIST="${results#"$ROOT"/}/skipped.txt" REMINDER="$ended_demo" \
+    hack/scripts/results.sh "${directories[@]}"
+}
+
+# end_demo ends what make up has started, and says so. The tests need an empty cluster, and must not find a node at the default port.
+end_demo() {
+  if hack/scripts/local-demo.sh is_running; then
+    hack/scripts/local-demo.sh stop
+    ended_demo="make $target has stopped the demo. To continue it, run make up again, as before."
+  fi
+  if own_cluster && is_up; then
+    heartbeat "removing the cluster" cluster_down
+    rm -rf "$DEMO_FILES"
+    ended_demo="make $target has removed the cluster, with its demo. For a new one, run make up again, as before."
+  fi
+  if [[ -n "$ended_demo" ]]; then note "$ended_demo"; fi
+}
+
+# run_lanes returns when all lanes have ended. A lane that ends early leaves its kinds marked as failed.
+run_lanes() {
+  background lane compute nice -n 10 # it gives way to the tests that run in real time
+  if [[ "$run" == full ]]; then
+    background lanes_in_turn
+  else
+    background cluster_lane
+    background lane local
+  fi
+  wait
 }
 
 select_kinds
@@ -193,23 +237,17 @@ on_exit() {
     return 1
   fi
 }
-hack/scripts/local-demo.sh stop
-if own_cluster && is_up; then
-  note "taking away the cluster that is up: the tests begin with an empty one"
-  cluster_down >&2 || die "the cluster that is up cannot be removed; see above"
-fi
+end_demo
 tool gotestsum >/dev/null
 hack/scripts/build.sh # lanes that start with an empty cache would each compile the same packages
 export POSNET="$ROOT/bin/posnet"
 
 phase "testing"
-background lane compute nice -n 10 # it gives way to the tests that run in real time
-if [[ "$run" == full ]]; then
-  background lanes_in_turn
-else
-  background cluster_lane
-  background lane local
-fi
-wait # a lane that ends early leaves its kinds marked as failed
+note "the log of each kind is in ${results#"$ROOT"/}"
+background report_progress
+reporter=$!
+background run_lanes
+wait "$!"
+discard "$reporter"
 phase_end
 summarize

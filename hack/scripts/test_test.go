@@ -10,11 +10,13 @@ import (
 // fakeKinds replaces each kind by one that says that it has run. It fails if FAILING has its name, and ends its
 // lane if INTERRUPTED has.
 const fakeKinds = `cd hack/scripts
+exec 3>&1 # the output of a kind goes to its log
 printf '#!/bin/sh\n' >build.sh
 printf '#!/bin/sh\necho "$1"\n' >tool.sh
 cat >gotest.sh <<'SCRIPT'
 #!/bin/sh
-echo "ran $1"
+echo "| ran $1" >&3
+echo "the log of $1"
 case "$1" in *e2e | machines) echo "$1" >>"$HOME/order" ;; esac
 if [ "$1" = "$INTERRUPTED" ]; then kill 0; fi
 [ "$1" != "$FAILING" ]
@@ -43,12 +45,12 @@ func kindsThatRan(out string) []string {
 func TestMakeTestEndsByNamingWhatItLeavesOut(t *testing.T) {
 	t.Parallel()
 	full, _ := succeeds(t, fakeKinds+"./test.sh all", nil, testMachine)
-	lacks(t, full, "left out")
+	lacks(t, full, "not tested", "the log of")
 	contains(t, full, "ran endurance", "ran e2e")
 
 	for name, machine := range map[string]map[string]string{"with a cluster": testMachine, "without one": onlyGo} {
-		out, _ := succeeds(t, fakeKinds+"./test.sh", nil, machine)
-		_, end, _ := strings.Cut(out, "left out by the scripts:\n")
+		out, _ := succeeds(t, fakeKinds+"./test.sh; cat ../../dist/tests/short/skipped.txt", nil, machine)
+		end := regexp.MustCompile(`(?s)(not tested on this machine|the skipped tests are listed).*`).FindString(out)
 		ran, named := kindsThatRan(out), regexp.MustCompile(`[\w-]+`).FindAllString(end, -1)
 		for _, kind := range kindsThatRan(full) {
 			if slices.Contains(ran, kind) == slices.Contains(named, kind) {
@@ -90,7 +92,7 @@ FAILING= INTERRUPTED= KINDS=failed ./test.sh all`
 	} {
 		out, _ := succeeds(t, commands, []string{fault, "VERSION=abc"}, testMachine)
 		first, second, _ := strings.Cut(out, "REPEATED")
-		contains(t, first, "to repeat only these kinds: make test-all KINDS=failed")
+		contains(t, first, "to repeat all failed kinds: make test-all KINDS=failed")
 		if got := strings.Join(kindsThatRan(second), " "); got != want {
 			t.Errorf("after %s, it repeated %q, want %q", fault, got, want)
 		}
@@ -111,7 +113,7 @@ func TestKindsAreSelectedByName(t *testing.T) {
 
 func TestFourMachinesAreTestedWhileNoOtherClusterIsUp(t *testing.T) {
 	t.Parallel()
-	const commands = fakeKinds + `./test.sh all >&2; tr '\n' ' ' <"$HOME/order"`
+	const commands = fakeKinds + `./test.sh all >&2 3>&2; tr '\n' ' ' <"$HOME/order"`
 	for variable, want := range map[string]string{
 		"KEEP_CLUSTER=":  "e2e down older-e2e down machines down down",
 		"KEEP_CLUSTER=1": "e2e",
@@ -137,4 +139,20 @@ done`, nil)
 	if out != "" {
 		t.Error(out)
 	}
+}
+
+func TestMakeTestSaysThatItHasEndedTheDemo(t *testing.T) {
+	t.Parallel()
+	const advice = "run make up again"
+	out, said := succeeds(t, fakeDevnet+"hack/scripts/up.sh\n"+fakeKinds+"./test.sh", nil, onlyGo)
+	contains(t, said, advice)
+	contains(t, out, advice)
+
+	out, _ = succeeds(t, fakeKinds+"./test.sh", nil, testMachine, map[string]string{
+		"kind": `if [ "$1" = get ]; then echo posnet; fi`,
+	})
+	contains(t, out, advice)
+
+	out, _ = succeeds(t, fakeKinds+"./test.sh", nil, onlyGo)
+	lacks(t, out, advice)
 }

@@ -38,7 +38,7 @@ dir_of() {
 
 build() {
   local name="$1" package module dir tags="" new
-  have go || die "go is not on PATH; install the version that go.mod names"
+  need_go
   package="$(package_of "$name")" module="$(module_of "$name")"
   dir="$(dir_of "$module")"
   # Prometheus finds targets in dozens of clouds; the tests need Kubernetes.
@@ -56,7 +56,7 @@ case "${1:-}" in
   kind | kubectl) hack/scripts/released-program.sh "$1" ;;
   helm)
     if ! hack/scripts/released-program.sh helm; then
-      have go || exit 1
+      has_go || exit 1
       note "helm is built from source instead"
       build helm
       echo "$(dir_of hack/tools)/helm"

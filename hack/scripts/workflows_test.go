@@ -2,7 +2,6 @@ package scripts_test
 
 import (
 	"go/version"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -18,8 +17,10 @@ const patchedGo = "go1.26.12"
 type step struct{ Uses, Run string }
 
 type workflow struct {
-	Env  map[string]string
-	Jobs map[string]struct{ Steps []step }
+	Jobs map[string]struct {
+		Strategy struct{ Matrix struct{ Kinds []string } }
+		Steps    []step
+	}
 }
 
 func readYAML[T any](t *testing.T, file string) (value T) {
@@ -40,13 +41,9 @@ func (w workflow) commands(job string) string {
 // directoriesWith returns the directories of the repository that have a file of that name, such as /hack/bench.
 func directoriesWith(t *testing.T, name string) []string {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "git", "-C", repository, "ls-files",
-		"--cached", "--others", "--exclude-standard", "--", name, "*/"+name, ":!*/testdata/*").Output()
-	must(t, err)
-
 	var found []string
-	for file := range strings.FieldsSeq(string(out)) {
-		found = append(found, filepath.Dir("/"+file))
+	for _, file := range filesNamed(t, name) {
+		found = append(found, filepath.Dir(file))
 	}
 	return found
 }
@@ -124,32 +121,17 @@ func TestAReleaseIsScannedAndBuiltByPinnedActions(t *testing.T) {
 	}
 }
 
-func TestGitHubRunsTheTestsThatNeedABrowserOrTheEmbeddedCluster(t *testing.T) {
-	t.Parallel()
-	for _, file := range []string{"ci.yml", "nightly.yml"} {
-		if got := readYAML[workflow](t, "workflows/"+file).Env["CHROMIUM"]; got != "google-chrome" {
-			t.Errorf("%s sets CHROMIUM to %q; only google-chrome starts on the runners", file, got)
-		}
-	}
-	contains(t, readYAML[workflow](t, "workflows/nightly.yml").commands("embedded"), "CLUSTER=embedded make e2e")
-}
-
-func TestGitHubRunsTheTestsOnFourMachines(t *testing.T) {
-	t.Parallel()
-	contains(t, readYAML[workflow](t, "workflows/nightly.yml").commands("machines"), "make machines-test")
-}
-
-// make test-all runs these packages without it.
-func TestGitHubRunsTheRaceDetectorInPackagesWithoutGoroutines(t *testing.T) {
-	t.Parallel()
-	contains(t, readYAML[workflow](t, "workflows/nightly.yml").commands("race"), "gotest.sh race-rest")
-}
-
-func TestCIRunsTheTestsWithAndWithoutTheRaceDetector(t *testing.T) {
+func TestTheJobsOfAPushRunEveryKindOfMakeTest(t *testing.T) {
 	t.Parallel()
 	ci := readYAML[workflow](t, "workflows/ci.yml")
-	for _, target := range []string{"test", "race"} {
-		contains(t, read(t, repository+"/.ci/run"), "\nmake "+target+"\n")
-		contains(t, ci.commands(target), "make "+target)
+	inMatrix := strings.Fields(strings.Join(ci.Jobs["test"].Strategy.Matrix.Kinds, " "))
+
+	out, _ := succeeds(t, fakeKinds+"./test.sh", nil, testMachine)
+	contains(t, out, "ran unit")
+	for _, kind := range kindsThatRan(out) {
+		hasOwnJob := strings.Contains(ci.commands(kind), "make "+kind+"-test")
+		if !slices.Contains(inMatrix, kind) && !hasOwnJob {
+			t.Errorf("no job of ci.yml runs the kind %s", kind)
+		}
 	}
 }
