@@ -44,7 +44,7 @@ jobs:
 
   test:
     runs-on: ubuntu-24.04 # has Docker and Chrome
-    timeout-minutes: 45
+    timeout-minutes: 75 # a kind that hangs must reach its own limit, and show its log
     strategy:
       fail-fast: false
       matrix:

@@ -36,7 +36,7 @@ jobs:
   newest-go:
     name: The newest stable Go
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup-go

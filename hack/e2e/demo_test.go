@@ -79,7 +79,7 @@ func opensslPays(n *network) {
 	file := filepath.Join(n.t.TempDir(), "openssl.pem")
 	_, err := run(ctx, "openssl", "genpkey", "-algorithm", "ed25519", "-out", file)
 	if err != nil && os.Getenv("CI") == "" {
-		n.t.Skipf("needs an openssl with Ed25519, which that of macOS lacks: %v", err)
+		n.t.Skipf("missing here: needs an openssl with Ed25519, which that of macOS lacks: %v", err)
 	}
 	must(n.t, err)
 

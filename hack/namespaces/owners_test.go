@@ -50,7 +50,7 @@ func TestSixteenValidatorsBehindNATOutliveOneOfFourOwners(t *testing.T) {
 		t.Skip("runs 16 nodes: make owners-test")
 	}
 	if _, err := exec.LookPath("iptables"); err != nil {
-		t.Skip("NAT needs iptables")
+		t.Skip("missing here: NAT needs iptables")
 	}
 	w := newWorld(t)
 	var owners []*owner

@@ -11,7 +11,7 @@ CLUSTER_RECORD=.localkube/cluster
 # The keys and files of the companies that `make up` creates.
 # shellcheck disable=SC2034 # for the scripts that source this file
 DEMO_FILES=.localkube/demo
-# Copies of kubectl and Helm, for a user of sudo, who cannot read the cache of root.
+# Copies of kubectl, Helm and kind, for a user of sudo, who cannot read the cache of root.
 USER_TOOLS=.localkube/tools
 # A name that no public registry can answer: what runs was built here.
 IMAGE_REPOSITORY=localhost/posnet

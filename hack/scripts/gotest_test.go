@@ -121,7 +121,7 @@ func TestAKindThatHangsEndsAtItsTimeLimit(t *testing.T) {
 		"sleep":     `[ "$1" = 420 ] || exec tail -f /dev/null; until [ -f "$HOME/hangs" ]; do :; done`,
 	}
 	_, said := succeeds(t, toyModule+"! MINUTES=7 hack/scripts/gotest.sh unit", nil, toyGo, hanging)
-	contains(t, said, "the kind unit did not end within the time limit of 420 s")
+	contains(t, said, "the kind unit, whose limit MINUTES sets, did not end within the time limit of 420 s")
 }
 
 func TestTheSettingsOfTheTerminalDoNotReachTheTests(t *testing.T) {

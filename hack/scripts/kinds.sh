@@ -49,7 +49,7 @@ row darwin        full   compute  -                           -
 row controllers   both   cluster  cluster                     ./controllers/manager -count=1 -run ^TestCluster
 # End to end, in the full run with upgrades from every release. Six of the long tests at once would starve two cores.
 row e2e           both   cluster  cluster,image,e2e_extras    ./hack/e2e/...,./charts \
-  -count=1 -timeout 100m -parallel 4 ${SHORT:+-short -parallel 6}
+  -count=1 -timeout 100m -parallel 4 ${SHORT:+-short -parallel 6 -timeout 30m}
 # A release for this machine, installed as its notes describe. It uninstalls the operator of the embedded cluster.
 row release       full   cluster  linux,release_tools,cluster ./hack/e2e           -count=1 -timeout 40m -run '^TestRelease$'
 # The first two in their short form, on the oldest Kubernetes that we test.

@@ -206,7 +206,10 @@ within() {
   background end_after "$1" "$2" "$command" >/dev/null
   watchdog=$!
 
+  # Ctrl-\ makes Go print its goroutines, but the terminal sends it only to this script.
+  trap 'kill -QUIT -- "-$command"; wait "$command" || true' QUIT
   wait "$command" || rc=$?
+  trap - QUIT
   discard "$watchdog"
   return "$rc"
 }

@@ -191,6 +191,9 @@ need_cluster() {
     build_localkube
     export POSNET_E2E_LOCALKUBE="$LOCALKUBE"
   fi
+  if [[ -d "$DEMO_FILES" && "$CLUSTER" != current ]] && is_up; then
+    skipped "the admission of owner references, which the cluster of make up lacks: run make down first"
+  fi
   cluster_up
   POSNET_TEST_KUBECTL="$(tool kubectl)"
   export POSNET_TEST_KUBECTL POSNET_TEST_KUBECONFIG="${KUBECONFIG:-$HOME/.kube/config}"

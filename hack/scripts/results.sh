@@ -3,14 +3,14 @@
 # It prints each failure in full, and then one screen: the kinds, what this machine lacks, how to repeat a failure, and the totals.
 # The directories have, at any depth, NAME.json with the events of tests, KIND.failed with the output of each kind that has failed,
 # and KIND.time with its row of the table of times. The files left-out and only-in-test-all list what the scripts have not run.
-#   TARGET        is the target of make that has run
+#   COMMAND       is the command that has run, without KINDS
 #   SKIPPED_LIST  is the file that gets the skipped tests
 #   REMINDER      is a line for the last screen
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 results=("$@")
 [[ -d "${1:-}" ]] || die "usage: results.sh DIRECTORY..., absolute or relative to the repository"
-TARGET="${TARGET:-test}"
+COMMAND="${COMMAND:-make test}"
 SKIPPED_LIST="${SKIPPED_LIST:-$1/skipped.txt}"
 
 # The lines with which gotestsum, Node.js and Python begin and end the report of a failure.
@@ -83,9 +83,12 @@ failures() {
 
 # repeat_commands KIND LOG prints a command for each of the first five Go tests that have failed, or else one for the kind.
 repeat_commands() {
-  tr -d '\000' <"$2" | awk -v kind="$1" -v whole="make $TARGET KINDS=$1" '
+  tr -d '\000' <"$2" | awk -v kind="$1" -v whole="$COMMAND KINDS=$1" '
     /^=== FAIL: / && $4 ~ /^(Test|Fuzz|Example)/ {
-      sub(/\/.*/, "", $4)
+      # A subtest may depend on those before it, except for the many scenarios of conformance, which come before their parents.
+      if (kind != "conformance") sub(/\/.*/, "", $4)
+      gsub(/[^A-Za-z0-9_\/-]/, ".", $4)
+      for (earlier in seen) if (index(earlier, $3 SUBSEP $4 "/") == 1) next
       if (seen[$3, $4]++ || ++found > 5) next
       print "  " (kind == "unit" ? "make unit PKG=./" $3 : whole) " RUN=" $4
     }
@@ -112,7 +115,7 @@ for log in "${logs[@]}"; do
   kind="$(basename "$log" .failed)"
   section "failed: $kind. To repeat:" "$(repeat_commands "$kind" "$log")"
 done
-if ((${#logs[@]})); then echo "to repeat all failed kinds: make $TARGET KINDS=failed"; fi
+if ((${#logs[@]})); then echo "to repeat all failed kinds: $COMMAND KINDS=failed"; fi
 if [[ -n "${REMINDER:-}" ]]; then echo "$REMINDER"; fi
 
 failed="$(counted fail)"

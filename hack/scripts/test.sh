@@ -18,8 +18,16 @@ esac
 export SHORT MINUTES
 KINDS="${KINDS:-}"
 results="$ROOT/dist/tests/$run" # has a directory for each kind
+# A run of some tests must not replace the result of their whole kind.
+if [[ -n "${RUN:-}" && "$KINDS" != failed ]]; then results="$ROOT/dist/tests/selected"; fi
 selected=()
 ended_demo="" # what to tell a user whose demo this run has ended
+
+# A command that repeats a failure needs these settings of this run.
+command="make $target"
+for name in CLUSTER KUBERNETES_VERSION SUDO SEED SEEDS; do
+  if [[ -n "${!name:-}" ]]; then command+=" $name=${!name}"; fi
+done
 
 # is_selected KIND succeeds if this run includes the kind.
 is_selected() {
@@ -189,7 +197,7 @@ lanes_in_turn() {
 summarize() {
   local directories=("$results")
   if [[ -n "$KINDS" && "$KINDS" != failed ]]; then directories=("${selected[@]/#/"$results"/}"); fi
-  TARGET="$target" SKIPPED_LIST="${results#"$ROOT"/}/skipped.txt" REMINDER="$ended_demo" \
+  COMMAND="$command" SKIPPED_LIST="${results#"$ROOT"/}/skipped.txt" REMINDER="$ended_demo" \
     hack/scripts/results.sh "${directories[@]}"
 }
 

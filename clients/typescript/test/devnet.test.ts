@@ -254,7 +254,7 @@ async function position(): Promise<string> {
   return (await direct.follow({ accounts: [newKey().address] }).next()).value.id;
 }
 
-const noBrowser = process.env.CI || chromium ? {} : { skip: "no Chromium is installed (on Debian: apt-get install chromium)" };
+const noBrowser = process.env.CI || chromium ? {} : { skip: "missing here: these tests need Chromium (on Debian: apt-get install chromium)" };
 
 test("a page on plain HTTP pays once", { ...options, ...noBrowser }, async () => {
   const to = newKey().address;

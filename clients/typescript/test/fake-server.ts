@@ -83,8 +83,11 @@ export interface Certificate {
   cert: string;
 }
 
+const openSSLVersion = Number(/^OpenSSL (\d+)/.exec(String(spawnSync("openssl", ["version"]).stdout))?.[1]);
+
 /** The options of a test that calls selfSigned. In CI, nothing is skipped. */
-export const needsOpenSSL = process.env.CI || !spawnSync("openssl", ["version"]).error ? {} : { skip: "needs openssl on PATH" };
+export const needsOpenSSL =
+  process.env.CI || openSSLVersion >= 3 ? {} : { skip: "missing here: needs openssl 3.0 or newer on PATH" };
 
 /** A self-signed certificate. All have the same subject, as after a renewal. */
 export function selfSigned(t: TestContext, ip = "127.0.0.1"): Certificate {

@@ -110,10 +110,12 @@ func hanging(t *testing.T) string {
 
 func TestReadsThatNobodyAnswersAreAnError(t *testing.T) {
 	t.Parallel()
-	web := hanging(t)
-	out, err := clitest.Run(t, NewCommand(), "reads", "--target", web, "--warmup", "0", "--duration", "50ms", "--connections", "1", "--timeout", "500ms")
+	o := &reads{targets: testTargets(t, hanging(t)), rate: 1000, duration: 50 * time.Millisecond, connections: 1, grace: time.Hour}
+	o.Timeout = 50 * time.Millisecond // set after the first requests, which must succeed also on a busy machine
+	var got readsResult
+	err := o.measure(t.Context(), []chain.Address{{1}}, &got)
 	if err == nil || !strings.Contains(err.Error(), "no read was answered") {
-		t.Errorf("%v\n%s", err, out)
+		t.Errorf("%+v (%v)", got, err)
 	}
 }
 
