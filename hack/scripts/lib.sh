@@ -10,6 +10,7 @@ cd "$ROOT"
 source "$ROOT/hack/scripts/go.sh"
 
 export HOME="${HOME:-$(echo ~)}" # without it go finds no cache
+if [[ -n "${SUDO_UID:-}" ]]; then PATH="$PATH:/usr/sbin:/sbin"; fi # the PATH of an ordinary user lacks iptables and mkfs
 # shellcheck disable=SC2034 # for the scripts that source this file
 CACHE="${XDG_CACHE_HOME:-$HOME/.cache}/posnet"
 STARTED=$SECONDS

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,6 +53,7 @@ func (c *Cluster) launch(ctx context.Context, l layout.Layout, plan netplan.Plan
 	defer write.Close()
 	cmd := exec.Command(l.Bin("localkube"), "supervise", l.Supervisor())
 	cmd.Dir = "/"
+	cmd.Env = append(os.Environ(), "PATH="+os.Getenv("PATH")+":/usr/sbin:/sbin") // that of a user of sudo lacks iptables
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = read, log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWNET}
 	if err := closeFilesOnExec(); err != nil {
@@ -61,7 +63,7 @@ func (c *Cluster) launch(ctx context.Context, l layout.Layout, plan netplan.Plan
 		return nil, fmt.Errorf("start the supervisor in namespaces of its own: %w", err)
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- errors.Join(cmd.Wait(), errors.New("it was not asked to")) }()
+	go func() { ended <- cmp.Or(cmd.Wait(), errors.New("it was not asked to")) }()
 
 	if err := trees.Add(l.ServersCgroup(), cmd.Process.Pid); err != nil {
 		return nil, err
