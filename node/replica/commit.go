@@ -156,7 +156,9 @@ func (r *Replica) begin(rec *consensus.Recovery) {
 			"height", height, "signed", r.cfg.Signer.State().String())
 	}
 	r.signalledVersion = r.wantedVersion()
-	r.handle(consensus.Begin{Rules: r.rules(), ParentTime: r.tip.time, Version: r.signalledVersion, Recovered: rec})
+	rules := r.rules()
+	r.silent.beginHeight(&rules, r.tip.time, r.cfg.Peer)
+	r.handle(consensus.Begin{Rules: rules, ParentTime: r.tip.time, Version: r.signalledVersion, Recovered: rec})
 	if r.tip.params.MaxIdle > 0 {
 		due := r.tip.time + r.tip.params.MaxIdle
 		if now := r.cfg.Ports.Now(); due > now {

@@ -48,7 +48,7 @@ func (r *Replica) perform(e consensus.Effect) {
 		r.building = &e
 		r.retryBuild()
 	case consensus.SetTimer:
-		r.cfg.Ports.SetTimer(e.Timer, e.After)
+		r.cfg.Ports.SetTimer(e.Timer, r.silent.startTimer(e, r.cfg.Ports.Uptime()))
 	case consensus.Decide:
 		r.commitDecided(e)
 	case consensus.Send:

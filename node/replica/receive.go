@@ -39,6 +39,7 @@ func (f *frame) hasBlock() bool { return f.kind == FrameProposal || f.isDraft() 
 // HandleFrame handles a message from a peer. key is the peer's node key, which the
 // transport has authenticated.
 func (r *Replica) HandleFrame(peer string, key chain.PublicKey, kind byte, payload []byte) error {
+	r.silent.noteAlive(key)
 	if running := r.err == nil && (!r.isPaused() || kind == FrameState); !running {
 		return nil // not the sender's fault, and peers resend what is missing
 	}
@@ -87,6 +88,7 @@ func (r *Replica) vote(peer string, key chain.PublicKey, payload []byte) error {
 		return nil
 	}
 	r.noteHolder(peer, key, &v)
+	r.noteForgerOf(&v.Vote)
 	r.handle(consensus.VoteReceived{Vote: verified})
 	return nil
 }
@@ -251,6 +253,12 @@ func (r *Replica) markSeen(key chain.PublicKey) {
 		})
 	}
 	r.lastSeen[key] = r.cfg.Ports.Uptime()
+}
+
+// isOnline reports whether a peer has sent its vote state within the last [OnlineWindow].
+func (r *Replica) isOnline(key chain.PublicKey) bool {
+	last, seen := r.lastSeen[key]
+	return seen && last+OnlineWindow >= r.cfg.Ports.Uptime()
 }
 
 // PeerUp sends the vote state to a peer that has just connected.

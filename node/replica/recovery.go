@@ -171,10 +171,8 @@ func (r *Replica) viewRecovery(v *View) {
 	if r.gate.problem != nil {
 		v.Recovery.Problem = r.gate.problem.Error()
 	}
-	now := r.cfg.Ports.Uptime()
 	for _, m := range record.Members {
-		last, heard := r.lastSeen[m.Keys.Peer]
-		isOnline := heard && last+OnlineWindow >= now
+		isOnline := r.isOnline(m.Keys.Peer)
 		if m.Address == r.cfg.Self {
 			isOnline = r.gate.ready
 		}
