@@ -518,4 +518,5 @@ var table = slices.Concat(
 	requests,
 	desks,
 	lostPayments,
+	silentForgers,
 )

@@ -1,0 +1,134 @@
+//go:build !race || full
+
+package sim_test
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/sim"
+)
+
+// Simulated time is in milliseconds.
+const (
+	second = 1000
+	minute = 60 * second
+	// loadBegins is when the validators have met.
+	loadBegins = 2 * second
+)
+
+// outage is a run of validators with equal stakes, in which payments arrive at random. Each message takes 6 ms.
+type outage struct {
+	seed       uint64
+	validators int    // 0: four
+	every      uint64 // the mean time between two payments; 0: 50 ms
+	from, to   uint64 // the time that is measured, and the end of the run
+	waiting    []int  // the nodes that wait for every forger, as those of 0.7.0 do
+	params     *chain.Params
+	plan       func(*sim.Simulation) // what goes wrong; it may be nil
+}
+
+// outageFigures describe the measured time. The troubled validator is the first.
+type outageFigures struct {
+	latencies     []uint64 // of payments, sorted
+	turns, forged int      // the first rounds that the troubled validator has won, and its blocks in them
+	leftSet       bool     // it was outside the set at some height of the whole run
+	highestRound  uint64
+}
+
+func (f *outageFigures) percentile(p int) uint64 { return f.latencies[(len(f.latencies)-1)*p/100] }
+
+// withoutSkipping returns the same run with nodes that all wait.
+func (o outage) withoutSkipping() outage {
+	o.waiting = nil
+	for i := range cmp.Or(o.validators, 4) {
+		o.waiting = append(o.waiting, i)
+	}
+	return o
+}
+
+func (o outage) run(t *testing.T) *outageFigures {
+	t.Helper()
+	var (
+		figures       outageFigures
+		began, height uint64
+		isItsTurn     bool
+		sent          = map[chain.Hash]uint64{}
+	)
+	plan := func(s *sim.Simulation, r *rand.Rand) {
+		began = s.Now
+		o.pay(s, r, sent)
+		for _, i := range o.waiting {
+			preventSkipping(s.Nodes[i])
+		}
+		if o.plan != nil {
+			o.plan(s)
+		}
+	}
+	decided := func(n *sim.Node, b replica.FinalBlock) {
+		if b.Block.Header.Height <= height {
+			return
+		}
+		height++
+		for _, id := range b.Outcome.TxIDs {
+			if sent[id] >= began+o.from {
+				figures.latencies = append(figures.latencies, n.Now-sent[id])
+			}
+		}
+		figures.highestRound = max(figures.highestRound, b.Certificate.Round)
+		if isItsTurn && n.Now >= began+o.from {
+			figures.turns++
+			if b.Block.Header.Round == 0 {
+				figures.forged++
+			}
+		}
+
+		position, isMember := b.Outcome.Next.Index(n.Nodes[0].Address())
+		isItsTurn = isMember && b.Outcome.Next.Winner(b.Outcome.System.Seed, height+1, 0) == position
+		figures.leftSet = figures.leftSet || !isMember
+	}
+
+	validators := cmp.Or(o.validators, 4)
+	result, err := sim.Run(sim.Config{
+		Seed: cmp.Or(o.seed, 1), Nodes: validators, Weights: slices.Repeat([]uint64{25e6}, validators), Params: o.params,
+		Link: 6, Heights: 1 << 30, FaultTime: o.to, Faults: []sim.Fault{{Name: "outage", Plan: plan}}, Decided: decided,
+	})
+	if err != nil || len(result.Violations) > 0 || len(figures.latencies) == 0 {
+		t.Fatalf("%d payments are final; error: %v; violations: %v", len(figures.latencies), err, result.Violations)
+	}
+	slices.Sort(figures.latencies)
+	t.Logf("waiting nodes %v: p50 %d ms, p99 %d ms; the first validator forged in %d of %d turns",
+		o.waiting, figures.percentile(50), figures.percentile(99), figures.forged, figures.turns)
+	return &figures
+}
+
+// pay sends transfers to the last node that runs, and records when.
+func (o outage) pay(s *sim.Simulation, r *rand.Rand, sent map[chain.Hash]uint64) {
+	tx := chain.Tx{Kind: chain.TxTransfer, From: s.Client(0).Public(), To: s.Client(1).Public(), Amount: 1}
+	s.While(loadBegins, func() uint64 {
+		tx.Nonce++
+		sent[tx.ID()] = s.Now
+		for _, n := range slices.Backward(s.Validators()) {
+			if n.Up() {
+				s.SubmitTo(n, s.SignTx(s.Client(0), &tx))
+				break
+			}
+		}
+		return 1 + uint64(r.ExpFloat64()*float64(cmp.Or(o.every, 50)))
+	})
+}
+
+// preventSkipping gives a node frames without effect from all others, so that it finds none of them silent.
+func preventSkipping(n *sim.Node) {
+	outdated := chain.Encode(&chain.Seal{})
+	n.While(1, func() uint64 {
+		for _, other := range n.Nodes {
+			n.Deliver(other, n, replica.FrameSeal, outdated, 0)
+		}
+		return 100
+	})
+}
