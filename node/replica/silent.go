@@ -11,8 +11,8 @@ import (
 // whole wait, the node skips its later turns: it ends their round 0 at once, until it has a sign of life.
 //
 // Safety never depends on a timer, and liveness depends on those of later rounds, which are not shortened. A peer can
-// make a node wait, as it would without this rule, but no message makes a node skip a forger. A slow or distant validator
-// keeps sending frames, so it keeps the waits in which it catches up.
+// make a node wait, as it would without this rule, but cannot keep a connected forger skipped: that sends a frame at least
+// once a second. A slow or distant validator also sends its late votes, so it keeps the waits in which it catches up.
 
 // A validator without a connection to this node can show that it is alive only while the chain waits, because peers pass
 // on only what is overdue. So a node waits again for each forger whenever the height or the time of the chain passes a
