@@ -41,6 +41,7 @@ type chainNode struct {
 	loop      *loop
 	halt      *halt
 	registrar *registrar
+	reentry   *reentry
 
 	reader       *query.Chain // answers the API
 	served       *availability.Chain

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/internal/feed"
 	"github.com/posnet/posnet/node/join"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/pruning"
@@ -197,6 +198,13 @@ func (p *process) addMaintenance(c *chainNode) {
 		Peers:      c.net,
 		Log:        p.log,
 	}
+
+	self, reader := &p.identity.Public, c.reader
+	c.reentry = &reentry{
+		key:      self.Keys.Consensus,
+		entering: func() (*ledger.Validator, error) { return reader.Entering(self.Address) },
+		log:      p.log,
+	}
 	c.registrar = &registrar{
 		identity: p.identity,
 		genesis:  c.genesisHash,
@@ -204,6 +212,7 @@ func (p *process) addMaintenance(c *chainNode) {
 		progress: c.catchup.Progress,
 		loop:     c.loop,
 		reader:   c.reader,
+		reentry:  c.reentry,
 		log:      p.log,
 	}
 }

@@ -33,7 +33,8 @@ func (s *status) healthy(context.Context) []telemetry.Reason {
 // A node is ready when it has reached the height that validators with more than a third of the stake claim, and since
 // its start has heard enough validators to sign again. Validators that stop later do not change that: the nodes of a
 // halted chain stay ready, but a node that starts during the halt does not become ready. A node whose own validator was
-// stopped permanently is ready, too. One that lacks the block of its recovery is not.
+// stopped permanently is ready, too. One that lacks the block of its recovery is not, and neither is one whose
+// validator is returning to the set.
 func (s *status) ready(context.Context) []telemetry.Reason {
 	if s.stopping.Load() {
 		return []telemetry.Reason{{Code: "Stopping", Message: "the node is shutting down"}}
@@ -42,21 +43,25 @@ func (s *status) ready(context.Context) []telemetry.Reason {
 	if c == nil {
 		return []telemetry.Reason{s.startReason()}
 	}
-	if progress := describeCatchingUp(c.catchup.Progress()); progress != "" {
-		return []telemetry.Reason{{Code: api.StateCatchingUp, Message: progress}}
-	}
 
-	v := c.reader.View()
+	// A short lag is tolerated, unless the missing blocks may have removed this node's validator from the set.
+	v, progress := c.reader.View(), c.catchup.Progress()
+	if behind(progress) || progress.Target > progress.Height+1+v.Params.SetDelay {
+		return withDiskFull(v, telemetry.Reason{Code: api.StateCatchingUp, Message: describeProgress(progress)})
+	}
 	if v.Recovery != nil {
 		return withDiskFull(v, telemetry.Reason{Code: api.ReasonRecovering, Message: c.recovering(v)})
 	}
 	if v.AwaitsChain {
 		return []telemetry.Reason{awaitingChain}
 	}
-	if v.HeardQuorum {
-		return nil
+	if !v.HeardQuorum {
+		return withDiskFull(v, telemetry.Reason{Code: api.ReasonListening, Message: c.unheard(v)})
 	}
-	return withDiskFull(v, telemetry.Reason{Code: api.ReasonListening, Message: c.unheard(v)})
+	if c.halt.reason() == nil && c.reentry.delaysReadiness() {
+		return withDiskFull(v, entering)
+	}
+	return nil
 }
 
 // withDiskFull adds a full disk to the reason why a node waits for others: it handles no messages until there is room.

@@ -24,6 +24,7 @@ type registrar struct {
 	progress func() catchup.Progress
 	loop     *loop
 	reader   *query.Chain
+	reentry  *reentry
 	log      *slog.Logger
 
 	loggedNeed string // what the validator lacked when that was last logged, or "" once it is in the set
@@ -40,6 +41,11 @@ func (e *registrar) run(ctx context.Context) error {
 func (e *registrar) check(ctx context.Context) {
 	self := e.identity.Public.Address
 	v := e.reader.View()
+	caughtUp := v.HeardQuorum && !behind(e.progress())
+	if caughtUp {
+		e.reentry.check()
+	}
+
 	if v.Validator {
 		if e.loggedNeed != "" {
 			e.log.Info("in the validator set", "address", self.String())
@@ -49,7 +55,6 @@ func (e *registrar) check(ctx context.Context) {
 	}
 
 	// Stake in the set counts towards the quorum, also when no node votes with it.
-	caughtUp := v.HeardQuorum && !behind(e.progress())
 	if !caughtUp {
 		return
 	}

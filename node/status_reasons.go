@@ -27,6 +27,12 @@ var awaitingChain = telemetry.Reason{
 		"it signs nothing until a peer sends them",
 }
 
+// entering is the reason of a node that waits for its [reentry].
+var entering = telemetry.Reason{
+	Code:    api.ReasonEntering,
+	Message: "this validator was removed from the set, and its votes do not count until it has entered again",
+}
+
 // halt records why a node does not vote until a person acts. Any goroutine may use it.
 type halt struct {
 	metrics *telemetry.ValidatorMetrics
@@ -121,6 +127,10 @@ func describeCatchingUp(p catchup.Progress) string {
 	if !behind(p) {
 		return ""
 	}
+	return describeProgress(p)
+}
+
+func describeProgress(p catchup.Progress) string {
 	return fmt.Sprintf("at height %d of %d", p.Height, p.Target)
 }
 

@@ -89,6 +89,16 @@ func (c *Chain) Stake(_ context.Context, addr chain.Address) (*api.StakeOfAccoun
 	return out, nil
 }
 
+// Entering is [staking.StateView.Entering] for the latest state.
+func (c *Chain) Entering(addr chain.Address) (*ledger.Validator, error) {
+	view, m, err := c.latest()
+	if err != nil {
+		return nil, err
+	}
+	defer view.Close()
+	return m.Entering(addr)
+}
+
 // addPresence adds to validators what only the node knows.
 func (c *Chain) addPresence(all []api.Validator) {
 	heard, connected := c.view.Load().OnlineBy, map[chain.PublicKey]bool{c.from.Self: true}

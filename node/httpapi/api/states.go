@@ -58,6 +58,9 @@ const (
 	ReasonUpgradeNeeded = stopreason.UpgradeNeeded
 )
 
+// ReasonEntering is a reason of the readiness probe: the node's validator has left the set, and is about to count again.
+const ReasonEntering = "Entering"
+
 // The values of [Warning].Reason, besides [ReasonListening], [ReasonAwaitingChain] and [ReasonRecovering]. Later
 // releases may add more.
 const (
