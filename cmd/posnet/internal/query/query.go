@@ -72,7 +72,7 @@ func showStatus(w io.Writer, s *api.Status) {
 	cli.Row(w, "genesis", s.GenesisHash)
 	cli.Row(w, "height", s.Height)
 	if s.Height > 0 {
-		cli.Row(w, "last block", fmt.Sprintf("%s, %s ago", s.BlockHash.Short(), time.Since(s.BlockTime.Time).Round(time.Millisecond)))
+		cli.Row(w, "last block", s.BlockHash.Short()+", "+describeBlockAge(time.Since(s.BlockTime.Time)))
 	}
 	doing := fmt.Sprintf("deciding height %d, round %d, %s", s.Height+1, s.Round, s.Step)
 	if s.Idle {
@@ -108,6 +108,15 @@ func showStatus(w io.Writer, s *api.Status) {
 	cli.Row(w, "waiting", cli.Plural(s.Mempool.Transactions, "transaction"))
 	cli.Row(w, "node version", cmp.Or(s.Version, "unknown"))
 	showWarnings(w, s.Warnings)
+}
+
+// describeBlockAge says how old the last block is. Block times never decrease, so they stay ahead after a clock jump.
+func describeBlockAge(age time.Duration) string {
+	const usualSkew = time.Second // between the clocks of two healthy machines
+	if age < -usualSkew {
+		return fmt.Sprintf("%s in the future: the chain's time is ahead of this machine's clock", -age.Round(time.Second))
+	}
+	return fmt.Sprintf("%s ago", max(age, 0).Round(time.Millisecond))
 }
 
 func hasWarning(s *api.Status, reason string) bool {
