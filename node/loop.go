@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -16,6 +17,8 @@ import (
 
 const (
 	tickEvery = 50 * time.Millisecond
+	// stuckAfter is how long an iteration may take before the node is not ready, and lets go of its clients.
+	stuckAfter = 5 * time.Second
 	// inboxFrames bounds the frames that wait for the loop. Others are dropped: the exchange of vote states repeats what matters.
 	inboxFrames = 4096
 	// inboxBytes bounds their bytes. Peers that are not validators may use half of it, so that they cannot displace votes.
@@ -33,6 +36,7 @@ type loop struct {
 	frames      chan peers.Frame
 	queuedBytes atomic.Int64 // the bytes of the frames that wait, and of the one being handled
 	calls       chan func()
+	reporting   atomic.Bool // the loop is making the report for a recovery
 
 	timers []deadline  // the timers of the replica, the next one first
 	height uint64      // the height to which the timers belong
@@ -49,6 +53,16 @@ func newLoop() *loop {
 
 // view returns the state that the loop published last. Any goroutine may call it.
 func (l *loop) view() *replica.View { return l.publisher.reader.View() }
+
+// stuck says for how long the loop hangs, or returns "" if it does not. Any goroutine may call it.
+func (l *loop) stuck() string {
+	age := l.publisher.age()
+	if age <= stuckAfter {
+		return ""
+	}
+	return fmt.Sprintf("the event loop has not answered for %s: check the node's disk, and that its log is read",
+		age.Round(time.Second))
+}
 
 // pool returns the pending transactions. Any goroutine may use them.
 func (l *loop) pool() *mempool.Pool { return l.replica.Pool() }
@@ -123,7 +137,12 @@ func (l *loop) checkAdoption(ctx context.Context, offered *recovery.List) error 
 func (l *loop) report(ctx context.Context, withStakers bool) (*recovery.Report, error) {
 	var report *recovery.Report
 	var readErr error
-	if err := l.call(ctx, func() { report, readErr = l.replica.Report(withStakers) }); err != nil {
+	err := l.call(ctx, func() {
+		l.reporting.Store(true)
+		defer l.reporting.Store(false)
+		report, readErr = l.replica.Report(withStakers)
+	})
+	if err != nil {
 		return nil, err
 	}
 	return report, readErr

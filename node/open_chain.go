@@ -92,6 +92,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		SignedHeight: signedAtStart.Height,
 		TrustedTime:  trustedTime,
 		View:         c.loop.view,
+		Stuck:        c.loop.stuck,
 		Behind:       func() bool { return behind(progress()) },
 		Network:      c.net,
 		Uptime:       uptime,

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -20,12 +19,11 @@ func (s *status) healthy(context.Context) []telemetry.Reason {
 	if c == nil {
 		return nil
 	}
-	age := c.loop.publisher.age()
-	if age <= livenessTimeout {
+	message := c.loop.stuck()
+	if c.loop.publisher.age() <= livenessTimeout {
 		return nil
 	}
-	message := fmt.Sprintf("the event loop has not answered for %s", age.Round(time.Second))
-	return []telemetry.Reason{{Code: "LoopStuck", Message: message}}
+	return []telemetry.Reason{{Code: api.ReasonLoopStuck, Message: message}}
 }
 
 // ready is the readiness probe. It returns why the node is not ready.
@@ -34,7 +32,7 @@ func (s *status) healthy(context.Context) []telemetry.Reason {
 // its start has heard enough validators to sign again. Validators that stop later do not change that: the nodes of a
 // halted chain stay ready, but a node that starts during the halt does not become ready. A node whose own validator was
 // stopped permanently is ready, too. One that lacks the block of its recovery is not, and neither is one whose
-// validator is returning to the set.
+// loop hangs or whose validator is returning to the set.
 func (s *status) ready(context.Context) []telemetry.Reason {
 	if s.stopping.Load() {
 		return []telemetry.Reason{{Code: "Stopping", Message: "the node is shutting down"}}
@@ -44,9 +42,12 @@ func (s *status) ready(context.Context) []telemetry.Reason {
 		return []telemetry.Reason{s.startReason()}
 	}
 
-	// A short lag is tolerated, unless the missing blocks may have removed this node's validator from the set.
+	if message := c.loop.stuck(); message != "" { // first: the view is outdated, and reading the state may hang too
+		return []telemetry.Reason{{Code: api.ReasonLoopStuck, Message: message}}
+	}
+
 	v, progress := c.reader.View(), c.catchup.Progress()
-	if behind(progress) || progress.Target > progress.Height+1+v.Params.SetDelay {
+	if lags(v, progress) {
 		return withDiskFull(v, telemetry.Reason{Code: api.StateCatchingUp, Message: describeProgress(progress)})
 	}
 	if v.Recovery != nil {
@@ -57,6 +58,9 @@ func (s *status) ready(context.Context) []telemetry.Reason {
 	}
 	if !v.HeardQuorum {
 		return withDiskFull(v, telemetry.Reason{Code: api.ReasonListening, Message: c.unheard(v)})
+	}
+	if since, resumed := c.loop.publisher.sinceResumed(); resumed && mayHaveMissedRemoval(v, since) {
+		return withDiskFull(v, resuming)
 	}
 	if c.halt.reason() == nil && c.reentry.delaysReadiness() {
 		return withDiskFull(v, entering)

@@ -19,7 +19,8 @@ import (
 // republishAfter is the age at which a view is replaced even though the replica has reported no change.
 const republishAfter = 100 * time.Millisecond
 
-// publisher passes what the replica does to the parts outside the loop. Only the loop calls it, except for age.
+// publisher passes what the replica does to the parts outside the loop. Only the loop calls it, except for age and
+// sinceResumed.
 type publisher struct {
 	self         chain.Address // the address of this node's validator
 	reader       *query.Chain
@@ -34,6 +35,7 @@ type publisher struct {
 	changed     bool                  // the replica has changed since the last view
 	final       []*replica.FinalBlock // the blocks that became final since the last view
 	publishedAt atomic.Int64          // the uptime at which the last view was published
+	resumedAt   atomic.Int64          // the uptime at which the loop last continued after hanging, or 0
 }
 
 // observer returns the callbacks of the replica.
@@ -84,11 +86,16 @@ func (p *publisher) publish(r *replica.Replica) {
 	if !p.changed && p.age() < republishAfter {
 		return
 	}
+	last := p.reader.View()
+	chainWasRunning := last != nil && last.Set.Quorum(last.Online)
+	if chainWasRunning && p.age() > stuckAfter {
+		p.resumedAt.Store(int64(uptime())) // before publishedAt, so that the node is not ready in between
+	}
 	p.publishedAt.Store(int64(uptime()))
 	p.changed = false
 
 	v := r.View()
-	p.warnings.TrackDue(p.reader.View(), &v)
+	p.warnings.TrackDue(last, &v)
 	p.reader.Publish(&v)
 	p.recorder.Published(&v)
 
@@ -101,4 +108,10 @@ func (p *publisher) publish(r *replica.Replica) {
 func (p *publisher) age() time.Duration {
 	publishedAt := time.Duration(p.publishedAt.Load())
 	return uptime() - publishedAt
+}
+
+// sinceResumed is the time since the loop last continued after it hung or was frozen on a running chain, if it ever did.
+func (p *publisher) sinceResumed() (since time.Duration, resumed bool) {
+	at := time.Duration(p.resumedAt.Load())
+	return uptime() - at, at != 0
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/replica"
 )
 
 const (
@@ -52,4 +53,16 @@ func (r *reentry) isReturning() bool {
 	// A new validator stays ready while it is staked: the chain has never relied on it. Entering resets the missed turns,
 	// so only the earlier checks know of a member that has never forged.
 	return v.Forged > 0 || v.Record.Missed > 0 || r.checks.Load() > 0
+}
+
+// mayHaveMissedRemoval reports whether a validator that was frozen cannot know yet that it is still in the set.
+func mayHaveMissedRemoval(v *replica.View, sinceResumed time.Duration) bool {
+	const (
+		backlogTime   = time.Second      // it first reads old messages, in which the others are still at its height
+		reconnectTime = 30 * time.Second // if it hears no quorum by then, the chain has probably halted
+	)
+	if !v.Validator || v.Set.Len() == 1 {
+		return false
+	}
+	return sinceResumed < backlogTime || (sinceResumed < reconnectTime && !v.Set.Quorum(v.Online))
 }

@@ -22,6 +22,8 @@ type servers struct {
 	ports     Ports // the ports of the API and of the private server; that for peers is not set
 	serving   errgroup.Group
 	shutdowns []func(context.Context) error
+
+	stopWatching context.CancelFunc // ends the reports of progress to the API
 }
 
 // listen starts the API, the private port with metrics, health and logs, and the debug port with profiles.
@@ -39,6 +41,10 @@ func (p *process) listen(ctx context.Context) (_ *servers, err error) {
 	s.ports.API = public.Addr().(*net.TCPAddr).Port
 	s.serving.Go(func() error { return api.Serve(public) })
 	s.shutdowns = append(s.shutdowns, api.Shutdown)
+
+	watching, stopWatching := context.WithCancel(ctx)
+	s.stopWatching = stopWatching
+	s.serving.Go(func() error { return p.status.watchProgress(watching, api.ReportProgress) })
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, s.stop(ctx))
@@ -101,6 +107,7 @@ func (s *servers) serve(l net.Listener, handler http.Handler) {
 // stop makes the node unready and shuts the servers down. Open requests get some time, even if ctx has ended.
 func (s *servers) stop(ctx context.Context) (err error) {
 	s.status.stopping.Store(true)
+	s.stopWatching()
 
 	const timeout = ShutdownTimeout / 2 // the other half is for the network and the database
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)

@@ -33,6 +33,12 @@ var entering = telemetry.Reason{
 	Message: "this validator was removed from the set, and its votes do not count until it has entered again",
 }
 
+// resuming is the reason of a node for which [mayHaveMissedRemoval] holds.
+var resuming = telemetry.Reason{
+	Code:    api.ReasonListening,
+	Message: "the node was paused, and waits for the validators to report their height",
+}
+
 // halt records why a node does not vote until a person acts. Any goroutine may use it.
 type halt struct {
 	metrics *telemetry.ValidatorMetrics
@@ -72,6 +78,7 @@ func (s *status) startDelay() *telemetry.Reason {
 // conditions are what may keep a node that has its chain from working normally.
 type conditions struct {
 	halted       *telemetry.Reason // why the node does not vote until a person acts, or nil
+	stuck        string            // for how long the loop hangs, or ""
 	diskFull     bool
 	awaitsChain  bool
 	catchingUp   string // how far a node that is behind has come, or ""
@@ -83,6 +90,7 @@ type conditions struct {
 func (c *chainNode) conditions(v *replica.View) conditions {
 	return conditions{
 		halted:       c.halt.reason(),
+		stuck:        c.loop.stuck(),
 		diskFull:     v.DiskFull,
 		awaitsChain:  v.AwaitsChain,
 		catchingUp:   describeCatchingUp(c.catchup.Progress()),
@@ -118,6 +126,8 @@ func (c conditions) state() (state, reason, message string) {
 		return api.StateRunning, awaitingChain.Code, withUnheard(awaitingChain.Message)
 	case c.unheard != "":
 		return api.StateRunning, api.ReasonListening, c.unheard
+	case c.stuck != "": // last, because operators act on the reasons above; the warnings have it in any case
+		return api.StateRunning, api.ReasonLoopStuck, c.stuck
 	}
 	return api.StateRunning, "", ""
 }

@@ -30,6 +30,8 @@ type connection struct {
 	client netip.Prefix
 	idle   atomic.Int64 // since when it is idle, in Unix nanoseconds; 0: it has a request
 	once   sync.Once
+
+	stuckReports int // how many reports in a row of a stuck node it has outlasted; guarded by of.mu
 }
 
 func limitConnections(l net.Listener, most int) *connections {
@@ -75,6 +77,25 @@ func (l *connections) closeIdle(client *netip.Prefix) {
 	l.mu.Unlock()
 	if oldest != nil {
 		_ = oldest.Close()
+	}
+}
+
+// blockedReports is at which report of a stuck node a request counts as blocked. Those that only wait end at the first.
+const blockedReports = 3
+
+// closeBlocked counts a report, and disconnects the clients whose requests hang with the node.
+func (l *connections) closeBlocked(isStuck bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for c := range l.open {
+		if !isStuck {
+			c.stuckReports = 0
+			continue
+		}
+		c.stuckReports++
+		if c.stuckReports == blockedReports {
+			_ = c.Conn.Close() // it keeps its slot until the handler returns, which bounds the handlers that hang
+		}
 	}
 }
 

@@ -34,6 +34,7 @@ func (s *Server) recheckSyncAfterWait(c echo.Context) {
 	c.Response().Before(func() {
 		if !s.backend.Chain().Freshness().Synced {
 			c.Response().Header().Set(api.HeaderSynced, "false")
+			c.Response().Header().Set(echo.HeaderConnection, "close") // behind a Service, another pod may be synced
 		}
 	})
 }
@@ -86,15 +87,17 @@ func (s *Server) awaitHeight(c echo.Context, height uint64, wait time.Duration) 
 		}
 		defer release()
 
-		ctx, cancel := context.WithTimeout(c.Request().Context(), wait)
-		defer cancel()
-		defer context.AfterFunc(s.closing, cancel)()
-		_ = reader.WaitBlock(ctx, height) // the caller compares the heights
+		_ = s.awaitBlock(c.Request().Context(), height, wait) // the caller compares the heights
 	}
 
 	now := reader.Freshness()
 	s.setNodeHeaders(c) // afterwards, so that the header is not below the height that the caller checks
 	return now, nil
+}
+
+// awaitBlock is [Server.await] for the block of a height.
+func (s *Server) awaitBlock(ctx context.Context, height uint64, wait time.Duration) error {
+	return s.await(ctx, wait, func(ctx context.Context) error { return s.backend.Chain().WaitBlock(ctx, height) })
 }
 
 // behind is the error of a node that lacks a block which the client knows. It closes the connection, because a

@@ -253,14 +253,12 @@ func (s *Server) waitBlock(c echo.Context, height uint64, wait time.Duration) er
 	}
 	defer release()
 	ctx := c.Request().Context()
-	over, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	defer context.AfterFunc(s.closing, cancel)()
-	if err := s.backend.Chain().WaitBlock(over, height); err != nil && over.Err() == nil {
-		return err
-	}
+	err = s.awaitBlock(ctx, height, wait)
 	if s.closing.Err() != nil {
 		return shuttingDown()
+	}
+	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+		return err
 	}
 	return ctx.Err()
 }

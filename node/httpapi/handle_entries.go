@@ -116,7 +116,7 @@ func (s *Server) waitEntries(ctx context.Context, q api.EntryQuery, page *api.En
 	return q, err
 }
 
-// streamEntries sends pages until the client disconnects or stalls, or the node stops.
+// streamEntries sends pages until the client disconnects, the node stops, or either stalls.
 func (s *Server) streamEntries(c echo.Context, q api.EntryQuery) error {
 	if q.Descending || !q.Until.IsZero() {
 		return fail(api.CodeBadParameter, "a stream has no end: leave out until and order=desc, or ask for pages")
@@ -151,7 +151,7 @@ func (s *Server) followEntries(ctx context.Context, w *eventWriter, q api.EntryQ
 		beat, cancel := context.WithDeadline(ctx, nextBeat)
 		next, err := s.waitEntries(beat, q, page)
 		cancel()
-		if ctx.Err() != nil || s.closing.Err() != nil {
+		if ctx.Err() != nil || s.closing.Err() != nil || errors.Is(err, errStalled) {
 			return context.Canceled
 		}
 		if err != nil && !errors.Is(err, context.DeadlineExceeded) {

@@ -119,7 +119,7 @@ func (s *Server) pace(ctx context.Context, more bool, wait func(context.Context)
 	pause := time.NewTimer(least)
 	defer pause.Stop()
 	if !more {
-		if err := wait(ctx); err != nil {
+		if err := s.await(ctx, streamLife, wait); err != nil {
 			return err
 		}
 	}
@@ -159,7 +159,7 @@ func eventQuery(p *api.ListEventsParams) (q EventQuery, err error) {
 	return q, nil
 }
 
-// streamEvents sends events until the client disconnects or stalls, or the node stops.
+// streamEvents sends events until the client disconnects, the node stops, or either stalls.
 func (s *Server) streamEvents(c echo.Context, q EventQuery) error {
 	first, err := s.backend.Chain().Events(c.Request().Context(), q) // so that a bad cursor is an ordinary error
 	if err != nil {
@@ -212,7 +212,7 @@ func (s *Server) follow(ctx context.Context, w *eventWriter, q EventQuery, page 
 		err := s.waitEvents(beat, q, page)
 		cancel()
 		switch {
-		case ctx.Err() != nil || s.closing.Err() != nil:
+		case ctx.Err() != nil || s.closing.Err() != nil || errors.Is(err, errStalled):
 			return context.Canceled
 		case err == nil:
 			q.Cursor = page.Next

@@ -92,7 +92,11 @@ func (s *Server) settle(ctx context.Context, id chain.Hash, tx *chain.SignedTx, 
 		if left <= 0 {
 			return out, nil
 		}
-		if err := s.waitForNews(ctx, id, taken, out.Height, left); err != nil {
+		err = s.await(ctx, left, func(ctx context.Context) error { return s.waitForNews(ctx, id, taken, out.Height) })
+		if errors.Is(err, errStalled) {
+			return out, nil
+		}
+		if err != nil {
 			return out, err
 		}
 	}
@@ -135,9 +139,7 @@ func (s *Server) isOvertaken(ctx context.Context, tx *chain.SignedTx, submitErr 
 }
 
 // waitForNews returns when the status of a transaction may have changed, or the time is over.
-func (s *Server) waitForNews(ctx context.Context, id chain.Hash, taken bool, height uint64, wait time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
+func (s *Server) waitForNews(ctx context.Context, id chain.Hash, taken bool, height uint64) error {
 	var err error
 	if taken {
 		err = s.backend.Chain().WaitFinal(ctx, id)

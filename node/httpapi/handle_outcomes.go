@@ -104,11 +104,11 @@ func blocksRead(txs []TxRef, found *Finality) int {
 
 // awaitBatch updates a batch once one of its transactions is final, or the time is over.
 func (s *Server) awaitBatch(ctx context.Context, batch *batchOutcomes, wait time.Duration) error {
-	waiting, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	defer context.AfterFunc(s.closing, cancel)()
-
-	found, err := s.backend.Chain().WaitAnyFinal(waiting, batch.txs)
+	var found *Finality
+	err := s.await(ctx, wait, func(ctx context.Context) (err error) {
+		found, err = s.backend.Chain().WaitAnyFinal(ctx, batch.txs)
+		return err
+	})
 	if err != nil && s.closing.Err() != nil {
 		return shuttingDown()
 	}

@@ -164,10 +164,7 @@ func (s *Server) acquireWaiter(c echo.Context) (release func(), err error) {
 // waitFinal waits until the transaction is final, the time is over, the client
 // disconnects, or the node stops.
 func (s *Server) waitFinal(ctx context.Context, id chain.Hash, wait time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	defer context.AfterFunc(s.closing, cancel)()
-	err := s.backend.Chain().WaitFinal(ctx, id)
+	err := s.await(ctx, wait, func(ctx context.Context) error { return s.backend.Chain().WaitFinal(ctx, id) })
 	var refusal *chain.Refusal
 	switch {
 	case err == nil:
@@ -178,6 +175,9 @@ func (s *Server) waitFinal(ctx context.Context, id chain.Hash, wait time.Duratio
 		return shuttingDown().with("id", id)
 	case errors.Is(err, context.DeadlineExceeded):
 		text := fmt.Sprintf("not final within %s; it still waits and may become final: ask for it by its id", wait)
+		if errors.Is(err, errStalled) {
+			text = "this node makes no progress; the transaction may become final: ask another node for it by its id"
+		}
 		if delay := s.delay(); delay != "" {
 			text += "; " + delay
 		}

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -127,13 +128,18 @@ func (c *Chain) Status() api.Status {
 	v := c.view.Load()
 	pool := c.from.Pool().Stats()
 	target, behind := c.from.SyncTarget()
+
+	// A node that hangs does not vote, and its view no longer shows who does.
+	warnings := c.from.Warnings()
+	isStuck := slices.ContainsFunc(warnings, func(w api.Warning) bool { return w.Reason == api.ReasonLoopStuck })
 	return api.Status{
 		ChainID: c.from.Genesis.ChainID, GenesisHash: c.from.Hash,
 		Height: v.Height, BlockHash: v.Hash, BlockTime: api.TimeOfMillis(v.Time), Round: v.Round, Step: v.Step.String(),
 		CatchingUp: behind, SyncTarget: max(target, v.Height),
-		Validators: v.Set.Len(), TotalStake: api.Units(v.Set.Total()), OnlineStake: api.Units(v.Online), FaultTolerant: v.Set.FaultTolerant(v.OnlineBy),
-		Peers: len(c.from.Network.Peers()), Mempool: api.MempoolSize{Transactions: pool.Transactions, Bytes: pool.Bytes},
-		Privacy: c.Privacy(), Warnings: c.from.Warnings(), Recovery: describeRecovery(v), Losses: lossesOf(v),
+		Validators: v.Set.Len(), TotalStake: api.Units(v.Set.Total()), OnlineStake: api.Units(v.Online),
+		FaultTolerant: !isStuck && v.Set.FaultTolerant(v.OnlineBy),
+		Peers:         len(c.from.Network.Peers()), Mempool: api.MempoolSize{Transactions: pool.Transactions, Bytes: pool.Bytes},
+		Privacy: c.Privacy(), Warnings: warnings, Recovery: describeRecovery(v), Losses: lossesOf(v),
 		// A single validator's view is always taken between two blocks, so its step is idle even when transactions wait.
 		Idle: v.Step == consensus.StepIdle && uint64(c.from.Pool().Executable()) < v.Params.MinTxs,
 	}

@@ -101,7 +101,7 @@ func NewLogging(o LogOptions) *Logging {
 	if o.Format == FormatText || (o.Format != FormatJSON && IsTerminal(o.Output)) {
 		output = slog.NewTextHandler(terminal.Filter(o.Output, terminal.Lines), &slog.HandlerOptions{Level: l.Level})
 	}
-	sinks := slogmulti.Fanout(output, newJSONHandler(l.Ring, l.Level, identity))
+	sinks := slogmulti.Fanout(newJSONHandler(l.Ring, l.Level, identity), output) // the ring first: the output may block
 	written := repeatHandler{Handler: sinks, messages: l.Messages, seen: &seenLines{lines: map[string]seenLine{}}}
 	l.Logger = slog.New(&cleanHandler{Handler: written})
 	return l

@@ -36,6 +36,7 @@ type Config struct {
 	HasSeeds       bool   // the settings name peers
 
 	View    func() *replica.View // the state that the event loop published last
+	Stuck   func() string        // for how long the event loop hangs, or ""
 	Behind  func() bool          // whether the node is catching up
 	Network *gossip.Network
 	Uptime  func() time.Duration // a monotonic clock
@@ -105,7 +106,9 @@ func (m *Monitor) check() []api.Warning {
 	if v.DiskFull {
 		add(api.ReasonDiskFull, DiskFull)
 	}
-	switch {
+	switch stuck := m.cfg.Stuck(); {
+	case stuck != "": // the view is outdated, and would show a halted chain
+		add(api.ReasonLoopStuck, stuck)
 	case m.cfg.Behind():
 	case v.AwaitsChain:
 		add(api.ReasonAwaitingChain, noPeerHasChain)

@@ -8,6 +8,9 @@ func (s *Status) Delay() string {
 	if message := s.warning(ReasonDiskFull); message != "" {
 		return "it waits at a node whose disk is full: " + message
 	}
+	if message := s.warning(ReasonLoopStuck); message != "" {
+		return "it waits at a node that hangs: " + message
+	}
 	if message := s.warning(ReasonRecovering); message != "" {
 		return "it waits for a recovery of the chain: " + message
 	}

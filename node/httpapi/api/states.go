@@ -42,6 +42,9 @@ const (
 	ReasonRecovering = "Recovering"
 	// ReasonDiskFull means that the node signs and commits nothing until its disk has room.
 	ReasonDiskFull = "DiskFull"
+	// ReasonLoopStuck means that the node's event loop hangs, usually on its disk or its log. It is also the reason of a
+	// [Warning].
+	ReasonLoopStuck = "LoopStuck"
 	// ReasonHistoryMissing means that no peer has the next block that the node needs.
 	ReasonHistoryMissing = "HistoryMissing"
 	// ReasonJoiningBySnapshot means that the node downloads a snapshot of the state.
