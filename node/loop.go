@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -54,14 +53,14 @@ func newLoop() *loop {
 // view returns the state that the loop published last. Any goroutine may call it.
 func (l *loop) view() *replica.View { return l.publisher.reader.View() }
 
-// stuck says for how long the loop hangs, or returns "" if it does not. Any goroutine may call it.
+// stuck describes a loop that hangs, or returns "" if it does not. Any goroutine may call it.
 func (l *loop) stuck() string {
-	age := l.publisher.age()
-	if age <= stuckAfter {
+	// The report for a recovery may occupy the loops of all nodes for long. They stay ready, and its client gets it.
+	if l.reporting.Load() || l.publisher.age() <= stuckAfter {
 		return ""
 	}
-	return fmt.Sprintf("the event loop has not answered for %s: check the node's disk, and that its log is read",
-		age.Round(time.Second))
+	// No duration: the operator copies this text, and writes its status at each change.
+	return "the event loop does not answer: check the node's disk, and that its log is read"
 }
 
 // pool returns the pending transactions. Any goroutine may use them.

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -19,10 +20,11 @@ func (s *status) healthy(context.Context) []telemetry.Reason {
 	if c == nil {
 		return nil
 	}
-	message := c.loop.stuck()
-	if c.loop.publisher.age() <= livenessTimeout {
+	age := c.loop.publisher.age()
+	if age <= livenessTimeout {
 		return nil
 	}
+	message := fmt.Sprintf("the event loop has not answered for %s", age.Round(time.Second))
 	return []telemetry.Reason{{Code: api.ReasonLoopStuck, Message: message}}
 }
 

@@ -19,7 +19,10 @@ func lags(v *replica.View, p catchup.Progress) bool {
 		// It will not get even one block. If no others have one, the chain has halted, and payers should learn why.
 		return p.Target > p.Height
 	}
-	mayHaveLeftSet := p.Target > p.Height+1+v.Params.SetDelay
+
+	// A removal in the first block that the node lacks takes effect SetDelay blocks later.
+	const leastLag = 4 // healthy nodes of a busy chain differ by fewer blocks
+	mayHaveLeftSet := p.Target >= p.Height+max(v.Params.SetDelay, leastLag)
 	return mayHaveLeftSet || behind(p)
 }
 
@@ -54,8 +57,7 @@ func (s *status) watchProgress(ctx context.Context, report func(httpapi.Progress
 			return nil
 		}
 
-		// The report for a recovery may occupy the loop for long, and its client must still get it.
-		isStuck := c.loop.stuck() != "" && !c.loop.reporting.Load()
+		isStuck := c.loop.stuck() != ""
 		switch {
 		case !isStuck:
 			report(stall.check(c.reader.View(), c.catchup.Progress()))

@@ -2,8 +2,10 @@ package node
 
 import (
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/node/catchup"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/replica"
 )
@@ -30,5 +32,47 @@ func TestANodeIsStalledOnlyIfTheChainContinuesWithoutIt(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: progress %d, want %d", name, got, c.want)
 		}
+	}
+}
+
+func TestANodeLagsAtOnceIfTheSetMayHaveChangedWithoutIt(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		setDelay, lag uint64
+		want          bool
+	}{{8, 7, false}, {8, 8, true}, {2, 2, false}} {
+		justNow := catchup.Progress{Height: 10, Target: 10 + c.lag, Since: time.Now().Add(time.Hour)}
+		if got := lags(&replica.View{Params: chain.Params{SetDelay: c.setDelay}}, justNow); got != c.want {
+			t.Errorf("%d blocks behind with setDelay %d: lags is %v, want %v", c.lag, c.setDelay, got, c.want)
+		}
+	}
+}
+
+func loopBusyFor(d time.Duration) *loop {
+	l := &loop{publisher: &publisher{}}
+	l.publisher.publishedAt.Store(int64(uptime() - d))
+	return l
+}
+
+func TestTheMessageOfAStuckLoopDoesNotChange(t *testing.T) {
+	t.Parallel()
+	early, late := loopBusyFor(time.Minute).stuck(), loopBusyFor(time.Hour).stuck()
+	if early == "" || early != late {
+		t.Errorf("got %q and then %q, want one message", early, late)
+	}
+}
+
+func TestOnlyTheLivenessProbeLimitsTheReportForARecovery(t *testing.T) {
+	t.Parallel()
+	l := loopBusyFor(2 * livenessTimeout)
+	l.reporting.Store(true)
+	if message := l.stuck(); message != "" {
+		t.Errorf("the loop counts as stuck: %s", message)
+	}
+
+	var s status
+	s.chain.Store(&chainNode{loop: l})
+	if reasons := s.healthy(t.Context()); len(reasons) != 1 || reasons[0].Message == "" {
+		t.Errorf("the liveness probe gives %v, want one reason with a message", reasons)
 	}
 }

@@ -78,7 +78,7 @@ func (s *status) startDelay() *telemetry.Reason {
 // conditions are what may keep a node that has its chain from working normally.
 type conditions struct {
 	halted       *telemetry.Reason // why the node does not vote until a person acts, or nil
-	stuck        string            // for how long the loop hangs, or ""
+	stuck        string            // the message of a loop that hangs, or ""
 	diskFull     bool
 	awaitsChain  bool
 	catchingUp   string // how far a node that is behind has come, or ""

@@ -36,7 +36,7 @@ type Config struct {
 	HasSeeds       bool   // the settings name peers
 
 	View    func() *replica.View // the state that the event loop published last
-	Stuck   func() string        // for how long the event loop hangs, or ""
+	Stuck   func() string        // the message of an event loop that hangs, or ""
 	Behind  func() bool          // whether the node is catching up
 	Network *gossip.Network
 	Uptime  func() time.Duration // a monotonic clock
