@@ -67,6 +67,7 @@ func podFacts(pt *view.PodTemplate, templates desired.Templates) (pods []policy.
 		}
 		pods = append(pods, policy.Pod{
 			Ordinal: v.Ordinal, Ready: v.Ready(), State: state, Outdated: pt.OutdatedBy(v, templates), Message: v.Message(),
+			DiskFull: v.HasReason(api.ReasonDiskFull),
 		})
 	}
 	return pods

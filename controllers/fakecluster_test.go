@@ -94,6 +94,9 @@ type fakeCluster struct {
 	adopted  map[string]bool // hashes of all geneses that any node ever started from
 	accounts map[string]bool // addresses of all keys ever stored as treasury
 
+	missesTurns bool           // the ledger counts the turns of validators that are offline, towards absentLimit
+	unready     map[int32]bool // pods that fail their readiness probe although their nodes answer
+
 	paidAt  uint64         // the height of the last block with a transaction
 	brought map[int32]disk // the keys in spec.validators.keysSecretRef, by ordinal
 

@@ -41,6 +41,8 @@ var (
 		"Validators that the network declares; 0 while it is stopped.")
 	networkValidatorsReady = networkGauge("posnet_operator_network_validators_ready",
 		"Validators whose pod is ready and votes.")
+	networkValidatorsAbsent = networkGauge("posnet_operator_network_validators_absent",
+		"Validators of any owner that are outside of the set, and enter it by themselves once their nodes run.")
 	networkArchiveMissing = networkGauge("posnet_operator_network_archive_missing_blocks",
 		"The largest number of blocks that an archive pod (spec.storage.archives) lacks; 0 if none lacks any.")
 
@@ -74,6 +76,7 @@ func (r *Reconciler) updateMetrics(o *view.Observation, next *v1alpha1.PoSNetwor
 	}
 	set(networkValidators, float64(declared))
 	set(networkValidatorsReady, float64(o.Validators().Ready()))
+	set(networkValidatorsAbsent, float64(len(o.Validators().Absentees())))
 	set(networkArchiveMissing, float64(o.Cluster().ArchivePods().MissingBlocks()))
 	if o.Chain == nil {
 		set(networkOnline, 0)

@@ -199,7 +199,8 @@ func fillValidators(o *view.Observation, d *decision, next *v1alpha1.PoSNetworkS
 
 // missingValidatorStatus is the entry of an ordinal without a pod, from its last one.
 func missingValidatorStatus(o *view.Observation, last v1alpha1.ValidatorStatus) v1alpha1.ValidatorStatus {
-	s := v1alpha1.ValidatorStatus{Ordinal: last.Ordinal, State: v1alpha1.StatePending, Message: "its pod does not exist"}
+	s := v1alpha1.ValidatorStatus{Ordinal: last.Ordinal, State: v1alpha1.StatePending}
+	s.Message = o.Validators().KeptOut(last.Ordinal)
 	s.PeerID = o.PodIDs[last.Ordinal]
 	s.FirstHeight = last.FirstHeight
 	if a, err := chain.ParseAddress(last.Address); err == nil && !o.History.Of(a).Lost {
@@ -213,6 +214,9 @@ func missingValidatorStatus(o *view.Observation, last v1alpha1.ValidatorStatus) 
 
 func validatorStatus(o *view.Observation, d *decision, v *view.Pod) v1alpha1.ValidatorStatus {
 	message := cmp.Or(v.Message(), d.stake.NextStep(treasuryInput(o), v), v.RequestFailure)
+	if !v.Participates() { // otherwise the next step says it
+		message = o.Validators().WithAbsence(v.Ordinal, message)
+	}
 	s := v1alpha1.ValidatorStatus{
 		Ordinal: v.Ordinal,
 		PeerID:  o.PodIDs[v.Ordinal],

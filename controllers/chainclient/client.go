@@ -146,7 +146,8 @@ type Validator struct {
 	Stake   uint64 // base units that count at this height
 	Bonded  uint64 // base units bonded now, which count after params.setDelay blocks
 	Shares  uint64 // that Bonded consists of; more than it once a part was burnt
-	Note    string // why it is not in the set; empty if it is
+	Missed  uint64 // its consecutive missed turns to forge
+	Note    string // why it is not in the set, or is about to leave it; otherwise empty
 	Owner   string // the name that its node claims; empty if it claims none
 	Online  bool
 	Jailed  bool // it has signed conflicting messages, and has not entered the set since
@@ -186,7 +187,7 @@ func (c *Client) Validators(ctx context.Context, host, token string) (Validators
 
 func validatorOf(v *api.Validator) *Validator {
 	return &Validator{
-		Address: v.Address, Stake: uint64(v.Stake), Bonded: uint64(v.Bonded), Shares: uint64(v.Shares),
+		Address: v.Address, Stake: uint64(v.Stake), Bonded: uint64(v.Bonded), Shares: uint64(v.Shares), Missed: v.Missed,
 		Note: clip(v.Note, 256), Owner: clip(v.Owner, maxOwnerName), Online: v.Online, Jailed: v.Jailed, Barred: v.Barred,
 	}
 }

@@ -25,6 +25,8 @@ type Pod struct {
 	Ordinal int32
 	// Ready as Kubernetes sees it.
 	Ready bool
+	// DiskFull: it is not ready for a reason that is a problem already, and that no restart removes.
+	DiskFull bool
 	// State as in v1alpha1.ValidatorStatus.
 	State string
 	// Message is why it does not run or take part, where that is known.
@@ -299,7 +301,7 @@ func busyPods(all []Pod) (pods map[string][]int32, because string) {
 			because = fmt.Sprintf(" (validator %d: %s)", p.Ordinal, p.Message)
 		}
 		reason := busy[p.State]
-		if reason == "" && !p.Ready && p.State != api.StateStopped {
+		if reason == "" && !p.Ready && !p.DiskFull && p.State != api.StateStopped {
 			reason = v1alpha1.ReasonWaitingForPods
 		}
 		pods[reason] = append(pods[reason], p.Ordinal)

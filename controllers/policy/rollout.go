@@ -48,6 +48,8 @@ type RolloutFacts struct {
 	// ExternalStake is the stake of validators online that are not this network's pods.
 	ExternalStake uint64
 	TotalStake    uint64
+	// AbsentStake is that of validators outside of the set which enter by themselves. It is not part of TotalStake.
+	AbsentStake uint64
 	// HaltAllowed: the owner accepts that finality stops while a validator restarts, and does not wait for lost machines.
 	HaltAllowed bool
 	// Halted: the chain has no quorum whatever the pods do, so that a pod which restarts does not vote again.
@@ -121,8 +123,11 @@ func Rollout(f RolloutFacts) RolloutDecision {
 	switch {
 	case f.HaltAllowed:
 		return RolloutDecision{Delete: []int32{next.Ordinal}}
+	case !Quorum(remains, f.TotalStake) && Quorum(remains+f.AbsentStake, f.TotalStake+f.AbsentStake):
+		return RolloutDecision{Waits: fmt.Sprintf("the chain needs validator %d until absent validators are back in the set",
+			next.Ordinal)}
 	case !Quorum(remains, f.TotalStake):
-		return RolloutDecision{NeedsApproval: !Quorum(f.TotalStake-next.Stake, f.TotalStake), Waits: fmt.Sprintf("without validator %d only %s of %s POS would be online, and the chain would halt until it is back; "+
+		return RolloutDecision{NeedsApproval: f.alwaysNeeds(next), Waits: fmt.Sprintf("without validator %d only %s of %s POS would be online, and the chain would halt until it is back; "+
 			"annotate the PoSNetwork with %s=true to accept that",
 			next.Ordinal, chain.FormatPOS(remains), chain.FormatPOS(f.TotalStake), HaltAllowedAnnotation)}
 	}
@@ -132,12 +137,18 @@ func Rollout(f RolloutFacts) RolloutDecision {
 	return RolloutDecision{Evict: []int32{next.Ordinal}}
 }
 
+// alwaysNeeds reports whether the quorum needs a pod even with all other validators online and in the set.
+func (f RolloutFacts) alwaysNeeds(p RolloutPod) bool {
+	total := f.TotalStake + f.AbsentStake
+	return !Quorum(total-p.Stake, total)
+}
+
 // replaceInHalt replaces a pod of a chain that has no quorum to protect, if that may help or the owner allows it. The
 // pods still serve the ledger, so each waits until those before it answer on the new template.
 func replaceInHalt(f RolloutFacts, next RolloutPod) RolloutDecision {
 	if !f.MayEndHalt && !f.HaltAllowed {
 		return RolloutDecision{
-			NeedsApproval: !Quorum(f.TotalStake-next.Stake, f.TotalStake),
+			NeedsApproval: f.alwaysNeeds(next),
 			Waits: fmt.Sprintf("the chain lacks its quorum, and the pods stay until it is back; "+
 				"annotate the PoSNetwork with %s=true to replace them now", HaltAllowedAnnotation),
 		}

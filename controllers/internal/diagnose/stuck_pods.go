@@ -29,7 +29,8 @@ func (s *Diagnoser) StuckPods(
 			in.waitsForOtherOwners(v) ||
 			in.Liveness.StartedInHalt(v) ||
 			in.explainedByRestore(v, s.Now()) ||
-			v.InState(api.StateStopped)
+			in.Validators.Enters(v) ||
+			v.StoppedVoting()
 		if why == "" || covered {
 			continue
 		}

@@ -55,9 +55,9 @@ func (vs *Validators) KeptOut(ordinal int32) string {
 	case vs.Votes(ordinal):
 		return one.Note
 	case v == nil:
-		return "its pod does not exist"
+		return vs.WithAbsence(ordinal, "its pod does not exist")
 	case !v.Participates():
-		return cmp.Or(v.Message(), "its state is "+v.State())
+		return vs.WithAbsence(ordinal, cmp.Or(v.Message(), "its state is "+v.State()))
 	case vs.Chain == nil:
 		return "no node reports the validator set"
 	case one.Stake > 0 && !one.Online:

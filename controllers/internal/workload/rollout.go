@@ -68,12 +68,14 @@ func (in *Input) DecideRollout(target RolloutTarget, now time.Time) (policy.Roll
 }
 
 func (in *Input) rolloutFacts(target RolloutTarget, templates desired.Templates, now time.Time) policy.RolloutFacts {
+	stake := in.withoutLeavingVotes(target.Stake)
 	facts := policy.RolloutFacts{
 		Replicas:      target.Replicas,
 		CanaryPeriod:  target.CanaryPeriod.String(),
 		HasGenesis:    target.HasGenesis,
-		ExternalStake: target.Stake.ExternalOnline,
-		TotalStake:    target.Stake.Total,
+		ExternalStake: stake.ExternalOnline,
+		TotalStake:    stake.Total,
+		AbsentStake:   in.stakeOfAbsentees(),
 		HaltAllowed:   in.HaltAllowed(),
 		Topology:      target.Topology,
 		Halted:        in.Liveness.HaltedAt(now.Add(-view.HaltedAfter)), // so that StartedInHalt certainly covers the new pod
@@ -93,10 +95,10 @@ func (in *Input) rolloutFacts(target RolloutTarget, templates desired.Templates,
 			continue // it is being scaled away
 		}
 		pod := rolloutPod(v, in.PodTemplate.OutdatedBy(v, templates), idle, now)
-		if int(v.Ordinal) < len(target.Stake.Pods) {
-			pod.Stake = target.Stake.Pods[v.Ordinal]
+		if int(v.Ordinal) < len(stake.Pods) {
+			pod.Stake = stake.Pods[v.Ordinal]
 		}
-		if in.Liveness.StartedInHalt(v) || in.Restore.Active {
+		if in.Liveness.StartedInHalt(v) || in.Restore.Active || in.Validators.Enters(v) {
 			pod.Failed = "" // no template would make it ready
 		}
 		facts.Pods = append(facts.Pods, pod)

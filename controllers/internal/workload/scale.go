@@ -81,18 +81,35 @@ func (in *Input) stakeOfSuccessors() (stake uint64) {
 	return stake
 }
 
-// stakeOfAbsentees is the stake that is bonded to validators of pods outside the set, as after a long absence. It counts
-// as [Input.stakeOfSuccessors] does: a halted chain could not take them back. No drain waits for a jailed or barred one.
+// stakeOfAbsentees is the stake that the set gains when its absentees are back. It counts as
+// [Input.stakeOfSuccessors] does: a halted chain could not take them back.
 func (in *Input) stakeOfAbsentees() (stake uint64) {
-	for _, ordinal := range in.Validators.ExpectedVoters() {
-		address, _ := in.Validators.Address(ordinal)
-		v := in.Validators.Get(address)
-		isSuccessor := slices.ContainsFunc(in.Validators.Lost(), func(lost view.ValidatorRecord) bool { return lost.Ordinal == ordinal })
-		if v.Stake == 0 && !v.Jailed && !v.Barred && !isSuccessor {
+	for _, v := range in.Validators.Absentees() {
+		if v.Stake == 0 {
 			stake += v.Bonded
 		}
 	}
 	return stake
+}
+
+// withoutLeavingVotes counts the absentees that are still members as external stake that is offline. Even one whose
+// node has just returned leaves the set within a few blocks, which is sooner than another pod restarts.
+func (in *Input) withoutLeavingVotes(s policy.StakeFacts) policy.StakeFacts {
+	s.Pods = slices.Clone(s.Pods)
+	for ordinal, stake := range s.Pods {
+		if _, isAbsentee := in.Validators.Absentee(int32(ordinal)); isAbsentee {
+			s.External += stake
+			s.Pods[ordinal] = 0
+		}
+	}
+
+	foreign := in.Validators.Foreign()
+	for _, v := range in.Validators.Absentees() {
+		if foreign[v.Address] && v.Online {
+			s.ExternalOnline -= min(v.Stake, s.ExternalOnline)
+		}
+	}
+	return s
 }
 
 // votingOf is the stake of each pod that votes, 0 for others.
@@ -109,7 +126,8 @@ func (in *Input) votingOf(s policy.StakeFacts) []uint64 {
 // DisruptionStake is the stake for the disruption budget. Kubernetes counts a pod as available when it is ready; one
 // that serves the API and does not vote, such as a stopped validator, must count as external stake that is offline.
 func (in *Input) DisruptionStake(s policy.StakeFacts, replicas int32) policy.StakeFacts {
-	s.Pods = slices.Clone(s.Pods[:replicas])
+	s = in.withoutLeavingVotes(s)
+	s.Pods = s.Pods[:replicas]
 	s.External += in.stakeOfSuccessors()
 	for _, v := range in.Pods {
 		if v.Ordinal < replicas && v.Ready() && v.Node != nil && !v.Participates() {
