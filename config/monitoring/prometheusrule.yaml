@@ -99,9 +99,16 @@ spec:
         runbook: docs/troubleshooting.md#posnetdisksfull
 
     # Networks that are made without room for a failure, such as of one validator, are well as long as everybody is there.
+    # A validator that stays away leaves the set, and then only the operator misses it. The range covers the time until it reports that.
     - alert: PosnetNotFaultTolerant
       expr: |
-        min by (namespace, network) (posnet_validators_offline and posnet_total_stake > 0) > 0
+        (
+          min by (namespace, network) (posnet_validators_offline and posnet_total_stake > 0) > 0
+          or
+          max by (namespace, network) (label_replace(posnet_operator_network_validators_absent, "network", "$1", "name", "(.+)")) > 0
+          or
+          max by (namespace, network) (max_over_time(posnet_validators[3m]) - posnet_validators) > 0
+        )
         and max by (namespace, network) (posnet_fault_tolerant) == 0
         and max by (namespace, network) (posnet_online_stake / posnet_total_stake) > 2 / 3
       for: 10m

@@ -435,6 +435,35 @@ tests:
     - {labels: 'ALERTS{alertname="PosnetNotFaultTolerant",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
     - {labels: 'ALERTS{alertname="PosnetNodeDown",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-2"}', value: 1}
 
+- name: the set shrinks because a validator is absent, and the operator reports it a minute later
+  interval: 15s
+  input_series:
+  - {series: 'posnet_validators{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4x20 3x99 4x39'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '3000x160'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x20 3000x139'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x20 0x139'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x120 1x39'}
+  - {series: 'posnet_operator_network_validators_absent{job="posnet-operator",namespace="shop",name="web"}', values: '0x24 1x95 0x39'}
+  promql_expr_test:
+  - eval_time: 11m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNotFaultTolerant",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - {eval_time: 29m, expr: 'count(ALERTS{alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+  - {eval_time: 31m, expr: ALERTS, exp_samples: []}
+
+- name: the set shrinks because the network is scaled down to three
+  interval: 15s
+  input_series:
+  - {series: 'posnet_validators{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4x20 3x139'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '3000x160'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x20 3000x139'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x160'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x20 0x139'}
+  - {series: 'posnet_operator_network_validators_absent{job="posnet-operator",namespace="shop",name="web"}', values: '0x160'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
 - name: of ten validators one has stopped, and another one is away, which the operator does not call a reason to act
   interval: 15s
   input_series:

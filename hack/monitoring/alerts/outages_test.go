@@ -17,6 +17,7 @@ func ofPod(pod string, value int) any {
 func TestTheStatusTellsLoadFromIdlenessAndFailures(t *testing.T) {
 	t.Parallel()
 	const down, noQuorum, healthy, idle, degraded, exceeded = 0, 1, 3, 4, 13, 2
+	const absent = `posnet_operator_network_validators_absent{namespace="shop",name="web"}`
 	const status, final, online = "Chain status", "posnet_transactions_final_total{NODE}", "posnet_online_stake{NODE}"
 	checkPanels(t, []firstScreenCase{
 		{"payments", status, history{final: "0+9x10"}, healthy},
@@ -24,6 +25,8 @@ func TestTheStatusTellsLoadFromIdlenessAndFailures(t *testing.T) {
 		{"no blocks are due", status, history{"posnet_chain_height{NODE}": "7x10"}, idle},
 		{"a pod is down", status, history{final: "0+9x10", "up{PEER}": "0x10"}, degraded},
 		{"another owner's validator is down", status, history{"posnet_validators_offline{NODE}": "1x10"}, degraded},
+		{"it has left the set", status, history{absent: "1x10"}, degraded},
+		{"it still counts", "Validators offline", history{absent: "1x10", "posnet_validators_offline{NODE}": "0x10"}, 1},
 		{"half are down", status, history{online: "2x10", "up{PEER}": "0x10"}, noQuorum},
 		{"too many have failed", "Fault tolerance", history{online: "2x10", "posnet_fault_tolerant{NODE}": "0x10"}, exceeded},
 		{"all have just failed", status, history{

@@ -102,6 +102,13 @@ var alerts = []alert{
 		comparator: ">=", threshold: 1,
 	},
 	{
+		// A monitor of its own, since a formula has no value where no operator runs.
+		heading: "PosnetNotFaultTolerant", priority: 3, name: "A validator has left the set, and the chain can spare no other",
+		message: "It keeps its stake, and enters again once its node runs. If one more fails, the chain may lose its quorum.",
+		window:  "min(last_5m)", by: eachNetwork, comparator: ">=", threshold: 1,
+		expression: "clamp_max(max:operator_network_validators_absent, 1) - max:fault_tolerant",
+	},
+	{
 		heading: "Listening", priority: 3, name: "A validator does not sign",
 		message: "{{pod_name.name}} is in the validator set but is not signing: " +
 			"it has reached too few validators since it started, or its disk is full.",

@@ -41,7 +41,8 @@ const validatorsNotReady = `(max(posnet_operator_network_validators{` + ofNetwor
 func validatorsOffline() *stat.PanelBuilder {
 	return number("Validators offline",
 		"Validators without recent votes, including those of other owners, or whose pod is not ready. Normal: 0.", "none",
-		series{"Offline", validatorsNotReady + " > " + offlineValidators + "\nor " + offlineValidators}).
+		series{"Offline", validatorsNotReady + " > " + offlineValidators +
+			"\nor " + absentValidators + " + " + offlineValidators + "\nor " + offlineValidators}).
 		Thresholds(judged("green", step{1, "red"}))
 }
 

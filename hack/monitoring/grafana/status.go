@@ -41,9 +41,13 @@ const quorumLost = `(max(posnet_online_stake{$S}) <= 2/3 * max(posnet_total_stak
 // offlineValidators is the count of the best informed node. A node that still waits for the genesis knows of none.
 const offlineValidators = `min(posnet_validators_offline{` + oneNetwork + `} and posnet_total_stake{` + oneNetwork + `} > 0)`
 
+// absentValidators have left the set, and may be those of other owners.
+const absentValidators = `max(posnet_operator_network_validators_absent{` + ofNetwork + `})`
+
 // validatorMissing has a value while a validator does not vote. One that stays away leaves the set, and then only the
 // operator misses it.
 const validatorMissing = `(` + offlineValidators + ` > 0
+  or ` + absentValidators + ` > 0
   or max(posnet_operator_network_validators_ready{` + ofNetwork + `})
     < max(posnet_operator_network_validators{` + ofNetwork + `}))`
 
