@@ -237,6 +237,14 @@ func (n *network) rolledTo(value string) {
 	n.ready()
 }
 
+// evict asks once for the eviction of a pod.
+func (n *network) evict(ctx context.Context, p *corev1.Pod) error {
+	return n.api.SubResource("eviction").Create(ctx, p, &policyv1.Eviction{
+		ObjectMeta:    metav1.ObjectMeta{Name: p.Name, Namespace: p.Namespace},
+		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &p.UID}},
+	})
+}
+
 // drainedWhileRolling evicts one pod after the other as `kubectl drain` does, trying again while the budget refuses.
 func drainedWhileRolling(n *network) {
 	n.annotate("drained")
@@ -246,10 +254,7 @@ func drainedWhileRolling(n *network) {
 			continue // being replaced right now
 		}
 		eventually(n.t, p.Name+" is drained", func(ctx context.Context) error {
-			err := n.api.SubResource("eviction").Create(ctx, p, &policyv1.Eviction{
-				ObjectMeta:    metav1.ObjectMeta{Name: p.Name, Namespace: p.Namespace},
-				DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &p.UID}},
-			})
+			err := n.evict(ctx, p)
 			if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 				return nil
 			}
