@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // withAbsentee is a network of four in a rollout. Pod 3 has the new image, and was then down until it left the set.
@@ -223,4 +224,27 @@ func TestTheLedgerStaysReadableWhileAllDisksAreFull(t *testing.T) {
 	if got := s.Spec.Selector[appsv1.StatefulSetPodNameLabel]; got != "demo-0" {
 		t.Errorf("the Service leads to %q", got)
 	}
+}
+
+func TestANodeThatHangsHasNoVoteAndNeedsAPersonOnlyIfThatLasts(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+
+	r.Nodes = &bent{fakeCluster: w, node: func(_ string, n *chainclient.Node) {
+		if n.Ordinal == 1 {
+			n.Reason = api.ReasonLoopStuck
+		}
+	}}
+	w.must(w.reconcile(r))
+	w.wantNoProblem()
+	if got := w.network().Status.OnlineShare; got != "75%" || w.mayEvict("demo-2") {
+		t.Errorf("%s of the stake is online, and the budget is %d", got, w.maxUnavailable())
+	}
+
+	w.unready = map[int32]bool{1: true}
+	w.kubelet()
+	w.everyMinute(r, 6)
+	w.wantStalled(v1alpha1.ReasonPodStuck, "its node hangs")
 }

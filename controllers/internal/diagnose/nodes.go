@@ -29,7 +29,7 @@ func (in *Input) NodeProblems(diskAdvice string, explainedStops map[int32]policy
 		case v.HasReason(api.ReasonDiskFull):
 			found.Add(v1alpha1.ReasonDiskFull, "validator %d has no room on its volume %s and does not vote until it has: %s",
 				v.Ordinal, desired.ClaimName(in.Network.Name, v.Ordinal), diskAdvice)
-		case v.HasReason(api.ReasonListening), v.AwaitsChain(), v.AwaitsRecovery(), v.JoinsBySnapshot():
+		case v.HasReason(api.ReasonListening), v.AwaitsChain(), v.AwaitsRecovery(), v.JoinsBySnapshot(), v.Hangs():
 			// These usually end by themselves. Other diagnoses report them if they last.
 		case v.InState(api.StateRunning) && v.Node.Reason != "":
 			found.Add(v1alpha1.ReasonNodeTrouble, "validator %d: %s: %s", v.Ordinal, v.Node.Reason, v.Node.Message)

@@ -120,9 +120,12 @@ func (v *Pod) reportsAddress() bool {
 
 // Participates reports whether the node runs and votes, by its own report.
 func (v *Pod) Participates() bool {
-	waits := v.HasReason(api.ReasonListening, api.ReasonDiskFull) || v.AwaitsChain() || v.AwaitsRecovery()
+	waits := v.HasReason(api.ReasonListening, api.ReasonDiskFull) || v.Hangs() || v.AwaitsChain() || v.AwaitsRecovery()
 	return v.InState(api.StateRunning) && !waits
 }
+
+// Hangs reports whether the node's event loop is stuck. If that lasts, the liveness probe restarts it.
+func (v *Pod) Hangs() bool { return v.HasReason(api.ReasonLoopStuck) }
 
 // HasChain reports whether the node answers, and has opened its chain.
 func (v *Pod) HasChain() bool {
@@ -143,7 +146,7 @@ func (v *Pod) Voting() bool { return v.Ready() && v.Participates() }
 // Absent reports whether the node certainly does not vote. One that does not answer the operator may still vote.
 func (v *Pod) Absent(now time.Time) bool {
 	switch {
-	case v.Node != nil:
+	case v.Node != nil && !v.Hangs(): // one that hangs may continue at any moment
 		return !v.Participates()
 	case !v.Running():
 		return true
@@ -194,6 +197,8 @@ func (v *Pod) Message() string {
 	switch v.Node.Reason {
 	case api.ReasonAwaitingChain:
 		return "it has no blocks, and waits for a peer that has the chain"
+	case api.ReasonLoopStuck:
+		return "its node hangs, usually on its disk or its log"
 	case api.ReasonHistoryMissing:
 		return "it needs blocks that the other nodes have removed"
 	case api.ReasonJoiningBySnapshot:
