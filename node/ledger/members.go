@@ -109,6 +109,7 @@ func (x *execution) enter(a chain.Address) error {
 	if room := MaxSetSize(&x.later); len(all) >= room {
 		out := lightest(all)
 		if v.Bonded <= all[out] {
+			// The operator recognises a full set by how this message begins: keep the words.
 			return refuse("the validator set has its %d members, and the lightest has %s POS: bond more than that to %s", room, chain.FormatPOS(all[out]), a)
 		}
 		x.weights[out] = 0
