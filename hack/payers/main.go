@@ -1,6 +1,7 @@
 // Command payers pays through the Go client for 'bench payments', as payer.mjs and payer.py do through the other clients.
 //
 //	payers pay JOB        callers pay one name after the other
+//	payers paced JOB      begins payments at a fixed rate, whether or not the earlier ones have ended
 //	payers batches JOB    sends the same transactions in batches, without the client's reads, and waits for each batch
 //	payers payees NUMBER  prints addresses
 //
@@ -36,6 +37,13 @@ type job struct {
 	Payees  []chain.Address `json:"payees"` // they take turns
 	Prefix  string          `json:"prefix"`
 	Seconds float64         `json:"seconds"` // after which nothing new begins
+
+	// Only for the Go client.
+	Spares   []string `json:"spares"`   // URLs that are listed after Node
+	StopFile string   `json:"stopFile"` // once it exists, the time is over; "": none
+
+	// For paced.
+	Rate int `json:"rate"` // payments a second
 
 	// For pay.
 	Callers int    `json:"callers"`
@@ -80,6 +88,8 @@ func run(args []string) (any, error) {
 		switch args[0] {
 		case "pay":
 			return measure(args[1], (*payer).pay)
+		case "paced":
+			return measure(args[1], (*payer).payAtRate)
 		case "batches":
 			return measure(args[1], (*payer).sendBatches)
 		case "payees":
@@ -87,7 +97,7 @@ func run(args []string) (any, error) {
 			return payees(n), err
 		}
 	}
-	return nil, errors.New("usage: payers pay JOB | batches JOB | payees NUMBER")
+	return nil, errors.New("usage: payers pay JOB | paced JOB | batches JOB | payees NUMBER")
 }
 
 func payees(n int) []chain.Address {
@@ -110,7 +120,7 @@ func measure(jobFile string, load func(*payer, context.Context) (result, error))
 
 	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(p.Seconds)*time.Second+patience)
 	defer cancel()
-	if p.net, err = client.Connect(ctx, p.Node); err != nil {
+	if p.net, err = client.Connect(ctx, append([]string{p.Node}, p.Spares...)...); err != nil {
 		return result{}, err
 	}
 	defer p.net.Close()
@@ -133,7 +143,14 @@ func (j *job) name(i int) string { return j.Prefix + strconv.Itoa(i) }
 
 func (j *job) payee(i int) chain.Address { return j.Payees[i%len(j.Payees)] }
 
-func (p *payer) hasTime() bool { return time.Since(p.began).Seconds() < p.Seconds }
+func (p *payer) hasTime() bool {
+	if p.StopFile != "" {
+		if _, err := os.Stat(p.StopFile); err == nil {
+			return false
+		}
+	}
+	return time.Since(p.began).Seconds() < p.Seconds
+}
 
 func millisSince(t time.Time) float64 { return 1000 * time.Since(t).Seconds() }
 

@@ -25,11 +25,8 @@ func (p *payer) pay(ctx context.Context) (result, error) {
 	for caller := range p.Callers {
 		callers.Go(func() {
 			for len(millis[caller]) == 0 || p.hasTime() {
-				i := int(begun.Add(1))
-				payment := client.Payment{To: p.payee(i), Asset: p.Asset, Amount: p.Amount, Memo: p.name(i)}
-
 				began := time.Now()
-				if _, err := p.net.Pay(ctx, p.signer.key, p.name(i), payment, outbox); err != nil {
+				if err := p.payOne(ctx, int(begun.Add(1)), outbox); err != nil {
 					fail(err)
 					return
 				}
@@ -41,4 +38,36 @@ func (p *payer) pay(ctx context.Context) (result, error) {
 
 	all := slices.Concat(millis...)
 	return result{Paid: len(all), Millis: all}, context.Cause(ctx)
+}
+
+// payAtRate begins payments at the job's rate until the time is over, and at least one. Each counts from the time at
+// which it was due, so a pause of the chain shows in all payments that it delays.
+func (p *payer) payAtRate(ctx context.Context) (result, error) {
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+
+	var calls sync.WaitGroup
+	var mu sync.Mutex
+	var millis []float64
+	for i := 0; ctx.Err() == nil && (i == 0 || p.hasTime()); i++ {
+		due := p.began.Add(time.Duration(i) * time.Second / time.Duration(p.Rate))
+		time.Sleep(time.Until(due))
+		calls.Go(func() {
+			if err := p.payOne(ctx, i, nil); err != nil {
+				fail(err)
+				return
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			millis = append(millis, millisSince(due))
+		})
+	}
+	calls.Wait()
+	return result{Paid: len(millis), Millis: millis}, context.Cause(ctx)
+}
+
+func (p *payer) payOne(ctx context.Context, i int, outbox client.Outbox) error {
+	payment := client.Payment{To: p.payee(i), Asset: p.Asset, Amount: p.Amount, Memo: p.name(i)}
+	_, err := p.net.Pay(ctx, p.signer.key, p.name(i), payment, outbox)
+	return err
 }
