@@ -22,8 +22,8 @@ const quickPeak = "--rounds 1 --warmup 1s --duration 4s"
 var commands = []command{
 	{
 		name: "payments", declare: declarePayments,
-		summary: "Named payments of an asset through the clients: beside PostgreSQL and a release, and over slow links.",
-		quick:   "--rounds 1 --duration 1s --callers 1,100 --payments 2000 --later 10000 --idle 10s",
+		summary: "Named payments through the clients: beside PostgreSQL and a release, over slow links, and in outages.",
+		quick:   "--rounds 1 --duration 1s --callers 1,100 --payments 2000 --later 10000 --idle 10s --slow 3s",
 	},
 	{
 		name: "deals", declare: declareDeals, quick: quickPeak + " --accounts 5000",
@@ -73,7 +73,8 @@ func declarePayments(f *flag.FlagSet) benchmark {
 	var s payments.Settings
 	choicesVar(f, &s.Parts, "parts", payments.Parts, "the `parts` to run")
 	f.StringVar(&s.Other, "other", workspace.LastRelease, "the `release` or commit to compare with, or "+payments.NoOther)
-	numberVar(f, &s.Rounds, "rounds", 3, roundBounds, "`number` of rounds of the parts headline, clients and cost")
+	numberVar(f, &s.Rounds, "rounds", 3, roundBounds,
+		"`number` of rounds of the parts headline, clients, cost and outage")
 	durationVar(f, &s.Duration, "duration", 3*time.Second, 100*time.Millisecond,
 		"`time` for which 100 callers pay; the other loads take between half and four times as long")
 	choicesVar(f, &s.Clients, "clients", payments.Clients, "the `clients` of the part clients")
@@ -83,8 +84,14 @@ func declarePayments(f *flag.FlagSet) benchmark {
 	numberVar(f, &s.Later, "later", 60_000, bounds{1, 10_000_000}, "`number` of payments after the period of the statement")
 	durationVar(f, &s.Idle, "idle", 30*time.Second, 0,
 		"`time` for which the egress of idle validators is counted, or 0; they make a block every 10s")
+	choicesVar(f, &s.Systems, "systems", payments.Systems, "the `systems` of the part outage")
+	durationVar(f, &s.Slow, "slow", 20*time.Second, time.Second, "`time` of the load with a slow disk")
 
 	return func(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet) error {
+		s.BuildComet = func(ctx context.Context) (workspace.Build, error) {
+			p, err := buildComet(ctx, w)
+			return workspace.Build{Name: "CometBFT " + p.version, Exe: p.exe}, err
+		}
 		return payments.Run(ctx, w, sheet, s)
 	}
 }

@@ -3,6 +3,7 @@ package comet
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -46,6 +47,22 @@ var Tuned = Variant{
 	}, loopback...),
 	blockBytes: 21 << 20,
 	batch:      100,
+}
+
+// shortTimeouts is [Tuned] with posnet's default timeouts. With its own, which begin at 3 s for a proposal, a
+// comparison of outages would mostly compare the settings.
+var shortTimeouts = Variant{
+	Name: Tuned.Name,
+	settings: slices.Concat([]setting{
+		{"consensus", "timeout_propose", `"500ms"`},
+		{"consensus", "timeout_propose_delta", `"250ms"`},
+		{"consensus", "timeout_prevote", `"250ms"`},
+		{"consensus", "timeout_prevote_delta", `"125ms"`},
+		{"consensus", "timeout_precommit", `"250ms"`},
+		{"consensus", "timeout_precommit_delta", `"125ms"`},
+	}, Tuned.settings),
+	blockBytes: Tuned.blockBytes,
+	batch:      10, // so that a hundred callers need not wait for each other
 }
 
 // Default is CometBFT as it comes.

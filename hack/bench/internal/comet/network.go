@@ -54,14 +54,18 @@ func start(ctx context.Context, s round.Setup, v Variant) (n *network, err error
 		return n, err
 	}
 	for i := range s.Validators {
-		p, err := proc.Start(s.Records, fmt.Sprintf("%s-%d", v.Name, i), s.Exe, "node", "--home", home(s, i), "--proxy_app", "kvstore",
-			"--rpc.laddr", "tcp://"+rpcAddress(i), "--p2p.laddr", "tcp://"+peerAddress(i))
+		p, err := startNode(s, v, i)
 		if err != nil {
 			return n, err
 		}
 		n.nodes = append(n.nodes, &node{Process: p, rpc: newClient(rpcAddress(i)), data: home(s, i)})
 	}
 	return n, n.ready(ctx)
+}
+
+func startNode(s round.Setup, v Variant, i int) (*proc.Process, error) {
+	return proc.Start(s.Records, fmt.Sprintf("%s-%d", v.Name, i), s.Exe, "node", "--home", home(s, i),
+		"--proxy_app", "kvstore", "--rpc.laddr", "tcp://"+rpcAddress(i), "--p2p.laddr", "tcp://"+peerAddress(i))
 }
 
 // configure edits what testnet has written.

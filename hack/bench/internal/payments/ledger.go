@@ -5,11 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/posnet/posnet/hack/bench/internal/posnet"
@@ -156,8 +158,11 @@ func (l *ledger) send(ctx context.Context, count, batch, parts int) (sample, err
 // run completes a job, and measures it.
 func (l *ledger) run(ctx context.Context, client string, j job) (sample, error) {
 	l.jobs++
-	j.Node, j.Key, j.Prefix = l.Nodes[0].URL(), payerKey, fmt.Sprintf("invoice-%d-", l.jobs)
+	j.Node, j.Key, j.Prefix = cmp.Or(j.Node, l.Nodes[0].URL()), payerKey, fmt.Sprintf("invoice-%d-", l.jobs)
 	j.Asset, j.Amount, j.Payees = l.asset, amount, l.payees
+	if j.meanwhile != nil {
+		j.StopFile, j.Seconds = filepath.Join(l.Dir, j.Prefix+"stop"), math.MaxInt32
+	}
 	text, err := json.Marshal(j)
 	if err != nil {
 		return sample{}, err
@@ -172,7 +177,7 @@ func (l *ledger) run(ctx context.Context, client string, j job) (sample, error) 
 	}
 	words := slices.Concat(l.payers[client], []string{"job.json"})
 	payer := proc.Command{Name: "payer-" + client, Exe: words[0], Args: words[1:], Dir: l.Dir, Unset: posnet.UserSettings}
-	out, err := payer.Output(ctx, l.w.Records)
+	out, err := l.runPayer(ctx, payer, j)
 	if err != nil {
 		return sample{}, cmp.Or(l.Failure(), err)
 	}
@@ -188,9 +193,34 @@ func (l *ledger) run(ctx context.Context, client string, j job) (sample, error) 
 	return s, err
 }
 
-// verify checks that every node's balances hold exactly the payments that were counted. A node may take some time to get them.
+// runPayer runs a payer beside the job's meanwhile, and returns its output. If either fails, the other is ended.
+func (l *ledger) runPayer(ctx context.Context, payer proc.Command, j job) ([]byte, error) {
+	ctx, fail := context.WithCancelCause(ctx)
+	var beside sync.WaitGroup
+	defer beside.Wait()
+	defer fail(nil)
+
+	if j.meanwhile != nil {
+		beside.Go(func() {
+			err := j.meanwhile(ctx)
+			if err == nil {
+				err = os.WriteFile(j.StopFile, nil, 0o600)
+			}
+			if err != nil {
+				fail(err)
+			}
+		})
+	}
+	return payer.Output(ctx, l.w.Records)
+}
+
+// verify checks that the balances of every running node hold exactly the payments that were counted. A node may take
+// some time to get them.
 func (l *ledger) verify(ctx context.Context) error {
 	for _, node := range l.Nodes {
+		if node.PID() == 0 {
+			continue
+		}
 		err := l.AwaitWithin(ctx, 30*time.Second, func() error {
 			balances, err := node.Balances(ctx, l.asset)
 			if err != nil {

@@ -17,8 +17,11 @@ import (
 // payers has the command of each client of one build. The path of a [job] completes it.
 type payers map[string][]string
 
-// batches stands for the Go program that sends batches, among the clients of [payers].
-const batches = "batches"
+// Among the clients of [payers], these stand for the Go programs that send batches, and that pay at a fixed rate.
+const (
+	batches = "batches"
+	paced   = "paced"
+)
 
 // buildPayers builds the programs of this tree's hack/payers with the libraries of a side.
 func (b *benchmark) buildPayers(ctx context.Context, s *side) (payers, error) {
@@ -34,7 +37,7 @@ func (b *benchmark) buildPayers(ctx context.Context, s *side) (payers, error) {
 	if _, err := b.w.Shell(ctx, "build", `go_build "$@"`, args...); err != nil {
 		return nil, err
 	}
-	p := payers{clientGo: {exe, "pay"}, batches: {exe, "batches"}}
+	p := payers{clientGo: {exe, "pay"}, batches: {exe, batches}, paced: {exe, paced}}
 
 	if b.uses(clientTypeScript) {
 		const build = `cd "$1"; TYPESCRIPT="$1/clients/typescript"; typescript_ready; build_typescript`
@@ -69,6 +72,13 @@ type job struct {
 	Batch   int      `json:"batch"`
 	Count   int      `json:"count"`
 	Parts   int      `json:"parts"`
+
+	Rate     int      `json:"rate"`
+	Spares   []string `json:"spares"`
+	StopFile string   `json:"stopFile"`
+
+	// meanwhile, unless nil, runs beside a Go payer. The load lasts until it returns, instead of for Seconds.
+	meanwhile func(context.Context) error
 }
 
 // sample is what one load has measured. Times are for one payment.

@@ -22,6 +22,8 @@ const (
 	partCost      = "cost"
 	partStatement = "statement"
 	partLinks     = "links"
+	partOutage    = "outage"
+	partDisk      = "disk"
 
 	clientGo         = "go"
 	clientTypeScript = "typescript"
@@ -34,7 +36,7 @@ const (
 
 // The choices for [Settings.Parts] and [Settings.Clients].
 var (
-	Parts   = []string{partHeadline, partClients, partCost, partStatement, partLinks}
+	Parts   = []string{partHeadline, partClients, partCost, partStatement, partLinks, partOutage, partDisk}
 	Clients = []string{clientGo, clientTypeScript, clientPython, clientPostgres}
 )
 
@@ -42,7 +44,7 @@ var (
 type Settings struct {
 	Parts    []string
 	Other    string        // the build to compare with
-	Rounds   int           // of the parts headline, clients and cost
+	Rounds   int           // of the parts headline, clients, cost and outage
 	Duration time.Duration // of 100 callers; the other loads are multiples of it
 
 	Clients  []string      // of the part clients
@@ -50,6 +52,11 @@ type Settings struct {
 	Payments int           // of each kind, in a round of the part cost
 	Later    int           // payments between the two readings of the statement
 	Idle     time.Duration // for which the egress of idle validators is counted; 0: not at all
+	Systems  []string      // of the part outage
+	Slow     time.Duration // of the load with a slow disk
+
+	// BuildComet builds CometBFT, for the part outage.
+	BuildComet func(context.Context) (workspace.Build, error)
 }
 
 // side is one of the builds.
@@ -67,6 +74,7 @@ type benchmark struct {
 
 	this, other *side
 	sides       []*side // this one, and then the other if there is one
+	comet       workspace.Build
 }
 
 func newBenchmark(w *workspace.Workspace, sheet *figure.Sheet, s Settings) *benchmark {
@@ -90,6 +98,8 @@ func Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet, s Set
 		partCost:      b.measureCost,
 		partStatement: b.measureStatement,
 		partLinks:     b.measureLinks,
+		partOutage:    b.measureOutage,
+		partDisk:      b.measureDisk,
 	}
 	for i, part := range s.Parts {
 		w.Notef("part %d of %d: %s", i+1, len(s.Parts), part)
@@ -118,6 +128,13 @@ func (s Settings) uses(client string) bool {
 func (b *benchmark) prepare(ctx context.Context) error {
 	if err := b.checkPrograms(ctx); err != nil {
 		return err
+	}
+
+	if slices.Contains(b.Parts, partOutage) && slices.Contains(b.Systems, systemComet) {
+		var err error
+		if b.comet, err = b.BuildComet(ctx); err != nil {
+			return err
+		}
 	}
 
 	b.sides = []*side{b.this}
@@ -153,6 +170,11 @@ func (b *benchmark) checkPrograms(ctx context.Context) error {
 	}
 	if _, err := postgres.Find(); err != nil && b.uses(clientPostgres) {
 		return fmt.Errorf("%w; or leave %s out of --clients", err, clientPostgres)
+	}
+	if slices.Contains(b.Parts, partDisk) {
+		if _, err := workspace.Find("strace", "install it, or leave "+partDisk+" out of --parts"); err != nil {
+			return err
+		}
 	}
 	if slices.Contains(b.Parts, partLinks) {
 		return b.checkLinks(ctx)

@@ -127,7 +127,7 @@ func (n *Network) nextNode() (*Node, error) {
 
 // StartNode starts a node that is down, with the first node as its peer. It does not wait.
 func (n *Network) StartNode(node *Node, flags ...string) error {
-	command := slices.Concat(node.host.Launcher, []string{
+	command := slices.Concat(node.host.Launcher, node.Wrapper, []string{
 		node.Exe, "node", "--ip", cmp.Or(node.host.IP, loopback),
 		"--data-dir", node.Dir, "--genesis", filepath.Join(n.Dir, "genesis.json"),
 	}, node.portFlags(), flags)
@@ -238,7 +238,7 @@ func (n *Network) Stop() error {
 	errs := make([]error, len(n.Nodes))
 	var all sync.WaitGroup
 	for i, node := range n.Nodes {
-		all.Go(func() { errs[i] = node.stop() })
+		all.Go(func() { errs[i] = node.Stop() })
 	}
 	all.Wait()
 	return errors.Join(errs...)

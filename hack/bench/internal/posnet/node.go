@@ -28,6 +28,8 @@ type Host struct {
 type Node struct {
 	Dir string // its data and keys
 	Exe string // the program of its next start
+	// Wrapper is a command that runs Exe at its next start, and leaves it its process id.
+	Wrapper []string
 
 	name         string
 	host         Host
@@ -39,6 +41,9 @@ type Node struct {
 
 // URL is that of its API.
 func (n *Node) URL() string { return n.api.base }
+
+// PID is its process id, or 0 if it is down.
+func (n *Node) PID() int { return n.pid }
 
 // Status asks for its height and its pool.
 func (n *Node) Status(ctx context.Context) (Status, error) { return n.api.status(ctx) }
@@ -124,7 +129,8 @@ func (n *Node) Kill() {
 	n.process, n.pid = nil, 0
 }
 
-func (n *Node) stop() error {
+// Stop shuts it down with SIGTERM, and waits.
+func (n *Node) Stop() error {
 	if n.process == nil {
 		return nil
 	}
