@@ -60,30 +60,26 @@ func (b *benchmark) measureOutage(ctx context.Context) error {
 }
 
 func (b *benchmark) posnetOutages(ctx context.Context, found *outages) error {
-	s := b.other
-	if found.system == systemThis {
+	s, spec := b.other, fourValidators
+	switch found.system {
+	case systemThis:
 		s = b.this
+	case systemMixed:
+		spec.Name = "-mixed"
+		spec.Exes = map[int]string{1: b.this.Exe, 2: b.this.Exe} // half of an upgrade: every quorum needs both builds
 	}
-	l, err := b.open(ctx, s, fourValidators, usualPayees)
+	l, err := b.open(ctx, s, spec, usualPayees)
 	if err != nil {
 		return err
 	}
 	defer l.Close()
-	v := ledgerValidators{l}
 
-	if found.system == systemMixed {
-		// Half of an upgrade: every quorum needs both builds.
-		for _, i := range []int{1, 2} {
-			l.Nodes[i].Exe = b.this.Exe
-			if err := v.restart(ctx, i); err != nil {
-				return err
-			}
+	if found.system != systemMixed { // its client is that of the other build
+		if err := found.measureSpare(ctx, l); err != nil {
+			return err
 		}
-	} else if err := found.measureSpare(ctx, l); err != nil {
-		return err
 	}
-
-	if err := b.runScenarios(ctx, v, found); err != nil {
+	if err := b.runScenarios(ctx, ledgerValidators{l}, found); err != nil {
 		return err
 	}
 	return l.verify(ctx)

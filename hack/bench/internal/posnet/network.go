@@ -39,8 +39,9 @@ type Spec struct {
 	Second     bool   // it runs beside another network
 	Hosts      []Host // of the validators; none: loopback
 
-	PortOffset int      // a multiple of 16, for networks that run beside a first and a second one
-	Env        []string // of its nodes, as NAME=VALUE
+	PortOffset int            // a multiple of 16, for networks that run beside a first and a second one
+	Env        []string       // of its nodes, as NAME=VALUE
+	Exes       map[int]string // programs that replace Exe for the nodes with these indexes
 }
 
 // Network is the nodes of one chain. Its methods are not safe for concurrent use.
@@ -108,6 +109,7 @@ func (n *Network) nextNode() (*Node, error) {
 	i := len(n.Nodes)
 	dir := "n" + strconv.Itoa(i)
 	node := &Node{Dir: filepath.Join(n.Dir, dir), Exe: n.spec.Exe, name: n.spec.Name + "-" + dir, port: n.w.Port + i}
+	node.Exe = cmp.Or(n.spec.Exes[i], node.Exe)
 	node.port += n.spec.PortOffset
 	if n.spec.Second {
 		node.port += secondPorts
