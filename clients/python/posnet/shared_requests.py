@@ -125,16 +125,19 @@ class SharedRequests:
     ) -> Iterator[Answer[T]]:
         """Yields the answers that count, and adds the other attempts to `failures`.
 
-        It asks again while a node is busy, but leaves half of the time to the calls' own requests: a limit may be too
-        low for any request of this size.
+        It asks again while a node is busy and none answers, but leaves half of the time to the calls' own requests: a
+        limit may be too low for any request of this size.
         """
         repetition = Deadline(min(deadline.remaining() / 2, _LONGEST_REPETITION))
         for round_number in itertools.count():
             earlier = len(failures)
-            yield from self._round(request, calls, deadline, failures)
+            answered = False
+            for answer in self._round(request, calls, deadline, failures):
+                answered = True
+                yield answer
 
             latest = failures[earlier:]
-            if repetition.passed() or not any(failure.is_busy for failure in latest):
+            if repetition.passed() or answered or not any(failure.is_busy for failure in latest):
                 return
             pause(round_number, latest, deadline)
 
