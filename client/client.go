@@ -105,6 +105,7 @@ func ConnectWith(ctx context.Context, opts Options) (*Network, error) {
 }
 
 func connect(ctx context.Context, node *client.Client) (*Network, error) {
+	node.Warn = warnOfNodes
 	g, _, err := node.Genesis(ctx)
 	if err != nil {
 		node.Close()

@@ -19,7 +19,7 @@ type survey struct {
 
 	mu    sync.Mutex
 	began time.Time
-	done  chan struct{} // closed when every node has answered or failed
+	done  chan struct{} // closed when every node has answered, has failed or is late
 }
 
 // mark identifies the losses that are known now.

@@ -35,6 +35,8 @@ func warnOfOddSelection(ctx context.Context, accounts []chain.Address, assets []
 	}
 }
 
+func warnOfNodes(text string) { slog.Warn("posnet: check the listed nodes", "detail", text) }
+
 func warnOfShortValidity(ctx context.Context, validFor time.Duration) {
 	slog.WarnContext(ctx, "posnet: the file expires within a second",
 		"validFor", validFor, "remedy", "multiply the number by a unit, such as time.Second")

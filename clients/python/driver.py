@@ -211,6 +211,7 @@ def _set_first_timeout() -> None:
     millis = os.environ.get("POSNET_TEST_FIRST_TIMEOUT_MS")
     if millis:
         posnet.nodes._FIRST_LIMIT = int(millis) / 1000
+        posnet.nodes._SPARE_WAIT = posnet.nodes._FIRST_LIMIT
         posnet.nodes._LAST_LIMIT = max(posnet.nodes._LAST_LIMIT, posnet.nodes._FIRST_LIMIT)
 
 

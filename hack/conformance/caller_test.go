@@ -202,6 +202,12 @@ func within(d time.Duration) option { return func(s *settings) { s.TimeoutMs = d
 // the test must accept every result that this allows.
 func usualFirstTimeout(s *settings) { s.keepsFirstTimeout = true }
 
+// patientWithSpares follows usualFirstTimeout. A caller that asks all nodes then waits that long for each.
+func patientWithSpares(s *settings) {
+	millis := connection.DefaultFirstTimeout.Milliseconds()
+	s.env = append(s.env, fmt.Sprintf("%s=%d", connection.FirstTimeoutVariable, millis))
+}
+
 func pinnedTo(genesis chain.Hash) option {
 	return func(s *settings) { s.GenesisHash = genesis.String() }
 }

@@ -48,7 +48,8 @@ var loadScenarios = []scenario{
 		// A lone call is held, so that it does not find the loss before the others have their records.
 		shown := newEvent()
 		others := on(accountReads, held(newEvent(), shown, stale.serve), stale.serve)
-		c := s.machine(via(s.gateway(on(sharedReads, firing(shown, stale.serve), others)), s.front), usualFirstTimeout)
+		staleFirst := via(s.gateway(on(sharedReads, firing(shown, stale.serve), others)), s.front)
+		c := s.machine(staleFirst, usualFirstTimeout, patientWithSpares)
 		s.expectAll(paid, payEach(c.payByTicket, crowd)...)
 		for _, o := range crowd {
 			s.expectPayments(o, 1)

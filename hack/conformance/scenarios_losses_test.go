@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -120,6 +121,24 @@ var lossScenarios = []scenario{
 
 	{"a frozen second node only delays a payment", allClients, func(s *scene) {
 		s.payAndReadBy(s.caller(via(s.front, s.gateway(frozen)), usualFirstTimeout))
+	}},
+
+	{"a frozen second node is named", allClients, func(s *scene) {
+		spare := s.gateway(frozen)
+		c := s.caller(via(s.front, spare), usualFirstTimeout)
+		s.expectWarning(c, s.expect(c.pay(s.order("order-1")), paid), spare.url, "has not answered")
+	}},
+
+	{"two running branches are named once", allClients, func(s *scene) {
+		old := s.gateway(s.losingChain(nil)().returned.serve)
+		for i, nodes := range []option{via(old, s.front), via(s.front, old)} {
+			c, o := s.caller(nodes), s.order(fmt.Sprint("order-", i))
+			s.expect(c.pay(o), paid)
+			text := c.warnings(s.expect(c.pay(o), paid))
+			if want := s.front.url + " has a recovery that " + old.url + " lacks"; strings.Count(text, want) != 1 {
+				s.t.Errorf("got %q, want one warning that %s", text, want)
+			}
+		}
 	}},
 
 	{"payments continue while a claimed recovery makes every node unsynced", allClients, onVersion3(func(s *scene) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/keys"
@@ -59,6 +60,9 @@ func run(m *testing.M) (int, error) {
 		return 0, err
 	}
 	if err := os.Setenv("POSNET_NODE", web.URL); err != nil {
+		return 0, err
+	}
+	if err := os.Setenv(connection.FirstTimeoutVariable, "60000"); err != nil { // no node is late on a busy machine
 		return 0, err
 	}
 

@@ -7,10 +7,11 @@ import logging
 import os
 import re
 import threading
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
+from .arguments import warn
 from .config import configure
 from .deadline import Deadline
 from .directory import parse_genesis_hash
@@ -18,6 +19,7 @@ from .failures import Failure, Kind, is_behind
 from .fields import MALFORMED
 from .losses import LossMark
 from .per_process import PerProcess
+from .silence import Silence
 from .survey import Survey
 from .throttle import Throttle
 from .transport import Endpoint, NoAnswer, Response, Untrusted
@@ -30,6 +32,7 @@ log = logging.getLogger("posnet")
 WAIT = 2.0  # seconds for which a request waits at one node
 _FIRST_LIMIT = 3.0  # seconds that a node gets beyond the wait, in the first round
 _LAST_LIMIT = 15.0
+_SPARE_WAIT = 0.4  # seconds for which a survey waits for the other nodes after the first reply
 
 # A node may answer these although it would refuse the token.
 _PUBLIC_PATHS = re.compile(r"/(blockchain|genesis|node|params|ping|status|validators)\b")
@@ -73,6 +76,7 @@ class Nodes:
         trust = Trust(config.authorities)
         self._endpoints = [Endpoint(url, config.token, trust) for url in config.urls]
         self._throttles = {node: Throttle(node.url) for node in self._endpoints}
+        self._silences = {node: Silence(node.url) for node in self._endpoints}
         self._has_directory = config.has_directory
         self._has_worked = False  # a node has answered
         self._was_admitted = False  # a node has accepted the credentials
@@ -89,6 +93,8 @@ class Nodes:
         self._lock = threading.Lock()
         self._height = 0
         self._first = 0
+        self._recovered: Endpoint | None = None  # the node that has shown the newest loss first
+        self._warned_of_branches = False
         self._checked: set[Endpoint] = set()  # nodes without headers whose /status has shown the right chain
 
     @property
@@ -158,22 +164,34 @@ class Nodes:
         self._checked.add(node)
         return status
 
-    def ask_all(self) -> list[threading.Thread]:
-        """Starts a request to each node, so that none counts afterwards that has missed a loss."""
-        if not self.are_several:
-            return []
+    def ask_all(self) -> threading.Thread | None:
+        """Starts to ask each node, so that none counts afterwards that has missed a loss. Late requests continue."""
+        return _start(self._await_losses) if self.are_several else None
 
-        requests = []
-        for node in self._endpoints:
-            request = threading.Thread(target=self._ask_for_losses, args=(node,), name="posnet", daemon=True)
-            request.start()
-            requests.append(request)
-        return requests
+    def _await_losses(self) -> None:
+        replied = threading.Event()
+        asked = [node for node in self._endpoints if not self._silences[node].is_recent()]
+        requests = {node: _start(self._ask_for_losses, node, replied) for node in asked}
 
-    def _ask_for_losses(self, node: Endpoint) -> None:
+        # The time begins with the first reply, so that a slow link does not make all nodes late.
+        if requests:
+            replied.wait()
+        limit = Deadline(_SPARE_WAIT)
+        for node, request in requests.items():
+            request.join(limit.remaining())
+            if request.is_alive():
+                self._silences[node].note()
+
+        for silence in self._silences.values():
+            silence.warn_once()
+
+    def _ask_for_losses(self, node: Endpoint, replied: threading.Event) -> None:
         """Leaves the order of the nodes alone, which must not depend on which thread ends first."""
-        with contextlib.suppress(Failure):
-            self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
+        try:
+            with contextlib.suppress(Failure):
+                self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
+        finally:
+            replied.set()
 
     def _kind_by_experience(self, node: Endpoint, failure: Failure) -> Kind:
         """Before the settings have worked, a failure may show that they are wrong. Later it shows an outage."""
@@ -188,7 +206,8 @@ class Nodes:
 
     def _ask(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
         min_height = self._height if request.about_chain and not request.allow_past else 0
-        response = self._exchange(node, request, min_height, self._limit(request.wait, round_number, deadline))
+        with self._noting_silence(node, request.wait):
+            response = self._exchange(node, request, min_height, self._limit(request.wait, round_number, deadline))
         failure = None if response.ok else Failure.of(node.url, response)
         if failure:
             self._throttles[node].note(response)
@@ -197,7 +216,8 @@ class Nodes:
         uses_chain = failure is None or (failure.kind is Kind.DEFINITE and not is_same_on_any_chain)
         if response.genesis_hash is not None:
             self._require_chain(node, response.genesis_hash)
-            self._note_losses(response.loss_mark)
+            self._warn_of_two_branches(node, response)  # before its mark can replace the other
+            self._note_losses(node, response.loss_mark)
         elif request.about_chain and uses_chain and node not in self._checked:
             self.status(node, round_number, deadline)
 
@@ -223,6 +243,18 @@ class Nodes:
         self.saw(max(height or 0, response.final_height if has_headers and not may_be_abandoned else 0), response)
         return Answer(value, node, response.synced, has_headers, response.loss_mark)
 
+    @contextlib.contextmanager
+    def _noting_silence(self, node: Endpoint, wait: float) -> Iterator[None]:
+        """Surrounds a request. One that fails early, as for a caller with hardly any time, shows no silence."""
+        overdue = Deadline(wait + _SPARE_WAIT)
+        try:
+            yield
+        except Failure:
+            if overdue.passed():
+                self._silences[node].note()
+            raise
+        self._silences[node].end()
+
     def saw(self, height: int, source: Answer[Any] | Response) -> None:
         """Records that the chain has reached a height, unless another thread has learned meanwhile that it is lost."""
         with self._lock:
@@ -236,10 +268,28 @@ class Nodes:
             return self.loss_mark.count > 0 and not source.synced
         return source.loss_mark.count < self.loss_mark.count
 
-    def _note_losses(self, mark: LossMark | None) -> None:
+    def _warn_of_two_branches(self, node: Endpoint, response: Response) -> None:
+        """Warns once if a synced node lacks the recovery of another. Only a person can tell a rehearsal from that."""
+        mark = response.loss_mark
+        if mark is None or not response.synced:
+            return
+
+        with self._lock:
+            recovered = self._recovered
+            lacks_recovery = mark != self.loss_mark and mark.count <= self.loss_mark.count
+            if not lacks_recovery or recovered is None or recovered is node or self._warned_of_branches:
+                return
+            self._warned_of_branches = True
+
+        fact = f"two branches of the chain are running: {recovered.url} has a recovery that {node.url} lacks"
+        effect = "The one with more recoveries is used, even if it is a rehearsal"
+        warn(f"{fact}. {effect}: list only the nodes of the right one")
+
+    def _note_losses(self, node: Endpoint, mark: LossMark | None) -> None:
         with self._lock:
             if mark is not None and mark != self.loss_mark and mark.count >= self.loss_mark.count:
                 self.loss_mark = mark
+                self._recovered = node
                 self._height = 0  # the heights that were seen may be those of lost blocks
 
     def _limit(self, wait: float, round_number: int, deadline: Deadline) -> float:
@@ -269,6 +319,12 @@ class Nodes:
         if genesis_hash != self.genesis_hash:
             message = f"{node.url} belongs to the chain {genesis_hash!r}, not {self.genesis_hash!r}"
             raise Failure(Kind.DOUBTFUL, "other_chain", message, may_have_accepted=False)
+
+
+def _start(work: Callable[..., None], *args: object) -> threading.Thread:
+    thread = threading.Thread(target=work, args=args, name="posnet", daemon=True)
+    thread.start()
+    return thread
 
 
 def _send(node: Endpoint, path: str, body: bytes | None, limit: Deadline) -> Response:

@@ -7,8 +7,6 @@ import threading
 import time
 from collections.abc import Callable
 
-from .deadline import Deadline
-
 _INTERVAL = 60  # for which the answers count
 
 
@@ -18,16 +16,15 @@ class Survey:
     def __init__(self) -> None:
         self._lock = threading.Lock()
         self._began = -math.inf
-        self._requests: list[threading.Thread] = []
+        self._thread: threading.Thread | None = None
 
-    def wait(self, start: Callable[[], list[threading.Thread]], max_wait: float, max_age: float = _INTERVAL) -> None:
-        """Calls `start` unless the requests are younger than `max_age`, and waits at most `max_wait` for them."""
+    def wait(self, start: Callable[[], threading.Thread | None], max_wait: float, max_age: float = _INTERVAL) -> None:
+        """Calls `start` unless the requests are younger than `max_age`, and waits at most `max_wait` for its thread."""
         with self._lock:
             if time.monotonic() - self._began >= max_age:
-                self._requests = start()
+                self._thread = start()
                 self._began = time.monotonic()
-            requests = self._requests
+            thread = self._thread
 
-        limit = Deadline(max_wait)
-        for request in requests:
-            request.join(min(limit.remaining(), threading.TIMEOUT_MAX))
+        if thread:
+            thread.join(min(max_wait, threading.TIMEOUT_MAX))

@@ -46,6 +46,7 @@ class Scene(unittest.TestCase):
             mock.patch.object(logging.getLogger("posnet"), "disabled", True),
             mock.patch.object(shared_requests, "_BUSY", 0),
             mock.patch.object(shared_requests, "_LONGEST_REPETITION", 0),
+            mock.patch("posnet.nodes._SPARE_WAIT", PATIENCE),
             mock.patch.object(throttle, "_DEFAULT_BACKOFF", 0),
         ]:
             patch.start()
@@ -336,6 +337,15 @@ class Submissions(Scene):
         self.node.on_put = lambda _: REFUSAL
         with mock.patch.object(shared_requests, "_LONGEST_REPETITION", PATIENCE):
             self.assertEqual((self.pair(), self.counts("shared put")), (["not_known"] * 2, [3]))
+
+    def test_a_read_that_has_an_answer_is_not_repeated_for_a_node_that_is_behind(self) -> None:
+        behind = SharingNode(self)
+        self.connect(self.node, behind)
+        self.node.headers = {"X-Node-Synced": "false"}
+        behind.behaviours["shared read"] = error(503, "unavailable")
+        with mock.patch.object(shared_requests, "_LONGEST_REPETITION", PATIENCE):
+            self.sharing._requests.read(SENDER, [[SIGNED.tx.nonce]], Deadline(None))
+        self.assertEqual(len(behind.paths("shared read")), 1)
 
     def test_a_429_holds_back_the_requests_of_other_calls(self) -> None:
         busy = SharingNode(self)

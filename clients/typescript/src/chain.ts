@@ -1,5 +1,6 @@
 // Decides whether one node's response counts. The rules are in "Which answers count" in docs/client-rules.md.
 import type * as api from "./api.js";
+import { warn } from "./arguments.js";
 import type { Endpoint, Failure, Response } from "./endpoint.js";
 import { hasCode, PosnetError, reason } from "./errors.js";
 import { countOf } from "./losses.js";
@@ -47,6 +48,9 @@ export class Chain {
   answersAreCurrent = false;
   #height = 0;
   #lossMark = "0";
+  /** The node that has shown the newest loss first. */
+  #recovered: Endpoint | undefined;
+  #warnedOfBranches = false;
   /** The genesis hashes that nodes without X-Genesis-Hash reported in /status. */
   readonly #reported = new Map<Endpoint, string>();
 
@@ -76,7 +80,10 @@ export class Chain {
     const source = { node, synced: response.synced, lossMark: response.lossMark };
 
     if (response.genesisHash && !this.#isOurs(response.genesisHash)) return { ...source, ...this.#foreign(node) };
-    if (response.genesisHash && response.lossMark) this.#noteLosses(response.lossMark);
+    if (response.genesisHash && response.lossMark) {
+      if (response.synced) this.#warnOfTwoBranches(node, response.lossMark); // before this mark can replace the other
+      this.#noteLosses(node, response.lossMark);
+    }
 
     if (response.kind === "refusal" && !response.genesisHash && !hasCode(response.error, ...sameOnAnyChain)) {
       const failure = await this.#checkStatus(node, attempt.signal);
@@ -130,10 +137,22 @@ export class Chain {
     return lossMark === undefined ? known > 0 && !synced : countOf(lossMark) < known;
   }
 
-  #noteLosses(mark: string): void {
+  /** Warns once if a synced node lacks the recovery of another. Only a person can tell whether that was a rehearsal. */
+  #warnOfTwoBranches(node: Endpoint, mark: string): void {
+    const lacksRecovery = mark !== this.#lossMark && countOf(mark) <= countOf(this.#lossMark);
+    if (!lacksRecovery || !this.#recovered || this.#recovered === node || this.#warnedOfBranches) return;
+
+    this.#warnedOfBranches = true;
+    const fact = `two branches of the chain are running: ${this.#recovered.url} has a recovery that ${node.url} lacks`;
+    const effect = "The one with more recoveries is used, even if it is a rehearsal";
+    warn(`${fact}. ${effect}: list only the nodes of the right one`);
+  }
+
+  #noteLosses(node: Endpoint, mark: string): void {
     if (mark === this.#lossMark || countOf(mark) < countOf(this.#lossMark)) return;
 
     this.#lossMark = mark;
+    this.#recovered = node;
     this.#height = 0; // the heights that were seen may be those of lost blocks
   }
 

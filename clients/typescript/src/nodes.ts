@@ -3,11 +3,15 @@ import { Chain, type Question, type Reply } from "./chain.js";
 import type { Config } from "./config.js";
 import { Endpoint, type Failure } from "./endpoint.js";
 import { hasCode, LossError, PosnetError } from "./errors.js";
+import { Silence } from "./silence.js";
 import { Survey } from "./survey.js";
-import { sleep, unlessAborted } from "./time.js";
+import { sleep, unlessAborted, until } from "./time.js";
 
-/** How long a node may take beyond the requested wait, in the first round and at most. Only tests change it. */
-export const grace = { first: 3_000, longest: 15_000 };
+/**
+ * How long a node may take beyond the requested wait, in the first round and at most. `spare` is how long a survey
+ * waits for the other nodes after the first reply. Only tests change them.
+ */
+export const grace = { first: 3_000, longest: 15_000, spare: 400 };
 /** How long a node may take even if the caller's time is over. */
 const shortestLimit = 250;
 const firstPause = 100;
@@ -44,6 +48,7 @@ export class Nodes {
   readonly chain: Chain;
   readonly #all: Endpoint[];
   readonly #onOutage: Config["onOutage"];
+  readonly #silence = new Silence();
   #preferred: Endpoint;
   /** Whether a node has accepted the credentials. */
   #wasAdmitted = false;
@@ -83,7 +88,7 @@ export class Nodes {
     }
   }
 
-  /** Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail. */
+  /** Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail or are late. */
   survey(deadline: number): Promise<void> {
     return this.#survey.wait((deadline - Date.now()) / 2, 0);
   }
@@ -106,7 +111,15 @@ export class Nodes {
     if (this.#all.length === 1) return;
 
     const request = { path: "/status", read: () => undefined, anyHeight: true, deadline: Infinity };
-    await Promise.all(this.#all.map((node) => this.#askOne(node, request, 0)));
+    const pending = new Set(this.#all.filter((node) => !this.#silence.isRecent(node)));
+    const replies = [...pending].map((node) => this.#askOne(node, request, 0).finally(() => pending.delete(node)));
+
+    // The time begins with the first reply, so that a slow link does not make all nodes late.
+    if (replies.length > 0) await Promise.race(replies);
+    await until(Date.now() + grace.spare, Promise.all(replies)).catch(() => {});
+
+    for (const node of pending) this.#silence.note(node);
+    this.#silence.warn();
   }
 
   /** Returns the first answer that counts. Throws a PosnetError after a conclusive refusal, or at the deadline. */
@@ -227,10 +240,15 @@ export class Nodes {
     const controller = new AbortController();
     const abort = () => controller.abort();
     request.signal?.addEventListener("abort", abort);
-    const timer = setTimeout(() => controller.abort(new Error(`no answer within ${limit / 1000} s`)), limit);
+    const timer = setTimeout(() => {
+      if (limit - wait >= grace.spare) this.#silence.note(node); // a caller with hardly any time proves nothing
+      controller.abort(new Error(`no answer within ${limit / 1000} s`));
+    }, limit);
 
     try {
-      return await this.chain.ask(node, request, { wait, anyHeight, signal: controller.signal });
+      const reply = await this.chain.ask(node, request, { wait, anyHeight, signal: controller.signal });
+      if (reply.kind !== "outage") this.#silence.end(node);
+      return reply;
     } finally {
       clearTimeout(timer);
       request.signal?.removeEventListener("abort", abort);

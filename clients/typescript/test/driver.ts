@@ -48,6 +48,7 @@ let connection: Promise<Network> | undefined;
 const firstTimeout = process.env.POSNET_TEST_FIRST_TIMEOUT_MS;
 if (firstTimeout) {
   grace.first = Number(firstTimeout);
+  grace.spare = grace.first;
   grace.longest = Math.max(grace.longest, grace.first);
 }
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 
 import { connect, Key, LossError } from "../dist/index.js";
+import { grace } from "../dist/nodes.js";
 import { euro, FakeChain, genesisHash } from "./fake-chain.js";
 import { FakeClock } from "./fake-clock.js";
 import { type Behaviour, SharingChain } from "./sharing-chain.js";
@@ -11,6 +12,8 @@ const wage = { to: bob.address, amount: 5n, ticket: true };
 const loss = { recovery: "cd".repeat(32), firstHeight: 4, emptyUntil: 9 };
 const recovered = { "X-Losses": `1:${loss.recovery}` };
 const unsynced = { "X-Node-Synced": "false" };
+
+grace.spare = 60_000; // no node is late on a busy machine
 
 type Headers = Record<string, string>;
 

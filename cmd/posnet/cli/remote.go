@@ -107,6 +107,7 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 		r.genesis = r.GenesisHash()
 		r.client.AtLeast(r.minHeight)
 		r.client.FallsBack = true
+		r.client.Warn = func(text string) { Warn(cmd, text) }
 		var once sync.Once
 		r.client.Retrying = func(err error) {
 			once.Do(func() {

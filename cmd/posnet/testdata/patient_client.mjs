@@ -3,3 +3,4 @@ import { grace } from "../../../clients/typescript/dist/nodes.js";
 
 grace.first = Number(process.env.POSNET_TEST_FIRST_TIMEOUT_MS);
 grace.longest = grace.first;
+grace.spare = grace.first;

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/books/database"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -212,6 +213,11 @@ func (f *fixture) dialNodes() (*client.Client, error) {
 	return c, err
 }
 
+// patient returns a context with which no node is late on a busy machine.
+func (f *fixture) patient() context.Context {
+	return connection.WithFirstTimeout(f.t.Context(), testTimeout)
+}
+
 // session returns a session that is open. Close its books before the next one.
 func (f *fixture) session() *session {
 	f.t.Helper()
@@ -223,7 +229,7 @@ func (f *fixture) session() *session {
 	f.t.Cleanup(books.Close)
 
 	s := &session{exporter: f.exporter, node: c, books: books}
-	must(f.t, s.open(f.t.Context()))
+	must(f.t, s.open(f.patient()))
 	return s
 }
 
@@ -233,7 +239,7 @@ func (f *fixture) step() (isChecking bool) {
 	f.t.Helper()
 	s := f.session()
 	defer s.books.Close()
-	must(f.t, s.step(f.t.Context()))
+	must(f.t, s.step(f.patient()))
 	return s.books.State().PassCursor != ""
 }
 

@@ -73,6 +73,7 @@ func (c *Config) dialer(monitor *health.Monitor) func() (*client.Client, error) 
 		node.ForgetHeight()
 		node.Expect(c.Scope.Genesis)
 		node.Retrying = retrying
+		node.Warn = func(text string) { c.Log.Logger.Warn("check the listed nodes", "detail", text) }
 		node.FallsBack = false
 		return node, nil
 	}

@@ -98,6 +98,7 @@ func Run(ctx context.Context, cfg *Config) (err error) {
 	}
 	defer node.Close()
 	node.FallsBack = false
+	node.Warn = func(text string) { f.log.warn("check the listed nodes", text) }
 	f.node = node
 	f.catalog = assets.NewCatalog(node)
 

@@ -1,12 +1,15 @@
 package payer_test
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -56,7 +59,7 @@ func (d *desk) order(name string, route payer.Route) payer.Order {
 
 func (d *desk) pay(order payer.Order, want payer.Outcome) payer.Result {
 	d.t.Helper()
-	result := d.Pay(d.t.Context(), order)
+	result := d.Pay(patient(d.t.Context()), order)
 	if result.Outcome != want {
 		d.t.Fatalf("paying %s: got %s (%v), want %s", order.Name, result.Outcome, result.Err, want)
 	}
@@ -65,7 +68,7 @@ func (d *desk) pay(order payer.Order, want payer.Outcome) payer.Result {
 
 func (d *desk) nameIs(name string, want payer.NameState) {
 	d.t.Helper()
-	status, err := d.Lookup(d.t.Context(), d.terms.Signer.Account, name)
+	status, err := d.Lookup(patient(d.t.Context()), d.terms.Signer.Account, name)
 	d.must(err)
 	if got := status.State(); got != want {
 		d.t.Fatalf("the name %s is %s, want %s", name, got, want)
@@ -73,6 +76,11 @@ func (d *desk) nameIs(name string, want payer.NameState) {
 }
 
 var routes = []payer.Route{payer.PreferNonce, payer.PreferTicket}
+
+// patient keeps a busy machine from making a node late.
+func patient(ctx context.Context) context.Context {
+	return connection.WithFirstTimeout(ctx, time.Minute)
+}
 
 func TestConcurrentOrdersPayEachNameOnce(t *testing.T) {
 	t.Parallel()

@@ -2,7 +2,9 @@ package request_test
 
 import (
 	"testing"
+	"time"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -17,7 +19,7 @@ func TestARunIsNotSentToANodeThatHasMissedALoss(t *testing.T) {
 	r := recovered.approved(recovered.run("may", recovered.rows(1, 3)), recovered.Alice, recovered.Bob)
 
 	recovered.connect(stale.url, recovered.url)
-	recovered.send(t.Context(), r, payer.Paid)
+	recovered.send(connection.WithFirstTimeout(t.Context(), time.Minute), r, payer.Paid)
 	recovered.hasPaid(3)
 	stale.hasPaid(0)
 }

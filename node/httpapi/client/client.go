@@ -44,6 +44,9 @@ type Client struct {
 	CallTimeout time.Duration
 	// Retrying, if set, is called with the reason when no node has answered, before each retry. Only a client of [NewFailover] retries.
 	Retrying func(error)
+	// Warn, if set, is told of a node that [Client.FindNewest] has skipped, and of two running branches of the chain.
+	// Calls may be concurrent.
+	Warn func(text string)
 	// FallsBack is for a program that makes do with another request if its nodes are too old for one. A client of
 	// [NewFailover] then reports that, instead of waiting for a node that is down and may be newer.
 	FallsBack bool
@@ -131,6 +134,12 @@ func (c *Client) Address() string {
 		return addressOf(f.nodes[f.current.Load()].base)
 	}
 	return addressOf(c.base)
+}
+
+func (c *Client) warn(text string) {
+	if c.Warn != nil {
+		c.Warn(text)
+	}
 }
 
 func addressOf(base string) string { return strings.TrimSuffix(base, "/api/v1") }
@@ -236,7 +245,7 @@ func (c *Client) send(req *http.Request, path string, out any) error {
 	}
 	defer func() { _ = res.Body.Close() }()
 
-	if err := c.visit.readHeaders(res.Header); err != nil {
+	if err := c.visit.readHeaders(res.Header, c.warn); err != nil {
 		return err
 	}
 

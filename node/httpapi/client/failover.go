@@ -16,9 +16,11 @@ type failover struct {
 	height  atomic.Uint64            // the highest height of any answer
 	chain   atomic.Pointer[ownChain] // nil: no node has named its chain yet
 
-	lossMark atomic.Pointer[api.LossMark] // the newest of any answer; nil: no node has sent one
-	losses   atomic.Pointer[api.Losses]   // the list that was read last, which may be older than lossMark
-	unmarked atomic.Bool                  // a node has answered without a mark, as those up to release 0.5.0 do
+	lossMark atomic.Pointer[shownMark]  // the newest of any answer; nil: no node has sent one
+	losses   atomic.Pointer[api.Losses] // the list that was read last, which may be older than lossMark
+	unmarked atomic.Bool                // a node has answered without a mark, as those up to release 0.5.0 do
+
+	warnedOfBranches atomic.Bool
 }
 
 // endpoint is the URL of a node, or of a load balancer in front of several.
@@ -26,6 +28,7 @@ type endpoint struct {
 	base     string
 	user     *url.Userinfo
 	throttle *throttle
+	silence  silence
 	verified atomic.Bool // it sends no X-Genesis-Hash, and its status has named the right chain
 }
 

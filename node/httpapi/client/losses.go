@@ -35,7 +35,7 @@ func (c *Client) LossMark() (mark api.LossMark, known bool) {
 	if newest == nil {
 		return mark, false
 	}
-	return *newest, true
+	return newest.LossMark, true
 }
 
 // knownLosses returns the list that has the newest mark, if the client has it. f may be nil.
@@ -49,20 +49,26 @@ func (f *failover) knownLosses() (losses api.Losses, ok bool) {
 		return nil, false
 	case mark.Count == 0:
 		return nil, true
-	case stored != nil && stored.Mark() == *mark:
+	case stored != nil && stored.Mark() == mark.LossMark:
 		return *stored, true
 	}
 	return nil, false
 }
 
+// shownMark is a loss mark, and the node that has shown it first.
+type shownMark struct {
+	api.LossMark
+	node *endpoint
+}
+
 // noteLosses records the mark of an answer, unless the client knows of more losses.
-func (f *failover) noteLosses(mark api.LossMark) {
+func (f *failover) noteLosses(mark api.LossMark, node *endpoint) {
 	for {
 		old := f.lossMark.Load()
-		if old != nil && (*old == mark || old.Count > mark.Count) {
+		if old != nil && (old.LossMark == mark || old.Count > mark.Count) {
 			return
 		}
-		if !f.lossMark.CompareAndSwap(old, &mark) {
+		if !f.lossMark.CompareAndSwap(old, &shownMark{LossMark: mark, node: node}) {
 			continue
 		}
 
@@ -71,6 +77,22 @@ func (f *failover) noteLosses(mark api.LossMark) {
 			f.height.Store(0) // the heights that the client has seen may be those of lost blocks
 		}
 		return
+	}
+}
+
+// warnOfTwoBranches warns once if a node that hears a quorum lacks the recovery of another. Only a person can tell
+// whether that was a rehearsal. The visit must have a mark.
+func (v *visit) warnOfTwoBranches(warn func(string)) {
+	newest := v.failover.lossMark.Load()
+	if v.unsynced || newest == nil || newest.node == v.node {
+		return
+	}
+
+	lacksRecovery := *v.lossMark != newest.LossMark && v.lossMark.Count <= newest.Count
+	if lacksRecovery && !v.failover.warnedOfBranches.Swap(true) {
+		warn(fmt.Sprintf("two branches of the chain are running: %s has a recovery that %s lacks. "+
+			"The one with more recoveries is used, even if it is a rehearsal: list only the nodes of the right one",
+			addressOf(newest.node.base), addressOf(v.node.base)))
 	}
 }
 

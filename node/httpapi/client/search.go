@@ -150,7 +150,11 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			s.trouble = err
 		}
 
-		f.pass(index)
+		// A node that refuses one request still works. The other calls stay with it, because the next may be silent.
+		works := !isTemporary && !v.unsynced && showsWorkingNode(err) && Code(err) != api.CodeNoGenesis
+		if !works {
+			f.pass(index)
+		}
 		if ctx.Err() != nil {
 			break
 		}
@@ -209,7 +213,9 @@ func (s *search[T]) try(ctx context.Context, node *Client, last bool) (*T, error
 	ctx, cancel := context.WithTimeout(ctx, s.hold+s.timeoutOf(ctx, last)) // a node that hangs keeps its connection open
 	defer cancel()
 
+	due := time.Now().Add(s.hold)
 	answer, err := s.ask(ctx, node)
+	node.visit.node.silence.noteTimeout(ctx, due, err)
 	throttle.note(err, node.visit.described)
 	if s.submits && !notDelivered(err) {
 		s.mayBeSent = true

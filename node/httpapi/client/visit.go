@@ -10,10 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"time"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -36,7 +33,7 @@ type visit struct {
 func (v *visit) client(c *Client) *Client {
 	return &Client{
 		MaxAnswer: c.MaxAnswer, UserAgent: c.UserAgent, Token: c.Token, token: c.token, record: c.record,
-		base: v.node.base, user: v.node.user, http: c.http, visit: v,
+		base: v.node.base, user: v.node.user, http: c.http, visit: v, Warn: c.Warn,
 	}
 }
 
@@ -59,10 +56,11 @@ func refusesMinHeight(err error) bool {
 }
 
 // readHeaders records what a response says about its node, and fails if that belongs to another chain.
-func (v *visit) readHeaders(h http.Header) error {
+func (v *visit) readHeaders(h http.Header, warn func(string)) error {
 	if v == nil {
 		return nil
 	}
+	v.node.silence.end()
 
 	var genesis chain.Hash
 	v.described = genesis.UnmarshalText([]byte(h.Get(api.HeaderGenesisHash))) == nil
@@ -77,7 +75,8 @@ func (v *visit) readHeaders(h http.Header) error {
 	v.height, _ = strconv.ParseUint(h.Get(api.HeaderFinalHeight), 10, 64) // 0 if a proxy has removed it
 	if mark, err := api.ParseLossMark(h.Get(api.HeaderLosses)); err == nil {
 		v.lossMark = &mark
-		v.failover.noteLosses(mark)
+		v.warnOfTwoBranches(warn) // before this mark can replace the other
+		v.failover.noteLosses(mark, v.node)
 	} else {
 		v.failover.unmarked.Store(true)
 	}
@@ -236,35 +235,4 @@ func settlesPayment(answer any) bool {
 func hasFinalOutcome(answer any) bool {
 	batch, isBatch := answer.(*api.BatchOutcomes)
 	return isBatch && slices.ContainsFunc(batch.Outcomes, func(o api.BatchOutcome) bool { return o.Status == api.OutcomeFinal })
-}
-
-// FindNewest asks all nodes of a client of [NewFailover] for their height, so that later calls get answers that are at
-// least as new, and none from a node that has missed a loss. It skips nodes that do not answer in time, and leaves
-// the caller half of its time.
-func (c *Client) FindNewest(ctx context.Context) {
-	f := c.failover
-	if f == nil || len(f.nodes) == 1 {
-		return
-	}
-
-	limit := connection.FirstTimeout(ctx)
-	if deadline, ok := ctx.Deadline(); ok {
-		limit = min(limit, time.Until(deadline)/2)
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-
-	var all sync.WaitGroup
-	for _, endpoint := range f.nodes {
-		all.Go(func() {
-			v := &visit{failover: f, node: endpoint}
-			node := v.client(c)
-			status, err := node.Status(ctx)
-			if known, _ := c.LossMark(); known.Count > 0 && v.lossMark == nil {
-				return // a node of an earlier release may have the height of an abandoned branch
-			}
-			_ = v.verify(ctx, node, status, err) // it raises the height
-		})
-	}
-	all.Wait()
 }

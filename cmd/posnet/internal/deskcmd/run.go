@@ -129,6 +129,7 @@ func (s *service) dial(cmd *cobra.Command) error {
 		s.nodes.Expect(genesis)
 	}
 
+	s.nodes.Warn = func(text string) { s.log.Warn("check the listed nodes", "detail", text) }
 	warnings := &rate.Sometimes{Interval: time.Minute}
 	s.nodes.Retrying = func(err error) {
 		warnings.Do(func() { s.log.Warn("no node answers", "error", cli.Advise(err)) })

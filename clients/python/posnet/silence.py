@@ -1,0 +1,32 @@
+"""Remembers that a node neither answers nor refuses, as when its machine is off."""
+
+from __future__ import annotations
+
+from .arguments import warn
+from .deadline import Deadline
+
+_MEMORY = 10  # seconds for which surveys skip the node: few, because one that was down may return with a recovery
+
+
+class Silence:
+    """Of one node. It has no lock: at worst, two threads give the same warning."""
+
+    def __init__(self, url: str) -> None:
+        self._url = url
+        self._remembered = Deadline(0)
+        self._warned = False  # a warning has named the node since its last answer
+
+    def note(self) -> None:
+        self._remembered = Deadline(_MEMORY)
+
+    def end(self) -> None:
+        self._remembered = Deadline(0)
+        self._warned = False
+
+    def is_recent(self) -> bool:
+        return not self._remembered.passed()
+
+    def warn_once(self) -> None:
+        if self.is_recent() and not self._warned:
+            self._warned = True
+            warn(f"{self._url} has not answered in time; continuing without it")

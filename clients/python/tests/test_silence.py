@@ -1,0 +1,53 @@
+"""A node that neither answers nor refuses is named, and not waited for again."""
+
+from __future__ import annotations
+
+import math
+import threading
+from unittest import mock
+
+from posnet.deadline import Deadline
+from posnet.reads import find_stale_nodes
+
+from . import test_sharing
+from .fixtures import SENDER
+from .sharing_node import SharingNode, reset
+from .threads import PATIENCE
+
+
+class SilentNodes(test_sharing.Scene):
+    """Every node is late as soon as another has replied."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.silent = SharingNode(self)
+        self.warnings: list[str] = []
+        for patch in [
+            mock.patch.multiple("posnet.nodes", _SPARE_WAIT=0, _FIRST_LIMIT=PATIENCE, _LAST_LIMIT=PATIENCE),
+            mock.patch.multiple("posnet.silence", _MEMORY=math.inf, warn=self.warnings.append),
+        ]:
+            patch.start()
+            self.addCleanup(patch.stop)
+
+    def assert_named_once(self) -> None:
+        self.assertEqual([text.split()[0] for text in self.warnings].count(self.silent.url), 1)
+
+    def test_calls_continue_while_the_request_to_a_spare_is_open(self) -> None:
+        self.connect(self.node, self.silent)
+        has_ended = threading.Event()
+        self.addCleanup(has_ended.set)
+        self.silent.behaviours["status"] = lambda _: has_ended.wait()
+
+        self.payment("wages")()
+        self.payment("wages")()
+        self.assertLessEqual(len(self.silent.paths("status")), 1)
+        self.assert_named_once()
+
+    def test_a_node_that_has_just_left_a_request_unanswered_is_skipped(self) -> None:
+        self.connect(self.silent, self.node)
+        self.silent.behaviours["accounts"] = reset
+        self.net.account(SENDER)
+
+        find_stale_nodes(self.net._nodes, Deadline(None))
+        self.assertEqual(self.silent.paths("status"), [])
+        self.assert_named_once()

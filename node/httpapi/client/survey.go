@@ -1,0 +1,83 @@
+package client
+
+import (
+	"context"
+	"time"
+
+	"github.com/posnet/posnet/internal/connection"
+)
+
+// FindNewest asks all nodes of a client of [NewFailover] for their height, so that later calls get answers that are at
+// least as new, and none from a node that has missed a loss.
+//
+// It waits at most 0.4 s after the first reply, and leaves the caller half of its time. A later answer counts from
+// when it arrives. It skips nodes that have just timed out, and names silent ones to [Client.Warn].
+func (c *Client) FindNewest(ctx context.Context) {
+	f := c.failover
+	if f == nil || len(f.nodes) == 1 || ctx.Err() != nil {
+		return
+	}
+
+	pending := map[*endpoint]bool{}
+	replied := make(chan *endpoint, len(f.nodes))
+	for _, node := range f.nodes {
+		if node.silence.isRecent() {
+			continue
+		}
+		pending[node] = true
+		single := (&visit{failover: f, node: node}).client(c)
+		go func() {
+			single.reportHeight(ctx)
+			replied <- node
+		}()
+	}
+	awaitReplies(ctx, pending, replied)
+
+	for _, node := range f.nodes {
+		if node.silence.isRecent() && !node.silence.warned.Swap(true) {
+			c.warn(addressOf(node.base) + " has not answered in time; continuing without it")
+		}
+	}
+}
+
+// awaitReplies waits for the pending nodes, and notes the silence of those that are late. Their time begins with the
+// first reply, so that a slow link does not make all of them late.
+func awaitReplies(ctx context.Context, pending map[*endpoint]bool, replied <-chan *endpoint) {
+	var late <-chan time.Time
+	for len(pending) > 0 {
+		select {
+		case node := <-replied:
+			delete(pending, node)
+			if late == nil {
+				late = time.After(connection.SpareWait(ctx))
+			}
+		case <-late:
+			for node := range pending {
+				node.silence.note()
+			}
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// reportHeight records the height and the losses of the node that c visits. Cancelling ctx does not end the request,
+// because later calls rely on its answer.
+func (c *Client) reportHeight(ctx context.Context) {
+	began := time.Now()
+	limit := connection.FirstTimeout(ctx)
+	if deadline, ok := ctx.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)/2)
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
+	defer cancel()
+
+	v := c.visit
+	status, err := c.Status(ctx)
+	v.node.silence.noteTimeout(ctx, began, err)
+	if known := v.failover.lossMark.Load(); known != nil && known.Count > 0 && v.lossMark == nil {
+		return // a node of an earlier release may have the height of an abandoned branch
+	}
+	_ = v.verify(ctx, c, status, err) // it raises the height
+}
