@@ -24,9 +24,9 @@ func WithFirstTimeout(ctx context.Context, limit time.Duration) context.Context 
 // FirstTimeout returns the limit of the context, or else that of the process, or else [DefaultFirstTimeout].
 func FirstTimeout(ctx context.Context) time.Duration { return testLimitOr(ctx, DefaultFirstTimeout) }
 
-// SpareWait is how long a client that asks all nodes waits for the others after the first reply. It is short, because
+// SpareWait is how long a client that asks all nodes waits for the others after the first answer. It is short, because
 // every payment waits meanwhile. A test that sets the first timeout sets this limit to the same value.
-func SpareWait(ctx context.Context) time.Duration { return testLimitOr(ctx, 400*time.Millisecond) }
+func SpareWait(ctx context.Context) time.Duration { return testLimitOr(ctx, 350*time.Millisecond) }
 
 func testLimitOr(ctx context.Context, usual time.Duration) time.Duration {
 	if limit, ok := ctx.Value(firstTimeoutKey{}).(time.Duration); ok {

@@ -125,6 +125,9 @@ class Delivery:
         """Asks each node until one decides. Returns None if all have failed."""
         undecided: list[tuple[Answer[Outcome], Decision]] = []
         for node in self.nodes.in_order():
+            is_pending = any(earlier.synced for earlier, _ in undecided)
+            if is_pending and self.nodes.probe_if_silent(node):
+                continue
             try:
                 waited = self._waits
                 answer = self._put(node, round_number)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import logging
 import os
+import queue
 import re
 import threading
 from collections.abc import Callable, Iterable, Iterator
@@ -32,7 +33,7 @@ log = logging.getLogger("posnet")
 WAIT = 2.0  # seconds for which a request waits at one node
 _FIRST_LIMIT = 3.0  # seconds that a node gets beyond the wait, in the first round
 _LAST_LIMIT = 15.0
-_SPARE_WAIT = 0.4  # seconds for which a survey waits for the other nodes after the first reply
+_SPARE_WAIT = 0.35  # seconds for which a survey waits for the other nodes after the first answer
 
 # A node may answer these although it would refuse the token.
 _PUBLIC_PATHS = re.compile(r"/(blockchain|genesis|node|params|ping|status|validators)\b")
@@ -110,11 +111,27 @@ class Nodes:
         self._first = self._endpoints.index(node)
 
     def pass_over(self, node: Endpoint) -> None:
-        """Makes the next request begin at another node. Until the chain is known, the listed order applies."""
+        """Leaves a node that answers, but may be cut off."""
+        self._leave(node)
+        for other in self._endpoints:
+            self.probe_if_silent(other)
+
+    def probe_if_silent(self, node: Endpoint) -> bool:
+        """Reports whether a node is silent, and if so finds out in the background whether it has returned."""
+        silence = self._silences[node]
+        if not silence.lasts:
+            return False
+        if silence.probe is None or not silence.probe.is_alive():
+            silence.probe = _start(self._ask_for_losses, node, queue.SimpleQueue())
+        return True
+
+    def _leave(self, node: Endpoint) -> None:
+        """Makes requests begin at the next node that is not silent. Until the chain is known, the order stays."""
         node.disconnect()
         with self._lock:
             if self.genesis_hash and self._endpoints[self._first] is node:
-                self._first = (self._first + 1) % len(self._endpoints)
+                others = (other for other in self.in_order()[1:] if not self._silences[other].lasts)
+                self.prefer(next(others, node))
 
     def await_backoff(self, deadline: Deadline) -> None:
         """Waits while all nodes have asked the client to slow down, at most until the deadline."""
@@ -136,7 +153,7 @@ class Nodes:
             failure.kind = self._kind_by_experience(node, failure)
             if failure.kind is not Kind.DEFINITE:
                 log.warning("%s", failure)
-                self.pass_over(node)
+                self._leave(node)
             raise
 
         self._has_worked = True
@@ -169,13 +186,14 @@ class Nodes:
         return _start(self._await_losses) if self.are_several else None
 
     def _await_losses(self) -> None:
-        replied = threading.Event()
+        replies: queue.SimpleQueue[bool] = queue.SimpleQueue()
         asked = [node for node in self._endpoints if not self._silences[node].is_recent()]
-        requests = {node: _start(self._ask_for_losses, node, replied) for node in asked}
+        requests = {node: _start(self._ask_for_losses, node, replies) for node in asked}
 
-        # The time begins with the first reply, so that a slow link does not make all nodes late.
-        if requests:
-            replied.wait()
+        # The time begins with the first answer, so that a slow link does not make all nodes late.
+        for _ in requests:
+            if replies.get():
+                break
         limit = Deadline(_SPARE_WAIT)
         for node, request in requests.items():
             request.join(limit.remaining())
@@ -185,13 +203,15 @@ class Nodes:
         for silence in self._silences.values():
             silence.warn_once()
 
-    def _ask_for_losses(self, node: Endpoint, replied: threading.Event) -> None:
-        """Leaves the order of the nodes alone, which must not depend on which thread ends first."""
+    def _ask_for_losses(self, node: Endpoint, replies: queue.SimpleQueue[bool]) -> None:
+        """Replies whether the node has answered. The order of the nodes must not depend on which thread ends first."""
+        answered = True
         try:
-            with contextlib.suppress(Failure):
-                self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
+            self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
+        except Failure as failure:
+            answered = failure.code != "unreachable" and not failure.stray
         finally:
-            replied.set()
+            replies.put(answered)
 
     def _kind_by_experience(self, node: Endpoint, failure: Failure) -> Kind:
         """Before the settings have worked, a failure may show that they are wrong. Later it shows an outage."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import threading
+
 from .arguments import warn
 from .deadline import Deadline
 
@@ -9,17 +11,21 @@ _MEMORY = 10  # seconds for which surveys skip the node: few, because one that w
 
 
 class Silence:
-    """Of one node. It has no lock: at worst, two threads give the same warning."""
+    """Of one node. It has no lock: at worst, two threads give the same warning or probe."""
 
     def __init__(self, url: str) -> None:
         self._url = url
+        self.lasts = False  # the node has not answered since its silence was noted
+        self.probe: threading.Thread | None = None  # the last request that asked whether it has returned
         self._remembered = Deadline(0)
         self._warned = False  # a warning has named the node since its last answer
 
     def note(self) -> None:
+        self.lasts = True
         self._remembered = Deadline(_MEMORY)
 
     def end(self) -> None:
+        self.lasts = False
         self._remembered = Deadline(0)
         self._warned = False
 

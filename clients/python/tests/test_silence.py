@@ -51,3 +51,18 @@ class SilentNodes(test_sharing.Scene):
         find_stale_nodes(self.net._nodes, Deadline(None))
         self.assertEqual(self.silent.paths("status"), [])
         self.assert_named_once()
+
+    def test_calls_move_on_to_a_silent_spare_only_after_its_return(self) -> None:
+        self.connect(self.node, self.silent)
+        nodes = self.net._nodes
+        first, spare = nodes.in_order()
+        nodes._silences[spare].note()
+
+        nodes.pass_over(first)
+        self.assertIs(nodes.in_order()[0], first)
+
+        probe = nodes._silences[spare].probe
+        assert probe is not None
+        probe.join()
+        nodes.pass_over(first)
+        self.assertIs(nodes.in_order()[0], spare)

@@ -9,9 +9,9 @@ import { sleep, unlessAborted, until } from "./time.js";
 
 /**
  * How long a node may take beyond the requested wait, in the first round and at most. `spare` is how long a survey
- * waits for the other nodes after the first reply. Only tests change them.
+ * waits for the other nodes after the first answer. Only tests change them.
  */
-export const grace = { first: 3_000, longest: 15_000, spare: 400 };
+export const grace = { first: 3_000, longest: 15_000, spare: 350 };
 /** How long a node may take even if the caller's time is over. */
 const shortestLimit = 250;
 const firstPause = 100;
@@ -20,6 +20,7 @@ const longestPause = 2_000;
 const lastingRounds = 4;
 /** A node may answer these although it would refuse the token. */
 const publicPaths = ["/genesis", "/status"];
+const statusRequest = { path: "/status", read: () => undefined, anyHeight: true, deadline: Infinity };
 
 export interface Request<T> extends Question<T> {
   /** Until when nodes are tried, in Unix milliseconds. Each is tried at least once. */
@@ -69,9 +70,15 @@ export class Nodes {
     return this.#preferred;
   }
 
-  /** The next node in the list. */
+  /** Where a wait continues: at the next node that is not silent, or else at the same one. */
   after(node: Endpoint): Endpoint {
-    return this.#all[(this.#all.indexOf(node) + 1) % this.#all.length]!;
+    this.#silence.probe((silent) => this.#askOne(silent, statusRequest, 0));
+    return this.#beginningAt(node).find((next) => next !== node && !this.#silence.lasts(next)) ?? node;
+  }
+
+  #beginningAt(node: Endpoint): Endpoint[] {
+    const start = this.#all.indexOf(node);
+    return [...this.#all.slice(start), ...this.#all.slice(0, start)];
   }
 
   /** Sends later requests to this node first. */
@@ -110,13 +117,15 @@ export class Nodes {
   async #askAll(): Promise<void> {
     if (this.#all.length === 1) return;
 
-    const request = { path: "/status", read: () => undefined, anyHeight: true, deadline: Infinity };
     const pending = new Set(this.#all.filter((node) => !this.#silence.isRecent(node)));
-    const replies = [...pending].map((node) => this.#askOne(node, request, 0).finally(() => pending.delete(node)));
+    const answers = [...pending].map(async (node) => {
+      const reply = await this.#askOne(node, statusRequest, 0).finally(() => pending.delete(node));
+      if (reply.kind === "outage" && reply.lossMark === undefined) throw reply.error; // no node has sent it
+    });
 
-    // The time begins with the first reply, so that a slow link does not make all nodes late.
-    if (replies.length > 0) await Promise.race(replies);
-    await until(Date.now() + grace.spare, Promise.all(replies)).catch(() => {});
+    // The time begins with the first answer, so that a slow link does not make all nodes late.
+    await Promise.any(answers).catch(() => {});
+    await until(Date.now() + grace.spare, Promise.allSettled(answers)).catch(() => {});
 
     for (const node of pending) this.#silence.note(node);
     this.#silence.warn();
@@ -166,10 +175,9 @@ export class Nodes {
 
   /** Asks each node once, until the caller stops. Replies of nodes that are not synced come last. */
   async *round<T>(request: Request<T>, round: number): AsyncGenerator<Reply<T>, void, void> {
-    const start = this.#all.indexOf(request.first ?? this.#preferred);
     const unsynced: Reply<T>[] = [];
 
-    for (const node of [...this.#all.slice(start), ...this.#all.slice(0, start)]) {
+    for (const node of this.#beginningAt(request.first ?? this.#preferred)) {
       const reply = this.#excuseDenial(await this.#askThrottled(node, request, round));
       request.signal?.throwIfAborted();
       request.observe?.(reply);

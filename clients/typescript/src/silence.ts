@@ -9,6 +9,8 @@ export class Silence {
   readonly #noticed = new Map<Endpoint, number>();
   /** The nodes that a warning has named since their last answer. */
   readonly #warned = new Set<Endpoint>();
+  /** The nodes to which a request of `probe` is open. */
+  readonly #probed = new Set<Endpoint>();
 
   note(node: Endpoint): void {
     this.#noticed.set(node, Date.now());
@@ -17,6 +19,20 @@ export class Silence {
   end(node: Endpoint): void {
     this.#noticed.delete(node);
     this.#warned.delete(node);
+  }
+
+  lasts(node: Endpoint): boolean {
+    return this.#noticed.has(node);
+  }
+
+  /** Finds out in the background whether the silent nodes have returned, with one request at a time for each. */
+  probe(ask: (node: Endpoint) => Promise<unknown>): void {
+    for (const node of this.#noticed.keys()) {
+      if (this.#probed.has(node)) continue;
+      this.#probed.add(node);
+      const release = () => this.#probed.delete(node);
+      ask(node).then(release, release);
+    }
   }
 
   isRecent(node: Endpoint): boolean {

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 
+import { configure } from "../dist/config.js";
 import { connect } from "../dist/index.js";
+import { Nodes } from "../dist/nodes.js";
 import { sleep } from "../dist/time.js";
 import { FakeChain } from "./fake-chain.js";
 import { FakeClock } from "./fake-clock.js";
@@ -13,6 +15,7 @@ class DelayedChain extends FakeChain {
   override status = { height: 0 };
 
   protected override async respond(url: URL, init: RequestInit): Promise<Response> {
+    if (url.hostname === "down") throw new TypeError("fetch failed");
     const delay = delays[url.hostname];
     if (delay) await sleep(delay, init.signal!);
     return super.respond(url, init);
@@ -36,9 +39,9 @@ async function start(t: TestContext, ...hosts: string[]) {
 
 test("a silent spare is awaited briefly, and named once", async (t) => {
   const { clock, named, timeSurvey } = await start(t, "near", "off");
-  assert.deepEqual([await timeSurvey(), await timeSurvey()], [400, 0]);
+  assert.deepEqual([await timeSurvey(), await timeSurvey()], [350, 0]);
   await clock.advance(60_000);
-  assert.equal(await timeSurvey(), 400);
+  assert.equal(await timeSurvey(), 350);
   assert.deepEqual(named, ["http://off"]);
 });
 
@@ -48,8 +51,22 @@ test("a node that has just timed out is not awaited again", async (t) => {
   assert.deepEqual(named, ["http://off"]);
 });
 
-test("a slow link makes no node late", async (t) => {
-  const { named, timeSurvey } = await start(t, "far", "farther");
+test("a slow link makes no node late, even if another fails at once", async (t) => {
+  const { named, timeSurvey } = await start(t, "far", "farther", "down");
   await timeSurvey();
   assert.deepEqual(named, []);
+});
+
+test("a wait moves on to a silent spare only after its return", async (t) => {
+  const { clock } = await start(t, "near");
+  const nodes = new Nodes(configure(["http://near", "http://spare"], { token: "" }));
+  const next = () => nodes.after(nodes.preferred).url;
+  delays.spare = delays.off!;
+  await clock.finish(nodes.survey(Infinity));
+  await clock.advance(30_000);
+
+  delays.spare = 100;
+  assert.equal(next(), "http://near");
+  await clock.advance(1_000);
+  assert.equal(next(), "http://spare");
 });

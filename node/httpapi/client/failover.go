@@ -136,7 +136,13 @@ func (f *failover) checkChain(node *endpoint, genesis chain.Hash) error {
 	return nil
 }
 
-// pass makes the node after this one the first to be asked.
+// pass makes the next node that is not silent the first to be asked, if there is one.
 func (f *failover) pass(index int) {
-	f.current.CompareAndSwap(int64(index), int64((index+1)%len(f.nodes)))
+	for step := 1; step < len(f.nodes); step++ {
+		next := (index + step) % len(f.nodes)
+		if !f.nodes[next].silence.lasts() {
+			f.current.CompareAndSwap(int64(index), int64(next))
+			return
+		}
+	}
 }

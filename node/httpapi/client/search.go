@@ -133,6 +133,7 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			f.current.Store(int64(index))
 			if s.hold > 0 && v.mayBeCutOff(answer) {
 				f.pass(index)
+				s.client.probeSilentNodes(ctx)
 			}
 			return answer, true, nil
 		case err == nil:

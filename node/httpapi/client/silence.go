@@ -17,6 +17,7 @@ const silenceMemory = 10 * time.Second
 type silence struct {
 	noticed atomic.Pointer[time.Time] // nil: it has answered since
 	warned  atomic.Bool               // a warning has named the node since its last answer
+	probed  atomic.Bool               // a request of [Client.probeSilentNodes] is open
 }
 
 func (s *silence) note() { s.noticed.Store(new(time.Now())) }
@@ -35,7 +36,23 @@ func (s *silence) end() {
 	s.warned.Store(false)
 }
 
+func (s *silence) lasts() bool { return s.noticed.Load() != nil }
+
 func (s *silence) isRecent() bool {
 	noticed := s.noticed.Load()
 	return noticed != nil && time.Since(*noticed) < silenceMemory
+}
+
+// probeSilentNodes finds out in the background whether they have returned, so that a wait can move on to them.
+func (c *Client) probeSilentNodes(ctx context.Context) {
+	for _, node := range c.failover.nodes {
+		if !node.silence.lasts() || node.silence.probed.Swap(true) {
+			continue
+		}
+		single := (&visit{failover: c.failover, node: node}).client(c)
+		go func() {
+			defer node.silence.probed.Store(false)
+			single.reportHeight(ctx)
+		}()
+	}
 }

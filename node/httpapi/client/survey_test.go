@@ -1,8 +1,10 @@
 package client_test
 
 import (
+	"context"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,7 +15,7 @@ import (
 	"github.com/posnet/posnet/node/pause"
 )
 
-const spareWait = 400 * time.Millisecond
+const spareWait = 350 * time.Millisecond
 
 func delayed(d time.Duration, b behaviour) behaviour {
 	return func(r *http.Request) (*http.Response, error) {
@@ -114,6 +116,53 @@ func TestARefusalDoesNotSendOtherCallsToASilentSpare(t *testing.T) {
 		synctest.Wait()
 		if got := p.Address(); got != "http://first" {
 			p.t.Errorf("other calls begin at %s, want the first node", got)
+		}
+	})
+}
+
+func TestARefusedConnectionMakesNoNodeLate(t *testing.T) {
+	t.Parallel()
+	withNodePair(t, down, delayed(time.Second, healthy), func(p *nodePair) {
+		p.surveyTakes(time.Second)
+		p.hasWarned(0, "http://")
+	})
+}
+
+func TestAWaitMovesOnToASilentSpareOnlyAfterItsReturn(t *testing.T) {
+	t.Parallel()
+	var hasReturned atomic.Bool
+	spare := func(r *http.Request) (*http.Response, error) {
+		if hasReturned.Load() {
+			return healthy(r)
+		}
+		return switchedOff(r)
+	}
+	cutOff := func(r *http.Request) (*http.Response, error) {
+		res, err := node(http.StatusOK, `{"status":"pending"}`)(r)
+		res.Header.Set(api.HeaderSynced, "false")
+		return res, err
+	}
+
+	withNodePair(t, delayed(2*time.Second, cutOff), spare, func(p *nodePair) {
+		ctx, cancel := context.WithTimeout(p.t.Context(), 2*time.Minute)
+		defer cancel()
+		p.FindNewest(ctx)
+		ended := make(chan error, 1)
+		go func() {
+			_, err := p.WaitFinal(ctx, chain.Hash{1})
+			ended <- err
+		}()
+
+		for range 60 {
+			pause.For(ctx, time.Second)
+			if got := p.Address(); got != "http://first" {
+				p.t.Errorf("other calls begin at %s, want the first node", got)
+				break
+			}
+		}
+		hasReturned.Store(true)
+		if err := <-ended; err != nil {
+			p.t.Errorf("got %v, want the answer of the spare", err)
 		}
 	})
 }
