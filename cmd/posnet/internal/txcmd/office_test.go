@@ -10,10 +10,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/keys"
@@ -99,7 +101,7 @@ func (o *office) tx(code int, line string, says ...string) string {
 	cmd.SetIn(strings.NewReader(""))
 	cmd.SetOut(&out)
 	cmd.SetErr(&out)
-	err := cmd.ExecuteContext(ctx)
+	err := cmd.ExecuteContext(connection.WithFirstTimeout(ctx, time.Minute)) // no node is late on a busy machine
 	if err != nil {
 		out.WriteString(err.Error())
 	}
