@@ -62,6 +62,8 @@ def _delay_in_status(json: Any) -> str:
     warnings = {warning["reason"]: warning["message"] for warning in json.get("warnings") or []}
     if "DiskFull" in warnings:
         return _printable(f"it waits at a node whose disk is full: {warnings['DiskFull']}")
+    if "LoopStuck" in warnings:
+        return _printable(f"it waits at a node that hangs: {warnings['LoopStuck']}")
     if "Recovering" in warnings:
         return _printable(f"it waits for a recovery of the chain: {warnings['Recovering']}")
     if "ChainHalted" in warnings:

@@ -53,6 +53,7 @@ class Delays(test_names.Scene):
         for reason, status in {
             "it waits for the chain, which has halted: why": halted,
             "it waits at a node whose disk is full: why": {"warnings": [{"reason": "DiskFull", "message": "why"}]},
+            "it waits at a node that hangs: why": {"warnings": [{"reason": "LoopStuck", "message": "why"}]},
             "it waits for a recovery of the chain: why": {"warnings": [{"reason": "Recovering", "message": "why"}]},
             "it waits for the end of a recovery: 120 empty blocks are left": {"recovery": {"emptyBlocksLeft": 120}},
             "it waits at a private node, which passes it on only when it hears a quorum of validators": private,

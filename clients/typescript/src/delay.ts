@@ -49,6 +49,9 @@ function delayInStatus(json: unknown): string {
   const diskFull = warnings?.find(({ reason }) => reason === "DiskFull");
   if (diskFull) return printable(`it waits at a node whose disk is full: ${diskFull.message}`);
 
+  const stuck = warnings?.find(({ reason }) => reason === "LoopStuck");
+  if (stuck) return printable(`it waits at a node that hangs: ${stuck.message}`);
+
   const recovering = warnings?.find(({ reason }) => reason === "Recovering");
   if (recovering) return printable(`it waits for a recovery of the chain: ${recovering.message}`);
 

@@ -64,6 +64,7 @@ test("an aborted call has the last reason of a node", async (t) => {
 
 for (const [reason, status] of Object.entries({
   "it waits at a node whose disk is full: why": { warnings: [{ reason: "DiskFull", message: "why" }] },
+  "it waits at a node that hangs: why": { warnings: [{ reason: "LoopStuck", message: "why" }] },
   "it waits for the chain, which has halted: why": { warnings: [{ reason: "ChainHalted", message: "why" }] },
   "it waits for a recovery of the chain: why": { warnings: [{ reason: "Recovering", message: "why" }] },
   "it waits for the end of a recovery: 120 empty blocks are left": { recovery: { emptyBlocksLeft: 120 } },
