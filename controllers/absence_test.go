@@ -128,6 +128,9 @@ func TestADrainWaitsForTheAbsentValidatorOfAnotherOwner(t *testing.T) {
 		{"is about to leave", 0, func(v *chainclient.Validator) { v.Note = "it leaves the set with block 9" }},
 		{"has left", 0, func(v *chainclient.Validator) { v.Stake, v.Online, v.Missed = 0, false, 1000 }},
 		{"enters", 0, func(v *chainclient.Validator) { v.Stake = 0 }},
+		{"enters behind a relay", 0, func(v *chainclient.Validator) {
+			v.Stake, v.Online, v.Note = 0, false, "it joins the set with block 9"
+		}},
 		{"is barred", 1, func(v *chainclient.Validator) { v.Stake, v.Barred, v.Missed = 0, true, 1000 }},
 		{"has never run", 1, func(v *chainclient.Validator) { v.Stake, v.Online = 0, false }},
 	} {

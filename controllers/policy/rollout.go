@@ -124,8 +124,9 @@ func Rollout(f RolloutFacts) RolloutDecision {
 	case f.HaltAllowed:
 		return RolloutDecision{Delete: []int32{next.Ordinal}}
 	case !Quorum(remains, f.TotalStake) && Quorum(remains+f.AbsentStake, f.TotalStake+f.AbsentStake):
-		return RolloutDecision{Waits: fmt.Sprintf("the chain needs validator %d until absent validators are back in the set",
-			next.Ordinal)}
+		return RolloutDecision{Waits: fmt.Sprintf("the chain needs validator %d until absent validators are back in the set "+
+			"(posnet query validators lists them); bar one that will not return, "+
+			"and send transactions if the chain makes no empty blocks", next.Ordinal)}
 	case !Quorum(remains, f.TotalStake):
 		return RolloutDecision{NeedsApproval: f.alwaysNeeds(next), Waits: fmt.Sprintf("without validator %d only %s of %s POS would be online, and the chain would halt until it is back; "+
 			"annotate the PoSNetwork with %s=true to accept that",

@@ -8,8 +8,11 @@ import (
 	"github.com/posnet/posnet/controllers/internal/lists"
 )
 
-// noteSetIsFull begins the note of a validator that has too little stake for a full set. No field tells that.
-const noteSetIsFull = "the validator set has its "
+// How a node's notes on a validator begin. No field tells these facts.
+const (
+	noteSetIsFull = "the validator set has its " // it has too little stake for a full set
+	noteJoins     = "it joins the set with block "
+)
 
 // Absentees are the validators of any owner that are outside of the set, or about to leave it, and need only a running
 // node to enter. A busy chain removes a validator within minutes, so a reboot is enough to make one.
@@ -20,8 +23,10 @@ func (vs *Validators) Absentees() []chainclient.Validator {
 
 	foreign := vs.Foreign()
 	list := lists.Filter(vs.Chain.Validators.Validators, func(v chainclient.Validator) bool {
-		// Another owner may have staked to a node that has never run. Entering resets the missed turns.
-		return foreign[v.Address] && (v.Missed > 0 || v.Online) && vs.canEnter(&v)
+		// Another owner may have staked to a node that has never run. Entering resets the missed turns, and until
+		// it is a member, only a direct peer counts as online.
+		hasRun := v.Missed > 0 || v.Online || strings.HasPrefix(v.Note, noteJoins)
+		return foreign[v.Address] && hasRun && vs.canEnter(&v)
 	})
 	for _, ordinal := range vs.ExpectedVoters() {
 		if v, isAbsentee := vs.Absentee(ordinal); isAbsentee {
@@ -55,7 +60,7 @@ func (vs *Validators) WithAbsence(ordinal int32, why string) string {
 		return why
 	}
 
-	absence := fmt.Sprintf("it was removed from the set as absent, keeps its %s POS, and enters again by itself",
+	absence := fmt.Sprintf("it was removed from the set as absent, keeps its %s POS, and enters again once its node can vote",
 		POS(v.Bonded))
 	if why == "" {
 		return absence
