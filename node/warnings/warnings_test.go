@@ -50,6 +50,7 @@ func TestPayersAreToldOfAFullDiskAtOnceAlsoWhileTheOthersContinue(t *testing.T) 
 			Network: networkWithoutPeers(t),
 			Uptime:  func() time.Duration { return time.Second },
 			Behind:  func() bool { return behind },
+			Stuck:   func() string { return "" },
 			View:    func() *replica.View { return &replica.View{Set: validators(t, 4), DiskFull: true} },
 		})
 
