@@ -119,6 +119,9 @@ func TestMachinesInZonesTakeBackOneThatWasCutOff(t *testing.T) {
 	c.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonPodStuck) // a minute after the grace period of its pod
 	c.condition(v1alpha1.ConditionFaultTolerant, metav1.ConditionFalse)
 
+	// A returning kubelet confirms the deletion of the pod up to a minute before it reports its Node as Ready. The next pod
+	// is unschedulable for that time, which rightly counts as lost with a limit of seconds.
+	c.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.ReplaceLostAfter.Duration = time.Hour })
 	o.watch.mayReturn()
 	must(t, z.reconnect(machine))
 	z.awaitMachine(machine, corev1.ConditionTrue)
