@@ -198,7 +198,7 @@ func TestAPodThatIsUnreadyForItsFullDiskIsNotStuck(t *testing.T) {
 	w.unready = map[int32]bool{1: true}
 	w.kubelet()
 	w.everyMinute(r, 20)
-	w.wantStalled(v1alpha1.ReasonDiskFull, "validator 1 has no room")
+	w.wantStalled(v1alpha1.ReasonDiskFull, "validator 1 has a full disk")
 	got := w.condition(v1alpha1.ConditionStalled).Message
 	if strings.Contains(got, "does not run") || strings.Contains(got, v1alpha1.ReasonWaitingForPods) {
 		t.Errorf("Stalled says: %s", got)

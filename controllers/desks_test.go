@@ -112,7 +112,7 @@ func TestADeskServesBehindItsServiceWithAGeneratedToken(t *testing.T) {
 	if got := w.network().Status.Desks[0]; got != want {
 		t.Errorf("the status is %+v, want %+v", got, want)
 	}
-	if token, events := w.firstToken(deskName), w.eventsAbout("has a new token"); len(token) != 64 || len(events) != 1 {
+	if token, events := w.firstToken(deskName), w.eventsAbout("with a new token"); len(token) != 64 || len(events) != 1 {
 		t.Errorf("the token has %d characters, and its events are %q", len(token), events)
 	}
 }

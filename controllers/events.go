@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -109,13 +108,10 @@ func (r *Reconciler) emitConditions(n *v1alpha1.PoSNetwork, next []metav1.Condit
 
 		changed := was == nil || was.Reason != is.Reason || rule.byStatus && was.Status != is.Status
 		if level := rule.level(n, is); changed && level != "" {
-			r.Events.Eventf(n, nil, level, is.Reason, rule.action, "%s", is.Message)
+			r.Events.Eventf(n, nil, level, is.Reason, rule.action, "%s", is.Message) // logStatus has logged it
 		}
 	}
 }
-
-// numbers matches the heights and times in a warning, which may change while its cause stays.
-var numbers = regexp.MustCompile(`[0-9]+`)
 
 // emitBackupWarnings emits an event when the status first shows another chain, or a warning of the writer. is may be nil.
 func (r *Reconciler) emitBackupWarnings(n *v1alpha1.PoSNetwork, is *v1alpha1.BackupStatus) {
@@ -123,17 +119,15 @@ func (r *Reconciler) emitBackupWarnings(n *v1alpha1.PoSNetwork, is *v1alpha1.Bac
 
 	added := lists.Filter(backup.OtherChains(is), func(hash string) bool { return !slices.Contains(knownChains, hash) })
 	if len(added) > 0 {
-		r.Events.Eventf(n, nil, corev1.EventTypeWarning, v1alpha1.ReasonOtherChain, "BackUp", "%s", backup.OtherChainWarning(added))
+		r.objects(n).Eventf(nil, corev1.EventTypeWarning, v1alpha1.ReasonOtherChain, "BackUp", "%s", backup.OtherChainWarning(added))
 	}
 
 	added = lists.Filter(backup.WriterWarnings(is), func(warning string) bool {
-		return !slices.ContainsFunc(knownWarnings, func(known string) bool {
-			return numbers.ReplaceAllString(known, "") == numbers.ReplaceAllString(warning, "")
-		})
+		return !slices.ContainsFunc(knownWarnings, func(known string) bool { return sameButForNumbers(known, warning) })
 	})
 	if len(added) > 0 {
 		message := truncate(strings.Join(added, "; "), 1024)
-		r.Events.Eventf(n, nil, corev1.EventTypeWarning, v1alpha1.ReasonBackupWarning, "BackUp", "%s", message)
+		r.objects(n).Eventf(nil, corev1.EventTypeWarning, v1alpha1.ReasonBackupWarning, "BackUp", "%s", message)
 	}
 }
 
@@ -151,10 +145,10 @@ func (r *Reconciler) emitDeliveries(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNe
 			switch {
 			case unchanged:
 			case is.State == v1alpha1.DeliveryCurrent:
-				r.Events.Eventf(n, related, corev1.EventTypeNormal, is.State, "Deliver", "%s %s has the recent entries", kind, is.Name)
+				r.objects(n).Eventf(related, corev1.EventTypeNormal, is.State, "Deliver", "%s %s is up to date", kind, is.Name)
 			case is.State == v1alpha1.DeliveryBehind || is.State == v1alpha1.DeliveryFailing:
 				message := truncate(kind+" "+is.Name+": "+is.Message, 1024)
-				r.Events.Eventf(n, related, corev1.EventTypeWarning, is.State, "Deliver", "%s", message)
+				r.objects(n).Eventf(related, corev1.EventTypeWarning, is.State, "Deliver", "%s", message)
 			}
 		}
 	}
@@ -175,10 +169,10 @@ func (r *Reconciler) emitDesks(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetwork
 		switch {
 		case unchanged:
 		case is.State == v1alpha1.DeskServing:
-			r.Events.Eventf(n, related, corev1.EventTypeNormal, is.State, "ServeDesk", "desk %s serves at %s", is.Name, is.URL)
+			r.objects(n).Eventf(related, corev1.EventTypeNormal, is.State, "ServeDesk", "desk %s is ready at %s", is.Name, is.URL)
 		case is.State == v1alpha1.DeskFailing:
 			message := truncate("desk "+is.Name+": "+is.Message, 1024)
-			r.Events.Eventf(n, related, corev1.EventTypeWarning, is.State, "ServeDesk", "%s", message)
+			r.objects(n).Eventf(related, corev1.EventTypeWarning, is.State, "ServeDesk", "%s", message)
 		}
 	}
 }
@@ -191,10 +185,10 @@ func (r *Reconciler) emitRecovery(n *v1alpha1.PoSNetwork, was, is *v1alpha1.Reco
 	isNew := was == nil || was.Fingerprint != is.Fingerprint
 	switch {
 	case isNew && is.Pending:
-		r.Events.Eventf(n, nil, corev1.EventTypeWarning, "RecoveryAdopted", "Recover",
-			"The pods get the recovery record %s of spec.recovery", is.Fingerprint)
+		r.objects(n).Eventf(nil, corev1.EventTypeWarning, "RecoveryAdopted", "Recover",
+			"Distributing the recovery record %s of spec.recovery", is.Fingerprint)
 	case !isNew && was.Pending && !is.Pending:
-		r.Events.Eventf(n, nil, corev1.EventTypeNormal, "RecoveryFinished", "Recover",
+		r.objects(n).Eventf(nil, corev1.EventTypeNormal, "RecoveryFinished", "Recover",
 			"Block %d with the recovery record %s is final, and the chain continues", is.Height, is.Fingerprint)
 	}
 }
@@ -207,7 +201,7 @@ func (r *Reconciler) emitLosses(cl *view.Cluster, next *v1alpha1.PoSNetworkStatu
 		if s.LostAddress == "" || !isNews {
 			continue
 		}
-		r.Events.Eventf(cl.Network, cl.RelatedPod(s.Ordinal), corev1.EventTypeWarning, v1alpha1.ReasonValidatorLost, "Reconcile",
+		r.objects(cl.Network).Eventf(cl.RelatedPod(s.Ordinal), corev1.EventTypeWarning, v1alpha1.ReasonValidatorLost, "Reconcile",
 			"Pod %s lost the keys of validator %s; the address of its successor is %s",
 			desired.PodName(cl.Network.Name, s.Ordinal), s.LostAddress, cmp.Or(s.Address, "not known yet"))
 	}

@@ -92,8 +92,8 @@ func (r *Reconciler) writeFailure(
 
 	r.updateConditionMetrics(n, status)
 	if err := r.writeStatus(ctx, n, status, false); err != nil {
-		log.FromContext(ctx).Error(err, "failure not reported in status")
-		r.Events.Eventf(n, nil, corev1.EventTypeWarning, failing.Reason, "Reconcile", "%s", withNamespace(failing.Message, n.Namespace))
+		log.FromContext(ctx).Error(err, "failed to report a reconcile error in the status")
+		r.objects(n).Eventf(nil, corev1.EventTypeWarning, failing.Reason, "Reconcile", "%s", withNamespace(failing.Message, n.Namespace))
 	}
 }
 

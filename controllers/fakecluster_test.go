@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"runtime/debug"
 	"strings"
@@ -209,7 +210,7 @@ func (w *fakeCluster) must(err error) {
 func (w *fakeCluster) operator() *Reconciler {
 	c := interceptor.NewClient(w.api, w.hooks())
 	return &Reconciler{
-		Client: c, Reader: c, Nodes: w, Events: events.NewFakeRecorder(1000),
+		Client: c, Reader: c, Nodes: w, Events: events.NewFakeRecorder(1000), Log: slog.New(slog.DiscardHandler),
 		Config: Config{Image: "posnet:v1", ClusterDomain: "cluster.local", PollInterval: 15 * time.Second, CanaryPeriod: 30 * time.Second},
 		Now:    func() time.Time { return w.clock },
 	}

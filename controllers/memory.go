@@ -1,6 +1,8 @@
 package controllers
 
 import (
+	"time"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -31,6 +33,8 @@ type memory struct {
 	progress progressLog
 	// failing is set while reconciles fail.
 	failing failureStreak
+	// terminations is when the container of each node has last ended, by pod, as far as that is logged.
+	terminations map[string]time.Time
 	// carryOver is what the last decision has left for the next one.
 	carryOver carryOver
 	// reasons are the current label values of the condition metric, by condition type.
@@ -59,13 +63,19 @@ func (r *Reconciler) memoryOf(n *v1alpha1.PoSNetwork) *memory {
 	return m
 }
 
-func (r *Reconciler) forget(name types.NamespacedName) {
+// forget drops what is kept of a deleted network, and reports whether the network was known.
+func (r *Reconciler) forget(name types.NamespacedName) (known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	_, known = r.memories[name]
 	delete(r.memories, name)
 	forgetMetrics(name)
+	return known
 }
 
 // PodDeleted takes the last state of a pod that was removed from the API. A reconcile cannot see that state, and it
 // shows whether the kubelet has confirmed the end of the node. Any goroutine may call it.
-func (r *Reconciler) PodDeleted(pod *corev1.Pod) { r.endedPods.Record(pod, r.Now()) }
+func (r *Reconciler) PodDeleted(pod *corev1.Pod) {
+	r.endedPods.Record(pod, r.Now())
+	r.logDeletedPod(pod)
+}

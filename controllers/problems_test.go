@@ -31,7 +31,7 @@ func TestAChainThatStandsStillIsNotReady(t *testing.T) {
 	w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 	w.clock = w.clock.Add(11 * time.Second)
 	w.must(w.reconcile(r))
-	w.wantCondition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, v1alpha1.ReasonChainHalted, "no block follows height 7")
+	w.wantCondition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, v1alpha1.ReasonChainHalted, "halted at height 7")
 	w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonNotAvailable, "ChainHalted")
 	w.stuck = false
 	w.must(w.reconcile(r))
@@ -45,7 +45,7 @@ func TestFullDisksAreReported(t *testing.T) {
 	w.untilReady(r)
 	w.full[desired.ClaimName(testName, 1)] = true
 	w.must(w.reconcile(r))
-	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonDiskFull, "validator 1 has no room on its volume data-demo-1")
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonDiskFull, "validator 1 has a full disk (volume claim data-demo-1)")
 	w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 	if w.mayEvict("demo-2") { // the pod with the full disk is ready, and does not vote
 		t.Error("another validator may be evicted, which would halt the chain")

@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -102,6 +103,7 @@ type Reconciler struct {
 	Reader client.Reader
 	Nodes  Nodes
 	Events events.EventRecorder
+	Log    *slog.Logger
 	Config Config
 	Now    func() time.Time
 
@@ -114,7 +116,7 @@ type Reconciler struct {
 func New(mgr ctrl.Manager, nodes Nodes, c Config) *Reconciler {
 	return &Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Nodes: nodes,
-		Events: mgr.GetEventRecorder(FieldOwner), Config: c, Now: time.Now,
+		Events: mgr.GetEventRecorder(FieldOwner), Log: slog.Default(), Config: c, Now: time.Now,
 	}
 }
 
@@ -127,7 +129,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	err := r.Client.Get(ctx, request.NamespacedName, n)
 	switch {
 	case apierrors.IsNotFound(err):
-		r.forget(request.NamespacedName)
+		if known := r.forget(request.NamespacedName); known {
+			r.logger(request.Namespace, request.Name).InfoContext(ctx, "The network was deleted", slog.String("reason", "NetworkDeleted"))
+		}
 		return reconcile.Result{}, nil
 	case err != nil:
 		return reconcile.Result{}, fmt.Errorf("get PoSNetwork: %w", err)

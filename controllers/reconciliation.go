@@ -60,6 +60,7 @@ func (c *reconciliation) run(ctx context.Context) (reconcile.Result, error) {
 	}
 
 	r, o := c.r, c.observed
+	c.memory.terminations = logTerminations(r.logger(c.network.Namespace, c.network.Name), o.Pods, c.memory.terminations)
 	status := c.status(c.report.problems)
 	r.updateMetrics(o, status)
 	updateBackupMetrics(c.network, c.out.companions.Backup)

@@ -55,7 +55,7 @@ func ownerStatus(c *view.Chain) (list []v1alpha1.OwnerStatus) {
 	return list
 }
 
-// writeStatus writes the next status if it has changed, and then emits the events for its conditions. With
+// writeStatus writes the next status if it has changed, and then logs and emits the changes. With
 // newTransactions, a new height is enough of a change, unless one was just written.
 func (r *Reconciler) writeStatus(
 	ctx context.Context, n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus, newTransactions bool,
@@ -77,6 +77,7 @@ func (r *Reconciler) writeStatus(
 		return fmt.Errorf("write status: %w", err)
 	}
 
+	r.logStatus(ctx, n, next)
 	r.emitEvents(n, next)
 	return nil
 }

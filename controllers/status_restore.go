@@ -28,14 +28,14 @@ func (r *Reconciler) emitRestore(n *v1alpha1.PoSNetwork, next *v1alpha1.RestoreS
 	was, is := cmp.Or(n.Status.Restore, &v1alpha1.RestoreStatus{}), cmp.Or(next, &v1alpha1.RestoreStatus{})
 	continues := was.Hold == v1alpha1.HoldUntilRecovered && is.Hold != was.Hold
 	if is.Rehearsal && (!was.Rehearsal || continues) {
-		r.Events.Eventf(n, nil, corev1.EventTypeWarning, v1alpha1.ReasonRehearsal, "Restore", "%s", restoring.RehearsalWarning)
+		r.objects(n).Eventf(nil, corev1.EventTypeWarning, v1alpha1.ReasonRehearsal, "Restore", "%s", restoring.RehearsalWarning)
 	}
 
 	switch is.Hold {
 	case was.Hold:
 	case v1alpha1.HoldUntilOpened:
-		r.Events.Eventf(n, nil, corev1.EventTypeNormal, v1alpha1.ReasonHeld, "Restore", "%s", is.Message)
+		r.objects(n).Eventf(nil, corev1.EventTypeNormal, v1alpha1.ReasonHeld, "Restore", "%s", is.Message)
 	case "":
-		r.Events.Eventf(n, nil, corev1.EventTypeNormal, "Opened", "Restore", "Nothing waits for the restore any more")
+		r.objects(n).Eventf(nil, corev1.EventTypeNormal, "Opened", "Restore", "The restore has finished, and nothing is on hold any more")
 	}
 }

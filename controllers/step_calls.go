@@ -179,7 +179,9 @@ func (c *reconciliation) replacePods(ctx context.Context) (problem.List, error) 
 	if c.out.templates.Changing {
 		return nil, nil // the decision was about the previous template
 	}
-	evictionWaits, err := c.workload.ReplacePods(ctx, c.observed.Pods, c.decided.rollout)
+	in := workloadInput(c.observed)
+	c.workload.EmitRolloutEnd(in, c.out.templates.Templates)
+	evictionWaits, err := c.workload.ReplacePods(ctx, in, c.decided.rollout)
 	c.out.restartWaits = cmp.Or(evictionWaits, c.out.restartWaits)
 	return nil, err
 }

@@ -52,5 +52,8 @@ func (r *Reconciler) subjects(n *v1alpha1.PoSNetwork) subjects {
 }
 
 func (r *Reconciler) objects(n *v1alpha1.PoSNetwork) *kube.Objects {
-	return &kube.Objects{Network: n, Cache: r.Client, APIReader: r.Reader, Events: r.Events, Now: r.Now, Memory: &r.memoryOf(n).kube}
+	return &kube.Objects{
+		Network: n, Cache: r.Client, APIReader: r.Reader, Now: r.Now, Memory: &r.memoryOf(n).kube,
+		Events: r.Events, Log: r.logger(n.Namespace, n.Name),
+	}
 }

@@ -126,7 +126,7 @@ func TestAPodThatDoesNotJoinByItselfIsReported(t *testing.T) {
 		away    int32 // its pod does not answer; 0: none
 		want    string
 	}{
-		"an older version":       {[]int32{3}, 0, "its version does not take up the trusted block"},
+		"an older version":       {[]int32{3}, 0, "its version does not use the trusted block"},
 		"others are away":        {[]int32{2, 3}, 1, "too few of the others answer"},
 		"no pod is left to join": {[]int32{0, 1, 2, 3}, 0, "too few of the others answer"},
 	} {

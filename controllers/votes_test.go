@@ -125,7 +125,7 @@ func TestTheStatusSaysWhatKeepsAValidatorFromVoting(t *testing.T) {
 		reason, text string
 		change       func(*chainclient.Validator)
 	}{
-		{v1alpha1.ReasonWaitingForVotes, "do not hear it", func(v *chainclient.Validator) { v.Online = false }},
+		{v1alpha1.ReasonWaitingForVotes, "report it as offline", func(v *chainclient.Validator) { v.Online = false }},
 		{v1alpha1.ReasonChangingStake, "set is full", func(v *chainclient.Validator) { v.Stake, v.Note = 0, "the set is full" }},
 		{v1alpha1.ReasonWaitingForUnbonding, "is jailed", func(v *chainclient.Validator) { v.Stake, v.Jailed, v.Note = 0, true, "it is jailed" }},
 		{v1alpha1.ReasonValidatorExcluded, "--admit " + a.String(), func(v *chainclient.Validator) { v.Stake, v.Barred = 0, true }},

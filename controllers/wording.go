@@ -12,6 +12,13 @@ func truncate(s string, n int) string {
 	return strings.ToValidUTF8(s[:n-1], "")
 }
 
+var numbers = regexp.MustCompile(`[0-9]+`)
+
+// sameButForNumbers compares two messages without their heights and times, which may change while the cause stays.
+func sameButForNumbers(a, b string) bool {
+	return numbers.ReplaceAllString(a, "") == numbers.ReplaceAllString(b, "")
+}
+
 // kubectlCommand matches the start of a command without flags before its verb.
 var kubectlCommand = regexp.MustCompile(`\bkubectl [a-z]+`)
 

@@ -42,13 +42,32 @@ var restartAnnotations = []string{"kubectl.kubernetes.io/restartedAt", "reloader
 // EditedFields lists the paths at which a live pod template differs from the declared one, such as
 // "spec.containers[node].image". Requests for a restart and spec.metadata are no edits.
 func EditedFields(n *v1alpha1.PoSNetwork, declared, live *corev1.PodTemplateSpec) ([]string, error) {
-	var fields [2]map[string]any
-	for i, template := range []*corev1.PodTemplateSpec{declared.DeepCopy(), live.DeepCopy()} {
+	declared, live = declared.DeepCopy(), live.DeepCopy()
+	for _, template := range []*corev1.PodTemplateSpec{declared, live} {
 		InheritMetadata(n, &template.ObjectMeta)
 		for _, key := range restartAnnotations {
 			delete(template.Annotations, key)
 		}
+	}
 
+	changes, err := TemplateChanges(declared, live)
+	var paths []string
+	for _, change := range changes {
+		paths = append(paths, change.Path)
+	}
+	return paths, err
+}
+
+// FieldChange is one difference between two pod templates.
+type FieldChange struct {
+	Path     string
+	From, To any // as decoded from JSON; nil if the field is absent
+}
+
+// TemplateChanges lists the differences between two pod templates.
+func TemplateChanges(from, to *corev1.PodTemplateSpec) ([]FieldChange, error) {
+	var fields [2]map[string]any
+	for i, template := range []*corev1.PodTemplateSpec{from, to} {
 		var err error
 		fields[i], err = runtime.DefaultUnstructuredConverter.ToUnstructured(template)
 		if err != nil {
@@ -58,27 +77,24 @@ func EditedFields(n *v1alpha1.PoSNetwork, declared, live *corev1.PodTemplateSpec
 	return differences("", fields[0], fields[1]), nil
 }
 
-func differences(path string, a, b any) (paths []string) {
+func differences(path string, a, b any) (changes []FieldChange) {
 	if encode(json.Marshal, a) == encode(json.Marshal, b) {
 		return nil
 	}
 
-	inA, inB := children(a), children(b)
-	all := maps.Clone(inA)
-	maps.Copy(all, inB)
-	for _, step := range slices.Sorted(maps.Keys(all)) {
-		addedOrRemoved := inA[step] == nil || inB[step] == nil
-		if addedOrRemoved {
-			paths = append(paths, strings.TrimPrefix(path+step, "."))
-			continue
+	if a != nil && b != nil {
+		inA, inB := children(a), children(b)
+		all := maps.Clone(inA)
+		maps.Copy(all, inB)
+		for _, step := range slices.Sorted(maps.Keys(all)) {
+			changes = append(changes, differences(path+step, inA[step], inB[step])...)
 		}
-		paths = append(paths, differences(path+step, inA[step], inB[step])...)
 	}
 
-	if len(paths) == 0 { // a plain value, or a list in another order
-		return []string{strings.TrimPrefix(path, ".")}
+	if len(changes) == 0 { // an added or removed field, a plain value, or a list in another order
+		return []FieldChange{{Path: strings.TrimPrefix(path, "."), From: a, To: b}}
 	}
-	return paths
+	return changes
 }
 
 // children are the fields of an object or the named elements of a list, by their step in a path.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"sync"
 	"testing"
@@ -45,6 +46,7 @@ func scheme() *runtime.Scheme {
 
 func operator(api client.Client) *controllers.Reconciler {
 	return &controllers.Reconciler{
+		Log:    slog.New(slog.DiscardHandler),
 		Client: api, Reader: api, Nodes: silent{}, Events: events.NewFakeRecorder(1000), Now: time.Now,
 		Config: controllers.Config{Image: "posnet:test", ClusterDomain: "cluster.local", PollInterval: 15 * time.Second, CanaryPeriod: 30 * time.Second},
 	}

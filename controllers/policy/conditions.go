@@ -195,9 +195,9 @@ func ready(f Facts, available, progressing, degraded metav1.Condition) metav1.Co
 func available(f Facts) metav1.Condition {
 	switch {
 	case f.Stopped && f.Paused:
-		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove spec.paused and spec.stopped, and the chain continues")
+		return condition(false, v1alpha1.ReasonStopped, "the network is stopped: remove spec.paused and spec.stopped, and the chain continues")
 	case f.Stopped:
-		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove spec.stopped, and the chain continues")
+		return condition(false, v1alpha1.ReasonStopped, "the network is stopped: remove spec.stopped, and the chain continues")
 	case f.GenesisHash == "" && (f.Joins || f.restore().Reason != ""):
 		return condition(false, v1alpha1.ReasonWaitingForGenesis, "this network has no genesis yet")
 	case f.GenesisHash == "":
@@ -208,7 +208,7 @@ func available(f Facts) metav1.Condition {
 		return condition(false, v1alpha1.ReasonNotYetKnown, "no node answers")
 	}
 	voting, total := VotingStake(f.Chain.Online), f.Chain.TotalStake
-	short := fmt.Sprintf("validators with %s of %s POS take part; nothing becomes final until it is more than 2/3",
+	short := fmt.Sprintf("validators with %s of %s POS are online, and a quorum needs more than 2/3",
 		chain.FormatPOS(voting), chain.FormatPOS(total))
 	if f.Chain.Advice != "" {
 		short += "; " + f.Chain.Advice // before what the pods say, since a long message is cut off
@@ -225,13 +225,13 @@ func available(f Facts) metav1.Condition {
 		if why == "" && f.Chain.Why != "" {
 			why = ": " + f.Chain.Why
 		}
-		return condition(false, v1alpha1.ReasonChainHalted, "work is due and no block follows height %d%s", f.Chain.Height, why)
+		return condition(false, v1alpha1.ReasonChainHalted, "the chain is halted at height %d%s", f.Chain.Height, why)
 	case f.Chain.Halted:
-		return condition(false, v1alpha1.ReasonChainHalted, "work is due and no block follows height %d: %s", f.Chain.Height, short)
+		return condition(false, v1alpha1.ReasonChainHalted, "the chain is halted at height %d: %s", f.Chain.Height, short)
 	case !Quorum(voting, total):
 		return condition(false, v1alpha1.ReasonNoQuorum, "%s", short)
 	}
-	return condition(true, v1alpha1.ReasonQuorumOnline, "validators with more than 2/3 of stake take part")
+	return condition(true, v1alpha1.ReasonQuorumOnline, "validators with more than 2/3 of the stake are online")
 }
 
 // absent lists why pods do not vote, as the end of a sentence.
@@ -341,7 +341,7 @@ func progressing(f Facts) metav1.Condition {
 	case f.Replacing != "":
 		return condition(true, v1alpha1.ReasonReplacingValidator, "%s", f.Replacing)
 	case f.Changing:
-		return condition(true, v1alpha1.ReasonRestartingPods, "the declaration of the pods has just changed")
+		return condition(true, v1alpha1.ReasonRestartingPods, "the pod template has changed")
 	case len(f.Pods) != int(f.Scale.Replicas):
 		return condition(true, v1alpha1.ReasonScaling, "%d of %d pods exist", len(f.Pods), f.Scale.Replicas)
 	case len(waiting) > 0:
@@ -488,5 +488,5 @@ func storageSynced(f Facts) metav1.Condition {
 	case f.ArchiveLacks != "":
 		return condition(false, v1alpha1.ReasonArchivePodIncomplete, "%s", f.ArchiveLacks)
 	}
-	return condition(true, v1alpha1.ReasonSynced, "the volumes can be as spec.storage declares them")
+	return condition(true, v1alpha1.ReasonSynced, "spec.storage can be applied to all volumes")
 }

@@ -96,7 +96,7 @@ func DiskAdvice(grown bool, keeps int64) string {
 	}
 	switch {
 	case keeps == 0:
-		return "set spec.storage.keepBlocks, and nodes remove their oldest blocks when they need room; or " + advice
+		return "set spec.storage.keepBlocks, and nodes remove their oldest blocks when they need disk space; or " + advice
 	case keeps > minKeepBlocks:
 		return advice + "; or lower spec.storage.keepBlocks"
 	}

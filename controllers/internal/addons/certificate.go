@@ -73,7 +73,7 @@ func (s *Syncer) SyncCertificate(ctx context.Context, in *Input) (problem.List, 
 
 	if !plan.Copy.Equal(plan.Current) {
 		s.Objects.Eventf(nil, corev1.EventTypeNormal, "CertificateChanged", "ServeCertificate",
-			"The pods get the certificate that is now in Secret %s", n.Spec.API.TLSSecret)
+			"Rotating the API's certificate to the one in Secret %s", n.Spec.API.TLSSecret)
 	}
 	return nil, nil
 }

@@ -55,7 +55,7 @@ func (s *Syncer) syncDeliveries(ctx context.Context, in *Input, plan Plan, compa
 	s.warnOfBacklogs(in, result.Backlogs)
 	for _, backlog := range result.Backlogs {
 		if err := s.recordBacklog(ctx, in, backlog); err != nil {
-			log.FromContext(ctx).Error(err, "backlog of a removed webhook not recorded", "webhook", backlog.Webhook)
+			log.FromContext(ctx).Error(err, "failed to record the backlog of a removed webhook", "webhook", backlog.Webhook)
 		}
 	}
 	return &result

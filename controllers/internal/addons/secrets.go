@@ -15,7 +15,7 @@ func (in *Input) isRestoring() bool {
 func (s *Syncer) announceSecret(in *Input, name, action, holds string) {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: in.Network.Namespace, Name: name}}
 	if !in.isRestoring() {
-		s.Objects.Eventf(secret, corev1.EventTypeNormal, "SecretCreated", action, "Secret %s has %s", name, holds)
+		s.Objects.Eventf(secret, corev1.EventTypeNormal, "SecretCreated", action, "Created Secret %s with %s", name, holds)
 		return
 	}
 	s.Objects.Eventf(secret, corev1.EventTypeWarning, "SecretNotRestored", action,

@@ -46,7 +46,7 @@ func (s *Syncer) joinChain(
 		return GenesisResult{}, err
 	}
 	s.Objects.Eventf(created.ConfigMap, corev1.EventTypeNormal, "InvitationAccepted", "Join",
-		"Took the genesis of chain %s from the invitation with fingerprint %s", created.ChainID, in.Invitation.Fingerprint())
+		"Imported the genesis of chain %s from the invitation with fingerprint %s", created.ChainID, in.Invitation.Fingerprint())
 	return GenesisResult{Created: created}, nil
 }
 

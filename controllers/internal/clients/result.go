@@ -96,7 +96,7 @@ func (p *pass) condition(err error) metav1.Condition {
 	case len(nodes.outdated) > 0:
 		return notReady(v1alpha1.ReasonUpdatingTokens, "waiting for %s to read the changed tokens", some(nodes.outdated))
 	case nodes.current == 0 && !nodes.stopped:
-		return unknown(v1alpha1.ReasonNotYetKnown, "no node tells which tokens it accepts")
+		return unknown(v1alpha1.ReasonNotYetKnown, "no node reports which tokens it accepts")
 	case len(unfinished) > 0 && len(nodes.silent) > 0:
 		return notReady(v1alpha1.ReasonUpdatingTokens, "waiting for %s to answer the operator", some(nodes.silent))
 	case len(unfinished) > 0:

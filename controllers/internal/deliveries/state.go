@@ -101,7 +101,7 @@ func whyLate(in *Input, d *target) string {
 	case d.report.Problem != "":
 		return "it is trying again: " + withFields(in, d, d.report.Problem)
 	}
-	return fmt.Sprintf("it is catching up, or no node hears a quorum: kubectl logs deployment/%s shows more", objectName(in, d))
+	return fmt.Sprintf("it is catching up, or no node is connected to a quorum: kubectl logs deployment/%s shows more", objectName(in, d))
 }
 
 // condition sums up the statuses, which are in the order of the targets. It is nil without targets.
@@ -119,7 +119,7 @@ func condition(targets []*target, statuses []v1alpha1.DeliveryStatus) *metav1.Co
 	parts := summary.Unhealthy()
 	switch {
 	case len(parts) == 0:
-		reason, parts = v1alpha1.ReasonCurrent, []string{"every export and webhook has the recent entries"}
+		reason, parts = v1alpha1.ReasonCurrent, []string{"every export and webhook is up to date"}
 	case len(parts) > companion.MaxNamed:
 		more := fmt.Sprintf("status.exports and status.webhooks have %d more", len(parts)-companion.MaxNamed)
 		parts = slices.Concat(parts[:companion.MaxNamed], []string{more})

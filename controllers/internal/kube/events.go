@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -14,9 +15,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Eventf emits an event about the network. related is the other object that it concerns, or nil.
+// Eventf emits and logs an event about the network. related is the other object that it concerns, or nil.
 func (k *Objects) Eventf(related runtime.Object, level, reason, action, format string, args ...any) {
 	k.Events.Eventf(k.Network, related, level, reason, action, format, args...)
+
+	logLevel := slog.LevelInfo
+	if level == corev1.EventTypeWarning {
+		logLevel = slog.LevelWarn
+	}
+	k.Log.LogAttrs(context.Background(), logLevel, fmt.Sprintf(format, args...), slog.String("reason", reason), podAttr(related))
 }
 
 const (

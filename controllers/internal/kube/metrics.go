@@ -25,9 +25,9 @@ func init() {
 	}
 }
 
-// Writer counts a write to the Kubernetes API, and returns the client for it.
+// Writer counts a write to the Kubernetes API, and returns the client for it, which logs it.
 func (k *Objects) Writer(verb string, o client.Object) client.Client {
 	gvk, _ := k.Cache.GroupVersionKindFor(o) // the write reports an unknown kind
 	apiWrites.WithLabelValues(verb, cmp.Or(gvk.Kind, "unknown")).Inc()
-	return k.Cache
+	return &loggingClient{Client: k.Cache, log: k.Log.With(podAttr(o)), object: gvk.Kind + " " + o.GetName()}
 }

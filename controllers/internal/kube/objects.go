@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"reflect"
 	"time"
 
@@ -23,6 +24,7 @@ type Objects struct {
 	// APIReader reads from the API server.
 	APIReader client.Reader
 	Events    events.EventRecorder
+	Log       *slog.Logger // its lines name the network
 	Now       func() time.Time
 	Memory    *Memory
 }

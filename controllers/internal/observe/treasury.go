@@ -37,7 +37,7 @@ func (r *Reader) queryTreasury(ctx context.Context, o *view.Observation) error {
 
 	o.Treasury = treasuryOf(o.Network, o.Genesis, stored, func(a chain.Address) (*chainclient.Account, error) {
 		if o.Chain == nil || o.Chain.Host == "" {
-			return nil, errors.New("no node shows the chain")
+			return nil, errors.New("no node reports the state of the chain")
 		}
 		return r.Nodes.Account(ctx, o.Chain.Host, o.Pods.TokenFor(o.Chain.Host), a)
 	})

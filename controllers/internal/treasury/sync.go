@@ -127,12 +127,14 @@ func (s *Syncer) Send(ctx context.Context, in *Input, p Payments) Result {
 
 	sent, err := s.sendAsTreasury(ctx, in, txs)
 	sentBonds := min(sent, len(p.bonds))
-	if sentBonds > 0 {
-		s.Objects.Eventf(nil, corev1.EventTypeNormal, "StakeChanged", "SyncStake",
-			"Sent %s to bring the stake to what is declared", counted(sentBonds, "transaction", "transactions"))
-	}
-	for _, record := range p.Refills[:min(sent-sentBonds, len(p.Refills))] {
+	sentRefills := min(sent-sentBonds, len(p.Refills))
+	s.emitStakeChanges(p.bonds[:sentBonds])
+	for _, record := range p.Refills[:sentRefills] {
 		s.emitRefill(in, record)
+	}
+	for _, tx := range p.admissions[:sent-sentBonds-sentRefills] {
+		s.Objects.Eventf(nil, corev1.EventTypeNormal, "ValidatorAdmitted", "SyncStake",
+			"Sent the decision to admit %s, the successor of a lost validator", tx.To)
 	}
 
 	if err != nil {
@@ -140,6 +142,18 @@ func (s *Syncer) Send(ctx context.Context, in *Input, p Payments) Result {
 		p.result.unbonding = false
 	}
 	return p.result
+}
+
+// emitStakeChanges emits one event for all bonds: Kubernetes would merge several into the first.
+func (s *Syncer) emitStakeChanges(bonds []policy.Bond) {
+	var changes []string
+	for _, b := range bonds {
+		changes = append(changes, fmt.Sprintf("%s from %s to %s POS", b.Name, view.POS(b.Has), view.POS(b.Wanted)))
+	}
+	if len(changes) > 0 {
+		s.Objects.Eventf(nil, corev1.EventTypeNormal, "StakeChanged", "SyncStake", "Sent %s to set the declared stake: %s",
+			counted(len(bonds), "transaction", "transactions"), policy.FirstOf(changes, 8, ", ", "%s"))
+	}
 }
 
 // returningStake is what the treasury gets back after the unbonding time, once these bonds have changed too.

@@ -38,7 +38,7 @@ func (s *Chooser) Diagnose(in *Input, offered desired.TrustedBlock) (found probl
 				v.Ordinal, api.ReasonHistoryMissing, v.Message())
 		default:
 			found.Add(v1alpha1.ReasonNodeTrouble,
-				"validator %d: %s: %s, and its version does not take up the trusted block that it is offered",
+				"validator %d: %s: %s, and its version does not use the trusted block that it is offered",
 				v.Ordinal, api.ReasonHistoryMissing, v.Message())
 		}
 	}

@@ -61,7 +61,7 @@ func (vs *Validators) KeptOut(ordinal int32) string {
 	case vs.Chain == nil:
 		return "no node reports the validator set"
 	case one.Stake > 0 && !one.Online:
-		return "it is in the set, but the other nodes do not hear it"
+		return "it is in the set, but the other nodes report it as offline"
 	case one.Stake > 0:
 		return "its pod is not ready"
 	case vs.DeclaredStake(ordinal) == 0:

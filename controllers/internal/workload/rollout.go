@@ -135,10 +135,8 @@ func rolloutPod(v *view.Pod, outdated, idle bool, now time.Time) policy.RolloutP
 // ReplacePods carries out the decision of policy.Rollout, and returns why a pod could not be replaced. The StatefulSet
 // controller creates each pod again from the newest template. Each call names the pod by UID, so a stale operator
 // cannot replace a newer pod.
-func (s *Syncer) ReplacePods(
-	ctx context.Context, pods []*view.Pod, rollout policy.RolloutDecision,
-) (waits string, err error) {
-	for _, v := range pods {
+func (s *Syncer) ReplacePods(ctx context.Context, in *Input, rollout policy.RolloutDecision) (waits string, err error) {
+	for _, v := range in.Pods {
 		switch {
 		case slices.Contains(rollout.Delete, v.Ordinal):
 			err = s.Objects.Writer("delete", v.Pod).Delete(ctx, v.Pod, client.Preconditions{UID: &v.Pod.UID})
@@ -150,8 +148,7 @@ func (s *Syncer) ReplacePods(
 
 		switch {
 		case err == nil:
-			s.Objects.Eventf(v.Pod, corev1.EventTypeNormal, "RestartingPod", "ReplacePod",
-				"Replacing %s, which has an older template", v.Pod.Name)
+			s.emitReplacement(ctx, in, v)
 		case apierrors.IsNotFound(err) || apierrors.IsConflict(err):
 			// It was replaced already.
 		case apierrors.IsTooManyRequests(err):

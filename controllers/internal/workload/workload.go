@@ -38,6 +38,8 @@ type Input struct {
 type Memory struct {
 	// retriggered is when the StatefulSet controller was last asked to create missing pods.
 	retriggered time.Time
+	// rollingOut means that a pod was outdated, and no event has reported the end of that rollout yet.
+	rollingOut bool
 }
 
 // Syncer writes the StatefulSet of a network, its pods and the objects around them.
