@@ -22,7 +22,7 @@ func checkNamespaces(ctx context.Context, kube *rest.Config, watched []string, l
 
 	namespaces := manager.CheckNamespaces(ctx, api, watched)
 	for _, name := range namespaces.Forbidden {
-		logger.WarnContext(ctx, "watched namespace left out", slog.String("namespace", name), slog.String("advice",
+		logger.WarnContext(ctx, "watched namespace skipped", slog.String("namespace", name), slog.String("advice",
 			"it is missing, or lacks the operator's Role: create it, and run helm upgrade with --reuse-values "+
 				"(docs/install.md#for-some-namespaces)"))
 	}

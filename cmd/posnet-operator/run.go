@@ -67,11 +67,11 @@ func run(ctx context.Context, o options) error {
 		return err
 	}
 	build := telemetry.Build()
-	logger.InfoContext(ctx, "operator starts", slog.String("version", build.Version), slog.String("revision", build.Revision),
+	logger.InfoContext(ctx, "operator starting", slog.String("version", build.Version), slog.String("revision", build.Revision),
 		slog.String("image", o.Image), slog.String("namespace", o.Namespace))
 	err = mgr.Start(ctx)
 	if errors.Is(err, manager.ErrNamespacesChanged) && ctx.Err() == nil {
-		logger.Info("operator starts again", slog.String("reason", err.Error()))
+		logger.Info("operator restarting", slog.String("reason", err.Error()))
 		return restart()
 	}
 	if err != nil {

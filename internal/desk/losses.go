@@ -58,7 +58,7 @@ func (d *Desk) lastSeen() api.Losses {
 
 	stored, err := d.config.Store.Losses()
 	if err != nil { // each request has its own list too
-		d.config.Log.Warn("the stored losses are ignored", "error", err)
+		d.config.Log.Warn("failed to read the stored list of lost blocks", "error", err)
 	}
 	d.seen.list = stored
 	d.seen.isLoaded = true

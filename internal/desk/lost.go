@@ -147,7 +147,7 @@ func (d *Desk) storeCheck(e *Entry) error {
 	}
 
 	if check.Lost && !e.Record.IsLost() {
-		d.config.Log.Warn("a request is lost, and waits for a person", "id", e.ID, "name", e.Name,
+		d.config.Log.Warn("request lost in a recovery: resend or dismiss it", "id", e.ID, "name", e.Name,
 			"request_status", e.Status, "first_lost_height", check.FirstHeight)
 	}
 	defer d.cache.forget(e.ID)

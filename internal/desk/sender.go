@@ -84,7 +84,7 @@ func (s *sender) finish(id chain.Hash, refusal error) {
 	}
 
 	if s.refusals[id] != refusal.Error() {
-		s.desk.config.Log.Warn("a request was not sent, and is tried again until it expires", "id", id, "error", refusal)
+		s.desk.config.Log.Warn("failed to send a request, retrying until it expires", "id", id, "error", refusal)
 	}
 	s.refusals[id] = refusal.Error()
 }

@@ -71,7 +71,7 @@ func (a *audit) checkEnd(e *archive.Extent) {
 	}
 
 	if e.Height < reported {
-		a.status.warn("the archive has shrunk", lossWarningLife, fmt.Sprintf(
+		a.status.warn("the archive has lost blocks", lossWarningLife, fmt.Sprintf(
 			"The archive had the blocks up to %d, and then only up to %d. The writer stores again what nodes still have. "+
 				"Unless you have begun a new archive, check that its volume is mounted, and that nothing deletes objects.",
 			reported, e.Height))

@@ -67,7 +67,7 @@ func (n *neighbours) findFollower(ctx context.Context, b archive.UnknownBranch) 
 func (n *neighbours) listChains(ctx context.Context) {
 	chains, err := n.cfg.Archive.Chains(ctx)
 	if err != nil {
-		n.cfg.Log.Debug("other chains at the location not listed", "error", err)
+		n.cfg.Log.Debug("failed to list other chains at the location", "error", err)
 		return
 	}
 	others := slices.DeleteFunc(chains, func(hash chain.Hash) bool { return hash == n.cfg.Archive.GenesisHash() })

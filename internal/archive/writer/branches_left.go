@@ -91,7 +91,7 @@ func (l *leftBranches) awaitSilence(ctx context.Context, b *leftBranch) error {
 			return err
 		}
 		if b.established {
-			l.status.warn("the branch that a recovery has left grows again", archive.QuietPeriod, b.returnWarning())
+			l.status.warn("new blocks on a branch that a recovery abandoned", archive.QuietPeriod, b.returnWarning())
 			return nil
 		}
 		if b.grewAt.Sub(l.recoveredAt(ctx, b)) > lastFlushAllowance {

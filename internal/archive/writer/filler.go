@@ -143,6 +143,6 @@ func (f *filler) announce(e *archive.Extent, gap progress.Gap) {
 func (f *filler) fail(node *source, gap progress.Gap, err error) {
 	node.fillFailedAt = time.Now()
 	f.failure = fmt.Errorf("copy the missing blocks %d to %d from %s: %w", gap.First, gap.Last, node.Address(), err)
-	f.status.warn("missing blocks not stored", 2*fillRest,
+	f.status.warn("failed to store missing blocks", 2*fillRest,
 		fmt.Sprintf("The writer could not %v. Correct that; it tries again each minute.", f.failure))
 }

@@ -114,7 +114,7 @@ func (r *reporter) covered(c coverage) {
 func (r *reporter) logGap(before, gap *progress.Gap) {
 	switch {
 	case gap == nil && before != nil:
-		r.log.Info("the archive has no gap any more")
+		r.log.Info("archive gap closed")
 	case gap != nil && (before == nil || gap.First < before.First || gap.Last > before.Last):
 		r.log.Error("the archive has a gap", "first_missing", gap.First, "last_missing", gap.Last)
 	}
@@ -174,14 +174,14 @@ func (r *reporter) fail(err error) {
 
 	r.loggedAt = time.Now()
 	r.update(func(s *progress.Status) { s.Failures++ })
-	r.log.Error("the archive is not being written", "error", err)
+	r.log.Error("archive write failed", "error", err)
 }
 
 func (r *reporter) resume() {
 	r.succeeded()
 	if r.isFailing() {
 		r.update(func(s *progress.Status) { s.Problem = "" })
-		r.log.Info("the archive is being written again")
+		r.log.Info("archive writes resumed")
 	}
 }
 
@@ -205,7 +205,7 @@ func (r *reporter) snapshotFailed(err error) {
 		s.SnapshotProblem = err.Error()
 		s.Failures++
 	})
-	r.log.Error("snapshot not stored", "error", err)
+	r.log.Error("failed to store a snapshot", "error", err)
 }
 
 // endsAt records the time of the last block that was listed.

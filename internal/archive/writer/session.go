@@ -60,7 +60,7 @@ func (s *session) run(ctx context.Context) error {
 	finishing, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishTimeout)
 	defer cancel()
 	if err := s.output.flush(finishing); err != nil {
-		s.cfg.Log.Error("last blocks not stored; the next writer fetches them again", "error", err)
+		s.cfg.Log.Error("failed to store the last blocks; the next writer fetches them again", "error", err)
 	}
 	return ctx.Err()
 }

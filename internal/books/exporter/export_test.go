@@ -178,7 +178,7 @@ func TestBooksThatOpenedLateSaySo(t *testing.T) {
 	if got := testutil.ToFloat64(f.metrics.fromHeight); got != 5 {
 		t.Errorf("the metric reports the first block %v, want 5", got)
 	}
-	for _, want := range []string{"the books opened late", "NAME-archive", "in their balances, but lack the entries"} {
+	for _, want := range []string{"the books are incomplete", "NAME-archive", "in their balances, but lack the entries"} {
 		if !strings.Contains(log.String(), want) {
 			t.Errorf("the log lacks %q:\n%s", want, &log)
 		}

@@ -42,7 +42,7 @@ func (e *exporter) run(ctx context.Context) error {
 			return nil //nolint:nilerr // the end of ctx has caused the error
 		}
 		if errors.Is(err, errStepDown) {
-			e.log.Info("the node hears no quorum, so another exporter may take over", "schema", e.target.Schema)
+			e.log.Info("the node has no quorum, so another exporter may take over", "schema", e.target.Schema)
 			pause.For(ctx, handoverPolls*e.interval)
 			continue
 		}

@@ -32,7 +32,7 @@ func (s *session) open(ctx context.Context) error {
 	s.publishState()
 	s.log.Info("exporting", "database", s.target.Database, "schema", s.target.Schema, "cursor", s.books.State().Cursor)
 	if state := s.books.State(); state.BeginsAfterFirstBlock() {
-		s.log.Warn("the books opened late, and lack the entries before their first block", "from", state.From,
+		s.log.Warn("the books are incomplete: they lack the entries before their first block", "from", state.From,
 			"advice", "for those, export to another --schema: "+advice.AskForOldBlocks)
 	}
 	if !s.books.IsGuardedAgainstRestores() {

@@ -53,7 +53,7 @@ func (e *exporter) succeeded() {
 func (e *exporter) backOff(ctx context.Context, err error) {
 	e.metrics.failures.Inc()
 	if e.retries.shouldLog(err.Error(), time.Now()) {
-		e.log.Warn("the export was interrupted and will resume", "error", err)
+		e.log.Warn("export failed, retrying", "error", err)
 	}
 	e.metrics.monitor.Failed(err)
 

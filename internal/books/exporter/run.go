@@ -60,7 +60,7 @@ func (c *Config) dialer(monitor *health.Monitor) func() (*client.Client, error) 
 	warnings := &rate.Sometimes{Interval: repeatWarningAfter}
 	retrying := func(err error) {
 		err = advice.AddTo(err)
-		warnings.Do(func() { c.Log.Logger.Warn("no node answers", "error", err) })
+		warnings.Do(func() { c.Log.Logger.Warn("no node is reachable", "error", err) })
 		monitor.Failed(fmt.Errorf("no node answers: %w", err))
 	}
 
@@ -73,7 +73,7 @@ func (c *Config) dialer(monitor *health.Monitor) func() (*client.Client, error) 
 		node.ForgetHeight()
 		node.Expect(c.Scope.Genesis)
 		node.Retrying = retrying
-		node.Warn = func(text string) { c.Log.Logger.Warn("check the listed nodes", "detail", text) }
+		node.Warn = func(text string) { c.Log.Logger.Warn("problem with the configured nodes", "detail", text) }
 		node.FallsBack = false
 		return node, nil
 	}

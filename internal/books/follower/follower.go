@@ -233,7 +233,7 @@ func (f *follower) store(ctx context.Context, at Checkpoint) error {
 		}
 
 		f.progress.failed(err)
-		f.log.warn("the cursor was not stored", fmt.Sprintf("%v; the file keeps its position; trying again in %s", err, delay))
+		f.log.warn("failed to store the cursor", fmt.Sprintf("%v; the file keeps its position; trying again in %s", err, delay))
 		if !pause.For(ctx, delay) {
 			return context.Cause(ctx)
 		}
@@ -261,7 +261,7 @@ func retry[T any](ctx context.Context, f *follower, call func() (T, error)) (T, 
 	hasWarned := false
 	warn := func(err error) {
 		hasWarned = true
-		f.log.warn("no node answers", fmt.Sprintf("%v; trying again", advice.AddTo(err)))
+		f.log.warn("no node is reachable", fmt.Sprintf("%v; trying again", advice.AddTo(err)))
 	}
 	f.node.Retrying = func(err error) {
 		f.progress.failed(err)

@@ -36,8 +36,8 @@ func (f *follower) measureLag(ctx context.Context, delivered uint64) error {
 
 	isCutOff := !knowsNewestBlock(status)
 	if isCutOff && !f.end.isCutOff {
-		f.log.warn("the node is not current",
-			fmt.Sprintf("the node is catching up or hears no quorum, so entries after block %d may be late", status.Height))
+		f.log.warn("the node is out of sync",
+			fmt.Sprintf("the node is catching up or has no quorum, so entries after block %d may be late", status.Height))
 	}
 	f.end = chainEnd{askedAt: askedAt, height: status.Height, isCutOff: isCutOff}
 	f.compareWithEnd(delivered)

@@ -70,7 +70,7 @@ func isRecovering(status *api.Status) bool { return status.Recovery != nil && st
 func (f *follower) wait(ctx context.Context, reason error) {
 	f.progress.failed(reason)
 	if !f.isWaiting {
-		f.log.warn("the node is not current", fmt.Sprintf("%v; waiting", reason))
+		f.log.warn("the node is out of sync", fmt.Sprintf("%v; waiting", reason))
 	}
 	f.isWaiting = true
 

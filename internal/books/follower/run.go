@@ -98,7 +98,7 @@ func Run(ctx context.Context, cfg *Config) (err error) {
 	}
 	defer node.Close()
 	node.FallsBack = false
-	node.Warn = func(text string) { f.log.warn("check the listed nodes", text) }
+	node.Warn = func(text string) { f.log.warn("problem with the configured nodes", text) }
 	f.node = node
 	f.catalog = assets.NewCatalog(node)
 
@@ -146,7 +146,7 @@ func (f *follower) printNotice(_ context.Context, n *Notice) error { return f.cf
 // openWebhook returns a sender that reports its failures to the log and to p.
 func openWebhook(cfg *Config, p *progress) (*webhook, error) {
 	log, to := cfg.Log, cfg.Receiver
-	warn := func(text string) { log.warn("an entry was not delivered", text) }
+	warn := func(text string) { log.warn("webhook delivery failed, retrying", text) }
 	hook, err := newWebhook(to.URL, to.SecretFile, cfg.Timeout, warn)
 	if err != nil {
 		return nil, err
@@ -155,10 +155,10 @@ func openWebhook(cfg *Config, p *progress) (*webhook, error) {
 	hook.refused = p.refused
 	hook.reloaded = func(flag string, err error) {
 		if err != nil {
-			log.warn("a file was not reloaded", fmt.Sprintf("%s: %v; its last valid content stays in use", flag, err))
+			log.warn("file reload failed", fmt.Sprintf("%s: %v; its last valid content stays in use", flag, err))
 			return
 		}
-		log.note("a file was reloaded", flag+" has changed, and its new content is in use")
+		log.note("file reloaded", flag+" has changed, and its new content is in use")
 	}
 
 	if to.CAFile == "" {

@@ -77,7 +77,7 @@ func (f *follower) statusBefore(ctx context.Context, from uint64) (*api.Status, 
 		case !status.CatchingUp && !isRecovering(status) && !skipsToIt:
 			return nil, fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)
 		case attempt == 1:
-			f.log.warn("the node is not current", fmt.Sprintf("the node is catching up; waiting for block %d", from-1))
+			f.log.warn("the node is out of sync", fmt.Sprintf("the node is catching up; waiting for block %d", from-1))
 		}
 		pause.For(ctx, firstDelay)
 	}

@@ -130,7 +130,7 @@ func (n *Notifier) note(item deskapi.Item, e event, text string) (isNew bool) {
 	switch {
 	case errors.Is(err, fs.ErrExist):
 	case err != nil:
-		n.config.Log.Warn("a notice cannot be stored", "id", item.ID, "error", err)
+		n.config.Log.Warn("failed to store a notification", "id", item.ID, "error", err)
 	case text != "":
 		n.enqueue(name)
 	}
@@ -167,7 +167,7 @@ func (n *Notifier) deliver(ctx context.Context, name string) {
 	for delay := spacing; ; delay = min(2*delay, longestDelay) {
 		text, age, err := n.read(name)
 		if err != nil {
-			log.Warn("a notice cannot be read", "error", err)
+			log.Warn("failed to read a notification", "error", err)
 		}
 		if text == "" { // also if another desk has posted it
 			return
@@ -179,7 +179,7 @@ func (n *Notifier) deliver(ctx context.Context, name string) {
 			n.isFailing.Store(err != nil)
 		}
 		if errors.Is(err, errStale) || errors.Is(err, errBadMessage) {
-			log.Warn("a notice is dropped", "error", err)
+			log.Warn("notification dropped", "error", err)
 			break
 		}
 		if err == nil {
@@ -187,7 +187,7 @@ func (n *Notifier) deliver(ctx context.Context, name string) {
 		}
 
 		if ctx.Err() == nil {
-			log.Warn("the webhook has failed, and is tried again", "error", err)
+			log.Warn("webhook delivery failed, retrying", "error", err)
 		}
 		if !n.pause(ctx, delay) {
 			return
@@ -195,7 +195,7 @@ func (n *Notifier) deliver(ctx context.Context, name string) {
 	}
 
 	if err := os.Truncate(n.path(name), 0); err != nil {
-		log.Warn("a notice will be repeated after a restart", "error", err)
+		log.Warn("a notification will be repeated after a restart", "error", err)
 	}
 	n.pause(ctx, spacing)
 }

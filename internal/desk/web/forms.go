@@ -75,7 +75,7 @@ func (s *site) filledIn(r *http.Request, name string, failure error) (*page, *fo
 
 	refusal := desk.ErrorOf(failure)
 	if refusal.Code == desk.CodeInternal {
-		s.log.Error("a page has failed", "path", r.URL.Path, "error", failure)
+		s.log.Error("page failed with an internal error", "path", r.URL.Path, "error", failure)
 	}
 	book, _ := s.desk.Book()
 	p.explain(refusal, book)

@@ -81,7 +81,7 @@ func (s *site) handle(serve handler) http.HandlerFunc {
 
 		refusal := desk.ErrorOf(err)
 		if refusal.Code == desk.CodeInternal {
-			s.log.Error("a page has failed", "path", r.URL.Path, "error", err)
+			s.log.Error("page failed with an internal error", "path", r.URL.Path, "error", err)
 		}
 		book, _ := s.desk.Book()
 		showError(w, r, refusal, book)

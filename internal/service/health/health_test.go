@@ -83,7 +83,7 @@ func TestAProgramThatIsStuckSaysSoByMetricReadinessAndLog(t *testing.T) {
 		p.Monitor.Succeeded()
 		p.Monitor.Succeeded()
 		p.expectWorking()
-		p.expectLogged("works again", 1)
+		p.expectLogged("recovered", 1)
 	})
 }
 

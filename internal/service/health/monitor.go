@@ -47,7 +47,7 @@ func (m *Monitor) Failed(err error) {
 
 	if m.isStuck() && time.Since(m.loggedAt) >= reminderInterval {
 		m.loggedAt = time.Now()
-		m.log.Error("the program is stuck, and keeps trying", "duration", m.failingFor(), "error", err)
+		m.log.Error("the program is stuck, retrying", "duration", m.failingFor(), "error", err)
 	}
 }
 
@@ -57,7 +57,7 @@ func (m *Monitor) Succeeded() {
 	defer m.mu.Unlock()
 
 	if m.isStuck() {
-		m.log.Info("the program works again", "duration", m.failingFor())
+		m.log.Info("recovered from failures", "duration", m.failingFor())
 	}
 	m.problem = ""
 	m.failingSince = time.Time{}

@@ -56,7 +56,7 @@ func (f *progressFile) update(s progress.Status) {
 	}
 
 	if err := errors.Join(firstErr, replaceShared(f.path, s.Archived())); err != nil {
-		f.log.Error("progress file not written", "error", err)
+		f.log.Error("failed to write the progress file", "error", err)
 	}
 }
 

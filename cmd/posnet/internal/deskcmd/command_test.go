@@ -156,7 +156,7 @@ func TestADeskFollowsItsTokensAndItsCertificate(t *testing.T) {
 	if strings.Contains(stdout+log, token) {
 		t.Errorf("the output has a token:\n%s%s", stdout, log)
 	}
-	if strings.Count(log, "file read again") != 2 || strings.Count(log, "a file has become invalid") != 2 {
+	if strings.Count(log, "file reloaded") != 2 || strings.Count(log, "file reload failed") != 2 {
 		t.Errorf("the log should have one change and one error each of the certificate and the tokens:\n%s", log)
 	}
 }

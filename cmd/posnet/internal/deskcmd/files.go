@@ -94,9 +94,9 @@ func reload[T any](files *livefile.Value[T], flag string, log *slog.Logger) (T, 
 		if unread, ok := errors.AsType[*livefile.ReadError](cause); ok {
 			cause = unread.Err // the log names the type of an error
 		}
-		log.Warn("a file has become invalid", "flag", flag, "error", cause)
+		log.Warn("file reload failed", "flag", flag, "error", cause)
 	case result.Changed || result.ErrChanged:
-		log.Info("file read again", "flag", flag)
+		log.Info("file reloaded", "flag", flag)
 	}
 	return result.Value, result.Err
 }

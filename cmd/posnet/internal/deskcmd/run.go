@@ -129,10 +129,10 @@ func (s *service) dial(cmd *cobra.Command) error {
 		s.nodes.Expect(genesis)
 	}
 
-	s.nodes.Warn = func(text string) { s.log.Warn("check the listed nodes", "detail", text) }
+	s.nodes.Warn = func(text string) { s.log.Warn("problem with the configured nodes", "detail", text) }
 	warnings := &rate.Sometimes{Interval: time.Minute}
 	s.nodes.Retrying = func(err error) {
-		warnings.Do(func() { s.log.Warn("no node answers", "error", cli.Advise(err)) })
+		warnings.Do(func() { s.log.Warn("no node is reachable", "error", cli.Advise(err)) })
 	}
 	return nil
 }
@@ -197,7 +197,7 @@ func (s *service) work(ctx context.Context, address net.Addr, out io.Writer) (er
 
 	d := desk.New(s.config)
 	s.setHandler(d)
-	s.log.Info("desk serves", "address", address.String(), "genesis", d.Genesis(), "data_dir", s.dataDir)
+	s.log.Info("desk started", "address", address.String(), "genesis", d.Genesis(), "data_dir", s.dataDir)
 	if s.generatedTokens != "" {
 		s.welcome(out, address)
 	}
@@ -219,7 +219,7 @@ func (s *service) connect(ctx context.Context) *payer.Engine {
 			return engine
 		}
 
-		s.log.Warn("the desk waits for a node", "error", cli.Advise(err))
+		s.log.Warn("waiting for a reachable node", "error", cli.Advise(err))
 		s.metrics.monitor.Failed(fmt.Errorf("no node answers: %w", err))
 		pause.For(ctx, 2*time.Second)
 	}

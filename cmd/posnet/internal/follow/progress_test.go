@@ -145,7 +145,7 @@ func TestTheLagGrowsOnlyWhileTheNodeIsCutOff(t *testing.T) {
 	if status := run.status(); status.CurrentAt.After(cutAt) {
 		t.Errorf("the status is %+v, although the node was cut off at %s", status, cutAt)
 	}
-	clitest.Shows(t, run.stderr.String(), "hears no quorum")
+	clitest.Shows(t, run.stderr.String(), "has no quorum")
 
 	isCutOff.Store(false)
 	awaitCurrent()
