@@ -84,6 +84,9 @@ func ownContainer(pod *corev1.Pod) *corev1.ContainerStatus {
 	return &corev1.ContainerStatus{}
 }
 
+// isEvicted reports whether the kubelet has ended a pod for lack of disk or memory. A drain deletes a pod instead.
+func isEvicted(pod *corev1.Pod) bool { return pod.Status.Reason == "Evicted" }
+
 // terminationMessage is why the container of a pod has last ended; empty if it has not, or if pod is nil.
 func terminationMessage(pod *corev1.Pod) string {
 	if pod == nil {
@@ -91,6 +94,8 @@ func terminationMessage(pod *corev1.Pod) string {
 	}
 
 	switch end := podfailure.LastTermination(ownContainer(pod)); {
+	case isEvicted(pod): // the program knows only that it was stopped
+		return fmt.Sprintf("pod %s was evicted: %s", pod.Name, pod.Status.Message)
 	case end == nil:
 		return ""
 	case end.OutOfMemory:

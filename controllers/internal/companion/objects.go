@@ -118,15 +118,15 @@ func deployment(meta metav1.ObjectMeta, pods *metav1.LabelSelector, spec *Spec, 
 	}
 }
 
+// jobRetries lets a run outlast several drains. A pod failure policy that ignores them would also ignore the eviction
+// of a run that fills its machine's disk, and repeat that run without end. A deadline would fail a long chain.
+const jobRetries = 4
+
 // cronJob keeps its last Job that has succeeded and the last that has failed: the state is read from them.
 func cronJob(meta metav1.ObjectMeta, spec *Spec, pod *corev1.PodTemplateSpec) *batchv1.CronJob {
-	job := batchv1.JobSpec{BackoffLimit: new(int32(1)), Template: *pod}
+	job := batchv1.JobSpec{BackoffLimit: new(int32(jobRetries)), Template: *pod}
 	job.Template.Spec.RestartPolicy = corev1.RestartPolicyNever
-	// A run that is evicted, as by a drain, begins again and has not failed.
-	job.PodFailurePolicy = &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{{
-		Action:          batchv1.PodFailurePolicyActionIgnore,
-		OnPodConditions: []batchv1.PodFailurePolicyOnPodConditionsPattern{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}},
-	}}}
+	job.PodReplacementPolicy = new(batchv1.Failed) // the next pod may need the same claim
 	return &batchv1.CronJob{
 		TypeMeta:   kind("batch/v1", "CronJob"),
 		ObjectMeta: meta,

@@ -124,7 +124,7 @@ func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err
 // whyStuck is why an unfinished Job cannot run, which also keeps later ones from starting.
 func (r *Runner) whyStuck(ctx context.Context, job *batchv1.Job, newestFirst []corev1.Pod) (why string, err error) {
 	// The Job repeats these like the pods of a drain, although they may lack disk or memory on every machine.
-	evicted := lists.Filter(newestFirst, func(p corev1.Pod) bool { return isOwner(job, &p) && p.Status.Reason == "Evicted" })
+	evicted := lists.Filter(newestFirst, func(p corev1.Pod) bool { return isOwner(job, &p) && isEvicted(&p) })
 
 	switch pod := newestPodOf(job, newestFirst); {
 	case len(evicted) > 1 && pod.Status.Phase != corev1.PodRunning:

@@ -76,6 +76,10 @@ func TestADrainDoesNotMakeAJobStuckButADeadOrFullMachineDoes(t *testing.T) {
 		}
 	}
 
+	if got := terminationMessage(&evicted); !hasText(got, "ephemeral-storage") {
+		t.Errorf("its last pod was evicted: got %q", got)
+	}
+
 	event = "exceeded quota"
 	if got, err := r.whyStuck(t.Context(), job, nil); err != nil || !hasText(got, ResourcesField) {
 		t.Errorf("a quota refuses its pod: got %q and %v", got, err)

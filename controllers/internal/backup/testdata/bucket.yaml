@@ -453,13 +453,8 @@ spec:
         posnet.dev/network: web
         team: chain
     spec:
-      backoffLimit: 1
-      podFailurePolicy:
-        rules:
-        - action: Ignore
-          onPodConditions:
-          - status: "True"
-            type: DisruptionTarget
+      backoffLimit: 4
+      podReplacementPolicy: Failed
       template:
         metadata:
           annotations:

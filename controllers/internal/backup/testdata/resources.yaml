@@ -192,13 +192,8 @@ spec:
         app.kubernetes.io/name: posnet
         posnet.dev/network: web
     spec:
-      backoffLimit: 1
-      podFailurePolicy:
-        rules:
-        - action: Ignore
-          onPodConditions:
-          - status: "True"
-            type: DisruptionTarget
+      backoffLimit: 4
+      podReplacementPolicy: Failed
       template:
         metadata:
           labels:
