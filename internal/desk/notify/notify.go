@@ -176,7 +176,10 @@ func (n *Notifier) deliver(ctx context.Context, name string) {
 		err = errStale
 		if age < staleAfter {
 			err = post(ctx, n.config.URL(), n.config.Format, text, n.link(id))
-			n.isFailing.Store(err != nil)
+			wasFailing := n.isFailing.Swap(err != nil)
+			if wasFailing && err == nil {
+				log.Info("webhook delivery resumed")
+			}
 		}
 		if errors.Is(err, errStale) || errors.Is(err, errBadMessage) {
 			log.Warn("notification dropped", "error", err)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/desk/refusals"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/httpapi/healthcheck"
 )
@@ -66,11 +67,13 @@ type server struct {
 	routes         http.Handler
 	crossOrigin    http.CrossOriginProtection
 	reads, changes *slots
+	refused        *refusals.Log
 }
 
 // New returns the handler of all paths.
 func New(config Config) http.Handler {
 	s := &server{Config: config, reads: newSlots(readSlots), changes: newSlots(changeSlots)}
+	s.refused = refusals.NewLog(s.Log, func(word string) bool { return s.Tokens().has(word) })
 	s.routes = s.newRoutes()
 	return s
 }
@@ -83,6 +86,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	caller, found := s.Tokens().find(r)
+	r = s.refused.Watch(r, caller.Name)
 	if !found {
 		challenge(w, r)
 		return
@@ -131,7 +135,6 @@ func (s *server) check(r *http.Request, caller desk.Caller) error {
 	case isChange(r) && caller.ReadOnly:
 		return refusal(http.StatusForbidden, CodeReadOnly, "this token is read-only: ask the desk's administrator for another")
 	case s.crossOrigin.Check(r) != nil:
-		s.Log.Warn("a request from another site was refused", "origin", r.Header.Get("Origin"), "token_name", caller.Name)
 		return refusal(http.StatusForbidden, CodeCrossOrigin, "the request comes from another site, and has changed nothing")
 	case r.ContentLength > maxBodyBytes(r):
 		return desk.ErrTooLarge
@@ -148,6 +151,7 @@ func refusal(status int, code, message string) error {
 
 func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if e := desk.ErrorOf(err); wantsPage(r) && s.Refuse != nil {
+		refusals.Note(r, e)
 		s.Refuse(w, r, e.Status, e.Message)
 		return
 	}
@@ -157,6 +161,7 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 // writeError answers a browser with text, and a program with JSON.
 func writeError(w http.ResponseWriter, r *http.Request, err error) {
 	e := desk.ErrorOf(err)
+	refusals.Note(r, e)
 	if !wantsPage(r) {
 		writeJSON(w, e.Status, e)
 		return

@@ -32,6 +32,11 @@ func (t Tokens) find(r *http.Request) (desk.Caller, bool) {
 	return caller, found
 }
 
+func (t Tokens) has(secret string) bool {
+	_, found := t[tokenfile.DigestOf(secret)]
+	return found
+}
+
 // challenge asks for a token. Its answer is no page, because the styles need a token too.
 func challenge(w http.ResponseWriter, r *http.Request) {
 	w.Header().Add("WWW-Authenticate", `Basic realm="posnet desk: enter any user name, and a token as the password"`)

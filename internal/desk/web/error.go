@@ -41,7 +41,7 @@ func isTemporary(status int) bool {
 func showError(w http.ResponseWriter, r *http.Request, refusal *deskapi.Error, book *addressbook.Book) {
 	body := &errorPage{}
 	p := newPage(r, "That did not work", body)
-	p.explain(refusal, book)
+	p.explain(r, refusal, book)
 
 	isPosted := r.Method == http.MethodPost
 	if refusal.Status == http.StatusNotFound {

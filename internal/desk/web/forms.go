@@ -78,7 +78,7 @@ func (s *site) filledIn(r *http.Request, name string, failure error) (*page, *fo
 		s.log.Error("page failed with an internal error", "path", r.URL.Path, "error", failure)
 	}
 	book, _ := s.desk.Book()
-	p.explain(refusal, book)
+	p.explain(r, refusal, book)
 	if refusal.Status >= http.StatusInternalServerError && (name == "pay" || name == "columns") {
 		p.Problems = append(p.Problems, "what you entered is kept below, and it is safe to submit it again: a name is paid only once")
 	}

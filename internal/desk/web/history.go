@@ -51,7 +51,7 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 	q, err := s.queryOf(r)
 	if err != nil {
 		p := s.page(r, "History", historyPage{IsFiltered: true})
-		p.explain(&deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}, nil)
+		p.explain(r, &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}, nil)
 		return p.write(w, "history")
 	}
 	written, _ := strconv.ParseUint(r.Form.Get("page"), 10, 24) // anything else is the first page

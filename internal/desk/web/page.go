@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/desk/refusals"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/explorer"
 )
@@ -71,8 +72,9 @@ func rootOf(r *http.Request) string {
 	return cmp.Or(strings.Repeat("../", depth), "./")
 }
 
-// explain makes the page the answer to a refusal.
-func (p *page) explain(refusal *deskapi.Error, book *addressbook.Book) {
+// explain makes the page the answer to a refusal, and logs that.
+func (p *page) explain(r *http.Request, refusal *deskapi.Error, book *addressbook.Book) {
+	refusals.Note(r, refusal)
 	p.status = refusal.Status
 	for line := range strings.SplitSeq(cmp.Or(refusal.InForm, refusal.Message), "\n") {
 		p.Problems = append(p.Problems, desk.ForPage(book, line))
