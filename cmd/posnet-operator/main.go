@@ -11,18 +11,29 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/spf13/cobra"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/posnet/posnet/internal/service/fatal"
 	"github.com/posnet/posnet/node/signals"
 	"github.com/posnet/posnet/node/terminal"
 )
 
+// logService names the program in its log.
+const logService = "posnet-operator"
+
 func main() {
 	ctx, stop := signals.Context(ctrl.SetupSignalHandler()) // which ends the program at once with the second Ctrl-C
 	defer stop()
-	if err := newCommand().ExecuteContext(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "posnet-operator: "+terminal.Message(err.Error()))
+	if cmd, err := newCommand().ExecuteContextC(ctx); err != nil {
+		reportFailure(cmd, err)
 		stop()
 		os.Exit(1) //nolint:gocritic // stop was called above
 	}
+}
+
+// reportFailure writes the error that ends the program. Its subcommands run in pods too, and use the default format.
+func reportFailure(cmd *cobra.Command, err error) {
+	fatal.Log(cmd.ErrOrStderr(), logService, cmd.Root().Flag("log-format").Value.String(), err)
+	fmt.Fprintln(cmd.ErrOrStderr(), "posnet-operator: "+terminal.Message(err.Error()))
 }

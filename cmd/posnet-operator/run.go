@@ -90,7 +90,7 @@ func setupLogging(o options) (*slog.Logger, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--log-format: %w", err)
 	}
-	logging := telemetry.NewLogging(telemetry.LogOptions{Level: level, Format: format, Service: "posnet-operator"})
+	logging := telemetry.NewLogging(telemetry.LogOptions{Level: level, Format: format, Service: logService})
 	logging.SetDefault()
 	ctrl.SetLogger(logging.Logr())
 	klog.SetLoggerWithOptions(logr.FromSlogHandler(logging.Logger.Handler()), klog.ContextualLogger(true))

@@ -59,6 +59,7 @@ var Table = map[string]Rule{
 	// and no other's checks that they are keys.
 	"cmd/posnet-operator": {Never: slices.Concat(peerToPeer, payments), May: []string{
 		"controllers/...", "api/...", "node/telemetry", "node/keys", "node/signals", "node/flagvalue", "node/terminal",
+		"internal/service/fatal",
 	}},
 
 	"api/...":                 {Only: kubeTypes},

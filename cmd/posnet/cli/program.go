@@ -47,11 +47,21 @@ func readDecimal(cmd *cobra.Command) {
 // Main runs the command that was typed and, if it fails, ends the process with its exit code.
 func Main(root *cobra.Command) {
 	ctx, stop := signals.Context(context.Background())
-	cmd, err := Execute(ctx, root, os.Args[1:])
+	code := Run(ctx, root, os.Args[1:])
 	stop()
-	if err != nil {
-		os.Exit(Report(cmd, err))
+	if code != 0 {
+		os.Exit(code)
 	}
+}
+
+// Run runs the command that args name, reports its error, and returns its exit code.
+func Run(ctx context.Context, root *cobra.Command, args []string) (code int) {
+	cmd, err := Execute(ctx, root, args)
+	if err == nil {
+		return 0
+	}
+	logFatal(cmd, args, err)
+	return Report(cmd, err)
 }
 
 // Execute runs the command that args name, and returns it.

@@ -76,6 +76,7 @@ func runGroup(c *cobra.Command, args []string) error {
 
 // wrongArguments names the arguments that a command expects.
 func wrongArguments(c *cobra.Command, args []string) error {
+	args = withoutURLs(args)
 	wants, found := strings.CutPrefix(c.Use, c.Name()+" ")
 	switch {
 	case !found:
@@ -85,6 +86,17 @@ func wrongArguments(c *cobra.Command, args []string) error {
 	default:
 		return fmt.Errorf("%q takes %s, not %s; %s", c.CommandPath(), wants, strings.Join(args, " "), seeHelp(c))
 	}
+}
+
+// withoutURLs keeps only the scheme of each URL. That of a database or a webhook is a secret, and errors reach logs.
+func withoutURLs(args []string) (shown []string) {
+	for _, arg := range args {
+		if scheme, _, isURL := strings.Cut(arg, "://"); isURL {
+			arg = scheme + "://…"
+		}
+		shown = append(shown, arg)
+	}
+	return shown
 }
 
 func seeHelp(c *cobra.Command) string { return fmt.Sprintf("see '%s --help'", c.CommandPath()) }

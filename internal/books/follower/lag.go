@@ -39,6 +39,9 @@ func (f *follower) measureLag(ctx context.Context, delivered uint64) error {
 		f.log.warn("the node is out of sync",
 			fmt.Sprintf("the node is catching up or has no quorum, so entries after block %d may be late", status.Height))
 	}
+	if !isCutOff && f.end.isCutOff {
+		f.log.note("the node is in sync again", fmt.Sprintf("the node is in sync again, at block %d", status.Height))
+	}
 	f.end = chainEnd{askedAt: askedAt, height: status.Height, isCutOff: isCutOff}
 	f.compareWithEnd(delivered)
 	return nil

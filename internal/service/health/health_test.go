@@ -99,9 +99,12 @@ func TestShortOutagesDoNotAddUp(t *testing.T) {
 		}
 
 		time.Sleep(time.Hour)
-		if state := p.Monitor.State(); state != (State{}) || p.log.Len() > 0 {
-			t.Errorf("got %+v, and the log %q", state, &p.log)
+		if state := p.Monitor.State(); state != (State{}) {
+			t.Errorf("got %+v", state)
 		}
+		p.expectLogged("\n", 3)
+		p.expectLogged("recovered", 3)
+		p.expectLogged(`"duration":29000000000`, 3)
 	})
 }
 

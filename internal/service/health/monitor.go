@@ -56,8 +56,8 @@ func (m *Monitor) Succeeded() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if m.isStuck() {
-		m.log.Info("recovered from failures", "duration", m.failingFor())
+	if !m.failingSince.IsZero() { // also after a short outage, whose beginning the program has logged
+		m.log.Info("recovered from failures", "duration", m.failingFor(), "last_error", m.problem)
 	}
 	m.problem = ""
 	m.failingSince = time.Time{}
@@ -75,4 +75,6 @@ func (m *Monitor) isStuck() bool {
 	return !m.failingSince.IsZero() && time.Since(m.failingSince) >= StuckAfter
 }
 
-func (m *Monitor) failingFor() string { return time.Since(m.failingSince).Round(time.Second).String() }
+func (m *Monitor) failingFor() time.Duration {
+	return time.Since(m.failingSince).Round(time.Millisecond)
+}

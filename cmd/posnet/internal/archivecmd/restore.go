@@ -61,7 +61,7 @@ After an accepted loss, --until HEIGHT without --recovery restores the abandoned
 	cli.PathVar(f, &o.node.KeyFile, "key-file", "", "account key `file`, if the node will run with this flag")
 	f.BoolVar(&o.ifEmpty, "if-empty", false, "succeed without reading the archive if the directory has blocks already")
 	f.BoolVar(&o.anySize, "ignore-free-space", false, "begin even if the volume seems too small, as one that grows by itself does")
-	return cmd
+	return cli.LogsAs(logService, cmd)
 }
 
 // adviseRestore is adviseReader, and also says how to do without a damaged object.

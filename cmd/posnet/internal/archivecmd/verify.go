@@ -28,7 +28,7 @@ The state is kept in a temporary directory, below TMPDIR.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return verify(cmd, o, args[0]) },
 	}
 	o.addFlags(cmd, "the start of the archive")
-	return cmd
+	return cli.LogsAs(logService, cmd)
 }
 
 func verify(cmd *cobra.Command, o *readOptions, url string) error {

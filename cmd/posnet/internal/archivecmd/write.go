@@ -19,6 +19,9 @@ import (
 	"github.com/posnet/posnet/node/telemetry"
 )
 
+// logService names the program in its log.
+const logService = "posnet-backup"
+
 // writerHeapBytes is the default GOMEMLIMIT of a writer. The rest of its 128 MiB is for the program's own pages.
 const writerHeapBytes = 64 << 20
 
@@ -67,7 +70,7 @@ need --recipient, or else --unencrypted.`,
 	flagvalue.RefuseEmpty(f.Lookup("progress-file"), "let nodes prune without waiting for the backup")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
-	return cmd
+	return cli.LogsAs(logService, cmd)
 }
 
 func (o *writeOptions) run(cmd *cobra.Command, url string) error {
@@ -75,7 +78,7 @@ func (o *writeOptions) run(cmd *cobra.Command, url string) error {
 	if err != nil {
 		return err
 	}
-	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: "posnet-backup"})
+	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: logService})
 
 	cfg, err := o.writerConfig(url, logging.Logger)
 	if err != nil {

@@ -21,6 +21,9 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
+// logService names the program in its log.
+const logService = "posnet-desk"
+
 // defaultTimeout is short, because a person waits for each page.
 const defaultTimeout = 10 * time.Second
 
@@ -92,7 +95,7 @@ rely on it.`,
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
 	cli.PathVar(f, &o.demoKeyFile, "demo-key-file", "", "key `file` that the pages ask an approver to choose")
 	f.Lookup("demo-key-file").Hidden = true // only 'posnet devnet --demo' may rely on it
-	return cmd
+	return cli.LogsAs(logService, cmd)
 }
 
 // check refuses flags that contradict each other, and fills in the data directory.

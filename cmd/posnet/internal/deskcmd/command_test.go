@@ -107,9 +107,9 @@ func TestANewcomerGetsATokenThatOutlastsARestart(t *testing.T) {
 		r.answers(r.private+"/readyz", "", 200, "ok")
 
 		stdout, log := r.stop()
-		clitest.Shows(t, stdout, strings.Replace(r.public, "127.0.0.1", "localhost", 1), secret)
-		if strings.Contains(log, secret) {
-			t.Errorf("the log has the token:\n%s", log)
+		clitest.Shows(t, log, strings.Replace(r.public, "127.0.0.1", "localhost", 1), filepath.Join(dir, "tokens"))
+		if strings.Contains(stdout+log, secret) {
+			t.Errorf("the output has the token:\n%s", stdout+log)
 		}
 	}
 }

@@ -48,7 +48,8 @@ type service struct {
 	tls     *tls.Config    // nil: plain HTTP
 	webhook *notify.Config // nil: none
 
-	generatedTokens string // the path of the token file, if the desk has made it
+	generatedTokens string      // the path of the token file, if the desk has made it
+	hasLoggedOutage atomic.Bool // the log says that no node is reachable, and no round has succeeded since
 	handler         atomic.Pointer[http.Handler]
 }
 
@@ -57,7 +58,7 @@ func (o *options) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: "posnet-desk"})
+	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: logService})
 	s := &service{options: o, log: logging.Logger, metrics: newMetrics(health.NewMonitor(logging.Logger))}
 	if err := s.load(cmd); err != nil {
 		return err
@@ -132,7 +133,10 @@ func (s *service) dial(cmd *cobra.Command) error {
 	s.nodes.Warn = func(text string) { s.log.Warn("problem with the configured nodes", "detail", text) }
 	warnings := &rate.Sometimes{Interval: time.Minute}
 	s.nodes.Retrying = func(err error) {
-		warnings.Do(func() { s.log.Warn("no node is reachable", "error", cli.Advise(err)) })
+		warnings.Do(func() {
+			s.hasLoggedOutage.Store(true)
+			s.log.Warn("no node is reachable", "error", cli.Advise(err))
+		})
 	}
 	return nil
 }
@@ -204,6 +208,9 @@ func (s *service) work(ctx context.Context, address net.Addr, out io.Writer) (er
 
 	return d.Run(ctx, func(round desk.Round) {
 		s.metrics.record(round, d.Faults())
+		if round.Err == nil && s.hasLoggedOutage.Swap(false) {
+			s.log.Info("a node is reachable again")
+		}
 		if s.metrics.monitor.State().Stuck {
 			s.nodes.ForgetHeight() // the chain may have been restored from a backup
 		}
@@ -232,7 +239,15 @@ func (s *service) welcome(out io.Writer, address net.Addr) {
 		scheme = "https"
 	}
 	url := scheme + "://localhost:" + strconv.Itoa(address.(*net.TCPAddr).Port) // passkeys refuse an IP address
-	token, _ := tokenfile.ReadFirst(s.generatedTokens)                          // it was just loaded
+
+	// Output that no terminal shows ends up in a log, which more people can read than the file.
+	if format, _ := telemetry.ParseFormat(s.logFormat); format == telemetry.FormatJSON || !telemetry.IsTerminal(out) {
+		s.log.Info("log in with any user name, and the generated token as the password",
+			"url", url, "token_file", s.generatedTokens)
+		return
+	}
+
+	token, _ := tokenfile.ReadFirst(s.generatedTokens) // it was just loaded
 
 	fmt.Fprintf(out, `Open %s, and log in with any user name and this token as the password:
 

@@ -20,6 +20,9 @@ import (
 	"github.com/posnet/posnet/node/telemetry"
 )
 
+// logService names the program in its log.
+const logService = "posnet-export"
+
 const (
 	// targetVariable names the database. It is not a flag, because other users can read a command line.
 	targetVariable = "POSNET_EXPORT_TO"
@@ -73,7 +76,7 @@ The exporter trusts its node, so use your own. A read-only token in POSNET_API_T
 	f.DurationVar(&o.checkEvery, "check-every", 24*time.Hour, "time between comparisons with the chain's balances")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
-	return cmd
+	return cli.LogsAs(logService, cmd)
 }
 
 func (o *options) run(cmd *cobra.Command) error {
@@ -93,7 +96,7 @@ func (o *options) run(cmd *cobra.Command) error {
 		return err
 	}
 
-	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: "posnet-export"})
+	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: logService})
 	for variable, parameter := range database.IgnoredVariables() {
 		logging.Logger.Warn("the exporter ignores a variable of libpq", "variable", variable,
 			"advice", "if it is meant for this database, set the parameter "+parameter+" in the URL")

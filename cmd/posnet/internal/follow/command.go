@@ -22,6 +22,9 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
+// logService names the program in its log.
+const logService = "posnet-follow"
+
 // The values of --on-loss.
 const (
 	onLossStop   = "stop"
@@ -94,8 +97,9 @@ them, and continue with --undone. With --on-loss notify, it sends the notice ent
 	f.StringVar(&o.onLoss, "on-loss", onLossStop, "`action` if a recovery has undone entries: stop, or notify the receiver and continue")
 	f.Uint64Var(&o.undone, "undone", 0, "continue after the loss with this first lost `height`, whose entries the receiver has undone")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
-	f.StringVar(&o.logFormat, "log-format", formatPlain, "plain, json, text, or auto for text at a terminal and json elsewhere")
-	return cmd
+	f.StringVar(&o.logFormat, "log-format", cli.PlainLog,
+		"plain, json, text, or auto for text at a terminal and json elsewhere")
+	return cli.LogsAs(logService, cmd)
 }
 
 func (o *options) run(cmd *cobra.Command) error {

@@ -11,13 +11,10 @@ import (
 	"github.com/posnet/posnet/node/telemetry"
 )
 
-// formatPlain is the default of --log-format: sentences, as other commands write them.
-const formatPlain = "plain"
-
 // newLogger returns a logger that writes sentences or records to standard error. /logs has the records in both cases.
 func newLogger(cmd *cobra.Command, format string) (*follower.Logger, error) {
-	options := telemetry.LogOptions{Output: io.Discard, Service: "posnet-follow"}
-	if format == formatPlain {
+	options := telemetry.LogOptions{Output: io.Discard, Service: logService}
+	if format == cli.PlainLog {
 		return &follower.Logger{
 			Logging:     telemetry.NewLogging(options),
 			ShowWarning: func(sentence string) { cli.Warn(cmd, sentence) },
