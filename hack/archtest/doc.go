@@ -19,5 +19,7 @@
 //
 // The clock. How long something takes is not measured with the time of day, which people set.
 //
+// The logs. Each key has one JSON type in all programs: see [LogKeys].
+//
 // Each check has a test that shows it failing on a small wrong tree.
 package archtest
