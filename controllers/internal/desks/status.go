@@ -94,7 +94,7 @@ func condition(desks []v1alpha1.DeskStatus) *metav1.Condition {
 
 	message := policy.FirstOf(worst, companion.MaxNamed, "; ", "%s")
 	if len(worst) == 0 {
-		reason, message = v1alpha1.ReasonReady, "every desk serves"
+		reason, message = v1alpha1.ReasonReady, "every desk is ready"
 	}
 	return &metav1.Condition{Type: v1alpha1.ConditionDesksReady, Status: status, Reason: reason, Message: message}
 }

@@ -66,7 +66,7 @@ func (k *Objects) ApplyOver(
 	if at == "" {
 		return nil, nil
 	}
-	log.FromContext(ctx).V(1).Info("object differs from what is declared", "kind", kind, "object", o.GetName(), "at", at)
+	log.FromContext(ctx).V(1).Info("object differs from what is declared", "kind", kind, "object_name", o.GetName(), "at", at)
 	if k.contested(writeKey) {
 		return problem.List{problem.New(v1alpha1.ReasonObjectContested,
 			"%s %s is reverted each time the operator corrects it (%s): another client manages it, "+
