@@ -26,7 +26,7 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		Problems:       found,
 		StorageDiffers: cmp.Or(durableInput(o).RetentionDiffers(), storage.StorageDiffers(), storage.ReclaimPolicyDiffers()),
 		ArchiveLacks:   o.Cluster().ArchivePods().Problem(),
-		Changing:       out.templates.Changing || o.StatefulSet != nil && !view.GenerationObserved(o.StatefulSet),
+		Changing:       out.templates.Pending(o.StatefulSet),
 		RestartWaits:   out.restartWaits,
 		RestartAsks:    d.rollout.NeedsApproval,
 		Wait:           waitFacts(o, d, out),

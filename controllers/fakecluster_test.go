@@ -95,6 +95,8 @@ type fakeCluster struct {
 	adopted  map[string]bool // hashes of all geneses that any node ever started from
 	accounts map[string]bool // addresses of all keys ever stored as treasury
 
+	admitPod func(pod *corev1.Pod, dryRun bool) (refusal string) // nil admits every pod
+
 	missesTurns bool           // the ledger counts the turns of validators that are offline, towards absentLimit
 	unready     map[int32]bool // pods that fail their readiness probe although their nodes answer
 
@@ -244,6 +246,9 @@ func (w *fakeCluster) hooks() interceptor.Funcs {
 			return call(fmt.Sprintf("list %T", l), false, func() error { return c.List(ctx, l, opts...) })
 		},
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
+			if pod, isPod := o.(*corev1.Pod); isPod && len(new(client.CreateOptions).ApplyOptions(opts).DryRun) > 0 {
+				return call("dry run", false, func() error { return w.dryRunPod(pod) })
+			}
 			return call(fmt.Sprintf("create %T %s", o, o.GetName()), true, func() error { return c.Create(ctx, o, opts...) })
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {

@@ -45,6 +45,11 @@ const FieldOwner = kube.FieldOwner
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 //
+// It creates pods only as a dry run, and lists quotas, to learn when a refused rollout can continue.
+//
+// +kubebuilder:rbac:groups="",resources=pods,verbs=create
+// +kubebuilder:rbac:groups="",resources=resourcequotas,verbs=list
+//
 // An operator that is limited to namespaces has no rights to machines, volumes and classes, and works without them.
 //
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=get;list

@@ -23,6 +23,7 @@ rules:
   - ""
   resources:
   - events
+  - resourcequotas
   verbs:
   - list
 - apiGroups:

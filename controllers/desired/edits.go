@@ -36,8 +36,10 @@ func (d DeclaredRevisions) Text() string {
 	return encode(json.Marshal, d)
 }
 
-// restartAnnotations are those with which `kubectl rollout restart` and Reloader have pods replaced.
-var restartAnnotations = []string{"kubectl.kubernetes.io/restartedAt", "reloader.stakater.com/last-reloaded-from"}
+// restartAnnotations are those with which `kubectl rollout restart`, Reloader and Rancher have pods replaced.
+var restartAnnotations = []string{
+	"kubectl.kubernetes.io/restartedAt", "reloader.stakater.com/last-reloaded-from", "cattle.io/timestamp",
+}
 
 // EditedFields lists the paths at which a live pod template differs from the declared one, such as
 // "spec.containers[node].image". Requests for a restart and spec.metadata are no edits.

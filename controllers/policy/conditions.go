@@ -341,7 +341,7 @@ func progressing(f Facts) metav1.Condition {
 	case f.Replacing != "":
 		return condition(true, v1alpha1.ReasonReplacingValidator, "%s", f.Replacing)
 	case f.Changing:
-		return condition(true, v1alpha1.ReasonRestartingPods, "the pod template has changed")
+		return condition(true, v1alpha1.ReasonRestartingPods, "waiting for Kubernetes to observe the changed StatefulSet")
 	case len(f.Pods) != int(f.Scale.Replicas):
 		return condition(true, v1alpha1.ReasonScaling, "%d of %d pods exist", len(f.Pods), f.Scale.Replicas)
 	case len(waiting) > 0:

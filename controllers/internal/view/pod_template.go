@@ -100,6 +100,16 @@ type TemplateResult struct {
 	Changing bool // the pod template changes in this reconcile
 }
 
+// Pending reports whether the StatefulSet, which may be nil, has a change that its controller has not observed yet. New
+// metadata for the good template does not count, since it restarts no pod.
+func (t TemplateResult) Pending(set *appsv1.StatefulSet) bool {
+	if t.Changing || set == nil || GenerationObserved(set) {
+		return t.Changing
+	}
+	onlyMetadata := t.Good != nil && t.Good.Revision == "" && t.Good.Inputs == set.Annotations[desired.PodInputsAnnotation]
+	return !onlyMetadata
+}
+
 // IsLiveTemplate reports whether the StatefulSet certainly has a template now.
 func IsLiveTemplate(set *appsv1.StatefulSet, t *desired.Template) bool {
 	return t.Revision == set.Status.UpdateRevision && GenerationObserved(set)

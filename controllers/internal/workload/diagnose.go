@@ -1,9 +1,12 @@
 package workload
 
 import (
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
@@ -20,12 +23,25 @@ func (in *Input) DiagnoseRollout(templates view.TemplateResult, failingPods []in
 				"drain no machine, and correct the spec, or fix what keeps the pod from running", templates.Failed.Why)
 	case templates.Failed != nil:
 		found.Add(v1alpha1.ReasonRolloutBlocked,
-			"%s; the other pods stay on the last template that worked, and so does one that is drained: "+
-				"correct the spec, or fix what keeps the pod from running", templates.Failed.Why)
+			"%s; the other pods stay on the last template that worked, and so does one that is drained: %s",
+			templates.Failed.Why, in.rolloutAdvice(templates.Failed))
 	case len(failingPods) > 0:
 		found.Add(v1alpha1.ReasonRolloutBlocked, "%s; the others are not restarted until it runs", why)
 	}
 	return found
+}
+
+// rolloutAdvice is how the rollout of a reverted template continues.
+func (in *Input) rolloutAdvice(failed *desired.Template) string {
+	const fix = "correct the spec, or fix what keeps the pod from running"
+	command := fmt.Sprintf("kubectl annotate statefulset %s %s-", in.Network.Name, desired.TemplatesAnnotation)
+	switch {
+	case wasRefused(failed):
+		return refusalAdvice(failed.Why) + "; the rollout then continues by itself, or at once with " + command
+	case slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return v.Revision == failed.Revision }):
+		return fix
+	}
+	return fix + " and then retry, which restarts a validator, with " + command
 }
 
 // DiagnoseTerminatingPods reports pods whose deletion does not finish. No successor is created until it does.
@@ -43,8 +59,8 @@ func (in *Input) DiagnoseTerminatingPods(now time.Time) (found problem.List) {
 // DiagnoseMissingPods reports why pods are not created.
 func (in *Input) DiagnoseMissingPods() (found problem.List) {
 	if in.PodRefusal.Why != "" {
-		found.Add(v1alpha1.ReasonPodsNotCreated, "%d of %d pods exist: %s",
-			len(in.Pods), *in.StatefulSet.Spec.Replicas, in.PodRefusal.Why)
+		found.Add(v1alpha1.ReasonPodsNotCreated, "%d of %d pods exist: %s; %s",
+			len(in.Pods), *in.StatefulSet.Spec.Replicas, in.PodRefusal.Why, refusalAdvice(in.PodRefusal.Why))
 	}
 	return found
 }

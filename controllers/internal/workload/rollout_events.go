@@ -55,6 +55,23 @@ func (s *Syncer) describeChanges(ctx context.Context, in *Input, v *view.Pod) []
 	return slices.Concat(withValues, others)
 }
 
+// emitImageChange names both images, if the StatefulSet has just got another one. failed may be nil.
+func (s *Syncer) emitImageChange(in *Input, to string, failed *desired.Template) {
+	from := in.TemplateImage()
+	switch {
+	case from == to:
+	case failed != nil:
+		s.Objects.Eventf(nil, corev1.EventTypeWarning, "ImageReverted", "ReplacePod",
+			"Reverted the image from %s to %s, because the rollout is blocked", from, to)
+	case desired.Image(in.Network, from) != to: // a part changes that the spec leaves out
+		s.Objects.Eventf(nil, corev1.EventTypeWarning, "ImageChanged", "ReplacePod",
+			"Changed the image from %s to the network's default %s, because spec.image no longer sets it; "+
+				"an older release may refuse the nodes' data, so set spec.image in the manifest that you apply", from, to)
+	default:
+		s.Objects.Eventf(nil, corev1.EventTypeNormal, "ImageChanged", "ReplacePod", "Changed the image from %s to %s", from, to)
+	}
+}
+
 // EmitRolloutEnd says once that all pods are ready on the newest template, if some had another one before.
 func (s *Syncer) EmitRolloutEnd(in *Input, templates desired.Templates) {
 	if in.StatefulSet == nil || !view.GenerationObserved(in.StatefulSet) || templates.Failed != nil {

@@ -70,6 +70,9 @@ func (s *Syncer) applyStatefulSet(
 
 	// The template and the records in want come from a read that may be seconds old.
 	found, err := s.Objects.ApplyOver(ctx, want, &base.ObjectMeta)
+	if err == nil && len(found) == 0 {
+		s.emitImageChange(in, desired.ImageOf(&want.Spec.Template.Spec), result.Failed)
+	}
 	return result, slices.Concat(claimProblems, blocked, found), err
 }
 

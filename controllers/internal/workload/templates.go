@@ -29,10 +29,16 @@ func (s *Syncer) chooseTemplate(
 	if t.Failed != nil && t.Failed.Inputs != inputs {
 		t.Failed = nil // the spec has changed: try the new template at once
 	}
+	if !frozen {
+		t.Failed = s.retryRefused(ctx, in, t.Failed, want)
+	}
 
 	switch {
 	case frozen:
 		keepTemplate(want, in.StatefulSet)
+		if in.PodRefusal.Why != "" {
+			t.Good = in.renewMetadata(t.Good, want)
+		}
 	case desired.OfOtherNamespace(in.Network, &in.StatefulSet.Spec.Template.Spec):
 		// The StatefulSet was restored from a backup. With any of its templates, nodes would seek their peers there.
 		want.Annotations[desired.DeclaredRevisionsAnnotation] = "{}"
@@ -41,10 +47,14 @@ func (s *Syncer) chooseTemplate(
 	case t.Failed != nil && in.hasOnlyPodsThat(t.Failed, (*view.Pod).Voting):
 		recovered := t.Failed
 		t.Failed = nil
-		return t, s.restoreTemplate(ctx, in, want, recovered)
-	case t.Failed != nil:
+		if !view.IsLiveTemplate(in.StatefulSet, recovered) {
+			return t, s.restoreTemplate(ctx, in, want, recovered)
+		}
+		keepTemplate(want, in.StatefulSet)
+		t.Good = in.renewMetadata(t.Good, want)
+	case t.Failed != nil && live != t.Good.Inputs:
 		return t, s.restoreTemplate(ctx, in, want, t.Good)
-	case live != "" && live == inputs:
+	case t.Failed != nil, live != "" && live == inputs:
 		keepTemplate(want, in.StatefulSet)
 		t.Good = in.renewMetadata(t.Good, want)
 	case t.Good != nil && t.Good.Inputs == inputs:
@@ -61,13 +71,20 @@ func (s *Syncer) chooseTemplate(
 func (in *Input) renewMetadata(good *desired.Template, want *appsv1.StatefulSet) *desired.Template {
 	next := want.Spec.Template.DeepCopy()
 	desired.InheritMetadata(in.Network, &next.ObjectMeta)
-	settled := good != nil && view.IsLiveTemplate(in.StatefulSet, good)
-	if !settled || equality.Semantic.DeepEqual(&want.Spec.Template, next) {
+	if equality.Semantic.DeepEqual(&want.Spec.Template, next) || !view.GenerationObserved(in.StatefulSet) {
+		return good
+	}
+
+	if good == nil || !view.IsLiveTemplate(in.StatefulSet, good) {
+		// Pods that already have this unproven template would restart once more. Only a refused pod is worth that.
+		if in.PodRefusal.Why != "" {
+			want.Spec.Template = *next
+		}
 		return good
 	}
 
 	want.Spec.Template = *next
-	renewed := &desired.Template{Inputs: good.Inputs}
+	renewed := &desired.Template{Inputs: good.Inputs, Same: []string{good.Revision}}
 	for _, v := range in.Pods {
 		if good.Is(v.Revision) && !slices.Contains(renewed.Same, v.Revision) {
 			renewed.Same = append(renewed.Same, v.Revision)
@@ -136,8 +153,8 @@ func (in *Input) failedTemplate(t desired.Templates, rollout policy.RolloutDecis
 	live := in.LiveTemplate()
 	if len(rollout.Failed) > 0 {
 		live.Why = rollout.Why
-	} else if in.PodRefusal.Current {
-		live.Why = "the API server refuses pods of the new template: " + in.PodRefusal.Why
+	} else if in.PodRefusal.Current && !in.hasUpgradedPod(t.Good) {
+		live.Why = refusalPrefix + in.PodRefusal.Why
 	}
 
 	failed := t.Failed
@@ -154,6 +171,13 @@ func (in *Input) failedTemplate(t desired.Templates, rollout policy.RolloutDecis
 		return nil // the owner does not wait for a lost machine
 	}
 	return failed
+}
+
+// hasUpgradedPod reports whether a pod votes with the newest image, and a return to the good template would downgrade it.
+func (in *Input) hasUpgradedPod(good *desired.Template) bool {
+	hasNewestImage := func(v *view.Pod) bool { return desired.ImageOf(&v.Pod.Spec) == in.TemplateImage() }
+	goodIsOlder := slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return good.Is(v.Revision) && !hasNewestImage(v) })
+	return goodIsOlder && slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return v.Voting() && hasNewestImage(v) })
 }
 
 // hasOnlyPodsThat reports whether a template has at least one pod, and each of its pods matches.

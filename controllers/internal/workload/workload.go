@@ -40,6 +40,10 @@ type Memory struct {
 	retriggered time.Time
 	// rollingOut means that a pod was outdated, and no event has reported the end of that rollout yet.
 	rollingOut bool
+	// lastDryRun is when the API server was last asked about a refused template.
+	lastDryRun time.Time
+	// lastRetry is why such a template was last tried again; zero if a dry run has been refused since.
+	lastRetry retry
 }
 
 // Syncer writes the StatefulSet of a network, its pods and the objects around them.
