@@ -40,6 +40,8 @@ type Config struct {
 	// the pod's number. Outside Kubernetes "" and 0.
 	NetworkUID string
 	Ordinal    uint64
+	// PodName is the name of this node's pod, for the log. Outside Kubernetes "".
+	PodName string
 	// KeyFile is the account key (PKCS#8 PEM, Ed25519). Empty: the node generates
 	// one in DataDir.
 	KeyFile string

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/listen"
 	"github.com/posnet/posnet/node/telemetry"
 )
@@ -57,10 +58,10 @@ func (p *process) listen(ctx context.Context) (_ *servers, err error) {
 			return nil, fmt.Errorf("listen for metrics and health: %w (choose another --private-port)", err)
 		}
 		s.ports.Private = private.Addr().(*net.TCPAddr).Port
-		s.serve(private, p.privatePortHandler())
+		s.serve(private, p.privatePortHandler(api))
 	}
 	p.log.Info("node listening", "api", public.Addr().String(), "address", p.identity.Public.Address.String(),
-		"peer_id", p.status.peerID, "version", telemetry.Build().Version)
+		"peer_id", p.status.peerID, "version", telemetry.Build().Version, telemetry.Optional("pod", p.cfg.PodName))
 
 	if p.cfg.DebugAddress != "" {
 		debug, err := telemetry.ListenLoopback(ctx, p.cfg.DebugAddress)
@@ -77,14 +78,14 @@ func (p *process) listen(ctx context.Context) (_ *servers, err error) {
 }
 
 // privatePortHandler serves the private port. On a private chain, only probes and scrapes need no token.
-func (p *process) privatePortHandler() http.Handler {
+func (p *process) privatePortHandler(api *httpapi.Server) http.Handler {
 	handler := telemetry.PrivateHandler(p.metrics.Registry, p.status.healthy, p.status.ready, p.cfg.Log.Ring, p.log)
 	if !p.cfg.PrivateChain {
 		return handler
 	}
 
 	guarded := http.NewServeMux()
-	guarded.Handle("/", p.live.APITokens().Require(handler))
+	guarded.Handle("/", api.RequireToken(handler))
 	for _, public := range []string{"/metrics", "/healthz", "/readyz"} {
 		guarded.Handle(public, handler)
 	}

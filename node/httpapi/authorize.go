@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"strings"
 
@@ -43,6 +42,7 @@ func (s *Server) authorize(next echo.HandlerFunc) echo.HandlerFunc {
 		token, basic := tokenOf(r)
 		granted, found := s.opts.Tokens.find(token)
 		if !found {
+			c.Set(tokenName, s.opts.Tokens.revokedName(token))
 			return challenge(c.Response().Header(), r)
 		}
 		if granted.name != "" {
@@ -114,19 +114,21 @@ func mayAskForPassword(r *http.Request) bool {
 	return outsideAPI || wantsStream(r) || strings.Contains(r.Header.Get(echo.HeaderAccept), echo.MIMETextHTML)
 }
 
-// Require returns a handler that passes on only requests with a valid token, which may be read-only. It is for servers
-// other than the API.
-func (t *Tokens) Require(next http.Handler) http.Handler {
+// RequireToken returns a handler that passes on only requests with a valid token, which may be read-only. It is for
+// servers other than the API, and needs [Options.Tokens].
+func (s *Server) RequireToken(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		token, _ := tokenOf(r)
-		if t.Accepts(token) {
+		if s.opts.Tokens.Accepts(token) {
 			next.ServeHTTP(w, r)
 			return
 		}
 
 		refusal := challenge(w.Header(), r)
-		w.Header().Set(echo.HeaderContentType, echo.MIMEApplicationJSON)
-		w.WriteHeader(http.StatusUnauthorized)
-		_ = json.NewEncoder(w).Encode(api.Error{Error: refusal.body}) // it fails only if the client has disconnected
+		c := s.echo.NewContext(r, w)
+		c.Set(errorCode, refusal.body.Code)
+		c.Set(tokenName, s.opts.Tokens.revokedName(token))
+		_ = c.JSON(http.StatusUnauthorized, api.Error{Error: refusal.body}) // it fails only if the client has disconnected
+		s.logRequest(c, 0)
 	})
 }

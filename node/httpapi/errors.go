@@ -121,6 +121,7 @@ func (s *Server) writeError(err error, c echo.Context) {
 	if c.Response().Committed {
 		return
 	}
+	c.Set(errorCode, e.body.Code)
 	header := c.Response().Header()
 	if wait := retryAfter[e.body.Code]; wait != "" && header.Get(echo.HeaderRetryAfter) == "" {
 		header.Set(echo.HeaderRetryAfter, wait)

@@ -44,35 +44,9 @@ func (s *Server) access(next echo.HandlerFunc) echo.HandlerFunc {
 			s.opts.Metrics.Request(method, pattern, code, took)
 		}
 		s.countRefusal(c.Request(), code)
-		level, what := slog.LevelInfo, "request answered"
-		read := method == http.MethodGet || method == http.MethodHead
-		if code < http.StatusBadRequest && (polledRoutes[pattern] || read && took < slowRead) {
-			level = slog.LevelDebug
-		}
-		failed, _ := c.Get(failure).(error)
-		if failed != nil {
-			level, what = slog.LevelError, "request failed"
-		}
-		if s.opts.Logger.Enabled(ctx, level) {
-			const longest = 256
-			url := c.Request().RequestURI
-			attrs := telemetry.HTTPRequest(method, url[:min(longest, len(url))], code, took)
-			if name, ok := c.Get(tokenName).(string); ok {
-				attrs = append(attrs, slog.String(tokenName, name))
-			}
-			s.opts.Logger.LogAttrs(ctx, level, what, append(attrs, telemetry.Err(failed))...)
-		}
+		s.logRequest(c, took)
 		return nil
 	}
-}
-
-// slowRead is the duration from which successful reads are logged at level info. There may be thousands of faster ones a second.
-const slowRead = time.Second
-
-// polledRoutes are those that probes and monitoring poll: success is logged at
-// level debug.
-var polledRoutes = map[string]bool{
-	"/ping": true, BasePath + "/ping": true, BasePath + "/node": true, BasePath + "/status": true,
 }
 
 // recoverPanic turns the panic of a handler into an error.

@@ -13,13 +13,14 @@ const operatorAgent = "posnet-operator"
 
 // countRefusal counts an answer that has kept an application or a person out.
 func (s *Server) countRefusal(r *http.Request, code int) {
-	if code < http.StatusBadRequest || strings.HasPrefix(r.UserAgent(), operatorAgent) {
-		return
+	if code >= http.StatusBadRequest && !isExpectedRefusal(r, code) {
+		s.opts.Metrics.Refusal(code)
 	}
-	if code == http.StatusUnauthorized && precedesLogin(r) {
-		return
-	}
-	s.opts.Metrics.Refusal(code)
+}
+
+// isExpectedRefusal reports whether a refusal is part of the normal work of the operator or of a browser.
+func isExpectedRefusal(r *http.Request, code int) bool {
+	return strings.HasPrefix(r.UserAgent(), operatorAgent) || (code == http.StatusUnauthorized && precedesLogin(r))
 }
 
 // precedesLogin reports whether a request is for a page and has no credentials. A browser sends them only after a 401.

@@ -21,7 +21,7 @@ type tlsListener struct {
 	net.Listener
 	config     *tls.Config
 	takesPlain func() bool
-	failed     func()
+	failed     func(client net.Addr, err error)
 
 	results chan accepted
 	closed  context.Context
@@ -43,18 +43,12 @@ func (s *Server) listenTLS(inner net.Listener) *tlsListener {
 			GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return s.opts.Certificate(), nil },
 		},
 		takesPlain: func() bool { return s.plainHTTP() != PlainHTTPNone },
-		failed:     s.countFailedHandshake,
+		failed:     s.handshakeFailed,
 		results:    make(chan accepted),
 	}
 	l.closed, l.close = context.WithCancel(context.Background())
 	go l.acceptAll()
 	return l
-}
-
-func (s *Server) countFailedHandshake() {
-	if s.opts.TLSFailures != nil {
-		s.opts.TLSFailures.Inc()
-	}
 }
 
 // Accept implements net.Listener.
@@ -110,7 +104,7 @@ func (l *tlsListener) negotiate(raw net.Conn) (net.Conn, error) {
 	if first[0] == handshakeRecord || !l.takesPlain() {
 		secure := tls.Server(conn, l.config)
 		if err := secure.HandshakeContext(l.closed); err != nil {
-			l.failed()
+			l.failed(raw.RemoteAddr(), err)
 		}
 		conn = secure
 	}

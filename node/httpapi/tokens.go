@@ -17,7 +17,12 @@ type Tokens struct {
 	clients []tokenfile.Client // of [Tokens.SetClients]
 	// Tokens are found by their digests, so the duration of a lookup shows neither their length nor their first letters.
 	grants map[tokenfile.Digest]grant
+	// revoked are the tokens that were removed last, so that the log can name a client that still uses one.
+	revoked []tokenfile.Client
 }
+
+// maxRevoked is how many removed tokens are remembered.
+const maxRevoked = 256
 
 // grant is what a token allows.
 type grant struct {
@@ -65,9 +70,11 @@ func (t *Tokens) updateGrants() {
 	for digest, g := range t.grants {
 		if _, stays := grants[digest]; !stays {
 			g.revoke()
+			t.revoked = append(t.revoked, tokenfile.Client{Digest: digest, Name: g.name})
 		}
 	}
 	t.grants = grants
+	t.revoked = t.revoked[max(0, len(t.revoked)-maxRevoked):]
 }
 
 // validity returns the context of a token that is accepted already, so that its streams continue, or else a new one.
@@ -95,4 +102,29 @@ func (t *Tokens) find(token string) (grant, bool) {
 	defer t.mu.RUnlock()
 	g, found := t.grants[digest]
 	return g, found
+}
+
+// revokedName returns the name that a token had before it was removed, or "".
+func (t *Tokens) revokedName(token string) string {
+	digest := tokenfile.DigestOf(token)
+
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	for _, client := range slices.Backward(t.revoked) {
+		if client.Digest == digest {
+			return client.Name
+		}
+	}
+	return ""
+}
+
+// Clients returns the set of the clients that are accepted now.
+func (t *Tokens) Clients() map[tokenfile.Client]bool {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	accepted := make(map[tokenfile.Client]bool, len(t.grants))
+	for digest, g := range t.grants {
+		accepted[tokenfile.Client{Digest: digest, Name: g.name, ReadOnly: g.readOnly}] = true
+	}
+	return accepted
 }

@@ -159,16 +159,18 @@ func contextAttrs(ctx context.Context) []slog.Attr {
 }
 
 // HTTPRequest is the attributes of one served request: the object http{method,url,status_code}, and duration in
-// nanoseconds, which is the unit Datadog expects under that name.
-func HTTPRequest(method, url string, status int, took time.Duration) []slog.Attr {
-	return []slog.Attr{
-		slog.Group("http",
-			slog.String("method", method),
-			slog.String("url", url),
-			slog.Int("status_code", status),
-		),
-		slog.Int64("duration", took.Nanoseconds()),
+// nanoseconds, which is the unit Datadog expects under that name. more is added to the object.
+func HTTPRequest(method, url string, status int, took time.Duration, more ...slog.Attr) []slog.Attr {
+	request := []slog.Attr{slog.String("method", method), slog.String("url", url), slog.Int("status_code", status)}
+	return []slog.Attr{slog.GroupAttrs("http", append(request, more...)...), slog.Int64("duration", took.Nanoseconds())}
+}
+
+// Optional is an attribute that is left out if its value is empty.
+func Optional(key, value string) slog.Attr {
+	if value == "" {
+		return slog.Attr{}
 	}
+	return slog.String(key, value)
 }
 
 // Err is the attribute of an error; it is written as error{message,kind}. A nil error gives no attribute.

@@ -93,7 +93,7 @@ func (l serverLines) Write(line []byte) (int, error) {
 	if bytes.HasPrefix(line, []byte("http: panic")) || bytes.HasPrefix(line, []byte("http: Accept error")) {
 		level = slog.LevelWarn
 	}
-	l.Log(context.Background(), level, "the HTTP server reports", "detail", string(bytes.TrimSpace(line)))
+	l.Log(context.Background(), level, "HTTP server error", "detail", string(bytes.TrimSpace(line)))
 	return len(line), nil
 }
 

@@ -14,7 +14,13 @@ const redacted = "[redacted]"
 // half a private key is still a secret. Public keys are redacted too: the label of a block is not to be trusted.
 var pemBlock = regexp.MustCompile(`(?s)-----BEGIN [A-Z0-9 ]+-----.*?(?:-----END [A-Z0-9 ]+-----|$)`)
 
+// userInfo finds the credentials in a URL. A token may also stand in the place of the user's name.
+var userInfo = regexp.MustCompile(`://[^/?#\s"]+@`)
+
 func redactText(s string) string {
+	if strings.Contains(s, "@") {
+		s = userInfo.ReplaceAllString(s, "://"+redacted+"@")
+	}
 	if !strings.Contains(s, "-----BEGIN ") { // nearly every string: no regular expression for it
 		return s
 	}

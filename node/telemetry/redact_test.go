@@ -1,6 +1,7 @@
 package telemetry_test
 
 import (
+	"errors"
 	"log/slog"
 	"strings"
 	"testing"
@@ -120,3 +121,13 @@ func BenchmarkLine(b *testing.B) {
 type discard struct{}
 
 func (discard) Write(p []byte) (int, error) { return len(p), nil }
+
+func TestTheUserInfoOfAURLIsRedacted(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	log := telemetry.NewLogging(telemetry.LogOptions{Output: &out})
+	log.Logger.Info("failed", "error", errors.New("get https://shop:p@ss@node/a@b: refused"))
+	if !strings.Contains(out.String(), "get https://[redacted]@node/a@b: refused") {
+		t.Errorf("the log is %s", &out)
+	}
+}

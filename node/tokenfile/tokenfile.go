@@ -19,8 +19,8 @@ import (
 // MaxBytes is the size limit of a list.
 const MaxBytes = 64 << 10
 
-// minChars is the least length of a token.
-const minChars = 16
+// MinChars is the least length of a token.
+const MinChars = 16
 
 // readOnly is the last word of the line of a token that may not submit transactions.
 const readOnly = "read-only"
@@ -36,7 +36,7 @@ var (
 var (
 	errNoToken  = errors.New("the file has no token: write one a line, such as openssl rand -hex 32 makes")
 	errNotToken = fmt.Errorf("is not a token: write one a line, at least %d characters without spaces, "+
-		"such as openssl rand -hex 32 makes", minChars)
+		"such as openssl rand -hex 32 makes", MinChars)
 	errNotLine = errors.New("is not TOKEN [NAME [read-only]]: write read-only exactly so, and last; " +
 		"a name has up to 30 letters, digits and . _ - @")
 )
@@ -159,5 +159,5 @@ func parseLine(words []string) (Token, error) {
 }
 
 func isToken(text string) bool {
-	return len(text) >= minChars && !strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' })
+	return len(text) >= MinChars && !strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' })
 }

@@ -57,7 +57,7 @@ func New(t *testing.T, program, name string) *Machine {
 }
 
 // routine matches the log lines that would hide the others.
-var routine = regexp.MustCompile(`request answered|block final`)
+var routine = regexp.MustCompile(`request (answered|refused)|block final`)
 
 func (m *Machine) logFile() string { return filepath.Join(m.Dir, "node.log") }
 

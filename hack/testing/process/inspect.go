@@ -26,7 +26,9 @@ func (n *Node) Log() string {
 
 // logTail is the end of the log, without the lines about requests.
 func (n *Node) logTail() string {
-	isRequest := func(line string) bool { return strings.Contains(line, "request answered") }
+	isRequest := func(line string) bool {
+		return strings.Contains(line, "request answered") || strings.Contains(line, "request refused")
+	}
 	lines := slices.DeleteFunc(strings.Split(n.Log(), "\n"), isRequest)
 	return strings.Join(lines[max(0, len(lines)-15):], "\n")
 }

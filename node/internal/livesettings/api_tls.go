@@ -61,7 +61,7 @@ func (c *Certificate) reload(log *slog.Logger) {
 	previous := c.pair.Get()
 	switch result := c.pair.Reload(); {
 	case result.Err != nil && result.ErrChanged:
-		log.Warn("the API keeps its previous certificate", "error", withCertificateFlags(result.Err))
+		log.Warn("failed to reload the API certificate: the previous one stays", "error", withCertificateFlags(result.Err))
 	case !result.Value.Leaf.Equal(previous.Leaf):
 		log.Info("API certificate changed", "file", c.path, "expires", c.Expiry())
 	}

@@ -1,8 +1,12 @@
 package livesettings
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/textfile"
@@ -35,7 +39,36 @@ func (s *Settings) AddTokenFile(path string) (err error) {
 	default:
 		return fmt.Errorf("--api-token-file: %w", err)
 	}
+
+	s.loggedClients = s.apiTokens.Clients()
+	s.log.Info("API tokens loaded", "clients_added", namesOnlyIn(s.loggedClients, nil))
 	return nil
+}
+
+// logClientChanges names the clients whose tokens have changed. One whose token was replaced is in both lists.
+func (s *Settings) logClientChanges() {
+	if s.loggedClients == nil {
+		return
+	}
+
+	before, now := s.loggedClients, s.apiTokens.Clients()
+	if !maps.Equal(before, now) {
+		s.log.Info("API tokens changed",
+			"clients_added", namesOnlyIn(now, before), "clients_revoked", namesOnlyIn(before, now))
+	}
+	s.loggedClients = now
+}
+
+// namesOnlyIn lists the names of the clients that the other set lacks.
+func namesOnlyIn(clients, other map[tokenfile.Client]bool) string {
+	var names []string
+	for client := range clients {
+		if !other[client] {
+			names = append(names, cmp.Or(client.Name, "(unnamed)"))
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(slices.Compact(names), ", ")
 }
 
 // setPipedTokens accepts the tokens of a pipe until the process ends. Reading it again would block, or revoke them.

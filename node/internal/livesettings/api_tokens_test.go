@@ -165,3 +165,28 @@ func TestClientsAndTheTokenFileDoNotRevokeEachOther(t *testing.T) {
 	}
 	want("after the clients are removed", true, nil)
 }
+
+func TestAChangeOfTheTokensIsLoggedWithTheNamesOfTheClients(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "tokens")
+	write := func(text string) {
+		t.Helper()
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("secret-0123456789-a shop\nsecret-0123456789-b bank\n")
+	var log strings.Builder
+	live, err := withTokenFile(&Config{Log: telemetry.NewLogging(telemetry.LogOptions{Output: &log})}, file)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	write("secret-0123456789-c mill\nsecret-0123456789-b bank\n")
+	live.Reload()
+	live.Reload()
+	const want = `"clients_added":"mill","clients_revoked":"shop"`
+	if strings.Count(log.String(), want) != 1 || strings.Contains(log.String(), "secret-") {
+		t.Errorf("the log is %s", &log)
+	}
+}

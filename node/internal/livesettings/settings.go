@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/tokenfile"
 )
 
 const (
@@ -90,6 +91,8 @@ type Settings struct {
 	log       *slog.Logger
 	reloading sync.Mutex
 	files     []*settingFile
+
+	loggedClients map[tokenfile.Client]bool // as the log has them; nil if the API needs no token
 
 	certificate *Certificate // nil: the API has no TLS
 	plainHTTP   atomic.Pointer[httpapi.PlainHTTP]
@@ -168,7 +171,7 @@ func (s *Settings) Reload() {
 		case err != nil && f.fallback != "":
 			s.log.Warn("invalid setting replaced", "setting", f.name, "file", f.path, "value", f.fallback, "error", err)
 		case err != nil:
-			s.log.Warn("setting not changed", "setting", f.name, "file", f.path, "value", value, "error", err)
+			s.log.Warn("invalid setting ignored", "setting", f.name, "file", f.path, "value", value, "error", err)
 		case !f.last.present:
 			s.log.Info("setting reset", "setting", f.name)
 		case f.frequent && wasPresent:
@@ -178,6 +181,7 @@ func (s *Settings) Reload() {
 		}
 	}
 
+	s.logClientChanges()
 	if s.certificate != nil {
 		s.certificate.reload(s.log)
 	}

@@ -78,7 +78,7 @@ func limitMemory(ctx context.Context, log *slog.Logger, container memlimit.Provi
 	case limit == math.MaxInt64, errors.Is(err, memlimit.ErrNoCgroup), errors.Is(err, memlimit.ErrCgroupsNotSupported):
 		log.Debug("memory is not limited")
 	case err != nil: // the node can run without it
-		log.Warn("the memory limit of the container was not read", "error", err)
+		log.Warn("failed to read the container's memory limit", "error", err)
 	default:
 		log.Info("memory limit taken from the container", "limit_bytes", limit)
 	}

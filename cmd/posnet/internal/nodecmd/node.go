@@ -108,7 +108,8 @@ func (s *Settings) Load(cmd *cobra.Command, flags *pflag.FlagSet, cfg *node.Conf
 // apply checks the settings and completes the configuration with them.
 func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	cfg.NoHistory, cfg.NoExplorer = !s.history, !s.explorer
-	cfg.AwaitRepair = os.Getenv("POSNET_POD_NAME") != ""
+	cfg.PodName = os.Getenv("POSNET_POD_NAME")
+	cfg.AwaitRepair = cfg.PodName != ""
 	level, err := telemetry.ParseLevel(s.logLevel)
 	if err != nil {
 		return err
@@ -136,7 +137,7 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 		}
 	}
 	if !cmd.Flags().Changed("ordinal") {
-		if cfg.Ordinal, err = podOrdinal(os.Getenv("POSNET_POD_NAME")); err != nil {
+		if cfg.Ordinal, err = podOrdinal(cfg.PodName); err != nil {
 			return err
 		}
 	}
@@ -149,7 +150,7 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 			cfg.Announce = own[0].Announce
 		}
 	}
-	cfg.Log = telemetry.NewLogging(telemetry.LogOptions{Output: s.Log, Level: level, Format: format, Service: "posnet", Host: os.Getenv("POSNET_POD_NAME")})
+	cfg.Log = telemetry.NewLogging(telemetry.LogOptions{Output: s.Log, Level: level, Format: format, Service: "posnet", Host: cfg.PodName})
 	cfg.Log.SetDefault()
 	cfg.Addresses = podAddress(os.Getenv("POD_IP"), cfg.Log.Logger)
 	warnOfEmptyTokenFile(cmd.Flags(), cfg)
