@@ -2,8 +2,10 @@ package node
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -106,4 +108,18 @@ func (p *process) gossipConfig(genesis chain.Hash) gossip.Config {
 		Log:            p.log,
 		Metrics:        p.metrics.Peers,
 	}
+}
+
+// podOf returns the name of a validator's pod, or "" unless that is known to be of this node's StatefulSet.
+func (p *process) podOf(network *gossip.Network, validator chain.Address) string {
+	if validator == p.identity.Public.Address {
+		return p.cfg.PodName
+	}
+
+	pod, known := network.PodOf(validator)
+	dash := strings.LastIndex(p.cfg.PodName, "-")
+	if !known || dash < 0 || pod.NetworkUID != p.identity.Public.NetworkUID {
+		return ""
+	}
+	return fmt.Sprintf("%s-%d", p.cfg.PodName[:dash], pod.Ordinal)
 }

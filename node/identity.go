@@ -128,7 +128,7 @@ func (c keyCache) load(path string, log *slog.Logger) (keys.PrivateKey, error) {
 func loadKey(path string, log *slog.Logger) (keys.PrivateKey, error) {
 	k, warning, err := keys.LoadPrivateFile(path)
 	if warning != "" {
-		log.Warn("key file", "path", path, "warning", warning)
+		log.Warn("insecure key file", "path", path, "warning", warning)
 	}
 	return k, err
 }

@@ -96,6 +96,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Behind:       func() bool { return behind(progress()) },
 		Network:      c.net,
 		Uptime:       uptime,
+		PodOf:        func(validator chain.Address) string { return p.podOf(c.net, validator) },
 		Log:          p.log,
 
 		RestoredHeight: datadir.LoadOrigin(p.cfg.DataDir).Height,

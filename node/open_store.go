@@ -28,10 +28,12 @@ func (p *process) openStore(ctx context.Context, genesis chain.Hash) (*store.Sto
 	}.WithCaches(p.cfg.CacheBytes)
 
 	db, err := store.Open(vfs.Default, dir, options)
+	began := uptime()
 	wasFull := errors.Is(err, store.ErrNoSpace)
 	if wasFull {
 		p.status.waiting.Store(new(diskFull))
-		p.log.Error("the disk is full: the node waits for room", "doing", "open the database", "error", err)
+		p.log.Error("disk full: the node pauses until space is free", "reason", diskFull.Code,
+			"doing", "open the database", "error", err)
 	}
 	for errors.Is(err, store.ErrNoSpace) {
 		if !pause.For(ctx, pruning.CheckInterval) {
@@ -45,7 +47,7 @@ func (p *process) openStore(ctx context.Context, genesis chain.Hash) (*store.Sto
 	}
 
 	if wasFull {
-		p.log.Info("there is room on the disk again")
+		p.log.Info("disk no longer full", "reason", diskFull.Code, "duration", uptime()-began)
 	}
 	return db, nil
 }

@@ -37,7 +37,7 @@ func recordPrivacy(c *Config) error {
 func (p *process) markPrivacy(db *store.Store) error {
 	err := db.MarkPrivate(p.cfg.PrivateChain)
 	if errors.Is(err, store.ErrNoSpace) {
-		p.log.Warn("the disk is full: the next start records in the database whether the chain is private")
+		p.log.Warn("disk full: the next start records in the database whether the chain is private")
 		return nil
 	}
 	return err

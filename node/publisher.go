@@ -42,13 +42,18 @@ type publisher struct {
 func (p *publisher) observer() replica.Observer {
 	return replica.Observer{
 		Clock:       time.Now,
-		Synced:      p.recorder.Synced,
+		Synced:      p.synced,
 		Executed:    p.recorder.Executed,
 		Equivocated: p.recorder.Equivocated,
 		Stepped:     p.stepped,
 		Decided:     p.decided,
 		Halted:      p.halted,
 	}
+}
+
+func (p *publisher) synced(file string, took time.Duration) {
+	p.recorder.Synced(file, took)
+	p.warnings.Synced(file, took)
 }
 
 func (p *publisher) stepped(height, round uint64, step consensus.StepName) {

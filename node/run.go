@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,13 +39,16 @@ func Run(ctx context.Context, cfg Config) error {
 	cfg.PrivateChain = cfg.IsPrivate()
 	err := runOnce(ctx, &cfg, nil)
 	for ctx.Err() == nil && startsAgain(&cfg, err) {
-		cfg.Log.Logger.Warn("the node starts again", "reason", err)
+		cfg.Log.Logger.Warn("node restarting", "reason", err.Error())
 		err = runOnce(ctx, &cfg, err)
 	}
-	if asksForRestart(err) {
-		return nil // ctx has ended before the node could start again
+	if err != nil && !asksForRestart(err) { // after such a request, ctx has ended before the node could start again
+		return err
 	}
-	return err
+
+	cause := cmp.Or(context.Cause(ctx), context.Canceled) // names the signal
+	cfg.Log.Logger.Info("node stopped", "reason", cause.Error())
+	return nil
 }
 
 // startsAgain reports whether a run that ended with err is followed by another: one that waits for the repair of
@@ -145,7 +149,6 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	if err := p.runParts(ctx, c); err != nil {
 		return c.peerKey.CarryOver(err)
 	}
-	p.log.Info("node stopped")
 	return nil
 }
 

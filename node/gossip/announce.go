@@ -96,7 +96,7 @@ func (a *announced) follow(ctx context.Context, resolve resolver, log *slog.Logg
 		detail := "--announce " + host + " " + reasonOf(err)
 		if detail != logged && ctx.Err() == nil {
 			logged = detail
-			log.Warn("announced address not resolved", slog.String("detail", detail))
+			log.Warn("failed to resolve the announced address", slog.String("detail", detail))
 		}
 	}
 }

@@ -70,6 +70,7 @@ type discovery struct {
 	seedErrors seedErrors
 	clocks     clocks
 	dissenters dissenters
+	pods       pods
 
 	mu         sync.Mutex
 	candidates map[PeerID]*candidate

@@ -147,7 +147,7 @@ func (n *Network) serveBlocks(_ network.Stream, ask *blocksAsk, w *bufio.Writer)
 	for i := range min(ask.Max, MaxBlocks) {
 		block, cert, err := n.cfg.Blocks.BlockAndCertificate(ask.From + i)
 		if err != nil {
-			n.log.Error("block not served", slog.Uint64("height", ask.From+i), slog.Any("error", err))
+			n.log.Error("failed to serve a block", slog.Uint64("height", ask.From+i), slog.Any("error", err))
 			return err
 		}
 		if block == nil || (i > 0 && sent+len(block)+len(cert) > maxAnswerBytes) {
@@ -195,7 +195,7 @@ func (n *Network) servePart(from SnapshotSource, ask *partAsk, w *bufio.Writer) 
 		b, err = from.Proof(ask.Height)
 	}
 	if err != nil {
-		n.log.Error("part of a snapshot not served", slog.Uint64("height", ask.Height), slog.Any("error", err))
+		n.log.Error("failed to serve a snapshot chunk", slog.Uint64("height", ask.Height), slog.Any("error", err))
 		return err
 	}
 	if b == nil {
@@ -225,7 +225,7 @@ func (n *Network) serveHeaders(from SnapshotSource, ask *headersAsk, w *bufio.Wr
 	for i := range min(ask.Max, MaxHeaders) {
 		h, err := from.Header(ask.From+i, ask.Set)
 		if err != nil {
-			n.log.Error("header not served", slog.Uint64("height", ask.From+i), slog.Any("error", err))
+			n.log.Error("failed to serve a header", slog.Uint64("height", ask.From+i), slog.Any("error", err))
 			return err
 		}
 		if h == nil {

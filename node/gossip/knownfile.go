@@ -95,7 +95,7 @@ func (d *discovery) saveKnown(save func([]byte) error) {
 		if err == nil {
 			saved = file
 		} else if !failing {
-			d.log.Warn("known peers not saved", slog.Any("error", err))
+			d.log.Warn("failed to save known peers", slog.Any("error", err))
 		}
 		failing = err != nil
 	}

@@ -198,7 +198,12 @@ func (n *Network) logPeer(l *link, up bool) {
 			connected++
 		}
 	}
-	n.log.Info("peers changed", slog.Int("connected", connected), slog.String("peer", l.id.String()), slog.Bool("up", up))
+
+	message := "peer disconnected"
+	if up {
+		message = "peer connected"
+	}
+	n.log.Info(message, slog.Int("connected", connected), slog.String("peer", l.id.String()), slog.Bool("up", up))
 }
 
 func (l *link) hasHello() bool {

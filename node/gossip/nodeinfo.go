@@ -36,6 +36,8 @@ type identity struct {
 	starting   bool         // it may not listen yet
 	private    bool         // it accepts only members and guests
 	recovery   chain.Hash   // the fingerprint of the one that it has adopted, or zero
+	address    string       // of its validator
+	pod        Pod
 }
 
 // seedClient asks seeds, which may be behind a proxy that redirects. serviceClient asks the service, which is the nodes themselves. Each request
@@ -81,6 +83,7 @@ func (d *discovery) identify(ctx context.Context, client *http.Client, addr stri
 		return who, err
 	}
 
+	d.pods.add(who.address, who.pod)
 	d.clocks.compare(who.id, addr, resp.Header, sent, answered)
 	if who.recovery != d.recovery && !who.starting { // a node that starts may not have read its recovery yet
 		return who, d.reportRecovery(who.id, &OtherRecovery{Node: addr, Theirs: who.recovery, Ours: d.recovery})
@@ -101,6 +104,9 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 		ListenPort  int      `json:"listenPort"`
 		Addresses   []string `json:"addresses"`
 		Private     bool     `json:"private"`
+		Address     string   `json:"address"`
+		NetworkUID  string   `json:"networkUID"`
+		Ordinal     uint64   `json:"ordinal"`
 		Recovery    struct {
 			Fingerprint chain.Hash `json:"fingerprint"`
 		} `json:"recovery"`
@@ -123,6 +129,7 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 		return identity{}, fmt.Errorf("identify node: it reports peer port %d", node.P2PPort)
 	}
 	out := identity{id: id, port: node.P2PPort, starting: node.State == api.StateStarting, private: node.Private}
+	out.address, out.pod = node.Address, Pod{NetworkUID: node.NetworkUID, Ordinal: node.Ordinal}
 	out.recovery = node.Recovery.Fingerprint
 	if node.ListenPort > 0 && node.ListenPort <= 65535 && node.ListenPort != node.P2PPort {
 		out.listenPort = node.ListenPort

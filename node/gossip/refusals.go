@@ -39,5 +39,5 @@ func (r *refusalLog) add(id PeerID) {
 	}
 
 	r.logged[id] = true
-	r.log.Info("stranger refused", slog.String("peer", id.String()))
+	r.log.Info("peer refused: neither member nor guest", slog.String("peer", id.String()))
 }

@@ -16,7 +16,7 @@ func TestRefusedStrangersAreLoggedButCannotFillTheLog(t *testing.T) {
 	refusals.now = func() time.Time { return now }
 	expect := func(when string, lines int) {
 		t.Helper()
-		if got := strings.Count(out.String(), "stranger refused"); got != lines {
+		if got := strings.Count(out.String(), "peer refused"); got != lines {
 			t.Errorf("%s the log has %d lines, want %d", when, got, lines)
 		}
 	}

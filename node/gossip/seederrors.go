@@ -84,7 +84,7 @@ func (e *seedErrors) note(now time.Time, seed, reason string, alone bool) {
 	if alone {
 		level = slog.LevelWarn
 	}
-	e.log.Log(context.Background(), level, "seed leads to no peer", slog.String("detail", seed+" "+reason))
+	e.log.Log(context.Background(), level, "cannot connect to seed", slog.String("detail", seed+" "+reason))
 }
 
 // current lists the seeds whose reason was logged, each with its last one.

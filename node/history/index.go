@@ -104,7 +104,7 @@ func (x *Index) Run(ctx context.Context) error {
 		}
 		if to := x.height(); !began.IsZero() && ctx.Err() == nil {
 			if to > from+maxLag {
-				x.log.Info("history of accounts made", "from", from+1, "to", to, "seconds", time.Since(began).Seconds())
+				x.log.Info("account history indexed", "from", from+1, "to", to, "seconds", time.Since(began).Seconds())
 			}
 			began = time.Time{}
 		}

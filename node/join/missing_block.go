@@ -57,17 +57,26 @@ func (w *Watcher) Missing() string { return *w.missing.Load() }
 // Run checks once a second, until ctx ends. It returns [ErrReplaceState] when the block has been missing for long and
 // the node may download a snapshot instead. It waits for the backup first, because a node that downloads serves no blocks.
 func (w *Watcher) Run(ctx context.Context) error {
-	var since time.Time // when the block began to be missing
+	var since time.Time    // when the block began to be missing
+	var loggedAt time.Time // when that was first logged, or zero; unlike since, it outlasts a time without peers
+	var height uint64      // of the node at that time
 	return pause.Every(ctx, time.Second, func() error {
 		before := w.Missing()
 		missing := w.check()
 		w.missing.Store(&missing)
+		if !loggedAt.IsZero() && w.cfg.Height() > height {
+			w.cfg.Log.Info("missing block received", "height", height+1, "duration", time.Since(loggedAt))
+			loggedAt = time.Time{}
+		}
 		if missing == "" {
 			return nil
 		}
 
 		if missing != before {
 			w.cfg.Log.Warn("block missing", "detail", missing)
+		}
+		if loggedAt.IsZero() {
+			loggedAt, height = time.Now(), w.cfg.Height()
 		}
 		if before == "" {
 			since = time.Now()

@@ -82,7 +82,7 @@ func (n network) fetchBlock(ctx context.Context, id gossip.PeerID, height uint64
 // blame reports a peer whose answer was invalid.
 func (n network) blame(peer string, err error) {
 	id := gossip.PeerID(peer)
-	n.log.Warn("invalid part of a state received", "peer", id.String(), "error", err)
+	n.log.Warn("invalid snapshot chunk received", "peer", id.String(), "error", err)
 
 	offence := gossip.OffenceInvalid
 	if errors.Is(err, snapshot.ErrFalse) {

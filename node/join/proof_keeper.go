@@ -62,7 +62,7 @@ func (k *ProofKeeper) due(now time.Time) (peers []gossip.Peer) {
 func (k *ProofKeeper) attempt(ctx context.Context, peers []gossip.Peer) (done bool) {
 	done, err := k.improve(ctx, peers)
 	if err != nil && ctx.Err() == nil {
-		k.Log.Warn("proof of the validators not stored", "error", err)
+		k.Log.Warn("failed to store the validator set proof", "error", err)
 	}
 	return done && err == nil
 }

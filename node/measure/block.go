@@ -1,8 +1,11 @@
 package measure
 
 import (
+	"context"
+	"log/slog"
 	"time"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
@@ -14,6 +17,8 @@ const maxDrawnRounds = 16
 
 // Decided records a block that has become final.
 func (r *Recorder) Decided(b *replica.FinalBlock) {
+	r.logBlock(b)
+
 	m := &r.cfg.Metrics.Consensus
 	m.ChainHeight.Set(float64(b.Block.Header.Height))
 	m.Rounds.Observe(float64(r.failedRounds(b) + 1))
@@ -29,6 +34,26 @@ func (r *Recorder) Decided(b *replica.FinalBlock) {
 
 	r.recordCertificate(b)
 	r.recordOwnValidator(b)
+}
+
+// logBlock logs a new block at level info, and an old one at level debug: catching up logs its own progress.
+func (r *Recorder) logBlock(b *replica.FinalBlock) {
+	level, header := slog.LevelInfo, &b.Block.Header
+	if !b.Proposed && isOld(header, r.cfg.SyncTarget()) {
+		level = slog.LevelDebug
+	}
+	r.cfg.Log.Log(context.Background(), level, "block final", "height", header.Height, "round", b.Certificate.Round,
+		"block", b.Hash.Short(), "txs", len(b.Block.Txs), "forger", header.Forger.String())
+}
+
+// isOld reports whether a fetched block is far from the end of the chain. On a busy chain a healthy node fetches a few
+// blocks now and then. They are new, and people count their lines.
+func isOld(header *chain.Header, target uint64) bool {
+	if target < header.Height { // too few validators are connected to tell
+		return time.Since(time.UnixMilli(int64(header.Time))) > time.Minute
+	}
+	const newest = 16
+	return target-header.Height >= newest
 }
 
 // isOfRecovery reports whether the members of a recovery have decided a block.

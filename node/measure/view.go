@@ -2,6 +2,7 @@ package measure
 
 import (
 	"context"
+	"strconv"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/replica"
@@ -58,7 +59,7 @@ func (r *Recorder) recordMembership(v *replica.View) {
 // recordRules sets the gauges of the protocol and of its parameters, and logs a change of the version.
 func (r *Recorder) recordRules(p *chain.Params, version uint64) {
 	if r.version != 0 && r.version != version {
-		r.cfg.Log.Info("the chain has a new version of the protocol", "version", version)
+		r.cfg.Log.Info("protocol upgraded", "version", strconv.FormatUint(version, 10))
 	}
 	r.version = version
 

@@ -55,6 +55,7 @@ type Pruner struct {
 	noMoreToDrop atomic.Bool // the blocks that may be removed do not free enough space
 	waiting      atomic.Bool // more blocks would be removed if the backup had them
 	stateBytes   uint64      // as last measured
+	shortSince   time.Time   // when a shortage was logged whose end was not, or zero
 
 	freeing       sync.Mutex // held while blocks are removed, or the space of the state is reclaimed
 	reclaimFailed bool       // at the last attempt; only RunState uses it
@@ -64,7 +65,7 @@ type Pruner struct {
 func (p *Pruner) Run(ctx context.Context) error {
 	for running := true; running; running = pause.For(ctx, CheckInterval) {
 		if err := p.check(ctx); err != nil && ctx.Err() == nil {
-			p.Log.Error("old blocks not removed", "error", err)
+			p.Log.Error("failed to prune old blocks", "error", err)
 		}
 	}
 	return nil
@@ -100,7 +101,13 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 	}
 	u.Used -= min(u.Used, p.pinned.bytes)
 	keep, ok := p.Keep()
-	if !ok || u.Used <= u.Size/100*fullAbove {
+	hasRoom := u.Used <= u.Size/100*fullAbove
+	if hasRoom && !p.shortSince.IsZero() {
+		p.Log.Info("disk no longer nearly full", "used_bytes", u.Used, "size_bytes", u.Size,
+			"duration", time.Since(p.shortSince))
+		p.shortSince = time.Time{}
+	}
+	if !ok || hasRoom {
 		p.noMoreToDrop.Store(false)
 		p.waiting.Store(false)
 		return nil
@@ -174,6 +181,9 @@ func (p *Pruner) noteShortage(u Usage, dropped, below, keep uint64) {
 	waiting := short && p.Store.Base() < below
 	exhausted := short && (!waiting || p.stateBytes > goal)
 
+	if short && p.shortSince.IsZero() {
+		p.shortSince = time.Now()
+	}
 	wasWaiting, wasExhausted := p.waiting.Swap(waiting), p.noMoreToDrop.Swap(exhausted)
 	if waiting && !wasWaiting {
 		p.Log.Warn("pruning waits for the backup", "used_bytes", u.Used, "size_bytes", u.Size, "first_height", p.Store.Base())

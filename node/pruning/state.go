@@ -10,14 +10,14 @@ import (
 // First it has the store count its records, if their number is unknown.
 func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
 	if err := p.Store.CountRecords(ctx); err != nil && ctx.Err() == nil {
-		p.Log.Error("records of the state not counted; its growth cannot be predicted", "error", err)
+		p.Log.Error("failed to count state records; growth cannot be predicted", "error", err)
 	}
 
 	for pause.For(ctx, CheckInterval) {
 		for more := true; more && ctx.Err() == nil; {
 			var err error
 			if more, err = p.Store.Prune(keep); err != nil {
-				p.Log.Error("old versions of the state not removed; they only take space", "error", err)
+				p.Log.Error("failed to prune old state versions; they only take space", "error", err)
 				return nil
 			}
 		}

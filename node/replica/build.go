@@ -80,7 +80,7 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 
 	out, refused, err := r.applySelection(block, seed)
 	if err != nil {
-		r.log.Error("forging failed", "height", h.Height, "error", err)
+		r.log.Error("failed to build a block", "height", h.Height, "error", err)
 	}
 	if err != nil || !r.isDue(block) {
 		r.attempts.fail(r.cfg.Ports.Uptime())

@@ -3,6 +3,7 @@ package replica
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/signer"
@@ -15,6 +16,9 @@ import (
 // is a slow node. Continuing in order, later, is always safe. Skipping the effect
 // would cost liveness: the core requests a vote only once, and without it the
 // height may never end.
+
+// reasonDiskFull is the reason in the log, and the same as in the API.
+const reasonDiskFull = "DiskFull"
 
 // noSpace reports whether an error means a full disk: nothing was written, and the
 // call may be repeated.
@@ -33,7 +37,9 @@ func (r *Replica) writeFailed(doing string, err error) bool {
 		return true
 	}
 	if !r.retrying {
-		r.log.Error("the disk is full: the node waits for room", "doing", doing, "height", r.core.Height(), "error", err)
+		r.fullAt = r.cfg.Ports.Uptime()
+		r.log.Error("disk full: the node pauses until space is free", "reason", reasonDiskFull,
+			"doing", doing, "height", r.core.Height(), "error", err)
 	}
 	r.diskFull = true
 	return true
@@ -67,7 +73,8 @@ func (r *Replica) retryStalled() bool {
 	r.drain(effects)
 	r.retrying = false
 	if !r.diskFull && r.err == nil {
-		r.log.Info("there is room on the disk again")
+		r.log.Info("disk no longer full", "reason", reasonDiskFull,
+			"duration", time.Duration(r.cfg.Ports.Uptime()-r.fullAt)*time.Millisecond)
 	}
 	return !r.diskFull && r.err == nil
 }
@@ -75,7 +82,7 @@ func (r *Replica) retryStalled() bool {
 // stoppedError is why the replica does not run, or nil.
 func (r *Replica) stoppedError() error {
 	if r.err == nil && r.diskFull {
-		return fmt.Errorf("the node waits for room: %w", store.ErrNoSpace)
+		return fmt.Errorf("the node waits for disk space: %w", store.ErrNoSpace)
 	}
 	return r.err
 }

@@ -3,6 +3,7 @@ package replica
 import (
 	"errors"
 	"slices"
+	"strconv"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
@@ -41,7 +42,8 @@ func (r *Replica) report(e *chain.Evidence) {
 		return
 	}
 	r.evidence = append(r.evidence, e)
-	r.log.Warn("equivocation detected", "validator", e.Validator.String(), "kind", uint64(e.Kind))
+	r.log.Warn("equivocation detected: a validator signed twice", "validator", e.Validator.String(),
+		"kind", strconv.FormatUint(uint64(e.Kind), 10))
 	r.cfg.Observer.Equivocated(e)
 	r.cfg.Ports.Broadcast(FrameEvidence, chain.Encode(e))
 }

@@ -50,8 +50,6 @@ func (o *Observer) synced(file string, start time.Time) {
 }
 
 func (r *Replica) observeDecision(b *chain.Block, size int, hash chain.Hash, cert *chain.Certificate, out *ledger.Outcome) {
-	r.log.Info("block final", "height", b.Header.Height, "round", cert.Round, "block", hash.Short(),
-		"txs", len(b.Txs), "forger", b.Header.Forger.String())
 	d := FinalBlock{Block: b, Hash: hash, Certificate: cert, Outcome: out, Set: r.tip.set, Seed: r.tip.seed, Size: size}
 	if came, ok := r.firstSeen[hash]; ok {
 		d.Proposed, d.Took = true, r.cfg.Ports.Uptime()-came

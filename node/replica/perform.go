@@ -193,7 +193,8 @@ func (r *Replica) noteStep() {
 		return
 	}
 	if round != r.round && round > 0 {
-		r.log.Info("round entered", slog.Uint64("height", r.core.Height()), slog.Uint64("round", round))
+		// Each turn of an offline validator leads here, and the line of the block has its round.
+		r.log.Debug("round entered", slog.Uint64("height", r.core.Height()), slog.Uint64("round", round))
 	}
 	r.round, r.step = round, step
 	if r.cfg.Observer.Stepped != nil {

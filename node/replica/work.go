@@ -72,7 +72,7 @@ func (r *Replica) tryPool() bool {
 	}
 
 	if err != nil {
-		r.log.Error("trying the transactions of the pool failed", "height", trial.Header.Height, "error", err)
+		r.log.Error("failed to execute pending transactions", "height", trial.Header.Height, "error", err)
 	}
 	r.attempts.fail(r.cfg.Ports.Uptime())
 	r.dropRefused(refused)

@@ -96,7 +96,7 @@ func (s *Source) pin() {
 	now := s.now()
 	s.pins = append(s.pins, &pin{tip: tip, view: v, born: now, asked: now})
 	s.since = time.Time{}
-	s.cfg.Log.Info("state pinned for nodes that join", "height", tip.Height)
+	s.cfg.Log.Info("snapshot pinned for joining nodes", "height", tip.Height)
 }
 
 // expire releases pins that are not asked for, or too old. It is called under the lock.
@@ -105,7 +105,7 @@ func (s *Source) expire(now time.Time) {
 		over := now.Sub(p.asked) > pinIdle || now.Sub(p.born) > pinLife
 		if over {
 			p.view.Close()
-			s.cfg.Log.Info("state released", "height", p.tip.Height)
+			s.cfg.Log.Info("snapshot released", "height", p.tip.Height)
 		}
 		return over
 	})
@@ -251,13 +251,14 @@ func (s *Source) computeManifest(p *pin, v *store.View) {
 	defer s.mu.Unlock()
 	if err != nil {
 		if !errors.Is(err, errClosing) {
-			s.cfg.Log.Error("manifest not made", "height", p.tip.Height, "error", err)
+			s.cfg.Log.Error("failed to create the snapshot manifest", "height", p.tip.Height, "error", err)
 		}
 		p.begun = false // the next request has it tried again
 		return
 	}
 	p.manifest, p.starts = chain.Encode(&m), starts
-	s.cfg.Log.Info("manifest made", "height", p.tip.Height, "chunks", m.Chunks(), "bytes", m.Bytes, "seconds", s.now().Sub(began).Seconds())
+	s.cfg.Log.Info("snapshot manifest created", "height", p.tip.Height, "chunks", m.Chunks(), "bytes", m.Bytes,
+		"seconds", s.now().Sub(began).Seconds())
 }
 
 // Chunk is a chunk of the state of a height; nil if there is none.

@@ -70,7 +70,7 @@ func (l pebbleLogger) Infof(format string, args ...any) {
 
 // Errorf is for failures that Pebble retries.
 func (l pebbleLogger) Errorf(format string, args ...any) {
-	l.s.log.Warn("pebble reports an error", "detail", fmt.Sprintf(format, args...))
+	l.s.log.Warn("database error", "detail", fmt.Sprintf(format, args...))
 }
 
 // Fatalf is called where Pebble cannot continue, and must not return. [recoverFatal] turns the panic into an error; in one of Pebble's own
@@ -114,7 +114,7 @@ func (s *Store) fail(doing string, cause error) error {
 	if s.opts.OnFatal != nil { // it reports the error
 		s.opts.OnFatal(err)
 	} else {
-		s.log.Error("store failed", "error", err)
+		s.log.Error("database failed", "error", err)
 	}
 	return err
 }
@@ -153,8 +153,8 @@ func (s *Store) listener() *pebble.EventListener {
 			s.log.Error("damaged file in the database", "path", info.Path, "error", info.Details, "action", ErrCorrupt.Error())
 		},
 		WriteStallBegin: func(info pebble.WriteStallBeginInfo) {
-			s.log.Warn("commits wait for the disk to catch up", "reason", info.Reason)
+			s.log.Warn("database write stall: commits wait for the disk", "reason", info.Reason)
 		},
-		WriteStallEnd: func() { s.log.Info("commits continue") },
+		WriteStallEnd: func() { s.log.Info("database write stall ended") },
 	}
 }

@@ -147,7 +147,7 @@ func (s *Store) dropBlocks(below uint64, h History) (dropped uint64, records []K
 	b.deleteRange(appendStateKey(nil, h.LocalKey(first)), appendStateKey(nil, h.LocalKey(next)))
 	if h.First != nil && b.err == nil {
 		if record, err := h.First(s, next); err != nil { // no reason to let the disk run full
-			s.log.Warn("the first block that stays lacks a record that depends on dropped blocks", "height", next, "error", err)
+			s.log.Warn("oldest kept block lacks a record that depends on pruned blocks", "height", next, "error", err)
 		} else {
 			records = append(records, record)
 		}
@@ -175,7 +175,7 @@ func (s *Store) dropIndexes(b *batch, height uint64, stored []byte, h History) (
 	}
 	if h.Keep != nil {
 		if record, err := h.Keep(s, height, block); err != nil {
-			s.log.Warn("the records that should stay of an old block cannot be made", "height", height, "error", err)
+			s.log.Warn("failed to keep the records of a pruned block", "height", height, "error", err)
 		} else if record.Value != nil {
 			kept = append(kept, record)
 		}

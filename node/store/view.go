@@ -68,7 +68,7 @@ func (s *Store) release(v *sharedView) {
 		return
 	}
 	if err := v.snapshot.Close(); err != nil {
-		s.log.Error("snapshot was not released", "error", err)
+		s.log.Error("failed to release a database snapshot", "error", err)
 	}
 }
 

@@ -1,5 +1,5 @@
 // Package warnings finds what needs attention on a running node, such as a halted chain or a wrong clock. A [Monitor]
-// keeps the list that the API reports, and logs each warning that lasts.
+// keeps the list that the API reports, and logs the beginning and the end of each incident.
 package warnings
 
 import (
@@ -41,6 +41,8 @@ type Config struct {
 	Network *gossip.Network
 	Uptime  func() time.Duration // a monotonic clock
 	Log     *slog.Logger
+
+	PodOf func(validator chain.Address) string // the name of its pod, or ""
 }
 
 // Monitor keeps the warnings of a node. Its methods may be called from any goroutine.
@@ -49,6 +51,7 @@ type Monitor struct {
 	startedAt time.Duration                 // the uptime at which it was made
 	current   atomic.Pointer[[]api.Warning] // the result of the last check
 	dueSince  atomic.Int64                  // the uptime since which the next block is due, or 0 if it is not
+	syncs     syncTimes
 }
 
 // NewMonitor returns a monitor that has no warnings until it runs.
@@ -81,15 +84,19 @@ func (m *Monitor) TrackDue(before, next *replica.View) {
 	}
 }
 
-// Run checks once a second and logs the warnings that last, until ctx ends.
+// Run checks once a second and logs the incidents, until ctx ends.
 func (m *Monitor) Run(ctx context.Context) error {
-	logged := warningLog{}
+	log := newWarningLog(&m.cfg)
 	return pause.Every(ctx, time.Second, func() error {
+		v := m.cfg.View() // before the check, so that a halt is not noted at the height that has ended it
 		found := m.check()
 		m.current.Store(&found)
-		for _, w := range logged.update(m.cfg.Uptime(), found) {
-			m.cfg.Log.Warn("needs attention", "reason", w.Reason, "detail", w.Message)
-		}
+
+		now := m.cfg.Uptime()
+		log.update(&observation{
+			now: now, view: v, warnings: m.Current(), slowSync: m.syncs.judge(now),
+			stuck: m.cfg.Stuck() != "", behind: m.cfg.Behind(), alone: len(m.cfg.Network.Peers()) == 0,
+		})
 		return nil
 	})
 }

@@ -61,36 +61,6 @@ func TestPayersAreToldOfAFullDiskAtOnceAlsoWhileTheOthersContinue(t *testing.T) 
 	}
 }
 
-func TestAWarningIsLoggedOnceItLastsAndOnce(t *testing.T) {
-	t.Parallel()
-	listening, halted, isolated := api.Warning{Reason: api.ReasonListening}, api.Warning{Reason: api.WarningChainHalted}, api.Warning{Reason: api.WarningNoPeers}
-	log := warningLog{}
-	for i, step := range []struct {
-		at    time.Duration
-		found []api.Warning
-		want  string
-	}{
-		{0, []api.Warning{listening}, ""},
-		{warnAfter, []api.Warning{listening}, api.ReasonListening},
-		{2 * warnAfter, []api.Warning{listening, halted}, ""},
-		{3 * warnAfter, []api.Warning{listening, halted}, api.WarningChainHalted},
-		{4 * warnAfter, []api.Warning{halted}, ""},
-		{5 * warnAfter, []api.Warning{halted, listening}, ""},
-		{6 * warnAfter, []api.Warning{halted, listening}, api.ReasonListening},
-		{7 * warnAfter, nil, ""},
-		{8 * warnAfter, []api.Warning{listening, isolated}, ""},
-		{9 * warnAfter, []api.Warning{listening, isolated}, ""}, // each seed is logged
-	} {
-		var got []string
-		for _, w := range log.update(step.at, step.found) {
-			got = append(got, w.Reason)
-		}
-		if strings.Join(got, " ") != step.want {
-			t.Errorf("step %d: it logs %q, want %q", i, got, step.want)
-		}
-	}
-}
-
 func TestAValidatorThatCannotSignSaysWhy(t *testing.T) {
 	t.Parallel()
 	set := validators(t, 2)
