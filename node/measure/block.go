@@ -50,7 +50,8 @@ func (r *Recorder) logBlock(b *replica.FinalBlock) {
 // blocks now and then. They are new, and people count their lines.
 func isOld(header *chain.Header, target uint64) bool {
 	if target < header.Height { // too few validators are connected to tell
-		return time.Since(time.UnixMilli(int64(header.Time))) > time.Minute
+		// A block has only a time of day. A wrong clock changes no more than the level of its line.
+		return int64(header.Time) < time.Now().Add(-time.Minute).UnixMilli()
 	}
 	const newest = 16
 	return target-header.Height >= newest
