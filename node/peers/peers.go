@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strconv"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
@@ -114,7 +115,7 @@ func (h *frameHandler) onFrame(from gossip.PeerID, kind gossip.FrameKind, payloa
 }
 
 func (h *frameHandler) onRefused(from gossip.PeerID, kind gossip.FrameKind, err error) {
-	h.log.Debug("frame refused", "peer", from.String(), "kind", int(kind), "error", err)
+	h.log.Debug("frame refused", "peer", from.String(), "kind", strconv.Itoa(int(kind)), "error", err)
 	switch {
 	case errors.Is(err, chain.ErrEncoding), errors.Is(err, chain.ErrTooLarge):
 		h.misbehaved(from, gossip.OffenceMalformed)
