@@ -45,7 +45,7 @@ const FieldOwner = kube.FieldOwner
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 //
-// It creates pods only as a dry run, and lists quotas, to learn when a refused rollout can continue.
+// It creates a pod as a dry run, and lists quotas, to learn when a refused rollout can continue.
 //
 // +kubebuilder:rbac:groups="",resources=pods,verbs=create
 // +kubebuilder:rbac:groups="",resources=resourcequotas,verbs=list

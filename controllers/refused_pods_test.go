@@ -124,7 +124,7 @@ func TestARequiredLabelReachesTheRefusedPod(t *testing.T) {
 			w.declareTag("v2")
 			w.untilReady(r)
 			w.rounds(r, 1)
-			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Telemetry.LogLevel = "debug" })
+			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.PullPolicy = "Always" })
 			w.rounds(r, 2)
 		},
 		"after Redeploy in Rancher": func(w *fakeCluster, r *Reconciler) {

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/lists"
 )
 
@@ -25,7 +26,11 @@ func isQuotaRefusal(message string) bool { return strings.Contains(message, exce
 // quota with scopes may not apply to these pods, so it counts only if the refusal of the dry run names it.
 func (s *Syncer) quotaShortage(ctx context.Context, in *Input, want *appsv1.StatefulSet, refusal string) (string, error) {
 	var quotas corev1.ResourceQuotaList
-	if err := s.Objects.APIReader.List(ctx, &quotas, client.InNamespace(in.Network.Namespace)); err != nil {
+	err := s.Objects.APIReader.List(ctx, &quotas, client.InNamespace(in.Network.Namespace))
+	if kube.LacksRight(err) {
+		return refusal, nil // with a role that was copied from 0.7.0, the dry run decides alone
+	}
+	if err != nil {
 		return "", fmt.Errorf("list ResourceQuotas: %w", err)
 	}
 
