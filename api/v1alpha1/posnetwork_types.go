@@ -22,6 +22,8 @@ import (
 // +kubebuilder:printcolumn:name="Chain",type=string,priority=1,JSONPath=`.status.chainID`,description="Name of the chain"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Warning",type=string,JSONPath=`.status.warning`,description="What is declared beside the chain, and fails or needs a look: see docs/troubleshooting.md#warnings"
+// +kubebuilder:printcolumn:name="Version",type=string,priority=1,JSONPath=`.status.nodeVersions`,description="Versions that the nodes report"
+// +kubebuilder:printcolumn:name="Image",type=string,priority=1,JSONPath=`.status.image`,description="Image in the nodes' pod template"
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name of a PoSNetwork has at most 40 characters: the names of its pods and services are made from it and may not exceed 63"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name of a PoSNetwork is made of lower-case letters, digits and dashes, and starts with a letter: services are named after it"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.chainID) || (has(oldSelf.spec.chainID) ? self.spec.chainID == oldSelf.spec.chainID : has(oldSelf.status.chainID) && self.spec.chainID == oldSelf.status.chainID)",message="chainID is part of the genesis and cannot change: make a new PoSNetwork for a new chain",fieldPath=".spec.chainID"

@@ -29,8 +29,8 @@ func (p *POS) UnmarshalJSON(text []byte) error {
 // ValidatorsSpec declares the validators.
 type ValidatorsSpec struct {
 	// replicas is the number of validator pods. Added pods catch up and receive the declared stake. Removed pods leave the validator set
-	// first. Scaling down is refused if the remaining validators would hold 2/3 of the stake or less. A network needs at least 4
-	// validators to survive the failure of one.
+	// first. If they keep stake that the operator does not unbond, scaling down is refused unless more than 2/3 of all
+	// stake stays online. A network needs at least 4 validators to survive the failure of one.
 	// +kubebuilder:validation:XValidation:rule="self > 0",message="a network has at least one validator: to end all pods and keep the chain, set spec.stopped"
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=200

@@ -46,6 +46,12 @@ type PoSNetworkStatus struct {
 	// defaultImage is the image that the operator ran when the network was created. Operator upgrades do not change it.
 	DefaultImage string `json:"defaultImage,omitempty"`
 
+	// nodeVersions lists the versions that the nodes last reported, such as "v0.7.0,v0.8.0" during an upgrade.
+	NodeVersions string `json:"nodeVersions,omitempty"`
+
+	// operatorVersion is the version of the operator that wrote this status.
+	OperatorVersion string `json:"operatorVersion,omitempty"`
+
 	// replicas is the number of validators, even while the network is stopped. It differs from the spec while scaling is refused.
 	Replicas int32 `json:"replicas,omitempty"`
 

@@ -72,6 +72,16 @@ spec:
       jsonPath: .status.warning
       name: Warning
       type: string
+    - description: Versions that the nodes report
+      jsonPath: .status.nodeVersions
+      name: Version
+      priority: 1
+      type: string
+    - description: Image in the nodes' pod template
+      jsonPath: .status.image
+      name: Image
+      priority: 1
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -2461,8 +2471,8 @@ spec:
                     default: 4
                     description: |-
                       replicas is the number of validator pods. Added pods catch up and receive the declared stake. Removed pods leave the validator set
-                      first. Scaling down is refused if the remaining validators would hold 2/3 of the stake or less. A network needs at least 4
-                      validators to survive the failure of one.
+                      first. If they keep stake that the operator does not unbond, scaling down is refused unless more than 2/3 of all
+                      stake stays online. A network needs at least 4 validators to survive the failure of one.
                     format: int32
                     maximum: 200
                     minimum: 1
@@ -3014,6 +3024,10 @@ spec:
                 description: image in the pod template of the StatefulSet. It differs
                   from the spec after a failed rollout or a manual change.
                 type: string
+              nodeVersions:
+                description: nodeVersions lists the versions that the nodes last reported,
+                  such as "v0.7.0,v0.8.0" during an upgrade.
+                type: string
               observedGeneration:
                 description: observedGeneration is the metadata.generation that this
                   status describes, or -1 before the first reconcile.
@@ -3031,6 +3045,10 @@ spec:
                 x-kubernetes-validations:
                 - message: an amount is at least 0
                   rule: double(self) >= 0.0
+              operatorVersion:
+                description: operatorVersion is the version of the operator that wrote
+                  this status.
+                type: string
               owners:
                 description: owners of the chain's validators, if any node has an
                   owner's name.
