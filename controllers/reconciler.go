@@ -83,6 +83,8 @@ type Nodes interface {
 type Config struct {
 	// Image is the operator's own image, for networks that name none.
 	Image string
+	// Version is the operator's own version.
+	Version string
 	// Namespace is where the operator runs; empty outside a cluster.
 	Namespace string
 	// ClusterDomain is the DNS domain of the cluster, such as "cluster.local".

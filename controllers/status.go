@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -131,6 +132,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	next.Replicas = cmp.Or(d.scale.Replicas, next.Replicas)
 	next.Selector = desired.Selector(n.Name)
 	fillValidators(o, d, next)
+	next.NodeVersions, next.OperatorVersion = nodeVersions(next.Validators), r.Config.Version
 	fillChain(o.Validators(), d, next)
 	if !d.stopped {
 		fillHeight(o, next, now)
@@ -196,6 +198,17 @@ func fillValidators(o *view.Observation, d *decision, next *v1alpha1.PoSNetworkS
 	}
 	slices.SortFunc(next.Validators, func(a, b v1alpha1.ValidatorStatus) int { return cmp.Compare(a.Ordinal, b.Ordinal) })
 	next.ReadyValidators = fmt.Sprintf("%d/%d", o.Validators().Ready(), desired.Replicas(o.Network))
+}
+
+// nodeVersions joins the distinct versions, because a column of kubectl can show only one field.
+func nodeVersions(validators []v1alpha1.ValidatorStatus) string {
+	var versions []string
+	for _, v := range validators {
+		if v.Version != "" && !slices.Contains(versions, v.Version) {
+			versions = append(versions, v.Version)
+		}
+	}
+	return strings.Join(versions, ",")
 }
 
 // missingValidatorStatus is the entry of an ordinal without a pod, from its last one.

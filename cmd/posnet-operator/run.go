@@ -44,7 +44,8 @@ func run(ctx context.Context, o options) error {
 		return fmt.Errorf("find the cluster: %w; run in a cluster, or set KUBECONFIG", err)
 	}
 	kube.QPS, kube.Burst = o.kubeAPIQPS, o.kubeAPIBurst
-	kube.UserAgent = "posnet-operator/" + telemetry.Build().Version
+	o.Version = telemetry.Build().Version
+	kube.UserAgent = "posnet-operator/" + o.Version
 	namespaces, err := checkNamespaces(ctx, kube, o.watchNamespaces, logger)
 	if err != nil {
 		return err

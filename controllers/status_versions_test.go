@@ -1,0 +1,32 @@
+package controllers
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+func TestANewOperatorRecordsItsVersionAndRestartsNoPod(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	w.untilReady(w.operator())
+
+	upgraded := w.operator()
+	upgraded.Config.Version = "v9.0.0"
+	w.rounds(upgraded, 2)
+
+	n := &v1alpha1.PoSNetwork{}
+	w.get(testName, n)
+	s := n.Status
+	if s.OperatorVersion != "v9.0.0" || s.NodeVersions != s.Validators[0].Version || len(w.evicted) > 0 {
+		t.Errorf("the operator has %q, the nodes have %q, and %v were evicted", s.OperatorVersion, s.NodeVersions, w.evicted)
+	}
+}
+
+func TestEachVersionOfARolloutIsListedOnce(t *testing.T) {
+	t.Parallel()
+	got := nodeVersions([]v1alpha1.ValidatorStatus{{Version: "v1"}, {Version: "v1"}, {}, {Version: "v2"}})
+	if got != "v1,v2" {
+		t.Errorf("got %q, want v1,v2", got)
+	}
+}
