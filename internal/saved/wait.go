@@ -23,9 +23,8 @@ const (
 )
 
 // watchAdvice takes the namespace. The operator's Role is deleted with a namespace, and only Helm creates it again.
-const watchAdvice = "the operator does not answer: check that it runs. If it has watchNamespaces, run " +
-	"helm upgrade posnet charts/posnet -n posnet-system --reuse-values --set 'watchNamespaces={%s,OTHERS}', " +
-	"also if this namespace is listed already; see docs/restoring.md#with-watchnamespaces"
+const watchAdvice = "the operator does not answer: check that it runs. If it has watchNamespaces, add %s to them " +
+	"and upgrade its Helm release, also if this namespace is listed already; see docs/restoring.md#with-watchnamespaces"
 
 // progress is what a wait has found in a current status.
 type progress struct {

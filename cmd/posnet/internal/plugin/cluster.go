@@ -27,6 +27,7 @@ type cluster struct {
 	flags  pflag.FlagSet                                                                     // passed to every call
 	output string
 
+	namespace  string        // of the network that was found; empty before that
 	timeout    time.Duration // of each call, except those that follow a log
 	atTerminal bool          // standard output is a terminal
 }
@@ -94,8 +95,12 @@ func (c *cluster) hint(args ...string) string {
 	return c.kubectlCommand(append([]string{"posnet"}, args...)...)
 }
 
-// kubectlCommand returns a command of kubectl for the same cluster and namespace.
+// kubectlCommand returns a command of kubectl for the same cluster and namespace. It names the namespace even if that
+// came from the context, which may differ where the command is pasted.
 func (c *cluster) kubectlCommand(args ...string) string {
+	if c.namespace != "" && !c.flags.Changed("namespace") {
+		args = append(slices.Clip(args), "--namespace="+c.namespace)
+	}
 	return "kubectl " + terminal.Command(append(args, changed(&c.flags)...)...)
 }
 
@@ -120,7 +125,11 @@ func (c *cluster) find(ctx context.Context, args []string) (n *network, pod stri
 	if err != nil {
 		return nil, "", err
 	}
-	return choose(networks, strings.TrimPrefix(strings.Join(args, ""), "pod/"))
+	n, pod, err = choose(networks, strings.TrimPrefix(strings.Join(args, ""), "pod/"))
+	if len(networks) == 0 {
+		err = fmt.Errorf("%w; to list all networks, run %s", err, c.kubectlCommand("get", "posnet", "-A"))
+	}
+	return n, pod, err
 }
 
 // findWhole is find for commands that concern all pods of a network.
@@ -143,6 +152,7 @@ func (c *cluster) listNetworks(ctx context.Context) ([]*network, error) {
 	}
 
 	for _, n := range list.Items {
+		c.namespace = n.Metadata.Namespace
 		for i, v := range n.Status.Validators {
 			n.Status.Validators[i].Pod = fmt.Sprintf("%s-%d", n.Metadata.Name, v.Ordinal)
 		}
@@ -160,8 +170,7 @@ func choose(networks []*network, name string) (found *network, pod string, err e
 
 	switch {
 	case len(networks) == 0:
-		return nil, "", errors.New("no network in this namespace: choose another with -n; " +
-			"'kubectl get posnet -A' lists all networks")
+		return nil, "", errors.New("no network in this namespace: choose another with -n")
 	case name == "" && len(networks) == 1:
 		return networks[0], "", nil
 	case name == "":
@@ -183,6 +192,7 @@ func choose(networks []*network, name string) (found *network, pod string, err e
 const (
 	reasonStopped    = "Stopped"     // of a network that runs no pods
 	stateUnreachable = "Unreachable" // of a validator whose node does not answer
+	statePending     = "Pending"     // of a validator without a running pod
 )
 
 // network is what the plugin reads of a PoSNetwork. Importing api/v1alpha1 would link Kubernetes.
@@ -205,6 +215,7 @@ type network struct {
 		Reason             string
 		GenesisHash        string
 		Treasury           string
+		HeightTime         time.Time
 	}
 }
 

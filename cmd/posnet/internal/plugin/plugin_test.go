@@ -58,9 +58,10 @@ func logsOf(pod int, from string, follow bool) string {
 
 func reachable() fakeKubectl {
 	return fakeKubectl{
-		list: items(web),
+		list:          items(web),
+		listOperators: items(operatorPod("True", "")),
 		"exec web-2 --container=node -- posnet query validators --output=json": `{"height":43,"validators":[{"address":"` + address +
-			`","stake":"3000000000","share":"75.0000"}]}`,
+			`","stake":"3000000000","share":"75.0000","online":true}],"totalStake":"4000000000"}`,
 		logsOf(0, "--tail=20", false): "2026-01-01T10:00:00.15Z panic: second\n",
 		logsOf(1, "--tail=20", false): "2026-01-01T10:00:00.1Z {\"message\":\"first\"}\n2026-01-01T10:00:01Z {\"message\":\"third\"}\n",
 		logsOf(2, "--tail=20", false): "",
@@ -249,4 +250,11 @@ func TestABrokenChainIsNotHiddenByAHealthyPod(t *testing.T) {
 		clitest.Shows(t, clitest.Must(t, f.plugin(), "status"), "5, from the operator's", "reset no pod", "#"+strings.ToLower(reason))
 		clitest.Shows(t, clitest.Must(t, f.plugin(), "doctor", "-o", "json"), "the network reports "+reason)
 	}
+}
+
+func TestSuggestedCommandsNameTheirNamespaceAndContext(t *testing.T) {
+	t.Parallel()
+	clitest.Refused(t, reachable().plugin(), "kubectl describe pod web-0 --namespace=shop", "doctor", "web-0")
+	empty := fakeKubectl{"--context=prod " + list: items()}
+	clitest.Refused(t, empty.plugin(), "kubectl get posnet -A --context=prod", "status", "--context=prod")
 }

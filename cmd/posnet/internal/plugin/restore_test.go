@@ -563,6 +563,6 @@ func TestARestoreNamesTheHelmStepIfNoStatusComes(t *testing.T) {
 		c := newCompany(t).lose()
 		c.operator = func(*saved.Object) {}
 		c.restore("--wait", "0")
-		c.refuses("--reuse-values --set 'watchNamespaces={shop,", c.restoreArgs("--wait", "5s")...)
+		c.refuses("add shop to them and upgrade its Helm release", c.restoreArgs("--wait", "5s")...)
 	})
 }

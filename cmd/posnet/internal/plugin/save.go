@@ -134,8 +134,9 @@ func (c *cluster) describeSaved(path string, f *saved.File, notSaved, identityFi
 	if backup, ok := f.Network.Spec["backup"].(map[string]any); ok {
 		s.backupClaim, _ = backup["claimName"].(string)
 
-		// A rehearsal chooses a namespace of its own.
+		// A rehearsal needs a namespace of its own.
 		flags := slices.DeleteFunc(changed(&c.flags), func(flag string) bool { return strings.HasPrefix(flag, "--namespace=") })
+		flags = append(flags, "--namespace="+c.namespace+saved.RehearsalSuffix)
 		rehearse := append([]string{"kubectl", "posnet", "restore", terminal.Path(path), "--identity", key, "--rehearsal"}, flags...)
 		s.Next = []string{terminal.Command(rehearse...)}
 	}

@@ -106,7 +106,7 @@ func TestSaveKeepsWhatIsGeneratedOrNamedAndNothingElse(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	clitest.Shows(t, c.save(), "Secret web-webhook-erp", "requests that wait at desks", "ServiceAccount exporter", "save again",
-		"kubectl posnet restore "+c.file+" --identity "+c.key+" --rehearsal\n")
+		"kubectl posnet restore "+c.file+" --identity "+c.key+" --rehearsal --namespace=shop-rehearsal\n")
 
 	f := c.read()
 	var names []string

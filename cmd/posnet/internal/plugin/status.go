@@ -2,7 +2,6 @@ package plugin
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -19,33 +18,46 @@ import (
 
 // status is the output of the command. Fields that the resource's status also has keep their names and units.
 type status struct {
-	Name       string      `json:"name"`
-	Namespace  string      `json:"namespace"`
-	Height     uint64      `json:"height"`
-	LiveFrom   string      `json:"liveFrom,omitempty"`  // the pod that reported height and shares
-	LiveError  string      `json:"liveError,omitempty"` // why they are the operator's last record instead
-	Warning    string      `json:"warning,omitempty"`
-	Conditions []condition `json:"conditions,omitempty"`
-	Validators []struct {
-		Pod     string        `json:"pod"`
-		Ordinal int           `json:"ordinal"`
-		Address chain.Address `json:"address,omitzero"`
-		Lost    chain.Address `json:"lostAddress,omitzero"`
-		Stake   string        `json:"stake,omitempty"`
-		Share   string        `json:"share,omitempty"`
-		State   string        `json:"state"`
-		Message string        `json:"message,omitempty"`
-	} `json:"validators,omitempty"`
-	Owners   []owner          `json:"owners,omitempty"`
-	Recovery *recoveryStatus  `json:"recovery,omitempty"`
-	Restore  *restoreStatus   `json:"restore,omitempty"`
-	Backup   *backupStatus    `json:"backup,omitempty"`
-	Saved    *saved.LastSave  `json:"saved,omitempty"`
-	Exports  []deliveryStatus `json:"exports,omitempty"`
-	Webhooks []deliveryStatus `json:"webhooks,omitempty"`
-	Desks    []deskStatus     `json:"desks,omitempty"`
-	Clients  []clientStatus   `json:"clients,omitempty"`
-	Next     []string         `json:"next,omitempty"`
+	Name       string            `json:"name"`
+	Namespace  string            `json:"namespace"`
+	Height     uint64            `json:"height"`
+	LiveFrom   string            `json:"liveFrom,omitempty"`  // the pod that reported height and shares
+	LiveError  string            `json:"liveError,omitempty"` // why they are the operator's last record instead
+	Warning    string            `json:"warning,omitempty"`
+	Conditions []condition       `json:"conditions,omitempty"`
+	Validators []validatorStatus `json:"validators,omitempty"`
+	Owners     []owner           `json:"owners,omitempty"`
+	Recovery   *recoveryStatus   `json:"recovery,omitempty"`
+	Restore    *restoreStatus    `json:"restore,omitempty"`
+	Backup     *backupStatus     `json:"backup,omitempty"`
+	Saved      *saved.LastSave   `json:"saved,omitempty"`
+	Exports    []deliveryStatus  `json:"exports,omitempty"`
+	Webhooks   []deliveryStatus  `json:"webhooks,omitempty"`
+	Desks      []deskStatus      `json:"desks,omitempty"`
+	Clients    []clientStatus    `json:"clients,omitempty"`
+	Next       []string          `json:"next,omitempty"`
+
+	Image           string `json:"image,omitempty"`
+	OperatorVersion string `json:"operatorVersion,omitempty"`
+	NodesBehind     int    `json:"nodesBehind,omitempty"` // how many are older than the operator
+
+	Operator   operatorState `json:"operator"`
+	RecordedAt time.Time     `json:"recordedAt,omitzero"`  // when the operator last recorded a height
+	Outdated   string        `json:"outdated,omitempty"`   // why conditions and states are not current
+	LiveQuorum *bool         `json:"liveQuorum,omitempty"` // LiveFrom sees more than 2/3 of the stake online
+}
+
+type validatorStatus struct {
+	Pod     string        `json:"pod"`
+	Ordinal int           `json:"ordinal"`
+	Address chain.Address `json:"address,omitzero"`
+	Lost    chain.Address `json:"lostAddress,omitzero"`
+	Stake   string        `json:"stake,omitempty"`
+	Share   string        `json:"share,omitempty"`
+	State   string        `json:"state"`
+	Message string        `json:"message,omitempty"`
+	Version string        `json:"version,omitempty"`
+	Live    liveState     `json:"live,omitempty"`
 }
 
 type restoreStatus struct {
@@ -82,18 +94,13 @@ func newStatus(c *cluster) *cobra.Command {
 
 			s := &n.Status.status
 			s.Name, s.Namespace = n.Metadata.Name, n.Metadata.Namespace
+			s.RecordedAt = n.Status.HeightTime
+			s.Operator = c.findOperator(cmd.Context())
+			c.observe(cmd.Context(), n)
+			s.NodesBehind = s.countBehind()
+
 			s.Next = c.nextSteps(n)
 			c.addLastSave(cmd, n)
-			s.LiveError = "no node is running"
-
-			pods := n.runningPods()
-			if reason := s.brokenChain(); reason != "" {
-				s.LiveError = reason + ": no single pod is trusted"
-				pods = nil
-			}
-			for i := 0; i < min(len(pods), 3) && s.LiveFrom == ""; i++ { // limits the wait in a large network that is unreachable
-				c.refresh(cmd.Context(), s, pods[i])
-			}
 			return cli.Render(cmd.OutOrStdout(), c.output, s, showStatus)
 		},
 	}
@@ -107,35 +114,6 @@ func (s *status) brokenChain() string {
 		}
 	}
 	return ""
-}
-
-// refresh reads height and shares from a pod, because the operator's record can be five minutes old.
-func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
-	var live api.Validators
-	err := c.kubectlJSON(ctx, &live, "exec", pod, "--container=node", "--", "posnet", "query", "validators", "--output=json")
-	if err != nil {
-		s.LiveError = pod + ": " + err.Error()
-		return
-	}
-	if live.Height <= s.Height {
-		s.LiveError = pod + " is behind"
-		return
-	}
-	s.Height, s.LiveFrom, s.LiveError = live.Height-1, pod, "" // the set is that of the next block
-	s.Owners = nil
-	for _, o := range live.Owners {
-		s.Owners = append(s.Owners, owner{o.Name, o.Share + "%", o.Validators, o.Online})
-	}
-	for i, v := range s.Validators {
-		if v.Stake != "" { // it has none unless the node lists it
-			s.Validators[i].Stake, s.Validators[i].Share = "0", "0.00%"
-		}
-		if at := slices.IndexFunc(live.Validators, func(l api.Validator) bool { return l.Address == v.Address }); at >= 0 {
-			s.Validators[i].Stake, s.Validators[i].Share = chain.FormatPOS(uint64(live.Validators[at].Stake)), live.Validators[at].Share+"%"
-		}
-	}
 }
 
 // recoveryStep leads to a restore first if the operator has found that a recovery would give up blocks of the backup.
@@ -177,7 +155,21 @@ func (s *status) restoreSteps() []string {
 	return steps
 }
 
+// nextSteps begins with the operator, because most other remedies need it.
 func (c *cluster) nextSteps(n *network) (steps []string) {
+	const runbook = "see docs/troubleshooting.md#posnetoperatordown"
+	switch {
+	case n.Status.Operator == operatorDown:
+		steps = append(steps, "start the operator: "+runbook)
+	case n.Status.ObservedGeneration < n.Metadata.Generation:
+		steps = append(steps, "wait for the operator to read the spec; if it does not, "+runbook)
+	case n.Status.Outdated != "":
+		steps = append(steps, "wait for the operator to update its record; if it does not, "+runbook)
+	}
+	return append(steps, c.networkSteps(n)...)
+}
+
+func (c *cluster) networkSteps(n *network) (steps []string) {
 	if reason := n.Status.brokenChain(); reason != "" { // the remedies of the other conditions could destroy the ledger
 		steps = []string{"keep every volume, and reset no pod", "see docs/troubleshooting.md#" + strings.ToLower(reason)}
 		if reason == "ChainLost" {
@@ -187,9 +179,6 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 	}
 	if n.Status.restoreStage() != "" {
 		return n.Status.restoreSteps()
-	}
-	if n.Status.ObservedGeneration < n.Metadata.Generation {
-		steps = append(steps, "wait for the operator to read the spec; if it does not, see docs/troubleshooting.md#posnetoperatordown")
 	}
 	for _, k := range n.Status.Conditions {
 		if k.needsAction() && !slices.Contains(steps, k.step()) {
@@ -236,9 +225,11 @@ func showStatus(w io.Writer, s *status) {
 
 	cli.Row(w, "network", s.Namespace+"/"+s.Name)
 	cli.Row(w, "height", fmt.Sprintf("%d, from %s", s.Height, cmp.Or(s.LiveFrom, "the operator's last record ("+s.LiveError+")")))
+	showFreshness(w, s)
+	showVersions(w, s)
 	for _, k := range s.Conditions {
 		if s.shows(k) {
-			showCondition(w, k)
+			s.showCondition(w, k)
 		}
 	}
 	if s.Restore != nil {
@@ -251,9 +242,10 @@ func showStatus(w io.Writer, s *status) {
 		showRecovery(w, s.Recovery)
 	}
 	cli.Row(w)
-	cli.Row(w, "POD", "VALIDATOR", "STAKE", "SHARE", "STATE")
+	cli.Row(w, "POD", "VALIDATOR", "STAKE", "SHARE", "VERSION", "STATE")
 	for _, v := range s.Validators {
-		cli.Row(w, v.Pod, cli.Short(v.Address), cmp.Or(v.Stake, "0")+" POS", cmp.Or(v.Share, "-"), strings.TrimSuffix(v.State+": "+v.Message, ": "))
+		cli.Row(w, v.Pod, cli.Short(v.Address), cmp.Or(v.Stake, "0")+" POS", cmp.Or(v.Share, "-"),
+			cmp.Or(v.Version, "-"), s.stateOf(v))
 	}
 	if len(s.Owners) > 0 {
 		cli.Row(w)
@@ -261,6 +253,11 @@ func showStatus(w io.Writer, s *status) {
 	}
 	for _, o := range s.Owners {
 		cli.Row(w, cmp.Or(o.Name, "(unnamed)"), o.Share, fmt.Sprintf("%d of %d", o.Online, o.Validators))
+	}
+	if s.Outdated != "" {
+		for i := range parts {
+			parts[i].state = "was " + cmp.Or(parts[i].state, "unknown")
+		}
 	}
 	showParts(w, parts)
 	cli.Row(w)

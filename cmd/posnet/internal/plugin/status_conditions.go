@@ -74,9 +74,18 @@ func (s *status) shows(k condition) bool {
 	return k.isNotable()
 }
 
-func showCondition(w io.Writer, k condition) {
+func (s *status) showCondition(w io.Writer, k condition) {
+	if s.Outdated != "" {
+		cli.Row(w, k.Type, fmt.Sprintf("was %s (%s)", k.Status, k.Reason))
+		if k.isNotable() { // the message of a healthy condition is a promise about the present
+			cli.Row(w, "", "  "+k.Message)
+		}
+		return
+	}
+
 	cli.Row(w, k.Type, fmt.Sprintf("%s (%s) since %s", k.Status, k.Reason, cli.Time(k.Since)))
-	if k.Reason != "Stable" { // its message adds nothing
+	isUnconfirmed := k.Type == "Ready" && k.Status == "True" && s.Operator != operatorRunning
+	if k.Reason != "Stable" && !isUnconfirmed { // the message of Stable adds nothing
 		cli.Row(w, "", "  "+k.Message)
 	}
 }

@@ -29,7 +29,7 @@ func stableWith(fields string, conditions ...string) fakeKubectl {
 		storedCondition("Progressing", "False", "Stable", "nothing is in progress"),
 	}, conditions...)
 	validators := repeated(4, `{"ordinal":%d,"state":"Running","address":"`+address+`","stake":"1000","share":"25.00%%"}`)
-	return fakeKubectl{list: items(fmt.Sprintf(
+	return fakeKubectl{listOperators: items(operatorPod("True", "")), list: items(fmt.Sprintf(
 		`{"metadata":{"name":"web","namespace":"shop"},"status":{%s,"height":42,"validators":[%s],"conditions":[%s]}}`,
 		fields, validators, strings.Join(conditions, ",")))}
 }
