@@ -23,7 +23,8 @@ func render(t *testing.T, args ...string) map[string]*unstructured.Unstructured 
 	return renderChart(t, "posnet", args...)
 }
 
-func renderChart(t *testing.T, chart string, args ...string) map[string]*unstructured.Unstructured {
+// helmTemplate returns the manifests of the release "ours" in the namespace team-a.
+func helmTemplate(t *testing.T, chart string, args ...string) []byte {
 	t.Helper()
 	helm := os.Getenv("POSNET_E2E_HELM")
 	if helm == "" {
@@ -39,8 +40,13 @@ func renderChart(t *testing.T, chart string, args ...string) map[string]*unstruc
 	if err != nil {
 		t.Fatalf("%v: %s", err, complaint.String())
 	}
+	return out
+}
+
+func renderChart(t *testing.T, chart string, args ...string) map[string]*unstructured.Unstructured {
+	t.Helper()
 	objects := map[string]*unstructured.Unstructured{}
-	for _, o := range documents[map[string]any](t, out) {
+	for _, o := range documents[map[string]any](t, helmTemplate(t, chart, args...)) {
 		u := &unstructured.Unstructured{Object: o}
 		objects[u.GetKind()+" "+u.GetNamespace()] = u
 	}

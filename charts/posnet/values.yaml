@@ -1,5 +1,10 @@
 # Values of the posnet chart. It installs the operator; networks are PoSNetwork objects of their own.
 
+# Name of the chart's objects; empty: RELEASE-operator, which a parent chart may use already.
+fullnameOverride: ""
+# Labels for every object of the chart, in addition to global.commonLabels. A network takes its own from spec.metadata.
+commonLabels: {}
+
 image:
   # Image of the operator. The same image runs the nodes, unless nodeImage or a network names another. A released chart refers to the
   # image of its release. In a checkout, run `make image`, then load the image into the cluster or push it to your own registry.
@@ -7,7 +12,7 @@ image:
   # Tag, digest ("sha256:…") or both ("v1.2.3@sha256:…"); empty: the chart's appVersion with a leading v.
   tag: ""
   pullPolicy: IfNotPresent
-# Secrets for pulling the operator's image.
+# Secrets for pulling the operator's image; empty: global.imagePullSecrets. A network names its own in spec.image.pullSecrets.
 imagePullSecrets: []
 # Image of the nodes of networks that name none, as repository:tag; empty: the operator's. A network keeps the image it
 # began with, so changing this restarts nothing.
@@ -111,6 +116,7 @@ networkPolicy:
   # has depends on the cluster, so by default everything is allowed.
   egress: [{}]
 
+deploymentAnnotations: {}
 podLabels: {}
 podAnnotations: {}
 resources:

@@ -41,6 +41,32 @@ func TestTheOperatorIsInstalledAndRemovedWithKubectl(t *testing.T) {
 	}
 }
 
+// The chart's notes lead to a ready network, also if the context has another namespace. The test is not parallel,
+// because that network requests the default resources.
+func TestTheNotesOfTheChartCreateANetwork(t *testing.T) {
+	onlyInFull(t)
+	needsCluster(t)
+	e, err := prepare()
+	must(t, err)
+	n := &network{env: e, t: t, namespace: e.namespace(t), name: "demo", urls: map[int]string{}}
+	out, err := run(t.Context(), e.helm, "install", "notes", repository+"/charts/posnet", "--dry-run=client",
+		"--kubeconfig", os.Getenv("POSNET_TEST_KUBECONFIG"), "--namespace", n.namespace,
+		"--set", "crds.install=false,commonLabels.team=ledger")
+	must(t, err)
+
+	_, notes, _ := strings.Cut(out, "\nNOTES:\n")
+	elsewhere := &network{env: e, t: t, namespace: "default"}
+	for block := range strings.SplitSeq(notes, "\n\n") {
+		if strings.HasPrefix(block, "kubectl wait") {
+			n.ready() // a slow machine may need more time than the notes allow
+		}
+		if strings.HasPrefix(block, "kubectl ") && !strings.Contains(block, "port-forward") { // which never ends
+			elsewhere.typed(t.TempDir(), block)
+		}
+	}
+	n.ready()
+}
+
 // configForImage returns a directory with a copy of config that names the image under test. It leaves out the CRD: Helm
 // could not change its fields in later tests if kubectl owned them too.
 func (e *env) configForImage(t *testing.T) (dir string) {

@@ -23,6 +23,8 @@ networkPolicy:
   enabled: true
   metricsFrom: {matchLabels: {team: observability}}
   egress: [{ports: [{port: 53, protocol: UDP}, {port: 443}, {port: 6443}, {port: 8050}]}]
+commonLabels: {cost-center: "42"}
+deploymentAnnotations: {note: hello}
 podLabels: {team: chain}
 podAnnotations: {note: hello}
 nodeSelector: {kubernetes.io/os: linux}

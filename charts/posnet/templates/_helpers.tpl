@@ -1,6 +1,6 @@
 {{/* Name of everything the chart makes: the release's, with "operator". */}}
 {{- define "posnet.fullname" -}}
-{{- printf "%s-operator" .Release.Name | trunc 50 | trimSuffix "-" -}}
+{{- .Values.fullnameOverride | default (printf "%s-operator" .Release.Name) | trunc 50 | trimSuffix "-" -}}
 {{- end -}}
 
 {{/* "true" unless the value is false. For protections that are on by default: Helm drops the default of a key that is left empty. */}}
@@ -22,11 +22,57 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/component: operator
 {{- end -}}
 
+{{/* The labels of every object. The chart's own take precedence, because selectors and Helm rely on them. */}}
 {{- define "posnet.labels" -}}
+{{- merge (include "posnet.ownLabels" . | fromYaml) (include "posnet.commonLabels" . | fromYaml) | toYaml -}}
+{{- end -}}
+
+{{- define "posnet.ownLabels" -}}
 {{ include "posnet.selectorLabels" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- end -}}
+
+{{/* commonLabels over global.commonLabels. Other charts share global, so the schema leaves its types open. */}}
+{{- define "posnet.commonLabels" -}}
+{{- $labels := dict -}}
+{{- range list (.Values.global).commonLabels .Values.commonLabels -}}
+{{- if kindIs "map" . -}}
+{{- range $key, $value := . -}}
+{{- $_ := set $labels $key (toJson $value | trimAll "\"") -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $labels -}}
+{{- end -}}
+
+{{/* The labels that the chart itself gives the operator's pods. */}}
+{{- define "posnet.ownPodLabels" -}}
+{{ include "posnet.selectorLabels" . }}
+{{- if .Values.datadog.enabled }}
+{{- with .Values.datadog.env }}
+tags.datadoghq.com/env: {{ . | quote }}
+{{- end }}
+tags.datadoghq.com/service: {{ .Values.datadog.service | quote }}
+tags.datadoghq.com/version: {{ include "posnet.versionLabel" . | quote }}
+{{- end }}
+{{- end -}}
+
+{{/* The names in imagePullSecrets, or else in global.imagePullSecrets, as JSON. The latter may list plain names. */}}
+{{- define "posnet.pullSecrets" -}}
+{{- $names := list -}}
+{{- $secrets := .Values.imagePullSecrets | default (.Values.global).imagePullSecrets -}}
+{{- if kindIs "slice" $secrets -}}
+{{- range $secrets -}}
+{{- if kindIs "map" . -}}
+{{- $names = append $names .name -}}
+{{- else -}}
+{{- $names = append $names . -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $names | compact | uniq | toJson -}}
 {{- end -}}
 
 {{- define "posnet.tag" -}}

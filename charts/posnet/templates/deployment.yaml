@@ -5,6 +5,10 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
+  {{- with .Values.deploymentAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
   selector:
@@ -13,17 +17,8 @@ spec:
   template:
     metadata:
       labels:
-        {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-        {{- include "posnet.selectorLabels" . | nindent 8 }}
-        {{- if .Values.datadog.enabled }}
-        {{- with .Values.datadog.env }}
-        tags.datadoghq.com/env: {{ . | quote }}
-        {{- end }}
-        tags.datadoghq.com/service: {{ .Values.datadog.service | quote }}
-        tags.datadoghq.com/version: {{ include "posnet.versionLabel" . | quote }}
-        {{- end }}
+        {{- $common := include "posnet.commonLabels" . | fromYaml }}
+        {{- merge (include "posnet.ownPodLabels" . | fromYaml) (.Values.podLabels | default dict) $common | toYaml | nindent 8 }}
       annotations:
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -38,9 +33,11 @@ spec:
       serviceAccountName: {{ include "posnet.serviceAccountName" . }}
       terminationGracePeriodSeconds: 20
       enableServiceLinks: false # their variables look like settings
-      {{- with .Values.imagePullSecrets }}
+      {{- with include "posnet.pullSecrets" . | fromJsonArray }}
       imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
+        {{- range . }}
+        - name: {{ . | quote }}
+        {{- end }}
       {{- end }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}

@@ -37,8 +37,7 @@ kind: ClusterRole
 metadata:
   name: {{ $cluster }}-{{ trimPrefix "posnet-" .metadata.name }}
   labels:
-    {{- include "posnet.labels" $ | nindent 4 }}
-    {{- toYaml .metadata.labels | nindent 4 }}
+    {{- merge .metadata.labels (include "posnet.labels" $ | fromYaml) | toYaml | nindent 4 }}
 rules:
 {{- toYaml .rules | nindent 0 }}
 {{- end }}
