@@ -83,7 +83,7 @@ esac
 func TestUpEndsWithTheCompaniesAndDownRemovesTheirKeys(t *testing.T) {
 	t.Parallel()
 	out, _ := succeeds(t, `hack/scripts/up.sh; cat "$HOME/applied"; hack/scripts/down.sh; [ ! -e "$DEMO_FILES" ]`, nil, withKind)
-	contains(t, out, "Bank paid Acme\n\nIt took", "8050 &\n  posnet tx approve\n", "  - {address: pos1bank, name: Bank}")
+	contains(t, out, "Bank paid Acme\n\nIt took", "8050 & sleep 2\n  posnet tx approve\n", "  - {address: pos1bank, name: Bank}")
 }
 
 func TestUpLeavesAPathAloneThatHasAllPrograms(t *testing.T) {
