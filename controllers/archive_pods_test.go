@@ -133,6 +133,7 @@ func TestAQuotaThatRefusesTheArchiveServiceDegradesOnlyANetworkWithArchivePods(t
 
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Storage.Archives = 1 })
 	w.rounds(r, 2)
+	w.outlastGrace(r)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, "exceeded quota")
 }
 

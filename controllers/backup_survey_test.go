@@ -106,7 +106,7 @@ func TestRefuseMakesNoGenesisUntilTheLocationIsKnownToHaveNoOtherChain(t *testin
 		"no valid answer":  surveyEnd(0, ""),
 	} {
 		w.survey = end
-		w.run(2, time.Hour)
+		w.run(3, time.Hour)
 		w.wantStalled(v1alpha1.ReasonBackupNotChecked, text)
 		w.wantStalled(v1alpha1.ReasonBackupNotChecked, "to restore a lost chain, run kubectl posnet restore FILE")
 	}

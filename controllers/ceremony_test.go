@@ -450,10 +450,12 @@ func TestAnObjectTheAPIServerRefusesIsPointedOut(t *testing.T) {
 			}
 			return nil
 		}
-		w.must(w.reconcile(w.operator()))
+		r := w.operator()
+		w.must(w.reconcile(r))
 		if n := w.network(); n.Status.ObservedGeneration != n.Generation {
 			t.Errorf("%s was refused, and status is of generation %d", refused, n.Status.ObservedGeneration)
 		}
+		w.outlastGrace(r)
 		w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, "exceeded quota")
 	}
 }

@@ -79,7 +79,8 @@ func TestStorageIsCorrectedBeforeThereIsAVolume(t *testing.T) {
 			w := newFakeCluster(t, `{storage: {storageClassName: typo}}`)
 			r := w.operator()
 			w.rounds(r, 3)
-			w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonVolumePending, `"typo" not found`)
+			w.outlastGrace(r)
+			w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonVolumePending, `class "typo" does not exist`)
 			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Storage.StorageClassName = class })
 			w.untilReady(r)
 		})
@@ -201,6 +202,7 @@ func TestARefusedClaimIsReportedAndTheChainContinues(t *testing.T) {
 	five := int32(5)
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Replicas, n.Spec.LogLevel = &five, "debug" })
 	w.must(w.reconcile(r))
+	w.outlastGrace(r)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, "create volume claim data-"+testName+"-4")
 	if got := *w.set().Spec.Replicas; got != 5 {
 		t.Errorf("the StatefulSet has %d replicas", got)

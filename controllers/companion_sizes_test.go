@@ -90,6 +90,13 @@ podTemplate: {resources: {requests: {memory: 200Mi}, limits: {memory: 300Mi}}}, 
 	w.must(w.api.Status().Update(t.Context(), writer))
 	w.wait(time.Minute)
 	w.wantFailing("resources of its podTemplate")
+
+	w.get(writerName, writer)
+	retried := writer.Annotations[desired.RetriggeredAnnotation]
+	w.wait(time.Minute)
+	if w.get(writerName, writer); writer.Annotations[desired.RetriggeredAnnotation] == retried {
+		t.Error("the refused pod is left to the backoff of its ReplicaSet")
+	}
 }
 
 func TestTheRestoreContainerHasItsOwnResources(t *testing.T) {

@@ -60,7 +60,7 @@ func decide(o *view.Observation, last carryOver, c Config, now time.Time) (*deci
 		templates: o.Templates,
 		carryOver: last,
 	}
-	found := slices.Concat(o.InvitationProblems, o.TLS.Report.Problems, workloadInput(o).DiagnoseServiceAccount(now))
+	found := slices.Concat(o.InvitationProblems, o.TLS.Report.Problems, problem.MayPass(workloadInput(o).DiagnoseServiceAccount(now)...))
 	specProblems := desired.SpecProblems(o.Network, d.genesis.Exists() || o.Restore.Active)
 	for _, message := range specProblems {
 		found.Add(v1alpha1.ReasonInvalidSpec, "%s", message)

@@ -126,7 +126,7 @@ func (r *Reconciler) emitBackupWarnings(n *v1alpha1.PoSNetwork, is *v1alpha1.Bac
 		return !slices.ContainsFunc(knownWarnings, func(known string) bool { return sameButForNumbers(known, warning) })
 	})
 	if len(added) > 0 {
-		message := truncate(strings.Join(added, "; "), 1024)
+		message := strings.Join(added, "; ")
 		r.objects(n).Eventf(nil, corev1.EventTypeWarning, v1alpha1.ReasonBackupWarning, "BackUp", "%s", message)
 	}
 }
@@ -147,7 +147,7 @@ func (r *Reconciler) emitDeliveries(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNe
 			case is.State == v1alpha1.DeliveryCurrent:
 				r.objects(n).Eventf(related, corev1.EventTypeNormal, is.State, "Deliver", "%s %s is up to date", kind, is.Name)
 			case is.State == v1alpha1.DeliveryBehind || is.State == v1alpha1.DeliveryFailing:
-				message := truncate(kind+" "+is.Name+": "+is.Message, 1024)
+				message := kind + " " + is.Name + ": " + is.Message
 				r.objects(n).Eventf(related, corev1.EventTypeWarning, is.State, "Deliver", "%s", message)
 			}
 		}
@@ -171,7 +171,7 @@ func (r *Reconciler) emitDesks(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetwork
 		case is.State == v1alpha1.DeskServing:
 			r.objects(n).Eventf(related, corev1.EventTypeNormal, is.State, "ServeDesk", "desk %s is ready at %s", is.Name, is.URL)
 		case is.State == v1alpha1.DeskFailing:
-			message := truncate("desk "+is.Name+": "+is.Message, 1024)
+			message := "desk " + is.Name + ": " + is.Message
 			r.objects(n).Eventf(related, corev1.EventTypeWarning, is.State, "ServeDesk", "%s", message)
 		}
 	}

@@ -50,7 +50,7 @@ func (s *failureStreak) lasts(now time.Time) bool {
 
 func reconcileFailing(err error) policy.Problem {
 	return problem.New(v1alpha1.ReasonReconcileFailing, "every reconcile fails: %s; check the API server, and the webhooks that "+
-		"kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations lists", truncate(err.Error(), 512))
+		"kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations lists", problem.Truncate(err.Error(), 512))
 }
 
 // reportFailedStatusWrite tries a smaller change, once writes of the status have failed for failingTimeout.
@@ -93,7 +93,7 @@ func (r *Reconciler) writeFailure(
 	r.updateConditionMetrics(n, status)
 	if err := r.writeStatus(ctx, n, status, false); err != nil {
 		log.FromContext(ctx).Error(err, "failed to report a reconcile error in the status")
-		r.objects(n).Eventf(nil, corev1.EventTypeWarning, failing.Reason, "Reconcile", "%s", withNamespace(failing.Message, n.Namespace))
+		r.objects(n).Eventf(nil, corev1.EventTypeWarning, failing.Reason, "Reconcile", "%s", failing.Message)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/bootstrap"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/observe"
+	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/controllers/internal/volumes"
 	"github.com/posnet/posnet/controllers/internal/workload"
@@ -31,6 +32,8 @@ type memory struct {
 
 	// progress is what the current wait has reached.
 	progress progressLog
+	// grace is since when the problems that may pass have lasted.
+	grace problem.Grace
 	// failing is set while reconciles fail.
 	failing failureStreak
 	// terminations is when the container of each node has last ended, by pod, as far as that is logged.

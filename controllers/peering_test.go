@@ -103,6 +103,7 @@ func TestARefusedServiceDoesNotBlockTheChain(t *testing.T) {
 	}
 	w.rounds(r, 5)
 	w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+	w.outlastGrace(r)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, "exceeded quota")
 }
 

@@ -201,7 +201,8 @@ func TestAStorageClassThatDoesNotExistIsReportedAndCorrected(t *testing.T) {
 	w := newFakeCluster(t, `{storage: {storageClassName: typo}}`)
 	r := w.operator()
 	w.rounds(r, 3)
-	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonVolumePending, `"typo" not found`)
+	w.outlastGrace(r)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonVolumePending, `class "typo" does not exist`)
 	w.recreate("local")
 	w.untilReady(w.operator())
 }
@@ -212,6 +213,7 @@ func TestAQuotaThatRefusesPodsIsReported(t *testing.T) {
 	w.quota = 2
 	r := w.operator()
 	w.rounds(r, 3)
+	w.outlastGrace(r)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonPodsNotCreated, "in StatefulSet demo failed error: exceeded quota")
 	w.quota = 0
 	w.untilReady(r)

@@ -27,6 +27,7 @@ const (
 func waitFacts(o *view.Observation, d *decision, out outcome) policy.WaitFacts {
 	return policy.WaitFacts{
 		Network:               o.Network.Name,
+		TokenSecret:           o.Network.Spec.API.TokenSecret,
 		OnlyInvitationMissing: o.Invitation == nil && out.genesis.Waits == "",
 		UpgradeHolds:          d.upgrade.Schedule != "" && !o.Cluster().HaltAllowed(),
 		StakeBlocked:          out.stake.Waits,

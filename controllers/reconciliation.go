@@ -97,5 +97,6 @@ func (c *reconciliation) status(found problem.List) *v1alpha1.PoSNetworkStatus {
 	if isRehearsal(c.observed.Restore.Status) {
 		out.companions = out.companions.OfRehearsal(&c.network.Spec)
 	}
+	found = c.memory.grace.Apply(c.network, found, c.r.Now())
 	return c.r.nextStatus(c.observed, c.decided, out, found)
 }

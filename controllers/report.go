@@ -7,7 +7,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
-	"github.com/posnet/posnet/controllers/policy"
 )
 
 // stepKind determines what an error of a step means for the rest of the reconcile.
@@ -54,7 +53,7 @@ func (report *stepReport) record(s step, found problem.List, err error) {
 		report.stopped = s.kind != maintenance
 
 	case class == kube.ClassRefused:
-		report.problems = append(report.problems, refusedRequest(err))
+		report.problems = append(report.problems, kube.Refused(err))
 		report.stopped = s.kind != maintenance
 		if kube.LacksRight(err) { // the operator's administrator must act, not the network's owner
 			failures.Inc()
@@ -62,7 +61,7 @@ func (report *stepReport) record(s step, found problem.List, err error) {
 		}
 
 	case class == kube.ClassFailed && s.kind == maintenance: // such as while a webhook is down
-		temporary := refusedRequest(err)
+		temporary := kube.Refused(err)
 		temporary.Transient = true
 		report.problems = append(report.problems, temporary)
 		failures.Inc()
@@ -81,8 +80,4 @@ func (report *stepReport) record(s step, found problem.List, err error) {
 // observed reports whether no fatal error has left the observation or the decision incomplete.
 func (report *stepReport) observed() bool {
 	return report.fatalLabel != labelObserve && report.fatalLabel != labelDecide
-}
-
-func refusedRequest(err error) policy.Problem {
-	return problem.New(v1alpha1.ReasonObjectRefused, "the API server refuses a request: %v", err)
 }

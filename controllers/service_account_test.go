@@ -84,6 +84,7 @@ func TestPodsMoveToAnotherServiceAccountOnceItExists(t *testing.T) {
 
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.PodTemplate.ServiceAccountName = "chain" })
 	w.runFor(r, 3, time.Second)
+	w.outlastGrace(r)
 	w.wantStalled(v1alpha1.ReasonStartAtRisk, "ServiceAccount chain does not exist")
 	w.wantSamePods(before)
 	w.wantServiceAccount(r, testName)

@@ -161,7 +161,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 // setCondition adds or updates a condition. It keeps the time of the last transition unless this is one. The kubectl
 // commands in its message get the namespace, and a long message is truncated.
 func setCondition(status *v1alpha1.PoSNetworkStatus, namespace string, c metav1.Condition, now time.Time) {
-	c.Message = truncate(withNamespace(c.Message, namespace), 1024)
+	c.Message = problem.Message(c.Message, namespace, problem.MaxMessage)
 	c.ObservedGeneration = status.ObservedGeneration
 	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	apimeta.SetStatusCondition(&status.Conditions, c)
@@ -236,7 +236,7 @@ func validatorStatus(o *view.Observation, d *decision, v *view.Pod) v1alpha1.Val
 		PeerID:  o.PodIDs[v.Ordinal],
 		State:   v.State(),
 		Version: o.Cluster().Recorded(v.Ordinal).Version,
-		Message: truncate(withNamespace(message, o.Network.Namespace), 512),
+		Message: problem.Message(message, o.Network.Namespace, 512),
 	}
 	s.FirstHeight = o.Cluster().FirstHeight(v.Ordinal)
 	if v.Node != nil {

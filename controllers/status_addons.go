@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/clients"
 	"github.com/posnet/posnet/controllers/internal/deliveries"
 	"github.com/posnet/posnet/controllers/internal/desks"
+	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
@@ -46,7 +47,7 @@ func (r *Reconciler) fillDeliveries(n *v1alpha1.PoSNetwork, result *deliveries.R
 	next.Exports, next.Webhooks = result.Exports, result.Webhooks
 	for _, list := range [][]v1alpha1.DeliveryStatus{next.Exports, next.Webhooks} {
 		for i := range list {
-			list[i].Message = truncate(withNamespace(list[i].Message, n.Namespace), 1024)
+			list[i].Message = problem.Message(list[i].Message, n.Namespace, problem.MaxMessage)
 		}
 	}
 	if result.Condition == nil {
@@ -68,7 +69,7 @@ func (r *Reconciler) fillClients(n *v1alpha1.PoSNetwork, result clients.Result, 
 func (r *Reconciler) fillDesks(n *v1alpha1.PoSNetwork, result *desks.Result, next *v1alpha1.PoSNetworkStatus) {
 	next.Desks = result.Desks
 	for i := range next.Desks {
-		next.Desks[i].Message = truncate(withNamespace(next.Desks[i].Message, n.Namespace), 1024)
+		next.Desks[i].Message = problem.Message(next.Desks[i].Message, n.Namespace, problem.MaxMessage)
 	}
 	if result.Condition == nil {
 		apimeta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionDesksReady)

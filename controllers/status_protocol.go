@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
@@ -45,5 +46,5 @@ func protocolStatus(running []*view.Pod, waits string) *v1alpha1.ProtocolStatus 
 	default:
 		message = fmt.Sprintf("the nodes switch to version %d at height %d", version+1, height)
 	}
-	return &v1alpha1.ProtocolStatus{Version: int64(version), Message: truncate(message, 512)}
+	return &v1alpha1.ProtocolStatus{Version: int64(version), Message: problem.Truncate(message, 512)}
 }

@@ -18,6 +18,10 @@ type Problem struct {
 	Reason, Message string
 	// Transient is set for a problem that ends without action by the owner.
 	Transient bool
+	// MayPass is set for a problem that often does so. It is made Transient until it has lasted for a grace period.
+	MayPass bool
+	// Object is what WaitingForDeletion waits for, as kubectl names it: "service web".
+	Object string
 }
 
 // Pod is one validator pod.
@@ -96,7 +100,7 @@ func Conditions(f Facts) []metav1.Condition {
 	if f.Stopped {
 		f.Chain = nil // what is left of the last answers
 	}
-	available, progressing := available(f), progressing(f)
+	available, progressing := available(f), withRetriedProblem(progressing(f), f.Problems)
 	explained := f.chainBroken() || f.has(v1alpha1.ReasonRecovering) || f.restore().Reason != ""
 	if available.Reason == v1alpha1.ReasonChainHalted && !explained {
 		// Last, since the other problems are likely the cause.
@@ -122,6 +126,15 @@ func Conditions(f Facts) []metav1.Condition {
 		typed(v1alpha1.ConditionReconciling, reconciling(progressing, stalled)),
 		typed(v1alpha1.ConditionStalled, stalled),
 	}
+}
+
+// withRetriedProblem names in Progressing the first problem in its grace period, which no other condition shows yet.
+func withRetriedProblem(progressing metav1.Condition, problems []Problem) metav1.Condition {
+	i := slices.IndexFunc(problems, func(p Problem) bool { return p.MayPass && p.Transient })
+	if i >= 0 && !strings.Contains(progressing.Message, problems[i].Message) {
+		progressing.Message += "; " + problems[i].Message
+	}
+	return progressing
 }
 
 // Reason is the reason of the condition that explains the state best.
@@ -330,7 +343,8 @@ func progressing(f Facts) metav1.Condition {
 	case restore.Reason != "":
 		return condition(restore.Transient, restore.Reason, "%s", restore.Message)
 	case f.GenesisHash == "" && f.Waiting != "":
-		return condition(f.genesisRefusal() == "", f.waitingReason(), "%s%s", f.Waiting, because)
+		refusal := f.genesisRefusal()
+		return condition(refusal == "" || f.problem(refusal).Transient, f.waitingReason(), "%s%s", f.Waiting, because)
 	case f.has(v1alpha1.ReasonRecovering):
 		return condition(true, v1alpha1.ReasonRecovering, "%s", f.problem(v1alpha1.ReasonRecovering).Message)
 	case f.skipsBlocks():
@@ -351,7 +365,8 @@ func progressing(f Facts) metav1.Condition {
 	case len(behind) > 0:
 		return condition(true, v1alpha1.ReasonCatchingUp, "%s catching up", Names(behind))
 	case len(outdated) > 0 && f.RestartWaits != "":
-		return condition(true, v1alpha1.ReasonWaitingToRestart, "%s still on the older template: %s", Names(outdated), f.RestartWaits)
+		why := strings.ReplaceAll(f.RestartWaits, allowHalt, strings.ReplaceAll(allowHalt, "NETWORK", f.Wait.Network))
+		return condition(true, v1alpha1.ReasonWaitingToRestart, "%s still on the older template: %s", Names(outdated), why)
 	case len(outdated) > 0:
 		return condition(true, v1alpha1.ReasonRestartingPods, "%s still on the older template; restarting one at a time", Names(outdated))
 	case f.Stake.Reason != "" && !resuming: // a validator that resumes explains its missing vote better

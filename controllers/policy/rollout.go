@@ -80,6 +80,9 @@ type RolloutDecision struct {
 // HaltAllowedAnnotation sets HaltAllowed.
 const HaltAllowedAnnotation = "posnet.dev/allow-halt"
 
+// allowHalt is the command that sets it. [Conditions] replaces NETWORK by the name of the network.
+const allowHalt = "kubectl annotate posnet NETWORK " + HaltAllowedAnnotation + "=true --overwrite"
+
 // Rollout decides which outdated pods are replaced now: first, all that do not vote, since the new template may fix them; then one voter
 // at a time, the highest ordinal first, while all others vote and have a quorum without it. The last relay stays while the chain needs it.
 func Rollout(f RolloutFacts) RolloutDecision {
@@ -125,12 +128,12 @@ func Rollout(f RolloutFacts) RolloutDecision {
 		return RolloutDecision{Delete: []int32{next.Ordinal}}
 	case !Quorum(remains, f.TotalStake) && Quorum(remains+f.AbsentStake, f.TotalStake+f.AbsentStake):
 		return RolloutDecision{Waits: fmt.Sprintf("the chain needs validator %d until absent validators are back in the set "+
-			"(posnet query validators lists them); bar one that will not return, "+
+			"(see status.validators, and ask any other owners); bar one that will not return, "+
 			"and send transactions if the chain makes no empty blocks", next.Ordinal)}
 	case !Quorum(remains, f.TotalStake):
 		return RolloutDecision{NeedsApproval: f.alwaysNeeds(next), Waits: fmt.Sprintf("without validator %d only %s of %s POS would be online, and the chain would halt until it is back; "+
-			"annotate the PoSNetwork with %s=true to accept that",
-			next.Ordinal, chain.FormatPOS(remains), chain.FormatPOS(f.TotalStake), HaltAllowedAnnotation)}
+			"run %s to accept that",
+			next.Ordinal, chain.FormatPOS(remains), chain.FormatPOS(f.TotalStake), allowHalt)}
 	}
 	if relay, last := f.Topology.lastRelay(next.Ordinal); last {
 		return f.Topology.keepRelay(relay)
@@ -151,7 +154,7 @@ func replaceInHalt(f RolloutFacts, next RolloutPod) RolloutDecision {
 		return RolloutDecision{
 			NeedsApproval: f.alwaysNeeds(next),
 			Waits: fmt.Sprintf("the chain lacks its quorum, and the pods stay until it is back; "+
-				"annotate the PoSNetwork with %s=true to replace them now", HaltAllowedAnnotation),
+				"run %s to replace them now", allowHalt),
 		}
 	}
 	if len(f.Pods) != int(f.Replicas) {

@@ -122,8 +122,8 @@ func (t Topology) keepRelay(ordinal int32) RolloutDecision {
 	}
 	return RolloutDecision{
 		NeedsApproval: true,
-		Waits: fmt.Sprintf("%s; raise spec.peering.pods, or annotate the PoSNetwork with %s=true to accept that",
-			halts, HaltAllowedAnnotation),
+		Waits: fmt.Sprintf("%s; raise spec.peering.pods, or run %s to accept that",
+			halts, allowHalt),
 	}
 }
 

@@ -16,6 +16,8 @@ import (
 type WaitFacts struct {
 	// Network is the name of the PoSNetwork, for commands.
 	Network string
+	// TokenSecret is spec.api.tokenSecret.
+	TokenSecret string
 	// Overdue: the wait has made no progress until its deadline.
 	Overdue bool
 	// OnlyInvitationMissing: the network has done its part to join.
@@ -121,18 +123,20 @@ func (f Facts) hasQuorum() bool {
 	return f.Chain != nil && Quorum(VotingStake(f.Chain.Online), f.Chain.TotalStake)
 }
 
-// The remedies that several waits share. NETWORK stands for the name of the network, and POD for the pod waited for.
+// The remedies that several waits share. NETWORK stands for the name of the network, POD for the pod waited for,
+// TOKENS for the Secret with the tokens, and OBJECT for [Problem.Object].
 const (
 	inspectPod = "kubectl describe pod POD and kubectl exec POD -- posnet doctor show why, " +
 		"and kubectl delete pod POD restarts it"
 	inspectStatefulSet = "kubectl describe statefulset NETWORK shows why pods are not created, replaced or deleted: " +
-		"raise a quota with kubectl edit resourcequota, or meet an admission policy with kubectl edit posnet NETWORK; " +
+		"raise a quota with kubectl edit resourcequota; or meet an admission policy with kubectl edit posnet NETWORK; " +
 		"if it shows no cause, check kube-controller-manager"
 	restartValidators = "kubectl exec POD -- posnet query validators shows which validators are offline or outside the set: " +
-		"restart validator N with kubectl delete pod NETWORK-N, ask other owners to start theirs"
-	inspectValidators = restartValidators + ", or correct spec.validators with kubectl edit posnet NETWORK"
-	inspectAccess     = "allow the operator to reach port 8050 of the pods with kubectl edit networkpolicy NAME, " +
-		"or correct a refused token with kubectl edit secret NAME (spec.api.tokenSecret, or NETWORK-api-token)"
+		"ask other owners to start theirs, and " + restartAnyValidator
+	restartAnyValidator = "restart validator N with kubectl delete pod NETWORK-N"
+	inspectValidators   = restartValidators + "; or correct spec.validators with kubectl edit posnet NETWORK"
+	inspectAccess       = "allow the operator to reach port 8050 of the pods with kubectl edit networkpolicies; " +
+		"or correct a refused token with kubectl edit secret TOKENS"
 )
 
 // remedies are what to do about a wait without progress, by its reason.
@@ -158,15 +162,15 @@ var remedies = map[string]string{
 	v1alpha1.ReasonNotYetKnown:          inspectAccess,
 
 	v1alpha1.ReasonWaitingToRestart: "kubectl get poddisruptionbudgets,pods shows what blocks the restart: " +
-		"bring missing validators back, or accept a halt with kubectl annotate posnet NETWORK " + HaltAllowedAnnotation + "=true",
-	v1alpha1.ReasonWaitingForDeletion: "kubectl describe KIND NAME shows why; if the controller of its finalizer is gone, " +
-		`remove the finalizer with kubectl patch KIND NAME --type merge -p '{"metadata":{"finalizers":null}}'`,
-	v1alpha1.ReasonResumingValidator: restartValidators + ", or send transactions if the chain is idle",
+		"bring missing validators back, or accept a halt with " + allowHalt,
+	v1alpha1.ReasonWaitingForDeletion: "kubectl describe OBJECT shows why; if the controller of its finalizer is gone, " +
+		`remove the finalizer with kubectl patch OBJECT --type merge -p '{"metadata":{"finalizers":null}}'`,
+	v1alpha1.ReasonResumingValidator: restartValidators + "; or send transactions if the chain is idle",
 	v1alpha1.ReasonWaitingForAddress: "kubectl describe services -l posnet.dev/network=NETWORK shows why; " +
 		"if the cluster has no load balancer left, lower spec.peering.pods, or set its type to NodePort and its host, " +
 		"with kubectl edit posnet NETWORK",
 	v1alpha1.ReasonObjectRefused: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations " +
-		"lists the webhooks that may be down: restart the server of one with kubectl -n NAMESPACE rollout restart deployment NAME, " +
+		"lists the webhooks that may be down: restart the server of one with kubectl -n NAMESPACE rollout restart deployment NAME; " +
 		"or, if it was uninstalled, remove its configuration with kubectl delete KIND NAME",
 }
 
@@ -187,8 +191,17 @@ func remedy(reason string, f Facts) string {
 		text += "; if the node runs, " + inspectAccess
 	}
 
-	pod := fmt.Sprintf("%s-%d", f.Wait.Network, ordinal)
-	return strings.NewReplacer("NETWORK", f.Wait.Network, "POD", pod).Replace(text)
+	if i := slices.IndexFunc(f.Pods, func(p Pod) bool { return !p.Ready && p.State != api.StateRunning }); i >= 0 {
+		restart := fmt.Sprintf("restart validator %[1]d with kubectl delete pod NETWORK-%[1]d", f.Pods[i].Ordinal)
+		text = strings.Replace(text, restartAnyValidator, restart, 1)
+	}
+
+	return strings.NewReplacer(
+		"NETWORK", f.Wait.Network,
+		"POD", fmt.Sprintf("%s-%d", f.Wait.Network, ordinal),
+		"TOKENS", cmp.Or(f.Wait.TokenSecret, f.Wait.Network+"-api-token"),
+		"OBJECT", f.problem(v1alpha1.ReasonWaitingForDeletion).Object,
+	).Replace(text)
 }
 
 // fitsRemedy reports whether the remedy for a reason should name this pod.

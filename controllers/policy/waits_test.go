@@ -127,6 +127,13 @@ func TestWhichWaitsHaveADeadline(t *testing.T) {
 		"validators of others":      {func(f *policy.Facts) { f.Chain.Online = online(2) }, "NoQuorum"},
 		"a view of the chain":       {func(f *policy.Facts) { f.Chain = nil }, "NotYetKnown"},
 		"an answer of a node":       {func(f *policy.Facts) { f.Wait.FailedRequests = []string{"no token"} }, "no token"},
+		"a deletion": {func(f *policy.Facts) {
+			f.Problems = []policy.Problem{{Reason: v1alpha1.ReasonWaitingForDeletion, Object: "service web", Transient: true}}
+		}, "kubectl patch service web --type"},
+		"a refused token": {func(f *policy.Facts) { f.Chain, f.Wait.TokenSecret = nil, "own" }, "kubectl edit secret own;"},
+		"a validator that is offline": {func(f *policy.Facts) {
+			f.Replacing, f.Pods[2].Ready, f.Pods[2].State = "it waits", false, v1alpha1.StateUnreachable
+		}, "kubectl delete pod web-2;"},
 		"an approval": {func(f *policy.Facts) {
 			f.Pods[1].Outdated, f.RestartWaits, f.RestartAsks = true, "annotate it", true
 		}, "annotate it"},

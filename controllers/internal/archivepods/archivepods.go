@@ -114,7 +114,7 @@ func (n *Network) advice(lacking Pod) string {
 	const lost = "no pod of this network has all of them, "
 	switch {
 	case n.BackupFirst == 1 && n.BackupLast >= lacking.First-1:
-		return lost + "but the backup has: read them with 'posnet archive restore'"
+		return lost + "but the backup has: read them with posnet archive restore"
 	case n.BackupFirst > 0 && n.BackupFirst < lacking.First:
 		return lost + fmt.Sprintf("and the backup has blocks %d to %d", n.BackupFirst, min(n.BackupLast, lacking.First-1))
 	}

@@ -93,7 +93,8 @@ func (m *Memory) AdmitGenesis(n *v1alpha1.PoSNetwork, s Survey, now time.Time) A
 }
 
 func refuse(reason, message string) Admission {
-	return Admission{Waits: message, Problems: problem.List{{Reason: reason, Message: message}}}
+	mayPass := reason == v1alpha1.ReasonBackupNotChecked // the bucket's Secret may be about to arrive
+	return Admission{Waits: message, Problems: problem.List{{Reason: reason, Message: message, MayPass: mayPass}}}
 }
 
 // OtherChainWarning is the message about the chains with these genesis hashes; empty if there are none.
@@ -124,7 +125,7 @@ func restoreAdvice(n *v1alpha1.PoSNetwork, chains []progress.Chain) string {
 	fields, _ := json.Marshal(restore) // never fails
 
 	return fmt.Sprintf("the backup's location has %s, so no new chain begins; to restore it from a saved file, "+
-		"run kubectl posnet restore FILE --identity backup.key --namespace=%s; without one, %s, and add spec.restore with "+
+		"run kubectl posnet restore FILE --identity backup.key --namespace=%s; without one, %s and add spec.restore with "+
 		`kubectl patch posnet %s --type merge -p '{"spec":{"restore":%s}}'; `+
 		"for a new chain, set spec.backup.otherChains to Allow", found, n.Namespace, steps, n.Name, fields)
 }

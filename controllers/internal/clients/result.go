@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/policy"
 )
 
@@ -128,7 +129,8 @@ func failure(err error) metav1.Condition {
 	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):
 		return notReady(v1alpha1.ReasonUpdatingTokens, "the objects of the clients are being updated")
 	}
-	return notReady(v1alpha1.ReasonObjectRefused, "a request to the API server fails: %v", err)
+	return notReady(v1alpha1.ReasonObjectRefused, "a request to the API server fails: %s",
+		problem.WithMetadataAdvice(err.Error()))
 }
 
 func some(names []string) string { return policy.FirstOf(names, 3, ", ", "%s") }

@@ -120,6 +120,9 @@ func (d Data) Run(
 	}
 	if state.neverStarted && view.IsEmptyClaim(claim) {
 		state.Problem += fmt.Sprintf("; it has no volume: see kubectl describe pvc %s; %s", claim.Name, storageAdvice)
+		if why := view.LacksStorageClass(claim); why != "" {
+			state.Problem += "; " + why
+		}
 	}
 	return state, true
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/podfailure"
+	"github.com/posnet/posnet/controllers/internal/problem"
 )
 
 const (
@@ -34,7 +35,7 @@ var refusedResources = regexp.MustCompile(`(exceeded|failed) quota|(usage|ratio)
 // withResourcesField adds to the refusal of a pod which field may avoid it.
 func withResourcesField(refusal string) string {
 	if !refusedResources.MatchString(refusal) {
-		return refusal
+		return problem.WithMetadataAdvice(refusal)
 	}
 	return refusal + "; set its requests and limits in " + ResourcesField
 }

@@ -36,7 +36,7 @@ func (r *Runner) runOnce(ctx context.Context, spec *Spec, template *corev1.PodTe
 		}
 		return starting, err
 	case !metav1.IsControlledBy(pod, n): // the result of an earlier network of this name may no longer be true
-		return State{Waits: fmt.Sprintf("pod %s belongs to something else: delete it", name)}, nil
+		return State{Waits: fmt.Sprintf("pod %[1]s belongs to something else: delete it with kubectl delete pod %[1]s", name)}, nil
 	case outdated || pod.Status.Phase == corev1.PodFailed: // as after an eviction
 		return starting, r.Cluster.Remove(ctx, pod)
 	}

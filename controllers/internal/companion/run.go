@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/problem"
 )
 
 // Run applies the objects of a companion, and reports how it runs. An error is part of that report, because no
@@ -61,7 +62,7 @@ func (s State) with(err error) State {
 	case errors.Is(err, errNoEndpoint), errors.Is(err, errClaimReplaced):
 		s.Waits = err.Error()
 	default:
-		s.Problem = err.Error()
+		s.Problem = problem.WithMetadataAdvice(err.Error())
 	}
 	return s
 }

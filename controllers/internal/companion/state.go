@@ -68,10 +68,20 @@ func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string,
 	}
 	for _, condition := range deployment.Status.Conditions {
 		if condition.Type == appsv1.DeploymentReplicaFailure && condition.Status == corev1.ConditionTrue {
+			r.retryRefusedPod(ctx, deployment)
 			return State{Problem: "its pod is not created: " + withResourcesField(condition.Message)}, nil
 		}
 	}
 	return State{Waits: fmt.Sprintf("Deployment %s has no current pod", name)}, nil
+}
+
+// retryRefusedPod changes an annotation of a Deployment once a minute. Kubernetes copies it to the ReplicaSet, whose
+// controller then tries at once. Its own backoff reaches 16 minutes, and a raised quota does not end it.
+func (r *Runner) retryRefusedPod(ctx context.Context, deployment *appsv1.Deployment) {
+	next := deployment.DeepCopy()
+	minute := r.Now.UTC().Truncate(time.Minute).Format(time.RFC3339)
+	metav1.SetMetaDataAnnotation(&next.ObjectMeta, desired.RetriggeredAnnotation, minute)
+	_ = r.Cluster.Patch(ctx, deployment, next) // an error would hide the refusal, and the next reconcile tries again
 }
 
 // cronJobState sums up the Jobs of the CronJob, including those that kubectl create job --from has made.
@@ -141,7 +151,8 @@ func (r *Runner) whyStuck(ctx context.Context, job *batchv1.Job, newestFirst []c
 	if why == "" {
 		return "", err
 	}
-	return fmt.Sprintf("Job %s cannot start: %s; after a change of the spec, delete that Job", job.Name, why), nil
+	return fmt.Sprintf("Job %[1]s cannot start: %[2]s; after a change of the spec, run kubectl delete job %[1]s",
+		job.Name, why), nil
 }
 
 // whyNoPod is empty unless the pod of a Job is refused. Only an event tells that from the pause after an eviction.

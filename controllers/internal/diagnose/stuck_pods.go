@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -39,9 +40,39 @@ func (s *Diagnoser) StuckPods(
 		if err != nil {
 			return found, err
 		}
-		found.Add(v1alpha1.ReasonPodStuck, "validator %d does not run: %s%s", v.Ordinal, why, in.adviceForStrandedVolume(v))
+		advice := cmp.Or(in.adviceForStrandedVolume(v), in.adviceForBackoff(v))
+		stuck := problem.New(v1alpha1.ReasonPodStuck, "validator %d does not run: %s%s", v.Ordinal, why, advice)
+		stuck.MayPass = v.RetriesStart(s.Now(), firstAttempts)
+		found = append(found, stuck)
 	}
 	return found, nil
+}
+
+// firstAttempts is the age up to which a pod's failure may be its first. A pull can take a minute to time out.
+const firstAttempts = 90 * time.Second
+
+// WhileStartIsRetried marks the problems of a rollout as ones that may pass, if the failure of a new pod may.
+func (in *Input) WhileStartIsRetried(found problem.List, now time.Time) problem.List {
+	if slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return v.RetriesStart(now, firstAttempts) }) {
+		return problem.MayPass(found...)
+	}
+	return found
+}
+
+// adviceForBackoff is the end of the message about a pod for which the kubelet backs off; empty for any other. Its
+// command names all such pods, because the messages about the later ones may be cut off.
+func (in *Input) adviceForBackoff(v *view.Pod) string {
+	var names []string
+	for _, one := range in.Pods {
+		if failure := one.Failure(); failure != nil && failure.BacksOff() && one.Node == nil && !one.MachineDown {
+			names = append(names, one.Pod.Name)
+		}
+	}
+	if len(names) == 0 || names[0] != v.Pod.Name || len(in.ProtectedPods()) > 0 {
+		return ""
+	}
+	return "; after a fix outside the spec, the kubelet retries within five minutes, or at once after " +
+		"kubectl delete pod " + strings.Join(names, " ")
 }
 
 // replacedNext reports whether a pod is about to get another template.

@@ -7,7 +7,9 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/policy"
 )
 
 // ErrorClass is what an error of a step means.
@@ -58,4 +60,13 @@ func LacksRight(err error) bool {
 // because the CRD is new. The plugin reloads the kinds every 30 s. Only the message shows this cause.
 func OwnerKindUnknown(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "because cannot find RESTMapping")
+}
+
+// Refused is the problem of a request that the API server has not carried out.
+func Refused(err error) policy.Problem {
+	refusal := problem.WithMetadataAdvice(err.Error())
+	p := problem.New(v1alpha1.ReasonObjectRefused, "the API server refuses a request: %s", refusal)
+	// A new quota refuses everything until its status is computed, and counts deleted objects for a while.
+	p.MayPass = apierrors.IsForbidden(err) && !LacksRight(err)
+	return p
 }

@@ -13,17 +13,20 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/controllers/internal/problem"
 )
 
 // Eventf emits and logs an event about the network. related is the other object that it concerns, or nil.
 func (k *Objects) Eventf(related runtime.Object, level, reason, action, format string, args ...any) {
-	k.Events.Eventf(k.Network, related, level, reason, action, format, args...)
+	message := problem.Message(fmt.Sprintf(format, args...), k.Network.Namespace, problem.MaxMessage)
+	k.Events.Eventf(k.Network, related, level, reason, action, "%s", message)
 
 	logLevel := slog.LevelInfo
 	if level == corev1.EventTypeWarning {
 		logLevel = slog.LevelWarn
 	}
-	k.Log.LogAttrs(context.Background(), logLevel, fmt.Sprintf(format, args...), slog.String("reason", reason), podAttr(related))
+	k.Log.LogAttrs(context.Background(), logLevel, message, slog.String("reason", reason), podAttr(related))
 }
 
 const (

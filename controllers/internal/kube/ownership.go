@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -74,6 +75,7 @@ func earlierOwner(o client.Object) policy.Problem {
 		Reason:    v1alpha1.ReasonWaitingForDeletion,
 		Message:   ObjectName(o) + " of an earlier owner is still being deleted",
 		Transient: true,
+		Object:    strings.ToLower(ObjectName(o)),
 	}
 }
 

@@ -33,7 +33,8 @@ func (r *Reader) observeGenesis(ctx context.Context, o *view.Observation) error 
 	g, err := parseStoredGenesis([]byte(stored.Data[desired.GenesisFile]))
 	if err != nil {
 		return problem.Blocked(v1alpha1.ReasonGenesisInvalid,
-			"ConfigMap %s holds no valid genesis: %v; delete it, and it is restored from a node that has the right one",
+			"ConfigMap %s holds no valid genesis: %v; delete it with kubectl delete configmap %[1]s "+
+				"and it is restored from a node that has the right one",
 			stored.Name, err)
 	}
 	o.Genesis = view.NewGenesis(g, stored)

@@ -125,7 +125,7 @@ func (in *Input) DiagnoseChangedAddresses(pods int32) (found problem.List) {
 	if len(changes) > 0 {
 		found.Add(v1alpha1.ReasonAddressChanged,
 			"no other owner is connected, and %s: restore the address in spec.peering, "+
-				"or send the others a new invitation from `kubectl exec %s -- posnet invite`",
+				"or send the others a new invitation from kubectl exec %s -- posnet invite",
 			policy.FirstOf(changes, 2, ", ", "%s"), desired.PodName(in.Network.Name, 0))
 	}
 	return found

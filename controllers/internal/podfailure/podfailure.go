@@ -19,6 +19,8 @@ const (
 
 	errImagePull     = "ErrImagePull"
 	crashLoopBackOff = "CrashLoopBackOff"
+	configError      = "CreateContainerConfigError"
+	createError      = "CreateContainerError"
 )
 
 // crashLoopRestarts is the number of restarts from which a container that runs but is not ready counts as failing.
@@ -27,7 +29,7 @@ const crashLoopRestarts = 3
 // permanentReasons are the reasons of a waiting container that time does not remove.
 var permanentReasons = []string{
 	errImagePull, ImagePullBackOff, "ErrImageNeverPull", "InvalidImageName",
-	"CreateContainerConfigError", "CreateContainerError", "RunContainerError", StartError,
+	configError, createError, "RunContainerError", StartError,
 }
 
 // Failure is why Kubernetes cannot run a pod.
@@ -35,6 +37,16 @@ type Failure struct {
 	// Reason is as Kubernetes names it, such as [ImagePullBackOff].
 	Reason  string
 	Message string
+}
+
+// MayPass reports whether the kubelet's next attempt may succeed: a registry was busy, or a Secret has arrived.
+func (f *Failure) MayPass() bool {
+	return f.Reason == ImagePullBackOff || f.Reason == configError || f.Reason == createError
+}
+
+// BacksOff reports whether the kubelet waits up to five minutes between its attempts, even if the cause is gone.
+func (f *Failure) BacksOff() bool {
+	return f.Reason == ImagePullBackOff || f.Reason == crashLoopBackOff
 }
 
 // Of returns the first cause that the status of a node's pod shows; nil if it shows none. pullError is why its image

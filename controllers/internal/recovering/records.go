@@ -146,7 +146,7 @@ func (in *Input) offer(kept *recovery.List) (*recovery.List, error) {
 }
 
 func (in *Input) readSpec() (*recovery.List, error) {
-	const create = "kubectl posnet recovery import creates it"
+	const create = "import the record as docs/recovery.md describes"
 	name := in.Spec.ConfigMap
 	if in.Files == nil {
 		return nil, fmt.Errorf("ConfigMap %s does not exist: %s", name, create)

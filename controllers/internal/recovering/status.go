@@ -38,7 +38,7 @@ func Advice(network, namespace string, missing []Validator) string {
 		names = append(names, v.String())
 	}
 	return policy.FirstOf(names, maxNamed, ", ", fmt.Sprintf("the quorum lacks %%s: bring them back if you can, "+
-		"and only if they are permanently lost, run kubectl posnet recovery plan %s --drop ADDRESS --reason TEXT -n %s, "+
+		"and only if they are permanently lost, run kubectl posnet recovery plan %s --drop ADDRESS --reason TEXT -n %s; "+
 		"see docs/recovery.md", network, namespace))
 }
 

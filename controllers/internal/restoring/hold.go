@@ -166,7 +166,7 @@ func holdStatus(in *Input, a *Access, hold *Hold) *v1alpha1.RestoreStatus {
 		status.Hold, status.Height = v1alpha1.HoldUntilOpened, int64(hold.Height)
 		status.Fingerprint = a.Records.Fingerprint().String()
 		parts = append(parts, fmt.Sprintf("clients and desks wait after the restore: first repeat the cancellations, "+
-			"freezes and key changes of the lost blocks (docs/recovery.md#after-a-loss), then run %s, "+
+			"freezes and key changes of the lost blocks (docs/recovery.md#after-a-loss), then run %s "+
 			"or set the annotation %s=%s", open, v1alpha1.OpenAnnotation, status.Fingerprint))
 	case hold.Manual && a.Declared:
 		status.Hold, status.Height = v1alpha1.HoldUntilRecovered, int64(hold.Height)

@@ -91,11 +91,11 @@ func (in *Input) restored() []policy.Problem {
 // planCommand is the command that continues the restored chain, and when to change it.
 func (in *Input) planCommand() string {
 	if slices.ContainsFunc(in.Pods, Pod.isSurvivor) { // then the lost validators are dropped, and none is replaced
-		return fmt.Sprintf("kubectl posnet recovery plan %s --adopt -n %s, and add the flags that it prints",
+		return fmt.Sprintf("kubectl posnet recovery plan %s --adopt -n %s and add the flags that it prints",
 			in.Network, in.Namespace)
 	}
 	skip := restorerules.Skip(in.Record.Height, in.Reached, in.Spec != nil && in.Spec.Before != "")
-	return fmt.Sprintf("kubectl posnet recovery plan %s --accept-loss --replace-all --skip %d --adopt -n %s, where %s",
+	return fmt.Sprintf("kubectl posnet recovery plan %s --accept-loss --replace-all --skip %d --adopt -n %s where %s",
 		in.Network, skip, in.Namespace, restorerules.SkipAdvice)
 }
 

@@ -96,8 +96,9 @@ func (in *Input) cappedRefills(empty []emptyAccount) (found problem.List) {
 	if len(list) > 0 {
 		found.Add(v1alpha1.ReasonFeeRefillsCapped,
 			"%s: the operator refills it at most %d times in %d days; find out what has spent them with "+
-				"posnet query history %s, and send POS to it if that was intended",
-			policy.FirstOf(list, 3, "; ", "%s"), maxRefills, refillDays, capped[0].record.Address)
+				"kubectl exec service/%s -- posnet query history %s and send POS to it if that was intended",
+			policy.FirstOf(list, 3, "; ", "%s"), maxRefills, refillDays,
+			desired.APIServiceName(in.Network.Name), capped[0].record.Address)
 	}
 	return found
 }

@@ -186,7 +186,7 @@ func (in *Input) treasuryKeysChanged() policy.Problem {
 		remedy = "give the operator a key that can, with posnet tx keys --need 1"
 	}
 	return problem.New(v1alpha1.ReasonTreasuryKeysChanged,
-		"the keys of the treasury %s were changed, and the key in Secret %s cannot pay alone: %s, "+
+		"the keys of the treasury %s were changed, and the key in Secret %s cannot pay alone: %s; "+
 			"or set spec.validators.stakePolicy to Report; see docs/lost-keys.md#the-treasury",
 		in.Treasury, desired.TreasuryName(in.Network.Name), remedy)
 }

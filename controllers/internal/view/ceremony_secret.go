@@ -17,7 +17,8 @@ const CeremonyBytes = 32
 // InvalidCeremonySecret is the problem of a Secret that [DecodeCeremonySecret] refuses.
 func InvalidCeremonySecret(name string) policy.Problem {
 	return problem.New(v1alpha1.ReasonCeremonySecretInvalid,
-		"Secret %s does not hold %d random bytes as base64 under %q: delete it, and the operator creates a new one",
+		"Secret %s does not hold %d random bytes as base64 under %q: "+
+			"delete it with kubectl delete secret %[1]s and the operator creates a new one",
 		name, CeremonyBytes, desired.CeremonyKey)
 }
 

@@ -55,3 +55,19 @@ func RestoresData(c *corev1.PersistentVolumeClaim) bool {
 func IsEmptyClaim(c *corev1.PersistentVolumeClaim) bool {
 	return c.Status.Phase == corev1.ClaimPending && c.Spec.VolumeName == "" && !RestoresData(c)
 }
+
+// StorageClassAdvice is the remedy for a claim without a usable class.
+const StorageClassAdvice = "set spec.storage.storageClassName to one that kubectl get storageclass lists"
+
+// LacksStorageClass explains a claim that waits without a class, with the remedy; it is empty for any other claim.
+// Kubernetes emits no warning for that, because a person may still create a matching volume.
+func LacksStorageClass(c *corev1.PersistentVolumeClaim) string {
+	switch class := c.Spec.StorageClassName; {
+	case !IsEmptyClaim(c):
+	case class == nil:
+		return "the cluster has no default storage class: mark one as the default, or " + StorageClassAdvice
+	case *class == "":
+		return "it asks for no storage class, and no PersistentVolume matches it: create one, or " + StorageClassAdvice
+	}
+	return ""
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/podfailure"
+	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -52,7 +53,7 @@ func RestoreFailure(v *Pod, now time.Time) string {
 	switch failure := podfailure.OfContainer(v.Pod.Name, &c, v.PullFailure); {
 	case ended != nil && ended.ExitCode != 0:
 		return podfailure.Crash(v.Pod.Name, c.Name, ended).Message
-	case ended == nil && failure != nil:
+	case ended == nil && failure != nil && !v.RetriesStart(now, problem.GracePeriod):
 		return failure.Message
 	}
 	return ""
@@ -73,6 +74,12 @@ func (v *Pod) FailureReason() string {
 func (v *Pod) CannotPullImage() bool {
 	failure := v.Failure()
 	return failure != nil && failure.Reason == podfailure.ImagePullBackOff
+}
+
+// RetriesStart reports whether the kubelet has had the pod for less than a period, and it has a failure that may pass.
+func (v *Pod) RetriesStart(now time.Time, period time.Duration) bool {
+	failure, started := v.Failure(), v.Pod.Status.StartTime
+	return failure != nil && failure.MayPass() && started != nil && now.Sub(started.Time) < period
 }
 
 // Stuck is why the pod will not start by itself, once that is certain, and whether no machine can run it.

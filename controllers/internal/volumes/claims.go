@@ -87,13 +87,14 @@ func (in *Input) tolerateRefusedClaim(err error) (problem.List, error) {
 	if in.Genesis == nil || !claimRefused(err) {
 		return nil, err
 	}
-	return problem.List{problem.New(v1alpha1.ReasonObjectRefused,
-		"the API server refuses a request, so spec.storage is not in effect for each volume claim: %v", err)}, nil
+	refused := kube.Refused(err)
+	refused.Message = "spec.storage is not in effect for each volume claim, because " + refused.Message
+	return problem.List{refused}, nil
 }
 
 // claimRefused reports whether a quota, an admission policy or the storage class does not allow a claim.
 func claimRefused(err error) bool {
-	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err)
+	return kube.Classify(err) == kube.ClassRefused
 }
 
 func (s *Syncer) createClaim(ctx context.Context, c *corev1.PersistentVolumeClaim) error {

@@ -2,6 +2,7 @@ package volumes
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -73,13 +74,32 @@ func (s *Syncer) DiagnoseUnboundClaims(ctx context.Context, in *Input) (problem.
 		if err != nil {
 			return nil, err
 		}
-		if why != "" {
-			return problem.List{problem.New(v1alpha1.ReasonVolumePending,
-				"volume claim %s is not bound: %s; if spec.storage is wrong, correct it, and the claim is replaced",
-				c.Name, why)}, nil
+		if found := unboundClaim(c, why, now); len(found) > 0 {
+			return found, nil
 		}
 	}
 	return nil, nil
+}
+
+// provisionTimeout is how long a provisioner may retry a new claim. Clouds often time out once, or limit the rate.
+const provisionTimeout = 80 * time.Second
+
+// unboundClaim explains a claim without a volume by its class and its last warning; empty if it only needs time.
+func unboundClaim(c *corev1.PersistentVolumeClaim, warning string, now time.Time) problem.List {
+	p := problem.New(v1alpha1.ReasonVolumePending, "volume claim %s is not bound: ", c.Name)
+	class := c.Spec.StorageClassName
+	switch lacksClass := view.LacksStorageClass(c); {
+	case lacksClass != "":
+		p.Message += lacksClass
+	case warning == "":
+		return nil
+	case class != nil && strings.Contains(warning, fmt.Sprintf("storageclass.storage.k8s.io %q not found", *class)):
+		p.Message += fmt.Sprintf("the storage class %q does not exist: create it, or %s", *class, view.StorageClassAdvice)
+	default:
+		p.Message += warning + "; if spec.storage is wrong, correct it, and the claim is replaced"
+		p.Transient = now.Sub(c.CreationTimestamp.Time) < provisionTimeout
+	}
+	return problem.MayPass(p)
 }
 
 // ClaimProtection is the finalizer that Kubernetes removes once no pod uses a claim.

@@ -24,7 +24,7 @@ const (
 	// GrowTimeout is how long a volume may take to grow before the next one is started and the reason is looked up.
 	GrowTimeout = time.Minute
 	// GrowRetryInterval is when a refused growth is retried. A new size in the spec is tried at once.
-	GrowRetryInterval = 5 * time.Minute
+	GrowRetryInterval = time.Minute
 )
 
 // ClaimSize is what each claim has to ask for.
