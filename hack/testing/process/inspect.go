@@ -82,7 +82,8 @@ func (n *Node) Metrics(ctx context.Context) (map[string]float64, error) {
 // damage, to the database, the state or a log, has the word "damaged"; the torn tail that a kill leaves is not reported.
 var alarms = []string{
 	"equivocation detected", api.ReasonDoubleIdentity, api.ReasonStateDiverged, "refused by the sign-state",
-	"panic", "fatal error", "damaged",
+	"panic", "damaged",
+	"fatal error:", // of Go's runtime; without the colon it is any error that ends a node, such as a refused flag
 }
 
 // CheckIntegrity returns an error if a running node has ever panicked, diverged, called its data damaged, or seen a

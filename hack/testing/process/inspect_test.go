@@ -26,6 +26,8 @@ func TestTheIntegrityCheckReadsTheLogAndTheMetrics(t *testing.T) {
 		intact       bool
 	}{
 		"a healthy node":          {"recorded proposal dropped", none, true},
+		"a refused start":         {"fatal error, exiting", none, true},
+		"a crash of the runtime":  {"fatal error: concurrent map writes", none, false},
 		"a damaged database":      {store.ErrCorrupt.Error(), none, false},
 		"a damaged consensus log": {wal.ErrConsensusLog.Error(), none, false},
 		"a wait for a repair":     {"damaged data: the node waits for 'posnet doctor --repair'", none, false},
