@@ -139,7 +139,11 @@ func (f *follower) verify(ctx context.Context, at Checkpoint, longPoll time.Dura
 
 // advance delivers the page after a checkpoint, as far as the first unsettled loss, and returns the next checkpoint.
 func (f *follower) advance(ctx context.Context, at Checkpoint, page *api.EntryPage) (Checkpoint, error) {
-	f.isWaiting = false
+	if f.isWaiting {
+		f.isWaiting = false
+		f.progress.monitor.Succeeded()
+	}
+
 	loss, isUnsettled := at.unsettledLoss()
 	if isUnsettled && page.Height >= loss.FirstHeight {
 		return f.deliverBelow(ctx, at, page, loss)
@@ -275,7 +279,7 @@ func retry[T any](ctx context.Context, f *follower, call func() (T, error)) (T, 
 		if ctx.Err() != nil {
 			return answer, context.Cause(ctx)
 		}
-		if err == nil {
+		if err == nil && !f.isWaiting { // a node that is out of sync answers too
 			f.progress.monitor.Succeeded()
 		}
 		if !errors.Is(err, client.ErrCallTimeout) {

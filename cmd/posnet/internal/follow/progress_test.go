@@ -149,6 +149,7 @@ func TestTheLagGrowsOnlyWhileTheNodeIsCutOff(t *testing.T) {
 
 	isCutOff.Store(false)
 	awaitCurrent()
+	clitest.Shows(t, run.stderr.String(), "the node is in sync again")
 }
 
 func TestTheStatusShowsANodeThatIsDown(t *testing.T) {
