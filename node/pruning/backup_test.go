@@ -101,6 +101,16 @@ func TestPruningWaitsForTheBackup(t *testing.T) {
 	if n := strings.Count(b.log.String(), "pruning waits for the backup"); n != 1 {
 		t.Errorf("the wait was logged %d times:\n%s", n, &b.log)
 	}
+
+	for _, step := range []struct {
+		percent uint64
+		ends    int
+	}{{69, 0}, {71, 0}, {60, 1}, {60, 1}} {
+		b.check(t, step.percent, 1<<30)
+		if n := strings.Count(b.log.String(), "disk no longer nearly full"); n != step.ends {
+			t.Errorf("at %d %% the end was logged %d times, want %d", step.percent, n, step.ends)
+		}
+	}
 }
 
 func TestABrokenBackupCostsOnlyTheBlocksThatTheDiskNeeds(t *testing.T) {

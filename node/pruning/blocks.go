@@ -101,13 +101,10 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 	}
 	u.Used -= min(u.Used, p.pinned.bytes)
 	keep, ok := p.Keep()
-	hasRoom := u.Used <= u.Size/100*fullAbove
-	if hasRoom && !p.shortSince.IsZero() {
-		p.Log.Info("disk no longer nearly full", "used_bytes", u.Used, "size_bytes", u.Size,
-			"duration", time.Since(p.shortSince))
-		p.shortSince = time.Time{}
+	if u.Used <= u.Size/100*fullBelow { // not fullAbove, around which a disk with few blocks to remove stays
+		p.endShortage(u)
 	}
-	if !ok || hasRoom {
+	if !ok || u.Used <= u.Size/100*fullAbove {
 		p.noMoreToDrop.Store(false)
 		p.waiting.Store(false)
 		return nil
@@ -181,7 +178,10 @@ func (p *Pruner) noteShortage(u Usage, dropped, below, keep uint64) {
 	waiting := short && p.Store.Base() < below
 	exhausted := short && (!waiting || p.stateBytes > goal)
 
-	if short && p.shortSince.IsZero() {
+	if !short {
+		u.Used -= min(u.Used, dropped)
+		p.endShortage(u)
+	} else if p.shortSince.IsZero() {
 		p.shortSince = time.Now()
 	}
 	wasWaiting, wasExhausted := p.waiting.Swap(waiting), p.noMoreToDrop.Swap(exhausted)
@@ -190,5 +190,14 @@ func (p *Pruner) noteShortage(u Usage, dropped, below, keep uint64) {
 	}
 	if exhausted && !wasExhausted {
 		p.Log.Warn("disk is nearly full, and no more blocks may be removed", "used_bytes", u.Used, "size_bytes", u.Size, "keep_blocks", keep)
+	}
+}
+
+// endShortage logs the end of a shortage, if there was one.
+func (p *Pruner) endShortage(u Usage) {
+	if !p.shortSince.IsZero() {
+		p.Log.Info("disk no longer nearly full", "used_bytes", u.Used, "size_bytes", u.Size,
+			"duration", time.Since(p.shortSince))
+		p.shortSince = time.Time{}
 	}
 }

@@ -37,7 +37,7 @@ func (p *Pruner) reclaim(ctx context.Context) {
 
 	err := p.Store.ReclaimTree(ctx)
 	if err != nil && ctx.Err() == nil && !p.reclaimFailed {
-		p.Log.Warn("space of old versions of the state not reclaimed, retrying", "error", err)
+		p.Log.Warn("failed to reclaim the space of old state versions, retrying", "error", err)
 	}
 	p.reclaimFailed = err != nil
 }
