@@ -138,5 +138,5 @@ func (d *Desk) Index() *history.Index { return d.history }
 
 // scan adds the records that the index lacks.
 func (d *Desk) scan() error {
-	return d.history.Scan(func(damage error) { d.config.Log.Warn("a record cannot be read", "error", damage) })
+	return d.history.Scan(func(damage error) { d.config.Log.Warn("failed to read a record", "error", damage) })
 }

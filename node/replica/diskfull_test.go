@@ -3,6 +3,7 @@ package replica_test
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -34,6 +35,8 @@ func TestOnAFullDiskAReplicaWaitsAndThenContinues(t *testing.T) {
 			t.Run(fmt.Sprintf("%s, crash %v", file, crash), func(t *testing.T) {
 				t.Parallel()
 				mem, w := newDisk(t), newRecorder()
+				var log strings.Builder
+				w.logger = slog.New(slog.NewTextHandler(&log, nil))
 				var full atomic.Bool
 				fill := func(yes bool) {
 					if full.Store(yes); file == "the database" {
@@ -71,6 +74,10 @@ func TestOnAFullDiskAReplicaWaitsAndThenContinues(t *testing.T) {
 					t.Errorf("with room again: height %d, disk full %v; want block 3 soon", v.Height, v.DiskFull)
 				}
 				must(t, m.reach(5))
+				begins, ends := strings.Count(log.String(), "disk full:"), strings.Count(log.String(), "no longer full")
+				if !crash && (begins != 1 || ends != 1) {
+					t.Errorf("want one beginning and one end in the log:\n%s", &log)
+				}
 				if len(w.violations) > 0 {
 					t.Error(w.violations)
 				}

@@ -1,6 +1,7 @@
 package replica_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -65,6 +66,8 @@ type slot struct {
 // recorder stands for the network: it keeps the time, and records what the
 // validator has sent over all restarts.
 type recorder struct {
+	logger *slog.Logger // may be nil
+
 	other   chain.Address // the account of a machine that is not the validator; zero: none
 	upgrade replica.Upgrade
 	begun   bool // the setting --chain-begun
@@ -238,7 +241,8 @@ func boot(fsys vfs.FS, w *recorder, self bool) (*machine, error) {
 func bootInto(genesis *chain.Genesis, fsys vfs.FS, w *recorder, self bool) (m *machine, err error) {
 	m = &machine{w: w, genesis: genesis}
 	m.at(w.clock() + 321) // a later life forges other blocks, even of the same transactions
-	cfg := replica.Config{Genesis: genesis, FS: fsys, WALDir: "wal", WALBytes: w.logBytes, Logger: slog.New(slog.DiscardHandler)}
+	cfg := replica.Config{Genesis: genesis, FS: fsys, WALDir: "wal", WALBytes: w.logBytes}
+	cfg.Logger = cmp.Or(w.logger, slog.New(slog.DiscardHandler))
 	cfg.Signatures = known
 	cfg.Upgrade = func() replica.Upgrade { return w.upgrade }
 	cfg.ChainBegun = func() bool { return w.begun }

@@ -164,6 +164,9 @@ func TestAFailingReceiverGetsTheNoticesInOrderAndTheLogLacksItsURL(t *testing.T)
 		c.Observe(item(name, request.Incomplete))
 	}
 	c.hears("first", "second")
+	if n := strings.Count(c.log.String(), "webhook delivery resumed"); n != 1 {
+		t.Errorf("the end of the failures is logged %d times", n)
+	}
 	if log := c.log.String(); strings.Count(log, "WARN") != 5 || strings.Contains(log, "secret") {
 		t.Errorf("the log is:\n%s", log)
 	}

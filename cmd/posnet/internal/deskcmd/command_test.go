@@ -8,9 +8,13 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
@@ -171,6 +175,28 @@ func TestADeskWaitsForANodeOfItsChainAndSaysSo(t *testing.T) {
 	r.answers(r.public+"/api/requests", token, 503, "no node has answered")
 	r.answers(r.private+"/status", "", 200, "belongs to chain")
 	r.answers(r.private+"/healthz", "", 200, "ok")
+	r.stop()
+}
+
+func TestADeskLogsTheEndOfAnOutage(t *testing.T) {
+	t.Parallel()
+	_, node, _ := clitest.Served(t)
+	target, err := url.Parse(node)
+	must(t, err)
+	var isUp atomic.Bool
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !isUp.Load() {
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		}
+		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
+	}))
+	t.Cleanup(front.Close)
+
+	r := start(t, "--node", front.URL, "--accounts", account, "--data-dir", t.TempDir())
+	r.answers(r.private+"/logs", "", 200, "no node is reachable")
+	isUp.Store(true)
+	r.answers(r.private+"/logs", "", 200, "a node is reachable again")
 	r.stop()
 }
 
