@@ -97,7 +97,7 @@ var Table = map[string]Rule{
 
 	"node/...": {Never: slices.Concat(kubernetes, databases, payments), May: []string{
 		"internal/recovery", "internal/connection", "internal/archive/progress", "internal/archive/wire", "internal/service/livefile",
-		"internal/service/certchain",
+		"internal/service/certchain", "internal/service/accesslog",
 	}},
 
 	// The rules of the chain, and what they import.

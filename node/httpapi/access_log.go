@@ -4,27 +4,22 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"net/url"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/posnet/posnet/internal/service/accesslog"
 	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
 const (
-	// errorCode is the key in [echo.Context] of the code of an error answer, and its attribute in the access log.
+	// errorCode is the key in [echo.Context] of the code of an error answer.
 	errorCode = "error_code"
 	// slowRead is the duration from which successful reads are logged at level info. There may be thousands of faster
 	// ones a second.
 	slowRead = time.Second
-	// maxLoggedBytes bounds each text of a client in the log.
-	maxLoggedBytes = 256
-
-	redacted = "[redacted]"
 )
 
 // polledRoutes are those that probes and monitoring poll: success is logged at level debug.
@@ -50,20 +45,37 @@ func (s *Server) logRequest(c echo.Context, took time.Duration) {
 		level = slog.LevelDebug
 	}
 
+	kind := accesslog.Kind{Level: level, Code: code, TokenName: name}
 	var address, agent string
 	if failed != nil || status >= http.StatusBadRequest {
 		address, agent = c.RealIP(), r.UserAgent()
-		level = s.refusals.levelOf(refusalKind{level: level, code: code, tokenName: name}, address)
+		kind = s.accessLog.Count(kind, address)
 	}
-	if !s.opts.Logger.Enabled(r.Context(), level) {
+	if !s.opts.Logger.Enabled(r.Context(), kind.Level) {
 		return
 	}
 
-	attrs := telemetry.HTTPRequest(s.loggable(r, method), s.loggable(r, loggedURL(r)), status, took,
-		telemetry.Optional("useragent", s.loggable(r, agent)))
-	attrs = append(attrs, telemetry.Optional(errorCode, code), clientIP(address),
-		telemetry.Optional(tokenName, name), telemetry.Err(failed))
-	s.opts.Logger.LogAttrs(r.Context(), level, message, attrs...)
+	shown := accesslog.Request{
+		Method: method, URL: withoutOwnToken(r, loggedURL(r)), Agent: withoutOwnToken(r, agent),
+		Status: status, Took: took,
+	}
+	s.accessLog.Write(r.Context(), message, kind, address, append(shown.Attrs(s.isToken), telemetry.Err(failed))...)
+}
+
+// isToken reports whether the node accepts a word as a token, or has revoked it.
+func (s *Server) isToken(word string) bool {
+	if s.opts.Tokens == nil {
+		return false
+	}
+	_, isRevoked := s.opts.Tokens.revokedName(word)
+	return isRevoked || s.opts.Tokens.Accepts(word)
+}
+
+func withoutOwnToken(r *http.Request, text string) string {
+	if token, _ := tokenOf(r); len(token) >= tokenfile.MinChars {
+		return strings.ReplaceAll(text, token, accesslog.Redacted)
+	}
+	return text
 }
 
 // refusalLevel is warn if a client is locked out. The mistake of one request, such as a payment without funds, is none
@@ -87,10 +99,10 @@ func (s *Server) handshakeFailed(client net.Addr, err error) {
 		return // the shutdown has interrupted it
 	}
 
-	kind := refusalKind{level: slog.LevelWarn, code: "tls_handshake"}
 	address, _, _ := net.SplitHostPort(client.String())
-	s.opts.Logger.LogAttrs(s.closing, s.refusals.levelOf(kind, address), "TLS handshake failed",
-		slog.String(errorCode, kind.code), clientIP(address), slog.String("detail", shortened(err.Error())))
+	kind := s.accessLog.Count(accesslog.Kind{Level: slog.LevelWarn, Code: "tls_handshake"}, address)
+	detail := slog.String("detail", accesslog.Shorten(err.Error()))
+	s.accessLog.Write(s.closing, "TLS handshake failed", kind, address, detail)
 }
 
 // longParameters are those whose values are as long as tokens.
@@ -114,40 +126,10 @@ func loggedURL(r *http.Request) string {
 	for i, pair := range pairs {
 		switch name, value, _ := strings.Cut(pair, "="); {
 		case len(name) >= tokenfile.MinChars:
-			pairs[i] = redacted
+			pairs[i] = accesslog.Redacted
 		case len(value) >= tokenfile.MinChars && !longParameters[name]:
-			pairs[i] = name + "=" + redacted
+			pairs[i] = name + "=" + accesslog.Redacted
 		}
 	}
 	return path + "?" + strings.Join(pairs, "&")
-}
-
-// loggedWord matches a segment of a path, a name or value in a query, or a word of a user agent.
-var loggedWord = regexp.MustCompile(`[^/?&= ();,]+`)
-
-// loggable shortens a text of a request, and removes its own token and those that the node knows.
-func (s *Server) loggable(r *http.Request, text string) string {
-	if token, _ := tokenOf(r); len(token) >= tokenfile.MinChars {
-		text = strings.ReplaceAll(text, token, redacted)
-	}
-	if s.opts.Tokens == nil {
-		return shortened(text)
-	}
-
-	return shortened(loggedWord.ReplaceAllStringFunc(text, func(word string) string {
-		if plain, _ := url.PathUnescape(word); len(plain) >= tokenfile.MinChars && s.opts.Tokens.Accepts(plain) {
-			return redacted
-		}
-		return word
-	}))
-}
-
-func shortened(text string) string { return text[:min(len(text), maxLoggedBytes)] }
-
-// clientIP returns Datadog's standard attribute network.client.ip, or none without an address.
-func clientIP(address string) slog.Attr {
-	if address == "" {
-		return slog.Attr{}
-	}
-	return slog.Group("network", slog.Group("client", slog.String("ip", address)))
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/tokenfile"
 )
 
 func TestARevokedClientIsNamedAndCannotFloodTheLog(t *testing.T) {
@@ -45,6 +46,8 @@ func TestAMisplacedTokenIsNotLogged(t *testing.T) {
 	for _, url := range []string{
 		"/api/v1/blocks?access_token=" + unknown,
 		"/api/v1/blocks?" + unknown,
+		"/api/v1/blocks/" + unknown,
+		"/api/v1/blocks?cursor=" + unknown,
 		"/api/v1/blocks?cursor=" + shopToken.Secret,
 		"/api/v1/blocks/" + shopToken.Secret,
 		"http://shop:" + unknown + "@example.com/api/v1/blocks",
@@ -54,5 +57,21 @@ func TestAMisplacedTokenIsNotLogged(t *testing.T) {
 		if !strings.Contains(log.String(), "/api/v1/blocks") || strings.Contains(log.String(), "secret-") {
 			t.Errorf("%s is logged as %s", url, &log)
 		}
+	}
+}
+
+func TestTheURLOfAnAcceptedClientIsLoggedWithoutOtherTokens(t *testing.T) {
+	t.Parallel()
+	var log bytes.Buffer
+	w, tokens := newPrivateWorld(t, httpapi.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	padded := tokenfile.Token{Secret: "secret-with-padding=="}
+	tokens.Set(auditorToken, padded)
+
+	const id = "/a-long-word-that-is-no-token/"
+	for _, secret := range []string{shopToken.Secret, padded.Secret} {
+		w.plain(http.MethodGet, "/api/v1"+id+secret, "Authorization", bearer(auditorToken))
+	}
+	if strings.Count(log.String(), id) != 2 || strings.Contains(log.String(), "secret-") {
+		t.Errorf("the log is %s", &log)
 	}
 }

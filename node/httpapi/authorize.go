@@ -42,7 +42,8 @@ func (s *Server) authorize(next echo.HandlerFunc) echo.HandlerFunc {
 		token, basic := tokenOf(r)
 		granted, found := s.opts.Tokens.find(token)
 		if !found {
-			c.Set(tokenName, s.opts.Tokens.revokedName(token))
+			name, _ := s.opts.Tokens.revokedName(token)
+			c.Set(tokenName, name)
 			return challenge(c.Response().Header(), r)
 		}
 		if granted.name != "" {
@@ -127,7 +128,8 @@ func (s *Server) RequireToken(next http.Handler) http.Handler {
 		refusal := challenge(w.Header(), r)
 		c := s.echo.NewContext(r, w)
 		c.Set(errorCode, refusal.body.Code)
-		c.Set(tokenName, s.opts.Tokens.revokedName(token))
+		name, _ := s.opts.Tokens.revokedName(token)
+		c.Set(tokenName, name)
 		_ = c.JSON(http.StatusUnauthorized, api.Error{Error: refusal.body}) // it fails only if the client has disconnected
 		s.logRequest(c, 0)
 	})

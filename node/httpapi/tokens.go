@@ -104,18 +104,18 @@ func (t *Tokens) find(token string) (grant, bool) {
 	return g, found
 }
 
-// revokedName returns the name that a token had before it was removed, or "".
-func (t *Tokens) revokedName(token string) string {
+// revokedName returns the name that a token had before it was removed.
+func (t *Tokens) revokedName(token string) (name string, isRevoked bool) {
 	digest := tokenfile.DigestOf(token)
 
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	for _, client := range slices.Backward(t.revoked) {
 		if client.Digest == digest {
-			return client.Name
+			return client.Name, true
 		}
 	}
-	return ""
+	return "", false
 }
 
 // Clients returns the set of the clients that are accepted now.

@@ -12,17 +12,19 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/server"
 	"github.com/posnet/posnet/internal/desk/web"
+	"github.com/posnet/posnet/internal/service/accesslog"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
 // loggingServer refuses every page.
 func loggingServer() (http.Handler, *strings.Builder) {
 	log := new(strings.Builder)
+	logger := slog.New(slog.NewTextHandler(log, nil))
 	tokens := server.NewTokens(tokenfile.Token{Secret: token, Name: "clerk", ReadOnly: true})
 	return server.New(server.Config{
 		Desk: new(desk.Desk), Tokens: func() server.Tokens { return tokens }, Refuse: web.Refuse,
 		Pages: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { web.Refuse(w, r, 404, "no page") }),
-		Log:   slog.New(slog.NewTextHandler(log, nil)),
+		Log:   logger, AccessLog: accesslog.New(logger),
 	}), log
 }
 
@@ -38,7 +40,7 @@ func TestARefusalIsLoggedOnceWithItsClientAndCodeButNoToken(t *testing.T) {
 		{"GET", token, 404, "level=INFO error_code=not_found token_name=clerk"},
 	} {
 		h, log := loggingServer()
-		r := newRequest(c.method, "/"+token+"?t="+c.secret, c.secret, "Accept", "text/html", "User-Agent", "erp/1")
+		r := newRequest(c.method, "/"+c.secret+"?t="+c.secret, c.secret, "Accept", "text/html", "User-Agent", "erp/1")
 		expect(t, h, r, c.status, "")
 
 		for want := range strings.FieldsSeq(c.want + " network.client.ip=192.0.2.1 http.useragent=erp/1") {
@@ -58,9 +60,10 @@ func TestAFloodOfRefusalsIsCountedAndHidesNoOtherKind(t *testing.T) {
 		}
 		expect(t, h, newRequest("POST", "/", token), 403, "")
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		expect(t, h, newRequest("GET", "/", "wrong"), 401, "")
 
-		for text, want := range map[string]int{"unauthorized": 11, "read_only": 1, "suppressed=90": 1} {
+		for text, want := range map[string]int{"unauthorized": 7, "read_only": 1, "suppressed=95": 1} {
 			if got := strings.Count(log.String(), text); got != want {
 				t.Errorf("the log has %s %d times, want %d", text, got, want)
 			}

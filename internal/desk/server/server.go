@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/refusals"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/service/accesslog"
 	"github.com/posnet/posnet/node/httpapi/healthcheck"
 )
 
@@ -60,6 +61,8 @@ type Config struct {
 	// Refuse writes an error as a page. Without it, a browser gets text.
 	Refuse func(w http.ResponseWriter, r *http.Request, status int, message string)
 	Log    *slog.Logger
+	// AccessLog gets the refused requests. It may be nil.
+	AccessLog *accesslog.Log
 }
 
 type server struct {
@@ -67,13 +70,11 @@ type server struct {
 	routes         http.Handler
 	crossOrigin    http.CrossOriginProtection
 	reads, changes *slots
-	refused        *refusals.Log
 }
 
 // New returns the handler of all paths.
 func New(config Config) http.Handler {
 	s := &server{Config: config, reads: newSlots(readSlots), changes: newSlots(changeSlots)}
-	s.refused = refusals.NewLog(s.Log, func(word string) bool { return s.Tokens().has(word) })
 	s.routes = s.newRoutes()
 	return s
 }
@@ -85,8 +86,11 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if healthcheck.Serve(w, r, s.hasStarted) {
 		return
 	}
-	caller, found := s.Tokens().find(r)
-	r = s.refused.Watch(r, caller.Name)
+	tokens := s.Tokens()
+	caller, found := tokens.find(r)
+	if s.AccessLog != nil {
+		r = refusals.Watch(r, s.AccessLog, caller.Name, tokens.has)
+	}
 	if !found {
 		challenge(w, r)
 		return

@@ -27,6 +27,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/desk/web"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/service/accesslog"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/pause"
@@ -41,6 +42,7 @@ const shutdownTimeout = 5 * time.Second
 type service struct {
 	*options
 	log     *slog.Logger
+	refused *accesslog.Log
 	metrics *metrics
 	nodes   *client.Client
 	config  desk.Config // without its engine and its store, until a node has answered
@@ -143,6 +145,8 @@ func (s *service) dial(cmd *cobra.Command) error {
 
 // serve answers on a listener until the context ends, or the desk fails.
 func (s *service) serve(ctx context.Context, listener net.Listener, out io.Writer) error {
+	s.refused = accesslog.New(s.log)
+	defer s.refused.Flush()
 	s.setHandler(nil)
 	current := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { (*s.handler.Load()).ServeHTTP(w, r) })
 	public := telemetry.NewServer(promhttp.InstrumentHandlerCounter(s.metrics.answers, current), s.log)
@@ -175,7 +179,7 @@ func (s *service) serve(ctx context.Context, listener net.Listener, out io.Write
 
 // setHandler makes the server answer for a desk, or for none.
 func (s *service) setHandler(d *desk.Desk) {
-	config := server.Config{Desk: d, Tokens: s.tokens, Refuse: web.Refuse, Log: s.log}
+	config := server.Config{Desk: d, Tokens: s.tokens, Refuse: web.Refuse, Log: s.log, AccessLog: s.refused}
 	if d != nil {
 		config.Pages = web.New(d, s.log)
 	}
