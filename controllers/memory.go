@@ -44,6 +44,8 @@ type memory struct {
 	reasons map[string]string
 	// deliveryStates are those of the metric of exports and webhooks, and deskStates those of desks, by component.
 	deliveryStates, deskStates map[string]string
+	// declaredPods is how many pods have a series in the metric of declared pods.
+	declaredPods int32
 }
 
 // memoryOf is the memory of a network. Only the map needs the lock: no two reconciles of one network run concurrently.

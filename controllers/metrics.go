@@ -39,6 +39,12 @@ var (
 		"component", "state")
 	networkValidators = networkGauge("posnet_operator_network_validators",
 		"Validators that the network declares; 0 while it is stopped.")
+	networkDeclaredPod = networkGauge("posnet_operator_network_declared_pod",
+		"1 for the pod of each declared validator, whether or not it exists. A stopped network has none.",
+		"pod")
+	networkChainFault = networkGauge("posnet_operator_network_chain_fault",
+		"1 while the network is Degraded for this reason (ChainLost, NodesDisagree), else 0. Absent while unknown.",
+		"reason")
 	networkValidatorsReady = networkGauge("posnet_operator_network_validators_ready",
 		"Validators whose pod is ready and votes.")
 	networkValidatorsAbsent = networkGauge("posnet_operator_network_validators_absent",
@@ -74,6 +80,7 @@ func (r *Reconciler) updateMetrics(o *view.Observation, next *v1alpha1.PoSNetwor
 	if o.Network.Spec.Stopped {
 		declared = 0
 	}
+	r.updateDeclaredPods(o.Network, declared)
 	set(networkValidators, float64(declared))
 	set(networkValidatorsReady, float64(o.Validators().Ready()))
 	set(networkValidatorsAbsent, float64(len(o.Validators().Absentees())))
@@ -116,6 +123,34 @@ func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alph
 
 	networkReady.WithLabelValues(n.Namespace, n.Name).Set(truth(v1alpha1.ConditionReady))
 	networkDegraded.WithLabelValues(n.Namespace, n.Name).Set(truth(v1alpha1.ConditionDegraded))
+	updateChainFaults(n, reasons)
+}
+
+// updateChainFaults takes the reason of each condition. A condition's series ends with its reason, which Datadog cannot
+// tell from a dead operator. These series report the end of a fault as 0, and only once a node answers.
+func updateChainFaults(n *v1alpha1.PoSNetwork, reasons map[string]string) {
+	for _, fault := range []string{v1alpha1.ReasonChainLost, v1alpha1.ReasonNodesDisagree} {
+		switch {
+		case reasons[v1alpha1.ConditionDegraded] == fault:
+			networkChainFault.WithLabelValues(n.Namespace, n.Name, fault).Set(1)
+		case reasons[v1alpha1.ConditionAvailable] == v1alpha1.ReasonNotYetKnown:
+			networkChainFault.DeleteLabelValues(n.Namespace, n.Name, fault)
+		default:
+			networkChainFault.WithLabelValues(n.Namespace, n.Name, fault).Set(0)
+		}
+	}
+}
+
+// updateDeclaredPods names the pods that should run. Prometheus does not know a Pending one, which has no address.
+func (r *Reconciler) updateDeclaredPods(n *v1alpha1.PoSNetwork, declared int32) {
+	m := r.memoryOf(n)
+	for ordinal := range declared {
+		networkDeclaredPod.WithLabelValues(n.Namespace, n.Name, desired.PodName(n.Name, ordinal)).Set(1)
+	}
+	for ordinal := declared; ordinal < m.declaredPods; ordinal++ {
+		networkDeclaredPod.DeleteLabelValues(n.Namespace, n.Name, desired.PodName(n.Name, ordinal))
+	}
+	m.declaredPods = declared
 }
 
 // updateCompanionMetrics exports the state of each export, webhook and desk, also of one whose pod cannot be scraped.

@@ -23,7 +23,11 @@ import (
 func TestTheListOfOperatorMetricsIsTheGoldenOne(t *testing.T) {
 	for _, v := range ofNetworks {
 		labels := []string{"golden", "golden", "Ready", "Ready"}
-		if v != networkCondition && v != networkDelivery && v != networkDesk {
+		switch v {
+		case networkCondition, networkDelivery, networkDesk:
+		case networkDeclaredPod, networkChainFault:
+			labels = labels[:3]
+		default:
 			labels = labels[:2]
 		}
 		v.WithLabelValues(labels...)
@@ -184,5 +188,48 @@ func TestARehearsalHasNoSeries(t *testing.T) {
 		if series := gauge.DeletePartialMatch(map[string]string{"namespace": "rehearsal"}); series > 0 {
 			t.Errorf("a gauge has %d series of the rehearsal", series)
 		}
+	}
+}
+
+func TestEachDeclaredPodHasASeries(t *testing.T) {
+	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "declared", Name: "web"}}
+	t.Cleanup(func() { forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}) })
+	r := &Reconciler{}
+	before := testutil.CollectAndCount(networkDeclaredPod)
+
+	for _, c := range []struct {
+		replicas int32
+		stopped  bool
+		want     int
+	}{{5, false, 5}, {4, false, 4}, {4, true, 0}, {1, false, 1}} {
+		n.Spec.Validators.Replicas, n.Spec.Stopped = &c.replicas, c.stopped
+		r.updateMetrics(&view.Observation{Network: n}, &v1alpha1.PoSNetworkStatus{})
+		if got := testutil.CollectAndCount(networkDeclaredPod) - before; got != c.want {
+			t.Errorf("%+v: got %d series", c, got)
+		}
+	}
+	if !networkDeclaredPod.DeleteLabelValues(n.Namespace, n.Name, "web-0") {
+		t.Error("the series does not name the pod web-0")
+	}
+}
+
+func TestTheSeriesOfAChainFaultIsZeroOnlyWhileANodeAnswers(t *testing.T) {
+	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "fault", Name: "web"}}
+	t.Cleanup(func() { forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}) })
+	const fault = v1alpha1.ReasonNodesDisagree
+
+	for _, c := range []struct {
+		reason string
+		want   float64
+	}{{fault, 1}, {v1alpha1.ReasonAsExpected, 0}} {
+		updateChainFaults(n, map[string]string{v1alpha1.ConditionDegraded: c.reason})
+		if got := testutil.ToFloat64(networkChainFault.WithLabelValues(n.Namespace, n.Name, fault)); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+
+	updateChainFaults(n, map[string]string{v1alpha1.ConditionAvailable: v1alpha1.ReasonNotYetKnown})
+	if networkChainFault.DeleteLabelValues(n.Namespace, n.Name, fault) {
+		t.Error("no node answers, and the series says whether they agree")
 	}
 }
