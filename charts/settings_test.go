@@ -121,7 +121,11 @@ func alertsOf(t *testing.T, rule *unstructured.Unstructured) (all []alert) {
 	t.Helper()
 	type group struct{ Rules []alert }
 	for _, g := range convert[struct{ Spec struct{ Groups []group } }](t, rule).Spec.Groups {
-		all = append(all, g.Rules...)
+		for _, r := range g.Rules {
+			if r.Alert != "" { // not a recording rule
+				all = append(all, r)
+			}
+		}
 	}
 	return all
 }

@@ -57,8 +57,10 @@ spec:
 {{- with $page := include "posnet.runbookURL" $ }}
 {{- range $alerts.groups }}
 {{- range .rules }}
+{{- if .alert }}
 {{- $section := .annotations.runbook | splitList "#" | last }}
 {{- $_ := set .annotations "runbook_url" (printf "%s#%s" $page $section) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

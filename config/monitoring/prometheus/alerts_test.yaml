@@ -452,9 +452,80 @@ tests:
   - {eval_time: 29m, expr: 'count(ALERTS{alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
   - {eval_time: 31m, expr: ALERTS, exp_samples: []}
 
+- name: one validator has a slow disk, and another misses a third of its proposals
+  interval: 1m
+  input_series:
+  - {series: 'posnet_validator_active{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_validator_signing{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_fsync_seconds_sum{job="posnet-node",namespace="shop",network="web",pod="web-0",file="wal"}', values: '0+31x30'}
+  - {series: 'posnet_fsync_seconds_count{job="posnet-node",namespace="shop",network="web",pod="web-0",file="wal"}', values: '0+1000x30'}
+  - {series: 'posnet_validator_active{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '1x30'}
+  - {series: 'posnet_validator_signing{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '1x30'}
+  - {series: 'posnet_proposals_missed_total{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '0+5x30'}
+  - {series: 'posnet_blocks_forged_total{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '0+10x30'}
+  promql_expr_test:
+  - eval_time: 25m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetValidatorSlow",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-0"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetValidatorSlow",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-1"}', value: 1}
+
+- name: no validator is slow, although one has an ordinary disk, one returns and counts its missed turns, and one dies
+  interval: 1m
+  input_series:
+  - {series: 'posnet_validator_active{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_validator_signing{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_fsync_seconds_sum{job="posnet-node",namespace="shop",network="web",pod="web-0",file="wal"}', values: '0+10x30'}
+  - {series: 'posnet_fsync_seconds_count{job="posnet-node",namespace="shop",network="web",pod="web-0",file="wal"}', values: '0+1000x30'}
+  - {series: 'posnet_proposals_missed_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0+1x30'}
+  - {series: 'posnet_blocks_forged_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0+10x30'}
+  - {series: 'posnet_catchup_lag_blocks{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x30'}
+  - {series: 'posnet_validator_active{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '1x30'}
+  - {series: 'posnet_validator_signing{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '1x30'}
+  - {series: 'posnet_proposals_missed_total{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '0x5 900x24'}
+  - {series: 'posnet_blocks_forged_total{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '0+10x30'}
+  - {series: 'posnet_validator_active{job="posnet-node",namespace="shop",network="web",pod="web-2"}', values: '1x14 stale'}
+  - {series: 'posnet_validator_signing{job="posnet-node",namespace="shop",network="web",pod="web-2"}', values: '1x14 stale'}
+  - {series: 'posnet_fsync_seconds_sum{job="posnet-node",namespace="shop",network="web",pod="web-2",file="wal"}', values: '0+31x14 stale'}
+  - {series: 'posnet_fsync_seconds_count{job="posnet-node",namespace="shop",network="web",pod="web-2",file="wal"}', values: '0+1000x14 stale'}
+  promql_expr_test:
+  - {eval_time: 30m, expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', exp_samples: []}
+
+- name: a dead validator leaves the set, and there is no operator
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '0x30'}
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_validators{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4x4 3x25'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '3000x30'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x4 3000x25'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x4 0x25'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x30'}
+  promql_expr_test:
+  - eval_time: 25m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNotFaultTolerant",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetNodeDown",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-3"}', value: 1}
+
+- name: one pod has always been Pending, and another is scaled away
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-2"}', values: '1x2 stale'}
+  - {series: 'posnet_operator_network_declared_pod{job="posnet-operator",namespace="shop",name="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_operator_network_declared_pod{job="posnet-operator",namespace="shop",name="web",pod="web-1"}', values: '1x30'}
+  - {series: 'posnet_operator_network_declared_pod{job="posnet-operator",namespace="shop",name="web",pod="web-2"}', values: '1x2 stale'}
+  promql_expr_test:
+  - eval_time: 25m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNodeDown",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-1"}', value: 1}
+
 - name: the set shrinks because the network is scaled down to three
   interval: 15s
   input_series:
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x160'}
   - {series: 'posnet_validators{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4x20 3x139'}
   - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '3000x160'}
   - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x20 3000x139'}
@@ -1124,6 +1195,8 @@ tests:
 - name: a token is rotated, another one is revoked and replaced within two minutes, and the certificate is renewed
   interval: 1m
   input_series:
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x160'}
+  - {series: 'posnet_operator_network_validators{job="posnet-operator",namespace="shop",name="web"}', values: '4x160'}
   - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
   - {series: 'posnet_http_refusals_total{job="posnet-node",namespace="shop",network="web",pod="web-0",code="401"}', values: '0x4 1x14 60 120x19'}
   # The operator and browsers get 401 all the time.

@@ -20,19 +20,28 @@ const (
 	manual = "docs/troubleshooting.md"
 )
 
-// load reads the alerts, by their name.
-func load(t *testing.T) map[string]rulefmt.Rule {
+// allRules reads the alerts and the recording rules, in their order.
+func allRules(t *testing.T) (all []rulefmt.Rule) {
 	t.Helper()
 	file, errs := rulefmt.ParseFile(rules, false, model.LegacyValidation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))
 	if len(errs) > 0 {
 		t.Fatal(errs)
 	}
-	alerts := map[string]rulefmt.Rule{}
 	for _, g := range file.Groups {
-		for _, r := range g.Rules {
-			if _, twice := alerts[r.Alert]; twice || r.Alert == "" {
-				t.Fatalf("group %s: %q is no alert, or there are two", g.Name, r.Record+r.Alert)
-			}
+		all = append(all, g.Rules...)
+	}
+	return all
+}
+
+// load reads the alerts, by their name.
+func load(t *testing.T) map[string]rulefmt.Rule {
+	t.Helper()
+	alerts := map[string]rulefmt.Rule{}
+	for _, r := range allRules(t) {
+		if _, twice := alerts[r.Alert]; twice {
+			t.Fatalf("there are two alerts %s", r.Alert)
+		}
+		if r.Alert != "" {
 			alerts[r.Alert] = r
 		}
 	}
@@ -105,7 +114,7 @@ func TestSummariesNameLabelsThatTheAlertHas(t *testing.T) {
 	expected := expectedAlerts(t)
 	for name, r := range load(t) {
 		for _, text := range r.Annotations {
-			for _, used := range label.FindAllStringSubmatch(text, -1) {
+			for _, used := range label.FindAllStringSubmatch(strings.TrimPrefix(text, clusterPrefix), -1) {
 				if _, ok := expected[name][used[1]]; !ok {
 					t.Errorf("%s: its text has the label %s, and the alert only %v", name, used[1], expected[name])
 				}

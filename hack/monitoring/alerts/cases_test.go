@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/prometheus/common/model"
@@ -86,7 +87,7 @@ func TestEveryAlertFiresInATestAndIsSilentInAnother(t *testing.T) {
 		}
 		var used []string
 		parser.Inspect(expr, func(n parser.Node, _ []parser.Node) error {
-			if s, ok := n.(*parser.VectorSelector); ok {
+			if s, ok := n.(*parser.VectorSelector); ok && !isFromRules(s.Name) {
 				used = append(used, s.Name)
 			}
 			return nil
@@ -98,6 +99,9 @@ func TestEveryAlertFiresInATestAndIsSilentInAnother(t *testing.T) {
 		}
 	}
 }
+
+// isFromRules reports whether the rules write a metric themselves, so that no test has it as input.
+func isFromRules(name string) bool { return name == "ALERTS" || strings.HasPrefix(name, "posnet:") }
 
 // promtool does what Prometheus does: it reads the rules, and evaluates them over time.
 func TestPromtoolAgrees(t *testing.T) {

@@ -25,6 +25,7 @@ var targets = strings.NewReplacer(
 	"DESK", `namespace="shop",network="web",job="posnet-desk",component="desk-finance",pod="web-desk-finance-a"`,
 	"SECOND", `namespace="shop",network="web",component="second"`,
 	"SERVING{", `posnet_operator_network_desk_serving{namespace="shop",name="web",component="desk-finance",`,
+	"DECLARED{", `posnet_operator_network_declared_pod{namespace="shop",name="web",`,
 	"CONDITION{", `posnet_operator_network_condition{namespace="shop",name="web",`,
 	"DELIVERY{", `posnet_operator_network_delivery_current{namespace="shop",name="web",`,
 )
@@ -58,7 +59,8 @@ func TestTheStateIsNotHealthyWhileClientsAreRefused(t *testing.T) {
 		{"only the operator and browsers", "Chain status", history{unauthorized: "0x10", requests: "0+20x10"}, idle},
 		{"a node of an earlier release", "Chain status", history{requests: "0+20x10"}, refused},
 		{"no client trusts the certificate", "Chain status", history{"posnet_http_tls_failures_total{NODE}": "0+20x10"}, refused},
-		{"every fee is too low", "Chain status", history{rejected + `"fee_too_low"}`: "0+20x10"}, refused},
+		{"every fee is too low", "Chain status", history{rejected + `"fee_too_low"}`: "0+20x10"}, idle},
+		{"the only payer lacks funds", "Chain status", history{rejected + `"insufficient_balance"}`: "0x9 3"}, idle},
 		{"some payers lack funds", "Chain status", history{rejected + `"insufficient_balance"}`: "0+20x10", final: "0+9x10"}, healthy},
 		{"repeated transactions", "Chain status", history{rejected + `"duplicate"}`: "0+20x10"}, idle},
 		{"an expired certificate", "Chain status",
@@ -166,7 +168,7 @@ func panelQuery(dashboard, name string) string {
 	return grafana.Expand(queries[at].Expr, variables)
 }
 
-var variables = map[string]string{"namespace": "shop", "network": "web", "pod": "web-0"}
+var variables = map[string]string{"cluster": "", "namespace": "shop", "network": "web", "pod": "web-0"}
 
 // checkPanels lets promtool evaluate the cases.
 func checkPanels(t *testing.T, cases []firstScreenCase) {
@@ -178,9 +180,9 @@ func checkPanels(t *testing.T, cases []firstScreenCase) {
 	runTests(t, tests)
 }
 
-func runTests(t *testing.T, tests []any) {
+func runTests(t *testing.T, tests []any, ruleFiles ...string) {
 	t.Helper()
-	text, err := json.Marshal(map[string]any{"tests": tests})
+	text, err := json.Marshal(map[string]any{"tests": tests, "rule_files": ruleFiles})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,9 +12,9 @@ func TestEveryMetricAndLabelExists(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, r := range load(t) {
+	for _, r := range allRules(t) {
 		if err := known.Check(r.Expr); err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v", r.Alert+r.Record, err)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func TestTheStatusTellsLoadFromIdlenessAndFailures(t *testing.T) {
 
 func TestTheTableNamesTheValidatorThatHasFailed(t *testing.T) {
 	t.Parallel()
-	const missing, down, isolated, up = -1, 0, 3, 7
+	const missing, down, isolated, slow, up = -1, 0, 3, 6, 8
 	const table, online = "Validators", "posnet_online_stake{NODE}"
 	signing := func(h history, pods ...string) history {
 		for _, pod := range pods {
@@ -53,6 +53,15 @@ func TestTheTableNamesTheValidatorThatHasFailed(t *testing.T) {
 			signing(history{online: "1x10", "posnet_online_stake{PEER}": "3x10"}, "NODE", "PEER"), states(isolated, up)},
 		{"a pod cannot be scheduled", table,
 			signing(history{"up{PEER}": "1x5 stale", "posnet_validators_offline{NODE}": "1x10"}, "NODE"), states(up, missing)},
+		{"a pod has always been Pending", table,
+			signing(history{`DECLARED{pod="web-1"}`: "1x10"}, "NODE"), states(up, missing)},
+		{"one was scaled away, and another validator fails", table, signing(history{
+			`DECLARED{pod="web-0"}`: "1x10", "up{PEER}": "1x5 stale", "posnet_validators_offline{NODE}": "1x10",
+		}, "NODE"), ofPod("web-0", up)},
+		{"one disk is slow", table, signing(history{
+			"posnet_fsync_seconds_sum{NODE}": "0+1x10", "posnet_fsync_seconds_count{NODE}": "0+100x10",
+			"posnet_fsync_seconds_sum{PEER}": "0+3x10", "posnet_fsync_seconds_count{PEER}": "0+100x10",
+		}, "NODE", "PEER"), states(up, slow)},
 		{"a pod was scaled away", table, signing(history{"up{PEER}": "1x5 stale"}, "NODE"), ofPod("web-0", up)},
 	})
 }

@@ -154,10 +154,10 @@ func (w widget) with(key string, value any) widget {
 }
 
 // logs is a stream of log lines.
-func logs(height int, title, filter string) widget {
+func logs(height int, title, filter string, fields []string) widget {
 	var columns []object
-	for _, c := range [][2]string{{"status_line", "auto"}, {"timestamp", "auto"}, {"pod_name", "auto"}, {"content", "auto"}} {
-		columns = append(columns, object{"field": c[0], "width": c[1]})
+	for _, field := range slices.Concat([]string{"status_line", "timestamp"}, fields, []string{"content"}) {
+		columns = append(columns, object{"field": field, "width": "auto"})
 	}
 	return widget{12, height, object{"type": "list_stream", "title": title, "requests": []object{{
 		"response_format": "event_list", "columns": columns,

@@ -25,10 +25,11 @@ var clientAlerts = []alert{
 		comparator: "<", threshold: minCertificateLife, transient: true,
 	},
 	{
+		// Nodes and the operator are judged apart, or an expired ca.crt would seem renewed once the operator is gone.
 		heading: "PosnetCertificateExpired", priority: 1, name: "The certificate of the API has expired",
 		message: "Every client refuses the API until the certificate or its CA is renewed.",
-		window:  "max(last_1m)", expression: "min:http_certificate_remaining_seconds", by: eachNetwork,
-		comparator: "<=", threshold: 0, transient: true,
+		window:  "max(last_1m)", expression: "min:http_certificate_remaining_seconds", by: eachProgram,
+		comparator: "<=", threshold: 0,
 	},
 	{
 		heading: "PosnetClientsNotReady", priority: 2, name: "The Secret of a client is not ready",
@@ -38,7 +39,7 @@ var clientAlerts = []alert{
 	},
 	{
 		// A desk that is stuck is not ready, so the operator reports that too.
-		heading: "PosnetDeskNotServing", priority: 2, name: "A desk does not serve",
+		heading: "PosnetDeskNotServing", priority: 2, name: "A desk is unavailable",
 		message: "The payments of {{component.name}} are neither approved nor sent, and waiting requests may expire. " + why,
 		window:  "max(last_5m)", expression: "max:operator_network_desk_serving", by: append([]string{"component"}, eachNetwork...),
 		only: "!state:stopped,!state:held", comparator: "<", threshold: 1, transient: true,

@@ -32,6 +32,7 @@ func validators() widget {
 			ofPods("Stake (%)", "100 * max:validator_stake / max:total_stake"),
 			ofPods("Blocks proposed", "sum:blocks_forged.count"),
 			ofPods("Missed proposals", "sum:proposals_missed.count", yellow(">", 0)),
+			ofPods("Disk sync (s)", syncTime, yellow(">", maxSyncTime)).tagged(ofVotes),
 			ofPods("Block lag", "max:catchup_lag_blocks", yellow(">", 10)),
 		),
 		graph("Stake online (%)", "A quorum needs more than two thirds. Normal: 100.", "line", ofNetworks("online", stakeOnline)).
@@ -135,15 +136,17 @@ func operator() widget {
 			ofNetworks("ready", "max:operator_network_validators_ready"), ofNetworks("desired", "max:operator_network_validators")),
 		graph("Reconcile errors", "By the failed step. Normal: 0, or single errors, which are retried.", "bars",
 			series{name: "errors", expression: "sum:operator_step_errors.count", by: []string{"step"}, scope: chosenEnv}),
-		logs(4, "Warnings and errors of the operator", troubleOf("posnet-operator")+" $env"),
+		logs(4, "Actions, warnings and errors of the operator", "source:posnet-operator $env", operatorFields),
 	)
 }
 
+const chosenLogs = " $env $namespace $network"
+
 func nodeLogs() widget {
-	return logs(6, "Warnings and errors of nodes", troubleOf("posnet")+onlyNodes+" $env $namespace $network")
+	return logs(6, "Warnings and errors of nodes", troubleOf("posnet")+onlyNodes+chosenLogs, podFields)
 }
 
 func companionLogs() widget {
 	const title = "Warnings and errors of backups, exports, webhooks and desks"
-	return logs(4, title, troubleOf("posnet")+onlyCompanions+" $env $namespace $network")
+	return logs(4, title, troubleOf("posnet")+onlyCompanions+chosenLogs, podFields)
 }

@@ -23,11 +23,12 @@ func files(t *testing.T) map[string][]byte {
 	return files
 }
 
-// A monitor whose metric is not sent shows No Data, unless it resolves then.
-func TestNoMonitorWaitsForAFeatureThatANetworkLacks(t *testing.T) {
+// A monitor whose metric is not sent shows No Data, unless it resolves then. One that pages must keep its state.
+func TestMissingDataEndsNoPageAndNotifiesOnlyForTheOperator(t *testing.T) {
 	t.Parallel()
 	var monitors []struct {
 		Name, Query string
+		Priority    int
 		Options     struct {
 			OnMissingData string `json:"on_missing_data"`
 			NotifyNoData  bool   `json:"notify_no_data"`
@@ -38,10 +39,21 @@ func TestNoMonitorWaitsForAFeatureThatANetworkLacks(t *testing.T) {
 	}
 
 	optional := regexp.MustCompile(`posnet\.(operator_network_)?(export|follow|backup|delivery|desk|http|owner|peers_not_private)`)
+	var notifying []string
 	for _, m := range monitors {
-		if m.Options.NotifyNoData || optional.MatchString(m.Query) && m.Options.OnMissingData != "resolve" {
+		pages, resolves := m.Priority == 1, m.Options.OnMissingData == "resolve"
+		if pages && (resolves || strings.Contains(m.Query, ".as_count()")) {
+			t.Errorf("%s resolves when its source is gone", m.Name)
+		}
+		if !pages && !resolves && optional.MatchString(m.Query) {
 			t.Errorf("%s stays in No Data: %s", m.Name, m.Query)
 		}
+		if m.Options.NotifyNoData {
+			notifying = append(notifying, m.Name)
+		}
+	}
+	if len(notifying) != 1 || notifying[0] != "posnet: The operator sends no data" {
+		t.Errorf("missing data notifies through %q, want only the monitor of the operator", notifying)
 	}
 }
 
@@ -70,7 +82,7 @@ func TestNoMonitorFiresEarlierThanItsTextSays(t *testing.T) {
 		"The backup's writer is absent or failing":  {600, true},
 		"A network is not ready":                    {600, true},
 		"The verification of the backup is overdue": {24 * 3600, true},
-		"Too little stake is online":                {300, true},
+		"The chain has no quorum":                   {300, true},
 		"Clients are refused":                       {300, false},
 		"Pods disagree about a block":               {0, false},
 	} {

@@ -73,7 +73,8 @@ func monitorSummary() widget {
 
 // payments has no green count of errors: Datadog also counts 0 while nothing is sent.
 func payments() widget {
-	repeated := red(">=", 3) // a single 401 is normal after a token has changed
+	// A single 401 is normal after a token has changed. More may be the mistake of one payer, so they are not red.
+	repeated := yellow(">=", 3)
 	return table(7, 2, "Transactions", "Normal: finality below one second, and no errors.",
 		ofNetworks("Finalized (tx/s)", "max:transactions_final.rate"),
 		ofNetworks("Finality p99 (s)", "p99:transaction_latency_seconds", red(">", 5), yellow(">", 1), green(">", 0)),

@@ -6,6 +6,12 @@ const (
 	onlyCompanions = " -kube_container_name:node"
 )
 
+// The columns of a log stream, besides time, status and message: whom a line is about, and why it was written.
+var (
+	podFields      = []string{"pod_name", "@reason", "@detail"}
+	operatorFields = []string{"@namespace", "@name", "@reason", "@detail"}
+)
+
 // troubleOf finds the warnings and errors of a log source.
 func troubleOf(source string) string { return "source:" + source + " status:(warn OR error)" }
 
@@ -16,14 +22,18 @@ func notebook() object {
 		"text": "Narrow a stream with `posnet_network:web`, `kube_namespace:default` or `pod_name:web-2`: metrics have the same tags.\n" +
 			"The operator's lines are about many networks: add `@name:web`. What a reason means: " + runbook,
 	}}}}
-	for _, stream := range [][2]string{
-		{"Warnings and errors of nodes", troubleOf("posnet") + onlyNodes},
-		{"Warnings and errors of backups, exports, webhooks and desks", troubleOf("posnet") + onlyCompanions},
-		{"Warnings and errors of the operator", troubleOf("posnet-operator")},
-		{"Everything", "source:(posnet OR posnet-operator)"},
+	for _, stream := range []struct {
+		title, query string
+		fields       []string
+	}{
+		{"Warnings and errors of nodes", troubleOf("posnet") + onlyNodes, podFields},
+		{"Warnings and errors of backups, exports, webhooks and desks", troubleOf("posnet") + onlyCompanions, podFields},
+		{"Actions, warnings and errors of the operator", "source:posnet-operator", operatorFields},
+		{"Everything", "source:(posnet OR posnet-operator)", append([]string{"@name"}, podFields...)},
 	} {
 		cells = append(cells, object{"type": "notebook_cells", "attributes": object{"graph_size": "l", "definition": object{
-			"type": "log_stream", "title": stream[0], "query": stream[1], "indexes": []string{}, "columns": []string{"status", "pod_name"},
+			"type": "log_stream", "title": stream.title, "query": stream.query, "indexes": []string{},
+			"columns":          append([]string{"status"}, stream.fields...),
 			"show_date_column": true, "show_message_column": true, "message_display": "inline",
 			"sort": object{"column": "time", "order": "desc"},
 		}}})

@@ -103,7 +103,7 @@ func (m *sent) answers(t *testing.T, q []string, choices map[string]string) {
 	if counted := m.kind == "count"; counted != (q[3] != "") || counted != (q[6] != "") {
 		t.Errorf("%s is a %s: %s", q[2], m.kind, q[0])
 	}
-	if (m.kind == "distribution") != strings.HasPrefix(q[1], "p") {
+	if q[1] != "avg" && (m.kind == "distribution") != strings.HasPrefix(q[1], "p") {
 		t.Errorf("%s of a %s: %s", q[1], m.kind, q[0])
 	}
 	for _, tag := range slices.Concat(strings.Split(q[4], ","), strings.Split(q[5], ",")) {
@@ -142,6 +142,10 @@ func arrives(t *testing.T, metrics map[string]*sent, manifest, golden string) {
 	exposed := regexp.MustCompile(`(?m)^(\w+)\{(.*)\} (\w+)$`).FindAllStringSubmatch(string(read(t, golden)), -1)
 	for _, entry := range check.Metrics {
 		name, sentAs := namesOf(entry)
+		if name == "controller_runtime_max_concurrent_reconciles" { // a library's, so in no golden list
+			metrics[check.Namespace+"."+sentAs] = &sent{kind: "gauge", tags: tags, from: []string{manifest}}
+			continue
+		}
 		at := slices.IndexFunc(exposed, func(e []string) bool {
 			family := e[1]
 			if e[3] == "counter" {

@@ -28,18 +28,21 @@ type alert struct {
 	noData     int    // minutes without data after which it alerts; 0: never
 	scope      string // tags that its series have only during the problem, so that it resolves without data; empty: all series
 	only       string // tags that select among series that are always there
+	atOnce     bool   // it judges a new network without the usual grace
 	transient  bool   // its series end when a feature is turned off or the network is stopped, and it resolves then
 }
 
-// Tags of the operator's conditions. Datadog converts them to lower case.
+// A disk is slow if the syncs before votes and proposals take longer than maxSyncTime seconds on average.
 const (
-	nodesDisagree = "type:degraded,reason:nodesdisagree"
-	chainLost     = "type:degraded,reason:chainlost"
+	syncTime    = "avg:fsync_seconds"
+	ofVotes     = "!file:store"
+	maxSyncTime = 0.02
 )
 
+// alerts are about the chain, its nodes and the operator. Datadog converts the values of tags to lower case.
 var alerts = []alert{
 	{
-		heading: "PosnetNoQuorum", priority: 1, name: "Too little stake is online",
+		heading: "PosnetNoQuorum", priority: 1, name: "The chain has no quorum",
 		message: "No quorum: at most two thirds of the stake is online, so the chain has halted.",
 		window:  "max(last_2m)", expression: "max:online_stake / max:total_stake", by: eachNetwork,
 		comparator: "<=", threshold: 0.66667,
@@ -47,8 +50,8 @@ var alerts = []alert{
 	{
 		// A block that comes outweighs that one is due. An idle chain owes none, however long it stands, and one node that is cut off
 		// with a transaction of its own does not speak for the others.
-		heading: "PosnetChainHalted", priority: 1, name: "The chain stands",
-		message: "The chain has halted: a block has been due for three minutes.",
+		heading: "PosnetChainHalted", priority: 1, name: "The chain has halted",
+		message: "A block has been due for three minutes.",
 		window:  "min(last_3m)", expression: "avg:block_due - diff(max:chain_height)", by: eachNetwork, comparator: ">=", threshold: 0.5,
 	},
 	{
@@ -62,14 +65,28 @@ var alerts = []alert{
 	{
 		heading: "NodesDisagree", priority: 1, name: "Pods disagree about a block",
 		message: "A payment may be final at one pod and unknown at another. Stop payments, and delete no volume. " + why,
-		window:  "max(last_5m)", expression: "max:operator_network_condition", scope: nodesDisagree, by: eachNetwork,
-		comparator: ">=", threshold: 1,
+		window:  "max(last_5m)", expression: "max:operator_network_chain_fault", only: "reason:nodesdisagree",
+		by: eachNetwork, atOnce: true, comparator: ">=", threshold: 1,
 	},
 	{
 		heading: "ChainLost", priority: 1, name: "Too many volumes are lost",
 		message: "The chain has halted. Delete nothing, because a recovery needs the surviving volumes. " + why,
-		window:  "max(last_5m)", expression: "max:operator_network_condition", scope: chainLost, by: eachNetwork,
-		comparator: ">=", threshold: 1,
+		window:  "max(last_5m)", expression: "max:operator_network_chain_fault", only: "reason:chainlost",
+		by: eachNetwork, atOnce: true, comparator: ">=", threshold: 1,
+	},
+	{
+		// The leader sends this metric also without networks. The monitor has no groups, which Datadog would forget
+		// after a day. It does not page, because an operator that was uninstalled is just as silent.
+		heading: "PosnetOperatorDown", priority: 2, name: "The operator sends no data",
+		message: "The operator, the Datadog agent or the whole cluster is down. Check that the networks run: " +
+			"other monitors cannot report an outage of all their nodes now.",
+		window: "max(last_5m)", expression: "max:operator_workers", comparator: "<", threshold: 1, noData: 10,
+	},
+	{
+		heading: "PosnetValidatorSlow", priority: 2, name: "A validator is slow",
+		message: "The disk of {{pod_name.name}} takes more than 20 ms for a sync, which delays all payments.",
+		window:  "min(last_15m)", expression: syncTime, only: ofVotes, by: eachPod,
+		comparator: ">", threshold: maxSyncTime,
 	},
 	{
 		heading: "PosnetNodeStopped", priority: 2, name: "A node has stopped signing permanently",
@@ -103,7 +120,7 @@ var alerts = []alert{
 	},
 	{
 		// A monitor of its own, since a formula has no value where no operator runs.
-		heading: "PosnetNotFaultTolerant", priority: 3, name: "A validator has left the set, and the chain can spare no other",
+		heading: "PosnetNotFaultTolerant", priority: 3, name: "A validator has left the set, and one more failure halts the chain",
 		message: "It keeps its stake, and enters again once its node runs. If one more fails, the chain may lose its quorum.",
 		window:  "min(last_5m)", by: eachNetwork, comparator: ">=", threshold: 1,
 		expression: "clamp_max(max:operator_network_validators_absent, 1) - max:fault_tolerant",
@@ -115,13 +132,13 @@ var alerts = []alert{
 		window: "min(last_5m)", expression: "max:validator_active - max:validator_signing", by: eachPod, comparator: ">=", threshold: 1,
 	},
 	{
-		heading: "PosnetValidatorOutside", priority: 3, name: "A validator is kept out of the set",
+		heading: "PosnetValidatorOutside", priority: 3, name: "A validator is excluded from the set",
 		message: "{{pod_name.name}} has stake and is absent, barred, jailed or below the minimum stake. Its stakers earn nothing.",
 		window:  "min(last_15m)", expression: "max:validator_outside * clamp_max(max:validator_bonded_stake, 1)", by: eachPod,
 		comparator: ">=", threshold: 1,
 	},
 	{
-		priority: 3, name: "A network needs attention",
+		priority: 3, name: "A network is degraded",
 		message: "The condition Degraded is True. " + why,
 		window:  "min(last_5m)", expression: "max:operator_network_degraded", by: eachNetwork, comparator: ">=", threshold: 1,
 	},
@@ -163,10 +180,13 @@ var ownExport = alert{
 
 // subject names the network or the export in a message.
 func (a alert) subject() string {
-	if slices.Equal(a.by, eachExport) {
-		return "{{database.name}}.{{schema.name}}"
+	if len(a.by) == 0 {
+		return ""
 	}
-	return "{{posnet_network.name}}"
+	if slices.Equal(a.by, eachExport) {
+		return "{{database.name}}.{{schema.name}} in {{kube_namespace.name}}: "
+	}
+	return "{{posnet_network.name}} in {{kube_namespace.name}}: "
 }
 
 func monitors() []object {
@@ -184,7 +204,10 @@ func (a alert) monitor() object {
 	}
 	options := object{
 		"thresholds": object{"critical": a.threshold}, "include_tags": true, "require_full_window": a.needsFullWindow(),
-		"notify_no_data": a.noData > 0, "new_group_delay": a.newGroupDelay(),
+		"notify_no_data": a.noData > 0,
+	}
+	if len(a.by) > 0 {
+		options["new_group_delay"] = a.newGroupDelay()
 	}
 	if a.noData > 0 {
 		options["no_data_timeframe"] = a.noData
@@ -197,8 +220,7 @@ func (a alert) monitor() object {
 	expression := inline(a.expression, cmp.Or(a.scope, a.only, all), a.by)
 	return object{
 		"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,
-		"query": a.window + ":" + expression + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),
-		"message": a.subject() + " in {{kube_namespace.name}}: " + a.message +
-			"\n\nWhat to do: " + link + " in the repository of posnet.",
+		"query":   a.window + ":" + expression + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),
+		"message": a.subject() + a.message + "\n\nWhat to do: " + link + " in the repository of posnet.",
 	}
 }

@@ -30,6 +30,9 @@ func (a alert) mustLast() int {
 
 // newGroupDelay keeps Datadog from judging a window by the first samples of a new group.
 func (a alert) newGroupDelay() int {
+	if a.atOnce {
+		return 0
+	}
 	if a.scope != "" {
 		return a.mustLast() // the group is new when the problem begins
 	}

@@ -7,7 +7,7 @@ import (
 
 // Selectors of the operator's metrics: the chosen network, and its condition BackedUp.
 const (
-	ofNetwork = `namespace="$namespace", name="$network"`
+	ofNetwork = oneCluster + `, namespace="$namespace", name="$network"`
 	backedUp  = ofNetwork + `, type="BackedUp"`
 )
 

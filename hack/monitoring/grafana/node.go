@@ -24,7 +24,7 @@ func nodeOverview(p *page) {
 	p.add(8, 7, statusHistory(someNodes))
 	p.line(6, processor(q), memory(q),
 		bounded(chart("Disk sync duration p99", "Of the slowest file: WAL, signer or store. Normal: milliseconds. "+
-			"Above 100 ms, the disk is too slow for a validator.", "s",
+			"Above 100 ms, or 20 ms on average, the disk is too slow for a validator.", "s",
 			series{"{{pod}}", q(`max by (pod) (` + quantile("0.99", "posnet_fsync_seconds", "$R", "pod", "file") + `)`)}),
 			step{0.1, "red"}),
 	)

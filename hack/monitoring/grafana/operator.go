@@ -21,11 +21,14 @@ func operator() (dashboard.Dashboard, error) {
 	return p.on(board("posnet-operator", "posnet / Operator", "The status of all networks, and the health of the operator.").
 		Variables([]cog.Builder[dashboard.VariableModel]{
 			datasource(),
-			several("namespace", "Namespace", `label_values(posnet_operator_network_ready, namespace)`),
-			several("network", "Network", `label_values(posnet_operator_network_ready{namespace=~"$namespace"}, name)`),
+			cluster(),
+			several("namespace", "Namespace", `label_values(posnet_operator_network_ready{`+oneCluster+`}, namespace)`),
+			several("network", "Network",
+				`label_values(posnet_operator_network_ready{`+oneCluster+`, namespace=~"$namespace"}, name)`),
 		}).
 		Link(to("posnet / Network", "posnet-network")).Link(to("posnet / Node", "posnet-node")).
-		Annotation(starts(q(`max by (pod) (process_start_time_seconds{$S})`))).Annotation(alerts(`namespace=~"$namespace"`)))
+		Annotation(starts(q(`max by (pod) (process_start_time_seconds{$S})`))).
+		Annotation(alerts(oneCluster + `, namespace=~"$namespace"`)))
 }
 
 func overview(p *page) {
@@ -87,7 +90,8 @@ var reason = strings.Join([]string{
 
 func networks(p *page) {
 	toNetwork := leads("Network dashboard",
-		"/d/posnet-network?${datasource:queryparam}&var-namespace=${__data.fields.namespace}&var-network=${__value.text}&${__url_time_range}")
+		"/d/posnet-network?${datasource:queryparam}&${cluster:queryparam}"+
+			"&var-namespace=${__data.fields.namespace}&var-network=${__value.text}&${__url_time_range}")
 	p.add(width, 8, lines("Network status",
 		"The conditions of each network, unready ones first. Reason names a problem or a change in progress, and is a heading in "+
 			"docs/troubleshooting.md. Normal: nothing is red or orange, and all desired validators are ready.",

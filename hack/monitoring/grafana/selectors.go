@@ -5,11 +5,14 @@ import "strings"
 // What the queries of each dashboard choose from: one network, some of its nodes, some networks as the operator sees them, and
 // the operator itself.
 const (
-	oneNetwork   = `namespace="$namespace", network="$network"`
+	oneNetwork   = oneCluster + `, namespace="$namespace", network="$network"`
 	someNodes    = oneNetwork + `, ` + onlyNodes + `, pod=~"$pod"`
-	someNetworks = `namespace=~"$namespace", name=~"$network"`
-	theOperator  = `job="posnet-operator"`
+	someNetworks = oneCluster + `, namespace=~"$namespace", name=~"$network"`
+	theOperator  = oneCluster + `, job="posnet-operator"`
 )
+
+// oneCluster also selects series without the label, which only a store of several clusters needs.
+const oneCluster = `cluster=~"$cluster|"`
 
 // onlyNodes is needed for metrics such as "up". Companions have them too, with the labels of their network.
 const onlyNodes = `job="posnet-node"`

@@ -52,7 +52,7 @@ const servicesMean = `Shows only what the network uses, and the worst of several
 func services() *stat.PanelBuilder {
 	recent := func(counts string) string { return `round(sum(` + within("5m", counts) + `))` + whileUp }
 	states := func(all ...word) []property { return []property{{Id: "mappings", Value: words(all...)}} }
-	errorCount := limits(grey, step{0, "green"}, step{1, "text"}, step{3, "red"})
+	errorCount := limits(grey, step{0, "green"}, step{1, "text"}, step{3, "orange"})
 	expiry := slices.Concat(unit("s", 0), states(word{"-1", noData, grey}, word{"0", "Expired", "red"}),
 		limits(grey, step{0, "red"}, step{86400, "orange"}, step{7 * 86400, "green"}))
 

@@ -11,6 +11,7 @@ const degraded = ofNetwork + `, type="Degraded"`
 // Without any pod there is no "up" either, and the alert has it from the operator.
 // Only the operator knows that a chain is split or lost: the nodes look alive or idle then.
 // Empty blocks continue while clients are refused, so refusals come before the height. Their alerts also see rare ones.
+// One client with a wrong token or CA can cause them, so they are never red. Rejected transactions have their own tile.
 var chainState = `0 * max(posnet_operator_network_condition{` + degraded + `, reason="NodesDisagree"} == 1) + 6
 or 0 * max(posnet_operator_network_condition{` + degraded + `, reason="ChainLost"} == 1) + 7
 or 0 * max(posnet_operator_network_condition{` + ofNetwork + `, type="Available", reason="Stopped"}) + 12
@@ -20,7 +21,7 @@ or 0 * max(ALERTS{alertname="PosnetChainHalted", alertstate="firing", $S}) + 2
 or 0 * (max(min_over_time(posnet_block_due{$S}[2m])) == 1 and max(posnet_chain_height{$S}) unless ` + rising + `) + 2
 or 0 * max(posnet_operator_network_condition{` + ofNetwork + `, type="Ready", reason="NoAPI"}) + 11
 or 0 * (` + certificateExpiry + ` <= time()) + 10
-or 0 * ((` + repeated(refusedRequests, failedHandshakes, refusedTransactions) + ` or ` + refusalAlerts + `)
+or 0 * ((` + repeated(refusedRequests, failedHandshakes) + ` or ` + refusalAlerts + `)
   and max(increase(posnet_transactions_final_total{$S}[2m])) == 0 and max(posnet_chain_height{$S})) + 8
 or 0 * ((` + repeated(refusedRequests, failedHandshakes) + ` or ` + refusalAlerts + `) and max(posnet_chain_height{$S})) + 9
 or 0 * ((` + validatorMissing + `
@@ -66,7 +67,7 @@ func chainStatus() *stat.PanelBuilder {
 		word{"0", "Down", "red"}, word{"1", "No quorum", "red"}, word{"2", "Halted", "red"},
 		word{"3", "Healthy", "green"}, word{"4", "Idle", "green"}, word{"5", "No genesis yet", "blue"},
 		word{"6", "Nodes disagree", "red"}, word{"7", "Chain lost", "red"},
-		word{"8", "Clients refused", "red"}, word{"9", "Some clients refused", "orange"},
+		word{"8", "Clients refused", "orange"}, word{"9", "Some clients refused", "orange"},
 		word{"10", "Certificate expired", "red"}, word{"11", "No API", "red"}, word{"12", "Stopped", "blue"},
 		word{"13", "Degraded", "orange"},
 	).Text(fontSize(26))

@@ -10,34 +10,53 @@ const nodeState = `0 * (max by (pod) (posnet_node_stopped{$S}) == 1) + 1
 or 0 * (max by (pod) (posnet_validator_jailed{$S}) == 1) + 2
 or 0 * (` + isolated + `) + 3
 or 0 * (max by (pod) (posnet_catchup_lag_blocks{$S}) > 20) + 5
-or 0 * (max by (pod) (posnet_validator_active{$S} * posnet_validator_signing{$S}) == 1) + 7
+or 0 * (` + slow + `) + 6
+or 0 * (max by (pod) (posnet_validator_active{$S} * posnet_validator_signing{$S}) == 1) + 8
 or 0 * (max by (pod) (posnet_validator_active{$S}) == 1) + 4
-or 0 * max by (pod) (posnet_validator_active{$S}) + 6
+or 0 * max by (pod) (posnet_validator_active{$S}) + 7
 or 0 * max by (pod) (up{$N})`
 
 // isolated selects the pods that see no quorum, and less stake than another node does.
 const isolated = `max by (pod) (posnet_online_stake{$S} <= 2/3 * posnet_total_stake{$S})
   < on () group_left () max(posnet_online_stake{` + oneNetwork + `})`
 
-// missingPods are no longer scraped, such as one that cannot be scheduled. While no validator is missing, they were
-// removed on purpose.
-const missingPods = `
-or 0 * (max by (pod) (max_over_time(up{$N}[$__range])) and on () ` + validatorMissing + `) - 1`
+// slow shows a slow disk at once. Missed proposals count only through the alert, because a node that returns counts
+// those of its absence.
+const slow = `(sum by (pod) (rate(posnet_fsync_seconds_sum{$S, file!="store"}[5m]))
+  / sum by (pod) (rate(posnet_fsync_seconds_count{$S, file!="store"}[5m])) > 0.02
+  or max by (pod) (ALERTS{alertname="PosnetValidatorSlow", alertstate="firing", ` + oneNetwork + `}))
+  and on (pod) posnet_validator_active{$S} * posnet_validator_signing{$S} == 1`
+
+// missingPods should run and are no targets, such as a Pending one. The operator names them, and the rules remember
+// them while it is down. Without either, they are the pods that ran in the time range, while a validator is missing.
+func missingPods(selector string) string {
+	pods := ""
+	if selector == someNodes {
+		pods = `, pod=~"$pod"`
+	}
+	return `
+or 0 * max by (pod) (posnet_operator_network_declared_pod{` + ofNetwork + pods + `}
+  or posnet:pod_expected{` + oneNetwork + pods + `}) - 1
+or 0 * (max by (pod) (max_over_time(up{$N}[$__range])) and on () ` + validatorMissing + `
+  unless on () posnet_operator_network_declared_pod{` + ofNetwork + `}
+  unless on () posnet:network_declared:timestamp{` + oneNetwork + `}) - 1`
+}
 
 var nodeWords = []word{
 	{"-1", "Missing", "red"}, {"0", "Down", "red"}, {"1", "Stopped", "red"}, {"2", "Jailed", "red"},
 	{"3", "Isolated", "red"}, {"4", "Not signing", "orange"}, {"5", "Catching up", "orange"},
-	{"6", "Not in set", "blue"}, {"7", "Up", "green"},
+	{"6", "Slow", "orange"}, {"7", "Not in set", "blue"}, {"8", "Up", "green"},
 }
 
 const nodeWordsMean = `
 
 - Down: the scrape fails.
-- Missing: the pod ran earlier in the time range, and does not run now.
+- Missing: the pod should run, but is Pending or does not exist.
 - Stopped: refuses to sign until a person acts.
 - Jailed: has double-signed, and is excluded for the unbonding time.
 - Isolated: reaches no quorum, and fewer validators than other nodes do.
 - Not signing: has just started, or its disk is full.
+- Slow: delays all payments, because a disk sync takes over 20 ms, or it keeps missing its proposals.
 - Not in set: only follows the chain. The network's Staking table says why.`
 
 // blockLag compares with the highest node a minute ago, since nodes are not scraped at one moment.
@@ -54,11 +73,13 @@ func nodeTable(title, selector string) *table.PanelBuilder {
 	q := from(selector)
 	percent, count := unit("percentunit", 0), unit("locale", 0)
 	toNode := leads("Node dashboard",
-		"/d/posnet-node?${datasource:queryparam}&${namespace:queryparam}&${network:queryparam}&var-pod=${__value.text}&${__url_time_range}")
-	const about = "The nodes that Prometheus scrapes, failed ones first. Block lag compares with the highest node a minute ago. "
+		"/d/posnet-node?${datasource:queryparam}&${cluster:queryparam}"+
+			"&${namespace:queryparam}&${network:queryparam}&var-pod=${__value.text}&${__url_time_range}")
+	const about = "The declared pods, and any other node that Prometheus scrapes, failed ones first. " +
+		"Block lag compares with the highest node a minute ago. "
 	return lines(title, about+"Normal: Up, without block lag."+nodeWordsMean, "pod",
 		column{title: "Pod", label: "pod", wide: 170, look: toNode},
-		column{title: "Status", expr: q(nodeState + missingPods), wide: 120, look: filled(nodeWords...)},
+		column{title: "Status", expr: q(nodeState + missingPods(selector)), wide: 120, look: filled(nodeWords...)},
 		column{title: "Stake", expr: q(stakeShare), look: percent},
 		column{title: "Block lag", expr: q(blockLag), look: append(tinted(step{1, "orange"}, step{100, "red"}), count...)},
 		column{title: "Peers", expr: q(`sum by (pod) (posnet_peers{$S})`), look: count},

@@ -26,12 +26,22 @@ func several(name, label, query string) *dashboard.QueryVariableBuilder {
 		})
 }
 
-// ofNodes choose one network. They ask for up, which is there while no node answers.
+// upOrExpected selects series that exist while no node answers, and also while no pod is a target.
+const upOrExpected = `__name__=~"up|posnet:network_expected"`
+
+// cluster has no values, and is empty, if the series lack that label.
+func cluster() cog.Builder[dashboard.VariableModel] {
+	return choice("cluster", "Cluster", `label_values({`+upOrExpected+`, job=~"posnet-.+|"}, cluster)`)
+}
+
+// ofNodes choose one network.
 func ofNodes() []cog.Builder[dashboard.VariableModel] {
+	const networks = upOrExpected + `, job=~"posnet-node|", ` + oneCluster
 	return []cog.Builder[dashboard.VariableModel]{
 		datasource(),
-		choice("namespace", "Namespace", `label_values(up{job="posnet-node"}, namespace)`),
-		choice("network", "Network", `label_values(up{job="posnet-node", namespace="$namespace"}, network)`),
+		cluster(),
+		choice("namespace", "Namespace", `label_values({`+networks+`}, namespace)`),
+		choice("network", "Network", `label_values({`+networks+`, namespace="$namespace"}, network)`),
 	}
 }
 
@@ -56,8 +66,9 @@ func others() cog.Builder[dashboard.DashboardLink] {
 		IncludeVars(true).KeepTime(true)
 }
 
-// to links to one dashboard from where all networks may be chosen, which means nothing there: only the data source is kept.
+// to links to one dashboard from where all networks may be chosen, which means nothing there: only the data
+// source and the cluster are kept.
 func to(title, uid string) cog.Builder[dashboard.DashboardLink] {
 	return dashboard.NewDashboardLinkBuilder(title).Type(dashboard.DashboardLinkTypeLink).Icon("dashboard").
-		Url("/d/" + uid + "?${datasource:queryparam}").KeepTime(true)
+		Url("/d/" + uid + "?${datasource:queryparam}&${cluster:queryparam}").KeepTime(true)
 }

@@ -29,10 +29,11 @@ var lists = []struct {
 }
 
 // Labels that scraping adds: to what the nodes and the backup's writer tell, exports, webhooks and desks, and the operator.
+// Only a store of several clusters has the label cluster.
 var (
-	nodeTarget     = []string{"job", "namespace", "network", "pod", "instance"}
-	booksTarget    = []string{"job", "namespace", "network", "pod", "instance", "component"}
-	operatorTarget = []string{"job", "namespace", "pod", "instance"}
+	nodeTarget     = []string{"cluster", "job", "namespace", "network", "pod", "instance"}
+	booksTarget    = []string{"cluster", "job", "namespace", "network", "pod", "instance", "component"}
+	operatorTarget = []string{"cluster", "job", "namespace", "pod", "instance"}
 )
 
 // Known is what a query may speak of.

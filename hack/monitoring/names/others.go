@@ -41,12 +41,23 @@ var others = []struct {
 	{"workqueue_work_duration_seconds", "histogram", "controller name"},
 }
 
+// recorded are the recording rules in alerts.yaml, with their labels.
+var recorded = map[string]string{
+	"posnet:operator_active":            "cluster operator pod instance",
+	"posnet:network_declared:timestamp": "cluster namespace network operator",
+	"posnet:network_expected":           "cluster namespace network",
+	"posnet:pod_expected":               "cluster namespace network pod",
+}
+
 // foreign are beginnings of names that belong to other programs, whose labels nobody here can vouch for.
 var foreign = []string{"ALERTS", "kube_", "kubelet_", "container_"}
 
 func (k *Known) addOthers() {
 	for _, o := range others {
 		k.add(o.name, o.kind, anyTarget.with(strings.Fields(o.labels)...), true)
+	}
+	for name, labels := range recorded {
+		k.add(name, "gauge", setOf(strings.Fields(labels)...), false)
 	}
 }
 
