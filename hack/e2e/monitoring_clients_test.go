@@ -94,7 +94,8 @@ func (s *surroundings) clientsAndBooksFail(n *network, p *prometheus) {
 	p.fires(alerts...)
 	p.shows(n,
 		reading{"Chain status", "", "Some clients refused"}, ofService("Exports", "Stuck"), ofService("Webhooks", "Stuck"),
-		ofService("Refused requests (5m)", "red"), ofService("TLS errors (5m)", "red"), ofService("Certificate expiry", "red"),
+		ofService("Refused requests (5m)", "orange"), ofService("TLS errors (5m)", "orange"),
+		ofService("Certificate expiry", "red"),
 		reading{"Alerts", "PosnetExportStuck", "Warning"})
 	speedUp()
 	for _, alert := range append(alerts, "PosnetExportBehind", "PosnetWebhookBehind", "PosnetBooksNotCurrent", "PosnetClientsNotReady") {
