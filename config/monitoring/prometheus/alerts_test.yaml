@@ -884,6 +884,7 @@ tests:
   - {series: 'posnet_block_due{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x30'}
   - {series: 'posnet_validator_active{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
   - {series: 'posnet_validator_signing{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x30'}
   - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Degraded",reason="NodesDisagree"}', values: '_x5 1x15 stale'}
   - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Stalled",reason="NodesDisagree"}', values: '_x5 1x15 stale'}
   promql_expr_test:
