@@ -120,7 +120,9 @@ func runPromtool(t *testing.T, args ...string) {
 		}
 		t.Fatal(missing)
 	}
-	if out, err := exec.CommandContext(t.Context(), promtool, args...).CombinedOutput(); err != nil {
+	cmd := exec.CommandContext(t.Context(), promtool, args...)
+	cmd.Env = append(os.Environ(), "GOGC=800") // its heap is small, and nearly all of it is garbage
+	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("promtool %v: %v\n%s", args, err, out)
 	}
 }
