@@ -62,9 +62,15 @@ func TestCommonLabelsAreOnEveryObjectAndInNoSelector(t *testing.T) {
 // After --reuse-values, newer values are absent. Another subchart may give a global value another type.
 func TestAbsentAndForeignValuesChangeNothing(t *testing.T) {
 	t.Parallel()
-	got := helmTemplate(t, "posnet", "--set", "commonLabels=null,fullnameOverride=null,deploymentAnnotations=null",
-		"--set", "global.commonLabels=text,global.imagePullSecrets=text")
-	if !bytes.Equal(got, helmTemplate(t, "posnet")) {
-		t.Error("the manifests differ from the default ones")
+	want := helmTemplate(t, "posnet")
+	for _, global := range []string{
+		`{"commonLabels":"text","imagePullSecrets":"text"}`,
+		`{"commonLabels":{"a":null,"b":{"c":"d"},"e":"{{ .Release.Name }}"},"imagePullSecrets":[null,{"secret":"a"}]}`,
+	} {
+		got := helmTemplate(t, "posnet", "--set", "commonLabels=null,fullnameOverride=null,deploymentAnnotations=null",
+			"--set-json", "global="+global)
+		if !bytes.Equal(got, want) {
+			t.Errorf("with the global values %s, the manifests differ from the default ones", global)
+		}
 	}
 }

@@ -34,15 +34,22 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
-{{/* commonLabels over global.commonLabels. Other charts share global, so the schema leaves its types open. */}}
+{{/*
+commonLabels over global.commonLabels. Other charts share global, so the schema leaves its types open, and a value that
+no label can have, such as a template or a map, is skipped.
+*/}}
 {{- define "posnet.commonLabels" -}}
 {{- $labels := dict -}}
-{{- range list (.Values.global).commonLabels .Values.commonLabels -}}
-{{- if kindIs "map" . -}}
-{{- range $key, $value := . -}}
-{{- $_ := set $labels $key (toJson $value | trimAll "\"") -}}
+{{- if kindIs "map" (.Values.global).commonLabels -}}
+{{- range $key, $value := .Values.global.commonLabels -}}
+{{- $text := toJson $value | trimAll "\"" -}}
+{{- if and (not (kindIs "invalid" $value)) (regexMatch "^([[:alnum:]]([-_.[:alnum:]]{0,61}[[:alnum:]])?)?$" $text) -}}
+{{- $_ := set $labels $key $text -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
+{{- range $key, $value := .Values.commonLabels -}}
+{{- $_ := set $labels $key $value -}}
 {{- end -}}
 {{- toYaml $labels -}}
 {{- end -}}
