@@ -74,7 +74,7 @@ func newBackedUpCluster(t *testing.T, spec string) *backedUpCluster {
 	return w
 }
 
-func (w *backedUpCluster) putSecret(name string, data map[string]string) {
+func (w *fakeCluster) putSecret(name string, data map[string]string) {
 	w.t.Helper()
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: name}, Data: map[string][]byte{}}
 	for key, value := range data {

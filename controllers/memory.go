@@ -38,6 +38,8 @@ type memory struct {
 	failing failureStreak
 	// terminations is when the container of each node has last ended, by pod, as far as that is logged.
 	terminations map[string]time.Time
+	// versionsPruned means that the API server dropped the versions from the last status, because its CRD is older.
+	versionsPruned bool
 	// carryOver is what the last decision has left for the next one.
 	carryOver carryOver
 	// reasons are the current label values of the condition metric, by condition type.

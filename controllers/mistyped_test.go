@@ -226,6 +226,7 @@ func TestAMistypedSecretReplacesNoValidator(t *testing.T) {
 	pods, template := w.readyPods(), w.set().Spec.Template
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.API.TokenSecret = "tokens" })
 	w.runFor(w.r, 3, time.Second)
+	w.outlastGrace(w.r)
 	w.wantStalled(v1alpha1.ReasonRolloutBlocked, "Secret tokens does not exist")
 	w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 	if !slices.Equal(pods, w.readyPods()) || !reflect.DeepEqual(template, w.set().Spec.Template) {

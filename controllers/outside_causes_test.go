@@ -30,7 +30,7 @@ type outsideCause struct {
 	running      bool   // the network is Ready before
 	reason, says string
 	grace        time.Duration // for how long it must not be Stalled
-	rollsOut     bool          // the spec has changed, so pods are replaced once the cause is gone
+	rollsOut     bool          // the image changes to v2 while the cause lasts
 	apply        applyCause
 }
 
@@ -105,8 +105,71 @@ webhooks: [{name: erp, url: "https://erp.example"}]}`,
 		reason: v1alpha1.ReasonRolloutBlocked, says: "cannot pull", grace: problem.GracePeriod,
 		apply: func(w *fakeCluster, _ *Reconciler) func() {
 			w.noImage["posnet:v2"] = true
-			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
 			return func() { clear(w.noImage) }
+		},
+	},
+	"a long backoff in a rollout": {
+		spec: `{}`, running: true, rollsOut: true,
+		reason: v1alpha1.ReasonRolloutBlocked, grace: problem.GracePeriod,
+		says: "kubectl -n default delete pod demo-3 && kubectl -n default annotate statefulset demo posnet.dev/templates-",
+		apply: func(w *fakeCluster, _ *Reconciler) func() {
+			w.noImage["posnet:v2"] = true
+			return func() {
+				w.must(w.api.Delete(w.t.Context(), &w.pods()[3]))
+				clear(w.noImage)
+				w.kubernetes()
+				w.retryTemplate()
+			}
+		},
+	},
+	"a quota in a rollout": {
+		spec: `{}`, running: true, rollsOut: true,
+		reason: v1alpha1.ReasonPodsNotCreated, grace: problem.GracePeriod, // the reverted pod is refused too
+		says: "raise the ResourceQuota",
+		apply: func(w *fakeCluster, _ *Reconciler) func() {
+			w.limitMemory("1536Mi")
+			return func() { w.limitMemory("2Gi") }
+		},
+	},
+	"a policy on the labels of pods in a rollout": {
+		spec: `{}`, running: true, rollsOut: true,
+		reason: v1alpha1.ReasonPodsNotCreated, grace: problem.GracePeriod, // the reverted pod is refused too
+		says: "spec.metadata",
+		apply: func(w *fakeCluster, _ *Reconciler) func() {
+			w.requireTeamLabel()
+			return func() { w.declareTeam("books") }
+		},
+	},
+	"a missing PriorityClass in a rollout": {
+		spec: `{}`, running: true, rollsOut: true,
+		reason: v1alpha1.ReasonRolloutBlocked, grace: problem.GracePeriod,
+		says: "no PriorityClass",
+		apply: func(w *fakeCluster, _ *Reconciler) func() {
+			w.refused = "posnet:v2"
+			return func() { w.refused = "" }
+		},
+	},
+	"a missing Secret in a rollout": {
+		spec: `{}`, running: true, rollsOut: true,
+		reason: v1alpha1.ReasonRolloutBlocked, grace: problem.GracePeriod,
+		says: "Secret tokens does not exist",
+		apply: func(w *fakeCluster, _ *Reconciler) func() {
+			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.API.TokenSecret = "tokens" })
+			return func() { w.putSecret("tokens", map[string]string{"token": "the-first-token-0123456789"}) }
+		},
+	},
+	"a policy on the labels of pods": {
+		reason: v1alpha1.ReasonPodsNotCreated, says: "spec.metadata", grace: problem.GracePeriod,
+		apply: func(w *fakeCluster, _ *Reconciler) func() {
+			w.requireTeamLabel()
+			return func() { w.declareTeam("books") }
+		},
+	},
+	"a backup that denies access": {
+		reason: v1alpha1.ReasonBackupNotChecked, says: "kubectl delete pod demo-", grace: problem.GracePeriod,
+		apply: func(w *fakeCluster, _ *Reconciler) func() {
+			w.declareSurveyedBackup(v1alpha1.OtherChainsRefuse, surveyEnd(1, "posnet: access denied"))
+			return func() { w.survey = surveyEnd(0, `{"chains":[]}`) }
 		},
 	},
 	"a missing service account": {
@@ -157,7 +220,7 @@ const (
 		RecoveryRefused Restored RestoreRefused InvitationInvalid InvitationMismatch InvitationTooOld NotAdmitted
 		PeerNotPrivate`
 	// These need the fixtures of their own tests, or more than two minutes.
-	reasonsTestedApart = `CertificateMissing CertificateInvalid CertificateExpired BackupNotChecked RestoreFailed
+	reasonsTestedApart = `CertificateMissing CertificateInvalid CertificateExpired RestoreFailed
 		WaitingForAddress ObjectContested NodeTrouble NoProgress`
 	// These are only declared beside reasons of Degraded.
 	reasonsThatNeverStall = `Restoring Held Rehearsal SkippingBlocks WaitingForInvitation CertificateValid
@@ -204,6 +267,10 @@ func TestTheOperatorNamesAnOutsideCauseAndContinuesWhenItIsGone(t *testing.T) {
 			if cause.running {
 				w.untilReady(r)
 			}
+			if cause.rollsOut {
+				w.rounds(r, 1)
+				w.declareTag("v2")
+			}
 
 			began, remove := w.clock, cause.apply(w, r)
 			w.followRequeues(r, 90*time.Second, func() bool { return is(v1alpha1.ConditionStalled) })
@@ -215,8 +282,13 @@ func TestTheOperatorNamesAnOutsideCauseAndContinuesWhenItIsGone(t *testing.T) {
 			healthy := w.readyPods()
 			remove()
 			w.followRequeues(r, 2*time.Minute, func() bool { return is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionStalled) })
+			if cause.rollsOut {
+				w.followRequeues(r, 2*time.Minute, func() bool { return strings.Contains(w.tags(), "v2") })
+				w.followRequeues(r, 5*time.Minute, func() bool { return w.tags() == "v2 v2 v2 v2" })
+				return
+			}
 			for _, uid := range healthy {
-				if !cause.rollsOut && !slices.Contains(w.readyPods(), uid) {
+				if !slices.Contains(w.readyPods(), uid) {
 					t.Error("a healthy validator was stopped")
 				}
 			}
@@ -306,11 +378,7 @@ func demandLabelOfObjects(w *fakeCluster, r *Reconciler) func() {
 			return admit(o.(metav1.Object), func() error { return c.Apply(ctx, o, opts...) })
 		},
 	})
-	return func() {
-		w.edit(func(n *v1alpha1.PoSNetwork) {
-			n.Spec.Metadata = &v1alpha1.MetadataSpec{Labels: map[string]string{"team": "books"}}
-		})
-	}
+	return func() { w.declareTeam("books") }
 }
 
 // claimWithoutVolume keeps the first claim pending. Its warning, if it has one, outlives the cause.

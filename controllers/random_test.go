@@ -158,10 +158,10 @@ func (s *simulation) settle() {
 }
 
 // retryTemplate follows the manual for a template whose failed pod no longer exists.
-func (s *simulation) retryTemplate() {
-	set := s.set()
+func (w *fakeCluster) retryTemplate() {
+	set := w.set()
 	delete(set.Annotations, desired.TemplatesAnnotation)
-	s.must(s.api.Update(s.t.Context(), set))
+	w.must(w.api.Update(w.t.Context(), set))
 }
 
 // repair follows the manual. It returns false if the keys of a quorum would have to be copied first.

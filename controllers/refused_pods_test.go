@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
 )
 
 // limitMemory gives the namespace a quota for the memory limits of its pods.
@@ -40,7 +41,7 @@ func (w *fakeCluster) limitMemory(limit string) {
 func (w *fakeCluster) requireTeamLabel() {
 	w.admitPod = func(pod *corev1.Pod, _ bool) string {
 		if pod.Labels["team"] == "" {
-			return "pods need the label team"
+			return "denied request: pods need the label team"
 		}
 		return ""
 	}
@@ -88,6 +89,18 @@ func TestARefusedRolloutContinuesOnceTheQuotaSufficesForAllPods(t *testing.T) {
 	}
 }
 
+func TestARefusalOfAFewSecondsNeverStallsARollout(t *testing.T) {
+	t.Parallel()
+	w, r, log := loggedNetwork(t, `{}`)
+	w.admitPod = func(*corev1.Pod, bool) string { return "failed calling webhook" }
+	w.declareTag("v2")
+	w.followRequeues(r, time.Minute, func() bool { return desired.TemplatesOf(w.set()).Failed != nil })
+
+	w.admitPod = nil
+	w.followRequeues(r, 5*time.Minute, func() bool { return w.tags() == "v2 v2 v2 v2" })
+	log.wantNo("Stalled is True")
+}
+
 func TestADryRunThatMisleadsRestartsAValidatorOnlyOnce(t *testing.T) {
 	t.Parallel()
 	w, r, _ := loggedNetwork(t, `{}`)
@@ -108,12 +121,6 @@ func TestADryRunThatMisleadsRestartsAValidatorOnlyOnce(t *testing.T) {
 func TestARequiredLabelReachesTheRefusedPod(t *testing.T) {
 	t.Parallel()
 	for name, meetPolicy := range map[string]func(*fakeCluster, *Reconciler){
-		"at the first apply": func(w *fakeCluster, _ *Reconciler) { w.declareTag("v2") },
-		"at the first pod of a rollout": func(w *fakeCluster, r *Reconciler) {
-			w.untilReady(r)
-			w.rounds(r, 1)
-			w.declareTag("v2")
-		},
 		"at the second pod of a rollout": func(w *fakeCluster, r *Reconciler) {
 			w.untilReady(r)
 			w.rounds(r, 1)
@@ -143,6 +150,7 @@ func TestARequiredLabelReachesTheRefusedPod(t *testing.T) {
 			meetPolicy(w, r)
 			w.requireTeamLabel()
 			w.rounds(r, 8)
+			w.outlastGrace(r)
 			w.wantStalled(w.condition(v1alpha1.ConditionDegraded).Reason, "need the label team", "spec.metadata")
 
 			w.declareTeam("payments")

@@ -244,7 +244,8 @@ func TestAFailedRestoreIsNeverRolledBackAndFollowsACorrectedSpec(t *testing.T) {
 				Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: "posnet: access denied: check the environment"},
 			})
 			w.run(3, time.Hour)
-			w.wantStalled(v1alpha1.ReasonRestoreFailed, "pod demo-0", "access denied", "spec.restore.credentialsSecret")
+			w.wantStalled(v1alpha1.ReasonRestoreFailed, "pod demo-0", "access denied", "spec.restore.credentialsSecret",
+				"kubectl delete pod demo-0")
 			w.wantInitContainer(true)
 
 			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Restore.URL = "web" })

@@ -63,7 +63,11 @@ func (r *Reconciler) writeStatus(
 ) error {
 	justWritten := n.Status.HeightTime != nil && r.Now().Sub(n.Status.HeightTime.Time) < busyHeightInterval
 	heightDue := newTransactions && !justWritten && next.Height != n.Status.Height
-	if !heightDue && !r.statusChanged(&n.Status, next) {
+	stored, m := n.Status, r.memoryOf(n)
+	if m.versionsPruned {
+		stored.NodeVersions, stored.OperatorVersion = next.NodeVersions, next.OperatorVersion
+	}
+	if !heightDue && !r.statusChanged(&stored, next) {
 		return nil
 	}
 
@@ -78,6 +82,7 @@ func (r *Reconciler) writeStatus(
 		return fmt.Errorf("write status: %w", err)
 	}
 
+	m.versionsPruned = changed.Status.OperatorVersion != next.OperatorVersion
 	r.logStatus(ctx, n, next)
 	r.emitEvents(n, next)
 	return nil

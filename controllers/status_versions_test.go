@@ -1,7 +1,11 @@
 package controllers
 
 import (
+	"context"
 	"testing"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 )
@@ -29,4 +33,25 @@ func TestEachVersionOfARolloutIsListedOnce(t *testing.T) {
 	if got != "v1,v2" {
 		t.Errorf("got %q, want v1,v2", got)
 	}
+}
+
+func TestVersionsThatAnOlderCRDPrunesAreNotWrittenAgainAndAgain(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, oneValidator)
+	r := w.operator()
+	r.Config.Version = "v9.0.0"
+	r.Client = interceptor.NewClient(r.Client.(client.WithWatch), interceptor.Funcs{
+		SubResourcePatch: func(
+			ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch,
+			opts ...client.SubResourcePatchOption,
+		) error {
+			if n, isNetwork := o.(*v1alpha1.PoSNetwork); isNetwork {
+				n.Status.NodeVersions, n.Status.OperatorVersion = "", ""
+			}
+			return c.SubResource(sub).Patch(ctx, o, p, opts...)
+		},
+	})
+	w.untilReady(r)
+	w.rounds(r, 2)
+	w.wantRest(r)
 }

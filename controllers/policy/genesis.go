@@ -24,6 +24,8 @@ const (
 
 // GenesisFacts are all places that record a genesis.
 type GenesisFacts struct {
+	// ConfigMap is the name of the stored genesis, for commands.
+	ConfigMap string
 	// Stored is the hash of the stored genesis (its ConfigMap), empty without one.
 	Stored string
 	// InStatus is status.genesisHash.
@@ -56,8 +58,9 @@ func Genesis(f GenesisFacts) GenesisDecision {
 			"nodes run on different geneses: their volumes come from different networks; remove the volumes that do not belong here")
 	case f.InStatus != "" && hash != f.InStatus:
 		return stop(v1alpha1.ReasonGenesisConflict,
-			"the stored genesis has hash %s, and this network began with %s: delete the ConfigMap, and it is restored from a node that has the right one",
-			hash, f.InStatus)
+			"the stored genesis has hash %s, and this network began with %s: "+
+				"delete it with kubectl delete configmap %s and it is restored from a node that has the right one",
+			hash, f.InStatus, f.ConfigMap)
 	case len(reported) == 1 && hash != reported[0]:
 		return stop(v1alpha1.ReasonGenesisConflict,
 			"nodes run on genesis %s, this network has %s: the volumes come from another network; remove them, or delete this PoSNetwork",

@@ -75,7 +75,8 @@ func (m *Memory) AdmitGenesis(n *v1alpha1.PoSNetwork, s Survey, now time.Time) A
 		// A disaster takes the bucket's Secret too, so this is the first message that the owner of a lost chain reads.
 		return refuse(v1alpha1.ReasonBackupNotChecked, fmt.Sprintf("no chain begins until the backup's location is known to have "+
 			"no other; to restore a lost chain, run kubectl posnet restore FILE --identity backup.key --namespace=%s; "+
-			"for a new chain, solve this, or set spec.backup.otherChains to Warn: %s", n.Namespace, s.Failure))
+			"for a new chain, solve this, or set spec.backup.otherChains to Warn: %s%s --ignore-not-found",
+			n.Namespace, s.Failure, problem.BackoffAdvice([]string{surveyPod(n)})))
 	case s.Waits != "" || s.Failure != "":
 		return Admission{Unchecked: "the chain begins without a search for others at the backup's location: " +
 			cmp.Or(s.Failure, s.Waits)}

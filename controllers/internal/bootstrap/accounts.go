@@ -45,7 +45,8 @@ func (s *Syncer) ensureAccount(ctx context.Context, n *v1alpha1.PoSNetwork, name
 	address, err := kube.AccountAddress(stored)
 	if err != nil {
 		return chain.Address{}, problem.Blocked(v1alpha1.ReasonTreasuryMismatch,
-			"%v; restore the right key, or delete the Secret while there is no genesis", err)
+			"%v; restore the right key, or delete the Secret while there is no genesis: kubectl delete secret %s",
+			err, name)
 	}
 	return address, nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -62,17 +61,11 @@ func (in *Input) WhileStartIsRetried(found problem.List, now time.Time) problem.
 // adviceForBackoff is the end of the message about a pod for which the kubelet backs off; empty for any other. Its
 // command names all such pods, because the messages about the later ones may be cut off.
 func (in *Input) adviceForBackoff(v *view.Pod) string {
-	var names []string
-	for _, one := range in.Pods {
-		if failure := one.Failure(); failure != nil && failure.BacksOff() && one.Node == nil && !one.MachineDown {
-			names = append(names, one.Pod.Name)
-		}
-	}
-	if len(names) == 0 || names[0] != v.Pod.Name || len(in.ProtectedPods()) > 0 {
+	names := in.PodsInBackoff()
+	if len(names) == 0 || names[0] != v.Pod.Name {
 		return ""
 	}
-	return "; after a fix outside the spec, the kubelet retries within five minutes, or at once after " +
-		"kubectl delete pod " + strings.Join(names, " ")
+	return problem.BackoffAdvice(names)
 }
 
 // replacedNext reports whether a pod is about to get another template.

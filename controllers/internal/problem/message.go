@@ -48,13 +48,27 @@ func Truncate(text string, limit int) string {
 	return strings.TrimSpace(strings.ToValidUTF8(text[:end], "")) + ellipsis
 }
 
-// aboutMetadata matches the refusal of an admission policy that demands a label or an annotation. Each has its own words.
-var aboutMetadata = regexp.MustCompile(`(?is)denied.*(label|annotation)`)
+// byPolicy matches the refusal of an admission policy or webhook. What it demands is in its author's own words.
+var byPolicy = regexp.MustCompile(`denied (the )?request`)
 
-// WithMetadataAdvice adds to a refusal by the API server which field meets it, if a policy asks for metadata.
-func WithMetadataAdvice(refusal string) string {
-	if !aboutMetadata.MatchString(refusal) {
-		return refusal
+// MetadataAdvice is the end of the message about a refusal by a policy, which most often demands a label. It is empty
+// for any other refusal.
+func MetadataAdvice(refusal string) string {
+	if !byPolicy.MatchString(refusal) {
+		return ""
 	}
-	return refusal + "; spec.metadata adds labels and annotations to every object of the network"
+	return "; if the policy requires labels or annotations, add them to spec.metadata"
+}
+
+// WithMetadataAdvice is a refusal by the API server with its [MetadataAdvice].
+func WithMetadataAdvice(refusal string) string { return refusal + MetadataAdvice(refusal) }
+
+// BackoffAdvice is the end of the message about pods for which the kubelet backs off; empty without any. It ends in a
+// command.
+func BackoffAdvice(pods []string) string {
+	if len(pods) == 0 {
+		return ""
+	}
+	return "; after a fix outside the spec, the kubelet retries within five minutes, or at once after " +
+		"kubectl delete pod " + strings.Join(pods, " ")
 }

@@ -3,9 +3,11 @@ package restoring
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/internal/restorerules"
 )
@@ -15,14 +17,16 @@ const maxNamed = 3
 
 // filling reports the first failure, or else the progress.
 func (in *Input) filling() []policy.Problem {
-	if i := slices.IndexFunc(in.Pods, func(p Pod) bool { return p.Failure != "" && !p.Outdated }); i >= 0 {
-		return failed("pod %s cannot restore: correct spec.restore or its Secrets, and it tries again; %s",
-			in.Pods[i].Name, desired.WithArchiveFields(in.Pods[i].Failure, "spec.restore", "spec.restore"))
+	fails := func(p Pod) bool { return p.Failure != "" && !p.Outdated }
+	if i := slices.IndexFunc(in.Pods, fails); i >= 0 {
+		return failed("pod %s cannot restore: correct spec.restore or its Secrets, and it tries again; %s%s",
+			in.Pods[i].Name, desired.WithArchiveFields(in.Pods[i].Failure, "spec.restore", "spec.restore"),
+			problem.BackoffAdvice(in.names(fails)))
 	}
 	if known := in.names(func(p Pod) bool { return p.KnownKeys }); len(known) > 0 {
 		return failed("the chain knows the keys of %s, which may have signed lost blocks and never sign again: "+
 			"put new keys into the Secret of spec.validators.keysSecretRef if there is one, "+
-			"and delete these pods with their volume claims", list(known))
+			"and delete these pods with their volume claims: %s", list(known), in.resetKnownKeys())
 	}
 
 	switch {
@@ -35,6 +39,17 @@ func (in *Input) filling() []policy.Problem {
 		return progress("the pods restart with access to the backup")
 	}
 	return progress("%d of %d volumes are restored: %s", len(in.names(Pod.isRestored)), len(in.Pods), in.whereToLook())
+}
+
+// resetKnownKeys is the command that gives an empty volume to each pod whose keys the chain knows.
+func (in *Input) resetKnownKeys() string {
+	var objects []string
+	for _, p := range in.Pods {
+		if p.KnownKeys {
+			objects = append(objects, "pvc/"+desired.ClaimName(in.Network, p.Ordinal), "pod/"+p.Name)
+		}
+	}
+	return "kubectl delete --wait=false " + strings.Join(objects, " ")
 }
 
 // whereToLook names a log only if there is one.

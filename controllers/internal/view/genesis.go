@@ -18,7 +18,11 @@ import (
 
 // GenesisDecision compares the geneses that the status, the ConfigMap and the nodes have.
 func (cl *Cluster) GenesisDecision() policy.GenesisDecision {
-	facts := policy.GenesisFacts{InStatus: cl.Network.Status.GenesisHash, Stored: cl.Genesis.HashText()}
+	facts := policy.GenesisFacts{
+		ConfigMap: desired.GenesisName(cl.Network.Name),
+		InStatus:  cl.Network.Status.GenesisHash,
+		Stored:    cl.Genesis.HashText(),
+	}
 	for _, v := range cl.Pods.WithGenesis() {
 		facts.Reported = append(facts.Reported, v.Node.GenesisHash)
 	}

@@ -82,6 +82,19 @@ func (v *Pod) RetriesStart(now time.Time, period time.Duration) bool {
 	return failure != nil && failure.MayPass() && started != nil && now.Sub(started.Time) < period
 }
 
+// PodsInBackoff names the pods for which the kubelet backs off. It names none while deleting a pod could lose keys.
+func (cl *Cluster) PodsInBackoff() (names []string) {
+	if len(cl.ProtectedPods()) > 0 {
+		return nil
+	}
+	for _, v := range cl.Pods {
+		if failure := v.Failure(); failure != nil && failure.BacksOff() && v.Node == nil && !v.MachineDown {
+			names = append(names, v.Pod.Name)
+		}
+	}
+	return names
+}
+
 // Stuck is why the pod will not start by itself, once that is certain, and whether no machine can run it.
 func (v *Pod) Stuck(now time.Time) (why string, unschedulable bool) {
 	if v.Previous != "" {

@@ -20,13 +20,16 @@ func (in *Input) DiagnoseRollout(templates view.TemplateResult, failingPods []in
 		// The network is paused, or the history of the StatefulSet lacks the last template that worked.
 		found.Add(v1alpha1.ReasonRolloutBlocked,
 			"%s; the StatefulSet could not be reverted, so each new pod gets this template: "+
-				"drain no machine, and correct the spec, or fix what keeps the pod from running", templates.Failed.Why)
+				"drain no machine, and correct the spec, or fix what keeps the pod from running%s",
+			templates.Failed.Why, problem.BackoffAdvice(in.PodsInBackoff()))
 	case templates.Failed != nil:
 		found.Add(v1alpha1.ReasonRolloutBlocked,
 			"%s; the other pods stay on the last template that worked, and so does one that is drained: %s",
 			templates.Failed.Why, in.rolloutAdvice(templates.Failed))
+		found[0].MayPass = wasRefused(templates.Failed) // as by a webhook that was down
 	case len(failingPods) > 0:
-		found.Add(v1alpha1.ReasonRolloutBlocked, "%s; the others are not restarted until it runs", why)
+		found.Add(v1alpha1.ReasonRolloutBlocked,
+			"%s; the others are not restarted until it runs%s", why, problem.BackoffAdvice(in.PodsInBackoff()))
 	}
 	return found
 }
@@ -39,6 +42,10 @@ func (in *Input) rolloutAdvice(failed *desired.Template) string {
 	case wasRefused(failed):
 		return refusalAdvice(failed.Why) + "; the rollout then continues by itself, or at once with " + command
 	case slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return v.Revision == failed.Revision }):
+		if pods := in.PodsInBackoff(); len(pods) > 0 {
+			// In the other order, the pod that still fails would block the rollout again.
+			return fix + problem.BackoffAdvice(pods) + " && " + command
+		}
 		return fix
 	}
 	return fix + " and then retry, which restarts a validator, with " + command

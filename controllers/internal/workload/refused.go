@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/problem"
 )
 
 // A template that fails leaves a pod, which shows when the cause is gone. One that the API server refuses leaves none.
@@ -20,8 +21,9 @@ import (
 // refusalPrefix begins [desired.Template.Why] of a refused template. Released operators have stored the same words.
 const refusalPrefix = "the API server refuses pods of the new template: "
 
-// dryRunInterval is how often the API server is asked about a refused template.
-const dryRunInterval = 30 * time.Second
+// dryRunInterval is how often the API server is asked about a refused template. It is shorter than
+// [problem.GracePeriod], so that a refusal that has passed is never Stalled.
+const dryRunInterval = 20 * time.Second
 
 // retry is the evidence on which a refused template was tried again.
 type retry struct {
@@ -45,12 +47,14 @@ func (s *Syncer) retryRefused(ctx context.Context, in *Input, failed *desired.Te
 	m.lastDryRun = now
 
 	refusal, estimated, err := s.dryRun(ctx, in, want)
+	if refusal != "" || apierrors.IsInternalError(err) { // the latter while a webhook is down
+		m.lastRetry = retry{}
+	}
 	if err != nil { // it must not keep the StatefulSet from being applied
 		s.Objects.Log.WarnContext(ctx, "The dry run of a refused pod has failed", "reason", "DryRunFailed", "error", err)
 		return failed
 	}
 	if refusal != "" {
-		m.lastRetry = retry{}
 		stillRefused := *failed
 		stillRefused.Why = refusalPrefix + refusal
 		return &stillRefused
@@ -93,5 +97,5 @@ func refusalAdvice(refusal string) string {
 	if isQuotaRefusal(refusal) {
 		return "raise the ResourceQuota, or lower spec.resources"
 	}
-	return "remove that cause, or correct the spec (labels and annotations that a policy requires belong in spec.metadata)"
+	return "remove that cause, or correct the spec" + problem.MetadataAdvice(refusal)
 }

@@ -94,7 +94,7 @@ func (s *Syncer) checkNewTemplate(
 		found.Add(v1alpha1.ReasonRolloutBlocked,
 			"on the new template, %s, or correct the spec; until then the pods stay on the last template that worked", missing)
 	}
-	return found, err
+	return problem.MayPass(found...), err // a Secret may be applied just after the spec
 }
 
 // DisableRollingUpdate leaves replacing pods to the operator, and returns the StatefulSet as it is then. Type and

@@ -37,7 +37,7 @@ func (in *Input) DiagnoseTemplateEdit(templates view.TemplateResult) (found prob
 	}
 	found.Add(v1alpha1.ReasonTemplateChanged,
 		"the pod template of StatefulSet %s was changed by hand%s, so the pods do not follow the spec: "+
-			"undo that with %s, or declare it in the PoSNetwork, or accept it with kubectl annotate statefulset %s %s-",
+			"undo that with %s; or declare it in the PoSNetwork; or accept it with kubectl annotate statefulset %s %s-",
 		name, policy.FirstOf(edit.Fields, 3, ", ", " (%s)"), undo, name, desired.DeclaredRevisionsAnnotation)
 	return found
 }

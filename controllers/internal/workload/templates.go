@@ -52,7 +52,7 @@ func (s *Syncer) chooseTemplate(
 		}
 		keepTemplate(want, in.StatefulSet)
 		t.Good = in.renewMetadata(t.Good, want)
-	case t.Failed != nil && live != t.Good.Inputs:
+	case t.Failed != nil && t.Good != nil && live != t.Good.Inputs:
 		return t, s.restoreTemplate(ctx, in, want, t.Good)
 	case t.Failed != nil, live != "" && live == inputs:
 		keepTemplate(want, in.StatefulSet)
