@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/desired"
 )
 
 // limitMemory gives the namespace a quota for the memory limits of its pods.
@@ -99,6 +100,26 @@ func TestARefusalOfAFewSecondsNeverStallsARollout(t *testing.T) {
 	w.admitPod = nil
 	w.followRequeues(r, 5*time.Minute, func() bool { return w.tags() == "v2 v2 v2 v2" })
 	log.wantNo("Stalled is True")
+}
+
+func TestAnUpgradeOfTheOperatorResumesNoRollout(t *testing.T) {
+	t.Parallel()
+	w, r, _ := loggedNetwork(t, `{}`)
+	w.refused = "posnet:v2"
+	w.declareTag("v2")
+	w.rounds(r, 8)
+
+	set := w.set()
+	templates := desired.TemplatesOf(set)
+	templates.Failed.Refused = false // as 0.7.0 has stored it
+	set.Annotations[desired.TemplatesAnnotation] = templates.Text()
+	w.must(w.api.Update(t.Context(), set))
+	w.refused = ""
+	before := w.podIdentities()
+
+	w.runFor(w.operator(), 4, time.Minute)
+	w.wantSamePods(before)
+	w.wantStalled(v1alpha1.ReasonRolloutBlocked, "kubectl -n default annotate statefulset demo posnet.dev/templates-")
 }
 
 func TestADryRunThatMisleadsRestartsAValidatorOnlyOnce(t *testing.T) {

@@ -22,6 +22,9 @@ type Template struct {
 	Inputs string `json:"inputs,omitempty"`
 	// Why it failed.
 	Why string `json:"why,omitempty"`
+	// Refused means that it failed because the API server refused its pod. Releases up to 0.7.0 do not set it, so an
+	// upgrade of the operator resumes none of their rollouts, which would restart validators.
+	Refused bool `json:"refused,omitempty"`
 	// Same are revisions of it with other metadata of the spec, which some pods still have: they need no restart.
 	Same []string `json:"same,omitempty"`
 }

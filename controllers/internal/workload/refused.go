@@ -2,7 +2,6 @@ package workload
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -18,7 +17,7 @@ import (
 // A template that fails leaves a pod, which shows when the cause is gone. One that the API server refuses leaves none.
 // So the operator asks with a dry run, which stops no validator.
 
-// refusalPrefix begins [desired.Template.Why] of a refused template. Released operators have stored the same words.
+// refusalPrefix begins [desired.Template.Why] of a refused template.
 const refusalPrefix = "the API server refuses pods of the new template: "
 
 // dryRunInterval is how often the API server is asked about a refused template. It is shorter than
@@ -31,7 +30,7 @@ type retry struct {
 	estimated bool   // a quota refused the dry run, but seemed to suffice for replacing pods
 }
 
-func wasRefused(t *desired.Template) bool { return t != nil && strings.HasPrefix(t.Why, refusalPrefix) }
+func wasRefused(t *desired.Template) bool { return t != nil && t.Refused }
 
 // retryRefused returns nil once the pods of a refused template would be admitted, and until then the template with the
 // present reason. It returns any other template unchanged. want is the StatefulSet as the spec declares it.

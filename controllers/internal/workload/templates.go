@@ -155,6 +155,7 @@ func (in *Input) failedTemplate(t desired.Templates, rollout policy.RolloutDecis
 		live.Why = rollout.Why
 	} else if in.PodRefusal.Current && !in.hasUpgradedPod(t.Good) {
 		live.Why = refusalPrefix + in.PodRefusal.Why
+		live.Refused = true
 	}
 
 	failed := t.Failed
