@@ -84,7 +84,7 @@ choose_cluster_or_none() {
     embedded | kind | current)
       why="$("why_not_$CLUSTER")"
       [[ -z "$why" ]] || die "CLUSTER=$CLUSTER cannot work here: $why"
-      note "cluster: $CLUSTER, as asked for"
+      note "cluster: $CLUSTER, as requested"
       ;;
     none) WHY_NO_CLUSTER="CLUSTER=none asks for no cluster. Leave it out to get one." ;;
     "")
@@ -92,13 +92,13 @@ choose_cluster_or_none() {
       if [[ -f "$CLUSTER_RECORD" ]]; then up="$(cat "$CLUSTER_RECORD")"; fi
       if [[ "$up" == kind && -z "$kind" || "$up" == embedded && -z "$embedded" ]]; then
         CLUSTER="$up"
-        note "cluster: $up, which was brought up here before (make down takes it away)"
+        note "cluster: $up, from an earlier run (make down removes it)"
       elif [[ -z "$kind" ]]; then
         CLUSTER=kind
-        note "cluster: kind, because a Docker engine is here (CLUSTER=embedded or CLUSTER=current choose another)"
+        note "cluster: kind, because Docker is running (CLUSTER=embedded or CLUSTER=current choose another)"
       elif [[ -z "$embedded" ]]; then
         CLUSTER=embedded
-        note "cluster: embedded, the usual choice where ${kind%%:*}"
+        note "cluster: embedded, because ${kind%%:*}"
       else
         current="$(why_not_current)"
         WHY_NO_CLUSTER="no cluster can work here. Install and start Docker, or name your own cluster with CLUSTER=current.
@@ -180,9 +180,9 @@ kind_up() {
     echo "$image" >.localkube/kind-image
     echo "$MACHINES" >.localkube/kind-machines
   elif [[ "$MACHINES" != "$(cat .localkube/kind-machines 2>/dev/null || echo 1)" ]]; then
-    die "a kind cluster runs that was not made with MACHINES=$MACHINES: make down CLUSTER=kind, and try again"
+    die "the running kind cluster was not created with MACHINES=$MACHINES: make down CLUSTER=kind, and try again"
   elif [[ -n "$asked" && "$image" != "$(cat .localkube/kind-image 2>/dev/null)" ]]; then
-    die "a kind cluster runs that was not made from $image: make down CLUSTER=kind, and try again"
+    die "the running kind cluster was not created from $image: make down CLUSTER=kind, and try again"
   else
     # kind also lists a cluster whose node is stopped, as after a reboot.
     heartbeat "starting the kind nodes" docker start "${nodes[@]}"
@@ -272,7 +272,7 @@ read_image_ref() {
       if [[ "${IMAGE_REPOSITORY##*/}" == *:* ]]; then IMAGE_REPOSITORY="${IMAGE_REPOSITORY%:*}"; fi
       ;;
     *)
-      [[ "${IMAGE_REF##*/}" == *:* ]] || die "IMAGE_REF=$IMAGE_REF has no tag: registry/posnet:tag is one that has"
+      [[ "${IMAGE_REF##*/}" == *:* ]] || die "IMAGE_REF=$IMAGE_REF has no tag: use the form registry/posnet:tag"
       IMAGE_REPOSITORY="${IMAGE_REF%:*}" IMAGE_TAG="${IMAGE_REF##*:}"
       ;;
   esac

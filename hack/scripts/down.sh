@@ -19,12 +19,12 @@ fi
 CI="" choose_cluster_or_none # there is nothing to test, so CI needs no cluster either
 if [[ "$CLUSTER" == none ]]; then
   [[ ! -f "$CLUSTER_RECORD" ]] || die "the $(cat "$CLUSTER_RECORD") cluster of make up cannot be removed: $WHY_NO_CLUSTER"
-  note "nothing of make up is left"
+  note "nothing is left to remove"
   exit 0
 fi
 
-phase "taking the $CLUSTER cluster down"
 if [[ "$CLUSTER" == current ]]; then
+  phase "removing the demo and the operator from the current cluster"
   namespace="${NAMESPACE:-posnet-demo}"
   if kubectl get namespace "$namespace" >/dev/null 2>&1; then
     kubectl delete --wait --timeout=120s --ignore-not-found -n "$namespace" -f config/samples/demo.yaml >&2
@@ -33,6 +33,8 @@ if [[ "$CLUSTER" == current ]]; then
   "$(tool helm)" uninstall posnet --namespace posnet-system --ignore-not-found --wait >&2
   kubectl delete namespace --ignore-not-found posnet-system >&2
   note "the CRD stays, because deleting it deletes every network in the cluster: kubectl delete crd posnetworks.posnet.dev"
+else
+  phase "removing the $CLUSTER cluster"
 fi
 rm -rf "$DEMO_FILES"
 cluster_down

@@ -31,7 +31,7 @@ phase() {
 # phase_end prints how long the current phase took.
 phase_end() {
   if [[ -n "$PHASE" ]]; then
-    printf '%s    %s: %d s (%d s in all)%s\n' "$DIM" "$PHASE" $((SECONDS - PHASE_STARTED)) $((SECONDS - STARTED)) "$OFF" >&2
+    printf '%s    %s: %d s (%d s in total)%s\n' "$DIM" "$PHASE" $((SECONDS - PHASE_STARTED)) $((SECONDS - STARTED)) "$OFF" >&2
     PHASE=""
   fi
 }

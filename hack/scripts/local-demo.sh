@@ -14,7 +14,7 @@ is_running() { [[ -f "$STATE/pid" ]] && runs "$(cat "$STATE/pid")" "posnet devne
 
 stop() {
   if is_running; then
-    note "ending the local processes of the demo"
+    note "stopping the local processes of the demo"
     kill "$(cat "$STATE/pid")" || die "the demo belongs to another user: if make up ran with sudo, so must this command"
     while is_running; do sleep 0.1; done # posnet devnet kills a node that does not end in time
   fi

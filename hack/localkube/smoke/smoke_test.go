@@ -148,7 +148,7 @@ func TestSmoke(t *testing.T) {
 	if after := machine(t); after != before {
 		t.Errorf("the machine is not as it was before\nbefore:\n%s\nafter:\n%s", before, after)
 	}
-	if out := w.localkube("down"); !strings.Contains(out, "nothing of one is left") {
+	if out := w.localkube("down"); !strings.Contains(out, "nothing to remove") {
 		t.Errorf("a second down: %s", out)
 	}
 }
@@ -330,7 +330,7 @@ func (w *world) kill(t *testing.T) {
 	})
 	end("supervisor", "containerd", "etcd")
 	w.refuse(w.command(w.repo, w.tool, "status"))
-	if out := w.localkube("up"); !strings.Contains(out, "it is replaced") {
+	if out := w.localkube("up"); !strings.Contains(out, "replacing the existing cluster") {
 		t.Errorf("up on a broken cluster: %s", out)
 	}
 	end("supervisor", "kubelet", "kube-proxy")

@@ -17,7 +17,7 @@ func buildImage() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "build-image",
-		Short: "Make an image from static binaries, without Docker",
+		Short: "Build an image from static binaries, without Docker",
 		Long: `build-image makes the image that a Dockerfile of FROM scratch and COPY lines would: the binaries, /etc/passwd, /etc/group,
 /tmp, and the certificates of public authorities if this machine has them. The same inputs give the same image.`,
 		Example: `  localkube build-image --tag posnet:dev --binary bin/posnet=/usr/local/bin/posnet --entrypoint /usr/local/bin/posnet \

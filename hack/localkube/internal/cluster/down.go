@@ -19,7 +19,7 @@ import (
 // Down ends the cluster and removes all of it but the installed programs. It is an error if anything is left.
 func (c *Cluster) Down(ctx context.Context) error {
 	if os.Geteuid() != 0 {
-		return errors.New("the cluster was started by root and only root can end it: run it with sudo")
+		return errors.New("the cluster was started by root and only root can remove it: run it with sudo")
 	}
 	unlock, err := lock(ctx, c.Report)
 	if err != nil {
@@ -34,12 +34,12 @@ func (c *Cluster) Down(ctx context.Context) error {
 		return err
 	}
 	if found.Nothing() {
-		c.Report.Say("no local cluster is running and nothing of one is left")
+		c.Report.Say("no local cluster is running: nothing to remove")
 		return nil
 	}
-	return c.Report.Step(ctx, "end the local cluster", func(_ context.Context, s *progress.Step) error {
+	return c.Report.Step(ctx, "remove the local cluster", func(_ context.Context, s *progress.Step) error {
 		found, err := cleanup.All(c.Layout)
-		s.Detail("%d processes, nothing left", len(found.Processes)+1)
+		s.Detail("%d processes stopped", len(found.Processes)+1)
 		return err
 	})
 }

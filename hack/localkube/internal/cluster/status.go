@@ -58,7 +58,7 @@ func (s Status) Trouble() string {
 func (c *Cluster) Status(ctx context.Context) (Status, error) {
 	config, err := supervise.Load(c.Layout.Supervisor())
 	if errors.Is(err, os.ErrPermission) {
-		return Status{}, errors.New("the cluster belongs to root and only root can look into it: run it with sudo")
+		return Status{}, errors.New("the cluster belongs to root and only root can inspect it: run it with sudo")
 	}
 	if err != nil {
 		return Status{}, ErrDown

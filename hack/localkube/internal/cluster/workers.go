@@ -67,7 +67,7 @@ func (c *Cluster) onWorker(
 		return err
 	}
 	if len(plan.Workers) == 0 {
-		return errors.New("the local cluster has one machine: end it, and start one with localkube up --machines 4")
+		return errors.New("the local cluster has one machine: remove it, and start one with localkube up --machines 4")
 	}
 	if _, ok := plan.Machine(name); !ok || name == "" {
 		return fmt.Errorf("%q is no worker: there are machine-1 to machine-%d", name, len(plan.Workers))
