@@ -29,7 +29,7 @@ func backupCommand() *cobra.Command {
 	var to string
 	command := &cobra.Command{
 		Use:   "backup NAMESPACE/NETWORK --to NAMESPACE",
-		Short: "Save what a network cannot make again in a Secret of another namespace",
+		Short: "Back up a network's account keys, genesis and manifest to another namespace",
 		Long: "backup saves the keys of treasury and faucet, the genesis, the adopted recovery records, the PoSNetwork and its volume\n" +
 			"claims in a new Secret, as a file for kubectl apply.\n" +
 			"It changes no Secret, and adds none until something has changed. The keys of validators stay on their volumes.",

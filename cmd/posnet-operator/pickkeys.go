@@ -29,7 +29,7 @@ func pickKeysCommand() *cobra.Command {
 	var from, to, pod string
 	command := &cobra.Command{
 		Use:   "pick-keys --from DIR --to DIR",
-		Short: "Copy one validator's own keys out of a Secret with the keys of all",
+		Short: "Copy one validator's keys from a shared Secret",
 		Long: "pick-keys copies N.account.pem, N.consensus.pem, N.vrf.pem, N.node.pem and, if it is there, N.sign-state from one\n" +
 			"directory to another without the prefix; N is the ordinal in the name of the pod. It is the first init container\n" +
 			"of a validator whose keys are brought (spec.validators.keysSecretRef).",

@@ -38,7 +38,7 @@ const maxBench = 1_000_000
 func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
-		Short: "Measure a running network: the time to finality of a transfer, or transfers a second",
+		Short: "Measure a network's latency or throughput",
 		Long: `Measure how long a running network takes to make a transfer final, as its user sees it.
 
 Transfers of 0.000001 POS to a new address are sent one at a time, each when the previous one is final: in a certified block that

@@ -30,7 +30,7 @@ func newStreamsCommand(t *targets) *cobra.Command {
 	o := &followers{targets: t}
 	cmd := &cobra.Command{
 		Use:   "streams",
-		Short: "Measure a running network: many streams of events",
+		Short: "Measure a network with many event streams",
 		Long: `Follow --streams accounts of the genesis and of the newest blocks, each in a stream of its own, and count their payments. Run
 'posnet bench load --rate …' with and without these streams, to see what they cost. Each load makes new accounts: start the streams
 when it sends.

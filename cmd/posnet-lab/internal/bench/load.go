@@ -35,7 +35,7 @@ func newLoadCommand(t *targets) *cobra.Command {
 	l := &load{sender: sender{targets: t}}
 	cmd := &cobra.Command{
 		Use:   "load",
-		Short: "Measure a running network: transfers a second",
+		Short: "Measure transfers per second",
 		Long: `Send a running network as many signed transfers as it accepts, or --rate a second, and count those that become final.
 
 Transfers of 0.000001 POS between --accounts random accounts are signed in advance and sent in batches to all nodes given. The result

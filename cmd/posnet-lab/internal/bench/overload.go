@@ -35,7 +35,7 @@ func newOverloadCommand(t *targets) *cobra.Command {
 	o := &overload{load: load{sender: sender{targets: t}}}
 	cmd := &cobra.Command{
 		Use:   "overload",
-		Short: "Measure a running network: what three times its peak does to it",
+		Short: "Measure a network at three times its peak load",
 		Long: `Find the peak of a running network, offer it half of that, then --times the peak for --duration, then half again. For each part, report
 how long transfers took, what was refused with which code, and the memory of the nodes; and how soon after the overload the network had
 recovered.

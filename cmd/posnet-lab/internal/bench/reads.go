@@ -51,7 +51,7 @@ func newReadsCommand(t *targets) *cobra.Command {
 	o := &reads{targets: t, grace: 3 * time.Second}
 	cmd := &cobra.Command{
 		Use:   "reads",
-		Short: "Measure a running network: reads of accounts a second",
+		Short: "Measure account reads per second",
 		Long: `Request accounts from the nodes of a running network, --rate a second over persistent connections, and report the response times.
 Run it alone, or together with 'posnet bench load --rate …' to see how they affect each other.
 

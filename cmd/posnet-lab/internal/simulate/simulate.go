@@ -38,7 +38,7 @@ func NewCommand() *cobra.Command {
 	s := &simulation{}
 	cmd := &cobra.Command{
 		Use:   "sim",
-		Short: "Run a network in simulated time, with everything that can go wrong",
+		Short: "Run a network with faults, in simulated time",
 		Long: `Run a whole network in one process and in simulated time: the real consensus, ledger, signer, logs, store, pool and catch-up,
 on a simulated clock, network and disks. One seed determines everything, so a run can be repeated exactly.
 

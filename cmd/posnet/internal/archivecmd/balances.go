@@ -27,7 +27,7 @@ func newBalancesCommand() *cobra.Command {
 	o := &balancesOptions{}
 	cmd := &cobra.Command{
 		Use:   "balances URL",
-		Short: "List every balance at an instant, as CSV, from an archive and the genesis hash",
+		Short: "List all balances at a given time from an archive, as CSV",
 		Long: `Balances writes the closing list: what each account has of each asset before an instant, and each asset's total.
 It verifies and executes the blocks of an archive, asks no node, and trusts only the genesis hash and --recovery.
 

@@ -25,7 +25,7 @@ func newKeygenCommand() *cobra.Command {
 	var path, output string
 	cmd := &cobra.Command{
 		Use:   "keygen",
-		Short: "Make a key pair that encrypts an archive",
+		Short: "Generate a key pair that encrypts an archive",
 		Long: `Keygen writes a new identity of age to a file, as 'age-keygen -pq' does, and prints its public key: the recipient.
 The key is post-quantum, because an archive is kept for years. Its recipient has about 2,000 characters.
 The writer needs only the recipient. Keep the file outside the cluster: without it, the archive cannot be read.`,

@@ -38,7 +38,7 @@ func newRestoreCommand() *cobra.Command {
 	o := &restoreOptions{}
 	cmd := &cobra.Command{
 		Use:   "restore URL",
-		Short: "Fill a new data directory from an archive",
+		Short: "Restore an archive into a new data directory",
 		Long: `Restore verifies and executes the blocks of an archive into a data directory that has none, and generates its keys.
 A node that starts there without peers serves statements and exports of the restored period.
 

@@ -32,7 +32,7 @@ func newStatusCommand() *cobra.Command {
 	o := &statusOptions{}
 	cmd := &cobra.Command{
 		Use:   "status URL",
-		Short: "Show which chains a bucket or a directory has, and how far each reaches",
+		Short: "List the archived chains and their heights",
 		Long: `Status lists the names of a few objects. It needs no node, no identity, and only the permission to list.
 Each recovery begins a branch, so a chain may have several.
 

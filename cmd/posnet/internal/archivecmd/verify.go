@@ -16,7 +16,7 @@ func newVerifyCommand() *cobra.Command {
 	o := &readOptions{}
 	cmd := &cobra.Command{
 		Use:   "verify URL",
-		Short: "Execute an archive from the genesis hash, without a node",
+		Short: "Verify an archive by replaying it, without a node",
 		Long: `Verify reads every object of an archive. It checks all signatures, executes all blocks, and imports each snapshot.
 It trusts only the genesis hash and --recovery. A missing, damaged or foreign object is an error that names it.
 

@@ -41,7 +41,7 @@ func newWriteCommand() *cobra.Command {
 	o := &writeOptions{}
 	cmd := &cobra.Command{
 		Use:   "write URL",
-		Short: "Keep every block and snapshots of the state in a bucket or a directory",
+		Short: "Back up blocks and snapshots to a bucket or a directory",
 		Long: `Write follows the chain until it is stopped, and stores a payment about five seconds after it is final.
 It continues where the archive ends, outlasts failures of nodes and bucket, and never deletes anything.
 It also checks that the earlier objects still exist, stores again what a node has, and reports the rest as a gap.

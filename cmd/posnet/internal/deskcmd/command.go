@@ -50,7 +50,7 @@ func NewCommand() *cobra.Command {
 	o := &options{}
 	cmd := &cobra.Command{
 		Use:   "desk",
-		Short: "Serve the pages on which people enter and approve payments",
+		Short: "Serve the web UI for entering and approving payments",
 		Long: `The desk is where a company's payments wait for approval. A clerk enters a payment or uploads a CSV file. Approvers sign
 in a browser, with a passkey or a key file, or at a terminal with 'posnet tx approve LINK'. The desk then sends the payments.
 

@@ -31,7 +31,7 @@ func NewCommand() *cobra.Command {
 	var repair bool
 	cmd := &cobra.Command{
 		Use:   "doctor",
-		Short: "Check whether this machine or pod is fit for a node",
+		Short: "Check whether this machine or pod can run a node",
 		Long: `Check the machine, or the container, of a node before its first start and while it runs: its ports and addresses, the names of its
 seeds, the seeds themselves, the clock, disk, memory, keys, tokens, genesis and blocks. Each line is ok, a warning or a fault,
 with what was measured; the line below it says how to fix it. The exit code is 1 if there is a fault.

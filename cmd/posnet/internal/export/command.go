@@ -47,7 +47,7 @@ func NewCommand() *cobra.Command {
 	o := &options{}
 	cmd := &cobra.Command{ //nolint:gosec // the URL in the help is an example
 		Use:   "export",
-		Short: "Keep the entries and balances of a chain in PostgreSQL",
+		Short: "Export entries and balances to PostgreSQL continuously",
 		Long: `Export writes every change of a balance to PostgreSQL, exactly once, and follows the chain until it is stopped.
 It creates its schema, resumes after any interruption, and compares the books with the chain's balances at each start
 and every day.

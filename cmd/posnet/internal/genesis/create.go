@@ -34,8 +34,8 @@ func newGenesisCreate() *cobra.Command {
 	o := &createOptions{genesis: chain.Genesis{Params: chain.DefaultParams()}}
 	cmd := &cobra.Command{
 		Use:   "create",
-		Short: "Make a genesis from the identities of its validators",
-		Long: `Make a genesis from the identities of its validators: the identity.json that 'posnet init' writes, the data directory
+		Short: "Create a genesis from the identities of its validators",
+		Long: `Create a genesis from the identities of its validators: the identity.json that 'posnet init' writes, the data directory
 it is in, or that of a PoSNetwork. The keys' proofs of possession are checked. POS after the = are bonded to each validator in
 the file, by the file's treasury or else by the validator itself; without them it is registered without stake.
 

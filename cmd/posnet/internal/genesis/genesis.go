@@ -20,7 +20,7 @@ import (
 func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "genesis",
-		Short: "Make and read the file a network begins with",
+		Short: "Create and inspect a network's genesis file",
 		Example: `  posnet genesis create --protocol 3 --validator n0=25 --account faucet.pem=1000
   posnet genesis show genesis.json`,
 	}

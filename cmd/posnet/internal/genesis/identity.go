@@ -23,7 +23,7 @@ func NewInitCommand() *cobra.Command {
 	cfg := node.DefaultConfig()
 	cmd := &cobra.Command{
 		Use:   "init",
-		Short: "Make a node's keys, for a network set up by hand",
+		Short: "Generate a node's keys, for a network set up by hand",
 		Long: `Make a data directory with a node's keys, and in it identity.json: their public halves, each with a proof that it is
 held. 'posnet genesis create' takes these identities; the keys stay where they are. Safe to repeat.`,
 		Example: `  # a network of three by hand: a validator, a validator still without stake, and a node with the key you made;

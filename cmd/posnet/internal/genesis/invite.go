@@ -25,7 +25,7 @@ func newInviteCommand(lookup lookupFunc) *cobra.Command {
 	in := &invitation.Invitation{}
 	cmd := &cobra.Command{
 		Use:   "invite",
-		Short: "Write the file with which another owner joins this chain",
+		Short: "Create an invitation for another owner to join this chain",
 		Long: `Write an invitation to the standard output: a ConfigMap with the genesis, the newest block and the addresses that the node
 and its peers announce. 'posnet node --invitation' and spec.join of a PoSNetwork take it. It holds no secret and admits
 no validator: stake does. The other owner compares the fingerprint of 'posnet genesis show' with yours, for example by phone.

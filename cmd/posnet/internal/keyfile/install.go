@@ -28,7 +28,7 @@ func newKeysInstall() *cobra.Command {
 	var from, dataDir string
 	cmd := &cobra.Command{
 		Use:   "install",
-		Short: "Put keys that were made elsewhere into a node's data directory",
+		Short: "Install existing keys in a node's data directory",
 		Long: `Put keys that were made elsewhere into the data directory of a node that does not run. The directory --from holds
 account.pem, consensus.pem, vrf.pem and node.pem, and, if these keys have ever signed, their sign-state: without it a key
 could contradict what it signed before. The data directory of a node that never starts again works too.

@@ -22,7 +22,7 @@ import (
 func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keys",
-		Short: "Make, show and place keys",
+		Short: "Generate, show and install keys",
 		Long: `Keys are Ed25519 in PKCS#8 PEM files, as openssl makes them:
 
   openssl genpkey -algorithm ed25519 -out alice.pem
@@ -59,7 +59,7 @@ func newKeysGenerate(output *string) *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:     "generate",
-		Short:   "Make a new key",
+		Short:   "Generate a new key",
 		Example: "  posnet keys generate --out alice.pem",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -149,7 +149,7 @@ func newKeysImport(output *string) *cobra.Command {
 	var seed bool
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: "Check a key made elsewhere and keep a copy of it",
+		Short: "Validate and import an existing key",
 		Long: `Check a key made elsewhere and keep a copy that only you can read. FILE is a PKCS#8 PEM file, or with --seed a file
 with the 32 secret bytes in hexadecimal; - is the standard input, so that no secret shows in the list of processes.`,
 		Example: `  openssl genpkey -algorithm ed25519 | posnet keys import - --out alice.pem

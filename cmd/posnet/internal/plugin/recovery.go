@@ -60,7 +60,7 @@ with that owner. No node adopts the record until you run the kubectl patch that 
 
 func newReport(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "report [NETWORK]", Short: "Write what the pods know about the end of the chain, for another owner's plan",
+		Use: "report [NETWORK]", Short: "Report the pods' state for another owner's recovery plan",
 		Example: "  kubectl posnet recovery report trade --out globex.json", Args: cobra.MaximumNArgs(1),
 	}
 	var path string

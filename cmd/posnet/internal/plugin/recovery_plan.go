@@ -31,7 +31,7 @@ type planner struct {
 func newPlan(c *cluster) *cobra.Command {
 	p := &planner{cluster: c}
 	cmd := &cobra.Command{
-		Use: "plan [NETWORK]", Short: "Make a recovery record, and store it in a file and a ConfigMap",
+		Use: "plan [NETWORK]", Short: "Create a recovery record, and store it in a file and a ConfigMap",
 		Long: `Ask every pod where the chain has halted, and make a recovery record. Write it to a file for the other owners,
 and to a ConfigMap. No node adopts the record until you run the kubectl patch that this command prints.
 

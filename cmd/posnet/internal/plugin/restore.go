@@ -30,7 +30,7 @@ type restoreFlags struct {
 
 func newRestore(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "restore FILE", Short: "Bring a network back from the file of save and its continuous backup",
+		Use: "restore FILE", Short: "Restore a network from its saved file and its continuous backup",
 		Long: `Put the objects of a saved network back, and fill new volumes from its continuous backup. The namespace is the
 saved one unless you give -n, and is created if needed. The command waits until the ledger is restored, and prints the
 recovery that continues it. Clients stay out until kubectl posnet open.

@@ -19,7 +19,7 @@ import (
 
 func newSave(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "save [NETWORK]", Short: "Save what must be kept outside the cluster in one encrypted file",
+		Use: "save [NETWORK]", Short: "Save a network's manifest, genesis and Secrets in one encrypted file",
 		Long: `Save the PoSNetwork, its genesis, recovery records, keys and tokens, and every Secret and ConfigMap that its spec
 names. With that file, its key and the continuous backup, kubectl posnet restore brings the network back.
 The file has the treasury's key, so it is always encrypted with age, and only for the keys that you name.`,

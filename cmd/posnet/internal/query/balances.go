@@ -23,8 +23,8 @@ type balances struct {
 func queryBalances(r *cli.Remote) *cobra.Command {
 	return &cobra.Command{
 		Use:   "balances ADDRESS|KEYFILE",
-		Short: "What an account holds of POS and of each asset",
-		Long: `What an account holds of POS and of each asset, in the order of their issue. An issuer's balance is minus the
+		Short: "The balances of an account, in POS and each asset",
+		Long: `The balances of an account, in POS and each asset, in the order of their issue. An issuer's balance is minus the
 outstanding amount. The JSON has amounts in base units, and each asset's decimals.
 
 Anyone can issue an asset of any name and send it to any account. Trust an asset only by its full name, such as

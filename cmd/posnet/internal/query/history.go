@@ -38,7 +38,7 @@ func queryHistory(r *cli.Remote) *cobra.Command {
 	h := &history{Remote: r}
 	cmd := &cobra.Command{
 		Use:   "history ADDRESS|KEYFILE",
-		Short: "The transactions of an account, and what its stake has earned",
+		Short: "The transactions and staking rewards of an account",
 		Long: `What an account sent and was paid, what its stake has earned and what came back, newest first. The last line is a position:
 with --since it lists, now or later and at any node, exactly what came after it. A deal has a line for each payment that the
 account makes or receives, and a total for each asset in which it has several.

@@ -19,7 +19,7 @@ const admissionHelp = `A private node also shows whether each peer is a member, 
 the guests that each peer lists. A member or guest that is not private serves the chain to anyone.`
 
 func queryPeers(r *cli.Remote) *cobra.Command {
-	cmd := ask(r, "peers", "The nodes a node is connected to", "", (*client.Client).Peers, showPeers)
+	cmd := ask(r, "peers", "The connected peers of a node", "", (*client.Client).Peers, showPeers)
 	cmd.Long = cmd.Short + ". A relayed connection runs through another peer.\n" + ownerHelp + "\n\n" + admissionHelp
 	return cmd
 }

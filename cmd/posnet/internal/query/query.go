@@ -45,13 +45,13 @@ func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
 	cli.AddGroup(cmd, "Accounts", ofAccounts...)
 	cli.AddGroup(cmd, "Payments and assets", append(ofPayments, queryTx(r), queryPool(r), queryAsset(r))...)
 	cli.AddGroup(cmd, "The chain",
-		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, func(w io.Writer, s *api.Status) {
+		ask(r, "status", "The status of the chain", "", (*client.Client).Status, func(w io.Writer, s *api.Status) {
 			showStatus(w, s)
 			showStepAfterRestore(w, s, r.Nodes)
 		}),
 		queryBlocks(r), queryBlock(r), queryDraw(r), queryValidators(r), queryParams(r))
 	cli.AddGroup(cmd, "One node",
-		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
+		ask(r, "node", "The identity and state of a node", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
 		queryPeers(r))
 	return cmd
 }
@@ -74,29 +74,29 @@ func showStatus(w io.Writer, s *api.Status) {
 	if s.Height > 0 {
 		cli.Row(w, "last block", s.BlockHash.Short()+", "+describeBlockAge(time.Since(s.BlockTime.Time)))
 	}
-	doing := fmt.Sprintf("deciding height %d, round %d, %s", s.Height+1, s.Round, s.Step)
+	state := fmt.Sprintf("deciding height %d, round %d, %s", s.Height+1, s.Round, s.Step)
 	if s.Idle {
-		doing = "idle: waits for work"
+		state = "idle: waiting for transactions"
 	}
 	if s.Idle && hasWarning(s, api.ReasonListening) {
-		doing = "waiting for validators that it has not heard since its start"
+		state = "waiting for validators that it has not heard from since it started"
 	}
 	if s.SkipsBlocks() {
-		doing = fmt.Sprintf("making the empty blocks of a recovery, %s left", cli.Thousands(s.Recovery.EmptyBlocksLeft))
+		state = fmt.Sprintf("producing the empty blocks of a recovery, %s left", cli.Thousands(s.Recovery.EmptyBlocksLeft))
 	}
 	if hasWarning(s, api.WarningChainHalted) {
-		doing = "halted, " + doing
+		state = "halted, " + state
 	}
 	if hasWarning(s, api.WarningRestored) {
-		doing = "restored: the chain's validators are missing, and without them it needs a recovery"
+		state = "restored: the chain's validators are missing, and without them it needs a recovery"
 	}
 	if s.Recovery != nil && s.Recovery.Pending {
-		doing = "recovering"
+		state = "recovering"
 	}
 	if s.CatchingUp {
-		doing = fmt.Sprintf("catching up to height %d", s.SyncTarget)
+		state = fmt.Sprintf("catching up to height %d", s.SyncTarget)
 	}
-	cli.Row(w, "doing", doing)
+	cli.Row(w, "state", state)
 	showAdopted(w, s.Recovery)
 	showLosses(w, s.Losses)
 	cli.Row(w, "validators", s.Validators)
@@ -105,7 +105,7 @@ func showStatus(w io.Writer, s *api.Status) {
 	cli.Row(w, "fault tolerant", yes(s.FaultTolerant))
 	cli.Row(w, "peers", s.Peers)
 	showPrivacy(w, s.Privacy)
-	cli.Row(w, "waiting", cli.Plural(s.Mempool.Transactions, "transaction"))
+	cli.Row(w, "pending", cli.Plural(s.Mempool.Transactions, "transaction"))
 	cli.Row(w, "node version", cmp.Or(s.Version, "unknown"))
 	showWarnings(w, s.Warnings)
 }
@@ -228,7 +228,7 @@ func (u units) showBlock(w io.Writer, b *api.Block) {
 
 func queryPool(r *cli.Remote) *cobra.Command {
 	return &cobra.Command{
-		Use: "pool", Short: "The transactions that wait for a block", Args: cobra.NoArgs,
+		Use: "pool", Short: "The pending transactions", Args: cobra.NoArgs,
 		Example: "  posnet query pool",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			request := func(ctx context.Context, c *client.Client) (*api.PoolPage, error) { return c.Pool(ctx, "", 100) }

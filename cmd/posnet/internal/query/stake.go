@@ -18,7 +18,7 @@ import (
 func queryStake(r *cli.Remote) *cobra.Command {
 	return &cobra.Command{
 		Use:   "stake ADDRESS|KEYFILE",
-		Short: "What an account has with each validator, and what comes back when",
+		Short: "The bonded and unbonding stake of an account",
 		Long: `What an account has bonded to each validator, what that has earned, and what is on its way back to the balance. The time of its
 return is an estimate, as the chain also waits for a number of blocks: it assumes that they continue at their recent pace. If the
 account is a validator itself, the answer shows whether it is in the validator set, and if not, why and what to do.`,
@@ -88,7 +88,7 @@ func in(d time.Duration) string {
 }
 
 func queryParams(r *cli.Remote) *cobra.Command {
-	cmd := ask(r, "params", "The rules of the chain as they are now, and what is voted on", "", (*client.Client).Rules, showRules)
+	cmd := ask(r, "params", "The current parameters of the chain, and open votes", "", (*client.Client).Rules, showRules)
 	cmd.Long = `The parameters of the chain as they are now: those of its genesis, changed by decisions. Below is what validators have voted for that has
 not enough votes yet. 'posnet tx decide' changes the parameters, and votes.`
 	return cmd

@@ -34,8 +34,8 @@ validators can come back with their data, wait for them. Delete nothing. The run
 func newShowCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show FILE",
-		Short: "Show what a recovery file decides, and its fingerprint",
-		Long: `Show what a recovery file decides, and its fingerprint. No node is asked. Anyone can write such a file, so compare
+		Short: "Show the contents and fingerprint of a recovery file",
+		Long: `Show the contents and fingerprint of a recovery file. No node is asked. Anyone can write such a file, so compare
 the fingerprint with the other owners over another channel before you adopt it.`,
 		Example: "  posnet recovery show recovery.json\n  posnet recovery show recovery.json -o json",
 		Args:    cobra.ExactArgs(1),
@@ -55,7 +55,7 @@ func newReportCommand() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:   "report",
-		Short: "Write what your nodes know, for an owner who plans and cannot reach them",
+		Short: "Report your nodes' state for another owner's recovery plan",
 		Long: `Write what each node of --node knows about the end of the chain. The owner who plans passes the file to
 'posnet recovery plan --report'. It holds validators, their stakers and votes, but no transaction and no secret.`,
 		Example: "  posnet recovery report --node http://10.0.0.1:8050,http://10.0.0.2:8050 --out acme-report.json",

@@ -41,7 +41,7 @@ func newPlanCommand() *cobra.Command {
 	p := &planCommand{}
 	cmd := &cobra.Command{
 		Use:   "plan [--replace-all [DIRECTORY...]]",
-		Short: "Write the file with which the remaining validators continue",
+		Short: "Create a recovery file for the remaining validators",
 		Long: `Ask nodes about the end of the halted chain, and write a recovery file. This changes no node. Without --drop, the
 command lists the validators that are missing.
 

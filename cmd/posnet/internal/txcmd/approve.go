@@ -18,7 +18,7 @@ func approveCommand(s *txFlags) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "approve FILE|LINK [COPY ...]",
-		Short: "Approve what waits in a file or at a desk, and send it if complete",
+		Short: "Approve a request, and send it if it has all approvals",
 		Long: `Show the transaction or the whole run in a file that --out has written, ask at a terminal, and add your approval
 to the file if it is needed. Approvals by keys that do not count any more are dropped. A complete file is sent, which needs no key.
 A run is sent deal by deal, and the command waits for each.

@@ -23,8 +23,8 @@ import (
 func cancelCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cancel NAME|ID|FILE|LINK",
-		Short: "Stop a payment that still waits",
-		Long: `Stop a payment that still waits: a payment of the smallest amount of POS to yourself takes its place, with a higher
+		Short: "Cancel a pending payment",
+		Long: `Cancel a pending payment: a payment of the smallest amount of POS to yourself takes its place, with a higher
 fee. Which of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment
 that was cancelled never pays again. If a recovery has undone the cancellation, this command sends it again.
 

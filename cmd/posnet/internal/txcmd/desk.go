@@ -64,7 +64,7 @@ func (s *txFlags) deskLimit(cmd *cobra.Command) (context.Context, context.Cancel
 func waitingCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "waiting",
-		Short: "List the requests that wait at a desk",
+		Short: "List the pending requests at a desk",
 		Long: `List the open requests of the desk that --desk names, or of the only one in POSNET_DESKS. The token is POSNET_DESK_TOKEN.
 The list is what the desk says: 'posnet tx show LINK' checks a request on this machine.
 
@@ -186,7 +186,7 @@ func rejectCommand(s *txFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "reject LINK",
-		Short: "Close a request that lacks approvals at a desk",
+		Short: "Reject a request at a desk before it has all approvals",
 		Long: `Close a request that lacks approvals at its desk, which frees its name for a corrected one. It needs no key.
 It also dismisses a request that the chain has lost.
 

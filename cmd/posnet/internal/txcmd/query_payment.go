@@ -21,7 +21,7 @@ func NewQueryCommand(remote *cli.Remote) *cobra.Command {
 	s := &txFlags{Remote: remote}
 	cmd := &cobra.Command{
 		Use:   "payment PAYER NAME",
-		Short: "Whether an account has paid a name",
+		Short: "The status of a named payment",
 		Long: `Show what has become of the payment or payroll that an account has made with --once NAME. PAYER is its address or key file.
 It signs nothing, so it needs no private key.
 

@@ -12,7 +12,7 @@ import (
 func showCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show FILE|LINK [COPY ...]",
-		Short: "Show what waits for approvals in a file or at a desk",
+		Short: "Show a pending request from a file or a desk",
 		Long: `Show the transaction in a file that --out has written: what it does, its fee and its expiry, all read from the bytes
 that are signed. The node adds each asset's issuer and control, the approvals that are missing, and the outcome.
 With copies of the file, it shows their approvals together, and changes no file. It warns if this machine knows another

@@ -106,7 +106,7 @@ func warnOfValidator(ctx context.Context, s *session, tx *chain.Tx, v *api.Valid
 func unstakeCommand(s *txFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "unstake VALIDATOR POS|all",
-		Short: "Take stake back from a validator",
+		Short: "Withdraw stake from a validator",
 		Long: `Take stake back from the validator with this address. It comes to your balance after the unbonding time: 'posnet query
 stake' shows when. Until then it earns nothing, and is slashed with the validator if that signs two conflicting messages. What it has earned is
 paid at once.`,
@@ -148,7 +148,7 @@ paid at once.`,
 func collectCommand(s *txFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "collect VALIDATOR",
-		Short: "Pay out what your stake with a validator has earned",
+		Short: "Collect your staking rewards from a validator",
 		Long: `Pay out what your stake with this validator has earned, without changing the stake. Whatever changes the
 stake, such as 'posnet tx stake', pays that too. It can wait: nothing is lost.`,
 		Example: "  posnet tx collect pos1… --key-file alice.pem --wait",
