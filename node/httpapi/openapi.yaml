@@ -6,30 +6,46 @@ info:
     name: Apache-2.0
     url: https://www.apache.org/licenses/LICENSE-2.0
   description: |
-    One node of a posnet network, over HTTP. Reading never needs a key; the one thing that changes the chain is
-    [`POST /transaction/create/`](#/transactions/createTransaction) with a transaction that its sender has signed.
+    The HTTP API of one posnet node. To pay, send a signed transaction with [`PUT /transactions/{id}`](#/transactions/putTransaction), which is safe to retry.
+    Reading needs no key, but a node may require a bearer token.
 
-    ### Conventions
+    <details><summary>Conventions and paging</summary>
+
     - Every path answers with and without a trailing slash. `HEAD` works wherever `GET` does.
     - **Amounts** are JSON *strings* of base units: `"1500000"` is 1.5 POS (1 POS = 1 000 000). A 64-bit number would lose its last digits in a browser.
-    - **Assets** are written in full: `POS`, or name, height and index of the issue, as in `EURB.812.3`. Anyone can issue an asset of any name, so compare all of it.
+    - **Assets** are written as their ID: `POS`, or the symbol with the height and index of the issue, as in `EURB.812.3`. Anyone can issue an asset with any symbol, so compare the whole ID. `/assets/{asset}` has its decimals.
     - Heights, counts and milliseconds are numbers. Hashes, keys and signatures are lower-case hexadecimal; addresses are bech32m, `pos1…`; times are RFC 3339 in UTC with milliseconds.
     - **Final means final**: a block that is listed here was executed by this node, is certified by more than two thirds of the stake, and is on its disk. There are no forks and no reorganisations. Only owners who recover a chain and accept a loss undo blocks: see `losses` in `/status`.
     - Later releases may add fields to responses: ignore those that you do not know. Responses have `Cache-Control: no-store`.
-    - Lists come in pages: pass `next` of one page as `cursor` of the next until there is no `next`.
+    - Lists come in pages: pass `next` of one page as `cursor` of the next. Most lists end with a page that has no `next`. `/entries` and `/events` keep a `next`, with which you ask for new items later: read `/entries` until `more` is false, and follow `/events` for as long as you want events.
     - Every answer carries `X-Request-Id`; send your own (at most 64 letters, digits, `.`, `_`, `-`) to find the request in the node's log.
 
-    ### Read your own writes
+    </details>
+    <details><summary>Signing and sending</summary>
+
+    Four operations send transactions: `PUT /transactions/{id}` and `POST /transaction/create/` take one, and `PUT /transactions` and `POST /transaction/batch/` take many.
+
+    The sender signs these bytes with Ed25519: the ASCII text `posnet/tx/v1`, the 32 bytes of the genesis hash, and the deterministic CBOR array
+    `[kind, from, nonce, to, amount, fee, validUntil, memo, payload]`. In that array, addresses are their 32 bytes, `memo` and `payload` are byte strings,
+    and the other fields are unsigned integers. A transfer of POS has the kind 1 and an empty payload. The transaction's id is the SHA-256 of the encoded array.
+
+    `docs/protocol.md` in posnet's repository specifies the other kinds, and approvals. `posnet tx` and the clients for Go, TypeScript and Python sign for you.
+
+    </details>
+    <details><summary>Read your own writes</summary>
+
     Behind a load balancer, pass the highest height that you have seen as `minHeight`. Every response of a node that has a chain has these headers:
 
     | header | value |
     |---|---|
     | `X-Genesis-Hash` | the chain that the node belongs to |
     | `X-Final-Height` | the node's last final block when it began to answer |
-    | `X-Node-Synced` | `false` while the node is catching up, hears validators with at most two thirds of the stake, or lacks a recovery that a seed or a validator reports; otherwise `true` |
+    | `X-Node-Synced` | `false` while the node is catching up, is in contact with validators that have at most two thirds of the stake, or lacks a recovery that a seed or a validator reports; otherwise `true` |
     | `X-Losses` | `0`, or the number of `losses` in `/status`, a colon, and the fingerprint of the last |
 
-    ### Errors
+    </details>
+    <details><summary>Errors</summary>
+
     Every error is `{"error":{"code":"…","message":"…","details":{…}}}`. Branch on `code`, which never changes its meaning; show `message`, which says what to do.
 
     | status | codes | retry? |
@@ -43,7 +59,7 @@ info:
     | 409 | `bad_nonce` `nonce_gap` `duplicate` `already_registered` `key_in_use` | first ask with [`PUT /transactions/{id}`](#/transactions/putTransaction) what became of the transaction: a new nonce may be a second payment |
     | 409 | `other_chain` | without the cursor: the chain is another one |
     | 409 | `cursor_ahead` | at another node; if all say so, the chain has lost blocks that you have read |
-    | 410 | `pruned` | on a node that keeps more |
+    | 410 | `pruned` | on a node that keeps more blocks |
     | 413 | `too_large` `body_too_large` | no |
     | 422 | `wrong_signature` `insufficient_balance` `fee_too_low` `expired` `not_a_validator` `bad_key` `bad_proof` `supply` `last_validator` `no_entry` `not_entitled` `bad_params` `not_agreed` `no_asset` `frozen` | after changing the transaction |
     | 426 | `https_required` | with `https://`, where the node limits plain HTTP (`--api-plain-http local`) |
@@ -51,6 +67,8 @@ info:
     | 500 | `internal` | report it, with the request id |
     | 503 | `awaiting_genesis` `pool_full` `too_many_waiters` `shutting_down` `unavailable` | after `Retry-After` |
     | 504 | `timeout` | yes |
+
+    </details>
 servers:
   - url: /api/v1
 security:
@@ -71,7 +89,7 @@ paths:
       tags: [network]
       operationId: ping
       security: []
-      summary: Is the API there?
+      summary: Check that the API responds
       description: Answers always, before genesis too. Also at `/ping/`, outside `/api/v1`.
       responses:
         "200":
@@ -87,7 +105,7 @@ paths:
       tags: [network]
       operationId: getNode
       security: []
-      summary: Who this node is, and what it is doing
+      summary: The identity and state of this node
       description: Its keys' public halves, its peer id, its version and its state. Answers always, before genesis too.
       responses:
         "200":
@@ -170,7 +188,7 @@ paths:
     get:
       tags: [chain]
       operationId: getStatus
-      summary: How the chain is doing, as this node sees it
+      summary: The status of the chain, as this node sees it
       parameters:
         - $ref: "#/components/parameters/MinHeight"
       responses:
@@ -361,7 +379,7 @@ paths:
       summary: A range of blocks, for a backup
       description: |
         About 2 MiB of consecutive blocks with their validator sets and the last one's certificate, and which blocks this node has.
-        The range is empty if the node lacks the first block. `posnet archive write` reads this, and docs/files.md specifies it.
+        The range is empty if the node lacks the first block. `posnet archive write` reads this, and docs/archive.md specifies it.
       parameters:
         - name: from
           in: query
@@ -387,7 +405,7 @@ paths:
       description: |
         Without `height`, the node pins a recent state and describes it: its block, a proof of that block, and the hashes of its chunks.
         Repeat the request until the answer has a height, and then with that height until it has a manifest. The node releases the
-        state after a minute without requests, or after an hour. `posnet archive write` reads this, and docs/files.md specifies it.
+        state after a minute without requests, or after an hour. `posnet archive write` reads this, and docs/archive.md specifies it.
       parameters:
         - name: height
           in: query
@@ -457,7 +475,7 @@ paths:
     get:
       tags: [accounts]
       operationId: getAccountStake
-      summary: What an account has with each validator, and what comes back when
+      summary: The bonded and unbonding stake of an account
       description: |
         Stake that was taken back with an `adjust` transaction stays liable for what the validator did with it, and comes to the balance when the unbonding time is
         over. That takes both time and blocks, so only the chain knows the moment: `blocks` is how many must be made first at least, and `until` when it is at the
@@ -647,7 +665,7 @@ paths:
     get:
       tags: [chain]
       operationId: listEvents
-      summary: What becomes final, as it does
+      summary: Stream final blocks and transactions
       description: |
         With `Accept: text/event-stream` a stream of server-sent events that continues until you close it; else a page, which with `wait=final` is held until
         there is something in it.
@@ -913,7 +931,7 @@ paths:
     get:
       tags: [accounts]
       operationId: listStake
-      summary: Who bonded how much to whom
+      summary: The stake of each account with each validator
       parameters:
         - $ref: "#/components/parameters/Cursor"
         - $ref: "#/components/parameters/Limit"
@@ -933,7 +951,7 @@ paths:
     get:
       tags: [chain]
       operationId: getParams
-      summary: The rules of the chain as they are now, and what is voted on
+      summary: The current parameters of the chain, and open votes
       description: |
         A chain begins with the parameters of its genesis, and decisions change them. Of a decision for which validators have voted, and not yet with more than two
         thirds of the stake, `decisions` says what it would do. A `decide` transaction with the same contents is a vote for it.
@@ -970,7 +988,7 @@ paths:
     get:
       tags: [network]
       operationId: getRecovery
-      summary: What a recovery is planned from
+      summary: This node's report for planning a recovery
       description: |
         What this node knows about the end of its chain, and the recovery records that it has adopted. `posnet recovery plan` reads it.
       parameters:
@@ -997,6 +1015,7 @@ paths:
       summary: Send a signed transaction
       description: |
         Either `transaction`, the hexadecimal canonical CBOR encoding of a signed transaction, or `tx` with `signature`, `approvals` or both.
+        The signature covers `posnet/tx/v1`, the genesis hash and the CBOR of `tx`: see "Signing and sending" in the introduction.
         The encoding has at most 16,384 bytes from protocol 3 on, and 2,048 before.
         `202` means that this node checked it against the current state and passes it on; `?wait=final` answers `200` once it is in a final block.
         Sending the same transaction again is safe: it answers `409 duplicate` with the id, and never pays twice.
@@ -1100,7 +1119,7 @@ paths:
     get:
       tags: [transactions]
       operationId: listPool
-      summary: The transactions that wait for a block
+      summary: The pending transactions
       description: In the order of their arrival at this node. Other nodes may hold others, in another order.
       parameters:
         - name: from
@@ -1176,7 +1195,7 @@ paths:
     get:
       tags: [transactions]
       operationId: getTransaction
-      summary: What became of a transaction
+      summary: The outcome of a transaction
       description: |
         `wait=final` answers when the transaction is in a block that is executed, certified and durable on this node. A final one comes with a Merkle proof
         (RFC 9162) that its signed bytes are under the `txRoot` of the block's header.
@@ -1208,7 +1227,7 @@ paths:
     put:
       tags: [transactions]
       operationId: putTransaction
-      summary: Make a transaction happen, or learn that it cannot
+      summary: Submit a transaction idempotently, and get its outcome
       description: |
         For payments: send the same signed transaction until the answer is `final` or `payAgain` is true. Any node can answer, also after a restart, and it
         never pays twice. The body is that of `POST /transaction/create/`.
