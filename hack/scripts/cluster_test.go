@@ -95,7 +95,7 @@ grep -v "get clusters" "$HOME/kind"`, []string{"KUBERNETES_VERSION=v1.0.0"}, mac
 	if out != want {
 		t.Errorf("got\n%s\nwant\n%s\nit reported\n%s", out, want, said)
 	}
-	if !strings.Contains(said, "not made from kindest/node:v2.0.0: make down CLUSTER=kind") {
+	if !strings.Contains(said, "not created from kindest/node:v2.0.0: make down CLUSTER=kind") {
 		t.Errorf("it did not report what to do about another version:\n%s", said)
 	}
 }

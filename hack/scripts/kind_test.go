@@ -189,7 +189,7 @@ cat "$HOME"/{kind,docker,kubectl}`, []string{"CLUSTER=kind", "MACHINES=4"}, with
 		"start posnet-control-plane posnet-worker posnet-worker2 posnet-worker3 posnet-worker4\n",
 		"wait --for=condition=Ready nodes --all", "-n kube-system patch deployment coredns",
 		"-n local-path-storage patch deployment local-path-provisioner")
-	contains(t, said, "not made with MACHINES=1", "has 1 or 4 machines")
+	contains(t, said, "not created with MACHINES=1", "has 1 or 4 machines")
 }
 
 func TestTheKindClustersDifferOnlyInFourWorkersWithZones(t *testing.T) {
