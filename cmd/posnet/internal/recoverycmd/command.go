@@ -55,7 +55,7 @@ func newReportCommand() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:   "report",
-		Short: "Report your nodes' state for another owner's recovery plan",
+		Short: "Report the state of your nodes to the owner who plans a recovery",
 		Long: `Write what each node of --node knows about the end of the chain. The owner who plans passes the file to
 'posnet recovery plan --report'. It holds validators, their stakers and votes, but no transaction and no secret.`,
 		Example: "  posnet recovery report --node http://10.0.0.1:8050,http://10.0.0.2:8050 --out acme-report.json",
