@@ -13,52 +13,66 @@ const (
 	module           = "github.com/posnet/posnet/"
 )
 
-func TestTheArchitectureListsEveryPackageAboveThoseThatItImports(t *testing.T) {
+func TestTheArchitectureCoversEveryPackageAboveThoseThatItImports(t *testing.T) {
 	t.Parallel()
 	layers := listedLayers(t)
-	imports := importsByPackage(t)
 
-	for name := range layers {
-		if _, exists := imports[name]; !exists {
-			t.Errorf("%s lists %s, which is no package", architecturePage, name)
+	used := map[string]bool{}
+	for name, imported := range importsByPackage(t) {
+		entry, covered := closestEntry(layers, name)
+		if !covered {
+			t.Errorf("%s does not cover %s: add it to its layer", architecturePage, name)
+			continue
 		}
-	}
-	for name, imported := range imports {
-		layer, listed := layers[name]
-		if !listed {
-			t.Errorf("%s does not list %s: add it to its layer", architecturePage, name)
-		}
+		used[entry] = true
 		for other := range imported {
-			if otherLayer, listed := layers[other]; listed && otherLayer < layer {
+			if otherEntry, covered := closestEntry(layers, other); covered && layers[otherEntry] < layers[entry] {
 				t.Errorf("%s imports %s, which %s lists in a higher layer", name, other, architecturePage)
 			}
 		}
 	}
+
+	for entry := range layers {
+		if !used[entry] {
+			t.Errorf("%s lists %s, which has no package", architecturePage, entry)
+		}
+	}
 }
 
-// listedLayers returns the layer of each package on the page; the top one is 0. A layer is a table whose first column
-// has packages, below the directory that its header may name.
+// closestEntry returns the entry that decides a package's layer: its own name, or else the nearest DIR/... above it.
+func closestEntry(layers map[string]int, name string) (entry string, found bool) {
+	if _, listed := layers[name]; listed {
+		return name, true
+	}
+	for directory := name; directory != "."; directory = path.Dir(directory) {
+		entry = directory + "/..."
+		if _, listed := layers[entry]; listed {
+			return entry, true
+		}
+	}
+	return "", false
+}
+
+// listedLayers returns the layer of each entry in the page's table. Higher layers have lower numbers. A row whose first
+// cell is empty continues the layer above it.
 func listedLayers(t *testing.T) map[string]int {
 	t.Helper()
 	_, section, _ := strings.Cut(read(t, architecturePage), "\n## Packages by layer\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 
 	layers := map[string]int{}
-	for layer, text := range strings.Split(section, "\n### ")[1:] {
-		base := ""
-		for line := range strings.Lines(text) {
-			row, isRow := strings.CutPrefix(line, "| ")
-			if !isRow {
-				continue
-			}
-			cell, _, _ := strings.Cut(row, " |")
-			if directory, isHeader := strings.CutPrefix(cell, "in "); isHeader {
-				base = strings.Trim(directory, "`")
-				continue
-			}
-			for _, name := range codeSpan.FindAllString(cell, -1) {
-				layers[path.Join(base, strings.Trim(name, "`"))] = layer
-			}
+	layer := 0
+	for line := range strings.Lines(section) {
+		row, isRow := strings.CutPrefix(line, "|")
+		if !isRow {
+			continue
+		}
+		cells := strings.Split(row, "|")
+		if strings.TrimSpace(cells[0]) != "" {
+			layer++
+		}
+		for _, entry := range codeSpan.FindAllString(cells[1], -1) {
+			layers[strings.Trim(entry, "`")] = layer
 		}
 	}
 	return layers

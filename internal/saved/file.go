@@ -18,7 +18,8 @@ const (
 	maxFileBytes = 64 << 20
 )
 
-// File is all that a network needs outside its cluster, apart from its continuous backup. docs/files.md specifies it.
+// File is all that a network needs outside its cluster, apart from its continuous backup.
+// docs/restoring.md specifies it.
 type File struct {
 	Kind    string    `json:"kind"`
 	Version int       `json:"version"`
