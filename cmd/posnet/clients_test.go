@@ -66,12 +66,17 @@ func TestClientsInTypeScriptReportAWrongFlagOfTheShopInOneLine(t *testing.T) {
 	}
 }
 
-func typeScriptShop(t *testing.T) exampleShop {
+func requireTypeScriptClient(t *testing.T) {
 	t.Helper()
 	if _, err := os.Stat("../../clients/typescript/dist/index.js"); err != nil {
 		t.Skipf("it is not built: run make clients-test (%v)", err)
 	}
 	require.Programs(t, "node")
+}
+
+func typeScriptShop(t *testing.T) exampleShop {
+	t.Helper()
+	requireTypeScriptClient(t)
 	return exampleShop{program: []string{"node", "../../clients/typescript/examples/shop.js"}, book: bookFile}
 }
 

@@ -37,10 +37,11 @@ func TestTheREADMEApprovesAnInvoiceAndTheFirstExampleRunsTwice(t *testing.T) {
 	t.Parallel()
 	d := startDemo(t, t.TempDir(), 1)
 	approve := strings.Replace(blockWith(t, "../README.md", "demo/invoice.json"), "bin/posnet", "posnet", 1)
+	accounts := blockWith(t, "getting-started.md", "for name in bank acme mill")
 	example := blockWith(t, "getting-started.md", "posnet tx issue")
 
-	said := typedBeside(t, d, strings.Join([]string{approve, "cd demo && . ./env", "demos=$EUR", example, example,
-		`test "$EUR" = "$demos"`, millsEuros}, "\n"))
+	said := typedBeside(t, d, strings.Join([]string{approve, "cd demo && . ./env", "demos=$EUR",
+		accounts, example, example, `test "$EUR" = "$demos"`, millsEuros}, "\n"))
 	clitest.Shows(t, said, "Mill has 139050\n") // 1250 - 380 + 420.50 + 100
 	if strings.Contains(said, "posnet: ") {
 		t.Errorf("a newcomer gets a warning or a note:\n%s", said)

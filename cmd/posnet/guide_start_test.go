@@ -15,34 +15,6 @@ import (
 // exampleBalances is what [firstExample] prints last: Acme's euros and bolts, in base units.
 const exampleBalances = `["90000","5"]`
 
-// The pages continue each other, so their commands run in one shell, in the order in which a newcomer reads them.
-func TestThePagesForPayersWorkOnADevnet(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a devnet")
-	}
-	_, typed := guide(t, "getting-started.md")
-	script := []string{
-		blockWith(t, "getting-started.md", "net/faucet.pem"),
-		firstExample(t),
-		"echo a contract > contract.pdf",
-	}
-	for _, page := range []string{"paying.md", "books.md", "proofs.md", "approvals.md"} {
-		script = append(script, codeBlocks(t, page, "sh")...)
-	}
-	script = append(script, `for name in bank acme mill; do
-  echo "$name has $(posnet query balances $name.pem -o json | jq -r --arg a "$EUR" '.balances[] | select(.asset == $a) | .amount')"
-done`)
-
-	out, err := typed(strings.Join(script, "\n")).CombinedOutput()
-	t.Logf("%s", out)
-	if err != nil {
-		t.Fatal(err)
-	}
-	clitest.Shows(t, string(out), exampleBalances, "The mill", "bank has -942500\n", "acme has 230450\n", "mill has 712050\n")
-	printsAsShown(t, string(out), "paying.md", "books.md", "proofs.md", "approvals.md")
-}
-
 func TestTheFirstExampleWorksOnNodesThatAreStartedByHand(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

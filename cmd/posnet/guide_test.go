@@ -145,28 +145,43 @@ func codeBlocks(t *testing.T, page, language string) (blocks []string) {
 }
 
 var (
-	numbers = regexp.MustCompile(`[0-9]+`)
-	spaces  = regexp.MustCompile(`\s+`)
+	dottedNumbers = regexp.MustCompile(`[0-9]+(\.[0-9]+)*`)
+	euroAmount    = regexp.MustCompile(`^[0-9]+\.[0-9]{2}$`)
+	numbers       = regexp.MustCompile(`[0-9]+`)
+	spaces        = regexp.MustCompile(`\s+`)
 )
 
-// printsAsShown checks that the commands of some pages have printed each line of the pages' text blocks. An ellipsis
-// stands for any text. Numbers and the widths of columns may differ, because heights and times do.
+// printsAsShown checks that the commands of some pages have printed each line of the pages' text blocks.
 func printsAsShown(t *testing.T, out string, pages ...string) {
 	t.Helper()
-	shape := func(text string) string {
-		return strings.TrimSpace(spaces.ReplaceAllString(numbers.ReplaceAllString(text, "0"), " "))
-	}
-
-	printed := shape(out)
 	for _, page := range pages {
-		for line := range strings.Lines(strings.Join(codeBlocks(t, page, "text"), "\n")) {
-			for piece := range strings.SplitSeq(line, "…") {
-				if !strings.Contains(printed, shape(piece)) {
-					t.Errorf("%s shows %q, which its commands have not printed", page, piece)
-				}
+		printsBlocks(t, out, page, codeBlocks(t, page, "text"))
+	}
+}
+
+// printsBlocks checks that out has each line of some text blocks of a page. An ellipsis stands for any text.
+func printsBlocks(t *testing.T, out, page string, blocks []string) {
+	t.Helper()
+	printed := outputShape(out)
+	for line := range strings.Lines(strings.Join(blocks, "\n")) {
+		for piece := range strings.SplitSeq(line, "…") {
+			if !strings.Contains(printed, outputShape(piece)) {
+				t.Errorf("%s shows %q, which its commands have not printed", page, piece)
 			}
 		}
 	}
+}
+
+// outputShape removes what differs between runs: the widths of columns, and numbers such as heights and times. It
+// keeps amounts of euros, which show whether a page fits the pages before it.
+func outputShape(text string) string {
+	text = dottedNumbers.ReplaceAllStringFunc(text, func(number string) string {
+		if euroAmount.MatchString(number) {
+			return number
+		}
+		return numbers.ReplaceAllString(number, "0")
+	})
+	return strings.TrimSpace(spaces.ReplaceAllString(text, " "))
 }
 
 // posnetDir returns a directory for PATH, in which the test program is named posnet.

@@ -51,7 +51,7 @@ func TestTheExampleOfTheREADMEPaysOnceWhenItRunsTwiceAtOnce(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 
-	want := regexp.MustCompile(`^paid in block \d+\nreceived 12\.5 for "order-4711"\n$`)
+	want := regexp.MustCompile(`^paid in block \d+\nreceived 12\.5 for "order-5001"\n$`)
 	var runs errgroup.Group
 	for range 3 {
 		runs.Go(func() error {

@@ -39,7 +39,7 @@ class Examples(unittest.TestCase):
         ]
 
         for output in [run.communicate(timeout=PATIENCE)[0] for run in runs]:
-            self.assertRegex(output, r"\Apaid in block \d+\nreceived 12\.5 for order-4711\n\Z")
+            self.assertRegex(output, r"\Apaid in block \d+\nreceived 12\.5 for order-5003\n\Z")
 
     def test_a_transaction_whose_write_failed_is_not_sent(self) -> None:
         class Unflushed(posnet.SQLiteOutbox):

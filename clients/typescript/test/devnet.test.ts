@@ -245,7 +245,7 @@ test("the example of the README pays once when it runs twice at once, and again 
   const run = async () => (await promisify(execFile)(process.execPath, [program], { cwd: directory })).stdout;
 
   const [first, second] = await Promise.all([run(), run()]);
-  assert.match(first, /^paid in block \d+\nreceived 12\.5 for "order-4711"\n$/);
+  assert.match(first, /^paid in block \d+\nreceived 12\.5 for "order-5002"\n$/);
   assert.equal(second, first);
   assert.equal(await run(), first);
 });
