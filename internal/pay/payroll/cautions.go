@@ -2,7 +2,6 @@ package payroll
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,45 +9,31 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// Words in the heading of a column that may say when or whether to pay.
-var scheduleWords = strings.Fields(`date due when execution schedule scheduled maturity
-	status state hold held block blocked stop approved approval release released paid disputed cancelled canceled
-	datum termin fällig fälligkeit zahlungsziel sperre gesperrt zahlsperre zahlungssperre freigabe freigegeben bezahlt
-	échéance statut bloqué fecha vencimiento estado scadenza stato`)
-
-// payableValues are statuses that ask for a payment.
-var payableValues = strings.Fields("approved authorised authorized released open unpaid due overdue freigegeben offen fällig")
-
-// invoiceDateHeadings name a date that does not say when to pay, as [simplify] writes them.
-var invoiceDateHeadings = strings.Fields(`invoicedate documentdate billdate issuedate postingdate
-	rechnungsdatum belegdatum buchungsdatum factuurdatum datefacture datedefacture fechafactura fechadefactura datafattura`)
-
-var (
-	// date matches 2027-01-31, 31.1.27, 1/31/2027, 31 Jan 2027 and January 31, 2027, also with a weekday or a time.
-	date = regexp.MustCompile(`^(\pL+[.,]* )?(\d{4}[-./]\d\d?[-./]\d\d?|\d\d?[-./] ?\d\d?[-./] ?(\d\d|\d{4})|` +
-		`\d\d?[-. ]+\pL{3,9}[-., ]+(\d\d|\d{4})|\pL{3,9}\.? \d\d?,? \d{4})($|[ T])`)
-	hold = regexp.MustCompile(`(?i)\b(on.?hold|hold|blocked|stop(ped)?|suspended|disputed?|cancell?ed|rejected|` +
-		`(do not|don.?t) pay|not approved|already paid|gesperrt|storniert|nicht zahlen)\b`)
-)
-
-// concern is how strongly a value of an ignored column speaks against paying its row now.
-type concern int
-
-const (
-	noConcern     concern = iota
-	byHeading             // such as any value below "Status"
-	byValue               // a date
-	byResemblance         // an asset, a sender or a lockup, which a clerk has chosen to ignore
-	byCurrency            // another than the one that is paid
-	byHoldingBack         // such as "on hold"
-)
-
-// caution has the values of an ignored column that are of the highest concern.
-type caution struct {
-	concern concern
-	example string
-	lines   []int
+// cell is a payment's value in an unused column.
+type cell struct {
+	row   int // the index of the payment
+	value string
 }
+
+func cellsWhere(cells []cell, matches func(cell) bool) (found []cell) {
+	for _, v := range cells {
+		if matches(v) {
+			found = append(found, v)
+		}
+	}
+	return found
+}
+
+// cellOf returns the cell of a payment. Its value may be empty.
+func (c *column) cellOf(row int) cell {
+	if at, found := slices.BinarySearchFunc(c.cells, row, func(v cell, row int) int { return v.row - row }); found {
+		return c.cells[at]
+	}
+	return cell{row: row}
+}
+
+// heading returns the words of the column's name in lower case, with spaces between them.
+func (c *column) heading() string { return strings.Join(c.words, " ") }
 
 // isQuestioned reports whether a column is ignored, and its values lead to warnings. At a terminal, --ignore-column
 // silences those, except for a desk, because those who approve there have not seen the clerk's choice.
@@ -57,59 +42,68 @@ func (l *layout) isQuestioned(c *column) bool {
 	return c.role == "" && !isSilenced
 }
 
-// noteCautions records the ignored values of a payment that deserve a warning. isPaidIn recognises its currency.
-func (l *layout) noteCautions(r record, isPaidIn func(unit string) bool) {
+// keepUnused records the unused values of a payment, because only the whole column shows which of them stand out.
+func (l *layout) keepUnused(row int, r record) {
 	for i, value := range r.fields {
-		c := l.columns[i]
-		if value == "" || !l.isQuestioned(c) {
+		if c := l.columns[i]; value != "" && c.role == "" {
+			c.cells = append(c.cells, cell{row: row, value: value})
+		}
+	}
+}
+
+// cautions returns the first warnings about rows that an unused column speaks against.
+func (p *parser) cautions() (warnings []lineWarning) {
+	const atOnce = "every row is paid at once"
+	order := p.likelyDateOrder()
+	for _, c := range p.layout.matching(func(c *column) bool { return len(c.cells) > 0 }) {
+		if len(warnings) >= maxErrors {
+			break
+		}
+		warnings = append(warnings, p.checkBalance(c)...)
+		if !p.layout.isQuestioned(c) {
 			continue
 		}
 
-		level := l.concernOf(c, value)
-		if isCurrency(value) && !isPaidIn(value) {
-			level = byCurrency
+		if foreign := p.inOtherCurrency(c); len(foreign) > 0 {
+			warnings = append(warnings, p.cautionAbout(c, foreign, "no amount is converted"))
 		}
-		if level > c.caution.concern {
-			c.caution = caution{concern: level, example: value}
+		if marked := slices.Concat(onHold(c), p.notPayable(c), p.farAhead(c, order)); len(marked) > 0 {
+			warnings = append(warnings, p.cautionAbout(c, marked, atOnce))
+		} else if paid := calledPaid(c); len(paid) > 0 {
+			warning := p.cautionAbout(c, paid, atOnce)
+			warning.isAdvisory = !strings.Contains(c.heading(), "status") // it may be the freight that is paid
+			warnings = append(warnings, warning)
 		}
-		if level == c.caution.concern && level != noConcern {
-			c.caution.lines = append(c.caution.lines, r.line)
-		}
-	}
-}
-
-func (l *layout) concernOf(c *column, value string) concern {
-	if hold.MatchString(value) {
-		return byHoldingBack
-	}
-	if what, _ := l.resemblance(c.words, value); what != "" {
-		return byResemblance
-	}
-	if slices.Contains(invoiceDateHeadings, strings.Join(c.words, "")) {
-		return noConcern
-	}
-	if date.MatchString(value) {
-		return byValue
-	}
-	if hasAny(c.words, scheduleWords) && !slices.Contains(payableValues, strings.ToLower(value)) {
-		return byHeading
-	}
-	return noConcern
-}
-
-// cautions returns a warning for each of the first columns that have one.
-func (l *layout) cautions() (warnings []lineWarning) {
-	for _, c := range l.matching(func(c *column) bool { return c.caution.concern != noConcern }) {
-		if len(warnings) == maxErrors {
-			break
-		}
-		result := "every row is paid at once"
-		if c.caution.concern == byCurrency {
-			result = "no amount is converted"
-		}
-		warnings = append(warnings, lineWarning{lines: c.caution.lines, text: fmt.Sprintf(
-			"the column %s is not used, so %s, whatever it says there: check values such as %s in %s",
-			c, result, textfile.Quote(c.caution.example), listLines(c.caution.lines))})
 	}
 	return warnings
+}
+
+func (p *parser) cautionAbout(c *column, marked []cell, result string) lineWarning {
+	lines := p.linesOf(marked)
+	return lineWarning{lines: lines, text: fmt.Sprintf(
+		"the column %s is not used, so %s, whatever it says there: check values such as %s in %s",
+		c, result, textfile.Quote(marked[0].value), listLines(lines))}
+}
+
+func (p *parser) linesOf(cells []cell) []int {
+	lines := make([]int, len(cells))
+	for i, v := range cells {
+		lines[i] = p.rows[v.row].Line
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines)
+}
+
+// inOtherCurrency returns the cells that name another currency or asset than the one that their row pays.
+func (p *parser) inOtherCurrency(c *column) []cell {
+	return cellsWhere(c.cells, func(v cell) bool {
+		// Such a column may also have exchange rates, or say which of two currencies the amount is in.
+		isName := !hasDigit(v.value) && !slices.Contains([]string{"source", "target"}, strings.ToLower(v.value))
+		isUnit := isCurrency(v.value) || isAsset(v.value) || (isName && resemblesAsset(c.words, v.value))
+		asset := p.rows[v.row].Asset
+		if isUnit && strings.Contains(v.value, ".") && isAsset(v.value) {
+			return v.value != asset
+		}
+		return isUnit && !p.options.isUnitOf(v.value, asset)
+	})
 }

@@ -19,9 +19,9 @@ type column struct {
 	words  []string // of its name
 	role   role     // empty if it is ignored
 
-	setByFlag bool // a flag or a preview has chosen its role, which is therefore not guessed or questioned
-	reported  bool // checkIgnored has reported one of its values, and reports no other
-	caution   caution
+	setByFlag bool     // a flag or a preview has chosen its role, which is therefore not guessed or questioned
+	reported  bool     // checkIgnored has reported one of its values, and reports no other
+	cells     []cell   // of an ignored column, without the empty ones
 	groups    []*group // of an ignored column; it stops growing above maxGroups
 }
 

@@ -63,12 +63,17 @@ func (l *layout) checkIgnored(r record) []error {
 	return errs
 }
 
-// certain masks the characters whose code page was guessed, so that a guess refuses no file. They still lead to a warning.
+// certain masks the characters whose code page was guessed, so that a guess refuses no file. They may lead to a warning.
 func (l *layout) certain(text string) string {
 	if l.text.Format != csvtext.Windows {
 		return text
 	}
 	return nonASCII.ReplaceAllString(text, "?")
+}
+
+func resemblesAsset(inName []string, value string) bool {
+	isNamed := hasAny(inName, assetWords) && !slices.Contains(inName, "type")
+	return isNamed || isAsset(value) || slices.Contains(currencies, strings.ToUpper(value))
 }
 
 // resemblance says what an ignored value looks like, if anything, and the role that its column could have. A flag that
@@ -77,7 +82,7 @@ func (l *layout) resemblance(inName []string, value string) (what string, choice
 	has := func(list ...string) bool { return hasAny(inName, list) }
 
 	switch {
-	case has(assetWords...) && !has("type"), isAsset(value), slices.Contains(currencies, strings.ToUpper(value)):
+	case resemblesAsset(inName, value):
 		return "an asset", roleAsset
 	case has(senderWords...):
 		return "the sender", roleFrom

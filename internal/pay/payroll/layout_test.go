@@ -11,7 +11,7 @@ var withAddresses = strings.NewReplacer("@a", "pos1"+strings.Repeat("a", 58), "@
 
 func optionsOf(t *testing.T, flags string) Options {
 	t.Helper()
-	options := Options{IsKeyFile: func(written string) bool { return written == "sum" }}
+	options := Options{Now: today, IsKeyFile: func(written string) bool { return written == "sum" }}
 	apply := map[string]func(string) error{
 		"--asset": options.SetAsset, "--column": options.SetColumn, "--ignore-column": options.IgnoreColumn,
 		"--control-total": options.SetControlTotal, "--control-count": options.SetControlCount,

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
@@ -25,6 +26,8 @@ type Options struct {
 	ForDesk bool
 	// Meanings has what a person has chosen for each column of a [Preview]: a role of --column, or [Unused]. It may be nil.
 	Meanings []string
+	// Now decides which dates are far ahead. The zero value means the present.
+	Now time.Time
 
 	previewed bool              // a person sees, or has seen, which line is taken for the header
 	columns   map[role]string   // the name or number of the chosen column

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/csvtext"
+	"github.com/posnet/posnet/internal/pay/review"
 )
 
 const (
@@ -47,6 +49,8 @@ func (e *Errors) Err() error {
 type File struct {
 	Rows []Row // at least one
 	Report
+	// Advisories counts the warnings of the report that a correct file may get too, and that --strict lets pass.
+	Advisories int
 }
 
 // Parse reads a file's content. An error names the wrong lines.
@@ -61,6 +65,9 @@ func Parse(content []byte, options Options) (*File, error) {
 // ParseText is [Parse] for a file that is already decoded.
 func ParseText(text *csvtext.Text, options Options) (*File, error) {
 	options.previewed = options.Meanings != nil
+	if options.Now.IsZero() {
+		options.Now = time.Now()
+	}
 	table, err := findTable(text, &options)
 	if err != nil {
 		return nil, err
@@ -184,7 +191,7 @@ func (p *parser) addPayment(row Row, r record) (err error) {
 	}
 	p.rows = append(p.rows, row)
 
-	p.layout.noteCautions(r, func(unit string) bool { return p.options.isUnitOf(unit, row.Asset) })
+	p.layout.keepUnused(len(p.rows)-1, r)
 	p.layout.addToGroups(row, r)
 	p.checkCredit(r)
 	p.checkWrittenAsset(row, written)
@@ -197,6 +204,12 @@ func (p *parser) finish(t *table) (*File, error) {
 	p.checkDirections()
 	p.checkEmptyAssets()
 	file := &File{Rows: p.rows, Report: p.report(t)}
+	for _, w := range slices.Concat(p.lineWarnings(), p.fileWarnings(t), p.cautions()) {
+		file.Warn(review.Warning{Text: w.text, Rows: p.rowsIn(w.lines)})
+		if w.isAdvisory {
+			file.Advisories++
+		}
+	}
 
 	stated, err := p.options.control.check(p.rows, &p.sums.all.amount)
 	if err != nil {

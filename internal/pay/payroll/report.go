@@ -83,8 +83,9 @@ func withoutMiddle(text string, limit int) string {
 
 // lineWarning is a warning about some lines of a file.
 type lineWarning struct {
-	text  string
-	lines []int
+	text       string
+	lines      []int
+	isAdvisory bool // see [File.Advisories]
 }
 
 // warn records that a line is paid with a warning. Lines with the same reason share one.
@@ -107,10 +108,6 @@ func (p *parser) report(t *table) Report {
 	skipped(t.titleLines(), "above the header")
 	skipped(p.zeroLines, "the amount is 0")
 	skipped(p.totalLines, "a total of the rows above")
-
-	for _, w := range slices.Concat(p.lineWarnings(), p.fileWarnings(t), p.layout.cautions()) {
-		report.Warn(review.Warning{Text: w.text, Rows: p.rowsIn(w.lines)})
-	}
 	return report
 }
 

@@ -44,7 +44,7 @@ func TestApproversSeeWhatWillGoWrong(t *testing.T) {
 func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.write("run.csv", "to;amount;Due;Status\n"+o.Worker.Address.String()+";5;31.01.2031;on hold\n")
+	o.write("run.csv", "to;amount;Due;Status\n"+o.Worker.Address.String()+";5;31.01.2999;on hold\n")
 	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status", "--control-total", "5")
 
 	warnings := []string{`in the uploaded file, the column "Due" is not used`, `in the uploaded file, the column "Status" is not used`}

@@ -17,6 +17,18 @@ func TestASpreadsheetIsPaidAndWhatWasLeftOutIsListed(t *testing.T) {
 	o.hasEuros(o.Worker.Address, "75.00")
 }
 
+func TestStrictRefusesAPartlyPaidBillButNoUnclearBalance(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	row := o.Worker.Address.String() + ";5;EURB.3.0;2.00\n"
+
+	o.write("wages.csv", "to;amount;asset;Open balance\n"+row+o.Worker.Address.String()+";1;EURB.3.0;1.00")
+	o.tx(1, payWages+" --strict", "pays 5.00 with only 2.00 open", "--strict refuses it")
+	o.tx(0, payWages+" --strict --dry-run --ignore-column 4", "only 2.00 open")
+	o.write("wages.csv", "to;amount;asset;Balance\n"+row)
+	o.tx(0, payWages+" --strict", "only 2.00 open")
+}
+
 func TestAFlagOfAPayrollIsNeverIgnored(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -34,7 +34,8 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringArrayVar(&p.ignored, "ignore-column", nil, "name or number of a `column` of --parts that has no bearing on the payments")
 	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
 	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
-	f.BoolVar(&p.strict, "strict", false, "refuse the file of --parts if it gets a warning")
+	f.BoolVar(&p.strict, "strict", false,
+		"refuse the file of --parts for warnings about its rows, but not for unknown payees or an unclear balance column")
 }
 
 // refuseWithoutFile fails if a flag is given that only --parts uses.
@@ -111,17 +112,17 @@ func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, er
 }
 
 // checkWarnings prints the warnings about equal rows, which need their addresses. With --strict it fails if the file has
-// these or others.
+// these, or others that are not advisory.
 func (p *payrollFlags) checkWarnings(cmd *cobra.Command, file *payroll.File, run *payroll.Run) error {
 	equal := run.EqualRows()
 	for _, warning := range equal {
 		cli.Warn(cmd, warning)
 	}
 
-	warnings := len(file.Warnings()) + len(equal)
+	warnings := len(file.Warnings()) - file.Advisories + len(equal)
 	if p.strict && warnings > 0 {
-		return payer.AsRefused(fmt.Errorf("%s has %s, so --strict refuses it: correct the file, "+
-			"give --ignore-column for a harmless column, or check the rows and omit --strict", p.path, cli.Plural(warnings, "warning")))
+		return payer.AsRefused(fmt.Errorf("%s has %s, so --strict refuses it: "+
+			"correct or remove those rows, or check them and omit --strict", p.path, cli.Plural(warnings, "warning")))
 	}
 	return nil
 }
