@@ -68,7 +68,7 @@ func calledPaid(c *column) []cell {
 func (p *parser) notPayable(c *column) []cell {
 	has := func(list []string) bool { return hasAny(c.words, list) }
 	switch {
-	case has(paidWords) && slices.Contains(c.words, "be"): // "To be paid" asks for consent
+	case has(paidWords) && slices.Contains(c.words, "be"), c.heading() == "à payer": // "To be paid" asks for consent
 		return p.unapproved(c)
 	case has(blockWords), has(lockupWords), has(paidWords) && !has(partyWords):
 		return cellsWhere(c.cells, func(v cell) bool {
