@@ -23,7 +23,8 @@ var (
 func (p *parser) checkBalance(c *column) []lineWarning {
 	isOpen := hasAny(c.words, openWords)
 	isAgeing := slices.Contains(c.words, "past") || hasDigit(c.name) // it is 0 for the bills of another age
-	if (!isOpen && !hasAny(c.words, balanceWords)) || isAgeing || p.isRunningBalance(c) {
+	mayBeOpen := isOpen || (hasAny(c.words, balanceWords) && !p.isRunningBalance(c))
+	if !mayBeOpen || isAgeing {
 		return nil
 	}
 	below, equal, zeros := p.compareWithAmounts(c)

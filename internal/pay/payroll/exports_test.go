@@ -154,6 +154,7 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Open balance", "700|0|400", "[2]"},
 		{"Outstanding", "300", "[1]?"},
 		{"Due date;Outstanding", "2027-01-01;300", "[1]"},
+		{"Open balance", "400|200", "[1]"},
 		{"Contract end", "2030-01-01", "[]"},
 		{"Open balance", "0|0|0", "[1 2 3]?"},
 		{"Amount due", "0|0|0", "[1 2 3]"},
