@@ -23,7 +23,7 @@ var (
 func (p *parser) checkBalance(c *column) []lineWarning {
 	isOpen := hasAny(c.words, openWords)
 	isAgeing := slices.Contains(c.words, "past") || hasDigit(c.name) // it is 0 for the bills of another age
-	mayBeOpen := isOpen || (hasAny(c.words, balanceWords) && !p.isRunningBalance(c))
+	mayBeOpen := isOpen || hasAny(c.words, balanceWords)
 	if !mayBeOpen || isAgeing {
 		return nil
 	}
@@ -64,7 +64,7 @@ func (p *parser) compareWithAmounts(c *column) (below []cell, equal, zeros int) 
 		case figure.Sign() == 0:
 			zeros++
 			below = append(below, v)
-		case difference < 0 && !p.addsUpToTotal(c, v):
+		case difference < 0:
 			below = append(below, v)
 		}
 	}
@@ -80,33 +80,9 @@ func isPlainBalance(c *column) bool {
 	return !isCount && !slices.ContainsFunc(c.words, isOther)
 }
 
-// isRunningBalance reports whether each figure is the one above, less its row's amount.
-func (p *parser) isRunningBalance(c *column) bool {
-	for i, v := range c.cells[1:] {
-		above, figure := p.figureOf(c, c.cells[i]), p.figureOf(c, v)
-		if above == nil || figure == nil || above.Sub(above, figure).Cmp(amountOf(p.rows[v.row])) != 0 {
-			return false
-		}
-	}
-	return len(c.cells) > 1
-}
-
-// isDeducted reports whether a cell has an earlier payment that its row's amount already allows for.
+// isDeducted reports whether a cell has an earlier payment, and the file pays only the open balance.
 func (p *parser) isDeducted(c *column, v cell) bool {
-	if p.figureOf(c, v) == nil {
-		return false
-	}
-	return hasAny(p.layout.column(roleAmount).words, slices.Concat(openWords, balanceWords)) || p.addsUpToTotal(c, v)
-}
-
-// addsUpToTotal reports whether a row also has the sum of its amount and a figure, and so pays a part on purpose.
-func (p *parser) addsUpToTotal(c *column, v cell) bool {
-	total := new(big.Rat).Add(p.figureOf(c, v), amountOf(p.rows[v.row]))
-	columns := p.layout.columns[:min(len(p.layout.columns), maxPreviewColumns)]
-	return slices.ContainsFunc(columns, func(other *column) bool {
-		figure := p.figureOf(other, other.cellOf(v.row))
-		return figure != nil && figure.Cmp(total) == 0
-	})
+	return p.figureOf(c, v) != nil && hasAny(p.layout.column(roleAmount).words, slices.Concat(openWords, balanceWords))
 }
 
 // figureOf returns the number in a cell, or nil. It drops the sign, because some books show debts as negative.
