@@ -51,7 +51,7 @@ func (e *env) prometheus(t *testing.T, namespace string) *prometheus {
 	dir := t.TempDir()
 	alerts, err := os.ReadFile(repository + "/config/monitoring/prometheus/alerts.yaml")
 	must(t, err)
-	must(t, os.WriteFile(filepath.Join(dir, "alerts.yaml"), sooner(t, alerts), 0o600))
+	must(t, os.WriteFile(filepath.Join(dir, "alerts.yaml"), sooner(t, delayEarlyAlerts(alerts)), 0o600))
 	e.openMetrics(t, namespace)
 	through := e.apiServer(t)
 	config, err := yaml.Marshal(map[string]any{
@@ -194,6 +194,12 @@ func (m *monitor) scrape(at endpoint, namespace, through string) map[string]any 
 		}},
 	}
 }
+
+var earlyAlerts = regexp.MustCompile(`(?s)(alert: Posnet(?:ChainHalted|NoAPI)\n.*?for: )\w+`)
+
+// delayEarlyAlerts keeps two alerts slower than the programs, whose timeouts are not shortened. For some seconds, a
+// lost quorum looks like a halt, and hanging nodes look like a missing API. Once fired, both last for the whole outage.
+func delayEarlyAlerts(rules []byte) []byte { return earlyAlerts.ReplaceAll(rules, []byte("${1}10m")) }
 
 var lasts = regexp.MustCompile(`(\[|for: |:|offset )(\d+)([smhd])\b`)
 
