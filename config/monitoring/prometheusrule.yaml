@@ -38,7 +38,8 @@ spec:
       expr: |
         time() * max by (cluster, namespace, network, operator) (
           label_replace(posnet_operator_network_validators > bool 0, "network", "$1", "name", "(.+)")
-          * on (cluster, pod, instance) group_left (operator) (posnet:operator_active >= bool 0)
+          * on (cluster, pod, instance) group_left (operator)
+          group by (cluster, operator, pod, instance) (posnet:operator_active)
         )
         or on (cluster, namespace, network)
         0 * (last_over_time(posnet:network_declared:timestamp[1h]) > 0)
@@ -55,11 +56,13 @@ spec:
         group by (cluster, namespace, network) (posnet:network_declared:timestamp > 0 or up{job="posnet-node"})
         unless on (cluster, namespace, network) posnet:network_declared:timestamp == 0
 
+    # A scrape without honor_labels, as on OpenShift, replaces each declared pod with the operator's own.
     - record: posnet:pod_expected
       expr: |
         group by (cluster, namespace, network, pod) (
           up{job="posnet-node"}
           or label_replace(posnet_operator_network_declared_pod, "network", "$1", "name", "(.+)")
+          unless on (cluster, namespace, pod) up{job="posnet-operator"}
           or posnet:pod_expected
           and on (cluster, namespace, network) posnet:network_declared:timestamp > 0
           unless on (cluster, namespace, network) label_replace(

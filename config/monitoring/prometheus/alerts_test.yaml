@@ -522,6 +522,15 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetNodeDown",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-1"}', value: 1}
 
+- name: a network shares the namespace of an operator that is scraped without honor_labels
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x3'}
+  - {series: 'up{job="posnet-operator",namespace="shop",pod="operator"}', values: '1x3'}
+  - {series: 'posnet_operator_network_declared_pod{job="posnet-operator",namespace="shop",name="web",pod="operator"}', values: '1x3'}
+  promql_expr_test:
+  - {eval_time: 3m, expr: ALERTS, exp_samples: []}
+
 - name: the set shrinks because the network is scaled down to three
   interval: 15s
   input_series:

@@ -58,6 +58,14 @@ func TestTheTableNamesTheValidatorThatHasFailed(t *testing.T) {
 		{"one was scaled away, and another validator fails", table, signing(history{
 			`DECLARED{pod="web-0"}`: "1x10", "up{PEER}": "1x5 stale", "posnet_validators_offline{NODE}": "1x10",
 		}, "NODE"), ofPod("web-0", up)},
+		{"a pod is Pending, and the operator is too old to name it", table, signing(history{
+			declared: "2x10", `posnet:network_declared:timestamp{namespace="shop",network="web"}`: "1x10",
+			"up{PEER}": "1x5 stale", "posnet_validators_offline{NODE}": "1x10",
+		}, "NODE"), states(up, missing)},
+		{"the operator is scraped without honor_labels", table, signing(history{
+			`posnet_operator_network_validators{namespace="shop",name="web",pod="operator"}`: "1x10",
+			`DECLARED{pod="operator"}`: "1x10",
+		}, "NODE"), ofPod("web-0", up)},
 		{"one disk is slow", table, signing(history{
 			"posnet_fsync_seconds_sum{NODE}": "0+1x10", "posnet_fsync_seconds_count{NODE}": "0+100x10",
 			"posnet_fsync_seconds_sum{PEER}": "0+3x10", "posnet_fsync_seconds_count{PEER}": "0+100x10",

@@ -29,6 +29,7 @@ const slow = `(sum by (pod) (rate(posnet_fsync_seconds_sum{$S, file!="store"}[5m
 
 // missingPods should run and are no targets, such as a Pending one. The operator names them, and the rules remember
 // them while it is down. Without either, they are the pods that ran in the time range, while a validator is missing.
+// An operator of 0.7.0 names none. One that is scraped without honor_labels seems to name its own pod.
 func missingPods(selector string) string {
 	pods := ""
 	if selector == someNodes {
@@ -36,10 +37,12 @@ func missingPods(selector string) string {
 	}
 	return `
 or 0 * max by (pod) (posnet_operator_network_declared_pod{` + ofNetwork + pods + `}
+  unless on (pod) posnet_operator_network_validators{` + ofNetwork + `}
   or posnet:pod_expected{` + oneNetwork + pods + `}) - 1
 or 0 * (max by (pod) (max_over_time(up{$N}[$__range])) and on () ` + validatorMissing + `
   unless on () posnet_operator_network_declared_pod{` + ofNetwork + `}
-  unless on () posnet:network_declared:timestamp{` + oneNetwork + `}) - 1`
+  unless on () (posnet:network_declared:timestamp{` + oneNetwork + `}
+    unless on () posnet_operator_network_validators{` + ofNetwork + `} > 0)) - 1`
 }
 
 var nodeWords = []word{
