@@ -36,7 +36,8 @@ func (p *parser) checkBalance(c *column) []lineWarning {
 	if len(below) == 0 || !isBalance {
 		return nil
 	}
-	isCertain := slices.Contains(c.words, "due") || (isPlain && (equal > zeros || p.layout.hasDueDates()))
+	// Equal figures alone prove nothing: after a deposit of one half, as much remains as is paid.
+	isCertain := p.layout.listsDueBills() || (isPlain && isOpen && equal > zeros)
 
 	// --ignore-column does not silence this warning, because a column such as "Amount due" is refused without it.
 	return []lineWarning{{
@@ -44,10 +45,10 @@ func (p *parser) checkBalance(c *column) []lineWarning {
 	}}
 }
 
-// hasDueDates reports whether a file lists bills that await their payment, so that a balance is the one before it.
-func (l *layout) hasDueDates() bool {
+// listsDueBills reports whether a file lists bills that await their payment, so that a balance is the one before it.
+func (l *layout) listsDueBills() bool {
 	return slices.ContainsFunc(l.columns, func(c *column) bool {
-		return l.isQuestioned(c) && hasAny(c.words, dueWords) && date.MatchString(c.cellOf(0).value)
+		return l.isQuestioned(c) && hasAny(c.words, dueWords) && len(c.cells) > 0
 	})
 }
 

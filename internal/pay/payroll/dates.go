@@ -22,10 +22,10 @@ var (
 	dueWords  = strings.Fields("due maturity fällig fälligkeit zahlungsziel échéance vencimiento scadenza vervaldatum")
 	dateWords = append(strings.Fields("date when execution schedule scheduled datum termin fecha"), dueWords...)
 	// endWords head the end of a contract or a period, which says nothing about when to pay.
-	endWords = strings.Fields("end expiry expires valid")
+	endWords = strings.Fields("end expiry expires valid review ende vertragsende gültig")
 	// paymentDate matches the heading of the day of a payment, as opposed to its deadline.
-	paymentDate = regexp.MustCompile(`execution|scheduled|^(last )?(pay|payment|clearing) (date|on)|` +
-		`(zahl|zahlungs|ausführungs|ausgleichs)datum|(date|fecha|data)( d[ei])? (paiement|pago|pagamento)`)
+	paymentDate = regexp.MustCompile(`execution|scheduled|^(last )?(pay|payment|value) (date|on)|` +
+		`(zahl|zahlungs|ausführungs)datum|(date|fecha|data)( d[ei])? (paiement|pago|pagamento)`)
 
 	// date matches 2027-01-31, 31.1.27, 1/31/2027, 31 Jan 2027 and January 31, 2027, also with a weekday or a time.
 	date = regexp.MustCompile(`^(?:\pL+[.,]* )?(\d{4}[-./]\d\d?[-./]\d\d?|\d\d?[-./] ?\d\d?[-./] ?(\d\d|\d{4})|` +
@@ -69,6 +69,9 @@ func (p *parser) likelyDateOrder() dateOrder {
 	var valid [2]int
 	for _, c := range p.layout.columns {
 		for _, v := range c.cells {
+			if !strings.ContainsAny(v.value, "-/") { // no other date has two readings
+				continue
+			}
 			for _, order := range []dateOrder{dayFirst, monthFirst} {
 				if days, ok := p.daysUntil(c, v, order); ok {
 					valid[order]++
@@ -98,7 +101,7 @@ func (p *parser) daysUntil(c *column, v cell, order dateOrder) (float64, bool) {
 			text = compact.Format(time.DateOnly)
 		}
 	}
-	day, ok := parseDate(text, order)
+	day, ok := parseDate(text, order, p.options.Now)
 
 	// A workbook stores the days since 1900 or 1904, which rules out the wrong order.
 	stored := p.layout.text.Numbers[csvtext.Cell{Line: p.rows[v.row].Line, Column: c.number}]
@@ -108,7 +111,7 @@ func (p *parser) daysUntil(c *column, v cell, order dateOrder) (float64, bool) {
 	return day.Sub(p.options.Now).Hours() / 24, ok
 }
 
-func parseDate(text string, order dateOrder) (time.Time, bool) {
+func parseDate(text string, order dateOrder, now time.Time) (time.Time, bool) {
 	match := date.FindStringSubmatch(text)
 	if match == nil {
 		return time.Time{}, false
@@ -135,6 +138,9 @@ func parseDate(text string, order dateOrder) (time.Time, bool) {
 		format = "2 1 06"
 	}
 	parsed, err := time.Parse(format, day+" "+month+" "+year)
+	if len(year) == 2 && parsed.Year() > now.Year()+10 { // somebody who was born in 65 was born in 1965
+		parsed = parsed.AddDate(-100, 0, 0)
+	}
 	return parsed, err == nil
 }
 

@@ -182,6 +182,18 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Due", "2. März 2027|2 août 2027|sofort", "[2]"},
 		{"Payer", "Acme|Other|Acme", "[2]"},
 		{"Token", "EURB.3.0|EURB.4.0|BTC", "[2 3]"},
+		{"Remaining", "700|100|400", "[2]?"},
+		{"Due date;Balance", ";700|2027-01-01;100", "[2]"},
+		{"Date of birth;Next review", "03/04/65;2027-09-01", "[]"},
+		{"Approved;Payment Hold;Payment block", "T;F;Free for payment", "[]"},
+		{"Clearing date", "20.12.2026|00.00.0000|21.12.2026", "[1 3]"},
+		{"Date closed", "|2026-11-21|", "[2]"},
+		{"Paid to date", "0|50.00|0", "[2]"},
+		{"Value date", "2027-01-02|2027-02-20", "[2]"},
+		{"Approval", "Approved|Pending level 2", "[2]"},
+		{"Status", "5 days overdue|Overdue (partially paid)|Due, not paid", "[2]"},
+		{"Employee status", "Terminated|Terminated|Active", "[1 2]"},
+		{"State", "Ready|Failed|Ready", "[2]"},
 		{"Lockup", "2027-02-01", "[1]"},
 	} {
 		lines := []string{"to;amount;" + c.header}

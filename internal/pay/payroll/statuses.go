@@ -13,6 +13,7 @@ var (
 	regionWords   = strings.Fields("state estado stato")
 	approvalWords = strings.Fields("approved approval release released freigabe freigegeben")
 	paidWords     = strings.Fields("paid bezahlt")
+	paidHeadings  = []string{"paid to date", "clearing date", "date closed", "ausgleichsdatum", "payé le", "betaald op"}
 	blockWords    = strings.Fields(`hold held block blocked stop disputed cancelled canceled
 		sperre gesperrt zahlsperre zahlungssperre bloqué`)
 	// partyWords make a heading ask who or how, as in "Paid to" and "Approved by".
@@ -29,19 +30,21 @@ var (
 	paidStatus = regexp.MustCompile(`^(` + paidPattern + `)$`)
 	// payableStatus has the ordinary statuses, of which a correct file has any mix.
 	payableStatus = regexp.MustCompile(`^((not|nicht|non?|niet) |un|im|on)(` + paidPattern + `)$|` +
-		`^(not (yet )?|past |over)?due\b|^(nicht |noch nicht |über)?fällig|` +
+		`^(\d+ days? )?(not (yet )?|past |over)?due\b|^(nicht |noch nicht |über)?fällig|` +
 		`^((awaiting|pending|(ready|approved) for) payment|(ready )?to pay|approved|authori[sz]ed|released|open|` +
+		`active|free for payment|zur zahlung frei|` +
 		`late|to be paid|not required|zu zahlen|comptabilisée?|validée?|approuvée?|aprobad[ao]|approvat[ao]|te betalen|` +
 		`outstanding|current|posted|submitted|immediately|sofort|freigegeben|offen|gebucht|ouverte?|à payer|en retard|` +
 		`(non )?échue?|pendiente( de pago)?|abiert[ao]|vencid[ao]|apert[ao]|da pagare|scadut[ao]|openstaand|vervallen)$`)
 	// unpayableStatus counts even if all rows have it, so that none stands out.
 	unpayableStatus = regexp.MustCompile(`(^| )(` + paidPattern + `|partial|in payment|settled|cleared|closed|` +
-		`completed?|reversed|void(ed)?|deleted|cancel|declined|held|draft|unapproved|approval|review|` +
+		`completed?|reversed|void(ed)?|deleted|cancel|declined|failed|held|draft|unapproved|approval|review|` +
 		`ausgeglichen|erledigt|entwurf|réglée?|bloquée?|annulée?|brouillon|` +
 		`(bloquead|anulad|cancelad|saldat|bloccat|annullat|sospes)[ao]|borrador|bozza)( |$)`)
-	affirmative = regexp.MustCompile(`^([xyj✓✔]|ok|yes|true|ja|wahr|oui)$`)
+	affirmative = regexp.MustCompile(`^([txyj✓✔]|ok|yes|true|ja|wahr|oui)$`)
 	// negative also matches a dash, and 0 in any notation.
-	negative = regexp.MustCompile(`^([-–—0 €$£]*|n|n a|no|none|false|nein|falsch|non|faux|no hold|not (on hold|blocked))$`)
+	negative = regexp.MustCompile(
+		`^([-–—0 €$£]*|[fn]|n a|no|none|false|nein|falsch|non|faux|no hold|not (on hold|blocked))$`)
 )
 
 // says matches the words of a value, in lower case and without punctuation or a currency.
@@ -54,6 +57,13 @@ func (v cell) says(pattern *regexp.Regexp) bool {
 		text = strings.Join(found, " ")
 	}
 	return pattern.MatchString(text)
+}
+
+// forbidsPayment looks at what a status says beyond its ordinary part, as in "Overdue (partially paid)".
+func (v cell) forbidsPayment() bool {
+	rest := payableStatus.ReplaceAllString(strings.Join(words(v.value), " "), "")
+	isForbidden := unpayableStatus.MatchString(rest) && !payableStatus.MatchString(strings.TrimSpace(rest))
+	return isForbidden || hold.MatchString(v.value)
 }
 
 func onHold(c *column) []cell {
@@ -70,7 +80,7 @@ func (p *parser) notPayable(c *column) []cell {
 	switch {
 	case has(paidWords) && slices.Contains(c.words, "be"), c.heading() == "à payer": // "To be paid" asks for consent
 		return p.unapproved(c)
-	case has(blockWords), has(lockupWords), has(paidWords) && !has(partyWords):
+	case has(blockWords), has(lockupWords), has(paidWords) && !has(partyWords), slices.Contains(paidHeadings, c.heading()):
 		return cellsWhere(c.cells, func(v cell) bool {
 			isClear := v.says(negative) || v.says(payableStatus) || (has(paidWords) && p.isDeducted(c, v))
 			return !isClear
@@ -103,7 +113,8 @@ func (p *parser) unapproved(c *column) (marked []cell) {
 		if v.value == "" && c.cells[0].says(payableStatus) { // a bill that needs no approval has no such status
 			continue
 		}
-		isGiven := v.says(payableStatus) || v.says(affirmative) || hasDigit(v.value) || hasAny(c.words, partyWords)
+		isSigned := date.MatchString(v.value) || isNumber(v.value) || hasAny(c.words, partyWords)
+		isGiven := v.says(payableStatus) || v.says(affirmative) || isSigned
 		if !isGiven || v.says(negative) {
 			marked = append(marked, v)
 		}
@@ -120,10 +131,10 @@ func oddStatuses(c *column, isStatus bool) (marked []cell) {
 		switch {
 		case !isStatus && hasDigit(v.value):
 			hasOrdinary = hasOrdinary || hasAny(c.words, dateWords)
+		case v.forbidsPayment():
+			marked = append(marked, v)
 		case v.says(payableStatus):
 			hasOrdinary = true
-		case v.says(unpayableStatus), hold.MatchString(v.value):
-			marked = append(marked, v)
 		case isStatus, !v.says(negative):
 			unknown = append(unknown, v)
 		}
