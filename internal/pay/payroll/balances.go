@@ -15,75 +15,40 @@ var (
 		pendiente adeudado residuo aperto dovuto openstaand`)
 	// balanceWords may also mean the balance of an account, or what is left after this payment.
 	balanceWords = strings.Fields("balance remaining saldo solde rest restbetrag reste restant restante restbedrag")
-	// neutralWords do not change what those mean, unlike the others in "Balance after payment" or "Days outstanding".
-	neutralWords = strings.Fields("amount amt total invoice bill signed betrag montant à payer importe importo bedrag")
+	// otherWords give those another meaning, as in "Balance after payment", "Days outstanding" or "Past due".
+	otherWords = strings.Fields("after new account running opening days tage past not date qty quantity hours tax vat")
 )
 
-// checkBalance warns of the rows whose open balance in a column is below their amount.
+func (c *column) hasBalances() bool {
+	isAgeRange := hasDigit(c.name) // such as "Due 1-30"
+	return (c.has(openWords) || c.has(balanceWords)) && !c.has(otherWords) && !isAgeRange
+}
+
+// checkBalance warns of the rows whose open balance in a column is below their amount. --ignore-column does not silence
+// this, because a column such as "Amount due" is refused without it.
 func (p *parser) checkBalance(c *column) []lineWarning {
-	isOpen := hasAny(c.words, openWords)
-	isAgeing := slices.Contains(c.words, "past") || hasDigit(c.name) // it is 0 for the bills of another age
-	mayBeOpen := isOpen || hasAny(c.words, balanceWords)
-	if !mayBeOpen || isAgeing {
-		return nil
-	}
-	below, equal, zeros := p.compareWithAmounts(c)
-
-	// Rows in which both figures agree show that this is the balance before the payment. Without them, only the heading
-	// can tell, and a balance of 0 is usually the one after it.
-	isPlain := isPlainBalance(c)
-	isBalance := equal >= len(below) || (isPlain && (isOpen || equal > 0 || zeros == 0))
-	if len(below) == 0 || !isBalance {
-		return nil
-	}
-	// Equal figures alone prove nothing: after a deposit of one half, as much remains as is paid.
-	isCertain := p.layout.listsDueBills() || (isPlain && isOpen && equal > zeros)
-
-	// --ignore-column does not silence this warning, because a column such as "Amount due" is refused without it.
-	return []lineWarning{{
-		text: p.describeBalances(c, below), lines: p.linesOf(below), isAdvisory: !isCertain || !p.layout.isQuestioned(c),
-	}}
-}
-
-// listsDueBills reports whether a file lists bills that await their payment, so that a balance is the one before it.
-func (l *layout) listsDueBills() bool {
-	return slices.ContainsFunc(l.columns, func(c *column) bool {
-		return l.isQuestioned(c) && hasAny(c.words, dueWords) && len(c.cells) > 0
-	})
-}
-
-// compareWithAmounts returns the figures below their row's amount, and counts those that equal it and those that are 0.
-func (p *parser) compareWithAmounts(c *column) (below []cell, equal, zeros int) {
+	var below []cell
+	agrees := false
 	for _, v := range c.cells {
-		figure := p.figureOf(c, v)
-		if figure == nil {
-			continue
-		}
-		switch difference := figure.Cmp(amountOf(p.rows[v.row])); {
-		case difference == 0:
-			equal++
-		case figure.Sign() == 0:
-			zeros++
-			below = append(below, v)
-		case difference < 0:
-			below = append(below, v)
+		if figure := p.figureOf(c, v); figure != nil {
+			difference := figure.Cmp(amountOf(p.rows[v.row]))
+			agrees = agrees || difference == 0
+			if difference < 0 {
+				below = append(below, v)
+			}
 		}
 	}
-	return below, equal, zeros
-}
+	if len(below) == 0 {
+		return nil
+	}
 
-// isPlainBalance reports whether a heading names a balance, and nothing else.
-func isPlainBalance(c *column) bool {
-	known := slices.Concat(openWords, balanceWords, neutralWords)
-	isOther := func(word string) bool { return !slices.Contains(known, word) && !isCurrency(strings.ToUpper(word)) }
-	// Below a single word, such as "Due" or "Open", small whole numbers are days or flags.
-	isCount := len(c.words) == 1 && !slices.ContainsFunc(c.cells, func(v cell) bool { return len(v.value) > 2 })
-	return !isCount && !slices.ContainsFunc(c.words, isOther)
-}
-
-// isDeducted reports whether a cell has an earlier payment, and the file pays only the open balance.
-func (p *parser) isDeducted(c *column, v cell) bool {
-	return p.figureOf(c, v) != nil && hasAny(p.layout.column(roleAmount).words, slices.Concat(openWords, balanceWords))
+	// --strict must not refuse a correct file that has the balance after each payment.
+	listsDueBills := slices.ContainsFunc(p.layout.columns, func(c *column) bool {
+		return p.layout.isQuestioned(c) && c.has(dueWords) && len(c.cells) > 0
+	})
+	isBeforePayment := listsDueBills || (c.has(openWords) && agrees)
+	isAdvisory := !isBeforePayment || !p.layout.isQuestioned(c)
+	return []lineWarning{{text: p.describeBalances(c, below), lines: p.linesOf(below), isAdvisory: isAdvisory}}
 }
 
 // figureOf returns the number in a cell, or nil. It drops the sign, because some books show debts as negative.

@@ -32,6 +32,9 @@ func (c *column) cellOf(row int) cell {
 	return cell{row: row}
 }
 
+// has reports whether the column's name has one of these words.
+func (c *column) has(list []string) bool { return hasAny(c.words, list) }
+
 // heading returns the words of the column's name in lower case, with spaces between them.
 func (c *column) heading() string { return strings.Join(c.words, " ") }
 
@@ -59,7 +62,9 @@ func (p *parser) cautions() (warnings []lineWarning) {
 		if len(warnings) >= maxErrors {
 			break
 		}
-		warnings = append(warnings, p.checkBalance(c)...)
+		if c.hasBalances() {
+			warnings = append(warnings, p.checkBalance(c)...)
+		}
 		if !p.layout.isQuestioned(c) {
 			continue
 		}
@@ -67,11 +72,11 @@ func (p *parser) cautions() (warnings []lineWarning) {
 		if foreign := p.inOtherCurrency(c); len(foreign) > 0 {
 			warnings = append(warnings, p.cautionAbout(c, foreign, "no amount is converted"))
 		}
-		if marked := slices.Concat(onHold(c), p.notPayable(c), p.farAhead(c, order)); len(marked) > 0 {
+		if marked := p.standingOut(c, order); len(marked) > 0 {
 			warnings = append(warnings, p.cautionAbout(c, marked, atOnce))
-		} else if paid := calledPaid(c); len(paid) > 0 {
+		} else if paid := cellsWhere(c.cells, func(v cell) bool { return v.says(paidStatus) }); len(paid) > 0 {
 			warning := p.cautionAbout(c, paid, atOnce)
-			warning.isAdvisory = !strings.Contains(c.heading(), "status") // it may be the freight that is paid
+			warning.isAdvisory = true // its heading names no status, so it may be the freight that is paid
 			warnings = append(warnings, warning)
 		}
 	}

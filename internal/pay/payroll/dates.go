@@ -21,8 +21,8 @@ const (
 var (
 	dueWords  = strings.Fields("due maturity fällig fälligkeit zahlungsziel échéance vencimiento scadenza vervaldatum")
 	dateWords = append(strings.Fields("date when execution schedule scheduled datum termin fecha"), dueWords...)
-	// endWords head the end of a contract or a period, which says nothing about when to pay.
-	endWords = strings.Fields("end expiry expires valid review ende vertragsende gültig")
+	// unrelatedDateWords head a date that says nothing about when to pay. The year of birth 65 would be read as 2065.
+	unrelatedDateWords = strings.Fields("birth dob end expiry expires valid review geburtsdatum ende vertragsende gültig")
 	// paymentDate matches the heading of the day of a payment, as opposed to its deadline.
 	paymentDate = regexp.MustCompile(`execution|scheduled|^(last )?(pay|payment|value) (date|on)|` +
 		`(zahl|zahlungs|ausführungs)datum|(date|fecha|data)( d[ei])? (paiement|pago|pagamento)`)
@@ -45,22 +45,12 @@ const (
 	monthFirst
 )
 
-// farAhead returns the dates that are too far in the future for a payment today.
-func (p *parser) farAhead(c *column, order dateOrder) []cell {
-	if hasAny(c.words, endWords) {
-		return nil
-	}
-	limit := float64(termDays)
+// daysAllowed is how far ahead a date in the column may be, for a payment today.
+func (c *column) daysAllowed() float64 {
 	if paymentDate.MatchString(c.heading()) {
-		limit = approvalDays
+		return approvalDays
 	}
-	return cellsWhere(c.cells, func(v cell) bool {
-		days, ok := p.daysUntil(c, v, order)
-		if !ok { // a person may have typed this one in the other order
-			days, ok = p.daysUntil(c, v, monthFirst-order)
-		}
-		return ok && days > limit
-	})
+	return termDays
 }
 
 // likelyDateOrder returns the order in which the file's dates exist, or else the one that puts them closer to today.
@@ -95,13 +85,13 @@ func (p *parser) daysUntil(c *column, v cell, order dateOrder) (float64, bool) {
 		return 0, false
 	}
 	text := v.value
-	if hasAny(c.words, dateWords) {
+	if c.has(dateWords) {
 		text = dateFiller.ReplaceAllString(text, "")
 		if compact, err := time.Parse("20060102", text); err == nil {
 			text = compact.Format(time.DateOnly)
 		}
 	}
-	day, ok := parseDate(text, order, p.options.Now)
+	day, ok := parseDate(text, order)
 
 	// A workbook stores the days since 1900 or 1904, which rules out the wrong order.
 	stored := p.layout.text.Numbers[csvtext.Cell{Line: p.rows[v.row].Line, Column: c.number}]
@@ -111,7 +101,7 @@ func (p *parser) daysUntil(c *column, v cell, order dateOrder) (float64, bool) {
 	return day.Sub(p.options.Now).Hours() / 24, ok
 }
 
-func parseDate(text string, order dateOrder, now time.Time) (time.Time, bool) {
+func parseDate(text string, order dateOrder) (time.Time, bool) {
 	match := date.FindStringSubmatch(text)
 	if match == nil {
 		return time.Time{}, false
@@ -138,9 +128,6 @@ func parseDate(text string, order dateOrder, now time.Time) (time.Time, bool) {
 		format = "2 1 06"
 	}
 	parsed, err := time.Parse(format, day+" "+month+" "+year)
-	if len(year) == 2 && parsed.Year() > now.Year()+10 { // somebody who was born in 65 was born in 1965
-		parsed = parsed.AddDate(-100, 0, 0)
-	}
 	return parsed, err == nil
 }
 

@@ -8,22 +8,23 @@ import (
 
 // Words in the heading of a column that may say whether to pay.
 var (
-	statusWords = strings.Fields("status statut")
-	// regionWords head either a status or a part of an address.
-	regionWords   = strings.Fields("state estado stato")
+	// statusWords head a column in which a row should not stand out.
+	statusWords = strings.Fields("status statut payer sender debtor from")
+	// stateWords head either a status or a part of an address, so only known statuses count.
+	stateWords = strings.Fields("state estado stato")
+	// approvalWords ask a question whose answer must be yes, and stopWords one whose answer must be no.
 	approvalWords = strings.Fields("approved approval release released freigabe freigegeben")
-	paidWords     = strings.Fields("paid bezahlt")
-	paidHeadings  = []string{"paid to date", "clearing date", "date closed", "ausgleichsdatum", "payé le", "betaald op"}
-	blockWords    = strings.Fields(`hold held block blocked stop disputed cancelled canceled
-		sperre gesperrt zahlsperre zahlungssperre bloqué`)
-	// partyWords make a heading ask who or how, as in "Paid to" and "Approved by".
-	partyWords = strings.Fields("to by from via through von durch")
+	stopWords     = slices.Concat(lockupWords, strings.Fields(`paid clearing closed hold held block blocked stop disputed
+		cancelled canceled bezahlt ausgleichsdatum sperre gesperrt zahlsperre zahlungssperre payé bloqué betaald`))
 )
 
 const paidPattern = `paid|(teil)?bezahlt|payée?|pagad[ao]|pagat[ao]|betaald`
 
 var hold = regexp.MustCompile(`(?i)\b(on.?hold|hold|blocked|stop(ped)?|suspended|disputed?|cancell?ed|rejected|` +
 	`(do not|don.?t) pay|not approved|already paid|gesperrt|storniert|nicht zahlen)\b`)
+
+// dayCount matches a value such as "21 days".
+var dayCount = regexp.MustCompile(`^-?\d{1,3} \pL+$`)
 
 // These match a value as [cell.says] writes it.
 var (
@@ -41,7 +42,7 @@ var (
 		`completed?|reversed|void(ed)?|deleted|cancel|declined|failed|held|draft|unapproved|approval|review|` +
 		`ausgeglichen|erledigt|entwurf|réglée?|bloquée?|annulée?|brouillon|` +
 		`(bloquead|anulad|cancelad|saldat|bloccat|annullat|sospes)[ao]|borrador|bozza)( |$)`)
-	affirmative = regexp.MustCompile(`^([txyj✓✔]|ok|yes|true|ja|wahr|oui)$`)
+	affirmative = regexp.MustCompile(`^([1txyj✓✔]|ok|yes|true|ja|wahr|oui)$`)
 	// negative also matches a dash, and 0 in any notation.
 	negative = regexp.MustCompile(
 		`^([-–—0 €$£]*|[fn]|n a|no|none|false|nein|falsch|non|faux|no hold|not (on hold|blocked))$`)
@@ -62,98 +63,66 @@ func (v cell) says(pattern *regexp.Regexp) bool {
 // forbidsPayment looks at what a status says beyond its ordinary part, as in "Overdue (partially paid)".
 func (v cell) forbidsPayment() bool {
 	rest := payableStatus.ReplaceAllString(strings.Join(words(v.value), " "), "")
-	isForbidden := unpayableStatus.MatchString(rest) && !payableStatus.MatchString(strings.TrimSpace(rest))
-	return isForbidden || hold.MatchString(v.value)
+	return unpayableStatus.MatchString(rest) && !payableStatus.MatchString(strings.TrimSpace(rest))
 }
 
-func onHold(c *column) []cell {
-	return cellsWhere(c.cells, func(v cell) bool { return hold.MatchString(v.value) && !v.says(negative) })
-}
-
-func calledPaid(c *column) []cell {
-	return cellsWhere(c.cells, func(v cell) bool { return paidStatus.MatchString(strings.ToLower(v.value)) })
-}
-
-// notPayable returns the cells that speak against their payment, given what their heading asks.
-func (p *parser) notPayable(c *column) []cell {
-	has := func(list []string) bool { return hasAny(c.words, list) }
-	switch {
-	case has(paidWords) && slices.Contains(c.words, "be"), c.heading() == "à payer": // "To be paid" asks for consent
-		return p.unapproved(c)
-	case has(blockWords), has(lockupWords), has(paidWords) && !has(partyWords), slices.Contains(paidHeadings, c.heading()):
-		return cellsWhere(c.cells, func(v cell) bool {
-			isClear := v.says(negative) || v.says(payableStatus) || (has(paidWords) && p.isDeducted(c, v))
-			return !isClear
-		})
-	case has(approvalWords):
-		return p.unapproved(c)
-	case has(statusWords):
-		return oddStatuses(c, true)
-	case paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows):
-		// Only the bills that have been paid have such a date.
-		return cellsWhere(c.cells, func(v cell) bool { return date.MatchString(v.value) })
-	case has(regionWords), has(dateWords):
-		return oddStatuses(c, false)
-	case namesSender(c):
-		return uncommon(cellsWhere(c.cells, func(v cell) bool { return !date.MatchString(v.value) }))
-	}
-	return nil
-}
-
-// namesSender reports whether a heading is about who pays, unlike "Source of supply" and "Reste à payer".
-func namesSender(c *column) bool {
-	isOtherSource := slices.Contains(c.words, "source") && !hasAny(c.words, []string{"account", "wallet", "address"})
-	return hasAny(c.words, senderWords) && !isOtherSource && !slices.Contains(c.words, "à")
-}
-
-// unapproved returns the cells that have neither a consent, nor its date or author.
-func (p *parser) unapproved(c *column) (marked []cell) {
+// standingOut returns the cells of an unused column that speak against paying their row now.
+func (p *parser) standingOut(c *column, order dateOrder) (marked []cell) {
+	usual := usualValue(c)
 	for row := range p.rows {
-		v := c.cellOf(row)
-		if v.value == "" && c.cells[0].says(payableStatus) { // a bill that needs no approval has no such status
-			continue
-		}
-		isSigned := date.MatchString(v.value) || isNumber(v.value) || hasAny(c.words, partyWords)
-		isGiven := v.says(payableStatus) || v.says(affirmative) || isSigned
-		if !isGiven || v.says(negative) {
+		if v := c.cellOf(row); p.speaksAgainst(c, v, usual, order) {
 			marked = append(marked, v)
 		}
 	}
 	return marked
 }
 
-// oddStatuses returns the statuses that are known to forbid a payment, and the unknown ones that stand out. Unless its
-// heading settles that a column is a status, it may as well have regions, dates or numbers of days.
-func oddStatuses(c *column, isStatus bool) (marked []cell) {
-	var unknown []cell
-	hasOrdinary := false
-	for _, v := range c.cells {
-		switch {
-		case !isStatus && hasDigit(v.value):
-			hasOrdinary = hasOrdinary || hasAny(c.words, dateWords)
-		case v.forbidsPayment():
-			marked = append(marked, v)
-		case v.says(payableStatus):
-			hasOrdinary = true
-		case isStatus, !v.says(negative):
-			unknown = append(unknown, v)
-		}
-	}
-
+func (p *parser) speaksAgainst(c *column, v cell, usual string, order dateOrder) bool {
+	days, isDate := p.daysUntil(c, v, order)
 	switch {
-	case hasOrdinary:
-		return append(marked, unknown...)
-	case isStatus:
-		return append(marked, uncommon(unknown)...)
+	case v.value == "", v.says(negative):
+		return c.has(approvalWords)
+	case hold.MatchString(v.value):
+		return true
+	case isDate:
+		// A date of payment that only some bills have says that these are paid.
+		isPaid := c.has(stopWords) || (paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows))
+		return isPaid || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
+	case !c.saysWhetherToPay():
+		return false
+	case v.forbidsPayment():
+		return true
+	case v.says(payableStatus):
+		return false
+	case c.has(approvalWords):
+		return !v.says(affirmative) && !slices.Contains(c.words, "by")
+	case c.has(stopWords):
+		isDeducted := p.figureOf(c, v) != nil && p.layout.column(roleAmount).hasBalances()
+		return !isDeducted
 	}
-	return marked
+
+	isFigure := (c.has(dateWords) || c.hasBalances()) && (p.figureOf(c, v) != nil || dayCount.MatchString(v.value))
+	return !isFigure && !c.has(stateWords) && !strings.EqualFold(v.value, usual)
 }
 
-// uncommon returns the cells whose value is not that of the majority.
-func uncommon(cells []cell) []cell {
+func (c *column) saysWhetherToPay() bool {
+	isStatus := c.has(statusWords) || strings.HasSuffix(c.heading(), "status") // as in "Zahlungsstatus"
+	return isStatus || c.has(stateWords) || c.has(approvalWords) || c.has(stopWords) || c.has(dateWords)
+}
+
+// usualValue returns the value of most rows, which need not be a known one. It is empty if there is none, or if a known
+// status shows what a payable row says.
+func usualValue(c *column) (usual string) {
 	counts := map[string]int{}
-	for _, v := range cells {
-		counts[strings.ToLower(v.value)]++
+	for _, v := range c.cells {
+		if v.says(payableStatus) {
+			return ""
+		}
+		value := strings.ToLower(v.value)
+		counts[value]++
+		if 2*counts[value] > len(c.cells) {
+			usual = value
+		}
 	}
-	return cellsWhere(cells, func(v cell) bool { return 2*counts[strings.ToLower(v.value)] <= len(cells) })
+	return usual
 }
