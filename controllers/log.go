@@ -100,6 +100,9 @@ func conditionLevel(n *v1alpha1.PoSNetwork, was, is *metav1.Condition) slog.Leve
 	return slog.LevelInfo
 }
 
+// killedExitCode is 128 plus the number of SIGKILL.
+const killedExitCode = 137
+
 // logTerminations logs why the containers of nodes have ended, which a killed node cannot do. It returns the time of the
 // last termination in each pod, to be passed as known the next time. With nil, as after a start of the operator, it logs
 // only those from which the pod has not recovered.
@@ -118,6 +121,9 @@ func logTerminations(log *slog.Logger, pods []*view.Pod, known map[string]time.T
 		}
 		message := fmt.Sprintf("The container of validator %s terminated at %s with exit code %d (%s)",
 			v.Pod.Name, end.FinishedAt.UTC().Format(time.RFC3339), end.ExitCode, end.Reason)
+		if end.ExitCode == killedExitCode {
+			message += ": it was killed by SIGKILL"
+		}
 		log.Warn(message, slog.String("reason", "ContainerTerminated"), slog.String("pod", v.Pod.Name))
 	}
 	return seen

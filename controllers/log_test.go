@@ -172,7 +172,7 @@ func TestTheLogSaysWhyAPodHasEnded(t *testing.T) {
 	}
 	w.must(w.api.Status().Update(t.Context(), pod))
 	w.must(w.reconcile(r))
-	log.wantInOrder("with exit code 137 (OOMKilled)")
+	log.wantInOrder("with exit code 137 (OOMKilled): it was killed by SIGKILL")
 
 	// This logger drops no repeated line. nil is the memory of an operator that has just started.
 	unfiltered := slog.New(slog.NewJSONHandler(&log.output, nil))

@@ -94,7 +94,7 @@ func setupLogging(o options) (*slog.Logger, error) {
 	logging := telemetry.NewLogging(telemetry.LogOptions{Level: level, Format: format, Service: logService})
 	logging.SetDefault()
 	ctrl.SetLogger(logging.Logr())
-	klog.SetLoggerWithOptions(logr.FromSlogHandler(logging.Logger.Handler()), klog.ContextualLogger(true))
+	klog.SetLoggerWithOptions(logr.FromSlogHandler(withoutTerminatingNamespaces(logging.Logger.Handler())), klog.ContextualLogger(true))
 	if err := metrics.Registry.Register(logging.Messages); err != nil {
 		return nil, fmt.Errorf("register log metrics: %w", err)
 	}
