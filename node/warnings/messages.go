@@ -19,8 +19,8 @@ func MissingValidators(v *replica.View) string {
 	if len(v.Missing) == 0 || v.Recovery != nil {
 		return ""
 	}
-	return fmt.Sprintf("not heard since the start: %s; needed are validators with more than two thirds of the stake, "+
-		"heard are those of %s of %s POS",
+	return fmt.Sprintf("not seen online since this node started: %s; a quorum needs more than two thirds of the stake, "+
+		"and %s of %s POS are online",
 		heaviest(v.Missing), chain.FormatPOS(v.Responded), chain.FormatPOS(v.Set.Total()))
 }
 
@@ -85,7 +85,7 @@ func offlineValidators(v *replica.View) string {
 			offline = append(offline, member)
 		}
 	}
-	return fmt.Sprintf("offline are %s; online are validators with %s of %s POS, and it takes more than two thirds",
+	return fmt.Sprintf("offline validators: %s; %s of %s POS are online, and a quorum needs more than two thirds",
 		heaviest(offline), chain.FormatPOS(v.Online), chain.FormatPOS(v.Set.Total()))
 }
 
