@@ -67,6 +67,7 @@ func TestTheNotesRunAsPrintedInAWatchedNamespace(t *testing.T) {
 		{"--set watchNamespaces={missing,team-b}", "team-b", "kubectl create namespace missing"},
 		{"--set watchNamespaces={missing}", "missing", "kubectl create namespace missing"},
 		{"--is-upgrade", "team-a", "stay on their current image"},
+		{"--is-upgrade", "team-a", "kubectl rollout status deployment/"},
 		{"--is-upgrade --set watchNamespaces={team-b}", "team-b", "team-b -o wide"},
 		{"--values posnet/ci/nothing.yaml --set replicas=2", "team-a", "leaderElection=true"},
 		{"--set serviceAccount.create=false", "team-a", "serviceAccount.name"},
@@ -78,7 +79,7 @@ func TestTheNotesRunAsPrintedInAWatchedNamespace(t *testing.T) {
 		}
 
 		right := regexp.MustCompile(`^make image VERSION=[\w.]+\n|^kind |^kubectl (explain|create namespace) |` +
-			`--all-namespaces|--namespace ` + c.namespace + " ")
+			`^kubectl (rollout status|get events) .*--namespace team-a |--all-namespaces|--namespace ` + c.namespace + " ")
 		calls, _ := paste(t, text)
 		for call := range strings.Lines(calls) {
 			if !right.MatchString(call) {

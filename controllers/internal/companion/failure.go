@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -36,6 +37,9 @@ var refusedResources = regexp.MustCompile(`(exceeded|failed) quota|(usage|ratio)
 func withResourcesField(refusal string) string {
 	if !refusedResources.MatchString(refusal) {
 		return problem.WithMetadataAdvice(refusal)
+	}
+	if strings.Contains(refusal, "exceeded quota") {
+		return refusal + "; raise the ResourceQuota, or lower its requests and limits in " + ResourcesField
 	}
 	return refusal + "; set its requests and limits in " + ResourcesField
 }
