@@ -12,7 +12,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
-	"github.com/posnet/posnet/controllers/desired"
 )
 
 // limitMemory gives the namespace a quota for the memory limits of its pods.
