@@ -7,8 +7,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/chain"
@@ -70,20 +68,6 @@ func RevisionTemplate(r *appsv1.ControllerRevision) (*corev1.PodTemplateSpec, er
 		return nil, fmt.Errorf("ControllerRevision %s holds no pod template: %v", r.Name, err)
 	}
 	return data.Spec.Template, nil
-}
-
-// FirstPod is the pod that the controller would create for ordinal 0 of a StatefulSet with that UID, for a dry run.
-func FirstPod(set *appsv1.StatefulSet, uid types.UID) *corev1.Pod {
-	template := set.Spec.Template.DeepCopy()
-	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
-	pod.Name, pod.Namespace = PodName(set.Name, 0), set.Namespace
-	pod.OwnerReferences = []metav1.OwnerReference{
-		{APIVersion: set.APIVersion, Kind: set.Kind, Name: set.Name, UID: uid, Controller: new(true)},
-	}
-
-	claim := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: ClaimName(set.Name, 0)}}
-	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: dataVolume, VolumeSource: claim})
-	return pod
 }
 
 // PodInputs is a hash of what the owner of a network chose about its pods, and of nothing from the operator. A field added to the

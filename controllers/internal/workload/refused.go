@@ -7,6 +7,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/desired"
@@ -74,7 +76,7 @@ func (s *Syncer) retryRefused(ctx context.Context, in *Input, failed *desired.Te
 
 // dryRun returns why the pods could not be replaced by those of want; empty if they could. See [retry] for estimated.
 func (s *Syncer) dryRun(ctx context.Context, in *Input, want *appsv1.StatefulSet) (refusal string, estimated bool, err error) {
-	err = s.Objects.Cache.Create(ctx, desired.FirstPod(want, in.StatefulSet.UID), client.DryRunAll)
+	err = s.Objects.Cache.Create(ctx, firstPod(want, in.StatefulSet.UID), client.DryRunAll)
 	var quotaRefusal string
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err): // the name is checked after admission
@@ -89,6 +91,21 @@ func (s *Syncer) dryRun(ctx context.Context, in *Input, want *appsv1.StatefulSet
 
 	refusal, err = s.quotaShortage(ctx, in, want, quotaRefusal)
 	return refusal, quotaRefusal != "", err
+}
+
+// firstPod is the pod that the controller would create for ordinal 0 of a StatefulSet with that UID.
+func firstPod(set *appsv1.StatefulSet, uid types.UID) *corev1.Pod {
+	template := set.Spec.Template.DeepCopy()
+	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
+	pod.Name, pod.Namespace = desired.PodName(set.Name, 0), set.Namespace
+	pod.OwnerReferences = []metav1.OwnerReference{
+		{APIVersion: set.APIVersion, Kind: set.Kind, Name: set.Name, UID: uid, Controller: new(true)},
+	}
+
+	data := corev1.Volume{Name: set.Spec.VolumeClaimTemplates[0].Name}
+	data.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: desired.ClaimName(set.Name, 0)}
+	pod.Spec.Volumes = append(pod.Spec.Volumes, data)
+	return pod
 }
 
 // refusalAdvice is what to do about the API server's refusal of a pod.
