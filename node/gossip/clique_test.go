@@ -73,8 +73,8 @@ func TestInACliqueTransactionsReachAllAndAreNotRelayed(t *testing.T) {
 	nodes := []*node{start(t, patient)}
 	for len(nodes) < size {
 		nodes = append(nodes, joinPatiently(t, nodes[0]))
+		waitForClique(t, nodes...) // on a busy machine, all handshakes at once would time out
 	}
-	waitForClique(t, nodes...)
 
 	spreads(t, nodes[1], nodes...)
 	for _, n := range nodes[1:] {

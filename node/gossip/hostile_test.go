@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"io"
 	"slices"
 	"testing"
@@ -44,7 +45,12 @@ func connectAttacker(t *testing.T, n *node, prepare func(*attacker)) *attacker {
 	if prepare != nil {
 		prepare(v)
 	}
-	if err := h.Connect(t.Context(), n.host.Peerstore().PeerInfo(n.ID())); err != nil {
+	// libp2p gives a dial on loopback five seconds, which a busy machine may exceed.
+	eventually(t, "a dial ends in time", func() bool {
+		err = h.Connect(network.WithForceDirectDial(t.Context(), "no backoff"), n.host.Peerstore().PeerInfo(n.ID()))
+		return !errors.Is(err, context.DeadlineExceeded)
+	})
+	if err != nil {
 		t.Fatalf("connect: %v", err)
 	}
 	return v
