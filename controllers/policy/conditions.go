@@ -322,13 +322,17 @@ func busyPods(all []Pod) (pods map[string][]int32, because string) {
 	return pods, because
 }
 
-func progressing(f Facts) metav1.Condition {
-	var outdated []int32
-	for _, p := range f.Pods {
+func outdatedPods(all []Pod) (ordinals []int32) {
+	for _, p := range all {
 		if p.Outdated {
-			outdated = append(outdated, p.Ordinal)
+			ordinals = append(ordinals, p.Ordinal)
 		}
 	}
+	return ordinals
+}
+
+func progressing(f Facts) metav1.Condition {
+	outdated := outdatedPods(f.Pods)
 	pods, because := busyPods(f.Pods)
 	waiting, starting, behind := pods[v1alpha1.ReasonWaitingForPods], pods[v1alpha1.ReasonStartingChain], pods[v1alpha1.ReasonCatchingUp]
 	restore := f.restore()
