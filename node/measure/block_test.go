@@ -38,10 +38,26 @@ func TestOnlyNewBlocksAreLogged(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		r := NewRecorder(Config{Log: slog.New(slog.NewTextHandler(&out, nil)), SyncTarget: func() uint64 { return c.target }})
+		r.published = &replica.View{}
 		block := &chain.Block{Header: chain.Header{Height: 100}}
 		r.logBlock(&replica.FinalBlock{Block: block, Certificate: &chain.Certificate{}, Proposed: c.proposed})
 		if (out.Len() > 0) != c.logged {
 			t.Errorf("%s: the log is %q", name, &out)
 		}
+	}
+}
+
+func TestABlockThatBecomesFinalDuringCrashRecoveryIsLoggedWithoutAView(t *testing.T) {
+	t.Parallel()
+	var out bytes.Buffer
+	needsView := func() uint64 {
+		t.Error("the target was read before the first view")
+		return 0
+	}
+	r := NewRecorder(Config{Log: slog.New(slog.NewTextHandler(&out, nil)), SyncTarget: needsView})
+
+	r.logBlock(&replica.FinalBlock{Block: &chain.Block{}, Certificate: &chain.Certificate{}})
+	if out.Len() == 0 {
+		t.Error("the block is not logged")
 	}
 }

@@ -31,7 +31,7 @@ type Config struct {
 
 	Store      *store.Store
 	Pool       func() *mempool.Pool
-	SyncTarget func() uint64          // the height to which the node catches up
+	SyncTarget func() uint64          // the height to which the node catches up; it needs a published view
 	Upgrade    func() replica.Upgrade // the version of the protocol that the node votes for
 
 	// These take locks of the network, so each scrape calls them, and the event loop does not.

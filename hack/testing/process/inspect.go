@@ -30,7 +30,11 @@ func (n *Node) logTail() string {
 		return strings.Contains(line, "request answered") || strings.Contains(line, "request refused")
 	}
 	lines := slices.DeleteFunc(strings.Split(n.Log(), "\n"), isRequest)
-	return strings.Join(lines[max(0, len(lines)-15):], "\n")
+	first := max(0, len(lines)-15)
+	if panicked := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "panic: ") }); panicked >= 0 {
+		first = min(first, panicked) // the cause is at the top of the stack
+	}
+	return strings.Join(lines[first:], "\n")
 }
 
 // Private reads a path of the private port. Without an answer, the status is 0 and the body is the error.
