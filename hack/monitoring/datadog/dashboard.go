@@ -143,10 +143,10 @@ func operator() widget {
 const chosenLogs = " $env $namespace $network"
 
 func nodeLogs() widget {
-	return logs(6, "Warnings and errors of nodes", troubleOf("posnet")+onlyNodes+chosenLogs, podFields)
+	return logs(6, "Warnings and errors of nodes", nodeTrouble+onlyNodes+chosenLogs, podFields)
 }
 
 func companionLogs() widget {
 	const title = "Warnings and errors of backups, exports, webhooks and desks"
-	return logs(4, title, troubleOf("posnet")+onlyCompanions+chosenLogs, podFields)
+	return logs(4, title, nodeTrouble+onlyCompanions+chosenLogs, podFields)
 }

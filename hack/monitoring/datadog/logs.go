@@ -12,8 +12,8 @@ var (
 	operatorFields = []string{"@namespace", "@name", "@reason", "@detail"}
 )
 
-// troubleOf finds the warnings and errors of a log source.
-func troubleOf(source string) string { return "source:" + source + " status:(warn OR error)" }
+// nodeTrouble selects the warnings and errors of nodes.
+const nodeTrouble = "source:posnet status:(warn OR error)"
 
 // notebook has the log streams to begin with. Saved views of the log explorer, which would be the place, have no API.
 func notebook() object {
@@ -26,8 +26,8 @@ func notebook() object {
 		title, query string
 		fields       []string
 	}{
-		{"Warnings and errors of nodes", troubleOf("posnet") + onlyNodes, podFields},
-		{"Warnings and errors of backups, exports, webhooks and desks", troubleOf("posnet") + onlyCompanions, podFields},
+		{"Warnings and errors of nodes", nodeTrouble + onlyNodes, podFields},
+		{"Warnings and errors of backups, exports, webhooks and desks", nodeTrouble + onlyCompanions, podFields},
 		{"Actions, warnings and errors of the operator", "source:posnet-operator", operatorFields},
 		{"Everything", "source:(posnet OR posnet-operator)", append([]string{"@name"}, podFields...)},
 	} {
