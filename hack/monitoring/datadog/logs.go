@@ -12,7 +12,7 @@ var (
 	operatorFields = []string{"@namespace", "@name", "@reason", "@detail"}
 )
 
-// nodeTrouble selects the warnings and errors of nodes.
+// nodeTrouble selects the warnings and errors of nodes and their companions.
 const nodeTrouble = "source:posnet status:(warn OR error)"
 
 // notebook has the log streams to begin with. Saved views of the log explorer, which would be the place, have no API.
