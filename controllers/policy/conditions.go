@@ -208,7 +208,8 @@ func ready(f Facts, available, progressing, degraded metav1.Condition) metav1.Co
 func available(f Facts) metav1.Condition {
 	switch {
 	case f.Stopped && f.Paused:
-		return condition(false, v1alpha1.ReasonStopped, "the network is stopped: remove spec.paused and spec.stopped, and the chain continues")
+		return condition(false, v1alpha1.ReasonStopped,
+			"the network is stopped: remove spec.paused and spec.stopped, and the chain continues")
 	case f.Stopped:
 		return condition(false, v1alpha1.ReasonStopped, "the network is stopped: remove spec.stopped, and the chain continues")
 	case f.GenesisHash == "" && (f.Joins || f.restore().Reason != ""):

@@ -53,7 +53,8 @@ func (t Topology) criticalValidator() []Problem {
 		return nil
 	}
 	return risk(v1alpha1.ReasonLargestValidatorCritical,
-		"if the online validator with the most stake stops, nothing becomes final until it is back: the others would hold 2/3 of stake or less")
+		"if the online validator with the most stake stops, nothing becomes final until it is back: "+
+			"the others would hold 2/3 of stake or less")
 }
 
 func (t Topology) onlyRelay() []Problem {

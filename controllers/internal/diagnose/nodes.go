@@ -27,7 +27,8 @@ func (in *Input) NodeProblems(diskAdvice string, explainedStops map[int32]policy
 			found.Add(v1alpha1.ReasonDataDamaged,
 				"validator %d does not run: %s; %s", v.Ordinal, v.Node.Message, in.repairAdvice(v))
 		case v.HasReason(api.ReasonDiskFull):
-			found.Add(v1alpha1.ReasonDiskFull, "validator %d has a full disk (volume claim %s), and does not vote until there is free space: %s",
+			found.Add(v1alpha1.ReasonDiskFull,
+				"validator %d has a full disk (volume claim %s), and does not vote until there is free space: %s",
 				v.Ordinal, desired.ClaimName(in.Network.Name, v.Ordinal), diskAdvice)
 		case v.HasReason(api.ReasonListening), v.AwaitsChain(), v.AwaitsRecovery(), v.JoinsBySnapshot(), v.Hangs():
 			// These usually end by themselves. Other diagnoses report them if they last.

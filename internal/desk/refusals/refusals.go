@@ -1,6 +1,6 @@
 // Package refusals logs the requests that a desk refuses.
 //
-// The server calls [Watch] for each request. Whoever answers with an error, as JSON or as a page, calls [Note].
+// The server calls [Watch] for each request. A handler that writes an error, as JSON or as a page, calls [Note].
 package refusals
 
 import (
