@@ -28,14 +28,17 @@ func (c *column) hasBalances() bool {
 // this, because a column such as "Amount due" is refused without it.
 func (p *parser) checkBalance(c *column) []lineWarning {
 	var below []cell
-	agrees := false
+	equal := 0
 	for _, v := range c.cells {
-		if figure := p.figureOf(c, v); figure != nil {
-			difference := figure.Cmp(amountOf(p.rows[v.row]))
-			agrees = agrees || difference == 0
-			if difference < 0 {
-				below = append(below, v)
-			}
+		figure := p.figureOf(c, v)
+		if figure == nil {
+			continue
+		}
+		switch figure.Cmp(amountOf(p.rows[v.row])) {
+		case 0:
+			equal++
+		case -1:
+			below = append(below, v)
 		}
 	}
 	if len(below) == 0 {
@@ -46,7 +49,7 @@ func (p *parser) checkBalance(c *column) []lineWarning {
 	listsDueBills := slices.ContainsFunc(p.layout.columns, func(c *column) bool {
 		return p.layout.isQuestioned(c) && c.has(dueWords) && len(c.cells) > 0
 	})
-	isBeforePayment := listsDueBills || (c.has(openWords) && agrees)
+	isBeforePayment := listsDueBills || (c.has(openWords) && 2*equal > len(p.rows))
 	isAdvisory := !isBeforePayment || !p.layout.isQuestioned(c)
 	return []lineWarning{{text: p.describeBalances(c, below), lines: p.linesOf(below), isAdvisory: isAdvisory}}
 }

@@ -32,6 +32,9 @@ var (
 		`\d\d?[-./ ]+\pL{3,10}[-./, ]+(\d\d|\d{4})|\pL{3,9}\.? \d\d?,? \d{4})($|[ T])`)
 	// dateFiller matches what "2nd May 2027" and "2 de mayo de 2027" have beyond that.
 	dateFiller = regexp.MustCompile(`\B(st|nd|rd|th)\b| de\b`)
+	// serialDate matches a date that has lost its format in a spreadsheet: the number of days since serialEpoch.
+	serialDate  = regexp.MustCompile(`^[45]\d{4}$`)
+	serialEpoch = time.Date(1899, time.December, 30, 0, 0, 0, 0, time.UTC)
 	// monthName has a group for each month, in English, German, French, Spanish, Italian and Dutch.
 	monthName = regexp.MustCompile(`^(?:(j[aä]n|ene|gen)|(f[eé][bv])|(m[aä]+r|mr)|(a[pvb]r)|(ma[yig]|mei)|` +
 		`(jui?n|giu)|(jui?l|lug)|(aug|ao|ago)|(se[pt])|(o[ckt]t)|(nov)|(d[eéi][cz]))`)
@@ -44,6 +47,11 @@ const (
 	dayFirst dateOrder = iota
 	monthFirst
 )
+
+// saysWhenToPay reports whether a heading can only mean a date. "Due" alone may also head an amount.
+func (c *column) saysWhenToPay() bool {
+	return paymentDate.MatchString(c.heading()) || (c.has(dueWords) && (!c.has(openWords) || c.heading() == "due date"))
+}
 
 // daysAllowed is how far ahead a date in the column may be, for a payment today.
 func (c *column) daysAllowed() float64 {
@@ -84,6 +92,11 @@ func (p *parser) daysUntil(c *column, v cell, order dateOrder) (float64, bool) {
 	if !hasDigit(v.value) {
 		return 0, false
 	}
+	if serialDate.MatchString(v.value) && c.saysWhenToPay() {
+		days, _ := strconv.Atoi(v.value)
+		return serialEpoch.AddDate(0, 0, days).Sub(p.options.Now).Hours() / 24, true
+	}
+
 	text := v.value
 	if c.has(dateWords) {
 		text = dateFiller.ReplaceAllString(text, "")

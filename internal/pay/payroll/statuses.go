@@ -10,12 +10,14 @@ import (
 var (
 	// statusWords head a column in which a row should not stand out.
 	statusWords = strings.Fields("status statut payer sender debtor from")
-	// stateWords head either a status or a part of an address, so only known statuses count.
-	stateWords = strings.Fields("state estado stato")
+	// Below stateWords, only known statuses count: a state may be a part of an address.
+	stateWords = strings.Fields("state estado stato zahlstatus zahlungsstatus betaalstatus")
 	// approvalWords ask a question whose answer must be yes, and stopWords one whose answer must be no.
 	approvalWords = strings.Fields("approved approval release released freigabe freigegeben")
-	stopWords     = slices.Concat(lockupWords, strings.Fields(`paid clearing closed hold held block blocked stop disputed
-		cancelled canceled bezahlt ausgleichsdatum sperre gesperrt zahlsperre zahlungssperre payé bloqué betaald`))
+	stopWords     = slices.Concat(lockupWords, strings.Fields(`paid hold held block blocked stop disputed
+		cancelled canceled bezahlt sperre gesperrt zahlsperre zahlungssperre bloqué`))
+	// Below settledWords, only a date or a yes counts: a clearing number names a bank.
+	settledWords = strings.Fields("clearing closed ausgleichsdatum payé betaald")
 )
 
 const paidPattern = `paid|(teil)?bezahlt|payée?|pagad[ao]|pagat[ao]|betaald`
@@ -82,7 +84,7 @@ func (p *parser) speaksAgainst(c *column, v cell, usual string, order dateOrder)
 	switch {
 	case v.value == "", v.says(negative):
 		return c.has(approvalWords)
-	case hold.MatchString(v.value):
+	case hold.MatchString(v.value), c.has(settledWords) && (isDate || v.says(affirmative)):
 		return true
 	case isDate:
 		// A date of payment that only some bills have says that these are paid.
@@ -106,8 +108,7 @@ func (p *parser) speaksAgainst(c *column, v cell, usual string, order dateOrder)
 }
 
 func (c *column) saysWhetherToPay() bool {
-	isStatus := c.has(statusWords) || strings.HasSuffix(c.heading(), "status") // as in "Zahlungsstatus"
-	return isStatus || c.has(stateWords) || c.has(approvalWords) || c.has(stopWords) || c.has(dateWords)
+	return slices.ContainsFunc([][]string{statusWords, stateWords, approvalWords, stopWords, dateWords}, c.has)
 }
 
 // usualValue returns the value of most rows, which need not be a known one. It is empty if there is none, or if a known
