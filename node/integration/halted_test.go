@@ -12,15 +12,18 @@ import (
 // metric is the value of a metric without labels at node i.
 func (network *testNet) metric(i int, name string) float64 {
 	network.t.Helper()
-	resp, err := http.Get(fmt.Sprintf("http://127.0.0.1:%d/metrics", network.nodes[i].ports.Private))
-	if err != nil {
-		network.t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	if err != nil {
-		network.t.Fatal(err)
-	}
+	var text []byte
+	network.eventually("the node serves its metrics", func() bool {
+		resp, err := http.Get(fmt.Sprintf("http://127.0.0.1:%d/metrics", network.nodes[i].ports.Private))
+		if err != nil {
+			network.t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		if text, err = io.ReadAll(resp.Body); err != nil {
+			network.t.Fatal(err)
+		}
+		return resp.StatusCode != http.StatusServiceUnavailable // on a busy machine, a scrape may time out
+	})
 	found := regexp.MustCompile(`(?m)^` + name + ` (\S+)$`).FindSubmatch(text)
 	if found == nil {
 		network.t.Fatalf("node %d has no metric %s", i, name)
