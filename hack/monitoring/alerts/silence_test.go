@@ -47,6 +47,7 @@ var healthyNetwork = state{
 	"up{NODE}": "1", "posnet_total_stake{NODE}": "4", "posnet_online_stake{NODE}": "4",
 	"posnet_chain_height{NODE}": "9+1", "posnet_disk_free_bytes{NODE}": "1e9",
 	"up{PEER}": "1", "posnet_disk_free_bytes{PEER}": "1e9",
+	"posnet_disk_size_bytes{NODE}": "1e9", "posnet_disk_size_bytes{PEER}": "1e9",
 }
 
 // incidents has a state that fires each critical alert.
@@ -58,7 +59,7 @@ var incidents = map[string]state{
 		"posnet_chain_height{NODE}": "7", "posnet_block_due{NODE}": "1", "posnet_validator_active{NODE}": "1",
 	}),
 	"PosnetDisksFull": healthyNetwork.with(state{
-		"posnet_disk_free_bytes{PEER}": "1", "posnet_disk_size_bytes{PEER}": "1e9", "posnet_validator_stake{PEER}": "2",
+		"posnet_disk_free_bytes{PEER}": "1", "posnet_validator_stake{PEER}": "2",
 	}),
 	"PosnetCertificateExpired": healthyNetwork.
 		with(state{authorityExpiry: "1", "posnet_http_certificate_expiry_timestamp_seconds{NODE}": "1e9"}),
@@ -144,6 +145,24 @@ func TestNoCriticalAlertEndsBecauseThingsGetWorse(t *testing.T) {
 			input = append(input, story(cluster, incident, worse)...)
 			checks = append(checks, firesThroughout(alert, cluster, phase-1, 3*phase))
 		}
+	}
+	checkStories(t, input, checks)
+}
+
+func TestNoCriticalAlertEndsBecauseNodesHaveRestarted(t *testing.T) {
+	t.Parallel()
+	const disksFull, tooNew = "PosnetDisksFull", "too new for a forecast"
+	input := story(tooNew, incidents[disksFull], healthyNetwork.with(state{"posnet_disk_free_bytes{PEER}": "1e8"}))
+	checks := []any{firesThroughout(disksFull, tooNew, phase-1, 2*phase)}
+
+	// A node that cannot open its database is up, and all its gauges are 0.
+	for _, alert := range []string{disksFull, "PosnetNoQuorum", "PosnetChainHalted"} {
+		waiting := state{}
+		for series := range incidents[alert].withoutOperator().without("up{") {
+			waiting[series] = "0"
+		}
+		input = append(input, story(alert, incidents[alert], incidents[alert].with(waiting))...)
+		checks = append(checks, firesThroughout(alert, alert, phase-1, 2*phase))
 	}
 	checkStories(t, input, checks)
 }

@@ -50,9 +50,11 @@ var alerts = []alert{
 	{
 		// A block that comes outweighs that one is due. An idle chain owes none, however long it stands, and one node that is cut off
 		// with a transaction of its own does not speak for the others.
+		// The total stake takes the nodes that cannot open their database out of the average: they report 0 for both.
 		heading: "PosnetChainHalted", priority: 1, name: "The chain has halted",
 		message: "A block has been due for three minutes.",
-		window:  "min(last_3m)", expression: "avg:block_due - diff(max:chain_height)", by: eachNetwork, comparator: ">=", threshold: 0.5,
+		window:  "min(last_3m)", expression: "avg:block_due * max:total_stake / avg:total_stake - diff(max:chain_height)",
+		by: eachNetwork, comparator: ">=", threshold: 0.5,
 	},
 	{
 		// Nodes that are all gone report nothing; the operator still does. A network that was deleted has no series and stays quiet, and one
