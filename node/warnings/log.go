@@ -56,6 +56,7 @@ func (o *observation) isCurrent() bool { return !o.stuck && !o.behind && !o.view
 type warningLog struct {
 	incidents  incidents
 	validators validatorLog
+	height     uint64 // at the last check
 }
 
 func newWarningLog(cfg *Config) *warningLog {
@@ -80,6 +81,11 @@ func (l *warningLog) update(o *observation) {
 	if o.slowSync > 0 {
 		found[reasonSlowDisk] = slowDisk(o.slowSync, l.validators.pod(l.validators.self))
 	}
+	if o.behind && o.view.Height == l.height && !o.stuck && !o.view.DiskFull {
+		found[api.StateCatchingUp] = l.stalledCatchUp(o.view.Height)
+	}
+	l.height = o.view.Height
+
 	if o.isCurrent() {
 		l.validators.logSetChanges(o)
 		l.validators.addOffline(o.view, found)
@@ -104,6 +110,17 @@ func (l *warningLog) problemOf(w api.Warning, o *observation) problem {
 		p.subject = append(p.subject, l.validators.pod(l.validators.self))
 	}
 	return p
+}
+
+// stalledCatchUp is the problem of a node that is behind its peers, and stays at one height.
+func (l *warningLog) stalledCatchUp(height uint64) problem {
+	return problem{
+		incidentKind: incidentKind{slog.LevelWarn, startTime,
+			"node is behind and gains no blocks", "node gains blocks again"},
+		subject:  []any{"reason", api.StateCatchingUp, l.validators.pod(l.validators.self)},
+		details:  []any{"height", height},
+		resolved: func(later *observation) bool { return later.view.Height > height },
+	}
 }
 
 // isResolved reports whether a warning that was last found at some height has ended, and is not merely hidden.

@@ -106,6 +106,21 @@ func TestAStartIsNoIncidentUnlessItLasts(t *testing.T) {
 	n.logsWithin(60, "WARN no quorum reachable since the start web-0", "WARN validator offline web-1")
 }
 
+func TestCatchingUpIsAnIncidentOnlyWithoutProgress(t *testing.T) {
+	t.Parallel()
+	n := newLoggingNode(t)
+	n.behind = true
+	for range 3 {
+		n.view.Height++
+		n.logsWithin(50)
+	}
+	n.logsWithin(41, "WARN node is behind and gains no blocks web-0")
+
+	n.view.Height++
+	n.behind = false
+	n.logsWithin(10, "INFO node gains blocks again web-0 1m30s")
+}
+
 func TestAHaltDoesNotEndBecauseSomethingHidesIt(t *testing.T) {
 	t.Parallel()
 	n := newLoggingNode(t)
