@@ -22,8 +22,10 @@ const (
 	liveTimeout = 10 * time.Second
 	// maxPodsAsked limits the wait in a large network that is unreachable.
 	maxPodsAsked = 3
-	// maxRecordAge is the five minutes within which the operator records a new height, and a margin for its polling.
-	maxRecordAge = 6 * time.Minute
+	// pollingMargin is how long the operator may take to notice a block.
+	pollingMargin = time.Minute
+	// maxRecordAge adds the five minutes within which it records a new height.
+	maxRecordAge = 5*time.Minute + pollingMargin
 )
 
 // liveState is what the plugin itself has found out about a validator; empty if nothing.
@@ -62,7 +64,25 @@ func (c *cluster) observe(ctx context.Context, n *network) {
 	for i := 0; i < min(len(pods), maxPodsAsked) && s.LiveFrom == ""; i++ {
 		c.refresh(ctx, s, pods[i])
 	}
-	s.Outdated = s.whyOutdated(recordedHeight)
+	s.Outdated = s.whyOutdated()
+	if s.Outdated == "" && c.hasMissedBlocks(ctx, s, recordedHeight) {
+		s.Outdated = fmt.Sprintf("it ends at height %d", recordedHeight)
+	}
+}
+
+// hasMissedBlocks reports whether the operator should have recorded a greater height by now.
+func (c *cluster) hasMissedBlocks(ctx context.Context, s *status, recordedHeight uint64) bool {
+	if s.Height <= recordedHeight || s.RecordedAt.IsZero() || time.Since(s.RecordedAt) <= maxRecordAge {
+		return false
+	}
+
+	// On a quiet chain, an old record is current until the next block.
+	ctx, cancel := context.WithTimeout(ctx, liveTimeout)
+	defer cancel()
+	var next api.Block
+	err := c.kubectlJSON(ctx, &next, "exec", s.LiveFrom, "--container=node", "--",
+		"posnet", "query", "block", strconv.FormatUint(recordedHeight+1, 10), "--output=json")
+	return err != nil || time.Since(next.Time.Time) > pollingMargin
 }
 
 // addPods notes the state of each validator's pod, also of those that the record lacks. It returns their names, with
@@ -152,15 +172,12 @@ func (v *validatorStatus) update(reported []api.Validator) {
 
 // whyOutdated returns the evidence that the record does not describe the present, or "". Even a running operator may
 // hang, or lack a permission.
-func (s *status) whyOutdated(recordedHeight uint64) string {
+func (s *status) whyOutdated() string {
 	if s.Operator == operatorDown {
 		return "no operator updates it"
 	}
 	if s.condition("Ready").Status == "True" && s.LiveQuorum != nil && !*s.LiveQuorum {
 		return s.LiveFrom + " sees no quorum"
-	}
-	if s.Height > recordedHeight && !s.RecordedAt.IsZero() && time.Since(s.RecordedAt) > maxRecordAge {
-		return fmt.Sprintf("it ends at height %d", recordedHeight)
 	}
 	if s.Operator == operatorRunning {
 		return "" // it and a node may differ on a single validator, such as in each step of a rollout

@@ -82,6 +82,22 @@ func TestStatusNeverPresentsAnOldRecordAsLive(t *testing.T) {
 	}
 }
 
+func TestTheOldRecordOfAQuietChainIsCurrentUntilItMissesABlock(t *testing.T) {
+	t.Parallel()
+	const askBlock = "exec web-0 --container=node -- posnet query block 43 --output=json"
+	for year, want := range map[string]bool{"2020": true, "2100": false} {
+		kubectl := fakeKubectl{
+			list:          stableWith(`"heightTime":"2020-01-01T00:00:00Z",` + storedParts)[list],
+			listOperators: items(operatorPod("True", "")),
+			askFirstNode:  nodeAnswer(43, true),
+			askBlock:      `{"time":"` + year + `-01-02T00:00:00.000Z"}`,
+		}
+		if out := clitest.Must(t, kubectl.plugin(), "status"); strings.Contains(out, "OUTDATED") != want {
+			t.Errorf("with a next block in %s, want outdated to be %t:\n%s", year, want, out)
+		}
+	}
+}
+
 func TestOnlyAReadyOperatorOfTheNamespaceCounts(t *testing.T) {
 	t.Parallel()
 	const own = `"args":["--watch-namespaces=$(OWN)"],
