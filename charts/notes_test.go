@@ -35,7 +35,7 @@ var commandBlock = regexp.MustCompile(`^\s*(kubectl|make|kind) `)
 // paste gives each block of commands to a shell. It returns the calls, and the network that was applied.
 func paste(t *testing.T, notes string) (calls string, applied v1alpha1.PoSNetwork) {
 	t.Helper()
-	const stubs = `kubectl() { echo "kubectl $* "; if [ "$1" = apply ]; then cat >applied; fi; }
+	const stubs = `kubectl() { echo "kubectl $* "; if [[ "$*" = *"-f -" ]]; then cat >applied; fi; }
 make() { echo "make $*"; }
 kind() { echo "kind $*"; }
 `
@@ -67,6 +67,7 @@ func TestTheNotesRunAsPrintedInAWatchedNamespace(t *testing.T) {
 		{"--set watchNamespaces={missing,team-b}", "team-b", "kubectl create namespace missing"},
 		{"--set watchNamespaces={missing}", "missing", "kubectl create namespace missing"},
 		{"--is-upgrade", "team-a", "stay on their current image"},
+		{"--is-upgrade", "team-a", "kubectl create --save-config"},
 		{"--is-upgrade", "team-a", "kubectl rollout status deployment/"},
 		{"--is-upgrade --set watchNamespaces={team-b}", "team-b", "team-b -o wide"},
 		{"--values posnet/ci/nothing.yaml --set replicas=2", "team-a", "leaderElection=true"},
