@@ -3,6 +3,7 @@ package controllers
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,8 +15,15 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 )
 
-// limitMemory gives the namespace a quota for the memory limits of its pods.
+// limitMemory gives the namespace a quota for the memory limits of its pods. The label "mesh" adds a sidecar of 100Mi.
 func (w *fakeCluster) limitMemory(limit string) {
+	usage := func(pod *corev1.Pod) *resource.Quantity {
+		memory := pod.Spec.Containers[0].Resources.Limits.Memory()
+		if pod.Labels["mesh"] != "" {
+			memory.Add(resource.MustParse("100Mi"))
+		}
+		return memory
+	}
 	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "team"}}
 	if !w.get(quota.Name, quota) {
 		w.must(w.api.Create(w.t.Context(), quota))
@@ -24,15 +32,15 @@ func (w *fakeCluster) limitMemory(limit string) {
 	w.admitPod = func(pod *corev1.Pod, _ bool) string {
 		var used resource.Quantity
 		for _, other := range w.pods() {
-			used.Add(*other.Spec.Containers[0].Resources.Limits.Memory())
+			used.Add(*usage(&other))
 		}
 		quota.Status.Hard = corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse(limit)}
 		quota.Status.Used = corev1.ResourceList{corev1.ResourceLimitsMemory: used}
 		w.must(w.api.Status().Update(w.t.Context(), quota))
 
-		used.Add(*pod.Spec.Containers[0].Resources.Limits.Memory())
+		used.Add(*usage(pod))
 		if used.Cmp(resource.MustParse(limit)) > 0 {
-			return "exceeded quota: team, limited: limits.memory=" + limit
+			return fmt.Sprintf("exceeded quota: team, requested: limits.memory=%s, limited: limits.memory=%s", usage(pod), limit)
 		}
 		return ""
 	}
@@ -87,6 +95,40 @@ func TestARefusedRolloutContinuesOnceTheQuotaSufficesForAllPods(t *testing.T) {
 			log.wantInOrder("RolloutResumed", "limits.memory from 512Mi to "+tc.memory, "RolloutFinished")
 		})
 	}
+}
+
+func TestAQuotaMustAlsoSufficeForWhatAdmissionAddsToAPod(t *testing.T) {
+	t.Parallel()
+	w, r, _ := loggedNetwork(t, `{}`)
+	w.limitMemory("2Gi")
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.PodTemplate.Labels = map[string]string{"mesh": "on"} })
+	w.rounds(r, 8)
+
+	w.runFor(r, 3, time.Minute)
+	w.wantStalled(v1alpha1.ReasonRolloutBlocked, "the rollout needs 2448Mi")
+	if len(w.evicted) != 1 {
+		t.Fatalf("while the quota is too low, %v were evicted", w.evicted)
+	}
+
+	w.limitMemory("2448Mi")
+	w.runFor(r, 1, time.Minute)
+	w.untilRolledOut(r)
+}
+
+func TestALongRefusalLeavesRoomForTheAdvice(t *testing.T) {
+	t.Parallel()
+	w, r, _ := loggedNetwork(t, `{}`)
+	w.admitPod = func(pod *corev1.Pod, _ bool) string {
+		if pod.Spec.Containers[0].Image == "posnet:v2" {
+			return "denied request: " + strings.Repeat("a label is missing, ", 100)
+		}
+		return ""
+	}
+	w.declareTag("v2")
+	w.rounds(r, 8)
+
+	w.runFor(r, 3, time.Minute)
+	w.wantStalled(v1alpha1.ReasonRolloutBlocked, "spec.metadata", "annotate statefulset demo posnet.dev/templates-")
 }
 
 func TestARefusalOfAFewSecondsNeverStallsARollout(t *testing.T) {

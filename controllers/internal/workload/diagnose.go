@@ -11,6 +11,9 @@ import (
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
+// maxCause limits the bytes of a cause, such as a policy's list of violations, so that the advice fits into a message.
+const maxCause = 600
+
 // DiagnoseRollout reports a template that has failed, or pods that fail on the newest one for the reason why.
 func (in *Input) DiagnoseRollout(templates view.TemplateResult, failingPods []int32, why string) (found problem.List) {
 	switch {
@@ -21,11 +24,11 @@ func (in *Input) DiagnoseRollout(templates view.TemplateResult, failingPods []in
 		found.Add(v1alpha1.ReasonRolloutBlocked,
 			"%s; the StatefulSet could not be reverted, so each new pod gets this template: "+
 				"drain no machine, and correct the spec, or fix what keeps the pod from running%s",
-			templates.Failed.Why, problem.BackoffAdvice(in.PodsInBackoff()))
+			problem.Truncate(templates.Failed.Why, maxCause), problem.BackoffAdvice(in.PodsInBackoff()))
 	case templates.Failed != nil:
 		found.Add(v1alpha1.ReasonRolloutBlocked,
 			"%s; the other pods stay on the last template that worked, and so does one that is drained: %s",
-			templates.Failed.Why, in.rolloutAdvice(templates.Failed))
+			problem.Truncate(templates.Failed.Why, maxCause), in.rolloutAdvice(templates.Failed))
 		found[0].MayPass = wasRefused(templates.Failed) // as by a webhook that was down
 	case len(failingPods) > 0:
 		found.Add(v1alpha1.ReasonRolloutBlocked,
@@ -67,7 +70,8 @@ func (in *Input) DiagnoseTerminatingPods(now time.Time) (found problem.List) {
 func (in *Input) DiagnoseMissingPods() (found problem.List) {
 	if in.PodRefusal.Why != "" {
 		found.Add(v1alpha1.ReasonPodsNotCreated, "%d of %d pods exist: %s; %s",
-			len(in.Pods), *in.StatefulSet.Spec.Replicas, in.PodRefusal.Why, refusalAdvice(in.PodRefusal.Why))
+			len(in.Pods), *in.StatefulSet.Spec.Replicas,
+			problem.Truncate(in.PodRefusal.Why, maxCause), refusalAdvice(in.PodRefusal.Why))
 	}
 	return found
 }
