@@ -193,6 +193,10 @@ func TestANewNetworkWaitsForItsCertificateAndNeverServesPlainHTTP(t *testing.T) 
 	w.runFor(w.r, 2, time.Minute)
 	w.wantStalled(v1alpha1.ReasonCertificateMissing, "demo-api.default.svc")
 
+	w.putSecret("tls", map[string]string{"tls.crt": "no certificate", "tls.key": "no key"})
+	w.runFor(w.r, 2, time.Minute)
+	w.wantStalled(v1alpha1.ReasonCertificateInvalid, "Secret tls")
+
 	authority := w.issue(time.Time{})
 	w.settle(func() {
 		w.wantPlainHTTP(desired.PlainHTTPLocal)

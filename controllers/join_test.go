@@ -183,6 +183,25 @@ func TestALostTreasuryOfAJoinedNetworkIsNotReplaced(t *testing.T) {
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryMissing, "")
 }
 
+func TestPodsThatCouldNotJoinBecomeReadyOnceAPeerAnswers(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, joinSpec)
+	r := w.operator()
+	w.invite(w.chainOfOthers(), blockAt(100), seed)
+	for ordinal := range int32(4) {
+		w.joins[ordinal], w.says[ordinal] = api.ReasonJoiningBySnapshot, "looking for peers; no peer is connected"
+	}
+	w.rounds(r, 2)
+	w.runFor(r, 2, trustedblock.JoinTimeout)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeTrouble, "check the peers")
+
+	clear(w.joins)
+	clear(w.says)
+	w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxTransfer, To: w.treasuryAddress(), Amount: 6000 * onePOS})
+	w.untilStaked(r, "1000 1000 1000 1000")
+	w.untilReady(r)
+}
+
 func TestTheStatusOfPodsThatCannotJoinNamesTheCause(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, joinSpec)

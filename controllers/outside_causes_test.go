@@ -158,6 +158,15 @@ webhooks: [{name: erp, url: "https://erp.example"}]}`,
 			return func() { w.putSecret("tokens", map[string]string{"token": "the-first-token-0123456789"}) }
 		},
 	},
+	"a missing pull Secret in a rollout": {
+		spec: `{}`, running: true, rollsOut: true,
+		reason: v1alpha1.ReasonStartAtRisk, grace: problem.GracePeriod,
+		says: "Secret registry does not exist",
+		apply: func(w *fakeCluster, _ *Reconciler) func() {
+			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.PullSecrets = []string{"registry"} })
+			return func() { w.putSecret("registry", map[string]string{corev1.DockerConfigJsonKey: "{}"}) }
+		},
+	},
 	"a policy on the labels of pods": {
 		reason: v1alpha1.ReasonPodsNotCreated, says: "spec.metadata", grace: problem.GracePeriod,
 		apply: func(w *fakeCluster, _ *Reconciler) func() {

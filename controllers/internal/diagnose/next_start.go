@@ -35,7 +35,10 @@ func (s *Diagnoser) NextStart(ctx context.Context, in *Input, genesis policy.Gen
 	})
 	installing := len(in.Pods.WithGenesis()) == 0 && s.Now().Sub(in.Network.CreationTimestamp.Time) < view.InstallTimeout
 	for _, message := range findings {
-		found = append(found, policy.Problem{Reason: v1alpha1.ReasonStartAtRisk, Message: message, Transient: installing})
+		found = append(found, policy.Problem{
+			Reason: v1alpha1.ReasonStartAtRisk, Message: message, Transient: installing,
+			MayPass: preflight.MayPass(message),
+		})
 	}
 	return found, err
 }

@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -106,13 +107,21 @@ func (in Input) fault(n need, object Object) string {
 	return ""
 }
 
+const (
+	loginEffect  = ", so a machine may be unable to pull the image: correct that, or remove it from spec.image.pullSecrets"
+	missingLogin = "does not exist" + loginEffect
+)
+
+// MayPass reports whether a finding is a missing pull Secret, which may be applied just after the spec. For other
+// objects, [Missing] holds the new template back.
+func MayPass(finding string) bool { return strings.HasSuffix(finding, missingLogin) }
+
 func loginFault(secret Object) string {
-	const effect = ", so a machine may be unable to pull the image: correct that, or remove it from spec.image.pullSecrets"
 	switch {
 	case !secret.Exists:
-		return "does not exist" + effect
+		return missingLogin
 	case !json.Valid(secret.Data[corev1.DockerConfigJsonKey]) && !json.Valid(secret.Data[corev1.DockerConfigKey]):
-		return "has no credentials for a registry" + effect
+		return "has no credentials for a registry" + loginEffect
 	}
 	return ""
 }
