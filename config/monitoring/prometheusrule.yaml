@@ -230,11 +230,12 @@ spec:
         runbook: docs/troubleshooting.md#posnetpoolfull
 
     # Which clock is wrong cannot be told from here: blocks follow the fastest one, so that the others seem slow. A chain at rest keeps its
-    # last value, which says nothing of now.
+    # last value, which says nothing of now. If blocks are seconds apart, only those of the fast validator show its lead.
     - alert: PosnetClocksDiffer
       expr: |
         max by (cluster, namespace, network) (
-          abs(posnet_proposal_time_offset_seconds) and changes(posnet_chain_height[10m]) >= 5
+          (max_over_time(posnet_proposal_time_offset_seconds[5m]) > 1 or abs(posnet_proposal_time_offset_seconds))
+          and changes(posnet_chain_height[10m]) >= 5
         ) > 1
       for: 10m
       labels:

@@ -669,6 +669,19 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetClocksDiffer",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
 
+- name: a fast clock shows in every fourth block, and is then corrected
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-operator",namespace="posnet-system",pod="operator-0"}', values: '1x25'}
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '7+1x25'}
+  - {series: 'posnet_proposal_time_offset_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '3 0x2 3 0x2 3 0x2 3 0x2 3 0x8'}
+  promql_expr_test:
+  - eval_time: 18m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetClocksDiffer",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - {eval_time: 22m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
 - name: a peer of a private chain stays open
   interval: 1m
   input_series:
