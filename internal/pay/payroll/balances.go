@@ -49,7 +49,9 @@ func (p *parser) checkBalance(c *column) []lineWarning {
 	listsDueBills := slices.ContainsFunc(p.layout.columns, func(c *column) bool {
 		return p.layout.isQuestioned(c) && c.has(dueWords) && len(c.cells) > 0
 	})
-	isBeforePayment := listsDueBills || (c.has(openWords) && 2*equal > len(p.rows))
+	zeros := cellsWhere(below, func(v cell) bool { return p.figureOf(c, v).Sign() == 0 })
+	isUsuallyEqual := 2*equal >= len(p.rows) && equal > len(zeros)
+	isBeforePayment := listsDueBills || (c.has(openWords) && isUsuallyEqual)
 	isAdvisory := !isBeforePayment || !p.layout.isQuestioned(c)
 	return []lineWarning{{text: p.describeBalances(c, below), lines: p.linesOf(below), isAdvisory: isAdvisory}}
 }

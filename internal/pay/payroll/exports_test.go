@@ -154,6 +154,8 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Open balance", "700|0|400", "[2]"},
 		{"Outstanding", "300", "[1]?"},
 		{"Due date;Outstanding", "2027-01-01;300", "[1]"},
+		{"Open balance", "400|200", "[1]"},
+		{"Outstanding", "700|50|100", "[2 3]?"},
 		{"Outstanding", "700|0", "[2]?"},
 		{"Clearing number;Lieferstatus;Montant payé", "8327;erledigt;50|6000;offen;0|8327;erledigt;0", "[]"},
 		{"Zahlungsstatus", "offen|ausgeglichen", "[2]"},
