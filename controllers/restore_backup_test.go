@@ -256,6 +256,13 @@ func TestAFailedRestoreIsNeverRolledBackAndFollowsACorrectedSpec(t *testing.T) {
 				}
 			}
 			w.wantNotReady(v1alpha1.ReasonRestoring, "")
+
+			if !w.get(w.treasury.Name, &corev1.Secret{}) {
+				w.restoreTreasury()
+			}
+			w.untilRestored()
+			w.replaceAll()
+			w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 		})
 	}
 }
