@@ -3,7 +3,6 @@ package payroll
 import (
 	"fmt"
 	"math/big"
-	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/csvtext"
@@ -11,22 +10,22 @@ import (
 
 // Words in the heading of a column that may have what is left to pay of a bill.
 var (
-	openWords = strings.Fields(`open outstanding unpaid due residual offen offener fälliger dû ouvert
-		pendiente adeudado residuo aperto dovuto openstaand`)
-	// balanceWords may also mean the balance of an account, or what is left after this payment.
-	balanceWords = strings.Fields("balance remaining saldo solde rest restbetrag reste restant restante restbedrag")
+	openWords = strings.Fields("open offen offener ouvert aperto openstaand")
+	// The other balanceWords may also mean the balance of an account, or what is left after this payment.
+	balanceWords = append(strings.Fields(`balance outstanding remaining residual unpaid due saldo rest restbetrag fälliger
+		solde reste restant dû pendiente restante adeudado residuo dovuto restbedrag`), openWords...)
 	// otherWords give those another meaning, as in "Balance after payment", "Days outstanding" or "Past due".
 	otherWords = strings.Fields("after new account running opening days tage past not date qty quantity hours tax vat")
 )
 
 func (c *column) hasBalances() bool {
 	isAgeRange := hasDigit(c.name) // such as "Due 1-30"
-	return (c.has(openWords) || c.has(balanceWords)) && !c.has(otherWords) && !isAgeRange
+	return c.has(balanceWords) && !c.has(otherWords) && !isAgeRange
 }
 
 // checkBalance warns of the rows whose open balance in a column is below their amount. --ignore-column does not silence
 // this, because a column such as "Amount due" is refused without it.
-func (p *parser) checkBalance(c *column) []lineWarning {
+func (p *parser) checkBalance(c *column, isStrict bool) []lineWarning {
 	var below []cell
 	equal := 0
 	for _, v := range c.cells {
@@ -45,14 +44,8 @@ func (p *parser) checkBalance(c *column) []lineWarning {
 		return nil
 	}
 
-	// --strict must not refuse a correct file that has the balance after each payment.
-	listsDueBills := slices.ContainsFunc(p.layout.columns, func(c *column) bool {
-		return p.layout.isQuestioned(c) && c.has(dueWords) && len(c.cells) > 0
-	})
-	zeros := cellsWhere(below, func(v cell) bool { return p.figureOf(c, v).Sign() == 0 })
-	isUsuallyEqual := 2*equal >= len(p.rows) && equal > len(zeros)
-	isBeforePayment := listsDueBills || (c.has(openWords) && isUsuallyEqual)
-	isAdvisory := !isBeforePayment || !p.layout.isQuestioned(c)
+	isCertain := c.has(openWords) && 2*equal >= len(p.rows)
+	isAdvisory := !p.layout.isQuestioned(c) || (!isStrict && !isCertain)
 	return []lineWarning{{text: p.describeBalances(c, below), lines: p.linesOf(below), isAdvisory: isAdvisory}}
 }
 

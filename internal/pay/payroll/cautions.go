@@ -32,8 +32,10 @@ func (c *column) cellOf(row int) cell {
 	return cell{row: row}
 }
 
-// has reports whether the column's name has one of these words.
-func (c *column) has(list []string) bool { return hasAny(c.words, list) }
+// has reports whether the list has a word of the column's name, or the whole heading.
+func (c *column) has(list []string) bool {
+	return hasAny(c.words, list) || slices.Contains(list, c.heading())
+}
 
 // heading returns the words of the column's name in lower case, with spaces between them.
 func (c *column) heading() string { return strings.Join(c.words, " ") }
@@ -56,14 +58,13 @@ func (l *layout) keepUnused(row int, r record) {
 
 // cautions returns the first warnings about rows that an unused column speaks against.
 func (p *parser) cautions() (warnings []lineWarning) {
-	const atOnce = "every row is paid at once"
-	order := p.likelyDateOrder()
+	order, isStrict := p.likelyDateOrder(), p.layout.isCoveredByStrict()
 	for _, c := range p.layout.matching(func(c *column) bool { return len(c.cells) > 0 }) {
 		if len(warnings) >= maxErrors {
 			break
 		}
 		if c.hasBalances() {
-			warnings = append(warnings, p.checkBalance(c)...)
+			warnings = append(warnings, p.checkBalance(c, isStrict)...)
 		}
 		if !p.layout.isQuestioned(c) {
 			continue
@@ -73,10 +74,8 @@ func (p *parser) cautions() (warnings []lineWarning) {
 			warnings = append(warnings, p.cautionAbout(c, foreign, "no amount is converted"))
 		}
 		if marked := p.standingOut(c, order); len(marked) > 0 {
-			warnings = append(warnings, p.cautionAbout(c, marked, atOnce))
-		} else if paid := cellsWhere(c.cells, func(v cell) bool { return v.says(paidStatus) }); len(paid) > 0 {
-			warning := p.cautionAbout(c, paid, atOnce)
-			warning.isAdvisory = true // its heading names no status, so it may be the freight that is paid
+			warning := p.cautionAbout(c, marked, "every row is paid at once")
+			warning.isAdvisory = !isStrict
 			warnings = append(warnings, warning)
 		}
 	}

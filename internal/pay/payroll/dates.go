@@ -19,8 +19,8 @@ const (
 )
 
 var (
-	dueWords  = strings.Fields("due maturity fällig fälligkeit zahlungsziel échéance vencimiento scadenza vervaldatum")
-	dateWords = append(strings.Fields("date when execution schedule scheduled datum termin fecha"), dueWords...)
+	dueDateWords = append(strings.Fields("maturity fällig fälligkeit zahlungsziel échéance vencimiento scadenza"), "due date")
+	dateWords    = append(strings.Fields("date due when execution schedule scheduled datum termin fecha"), dueDateWords...)
 	// unrelatedDateWords head a date that says nothing about when to pay. The year of birth 65 would be read as 2065.
 	unrelatedDateWords = strings.Fields("birth dob end expiry expires valid review geburtsdatum ende vertragsende gültig")
 	// paymentDate matches the heading of the day of a payment, as opposed to its deadline.
@@ -29,9 +29,9 @@ var (
 
 	// date matches 2027-01-31, 31.1.27, 1/31/2027, 31 Jan 2027 and January 31, 2027, also with a weekday or a time.
 	date = regexp.MustCompile(`^(?:\pL+[.,]* )?(\d{4}[-./]\d\d?[-./]\d\d?|\d\d?[-./] ?\d\d?[-./] ?(\d\d|\d{4})|` +
-		`\d\d?[-./ ]+\pL{3,10}[-./, ]+(\d\d|\d{4})|\pL{3,9}\.? \d\d?,? \d{4})($|[ T])`)
-	// dateFiller matches what "2nd May 2027" and "2 de mayo de 2027" have beyond that.
-	dateFiller = regexp.MustCompile(`\B(st|nd|rd|th)\b| de\b`)
+		`\d\d?[-. ]+\pL{3,9}[-., ]+(\d\d|\d{4})|\pL{3,9}\.? \d\d?,? \d{4})($|[ T])`)
+	// dateFiller matches what "2nd May 2027" and "2 de septiembre de 2027" have beyond that.
+	dateFiller = regexp.MustCompile(`\B(st|nd|rd|th|iembre)\b| de\b`)
 	// serialDate matches a date that has lost its format in a spreadsheet: the number of days since serialEpoch.
 	serialDate  = regexp.MustCompile(`^[45]\d{4}$`)
 	serialEpoch = time.Date(1899, time.December, 30, 0, 0, 0, 0, time.UTC)
@@ -47,11 +47,6 @@ const (
 	dayFirst dateOrder = iota
 	monthFirst
 )
-
-// saysWhenToPay reports whether a heading can only mean a date. "Due" alone may also head an amount.
-func (c *column) saysWhenToPay() bool {
-	return paymentDate.MatchString(c.heading()) || (c.has(dueWords) && (!c.has(openWords) || c.heading() == "due date"))
-}
 
 // daysAllowed is how far ahead a date in the column may be, for a payment today.
 func (c *column) daysAllowed() float64 {
@@ -92,12 +87,12 @@ func (p *parser) daysUntil(c *column, v cell, order dateOrder) (float64, bool) {
 	if !hasDigit(v.value) {
 		return 0, false
 	}
-	if serialDate.MatchString(v.value) && c.saysWhenToPay() {
+	if serialDate.MatchString(v.value) && (c.has(dueDateWords) || paymentDate.MatchString(c.heading())) {
 		days, _ := strconv.Atoi(v.value)
 		return serialEpoch.AddDate(0, 0, days).Sub(p.options.Now).Hours() / 24, true
 	}
 
-	text := v.value
+	text := strings.ReplaceAll(v.value, "/", "-")
 	if c.has(dateWords) {
 		text = dateFiller.ReplaceAllString(text, "")
 		if compact, err := time.Parse("20060102", text); err == nil {

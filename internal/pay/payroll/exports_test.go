@@ -158,8 +158,8 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Outstanding", "700|50|100", "[2 3]?"},
 		{"Outstanding", "700|0", "[2]?"},
 		{"Clearing number;Lieferstatus;Montant payé", "8327;erledigt;50|6000;offen;0|8327;erledigt;0", "[]"},
-		{"Zahlungsstatus", "offen|ausgeglichen", "[2]"},
-		{"Payé", "Non|Oui", "[2]"},
+		{"Zahlungsstatus", "offen|ausgeglichen", "[2]?"},
+		{"Payé", "Non|Oui", "[2]?"},
 		{"Due date;Past due", "46389;47000|46632;0", "[2]"},
 		{"Contract end", "2030-01-01", "[]"},
 		{"Open balance", "0|0|0", "[1 2 3]?"},
@@ -203,6 +203,17 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Status", "5 days overdue|Overdue (partially paid)|Due, not paid", "[2]"},
 		{"Employee status", "Terminated|Terminated|Active", "[1 2]"},
 		{"State", "Ready|Failed|Ready", "[2]"},
+		{"Source account", "Main|Trust|Main", "[2]"},
+		{"Payer reference;Net à payer", "R1;700|R2;200|R3;400", "[]"},
+		// --strict of release 0.7.0 paid these files, which may be correct.
+		{"Invoice date", "2026-12-01|2027-09-01", "[2]?"},
+		{"Outstanding", "700|200|100", "[3]?"},
+		{"Approval", "Approved||Approved", "[2]?"},
+		{"Order closed", "No|Yes", "[2]?"},
+		{"Warranty", "02/Sep/2029", "[1]?"},
+		// It refused these, which are wrong.
+		{"Status;Balance", "Not Paid;700|Not Paid;50", "[2]"},
+		{"Date;Note", "2026-12-01;|2026-12-02;Paid", "[2]"},
 		{"Lockup", "2027-02-01", "[1]"},
 	} {
 		lines := []string{"to;amount;" + c.header}

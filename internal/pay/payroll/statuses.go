@@ -8,10 +8,11 @@ import (
 
 // Words in the heading of a column that may say whether to pay.
 var (
-	// statusWords head a column in which a row should not stand out.
-	statusWords = strings.Fields("status statut payer sender debtor from")
-	// Below stateWords, only known statuses count: a state may be a part of an address.
-	stateWords = strings.Fields("state estado stato zahlstatus zahlungsstatus betaalstatus")
+	// scheduleWords head a column in which no row should stand out.
+	scheduleWords = slices.Concat(dateWords, approvalWords, stopWords,
+		strings.Fields("status statut state estado stato payer sender debtor from"), []string{"source account"})
+	// Below nameWords, values differ in a correct file, as in "State or province", "Approved by" or "Net à payer".
+	nameWords = strings.Fields("state estado stato by reference ref à")
 	// approvalWords ask a question whose answer must be yes, and stopWords one whose answer must be no.
 	approvalWords = strings.Fields("approved approval release released freigabe freigegeben")
 	stopWords     = slices.Concat(lockupWords, strings.Fields(`paid hold held block blocked stop disputed
@@ -20,7 +21,7 @@ var (
 	settledWords = strings.Fields("clearing closed ausgleichsdatum payé betaald")
 )
 
-const paidPattern = `paid|(teil)?bezahlt|payée?|pagad[ao]|pagat[ao]|betaald`
+const paidPattern = `paid|(teil)?bezahlt|ausgeglichen|payée?|pagad[ao]|pagat[ao]|betaald`
 
 var hold = regexp.MustCompile(`(?i)\b(on.?hold|hold|blocked|stop(ped)?|suspended|disputed?|cancell?ed|rejected|` +
 	`(do not|don.?t) pay|not approved|already paid|gesperrt|storniert|nicht zahlen)\b`)
@@ -42,7 +43,7 @@ var (
 	// unpayableStatus counts even if all rows have it, so that none stands out.
 	unpayableStatus = regexp.MustCompile(`(^| )(` + paidPattern + `|partial|in payment|settled|cleared|closed|` +
 		`completed?|reversed|void(ed)?|deleted|cancel|declined|failed|held|draft|unapproved|approval|review|` +
-		`ausgeglichen|erledigt|entwurf|réglée?|bloquée?|annulée?|brouillon|` +
+		`erledigt|entwurf|réglée?|bloquée?|annulée?|brouillon|` +
 		`(bloquead|anulad|cancelad|saldat|bloccat|annullat|sospes)[ao]|borrador|bozza)( |$)`)
 	affirmative = regexp.MustCompile(`^([1txyj✓✔]|ok|yes|true|ja|wahr|oui)$`)
 	// negative also matches a dash, and 0 in any notation.
@@ -84,31 +85,27 @@ func (p *parser) speaksAgainst(c *column, v cell, usual string, order dateOrder)
 	switch {
 	case v.value == "", v.says(negative):
 		return c.has(approvalWords)
-	case hold.MatchString(v.value), c.has(settledWords) && (isDate || v.says(affirmative)):
+	case hold.MatchString(v.value), v.says(paidStatus), c.has(settledWords) && (isDate || v.says(affirmative)):
 		return true
 	case isDate:
 		// A date of payment that only some bills have says that these are paid.
 		isPaid := c.has(stopWords) || (paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows))
 		return isPaid || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
-	case !c.saysWhetherToPay():
+	case !c.has(scheduleWords):
 		return false
 	case v.forbidsPayment():
 		return true
 	case v.says(payableStatus):
 		return false
 	case c.has(approvalWords):
-		return !v.says(affirmative) && !slices.Contains(c.words, "by")
+		return !v.says(affirmative) && !c.has(nameWords)
 	case c.has(stopWords):
 		isDeducted := p.figureOf(c, v) != nil && p.layout.column(roleAmount).hasBalances()
 		return !isDeducted
 	}
 
-	isFigure := (c.has(dateWords) || c.hasBalances()) && (p.figureOf(c, v) != nil || dayCount.MatchString(v.value))
-	return !isFigure && !c.has(stateWords) && !strings.EqualFold(v.value, usual)
-}
-
-func (c *column) saysWhetherToPay() bool {
-	return slices.ContainsFunc([][]string{statusWords, stateWords, approvalWords, stopWords, dateWords}, c.has)
+	isFigure := c.has(dateWords) && (p.figureOf(c, v) != nil || dayCount.MatchString(v.value))
+	return !isFigure && !c.has(nameWords) && !strings.EqualFold(v.value, usual)
 }
 
 // usualValue returns the value of most rows, which need not be a known one. It is empty if there is none, or if a known
