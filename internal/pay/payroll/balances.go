@@ -3,24 +3,33 @@ package payroll
 import (
 	"fmt"
 	"math/big"
+	"regexp"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/csvtext"
 )
 
-// Words in the heading of a column that may have what is left to pay of a bill.
 var (
-	openWords = strings.Fields("open offen offener ouvert aperto openstaand")
-	// The other balanceWords may also mean the balance of an account, or what is left after this payment.
-	balanceWords = append(strings.Fields(`balance outstanding remaining residual unpaid due saldo rest restbetrag fälliger
-		solde reste restant dû pendiente restante adeudado residuo dovuto restbedrag`), openWords...)
-	// otherWords give those another meaning, as in "Balance after payment", "Days outstanding" or "Past due".
-	otherWords = strings.Fields("after new account running opening days tage past not date qty quantity hours tax vat")
+	// balanceWords head a column that may have what is left to pay of a bill.
+	balanceWords = strings.Fields(`balance open outstanding remaining residual unpaid due saldo offen offener rest restbetrag
+		fälliger solde ouvert reste restant dû pendiente restante adeudado residuo aperto dovuto openstaand restbedrag`)
+	// otherBalanceWords give those another meaning, as in "Balance after payment" or "Past due".
+	otherBalanceWords = append(strings.Fields("after new account running opening past not date"), "due in")
+	// quantityWords head a number that is not the bill's amount, as in "Days outstanding" or "Hours paid".
+	quantityWords = strings.Fields("days tage qty quantity hours leave pto vacation holiday tax vat discount disc skonto")
+
+	// sign matches a minus, parentheses, or an abbreviation of debit or credit.
+	sign = regexp.MustCompile(`^[-−( ]+|([-−) ]| [SH]| [DC][rR])+$`)
 )
+
+// hasQuantities is false for a heading such as "Outstanding incl. VAT".
+func (c *column) hasQuantities() bool {
+	return c.has(quantityWords) && !strings.Contains(c.heading(), " inc")
+}
 
 func (c *column) hasBalances() bool {
 	isAgeRange := hasDigit(c.name) // such as "Due 1-30"
-	return c.has(balanceWords) && !c.has(otherWords) && !isAgeRange
+	return c.has(balanceWords) && !c.has(otherBalanceWords) && !c.hasQuantities() && !isAgeRange
 }
 
 // checkBalance warns of the rows whose open balance in a column is below their amount. --ignore-column does not silence
@@ -44,7 +53,8 @@ func (p *parser) checkBalance(c *column, isStrict bool) []lineWarning {
 		return nil
 	}
 
-	isCertain := c.has(openWords) && 2*equal >= len(p.rows)
+	// Another heading may mean the balance of an account, or what is left after this payment.
+	isCertain := c.heading() == "open balance" && 2*equal >= len(p.rows)
 	isAdvisory := !p.layout.isQuestioned(c) || (!isStrict && !isCertain)
 	return []lineWarning{{text: p.describeBalances(c, below), lines: p.linesOf(below), isAdvisory: isAdvisory}}
 }
@@ -53,8 +63,10 @@ func (p *parser) checkBalance(c *column, isStrict bool) []lineWarning {
 func (p *parser) figureOf(c *column, v cell) *big.Rat {
 	text, isStored := p.layout.text.Numbers[csvtext.Cell{Line: p.rows[v.row].Line, Column: c.number}]
 	if !isStored {
-		const signs = "-−() "
-		text = strings.Trim(withoutCurrency(strings.Trim(v.value, signs)), signs)
+		text = sign.ReplaceAllString(withoutCurrency(sign.ReplaceAllString(v.value, "")), "")
+		if text == "" && strings.Contains(v.value, "-") { // the accounting format shows 0 as a dash
+			text = "0"
+		}
 		if ambiguous.MatchString(text) { // the larger reading raises no false alarm
 			text = nonDigit.ReplaceAllString(text, "")
 		}

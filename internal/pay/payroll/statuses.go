@@ -8,26 +8,28 @@ import (
 
 // Words in the heading of a column that may say whether to pay.
 var (
-	// scheduleWords head a column in which no row should stand out.
+	// scheduleWords head a column in which no row should stand out. A new word makes --strict refuse more files, so add
+	// it to otherStatusWords instead.
 	scheduleWords = slices.Concat(dateWords, approvalWords, stopWords,
 		strings.Fields("status statut state estado stato payer sender debtor from"), []string{"source account"})
-	// Below nameWords, values differ in a correct file, as in "State or province", "Approved by" or "Net à payer".
-	nameWords = strings.Fields("state estado stato by reference ref à")
+	otherStatusWords = strings.Fields("zahlstatus zahlungsstatus betaalstatus betalingsstatus état")
+	// Below nameWords, values may differ in a correct file, as in "State or province", "Approved by" or "Net à payer".
+	nameWords = strings.Fields("state état estado stato by reference ref à")
 	// approvalWords ask a question whose answer must be yes, and stopWords one whose answer must be no.
-	approvalWords = strings.Fields("approved approval release released freigabe freigegeben")
+	approvalWords = append(strings.Fields("approved approval release released freigabe freigegeben"), "should be paid")
 	stopWords     = slices.Concat(lockupWords, strings.Fields(`paid hold held block blocked stop disputed
 		cancelled canceled bezahlt sperre gesperrt zahlsperre zahlungssperre bloqué`))
 	// Below settledWords, only a date or a yes counts: a clearing number names a bank.
-	settledWords = strings.Fields("clearing closed ausgleichsdatum payé betaald")
+	settledWords = strings.Fields("clearing closed ausgleichsdatum payé payée pagado pagada pagato pagata betaald")
 )
 
-const paidPattern = `paid|(teil)?bezahlt|ausgeglichen|payée?|pagad[ao]|pagat[ao]|betaald`
+const paidPattern = `paid|(teil)?[bg]ezahlt|ausgeglichen|payée?s?|pagad[ao]s?|pagat[aeio]|betaald`
 
 var hold = regexp.MustCompile(`(?i)\b(on.?hold|hold|blocked|stop(ped)?|suspended|disputed?|cancell?ed|rejected|` +
 	`(do not|don.?t) pay|not approved|already paid|gesperrt|storniert|nicht zahlen)\b`)
 
-// dayCount matches a value such as "21 days".
-var dayCount = regexp.MustCompile(`^-?\d{1,3} \pL+$`)
+// dayCount matches a value such as "21 days" or "In 12 days".
+var dayCount = regexp.MustCompile(`^([Ii]n \d\d? days|-?\d{1,3} \pL+)$`)
 
 // These match a value as [cell.says] writes it.
 var (
@@ -35,17 +37,17 @@ var (
 	// payableStatus has the ordinary statuses, of which a correct file has any mix.
 	payableStatus = regexp.MustCompile(`^((not|nicht|non?|niet) |un|im|on)(` + paidPattern + `)$|` +
 		`^(\d+ days? )?(not (yet )?|past |over)?due\b|^(nicht |noch nicht |über)?fällig|` +
-		`^((awaiting|pending|(ready|approved) for) payment|(ready )?to pay|approved|authori[sz]ed|released|open|` +
-		`active|free for payment|zur zahlung frei|` +
+		`^((awaiting|pending|(ready|approved) for) payment|(ready )?to pay|authori[sz]ed|released|open|` +
+		`(auto |manually |workflow )?approved|active|free for payment|zur zahlung frei|` +
 		`late|to be paid|not required|zu zahlen|comptabilisée?|validée?|approuvée?|aprobad[ao]|approvat[ao]|te betalen|` +
 		`outstanding|current|posted|submitted|immediately|sofort|freigegeben|offen|gebucht|ouverte?|à payer|en retard|` +
 		`(non )?échue?|pendiente( de pago)?|abiert[ao]|vencid[ao]|apert[ao]|da pagare|scadut[ao]|openstaand|vervallen)$`)
 	// unpayableStatus counts even if all rows have it, so that none stands out.
 	unpayableStatus = regexp.MustCompile(`(^| )(` + paidPattern + `|partial|in payment|settled|cleared|closed|` +
 		`completed?|reversed|void(ed)?|deleted|cancel|declined|failed|held|draft|unapproved|approval|review|` +
-		`erledigt|entwurf|réglée?|bloquée?|annulée?|brouillon|` +
+		`processed|executed|sent|reimbursed|ausgeführt|erledigt|entwurf|réglée?|bloquée?|annulée?|brouillon|` +
 		`(bloquead|anulad|cancelad|saldat|bloccat|annullat|sospes)[ao]|borrador|bozza)( |$)`)
-	affirmative = regexp.MustCompile(`^([1txyj✓✔]|ok|yes|true|ja|wahr|oui)$`)
+	affirmative = regexp.MustCompile(`^([1txyj✓✔]|ok|yes|true|ja|wahr|oui|s[iíì])$`)
 	// negative also matches a dash, and 0 in any notation.
 	negative = regexp.MustCompile(
 		`^([-–—0 €$£]*|[fn]|n a|no|none|false|nein|falsch|non|faux|no hold|not (on hold|blocked))$`)
@@ -71,27 +73,27 @@ func (v cell) forbidsPayment() bool {
 
 // standingOut returns the cells of an unused column that speak against paying their row now.
 func (p *parser) standingOut(c *column, order dateOrder) (marked []cell) {
-	usual := usualValue(c)
+	isUnusual := c.unusualAmong(len(p.rows))
 	for row := range p.rows {
-		if v := c.cellOf(row); p.speaksAgainst(c, v, usual, order) {
+		if v := c.cellOf(row); p.speaksAgainst(c, v, isUnusual(v), order) {
 			marked = append(marked, v)
 		}
 	}
 	return marked
 }
 
-func (p *parser) speaksAgainst(c *column, v cell, usual string, order dateOrder) bool {
+func (p *parser) speaksAgainst(c *column, v cell, isUnusual bool, order dateOrder) bool {
 	days, isDate := p.daysUntil(c, v, order)
 	switch {
 	case v.value == "", v.says(negative):
-		return c.has(approvalWords)
+		return c.has(approvalWords) && c.heading() != "release date" // only a bill on hold has that
 	case hold.MatchString(v.value), v.says(paidStatus), c.has(settledWords) && (isDate || v.says(affirmative)):
 		return true
 	case isDate:
 		// A date of payment that only some bills have says that these are paid.
 		isPaid := c.has(stopWords) || (paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows))
 		return isPaid || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
-	case !c.has(scheduleWords):
+	case !c.has(scheduleWords) && !c.has(otherStatusWords):
 		return false
 	case v.forbidsPayment():
 		return true
@@ -100,27 +102,25 @@ func (p *parser) speaksAgainst(c *column, v cell, usual string, order dateOrder)
 	case c.has(approvalWords):
 		return !v.says(affirmative) && !c.has(nameWords)
 	case c.has(stopWords):
-		isDeducted := p.figureOf(c, v) != nil && p.layout.column(roleAmount).hasBalances()
-		return !isDeducted
+		isDeducted := p.layout.column(roleAmount).hasBalances()
+		isHarmless := p.figureOf(c, v) != nil && (isDeducted || c.hasQuantities())
+		return !isHarmless
 	}
 
 	isFigure := c.has(dateWords) && (p.figureOf(c, v) != nil || dayCount.MatchString(v.value))
-	return !isFigure && !c.has(nameWords) && !strings.EqualFold(v.value, usual)
+	return isUnusual && !isFigure
 }
 
-// usualValue returns the value of most rows, which need not be a known one. It is empty if there is none, or if a known
-// status shows what a payable row says.
-func usualValue(c *column) (usual string) {
+// unusualAmong returns a test for a status that is not a known one. It is unusual if another row has a payable status, or
+// else unless most rows share it.
+func (c *column) unusualAmong(rows int) func(cell) bool {
+	hasPayable := slices.ContainsFunc(c.cells, func(v cell) bool { return v.says(payableStatus) })
 	counts := map[string]int{}
 	for _, v := range c.cells {
-		if v.says(payableStatus) {
-			return ""
-		}
-		value := strings.ToLower(v.value)
-		counts[value]++
-		if 2*counts[value] > len(c.cells) {
-			usual = value
-		}
+		counts[strings.ToLower(v.value)]++
 	}
-	return usual
+	return func(v cell) bool {
+		isCommon := 2*counts[strings.ToLower(v.value)] > rows
+		return hasPayable || (!isCommon && !c.has(nameWords))
+	}
 }
