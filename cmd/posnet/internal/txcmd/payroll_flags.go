@@ -35,7 +35,7 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
 	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
 	f.BoolVar(&p.strict, "strict", false,
-		"refuse the file of --parts for warnings about its rows, but not for unknown payees or a column whose meaning is unclear")
+		"refuse the file of --parts for warnings about its rows (without due dates, only for some), but not for unknown payees")
 }
 
 // refuseWithoutFile fails if a flag is given that only --parts uses.
