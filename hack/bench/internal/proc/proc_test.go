@@ -185,8 +185,8 @@ func TestDiskUsageCountsWhatIsOccupied(t *testing.T) {
 	}
 }
 
+// This test is not parallel: a process that another test starts would hold the lock between its fork and its exec.
 func TestOneBenchmarkAtATime(t *testing.T) {
-	t.Parallel()
 	dir := t.TempDir()
 	first, err := Lock(dir)
 	if err != nil {
