@@ -66,9 +66,14 @@ func fourValidators(n *network) {
 func pluginReads(n *network) {
 	dir := n.t.TempDir()
 	must(n.t, os.Symlink(n.posnet, filepath.Join(dir, "kubectl-posnet")))
+	// On a busy machine no pod may answer in time. The status then has only the operator's figures, so it is read again.
 	// The verdict of doctor depends on the speed of the disk, so only its report is checked.
 	n.typed(dir, `PATH="$PWD:$PATH"
-kubectl posnet status -o json | jq -e '.liveFrom and .height > 0 and (.validators | length) == 4'
+for attempt in 1 2 3 4 5; do
+  kubectl posnet status -o json | tee status.json
+  if jq -e .liveFrom status.json; then break; fi
+done
+jq -e '.liveFrom and .height > 0 and (.validators | length) == 4' status.json
 kubectl posnet logs -o json | jq -se 'map(.pod) | unique | length == 4'
 kubectl posnet draw 1 -o json | jq -e .recomputed
 { kubectl posnet doctor -o json || true; } | jq -se '.[0].checks | length > 0'`)
