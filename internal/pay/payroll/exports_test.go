@@ -101,8 +101,8 @@ func (e export) files(t *testing.T, faults []string) map[string][]byte {
 	return map[string][]byte{"csv": []byte(strings.Join(lines, "\n")), "xlsx": saved.Bytes()}
 }
 
-// markedAtDesk returns the rows of each warning about a file of which only the first two columns are used.
-func markedAtDesk(t *testing.T, content []byte, unusedHeader string) (marked []int, advisories int) {
+// markedAtDesk reads a file of which only the first two columns are used, and returns the rows of each warning.
+func markedAtDesk(t *testing.T, content []byte, unusedHeader string) (marked []int, file *File) {
 	t.Helper()
 	options := optionsOf(t, euros)
 	options.Audience = audience.Form
@@ -117,7 +117,7 @@ func markedAtDesk(t *testing.T, content []byte, unusedHeader string) (marked []i
 		}
 		marked = append(marked, warning.Rows.Numbers(len(file.Rows))...)
 	}
-	return marked, file.Advisories
+	return marked, file
 }
 
 func TestExactlyTheWrongRowsOfAnExportAreMarked(t *testing.T) {
@@ -137,8 +137,9 @@ func TestExactlyTheWrongRowsOfAnExportAreMarked(t *testing.T) {
 				}
 			}
 			for format, content := range e.files(t, faults) {
-				if got, _ := markedAtDesk(t, content, e.header); !slices.Equal(got, want) {
-					t.Errorf("%s as %s with %q: got the rows %v, want %v", e.name, format, faults, got, want)
+				if got, file := markedAtDesk(t, content, e.header); !slices.Equal(got, want) || file.Assumption != "" {
+					t.Errorf("%s as %s with %q: got the rows %v and the assumption %q, want only %v",
+						e.name, format, faults, got, file.Assumption, want)
 				}
 			}
 		}
@@ -147,7 +148,8 @@ func TestExactlyTheWrongRowsOfAnExportAreMarked(t *testing.T) {
 
 func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 	t.Parallel()
-	// The rows pay 700, 200 and 400. A question mark stands for a warning that --strict lets pass.
+	// The rows pay 700, 200 and 400. A question mark stands for a warning that --strict lets pass, and an exclamation
+	// mark for an assumption, which it refuses.
 	for _, c := range []struct{ header, values, want string }{
 		{"Open balance", "1000|200|400", "[]"},
 		{"Open balance", "700|200|€150.00", "[3]"},
@@ -230,13 +232,29 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Status;Balance", "Not Paid;700|Not Paid;50", "[2]"},
 		{"Date;Note", "2026-12-01;|2026-12-02;Paid", "[2]"},
 		{"Lockup", "2027-02-01", "[1]"},
+		{"Payment block", "|Active", "[2]"},
+		{"Approval state", "Approved|Waiting", "[2]"},
+		// It refused these too, which may be wrong although no row stands out.
+		{"Status", "Maksettu|Maksettu|Maksettu", "[]!"},
+		{"Status", "Query", "[]!"},
+		{"Status", "0|0", "[]!"},
+		{"Estado", "Retenida|Retenida", "[]!"},
+		{"Due date", "Sep 2027|Sep 2027", "[]!"},
+		{"Payment date", "2026-11-30|2026-11-30", "[]!"},
+		{"Payment date", "2027-01-02|2027-01-04", "[]"},
+		{"Payer", "Acme|Acme", "[]"},
+		{"Zahlstatus", "Neu|Neu", "[]"}, // it paid this one
 	} {
 		lines := []string{"to;amount;" + c.header}
 		for i, value := range strings.Split(c.values, "|") {
 			lines = append(lines, []string{"a;700;", "b;200;", "c;400;"}[i]+value)
 		}
-		marked, advisories := markedAtDesk(t, []byte(strings.Join(lines, "\n")), c.header)
-		if got := fmt.Sprint(marked) + strings.Repeat("?", advisories); got != c.want {
+		marked, file := markedAtDesk(t, []byte(strings.Join(lines, "\n")), c.header)
+		got := fmt.Sprint(marked) + strings.Repeat("?", file.Advisories)
+		if file.Assumption != "" {
+			got += "!"
+		}
+		if got != c.want {
 			t.Errorf("%s with %s: got %s, want %s", c.header, c.values, got, c.want)
 		}
 	}

@@ -51,6 +51,8 @@ type File struct {
 	Report
 	// Advisories counts the warnings of the report that a correct file may get too, and that --strict lets pass.
 	Advisories int
+	// Assumption is what the reader has taken for granted without a warning, if anything. --strict refuses it.
+	Assumption string
 }
 
 // Parse reads a file's content. An error names the wrong lines.
@@ -203,7 +205,10 @@ func (p *parser) finish(t *table) (*File, error) {
 	p.checkTotalOnTop()
 	p.checkDirections()
 	p.checkEmptyAssets()
-	file := &File{Rows: p.rows, Report: p.report(t)}
+	file := &File{Rows: p.rows, Report: p.report(t), Assumption: p.assumption()}
+	if file.Assumption != "" {
+		file.Notes = append(file.Notes, "assuming that "+file.Assumption)
+	}
 	for _, w := range slices.Concat(p.lineWarnings(), p.fileWarnings(t), p.cautions()) {
 		file.Warn(review.Warning{Text: w.text, Rows: p.rowsIn(w.lines)})
 		if w.isAdvisory {

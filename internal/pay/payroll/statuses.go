@@ -10,11 +10,14 @@ import (
 var (
 	// scheduleWords head a column in which no row should stand out. A new word makes --strict refuse more files, so add
 	// it to otherStatusWords instead.
-	scheduleWords = slices.Concat(dateWords, approvalWords, stopWords,
-		strings.Fields("status statut state estado stato payer sender debtor from"), []string{"source account"})
+	scheduleWords = slices.Concat(dateWords, approvalWords, stopWords, statusWords,
+		[]string{"payer", "sender", "debtor", "from", "source account"})
+	statusWords      = strings.Fields("status statut state estado stato")
 	otherStatusWords = strings.Fields("zahlstatus zahlungsstatus betaalstatus betalingsstatus état")
-	// Below nameWords, values may differ in a correct file, as in "State or province", "Approved by" or "Net à payer".
-	nameWords = strings.Fields("state état estado stato by reference ref à")
+	// nameWords head no status, as in "State or province", "Approved by" or "Net à payer".
+	nameWords = strings.Fields("province by reference ref à")
+	// Below varyingWords, values may differ in a correct file: a state may be a region.
+	varyingWords = append(strings.Fields("state état estado stato"), nameWords...)
 	// approvalWords ask a question whose answer must be yes, and stopWords one whose answer must be no.
 	approvalWords = append(strings.Fields("approved approval release released freigabe freigegeben"), "should be paid")
 	stopWords     = slices.Concat(lockupWords, strings.Fields(`paid hold held block blocked stop disputed
@@ -95,7 +98,7 @@ func (p *parser) speaksAgainst(c *column, v cell, isUnusual bool, order dateOrde
 		return isPaid || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
 	case !c.has(scheduleWords) && !c.has(otherStatusWords):
 		return false
-	case v.forbidsPayment():
+	case v.forbidsPayment(), c.has(stopWords) && strings.EqualFold(v.value, "active"):
 		return true
 	case v.says(payableStatus):
 		return false
@@ -121,6 +124,6 @@ func (c *column) unusualAmong(rows int) func(cell) bool {
 	}
 	return func(v cell) bool {
 		isCommon := 2*counts[strings.ToLower(v.value)] > rows
-		return hasPayable || (!isCommon && !c.has(nameWords))
+		return hasPayable || (!isCommon && !c.has(varyingWords))
 	}
 }

@@ -1,8 +1,11 @@
 package payroll
 
 import (
+	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // These never made --strict refuse a file. They have no bearing on which rows are marked.
@@ -29,4 +32,36 @@ func (l *layout) isCoveredByStrict() bool {
 		}
 	}
 	return false
+}
+
+// assumption describes the first column that may speak against its rows although none stands out, or is empty. A clean
+// export can look the same, so this is no warning. But nobody reads what a script pays, so --strict refuses it.
+func (p *parser) assumption() string {
+	if !p.layout.isCoveredByStrict() {
+		return ""
+	}
+
+	order := p.likelyDateOrder()
+	for _, c := range p.layout.matching(p.layout.isQuestioned) {
+		unclear := cellsWhere(c.cells, func(v cell) bool { return p.isUnclear(c, v, order) })
+		if len(unclear) > 0 && len(p.standingOut(c, order)) == 0 {
+			return fmt.Sprintf("rows with %s in the column %s are still to be paid", textfile.Quote(unclear[0].value), c)
+		}
+	}
+	return ""
+}
+
+// isUnclear reports whether a cell has an unknown status, or a date of payment that has passed.
+func (p *parser) isUnclear(c *column, v cell, order dateOrder) bool {
+	const pastEverywhere = -1.5 // a date has ended in every time zone 36 hours after it began in UTC
+
+	if days, isDate := p.daysUntil(c, v, order); isDate {
+		return days <= pastEverywhere && paymentDate.MatchString(c.heading())
+	}
+	if v.says(negative) { // a status such as 0 may be any code
+		return c.has(statusWords) && !c.has(stopWords) && !c.has(nameWords)
+	}
+
+	const isUnusual = true // whatever the other rows say
+	return !c.has(nameWords) && !c.has(senderWords) && p.speaksAgainst(c, v, isUnusual, order)
 }

@@ -35,7 +35,8 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
 	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
 	f.BoolVar(&p.strict, "strict", false,
-		"refuse the file of --parts for warnings about its rows (without due dates, only for some), but not for unknown payees")
+		"refuse the file of --parts for unknown statuses and warnings about its rows (without due dates, only for some), "+
+			"but not for unknown payees")
 }
 
 // refuseWithoutFile fails if a flag is given that only --parts uses.
@@ -112,7 +113,7 @@ func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, er
 }
 
 // checkWarnings prints the warnings about equal rows, which need their addresses. With --strict it fails if the file has
-// these, or others that are not advisory.
+// these, others that are not advisory, or an assumption.
 func (p *payrollFlags) checkWarnings(cmd *cobra.Command, file *payroll.File, run *payroll.Run) error {
 	equal := run.EqualRows()
 	for _, warning := range equal {
@@ -123,6 +124,10 @@ func (p *payrollFlags) checkWarnings(cmd *cobra.Command, file *payroll.File, run
 	if p.strict && warnings > 0 {
 		return payer.AsRefused(fmt.Errorf("%s has %s, so --strict refuses it: "+
 			"correct or remove those rows, or check them and omit --strict", p.path, cli.Plural(warnings, "warning")))
+	}
+	if p.strict && file.Assumption != "" {
+		return payer.AsRefused(fmt.Errorf("%s: --strict does not assume that %s: "+
+			"if they are, remove that column or omit --strict", p.path, file.Assumption))
 	}
 	return nil
 }
