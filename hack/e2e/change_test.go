@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -204,11 +205,23 @@ func memoryRaised(n *network) {
 				return nil
 			}
 		}
+		if n.sandboxRanOutOfMemory(p) {
+			return nil
+		}
 		return fmt.Errorf("phase %s, %+v", p.Status.Phase, p.Status.ContainerStatuses)
 	})
 	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Paused, o.Spec.Resources = false, limits("320Mi") })
 	n.template("the raised limit", func(s *corev1.PodSpec) bool {
 		return s.Containers[0].Resources.Limits.Memory().String() == "320Mi"
+	})
+}
+
+// sandboxRanOutOfMemory reports whether the pod's limit was too low even for the container runtime. Only an event says so.
+func (n *network) sandboxRanOutOfMemory(p *corev1.Pod) bool {
+	events := &corev1.EventList{}
+	must(n.t, n.api.List(n.t.Context(), events, client.InNamespace(n.namespace)))
+	return slices.ContainsFunc(events.Items, func(e corev1.Event) bool {
+		return e.InvolvedObject.UID == p.UID && e.Reason == "FailedCreatePodSandBox" && strings.Contains(e.Message, "OOM-killed")
 	})
 }
 
