@@ -19,6 +19,13 @@ func (p *Run) compare(ctx context.Context) error {
 	return p.withTimeout(ctx, p.checkLength)
 }
 
+// HasBegun reports whether the first deal is final or may become final.
+func (p *Run) HasBegun(ctx context.Context) (bool, error) {
+	first := *p.deals[0]
+	err := p.withTimeout(ctx, func(ctx context.Context) error { return p.compareDeal(ctx, &first) })
+	return first.pending || first.Height > 0, err
+}
+
 // checkLength fails if the payroll has more deals on the chain than the file.
 func (p *Run) checkLength(ctx context.Context) error {
 	next := settlement.DealName(p.job.Name, len(p.deals))

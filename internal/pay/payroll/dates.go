@@ -24,8 +24,8 @@ var (
 	// unrelatedDateWords head a date that says nothing about when to pay. The year of birth 65 would be read as 2065.
 	unrelatedDateWords = strings.Fields("birth dob end expiry expires valid review geburtsdatum ende vertragsende gültig")
 	// paymentDate matches the heading of the day of a payment, as opposed to its deadline.
-	paymentDate = regexp.MustCompile(`ex[eé]cution|scheduled|^(last )?(pay|payment|process|value) (date|on)|` +
-		`valuta|ausführung|zahl(ungs)?datum|(date|fecha|data)( d[ei])? (paiement|pago|pagamento)`)
+	paymentDate = regexp.MustCompile(`ex[eé]cution|scheduled|^(last )?(pay|payment|process|transfer|value) (date|on)|` +
+		`valuta|ausführung|(zahl|zahlungs|betaal)datum|(date|fecha|data)( of| d[ei])? (payment|paiement|pago|pagamento)`)
 
 	// date matches 2027-01-31, 31.1.27, 1/31/2027, 31 Jan 2027 and January 31, 2027, also with a weekday or a time.
 	date = regexp.MustCompile(`^(?:\pL+[.,]* )?(\d{4}[-./]\d\d?[-./]\d\d?|\d\d?[-./] ?\d\d?[-./] ?(\d\d|\d{4})|` +

@@ -163,6 +163,7 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Zahlungsstatus", "offen|ausgeglichen", "[2]?"},
 		{"Payé", "Non|Oui", "[2]?"},
 		{"Due date;Past due", "46389;47000|46632;0", "[2]"},
+		{"Closed;Created from;Buy-from Vendor", "1/1/1900;Order A;Mill|1/1/1900;Order B;Carrier", "[]"},
 		{"Contract end", "2030-01-01", "[]"},
 		{"Open balance", "0|0|0", "[1 2 3]?"},
 		{"Amount due", "0|0|0", "[1 2 3]"},
@@ -214,7 +215,7 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Pagado", "No|Sí", "[2]?"},
 		{"Status", "Executed|Executed", "[1 2]"},
 		{"Valuta", "01.03.2027", "[1]"},
-		{"Hold Invoice;Release Date", "0;|1;2027-02-01|0;", "[2]"},
+		{"Hold Invoice;Release Date", "0;|1;2027-02-01|0;", "[2]!"},
 		{"Should be paid", "Yes|No|Yes", "[2]"},
 		{"Approval status", "Workflow approved|Auto-approved|Not required", "[]"},
 		{"Open balance", "(700.00)|€ -|-400", "[2]"},
@@ -233,6 +234,9 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Date;Note", "2026-12-01;|2026-12-02;Paid", "[2]"},
 		{"Lockup", "2027-02-01", "[1]"},
 		{"Payment block", "|Active", "[2]"},
+		{"Date of payment", "|2026-12-01", "[2]"},
+		{"Status", "Approved|Submitted|No", "[2 3]"},
+		{"Date;Payment", "2026-12-01;|2026-12-02;Partially paid", "[2]"},
 		{"Approval state", "Approved|Waiting", "[2]"},
 		// It refused these too, which may be wrong although no row stands out.
 		{"Status", "Maksettu|Maksettu|Maksettu", "[]!"},
@@ -242,7 +246,8 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Due date", "Sep 2027|Sep 2027", "[]!"},
 		{"Payment date", "2026-11-30|2026-11-30", "[]!"},
 		{"Payment date", "2027-01-02|2027-01-04", "[]"},
-		{"Payer", "Acme|Acme", "[]"},
+		{"Payer", "Other|Other", "[]!"},
+		{"Settled on", "|2026-12-01", "[]!"},
 		{"Zahlstatus", "Neu|Neu", "[]"}, // it paid this one
 	} {
 		lines := []string{"to;amount;" + c.header}

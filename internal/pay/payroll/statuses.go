@@ -14,8 +14,8 @@ var (
 		[]string{"payer", "sender", "debtor", "from", "source account"})
 	statusWords      = strings.Fields("status statut state estado stato")
 	otherStatusWords = strings.Fields("zahlstatus zahlungsstatus betaalstatus betalingsstatus état")
-	// nameWords head no status, as in "State or province", "Approved by" or "Net à payer".
-	nameWords = strings.Fields("province by reference ref à")
+	// nameWords head no status, as in "State or province", "Approved by", "Created from" or "Net à payer".
+	nameWords = strings.Fields("province by reference ref à created buy")
 	// Below varyingWords, values may differ in a correct file: a state may be a region.
 	varyingWords = append(strings.Fields("state état estado stato"), nameWords...)
 	// approvalWords ask a question whose answer must be yes, and stopWords one whose answer must be no.
@@ -36,14 +36,14 @@ var dayCount = regexp.MustCompile(`^([Ii]n \d\d? days|-?\d{1,3} \pL+)$`)
 
 // These match a value as [cell.says] writes it.
 var (
-	paidStatus = regexp.MustCompile(`^(` + paidPattern + `)$`)
+	paidStatus = regexp.MustCompile(`^(part(ial)?ly )?(` + paidPattern + `)$`)
 	// payableStatus has the ordinary statuses, of which a correct file has any mix.
 	payableStatus = regexp.MustCompile(`^((not|nicht|non?|niet) |un|im|on)(` + paidPattern + `)$|` +
 		`^(\d+ days? )?(not (yet )?|past |over)?due\b|^(nicht |noch nicht |über)?fällig|` +
 		`^((awaiting|pending|(ready|approved) for) payment|(ready )?to pay|authori[sz]ed|released|open|` +
 		`(auto |manually |workflow )?approved|active|free for payment|zur zahlung frei|` +
 		`late|to be paid|not required|zu zahlen|comptabilisée?|validée?|approuvée?|aprobad[ao]|approvat[ao]|te betalen|` +
-		`outstanding|current|posted|submitted|immediately|sofort|freigegeben|offen|gebucht|ouverte?|à payer|en retard|` +
+		`outstanding|current|posted|immediately|sofort|freigegeben|offen|gebucht|ouverte?|à payer|en retard|` +
 		`(non )?échue?|pendiente( de pago)?|abiert[ao]|vencid[ao]|apert[ao]|da pagare|scadut[ao]|openstaand|vervallen)$`)
 	// unpayableStatus counts even if all rows have it, so that none stands out.
 	unpayableStatus = regexp.MustCompile(`(^| )(` + paidPattern + `|partial|in payment|settled|cleared|closed|` +
@@ -51,9 +51,9 @@ var (
 		`processed|executed|sent|reimbursed|ausgeführt|erledigt|entwurf|réglée?|bloquée?|annulée?|brouillon|` +
 		`(bloquead|anulad|cancelad|saldat|bloccat|annullat|sospes)[ao]|borrador|bozza)( |$)`)
 	affirmative = regexp.MustCompile(`^([1txyj✓✔]|ok|yes|true|ja|wahr|oui|s[iíì])$`)
-	// negative also matches a dash, and 0 in any notation.
+	// negative also matches a dash, 0 in any notation, and the date that some programs write for none.
 	negative = regexp.MustCompile(
-		`^([-–—0 €$£]*|[fn]|n a|no|none|false|nein|falsch|non|faux|no hold|not (on hold|blocked))$`)
+		`^([-–—0 €$£]*|[fn]|n a|no|none|false|nein|falsch|non|faux|no hold|not (on hold|blocked)|0?1 0?1 (1900|0001))$`)
 )
 
 // says matches the words of a value, in lower case and without punctuation or a currency.
@@ -88,6 +88,8 @@ func (p *parser) standingOut(c *column, order dateOrder) (marked []cell) {
 func (p *parser) speaksAgainst(c *column, v cell, isUnusual bool, order dateOrder) bool {
 	days, isDate := p.daysUntil(c, v, order)
 	switch {
+	case v.value != "" && v.says(negative) && slices.Contains(statusWords, c.heading()): // 0 may be any code
+		return isUnusual
 	case v.value == "", v.says(negative):
 		return c.has(approvalWords) && c.heading() != "release date" // only a bill on hold has that
 	case hold.MatchString(v.value), v.says(paidStatus), c.has(settledWords) && (isDate || v.says(affirmative)):

@@ -45,23 +45,21 @@ func (p *parser) assumption() string {
 	for _, c := range p.layout.matching(p.layout.isQuestioned) {
 		unclear := cellsWhere(c.cells, func(v cell) bool { return p.isUnclear(c, v, order) })
 		if len(unclear) > 0 && len(p.standingOut(c, order)) == 0 {
-			return fmt.Sprintf("rows with %s in the column %s are still to be paid", textfile.Quote(unclear[0].value), c)
+			return fmt.Sprintf("rows with %s in the column %s are unpaid and may be paid now", textfile.Quote(unclear[0].value), c)
 		}
 	}
 	return ""
 }
 
-// isUnclear reports whether a cell has an unknown status, or a date of payment that has passed.
+// isUnclear reports whether a cell has an unknown status, a date of payment that has passed, or a date that other rows
+// lack, such as "Settled on".
 func (p *parser) isUnclear(c *column, v cell, order dateOrder) bool {
 	const pastEverywhere = -1.5 // a date has ended in every time zone 36 hours after it began in UTC
 
 	if days, isDate := p.daysUntil(c, v, order); isDate {
-		return days <= pastEverywhere && paymentDate.MatchString(c.heading())
+		isInSomeRows := len(c.cells) < len(p.rows) && !c.has(dueDateWords) && !c.has(unrelatedDateWords)
+		return isInSomeRows || (days <= pastEverywhere && paymentDate.MatchString(c.heading()))
 	}
-	if v.says(negative) { // a status such as 0 may be any code
-		return c.has(statusWords) && !c.has(stopWords) && !c.has(nameWords)
-	}
-
 	const isUnusual = true // whatever the other rows say
-	return !c.has(nameWords) && !c.has(senderWords) && p.speaksAgainst(c, v, isUnusual, order)
+	return !c.has(nameWords) && p.speaksAgainst(c, v, isUnusual, order)
 }

@@ -29,14 +29,15 @@ func TestStrictRefusesAPartlyPaidBillButNoUnclearBalance(t *testing.T) {
 	o.tx(0, payWages+" --strict", "only 2.00 open")
 }
 
-func TestStrictRefusesAnUnknownStatusInEveryRow(t *testing.T) {
+func TestStrictRefusesAnUnknownStatusUnlessTheRunHasBegun(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 
 	o.write("wages.csv", "to;amount;asset;Status\n"+o.Worker.Address.String()+";5;EURB.3.0;Query\n")
-	o.tx(1, payWages+" --strict", `--strict does not assume that rows with "Query" in the column "Status"`)
+	o.tx(1, payWages+" --strict", `not certain that rows with "Query" in the column "Status"`)
 	o.tx(0, payWages+" --strict --dry-run --ignore-column Status")
 	o.tx(0, payWages, `assuming that rows with "Query"`)
+	o.tx(0, payWages+" --strict")
 	o.hasEuros(o.Worker.Address, "75.00")
 }
 

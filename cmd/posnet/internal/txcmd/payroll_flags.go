@@ -35,8 +35,8 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
 	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
 	f.BoolVar(&p.strict, "strict", false,
-		"refuse the file of --parts for unknown statuses and warnings about its rows (without due dates, only for some), "+
-			"but not for unknown payees")
+		"refuse the file of --parts for unknown statuses, past dates of payment and warnings about its rows "+
+			"(without due dates, only for some), but not for unknown payees")
 }
 
 // refuseWithoutFile fails if a flag is given that only --parts uses.
@@ -125,11 +125,20 @@ func (p *payrollFlags) checkWarnings(cmd *cobra.Command, file *payroll.File, run
 		return payer.AsRefused(fmt.Errorf("%s has %s, so --strict refuses it: "+
 			"correct or remove those rows, or check them and omit --strict", p.path, cli.Plural(warnings, "warning")))
 	}
-	if p.strict && file.Assumption != "" {
-		return payer.AsRefused(fmt.Errorf("%s: --strict does not assume that %s: "+
-			"if they are, remove that column or omit --strict", p.path, file.Assumption))
+	return p.checkAssumption(cmd, file, run)
+}
+
+// checkAssumption lets a run continue that has begun: its date of payment may have passed since, and a refusal would tell
+// a script that nothing was paid.
+func (p *payrollFlags) checkAssumption(cmd *cobra.Command, file *payroll.File, run *payroll.Run) error {
+	if !p.strict || file.Assumption == "" {
+		return nil
 	}
-	return nil
+	if hasBegun, err := run.HasBegun(cmd.Context()); hasBegun || err != nil {
+		return err
+	}
+	return payer.AsRefused(fmt.Errorf("%s: --strict refuses it, because it is not certain that %s: "+
+		"check them, and then omit --strict or, without --desk, give --ignore-column", p.path, file.Assumption))
 }
 
 // parseWithDefaultAsset applies the default asset only to a file that has no column for it.
