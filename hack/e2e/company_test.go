@@ -200,16 +200,20 @@ func (c *company) askPayer(method, path string) (paid int) {
 	return paid
 }
 
+// paysMore waits for ten payments at a time, so that a payer that stops fails the test, and a slow machine does not.
 func (c *company) paysMore(more int) {
 	c.t.Helper()
-	want := c.askPayer(http.MethodGet, "/paid") + more
-	eventually(c.t, fmt.Sprintf("%d more payments are final", more), func(ctx context.Context) error {
-		paid, err := c.tryPayer(ctx, http.MethodGet, "/paid")
-		if err == nil && paid < want {
-			err = fmt.Errorf("%d of %d", paid, want)
-		}
-		return err
-	})
+	want := c.askPayer(http.MethodGet, "/paid")
+	for last := want + more; want < last; {
+		want = min(want+10, last)
+		eventually(c.t, fmt.Sprintf("%d payments are final", want), func(ctx context.Context) error {
+			paid, err := c.tryPayer(ctx, http.MethodGet, "/paid")
+			if err == nil && paid < want {
+				err = fmt.Errorf("%d of %d", paid, want)
+			}
+			return err
+		})
+	}
 }
 
 // podsOf is [network.pods] for those whose name matches a pattern.
