@@ -98,8 +98,13 @@ func (p *parser) speaksAgainst(c *column, v cell, isUnusual bool, order dateOrde
 		// A date of payment that only some bills have says that these are paid.
 		isPaid := c.has(stopWords) || (paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows))
 		return isPaid || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
-	case !c.has(scheduleWords) && !c.has(otherStatusWords):
-		return false
+	}
+	return (c.has(scheduleWords) || c.has(otherStatusWords)) && p.statusSpeaksAgainst(c, v, isUnusual)
+}
+
+// statusSpeaksAgainst judges a value that matters only because of its heading.
+func (p *parser) statusSpeaksAgainst(c *column, v cell, isUnusual bool) bool {
+	switch {
 	case v.forbidsPayment(), c.has(stopWords) && strings.EqualFold(v.value, "active"):
 		return true
 	case v.says(payableStatus):
