@@ -35,7 +35,7 @@ func (l *layout) isCoveredByStrict() bool {
 }
 
 // assumption describes the first column that may speak against its rows although none stands out, or is empty. A clean
-// export can look the same, so this is no warning. But nobody reads what a script pays, so --strict refuses it.
+// export can look the same, so this is no warning. --strict refuses it, because scripts run unattended.
 func (p *parser) assumption() string {
 	if !p.layout.isCoveredByStrict() {
 		return ""
