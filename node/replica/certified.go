@@ -128,7 +128,7 @@ func (r *Replica) foreignSignature(set *stake.Set, h *chain.Header, c *chain.Cer
 	precommit := signer.Slot{Height: c.Height, Round: c.Round, Kind: signer.Precommit}
 	header := signer.Slot{Height: h.Height, Round: h.Round, Kind: signer.Proposal}
 	switch {
-	case c.Signers[i/8]&(1<<(i%8)) != 0 && s.Compare(precommit) < 0:
+	case hasSigner(c, i) && s.Compare(precommit) < 0:
 		return precommit, true
 	case h.Forger == r.cfg.Self && s.Compare(header) < 0:
 		return header, true

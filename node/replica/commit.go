@@ -27,10 +27,13 @@ func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chai
 		r.fail(fmt.Errorf("block %d was decided and not executed", b.Header.Height))
 		return
 	}
+	began := r.cfg.Ports.Uptime()
 	blocks, err := r.write(&finalBlock{block: b, raw: raw, hash: hash, cert: cert, outcome: out}, following)
 	if r.writeFailed(fmt.Sprintf("commit block %d", b.Header.Height), err) {
 		return
 	}
+	r.held.committing.add(r.cfg.Ports.Uptime() - began)
+
 	// On a full disk the old log records stay. That is harmless: their height is decided, and the next commit clears them.
 	if err := r.wal.Truncate(); err != nil && !noSpace(err) {
 		r.fail(fmt.Errorf("clear the consensus log: %w", err))
@@ -47,6 +50,7 @@ func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chai
 		r.sizer.decided(weightOf(f.outcome.Txs), failed, &r.tip.params)
 		failed = nil // the core has seen only the first height
 		r.observeDecision(f.block, len(f.raw), f.hash, f.cert, f.outcome)
+		r.noteLateVote(f.block)
 		r.advance(f)
 	}
 	if wasWaiting && !r.awaitsRecovery() {
@@ -143,6 +147,7 @@ func (r *Replica) begin(rec *consensus.Recovery) {
 	r.building = nil
 	r.workReported = false
 	r.attempts = attempts{}
+	r.held.effects = nil // their height is decided
 	r.previousDraft = r.draft.sent
 	r.draft = draft{}
 	r.requests = [requestedRounds]proposalRequest{}

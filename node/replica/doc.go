@@ -18,6 +18,9 @@
 // state before an effect or after it, and [Open] continues from either with the
 // same code. Fetched blocks share a batch, and the heights between them never begin.
 //
+// A validator with a slow disk holds its records and votes back for a moment, in their order, and drops them if the others
+// decide the height meanwhile: see hold.go.
+//
 // # Errors
 //
 // After a failed write the replica stops: retrying could hide lost data.

@@ -75,6 +75,8 @@ type View struct {
 	DiskFull  bool // paused until there is space
 	Validator bool // in the set of the next height
 
+	HoldsVotes bool // votes of the next height wait, because others will probably decide it sooner
+
 	AwaitsChain bool // the chain has begun, and this node signs nothing until it has block 1
 
 	Recoveries *recovery.List    // adopted; nil: none
@@ -104,6 +106,7 @@ func (r *Replica) View() View {
 		Voting: r.core.Voting(), Set: r.voters(), Seed: r.tip.seed, Params: r.tip.params, Protocol: r.tip.version,
 		Due: r.hasWork(), DiskFull: r.diskFull, OnlineBy: map[chain.Address]bool{},
 	}
+	v.HoldsVotes = len(r.held.effects) > 0
 	v.AwaitsChain = r.awaitsChain()
 	v.Voting = v.Voting && !v.AwaitsChain
 	v.Version = r.signalledVersion

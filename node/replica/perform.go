@@ -104,13 +104,15 @@ func (r *Replica) sign(kind signer.Kind, height, round uint64, msg []byte) (chai
 		return chain.Signature{}, false
 	}
 	_, stored := r.cfg.Signer.Signed(kind, height, round)
-	start := r.cfg.Observer.start()
+	start, began := r.cfg.Observer.start(), r.cfg.Ports.Uptime()
 	sig, err := r.cfg.Signer.Sign(signer.Request{Kind: kind, Height: height, Round: round, Message: msg})
 	switch {
 	case err == nil:
 		r.cfg.Observer.synced("signer", start)
 		if !stored { // a signature read from the disk is verified like any other
 			r.cfg.Signatures.Learn(r.cfg.Signer.ConsensusPublic(), msg, sig)
+			now := r.cfg.Ports.Uptime()
+			r.held.noteSignature(kind, now-began, now)
 		}
 		return sig, true
 	case errors.Is(err, signer.ErrStopped): // logged once, by halt

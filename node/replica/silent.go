@@ -18,7 +18,7 @@ import (
 // on only what is overdue. So a node waits again for each forger whenever the height or the time of the chain passes a
 // multiple of these. All nodes do so in the same turn: a quorum that skips would not wait for the rest.
 const (
-	retryHeights = 2048           // a third of the stake has fewer turns in these than the default absentLimit
+	retryHeights = 2048           // a third of the stake has fewer turns in these than the absentLimit of older chains
 	retryMillis  = 10 * 60 * 1000 // for a chain with few blocks
 )
 

@@ -11,7 +11,7 @@ const (
 	// reasonSlowDisk is only logged. Alerts use the metric of syncs.
 	reasonSlowDisk = "SlowDisk"
 	// slowSync is the time from which a sync is slow. A validator with 10 ms does not delay the median payment, and one
-	// with 30 ms makes it 20 times slower.
+	// with 30 ms makes it 20 times slower if the chain needs its votes.
 	slowSync = 20 * time.Millisecond
 
 	// A disk is judged by at least this time and this many syncs, so that a short stall is no incident.
