@@ -36,6 +36,7 @@ type chainNode struct {
 	peerKey     *peerkey.Watcher
 	blockServer peers.BlockServer
 	catchup     *catchup.Catchup
+	lag         *lagMeter
 	search      *privacy.Search // nil unless the chain is private
 
 	loop      *loop
@@ -71,12 +72,6 @@ func (c *chainNode) close() (err error) {
 		err = errors.Join(err, c.store.Close())
 	}
 	return err
-}
-
-// behind reports whether a node is below the height that validators with more than a third of the stake claim. A lag
-// of only one block, or for up to half a second, does not count.
-func behind(p catchup.Progress) bool {
-	return p.Target > p.Height+1 && time.Since(p.Since) > 500*time.Millisecond
 }
 
 // discoveryTime is how long after its start a node may not have found all its peers.

@@ -33,6 +33,7 @@
 //	publisher             passes what the replica does to the other parts          publisher.go
 //	applier               has the replica commit the blocks that catch-up fetches  catchup.go
 //	registrar             registers the validator, and enters the set              registration.go
+//	lagMeter              tells whether the node is behind                         lag.go
 //	package peers         connects gossip to the loop, the pool and the store
 //	package peerkey       changes the peer ID if another process uses the keys
 //	package privacy       decides when a private node connects to strangers

@@ -38,7 +38,7 @@ func (p *process) openReplica(c *chainNode) (err error) {
 	config := p.replicaConfig(c.store, c.genesis)
 	config.Pool.OnDrop = func(tx *mempool.Tx, why chain.RefusalCode) { reader.NotifyDropped(tx.ID, why) }
 	config.Pool.OnFinal = measure.Admissions{Metrics: &p.metrics.Mempool}.Final
-	config.Ports = replicaPorts(c.loop, c.net, c.catchup.Hint)
+	config.Ports = replicaPorts(c.loop, c.net)
 	config.Upgrade = p.live.Upgrade
 	config.ResumeAbove = p.live.ResumeAbove
 	config.ChainBegun = p.live.ChainHasBegun
@@ -67,9 +67,8 @@ func (p *process) replicaConfig(db *store.Store, genesis *chain.Genesis) replica
 	}
 }
 
-// replicaPorts gives the replica its clocks, its timers and its way to the peers. hint is told each height that a peer
-// claims.
-func replicaPorts(l *loop, net *gossip.Network, hint func(height uint64)) replica.Ports {
+// replicaPorts gives the replica its clocks, its timers and its way to the peers.
+func replicaPorts(l *loop, net *gossip.Network) replica.Ports {
 	return replica.Ports{
 		Now:       func() uint64 { return uint64(time.Now().UnixMilli()) },
 		Uptime:    func() uint64 { return uint64(uptime().Milliseconds()) },
@@ -80,9 +79,5 @@ func replicaPorts(l *loop, net *gossip.Network, hint func(height uint64)) replic
 		},
 		BroadcastDraft: net.BroadcastDraft,
 		BroadcastSeal:  net.BroadcastSeal,
-		PeerHeight: func(peer string, height uint64) {
-			net.SetPeerHeight(gossip.PeerID(peer), height)
-			hint(height)
-		},
 	}
 }

@@ -32,10 +32,15 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 	}
 
 	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
+	meter, loop := &lagMeter{view: c.loop.view}, c.loop
+	deliver := func(f peers.Frame) bool {
+		meter.noteFrame(&f)
+		return loop.enqueue(f)
+	}
 	c.net, err = peers.NewNetwork(peers.Config{
 		Gossip:    config,
 		View:      c.loop.view,
-		Deliver:   c.loop.enqueue,
+		Deliver:   deliver,
 		Connected: c.loop.peerUp,
 		Pool:      c.loop.pool,
 		Accepted:  admissions.Accepted,
@@ -71,6 +76,7 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 	c.catchup, err = peers.NewCatchup(peers.CatchupConfig{
 		Network: c.net,
 		View:    c.loop.view,
+		Target:  meter.target,
 		Apply:   blocks.apply,
 		Log:     p.log,
 	})
@@ -78,10 +84,12 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 		return err
 	}
 
+	meter.net, meter.catchup = c.net, c.catchup
+	c.lag = meter
+
 	if c.search != nil {
-		progress := c.catchup.Progress
-		c.search.Behind = func() bool { return behind(progress()) }
-		c.search.Confirmed = func() bool { return peers.ConfirmHeight(c.net.Peers(), c.loop.view(), key.Public()) }
+		c.search.Behind = meter.behind
+		c.search.QuorumHeight = func() (uint64, bool) { return peers.QuorumHeight(c.net.Peers(), c.loop.view(), key.Public()) }
 	}
 	return nil
 }

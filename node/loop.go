@@ -60,7 +60,7 @@ func (l *loop) stuck() string {
 		return ""
 	}
 	// No duration: the operator copies this text, and writes its status at each change.
-	return "the event loop does not answer: check the node's disk, and that its log is read"
+	return "the event loop does not answer: check the node's disk and CPU, and that its log is read"
 }
 
 // pool returns the pending transactions. Any goroutine may use them.

@@ -85,7 +85,6 @@ func (p *process) openAccountIndex(db *store.Store) (*history.Index, error) {
 func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 	self := &p.identity.Public
 	signedAtStart := p.identity.Signer.State()
-	progress := c.catchup.Progress
 
 	c.warnings = warnings.NewMonitor(warnings.Config{
 		Self:         self.Address,
@@ -93,7 +92,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		TrustedTime:  trustedTime,
 		View:         c.loop.view,
 		Stuck:        c.loop.stuck,
-		Behind:       func() bool { return behind(progress()) },
+		Behind:       c.lag.behind,
 		Network:      c.net,
 		Uptime:       uptime,
 		PodOf:        func(validator chain.Address) string { return p.podOf(c.net, validator) },
@@ -106,22 +105,19 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
 	started := time.Now()
 	c.reader = query.New(query.Sources{
-		Genesis:  c.genesis,
-		Hash:     c.genesisHash,
-		Store:    c.store,
-		Pool:     c.loop.pool,
-		Accounts: c.accountIndex,
-		Network:  c.net,
-		Self:     self.Keys.Peer,
-		Private:  p.cfg.PrivateChain,
-		Now:      time.Now,
-		SyncTarget: func() (uint64, bool) {
-			at := progress()
-			return at.Target, behind(at)
-		},
-		Warnings: c.warnings.Current,
-		Accepted: admissions.Accepted,
-		Refused:  admissions.Refused,
+		Genesis:    c.genesis,
+		Hash:       c.genesisHash,
+		Store:      c.store,
+		Pool:       c.loop.pool,
+		Accounts:   c.accountIndex,
+		Network:    c.net,
+		Self:       self.Keys.Peer,
+		Private:    p.cfg.PrivateChain,
+		Now:        time.Now,
+		SyncTarget: c.lag.target,
+		Warnings:   c.warnings.Current,
+		Accepted:   admissions.Accepted,
+		Refused:    admissions.Refused,
 
 		MayHashCursors: func() bool { return c.mayHashCursors(started) },
 	})
@@ -139,7 +135,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Store:       c.store,
 		States:      c.blockServer.Source,
 		Synced:      func() bool { return reader.Freshness().Synced },
-		CatchingUp:  func() bool { return behind(progress()) },
+		SyncTarget:  c.lag.target,
 		Recoveries:  func() *recovery.List { return reader.View().Recoveries },
 	}
 
@@ -151,8 +147,8 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		SignedAtStart: signedAtStart,
 		Store:         c.store,
 		Pool:          c.loop.pool,
-		SyncTarget:    func() uint64 { return progress().Target },
 		Upgrade:       p.live.Upgrade,
+		Progress:      c.lag.progress,
 		Owners:        c.reader.Owners,
 		Peers:         c.net.Peers,
 		Privacy:       c.reader.Privacy,
@@ -211,7 +207,7 @@ func (p *process) addMaintenance(c *chainNode) {
 		identity: p.identity,
 		genesis:  c.genesisHash,
 		register: p.live.ShouldRegister,
-		progress: c.catchup.Progress,
+		behind:   c.lag.behind,
 		loop:     c.loop,
 		reader:   c.reader,
 		reentry:  c.reentry,

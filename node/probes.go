@@ -30,11 +30,11 @@ func (s *status) healthy(context.Context) []telemetry.Reason {
 
 // ready is the readiness probe. It returns why the node is not ready.
 //
-// A node is ready when it has reached the height that validators with more than a third of the stake claim, and since
-// its start has heard enough validators to sign again. Validators that stop later do not change that: the nodes of a
-// halted chain stay ready, but a node that starts during the halt does not become ready. A node whose own validator was
-// stopped permanently is ready, too. One that lacks the block of its recovery is not, and neither is one whose
-// loop hangs or whose validator is returning to the set.
+// A node is ready when it is not behind, as package lag defines that, and since its start has heard enough validators to
+// sign again. Validators that stop later do not change that: the nodes of a halted chain stay ready, but a node that
+// starts during the halt does not become ready. A node whose own validator was stopped permanently is ready, too. One
+// that lacks the block of its recovery is not, and neither is one whose loop hangs or whose validator is returning to
+// the set.
 func (s *status) ready(context.Context) []telemetry.Reason {
 	if s.stopping.Load() {
 		return []telemetry.Reason{{Code: "Stopping", Message: "the node is shutting down"}}
@@ -48,9 +48,9 @@ func (s *status) ready(context.Context) []telemetry.Reason {
 		return []telemetry.Reason{{Code: api.ReasonLoopStuck, Message: message}}
 	}
 
-	v, progress := c.reader.View(), c.catchup.Progress()
-	if lags(v, progress) {
-		return withDiskFull(v, telemetry.Reason{Code: api.StateCatchingUp, Message: describeProgress(progress)})
+	v, progress := c.reader.View(), c.lag.progress()
+	if progress.Behind {
+		return withDiskFull(v, telemetry.Reason{Code: api.StateCatchingUp, Message: describeCatchingUp(progress)})
 	}
 	if v.Recovery != nil {
 		return withDiskFull(v, telemetry.Reason{Code: api.ReasonRecovering, Message: c.recovering(v)})

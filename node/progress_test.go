@@ -4,9 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/catchup"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/replica"
 )
 
@@ -27,23 +26,11 @@ func TestANodeIsStalledOnlyIfTheChainContinuesWithoutIt(t *testing.T) {
 		var got httpapi.Progress
 		for i := range uint64(stalledChecks + 1) {
 			height := 7 + i*c.gain
-			got = d.check(&replica.View{DiskFull: c.diskFull}, catchup.Progress{Height: height, Target: height + c.lag})
+			progress := lag.Progress{Height: height, Target: height + c.lag, Behind: c.lag > 0}
+			got = d.check(&replica.View{DiskFull: c.diskFull}, progress)
 		}
 		if got != c.want {
 			t.Errorf("%s: progress %d, want %d", name, got, c.want)
-		}
-	}
-}
-
-func TestANodeLagsAtOnceIfTheSetMayHaveChangedWithoutIt(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		setDelay, lag uint64
-		want          bool
-	}{{8, 7, false}, {8, 8, true}, {2, 2, false}} {
-		justNow := catchup.Progress{Height: 10, Target: 10 + c.lag, Since: time.Now().Add(time.Hour)}
-		if got := lags(&replica.View{Params: chain.Params{SetDelay: c.setDelay}}, justNow); got != c.want {
-			t.Errorf("%d blocks behind with setDelay %d: lags is %v, want %v", c.lag, c.setDelay, got, c.want)
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/posnet/posnet/node/catchup"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/query"
@@ -21,7 +20,7 @@ type registrar struct {
 	identity *Identity
 	genesis  chain.Hash
 	register func() bool // whether the settings ask for the registration
-	progress func() catchup.Progress
+	behind   func() bool
 	loop     *loop
 	reader   *query.Chain
 	reentry  *reentry
@@ -41,7 +40,7 @@ func (e *registrar) run(ctx context.Context) error {
 func (e *registrar) check(ctx context.Context) {
 	self := e.identity.Public.Address
 	v := e.reader.View()
-	caughtUp := v.HeardQuorum && !behind(e.progress())
+	caughtUp := v.HeardQuorum && !e.behind()
 	if caughtUp {
 		e.reentry.check()
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/posnet/posnet/node/catchup"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
@@ -93,7 +93,7 @@ func (c *chainNode) conditions(v *replica.View) conditions {
 		stuck:        c.loop.stuck(),
 		diskFull:     v.DiskFull,
 		awaitsChain:  v.AwaitsChain,
-		catchingUp:   describeCatchingUp(c.catchup.Progress()),
+		catchingUp:   describeCatchingUp(c.lag.progress()),
 		missingBlock: c.missingBlock.Missing(),
 		recovering:   c.recovering(v),
 		unheard:      c.unheard(v),
@@ -133,14 +133,13 @@ func (c conditions) state() (state, reason, message string) {
 }
 
 // describeCatchingUp returns how far a node has come, or "" if it is not behind.
-func describeCatchingUp(p catchup.Progress) string {
-	if !behind(p) {
+func describeCatchingUp(p lag.Progress) string {
+	switch {
+	case !p.Behind:
 		return ""
+	case p.Height == p.Target:
+		return fmt.Sprintf("at height %d; it was behind a moment ago, and must keep pace for some seconds", p.Height)
 	}
-	return describeProgress(p)
-}
-
-func describeProgress(p catchup.Progress) string {
 	return fmt.Sprintf("at height %d of %d", p.Height, p.Target)
 }
 

@@ -2,9 +2,8 @@ package node
 
 import (
 	"testing"
-	"time"
 
-	"github.com/posnet/posnet/node/catchup"
+	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -45,18 +44,15 @@ func TestTheMostImportantConditionDecidesTheState(t *testing.T) {
 	}
 }
 
-func TestOnlyALastingLagCountsAsBehind(t *testing.T) {
+func TestOnlyANodeThatIsBehindSaysHowFarItHasCome(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		progress catchup.Progress
-		want     bool
-	}{
-		"it has caught up":     {catchup.Progress{Height: 1, Target: 1}, false},
-		"it lags for a moment": {catchup.Progress{Height: 1, Target: 1000, Since: time.Now().Add(time.Hour)}, false},
-		"it stays behind":      {catchup.Progress{Height: 1, Target: 1000}, true},
+	for progress, want := range map[lag.Progress]string{
+		{Height: 1, Target: 1000}:               "",
+		{Height: 1, Target: 1000, Behind: true}: "at height 1 of 1000",
+		{Height: 7, Target: 7, Behind: true}:    "at height 7; it was behind a moment ago, and must keep pace for some seconds",
 	} {
-		if got := behind(c.progress); got != c.want {
-			t.Errorf("%s: behind is %t", name, got)
+		if got := describeCatchingUp(progress); got != want {
+			t.Errorf("%+v: got %q, want %q", progress, got, want)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/posnet/posnet/node/fetch"
@@ -15,9 +14,9 @@ import (
 // that [Ports] has too are described there.
 type Config struct {
 	Height func() uint64
-	// Target is the height that the node has reason to believe final: what validators with more than a third of the stake claim, so that one
-	// of them is honest. It measures progress and decides nothing.
-	Target func() uint64
+	// Target returns the height that the node has reason to believe final, and whether it is behind. It only decides what is
+	// logged.
+	Target func() (height uint64, behind bool)
 	Peers  func() []Peer
 	// Fetch asks a peer for blocks from a height on; it may bring fewer than max, and along with an error those that came complete. It
 	// returns soon after ctx ends. It is called concurrently, at most [fetch.PerPeer] times for one peer and [MaxRequests] times in all.
@@ -36,19 +35,10 @@ type Catchup struct {
 	cfg  Config
 	wake chan struct{}
 
-	mu    sync.Mutex
-	since time.Time // see [Progress]
-
 	// Of the goroutine of Run.
-	active bool // the engine was, after the input before
-	logged time.Duration
-}
-
-// Progress is how far a node is.
-type Progress struct {
-	Height uint64
-	Target uint64    // at least Height
-	Since  time.Time // since when Height has been more than one below Target; now if it is not
+	active    bool // the engine was, after the input before
+	isNotable bool // the engine's current run is the first, or the node has been behind in it
+	logged    time.Duration
 }
 
 // New makes a Catchup that does nothing until it runs.
@@ -57,7 +47,7 @@ func New(cfg Config) (*Catchup, error) {
 		return nil, errors.New("catchup: every port is needed")
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	return &Catchup{cfg: cfg, wake: make(chan struct{}, 1)}, nil
+	return &Catchup{cfg: cfg, wake: make(chan struct{}, 1), isNotable: true}, nil
 }
 
 // Hint reports that a peer claims a height. It never blocks.
@@ -69,18 +59,6 @@ func (c *Catchup) Hint(height uint64) {
 	case c.wake <- struct{}{}:
 	default:
 	}
-}
-
-// Progress reports how far the node is. It may be called from any goroutine.
-func (c *Catchup) Progress() Progress {
-	height := c.cfg.Height()
-	target := max(height, c.cfg.Target())
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if target <= height+1 || c.since.IsZero() {
-		c.since = time.Now()
-	}
-	return Progress{Height: height, Target: target, Since: c.since}
 }
 
 // Run catches up whenever the node is behind, until ctx ends or Apply fails for a reason of our own.
@@ -105,18 +83,27 @@ func (c *Catchup) Run(ctx context.Context) error {
 	return err
 }
 
-// report logs the progress now and then.
+// report logs the progress now and then. A distant or slow node fetches all the time, and logs nothing while it keeps pace.
 func (c *Catchup) report(e *Engine, now time.Duration) {
+	wasActive := c.active
+	c.active = e.active
+	if !wasActive {
+		c.logged = now
+		return
+	}
+
+	target, behind := c.cfg.Target()
+	c.isNotable = c.isNotable || behind
 	took := (now - e.began).Seconds()
 	switch {
-	case e.active && !c.active:
+	case behind && now-c.logged >= logInterval && e.active:
 		c.logged = now
-	case c.active && !e.active && e.applied > 1:
-		c.cfg.Log.Info("caught up", slog.Uint64("height", c.cfg.Height()), slog.Int("blocks", e.applied), slog.Float64("seconds", took))
-	case e.active && now-c.logged >= logInterval:
-		c.logged = now
-		c.cfg.Log.Info("catching up", slog.Uint64("height", c.cfg.Height()), slog.Uint64("target", c.Progress().Target),
+		c.cfg.Log.Info("catching up", slog.Uint64("height", c.cfg.Height()), slog.Uint64("target", target),
 			slog.Float64("blocks_per_second", float64(e.applied)/took))
+	case !e.active && c.isNotable:
+		c.isNotable = false
+		if e.applied > 1 {
+			c.cfg.Log.Info("caught up", slog.Uint64("height", c.cfg.Height()), slog.Int("blocks", e.applied), slog.Float64("seconds", took))
+		}
 	}
-	c.active = e.active
 }

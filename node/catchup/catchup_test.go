@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -25,6 +27,8 @@ type node struct {
 	fetched int           // in all
 	most    int           // of these, and of those that waited while something was applied
 	here    int           // answers since the last block was applied
+
+	keepsPace bool // it does not count as behind
 }
 
 func (n *node) config() Config {
@@ -34,7 +38,7 @@ func (n *node) config() Config {
 		return n.height
 	}
 	return Config{
-		Height: height, Target: func() uint64 { return 0 },
+		Height: height, Target: func() (uint64, bool) { return n.tip, !n.keepsPace },
 		Peers: func() []Peer {
 			var out []Peer
 			for i := range 4 {
@@ -117,8 +121,8 @@ func TestANodeFetchesWhileItApplies(t *testing.T) {
 			t.Errorf("want %v, it took %v", want, took)
 		}
 		time.Sleep(time.Second)
-		if p := n.Progress(); p.Height != n.tip || p.Target != n.tip {
-			t.Errorf("want all %d blocks: %+v", n.tip, p)
+		if height := n.cfg.Height(); height != n.tip {
+			t.Errorf("want all %d blocks, got %d", n.tip, height)
 		}
 		cancel()
 		if err := <-ended; !errors.Is(err, context.Canceled) {
@@ -189,31 +193,29 @@ func TestTheEndEndsWhatIsUnderWay(t *testing.T) {
 	})
 }
 
-func TestProgressSaysSinceWhenANodeIsBehind(t *testing.T) {
+func TestANodeThatKeepsPaceLogsOnlyItsFirstCatchUp(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		height, target := uint64(10), uint64(11)
-		cfg := (&node{}).config()
-		cfg.Height, cfg.Target = func() uint64 { return height }, func() uint64 { return target }
-		c, err := New(cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Progress()
-		<-time.After(time.Minute)
-		if p := c.Progress(); time.Since(p.Since) != 0 || p.Height != 10 || p.Target != 11 {
-			t.Fatalf("one block is not behind: %+v", p)
-		}
-		target = 20
-		<-time.After(time.Minute)
-		if p := c.Progress(); time.Since(p.Since) != time.Minute {
-			t.Fatalf("behind for a minute, not %v", time.Since(p.Since))
-		}
-		height = 30
-		if p := c.Progress(); p.Target != 30 || time.Since(p.Since) != 0 {
-			t.Fatalf("a target is never below what is decided: %+v", p)
-		}
-	})
+	for keepsPace, want := range map[bool]int{true: 1, false: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			var log strings.Builder
+			n := &node{tip: 10, slow: time.Second, keepsPace: keepsPace}
+			cfg := n.config()
+			cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
+			c, err := New(cfg)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			for n.tip = 10; n.tip <= 20; n.tip += 10 {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				_ = c.Run(ctx) // it ends with the context
+				cancel()
+			}
+			if got := strings.Count(log.String(), "caught up"); got != want || strings.Contains(log.String(), "catching up") == keepsPace {
+				t.Errorf("the node keeps pace: %t; it logs:\n%s", keepsPace, &log)
+			}
+		})
+	}
 }
 
 func TestNewWantsEveryPort(t *testing.T) {

@@ -40,7 +40,7 @@ info:
     |---|---|
     | `X-Genesis-Hash` | the chain that the node belongs to |
     | `X-Final-Height` | the node's last final block when it began to answer |
-    | `X-Node-Synced` | `false` while the node is catching up, is in contact with validators that have at most two thirds of the stake, or lacks a recovery that a seed or a validator reports; otherwise `true` |
+    | `X-Node-Synced` | `false` while the node is behind (it lacks a block that validators reported two seconds ago), is in contact with validators that have at most two thirds of the stake, or lacks a recovery that a seed or a validator reports; otherwise `true` |
     | `X-Losses` | `0`, or the number of `losses` in `/status`, a colon, and the fingerprint of the last |
 
     </details>

@@ -39,9 +39,9 @@ func (r *Recorder) Decided(b *replica.FinalBlock) {
 // logBlock logs a new block at level info, and an old one at level debug: catching up logs its own progress.
 func (r *Recorder) logBlock(b *replica.FinalBlock) {
 	level, header := slog.LevelInfo, &b.Block.Header
-	// Before the first view, the replica replays its log after a crash. Such a block is new, and SyncTarget needs a view.
+	// Before the first view, the replica replays its log after a crash. Such a block is new, and Progress needs a view.
 	isFetched := !b.Proposed && r.published != nil
-	if isFetched && isOld(header, r.cfg.SyncTarget()) {
+	if isFetched && isOld(header, r.cfg.Progress().Target) {
 		level = slog.LevelDebug
 	}
 	r.cfg.Log.Log(context.Background(), level, "block final", "height", header.Height, "round", b.Certificate.Round,

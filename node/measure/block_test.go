@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/telemetry"
@@ -37,7 +38,8 @@ func TestOnlyNewBlocksAreLogged(t *testing.T) {
 		"old, and fetched from a follower": {0, false, false},
 	} {
 		var out bytes.Buffer
-		r := NewRecorder(Config{Log: slog.New(slog.NewTextHandler(&out, nil)), SyncTarget: func() uint64 { return c.target }})
+		progress := func() lag.Progress { return lag.Progress{Target: c.target} }
+		r := NewRecorder(Config{Log: slog.New(slog.NewTextHandler(&out, nil)), Progress: progress})
 		r.published = &replica.View{}
 		block := &chain.Block{Header: chain.Header{Height: 100}}
 		r.logBlock(&replica.FinalBlock{Block: block, Certificate: &chain.Certificate{}, Proposed: c.proposed})
@@ -50,11 +52,11 @@ func TestOnlyNewBlocksAreLogged(t *testing.T) {
 func TestABlockThatBecomesFinalDuringCrashRecoveryIsLoggedWithoutAView(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
-	needsView := func() uint64 {
+	needsView := func() lag.Progress {
 		t.Error("the target was read before the first view")
-		return 0
+		return lag.Progress{}
 	}
-	r := NewRecorder(Config{Log: slog.New(slog.NewTextHandler(&out, nil)), SyncTarget: needsView})
+	r := NewRecorder(Config{Log: slog.New(slog.NewTextHandler(&out, nil)), Progress: needsView})
 
 	r.logBlock(&replica.FinalBlock{Block: &chain.Block{}, Certificate: &chain.Certificate{}})
 	if out.Len() == 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/mempool"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
@@ -29,10 +30,10 @@ type Config struct {
 	Signed        func() signer.Slot // what the validator has signed last
 	SignedAtStart signer.Slot        // what the validator had signed last when the node started
 
-	Store      *store.Store
-	Pool       func() *mempool.Pool
-	SyncTarget func() uint64          // the height to which the node catches up; it needs a published view
-	Upgrade    func() replica.Upgrade // the version of the protocol that the node votes for
+	Store    *store.Store
+	Pool     func() *mempool.Pool
+	Progress func() lag.Progress    // it needs a published view
+	Upgrade  func() replica.Upgrade // the version of the protocol that the node votes for
 
 	// These take locks of the network, so each scrape calls them, and the event loop does not.
 	Owners  func() []api.Owner

@@ -21,9 +21,6 @@ func (r *Recorder) Published(v *replica.View) {
 	r.recordStake(v)
 	r.recordRules(&v.Params, v.Protocol)
 	r.recordPool()
-
-	target := r.cfg.SyncTarget()
-	r.cfg.Metrics.Catchup.Lag.Set(float64(target - min(target, v.Height)))
 }
 
 func (r *Recorder) recordChain(v *replica.View) {
@@ -84,8 +81,9 @@ func (r *Recorder) recordPool() {
 	m.Bytes.Set(float64(pool.Bytes))
 }
 
-// sample reads the owners, the peers and the watched accounts, on the goroutine of a scrape.
+// sample reads the lag, the owners, the peers and the watched accounts, on the goroutine of a scrape.
 func (r *Recorder) sample() (s telemetry.Sample) {
+	s.LagBlocks = r.cfg.Progress().Blocks()
 	for _, o := range r.cfg.Owners() {
 		s.Owners = append(s.Owners, telemetry.OwnerStake{
 			Name:   o.Name,

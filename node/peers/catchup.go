@@ -11,13 +11,13 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
-	"github.com/posnet/posnet/node/stake"
 )
 
 // CatchupConfig is what [NewCatchup] needs.
 type CatchupConfig struct {
 	Network *gossip.Network
 	View    func() *replica.View                         // the state that the event loop published last
+	Target  func() (height uint64, behind bool)          // for the log
 	Apply   func(context.Context, []catchup.Block) error // verifies, executes and commits fetched blocks
 	Log     *slog.Logger
 }
@@ -27,7 +27,7 @@ func NewCatchup(cfg CatchupConfig) (*catchup.Catchup, error) {
 	net := cfg.Network
 	return catchup.New(catchup.Config{
 		Height: func() uint64 { return cfg.View().Height },
-		Target: func() uint64 { return targetHeight(net.PeerHeights(), cfg.View().Set) },
+		Target: cfg.Target,
 		Peers: func() (out []catchup.Peer) {
 			for _, p := range net.PeerHeights() {
 				out = append(out, catchup.Peer{ID: string(p.ID), Height: p.Height, Base: p.Base})
@@ -53,43 +53,23 @@ func NewCatchup(cfg CatchupConfig) (*catchup.Catchup, error) {
 	})
 }
 
-// targetHeight is the greatest height that validators with more than a third of the stake claim to have decided: at
-// least one of them is honest. It sorts peers in place.
-func targetHeight(peers []gossip.Peer, set *stake.Set) uint64 {
-	slices.SortFunc(peers, func(a, b gossip.Peer) int { return cmp.Compare(b.Height, a.Height) })
+// QuorumHeight returns the lowest height that online validators with more than two thirds of the stake do not exceed,
+// by their claims. known is false without such validators. self is the node key of this node, which counts too.
+func QuorumHeight(peers []gossip.Peer, v *replica.View, self chain.PublicKey) (height uint64, known bool) {
+	claims := append(slices.Clone(peers), gossip.Peer{Key: self, Height: v.Height})
+	slices.SortFunc(claims, func(a, b gossip.Peer) int { return cmp.Compare(a.Height, b.Height) })
 
 	var claimed uint64
-	for _, p := range peers {
-		i, isValidator := set.ByPeer(p.Key)
-		if !isValidator {
+	for _, p := range claims {
+		hasClaimed := p.Height > 0 || v.Height == 0 // a new connection begins with 0
+		i, isValidator := v.Set.ByPeer(p.Key)
+		if !hasClaimed || !isValidator || !v.OnlineBy[v.Set.At(i).Address] {
 			continue
 		}
-		claimed += set.At(i).Stake
-		if set.BlockingMinority(claimed) {
-			return p.Height
+		claimed += v.Set.At(i).Stake
+		if v.Set.Quorum(claimed) {
+			return p.Height, true
 		}
 	}
-	return 0
-}
-
-// ConfirmHeight reports whether validators with more than two thirds of the stake are online, and claim to be at most
-// one block ahead of a view. self is the node key of this node, which counts too.
-func ConfirmHeight(peers []gossip.Peer, v *replica.View, self chain.PublicKey) bool {
-	heights := map[chain.PublicKey]uint64{self: v.Height}
-	for _, p := range peers {
-		hasClaimed := p.Height > 0 || v.Height == 0 // a new connection begins with 0
-		if hasClaimed {
-			heights[p.Key] = p.Height
-		}
-	}
-
-	var confirming uint64
-	for i := range v.Set.Len() {
-		validator := v.Set.At(i)
-		height, known := heights[validator.Keys.Peer]
-		if known && height <= v.Height+1 && v.OnlineBy[validator.Address] {
-			confirming += validator.Stake
-		}
-	}
-	return v.Set.Quorum(confirming)
+	return 0, false
 }

@@ -29,27 +29,7 @@ func peer(key byte, height uint64) gossip.Peer {
 	return gossip.Peer{Key: chain.PublicKey{key}, Height: height}
 }
 
-func TestTheTargetIsClaimedByMoreThanAThirdOfTheStake(t *testing.T) {
-	t.Parallel()
-	set := equalValidators(t, 3)
-
-	for name, c := range map[string]struct {
-		peers []gossip.Peer
-		want  uint64
-	}{
-		"there are no peers":             {},
-		"exactly a third is not enough":  {peers: []gossip.Peer{peer(1, 50)}},
-		"other nodes do not count":       {peers: []gossip.Peer{peer(1, 50), peer(8, 50), peer(9, 50)}},
-		"one validator cannot raise it":  {peers: []gossip.Peer{peer(1, 10), peer(2, 1000), peer(3, 12)}, want: 12},
-		"one validator cannot reduce it": {peers: []gossip.Peer{peer(1, 0), peer(2, 50), peer(3, 50)}, want: 50},
-	} {
-		if got := targetHeight(c.peers, set); got != c.want {
-			t.Errorf("%s: got %d, want %d", name, got, c.want)
-		}
-	}
-}
-
-func TestOnlyAQuorumThatIsNotAheadConfirmsAHeight(t *testing.T) {
+func TestOnlyOnlineValidatorsThatHaveClaimedAHeightMakeAQuorum(t *testing.T) {
 	t.Parallel()
 	const self, offline = 1, 4
 	view := &replica.View{
@@ -60,16 +40,16 @@ func TestOnlyAQuorumThatIsNotAheadConfirmsAHeight(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		peers []gossip.Peer
-		want  bool
+		want  uint64 // 0: unknown
 	}{
-		"they are level, or one block ahead": {peers: []gossip.Peer{peer(2, 10), peer(3, 11)}, want: true},
-		"one is further ahead":               {peers: []gossip.Peer{peer(2, 10), peer(3, 12)}},
+		"they are level, or one block ahead": {peers: []gossip.Peer{peer(2, 10), peer(3, 11)}, want: 11},
+		"one is further ahead":               {peers: []gossip.Peer{peer(3, 1000), peer(2, 10)}, want: 1000},
 		"one has just reconnected":           {peers: []gossip.Peer{peer(2, 10), peer(3, 0)}},
 		"one is offline":                     {peers: []gossip.Peer{peer(2, 10), peer(offline, 10)}},
 		"one is no validator":                {peers: []gossip.Peer{peer(2, 10), peer(9, 10)}},
 	} {
-		if got := ConfirmHeight(c.peers, view, chain.PublicKey{self}); got != c.want {
-			t.Errorf("%s: got %t", name, got)
+		if got, known := QuorumHeight(c.peers, view, chain.PublicKey{self}); got != c.want || known != (c.want > 0) {
+			t.Errorf("%s: got %d and %t, want %d", name, got, known, c.want)
 		}
 	}
 }

@@ -33,7 +33,7 @@ func (c *Chain) Freshness() httpapi.Freshness {
 	}
 }
 
-// EndsBelow implements httpapi.Chain. It is stricter than being synced, which tolerates a lag of one block and lasts for
+// EndsBelow implements httpapi.Chain. It is stricter than being synced, which tolerates a lag of two seconds and lasts for
 // some seconds after the node was cut off.
 func (c *Chain) EndsBelow(height uint64) bool {
 	const maxViewAge = 500 * time.Millisecond // with the window of JustOnline, two seconds

@@ -54,7 +54,7 @@ func benched(b *testing.B, accounts int) (*Replica, []keys.PrivateKey, chain.Has
 		Upgrade: func() Upgrade { return Upgrade{} },
 		Ports: Ports{
 			Now:      func() uint64 { now++; return now },
-			SetTimer: func(consensus.Timer, uint64) {}, Broadcast: func(byte, []byte) {}, Send: func(string, byte, []byte) {}, PeerHeight: func(string, uint64) {},
+			SetTimer: func(consensus.Timer, uint64) {}, Broadcast: func(byte, []byte) {}, Send: func(string, byte, []byte) {},
 		},
 	})
 	fail(err)

@@ -178,7 +178,6 @@ func (m *member) ports() replica.Ports {
 			i := slices.IndexFunc(c.members, func(to *member) bool { return to.name == peer })
 			m.send(c.members[i], kind, payload)
 		},
-		PeerHeight: func(string, uint64) {},
 	}
 }
 

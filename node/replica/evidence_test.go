@@ -73,8 +73,7 @@ func TestEvidenceIsPassedOnOnce(t *testing.T) {
 					passed++
 				}
 			},
-			Send:       func(string, byte, []byte) {},
-			PeerHeight: func(string, uint64) {},
+			Send: func(string, byte, []byte) {},
 		},
 	})
 	must(t, err)

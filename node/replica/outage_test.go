@@ -158,7 +158,6 @@ func (s *site) links() replica.Ports {
 		}
 	}
 	ports.BroadcastSeal = func(_, proposal []byte) { ports.Broadcast(replica.FrameProposal, proposal) }
-	ports.PeerHeight = func(peer string, _ uint64) { o.schedule(s.member, s.now(), func() { s.fetch(named(peer)) }) }
 	return ports
 }
 
@@ -173,6 +172,9 @@ func (s *site) sendTo(to *site, kind byte, payload []byte) {
 	}
 	if o.withhold == nil || !o.withhold(to, kind, vote.Vote) {
 		s.send(to.member, kind, payload)
+		if _, isClaim := replica.ClaimedHeight(kind, payload); isClaim {
+			o.schedule(to.member, s.now()+clusterLink, func() { to.fetch(s) })
+		}
 	}
 }
 

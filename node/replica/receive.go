@@ -206,12 +206,24 @@ func (r *Replica) replayEarly() {
 	}
 }
 
+// ClaimedHeight returns the last decided height that the sender of a frame claims, if that is a valid vote state. Call it
+// when the frame arrives, before it waits for [Replica.HandleFrame].
+func ClaimedHeight(kind byte, payload []byte) (height uint64, isClaim bool) {
+	if kind != FrameState {
+		return 0, false
+	}
+	s, err := chain.DecodeVoteState(payload)
+	if err != nil {
+		return 0, false // HandleFrame reports the sender
+	}
+	return s.Height - 1, true
+}
+
 func (r *Replica) peerState(peer string, key chain.PublicKey, payload []byte) error {
 	s, err := chain.DecodeVoteState(payload)
 	if err != nil {
 		return errors.Join(ErrHostile, err)
 	}
-	r.cfg.Ports.PeerHeight(peer, s.Height-1)
 	r.markSeen(key)
 	i, ok := r.core.Rules().Set.ByPeer(key)
 	if ok {

@@ -258,7 +258,6 @@ func bootInto(genesis *chain.Genesis, fsys vfs.FS, w *recorder, self bool) (m *m
 			m.given = append(m.given, kind)
 			w.record(kind, payload)
 		},
-		PeerHeight: func(string, uint64) {},
 	}
 	cfg.Observer = replica.Observer{
 		Clock: time.Now, Executed: m.executed,

@@ -76,6 +76,15 @@ func (n *Node) clock() uint64 {
 	return uint64(int64(n.Now) + n.Skew)
 }
 
+// uptime is the node's monotonic clock. It advances within an event, while the node waits for its disk.
+func (n *Node) uptime() uint64 {
+	if n.OfPreviousRelease {
+		return n.Now // a replica whose syncs seem to take no time holds no votes back
+	}
+	n.lastUptime = max(n.lastUptime, n.Now+n.lag)
+	return n.lastUptime
+}
+
 // SkewBeyondDrift sets a node's clock off by more than the chain tolerates. It reports false, and does nothing, if a third of the stake would
 // then have such clocks: with two thirds, the chain's own time would be wrong permanently.
 func (n *Node) SkewBeyondDrift(by int64) bool {

@@ -122,6 +122,9 @@ func (n *Node) OnStart(fn func()) {
 // Freeze pauses a process, which does not notice: a paused machine.
 func (n *Node) Freeze(ms uint64) { n.frozen = max(n.frozen, n.Now+ms) }
 
+// Runs reports whether the process is up, and not frozen.
+func (n *Node) Runs() bool { return n.Up() && n.frozen <= n.Now }
+
 // Lag makes the current event take some milliseconds longer: a slow disk.
 func (n *Node) Lag(ms uint64) { n.lag += ms }
 
@@ -166,6 +169,8 @@ func (s *Simulation) CorruptSome(r *rand.Rand) (out []*Node) {
 
 func (n *Node) heal() {
 	n.Skew, n.ClockStoppedAt, n.frozen = 0, 0, min(n.frozen, n.Now)
+	n.busy = min(n.busy, n.Now)
+	n.continueAfterPause(n.life)
 	n.Disk.Watch(nil)
 	n.onStart = nil
 	n.MayFail, n.StartErrors, n.watches = false, nil, nil

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/catchup"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/mempool"
 	"github.com/posnet/posnet/node/replica"
@@ -32,6 +33,8 @@ type Node struct {
 	Pool           mempool.Config // the limits of its pool
 	MayFail        bool           // it may stop with an error, because its disk fails
 	StartErrors    []error        // with which it may fail to start, although a running one must not stop
+	// OfPreviousRelease makes it act like a node of 0.8.0: it holds no votes back, and reads claims only in its loop.
+	OfPreviousRelease bool
 
 	// Faults only read these. A crash replaces Disk, and every start Replica and Store.
 	Byzantine bool   // it may do anything
@@ -57,23 +60,28 @@ type Node struct {
 	arrivals     arrivals
 	ticking      uint64            // instant of the engine's next tick, when planned
 	claims       map[string]uint64 // by peer: the height it claims to have decided
-	draftDelays  map[*Node]uint64  // by peer: how long its last draft took
-	life         int               // counts starts, so that events of an earlier process are dropped
+	tracker      lag.Tracker
+	draftDelays  map[*Node]uint64 // by peer: how long its last draft took
+	life         int              // counts starts, so that events of an earlier process are dropped
 	up           bool
 	crashed      *disk.Disk // what a crash within the current event left
 	downFor      uint64     // how long the node then stays down
 	frozen       uint64     // until when its process is paused
+	busy         uint64     // until when its loop waits for the disk
+	backlog      []func()   // the events that wait for that, in order
 	lag          uint64     // delay of what the current event sends
-	inEvents     int        // current events, one within another
-	address      int        // counts its network addresses
-	moved        uint64     // when it got the latest
-	damagedUntil uint64     // until when others may act on a message of it that the network has damaged
+	lastUptime   uint64
+	inEvents     int    // current events, one within another
+	address      int    // counts its network addresses
+	moved        uint64 // when it got the latest
+	damagedUntil uint64 // until when others may act on a message of it that the network has damaged
 }
 
 // open opens everything on the disk, and plans the first events of the process.
 func (n *Node) open() (err error) {
 	n.life++
 	n.lag, n.ticking, n.Replica, n.engine = 0, 0, nil, nil
+	n.backlog, n.tracker = nil, lag.Tracker{}
 	n.Store, err = store.Open(n.Disk, "db", store.Options{
 		Genesis: n.GenesisHash, MemTableBytes: 4 << 20, CacheBytes: 1 << 20, TreeCacheBytes: 1 << 20,
 		StateCacheBytes:   8 << 10,                                                        // so that it turns over
@@ -139,7 +147,9 @@ func (n *Node) tick(life int, after uint64) {
 	n.schedule(life, after, func() {
 		n.Replica.Tick()
 		next := uint64(tickBusy)
-		if v := n.Replica.View(); v.Step == consensus.StepIdle && v.Voting && !v.DiskFull {
+		v := n.Replica.View()
+		n.behind(&v) // as often as the tracker needs
+		if v.Step == consensus.StepIdle && v.Voting && !v.DiskFull {
 			next = tickIdle
 		}
 		n.tick(life, next)
@@ -154,20 +164,45 @@ func (n *Node) schedule(life int, after uint64, fn func()) {
 	n.After(after, func() { n.event(life, fn) })
 }
 
-// event runs fn in a process, later if that is frozen.
+// event runs fn in a process. If that is frozen or busy, fn waits behind the events that came before it.
 func (n *Node) event(life int, fn func()) {
 	if !n.alive(life) {
 		return
 	}
-	if n.frozen > n.Now {
-		n.schedule(life, n.frozen-n.Now, fn)
+	if n.pause() == 0 && len(n.backlog) == 0 {
+		n.runEvent(fn)
 		return
 	}
+
+	n.backlog = append(n.backlog, fn)
+	if len(n.backlog) == 1 {
+		n.continueAfterPause(life)
+	}
+}
+
+// pause is for how many more milliseconds the process handles no event.
+func (n *Node) pause() uint64 { return max(n.frozen, n.busy, n.Now) - n.Now }
+
+// continueAfterPause runs the events of the backlog, one at a time.
+func (n *Node) continueAfterPause(life int) {
+	n.After(n.pause(), func() {
+		if n.alive(life) && len(n.backlog) > 0 && n.pause() == 0 {
+			next := n.backlog[0]
+			n.backlog = n.backlog[1:]
+			n.runEvent(next)
+		}
+		if n.alive(life) && len(n.backlog) > 0 {
+			n.continueAfterPause(life)
+		}
+	})
+}
+
+func (n *Node) runEvent(fn func()) {
 	n.inEvents++
 	fn()
 	n.inEvents--
 	if n.lag > 0 {
-		n.frozen, n.lag = n.Now+n.lag, 0
+		n.busy, n.lag = n.Now+n.lag, 0
 	}
 	n.afterEvent()
 }
@@ -189,7 +224,7 @@ func (n *Node) afterEvent() {
 
 func (n *Node) ports(life int) replica.Ports {
 	return replica.Ports{
-		Now: n.clock, Uptime: func() uint64 { return n.Now },
+		Now: n.clock, Uptime: n.uptime,
 		SetTimer: func(t consensus.Timer, after uint64) {
 			n.schedule(life, n.lag+after, func() {
 				n.note('t', n.Index)
@@ -217,14 +252,6 @@ func (n *Node) ports(life int) replica.Ports {
 				n.transmit(n, n.byName[peer], kind, payload)
 			}
 		},
-		PeerHeight: func(peer string, height uint64) {
-			n.claims[peer] = height
-			if n.engine != nil && height > n.Height {
-				n.schedule(life, 0, func() { // the replica must not call the engine
-					n.stepEngine(life, func(at time.Duration) error { return n.engine.Hint(at, height) })
-				})
-			}
-		},
 	}
 }
 
@@ -249,8 +276,14 @@ func (n *Node) observer(life int) replica.Observer {
 
 // receive handles a frame from the network, which may have damaged it.
 func (n *Node) receive(from *Node, kind byte, payload []byte, damaged bool) {
+	if n.Runs() && !n.OfPreviousRelease { // a frozen node misses the claim, and gets a newer one
+		n.noteClaim(from, kind, payload)
+	}
 	n.event(n.life, func() {
 		n.note('m', n.Index, []byte{kind, byte(from.Index)}, payload[:min(len(payload), 96)])
+		if n.OfPreviousRelease {
+			n.noteClaim(from, kind, payload)
+		}
 		err := n.Replica.HandleFrame(from.Name, from.public.Keys.Peer, kind, payload)
 		if errors.Is(err, replica.ErrHostile) && !from.Byzantine && !damaged {
 			n.ReportViolation("%s calls honest %s hostile: %v", n.Name, from.Name, err)

@@ -153,17 +153,6 @@ func (n *Node) enterSet(life int) {
 	})
 }
 
-// behind reports whether validators with more than a third of the stake claim to have more than the next block.
-func (n *Node) behind(v *replica.View) bool {
-	ahead := uint64(0)
-	for _, other := range n.Nodes {
-		if i, member := v.Set.Index(other.Address()); member && other.twinOf == nil && n.claims[other.Name] > v.Height+1 {
-			ahead += v.Set.At(i).Stake
-		}
-	}
-	return v.Set.BlockingMinority(ahead)
-}
-
 // upgrade is the protocol version that the node's owner has requested. Some learn of it later than others, but all before the
 // faults end.
 func (n *Node) upgrade() replica.Upgrade {

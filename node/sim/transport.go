@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/catchup"
+	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
 )
@@ -99,6 +100,35 @@ type Fetch struct {
 	Lost    bool   // the response never arrives
 }
 
+// noteClaim records the height that a frame claims, as package node does when the frame arrives.
+func (n *Node) noteClaim(from *Node, kind byte, payload []byte) {
+	height, isClaim := replica.ClaimedHeight(kind, payload)
+	if !isClaim {
+		return
+	}
+	n.claims[from.Name] = height
+	if height <= n.Height {
+		return
+	}
+
+	n.behind(new(n.Replica.View())) // the time to reach that height begins now
+	life := n.life
+	n.schedule(life, 0, func() {
+		n.stepEngine(life, func(at time.Duration) error { return n.engine.Hint(at, height) })
+	})
+}
+
+// behind reports whether the node is behind the chain, as package lag defines that.
+func (n *Node) behind(v *replica.View) bool {
+	var claims []lag.Claim
+	for _, other := range n.Nodes {
+		if height, ok := n.claims[other.Name]; ok && other.twinOf == nil {
+			claims = append(claims, lag.Claim{Peer: other.public.Keys.Peer, Height: height})
+		}
+	}
+	return n.tracker.Update(time.Duration(n.Now-epoch)*time.Millisecond, v, claims).Behind
+}
+
 func (n *Node) enginePorts(life int) catchup.Ports {
 	return catchup.Ports{
 		Height: func() uint64 { return n.Replica.View().Height },
@@ -169,9 +199,7 @@ func (n *Node) ask(life int, q catchup.Request) {
 		} else {
 			f.Err = errors.New("connection refused")
 		}
-		if by.frozen > n.Now {
-			f.Delay += by.frozen - n.Now
-		}
+		f.Delay += by.pause()
 		for _, see := range n.fetches {
 			see(f)
 		}

@@ -82,7 +82,6 @@ func (m PeerMetrics) Dropped(kind, direction string) {
 
 // CatchupMetrics is about a node that is behind.
 type CatchupMetrics struct {
-	Lag      prometheus.Gauge
 	Blocks   prometheus.Counter
 	Snapshot prometheus.Gauge
 	Base     prometheus.Gauge
@@ -90,11 +89,6 @@ type CatchupMetrics struct {
 
 func newCatchupMetrics(factory promauto.Factory) CatchupMetrics {
 	return CatchupMetrics{
-		Lag: factory.NewGauge(prometheus.GaugeOpts{
-			Name: "posnet_catchup_lag_blocks",
-			Help: "Blocks between the highest certificate this node has verified and its last final block; 0 when " +
-				"caught up.",
-		}),
 		Blocks: factory.NewCounter(prometheus.CounterOpts{
 			Name: "posnet_catchup_blocks_total",
 			Help: "Blocks fetched from peers, verified and applied.",

@@ -12,6 +12,7 @@ import (
 type Sample struct {
 	Owners       []OwnerStake // at most one for each validator of the set
 	RelayedPeers int
+	LagBlocks    uint64      // the event loop cannot report it, because it may be the cause
 	Admissions   *Admissions // nil if the node is not private
 	Accounts     []WatchedAccount
 }
@@ -43,6 +44,8 @@ var (
 		"The part of posnet_owner_stake whose votes this node has seen lately, in base units.", []string{"owner"}, nil)
 	relayedPeers = prometheus.NewDesc("posnet_peers_relayed",
 		"Connected peers whose connection runs through another peer.", nil, nil)
+	lagBlocks = prometheus.NewDesc("posnet_catchup_lag_blocks",
+		"Blocks that a node lacks while it is behind, and at least 1 then; 0 while it keeps pace with the chain.", nil, nil)
 	admittedPeers = prometheus.NewDesc("posnet_peers_by_admission",
 		"Connected peers, by admission (member, guest, stranger). Absent if the node is not private.",
 		[]string{"admission"}, nil)
@@ -66,6 +69,7 @@ func (s *sampler) Describe(out chan<- *prometheus.Desc) {
 	out <- ownerStake
 	out <- ownerOnline
 	out <- relayedPeers
+	out <- lagBlocks
 	out <- admittedPeers
 	out <- openPeers
 	out <- accountBalance
@@ -78,6 +82,7 @@ func (s *sampler) Collect(out chan<- prometheus.Metric) {
 		now = (*read)()
 	}
 	out <- prometheus.MustNewConstMetric(relayedPeers, prometheus.GaugeValue, float64(now.RelayedPeers))
+	out <- prometheus.MustNewConstMetric(lagBlocks, prometheus.GaugeValue, float64(now.LagBlocks))
 	for _, o := range now.Owners {
 		name := cmp.Or(o.Name, "no_owner") // a claimed name has no underscore
 		out <- prometheus.MustNewConstMetric(ownerStake, prometheus.GaugeValue, float64(o.Total), name)

@@ -98,7 +98,6 @@ func idlePorts() replica.Ports {
 		Broadcast:     func(byte, []byte) {},
 		Send:          func(string, byte, []byte) {},
 		BroadcastSeal: func(_, _ []byte) {},
-		PeerHeight:    func(string, uint64) {},
 	}
 }
 

@@ -68,13 +68,14 @@ func (f *follower) statusBefore(ctx context.Context, from uint64) (*api.Status, 
 		}
 
 		_, skipsToIt := status.Losses.Covering(from - 1)
+		mayFollow := status.CatchingUp || from <= status.SyncTarget+1 // a node that keeps pace lacks the newest blocks
 		switch {
 		case from <= status.Height+1:
 			return status, nil
 		case attempt == 0:
 			f.node.FindNewest(ctx) // the height may come from a node that is a block ahead of this one
 			continue
-		case !status.CatchingUp && !isRecovering(status) && !skipsToIt:
+		case !mayFollow && !isRecovering(status) && !skipsToIt:
 			return nil, fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)
 		case attempt == 1:
 			f.log.warn("the node is out of sync", fmt.Sprintf("the node is catching up; waiting for block %d", from-1))

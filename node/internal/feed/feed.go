@@ -25,13 +25,14 @@ type Feed struct {
 	Store       *store.Store
 	States      *snapshot.Source
 	Synced      func() bool
-	CatchingUp  func() bool
+	SyncTarget  func() (height uint64, behind bool)
 	Recoveries  func() *recovery.List
 }
 
 // Blocks implements [httpapi.Feed].
 func (f *Feed) Blocks(from uint64) ([]byte, error) {
-	synced, catchingUp := f.Synced(), f.CatchingUp() // first, so that the tip is at least as recent
+	synced := f.Synced() // first, so that the tip is at least as recent
+	target, _ := f.SyncTarget()
 	v, err := f.Store.View()
 	if err != nil {
 		return nil, err
@@ -47,8 +48,10 @@ func (f *Feed) Blocks(from uint64) ([]byte, error) {
 		return nil, err
 	}
 
+	// A writer concludes that its archive is complete, so even a node that keeps pace admits the blocks that it lacks.
+	lacksBlocks := target > tip.Height
 	answer := wire.Blocks{
-		Genesis: f.GenesisHash, Private: f.Private, Synced: synced, CatchingUp: catchingUp, First: first, Tip: tip.Height,
+		Genesis: f.GenesisHash, Private: f.Private, Synced: synced && !lacksBlocks, CatchingUp: lacksBlocks, First: first, Tip: tip.Height,
 	}
 	if first <= from && from <= tip.Height {
 		if err := addBlocks(&answer, v, from); err != nil {

@@ -31,7 +31,8 @@ func newFeed(t *testing.T) (*Feed, *httpapitest.Solo) {
 
 	return &Feed{
 		Genesis: g, GenesisHash: g.Hash(), Private: true, Store: solo.Store(), States: states,
-		Synced: func() bool { return false }, CatchingUp: func() bool { return true }, Recoveries: func() *recovery.List { return nil },
+		Synced: func() bool { return false }, SyncTarget: func() (uint64, bool) { return 100, true },
+		Recoveries: func() *recovery.List { return nil },
 	}, solo
 }
 
@@ -54,6 +55,24 @@ func TestARangeHasTheBlocksThatTheNodeHasFromItsHeightOn(t *testing.T) {
 		}
 		if len(a.Blocks) != want || len(a.Sets) != min(want, 1) || (len(a.Certificate) > 0) != (want > 0) {
 			t.Errorf("from %d: %d blocks and %d sets, want %d blocks", from, len(a.Blocks), len(a.Sets), want)
+		}
+	}
+}
+
+func TestANodeThatKeepsPaceConfirmsTheEndOfTheChainOnlyIfItHasEveryBlock(t *testing.T) {
+	t.Parallel()
+	f, _ := newFeed(t)
+	f.Synced = func() bool { return true }
+	for target, isEnd := range map[uint64]bool{16: true, 17: false} {
+		f.SyncTarget = func() (uint64, bool) { return target, false }
+		raw, err := f.Blocks(17)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		a, err := wire.DecodeBlocks(raw)
+		if err != nil || a.Synced != isEnd || a.CatchingUp == isEnd {
+			t.Errorf("with the target %d: got %+v and %v", target, a, err)
 		}
 	}
 }

@@ -23,9 +23,12 @@ type Search struct {
 	Uptime func() time.Duration // a monotonic clock
 
 	// These take locks of the network, which calls Active. So only check calls them.
-	Behind    func() bool // whether the node lags behind the chain
-	Confirmed func() bool // whether a quorum of peers confirms its height
+	Behind       func() bool                        // whether the node is behind the chain
+	QuorumHeight func() (height uint64, known bool) // that a quorum of the validators does not exceed
 
+	// awaited is the lowest QuorumHeight since the node was last behind or cut off, or nil. A distant node never has
+	// the newest one.
+	awaited   *uint64
 	current   atomic.Bool // the result of the last check
 	isolation isolation
 }
@@ -56,7 +59,11 @@ func (s *Search) check() {
 	switch {
 	case s.Behind() || !v.Set.Quorum(v.Online):
 		s.current.Store(false)
+		s.awaited = nil
 	case !s.current.Load():
-		s.current.Store(s.Confirmed())
+		if height, known := s.QuorumHeight(); known && (s.awaited == nil || height < *s.awaited) {
+			s.awaited = &height
+		}
+		s.current.Store(s.awaited != nil && *s.awaited <= v.Height+1)
 	}
 }

@@ -30,23 +30,26 @@ func TestANodeSearchesUntilAQuorumConfirmsItsHeight(t *testing.T) {
 
 	s := &Search{View: func() *replica.View { return v }}
 	for _, step := range []struct {
-		name            string
-		online          uint64
-		behind          bool
-		confirmed, want bool
+		name           string
+		online         uint64
+		behind         bool
+		height, quorum uint64 // of the node, and of a quorum; 0: none has claimed one
+		want           bool
 	}{
-		{"it has just heard a quorum that is far ahead", 10, false, false, true},
-		{"it has caught up", 10, false, true, false},
-		{"it lags for a moment", 10, false, false, false},
-		{"it stays behind", 10, true, false, true},
-		{"it has caught up again", 10, false, true, false},
-		{"it hears no quorum", 6, false, false, true},
-		{"the quorum is back, and far ahead", 10, false, false, true},
-		{"it has caught up once more", 10, false, true, false},
+		{"no quorum has claimed a height", 10, false, 1, 0, true},
+		{"it has just heard a quorum that is far ahead", 10, false, 1, 100, true},
+		{"it has caught up", 10, false, 99, 100, false},
+		{"it lags for a moment", 10, false, 100, 200, false},
+		{"it stays behind", 10, true, 100, 300, true},
+		{"it is distant, and lacks the newest blocks", 10, false, 290, 320, true},
+		{"it has reached those, and lacks newer ones", 10, false, 320, 350, false},
+		{"it hears no quorum", 6, false, 350, 0, true},
+		{"the quorum is back, and far ahead", 10, false, 350, 1000, true},
+		{"it has caught up once more", 10, false, 1000, 1000, false},
 	} {
-		v.Online = step.online
+		v.Online, v.Height = step.online, step.height
 		s.Behind = func() bool { return step.behind }
-		s.Confirmed = func() bool { return step.confirmed }
+		s.QuorumHeight = func() (uint64, bool) { return step.quorum, step.quorum > 0 }
 		s.check()
 		if got := s.Active(); got != step.want {
 			t.Errorf("%s: searching is %t", step.name, got)

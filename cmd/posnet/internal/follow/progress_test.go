@@ -165,16 +165,20 @@ func TestTheStatusShowsANodeThatIsDown(t *testing.T) {
 
 func TestFromWaitsForANodeThatCatchesUp(t *testing.T) {
 	t.Parallel()
-	s := newScene(t)
-	s.chain.block(t, 1)
-	s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		json.NewEncoder(w).Encode(api.Status{GenesisHash: s.chain.GenesisHash(), CatchingUp: true})
-	}))
+	for name, status := range map[string]api.Status{"it is behind": {CatchingUp: true}, "it keeps pace": {SyncTarget: 1}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t)
+			s.chain.block(t, 1)
+			status.GenesisHash = s.chain.GenesisHash()
+			s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(status) }))
 
-	run := start(t, s.printing("--from", "2"))
-	run.await(run.stderr, "waiting for block 1")
-	s.serve(s.chain)
-	run.await(run.stderr, started+" 2.0.")
+			run := start(t, s.printing("--from", "2"))
+			run.await(run.stderr, "waiting for block 1")
+			s.serve(s.chain)
+			run.await(run.stderr, started+" 2.0.")
+		})
+	}
 }
 
 func TestFromMayBeTheHeightOfAnyNodePlusOne(t *testing.T) {
