@@ -294,6 +294,12 @@ jobs:
           - profile: stake
             seeds: 20000
             flags: --heights 10 --fault-least 15000 --tx-every 3000 --nodes 4
+          - profile: held-votes
+            seeds: 2000
+            flags: ""
+          - profile: pairs
+            seeds: 1000
+            flags: ""
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup-go

@@ -519,4 +519,5 @@ var table = slices.Concat(
 	desks,
 	lostPayments,
 	silentForgers,
+	heldVotes,
 )

@@ -53,6 +53,8 @@ type Config struct {
 	Decided func(*Node, replica.FinalBlock)
 	// Contradicted, when set, is called when a node has found evidence.
 	Contradicted func(*Node, *chain.Evidence)
+	// Begin, when set, is called before the first event. It may plan further checks.
+	Begin func(*Simulation)
 	// End, when set, is called when the run is over.
 	End func(*Simulation)
 	// OutOfBounds allows a third of the stake or more to be faulty, for runs that test the consequences.

@@ -21,15 +21,19 @@ const (
 	loadBegins = 2 * second
 )
 
-// outage is a run of validators with equal stakes, in which payments arrive at random. Each message takes 6 ms.
+const equalStake = 25e6
+
+// outage is a run of validators in which payments arrive at random. Each message takes 6 ms.
 type outage struct {
 	seed       uint64
 	validators int    // 0: four
 	every      uint64 // the mean time between two payments; 0: 50 ms
 	from, to   uint64 // the time that is measured, and the end of the run
 	waiting    []int  // the nodes that wait for every forger, as those of 0.7.0 do
+	firstStake uint64 // of the first validator; 0: equalStake
 	params     *chain.Params
-	plan       func(*sim.Simulation) // what goes wrong; it may be nil
+	plan       func(*sim.Simulation)                        // what goes wrong; it may be nil
+	released   func(n *sim.Node, kind byte, payload []byte) // see [sim.Config]; it may be nil
 }
 
 // outageFigures describe the measured time. The troubled validator is the first.
@@ -93,16 +97,19 @@ func (o outage) run(t *testing.T) *outageFigures {
 	}
 
 	validators := cmp.Or(o.validators, 4)
+	stakes := slices.Repeat([]uint64{equalStake}, validators)
+	stakes[0] = cmp.Or(o.firstStake, equalStake)
 	result, err := sim.Run(sim.Config{
-		Seed: cmp.Or(o.seed, 1), Nodes: validators, Weights: slices.Repeat([]uint64{25e6}, validators), Params: o.params,
+		Seed: cmp.Or(o.seed, 1), Nodes: validators, Weights: stakes, Params: o.params,
 		Link: 6, Heights: 1 << 30, FaultTime: o.to, Faults: []sim.Fault{{Name: "outage", Plan: plan}}, Decided: decided,
+		Released: o.released,
 	})
 	if err != nil || len(result.Violations) > 0 || len(figures.latencies) == 0 {
 		t.Fatalf("%d payments are final; error: %v; violations: %v", len(figures.latencies), err, result.Violations)
 	}
 	slices.Sort(figures.latencies)
-	t.Logf("waiting nodes %v: p50 %d ms, p99 %d ms; the first validator forged in %d of %d turns",
-		o.waiting, figures.percentile(50), figures.percentile(99), figures.forged, figures.turns)
+	t.Logf("waiting nodes %v: p50 %d ms, p90 %d ms, p99 %d ms; the first validator forged in %d of %d turns",
+		o.waiting, figures.percentile(50), figures.percentile(90), figures.percentile(99), figures.forged, figures.turns)
 	return &figures
 }
 

@@ -25,10 +25,12 @@ func freeze(duration uint64) func(*sim.Simulation) {
 // reboot stops the first validator for long enough to be skipped.
 func reboot(s *sim.Simulation) { s.After(failsAt, func() { s.Nodes[0].Stop(5 * second) }) }
 
-func slowDisk(s *sim.Simulation) {
-	s.Nodes[0].WatchDisk(disk.Watcher{After: func(op disk.Op) {
+func slowDisk(s *sim.Simulation) { delaySyncs(s.Nodes[0], 30) }
+
+func delaySyncs(n *sim.Node, ms uint64) {
+	n.WatchDisk(disk.Watcher{After: func(op disk.Op) {
 		if op.Kind == disk.Sync {
-			s.Nodes[0].Lag(30)
+			n.Lag(ms)
 		}
 	}})
 }
@@ -147,6 +149,20 @@ func TestOutageRuleKeepsASlowValidatorInTheSet(t *testing.T) {
 	if after := o.run(t); after.leftSet || len(after.latencies) < 150 {
 		t.Errorf("it has left the set: %t; %d of about 200 later payments are final", after.leftSet, len(after.latencies))
 	}
+}
+
+// docs/performance.md has these figures.
+func TestLessStakeForADistantValidatorSparesMostPayments(t *testing.T) {
+	t.Parallel()
+	o := outage{from: loadBegins, to: 20 * second}
+	near := o.run(t)
+
+	o.plan = distant
+	if equal := o.run(t); equal.percentile(50) < 2*near.percentile(50) {
+		t.Errorf("with equal stakes, p50 is only %d ms: the run proves nothing", equal.percentile(50))
+	}
+	o.firstStake = equalStake / 3
+	atMost(t, 50, o.run(t), 150, near)
 }
 
 func TestOutageIsNoSlowerBesideNodesThatWait(t *testing.T) {

@@ -83,6 +83,9 @@ func Run(cfg Config) (result Result, err error) {
 		s.result.Faults = append(s.result.Faults, f.Name)
 		f.Plan(s, Stream(cfg.Seed, f.Name))
 	}
+	if cfg.Begin != nil {
+		cfg.Begin(s)
+	}
 	s.load = newLoad(s)
 	s.openMarket()
 	for _, n := range slices.Clone(s.Nodes) {

@@ -29,6 +29,8 @@ const (
 	byzantineGroup = "byzantine"
 	recoveryGroup  = "recovery"
 	peersGroup     = "peers" // of a node that catches up
+	pairsGroup     = "pairs"
+	heldGroup      = "held-votes"
 )
 
 // define makes a fault. It holds no state: a run's is made by plan.
@@ -56,7 +58,7 @@ func group(name string, all ...sim.Fault) []sim.Fault {
 func All() []sim.Fault {
 	return slices.Concat(
 		network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays, assets,
-		recoveries, gossip,
+		recoveries, gossip, conditions, heldVotes,
 	)
 }
 

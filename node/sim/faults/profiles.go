@@ -31,6 +31,8 @@ var Profiles = []Profile{
 	{assetsGroup, "thieves attack assets, approvals and tickets while other things go wrong", 3},
 	{"chaos", "all of the above", 7},
 	{recoveryGroup, "a third of the stake or more is permanently lost, and careless owners recover the chain", 0},
+	{pairsGroup, "on a busy chain, two conditions at once: dead, frozen, slow, distant, returning, of the previous release", 0},
+	{heldGroup, "crashes and full disks while a slow validator holds its votes back, and other things go wrong", 3},
 }
 
 // FindProfile returns the profile of a name.
@@ -46,7 +48,8 @@ func FindProfile(name string) (Profile, error) {
 }
 
 func (p Profile) has(f sim.Fault) bool {
-	return f.Group == p.Name || p.Name == "chaos" && f.Group != recoveryGroup
+	hasOwnScenario := f.Group == recoveryGroup || f.Group == pairsGroup || f.Group == heldGroup
+	return f.Group == p.Name || (p.Name == "chaos" && !hasOwnScenario)
 }
 
 // isAdditional reports whether a fault is drawn in addition to those of a seed, and not among them.
@@ -73,8 +76,11 @@ func source(seed uint64, what string) *rand.Rand {
 
 // Scenario is the run that follows from a profile and a seed. Everything in it may be changed.
 func (p Profile) Scenario(seed uint64) sim.Config {
-	if p.Name == recoveryGroup {
+	switch p.Name {
+	case recoveryGroup:
 		return recoveryScenario(seed)
+	case pairsGroup:
+		return pairScenario(seed)
 	}
 	cfg := p.ScenarioBeforeVersion3(seed)
 	planVersion3(&cfg)
@@ -127,6 +133,8 @@ func (p Profile) ScenarioBeforeVersion3(seed uint64) sim.Config {
 		cfg.TxEvery, params.MaxIdle, cfg.Heights, cfg.FaultTime, cfg.FaultLeast = 0, 60_000, 60, 0, 0
 	case "calm":
 		cfg.Heights, cfg.FaultTime, cfg.FaultLeast = 200, 0, 0
+	case heldGroup:
+		planHeldVotes(&cfg)
 	}
 	return cfg
 }
