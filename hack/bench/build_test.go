@@ -32,7 +32,7 @@ func TestCometBFTIsPinned(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := string(b); !strings.Contains(text, "tool "+cometModule+"/cmd/cometbft\n") || !strings.Contains(text, cometModule+" v0.38.") {
-		t.Error("go.mod does not pin the program of CometBFT 0.38")
+	if text := string(b); !strings.Contains(text, "tool "+cometModule+"/cmd/cometbft\n") || !strings.Contains(text, cometModule+" v0.40.") {
+		t.Error("go.mod does not pin the program of CometBFT 0.40")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/posnet/posnet/hack/bench/internal/comet"
 	"github.com/posnet/posnet/hack/bench/internal/figure"
@@ -65,6 +66,9 @@ func (b *bench) run(ctx context.Context) (*figure.Report, error) {
 		Setting:  figure.Setting{Validators: b.validators, Rounds: b.rounds, Seconds: b.duration.Seconds(), Rate: b.rate},
 		Systems:  b.systems,
 		Versions: map[string]string{},
+	}
+	if slices.Contains(b.systems, cometName) && slices.Contains(b.systems, cometLibp2pName) {
+		r.Rivals = []string{cometName, cometLibp2pName}
 	}
 	if err := b.build(ctx, r); err != nil {
 		return r, err
@@ -126,8 +130,8 @@ func (b *bench) turn(ctx context.Context, t turn) (r figure.Run, err error) {
 		return r, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(s.Dir)) }()
-	if t.system == cometDefaultName {
-		return comet.Run(ctx, s, comet.Default)
+	variants := map[string]comet.Variant{
+		cometName: comet.Tuned, cometLibp2pName: comet.Libp2p, cometDefaultName: comet.Default,
 	}
-	return comet.Run(ctx, s, comet.Tuned)
+	return comet.Run(ctx, s, variants[t.system])
 }

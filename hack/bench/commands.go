@@ -74,7 +74,7 @@ func declarePayments(f *flag.FlagSet) benchmark {
 	choicesVar(f, &s.Parts, "parts", payments.Parts, "the `parts` to run")
 	f.StringVar(&s.Other, "other", workspace.LastRelease, "the `release` or commit to compare with, or "+payments.NoOther)
 	numberVar(f, &s.Rounds, "rounds", 3, roundBounds,
-		"`number` of rounds of the parts headline, clients, cost and outage")
+		"`number` of rounds of the parts headline, clients, cost, outage and disk")
 	durationVar(f, &s.Duration, "duration", 3*time.Second, 100*time.Millisecond,
 		"`time` for which 100 callers pay; the other loads take between half and four times as long")
 	choicesVar(f, &s.Clients, "clients", payments.Clients, "the `clients` of the part clients")

@@ -3,9 +3,13 @@
 //
 // # The comparison with CometBFT
 //
-// 'bench chain' starts a network of posnet and one of CometBFT in turn, A B A B A B, never both at once: real
-// processes with real disks, all validators on loopback, on the same cores, under the same offered load. It prints one
-// table with the median, the range and the ratio of each figure and, as the last line, one JSON object of the medians.
+// 'bench chain' starts a network of posnet, one of CometBFT with its own transport, and one of CometBFT with libp2p. They
+// take turns, A B C A B C, and never run at once: real processes with real disks, all validators on loopback, on the same
+// cores, under the same offered load. It prints one table with the median, the range and the ratio of each figure and, as
+// the last line, one JSON object of the medians.
+//
+// Each ratio divides by the transport whose median is better for CometBFT in that figure, and the table names it. A figure
+// that only describes the run, such as the number of blocks, then has no ratio.
 //
 // # What is counted
 //

@@ -18,7 +18,7 @@ func TestOptions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if o.rounds != 3 || o.validators != 4 || o.duration != time.Minute || o.warmup != 10*time.Second || o.idle != 200 || !slices.Equal(o.systems, []string{"posnet", "cometbft"}) {
+	if o.rounds != 3 || o.validators != 4 || o.duration != time.Minute || o.warmup != 10*time.Second || o.idle != 200 || !slices.Equal(o.systems, []string{"posnet", "cometbft", "cometbft-libp2p"}) {
 		t.Errorf("without flags: %+v", o)
 	}
 	if want := filepath.FromSlash("/home/somebody/cache/posnet/bench"); o.dir != want {
@@ -36,7 +36,7 @@ func TestOptions(t *testing.T) {
 func TestAnotherBuildTakesItsTurnBeforeCometBFT(t *testing.T) {
 	t.Parallel()
 	o, err := parse([]string{"--other", "0.6.0"}, io.Discard)
-	if err != nil || !slices.Equal(o.systems, []string{"posnet", "other", "cometbft"}) {
+	if err != nil || !slices.Equal(o.systems, []string{"posnet", "other", "cometbft", "cometbft-libp2p"}) {
 		t.Errorf("%+v (%v)", o, err)
 	}
 }

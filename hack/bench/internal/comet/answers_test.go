@@ -2,6 +2,9 @@ package comet
 
 import (
 	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"testing"
 )
@@ -86,6 +89,31 @@ func TestEventsTellHeightAndTransactions(t *testing.T) {
 	for _, broken := range []string{``, `{}`, `{"jsonrpc":"2.0","id":0,"result":{}}`, `{"error":{"message":"m","data":"d"}}`} {
 		if _, err := parseEvent([]byte(broken)); err == nil {
 			t.Errorf("%s is taken for an event", broken)
+		}
+	}
+}
+
+func TestANodeIsReadyWithTheRightPeersAndHeight(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		// One answer serves both status and net_info.
+		io.WriteString(w, `{"result":{"node_info":{"network":"c"},"sync_info":{"latest_block_height":"7"},
+			"peers":[{"node_info":{"id":"b"}}]}}`)
+	}))
+	defer server.Close()
+	node := newClient(server.Listener.Addr().String())
+
+	for name, c := range map[string]struct {
+		ids    []string
+		height int64
+		ready  bool
+	}{
+		"it has both": {[]string{"a", "b"}, 7, true},
+		"its peer has the ID of another transport":  {[]string{"x", "y"}, 7, false},
+		"it is behind, although it does not say so": {[]string{"a", "b"}, 8, false},
+	} {
+		if err := node.ready(t.Context(), "c", c.ids, c.height); (err == nil) != c.ready {
+			t.Errorf("%s: %v, want ready %t", name, err, c.ready)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -77,35 +78,55 @@ func (e *rpcError) full() bool { return strings.Contains(e.Data, "mempool is ful
 // known tells whether the node has the transaction already.
 func (e *rpcError) known() bool { return strings.Contains(e.Data, "already exists in cache") }
 
-// ready tells what is missing for a node of the network to be ready.
-func (c *client) ready(ctx context.Context, chainID string, peers int) error {
+// status is what a node says of itself.
+type status struct {
+	NodeInfo struct {
+		Network string `json:"network"`
+	} `json:"node_info"`
+	SyncInfo struct {
+		Height     int64 `json:"latest_block_height,string"`
+		CatchingUp bool  `json:"catching_up"`
+	} `json:"sync_info"`
+}
+
+func (c *client) status(ctx context.Context) (s status, err error) {
+	err = c.call(ctx, "status", "{}", &s)
+	return s, err
+}
+
+// ready tells what is missing for a node to be connected to all others of ids, and to have reached a height.
+func (c *client) ready(ctx context.Context, chainID string, ids []string, height int64) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	var status struct {
-		NodeInfo struct {
-			Network string `json:"network"`
-		} `json:"node_info"`
-		SyncInfo struct {
-			Height     int64 `json:"latest_block_height,string"`
-			CatchingUp bool  `json:"catching_up"`
-		} `json:"sync_info"`
+	s, err := c.status(ctx)
+	if err != nil {
+		return err
 	}
 	var net struct {
-		Peers int `json:"n_peers,string"`
-	}
-	if err := c.call(ctx, "status", "{}", &status); err != nil {
-		return err
+		Peers []struct {
+			NodeInfo struct {
+				ID string `json:"id"`
+			} `json:"node_info"`
+		} `json:"peers"`
 	}
 	if err := c.call(ctx, "net_info", "{}", &net); err != nil {
 		return err
 	}
+
+	// Each transport has its own format of IDs, so this also shows that the chosen one is in use.
+	found := 0
+	for _, peer := range net.Peers {
+		if slices.Contains(ids, peer.NodeInfo.ID) {
+			found++
+		}
+	}
 	switch {
-	case status.NodeInfo.Network != chainID:
-		return fmt.Errorf("a node of another network, %s, answers at %s", status.NodeInfo.Network, c.address)
-	case net.Peers < peers:
-		return fmt.Errorf("it has found %d of %d peers", net.Peers, peers)
-	case status.SyncInfo.CatchingUp || status.SyncInfo.Height < 2:
-		return fmt.Errorf("it is at height %d", status.SyncInfo.Height)
+	case s.NodeInfo.Network != chainID:
+		return fmt.Errorf("a node of another network, %s, answers at %s", s.NodeInfo.Network, c.address)
+	case found < len(ids)-1:
+		return fmt.Errorf("it has found %d of %d peers", found, len(ids)-1)
+	case s.SyncInfo.CatchingUp || s.SyncInfo.Height < height:
+		return fmt.Errorf("it is at height %d of %d", s.SyncInfo.Height, height)
 	}
 	return nil
 }

@@ -16,6 +16,8 @@ type Variant struct {
 	blockBytes int
 	// batch is how many requests a node takes at once.
 	batch int
+	// libp2p replaces CometBFT's own transport, which uses TCP, with libp2p, which uses QUIC.
+	libp2p bool
 }
 
 type setting struct{ section, key, value string }
@@ -49,24 +51,60 @@ var Tuned = Variant{
 	batch:      100,
 }
 
-// shortTimeouts is [Tuned] with posnet's default timeouts. With its own, which begin at 3 s for a proposal, a
-// comparison of outages would mostly compare the settings.
-var shortTimeouts = Variant{
-	Name: Tuned.Name,
+// Libp2p is [Tuned] with the libp2p transport, which ignores the settings of the section p2p.
+var Libp2p = Variant{
+	Name: "cometbft-libp2p",
 	settings: slices.Concat([]setting{
-		{"consensus", "timeout_propose", `"500ms"`},
-		{"consensus", "timeout_propose_delta", `"250ms"`},
-		{"consensus", "timeout_prevote", `"250ms"`},
-		{"consensus", "timeout_prevote_delta", `"125ms"`},
-		{"consensus", "timeout_precommit", `"250ms"`},
-		{"consensus", "timeout_precommit_delta", `"125ms"`},
+		{"p2p.libp2p", "enabled", "true"},
+		// Each message opens a stream, and the default limits refuse streams. Its makers allow this on a trusted network.
+		{"p2p.libp2p.limits", "mode", `"disabled"`},
+		// Its manual says to use libp2p only with this.
+		{"blocksync", "adaptive_sync", "true"},
 	}, Tuned.settings),
 	blockBytes: Tuned.blockBytes,
-	batch:      10, // so that a hundred callers need not wait for each other
+	batch:      Tuned.batch,
+	libp2p:     true,
+}
+
+// shortTimeouts are posnet's default timeouts. With CometBFT's own, which begin at 3 s for a proposal, a comparison of
+// outages would mostly compare the settings.
+var shortTimeouts = []setting{
+	{"consensus", "timeout_propose", `"500ms"`},
+	{"consensus", "timeout_propose_delta", `"250ms"`},
+	{"consensus", "timeout_prevote", `"250ms"`},
+	{"consensus", "timeout_prevote_delta", `"125ms"`},
+	{"consensus", "timeout_precommit", `"250ms"`},
+	{"consensus", "timeout_precommit_delta", `"125ms"`},
+}
+
+// forOutage returns the variant with [shortTimeouts].
+func (v Variant) forOutage() Variant {
+	v.settings = slices.Concat(shortTimeouts, v.settings)
+	v.batch = 10 // so that a hundred callers need not wait for each other
+	return v
 }
 
 // Default is CometBFT as it comes.
 var Default = Variant{Name: "cometbft-default", settings: loopback, batch: 10}
+
+// config returns the config.toml of one node, from the text that CometBFT wrote and the IDs of all nodes.
+func (v Variant) config(toml string, ids []string, self int) (string, error) {
+	var own, libp2p []string
+	for i, id := range ids {
+		if i != self {
+			own = append(own, id+"@"+peerAddress(i))
+			libp2p = append(libp2p, fmt.Sprintf("{ host = %q, id = %q, persistent = true }", peerAddress(i), id))
+		}
+	}
+
+	peers := setting{"p2p", "persistent_peers", `"` + strings.Join(own, ",") + `"`}
+	if v.libp2p {
+		peers = setting{"p2p.libp2p", "bootstrap_peers", "[" + strings.Join(libp2p, ", ") + "]"}
+		// Version 0.40.1 writes this key at the end of the comment above it.
+		toml = strings.Replace(toml, "}bootstrap_peers =", "}\nbootstrap_peers =", 1)
+	}
+	return edit(toml, append([]setting{peers}, v.settings...))
+}
 
 // edit changes values in the text of a TOML file. Each must be there already:
 // a setting that a new version has renamed must not go unnoticed.

@@ -69,3 +69,22 @@ func TestBlockSizeGoesIntoTheGenesis(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeListsItsPeersForItsTransportOnly(t *testing.T) {
+	t.Parallel()
+	const written = `[p2p]
+persistent_peers = ""
+[p2p.libp2p]
+# format: { host, id }bootstrap_peers = []`
+	for libp2p, want := range map[bool]string{
+		false: strings.Replace(written, `""`, `"a@127.0.0.1:27651,c@127.0.0.1:27655"`, 1),
+		true: strings.Replace(written, "bootstrap_peers = []", "\nbootstrap_peers = ["+
+			`{ host = "127.0.0.1:27651", id = "a", persistent = true }, `+
+			`{ host = "127.0.0.1:27655", id = "c", persistent = true }]`, 1),
+	} {
+		got, err := Variant{libp2p: libp2p}.config(written, []string{"a", "b", "c"}, 1)
+		if err != nil || got != want {
+			t.Errorf("libp2p %t: got (%v)\n%s\nwant\n%s", libp2p, err, got, want)
+		}
+	}
+}

@@ -9,5 +9,6 @@
 // transactions; its arrival is when the block is seen as committed. The blocks themselves are read when the load is over,
 // so that counting costs the network nothing while it is measured.
 //
-// [Tuned] is CometBFT made fast; [Default] is as it comes, with only the addresses changed.
+// [Tuned] is CometBFT made fast, and [Libp2p] is the same with its other transport. [Default] is as it comes, with only the
+// addresses changed.
 package comet

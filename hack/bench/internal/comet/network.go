@@ -19,6 +19,7 @@ import (
 type network struct {
 	nodes   []*node
 	chainID string
+	ids     []string // of the nodes, in the format of their transport
 }
 
 type node struct {
@@ -41,10 +42,14 @@ func start(ctx context.Context, s round.Setup, v Variant) (n *network, err error
 	if _, err := command(ctx, s, "testnet", "--v", fmt.Sprint(s.Validators), "--o", s.Dir, "--populate-persistent-peers=false"); err != nil {
 		return nil, err
 	}
-	if err := configure(ctx, s, v); err != nil {
+	ids, err := nodeIDs(ctx, s, v)
+	if err != nil {
 		return nil, err
 	}
-	n = &network{}
+	if err := configure(s, v, ids); err != nil {
+		return nil, err
+	}
+	n = &network{ids: ids}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, n.stop())
@@ -60,7 +65,7 @@ func start(ctx context.Context, s round.Setup, v Variant) (n *network, err error
 		}
 		n.nodes = append(n.nodes, &node{Process: p, rpc: newClient(rpcAddress(i)), data: home(s, i)})
 	}
-	return n, n.ready(ctx)
+	return n, n.ready(ctx, 2)
 }
 
 func startNode(s round.Setup, v Variant, i int) (*proc.Process, error) {
@@ -68,26 +73,23 @@ func startNode(s round.Setup, v Variant, i int) (*proc.Process, error) {
 		"--proxy_app", "kvstore", "--rpc.laddr", "tcp://"+rpcAddress(i), "--p2p.laddr", "tcp://"+peerAddress(i))
 }
 
-// configure edits what testnet has written.
-func configure(ctx context.Context, s round.Setup, v Variant) error {
+func nodeIDs(ctx context.Context, s round.Setup, v Variant) ([]string, error) {
 	ids := make([]string, s.Validators)
 	for i := range ids {
-		id, err := command(ctx, s, "show-node-id", "--home", home(s, i))
+		id, err := command(ctx, s, "show-node-id", "--home", home(s, i), fmt.Sprintf("--libp2p=%t", v.libp2p))
 		if err != nil {
-			return err
+			return nil, err
 		}
 		ids[i] = strings.TrimSpace(id)
 	}
+	return ids, nil
+}
+
+// configure edits what testnet has written.
+func configure(s round.Setup, v Variant, ids []string) error {
 	for i := range ids {
-		var peers []string
-		for j, id := range ids {
-			if j != i {
-				peers = append(peers, id+"@"+peerAddress(j))
-			}
-		}
-		settings := append([]setting{{"p2p", "persistent_peers", `"` + strings.Join(peers, ",") + `"`}}, v.settings...)
 		err := rewrite(filepath.Join(home(s, i), "config", "config.toml"), func(b []byte) ([]byte, error) {
-			text, err := edit(string(b), settings)
+			text, err := v.config(string(b), ids, i)
 			return []byte(text), err
 		})
 		if err == nil && v.blockBytes > 0 {
@@ -138,13 +140,13 @@ func command(ctx context.Context, s round.Setup, args ...string) (string, error)
 	return string(out), nil
 }
 
-// ready waits until all nodes are connected and have made two blocks.
-func (n *network) ready(ctx context.Context) error {
+// ready waits until all nodes are connected and have reached a height.
+func (n *network) ready(ctx context.Context, height int64) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for _, node := range n.nodes {
 		for {
-			err := node.rpc.ready(ctx, n.chainID, len(n.nodes)-1)
+			err := node.rpc.ready(ctx, n.chainID, n.ids, height)
 			if err == nil {
 				break
 			}

@@ -14,20 +14,24 @@ import (
 )
 
 // Outage is a network whose validators can be made to fail. They count from 0, and the first takes the load.
-type Outage struct{ loader }
+type Outage struct {
+	loader
+	variant Variant
+}
 
-// StartOutage starts a healthy network.
-func StartOutage(ctx context.Context, s round.Setup) (*Outage, error) {
-	n, err := start(ctx, s, shortTimeouts)
+// StartOutage starts a healthy network of a variant, with posnet's timeouts.
+func StartOutage(ctx context.Context, s round.Setup, v Variant) (*Outage, error) {
+	v = v.forOutage()
+	n, err := start(ctx, s, v)
 	if err != nil {
 		return nil, fmt.Errorf("start a network of CometBFT: %w", err)
 	}
-	return &Outage{loader{net: n, setup: s, txs: newTransactions(), batch: shortTimeouts.batch}}, nil
+	return &Outage{loader{net: n, setup: s, txs: newTransactions(), batch: v.batch}, v}, nil
 }
 
 // AddTimeouts adds a row for each consensus timeout of an [Outage], in milliseconds.
 func AddTimeouts(table *figure.Table) {
-	for _, s := range shortTimeouts.settings {
+	for _, s := range Tuned.forOutage().settings {
 		d, err := time.ParseDuration(strings.Trim(s.value, `"`))
 		if err == nil && strings.HasPrefix(s.key, "timeout_") {
 			table.Add(s.key, s.key, figure.Milliseconds(d))
@@ -53,12 +57,17 @@ func (o *Outage) Stop(i int) error { return o.net.nodes[i].Stop() }
 
 // Start starts the validator that is down, and waits until it has caught up.
 func (o *Outage) Start(ctx context.Context, i int) error {
-	p, err := startNode(o.setup, shortTimeouts, i)
+	// With adaptive sync, a node votes while it catches up, so only its height shows that it is back.
+	first, err := o.net.nodes[0].rpc.status(ctx)
+	if err != nil {
+		return err
+	}
+	p, err := startNode(o.setup, o.variant, i)
 	if err != nil {
 		return err
 	}
 	o.net.nodes[i].Process = p
-	return o.net.ready(ctx)
+	return o.net.ready(ctx, first.SyncInfo.Height)
 }
 
 // Load sends transactions until meanwhile returns: rate in a second, or with a rate of 0, one after the other for each

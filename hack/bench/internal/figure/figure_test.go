@@ -3,6 +3,7 @@ package figure
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -135,6 +136,32 @@ func TestJSONIsOneLineOfMedians(t *testing.T) {
 	}
 	if n, want := len(got.Medians["cometbft"]), len(All())-4; n != want {
 		t.Errorf("%d figures, want all %d but the paced ones", n, want)
+	}
+}
+
+func TestEachRatioDividesByTheRivalThatIsBetterInItsFigure(t *testing.T) {
+	t.Parallel()
+	r := sample()
+	r.Systems, r.Rivals = append(r.Systems, "libp2p"), []string{"cometbft", "libp2p"}
+	r.Runs = append(r.Runs, Run{
+		System: "libp2p", IdleP50: 40, IdleP99: 5, IdleCount: 200, Peak: Load{Final: 55_000, Seconds: 10, Blocks: 7},
+	})
+
+	var b bytes.Buffer
+	if err := errors.Join(r.Table(&b), r.JSON(&b)); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range [][]string{
+		{"FIGURE", "POSNET", "COMETBFT", "LIBP2P", "BETTER", "POSNET/BETTER"},
+		{"final transactions", "5,500", "libp2p", "2.00x"},
+		{"one at a time, p50", "40.0", "cometbft", "1.00x"},
+		{"one at a time, p99", "5.0", "libp2p", "4.00x"},
+		{"blocks in the window", "7", "-", "-"}, // neither is better
+		{`"ratios"`, `"txPerSecond":2}`, `"better"`, `"idleP50Ms":"cometbft"`, `"txPerSecond":"libp2p"`},
+	} {
+		if !hasLine(b.String(), want) {
+			t.Errorf("no line with %q, in this order, in\n%s", want, b.String())
+		}
 	}
 }
 

@@ -1,10 +1,12 @@
 package figure
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -17,6 +19,9 @@ type Report struct {
 	Setting Setting
 	// Systems are in the order of the columns.
 	Systems []string
+	// Rivals are some of Systems: the configurations of one product. Each ratio divides by the one that is better in its
+	// figure. Without rivals, all ratios divide by the last system.
+	Rivals []string
 	// Versions says what was measured, by system.
 	Versions map[string]string
 	Runs     []Run
@@ -54,17 +59,43 @@ func (r *Report) spread(f Figure, system string) (Spread, bool) {
 	return SpreadOf(values), true
 }
 
-// ratio divides a system's median by that of the last system. It is not a number if either is missing.
+// base returns the system by which the ratios of a figure divide, or "" if no rival is better.
+func (r *Report) base(f Figure) string {
+	if len(r.Rivals) == 0 {
+		return r.Systems[len(r.Systems)-1]
+	}
+	medians := make([]float64, len(r.Rivals))
+	for i, s := range r.Rivals {
+		medians[i] = math.NaN()
+		if v, ok := r.spread(f, s); ok {
+			medians[i] = v.Median
+		}
+	}
+	if best := f.Better.Best(medians); best >= 0 {
+		return r.Rivals[best]
+	}
+	return ""
+}
+
+// divided returns the systems that have ratios.
+func (r *Report) divided() []string {
+	if len(r.Rivals) == 0 {
+		return r.Systems[:len(r.Systems)-1]
+	}
+	return slices.DeleteFunc(slices.Clone(r.Systems), func(s string) bool { return slices.Contains(r.Rivals, s) })
+}
+
+// ratio divides a system's median by that of the figure's base. It is not a number if either is missing.
 func (r *Report) ratio(f Figure, system string) float64 {
 	own, ok := r.spread(f, system)
 	if !ok {
 		return math.NaN()
 	}
-	last, _ := r.spread(f, r.Systems[len(r.Systems)-1])
-	return Ratio(own.Median, last.Median)
+	base, _ := r.spread(f, r.base(f))
+	return Ratio(own.Median, base.Median)
 }
 
-// Table writes a row for each figure, with a column for each system and for its ratio to the last one.
+// Table writes a row for each figure, with a column for each system and for its ratio.
 func (r *Report) Table(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s on %s (%s), %s; medians and ranges\n\n", count(r.Setting.Validators, "validator"), count(r.Machine.Cores, "core"),
@@ -74,9 +105,13 @@ func (r *Report) Table(w io.Writer) error {
 	for _, s := range r.Systems {
 		head = append(head, strings.ToUpper(s))
 	}
-	last := len(r.Systems) - 1
-	for _, s := range r.Systems[:last] {
-		head = append(head, strings.ToUpper(s+"/"+r.Systems[last]))
+	base := r.Systems[len(r.Systems)-1]
+	if len(r.Rivals) > 0 {
+		base = "BETTER"
+		head = append(head, base)
+	}
+	for _, s := range r.divided() {
+		head = append(head, strings.ToUpper(s+"/"+base))
 	}
 	fmt.Fprintln(t, strings.Join(head, "\t"))
 	for _, f := range All() {
@@ -89,7 +124,10 @@ func (r *Report) Table(w io.Writer) error {
 			}
 			row = append(row, f.text(v))
 		}
-		for _, s := range r.Systems[:last] {
+		if len(r.Rivals) > 0 {
+			row = append(row, cmp.Or(r.base(f), notMeasured))
+		}
+		for _, s := range r.divided() {
 			row = append(row, times(r.ratio(f, s)))
 		}
 		fmt.Fprintln(t, strings.Join(row, "\t"))
@@ -153,7 +191,7 @@ func count(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// JSON writes the medians as one line, with the ratios of the first system to the last.
+// JSON writes the medians as one line, with the ratios of the first system that has any, and each figure's better rival.
 func (r *Report) JSON(w io.Writer) error {
 	type line struct {
 		Machine  Machine                       `json:"machine"`
@@ -161,8 +199,12 @@ func (r *Report) JSON(w io.Writer) error {
 		Versions map[string]string             `json:"versions"`
 		Medians  map[string]map[string]float64 `json:"medians"`
 		Ratios   map[string]float64            `json:"ratios,omitempty"`
+		Better   map[string]string             `json:"better,omitempty"`
 	}
-	l := line{Machine: r.Machine, Setting: r.Setting, Versions: r.Versions, Medians: map[string]map[string]float64{}, Ratios: map[string]float64{}}
+	l := line{
+		Machine: r.Machine, Setting: r.Setting, Versions: r.Versions,
+		Medians: map[string]map[string]float64{}, Ratios: map[string]float64{}, Better: map[string]string{},
+	}
 	for _, f := range All() {
 		for _, s := range r.Systems {
 			v, ok := r.spread(f, s)
@@ -174,8 +216,13 @@ func (r *Report) JSON(w io.Writer) error {
 			}
 			l.Medians[s][f.Key] = round(v.Median, f.Decimals+1)
 		}
-		if x := r.ratio(f, r.Systems[0]); len(r.Systems) > 1 && Measured(x) {
-			l.Ratios[f.Key] = round(x, 3)
+		if divided := r.divided(); len(divided) > 0 {
+			if x := r.ratio(f, divided[0]); Measured(x) {
+				l.Ratios[f.Key] = round(x, 3)
+			}
+		}
+		if base := r.base(f); slices.Contains(r.Rivals, base) {
+			l.Better[f.Key] = base
 		}
 	}
 	return json.NewEncoder(w).Encode(l)

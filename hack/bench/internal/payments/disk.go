@@ -17,6 +17,8 @@ import (
 const (
 	// slowSync is what a slow disk adds to each sync.
 	slowSync = 30 * time.Millisecond
+	// commonSync is what each sync takes more when all disks are equally slow, as network storage is.
+	commonSync = 5 * time.Millisecond
 	// reactionLimit is how long a chain, a probe or a payer may take to react to a failure.
 	reactionLimit = 30 * time.Second
 )
@@ -24,7 +26,8 @@ const (
 // errNoReaction is a finding, and does not end the benchmark. It leaves a payment open, so the books are not verified.
 var errNoReaction = fmt.Errorf("not within %s", reactionLimit)
 
-// measureDisk gives one of four validators a slow disk, and in another network, a disk that hangs.
+// measureDisk gives one of four validators a slow disk, and in another network, a disk that hangs. Then it compares
+// the builds on healthy chains whose disks are all a little slower.
 func (b *benchmark) measureDisk(ctx context.Context) error {
 	for _, s := range b.sides {
 		table := b.sheet.Table(partDisk+"/"+s.key, "a failing disk with "+s.Name)
@@ -42,7 +45,17 @@ func (b *benchmark) measureDisk(ctx context.Context) error {
 			}
 		}
 	}
-	return nil
+
+	spec := fourValidators
+	spec.Wrapper = withSlowDisk(commonSync)
+	title := fmt.Sprintf("four disks with %s more for each sync", commonSync)
+	return b.compareHeadline(ctx, partDisk+"/all", title, spec)
+}
+
+// withSlowDisk returns the command that runs a node whose syncs take longer.
+func withSlowDisk(d time.Duration) []string {
+	// The seccomp filter keeps all other system calls fast. It only works for a process that strace starts.
+	return append([]string{"strace", "-D", "--seccomp-bpf"}, delaySyncs(d)...)
 }
 
 // delaySyncs returns the arguments with which strace delays each sync.
@@ -60,8 +73,7 @@ func (b *benchmark) slowDisk(ctx context.Context, l *ledger, table *figure.Table
 	table.Add("healthyP50Ms", fmt.Sprintf("healthy, %d a second: p50 ms", steadyRate), base.P50)
 	table.Add("healthyP99Ms", "  p99 ms", base.P99)
 
-	// The seccomp filter keeps all other system calls fast. It only works for a process that strace starts.
-	l.Nodes[failing].Wrapper = append([]string{"strace", "-D", "--seccomp-bpf"}, delaySyncs(slowSync)...)
+	l.Nodes[failing].Wrapper = withSlowDisk(slowSync)
 	if err := v.restart(ctx, failing); err != nil {
 		return err
 	}

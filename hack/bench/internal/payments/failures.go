@@ -2,6 +2,7 @@ package payments
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -19,6 +20,9 @@ const (
 	// downtime is how long each validator is down in a rolling restart, as if its pod were replaced.
 	downtime = 2 * time.Second
 )
+
+// errNoReturn comes with a complete load, after which the network is not healthy again.
+var errNoReturn = errors.New("the validator did not return after the load")
 
 // validators are four validators of posnet or CometBFT. comet.Outage documents the methods.
 type validators interface {
@@ -91,7 +95,9 @@ func (s scenario) measure(ctx context.Context, v validators, duration time.Durat
 	load, err := v.Load(ctx, s.rate, s.callers, meanwhile)
 	if err == nil && (s.state == killed || s.state == frozen) {
 		v.Kill(failing) // a node that is only resumed says that it is ready before it has caught up
-		err = v.Start(ctx, failing)
+		if err := v.Start(ctx, failing); err != nil {
+			return load, fmt.Errorf("%w: %w", errNoReturn, err)
+		}
 	}
 	return load, err
 }

@@ -1,6 +1,10 @@
 package payments
 
-import "context"
+import (
+	"context"
+
+	"github.com/posnet/posnet/hack/bench/internal/posnet"
+)
 
 // headline is how the guide pays: without an outbox. A lone caller makes blocks of one payment, which show the fixed cost
 // of a block. The rate of 100 callers is bound by their latency, so 1,000 follow. A pool takes 1,024 of one account.
@@ -12,10 +16,15 @@ var headline = []calling{
 
 // measureHeadline lets the Go client of each build pay at four validators.
 func (b *benchmark) measureHeadline(ctx context.Context) error {
-	found := map[*side]calls{b.this: {}, b.other: {}}
-	defer b.addComparison(partHeadline, "four validators", headline, found)
+	return b.compareHeadline(ctx, partHeadline, "four validators", fourValidators)
+}
 
-	all, err := b.openAll(ctx, fourValidators, usualPayees)
+// compareHeadline gives each build a network of spec, and the loads of [headline] in turns.
+func (b *benchmark) compareHeadline(ctx context.Context, key, title string, spec posnet.Spec) error {
+	found := map[*side]calls{b.this: {}, b.other: {}}
+	defer b.addComparison(key, title, headline, found)
+
+	all, err := b.openAll(ctx, spec, usualPayees)
 	defer all.close()
 	if err != nil {
 		return err

@@ -1,7 +1,9 @@
 package payments
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -14,33 +16,41 @@ import (
 )
 
 const (
-	systemThis  = "this"
-	systemOther = "other"
-	systemMixed = "mixed"
-	systemComet = "cometbft"
+	systemThis   = "this"
+	systemOther  = "other"
+	systemMixed  = "mixed"
+	systemComet  = "cometbft"
+	systemLibp2p = "cometbft-libp2p"
 )
 
 // Systems are the choices for [Settings.Systems].
-var Systems = []string{systemThis, systemOther, systemMixed, systemComet}
+var Systems = []string{systemThis, systemOther, systemMixed, systemComet, systemLibp2p}
+
+// cometVariants are the systems that are CometBFT.
+var cometVariants = map[string]comet.Variant{systemComet: comet.Tuned, systemLibp2p: comet.Libp2p}
 
 // outages is what the rounds have measured of one system.
 type outages struct {
 	system, title string
 	loads         map[scenario][]figure.Load
+	// failures has an error for each round in which CometBFT did not get through a scenario.
+	failures map[scenario][]error
 	// alone and withSpare are the milliseconds of a program that pays once, without and with a silent spare node.
 	alone, withSpare []float64
 }
 
 // measureOutage runs the scenarios with each system in turn. Each round has a new network, and only one runs at a time.
 func (b *benchmark) measureOutage(ctx context.Context) error {
-	titles := map[string]string{systemThis: b.this.Name, systemComet: b.comet.Name}
+	titles := map[string]string{systemThis: b.this.Name, systemComet: b.comet.Name, systemLibp2p: b.comet.Name + " with libp2p"}
 	if b.Other != NoOther {
 		titles[systemOther], titles[systemMixed] = b.other.Name, "both builds, mixed"
 	}
 	var all []*outages
 	for _, system := range b.Systems {
 		if title, ok := titles[system]; ok {
-			all = append(all, &outages{system: system, title: title, loads: map[scenario][]figure.Load{}})
+			all = append(all, &outages{
+				system: system, title: title, loads: map[scenario][]figure.Load{}, failures: map[scenario][]error{},
+			})
 		}
 	}
 	defer b.addOutages(all)
@@ -48,7 +58,7 @@ func (b *benchmark) measureOutage(ctx context.Context) error {
 	for range b.Rounds {
 		for _, found := range all {
 			measure := b.posnetOutages
-			if found.system == systemComet {
+			if _, ok := cometVariants[found.system]; ok {
 				measure = b.cometOutages
 			}
 			if err := measure(ctx, found); err != nil {
@@ -79,36 +89,58 @@ func (b *benchmark) posnetOutages(ctx context.Context, found *outages) error {
 			return err
 		}
 	}
-	if err := b.runScenarios(ctx, ledgerValidators{l}, found); err != nil {
-		return err
+	for _, s := range scenarios {
+		if err := b.runScenario(ctx, ledgerValidators{l}, s, found); err != nil {
+			return fmt.Errorf("%s: %w", s, err)
+		}
 	}
 	return l.verify(ctx)
 }
 
 func (b *benchmark) cometOutages(ctx context.Context, found *outages) error {
-	dir, err := os.MkdirTemp(b.w.Data, systemComet)
-	if err != nil {
-		return err
+	for left := scenarios; len(left) > 0; {
+		dir, err := os.MkdirTemp(b.w.Data, found.system)
+		if err != nil {
+			return err
+		}
+		setup := round.Setup{Exe: b.comet.Exe, Dir: dir, Records: b.w.Records, Validators: owners, Tell: func(string) {}}
+		v, err := comet.StartOutage(ctx, setup, cometVariants[found.system])
+		if err != nil {
+			return err
+		}
+		left = b.runUntilFailure(ctx, v, left, found)
+		v.Close()
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
 	}
-	setup := round.Setup{Exe: b.comet.Exe, Dir: dir, Records: b.w.Records, Validators: owners, Tell: func(string) {}}
-	v, err := comet.StartOutage(ctx, setup)
-	if err != nil {
-		return err
-	}
-	defer v.Close()
-	return b.runScenarios(ctx, v, found)
+	return nil
 }
 
-func (b *benchmark) runScenarios(ctx context.Context, v validators, found *outages) error {
-	for _, s := range scenarios {
-		load, err := s.measure(ctx, v, b.Duration)
-		if err != nil {
-			return fmt.Errorf("%s: %w", s, err)
+// runUntilFailure returns the scenarios after the first that fails, which need a new network. A failure of CometBFT is
+// a finding, and does not end the benchmark.
+func (b *benchmark) runUntilFailure(ctx context.Context, v validators, list []scenario, found *outages) []scenario {
+	for i, s := range list {
+		err := b.runScenario(ctx, v, s, found)
+		if ctx.Err() != nil {
+			return nil
 		}
+		if err != nil {
+			found.failures[s] = append(found.failures[s], err)
+			b.w.Notef("  %s, %s: %v", found.title, s, err)
+			return list[i+1:]
+		}
+	}
+	return nil
+}
+
+func (b *benchmark) runScenario(ctx context.Context, v validators, s scenario, found *outages) error {
+	load, err := s.measure(ctx, v, b.Duration)
+	if err == nil || errors.Is(err, errNoReturn) { // the load before that error is complete
 		found.loads[s] = append(found.loads[s], load)
 		b.w.Notef("  %s, %s: %d in %.1f s, p50 %.1f ms", found.title, s, load.Final, load.Seconds, load.P50)
 	}
-	return nil
+	return err
 }
 
 // measureSpare lists a spare node that neither answers nor refuses.
@@ -153,21 +185,78 @@ func (b *benchmark) addOutages(all []*outages) {
 			figure.Column("perSecondRatio", "rate / healthy"),
 			figure.Column("p50Ratio", "p50 / healthy"), figure.Column("p99Ratio", "p99 / healthy"))
 		for _, s := range scenarios {
-			if len(o.loads[s]) > 0 {
+			if len(o.loads[s]) > 0 || len(o.failures[s]) > 0 {
 				values, base := o.medians(s), o.medians(scenario{healthy, s.rate, s.callers})
-				table.Add(s.key(), s.String(), slices.Concat(values, ratios(values, base))...)
+				table.Add(s.key(), s.String(), slices.Concat(values, ratios(values, base))...).Remark = o.remark(s)
 			}
 		}
-		if o.system == systemComet && len(o.loads) > 0 {
-			comet.AddTimeouts(b.sheet.Table(partOutage+"/cometbftTimeoutsMs", "its timeouts, ms"))
+	}
+
+	b.addBetterTransport(all)
+	ranComet := slices.ContainsFunc(all, func(o *outages) bool {
+		_, ok := cometVariants[o.system]
+		return ok && len(o.loads) > 0
+	})
+	if ranComet {
+		comet.AddTimeouts(b.sheet.Table(partOutage+"/cometbftTimeoutsMs", "timeouts of CometBFT, ms"))
+	}
+}
+
+// addBetterTransport divides each figure of this build by that of the transport that is better for CometBFT.
+func (b *benchmark) addBetterTransport(all []*outages) {
+	bySystem := map[string]*outages{}
+	for _, o := range all {
+		bySystem[o.system] = o
+	}
+	this, own, libp2p := cmp.Or(bySystem[systemThis], &outages{}), bySystem[systemComet], bySystem[systemLibp2p]
+	if own == nil || libp2p == nil {
+		return
+	}
+
+	table := b.sheet.Table(partOutage+"/better", "against the better transport of CometBFT",
+		figure.Column("this", b.this.Name), figure.Column("own", "its own"), figure.Column("libp2p", "libp2p"),
+		figure.Column("better", "the better"), figure.Column("ratio", b.this.Name+" / the better"))
+	names := []string{"its own", "libp2p"}
+	for _, s := range scenarios {
+		for i, f := range outageFigures {
+			rivals := []float64{own.medians(s)[i], libp2p.medians(s)[i]}
+			best := f.better.Best(rivals)
+			offered := s.rate > 0 && f.better == figure.More // the load sets this rate, not the system
+			if best < 0 || offered {
+				continue
+			}
+			ours := this.medians(s)[i]
+			row := table.Add(s.key()+"/"+f.key, s.String()+": "+f.title,
+				ours, rivals[0], rivals[1], rivals[best], figure.Ratio(ours, rivals[best]))
+			row.Remark = names[best]
 		}
 	}
 }
 
-func (o *outages) medians(s scenario) []float64 {
-	return []float64{
-		figure.Median(o.loads[s], figure.Load.TxPerSecond),
-		figure.Median(o.loads[s], func(l figure.Load) float64 { return l.P50 }),
-		figure.Median(o.loads[s], func(l figure.Load) float64 { return l.P99 }),
+// remark says how often a scenario failed, and why it did the first time.
+func (o *outages) remark(s scenario) string {
+	if len(o.failures[s]) == 0 {
+		return ""
 	}
+	return fmt.Sprintf("failed in %d of the rounds: %v", len(o.failures[s]), o.failures[s][0])
+}
+
+// outageFigures are the figures of a scenario.
+var outageFigures = []struct {
+	key, title string
+	better     figure.Direction
+	of         func(figure.Load) float64
+}{
+	{"perSecond", "a second", figure.More, figure.Load.TxPerSecond},
+	{"p50Ms", "p50 ms", figure.Less, func(l figure.Load) float64 { return l.P50 }},
+	{"p99Ms", "p99 ms", figure.Less, func(l figure.Load) float64 { return l.P99 }},
+}
+
+// medians returns a value for each of [outageFigures].
+func (o *outages) medians(s scenario) []float64 {
+	var values []float64
+	for _, f := range outageFigures {
+		values = append(values, figure.Median(o.loads[s], f.of))
+	}
+	return values
 }

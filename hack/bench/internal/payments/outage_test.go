@@ -2,10 +2,12 @@ package payments
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -62,6 +64,51 @@ func TestAnOutageIsDividedByTheHealthyChainUnderTheSameLoad(t *testing.T) {
 		{killed, 0, manyCallers}:  {{Final: 800, Seconds: 1, P50: 100, P99: 300}},
 	}}})
 	expectRows(t, b, killed, "killed, 20 a second 20 15 80 1 1.50 4", "killed, 100 at once 800 100 300 0.80 2 3")
+}
+
+func TestAnOutageIsDividedByTheBetterTransportOfEachFigure(t *testing.T) {
+	t.Parallel()
+	system := func(name string, final int, p50, p99 float64) *outages {
+		return &outages{system: name, loads: map[scenario][]figure.Load{
+			{killed, 0, manyCallers}: {{Final: final, Seconds: 1, P50: p50, P99: p99}},
+		}}
+	}
+	own := system(systemComet, 200, 400, 900)
+	own.loads[scenario{killed, steadyRate, 0}] = []figure.Load{{Final: 20, Seconds: 1, P50: 300, P99: 800}}
+
+	b := twoBuilds()
+	b.addBetterTransport([]*outages{system(systemThis, 800, 40, 60), own, system(systemLibp2p, 400, 500, 600)})
+	expectRows(t, b, killed,
+		"killed, 20 a second: p50 ms - 300 - 300 - its own",
+		"killed, 20 a second: p99 ms - 800 - 800 - its own",
+		"killed, 100 at once: a second 800 200 400 400 2 libp2p",
+		"killed, 100 at once: p50 ms 40 400 500 400 0.10 its own",
+		"killed, 100 at once: p99 ms 60 900 600 600 0.10 libp2p")
+}
+
+// neverReturning are validators that cannot be started again.
+type neverReturning struct{ fakeValidators }
+
+func (*neverReturning) Start(context.Context, int) error { return errors.New("no peers") }
+
+func TestAScenarioThatCometBFTFailsIsReportedAndTheRestContinues(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		b := twoBuilds()
+		b.w.Note = func(string) {}
+		found := &outages{system: systemLibp2p, loads: map[scenario][]figure.Load{}, failures: map[scenario][]error{}}
+
+		left := b.runUntilFailure(t.Context(), &neverReturning{}, scenarios, found)
+		if !slices.Equal(left, scenarios[2:]) {
+			t.Errorf("%v are left, want all after the rolling restart", left)
+		}
+		b.runUntilFailure(t.Context(), &neverReturning{}, left, found)
+
+		b.addOutages([]*outages{found})
+		expectRows(t, b, rolling, "rolling, 20 a second - - - - - - failed in 1 of the rounds: no peers")
+		expectRows(t, b, frozen,
+			"frozen, 20 a second - 0 0 - - - failed in 1 of the rounds: "+errNoReturn.Error()+": no peers")
+	})
 }
 
 func TestTheServiceMovesOnlyNewConnections(t *testing.T) {

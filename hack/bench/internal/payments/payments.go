@@ -44,7 +44,7 @@ var (
 type Settings struct {
 	Parts    []string
 	Other    string        // the build to compare with
-	Rounds   int           // of the parts headline, clients, cost and outage
+	Rounds   int           // of the parts headline, clients, cost, outage and disk
 	Duration time.Duration // of 100 callers; the other loads are multiples of it
 
 	Clients  []string      // of the part clients
@@ -130,7 +130,8 @@ func (b *benchmark) prepare(ctx context.Context) error {
 		return err
 	}
 
-	if slices.Contains(b.Parts, partOutage) && slices.Contains(b.Systems, systemComet) {
+	usesComet := slices.Contains(b.Systems, systemComet) || slices.Contains(b.Systems, systemLibp2p)
+	if slices.Contains(b.Parts, partOutage) && usesComet {
 		var err error
 		if b.comet, err = b.BuildComet(ctx); err != nil {
 			return err

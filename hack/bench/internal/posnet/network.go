@@ -42,6 +42,7 @@ type Spec struct {
 	PortOffset int            // a multiple of 16, for networks that run beside a first and a second one
 	Env        []string       // of its nodes, as NAME=VALUE
 	Exes       map[int]string // programs that replace Exe for the nodes with these indexes
+	Wrapper    []string       // the [Node.Wrapper] of all nodes
 }
 
 // Network is the nodes of one chain. Its methods are not safe for concurrent use.
@@ -110,6 +111,7 @@ func (n *Network) nextNode() (*Node, error) {
 	dir := "n" + strconv.Itoa(i)
 	node := &Node{Dir: filepath.Join(n.Dir, dir), Exe: n.spec.Exe, name: n.spec.Name + "-" + dir, port: n.w.Port + i}
 	node.Exe = cmp.Or(n.spec.Exes[i], node.Exe)
+	node.Wrapper = n.spec.Wrapper
 	node.port += n.spec.PortOffset
 	if n.spec.Second {
 		node.port += secondPorts
