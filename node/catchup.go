@@ -28,16 +28,20 @@ type applier struct {
 // apply has the replica execute and commit fetched blocks, on the loop: the first, and those that can share its sync. If the
 // first needs a newer release, apply does not return before ctx ends.
 func (a *applier) apply(ctx context.Context, blocks []catchup.Block) error {
-	first, height := blocks[0], a.loop.view().Height+1
-	if err := a.checkTrustedBlock(first, height); err != nil {
+	height := a.loop.view().Height + 1
+	if err := a.checkTrustedBlock(blocks[0], height); err != nil {
 		return err
 	}
-	following := a.following(blocks, height)
+	group := a.group(blocks, height)
 
 	var applyErr error
 	err := a.loop.call(ctx, func() {
 		before := a.loop.view().Height
-		applyErr = a.loop.replica.ApplyCertified(first.Block, first.Certificate, following...)
+		missing := withoutDecided(group, height, before)
+		if len(missing) == 0 {
+			return
+		}
+		applyErr = a.loop.replica.ApplyCertified(missing[0].Block, missing[0].Certificate, missing[1:]...)
 		a.loop.publish() // before returning: catch-up reads the height next
 		a.metrics.Blocks.Add(float64(a.loop.view().Height - before))
 	})
@@ -52,18 +56,24 @@ func (a *applier) apply(ctx context.Context, blocks []catchup.Block) error {
 	return applyErr
 }
 
-// following returns the blocks after the first, which has some height. They end before the trusted one, which is checked
-// when it comes first.
-func (a *applier) following(blocks []catchup.Block, first uint64) []replica.Fetched {
+// group returns the blocks that may share a sync with the first, which has some height. They end before the trusted one,
+// which is checked when it comes first.
+func (a *applier) group(blocks []catchup.Block, first uint64) []replica.Fetched {
 	if a.trust != nil && a.trust.Height > first {
 		blocks = blocks[:min(uint64(len(blocks)), a.trust.Height-first)]
 	}
 
-	following := make([]replica.Fetched, len(blocks)-1)
-	for i, b := range blocks[1:] {
-		following[i] = replica.Fetched(b)
+	group := make([]replica.Fetched, len(blocks))
+	for i, b := range blocks {
+		group[i] = replica.Fetched(b)
 	}
-	return following
+	return group
+}
+
+// withoutDecided drops the blocks up to the tip from a group that begins at the height first. A slow loop decides one
+// more block from its waiting frames before each call, so it would otherwise never get to commit a group.
+func withoutDecided(group []replica.Fetched, first, tip uint64) []replica.Fetched {
+	return group[min(tip+1-first, uint64(len(group))):]
 }
 
 // waitForUpgrade ends catch-up until the process is replaced by a newer release: it blocks until ctx ends, while the
