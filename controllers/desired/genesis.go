@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/absentlimit"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -50,7 +51,7 @@ func Params(n *v1alpha1.PoSNetwork, version uint64) (chain.Params, error) {
 		{"slashPermille", &p.SlashPermille, s.SlashPermille}, {"evidenceMaxAge", &p.EvidenceMaxAge, s.EvidenceMaxAge},
 		{"staking.minStake", &p.Staking.MinStake, staking.MinStake}, {"staking.unbonding", &p.Staking.Unbonding, staking.Unbonding},
 		{"staking.commissionPermille", &p.Staking.CommissionPermille, staking.CommissionPermille},
-		{"staking.absentLimit", &p.Staking.AbsentLimit, staking.AbsentLimit},
+		{"staking.absentLimit", &p.Staking.AbsentLimit, absentlimit.Declared(n)},
 	} {
 		if err := setParam(f.to, f.from); err != nil {
 			return p, fmt.Errorf("spec.params.%s: %w", f.name, err)
@@ -209,6 +210,8 @@ func GenesisDifference(n *v1alpha1.PoSNetwork, g *chain.Genesis) (string, error)
 	}
 	if s.Staking == nil {
 		params.Staking = g.Params.Staking
+	} else {
+		params.Staking.AbsentLimit = absentlimit.Compared(s.Staking.AbsentLimit, g.Params.Staking.AbsentLimit)
 	}
 	var differ []string
 	for _, c := range g.Params.Changes(&params) {

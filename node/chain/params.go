@@ -66,11 +66,17 @@ func (p *Params) Expired(validUntil, height, time uint64) bool {
 	return validUntil < time
 }
 
+// DefaultAbsentLimit is the AbsentLimit of a new chain. A skipped turn takes no time, so the limit must be this high to
+// outlast a reboot: one of four equal validators reaches it after 5.5 hours at 20 blocks a second.
+const DefaultAbsentLimit = 100_000
+
 // DefaultParams suits a network in one data centre, under the newest rules.
 func DefaultParams() Params {
 	p := ParamsV1()
 	p.EvidenceMaxAge = 1000 // there is a time, too
-	p.Staking = StakingParams{MinStake: UnitsPerPOS, CommissionPermille: 100, AbsentLimit: 1000, Unbonding: 7 * maxMillis}
+	p.Staking = StakingParams{
+		MinStake: UnitsPerPOS, CommissionPermille: 100, AbsentLimit: DefaultAbsentLimit, Unbonding: 7 * maxMillis,
+	}
 	return p
 }
 

@@ -135,7 +135,7 @@ func samples() []sample {
 		{"Genesis", sampleGenesis(), into[Genesis](MaxGenesisBytes)},
 		{"Params", ptr(ParamsV1()), into[Params](1024)},
 		{"Identity", sampleIdentity(), into[Identity](4096)},
-		{"Params-2", ptr(DefaultParams()), into[Params](1024)},
+		{"Params-2", ptr(sampleParams2()), into[Params](1024)},
 		{"Draft", &Draft{Height: 42, Block: []byte{1, 2, 3}}, into[Draft](MaxProposalBytes)},
 		{"Seal", &Seal{Height: 1 << 63, BlockHash: fill(0xbb), Signature: Signature{6}}, into[Seal](MaxSealBytes)},
 		{"ShortDraft", &ShortDraft{Height: 42, TxRoot: fill(0xaa), IDs: h(fill(0xcc))}, into[ShortDraft](MaxProposalBytes)},
@@ -207,4 +207,11 @@ func TestNoDomainBeginsAnother(t *testing.T) {
 			}
 		}
 	}
+}
+
+// sampleParams2 are the defaults with which version 2 was released.
+func sampleParams2() Params {
+	p := DefaultParams()
+	p.Staking.AbsentLimit = 1000
+	return p
 }

@@ -12,6 +12,7 @@ import (
 func (w *world) Stakes() map[string]chain.Hash {
 	spare, validator := httpapitest.Key(6), chain.Address(w.Validator.Public())
 	params := chain.DefaultParams()
+	params.Staking.AbsentLimit = 1000 // as on the solo chain
 	params.SetDelay = 2
 	present := params
 	params.MinFee, params.Staking.Unbonding = 2000, 14*24*3600*1000

@@ -81,6 +81,7 @@ func workedExample(t *testing.T) string {
 	p.WriteString("Keys: the Ed25519 key of each seed below, a byte repeated 32 times (RFC 8032).\n")
 	by := map[chain.Address]validator{}
 	g := &chain.Genesis{ChainID: "example", Time: 1_700_000_000_000, Params: chain.DefaultParams()}
+	g.Params.Staking.AbsentLimit = 1000 // as in the published vectors
 	for i := range byte(3) {
 		s := 0x10 * (i + 1)
 		v := validator{key(s), key(s + 1), key(s + 2), key(s + 3), uint64(i+1) * 10 * chain.UnitsPerPOS}
@@ -103,7 +104,7 @@ func workedExample(t *testing.T) string {
 	}
 	w := &world{genesis: g, hash: g.Hash(), values: map[string][]byte{}, tree: tree.NewFlat(nil)}
 	w.store(first)
-	p.title("Genesis: 100 POS to each account, default parameters, time %d", g.Time)
+	p.title("Genesis: 100 POS to each account, default parameters except absentLimit 1000, time %d", g.Time)
 	p.hex("encoding", chain.Encode(g))
 	p.hash("genesis hash", w.hash)
 	p.hash("state root 0", w.root)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/absentlimit"
 	"github.com/posnet/posnet/controllers/internal/noderequest"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
@@ -163,7 +164,13 @@ func (s *Syncer) recreateGenesis(ctx context.Context, in *Input, hash string, se
 
 	for version := uint64(1); version <= chain.HeaderVersion; version++ { // the pods may support a newer one by now
 		g, err := desired.Genesis(n, version, accounts, identities)
-		if err != nil || g.Hash().String() != hash {
+		if err != nil {
+			continue
+		}
+		if g.Hash().String() != hash {
+			g.Params.Staking.AbsentLimit = absentlimit.FormerDefault // an older operator may have made it
+		}
+		if g.Hash().String() != hash {
 			continue
 		}
 		created, err := s.storeGenesis(ctx, in, g, true)

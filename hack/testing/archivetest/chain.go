@@ -79,6 +79,7 @@ func New(t testing.TB, id string) *Chain {
 func newGenesis(id string) *chain.Genesis {
 	params := chain.DefaultParams()
 	params.MinFee, params.SetDelay, params.Staking.MinStake = 0, 2, 1
+	params.Staking.AbsentLimit = 1000 // stored test files depend on this genesis
 	payer := Key("payer").Public()
 	g := &chain.Genesis{
 		ChainID: id, Time: 1_767_225_600_000, Params: params,

@@ -93,6 +93,7 @@ func New(t testing.TB, changes ...func(*chain.Genesis)) *Solo {
 	}
 	p := chain.DefaultParams()
 	p.SetDelay = 2
+	p.Staking.AbsentLimit = 1000 // golden files have hashes of this genesis
 	g := &chain.Genesis{
 		ChainID: "solo", Time: Time, Params: p,
 		Accounts: []chain.GenesisAccount{

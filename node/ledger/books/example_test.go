@@ -101,6 +101,7 @@ func newExample(t *testing.T) *example {
 	t.Helper()
 	e := &example{t: t, vrfKeys: map[chain.Address]keys.PrivateKey{}}
 	g := &chain.Genesis{ChainID: "example", Time: 1_700_000_000_000, Params: chain.DefaultParams()}
+	g.Params.Staking.AbsentLimit = 1000 // as in the published example
 	g.Params.BlockReward = chain.UnitsPerPOS
 	for i, seed := range []byte{0x10, 0x20, 0x30} {
 		a := address(seed)

@@ -23,13 +23,15 @@ func AddParamFlags(f *pflag.FlagSet, g *chain.Genesis) {
 	f.Var((*cli.MillisFlag)(&p.Staking.Unbonding), "unbonding",
 		"stake that leaves can be punished for this long, and comes back after it, at the latest after twice as long")
 	f.Var((*cli.AmountFlag)(&p.Staking.MinStake), "min-stake", "`POS` that a validator needs to be in the set")
+	f.Uint64Var(&p.Staking.AbsentLimit, "absent-limit", p.Staking.AbsentLimit,
+		"missed `turns` in a row after which a validator leaves the set; 0: never")
 	f.Var(&protocol{g: g}, "protocol", "`version` of the protocol that a new chain begins with: 1, 2 or 3, which has assets")
 }
 
 // CheckParamFlags refuses impossible rules, and names their flags.
 func CheckParamFlags(f *pflag.FlagSet, p *chain.Params) error {
 	first := f.Lookup("protocol").Value.String() == "1"
-	for _, name := range []string{"unbonding", "min-stake"} {
+	for _, name := range []string{"unbonding", "min-stake", "absent-limit"} {
 		if first && f.Changed("protocol") && f.Changed(name) {
 			return fmt.Errorf("--%s: protocol version 1 does not have this rule: leave it out, or leave out --protocol 1", name)
 		}
@@ -52,6 +54,7 @@ var paramFlags = map[string]string{
 	"setDelay":    "set-delay",
 	"unbonding":   "unbonding",
 	"minStake":    "min-stake",
+	"absentLimit": "absent-limit",
 }
 
 // protocol is a flag with the version of the rules.

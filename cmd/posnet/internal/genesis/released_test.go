@@ -31,13 +31,13 @@ func TestAReleasedInvitationToAPrivateChainSaysSo(t *testing.T) {
 		releasedGenesisHash, "4e6d-3467-8317-ead6-0ab0", "/dns/c.acme.example/tcp/8010/", "yes: an owner must list")
 }
 
-// Owners who begin together may run different releases.
+// Owners who begin together may run different releases. Up to 0.8.0, absentLimit was always 1000.
 func TestReleasedIdentitiesGiveTheGenesisThatTheReleaseComputed(t *testing.T) {
 	t.Parallel()
 	invitation := filepath.Join(t.TempDir(), "trade.yaml")
 	one, list := released+"identity.json", released+"identities.json"
 	clitest.Must(t, commands.New(), "genesis", "create", "--time", "2026-01-05", "--chain-id", "trade", "--invitation", invitation,
-		"--validator", one+"=2000", "--account", one+"=10",
+		"--absent-limit", "1000", "--validator", one+"=2000", "--account", one+"=10",
 		"--validator", list+"=1000", "--account", list+"=10")
 
 	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", invitation),
