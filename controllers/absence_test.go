@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -250,4 +251,23 @@ func TestANodeThatHangsHasNoVoteAndNeedsAPersonOnlyIfThatLasts(t *testing.T) {
 	w.kubelet()
 	w.everyMinute(r, 6)
 	w.wantStalled(v1alpha1.ReasonPodStuck, "its node hangs")
+}
+
+func TestNothingPromisesThatARemovedValidatorEntersAHaltedChain(t *testing.T) {
+	t.Parallel()
+	w, r := withAbsentee(t)
+	r.Nodes = changedSet{w, w.validatorOf(3), func(v *chainclient.Validator) {
+		v.Note = "it left because it had missed 2 of its own turns in a row: it joins again by itself" // as 0.8.0 says
+	}}
+
+	clear(w.down)
+	w.down[w.pods()[2].Status.PodIP] = true
+	w.kubelet()
+	w.must(w.reconcile(r))
+
+	w.wantCondition(v1alpha1.ConditionStakeSynced, metav1.ConditionFalse, v1alpha1.ReasonStakeDiffers,
+		"cannot enter the validator set while the chain is halted")
+	if status := fmt.Sprint(w.network().Status); strings.Contains(status, "by itself") {
+		t.Errorf("the status is %s", status)
+	}
 }

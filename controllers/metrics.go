@@ -48,7 +48,7 @@ var (
 	networkValidatorsReady = networkGauge("posnet_operator_network_validators_ready",
 		"Validators whose pod is ready and votes.")
 	networkValidatorsAbsent = networkGauge("posnet_operator_network_validators_absent",
-		"Validators of any owner that are outside of the set, and enter it by themselves once their nodes run.")
+		"Validators of any owner that are outside of the set, and need only running nodes and new blocks to enter it.")
 	networkArchiveMissing = networkGauge("posnet_operator_network_archive_missing_blocks",
 		"The largest number of blocks that an archive pod (spec.storage.archives) lacks; 0 if none lacks any.")
 

@@ -83,7 +83,7 @@ func TestAValidatorOutsideOfTheSetSeesWhatToDo(t *testing.T) {
 	}
 	out("bond 1 POS with 'posnet tx stake'", false)
 	w.do(w.Faucet, chain.Tx{Kind: chain.TxStake, To: w.Spare, Amount: 5 * pos})
-	out("joins by itself within seconds", false)
+	out("only while the chain makes blocks", false)
 	w.do(spare, chain.Tx{Kind: chain.TxEnter, To: w.Spare})
 	out("it joins the set with block 4", false)
 	w.Forge()

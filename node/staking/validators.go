@@ -70,6 +70,9 @@ const (
 	noteJoins  = "it joins the set with block "
 )
 
+// noteEntering promises no return: the state does not show whether the chain has halted.
+const noteEntering = "its node asks to enter once it has caught up, which succeeds only while the chain makes blocks"
+
 // Explain fills in the notes of validators: why one is not in the set of the next block, or will soon leave it, and what to do.
 func (m *StateView) Explain(all []api.Validator) error {
 	latest, from, err := m.latest()
@@ -107,11 +110,12 @@ func (m *StateView) Explain(all []api.Validator) error {
 			v.Note = strings.ReplaceAll(refusal.Message, v.Address.String(), "it")
 			continue
 		}
-		v.Note = "nothing keeps it out: it joins by itself within seconds, once its node runs and has caught up"
+		v.Note = "nothing keeps it out: " + noteEntering
 		if v.JailedAt != 0 {
-			v.Note = "it contradicted itself, and may join again: its node does that by itself, after 'posnet keys resume' if it has stopped for DoubleIdentity"
+			v.Note = "it contradicted itself, and may join again, after 'posnet keys resume' if it has stopped for " +
+				"DoubleIdentity: " + noteEntering
 		} else if limit := m.Params.Staking.AbsentLimit; limit > 0 && v.Missed >= limit {
-			v.Note = fmt.Sprintf("it left because it had missed %d of its own turns in a row: it joins again by itself as soon as its node runs and has caught up", v.Missed)
+			v.Note = fmt.Sprintf("it left because it had missed %d of its own turns in a row: %s", v.Missed, noteEntering)
 		}
 	}
 	return nil

@@ -15,7 +15,7 @@ const (
 )
 
 // Absentees are the validators of any owner that are outside of the set, or about to leave it, and need only a running
-// node to enter. A busy chain removes a validator within minutes, so a reboot is enough to make one.
+// node and new blocks to enter. On a busy chain with a low absentLimit, a reboot is enough to make one.
 func (vs *Validators) Absentees() []chainclient.Validator {
 	if vs.Chain == nil {
 		return nil
@@ -60,8 +60,8 @@ func (vs *Validators) WithAbsence(ordinal int32, why string) string {
 		return why
 	}
 
-	absence := fmt.Sprintf("it was removed from the set as absent, keeps its %s POS, and enters again once its node can vote",
-		POS(v.Bonded))
+	absence := fmt.Sprintf("it was removed from the set as absent, keeps its %s POS, "+
+		"and needs a running node and new blocks to enter again", POS(v.Bonded))
 	if why == "" {
 		return absence
 	}

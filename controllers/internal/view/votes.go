@@ -73,6 +73,11 @@ func (vs *Validators) KeptOut(ordinal int32) string {
 	case one.Bonded == 0:
 		return "it waits for its stake"
 	}
+
+	// The notes of nodes up to 0.8.0 promise that it joins by itself.
+	if vs.canEnter(&one) && !vs.Chain.SeesQuorum() {
+		return "it cannot enter the validator set while the chain is halted"
+	}
 	note := strings.TrimSuffix(one.Note, ", once its node runs and has caught up") // this one does
 	return cmp.Or(note, "it enters the validator set")
 }
