@@ -45,11 +45,7 @@ func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
 	cli.AddGroup(cmd, "Accounts", ofAccounts...)
 	cli.AddGroup(cmd, "Payments and assets", append(ofPayments, queryTx(r), queryPool(r), queryAsset(r))...)
 	cli.AddGroup(cmd, "The chain",
-		ask(r, "status", "The status of the chain", "", (*client.Client).Status, func(w io.Writer, s *api.Status) {
-			showStatus(w, s)
-			showStepAfterRestore(w, s, r.Nodes)
-		}),
-		queryBlocks(r), queryBlock(r), queryDraw(r), queryValidators(r), queryParams(r))
+		queryStatus(r), queryBlocks(r), queryBlock(r), queryDraw(r), queryValidators(r), queryParams(r))
 	cli.AddGroup(cmd, "One node",
 		ask(r, "node", "The identity and state of a node", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
 		queryPeers(r))
@@ -67,7 +63,22 @@ func ask[T any](r *cli.Remote, name, short, flags string, request func(*client.C
 	}
 }
 
-func showStatus(w io.Writer, s *api.Status) {
+func queryStatus(r *cli.Remote) *cobra.Command {
+	var removed []api.Validator
+	request := func(c *client.Client, ctx context.Context) (*api.Status, error) {
+		s, err := c.Status(ctx)
+		if err == nil && r.Output != "json" {
+			removed = findRemoved(ctx, c)
+		}
+		return s, err
+	}
+	return ask(r, "status", "The status of the chain", "", request, func(w io.Writer, s *api.Status) {
+		showStatus(w, s, removed...)
+		showStepAfterRestore(w, s, r.Nodes)
+	})
+}
+
+func showStatus(w io.Writer, s *api.Status, removed ...api.Validator) {
 	cli.Row(w, "chain", s.ChainID)
 	cli.Row(w, "genesis", s.GenesisHash)
 	cli.Row(w, "height", s.Height)
@@ -100,6 +111,7 @@ func showStatus(w io.Writer, s *api.Status) {
 	showAdopted(w, s.Recovery)
 	showLosses(w, s.Losses)
 	cli.Row(w, "validators", s.Validators)
+	showRemoved(w, s, removed)
 	cli.Row(w, "stake online", fmt.Sprintf("%s of %s", cli.POS(s.OnlineStake), cli.POS(s.TotalStake)))
 	showOffline(w, s.Owners)
 	cli.Row(w, "fault tolerant", yes(s.FaultTolerant))
