@@ -29,7 +29,7 @@ var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 // unverified is TLS to a node whose certificate names a public address, and may be of any authority.
 var unverified = &http.Transport{
 	DisableKeepAlives: true,
-	TLSClientConfig:   &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // no token is sent, and plain HTTP would be accepted too
+	TLSClientConfig:   &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // no token leaves this machine, and plain HTTP would be accepted too
 }
 
 // upgrading repeats a request over TLS if the node refuses it without. The request must have no body.

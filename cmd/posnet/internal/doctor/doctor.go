@@ -135,6 +135,7 @@ var checks = []check{
 	{"tokens", checkTokens, lateDisk},
 	{"blocks", checkBlocks, lateNetwork},
 	{"recovery", checkRecovery, lateNetwork},
+	{"absence", checkAbsence, lateDisk},
 }
 
 // grace is the time that checks have after --timeout, to sum up what they found and to remove their files.

@@ -36,6 +36,7 @@ type status struct {
 	Desks      []deskStatus      `json:"desks,omitempty"`
 	Clients    []clientStatus    `json:"clients,omitempty"`
 	Next       []string          `json:"next,omitempty"`
+	Advice     []string          `json:"advice,omitempty"` // lines about what is optional, unlike Next
 
 	Image           string `json:"image,omitempty"`
 	OperatorVersion string `json:"operatorVersion,omitempty"`
@@ -100,6 +101,7 @@ func newStatus(c *cluster) *cobra.Command {
 			s.NodesBehind = s.countBehind()
 
 			s.Next = c.nextSteps(n)
+			s.Advice = c.absentLimitAdvice(cmd.Context(), n)
 			c.addLastSave(cmd, n)
 			return cli.Render(cmd.OutOrStdout(), c.output, s, showStatus)
 		},
@@ -265,6 +267,7 @@ func showStatus(w io.Writer, s *status) {
 		cli.Row(w, "next", "no action needed")
 	}
 	cli.Rows(w, "next", s.Next...)
+	cli.Rows(w, "advice", s.Advice...)
 }
 
 func showRecovery(w io.Writer, r *recoveryStatus) {
