@@ -121,3 +121,50 @@ func TestTheServiceLeadsToNoUnreadyPodThatMayBeBehindTheChain(t *testing.T) {
 		t.Errorf("the Service leads to %q, want the first pod whose disk has room", got)
 	}
 }
+
+func TestTheServicesKeepAReaderOnlyIfAllDisksStall(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{storage: {archives: 1}}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.rounds(r, 2) // the chain gets its first blocks
+
+	var lagging []uint64
+	r.Nodes = &bent{fakeCluster: w, node: func(_ string, n *chainclient.Node) {
+		if w.unready[int32(n.Ordinal)] {
+			n.Reason = api.ReasonLoopStuck
+		}
+		if slices.Contains(lagging, n.Ordinal) {
+			n.Height--
+		}
+	}}
+	wantReaders := func(stalled map[int32]bool, ofAPI, ofArchive string) {
+		t.Helper()
+		w.unready = stalled
+		w.kubelet()
+		w.must(w.reconcile(r))
+		for name, pod := range map[string]string{
+			desired.APIServiceName(testName): ofAPI, desired.ArchiveServiceName(testName): ofArchive,
+		} {
+			s := &corev1.Service{}
+			w.get(name, s)
+			if s.Spec.Selector[appsv1.StatefulSetPodNameLabel] != pod || s.Spec.PublishNotReadyAddresses != (pod != "") {
+				t.Errorf("while %v stall, Service %s has %+v, want the reader %q", stalled, name, s.Spec, pod)
+			}
+		}
+	}
+	all := map[int32]bool{0: true, 1: true, 2: true, 3: true}
+
+	wantReaders(map[int32]bool{0: true}, "", "")
+	wantReaders(all, "demo-0", "demo-0")
+
+	lagging = []uint64{0}
+	wantReaders(all, "demo-1", "")
+
+	w.down[w.pods()[1].Status.PodIP] = true // as when the liveness probe restarts it
+	wantReaders(all, "demo-2", "")
+
+	clear(w.down)
+	lagging = nil
+	wantReaders(nil, "", "")
+}

@@ -116,7 +116,7 @@ func (l *Liveness) StartedInHalt(v *Pod) bool {
 const readerDelay = 15 * time.Second
 
 // ReaderInHalt is the name of the pod to which a Service of these pods leads while none of them is ready: the first that
-// has the newest block, and only waits for other validators or for disk space. It is empty if one is ready, or if no
+// has the newest block, and only waits for other validators or for its disk. It is empty if one is ready, or if no
 // pod is known to have the true ledger.
 func (l *Liveness) ReaderInHalt(pods []*Pod, now time.Time) string {
 	ledgerInDoubt := l.check.Disagreement != "" || l.check.Replaced || l.restore.Active || l.foreignGenesis
@@ -127,12 +127,17 @@ func (l *Liveness) ReaderInHalt(pods []*Pod, now time.Time) string {
 	// A node with a full disk takes no blocks, so it has the newest only if no other validator can make one.
 	allFull := !l.validators.Shared() && lists.Every(l.Pods, func(v *Pod) bool { return v.HasReason(api.ReasonDiskFull) })
 
+	// A node that hangs still answers reads, and marks them as not synced. While any pod of the network is ready, also
+	// one that this Service lacks, the chain may continue, and the node would fall behind.
+	noneReady := !slices.ContainsFunc(l.Pods, (*Pod).Ready)
+
 	newest := max(1, l.check.Highest, uint64(HighestBlock(&l.Network.Status).Height), l.BackupHeight())
 	for _, v := range pods {
 		process := NodeContainerStatus(v.Pod).State.Running
 		justStarted := process != nil && now.Sub(process.StartedAt.Time) < readerDelay
 		waits := v.InState(api.StateRunning) && v.HasReason(api.ReasonListening, api.ReasonRecovering)
-		if (waits || allFull) && !justStarted && v.Node.Height >= newest && !l.MayBeStranger(v) {
+		stalled := allFull || (noneReady && v.Hangs())
+		if (waits || stalled) && !justStarted && v.Node.Height >= newest && !l.MayBeStranger(v) {
 			return v.Pod.Name
 		}
 	}
