@@ -18,7 +18,7 @@ type RolloutPod struct {
 	Leaving bool
 	// Voting: its node certainly votes. Absent: it certainly does not. A node that does not answer is neither.
 	Voting, Absent bool
-	// SignsAgain: several certificates have its signature since its start, or no block was due.
+	// SignsAgain: it has forged or signed several final blocks since its start, or no block was due.
 	SignsAgain bool
 	// StoppedVoting: it does not vote, and will not by itself: it is stopped, or its disk is full. Others do not wait for it.
 	StoppedVoting bool
@@ -48,7 +48,7 @@ type RolloutFacts struct {
 	// ExternalStake is the stake of validators online that are not this network's pods.
 	ExternalStake uint64
 	TotalStake    uint64
-	// AbsentStake is that of validators outside of the set which enter by themselves. It is not part of TotalStake.
+	// AbsentStake is that of validators outside of the set which may enter it. It is not part of TotalStake.
 	AbsentStake uint64
 	// HaltAllowed: the owner accepts that finality stops while a validator restarts, and does not wait for lost machines.
 	HaltAllowed bool

@@ -1645,8 +1645,8 @@ components:
           format: int64
           x-go-type: uint64
           description: >-
-            How many certificates hold a signature that this node gave since its start: 0 says that it has not yet helped to decide
-            a block. Absent from older nodes.
+            How many final blocks this node has forged, or signed the certificate of, since its start: 0 says that it has not yet
+            helped to decide a block. Absent from older nodes.
         disk: {$ref: "#/components/schemas/Disk"}
         warnings: {$ref: "#/components/schemas/Warnings"}
         recovery: {$ref: "#/components/schemas/RecoveryStatus"}

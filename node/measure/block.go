@@ -72,7 +72,7 @@ func (r *Recorder) failedRounds(b *replica.FinalBlock) uint64 {
 	return b.Certificate.Round
 }
 
-// SignedBlocks is the number of certificates with a signature that this node has made since its start.
+// SignedBlocks is the number of final blocks that this node has forged, or whose certificate it has signed, since its start.
 func (r *Recorder) SignedBlocks() uint64 { return r.signedBlocks.Load() }
 
 // recordTimes records how long a block took that came as a proposal, and not by catching up.
@@ -99,13 +99,21 @@ func (r *Recorder) recordCertificate(b *replica.FinalBlock) {
 	slot := signer.Slot{Height: b.Block.Header.Height, Round: b.Certificate.Round, Kind: signer.Precommit}
 	sinceStart := r.cfg.SignedAtStart.Compare(slot) < 0
 
+	// The votes of a slow validator reach no certificate. Its blocks show as well that it takes part, which a rollout waits for.
+	header := &b.Block.Header
+	proposal := signer.Slot{Height: header.Height, Round: header.Round, Kind: signer.Proposal}
+	tookPart := header.Forger == r.cfg.Self && r.cfg.SignedAtStart.Compare(proposal) < 0
+
 	var signed uint64
 	for _, i := range signers {
 		v := b.Set.At(i)
 		signed += v.Stake
 		if v.Address == r.cfg.Self && sinceStart {
-			r.signedBlocks.Add(1)
+			tookPart = true
 		}
+	}
+	if tookPart {
+		r.signedBlocks.Add(1)
 	}
 	if b.Set.Quorum(signed) { // not so for a block that a recovery carries
 		r.cfg.Metrics.Consensus.PrecommitRate.Set(float64(signed) / float64(b.Set.Total()))

@@ -11,6 +11,8 @@ import (
 	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/signer"
+	"github.com/posnet/posnet/node/stake"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -61,5 +63,40 @@ func TestABlockThatBecomesFinalDuringCrashRecoveryIsLoggedWithoutAView(t *testin
 	r.logBlock(&replica.FinalBlock{Block: &chain.Block{}, Certificate: &chain.Certificate{}})
 	if out.Len() == 0 {
 		t.Error("the block is not logged")
+	}
+}
+
+func TestABlockCountsOnceIfTheNodeHasForgedOrSignedItSinceItsStart(t *testing.T) {
+	t.Parallel()
+	self, other := chain.Address{1}, chain.Address{2}
+	set, err := stake.NewSet([]stake.Validator{{Address: self, Stake: 1}, {Address: other, Stake: 9}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	atStart := signer.Slot{Height: 10, Kind: signer.Precommit}
+
+	for name, c := range map[string]struct {
+		height uint64
+		forger chain.Address
+		signed bool
+		want   uint64
+	}{
+		"decided without it":       {11, other, false, 0},
+		"signed":                   {11, other, true, 1},
+		"forged, with a late vote": {11, self, false, 1},
+		"forged and signed":        {11, self, true, 1},
+		"from before its start":    {10, self, true, 0},
+	} {
+		certificate := &chain.Certificate{Signers: []byte{0b10}, Signatures: make([]chain.Signature, 1)}
+		if c.signed {
+			certificate = &chain.Certificate{Signers: []byte{0b11}, Signatures: make([]chain.Signature, 2)}
+		}
+		block := &chain.Block{Header: chain.Header{Height: c.height, Forger: c.forger}}
+
+		r := NewRecorder(Config{Metrics: telemetry.NewMetrics(), Self: self, SignedAtStart: atStart})
+		r.recordCertificate(&replica.FinalBlock{Block: block, Certificate: certificate, Set: set})
+		if got := r.SignedBlocks(); got != c.want {
+			t.Errorf("%s: it counts %d blocks, want %d", name, got, c.want)
+		}
 	}
 }

@@ -209,8 +209,8 @@ func (v *Pod) Message() string {
 	return v.Node.Message
 }
 
-// SignsAgain reports whether the node has voted since its start: several certificates have its signature, or none was
-// due. Nodes of versions that do not count them are trusted after some time.
+// SignsAgain reports whether the node has taken part since its start: it has forged or signed several final blocks, or
+// none was due. Nodes that do not count them, or are too slow and too small to get any, are trusted after some time.
 func (v *Pod) SignsAgain(idle bool, now time.Time) bool {
 	const several, older, longest = 3, 5 * time.Second, time.Minute
 	if v.Node == nil {

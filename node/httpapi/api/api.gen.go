@@ -719,7 +719,7 @@ type Node struct {
 	// RefusedRecovery Why the node has not adopted the recovery in its live settings.
 	RefusedRecovery *RefusedRecovery `json:"refusedRecovery,omitempty"`
 
-	// Signed How many certificates hold a signature that this node gave since its start: 0 says that it has not yet helped to decide a block. Absent from older nodes.
+	// Signed How many final blocks this node has forged, or signed the certificate of, since its start: 0 says that it has not yet helped to decide a block. Absent from older nodes.
 	Signed *uint64 `json:"signed,omitempty"`
 	Stake  Amount  `json:"stake"`
 
