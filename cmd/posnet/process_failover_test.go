@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -18,6 +20,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 var failoverClient = flag.String("failover-client", "", "the posnet that pays and follows, such as a released one")
@@ -34,14 +37,17 @@ func TestProcessClientsLeaveAPodWhoseDiskFails(t *testing.T) {
 		f := newFailover(t)
 		free := fill(t, f.disk)
 		f.awaitClients("DiskFull")
+		f.awaitBehind(true)
 		free()
 		f.awaitReadiness(`"ok"`)
+		f.awaitBehind(false)
 	})
 	t.Run("hanging", func(t *testing.T) {
 		t.Parallel()
 		f := newFailover(t)
 		thaw := freeze(t, f.disk)
 		f.awaitClients("LoopStuck")
+		f.awaitBehind(true) // although its loop reads no claim
 		f.Until(patience, "its log and its status report it", func(ctx context.Context) error {
 			s, err := f.pod.Client.Status(ctx)
 			if err == nil && (s.FaultTolerant || !strings.Contains(f.pod.Log(), "LoopStuck")) {
@@ -51,6 +57,7 @@ func TestProcessClientsLeaveAPodWhoseDiskFails(t *testing.T) {
 		})
 		thaw()
 		f.awaitReadiness(`"ok"`)
+		f.awaitBehind(false)
 	})
 }
 
@@ -104,6 +111,31 @@ func (f *failover) awaitReadiness(text string) {
 	f.Until(patience, "/readyz says "+text, func(ctx context.Context) error {
 		if _, body := f.pod.Private(ctx, "/readyz"); !strings.Contains(body, text) {
 			return fmt.Errorf("it says %s", body)
+		}
+		return nil
+	})
+}
+
+// awaitBehind waits until the status, its header and the lag metric of the pod agree on whether it is behind.
+func (f *failover) awaitBehind(want bool) {
+	f.Until(patience, fmt.Sprintf("the pod is behind: %t", want), func(ctx context.Context) error {
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+f.pod.Address()+"/api/v1/status", http.NoBody)
+		require.NoError(f.t, err)
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		var status api.Status
+		if err := json.NewDecoder(response.Body).Decode(&status); err != nil {
+			return err
+		}
+
+		_, metrics := f.pod.Private(ctx, "/metrics")
+		hasLag := regexp.MustCompile(`(?m)^posnet_catchup_lag_blocks [1-9]`).MatchString(metrics)
+		isSynced := response.Header.Get(api.HeaderSynced) == "true"
+		if status.CatchingUp != want || hasLag != want || isSynced == want {
+			return fmt.Errorf("catching up: %t, lag in the metrics: %t, synced: %t", status.CatchingUp, hasLag, isSynced)
 		}
 		return nil
 	})
