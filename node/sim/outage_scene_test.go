@@ -21,7 +21,7 @@ const (
 	loadBegins = 2 * second
 )
 
-const equalStake = 25e6
+const equalStake = 25_000_000
 
 // outage is a run of validators in which payments arrive at random. Each message takes 6 ms.
 type outage struct {
