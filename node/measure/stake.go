@@ -48,8 +48,11 @@ func (r *Recorder) recordOwnStake(v *replica.View, own *ledger.Validator, regist
 	setReason := func(reason string, applies bool) { m.Outside.WithLabelValues(reason).Set(boolean(outside && applies)) }
 
 	rules := &v.Params.Staking
-	setReason("absent", rules.AbsentLimit > 0 && own.Record.Missed >= rules.AbsentLimit)
-	setReason("barred", own.Record.Barred != 0)
-	setReason("jailed", own.JailedAt != 0)
-	setReason("stake", own.Bonded < max(1, rules.MinStake))
+	isBarred, isJailed, lacksStake := own.Record.Barred != 0, own.JailedAt != 0, own.Bonded < max(1, rules.MinStake)
+	reachedLimit := rules.AbsentLimit > 0 && own.Record.Missed >= rules.AbsentLimit
+	onlyMissed := own.Record.Missed > 0 && !isBarred && !isJailed && !lacksStake // a decision may have raised the limit since
+	setReason("absent", reachedLimit || onlyMissed)
+	setReason("barred", isBarred)
+	setReason("jailed", isJailed)
+	setReason("stake", lacksStake)
 }

@@ -86,7 +86,7 @@ var alerts = []alert{
 	},
 	{
 		heading: "PosnetValidatorSlow", priority: 2, name: "A validator is slow",
-		message: "The disk of {{pod_name.name}} takes more than 20 ms for a sync, which delays all payments.",
+		message: "The disk of {{pod_name.name}} takes more than 20 ms for a sync, which delays payments at its turns, and all of them if another validator fails.",
 		window:  "min(last_15m)", expression: syncTime, only: ofVotes, by: eachPod,
 		comparator: ">", threshold: maxSyncTime,
 	},
@@ -123,7 +123,7 @@ var alerts = []alert{
 	{
 		// A monitor of its own, since a formula has no value where no operator runs.
 		heading: "PosnetNotFaultTolerant", priority: 3, name: "A validator has left the set, and one more failure halts the chain",
-		message: "It keeps its stake, and enters again once its node runs. If one more fails, the chain may lose its quorum.",
+		message: "It keeps its stake, and needs a running node and new blocks to enter again. If one more fails, the chain may lose its quorum.",
 		window:  "min(last_5m)", by: eachNetwork, comparator: ">=", threshold: 1,
 		expression: "clamp_max(max:operator_network_validators_absent, 1) - max:fault_tolerant",
 	},

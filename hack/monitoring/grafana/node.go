@@ -54,7 +54,7 @@ func blockProcessing(p *page) {
 			"s", series{"{{pod}}", q(quantile("0.95", "posnet_block_commit_seconds", "$R", "pod"))}),
 	)
 	p.line(7,
-		rare("Catch-up lag", "Blocks up to the highest one that the node knows of. Normal: 0, or falling after a restart.", "none",
+		rare("Catch-up lag", "Blocks that the node lacks while it is behind. Normal: 0, or falling after a restart.", "none",
 			series{"{{pod}}", q(`max by (pod) (posnet_catchup_lag_blocks{$S})`)}),
 		rare("Catch-up rate", "Blocks fetched from peers. Normal: 0, unless the node is behind.", "suffix:/s",
 			series{"{{pod}}", q(`max by (pod) (rate(posnet_catchup_blocks_total{$S}[$R]))`)}),

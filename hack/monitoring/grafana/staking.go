@@ -21,7 +21,7 @@ func staking(p *page) {
 	p.row("Staking and protocol")
 	p.add(width, 7, lines("Staking",
 		"Rewards and commission cover the time range, and APR extrapolates it to a year. A validator earns nothing while it is "+
-			"excluded from the set; an absent one returns automatically. Normal: none is excluded.",
+			"excluded from the set; an absent one needs a running node and new blocks to return. Normal: none is excluded.",
 		"pod",
 		column{title: "Pod", label: "pod"},
 		column{title: "Excluded", expr: q(outside), wide: 140, look: filled(outsideWords...)},

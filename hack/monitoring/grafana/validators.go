@@ -59,7 +59,7 @@ const nodeWordsMean = `
 - Jailed: has double-signed, and is excluded for the unbonding time.
 - Isolated: reaches no quorum, and fewer validators than other nodes do.
 - Not signing: has just started, or its disk is full.
-- Slow: delays all payments, because a disk sync takes over 20 ms, or it keeps missing its proposals.
+- Slow: delays payments at its turns, because a disk sync takes over 20 ms, or it keeps missing its proposals.
 - Not in set: only follows the chain. The network's Staking table says why.`
 
 // blockLag compares with the highest node a minute ago, since nodes are not scraped at one moment.
@@ -115,7 +115,8 @@ func validators(p *page) {
 			perMinute("posnet_blocks_forged_total")),
 		rare("Missed proposals", "Rounds in which it was the validator's turn, and its block was not finalized. Normal: 0.",
 			"suffix:/min", perMinute("posnet_proposals_missed_total")),
-		rare("Missed votes", "Blocks finalized without the validator's vote. Normal: near 0, except after a restart.",
+		rare("Missed votes", "Blocks finalized without the validator's vote. "+
+			"Normal: near 0, except after a restart. A validator with a slow disk leaves out the votes that are not needed.",
 			"suffix:/min", perMinute("posnet_votes_missed_total")),
 	)
 }
