@@ -23,8 +23,9 @@ const (
 	// tolerance is how long a node may take to reach a claimed height. A fetch takes a round trip and a sync of the disk.
 	tolerance = 2 * time.Second
 
-	// A node that has started, was frozen or was cut off cannot know how old the blocks of the first claims are, and it
-	// may read old claims before the current ones. So for reconnectTime it has only reconnectTolerance.
+	// A node that has started, was cut off or was frozen cannot know how old the blocks of the first claims are, and it
+	// may read old claims before the current ones. So for reconnectTime it has only reconnectTolerance, and none at all
+	// after it was frozen for longer than the tolerance.
 	reconnectTime      = time.Second
 	reconnectTolerance = 500 * time.Millisecond
 
@@ -68,6 +69,7 @@ type Tracker struct {
 
 	updated       time.Duration // the time of the last update
 	reconnectEnds time.Duration // until then, new targets get reconnectTolerance
+	thawEnds      time.Duration // until then, they get none
 	hasStarted    bool
 
 	behind      bool
@@ -81,7 +83,10 @@ type Tracker struct {
 func (t *Tracker) Update(now time.Duration, v *replica.View, claims []Claim) Progress {
 	target := max(v.Height, targetHeight(claims, v.Set))
 
-	wasFrozen := now-t.updated > tolerance
+	wasFrozen := t.hasStarted && now-t.updated > tolerance
+	if wasFrozen {
+		t.thawEnds = now + reconnectTime
+	}
 	if !t.hasStarted || wasFrozen || !v.Set.Quorum(v.Online) {
 		t.reconnectEnds = now + reconnectTime
 	}
@@ -112,14 +117,15 @@ func (t *Tracker) updateDeadlines(now time.Duration, height, target uint64) {
 	}
 	t.deadlines = open
 
-	if target <= highest {
-		return
+	switch {
+	case target <= highest:
+	case now < t.thawEnds:
+		t.overdue = target
+	case now < t.reconnectEnds:
+		t.deadlines = append(t.deadlines, deadline{height: target, at: now + reconnectTolerance})
+	default:
+		t.deadlines = append(t.deadlines, deadline{height: target, at: now + tolerance})
 	}
-	allowed := tolerance
-	if now < t.reconnectEnds {
-		allowed = reconnectTolerance
-	}
-	t.deadlines = append(t.deadlines, deadline{height: target, at: now + allowed})
 }
 
 // judge begins and ends the time in which the node is behind. isLate means that it has missed a deadline, and still

@@ -139,7 +139,6 @@ func TestANodeThatCannotKnowTheAgeOfAClaimHasHalfASecond(t *testing.T) {
 	t.Parallel()
 	for name, interrupt := range map[string]func(*follower){
 		"it has started": func(f *follower) { f.tracker, f.now = Tracker{}, time.Second },
-		"it was frozen":  func(f *follower) { f.now += time.Minute },
 		"it was cut off": func(f *follower) {
 			f.view.Online = 0
 			f.wait(time.Minute)
@@ -154,6 +153,20 @@ func TestANodeThatCannotKnowTheAgeOfAClaimHasHalfASecond(t *testing.T) {
 		if early, late := f.wait(400*ms), f.wait(100*ms); early.Behind || !late.Behind {
 			t.Errorf("%s: got %+v after 400 ms, and %+v after 500 ms", name, early, late)
 		}
+	}
+}
+
+func TestANodeThatWasFrozenIsBehindAtTheFirstBlockThatItLacks(t *testing.T) {
+	t.Parallel()
+	f := newSteadyFollower(t)
+	f.now += 10 * time.Second
+	if p := f.wait(500 * ms); p.Behind { // it reads old claims first
+		t.Errorf("it knows of no later block: got %+v", p)
+	}
+
+	f.claimed = 1000
+	if p := f.update(); !p.Behind {
+		t.Errorf("got %+v", p)
 	}
 }
 
