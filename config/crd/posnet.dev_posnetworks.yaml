@@ -1485,9 +1485,9 @@ spec:
                         default: 1000
                         description: |-
                           absentLimit is the number of consecutive turns to forge that a validator can miss before it is removed from the validator set. It
-                          can enter again only while the chain makes blocks. 0 disables the limit. A new chain gets 100000 by default. If `staking` lacks
-                          this field, the API server fills in 1000, which stands for that default. A new chain gets 1000 only from a manifest that says
-                          so, and is applied with `kubectl apply` or server-side apply.
+                          can enter again only while the chain makes blocks. 0 disables the limit. Without this field, a new chain gets 100000, although
+                          the API server shows 1000 here. To get 1000, write it and use `kubectl apply` or server-side apply: after `kubectl create` or Helm 3,
+                          the operator cannot tell it from the API server's value.
                         format: int64
                         maximum: 4294967296
                         minimum: 0

@@ -71,7 +71,7 @@ func newValidatorMetrics(factory promauto.Factory) ValidatorMetrics {
 		VotesMissed: factory.NewCounter(prometheus.CounterOpts{
 			Name: "posnet_votes_missed_total",
 			Help: "Heights that became final while this node's validator was in the set and it had signed no " +
-				"precommit.",
+				"precommit. A validator with a slow disk leaves out those that are not needed.",
 		}),
 		ProposalsMissed: factory.NewCounter(prometheus.CounterOpts{
 			Name: "posnet_proposals_missed_total",

@@ -68,7 +68,8 @@ func (s *syncTimes) judge(now time.Duration) time.Duration {
 }
 
 func slowDisk(mean time.Duration, pod slog.Attr) problem {
-	detail := fmt.Sprintf("an fsync takes %d ms on average, which can delay all payments", mean.Milliseconds())
+	detail := fmt.Sprintf("an fsync takes %d ms on average: a validator then leaves out the votes that are not needed, "+
+		"and delays all payments while its votes are needed", mean.Milliseconds())
 	return problem{
 		incidentKind: incidentKind{slog.LevelWarn, 0, "disk slow", "disk no longer slow"},
 		subject:      []any{"reason", reasonSlowDisk, pod},
