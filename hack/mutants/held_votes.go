@@ -19,7 +19,7 @@ var heldVotes = slices.Concat(
 	judgedBy("node/replica HeldVotes", breaks(slowDisk,
 		Bug{"held-votes-that-count", "node/replica heldVotes.noteCertificates", `a.late = 0`, `_ = a`,
 			"A validator holds back votes that the forgers use: every block waits for it."},
-		Bug{"held-votes-after-catching-up", "node/replica heldVotes.noteCertificates", `inOwn`, yes,
+		Bug{"held-votes-after-catching-up", "node/replica heldVotes.noteCertificates", `a && !b`, `!b`,
 			"A restarted validator holds its votes back before it has signed a block: a rollout waits for it in vain."},
 		Bug{"held-votes-again-at-once", "node/replica heldVotes.release", `a.b, a.late = nil, 0`, `a.b = nil`,
 			"A validator that the chain needs holds back its precommit as well as its prevote."},

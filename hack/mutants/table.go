@@ -348,7 +348,7 @@ var table = slices.Concat(
 			"A validator's other keys count as node keys: it admits nodes that no owner sees."},
 		Bug{"privacy-forgotten", "node Config.IsPrivate", `a && !b.ForgetPrivacy`, no,
 			"The data directory does not make a node private: a start without the flag fails, or opens the chain."},
-		Bug{"search-ends-unconfirmed", "node/internal/privacy Search.check", `a.Confirmed()`, yes,
+		Bug{"search-ends-unconfirmed", "node/internal/privacy Search.check", `*a.awaited <= b`, yes,
 			"A node that returns with an old state sends new payments to former members, until it counts as behind."},
 		Bug{"never-searching", "node/internal/privacy Search.Active", `!a.Set.Quorum(b)`, no,
 			"A node that hears no quorum refuses strangers: with an outdated set it never returns, and the chain stays halted."},

@@ -90,11 +90,12 @@ func (h *heldVotes) release() []consensus.Effect {
 // noteCertificates takes whether a block's certificate has this validator's precommit: on this node, and on the forger
 // of the next block.
 func (h *heldVotes) noteCertificates(inOwn, inForgers bool) {
-	switch {
-	case inForgers:
-		h.late = 0
-	case inOwn: // a validator that has not voted, as while it catches up, was not late
+	wasLate := inOwn && !inForgers // a validator that has not voted, as while it catches up, was not late
+	if wasLate {
 		h.late++
+	}
+	if inForgers {
+		h.late = 0
 	}
 }
 
