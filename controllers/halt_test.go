@@ -130,9 +130,10 @@ func TestTheServicesKeepAReaderOnlyIfAllDisksStall(t *testing.T) {
 	w.rounds(r, 2) // the chain gets its first blocks
 
 	var lagging []uint64
+	state, reason := api.StateRunning, api.ReasonLoopStuck
 	r.Nodes = &bent{fakeCluster: w, node: func(_ string, n *chainclient.Node) {
 		if w.unready[int32(n.Ordinal)] {
-			n.Reason = api.ReasonLoopStuck
+			n.State, n.Reason = state, reason
 		}
 		if slices.Contains(lagging, n.Ordinal) {
 			n.Height--
@@ -159,6 +160,10 @@ func TestTheServicesKeepAReaderOnlyIfAllDisksStall(t *testing.T) {
 	wantReaders(all, "demo-0", "demo-0")
 
 	lagging = []uint64{0}
+	wantReaders(all, "demo-1", "")
+
+	state, reason = api.StateCatchingUp, "" // the disks stall again and again
+	wantReaders(map[int32]bool{1: true}, "", "")
 	wantReaders(all, "demo-1", "")
 
 	w.down[w.pods()[1].Status.PodIP] = true // as when the liveness probe restarts it

@@ -131,6 +131,29 @@ func TestAValidatorWithBroughtKeysIsResumedAboveTheHeightsThatWereOpen(t *testin
 	}
 }
 
+// distantNodes keep pace with the chain, and lack its newest blocks.
+type distantNodes struct{ *broughtKeys }
+
+const distantLag = 40
+
+func (d distantNodes) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
+	s, err := d.broughtKeys.Status(ctx, host, token)
+	s.SyncTarget = s.Height + distantLag
+	return s, err
+}
+
+func TestAValidatorIsResumedAboveTheBlocksThatItsNodeLacks(t *testing.T) {
+	t.Parallel()
+	w := newBroughtKeys(t)
+	w.loseVolume(true)
+	height := w.height()
+	w.r.Nodes = distantNodes{w}
+	w.runFor(w.r, 3, 0)
+	if got, want := w.permission(), fmt.Sprint("2 ", height+distantLag+2); got != want {
+		t.Errorf("the permission is %q, want %q", got, want)
+	}
+}
+
 func TestAValidatorIsResumedOnlyIfItsPreviousProcessHasEnded(t *testing.T) {
 	t.Parallel()
 	byForce := func(ready corev1.ConditionStatus, taints ...corev1.Taint) func(*broughtKeys) {

@@ -99,7 +99,7 @@ func (r *Reader) currentHeight(ctx context.Context, o *view.Observation, v *view
 		return 0
 	}
 
-	height := status.Height
+	height := max(status.Height, status.SyncTarget) // a node that keeps pace may lack the blocks of two seconds
 	for _, other := range o.Pods.WithGenesis() {
 		height = max(height, other.Node.Height)
 	}

@@ -31,7 +31,7 @@ import (
 // So no permission is given for a validator that this network has not seen vote, or that had stopped on its old volume.
 
 const (
-	// resumeMargin covers the height that was open, and one block by which the answering node may lag.
+	// resumeMargin covers the height that was open, and one block by which the claims that the answering node knows may lag.
 	resumeMargin = 2
 	// renewalPeriod is how long after the creation of the new claim a node that restarts gets a new permission. Later,
 	// its stop may have another cause.

@@ -136,7 +136,10 @@ func (l *Liveness) ReaderInHalt(pods []*Pod, now time.Time) string {
 		process := NodeContainerStatus(v.Pod).State.Running
 		justStarted := process != nil && now.Sub(process.StartedAt.Time) < readerDelay
 		waits := v.InState(api.StateRunning) && v.HasReason(api.ReasonListening, api.ReasonRecovering)
-		stalled := allFull || (noneReady && v.Hangs())
+		// After repeated stalls, a node counts as behind for some seconds although it has the newest block. Beside other
+		// owners' validators, the newest block of these pods may be old.
+		wasBehind := v.InState(api.StateCatchingUp) && !l.validators.Shared()
+		stalled := allFull || (noneReady && (v.Hangs() || wasBehind))
 		if (waits || stalled) && !justStarted && v.Node.Height >= newest && !l.MayBeStranger(v) {
 			return v.Pod.Name
 		}
