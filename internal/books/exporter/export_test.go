@@ -165,6 +165,21 @@ func TestANewExportBeginsAtTheFirstBlockThatANodeHas(t *testing.T) {
 	f.matchesChain(5)
 }
 
+func TestANewExportWaitsForABlockThatItsNodeKnowsOf(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.node.trade()
+	f.node.PeersHeight, f.scope.From = 11, 11
+
+	node, err := f.dial()
+	must(t, err)
+	defer node.Close()
+	s := &session{exporter: f.exporter, node: node}
+	if _, err := s.firstBlock(t.Context()); !errors.Is(err, errNodeBehind) || errors.As(err, new(stopError)) {
+		t.Errorf("got %v, want a temporary error", err)
+	}
+}
+
 func TestBooksThatOpenedLateSaySo(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

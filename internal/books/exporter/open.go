@@ -105,7 +105,7 @@ func (s *session) firstBlock(ctx context.Context) (uint64, error) {
 	from := max(s.scope.From, 1)
 	if from > max(status.Height, 1) {
 		if from <= status.SyncTarget {
-			return 0, nodeFailure(errNodeBehind)
+			return 0, fmt.Errorf("%w: it is at block %d, and --from is %d", errNodeBehind, status.Height, from)
 		}
 		return 0, stopError{fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)}
 	}
