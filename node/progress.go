@@ -20,13 +20,14 @@ type stallDetector struct {
 }
 
 func (d *stallDetector) check(v *replica.View, p lag.Progress) httpapi.Progress {
-	if p.Behind && p.Height == d.height {
+	lacksBlocks := p.Behind && p.Target > p.Height // a node stays behind for some seconds after a relapse
+	if lacksBlocks && p.Height == d.height {
 		d.checks++
 	} else {
 		*d = stallDetector{height: p.Height}
 	}
 
-	if (p.Behind && v.DiskFull) || d.checks >= stalledChecks {
+	if (lacksBlocks && v.DiskFull) || d.checks >= stalledChecks {
 		return httpapi.Stalled
 	}
 	return httpapi.Progressing

@@ -13,10 +13,12 @@ func TestANodeIsStalledOnlyIfTheChainContinuesWithoutIt(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		diskFull  bool
+		wasBehind bool
 		lag, gain uint64 // in blocks, at each check
 		want      httpapi.Progress
 	}{
 		"the chain has halted":           {want: httpapi.Progressing},
+		"it was behind a moment ago":     {wasBehind: true, want: httpapi.Progressing},
 		"all disks are full":             {diskFull: true, want: httpapi.Progressing},
 		"only its own disk is full":      {diskFull: true, lag: 1, want: httpapi.Stalled},
 		"it catches up":                  {lag: 100, gain: 1, want: httpapi.Progressing},
@@ -26,7 +28,7 @@ func TestANodeIsStalledOnlyIfTheChainContinuesWithoutIt(t *testing.T) {
 		var got httpapi.Progress
 		for i := range uint64(stalledChecks + 1) {
 			height := 7 + i*c.gain
-			progress := lag.Progress{Height: height, Target: height + c.lag, Behind: c.lag > 0}
+			progress := lag.Progress{Height: height, Target: height + c.lag, Behind: c.lag > 0 || c.wasBehind}
 			got = d.check(&replica.View{DiskFull: c.diskFull}, progress)
 		}
 		if got != c.want {
