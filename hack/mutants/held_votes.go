@@ -23,6 +23,8 @@ var heldVotes = slices.Concat(
 			"A restarted validator holds its votes back before it has signed a block: a rollout waits for it in vain."},
 		Bug{"held-votes-again-at-once", "node/replica heldVotes.release", `a.b, a.late = nil, 0`, `a.b = nil`,
 			"A validator that the chain needs holds back its precommit as well as its prevote."},
+		Bug{"held-votes-of-a-fast-disk", "node/replica heldVotes.delay", `a < slowSync`, no,
+			"The last validator of a healthy chain misses votes."},
 		Bug{"held-votes-of-a-recovered-disk", "node/replica heldVotes.delay", `min(a, b)`, `max(a, b)`,
 			"A validator with a fast disk and large blocks stops voting."},
 	)),

@@ -9,8 +9,8 @@ import (
 // Votes take four of a validator's five syncs for a block. On a slow disk they leave after the others have decided. The
 // validator then falls behind, and all payments wait for it when its turn to forge comes.
 //
-// So a validator whose votes have been late holds them back, for as long as the first would take to become durable. If
-// the others decide meanwhile, that vote could not have counted, and the validator writes only the block. Otherwise it
+// So a slow validator whose votes have been late holds them back, for as long as the first would take to become durable.
+// If the others decide meanwhile, that vote could not have counted, and the validator writes only the block. Otherwise it
 // votes, and holds nothing back until its votes have been late again.
 //
 // To the core and to the peers, a held vote is a slow message. Records and signatures keep their order, and a held vote
@@ -22,6 +22,8 @@ const (
 	lateBlocks = 4
 	// syncsOfAVote are those of the consensus log and of the sign-state.
 	syncsOfAVote = 2
+	// slowSync is the time in milliseconds from which a validator holds votes back. A faster one keeps pace with them.
+	slowSync = 10
 	// longestPause is how many milliseconds after its last precommit a validator votes in any case. That shows whether its
 	// votes are still late, and gives the alerts the times of its syncs. On a quiet chain it holds few votes back.
 	longestPause = 5000
@@ -39,11 +41,12 @@ type heldVotes struct {
 
 // delay is for how many milliseconds a vote is held back.
 func (h *heldVotes) delay(now uint64) uint64 {
-	if h.late < lateBlocks || now >= h.precommitted+longestPause {
+	// Commits also grow with their blocks, and signatures are too rare now to show that the disk has recovered.
+	sync := min(h.signing.millis(), h.committing.millis())
+	if sync < slowSync || h.late < lateBlocks || now >= h.precommitted+longestPause {
 		return 0
 	}
-	// Commits also grow with their blocks, and signatures are too rare now to show that the disk has recovered.
-	return syncsOfAVote * min(h.signing.millis(), h.committing.millis())
+	return syncsOfAVote * sync
 }
 
 // noteSignature takes how long a new signature took, and the Uptime after it.

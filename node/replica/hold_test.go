@@ -29,7 +29,9 @@ func TestHeldVotesWaitForTwoSyncsOfTheFasterKind(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ signing, committing, want uint64 }{
 		"the disk is slow":       {30, 30, 60},
-		"the blocks are large":   {1, 200, 2},
+		"the blocks are large":   {1, 200, 0},
+		"both are slow":          {20, 200, 40},
+		"the disk is ordinary":   {5, 5, 0},
 		"the disk has recovered": {30, 0, 0},
 	} {
 		if got := lateValidator(c.signing, c.committing).delay(0); got != c.want {
