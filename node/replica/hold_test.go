@@ -61,6 +61,23 @@ func TestHeldVotesNeedVotesThatWereLateInARow(t *testing.T) {
 	}
 }
 
+// The commit of a block, or the stop of the signer, may be waiting for space. The votes must not take its place.
+func TestHeldVotesWaitWhileTheDiskIsFull(t *testing.T) {
+	t.Parallel()
+	var timers []consensus.Timer
+	commit, vote := []consensus.Effect{consensus.Decide{}}, []consensus.Effect{consensus.SignVote{}}
+	r := &Replica{core: consensus.New(consensus.Config{}), diskFull: true, stalled: commit, held: heldVotes{effects: vote}}
+	r.cfg.Ports.SetTimer = func(timer consensus.Timer, _ uint64) { timers = append(timers, timer) }
+
+	r.Timer(r.releaseTimer())
+	if !reflect.DeepEqual(r.stalled, commit) || !reflect.DeepEqual(r.held.effects, vote) {
+		t.Errorf("%v waits for space, and %v is held back", r.stalled, r.held.effects)
+	}
+	if !slices.Equal(timers, []consensus.Timer{r.releaseTimer()}) {
+		t.Errorf("got the timers %v, want another release", timers)
+	}
+}
+
 // Whenever the delay begins and ends, the log and the signer get what the core has asked for, in its order.
 func TestHeldVotesKeepTheOrderOfRecordsAndSignatures(t *testing.T) {
 	t.Parallel()
