@@ -101,13 +101,13 @@ func TestAFailureDuringALongRebootDoesNotHaltTheChain(t *testing.T) {
 		t.Skip("it needs 5,000 blocks")
 	}
 	cfg := pairScenario(1)
-	cfg.Nodes, cfg.TxEvery, cfg.Link, cfg.FaultLeast, cfg.FaultTime = 4, 0, 5, 100_000, 100_000
+	cfg.Nodes, cfg.TxEvery, cfg.Link, cfg.FaultLeast, cfg.FaultTime = 4, 0, 5, 110_000, 110_000
 	cfg.Params.MaxIdle, cfg.Params.Staking.AbsentLimit = 1, chain.DefaultParams().Staking.AbsentLimit
 
 	var heightAtFailure uint64
 	cfg.Faults = []sim.Fault{condition("long reboot", "", func(f *injector, n *sim.Node) {
-		f.Later(1000, func() { n.Stop(85_000) })
-		f.Later(85_000, func() {
+		f.Later(1000, func() { n.Stop(95_000) })
+		f.Later(95_000, func() {
 			heightAtFailure = f.Books.Height
 			f.Nodes[1].Stop(20_000)
 		})
