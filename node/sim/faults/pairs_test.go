@@ -70,7 +70,7 @@ func TestEveryPairOfConditionsLeavesTheChainRunning(t *testing.T) {
 	}
 }
 
-// Blocks that follow each other without a pause keep a distant node a round trip behind, and nobody waits for it.
+// Blocks that follow each other without a pause keep a distant node a round trip behind, and no validator waits for it.
 func TestADistantValidatorEntersTheSetOfAChainThatNeverPauses(t *testing.T) {
 	t.Parallel()
 	cfg := pairScenario(1)
