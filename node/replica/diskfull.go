@@ -67,6 +67,11 @@ func (r *Replica) retryStalled() bool {
 	if !r.diskFull {
 		return true
 	}
+	// A write that is no effect, as of a fetched block, is repeated by its caller. Only the disk can tell that it would succeed.
+	if len(r.stalled) == 0 && !r.cfg.Store.HasSpace() {
+		return false
+	}
+
 	r.diskFull, r.retrying = false, true
 	effects := r.stalled
 	r.stalled = nil

@@ -87,25 +87,42 @@ func TestOnAFullDiskAReplicaWaitsAndThenContinues(t *testing.T) {
 	}
 }
 
-func TestOnAFullDiskAFollowerBlamesNoPeer(t *testing.T) {
+func TestOnAFullDiskAFollowerStaysPausedAndBlamesNoPeer(t *testing.T) {
 	t.Parallel()
 	blocks := history(t, 1)
-	mem := newDisk(t)
-	mem.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 30, TotalBytes: 1 << 30})
-	m, err := boot(mem, newRecorder(), false)
-	must(t, err)
-	mem.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 20, TotalBytes: 1 << 30})
-	for range 3 {
-		err := m.replica.ApplyCertified(blocks[0].raw(), blocks[0].rawCert())
-		if !errors.Is(err, store.ErrNoSpace) || errors.Is(err, replica.ErrHostile) {
-			t.Fatalf("a block on a full disk: %v, want %v", err, store.ErrNoSpace)
-		}
-		m.pass(50)
+	for name, free := range map[string]uint64{"far too little": 1 << 20, "only the block is too much": store.MinFree + 1} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mem, w := newDisk(t), newRecorder()
+			var log strings.Builder
+			w.logger = slog.New(slog.NewTextHandler(&log, nil))
+			mem.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 30, TotalBytes: 1 << 30})
+			m, err := boot(mem, w, false)
+			must(t, err)
+
+			mem.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: free, TotalBytes: 1 << 30})
+			for range 3 {
+				err := m.replica.ApplyCertified(blocks[0].raw(), blocks[0].rawCert())
+				if !errors.Is(err, store.ErrNoSpace) || errors.Is(err, replica.ErrHostile) {
+					t.Fatalf("a block on a full disk: %v, want %v", err, store.ErrNoSpace)
+				}
+				if m.pass(200); !m.replica.View().DiskFull {
+					t.Fatal("between two attempts it says that the disk has space")
+				}
+			}
+
+			mem.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 30, TotalBytes: 1 << 30})
+			if m.pass(200); m.replica.View().DiskFull {
+				t.Error("with space it stays paused until a peer brings the block again")
+			}
+			must(t, m.replica.ApplyCertified(blocks[0].raw(), blocks[0].rawCert()))
+			if got := m.height(); got != 1 {
+				t.Errorf("height %d after the block was taken, want 1", got)
+			}
+			if strings.Count(log.String(), "disk full:") != 1 || strings.Count(log.String(), "no longer full") != 1 {
+				t.Errorf("want one beginning and one end in the log:\n%s", &log)
+			}
+			must(t, m.close())
+		})
 	}
-	mem.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 30, TotalBytes: 1 << 30})
-	must(t, m.replica.ApplyCertified(blocks[0].raw(), blocks[0].rawCert()))
-	if got := m.height(); got != 1 {
-		t.Errorf("height %d after the block was taken, want 1", got)
-	}
-	must(t, m.close())
 }

@@ -186,6 +186,9 @@ func (s *Store) finish(b *batch, doing string, durability *pebble.WriteOptions) 
 	return nil
 }
 
+// HasSpace reports whether the disk has space for the last commit. After ErrNoSpace, it tells when to repeat that commit.
+func (s *Store) HasSpace() bool { return s.checkFreeSpace(MinFree+s.full.commit.Load()) == nil }
+
 // checkFreeSpace fails when the disk has less than need bytes free, or when the last flush found it full: free space does not show the quota
 // of a user.
 func (s *Store) checkFreeSpace(need uint64) error {

@@ -58,11 +58,12 @@ func (f databaseFS) Unwrap() vfs.FS { return f.FS }
 // fullPause is the time between two flushes or compactions that find the disk full. Pebble would repeat them thousands of times a second.
 const fullPause = time.Second
 
-// fullDisk is what Pebble's background jobs found.
+// fullDisk is what Pebble's background jobs and the last commit found.
 type fullDisk struct {
 	last       atomic.Pointer[time.Time] // when a job failed; nil: never
 	flush      atomic.Bool               // the last flush did: commits would gather in memory, and then hang
 	compaction atomic.Bool
+	commit     atomic.Uint64 // how many bytes the last commit needed, whether or not it found them
 }
 
 // pause delays a job that begins soon after another found the disk full.

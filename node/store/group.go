@@ -44,11 +44,14 @@ func (g *group) add(c *Commit) error {
 	p := s.buffer.parts(len(g.commits) + 1)
 	bytes := g.bytes + len(c.Block) + 24*len(c.TxIDs) + 96*len(c.State)
 	size := 4096 + bytes + 24*len(p.stale) + int(sizeOf(p.nodes)) // about
+	isFirst := len(g.commits) == 0
+	if isFirst {
+		s.full.commit.Store(uint64(size))
+	}
 	if err := s.checkFreeSpace(MinFree + uint64(size)); err != nil {
 		return fmt.Errorf("commit block %d: %w", c.Height, err)
 	}
 
-	isFirst := len(g.commits) == 0
 	if isFirst {
 		g.batch = newBatch(s.db, size)
 	}
