@@ -21,7 +21,7 @@ const (
 // DefaultTransport is the [BuildTransport] of clients without special needs.
 func DefaultTransport(config *tls.Config) *http.Transport {
 	return &http.Transport{
-		Proxy:               http.ProxyFromEnvironment,
+		Proxy:               NodeProxy,
 		DialContext:         (&net.Dialer{Timeout: connectTimeout}).DialContext,
 		TLSClientConfig:     config,
 		TLSHandshakeTimeout: connectTimeout,

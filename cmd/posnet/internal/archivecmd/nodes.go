@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/archive/writer"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -39,7 +40,7 @@ func dialNodes(remote *cli.Remote) ([]writer.Node, error) {
 
 func newTransport(config *tls.Config) *http.Transport {
 	return &http.Transport{
-		Proxy:                 http.ProxyFromEnvironment,
+		Proxy:                 connection.NodeProxy,
 		DialContext:           (&net.Dialer{Timeout: connectTimeout}).DialContext,
 		TLSClientConfig:       config,
 		TLSHandshakeTimeout:   answerTimeout,

@@ -14,15 +14,19 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 )
 
-// useDirectory names a connection directory with these files, so its test cannot be parallel.
-func useDirectory(t *testing.T, files map[string]string) {
+func writeDirectory(t *testing.T, files map[string]string) string {
 	dir := t.TempDir()
 	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	t.Setenv("POSNET_CONNECTION_DIR", dir)
+	return dir
+}
+
+// useDirectory names a connection directory with these files, so its test cannot be parallel.
+func useDirectory(t *testing.T, files map[string]string) {
+	t.Setenv("POSNET_CONNECTION_DIR", writeDirectory(t, files))
 	t.Setenv("POSNET_NODE", "")
 }
 
