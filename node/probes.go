@@ -85,7 +85,7 @@ func (s *status) startReason() telemetry.Reason {
 	if s.genesis.Load() == nil {
 		return telemetry.Reason{Code: api.StateAwaitingGenesis, Message: "the node waits for its genesis"}
 	}
-	if why := s.startDelay(); why != nil {
+	if why, _ := s.startDelay(); why != nil {
 		return *why
 	}
 	return telemetry.Reason{Code: api.StateStarting, Message: "the node opens its files"}

@@ -95,8 +95,8 @@ func (s *status) describeStarting(info *api.Node, genesis *chain.Genesis) {
 	info.State = api.StateStarting
 	info.ChainID = genesis.ChainID
 	info.GenesisHash = genesis.Hash().String()
-	if why := s.startDelay(); why != nil {
-		info.Reason, info.Message = why.Code, why.Message
+	if why, download := s.startDelay(); why != nil {
+		info.Reason, info.Message, info.Download = why.Code, why.Message, download
 	}
 }
 

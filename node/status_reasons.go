@@ -55,24 +55,34 @@ func (h *halt) set(reason, message string) {
 func (h *halt) reason() *telemetry.Reason { return h.why.Load() }
 
 // startDelay returns why a node has not opened its chain yet: it waits, or downloads a snapshot. It is nil otherwise.
-func (s *status) startDelay() *telemetry.Reason {
+// The second result is nil unless the download is the reason.
+func (s *status) startDelay() (*telemetry.Reason, *api.Download) {
 	if why := s.waiting.Load(); why != nil {
-		return why
+		return why, nil
 	}
-	download := s.download.Load()
-	if download == nil {
-		return nil
+	stats := s.download.Load()
+	if stats == nil {
+		return nil, nil
 	}
 
-	code := api.ReasonJoiningBySnapshot
-	if download.TooOld && (s.cfg.Invited || s.live.HasInvitation()) {
-		code = api.ReasonTrustedBlockTooOld
+	var problems []string
+	if stats.Problem != "" {
+		problems = append(problems, stats.Problem)
 	}
-	message := join.Describe(download)
-	if s.cfg.PrivateChain && download.Phase == snapshot.Discovering {
-		message += "; " + admissionAdvice(s.peerID)
+	seeking := stats.Phase == snapshot.Discovering
+	if seeking && s.cfg.PrivateChain {
+		problems = append(problems, admissionAdvice(s.peerID))
 	}
-	return &telemetry.Reason{Code: code, Message: message}
+	download := &api.Download{Seeking: seeking, Progress: join.Describe(stats), Problem: strings.Join(problems, "; ")}
+
+	why := &telemetry.Reason{Code: api.ReasonJoiningBySnapshot, Message: download.Progress}
+	if stats.TooOld && (s.cfg.Invited || s.live.HasInvitation()) {
+		why.Code = api.ReasonTrustedBlockTooOld
+	}
+	if download.Problem != "" {
+		why.Message += "; " + download.Problem
+	}
+	return why, download
 }
 
 // conditions are what may keep a node that has its chain from working normally.

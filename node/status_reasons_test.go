@@ -3,7 +3,10 @@ package node
 import (
 	"testing"
 
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/lag"
+	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -53,6 +56,39 @@ func TestOnlyANodeThatIsBehindSaysHowFarItHasCome(t *testing.T) {
 	} {
 		if got := describeCatchingUp(progress); got != want {
 			t.Errorf("%+v: got %q, want %q", progress, got, want)
+		}
+	}
+}
+
+func TestANodeThatJoinsBySnapshotReportsItsDownload(t *testing.T) {
+	t.Parallel()
+	const (
+		seeks = "looking for peers that offer a snapshot, trusting block 7"
+		loads = "downloading the snapshot of height 9: 25% of 3 MiB"
+	)
+	loading := snapshot.Stats{Phase: snapshot.FetchingChunks, Height: 9, Imported: 1, Chunks: 4, Bytes: 3 << 20}
+	advice := admissionAdvice("ID")
+
+	for name, c := range map[string]struct {
+		stats   snapshot.Stats
+		private bool
+		want    api.Download
+		message string
+	}{
+		"it seeks peers": {snapshot.Stats{Trusted: 7}, false, api.Download{Seeking: true, Progress: seeks}, seeks},
+		"a private chain may not admit it": {
+			snapshot.Stats{Trusted: 7, Problem: "no peer"}, true,
+			api.Download{Seeking: true, Progress: seeks, Problem: "no peer; " + advice}, seeks + "; no peer; " + advice,
+		},
+		"a private chain has admitted it": {loading, true, api.Download{Progress: loads}, loads},
+	} {
+		s := &status{cfg: &Config{PrivateChain: c.private}, peerID: "ID"}
+		s.download.Store(&c.stats)
+
+		var info api.Node
+		s.describeStarting(&info, &chain.Genesis{})
+		if info.Download == nil || *info.Download != c.want || info.Message != c.message {
+			t.Errorf("%s: got %+v and %q, want %+v and %q", name, info.Download, info.Message, c.want, c.message)
 		}
 	}
 }

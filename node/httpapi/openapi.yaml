@@ -1648,9 +1648,18 @@ components:
             How many final blocks this node has forged, or signed the certificate of, since its start: 0 says that it has not yet
             helped to decide a block. Absent from older nodes.
         disk: {$ref: "#/components/schemas/Disk"}
+        download: {$ref: "#/components/schemas/Download"}
         warnings: {$ref: "#/components/schemas/Warnings"}
         recovery: {$ref: "#/components/schemas/RecoveryStatus"}
         refusedRecovery: {$ref: "#/components/schemas/RefusedRecovery"}
+    Download:
+      type: object
+      description: How far a node is that joins by snapshot. Absent at other times, and from nodes up to 0.8.0.
+      required: [seeking, progress]
+      properties:
+        seeking: {type: boolean, description: It has not found a peer that offers it a snapshot.}
+        progress: {type: string, description: "What it is doing, for a person. The text changes when the download advances."}
+        problem: {type: string, x-go-type-skip-optional-pointer: true, description: "What holds it up, for a person. Absent if nothing does."}
     RecoveryStatus:
       type: object
       description: The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
@@ -2634,6 +2643,14 @@ components:
         due: {allOf: [{$ref: "#/components/schemas/Amount"}], x-go-type-skip-optional-pointer: true, description: What those who staked to it have earned and not collected.}
         shares: {allOf: [{$ref: "#/components/schemas/Amount"}], x-go-type-skip-optional-pointer: true, description: "The shares that `bonded` consists of. They are more than it once a part was burnt: a share is then worth less than one unit."}
         note: {type: string, x-go-type-skip-optional-pointer: true, description: "Why it is not in the set of the next height, or soon will not be, and what to do. Absent if it is there to stay, and for earlier heights."}
+        noteCode:
+          type: string
+          x-go-type-skip-optional-pointer: true
+          description: >-
+            The note for a program. `leaves`, `joins`: a change of the set is scheduled. `may_enter`: nothing keeps it out.
+            `set_full`: only a full set does, for which it has too little stake. `excluded`: something else does. Later releases
+            may add values. Absent without a note, and from nodes up to 0.8.0.
+          example: set_full
         owner: {type: string, x-go-type-skip-optional-pointer: true, description: "The owner that its node last claimed (`--owner`); the chain does not check it. Absent if this node knows no claim."}
     Bond:
       type: object

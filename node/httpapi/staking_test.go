@@ -71,7 +71,7 @@ func TestAStakerSeesWhatIsEarnedAndWhatComesBackWhen(t *testing.T) {
 func TestAValidatorOutsideOfTheSetSeesWhatToDo(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, httpapi.Options{})
-	out := func(says string, stake bool) {
+	out := func(code, says string, stake bool) {
 		t.Helper()
 		var all api.Validators
 		w.get("/validators").is(200, &all)
@@ -79,20 +79,23 @@ func TestAValidatorOutsideOfTheSetSeesWhatToDo(t *testing.T) {
 			if v.Address == w.Spare && (!strings.Contains(v.Note, says) || says == "" && v.Note != "" || v.Member != stake) {
 				t.Errorf("it is a member: %t, with the note %q; want %t and %q", v.Member, v.Note, stake, says)
 			}
+			if v.Address == w.Spare && v.NoteCode != code {
+				t.Errorf("the note %q has the code %q, want %q", v.Note, v.NoteCode, code)
+			}
 		}
 	}
-	out("bond 1 POS with 'posnet tx stake'", false)
+	out(api.NoteExcluded, "bond 1 POS with 'posnet tx stake'", false)
 	w.do(w.Faucet, chain.Tx{Kind: chain.TxStake, To: w.Spare, Amount: 5 * pos})
-	out("only while the chain makes blocks", false)
+	out(api.NoteMayEnter, "only while the chain makes blocks", false)
 	w.do(spare, chain.Tx{Kind: chain.TxEnter, To: w.Spare})
-	out("it joins the set with block 4", false)
+	out(api.NoteJoins, "it joins the set with block 4", false)
 	w.Forge()
-	out("", true)
+	out("", "", true)
 	w.do(w.Faucet, chain.Tx{Kind: chain.TxAdjust, To: w.Spare, Payload: chain.TargetPayload(0)})
-	out("it leaves the set with block 6", true)
+	out(api.NoteLeaves, "it leaves the set with block 6", true)
 	w.Forge()
 	w.Forge()
-	out("bond 1 POS", false)
+	out(api.NoteExcluded, "bond 1 POS", false)
 }
 
 func TestRulesAndVotesAreServedAsTheyAreNow(t *testing.T) {

@@ -138,6 +138,7 @@ func (network haltedNet) readsBooks(i int) *api.EntryPage {
 	return entries
 }
 
+// noteOf returns what node i notes about a validator that a recovery removes.
 func (network haltedNet) noteOf(i, validator int) string {
 	network.t.Helper()
 	all, err := network.ask(i).Validators(network.t.Context(), 0)
@@ -145,6 +146,9 @@ func (network haltedNet) noteOf(i, validator int) string {
 	_, err = client.SetOf(all)
 	network.must(err)
 	at := slices.IndexFunc(all.Validators, func(v api.Validator) bool { return v.Address == network.address(validator) })
+	if code := all.Validators[at].NoteCode; code != api.NoteExcluded {
+		network.t.Errorf("the code of the note is %q, want %q", code, api.NoteExcluded)
+	}
 	return all.Validators[at].Note
 }
 

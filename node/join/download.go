@@ -123,26 +123,20 @@ func (d *download) report(s snapshot.Stats) {
 	}
 }
 
-// Describe puts the progress of a download into words.
+// Describe puts the progress of a download into words, without its problem.
 func Describe(s *snapshot.Stats) string {
-	var text string
 	switch s.Phase {
 	case snapshot.VerifyingHeaders:
-		text = fmt.Sprintf("verifying headers between trusted block %d and snapshot height %d: at %d",
+		return fmt.Sprintf("verifying headers between trusted block %d and snapshot height %d: at %d",
 			s.Trusted, s.Height, s.Verified)
 	case snapshot.FetchingManifest:
-		text = fmt.Sprintf("fetching the manifest of the snapshot of height %d", s.Height)
+		return fmt.Sprintf("fetching the manifest of the snapshot of height %d", s.Height)
 	case snapshot.FetchingChunks:
 		percent := 100 * s.Imported / max(s.Chunks, 1)
-		text = fmt.Sprintf("downloading the snapshot of height %d: %d%% of %d MiB", s.Height, percent, s.Bytes>>20)
+		return fmt.Sprintf("downloading the snapshot of height %d: %d%% of %d MiB", s.Height, percent, s.Bytes>>20)
 	case snapshot.Done:
-		text = fmt.Sprintf("opening the snapshot of height %d", s.Height)
+		return fmt.Sprintf("opening the snapshot of height %d", s.Height)
 	default:
-		text = fmt.Sprintf("looking for peers that offer a snapshot, trusting block %d", s.Trusted)
+		return fmt.Sprintf("looking for peers that offer a snapshot, trusting block %d", s.Trusted)
 	}
-
-	if s.Problem != "" {
-		text += "; " + s.Problem
-	}
-	return text
 }

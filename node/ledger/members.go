@@ -81,7 +81,15 @@ func (x *execution) exclude(a chain.Address) error {
 // enter makes a validator a member.
 func (x *execution) enter(a chain.Address) error {
 	var v Validator
-	known, err := Load(x.state, ValidatorKey(a), &v)
+	if err := x.loadCandidate(a, &v); err != nil {
+		return err
+	}
+	return x.takePlace(a, v)
+}
+
+// loadCandidate reads a validator into v, and refuses one that may not enter even a set with room.
+func (x *execution) loadCandidate(a chain.Address, v *Validator) error {
+	known, err := Load(x.state, ValidatorKey(a), v)
 	if err != nil {
 		return err
 	}
@@ -105,12 +113,19 @@ func (x *execution) enter(a chain.Address) error {
 			return refuse("%s contradicted itself and is jailed since height %d: wait until the unbonding time is over, then it can enter again", a, v.JailedAt)
 		}
 	}
+	return nil
+}
+
+// takePlace adds a candidate to the set, in place of the lightest member if the set is full. It fails only if the
+// candidate is too light for that.
+func (x *execution) takePlace(a chain.Address, v Validator) error {
 	all := x.members()
 	if room := MaxSetSize(&x.later); len(all) >= room {
 		out := lightest(all)
 		if v.Bonded <= all[out] {
-			// The operator recognises a full set by how this message begins: keep the words.
-			return refuse("the validator set has its %d members, and the lightest has %s POS: bond more than that to %s", room, chain.FormatPOS(all[out]), a)
+			return chain.Refuse(chain.RefusedNoEntry,
+				"the validator set has its %d members, and the lightest has %s POS: bond more than that to %s",
+				room, chain.FormatPOS(all[out]), a)
 		}
 		x.weights[out] = 0
 	}

@@ -54,17 +54,30 @@ func (m *DryRunner) begin(r Reader, genesis chain.Hash) (*execution, error) {
 	return &x, nil
 }
 
-// ExclusionReasons returns why each of some accounts cannot enter the validator set in the block after the decided state; nil: it can. From
-// version 2 on.
-func ExclusionReasons(r Reader, genesis chain.Hash, sets *stake.SetCache, some []chain.Address) ([]*chain.Refusal, error) {
+// Exclusion is why a validator cannot enter the set.
+type Exclusion struct {
+	Refusal *chain.Refusal // nil if it can
+	SetFull bool           // it could enter a set with room
+}
+
+// ExclusionReasons returns why each of some accounts cannot enter the validator set in the block after the decided
+// state. From version 2 on.
+func ExclusionReasons(r Reader, genesis chain.Hash, sets *stake.SetCache, some []chain.Address) ([]Exclusion, error) {
 	x, err := next(r, genesis, sets)
 	if err != nil {
 		return nil, err
 	}
-	why := make([]*chain.Refusal, len(some))
+	why := make([]Exclusion, len(some))
 	for i, a := range some {
 		clear(x.weights) // each is independent
-		if err := x.enter(a); err != nil && !errors.As(err, &why[i]) {
+
+		var v Validator
+		err := x.loadCandidate(a, &v)
+		if err == nil {
+			err = x.takePlace(a, v)
+			why[i].SetFull = err != nil
+		}
+		if err != nil && !errors.As(err, &why[i].Refusal) {
 			return nil, err
 		}
 	}

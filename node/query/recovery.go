@@ -62,8 +62,10 @@ func (c *Chain) explainRemovals(all []api.Validator, open uint64) {
 			switch {
 			case v.Member || !removed[v.Address]:
 			case record.Governs(open):
+				v.NoteCode = api.NoteExcluded
 				v.Note = fmt.Sprintf("the pending recovery %s removes it", record.ID.Short())
 			case v.Barred && record.BlockHeight() < open:
+				v.NoteCode = api.NoteExcluded
 				v.Note = fmt.Sprintf("the recovery %s removed it in block %d: it is barred until a decision lets it in, "+
 					"with 'posnet tx decide --admit'", record.ID.Short(), record.BlockHeight())
 			}

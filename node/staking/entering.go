@@ -22,8 +22,8 @@ func (m *StateView) Entering(a chain.Address) (*ledger.Validator, error) {
 		return &v, nil
 	}
 
-	refusals, err := ledger.ExclusionReasons(m.State, m.Genesis, nil, []chain.Address{a})
-	if err != nil || refusals[0] != nil {
+	why, err := ledger.ExclusionReasons(m.State, m.Genesis, nil, []chain.Address{a})
+	if err != nil || why[0].Refusal != nil {
 		return nil, err
 	}
 	return &v, nil

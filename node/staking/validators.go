@@ -64,16 +64,11 @@ func (m *StateView) Supply() (uint64, error) {
 	return s.Supply, m.load(ledger.SystemKey(), &s)
 }
 
-// How the notes of scheduled changes begin. A [Forecast] reads them, also from nodes of other releases: keep the words.
-const (
-	noteLeaves = "it leaves the set with block "
-	noteJoins  = "it joins the set with block "
-)
-
 // noteEntering promises no return: the state does not show whether the chain has halted.
 const noteEntering = "its node asks to enter once it has caught up, which succeeds only while the chain makes blocks"
 
-// Explain fills in the notes of validators: why one is not in the set of the next block, or will soon leave it, and what to do.
+// Explain fills in the notes of validators and their codes: why one is not in the set of the next block, or will soon
+// leave it, and what to do.
 func (m *StateView) Explain(all []api.Validator) error {
 	latest, from, err := m.latest()
 	if err != nil {
@@ -88,11 +83,11 @@ func (m *StateView) Explain(all []api.Validator) error {
 		switch {
 		case now && later:
 		case now:
-			v.Note = fmt.Sprint(noteLeaves, from)
+			v.NoteCode, v.Note = api.NoteLeaves, fmt.Sprintf("it leaves the set with block %d", from)
 		case later:
-			v.Note = fmt.Sprint(noteJoins, from)
+			v.NoteCode, v.Note = api.NoteJoins, fmt.Sprintf("it joins the set with block %d", from)
 		case m.Params.Version() < 2:
-			v.Note = noteV1(v)
+			v.NoteCode, v.Note = api.NoteExcluded, noteV1(v)
 		default:
 			out, places = append(out, v.Address), append(places, i)
 		}
@@ -104,13 +99,16 @@ func (m *StateView) Explain(all []api.Validator) error {
 	if err != nil {
 		return err
 	}
-	for i, refusal := range why {
+	for i, exclusion := range why {
 		v := &all[places[i]]
-		if refusal != nil {
-			v.Note = strings.ReplaceAll(refusal.Message, v.Address.String(), "it")
+		if exclusion.Refusal != nil {
+			v.NoteCode, v.Note = api.NoteExcluded, strings.ReplaceAll(exclusion.Refusal.Message, v.Address.String(), "it")
+			if exclusion.SetFull {
+				v.NoteCode = api.NoteSetFull
+			}
 			continue
 		}
-		v.Note = "nothing keeps it out: " + noteEntering
+		v.NoteCode, v.Note = api.NoteMayEnter, "nothing keeps it out: "+noteEntering
 		if v.JailedAt != 0 {
 			v.Note = "it contradicted itself, and may join again, after 'posnet keys resume' if it has stopped for " +
 				"DoubleIdentity: " + noteEntering

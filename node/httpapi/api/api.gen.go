@@ -390,6 +390,18 @@ type Disk struct {
 	WaitsForBackup *bool `json:"waitsForBackup,omitempty"`
 }
 
+// Download How far a node is that joins by snapshot. Absent at other times, and from nodes up to 0.8.0.
+type Download struct {
+	// Problem What holds it up, for a person. Absent if nothing does.
+	Problem string `json:"problem,omitempty"`
+
+	// Progress What it is doing, for a person. The text changes when the download advances.
+	Progress string `json:"progress"`
+
+	// Seeking It has not found a peer that offers it a snapshot.
+	Seeking bool `json:"seeking"`
+}
+
 // Draw defines model for Draw.
 type Draw struct {
 	Arcs []Arc `json:"arcs"`
@@ -676,6 +688,9 @@ type Node struct {
 
 	// Disk What the data directory of a node takes, and may take.
 	Disk *Disk `json:"disk,omitempty"`
+
+	// Download How far a node is that joins by snapshot. Absent at other times, and from nodes up to 0.8.0.
+	Download *Download `json:"download,omitempty"`
 
 	// FirstHeight The first height whose block this node has: 1, or that of the snapshot it joined by, or more where old blocks made room (`--keep-blocks`). 0 while it has no state yet. What is asked of lower heights is answered with `pruned`.
 	FirstHeight uint64 `json:"firstHeight"`
@@ -1265,6 +1280,11 @@ type Validator struct {
 
 	// Note Why it is not in the set of the next height, or soon will not be, and what to do. Absent if it is there to stay, and for earlier heights.
 	Note string `json:"note,omitempty"`
+
+	// NoteCode The note for a program. `leaves`, `joins`: a change of the set is scheduled. `may_enter`: nothing keeps it out. `set_full`: only a full set does, for which it has too little stake. `excluded`: something else does. Later releases may add values. Absent without a note, and from nodes up to 0.8.0.
+	//
+	// Example: set_full
+	NoteCode string `json:"noteCode,omitempty"`
 
 	// Online This node has heard a message signed by it lately; outside of the set: its node is connected to this one.
 	Online bool `json:"online"`

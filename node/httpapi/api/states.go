@@ -21,6 +21,15 @@ const (
 	AdmissionStranger = "stranger" // it receives nothing
 )
 
+// The values of [Validator].NoteCode. Later releases may add more.
+const (
+	NoteLeaves   = "leaves"    // it is in the set of the next block, and not in the last scheduled set
+	NoteJoins    = "joins"     // it is in the last scheduled set, and not in that of the next block
+	NoteMayEnter = "may_enter" // it is in neither, and the chain would let it enter
+	NoteSetFull  = "set_full"  // it could enter, but the set is full, and no member has less stake
+	NoteExcluded = "excluded"  // something else keeps it out, such as a decision or too little stake
+)
+
 // The values of [Node].State.
 const (
 	StateAwaitingGenesis = "AwaitingGenesis" // the node has keys and waits for its genesis
