@@ -61,7 +61,7 @@ func Connect(ctx context.Context, to Target) (*Books, error) {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("connect to the database: %w", err)
+		return nil, fmt.Errorf("%w: %w", ErrConnect, err)
 	}
 
 	b := &Books{conn: conn, target: to, numbers: newNumbers()}
@@ -109,6 +109,9 @@ func (b *Books) Close() {
 	defer cancel()
 	_ = b.conn.Close(ctx) // the socket is closed in any case
 }
+
+// ErrConnect means that no connection to the database could be opened.
+var ErrConnect = errors.New("connect to the database")
 
 // ErrRefused means that the database or its schema does not suit this export, or that it refuses a password that is in no file.
 var ErrRefused = errors.New("cannot export to this database")

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/posnet/posnet/internal/books/database"
+	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/internal/service/health"
 )
 
@@ -85,4 +86,25 @@ func TestTheLagIsThatOfTheBooksInTheDatabase(t *testing.T) {
 
 	m.setWaiting(database.Activity{Height: 10, ExportedUntil: now.Add(-time.Second)})
 	hasLag("beside another exporter", 10, time.Second)
+}
+
+func TestTheStatusHasTheCodeOfItsProblem(t *testing.T) {
+	t.Parallel()
+	target, err := database.NewTarget("host="+t.TempDir()+" user=books dbname=books", "posnet") // it has no socket
+	must(t, err)
+	_, unreachable := database.Connect(t.Context(), target)
+
+	m := newMetrics(target)
+	m.watch(health.NewMonitor(slog.New(slog.DiscardHandler)))
+	for want, err := range map[string]error{delivery.ProblemNoDatabase: unreachable, delivery.ProblemOther: database.ErrTooSlow} {
+		m.monitor.Failed(err)
+		if got := m.status().ProblemCode; got != want {
+			t.Errorf("%q has the code %q, want %q", err, got, want)
+		}
+	}
+
+	m.monitor.Succeeded()
+	if got := m.status().ProblemCode; got != "" {
+		t.Errorf("after a success, the code is %q", got)
+	}
 }

@@ -86,7 +86,7 @@ func (m *metrics) status() *delivery.Status {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	status := m.delivered
-	status.Problem = state.Problem
+	status.Problem, status.ProblemCode = state.Problem, problemCode(state.Err)
 	status.Stuck = state.Stuck
 	return &status
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/advice"
 	"github.com/posnet/posnet/internal/books/database"
+	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/pause"
@@ -65,6 +66,17 @@ func (e *exporter) backOff(ctx context.Context, err error) {
 		delay = max(delay, handoverPolls*e.interval)
 	}
 	pause.For(ctx, delay)
+}
+
+// problemCode classifies a failure for the status. It is empty for nil.
+func problemCode(err error) string {
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, database.ErrConnect):
+		return delivery.ProblemNoDatabase
+	}
+	return delivery.ProblemOther
 }
 
 // isFatal reports whether an error ends [Run]. During a restore, the database, its roles and their privileges

@@ -123,7 +123,7 @@ func (p *progress) status() *delivery.Status {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	status := p.state
-	status.Problem = state.Problem
+	status.Problem, status.ProblemCode = state.Problem, problemCode(state.Err)
 	status.Stuck = state.Stuck
 	return &status
 }

@@ -1,14 +1,17 @@
 package follower
 
 import (
+	"crypto/x509"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/posnet/posnet/hack/testing/golden"
+	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/internal/service/health"
 )
 
@@ -32,4 +35,29 @@ func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 	}
 
 	golden.Check(t, "testdata/metrics.golden", list.String())
+}
+
+func TestTheStatusHasTheCodeOfItsProblem(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		err  error
+		want string
+	}{
+		"401":                       {&rejection{status: http.StatusUnauthorized}, delivery.ProblemUnauthorized},
+		"403":                       {&rejection{status: http.StatusForbidden}, delivery.ProblemUnauthorized},
+		"422":                       {&rejection{status: http.StatusUnprocessableEntity}, delivery.ProblemOther},
+		"the receiver is untrusted": {withoutURL(x509.UnknownAuthorityError{}), delivery.ProblemUnknownAuthority},
+		"a node is untrusted":       {x509.UnknownAuthorityError{}, delivery.ProblemOther},
+	} {
+		p := newProgress(health.NewMonitor(slog.New(slog.DiscardHandler)))
+		p.failed(fmt.Errorf("attempt: %w", c.err))
+		if got := p.status().ProblemCode; got != c.want {
+			t.Errorf("%s: the code is %q, want %q", name, got, c.want)
+		}
+
+		p.end()
+		if got := p.status().ProblemCode; got != "" {
+			t.Errorf("%s: after a success, the code is %q", name, got)
+		}
+	}
 }

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strconv"
 	"time"
+
+	"github.com/posnet/posnet/internal/service/delivery"
 )
 
 // rejection is a response whose status is not 2xx.
@@ -47,12 +49,29 @@ func isRejection(err error) bool {
 	return ok
 }
 
+// problemCode classifies a failure for the status. It is empty for nil.
+func problemCode(err error) string {
+	r, rejected := errors.AsType[*rejection](err)
+	_, ofReceiver := errors.AsType[requestError](err) // a node has a certificate too
+	_, untrusted := errors.AsType[x509.UnknownAuthorityError](err)
+
+	switch {
+	case err == nil:
+		return ""
+	case rejected && (r.status == http.StatusUnauthorized || r.status == http.StatusForbidden):
+		return delivery.ProblemUnauthorized
+	case ofReceiver && untrusted:
+		return delivery.ProblemUnknownAuthority
+	}
+	return delivery.ProblemOther
+}
+
 // adviceFor returns the end of the warning about a failed request. The id of a notice is empty.
 func adviceFor(err error, id string) string {
-	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
+	switch problemCode(err) {
+	case delivery.ProblemUnknownAuthority:
 		return "; --post-ca-file names the authority of the receiver's certificate"
-	}
-	if r, ok := errors.AsType[*rejection](err); ok && (r.status == http.StatusUnauthorized || r.status == http.StatusForbidden) {
+	case delivery.ProblemUnauthorized:
 		return "; check that the receiver has the secret of --secret-file, and admits this sender"
 	}
 	if isRejection(err) && id != "" {

@@ -11,6 +11,14 @@ const Path = "/status"
 // no acknowledgement of any other. It is no flag, because earlier releases must ignore it.
 const KnownLossesVariable = "POSNET_FOLLOW_KNOWN_LOSSES"
 
+// The values of [Status].ProblemCode. Later releases may add more.
+const (
+	ProblemUnauthorized     = "unauthorized"      // the receiver of a webhook answers 401 or 403, so no entry is the cause
+	ProblemUnknownAuthority = "unknown_authority" // no trusted authority has signed the receiver's certificate
+	ProblemNoDatabase       = "no_database"       // an export cannot connect to its database
+	ProblemOther            = "other"
+)
+
 // Status is how far a program has delivered the entries of a chain. A zero time is unknown.
 type Status struct {
 	// Height is that of the last block whose entries have all been delivered; 0 until it is known.
@@ -21,6 +29,8 @@ type Status struct {
 
 	// Problem is why the last attempt has failed; empty after a success.
 	Problem string `json:"problem,omitempty"`
+	// ProblemCode is the kind of Problem, for a program. A desk sends none, and neither do releases up to 0.8.0.
+	ProblemCode string `json:"problemCode,omitempty"`
 	// Stuck means that the attempts have failed for longer than a restart of a node or a database takes.
 	Stuck bool `json:"stuck,omitempty"`
 	// Entry is the id of the entry that the receiver of a webhook has refused at the last attempt; empty if it has not answered.

@@ -19,6 +19,7 @@ const (
 // State is whether the attempts of a program succeed.
 type State struct {
 	Problem string // why the last attempt has failed; empty after a success
+	Err     error  // the same as an error; nil after a success
 	Stuck   bool   // none has succeeded since a failure, [StuckAfter] or longer ago
 }
 
@@ -28,6 +29,7 @@ type Monitor struct {
 
 	mu           sync.Mutex
 	problem      string
+	err          error     // whose text is problem
 	failingSince time.Time // zero after a success
 	loggedAt     time.Time // when it last logged that it is stuck; zero after a success
 }
@@ -40,7 +42,7 @@ func (m *Monitor) Failed(err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	m.problem = err.Error()
+	m.problem, m.err = err.Error(), err
 	if m.failingSince.IsZero() {
 		m.failingSince = time.Now()
 	}
@@ -59,7 +61,7 @@ func (m *Monitor) Succeeded() {
 	if !m.failingSince.IsZero() { // also after a short outage, whose beginning the program has logged
 		m.log.Info("recovered from failures", "duration", m.failingFor(), "last_error", m.problem)
 	}
-	m.problem = ""
+	m.problem, m.err = "", nil
 	m.failingSince = time.Time{}
 	m.loggedAt = time.Time{}
 }
@@ -68,7 +70,7 @@ func (m *Monitor) Succeeded() {
 func (m *Monitor) State() State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return State{Problem: m.problem, Stuck: m.isStuck()}
+	return State{Problem: m.problem, Err: m.err, Stuck: m.isStuck()}
 }
 
 func (m *Monitor) isStuck() bool {
