@@ -102,7 +102,7 @@ func TestAValidatorThatReturnsJustBeforeItLeavesTheSetFreesNoOtherPod(t *testing
 	r := w.operator()
 	w.untilReady(r)
 
-	r.Nodes = changedSet{w, w.validatorOf(0), func(v *chainclient.Validator) { v.Note = "it leaves the set with block 9" }}
+	r.Nodes = changedSet{w, w.validatorOf(0), func(v *chainclient.Validator) { v.NoteCode = api.NoteLeaves }}
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
 	w.rounds(r, 4)
 	if len(w.evicted) > 0 || w.mayEvict("demo-2") {
@@ -126,11 +126,11 @@ func TestADrainWaitsForTheAbsentValidatorOfAnotherOwner(t *testing.T) {
 		change func(*chainclient.Validator)
 	}{
 		{"votes", 1, func(*chainclient.Validator) {}},
-		{"is about to leave", 0, func(v *chainclient.Validator) { v.Note = "it leaves the set with block 9" }},
+		{"is about to leave", 0, func(v *chainclient.Validator) { v.NoteCode = api.NoteLeaves }},
 		{"has left", 0, func(v *chainclient.Validator) { v.Stake, v.Online, v.Missed = 0, false, 1000 }},
 		{"enters", 0, func(v *chainclient.Validator) { v.Stake = 0 }},
 		{"enters behind a relay", 0, func(v *chainclient.Validator) {
-			v.Stake, v.Online, v.Note = 0, false, "it joins the set with block 9"
+			v.Stake, v.Online, v.NoteCode = 0, false, api.NoteJoins
 		}},
 		{"is barred", 1, func(v *chainclient.Validator) { v.Stake, v.Barred, v.Missed = 0, true, 1000 }},
 		{"has never run", 1, func(v *chainclient.Validator) { v.Stake, v.Online = 0, false }},
@@ -153,7 +153,7 @@ func TestAValidatorThatCannotEnterBlocksNoDrain(t *testing.T) {
 		"it is barred":            func(v *chainclient.Validator) { v.Stake, v.Barred = 0, true },
 		"it has too little stake": func(v *chainclient.Validator) { v.Stake, v.Bonded = 0, 1 },
 		"the set is full": func(v *chainclient.Validator) {
-			v.Stake, v.Note = 0, "the validator set has its 3 members, and the lightest has 1000 POS"
+			v.Stake, v.NoteCode, v.Note = 0, api.NoteSetFull, "no room"
 		},
 	} {
 		r.Nodes = changedSet{w, w.validatorOf(3), change}
@@ -257,6 +257,7 @@ func TestNothingPromisesThatARemovedValidatorEntersAHaltedChain(t *testing.T) {
 	t.Parallel()
 	w, r := withAbsentee(t)
 	r.Nodes = changedSet{w, w.validatorOf(3), func(v *chainclient.Validator) {
+		v.NoteCode = api.NoteMayEnter
 		v.Note = "it left because it had missed 2 of its own turns in a row: it joins again by itself" // as 0.8.0 says
 	}}
 

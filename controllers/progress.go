@@ -141,8 +141,7 @@ func milestones(o *view.Observation, d *decision, wait policy.Wait) []string {
 func catchUpProgress(v *view.Pod) string {
 	switch {
 	case v.HasReason(api.ReasonJoiningBySnapshot):
-		progress, _, _ := strings.Cut(v.Node.Message, "; ") // before the trouble
-		return progress
+		return v.Download().Progress
 	case v.InState(api.StateCatchingUp, api.StateStarting), v.StoppedAsDouble() && !v.Ready():
 		return fmt.Sprint(v.Node.Height)
 	}

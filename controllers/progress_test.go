@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -121,6 +122,15 @@ func TestCatchingUpIsProgressOnlyWhileTheHeightGrows(t *testing.T) {
 	step = 100
 	w.must(w.reconcile(r))
 	w.wantNoProblem()
+}
+
+func TestOnlyTheProgressOfADownloadIsAMilestone(t *testing.T) {
+	t.Parallel()
+	download := &api.Download{Progress: "25 %", Problem: "a peer is slow"}
+	v := &view.Pod{Node: &api.Node{Reason: api.ReasonJoiningBySnapshot, Message: "a peer is slow, at 25 %", Download: download}}
+	if got := catchUpProgress(v); got != download.Progress {
+		t.Errorf("the milestone is %q, want %q", got, download.Progress)
+	}
 }
 
 func TestAlternatingBetweenStatesIsNoProgress(t *testing.T) {

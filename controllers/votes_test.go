@@ -126,8 +126,12 @@ func TestTheStatusSaysWhatKeepsAValidatorFromVoting(t *testing.T) {
 		change       func(*chainclient.Validator)
 	}{
 		{v1alpha1.ReasonWaitingForVotes, "report it as offline", func(v *chainclient.Validator) { v.Online = false }},
-		{v1alpha1.ReasonChangingStake, "set is full", func(v *chainclient.Validator) { v.Stake, v.Note = 0, "the set is full" }},
-		{v1alpha1.ReasonWaitingForUnbonding, "is jailed", func(v *chainclient.Validator) { v.Stake, v.Jailed, v.Note = 0, true, "it is jailed" }},
+		{v1alpha1.ReasonChangingStake, "set is full", func(v *chainclient.Validator) {
+			v.Stake, v.NoteCode, v.Note = 0, api.NoteSetFull, "the set is full"
+		}},
+		{v1alpha1.ReasonWaitingForUnbonding, "is jailed", func(v *chainclient.Validator) {
+			v.Stake, v.Jailed, v.NoteCode, v.Note = 0, true, api.NoteExcluded, "it is jailed"
+		}},
 		{v1alpha1.ReasonValidatorExcluded, "--admit " + a.String(), func(v *chainclient.Validator) { v.Stake, v.Barred = 0, true }},
 		{v1alpha1.ReasonValidatorExcluded, "slashed", func(v *chainclient.Validator) { v.Stake, v.Bonded = 0, 0 }},
 	} {

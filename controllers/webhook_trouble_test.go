@@ -62,7 +62,8 @@ func TestAReceiverThatRefusesTheSenderLeadsToTheSigningSecret(t *testing.T) {
 	w := newCurrentBooks(t)
 	for _, response := range []string{"401 Unauthorized", "403 Forbidden"} {
 		w.reports[webhookName] = func(s *delivery.Status) {
-			s.Stuck, s.Entry, s.Problem = true, "4-0-0-c1571854", "post entry 4-0-0-c1571854 to erp.example: the response is "+response
+			s.Stuck, s.Entry, s.Problem = true, "4-0-0-c1571854", "post entry 4-0-0-c1571854 to erp.example: it answers "+response
+			s.ProblemCode = delivery.ProblemUnauthorized
 		}
 		w.wait(15 * time.Second)
 		w.wantBooks(v1alpha1.ReasonFailing, response+"; check that the receiver has the signing secret in Secret "+webhookName)

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/internal/released"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -91,7 +92,12 @@ func (c *Client) Node(ctx context.Context, host string) (Node, error) {
 	if err != nil {
 		return Node{}, err
 	}
+	released.AddCodes(n)
+
 	n.Version, n.Message, n.Reason = clip(n.Version, 64), clip(n.Message, 1024), clip(n.Reason, 64)
+	if d := n.Download; d != nil {
+		d.Progress, d.Problem = clip(d.Progress, 256), clip(d.Problem, 1024)
+	}
 	if n.Recovery != nil {
 		n.Recovery.Problem = clip(n.Recovery.Problem, 400)
 	}
@@ -147,11 +153,15 @@ type Validator struct {
 	Bonded  uint64 // base units bonded now, which count after params.setDelay blocks
 	Shares  uint64 // that Bonded consists of; more than it once a part was burnt
 	Missed  uint64 // its consecutive missed turns to forge
-	Note    string // why it is not in the set, or is about to leave it; otherwise empty
 	Owner   string // the name that its node claims; empty if it claims none
 	Online  bool
 	Jailed  bool // it has signed conflicting messages, and has not entered the set since
 	Barred  bool // it may not enter the set until a decision admits it
+
+	// NoteCode is why it is not in the set, or is about to leave it, such as [api.NoteJoins]; otherwise empty.
+	NoteCode string
+	// Note says the same to a person. Its words may change, so no decision depends on them.
+	Note string
 }
 
 // Validators are the registered validators, at most [api.MaxValidators]. Their stakes sum to TotalStake, at most [chain.MaxSupply].
@@ -186,9 +196,11 @@ func (c *Client) Validators(ctx context.Context, host, token string) (Validators
 }
 
 func validatorOf(v *api.Validator) *Validator {
+	released.AddCodes(v)
 	return &Validator{
 		Address: v.Address, Stake: uint64(v.Stake), Bonded: uint64(v.Bonded), Shares: uint64(v.Shares), Missed: v.Missed,
-		Note: clip(v.Note, 256), Owner: clip(v.Owner, maxOwnerName), Online: v.Online, Jailed: v.Jailed, Barred: v.Barred,
+		Owner: clip(v.Owner, maxOwnerName), Online: v.Online, Jailed: v.Jailed, Barred: v.Barred,
+		NoteCode: clip(v.NoteCode, 64), Note: clip(v.Note, 256),
 	}
 }
 

@@ -64,7 +64,7 @@ var Table = map[string]Rule{
 
 	"api/...":                 {Only: kubeTypes},
 	"controllers/...":         {May: operatorImports, Never: slices.Concat(peerToPeer, payments)},
-	"controllers/chainclient": {May: append([]string{"node/httpapi/client"}, operatorImports...)},
+	"controllers/chainclient": {May: append([]string{"node/httpapi/client", "internal/released"}, operatorImports...)},
 	"controllers/desired": {
 		May:  []string{"api/...", "node/chain", "node/keys", "controllers/internal/rehearsal", "controllers/internal/absentlimit"},
 		Pure: true, Sequential: true,
@@ -82,6 +82,8 @@ var Table = map[string]Rule{
 	"internal/desk/...":         {May: []string{"node/...", "internal/pay/...", "internal/books/changes", "internal/service/..."}},
 	"internal/books/...":        {May: []string{"node/...", "internal/advice", "internal/pay/addressbook", "internal/service/..."}},
 	"internal/pay/...":          {May: []string{"node/..."}},
+	"internal/pay/quorum":       {May: []string{"node/...", "internal/pay/...", "internal/released"}},
+	"internal/released":         {May: []string{"node/httpapi/api", "internal/service/delivery"}, Sequential: true},
 	"internal/saved":            {May: []string{"node/...", "internal/recovery", "internal/restorerules"}, Sequential: true, Never: servers},
 	"internal/restorerules":     {Pure: true, Sequential: true},
 	"internal/service/...":      {May: []string{"node/..."}},

@@ -3,7 +3,6 @@ package staking
 import (
 	"math/bits"
 	"slices"
-	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -26,7 +25,8 @@ type forecastValidator struct {
 	online  bool
 }
 
-// NewForecast starts a forecast from the validators that a node reports for the next block, with their notes.
+// NewForecast starts a forecast from the validators that a node reports for the next block, with the codes of
+// their notes.
 func NewForecast(params *chain.Params, all []api.Validator) *Forecast {
 	f := &Forecast{params: *params}
 	for i := range all {
@@ -38,12 +38,12 @@ func NewForecast(params *chain.Params, all []api.Validator) *Forecast {
 	return f
 }
 
-// inLatestSet reports whether a validator is in the last scheduled set. The API tells that only in the note.
+// inLatestSet reports whether a validator is in the last scheduled set.
 func inLatestSet(v *api.Validator) bool {
 	if v.Stake > 0 {
-		return !strings.HasPrefix(v.Note, noteLeaves)
+		return v.NoteCode != api.NoteLeaves
 	}
-	return strings.HasPrefix(v.Note, noteJoins)
+	return v.NoteCode == api.NoteJoins
 }
 
 // Affects reports whether transactions of a kind can change the validator set.

@@ -29,8 +29,8 @@ func TestAForecastTellsWhatHaltsTheChain(t *testing.T) {
 	enter := chain.Tx{Kind: chain.TxEnter, To: first}
 	up, down := member(25, true), member(25, false)
 	leaving := up
-	leaving.Note = "it leaves the set with block 9"
-	joining := api.Validator{Bonded: 25, Note: "it joins the set with block 9"}
+	leaving.NoteCode = api.NoteLeaves
+	joining := api.Validator{Bonded: 25, NoteCode: api.NoteJoins}
 
 	for name, c := range map[string]struct {
 		set   []api.Validator

@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/internal/service/delivery"
 )
 
 const (
@@ -21,6 +22,7 @@ const (
 	minPasswordPart = 4
 )
 
+// These match the termination message of a program, which has no code.
 var (
 	// oldBlocksAdvice is how an error ends if the nodes lack blocks. Its flags do not help here, since all pods are asked.
 	oldBlocksAdvice = regexp.MustCompile(`;? ?ask another with --node.*`)
@@ -49,10 +51,30 @@ var fields = map[string]string{
 	"POSNET_EXPORT_TO_FILE": "databaseSecret",
 }
 
-// withFields is [companion.WithFields], with advice that suits the owner of a network.
+// authorityAdvice is how the message of a webhook ends that does not trust its receiver.
+const authorityAdvice = "; spec.webhooks[].caSecret names the authority of the receiver's certificate"
+
+// specPath is what precedes the name of a field of the delivery.
+func (d *target) specPath() string { return "spec." + string(d.kind) + "s[]." }
+
+// reportedProblem is the problem in the status of a running program, with advice that suits the owner of a network.
+func reportedProblem(in *Input, d *target) string {
+	var advice string
+	switch code := d.report.ProblemCode; {
+	case d.isUnauthorized():
+		advice = signingAdvice(in, d)
+	case d.kind == webhook && code == delivery.ProblemUnknownAuthority:
+		advice = authorityAdvice
+	case d.export != nil && code == delivery.ProblemNoDatabase:
+		advice = databaseAdvice(d.export)
+	}
+	return companion.WithFields(companion.OneLine(d.report.Problem), d.specPath(), fields) + advice
+}
+
+// withFields is [companion.WithFields] for why a program cannot run, with advice that suits the owner of a network.
 func withFields(in *Input, d *target, message string) string {
 	message = companion.OneLine(message)
-	path := "spec." + string(d.kind) + "s[]."
+	path := d.specPath()
 
 	var advice string
 	switch {
@@ -63,14 +85,16 @@ func withFields(in *Input, d *target, message string) string {
 	case d.kind == webhook && undoneAdvice.MatchString(message):
 		message = undoneAdvice.ReplaceAllString(message, "with --undone: $1")
 		message = strings.ReplaceAll(message, "--on-loss notify", "--on-loss: "+v1alpha1.OnLossNotify)
-	case d.isUnauthorized() && unauthorized.MatchString(message):
-		advice = signingAdvice(in, d)
 	case d.export != nil && noConnection.MatchString(message):
-		advice = fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(d.export), d.export.DatabaseSecret)
+		advice = databaseAdvice(d.export)
 	case d.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):
-		advice = "; " + path + "caSecret names the authority of the receiver's certificate"
+		advice = authorityAdvice
 	}
 	return companion.WithFields(message, path, fields) + advice
+}
+
+func databaseAdvice(spec *v1alpha1.ExportSpec) string {
+	return fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(spec), spec.DatabaseSecret)
 }
 
 func adviceForOldBlocks(in *Input, d *target, path string) string {

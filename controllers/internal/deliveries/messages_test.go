@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/service/delivery"
 )
 
 func TestErrorsNameFieldsInsteadOfFlags(t *testing.T) {
@@ -25,6 +27,28 @@ func TestErrorsNameFieldsInsteadOfFlags(t *testing.T) {
 	} {
 		if got := withFields(&Input{FirstHeight: 40}, &target{kind: x.kind}, x.error); !strings.Contains(got, x.want) {
 			t.Errorf("%q becomes %q, want %q", x.error, got, x.want)
+		}
+	}
+}
+
+func TestTheAdviceForARunningProgramFollowsTheCodeOfItsProblem(t *testing.T) {
+	t.Parallel()
+	const (
+		anExport = `exports: [{name: books, databaseSecret: db}]`
+		aWebhook = `webhooks: [{name: erp, signingSecret: signing}]`
+		problem  = "connect to the database: unknown authority: the response is 401" // words that decide nothing
+	)
+	for _, x := range []struct{ spec, code, advice string }{
+		{anExport, delivery.ProblemNoDatabase, `; check the database, and its URL in the key "uri" of Secret db`},
+		{anExport, delivery.ProblemOther, ""},
+		{aWebhook, delivery.ProblemUnknownAuthority, authorityAdvice},
+		{aWebhook, delivery.ProblemOther, ""},
+	} {
+		in := &Input{Network: network(t, x.spec)}
+		d := declared(in)[0]
+		d.report = &delivery.Status{Problem: problem, ProblemCode: x.code}
+		if got := reportedProblem(in, d); got != problem+x.advice {
+			t.Errorf("with the code %s, the message is %q, want the advice %q", x.code, got, x.advice)
 		}
 	}
 }

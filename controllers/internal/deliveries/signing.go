@@ -4,19 +4,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/internal/service/delivery"
 )
 
-// unauthorized matches the error of a webhook whose receiver refuses the sender, and so would refuse any entry. It is read
-// from the text, because that is all that pods of release 0.5.0 report.
-var unauthorized = regexp.MustCompile(`the response is 40[13]\b`)
-
+// isUnauthorized reports whether the receiver of a webhook refuses the sender, and so would refuse any entry.
 func (d *target) isUnauthorized() bool {
-	return d.kind == webhook && d.report != nil && unauthorized.MatchString(d.report.Problem)
+	return d.kind == webhook && d.report != nil && d.report.ProblemCode == delivery.ProblemUnauthorized
 }
 
 func signingSecret(in *Input, d *target) string {

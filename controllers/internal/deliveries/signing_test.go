@@ -29,10 +29,10 @@ func TestTheAdviceSaysIfTheSigningSecretIsNewerThanTheRestore(t *testing.T) {
 	for restoredAt, want := range map[time.Time]bool{{}: false, created.Add(time.Second): false, created: true} {
 		in := &Input{Network: network(t, `webhooks: [{name: erp, signingSecret: signing}]`), RestoredAt: restoredAt}
 		d := declared(in)[0]
-		d.report = &delivery.Status{Problem: "the response is 401 Unauthorized"}
+		d.report = &delivery.Status{Problem: "not let in", ProblemCode: delivery.ProblemUnauthorized}
 
 		checkSecretAge(t.Context(), in, createdAt(created), d)
-		got := withFields(in, d, d.report.Problem)
+		got := reportedProblem(in, d)
 		if !strings.Contains(got, "Secret signing") || strings.Contains(got, "newer than the restore") != want {
 			t.Errorf("after a restore at %v, the message is %q", restoredAt, got)
 		}

@@ -78,13 +78,13 @@ func (h *history) failure(in *Input, d *target) (e evaluation, failing bool) {
 	case !r.Stuck && !failsAgain:
 		return evaluation{}, false
 	case d.isUnauthorized(): // the entry is not the cause
-		e.entry, e.message = r.Entry, withFields(in, d, r.Problem)
+		e.entry, e.message = r.Entry, reportedProblem(in, d)
 	case r.Entry != "":
 		e.entry = r.Entry
 		e.message = fmt.Sprintf("%s; if the receiver can never accept that entry, add %s to spec.webhooks[].skip",
-			withFields(in, d, r.Problem), r.Entry)
+			reportedProblem(in, d), r.Entry)
 	default:
-		e.message = withFields(in, d, r.Problem)
+		e.message = reportedProblem(in, d)
 	}
 	return e, true
 }
@@ -99,7 +99,7 @@ func whyLate(in *Input, d *target) string {
 	case d.report == nil:
 		return "waiting for its pod: " + cmp.Or(d.state.Waits, companion.NoAnswer)
 	case d.report.Problem != "":
-		return "it is trying again: " + withFields(in, d, d.report.Problem)
+		return "it is trying again: " + reportedProblem(in, d)
 	}
 	return fmt.Sprintf("it is catching up, or no node is connected to a quorum: kubectl logs deployment/%s shows more", objectName(in, d))
 }

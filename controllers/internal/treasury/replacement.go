@@ -48,7 +48,7 @@ func (in *Input) withdrawalProgress(a chain.Address) string {
 		return "the old stake is being withdrawn"
 	case !in.Validators.HasDeadStake(a):
 		return "the old stake is withdrawn"
-	case v.Stake > v.Bonded || v.Note != "":
+	case v.Stake > v.Bonded || v.NoteCode != "":
 		return "the old stake counts for a few more blocks"
 	}
 	return fmt.Sprintf("%s POS of other accounts keep the old address in the set until it is removed as absent, "+

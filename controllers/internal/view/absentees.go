@@ -2,16 +2,10 @@ package view
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/internal/lists"
-)
-
-// How a node's notes on a validator begin. No field tells these facts.
-const (
-	noteSetIsFull = "the validator set has its " // it has too little stake for a full set
-	noteJoins     = "it joins the set with block "
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // Absentees are the validators of any owner that are outside of the set, or about to leave it, and need only a running
@@ -25,7 +19,7 @@ func (vs *Validators) Absentees() []chainclient.Validator {
 	list := lists.Filter(vs.Chain.Validators.Validators, func(v chainclient.Validator) bool {
 		// Another owner may have staked to a node that has never run. Entering resets the missed turns, and until
 		// it is a member, only a direct peer counts as online.
-		hasRun := v.Missed > 0 || v.Online || strings.HasPrefix(v.Note, noteJoins)
+		hasRun := v.Missed > 0 || v.Online || v.NoteCode == api.NoteJoins
 		return foreign[v.Address] && hasRun && vs.canEnter(&v)
 	})
 	for _, ordinal := range vs.ExpectedVoters() {
@@ -70,7 +64,7 @@ func (vs *Validators) WithAbsence(ordinal int32, why string) string {
 
 // canEnter reports whether a validator is outside of the set or about to leave it, and the chain would let it in.
 func (vs *Validators) canEnter(v *chainclient.Validator) bool {
-	staysMember := v.Stake > 0 && v.Note == ""
-	refused := v.Jailed || v.Barred || v.Bonded < vs.MinStake() || strings.HasPrefix(v.Note, noteSetIsFull)
+	staysMember := v.Stake > 0 && v.NoteCode == ""
+	refused := v.Jailed || v.Barred || v.Bonded < vs.MinStake() || v.NoteCode == api.NoteSetFull
 	return !staysMember && !refused
 }

@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -164,18 +163,19 @@ func (v *Pod) JoinsBySnapshot() bool {
 	return v.HasReason(api.ReasonHistoryMissing, api.ReasonJoiningBySnapshot, api.ReasonTrustedBlockTooOld)
 }
 
-// seeksSnapshot reports whether the node has found no peer that offers it a snapshot.
-func (v *Pod) seeksSnapshot() bool {
-	return v.HasReason(api.ReasonJoiningBySnapshot) && strings.HasPrefix(v.Node.Message, "looking for peers")
+// Download is how far the node is with a snapshot; the zero value unless it is joining by one.
+func (v *Pod) Download() api.Download {
+	if !v.HasReason(api.ReasonJoiningBySnapshot) || v.Node.Download == nil {
+		return api.Download{}
+	}
+	return *v.Node.Download
 }
 
+// seeksSnapshot reports whether the node has found no peer that offers it a snapshot.
+func (v *Pod) seeksSnapshot() bool { return v.Download().Seeking }
+
 // JoinTrouble is what keeps the node from downloading a snapshot, such as a peer that does not answer; empty: nothing.
-func (v *Pod) JoinTrouble() (trouble string) {
-	if v.HasReason(api.ReasonJoiningBySnapshot) {
-		_, trouble, _ = strings.Cut(v.Node.Message, "; ") // after the progress
-	}
-	return trouble
-}
+func (v *Pod) JoinTrouble() string { return v.Download().Problem }
 
 // State is that of the pod in the network's status.
 func (v *Pod) State() string {

@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/lists"
@@ -78,8 +77,7 @@ func (vs *Validators) KeptOut(ordinal int32) string {
 	if vs.canEnter(&one) && !vs.Chain.SeesQuorum() {
 		return "it cannot enter the validator set while the chain is halted"
 	}
-	note := strings.TrimSuffix(one.Note, ", once its node runs and has caught up") // this one does
-	return cmp.Or(note, "it enters the validator set")
+	return cmp.Or(one.Note, "it enters the validator set")
 }
 
 // DescribeKeptOut lists why each of these pods does not vote.
@@ -95,6 +93,6 @@ func (vs *Validators) OutsideOfSet() []int32 {
 	return lists.Filter(vs.ExpectedVoters(), func(ordinal int32) bool {
 		a, _ := vs.Address(ordinal)
 		one := vs.Get(a)
-		return one.Stake == 0 || one.Note != ""
+		return one.Stake == 0 || one.NoteCode != ""
 	})
 }

@@ -1,0 +1,46 @@
+package quorum
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+func TestAValidatorThatIsAboutToJoinCountsWithNodesOfAnyRelease(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		offline api.Validator
+		halts   bool
+	}{
+		"it joins":             {api.Validator{NoteCode: api.NoteJoins, Note: "soon"}, true},
+		"it joins, says 0.8.0": {api.Validator{Note: "it joins the set with block 9"}, true},
+		"it stays outside":     {api.Validator{NoteCode: api.NoteExcluded, Note: "it is barred"}, false},
+	} {
+		c.offline.Bonded = 25
+		all := api.Validators{Validators: []api.Validator{c.offline}}
+		for i := range byte(3) {
+			member := api.Validator{Address: chain.Address{i + 1}, Member: true, Stake: 25, Bonded: 25, Online: true}
+			all.Validators = append(all.Validators, member)
+		}
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			_ = json.NewEncoder(w).Encode(all) // also reads as an empty pool
+		}))
+		t.Cleanup(node.Close)
+		nodes, err := client.New(node.URL, node.Client())
+		require.NoError(t, err)
+
+		bar := &chain.Tx{Kind: chain.TxDecide, To: chain.Address{1}, Payload: chain.BarredPayload(true)}
+		halt, err := Guard{Nodes: nodes}.predictHalt(t.Context(), &api.Account{}, bar)
+		require.NoError(t, err)
+		if (halt != "") != c.halts {
+			t.Errorf("%s: the forecast is %q, want a halt: %t", name, halt, c.halts)
+		}
+	}
+}
