@@ -217,8 +217,7 @@ func (v *Pod) SignsAgain(idle bool, now time.Time) bool {
 		return false
 	}
 	ready := v.ReadyFor(now)
-	restarted := func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 }
-	crashed := slices.ContainsFunc(v.Pod.Status.ContainerStatuses, restarted)
+	crashed := NodeContainerStatus(v.Pod).RestartCount > 0 // the restarts of an injected sidecar say nothing about the node
 	switch {
 	case crashed && ready < longest:
 		return false
