@@ -21,13 +21,15 @@
 // A step returns what the owner has to solve as problems, which become the Degraded condition. If it returns an error,
 // kube.Classify determines how the reconcile continues:
 //
-//	blocked   the error is a problem; the remaining steps are skipped
-//	refused   the API server's answer is a problem; the remaining steps are skipped, unless it was a maintenance step
+//	blocked   the error is a problem
+//	refused   the API server's answer is a problem
 //	conflict  the reconcile ends without a status write, and is repeated at once
 //	failed    the reconcile ends without a status write, and is retried: status must not report what was not observed.
 //	          After a maintenance step, it continues, writes the status, and is then retried.
 //
-// A maintenance step is a write that no later step needs.
+// A maintenance step is a write that no later step needs. If any other step is blocked or refused, the remaining ones are
+// skipped. Once the chain runs, the steps that start pods skip no others either, so one refused object stops only what needs it.
+// A step with independent writes joins their errors, and each is classified by itself.
 // Conflicts and failures that last for a minute become a problem too, see failing.go.
 //
 // # Deadlines
@@ -39,6 +41,12 @@
 //
 // The operator passes a recovery record to the pods only if the spec states its fingerprint; package recovering decides
 // that. While the record is pending, the operator treats the chain as in doubt, see view.ChainCheck.
+//
+// # Admission
+//
+// A platform's admission may adjust what the operator writes, and that counts as declared. Package kube records the API
+// server's answer on the object. For the pod template, package observe asks by a dry run whether a difference is an edit.
+// A step remembers and announces a write only after it has succeeded.
 //
 // # At rest
 //

@@ -44,6 +44,7 @@ var eventRules = []eventRule{
 	{condition: v1alpha1.ConditionReady, action: "Reconcile", byStatus: true, level: whenTrue(corev1.EventTypeNormal)},
 	{condition: v1alpha1.ConditionDegraded, action: "Reconcile", byStatus: true, level: whenTrue(corev1.EventTypeWarning)},
 	{condition: v1alpha1.ConditionProgressing, action: "Reconcile", byStatus: true, level: progressLevel},
+	{condition: v1alpha1.ConditionDrainsProtected, action: "Reconcile", level: warningFor(v1alpha1.ReasonDrainsUnprotected)},
 	// No disruption budget protects the only relay.
 	{condition: v1alpha1.ConditionFaultTolerant, action: "Reconcile", byStatus: true, level: warningFor(v1alpha1.ReasonOnlyRelay)},
 }

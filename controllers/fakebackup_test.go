@@ -99,7 +99,7 @@ func (w *backedUpCluster) Writer(context.Context, string) (progress.Status, erro
 		return progress.Status{}, errDown
 	}
 	s := progress.Status{
-		URL: pod.Spec.Containers[0].Args[2], Listed: true, Problem: w.problem, StartedAt: w.clock, CompleteAt: w.clock,
+		URL: containerOf(&pod.Spec, "backup").Args[2], Listed: true, Problem: w.problem, StartedAt: w.clock, CompleteAt: w.clock,
 		FirstHeight: 1, Height: w.stored, Hash: chain.Sum(nil), Time: time.Unix(1_700_000_000, 0),
 	}
 	if w.change != nil {

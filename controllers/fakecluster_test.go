@@ -96,6 +96,8 @@ type fakeCluster struct {
 	accounts map[string]bool // addresses of all keys ever stored as treasury
 
 	admitPod func(pod *corev1.Pod, dryRun bool) (refusal string) // nil admits every pod
+	// admit may change or refuse each write of an operator, by the resource that RBAC names; nil admits all as they are.
+	admit func(resource string, o client.Object) error
 
 	missesTurns bool           // the ledger counts the turns of validators that are offline, towards absentLimit
 	unready     map[int32]bool // pods that fail their readiness probe although their nodes answer
@@ -210,7 +212,7 @@ func (w *fakeCluster) must(err error) {
 
 // operator is a new process without memory.
 func (w *fakeCluster) operator() *Reconciler {
-	c := interceptor.NewClient(w.api, w.hooks())
+	c := interceptor.NewClient(interceptor.NewClient(w.api, w.admission()), w.hooks())
 	return &Reconciler{
 		Client: c, Reader: c, Nodes: w, Events: events.NewFakeRecorder(1000), Log: slog.New(slog.DiscardHandler),
 		Config: Config{Image: "posnet:v1", ClusterDomain: "cluster.local", PollInterval: 15 * time.Second, CanaryPeriod: 30 * time.Second},
@@ -252,6 +254,9 @@ func (w *fakeCluster) hooks() interceptor.Funcs {
 			return call(fmt.Sprintf("create %T %s", o, o.GetName()), true, func() error { return c.Create(ctx, o, opts...) })
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			if len(new(client.PatchOptions).ApplyOptions(opts).DryRun) > 0 {
+				return call("dry run", false, func() error { return w.admitted(o) })
+			}
 			err := call(fmt.Sprintf("patch %T %s", o, o.GetName()), true, func() error { return c.Patch(ctx, o, p, opts...) })
 			if _, isSet := o.(*appsv1.StatefulSet); isSet && err == nil {
 				w.get(o.GetName(), o) // the API server counts the generation in the same write
@@ -266,6 +271,11 @@ func (w *fakeCluster) hooks() interceptor.Funcs {
 		},
 		SubResourceCreate: func(ctx context.Context, c client.Client, sub string, o, body client.Object, opts ...client.SubResourceCreateOption) error {
 			return call("create "+sub+" "+o.GetName(), true, func() error {
+				if w.admit != nil {
+					if err := w.admit("pods/"+sub, body); err != nil {
+						return err
+					}
+				}
 				if sub == "eviction" && !w.mayEvict(o.GetName()) {
 					return apierrors.NewTooManyRequests("Cannot evict pod as it would violate the pod's disruption budget.", 10)
 				}

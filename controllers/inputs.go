@@ -170,6 +170,7 @@ func workloadInput(o *view.Observation) *workload.Input {
 		TerminatingPods:       o.TerminatingPods,
 		TemplateEdit:          o.TemplateEdit,
 		DeclaredRevisions:     o.DeclaredRevisions,
+		DeclaredImages:        o.DeclaredImages,
 		Account:               o.Account,
 		TreasuryKey:           o.TreasuryKey,
 	}

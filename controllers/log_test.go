@@ -30,7 +30,7 @@ func loggedNetwork(t *testing.T, spec string) (*fakeCluster, *Reconciler, *opera
 	t.Helper()
 	w, log := newFakeCluster(t, spec), &operatorLog{t: t}
 	r := w.operator()
-	r.Log = telemetry.NewLogging(telemetry.LogOptions{Output: &log.output}).Logger
+	r.Log = log.logger()
 	w.untilReady(r)
 	w.rounds(r, 2)
 	return w, r, log
@@ -204,4 +204,8 @@ func TestAPatchIsLoggedWithoutItsValues(t *testing.T) {
 	if lines := log.take(); !slices.Equal(lines, []string{"info ObjectPatched: Patched Secret demo-treasury: data.token"}) {
 		t.Errorf("one successful patch is logged as %q", lines)
 	}
+}
+
+func (l *operatorLog) logger() *slog.Logger {
+	return telemetry.NewLogging(telemetry.LogOptions{Output: &l.output}).Logger
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/treasury"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/controllers/internal/workload"
 )
 
 // reconciliation is one reconcile of one network. It is the only place where the result of one step reaches another.
@@ -33,6 +34,9 @@ type reconciliation struct {
 
 // outcome collects the results of the steps that carry out a decision. Later steps and the status read it.
 type outcome struct {
+	drains          workload.Drains
+	podsWait        bool // an earlier write has failed, without which no pod may be replaced
+	settingsStale   bool // the live settings could not be written
 	ceremonySecret  bootstrap.CeremonySecret
 	trustedBlock    desired.TrustedBlock // offered to nodes that join by snapshot; zero if none needs one
 	templates       view.TemplateResult
@@ -81,11 +85,21 @@ func (c *reconciliation) run(ctx context.Context) (reconcile.Result, error) {
 // runSteps runs each step whose condition holds when its turn comes.
 func (c *reconciliation) runSteps(ctx context.Context, list []step) {
 	for _, s := range list {
-		if s.when(c) {
-			found, err := s.run(c, ctx)
-			c.report.record(s, found, err)
+		if !s.when(c) {
+			continue
 		}
+		if s.kind == startsPods && c.chainRuns() {
+			s.kind = keepsPods
+		}
+		found, err := s.run(c, ctx)
+		c.report.record(s, found, err)
 	}
+}
+
+// chainRuns reports whether the network has pods and a chain. A restore counts as a start: each of its steps needs the last.
+func (c *reconciliation) chainRuns() bool {
+	o := c.observed
+	return o.StatefulSet != nil && c.decided.genesis.Exists() && !o.Restore.Fill && !o.Restore.Active
 }
 
 // status is the next status of the network, with these problems.

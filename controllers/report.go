@@ -16,6 +16,8 @@ const (
 	readOnly      stepKind = iota // changes nothing; an error stops the later steps
 	requiredWrite                 // an error stops the later steps
 	maintenance                   // a write that no later step needs
+	startsPods                    // a required write until the chain runs, and keepsPods from then on
+	keepsPods                     // no later step needs it, but the status waits for it as for a required write
 )
 
 // stepReport collects the problems and errors of the steps of one reconcile. The steps themselves do not see it.
@@ -38,23 +40,30 @@ func (report *stepReport) record(s step, found problem.List, err error) {
 	if err == nil {
 		return
 	}
+	if independent, isJoined := err.(interface{ Unwrap() []error }); isJoined { //nolint:errorlint // only those of the step itself
+		for _, one := range independent.Unwrap() {
+			report.record(s, nil, one)
+		}
+		return
+	}
 
 	stepErr := fmt.Errorf("%s: %w", s.label, err)
+	stops := report.stopped || (s.kind != maintenance && s.kind != keepsPods)
 	switch class := kube.Classify(err); {
 	case class == kube.ClassBlocked:
 		blocked, _ := errors.AsType[*problem.BlockedError](err)
 		report.problems = append(report.problems, blocked.Problem)
-		report.stopped = true
+		report.stopped = stops
 
 	case kube.OwnerKindUnknown(err):
 		waiting := problem.New(v1alpha1.ReasonCreating, "the API server's admission does not know the kind PoSNetwork yet")
 		waiting.Transient = true
 		report.problems = append(report.problems, waiting)
-		report.stopped = s.kind != maintenance
+		report.stopped = stops
 
 	case class == kube.ClassRefused:
 		report.problems = append(report.problems, kube.Refused(err))
-		report.stopped = s.kind != maintenance
+		report.stopped = stops
 		if kube.LacksRight(err) { // the operator's administrator must act, not the network's owner
 			failures.Inc()
 			report.nonFatal = errors.Join(report.nonFatal, stepErr)
@@ -67,10 +76,10 @@ func (report *stepReport) record(s step, found problem.List, err error) {
 		failures.Inc()
 		report.nonFatal = errors.Join(report.nonFatal, stepErr)
 
-	default: // a conflict, or a failure of a step that later ones need
+	default: // a conflict, or a failure of any other step
 		failures.Inc()
-		report.stopped = true
-		if report.fatal == nil { // the companions may run after the first
+		report.stopped = stops || class == kube.ClassConflict
+		if report.fatal == nil { // further steps may run after the first
 			report.fatal = stepErr
 			report.fatalLabel = s.label
 		}

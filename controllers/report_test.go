@@ -34,7 +34,9 @@ func TestTheClassOfAnErrorDecidesHowAReconcileContinues(t *testing.T) {
 	}{
 		"success continues":              {requiredWrite, nil, kube.ClassNone, effect{}},
 		"a blocked step stops":           {requiredWrite, invalidSpec, kube.ClassBlocked, effect{problem: true, stopped: true}},
-		"blocked maintenance stops too":  {maintenance, invalidSpec, kube.ClassBlocked, effect{problem: true, stopped: true}},
+		"blocked maintenance continues":  {maintenance, invalidSpec, kube.ClassBlocked, effect{problem: true}},
+		"a chain outlasts a refusal":     {keepsPods, quota, kube.ClassRefused, effect{problem: true}},
+		"a chain outlasts a failure":     {keepsPods, timeout, kube.ClassFailed, effect{fatal: true}},
 		"a refused write stops":          {requiredWrite, quota, kube.ClassRefused, effect{problem: true, stopped: true}},
 		"refused maintenance continues":  {maintenance, quota, kube.ClassRefused, effect{problem: true}},
 		"a missing right is returned":    {maintenance, unauthorized, kube.ClassRefused, effect{problem: true, nonFatal: true}},

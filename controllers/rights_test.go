@@ -30,8 +30,8 @@ import (
 	"github.com/posnet/posnet/controllers/internal/kube"
 )
 
-// mayDelete reports whether the generated ClusterRole lets the operator delete objects of a kind.
-func mayDelete(t *testing.T, kind schema.GroupVersionKind) bool {
+// clusterRole is the generated one of the operator.
+func clusterRole(t *testing.T) rbacv1.ClusterRole {
 	t.Helper()
 	text, err := os.ReadFile("../config/rbac/role.yaml")
 	if err != nil {
@@ -41,8 +41,14 @@ func mayDelete(t *testing.T, kind schema.GroupVersionKind) bool {
 	if err := yaml.Unmarshal(bytes.Split(text, []byte("\n---\n"))[0], &role); err != nil || role.Kind != "ClusterRole" {
 		t.Fatalf("the first role is %q: %v", role.Kind, err)
 	}
+	return role
+}
+
+// mayDelete reports whether the generated ClusterRole lets the operator delete objects of a kind.
+func mayDelete(t *testing.T, kind schema.GroupVersionKind) bool {
+	t.Helper()
 	resource, _ := apimeta.UnsafeGuessKindToResource(kind)
-	return slices.ContainsFunc(role.Rules, func(rule rbacv1.PolicyRule) bool {
+	return slices.ContainsFunc(clusterRole(t).Rules, func(rule rbacv1.PolicyRule) bool {
 		return slices.Contains(rule.APIGroups, resource.Group) && slices.Contains(rule.Resources, resource.Resource) && slices.Contains(rule.Verbs, "delete")
 	})
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/controllers/internal/workload"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -152,6 +153,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	for _, c := range policy.Conditions(facts) {
 		setCondition(next, n.Namespace, c, now)
 	}
+	r.fillDrains(n, out.drains, next)
 	r.fillClients(n, out.clients, next)
 	r.fillBackup(n, out.companions.Backup, next)
 	r.fillDeliveries(n, out.companions.Deliveries, next)
@@ -170,6 +172,22 @@ func setCondition(status *v1alpha1.PoSNetworkStatus, namespace string, c metav1.
 	c.ObservedGeneration = status.ObservedGeneration
 	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	apimeta.SetStatusCondition(&status.Conditions, c)
+}
+
+// fillDrains sets or removes the condition DrainsProtected.
+func (r *Reconciler) fillDrains(n *v1alpha1.PoSNetwork, drains workload.Drains, next *v1alpha1.PoSNetworkStatus) {
+	switch {
+	case !drains.Checked:
+	case drains.Unprotected == "":
+		apimeta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionDrainsProtected)
+	default:
+		setCondition(next, n.Namespace, metav1.Condition{
+			Type:    v1alpha1.ConditionDrainsProtected,
+			Status:  metav1.ConditionFalse,
+			Reason:  v1alpha1.ReasonDrainsUnprotected,
+			Message: drains.Unprotected,
+		}, r.Now())
+	}
 }
 
 func fillChain(vs *view.Validators, d *decision, next *v1alpha1.PoSNetworkStatus) {

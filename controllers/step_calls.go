@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/internal/workload"
@@ -38,6 +39,12 @@ func (c *reconciliation) setDecision(d *decision) {
 	c.out.restartWaits = d.rollout.Waits
 }
 
+func (c *reconciliation) applyBudget(ctx context.Context) (problem.List, error) {
+	drains, found, err := c.workload.ApplyBudget(ctx, c.decided.workload.Input)
+	c.out.drains = drains
+	return found, err
+}
+
 func (c *reconciliation) recordBegun(ctx context.Context) (problem.List, error) {
 	annotated, annotationErr := c.durable.RecordBegun(ctx, c.observed.Genesis, c.observed.Begun)
 	c.observed = c.observed.AfterGenesis(annotated)
@@ -55,14 +62,24 @@ func (c *reconciliation) syncCertificate(ctx context.Context) (problem.List, err
 	return c.addons.SyncCertificate(ctx, addonsInput(c.observed))
 }
 
+func (c *reconciliation) applyOtherObjects(ctx context.Context) (problem.List, error) {
+	return c.workload.ApplyOtherObjects(ctx, workloadInput(c.observed), c.decided.workload.Input)
+}
+
+// holdPodsAfter keeps the pods and their template as they are if a write has failed, and returns its error.
+func (c *reconciliation) holdPodsAfter(err error) error {
+	c.out.podsWait = c.out.podsWait || err != nil
+	return err
+}
+
 func (c *reconciliation) ensureCeremonySecret(ctx context.Context) (problem.List, error) {
 	secret, err := c.bootstrap.EnsureCeremonySecret(ctx, c.observed.Network)
 	c.out.ceremonySecret = secret
-	return nil, err
+	return nil, c.holdPodsAfter(err)
 }
 
 func (c *reconciliation) ensureTokenSecret(ctx context.Context) (problem.List, error) {
-	return nil, c.bootstrap.EnsureTokenSecret(ctx, bootstrapInput(c.observed))
+	return nil, c.holdPodsAfter(c.bootstrap.EnsureTokenSecret(ctx, bootstrapInput(c.observed)))
 }
 
 func (c *reconciliation) deleteEmptyClaims(ctx context.Context) (problem.List, error) {
@@ -84,15 +101,25 @@ func (c *reconciliation) chooseTrustedBlock(ctx context.Context) (problem.List, 
 func (c *reconciliation) disableRollingUpdate(ctx context.Context) (problem.List, error) {
 	set, err := c.workload.DisableRollingUpdate(ctx, c.observed.StatefulSet)
 	c.observed = c.observed.AfterStatefulSet(set)
-	return nil, err
+	return nil, c.holdPodsAfter(err)
 }
 
-func (c *reconciliation) applyWorkload(ctx context.Context) (problem.List, error) {
+func (c *reconciliation) applyPodObjects(ctx context.Context) (problem.List, error) {
+	input := c.decided.workload.Input
+	input.TrustedBlock = c.out.trustedBlock
+	state, found, err := c.workload.ApplyPodObjects(ctx, workloadInput(c.observed), input)
+	c.out.podsWait = c.out.podsWait || state.Missing
+	c.out.settingsStale = state.SettingsStale
+	return found, err
+}
+
+func (c *reconciliation) applyStatefulSet(ctx context.Context) (problem.List, error) {
 	o, d := c.observed, c.decided
-	templates, found, err := c.workload.Apply(ctx, workloadInput(o), workload.Change{
-		Plan:      d.workload,
+	plan := d.workload
+	plan.Waits = plan.Waits || c.out.podsWait
+	templates, found, err := c.workload.ApplyStatefulSet(ctx, workloadInput(o), workload.Change{
+		Plan:      plan,
 		Templates: d.templates,
-		Trusted:   c.out.trustedBlock,
 		EnsureClaims: func(ctx context.Context) (problem.List, error) {
 			return c.volumes.EnsureClaims(ctx, volumesInput(o), d.claims)
 		},
@@ -111,8 +138,15 @@ func (c *reconciliation) surveyBackup(ctx context.Context) (problem.List, error)
 func (c *reconciliation) ensureGenesis(ctx context.Context) (problem.List, error) {
 	o, d := c.observed, c.decided
 	in := bootstrapInput(o)
-	in.Admit = func() (string, problem.List) { return c.addons.AdmitGenesis(o.Network, c.out.survey) }
+	var admission backup.Admission
+	in.Admit = func() (string, problem.List) {
+		admission = c.addons.AdmitGenesis(o.Network, c.out.survey)
+		return admission.Waits, admission.Problems
+	}
 	result, err := c.bootstrap.EnsureGenesis(ctx, in, d.genesis, c.out.ceremonySecret.Value, d.peeringPods)
+	if result.Created != nil {
+		c.addons.AnnounceSurvey(admission)
+	}
 	c.observed = o.AfterGenesis(result.Created)
 	c.out.genesis = result
 	return result.Problems, err
@@ -161,6 +195,9 @@ func (c *reconciliation) growVolumes(ctx context.Context) (problem.List, error) 
 }
 
 func (c *reconciliation) syncPodMetadata(ctx context.Context) (problem.List, error) {
+	if c.out.settingsStale {
+		return nil, nil // the kubelet would refresh the volumes too early
+	}
 	o, d := c.observed, c.decided
 	return nil, c.workload.SyncPodMetadata(ctx, o.Network, o.Pods, workload.PodAnnotations{
 		GenesisHash:  o.Genesis.HashText(),
@@ -179,6 +216,15 @@ func (c *reconciliation) replacePods(ctx context.Context) (problem.List, error) 
 	if c.out.templates.Changing {
 		return nil, nil // the decision was about the previous template
 	}
+	if c.out.podsWait {
+		c.out.restartWaits = "an object that new pods need could not be written"
+		return nil, nil
+	}
+	if edit := c.observed.TemplateEdit; edit != nil && edit.Unchecked != "" {
+		c.out.restartWaits = "it is not known yet whether only admission has changed the template"
+		return nil, nil
+	}
+
 	in := workloadInput(c.observed)
 	c.workload.EmitRolloutEnd(in, c.out.templates.Templates)
 	evictionWaits, err := c.workload.ReplacePods(ctx, in, c.decided.rollout)

@@ -27,17 +27,22 @@ var steps = []step{
 	{labelObserve, readOnly, unlessStopped, (*reconciliation).diagnoseAdmission}, // before the problems that it causes
 	{labelDecide, readOnly, unlessStopped, (*reconciliation).decide},
 
+	{"workload", maintenance, unlessPaused, (*reconciliation).applyBudget}, // first: a drain may come at any time
 	{"history", maintenance, unlessStopped, (*reconciliation).recordBegun},
 	{"history", maintenance, unlessStopped, (*reconciliation).recordRestore},
 	{"secrets", maintenance, unlessPaused, (*reconciliation).syncCertificate},
+	{"workload", maintenance, unlessPaused, (*reconciliation).applyOtherObjects},
 
-	// These steps start the chain and keep its stake as declared. Each needs the earlier ones.
-	{"secrets", requiredWrite, unlessPaused, (*reconciliation).ensureCeremonySecret},
-	{"secrets", requiredWrite, unlessPaused, (*reconciliation).ensureTokenSecret},
-	{"claims", requiredWrite, unlessPaused, (*reconciliation).deleteEmptyClaims},
-	{"trust", requiredWrite, unlessPaused, (*reconciliation).chooseTrustedBlock},
-	{"workload", requiredWrite, unlessPaused, (*reconciliation).disableRollingUpdate},
-	{"workload", requiredWrite, unlessPaused, (*reconciliation).applyWorkload},
+	// These steps start the pods. Each needs the earlier ones, but a chain that runs does not.
+	{"secrets", startsPods, unlessPaused, (*reconciliation).ensureCeremonySecret},
+	{"secrets", startsPods, unlessPaused, (*reconciliation).ensureTokenSecret},
+	{"claims", startsPods, unlessPaused, (*reconciliation).deleteEmptyClaims},
+	{"trust", startsPods, unlessPaused, (*reconciliation).chooseTrustedBlock},
+	{"workload", startsPods, unlessPaused, (*reconciliation).disableRollingUpdate},
+	{"workload", startsPods, unlessPaused, (*reconciliation).applyPodObjects},
+	{"workload", startsPods, unlessPaused, (*reconciliation).applyStatefulSet},
+
+	// These steps begin the chain and keep its stake as declared. Each needs the earlier ones.
 	{"genesis", requiredWrite, unlessPaused, (*reconciliation).surveyBackup},
 	{"genesis", requiredWrite, unlessPaused, (*reconciliation).ensureGenesis},
 	{"accounts", readOnly, unlessStopped, (*reconciliation).checkAccounts},

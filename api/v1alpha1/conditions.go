@@ -13,6 +13,9 @@ const (
 	// ConditionFaultTolerant: finality would survive the loss of any one validator that is online, of any one relay, and of any one
 	// machine of the pods. Where there are several owners, or the pods run in several zones, it would also survive the loss of one.
 	ConditionFaultTolerant = "FaultTolerant"
+	// ConditionDrainsProtected exists only while it is False: the disruption budget is missing or too loose, as where a platform
+	// forbids it, so a drain can halt the chain. It affects no other condition.
+	ConditionDrainsProtected = "DrainsProtected"
 	// ConditionGenesisReady: the genesis exists and is where the pods find it.
 	ConditionGenesisReady = "GenesisReady"
 	// ConditionStakeSynced: the validator set has the declared stake.
@@ -222,6 +225,9 @@ const (
 
 	// SpareStake.
 	ReasonSpareMissing = "SpareMissing"
+
+	// DrainsProtected.
+	ReasonDrainsUnprotected = "DrainsUnprotected"
 
 	// StorageSynced.
 	ReasonStorageDiffers       = "StorageDiffers"

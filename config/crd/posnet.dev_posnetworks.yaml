@@ -2840,7 +2840,7 @@ spec:
                 description: |-
                   conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
                   BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks;
-                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret.
+                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected while it is False.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

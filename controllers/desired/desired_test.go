@@ -36,6 +36,12 @@ func input(n *v1alpha1.PoSNetwork) desired.Input {
 	}
 }
 
+// allObjects are all that the operator applies for the nodes.
+func allObjects(in desired.Input) ([]desired.Object, error) {
+	set, err := desired.StatefulSet(in)
+	return append(desired.Objects(in), desired.DisruptionBudget(in), set), err
+}
+
 var scenarios = map[string]string{
 	"defaults": `{}`,
 	"everything": `
@@ -73,7 +79,7 @@ func TestObjectsAreTheGoldenOnes(t *testing.T) {
 	for name, spec := range scenarios {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			objects, err := desired.Objects(input(network(t, "demo", spec)))
+			objects, err := allObjects(input(network(t, "demo", spec)))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -98,7 +104,7 @@ func TestObjectsAreTheGoldenOnes(t *testing.T) {
 func TestObjectsAreTheSameEveryTime(t *testing.T) {
 	t.Parallel()
 	render := func() string {
-		objects, err := desired.Objects(input(network(t, "demo", scenarios["everything"])))
+		objects, err := allObjects(input(network(t, "demo", scenarios["everything"])))
 		if err != nil {
 			t.Fatal(err)
 		}

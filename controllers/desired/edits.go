@@ -14,31 +14,46 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-// DeclaredRevisions names the ControllerRevision of each pod template as the operator wrote it, by the template's
-// [PodInputs]. A revision includes what the API server and its webhooks added, and does not depend on the version of the
-// operator. So any later difference is an edit.
-type DeclaredRevisions map[string]string
+// ByInputs has a fact about each pod template of the StatefulSet, by the template's [PodInputs].
+type ByInputs map[string]string
 
-// DeclaredRevisionsOf reads the annotation. A missing or invalid one is empty: then the live template counts as declared.
-func DeclaredRevisionsOf(set *appsv1.StatefulSet) DeclaredRevisions {
-	var stored DeclaredRevisions
-	if json.Unmarshal([]byte(set.Annotations[DeclaredRevisionsAnnotation]), &stored) != nil || stored == nil {
-		return DeclaredRevisions{}
+// DeclaredRevisionsOf names the ControllerRevision of each pod template as the operator wrote it. A revision includes what
+// the API server and its webhooks added, and does not depend on the version of the operator. Without an entry, the live
+// template counts as declared.
+func DeclaredRevisionsOf(set *appsv1.StatefulSet) ByInputs {
+	return readByInputs(set.Annotations[DeclaredRevisionsAnnotation])
+}
+
+// DeclaredImagesOf has the image of each pod template before admission, which may add a mirror or a digest. Without an
+// entry, the image in the template counts as declared.
+func DeclaredImagesOf(set *appsv1.StatefulSet) ByInputs {
+	return readByInputs(set.Annotations[DeclaredImagesAnnotation])
+}
+
+// readByInputs returns an empty map for a missing or invalid annotation.
+func readByInputs(annotation string) ByInputs {
+	var stored ByInputs
+	if json.Unmarshal([]byte(annotation), &stored) != nil || stored == nil {
+		return ByInputs{}
 	}
 	return stored
 }
 
-// Text is the annotation's value; empty if there is nothing to store.
-func (d DeclaredRevisions) Text() string {
-	if len(d) == 0 {
-		return ""
+// Annotate stores the facts in an annotation of a StatefulSet, unless there are none.
+func (b ByInputs) Annotate(set *appsv1.StatefulSet, annotation string) {
+	if len(b) > 0 {
+		set.Annotations[annotation] = encode(json.Marshal, b)
 	}
-	return encode(json.Marshal, d)
 }
 
 // restartAnnotations are those with which `kubectl rollout restart`, Reloader and Rancher have pods replaced.
 var restartAnnotations = []string{
 	"kubectl.kubernetes.io/restartedAt", "reloader.stakater.com/last-reloaded-from", "cattle.io/timestamp",
+}
+
+// AsksForRestart reports whether a live pod template has a request for a restart that the declared one lacks.
+func AsksForRestart(declared, live *corev1.PodTemplateSpec) bool {
+	return slices.ContainsFunc(restartAnnotations, func(key string) bool { return declared.Annotations[key] != live.Annotations[key] })
 }
 
 // EditedFields lists the paths at which a live pod template differs from the declared one, such as

@@ -74,13 +74,9 @@ type Input struct {
 	PodIDs PodIDs
 }
 
-// Objects are all objects that the operator applies, in order: what pods need comes before the pods.
-func Objects(in Input) ([]Object, error) {
+// Objects are those that the operator applies beside the [StatefulSet] and the [DisruptionBudget].
+func Objects(in Input) []Object {
 	n := in.Network
-	set, err := StatefulSet(in)
-	if err != nil {
-		return nil, err
-	}
 	var objects []Object
 	if n.Spec.PodTemplate.ServiceAccountName == "" {
 		objects = append(objects, serviceAccount(n))
@@ -95,7 +91,7 @@ func Objects(in Input) ([]Object, error) {
 	if want := n.Spec.API.Ingress; want != nil {
 		objects = append(objects, apiIngress(in, want))
 	}
-	return append(objects, disruptionBudget(in), set), nil
+	return objects
 }
 
 func serviceAccount(n *v1alpha1.PoSNetwork) *corev1.ServiceAccount {

@@ -78,8 +78,10 @@ const (
 	InheritedAnnotation = v1alpha1.Group + "/inherited"
 	// StorageAnnotation on a volume claim is what the spec declared when it was created, to find claims without a volume that ask for other storage.
 	StorageAnnotation = v1alpha1.Group + "/storage"
-	// DeclaredRevisionsAnnotation on the StatefulSet records its pod templates as the operator wrote them, see DeclaredRevisions.
+	// DeclaredRevisionsAnnotation on the StatefulSet records its pod templates as the operator wrote them, see DeclaredRevisionsOf.
 	DeclaredRevisionsAnnotation = v1alpha1.Group + "/declared-revisions"
+	// DeclaredImagesAnnotation on the StatefulSet records the images of its pod templates, see DeclaredImagesOf.
+	DeclaredImagesAnnotation = v1alpha1.Group + "/declared-images"
 	// TemplatesAnnotation on the StatefulSet records the last good template and one that failed, see Templates.
 	TemplatesAnnotation = v1alpha1.Group + "/templates"
 )

@@ -150,9 +150,9 @@ func Ingress(meta metav1.ObjectMeta, portName string, want *v1alpha1.IngressSpec
 	return out
 }
 
-// disruptionBudget allows as many evictions at once as the chain can bear. Unhealthy pods may always be evicted: they do not
+// DisruptionBudget allows as many evictions at once as the chain can bear. Unhealthy pods may always be evicted: they do not
 // vote, and keeping them would block the drain of a broken machine.
-func disruptionBudget(in Input) *policyv1.PodDisruptionBudget {
+func DisruptionBudget(in Input) *policyv1.PodDisruptionBudget {
 	n := in.Network
 	maxUnavailable, unhealthy := in.MaxUnavailable, policyv1.AlwaysAllow
 	if in.NoEvictions {

@@ -20,7 +20,7 @@ func TestOnlyTheChosenServicesKeepTheAddressesOfClients(t *testing.T) {
 		`{service: ` + plain + `, peering: ` + local + `}`: {"demo-peer-0": "Local"},
 	} {
 		n := network(t, "demo", spec)
-		objects, err := desired.Objects(input(n))
+		objects, err := allObjects(input(n))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -42,7 +42,7 @@ func TestEachLoadBalancerHasItsOwnClassAndSourceRanges(t *testing.T) {
 	n := network(t, "demo", `
 service: {type: LoadBalancer, loadBalancerClass: example.com/api, loadBalancerSourceRanges: [10.0.0.0/8]}
 peering: {type: LoadBalancer, loadBalancerClass: example.com/peers, loadBalancerSourceRanges: [203.0.113.0/24]}`)
-	objects, err := desired.Objects(input(n))
+	objects, err := allObjects(input(n))
 	if err != nil {
 		t.Fatal(err)
 	}

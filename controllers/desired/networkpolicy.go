@@ -37,6 +37,13 @@ func networkPolicy(in Input) *networkingv1.NetworkPolicy {
 	return policy
 }
 
+// RestrictsTraffic reports whether the spec limits who reaches the pods, or where they connect to. No pod may then start
+// without its NetworkPolicy.
+func RestrictsTraffic(n *v1alpha1.PoSNetwork) bool {
+	spec := &n.Spec.NetworkPolicy
+	return spec.APIFrom != nil || spec.MetricsFrom != nil || spec.Egress != nil
+}
+
 // ingressRules open the peer port to the network's pods, the API to its clients, and the private port to the readers
 // of metrics. With spec.peering, the peer port also accepts TCP from every address.
 func ingressRules(n *v1alpha1.PoSNetwork, operatorNamespace string) []networkingv1.NetworkPolicyIngressRule {

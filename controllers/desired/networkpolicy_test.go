@@ -59,7 +59,7 @@ func allowed(t *testing.T, spec string, direction networkingv1.PolicyType, port 
 	in := input(network(t, "demo", spec))
 	in.OperatorNamespace = "posnet-system"
 	in.Restore = in.Network.Spec.Restore != nil
-	objects, err := desired.Objects(in)
+	objects, err := allObjects(in)
 	if err != nil {
 		t.Fatal(err)
 	}

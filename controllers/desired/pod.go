@@ -18,6 +18,17 @@ import (
 // NodeContainer is the name of the container that runs the node.
 const NodeContainer = "node"
 
+// The init containers that give a validator its brought keys.
+const (
+	pickKeysContainer    = "pick-keys"
+	installKeysContainer = "install-keys"
+)
+
+// IsOwnContainer reports whether a container in the pod of a node is the operator's, and not one that admission has added.
+func IsOwnContainer(name string) bool {
+	return slices.Contains([]string{NodeContainer, pickKeysContainer, installKeysContainer, RestoreContainer}, name)
+}
+
 // userID is the user and group of the processes; the image has it as "nonroot".
 const userID int64 = 65532
 
@@ -142,9 +153,9 @@ func KeysSecretOf(pod *corev1.PodSpec) string { return secretOfVolume(pod, broug
 // pass through the validator's volume, because an emptyDir would make `kubectl drain` refuse the pod.
 func keyContainers(in Input) []corev1.Container {
 	data := corev1.VolumeMount{Name: dataVolume, MountPath: volumeDir}
-	pick := container(in, "pick-keys", "/usr/local/bin/posnet-operator", "pick-keys", "--from="+broughtDir, "--to="+volumeDir)
+	pick := container(in, pickKeysContainer, "/usr/local/bin/posnet-operator", "pick-keys", "--from="+broughtDir, "--to="+volumeDir)
 	pick.VolumeMounts = []corev1.VolumeMount{{Name: broughtKeysVolume, MountPath: broughtDir, ReadOnly: true}, data}
-	install := container(in, "install-keys", "/usr/local/bin/posnet", "keys", "install", "--from="+volumeDir, "--data-dir="+dataDir)
+	install := container(in, installKeysContainer, "/usr/local/bin/posnet", "keys", "install", "--from="+volumeDir, "--data-dir="+dataDir)
 	install.VolumeMounts = []corev1.VolumeMount{data}
 	pick.Env, install.Env = []corev1.EnvVar{podNameEnv()}, []corev1.EnvVar{podNameEnv()}
 	return []corev1.Container{pick, install}

@@ -17,7 +17,7 @@ import (
 // startupSettings returns the configuration that nodes read at startup, and their pod.
 func startupSettings(t *testing.T, in desired.Input) (config string, pod *corev1.PodSpec) {
 	t.Helper()
-	objects, err := desired.Objects(in)
+	objects, err := allObjects(in)
 	if err != nil {
 		t.Fatal(err)
 	}

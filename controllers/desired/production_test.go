@@ -9,8 +9,6 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	corev1 "k8s.io/api/core/v1"
-
-	"github.com/posnet/posnet/controllers/desired"
 )
 
 // gatewayAPI publishes the schema of HTTPRoute. The test downloads it, so it is not a dependency in go.mod.
@@ -58,7 +56,7 @@ func TestTheRouteOfTheProductionPageLeadsToTheAPI(t *testing.T) {
 		Name string
 		Port int32
 	}
-	objects, err := desired.Objects(input(network(t, "web", `{}`)))
+	objects, err := allObjects(input(network(t, "web", `{}`)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/backup"
-	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/internal/recovery"
 )
@@ -17,16 +16,19 @@ func (s *Syncer) SurveyBackup(ctx context.Context, in *Input, plan Plan) backup.
 	return backup.RunSurvey(ctx, s.backupInput(in, plan), s.companionRunner(in, plan))
 }
 
-// AdmitGenesis returns why a genesis that is otherwise ready has to wait. If it need not, it emits what the survey has found.
-func (s *Syncer) AdmitGenesis(n *v1alpha1.PoSNetwork, survey backup.Survey) (waits string, problems problem.List) {
-	a := s.Memory.Backup.AdmitGenesis(n, survey, s.Now())
+// AdmitGenesis returns whether a genesis that is otherwise ready has to wait.
+func (s *Syncer) AdmitGenesis(n *v1alpha1.PoSNetwork, survey backup.Survey) backup.Admission {
+	return s.Memory.Backup.AdmitGenesis(n, survey, s.Now())
+}
+
+// AnnounceSurvey emits what the survey has found, once the genesis is stored.
+func (s *Syncer) AnnounceSurvey(a backup.Admission) {
 	if a.OtherChain != "" {
 		s.Objects.Eventf(nil, corev1.EventTypeWarning, v1alpha1.ReasonOtherChain, "BackUp", "%s", a.OtherChain)
 	}
 	if a.Unchecked != "" {
 		s.Objects.Eventf(nil, corev1.EventTypeNormal, v1alpha1.ReasonBackupNotChecked, "BackUp", "%.1000s", a.Unchecked)
 	}
-	return a.Waits, a.Problems
 }
 
 // backupInput is what package backup needs.

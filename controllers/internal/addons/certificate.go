@@ -3,7 +3,6 @@ package addons
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -63,9 +62,6 @@ func (s *Syncer) SyncCertificate(ctx context.Context, in *Input) (problem.List, 
 		desired.ServedCertificate(n, plan.Copy.Chain, plan.Copy.Key, plan.Copy.CA),
 	} {
 		found, err := s.Objects.Apply(ctx, object)
-		if taken, isBlocked := errors.AsType[*problem.BlockedError](err); isBlocked {
-			return problem.List{taken.Problem}, nil // the later steps do not need the object
-		}
 		if err != nil || len(found) > 0 {
 			return found, err
 		}

@@ -88,7 +88,7 @@ func (c companionObjects) Remove(ctx context.Context, o client.Object) error {
 // companionRunner runs the pods beside the nodes of a network.
 func (s *Syncer) companionRunner(in *Input, plan Plan) *companion.Runner {
 	nodes := plan.Nodes
-	nodes.Image = cmp.Or(in.TemplateImage(), nodes.Image) // they differ after a template has failed
+	nodes.Image = cmp.Or(in.PodTemplate.DeclaredImage(), nodes.Image) // they differ after a template has failed
 
 	// A rollout to another Secret may wait for long.
 	var mounted string

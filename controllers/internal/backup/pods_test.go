@@ -36,6 +36,7 @@ func (p *printer) Apply(_ context.Context, o desired.Object) error {
 }
 
 func (*printer) Remove(context.Context, client.Object) error                      { return nil }
+func (*printer) Delete(context.Context, client.Object) error                      { return nil }
 func (*printer) Patch(context.Context, client.Object, client.Object) error        { return nil }
 func (*printer) Get(context.Context, string, client.Object) (bool, error)         { return false, nil }
 func (*printer) List(context.Context, map[string]string, client.ObjectList) error { return nil }

@@ -130,7 +130,7 @@ func failure(err error) metav1.Condition {
 		return notReady(v1alpha1.ReasonUpdatingTokens, "the objects of the clients are being updated")
 	}
 	return notReady(v1alpha1.ReasonObjectRefused, "a request to the API server fails: %s",
-		problem.WithMetadataAdvice(err.Error()))
+		problem.WithAdvice(err.Error(), ""))
 }
 
 func some(names []string) string { return policy.FirstOf(names, 3, ", ", "%s") }

@@ -20,6 +20,8 @@
 // applied all the same, and [Spec].Stopped always takes effect. A Deployment that works also keeps its image and its
 // choice of machines while those of the nodes are [Runner].Untried.
 //
+// A platform may add containers to a pod. Only the companion's own counts, which has its name; see sidecars.go.
+//
 // Each feature derives its status from the State by its own rules. The features share the time limits, the [Timer] that
 // measures them, and the [Summary] of several companions in one condition.
 package companion
@@ -130,6 +132,8 @@ type Cluster interface {
 	Apply(ctx context.Context, o desired.Object) error
 	// Remove deletes the object of that kind and name, if it exists and is the network's.
 	Remove(ctx context.Context, o client.Object) error
+	// Delete fails if the object has changed since it was read.
+	Delete(ctx context.Context, o client.Object) error
 	// Patch writes the difference between two versions of an object, if there is one.
 	Patch(ctx context.Context, old, next client.Object) error
 	// Get reads an object from the API server.

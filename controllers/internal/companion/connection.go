@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -157,9 +156,5 @@ func (r *Runner) refresh(ctx context.Context, pod *corev1.Pod, reread []any) err
 
 	next := pod.DeepCopy()
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, connectionAnnotation, version)
-	err = r.Cluster.Patch(ctx, pod, next)
-	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-		return nil // the next reconcile sees the changed pod
-	}
-	return err
+	return r.patchPod(ctx, pod, next)
 }

@@ -36,6 +36,7 @@ func (c memoryCluster) Get(ctx context.Context, name string, into client.Object)
 	return err == nil, client.IgnoreNotFound(err)
 }
 
+func (memoryCluster) Delete(context.Context, client.Object) error                      { return nil }
 func (memoryCluster) Patch(context.Context, client.Object, client.Object) error        { return nil }
 func (memoryCluster) List(context.Context, map[string]string, client.ObjectList) error { return nil }
 

@@ -36,7 +36,7 @@ var refusedResources = regexp.MustCompile(`(exceeded|failed) quota|(usage|ratio)
 // withResourcesField adds to the refusal of a pod which field may avoid it.
 func withResourcesField(refusal string) string {
 	if !refusedResources.MatchString(refusal) {
-		return problem.WithMetadataAdvice(refusal)
+		return problem.WithAdvice(refusal, "")
 	}
 	if strings.Contains(refusal, "exceeded quota") {
 		return refusal + "; raise the ResourceQuota, or lower its requests and limits in " + ResourcesField

@@ -39,6 +39,9 @@ func objects(in desired.Input, spec *Spec, p plan) (wanted []desired.Object, unw
 
 	files := &corev1.ConfigMap{TypeMeta: kind("v1", "ConfigMap"), ObjectMeta: meta(FilesName), Data: spec.Files}
 	files.Labels[nameLabel] = spec.Name
+	if !spec.Once && spec.Schedule == "" {
+		files.Annotations[placementAnnotation] = string(p.placement)
+	}
 	wanted = append(wanted, files)
 
 	if len(connection) > 0 || !p.keep { // a pod that is kept may still mount it
@@ -65,6 +68,17 @@ func objects(in desired.Input, spec *Spec, p plan) (wanted []desired.Object, unw
 		return append(wanted, cronJob(meta(ObjectName), spec, pod)), unwanted
 	}
 	return append(wanted, deployment(meta(ObjectName), desired.ComponentSelector(n.Name, spec.Name), spec, pod)), unwanted
+}
+
+// podNeeds reports whether one of the wanted [objects] is the pod's own, or must be written before it.
+func podNeeds(n *v1alpha1.PoSNetwork, o desired.Object) bool {
+	switch o.(type) {
+	case *corev1.Service, *networkingv1.Ingress:
+		return false
+	case *networkingv1.NetworkPolicy:
+		return desired.RestrictsTraffic(n)
+	}
+	return true
 }
 
 // possibleObjects are all that a companion may have, in the order in which they are removed. None of them holds data.

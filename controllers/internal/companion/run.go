@@ -3,6 +3,7 @@ package companion
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 
@@ -18,9 +19,9 @@ import (
 func (r *Runner) Run(ctx context.Context, spec Spec) State {
 	r.declared = append(r.declared, spec.Name)
 	p, planErr := r.plan(ctx, &spec)
-	applyErr := planErr
+	applyErr, otherErr := planErr, error(nil)
 	if planErr == nil {
-		applyErr = r.apply(ctx, &spec, p)
+		applyErr, otherErr = r.apply(ctx, &spec, p)
 	}
 	if applyErr != nil && spec.Stopped {
 		applyErr = cmp.Or(r.stopAsItIs(ctx, &spec), applyErr)
@@ -47,7 +48,10 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 	if p.works {
 		state.Problem += "; until then it runs as before"
 	}
-	return state.with(cmp.Or(applyErr, err))
+	if spec.Once {
+		otherErr = nil // its result does not depend on those objects
+	}
+	return state.with(cmp.Or(applyErr, err, otherErr))
 }
 
 // Keep leaves the objects of a companion as they are, in a reconcile that cannot describe it.
@@ -62,7 +66,7 @@ func (s State) with(err error) State {
 	case errors.Is(err, errNoEndpoint), errors.Is(err, errClaimReplaced):
 		s.Waits = err.Error()
 	default:
-		s.Problem = problem.WithMetadataAdvice(err.Error())
+		s.Problem = problem.WithAdvice(err.Error(), "")
 	}
 	return s
 }
@@ -70,6 +74,7 @@ func (s State) with(err error) State {
 // plan is what the objects of a companion are made from.
 type plan struct {
 	pod        *corev1.PodTemplateSpec
+	placement  []byte // of that pod, see [placementAnnotation]
 	connection connection
 	lacks      string // the first valid setting, object or key that its pod needs and does not have, with the remedy
 	works      bool   // that pod would not start, and the Deployment or the CronJob works as it is
@@ -83,6 +88,10 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 		return p, err
 	}
 	p.pod, err = r.provenTemplate(ctx, spec, p.connection.nodes)
+	if err != nil {
+		return p, err
+	}
+	p.placement, err = json.Marshal(placementOf(&p.pod.Spec, spec.Name))
 	if err != nil {
 		return p, err
 	}
@@ -122,23 +131,28 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 	return p, err
 }
 
-func (r *Runner) apply(ctx context.Context, spec *Spec, p plan) error {
-	if r.Nodes.Network.Spec.Paused {
-		return nil
+// apply returns the first error of the pod and of what it needs, and the first of the other objects. Each of those is
+// applied whatever has happened to the rest.
+func (r *Runner) apply(ctx context.Context, spec *Spec, p plan) (ofPod, ofOthers error) {
+	n := r.Nodes.Network
+	if n.Spec.Paused {
+		return nil, nil
 	}
 
 	wanted, unwanted := objects(r.Nodes, spec, p)
 	for _, o := range wanted {
+		if !podNeeds(n, o) {
+			ofOthers = cmp.Or(ofOthers, r.Cluster.Apply(ctx, o))
+			continue
+		}
 		if err := r.Cluster.Apply(ctx, o); err != nil {
-			return err
+			return err, ofOthers
 		}
 	}
 	for _, o := range unwanted {
-		if err := r.Cluster.Remove(ctx, o); err != nil {
-			return err
-		}
+		ofOthers = cmp.Or(ofOthers, r.Cluster.Remove(ctx, o))
 	}
-	return nil
+	return nil, ofOthers
 }
 
 // RemoveOthers deletes the objects of the network's companions that were neither run nor kept. It deletes no
@@ -153,17 +167,23 @@ func (r *Runner) RemoveOthers(ctx context.Context) error {
 	if err := r.Cluster.List(ctx, map[string]string{desired.NetworkLabel: n.Name}, &records); err != nil {
 		return err
 	}
+	var errs []error
 	for _, record := range records.Items {
 		name := record.Labels[nameLabel]
 		isRecord := name != "" && record.Name == FilesName(n.Name, name)
-		if !isRecord || slices.Contains(r.declared, name) {
-			continue
-		}
-		for _, o := range possibleObjects(n.Name, name) {
-			if err := r.Cluster.Remove(ctx, o); err != nil {
-				return err
-			}
+		if isRecord && !slices.Contains(r.declared, name) {
+			errs = append(errs, r.remove(ctx, name))
 		}
 	}
-	return nil
+	return errors.Join(errs...)
+}
+
+// remove deletes each object of a companion that it can, and its ConfigMap once all others are gone.
+func (r *Runner) remove(ctx context.Context, name string) (first error) {
+	for _, o := range possibleObjects(r.Nodes.Network.Name, name) {
+		if _, isRecord := o.(*corev1.ConfigMap); !isRecord || first == nil {
+			first = cmp.Or(first, r.Cluster.Remove(ctx, o))
+		}
+	}
+	return first
 }

@@ -51,6 +51,7 @@ func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string,
 		if pod.Annotations[inputsAnnotation] != inputs || isTerminating(pod) {
 			continue
 		}
+		_ = r.chooseOwnContainer(ctx, &pod) // the companion works without it, and the next reconcile tries again
 		state := podState(&pod, r.Now)
 		if state.Host == "" {
 			return withVolumeAdvice(state, &pod, pods, r.Now), nil
@@ -92,7 +93,8 @@ func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err
 		return state, err
 	}
 	state.Since = cron.CreationTimestamp.Time
-	if last := cron.Status.LastSuccessfulTime; last != nil {
+	state.Succeeded = lastSuccess(cron).Time.Time
+	if last := cron.Status.LastSuccessfulTime; last != nil && last.After(state.Succeeded) {
 		state.Succeeded = last.Time
 	}
 
@@ -106,15 +108,22 @@ func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err
 	}
 
 	var failedAt time.Time
+	var endErr error
 	for _, job := range jobs.Items {
 		if !isOwner(cron, &job) {
 			continue
 		}
+		ownSuccess := succeededAt(cron, &job, pods)
+		if ownSuccess.After(state.Succeeded) {
+			state.Succeeded = ownSuccess
+		}
+		endErr = cmp.Or(endErr, r.endFinishedPods(ctx, cron, &job, pods))
+
 		end, pod := endOf(&job), newestPodOf(&job, pods)
 		switch at := end.LastTransitionTime.Time; {
 		case end.Type == batchv1.JobComplete && at.After(state.Succeeded):
 			state.Succeeded = at
-		case end.Type == batchv1.JobFailed && at.After(failedAt):
+		case end.Type == batchv1.JobFailed && at.After(failedAt) && ownSuccess.IsZero():
 			failedAt = at
 			state.Failure = fmt.Sprintf("Job %s has failed: %s", job.Name, cmp.Or(terminationMessage(pod), end.Message))
 		case end.Type == "":
@@ -128,7 +137,7 @@ func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err
 	if failedAt.Before(state.Succeeded) {
 		state.Failure = ""
 	}
-	return state, nil
+	return state, endErr
 }
 
 // whyStuck is why an unfinished Job cannot run, which also keeps later ones from starting.

@@ -2,6 +2,7 @@ package companion
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -9,6 +10,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/lists"
 )
 
 // This file has what happens to a Deployment or a CronJob that exists, and cannot be changed as its spec declares.
@@ -84,16 +88,51 @@ func (r *Runner) provenTemplate(ctx context.Context, spec *Spec, nodes []string)
 		return podTemplate(r.Nodes, spec, nodes)
 	}
 
+	kept, err := r.declaredPlacement(ctx, spec, live.pod)
+	if err != nil {
+		return nil, err
+	}
 	in := r.Nodes
-	in.Image = live.pod.Containers[0].Image
+	in.Image = kept.Image
 	pod, err := podTemplate(in, spec, nodes)
 	if err != nil {
 		return nil, err
 	}
-	pod.Spec.NodeSelector = live.pod.NodeSelector
-	pod.Spec.Affinity = live.pod.Affinity
-	pod.Spec.Tolerations = live.pod.Tolerations
+	pod.Spec.NodeSelector = kept.NodeSelector
+	pod.Spec.Affinity = kept.Affinity
+	pod.Spec.Tolerations = kept.Tolerations
 	return pod, nil
+}
+
+// placementAnnotation on the ConfigMap of a companion is the [placement] that was declared for its Deployment. The
+// Deployment itself has what admission has made of it, and to declare that instead would restart its pod.
+const placementAnnotation = v1alpha1.Group + "/placement"
+
+// placement is the image of a companion and its choice of machines.
+type placement struct {
+	Image        string              `json:"image"`
+	NodeSelector map[string]string   `json:"nodeSelector,omitempty"`
+	Affinity     *corev1.Affinity    `json:"affinity,omitempty"`
+	Tolerations  []corev1.Toleration `json:"tolerations,omitempty"`
+}
+
+func placementOf(pod *corev1.PodSpec, container string) placement {
+	own := lists.Find(pod.Containers, func(c corev1.Container) bool { return c.Name == container })
+	return placement{Image: own.Image, NodeSelector: pod.NodeSelector, Affinity: pod.Affinity, Tolerations: pod.Tolerations}
+}
+
+// declaredPlacement is that of the live pod if none is recorded, as by operators up to 0.8.0.
+func (r *Runner) declaredPlacement(ctx context.Context, spec *Spec, live *corev1.PodSpec) (placement, error) {
+	files := &corev1.ConfigMap{}
+	if _, err := r.Cluster.Get(ctx, FilesName(r.Nodes.Network.Name, spec.Name), files); err != nil {
+		return placement{}, err
+	}
+	var recorded placement
+	_ = json.Unmarshal([]byte(files.Annotations[placementAnnotation]), &recorded) // an invalid one counts as none
+	if recorded.Image == "" {
+		return placementOf(live, spec.Name), nil
+	}
+	return recorded, nil
 }
 
 // refreshKept is [Runner.refresh] for the pods of a template that is kept. They still need the present token.

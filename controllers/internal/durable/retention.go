@@ -2,6 +2,7 @@ package durable
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -37,18 +38,24 @@ func recordPrivacy(private bool, m *metav1.ObjectMeta) {
 }
 
 // EnsureRetention makes the network the owner of its durable objects only if its data is to be deleted with it. The
-// genesis also records whether the network is private, and the accepted invitation, which may be nil.
+// genesis also records whether the network is private, and the accepted invitation. That and the ceremony Secret may be nil.
 func (s *Syncer) EnsureRetention(
 	ctx context.Context, in *Input, ceremony *corev1.Secret, accepted *invitation.Invitation,
 ) error {
-	n := in.Network
-	addOwner := func(m *metav1.ObjectMeta) {
-		m.OwnerReferences = append(m.OwnerReferences, desired.OwnerReference(n))
+	var ceremonyErr error
+	if ceremony != nil {
+		ceremonyErr = s.Objects.SyncUnlessManagedElsewhere(ctx, ceremony, in.addOwner)
 	}
-	if err := s.Objects.SyncUnlessManagedElsewhere(ctx, ceremony, addOwner); err != nil {
-		return err
-	}
+	return errors.Join(ceremonyErr, s.syncDurableObjects(ctx, in, accepted))
+}
 
+func (in *Input) addOwner(m *metav1.ObjectMeta) {
+	m.OwnerReferences = append(m.OwnerReferences, desired.OwnerReference(in.Network))
+}
+
+// syncDurableObjects ends at the first error, since their order matters.
+func (s *Syncer) syncDurableObjects(ctx context.Context, in *Input, accepted *invitation.Invitation) error {
+	n := in.Network
 	durable, err := s.durableObjects(ctx, in)
 	if err != nil {
 		return err
@@ -62,7 +69,7 @@ func (s *Syncer) EnsureRetention(
 		isGenesis := object.GetName() == desired.GenesisName(n.Name)
 		err := s.Objects.SyncUnlessManagedElsewhere(ctx, object, func(m *metav1.ObjectMeta) {
 			if !desired.Retained(n) {
-				addOwner(m)
+				in.addOwner(m)
 			}
 			desired.DisablePruning(m)
 			if isGenesis {

@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -28,18 +29,23 @@ import (
 const appliedAnnotation = v1alpha1.Group + "/applied"
 
 // Apply writes o by server-side apply if the object in the cluster differs. An object of another owner is not changed.
+// What admission makes of o is no difference.
 func (k *Objects) Apply(ctx context.Context, o desired.Object) (problem.List, error) {
-	return k.ApplyOver(ctx, o, nil)
+	_, found, err := k.ApplyOver(ctx, o, nil)
+	return found, err
 }
 
 // ApplyOver is apply for an object that has parts of an earlier read of itself, the base. It fails with a conflict
 // instead of reverting what was written since. With a nil base, it applies over any version.
+//
+// stored is the object as the API server has it afterwards, also after a failed write. It is nil unless the network is
+// known to have one.
 func (k *Objects) ApplyOver(
 	ctx context.Context, o desired.Object, base *metav1.ObjectMeta,
-) (problem.List, error) {
+) (stored desired.Object, found problem.List, err error) {
 	manifest, hash, err := hashedManifest(o)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	kind := o.GetObjectKind().GroupVersionKind().Kind
 	writeKey := kind + "/" + o.GetName() + "/" + hash
@@ -47,46 +53,41 @@ func (k *Objects) ApplyOver(
 	live, err := k.Live(ctx, o)
 	switch {
 	case err != nil:
-		return nil, err
+		return nil, nil, err
 	case live == nil && base != nil:
-		return nil, apierrors.NewConflict(schema.GroupResource{Resource: kind}, o.GetName(), errors.New("it was deleted"))
+		return nil, nil, apierrors.NewConflict(schema.GroupResource{Resource: kind}, o.GetName(), errors.New("it was deleted"))
 	case live == nil:
-		return nil, k.serverSideApply(ctx, manifest, writeKey)
+		stored, err = k.serverSideApply(ctx, manifest, &metav1.ObjectMeta{}, writeKey)
+		return stored, nil, err
 	case !Owns(k.Network, live) && live.GetDeletionTimestamp() != nil: // not an error: the pods can run without it
-		return problem.List{earlierOwner(live)}, nil
+		return nil, problem.List{earlierOwner(live)}, nil
 	case !Owns(k.Network, live):
-		return nil, Foreign(live)
+		return nil, nil, Foreign(live)
 	}
 
-	have, err := desired.Manifest(live)
-	if err != nil {
-		return nil, err
-	}
-	at := missingPath(manifest.Object, have, "")
-	if at == "" {
-		return nil, nil
+	at, err := differingPath(manifest, live)
+	if err != nil || at == "" {
+		return live, nil, err
 	}
 	log.FromContext(ctx).V(1).Info("object differs from what is declared", "kind", kind, "object_name", o.GetName(), "at", at)
 	if k.contested(writeKey) {
-		return problem.List{problem.New(v1alpha1.ReasonObjectContested,
+		return live, problem.List{problem.New(v1alpha1.ReasonObjectContested,
 			"%s %s is reverted each time the operator corrects it (%s): another client manages it, "+
 				"perhaps a second installation of the operator that watches this namespace; leave it to one of them",
 			kind, o.GetName(), strings.TrimPrefix(at, "."))}, nil
 	}
 
-	live, err = k.freePorts(ctx, o, live)
+	freed, err := k.freePorts(ctx, o, live)
 	if err != nil {
-		return nil, err
+		return live, nil, err
 	}
-	if err := k.confirmOwner(ctx, live, manifest); err != nil {
-		return nil, err
+	if err := k.confirmOwner(ctx, freed, manifest); err != nil {
+		return live, nil, err
 	}
-	manifest.SetResourceVersion(live.GetResourceVersion()) // fail if the object has changed since it was read
-	if base != nil {
-		manifest.SetResourceVersion(base.ResourceVersion)
-		manifest.SetUID(base.UID) // the resource version alone would let the API server create a deleted object again
-	}
-	return nil, k.serverSideApply(ctx, manifest, writeKey)
+	// The base has a UID too: its resource version alone would let the API server create a deleted object again.
+	asRead := cmp.Or(base, &metav1.ObjectMeta{ResourceVersion: freed.GetResourceVersion()})
+	stored, err = k.serverSideApply(ctx, manifest, asRead, writeKey)
+	return cmp.Or(stored, live), nil, err
 }
 
 // hashedManifest is the manifest of an object, annotated with its own hash.
@@ -108,18 +109,31 @@ func hashedManifest(o desired.Object) (manifest *unstructured.Unstructured, hash
 	return manifest, hash, nil
 }
 
-// serverSideApply writes a manifest, and remembers the write under writeKey.
+// serverSideApply writes a manifest, remembers the write under writeKey, and returns the API server's answer. The
+// stored object must have the resource version and the UID of over, where those are set.
 func (k *Objects) serverSideApply(
-	ctx context.Context, manifest *unstructured.Unstructured, writeKey string,
-) error {
-	kind, name := manifest.GetKind(), manifest.GetName()
-	configuration := client.ApplyConfigurationFromUnstructured(manifest)
+	ctx context.Context, manifest *unstructured.Unstructured, over *metav1.ObjectMeta, writeKey string,
+) (desired.Object, error) {
+	request := manifest.DeepCopy() // the answer replaces its content
+	request.SetResourceVersion(over.ResourceVersion)
+	request.SetUID(over.UID)
+
+	configuration := client.ApplyConfigurationFromUnstructured(request)
 	err := k.Writer("apply", manifest).Apply(ctx, configuration, client.FieldOwner(FieldOwner), client.ForceOwnership)
 	if err != nil {
-		return fmt.Errorf("apply %s %s: %w", kind, name, err)
+		return nil, fmt.Errorf("apply %s %s: %w", manifest.GetKind(), manifest.GetName(), err)
 	}
 	k.recordWrite(writeKey)
-	return nil
+
+	answer, err := k.Cache.Scheme().New(manifest.GroupVersionKind())
+	if err == nil {
+		err = runtime.DefaultUnstructuredConverter.FromUnstructured(request.Object, answer)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the applied %s %s: %w", manifest.GetKind(), manifest.GetName(), err)
+	}
+	stored := answer.(desired.Object)
+	return stored, k.recordAdmission(ctx, manifest, stored)
 }
 
 // freePorts removes ports of a live Service that conflict with declared ones by name or number. Server-side apply
@@ -156,30 +170,4 @@ func (k *Objects) Live(ctx context.Context, o desired.Object) (desired.Object, e
 		}
 	}
 	return nil, nil
-}
-
-// missingPath is the path of the first value in want that have lacks; "" if have covers want. Each element of a list
-// must be covered by some element. Additional values in have are defaults, or set by others.
-func missingPath(want, have any, path string) string {
-	switch w := want.(type) {
-	case map[string]any:
-		h, _ := have.(map[string]any)
-		for _, k := range slices.Sorted(maps.Keys(w)) {
-			if at := missingPath(w[k], h[k], path+"."+k); at != "" {
-				return at
-			}
-		}
-	case []any:
-		h, _ := have.([]any)
-		for i, v := range w {
-			if !slices.ContainsFunc(h, func(candidate any) bool { return missingPath(v, candidate, path) == "" }) {
-				return fmt.Sprintf("%s[%d]", path, i)
-			}
-		}
-	default:
-		if want != have {
-			return path
-		}
-	}
-	return ""
 }

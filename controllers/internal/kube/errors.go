@@ -62,9 +62,26 @@ func OwnerKindUnknown(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "because cannot find RESTMapping")
 }
 
+// remediedError is the error of a write, with what the owner can change if it was refused.
+type remediedError struct {
+	error
+	remedy string
+}
+
+func (e remediedError) Unwrap() error { return e.error }
+
+// WithRemedy gives the error of a write, which may be nil, a remedy for [Refused], such as "correct spec.service".
+func WithRemedy(err error, remedy string) error {
+	if Classify(err) != ClassRefused || LacksRight(err) {
+		return err
+	}
+	return remediedError{err, remedy}
+}
+
 // Refused is the problem of a request that the API server has not carried out.
 func Refused(err error) policy.Problem {
-	refusal := problem.WithMetadataAdvice(err.Error())
+	remedied, _ := errors.AsType[remediedError](err)
+	refusal := problem.WithAdvice(err.Error(), remedied.remedy)
 	p := problem.New(v1alpha1.ReasonObjectRefused, "the API server refuses a request: %s", refusal)
 	// A new quota refuses everything until its status is computed, and counts deleted objects for a while.
 	p.MayPass = apierrors.IsForbidden(err) && !LacksRight(err)

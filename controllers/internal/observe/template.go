@@ -1,12 +1,16 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"maps"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
@@ -17,19 +21,19 @@ func (r *Reader) observeTemplateEdit(ctx context.Context, o *view.Observation) e
 		return nil
 	}
 	live, good := o.Cluster().LiveTemplate(), o.Templates.Good
-	o.DeclaredRevisions = desired.DeclaredRevisionsOf(o.StatefulSet)
-	maps.DeleteFunc(o.DeclaredRevisions, func(inputs, _ string) bool {
+	isObsolete := func(inputs, _ string) bool {
 		mayBeRestored := good != nil && inputs == good.Inputs
 		return inputs != live.Inputs && !mayBeRestored
-	})
+	}
+	o.DeclaredRevisions, o.DeclaredImages = desired.DeclaredRevisionsOf(o.StatefulSet), desired.DeclaredImagesOf(o.StatefulSet)
+	maps.DeleteFunc(o.DeclaredRevisions, isObsolete)
+	maps.DeleteFunc(o.DeclaredImages, isObsolete)
 
 	declared := o.DeclaredRevisions[live.Inputs]
 	if declared != "" && !view.IsLiveTemplate(o.StatefulSet, &desired.Template{Revision: declared}) {
-		edit, err := r.compareWithRevision(ctx, o.Cluster(), declared)
-		if err != nil {
+		if err := r.compareWithRevision(ctx, o, declared); err != nil {
 			return err
 		}
-		o.TemplateEdit = edit
 	}
 
 	// The record follows restarts, which would push an older revision out of the history.
@@ -39,26 +43,82 @@ func (r *Reader) observeTemplateEdit(ctx context.Context, o *view.Observation) e
 	return nil
 }
 
-// compareWithRevision returns how the live template differs from a revision; nil if it does not.
-func (r *Reader) compareWithRevision(ctx context.Context, cl *view.Cluster, name string) (*view.TemplateEdit, error) {
+// compareWithRevision finds whether the live template differs from the declared revision, and who has changed it.
+func (r *Reader) compareWithRevision(ctx context.Context, o *view.Observation, name string) error {
 	revision := &appsv1.ControllerRevision{}
 	found, err := r.Objects.Get(ctx, name, revision)
 	switch {
 	case err != nil:
-		return nil, err
-	case !found && view.GenerationObserved(cl.StatefulSet):
-		return &view.TemplateEdit{}, nil
+		return err
+	case !found && view.GenerationObserved(o.StatefulSet):
+		o.TemplateEdit = &view.TemplateEdit{}
+		return nil
 	case !found:
-		return nil, nil // the controller of a restored StatefulSet has yet to create it
+		return nil // the controller of a restored StatefulSet has yet to create it
 	}
 
+	live := &o.StatefulSet.Spec.Template
 	original, err := desired.RevisionTemplate(revision)
+	if err != nil {
+		return err
+	}
+	fields, err := desired.EditedFields(o.Network, original, live)
+	if err != nil || len(fields) == 0 {
+		return err
+	}
+
+	// A policy that is newer than the template adjusts it with the next write of the StatefulSet, by any client. So only
+	// what an undo would change is an edit. If the undo is refused, the original is all that can be compared.
+	edit := &view.TemplateEdit{Original: original, Revision: revision.Revision}
+	admitted, err := r.dryRunTemplate(ctx, o, original)
+	if err != nil && kube.Classify(err) != kube.ClassRefused {
+		edit.Fields, edit.Unchecked = fields, err.Error()
+		o.TemplateEdit = edit
+		return nil
+	}
+	admitted = cmp.Or(admitted, original)
+	edit.Fields, err = desired.EditedFields(o.Network, admitted, live)
+	switch {
+	case err != nil:
+		return err
+	case len(edit.Fields) == 0:
+		acceptAdjustment(o, name, original)
+		return nil
+	}
+
+	o.TemplateEdit = edit
+	if desired.ImageOf(&admitted.Spec) != desired.ImageOf(&live.Spec) {
+		delete(o.DeclaredImages, o.Cluster().LiveTemplate().Inputs) // the pods beside the nodes follow the edit
+	}
+	return nil
+}
+
+// dryRunTemplate returns what admission would make of a pod template in the StatefulSet.
+func (r *Reader) dryRunTemplate(
+	ctx context.Context, o *view.Observation, template *corev1.PodTemplateSpec,
+) (*corev1.PodTemplateSpec, error) {
+	next := o.StatefulSet.DeepCopy()
+	next.Spec.Template = *template.DeepCopy()
+	desired.InheritMetadata(o.Network, &next.Spec.Template.ObjectMeta) // a policy may demand it by now
+
+	err := r.Objects.Cache.Patch(ctx, next, client.MergeFrom(o.StatefulSet), client.DryRunAll, client.FieldOwner(kube.FieldOwner))
 	if err != nil {
 		return nil, err
 	}
-	fields, err := desired.EditedFields(cl.Network, original, &cl.StatefulSet.Spec.Template)
-	if err != nil || len(fields) == 0 {
-		return nil, err
+	return &next.Spec.Template, nil
+}
+
+// acceptAdjustment makes the live template the successor of a revision that only admission has changed, so that no pod
+// restarts for it. original is the template of that revision.
+func acceptAdjustment(o *view.Observation, revision string, original *corev1.PodTemplateSpec) {
+	cl := o.Cluster()
+	live, good := cl.LiveTemplate(), o.Templates.Good
+	if image := desired.ImageOf(&original.Spec); image != cl.TemplateImage() && o.DeclaredImages[live.Inputs] == "" {
+		o.DeclaredImages[live.Inputs] = image
 	}
-	return &view.TemplateEdit{Fields: fields, Original: original, Revision: revision.Revision}, nil
+
+	restarts := desired.AsksForRestart(original, &o.StatefulSet.Spec.Template)
+	if !restarts && view.GenerationObserved(o.StatefulSet) && good.Is(revision) && good.Revision != live.Revision {
+		o.Templates.Good = cl.Renewed(good, live.Revision)
+	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
@@ -57,7 +58,7 @@ func (s *Syncer) SyncServices(ctx context.Context, in *Input, wanted int32) (fou
 	for ordinal := range wanted {
 		restored, more, err := s.applyPeeringService(ctx, in, ordinal, known.port(ordinal))
 		found = append(found, more...)
-		firstErr = cmp.Or(firstErr, err)
+		firstErr = cmp.Or(firstErr, kube.WithRemedy(err, "correct spec.peering"))
 		if !restored {
 			asObserved = append(asObserved, ordinal)
 		}

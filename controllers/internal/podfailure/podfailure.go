@@ -10,6 +10,8 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/desired"
 )
 
 // Reasons of a waiting container, as Kubernetes names them.
@@ -84,6 +86,9 @@ func OfContainer(pod string, c *corev1.ContainerStatus, pullError string) *Failu
 // Crash explains a crash loop in the pod of a node by how the container last ended.
 func Crash(pod, container string, last *Termination) *Failure {
 	switch {
+	case last.OutOfMemory && !desired.IsOwnContainer(container):
+		return &Failure{oomKilled, fmt.Sprintf(
+			"container %s needs more memory than its limit: raise that where the platform injects it", container)}
 	case last.OutOfMemory:
 		return &Failure{oomKilled, fmt.Sprintf(
 			"container %s needs more memory than its limit: raise spec.resources.limits.memory", container)}

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -28,12 +27,12 @@ func healthyNetwork(t *testing.T) (Input, cluster) {
 	n.Spec.Validators.KeysSecretRef = &v1alpha1.SecretRef{Name: "keys"}
 	n.Spec.Image.PullSecrets = []string{"registry"}
 	n.Spec.Scheduling = v1alpha1.SchedulingSpec{PriorityClassName: "high", RuntimeClassName: "sandbox"}
-	objects, err := desired.Objects(desired.Input{Network: n})
+	set, err := desired.StatefulSet(desired.Input{Network: n})
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := objects[1].(*corev1.ConfigMap)
-	pod := &objects[len(objects)-1].(*appsv1.StatefulSet).Spec.Template.Spec
+	config := desired.Objects(desired.Input{Network: n})[1].(*corev1.ConfigMap)
+	pod := &set.Spec.Template.Spec
 	pod.Containers[0].Env = append(pod.Containers[0].Env, corev1.EnvVar{ValueFrom: &corev1.EnvVarSource{
 		SecretKeyRef: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "env"}, Key: "proxy"},
 	}})

@@ -3,6 +3,8 @@ package problem
 import (
 	"regexp"
 	"strings"
+
+	"github.com/posnet/posnet/controllers/policy"
 )
 
 // MaxMessage is the most bytes that the API server accepts in an event. Conditions become events, so they have it too.
@@ -48,20 +50,40 @@ func Truncate(text string, limit int) string {
 	return strings.TrimSpace(strings.ToValidUTF8(text[:end], "")) + ellipsis
 }
 
-// byPolicy matches the refusal of an admission policy or webhook. What it demands is in its author's own words.
-var byPolicy = regexp.MustCompile(`denied (the )?request`)
+var (
+	// byPolicy matches the refusal of an admission policy or webhook. What it demands is in its author's own words.
+	byPolicy      = regexp.MustCompile(`denied (the )?request`)
+	aboutMetadata = regexp.MustCompile(`(?i)label|annotation`)
+)
 
-// MetadataAdvice is the end of the message about a refusal by a policy, which most often demands a label. It is empty
-// for any other refusal.
+// MetadataAdvice is the end of the message about a policy that demands a label or an annotation. It is empty for any other
+// refusal.
 func MetadataAdvice(refusal string) string {
-	if !byPolicy.MatchString(refusal) {
+	if !byPolicy.MatchString(refusal) || !aboutMetadata.MatchString(refusal) {
 		return ""
 	}
 	return "; if the policy requires labels or annotations, add them to spec.metadata"
 }
 
-// WithMetadataAdvice is a refusal by the API server with its [MetadataAdvice].
-func WithMetadataAdvice(refusal string) string { return refusal + MetadataAdvice(refusal) }
+// WithAdvice adds to a refusal by the API server what ends it. remedy is what the owner can change about that object, such
+// as "correct spec.service"; it may be empty.
+func WithAdvice(refusal, remedy string) string {
+	if advice := MetadataAdvice(refusal); advice != "" {
+		return refusal + advice
+	}
+
+	var remedies []string
+	if byPolicy.MatchString(refusal) {
+		remedies = append(remedies, "have the policy exempt this network")
+	}
+	if strings.Contains(refusal, "exceeded quota") {
+		remedies = append(remedies, "raise the ResourceQuota")
+	}
+	if remedy != "" {
+		remedies = append(remedies, remedy)
+	}
+	return refusal + policy.FirstOf(remedies, len(remedies), ", or ", "; %s")
+}
 
 // BackoffAdvice is the end of the message about pods for which the kubelet backs off; empty without any. It ends in a
 // command.

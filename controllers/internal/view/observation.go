@@ -54,10 +54,11 @@ type Observation struct {
 	// Volumes are the PersistentVolumes of the claims, by ordinal; nil where the operator cannot read one.
 	Volumes map[int32]*corev1.PersistentVolume
 
-	FailedRequests    []string                  // the requests to nodes that have failed, for messages
-	TerminatingPods   []*corev1.Pod             // the pods that are being deleted, including those of an earlier StatefulSet
-	TemplateEdit      *TemplateEdit             // nil unless the pod template was changed by hand
-	DeclaredRevisions desired.DeclaredRevisions // the pod templates as the operator wrote them
+	FailedRequests    []string         // the requests to nodes that have failed, for messages
+	TerminatingPods   []*corev1.Pod    // the pods that are being deleted, including those of an earlier StatefulSet
+	TemplateEdit      *TemplateEdit    // nil unless the pod template was changed by hand
+	DeclaredRevisions desired.ByInputs // the pod templates as the operator wrote them
+	DeclaredImages    desired.ByInputs // their images before admission
 
 	Invitation         *invitation.Invitation // the invitation to this chain; nil if there is none
 	InvitedBlock       desired.TrustedBlock   // its trusted block; zero without one, or if a recovery may have undone it

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -14,6 +15,7 @@ import (
 type PodTemplate struct {
 	*Cluster
 	templates             desired.Templates
+	images                desired.ByInputs
 	chain                 *Chain
 	TLS                   TLS
 	serviceAccountMissing bool
@@ -24,10 +26,20 @@ func (o *Observation) PodTemplate() *PodTemplate {
 	return &PodTemplate{
 		Cluster:               o.Cluster(),
 		templates:             o.Templates,
+		images:                o.DeclaredImages,
 		chain:                 o.Chain,
 		TLS:                   o.TLS,
 		serviceAccountMissing: o.ServiceAccountMissing,
 	}
+}
+
+// DeclaredImage is the image of the template before admission, which may add a mirror or a digest; empty without a
+// StatefulSet.
+func (pt *PodTemplate) DeclaredImage() string {
+	if pt.StatefulSet == nil {
+		return ""
+	}
+	return cmp.Or(pt.images[pt.LiveTemplate().Inputs], pt.TemplateImage())
 }
 
 // KeptServiceAccount is the account that the pods keep while the declared one is missing; otherwise empty.
@@ -49,6 +61,8 @@ type TemplateEdit struct {
 	Fields   []string
 	Original *corev1.PodTemplateSpec // nil if the history of the StatefulSet no longer has it
 	Revision int64                   // the number of original in that history
+	// Unchecked is why the API server has not told whether admission has made the change; empty if it has.
+	Unchecked string
 }
 
 // Waits names an object without which pods of the declared template could not start; empty if there is none.

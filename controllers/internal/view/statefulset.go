@@ -1,6 +1,8 @@
 package view
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
@@ -43,4 +45,27 @@ func (cl *Cluster) LiveTemplate() *desired.Template {
 func (cl *Cluster) HasNewest(v *Pod, t desired.Templates) bool {
 	newest := cl.StatefulSet.Status.UpdateRevision
 	return v.Revision == newest || t.Good.Is(newest) && t.Good.Is(v.Revision)
+}
+
+// Renewed is the good template under another revision, for which its pods need no restart. That revision may be unknown yet.
+func (cl *Cluster) Renewed(good *desired.Template, revision string) *desired.Template {
+	renewed := &desired.Template{Revision: revision, Inputs: good.Inputs}
+	if good.Revision != "" {
+		renewed.Same = []string{good.Revision}
+	}
+	for _, v := range cl.Pods {
+		if good.Is(v.Revision) && !slices.Contains(renewed.Same, v.Revision) {
+			renewed.Same = append(renewed.Same, v.Revision)
+		}
+	}
+	return renewed
+}
+
+// HasNewestImage reports whether a pod has the image of the newest template. Admission may rename the images of pods, so it
+// also compares with the pods of that template.
+func (cl *Cluster) HasNewestImage(v *Pod, t desired.Templates) bool {
+	image := desired.ImageOf(&v.Pod.Spec)
+	return image == cl.TemplateImage() || slices.ContainsFunc(cl.Pods, func(other *Pod) bool {
+		return cl.HasNewest(other, t) && desired.ImageOf(&other.Pod.Spec) == image
+	})
 }

@@ -46,13 +46,21 @@ func (s *Syncer) DeleteEmptyClaims(
 // isOutdatedClaim reports whether a claim was created for an earlier network of this name, or for another spec.storage.
 func isOutdatedClaim(n *v1alpha1.PoSNetwork, c *corev1.PersistentVolumeClaim) bool {
 	want := desired.Claim(n, 0, desired.VolumeSize(n))
-	createdFor, known := c.Annotations[desired.StorageAnnotation]
-	otherSpec := known && createdFor != want.Annotations[desired.StorageAnnotation]
+	_, known := c.Annotations[desired.StorageAnnotation]
+	otherSpec := known && !isCreatedAs(want, c)
 	return c.CreationTimestamp.Before(&n.CreationTimestamp) || otherStorage(want, c) || otherSpec
+}
+
+// isCreatedAs reports whether a claim was created for the declared storage, whatever admission has made of it.
+func isCreatedAs(want, c *corev1.PersistentVolumeClaim) bool {
+	return c.Annotations[desired.StorageAnnotation] == want.Annotations[desired.StorageAnnotation]
 }
 
 // otherStorage reports whether a claim asks for another storage class or access mode than the declared one.
 func otherStorage(want, c *corev1.PersistentVolumeClaim) bool {
+	if isCreatedAs(want, c) {
+		return false
+	}
 	class := want.Spec.StorageClassName
 	otherClass := class != nil && (c.Spec.StorageClassName == nil || *class != *c.Spec.StorageClassName)
 	return otherClass || !slices.Equal(want.Spec.AccessModes, c.Spec.AccessModes)
@@ -61,11 +69,23 @@ func otherStorage(want, c *corev1.PersistentVolumeClaim) bool {
 // EnsureClaims updates the volume claims, and creates missing ones before the StatefulSet controller does: its template
 // has the size, the storage class and the metadata with which the network was created.
 func (s *Syncer) EnsureClaims(ctx context.Context, in *Input, plan ClaimPlan) (problem.List, error) {
-	if err := s.syncClaimMetadata(ctx, in); err != nil {
-		return in.tolerateRefusedClaim(err)
+	ofMetadata, err := in.tolerateRefusedClaim(s.syncClaimMetadata(ctx, in))
+	if kube.Classify(err) == kube.ClassFailed && in.Genesis != nil { // as while a webhook is down; no pod needs the metadata
+		temporary := kube.Refused(err)
+		temporary.Transient = true
+		ofMetadata, err = problem.List{temporary}, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+
+	ofNew, err := in.tolerateRefusedClaim(s.createClaims(ctx, in, plan))
+	return append(ofMetadata, ofNew...), err
+}
+
+func (s *Syncer) createClaims(ctx context.Context, in *Input, plan ClaimPlan) error {
 	if plan.Stopped {
-		return nil, nil
+		return nil
 	}
 
 	for ordinal := range plan.Replicas {
@@ -76,10 +96,10 @@ func (s *Syncer) EnsureClaims(ctx context.Context, in *Input, plan ClaimPlan) (p
 			continue
 		}
 		if err := s.createClaim(ctx, desired.Claim(in.Network, ordinal, plan.Size)); err != nil {
-			return in.tolerateRefusedClaim(err)
+			return kube.WithRemedy(err, "correct spec.storage")
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // tolerateRefusedClaim turns a refused write of a claim into a problem if there is a chain, which needs the next steps.

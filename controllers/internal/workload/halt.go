@@ -22,7 +22,7 @@ func (in *Input) mayEndHalt(now time.Time) bool {
 		return true
 	}
 
-	hasOtherImage := func(v *view.Pod) bool { return desired.ImageOf(&v.Pod.Spec) != in.TemplateImage() }
+	hasOtherImage := func(v *view.Pod) bool { return !in.HasNewestImage(v, in.Templates) }
 	available := apimeta.FindStatusCondition(in.Network.Status.Conditions, v1alpha1.ConditionAvailable)
 	if available == nil || !slices.ContainsFunc(in.Pods, hasOtherImage) {
 		return false
@@ -33,10 +33,11 @@ func (in *Input) mayEndHalt(now time.Time) bool {
 	return changedInHalt || now.Sub(haltedAt) >= longHalt
 }
 
-// recordImageChange gives want the time at which the image of the StatefulSet has last changed, if it ever has.
-func (in *Input) recordImageChange(want *appsv1.StatefulSet, now time.Time) {
+// recordImageChange gives want the time at which the image of the StatefulSet has last changed, if it ever has. image is
+// the declared one of want.
+func (in *Input) recordImageChange(want *appsv1.StatefulSet, image string, now time.Time) {
 	changedAt := in.StatefulSet.Annotations[desired.ImageChangedAnnotation]
-	if desired.ImageOf(&want.Spec.Template.Spec) != in.TemplateImage() {
+	if image != in.PodTemplate.DeclaredImage() {
 		changedAt = now.UTC().Format(time.RFC3339)
 	}
 	if changedAt != "" {

@@ -2,6 +2,9 @@ package workload
 
 import (
 	"cmp"
+	"maps"
+
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
 )
@@ -27,5 +30,20 @@ func (in *Input) DecideImage(own string) (image, byDefault string) {
 
 // runningImage is the image that the network runs; empty before its first pod.
 func (in *Input) runningImage() string {
-	return cmp.Or(in.TemplateImage(), in.Network.Status.Image)
+	return cmp.Or(in.PodTemplate.DeclaredImage(), in.Network.Status.Image)
+}
+
+// recordImages gives want the declared images, and returns that of its template. Only a template that is written now gets
+// an entry: the one of an earlier operator stays as it is, and so do the pods beside the nodes.
+func (in *Input) recordImages(want *appsv1.StatefulSet, plan desired.Input) (declared string) {
+	images := desired.ByInputs{}
+	maps.Copy(images, in.DeclaredImages)
+
+	inputs := want.Annotations[desired.PodInputsAnnotation]
+	isNew := in.StatefulSet == nil || inputs != in.LiveTemplate().Inputs
+	if isNew && inputs == desired.PodInputs(plan) {
+		images[inputs] = plan.Image
+	}
+	images.Annotate(want, desired.DeclaredImagesAnnotation)
+	return cmp.Or(images[inputs], desired.ImageOf(&want.Spec.Template.Spec))
 }

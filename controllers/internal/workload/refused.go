@@ -34,16 +34,18 @@ type retry struct {
 
 func wasRefused(t *desired.Template) bool { return t != nil && t.Refused }
 
-// retryRefused returns nil once the pods of a refused template would be admitted, and until then the template with the
-// present reason. It returns any other template unchanged. want is the StatefulSet as the spec declares it.
-func (s *Syncer) retryRefused(ctx context.Context, in *Input, failed *desired.Template, want *appsv1.StatefulSet) *desired.Template {
+// retryRefused returns nil and its evidence once the pods of a refused template would be admitted, and until then the
+// template with the present reason. It returns any other template unchanged. want is the StatefulSet as the spec declares it.
+func (s *Syncer) retryRefused(
+	ctx context.Context, in *Input, failed *desired.Template, want *appsv1.StatefulSet,
+) (*desired.Template, retry) {
 	m, now := s.Memory, s.Now()
 	if !wasRefused(failed) || in.LiveTemplate().Inputs == failed.Inputs {
 		m.lastDryRun = now // the missing pod first returns on the reverted template
-		return failed
+		return failed, retry{}
 	}
 	if now.Sub(m.lastDryRun) < dryRunInterval {
-		return failed
+		return failed, retry{}
 	}
 	m.lastDryRun = now
 
@@ -53,25 +55,32 @@ func (s *Syncer) retryRefused(ctx context.Context, in *Input, failed *desired.Te
 	}
 	if err != nil { // it must not keep the StatefulSet from being applied
 		s.Objects.Log.WarnContext(ctx, "The dry run of a refused pod has failed", "reason", "DryRunFailed", "error", err)
-		return failed
+		return failed, retry{}
 	}
 	if refusal != "" {
 		stillRefused := *failed
 		stillRefused.Why = refusalPrefix + refusal
-		return &stillRefused
+		return &stillRefused, retry{}
 	}
 
 	// A policy may admit the dry run and refuse the real pod. That must not stop a validator again and again.
 	evidence := retry{inputs: failed.Inputs, estimated: estimated}
 	if evidence == m.lastRetry {
-		return failed
+		return failed, retry{}
+	}
+	return nil, evidence
+}
+
+// recordResumption remembers and announces a retry, once the StatefulSet has its template. The zero value is no retry.
+func (s *Syncer) recordResumption(in *Input, evidence retry) {
+	if evidence == (retry{}) {
+		return
 	}
 	if in.MissingSince.IsZero() {
-		m.lastRetry = evidence
+		s.Memory.lastRetry = evidence
 	}
 	s.Objects.Eventf(nil, corev1.EventTypeNormal, "RolloutResumed", "ReplacePod",
 		"Resuming the rollout: quotas and admission policies now admit pods of the new template")
-	return nil
 }
 
 // dryRun returns why the pods could not be replaced by those of want; empty if they could. See [retry] for estimated.

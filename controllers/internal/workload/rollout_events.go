@@ -55,15 +55,17 @@ func (s *Syncer) describeChanges(ctx context.Context, in *Input, v *view.Pod) []
 	return slices.Concat(withValues, others)
 }
 
-// emitImageChange names both images, if the StatefulSet has just got another one. failed may be nil.
-func (s *Syncer) emitImageChange(in *Input, to string, failed *desired.Template) {
-	from := in.TemplateImage()
+// emitImageChange names both images, if the StatefulSet has just got another one. admitted is what admission has made of
+// the declared image to. failed may be nil.
+func (s *Syncer) emitImageChange(in *Input, to, admitted string, failed *desired.Template) {
+	from := in.PodTemplate.DeclaredImage()
+	bySpec := desired.Image(in.Network, from)
 	switch {
-	case from == to:
+	case from == to || admitted == in.TemplateImage():
 	case failed != nil:
 		s.Objects.Eventf(nil, corev1.EventTypeWarning, "ImageReverted", "ReplacePod",
 			"Reverted the image from %s to %s, because the rollout is blocked", from, to)
-	case desired.Image(in.Network, from) != to: // a part changes that the spec leaves out
+	case bySpec != to && bySpec != admitted: // a part changes that the spec leaves out
 		s.Objects.Eventf(nil, corev1.EventTypeWarning, "ImageChanged", "ReplacePod",
 			"Changed the image from %s to the network's default %s, because spec.image no longer sets it; "+
 				"an older release may refuse the nodes' data, so set spec.image in the manifest that you apply", from, to)

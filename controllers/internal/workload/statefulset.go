@@ -17,45 +17,75 @@ import (
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
-// applyStatefulSet applies the StatefulSet, after the volume claims that its pods need.
-func (s *Syncer) applyStatefulSet(
-	ctx context.Context, in *Input, change Change, want *appsv1.StatefulSet,
-) (view.TemplateResult, problem.List, error) {
-	plan, templates := change.Plan, change.Templates
-	result := view.TemplateResult{Templates: templates}
+// Plan is what the objects of a network are to be.
+type Plan struct {
+	Input       desired.Input // without the trusted block
+	SpecInvalid bool          // the pod template must not change
+	Waits       bool          // pods of the declared template could not start, see Waits
+	HasGenesis  bool
+}
+
+// Change is a plan with what the earlier steps of a reconcile add to it.
+type Change struct {
+	Plan      Plan
+	Templates desired.Templates // the good and the failed pod template, as decided
+	// EnsureClaims runs right before the StatefulSet is written, since its pods must not create their own claims.
+	EnsureClaims func(context.Context) (problem.List, error)
+}
+
+// ApplyStatefulSet applies the StatefulSet, after the volume claims that its pods need. Its results are valid after an
+// error too.
+func (s *Syncer) ApplyStatefulSet(ctx context.Context, in *Input, change Change) (view.TemplateResult, problem.List, error) {
+	plan := change.Plan
+	unchanged := view.TemplateResult{Templates: change.Templates}
+	want, err := desired.StatefulSet(plan.Input)
+	if err != nil {
+		return unchanged, nil, problem.Blocked(v1alpha1.ReasonInvalidSpec, "%v", err)
+	}
 	if in.StatefulSet == nil && plan.SpecInvalid && !plan.HasGenesis {
-		return result, nil, nil // the genesis would keep the result of a wrong spec permanently
+		return unchanged, nil, nil // the genesis would keep the result of a wrong spec permanently
 	}
 	if in.StatefulSet == nil && plan.Waits {
-		return result, nil, nil
+		return unchanged, nil, nil
 	}
 
 	claimProblems, err := change.EnsureClaims(ctx)
 	if err != nil {
-		return result, nil, err
+		return unchanged, claimProblems, err
 	}
 
 	if in.StatefulSet == nil {
+		in.recordImages(want, plan.Input)
 		found, err := s.Objects.Apply(ctx, want)
-		return result, slices.Concat(claimProblems, found), err
+		return unchanged, slices.Concat(claimProblems, found), err
 	}
+	result, found, err := s.updateStatefulSet(ctx, in, change, want)
+	return result, slices.Concat(claimProblems, found), err
+}
 
-	if text := in.DeclaredRevisions.Text(); text != "" {
-		want.Annotations[desired.DeclaredRevisionsAnnotation] = text
-	}
+// updateStatefulSet gives an existing StatefulSet the values of want, with the pod template that it is to have now.
+func (s *Syncer) updateStatefulSet(
+	ctx context.Context, in *Input, change Change, want *appsv1.StatefulSet,
+) (view.TemplateResult, problem.List, error) {
+	plan := change.Plan
+	result := view.TemplateResult{Templates: change.Templates}
+	in.DeclaredRevisions.Annotate(want, desired.DeclaredRevisionsAnnotation)
 	blocked, err := s.checkNewTemplate(ctx, in, plan, want)
 	if err != nil {
-		return result, claimProblems, err
+		return result, nil, err
 	}
+
 	frozen := plan.SpecInvalid || plan.Waits || len(blocked) > 0
+	templates, resumed := s.reviewFailed(ctx, in, change.Templates, frozen, want)
 	result.Templates, err = s.chooseTemplate(ctx, in, templates, frozen, want)
 	if err != nil {
-		return result, claimProblems, err
+		return result, blocked, err
 	}
 	if text := result.Text(); text != "" {
 		want.Annotations[desired.TemplatesAnnotation] = text
 	}
-	in.recordImageChange(want, s.Now())
+	image := in.recordImages(want, plan.Input)
+	in.recordImageChange(want, image, s.Now())
 	// volumeClaimTemplates are immutable, and another version may render them differently.
 	want.Spec.VolumeClaimTemplates = in.StatefulSet.Spec.VolumeClaimTemplates
 	result.Changing = want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]
@@ -64,16 +94,17 @@ func (s *Syncer) applyStatefulSet(
 	if result.Changing {
 		base, err = s.discardTemplateEdit(ctx, in)
 		if err != nil {
-			return result, claimProblems, err
+			return result, blocked, err
 		}
 	}
 
 	// The template and the records in want come from a read that may be seconds old.
-	found, err := s.Objects.ApplyOver(ctx, want, &base.ObjectMeta)
+	stored, found, err := s.Objects.ApplyOver(ctx, want, &base.ObjectMeta)
 	if err == nil && len(found) == 0 {
-		s.emitImageChange(in, desired.ImageOf(&want.Spec.Template.Spec), result.Failed)
+		s.recordResumption(in, resumed)
+		s.emitImageChange(in, image, desired.ImageOf(&stored.(*appsv1.StatefulSet).Spec.Template.Spec), result.Failed)
 	}
-	return result, slices.Concat(claimProblems, blocked, found), err
+	return result, slices.Concat(blocked, found), err
 }
 
 // checkNewTemplate reports an object that the template in want lacks, if it is new and would replace the pods of a
@@ -105,7 +136,10 @@ func (s *Syncer) DisableRollingUpdate(ctx context.Context, set *appsv1.StatefulS
 	}
 	next := set.DeepCopy()
 	next.Spec.UpdateStrategy = appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType}
-	return next, s.Objects.Patch(ctx, set, next)
+	if err := s.Objects.Patch(ctx, set, next); err != nil {
+		return set, err
+	}
+	return next, nil
 }
 
 // retriggerInterval is how often the StatefulSet controller is asked to create missing pods. Its own backoff reaches
@@ -119,7 +153,6 @@ func (s *Syncer) RetryMissingPods(ctx context.Context, in *Input) error {
 	if in.StatefulSet == nil || !missingForLong || now.Sub(m.retriggered) < retriggerInterval {
 		return nil
 	}
-	m.retriggered = now
 
 	set := &appsv1.StatefulSet{}
 	if err := s.Objects.Cache.Get(ctx, client.ObjectKeyFromObject(in.StatefulSet), set); err != nil {
@@ -127,5 +160,9 @@ func (s *Syncer) RetryMissingPods(ctx context.Context, in *Input) error {
 	}
 	next := set.DeepCopy()
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, desired.RetriggeredAnnotation, now.UTC().Format(time.RFC3339))
-	return s.Objects.Patch(ctx, set, next)
+	if err := s.Objects.Patch(ctx, set, next); err != nil {
+		return err
+	}
+	m.retriggered = now
+	return nil
 }

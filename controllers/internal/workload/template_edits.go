@@ -30,6 +30,11 @@ func (in *Input) DiagnoseTemplateEdit(templates view.TemplateResult) (found prob
 	if edit == nil || templates.Changing {
 		return nil
 	}
+	if edit.Unchecked != "" {
+		found.Add(v1alpha1.ReasonObjectRefused, "a dry run of StatefulSet %s fails: %s", name, problem.Truncate(edit.Unchecked, maxCause))
+		found[0].Transient = true
+		return found
+	}
 
 	undo := fmt.Sprintf("kubectl rollout undo statefulset/%s --to-revision=%d", name, edit.Revision)
 	if edit.Original == nil {

@@ -14,6 +14,19 @@ import (
 	"github.com/posnet/posnet/controllers/policy"
 )
 
+// reviewFailed returns the templates without a failed one that is to be tried again. resumed is why, if it was refused.
+func (s *Syncer) reviewFailed(
+	ctx context.Context, in *Input, t desired.Templates, frozen bool, want *appsv1.StatefulSet,
+) (reviewed desired.Templates, resumed retry) {
+	if t.Failed != nil && t.Failed.Inputs != want.Annotations[desired.PodInputsAnnotation] {
+		t.Failed = nil // the spec has changed: try the new template at once
+	}
+	if !frozen {
+		t.Failed, resumed = s.retryRefused(ctx, in, t.Failed, want)
+	}
+	return t, resumed
+}
+
 // chooseTemplate gives want the pod template that the StatefulSet is to have now, and returns the templates to record:
 //
 //   - the live one if frozen is set;
@@ -26,12 +39,6 @@ func (s *Syncer) chooseTemplate(
 ) (desired.Templates, error) {
 	inputs := want.Annotations[desired.PodInputsAnnotation]
 	live := in.StatefulSet.Annotations[desired.PodInputsAnnotation]
-	if t.Failed != nil && t.Failed.Inputs != inputs {
-		t.Failed = nil // the spec has changed: try the new template at once
-	}
-	if !frozen {
-		t.Failed = s.retryRefused(ctx, in, t.Failed, want)
-	}
 
 	switch {
 	case frozen:
@@ -84,13 +91,7 @@ func (in *Input) renewMetadata(good *desired.Template, want *appsv1.StatefulSet)
 	}
 
 	want.Spec.Template = *next
-	renewed := &desired.Template{Inputs: good.Inputs, Same: []string{good.Revision}}
-	for _, v := range in.Pods {
-		if good.Is(v.Revision) && !slices.Contains(renewed.Same, v.Revision) {
-			renewed.Same = append(renewed.Same, v.Revision)
-		}
-	}
-	return renewed
+	return in.Renewed(good, "")
 }
 
 func keepTemplate(want, live *appsv1.StatefulSet) {
@@ -176,7 +177,7 @@ func (in *Input) failedTemplate(t desired.Templates, rollout policy.RolloutDecis
 
 // hasUpgradedPod reports whether a pod votes with the newest image, and a return to the good template would downgrade it.
 func (in *Input) hasUpgradedPod(good *desired.Template) bool {
-	hasNewestImage := func(v *view.Pod) bool { return desired.ImageOf(&v.Pod.Spec) == in.TemplateImage() }
+	hasNewestImage := func(v *view.Pod) bool { return in.HasNewestImage(v, in.Templates) }
 	goodIsOlder := slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return good.Is(v.Revision) && !hasNewestImage(v) })
 	return goodIsOlder && slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return v.Voting() && hasNewestImage(v) })
 }

@@ -29,7 +29,8 @@ type Input struct {
 	ServiceAccountMissing bool
 	TerminatingPods       []*corev1.Pod
 	TemplateEdit          *view.TemplateEdit
-	DeclaredRevisions     desired.DeclaredRevisions
+	DeclaredRevisions     desired.ByInputs
+	DeclaredImages        desired.ByInputs
 	Account               *chainclient.Account
 	TreasuryKey           *keys.PrivateKey
 }

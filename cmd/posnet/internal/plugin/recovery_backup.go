@@ -59,7 +59,8 @@ func (p *planner) survey(ctx context.Context) (*progress.Survey, error) {
 
 	writer := "deployment/" + p.network.Metadata.Name + "-backup"
 	var args []string // archive write URL ...
-	err := p.cluster.kubectlJSON(ctx, &args, "get", writer, "--output=jsonpath={.spec.template.spec.containers[0].args}")
+	err := p.cluster.kubectlJSON(ctx, &args, "get", writer,
+		"--output=jsonpath={.spec.template.spec.containers[?(@.name=='backup')].args}")
 	if err != nil {
 		return nil, err
 	}

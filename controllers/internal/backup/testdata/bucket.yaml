@@ -4,6 +4,8 @@ data:
   recovery.json: '{"records":[]}'
 kind: ConfigMap
 metadata:
+  annotations:
+    posnet.dev/placement: '{"image":"posnet:v1","nodeSelector":{"disk":"ssd","kubernetes.io/os":"linux"},"tolerations":[{"key":"dedicated"},{"key":"node.kubernetes.io/unreachable","operator":"Exists","effect":"NoExecute","tolerationSeconds":20},{"key":"node.kubernetes.io/not-ready","operator":"Exists","effect":"NoExecute","tolerationSeconds":20}]}'
   labels:
     app.kubernetes.io/component: backup
     app.kubernetes.io/instance: web

@@ -1,0 +1,284 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+// This file has what the platform of a company does to the writes of an operator.
+
+// admission passes each write through w.admit.
+func (w *fakeCluster) admission() interceptor.Funcs {
+	return interceptor.Funcs{
+		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
+			if err := w.admitted(o); err != nil {
+				return err
+			}
+			return c.Create(ctx, o, opts...)
+		},
+		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			if err := w.admitted(o); err != nil {
+				return err
+			}
+			return c.Patch(ctx, o, p, opts...)
+		},
+		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
+			if err := w.admitted(o.DeepCopyObject().(client.Object)); err != nil {
+				return err
+			}
+			return c.Delete(ctx, o, opts...)
+		},
+		Apply: func(ctx context.Context, c client.WithWatch, config runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
+			if w.admit == nil {
+				return c.Apply(ctx, config, opts...)
+			}
+			request := config.(runtime.Unstructured)
+			o, err := testScheme.New((&unstructured.Unstructured{Object: request.UnstructuredContent()}).GroupVersionKind())
+			w.must(err)
+			w.must(runtime.DefaultUnstructuredConverter.FromUnstructured(request.UnstructuredContent(), o))
+			if err := w.admitted(o.(client.Object)); err != nil {
+				return err
+			}
+
+			content, err := desired.Manifest(o.(client.Object))
+			w.must(err)
+			request.SetUnstructuredContent(content)
+			return c.Apply(ctx, config, opts...)
+		},
+	}
+}
+
+func (w *fakeCluster) admitted(o client.Object) error {
+	if w.admit == nil {
+		return nil
+	}
+	_, served, err := w.objects.resource(o)
+	w.must(err)
+	return w.admit(served.Resource, o)
+}
+
+// policyText is in each refusal of the platform.
+const policyText = "not in this company"
+
+func denied(resource string, o client.Object) error {
+	return apierrors.NewForbidden(schema.GroupResource{Resource: resource}, o.GetName(),
+		errors.New("ValidatingAdmissionPolicy 'platform' with binding 'platform' denied request: "+policyText))
+}
+
+func webhookDown() error { return apierrors.NewInternalError(errors.New("failed calling webhook")) }
+
+func containerOf(pod *corev1.PodSpec, name string) *corev1.Container {
+	return &pod.Containers[slices.IndexFunc(pod.Containers, func(c corev1.Container) bool { return c.Name == name })]
+}
+
+// adjust changes an object as Kyverno, Autopilot and a mesh together would. A second call changes nothing.
+func adjust(object client.Object) {
+	labels := map[string]string{"cost-center": "7"}
+	for key, value := range object.GetLabels() {
+		labels[key] = value
+	}
+	object.SetLabels(labels)
+
+	switch typed := object.(type) {
+	case *appsv1.StatefulSet:
+		adjustTemplate(&typed.Spec.Template)
+		typed.Spec.RevisionHistoryLimit = new(int32(9))
+	case *appsv1.Deployment:
+		adjustTemplate(&typed.Spec.Template)
+	case *batchv1.CronJob:
+		adjustTemplate(&typed.Spec.JobTemplate.Spec.Template)
+	case *corev1.Pod:
+		if typed.ResourceVersion == "" { // the containers of a pod are immutable
+			adjustPod(&typed.Spec)
+		}
+	case *corev1.ServiceAccount:
+		typed.AutomountServiceAccountToken = new(true)
+	case *corev1.Service:
+		typed.Spec.Ports[0].TargetPort.StrVal = "mesh"
+	case *corev1.PersistentVolumeClaim:
+		if typed.ResourceVersion == "" {
+			typed.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
+		}
+	case *networkingv1.Ingress:
+		typed.Spec.Rules[0].Host = "ledger.apps.example.com"
+	case *networkingv1.NetworkPolicy:
+		typed.Spec.Ingress[0].Ports = nil
+	case *policyv1.PodDisruptionBudget:
+		typed.Spec.UnhealthyPodEvictionPolicy = new(policyv1.IfHealthyBudget)
+	}
+}
+
+func adjustTemplate(template *corev1.PodTemplateSpec) {
+	metav1.SetMetaDataLabel(&template.ObjectMeta, "cost-center", "7")
+	adjustPod(&template.Spec)
+}
+
+// adjustPod raises requests, names a mirror and a digest, adds a toleration, and puts a sidecar first.
+func adjustPod(pod *corev1.PodSpec) {
+	if pod.Containers[0].Name != "agent" {
+		pod.Containers = slices.Insert(pod.Containers, 0, corev1.Container{Name: "agent", Image: "mirror/agent:1"})
+		pod.Tolerations = append(pod.Tolerations, corev1.Toleration{Key: corev1.LabelArchStable, Value: "amd64"})
+	}
+	own := &pod.Containers[1]
+	if least := resource.MustParse("250m"); own.Resources.Requests.Cpu().Cmp(least) < 0 {
+		own.Resources.Requests[corev1.ResourceCPU] = least
+	}
+	if !strings.HasPrefix(own.Image, "mirror/") {
+		own.Image = "mirror/" + own.Image + "@sha256:0123"
+	}
+}
+
+// companyCluster has a network with every kind of object, and runs the pods of its Deployments.
+type companyCluster struct {
+	*backedUpCluster
+	log *operatorLog
+}
+
+// newCompanyCluster has not reconciled yet.
+func newCompanyCluster(t *testing.T) *companyCluster {
+	t.Helper()
+	w := &companyCluster{backedUpCluster: &backedUpCluster{stored: 5}, log: &operatorLog{t: t}}
+	w.r, w.privateNodes = newFakeCluster(t, `{
+		api: {requireToken: true, ingress: {host: ledger.example.com}},
+		backup: {url: "s3://chains/demo", credentialsSecret: bucket, recipients: [`+backupRecipient+`], verify: {}},
+		desks: [{name: finance, accounts: [`+acme+`], ingress: {host: desk.example.com}}]}`).privateOperator()
+	w.restart()
+	w.putSecret("bucket", map[string]string{"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "key"})
+	return w
+}
+
+// restart replaces the operator by one without memory.
+func (w *companyCluster) restart() {
+	w.restartOperator()
+	w.r.Log = w.log.logger()
+}
+
+// round lets the operator and Kubernetes act once. The operator may fail, but must not take a validator that the chain needs.
+func (w *companyCluster) round() {
+	w.t.Helper()
+	hasBegun, before := w.network().Status.GenesisHash != "", len(w.readyPods())
+	_ = w.reconcile(w.r)
+	if after := len(w.readyPods()); hasBegun && after < before && after < 3 {
+		w.t.Fatalf("the operator has left %d of %d ready validators", after, before)
+	}
+
+	w.kubernetes()
+	w.runDeployment(writerName)
+	w.runDeployment(deskName)
+	w.clock = w.clock.Add(15 * time.Second)
+}
+
+// runDeployment replaces the pod of a Deployment if its template has changed.
+func (w *companyCluster) runDeployment(name string) {
+	w.t.Helper()
+	d, pod := &appsv1.Deployment{}, &corev1.Pod{}
+	if !w.get(name, d) {
+		return
+	}
+	template := d.Spec.Template
+	const inputs = v1alpha1.Group + "/inputs"
+	if w.get(name, pod) {
+		if equality.Semantic.DeepEqual(pod.Spec, template.Spec) && pod.Annotations[inputs] == template.Annotations[inputs] {
+			return
+		}
+		w.must(w.api.Delete(w.t.Context(), pod))
+	}
+
+	pod = &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
+	pod.Namespace, pod.Name, pod.UID = testNamespace, name, w.uid()
+	w.must(w.api.Create(w.t.Context(), pod))
+	pod.Status = corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "10.9.9.9"}
+	for _, c := range pod.Spec.Containers {
+		running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{Name: c.Name, Ready: true, State: running})
+	}
+	w.must(w.api.Status().Update(w.t.Context(), pod))
+}
+
+// until runs rounds until a condition holds.
+func (w *companyCluster) until(what string, holds func() bool) {
+	w.t.Helper()
+	for range 50 {
+		if w.round(); holds() {
+			return
+		}
+	}
+	w.t.Fatalf("it does not happen that %s:\n%s", what, w.messages())
+}
+
+// messages are those of all conditions.
+func (w *companyCluster) messages() (text string) {
+	for _, c := range w.network().Status.Conditions {
+		text += c.Type + " " + string(c.Status) + " " + c.Reason + ": " + c.Message + "\n"
+	}
+	return text
+}
+
+// isWell reports whether the status has nothing to report.
+func (w *companyCluster) isWell() bool {
+	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionBackedUp, v1alpha1.ConditionDesksReady} {
+		if w.condition(kind).Status != metav1.ConditionTrue {
+			return false
+		}
+	}
+	status := w.network().Status
+	return status.Reason == v1alpha1.ReasonStable && status.Warning == "" && status.ObservedGeneration == w.network().Generation
+}
+
+// settle ends with a network that is well, and checks that neither this operator nor a new one writes anything then.
+func (w *companyCluster) settle() {
+	w.t.Helper()
+	w.until("the network is well", w.isWell)
+	for range 3 {
+		w.round()
+	}
+
+	var writes []string
+	w.before = func(call string) error {
+		isRead := strings.HasPrefix(call, "get ") || strings.HasPrefix(call, "list ")
+		if !isRead && call != "patch status" { // which has the height
+			writes = append(writes, call)
+		}
+		return nil
+	}
+	w.round()
+	w.restart()
+	w.round()
+	w.before = nil
+	if len(writes) > 0 || !w.isWell() {
+		w.t.Errorf("at rest the operator has written %v:\n%s", writes, w.messages())
+	}
+}
+
+// companionPods are the UIDs of the pods beside the nodes.
+func (w *companyCluster) companionPods() (uids []types.UID) {
+	for _, name := range []string{writerName, deskName} {
+		pod := &corev1.Pod{}
+		w.get(name, pod)
+		uids = append(uids, pod.UID)
+	}
+	return uids
+}

@@ -1,0 +1,113 @@
+package kube
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// admittedAnnotation is on an object whose values admission has replaced, such as an image or a request. It is a hash of
+// the manifest and of the API server's answer to it. While the object has that hash, another write would change nothing.
+const admittedAnnotation = v1alpha1.Group + "/admitted"
+
+// differingPath is where an object differs from its manifest; "" if it has the manifest's values, or those that admission
+// has made of them.
+func differingPath(manifest *unstructured.Unstructured, live desired.Object) (string, error) {
+	have, err := desired.Manifest(live)
+	if err != nil {
+		return "", err
+	}
+	at := missingPath(manifest.Object, have, "")
+	if at == "" {
+		return "", nil
+	}
+
+	hash, err := admittedHash(manifest, live)
+	if err != nil || hash == live.GetAnnotations()[admittedAnnotation] {
+		return "", err
+	}
+	return at, nil
+}
+
+// recordAdmission annotates an object that has just been applied, if admission has replaced values. After a crash before
+// that, the next reconcile applies it again.
+func (k *Objects) recordAdmission(ctx context.Context, manifest *unstructured.Unstructured, answer desired.Object) error {
+	at, err := differingPath(manifest, answer)
+	if err != nil || at == "" {
+		return err
+	}
+	hash, err := admittedHash(manifest, answer)
+	if err != nil {
+		return err
+	}
+
+	next := answer.DeepCopyObject().(desired.Object)
+	meta := metav1.ObjectMeta{Annotations: next.GetAnnotations()}
+	metav1.SetMetaDataAnnotation(&meta, admittedAnnotation, hash)
+	next.SetAnnotations(meta.Annotations)
+
+	// It needs no optimistic lock: the hash does not fit an object that was changed meanwhile.
+	if err := k.Writer("patch", next).Patch(ctx, next, client.MergeFrom(answer), client.FieldOwner(FieldOwner)); err != nil {
+		return fmt.Errorf("annotate %s: %w", ObjectName(answer), err)
+	}
+	return nil
+}
+
+// admittedHash is the value of [admittedAnnotation]. It leaves out the metadata that the API server and other controllers
+// change by themselves.
+func admittedHash(manifest *unstructured.Unstructured, stored desired.Object) (string, error) {
+	content, err := desired.Manifest(stored)
+	if err != nil {
+		return "", err
+	}
+	delete(content, "metadata")
+
+	declared := manifest.GetAnnotations()
+	annotations := maps.Clone(stored.GetAnnotations())
+	maps.DeleteFunc(annotations, func(key, _ string) bool {
+		_, isDeclared := declared[key]
+		return !isDeclared
+	})
+
+	text, err := json.Marshal([]any{declared[appliedAnnotation], content, annotations, stored.GetLabels(), stored.GetOwnerReferences()})
+	if err != nil {
+		return "", fmt.Errorf("hash %s: %w", ObjectName(stored), err)
+	}
+	return chain.Sum(text).String()[:16], nil
+}
+
+// missingPath is the path of the first value in want that have lacks; "" if have covers want. Each element of a list
+// must be covered by some element. Additional values in have are defaults, or set by others.
+func missingPath(want, have any, path string) string {
+	switch w := want.(type) {
+	case map[string]any:
+		h, _ := have.(map[string]any)
+		for _, k := range slices.Sorted(maps.Keys(w)) {
+			if at := missingPath(w[k], h[k], path+"."+k); at != "" {
+				return at
+			}
+		}
+	case []any:
+		h, _ := have.([]any)
+		for i, v := range w {
+			if !slices.ContainsFunc(h, func(candidate any) bool { return missingPath(v, candidate, path) == "" }) {
+				return fmt.Sprintf("%s[%d]", path, i)
+			}
+		}
+	default:
+		if want != have {
+			return path
+		}
+	}
+	return ""
+}
