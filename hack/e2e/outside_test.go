@@ -7,6 +7,7 @@ import (
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
+	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/base64"
@@ -41,6 +42,21 @@ func (e *env) listenForPods(t *testing.T) net.Listener {
 	listener, err := net.Listen("tcp", netip.AddrPortFrom(e.hostIP(t), 0).String())
 	must(t, err)
 	return listener
+}
+
+// selfSignedFor is the configuration of a server at an address.
+func selfSignedFor(t *testing.T, address netip.Addr) *tls.Config {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	must(t, err)
+	template := &x509.Certificate{
+		IPAddresses: []net.IP{address.AsSlice()},
+		NotBefore:   time.Now().Add(-time.Minute),
+		NotAfter:    time.Now().Add(24 * time.Hour),
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	must(t, err)
+	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
 }
 
 // putSecret creates a Secret, or replaces its data.

@@ -93,6 +93,11 @@ func (e *env) upgradeOperator(t *testing.T, released string) *releasedNetwork {
 	s.Name = "web" // as in the manual
 	n := e.apply(t, namespace, s)
 	n.condition(v1alpha1.ConditionReady, metav1.ConditionTrue) // what the first version tells of
+	if keepsCompanions(filepath.Base(released)) {
+		e.createArchiveClaim(t, namespace)
+		n.edit(addCompanions)
+		n.companionsWork()
+	}
 	faucet, _ := n.faucet()
 	someone, err := keys.Generate(nil)
 	must(t, err)
@@ -133,6 +138,10 @@ func (r *releasedNetwork) upgradeNodes(t *testing.T) {
 	n.ready()
 	if now := n.pods(); !slices.Equal(now, r.pods) {
 		t.Errorf("the upgrade restarted pods; they were\n%v\nand are\n%v", r.pods, now)
+	}
+	if keepsCompanions(r.commit) {
+		n.companionsWork()
+		n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Backup, o.Spec.Desks = nil, nil }) // the rest is about the nodes
 	}
 
 	eventually(t, "Datadog checks the old pods while they are not ready", func(ctx context.Context) error {
@@ -212,6 +221,12 @@ func (r *releasedNetwork) upgradeNodes(t *testing.T) {
 	default:
 		n.followsItsSpec()
 	}
+}
+
+// keepsCompanions reports whether the release of a commit is 0.7.0 or newer. An upgrade from those restarts no pod beside
+// the nodes.
+func keepsCompanions(commit string) bool {
+	return !slices.Contains([]string{"e4dae95", "4ce9d12", "5c456ac", "c51b126", "0511d2b", "05f9aee"}, commit[:7])
 }
 
 // initialProtocol returns the protocol version of a new network in the release of a commit.
