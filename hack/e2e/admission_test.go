@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/go-logr/logr"
 	admissionv1 "k8s.io/api/admission/v1"
 	registration "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
@@ -56,7 +57,8 @@ func (e *env) startPlatform(t *testing.T, namespace string) *platform {
 	loadImage(t, mirrorImage, "--binary", e.posnet+"=/usr/local/bin/posnet", "--entrypoint", "/usr/local/bin/posnet")
 
 	p := &platform{image: e.image}
-	server := &httptest.Server{Listener: e.listenForPods(t), Config: &http.Server{Handler: &admission.Webhook{Handler: p}}}
+	webhook := &admission.Webhook{Handler: p, LogConstructor: func(logr.Logger, *admission.Request) logr.Logger { return logr.Discard() }}
+	server := &httptest.Server{Listener: e.listenForPods(t), Config: &http.Server{Handler: webhook}}
 	server.TLS = selfSignedFor(t, e.hostIP(t))
 	server.StartTLS()
 	t.Cleanup(server.Close)
