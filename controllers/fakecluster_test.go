@@ -264,7 +264,11 @@ func (w *fakeCluster) hooks() interceptor.Funcs {
 			return err
 		},
 		Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
-			return call("apply", true, func() error { return c.Apply(ctx, o, opts...) })
+			err := call("apply", true, func() error { return c.Apply(ctx, o, opts...) })
+			if err == nil && w.admit != nil { // without admission, the answer has the values of the request
+				w.answer(o.(runtime.Unstructured))
+			}
+			return err
 		},
 		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
 			return call("delete "+o.GetName(), true, func() error { return c.Delete(ctx, o, opts...) })

@@ -71,6 +71,19 @@ func (w *fakeCluster) admission() interceptor.Funcs {
 	}
 }
 
+// answer replaces an applied manifest by the stored object.
+func (w *fakeCluster) answer(request runtime.Unstructured) {
+	manifest := &unstructured.Unstructured{Object: request.UnstructuredContent()}
+	stored, err := testScheme.New(manifest.GroupVersionKind())
+	w.must(err)
+	w.get(manifest.GetName(), stored.(client.Object))
+	stored.GetObjectKind().SetGroupVersionKind(manifest.GroupVersionKind())
+
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(stored)
+	w.must(err)
+	request.SetUnstructuredContent(content)
+}
+
 func (w *fakeCluster) admitted(o client.Object) error {
 	if w.admit == nil {
 		return nil

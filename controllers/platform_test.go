@@ -215,6 +215,15 @@ func TestAPolicyThatIsNewerThanTheNetworkRestartsNoPod(t *testing.T) {
 			}
 			w.admit = adjustAll
 		},
+		"all writes are refused after the operator has scaled": func(w *companyCluster) {
+			w.scaleTo(5)
+			w.round()
+			w.refuse("statefulsets", "")
+			for range 6 {
+				w.round()
+			}
+			w.admit = adjustAll
+		},
 		"another client writes": func(w *companyCluster) { w.touchStatefulSet(func(*corev1.PodTemplateSpec) {}) },
 		"an earlier operator has recorded no image": func(w *companyCluster) {
 			set := w.set()
@@ -244,6 +253,66 @@ func TestAPolicyThatIsNewerThanTheNetworkRestartsNoPod(t *testing.T) {
 				w.log.wantNo(reason)
 			}
 		})
+	}
+}
+
+func TestCompanionsKeepTheMirrorThatAnEarlierOperatorGaveThem(t *testing.T) {
+	t.Parallel()
+	w := newCompanyCluster(t)
+	w.settle()
+
+	// Up to 0.8.0, the adjusted template is an edit, whose image the status and the companions get.
+	set := w.set()
+	delete(set.Annotations, desired.DeclaredImagesAnnotation)
+	w.must(w.api.Update(t.Context(), set))
+	w.touchStatefulSet(func(*corev1.PodTemplateSpec) {})
+	w.must(w.reconcile(w.r)) // no policy is active yet, so this operator does the same
+	w.runDeployment(writerName)
+	w.runDeployment(deskName)
+	companions := w.companionPods()
+
+	w.admit = func(resource string, o client.Object) error {
+		if resource == "statefulsets" {
+			adjust(o)
+		}
+		return nil
+	}
+	w.settle()
+	if !slices.Equal(w.companionPods(), companions) {
+		t.Error("a companion has restarted")
+	}
+}
+
+func TestADeploymentRestsAlthoughAPolicyAppendsAtEachWrite(t *testing.T) {
+	t.Parallel()
+	w := newCompanyCluster(t)
+	w.admit = func(_ string, o client.Object) error {
+		if deployment, ok := o.(*appsv1.Deployment); ok {
+			pod := &deployment.Spec.Template.Spec
+			adjustPod(pod)
+			pod.Tolerations = append(pod.Tolerations, corev1.Toleration{Key: "spot"})
+		}
+		return nil
+	}
+	w.settle()
+}
+
+func TestALabelThatAPolicyOverridesIsNotWrittenAgainAndAgain(t *testing.T) {
+	t.Parallel()
+	w, r := readyNetwork(t, `{}`)
+	w.admit = func(_ string, o client.Object) error {
+		if labels := o.GetLabels(); labels["team"] != "" {
+			labels["team"] = "platform"
+		}
+		return nil
+	}
+	w.declareTeam("payments")
+	w.rounds(r, 5)
+
+	writes := w.writes
+	w.must(w.reconcile(r))
+	if w.writes != writes {
+		t.Errorf("at rest the operator has made %d writes", w.writes-writes)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -147,6 +148,45 @@ func TestASuccessorGetsItsStakeWhileTheLiveSettingsAreRefused(t *testing.T) {
 	w.wantStalled(v1alpha1.ReasonObjectRefused, "demo-live")
 	if !w.inSet(w.validatorOf(3)) {
 		t.Error("the successor is not in the set")
+	}
+}
+
+func TestARolloutWaitsForTheLiveSettingsThatItMayNeed(t *testing.T) {
+	t.Parallel()
+	w, r, _ := loggedNetwork(t, `{}`)
+	w.refuse("configmaps", "-live")
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.LogLevel, n.Spec.Image.Tag = "debug", "v2" })
+	w.runFor(r, 4, time.Minute)
+	if len(w.evicted) > 0 {
+		t.Fatalf("%v were evicted", w.evicted)
+	}
+
+	w.admit = nil
+	w.rounds(r, 1)
+	w.untilRolledOut(r)
+}
+
+func TestARemovedDeskKeepsItsPolicyForAsLongAsItsPod(t *testing.T) {
+	t.Parallel()
+	for resource, podStays := range map[string]bool{"deployments": true, "ingresses": false} {
+		t.Run(resource, func(t *testing.T) {
+			t.Parallel()
+			w := newCompanyCluster(t)
+			w.until("the network is well", w.isWell)
+			w.refuse(resource, "-finance")
+			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Desks = nil })
+			w.round()
+			hasPod, hasPolicy := w.get(deskName, &appsv1.Deployment{}), w.get(deskName, &networkingv1.NetworkPolicy{})
+			if hasPod != podStays || hasPolicy != podStays {
+				t.Errorf("the Deployment exists: %t, and the policy: %t", hasPod, hasPolicy)
+			}
+
+			w.admit = nil
+			w.round()
+			if w.get(deskName, &appsv1.Deployment{}) || w.get(deskName, &networkingv1.Ingress{}) {
+				t.Error("the removal is not finished")
+			}
+		})
 	}
 }
 

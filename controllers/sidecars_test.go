@@ -105,6 +105,21 @@ func TestAVerificationFailsWithItsOwnContainerAlthoughItsSidecarRuns(t *testing.
 	w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionFalse, v1alpha1.ReasonVerificationFailed, "does not open the archive")
 }
 
+func TestAJobThatHasTheNameOfAnEarlierOneHasItsOwnResult(t *testing.T) {
+	t.Parallel()
+	w := newAdjustedCluster(t)
+	first := w.startRun("now")
+	w.addAttempt(first, "succeeded", w.exited(0, ""))
+	w.round()
+	w.must(w.api.Delete(t.Context(), first))
+
+	second := w.startRun("now")
+	w.addAttempt(second, "failed", w.exited(1, "posnet: the identity does not open the archive"))
+	w.failJob(second)
+	w.round()
+	w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionFalse, v1alpha1.ReasonVerificationFailed, "does not open the archive")
+}
+
 func TestThePodOfAJobWithoutASidecarIsLeftToKubernetes(t *testing.T) {
 	t.Parallel()
 	w := newCompanyCluster(t)

@@ -108,7 +108,7 @@ func (c *reconciliation) applyPodObjects(ctx context.Context) (problem.List, err
 	input := c.decided.workload.Input
 	input.TrustedBlock = c.out.trustedBlock
 	state, found, err := c.workload.ApplyPodObjects(ctx, workloadInput(c.observed), input)
-	c.out.podsWait = c.out.podsWait || state.Missing
+	c.out.podsWait = c.out.podsWait || state.Missing || state.SettingsStale
 	c.out.settingsStale = state.SettingsStale
 	return found, err
 }

@@ -72,13 +72,18 @@ func objects(in desired.Input, spec *Spec, p plan) (wanted []desired.Object, unw
 
 // podNeeds reports whether one of the wanted [objects] is the pod's own, or must be written before it.
 func podNeeds(n *v1alpha1.PoSNetwork, o desired.Object) bool {
-	switch o.(type) {
-	case *corev1.Service, *networkingv1.Ingress:
-		return false
-	case *networkingv1.NetworkPolicy:
+	if _, isPolicy := o.(*networkingv1.NetworkPolicy); isPolicy {
 		return desired.RestrictsTraffic(n)
 	}
-	return true
+	return !leadsToPod(o)
+}
+
+func leadsToPod(o client.Object) bool {
+	switch o.(type) {
+	case *corev1.Service, *networkingv1.Ingress:
+		return true
+	}
+	return false
 }
 
 // possibleObjects are all that a companion may have, in the order in which they are removed. None of them holds data.

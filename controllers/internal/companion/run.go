@@ -178,11 +178,17 @@ func (r *Runner) RemoveOthers(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// remove deletes each object of a companion that it can, and its ConfigMap once all others are gone.
+// remove deletes the objects of a companion in order, so that no pod outlasts its NetworkPolicy. Only its Ingress and its
+// Service do not hold up the pod.
 func (r *Runner) remove(ctx context.Context, name string) (first error) {
 	for _, o := range possibleObjects(r.Nodes.Network.Name, name) {
-		if _, isRecord := o.(*corev1.ConfigMap); !isRecord || first == nil {
-			first = cmp.Or(first, r.Cluster.Remove(ctx, o))
+		if _, isRecord := o.(*corev1.ConfigMap); isRecord && first != nil {
+			break
+		}
+		err := r.Cluster.Remove(ctx, o)
+		first = cmp.Or(first, err)
+		if err != nil && !leadsToPod(o) {
+			break
 		}
 	}
 	return first

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -32,7 +33,7 @@ const defaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
 
 // success is a run whose own container has exited with 0.
 type success struct {
-	Job  string      `json:"job"`
+	Job  types.UID   `json:"job"` // people use the name of a Job again
 	Time metav1.Time `json:"time"`
 }
 
@@ -46,7 +47,7 @@ func hasSidecar(pod *corev1.Pod) bool { return len(pod.Spec.Containers) > 1 }
 
 // succeededAt is when the own container of a Job with a sidecar has succeeded; zero if it has not, or has no sidecar.
 func succeededAt(cron *batchv1.CronJob, job *batchv1.Job, pods []corev1.Pod) time.Time {
-	if last := lastSuccess(cron); last.Job == job.Name {
+	if last := lastSuccess(cron); last.Job == job.UID {
 		return last.Time.Time
 	}
 	for _, pod := range pods {
@@ -65,7 +66,7 @@ func (r *Runner) endFinishedPods(ctx context.Context, cron *batchv1.CronJob, job
 	}
 	succeeded := succeededAt(cron, job, pods)
 	if succeeded.After(lastSuccess(cron).Time.Time) {
-		if err := r.recordSuccess(ctx, cron, success{Job: job.Name, Time: metav1.NewTime(succeeded)}); err != nil {
+		if err := r.recordSuccess(ctx, cron, success{Job: job.UID, Time: metav1.NewTime(succeeded)}); err != nil {
 			return err
 		}
 	}
@@ -91,7 +92,7 @@ func (r *Runner) endFinishedPods(ctx context.Context, cron *batchv1.CronJob, job
 func (r *Runner) recordSuccess(ctx context.Context, cron *batchv1.CronJob, run success) error {
 	text, err := json.Marshal(run)
 	if err != nil {
-		return fmt.Errorf("record the success of Job %s: %w", run.Job, err)
+		return fmt.Errorf("record a success of CronJob %s: %w", cron.Name, err)
 	}
 	before := cron.DeepCopy()
 	metav1.SetMetaDataAnnotation(&cron.ObjectMeta, succeededAnnotation, string(text))

@@ -57,7 +57,7 @@ func (k *Objects) ApplyOver(
 	case live == nil && base != nil:
 		return nil, nil, apierrors.NewConflict(schema.GroupResource{Resource: kind}, o.GetName(), errors.New("it was deleted"))
 	case live == nil:
-		stored, err = k.serverSideApply(ctx, manifest, &metav1.ObjectMeta{}, writeKey)
+		stored, err = k.applyAndRecord(ctx, manifest, nil, "", writeKey)
 		return stored, nil, err
 	case !Owns(k.Network, live) && live.GetDeletionTimestamp() != nil: // not an error: the pods can run without it
 		return nil, problem.List{earlierOwner(live)}, nil
@@ -84,9 +84,7 @@ func (k *Objects) ApplyOver(
 	if err := k.confirmOwner(ctx, freed, manifest); err != nil {
 		return live, nil, err
 	}
-	// The base has a UID too: its resource version alone would let the API server create a deleted object again.
-	asRead := cmp.Or(base, &metav1.ObjectMeta{ResourceVersion: freed.GetResourceVersion()})
-	stored, err = k.serverSideApply(ctx, manifest, asRead, writeKey)
+	stored, err = k.applyAndRecord(ctx, manifest, base, freed.GetResourceVersion(), writeKey)
 	return cmp.Or(stored, live), nil, err
 }
 
@@ -109,10 +107,33 @@ func hashedManifest(o desired.Object) (manifest *unstructured.Unstructured, hash
 	return manifest, hash, nil
 }
 
-// serverSideApply writes a manifest, remembers the write under writeKey, and returns the API server's answer. The
-// stored object must have the resource version and the UID of over, where those are set.
+// applyAndRecord writes a manifest over the base, or else over the version that was read, and remembers the write under
+// writeKey. It returns the API server's answer.
+func (k *Objects) applyAndRecord(
+	ctx context.Context, manifest *unstructured.Unstructured, base *metav1.ObjectMeta, version, writeKey string,
+) (desired.Object, error) {
+	// The base has a UID too: its resource version alone would let the API server create a deleted object again.
+	answer, err := k.serverSideApply(ctx, manifest, cmp.Or(base, &metav1.ObjectMeta{ResourceVersion: version}))
+	if err != nil {
+		return nil, err
+	}
+	k.recordWrite(writeKey)
+
+	// Controllers write the status of a new version at once, so only a manifest with a base must be applied over that version.
+	over := &metav1.ObjectMeta{UID: answer.GetUID()}
+	if base != nil {
+		over.ResourceVersion = answer.GetResourceVersion()
+	}
+	if err := k.recordAdmission(ctx, manifest, answer, over); err != nil { // the write itself has succeeded
+		log.FromContext(ctx).V(1).Info("adjusted object not annotated", "object_name", manifest.GetName(), "error", err)
+	}
+	return answer, nil
+}
+
+// serverSideApply returns the API server's answer. The stored object must have the resource version and the UID of over,
+// where those are set.
 func (k *Objects) serverSideApply(
-	ctx context.Context, manifest *unstructured.Unstructured, over *metav1.ObjectMeta, writeKey string,
+	ctx context.Context, manifest *unstructured.Unstructured, over *metav1.ObjectMeta,
 ) (desired.Object, error) {
 	request := manifest.DeepCopy() // the answer replaces its content
 	request.SetResourceVersion(over.ResourceVersion)
@@ -123,7 +144,6 @@ func (k *Objects) serverSideApply(
 	if err != nil {
 		return nil, fmt.Errorf("apply %s %s: %w", manifest.GetKind(), manifest.GetName(), err)
 	}
-	k.recordWrite(writeKey)
 
 	answer, err := k.Cache.Scheme().New(manifest.GroupVersionKind())
 	if err == nil {
@@ -132,8 +152,7 @@ func (k *Objects) serverSideApply(
 	if err != nil {
 		return nil, fmt.Errorf("read the applied %s %s: %w", manifest.GetKind(), manifest.GetName(), err)
 	}
-	stored := answer.(desired.Object)
-	return stored, k.recordAdmission(ctx, manifest, stored)
+	return answer.(desired.Object), nil
 }
 
 // freePorts removes ports of a live Service that conflict with declared ones by name or number. Server-side apply

@@ -10,6 +10,8 @@ import (
 type Memory struct {
 	// writes are the times of recent writes, by kind, name and content hash.
 	writes map[string][]time.Time
+	// undone is the last patch of each object's metadata that admission has undone, by kind and name.
+	undone map[string]string
 }
 
 const (

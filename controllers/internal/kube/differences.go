@@ -9,7 +9,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -39,9 +38,11 @@ func differingPath(manifest *unstructured.Unstructured, live desired.Object) (st
 	return at, nil
 }
 
-// recordAdmission annotates an object that has just been applied, if admission has replaced values. After a crash before
-// that, the next reconcile applies it again.
-func (k *Objects) recordAdmission(ctx context.Context, manifest *unstructured.Unstructured, answer desired.Object) error {
+// recordAdmission annotates an object that has just been applied, if admission has replaced values. If that fails, the next
+// reconcile applies it again.
+func (k *Objects) recordAdmission(
+	ctx context.Context, manifest *unstructured.Unstructured, answer desired.Object, over *metav1.ObjectMeta,
+) error {
 	at, err := differingPath(manifest, answer)
 	if err != nil || at == "" {
 		return err
@@ -51,16 +52,12 @@ func (k *Objects) recordAdmission(ctx context.Context, manifest *unstructured.Un
 		return err
 	}
 
-	next := answer.DeepCopyObject().(desired.Object)
-	meta := metav1.ObjectMeta{Annotations: next.GetAnnotations()}
-	metav1.SetMetaDataAnnotation(&meta, admittedAnnotation, hash)
-	next.SetAnnotations(meta.Annotations)
-
-	// It needs no optimistic lock: the hash does not fit an object that was changed meanwhile.
-	if err := k.Writer("patch", next).Patch(ctx, next, client.MergeFrom(answer), client.FieldOwner(FieldOwner)); err != nil {
-		return fmt.Errorf("annotate %s: %w", ObjectName(answer), err)
-	}
-	return nil
+	// Admission gets the same input again. With a patch, it would adjust its own result.
+	annotated, annotations := manifest.DeepCopy(), manifest.GetAnnotations()
+	annotations[admittedAnnotation] = hash
+	annotated.SetAnnotations(annotations)
+	_, err = k.serverSideApply(ctx, annotated, over)
+	return err
 }
 
 // admittedHash is the value of [admittedAnnotation]. It leaves out the metadata that the API server and other controllers

@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"cmp"
 	"context"
 	"maps"
 
@@ -68,15 +67,14 @@ func (r *Reader) compareWithRevision(ctx context.Context, o *view.Observation, n
 	}
 
 	// A policy that is newer than the template adjusts it with the next write of the StatefulSet, by any client. So only
-	// what an undo would change is an edit. If the undo is refused, the original is all that can be compared.
+	// what an undo would change is an edit.
 	edit := &view.TemplateEdit{Original: original, Revision: revision.Revision}
 	admitted, err := r.dryRunTemplate(ctx, o, original)
-	if err != nil && kube.Classify(err) != kube.ClassRefused {
+	if err != nil {
 		edit.Fields, edit.Unchecked = fields, err.Error()
 		o.TemplateEdit = edit
 		return nil
 	}
-	admitted = cmp.Or(admitted, original)
 	edit.Fields, err = desired.EditedFields(o.Network, admitted, live)
 	switch {
 	case err != nil:
@@ -113,7 +111,11 @@ func (r *Reader) dryRunTemplate(
 func acceptAdjustment(o *view.Observation, revision string, original *corev1.PodTemplateSpec) {
 	cl := o.Cluster()
 	live, good := cl.LiveTemplate(), o.Templates.Good
-	if image := desired.ImageOf(&original.Spec); image != cl.TemplateImage() && o.DeclaredImages[live.Inputs] == "" {
+
+	// If the status has the new image, an earlier operator has given it to the pods beside the nodes, which then keep it.
+	image := desired.ImageOf(&original.Spec)
+	isNewImage := cl.TemplateImage() != image && cl.TemplateImage() != o.Network.Status.Image
+	if isNewImage && o.DeclaredImages[live.Inputs] == "" {
 		o.DeclaredImages[live.Inputs] = image
 	}
 

@@ -27,9 +27,10 @@ func (s *Syncer) ApplyBudget(ctx context.Context, input desired.Input) (Drains, 
 	want := desired.DisruptionBudget(input)
 	object, found, err := s.Objects.ApplyOver(ctx, want, nil)
 	stored, _ := object.(*policyv1.PodDisruptionBudget)
+	deletion := "kubectl delete poddisruptionbudget " + want.Name
 	if stored != nil && isAsStrict(stored, want, input.Replicas) {
 		// An outdated budget may block rollouts and drains that the chain could bear.
-		return Drains{Checked: true}, found, kube.WithRemedy(err, "run kubectl delete poddisruptionbudget "+want.Name)
+		return Drains{Checked: true}, found, kube.WithRemedy(err, "run "+deletion)
 	}
 
 	var cause string
@@ -39,7 +40,7 @@ func (s *Syncer) ApplyBudget(ctx context.Context, input desired.Input) (Drains, 
 	case err != nil || len(found) > 0:
 		cause = "the operator cannot write it now"
 	default:
-		cause = "admission has changed it; have the policy exempt this network"
+		cause = "admission has changed it; have the policy exempt this network, and then run " + deletion
 	}
 	if input.Replicas == 0 {
 		return Drains{Checked: true}, found, err

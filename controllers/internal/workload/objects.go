@@ -3,6 +3,7 @@ package workload
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -22,7 +23,7 @@ import (
 type PodObjects struct {
 	// Missing means that one of them is not known to exist, so a new pod may not start.
 	Missing bool
-	// SettingsStale means that the live settings could not be written.
+	// SettingsStale means that a live setting could not be written, on which a new pod template may depend.
 	SettingsStale bool
 }
 
@@ -43,11 +44,19 @@ func (s *Syncer) ApplyPodObjects(ctx context.Context, in *Input, input desired.I
 		if err != nil && stored == nil && !isPolicy {
 			state.Missing = true
 		}
-		if err != nil && object.GetName() == desired.LiveName(in.Network.Name) {
+		if settings, isConfig := stored.(*corev1.ConfigMap); isConfig && err != nil && lacksSetting(settings, object) {
 			state.SettingsStale = true
 		}
 	}
 	return state, all, errors.Join(errs...)
+}
+
+// lacksSetting reports whether a stored ConfigMap lacks a wanted value. How far the backup reaches only delays pruning.
+func lacksSetting(stored *corev1.ConfigMap, wanted desired.Object) bool {
+	settings := wanted.(*corev1.ConfigMap).Data
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(settings)), func(key string) bool {
+		return key != desired.ArchivedKey && stored.Data[key] != settings[key]
+	})
 }
 
 // ApplyOtherObjects applies the objects that no pod needs, and removes those that the spec does not ask for any more.

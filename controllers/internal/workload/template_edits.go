@@ -30,10 +30,13 @@ func (in *Input) DiagnoseTemplateEdit(templates view.TemplateResult) (found prob
 	if edit == nil || templates.Changing {
 		return nil
 	}
+	accept := fmt.Sprintf("kubectl annotate statefulset %s %s-", name, desired.DeclaredRevisionsAnnotation)
+	fields := policy.FirstOf(edit.Fields, 3, ", ", " (%s)")
 	if edit.Unchecked != "" {
-		found.Add(v1alpha1.ReasonObjectRefused, "a dry run of StatefulSet %s fails: %s", name, problem.Truncate(edit.Unchecked, maxCause))
-		found[0].Transient = true
-		return found
+		return problem.MayPass(problem.New(v1alpha1.ReasonObjectRefused,
+			"the pod template of StatefulSet %s has changed%s, and the dry run that tells an edit from admission fails: %s; "+
+				"no pod is replaced until it succeeds, or you accept the template with %s",
+			name, fields, problem.Truncate(edit.Unchecked, maxCause), accept))
 	}
 
 	undo := fmt.Sprintf("kubectl rollout undo statefulset/%s --to-revision=%d", name, edit.Revision)
@@ -42,7 +45,6 @@ func (in *Input) DiagnoseTemplateEdit(templates view.TemplateResult) (found prob
 	}
 	found.Add(v1alpha1.ReasonTemplateChanged,
 		"the pod template of StatefulSet %s was changed by hand%s, so the pods do not follow the spec: "+
-			"undo that with %s; or declare it in the PoSNetwork; or accept it with kubectl annotate statefulset %s %s-",
-		name, policy.FirstOf(edit.Fields, 3, ", ", " (%s)"), undo, name, desired.DeclaredRevisionsAnnotation)
+			"undo that with %s; or declare it in the PoSNetwork; or accept it with %s", name, fields, undo, accept)
 	return found
 }
