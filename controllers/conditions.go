@@ -27,6 +27,7 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		StorageDiffers: cmp.Or(durableInput(o).RetentionDiffers(), storage.StorageDiffers(), storage.ReclaimPolicyDiffers()),
 		ArchiveLacks:   o.Cluster().ArchivePods().Problem(),
 		Changing:       out.templates.Pending(o.StatefulSet),
+		ChangeWaits:    out.changeWaits,
 		RestartWaits:   out.restartWaits,
 		RestartAsks:    d.rollout.NeedsApproval,
 		Wait:           waitFacts(o, d, out),

@@ -40,6 +40,7 @@ type outcome struct {
 	ceremonySecret  bootstrap.CeremonySecret
 	trustedBlock    desired.TrustedBlock // offered to nodes that join by snapshot; zero if none needs one
 	templates       view.TemplateResult
+	changeWaits     bool          // the StatefulSet has not got its new template
 	survey          backup.Survey // of the backup's location, before a genesis
 	genesis         bootstrap.GenesisResult
 	accountsChecked bool

@@ -110,7 +110,7 @@ func TestTheBudgetFollowsAResetWhileAnotherObjectIsRefused(t *testing.T) {
 	t.Parallel()
 	for resource, remedy := range map[string]string{
 		"ingresses":       "correct or remove spec.api.ingress",
-		"networkpolicies": "correct or disable spec.networkPolicy",
+		"networkpolicies": "correct spec.networkPolicy, where enabled: false",
 		"services":        "correct spec.service",
 		"serviceaccounts": "spec.podTemplate.serviceAccountName",
 		"statefulsets":    "have the policy exempt this network",
@@ -260,6 +260,7 @@ func TestAResumedRolloutOutlastsAFailedWrite(t *testing.T) {
 	w.refuse("statefulsets", "")
 	w.runFor(r, 3, time.Minute)
 	log.wantNo("RolloutResumed")
+	w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, "template waits")
 
 	w.admit = nil
 	w.runFor(r, 1, time.Minute)

@@ -125,6 +125,7 @@ func (c *reconciliation) applyStatefulSet(ctx context.Context) (problem.List, er
 		},
 	})
 	c.out.templates = templates
+	c.out.changeWaits = templates.Changing && err != nil
 	return found, err
 }
 

@@ -88,6 +88,8 @@ type Facts struct {
 	ArchiveLacks string
 	// Changing: the StatefulSet has changed, and its controller has not observed that yet.
 	Changing bool
+	// ChangeWaits: it is to get another template, and could not be written.
+	ChangeWaits bool
 	// RestartWaits is why outdated pods are not replaced now; empty: they are. RestartAsks: the owner must approve it.
 	RestartWaits string
 	RestartAsks  bool
@@ -359,6 +361,8 @@ func progressing(f Facts) metav1.Condition {
 		return condition(f.Scale.Reason == v1alpha1.ReasonLeavingSet, f.Scale.Reason, "%s", f.Scale.Message)
 	case f.Replacing != "":
 		return condition(true, v1alpha1.ReasonReplacingValidator, "%s", f.Replacing)
+	case f.ChangeWaits:
+		return condition(true, v1alpha1.ReasonObjectRefused, "the new pod template waits until the StatefulSet can be written")
 	case f.Changing:
 		return condition(true, v1alpha1.ReasonRestartingPods, "waiting for Kubernetes to observe the changed StatefulSet")
 	case len(f.Pods) != int(f.Scale.Replicas):

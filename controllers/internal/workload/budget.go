@@ -46,9 +46,12 @@ func (s *Syncer) ApplyBudget(ctx context.Context, input desired.Input) (Drains, 
 		return Drains{Checked: true}, found, err
 	}
 
-	advice := "drain one machine at a time, and only while all validators are ready"
-	if want.Spec.MaxUnavailable.IntValue() == 0 {
+	advice := "drain one machine at a time, and only while status.readyValidators counts all validators"
+	switch {
+	case want.Spec.MaxUnavailable.IntValue() == 0:
 		advice = "drain no machine of a validator now"
+	case input.Replicas == 1:
+		advice = "a budget would let a drain evict the only pod too, so you need one only with more validators"
 	}
 	message := fmt.Sprintf("drains are unprotected, and can halt the chain: %s; PodDisruptionBudget %s needs maxUnavailable %s, but %s",
 		advice, want.Name, want.Spec.MaxUnavailable, cause)

@@ -101,7 +101,7 @@ func (in *Input) remedyFor(o desired.Object) string {
 			return "correct spec.service"
 		}
 	case *networkingv1.NetworkPolicy:
-		return "correct or disable spec.networkPolicy"
+		return "correct spec.networkPolicy, where enabled: false gives up all its limits"
 	case *networkingv1.Ingress:
 		return "correct or remove spec.api.ingress"
 	}
