@@ -40,7 +40,7 @@ func (report *stepReport) record(s step, found problem.List, err error) {
 	if err == nil {
 		return
 	}
-	if independent, isJoined := err.(interface{ Unwrap() []error }); isJoined { //nolint:errorlint // only those of the step itself
+	if independent, isJoined := err.(interface{ Unwrap() []error }); isJoined {
 		for _, one := range independent.Unwrap() {
 			report.record(s, nil, one)
 		}

@@ -73,7 +73,7 @@ func (r *Reader) compareWithRevision(ctx context.Context, o *view.Observation, n
 	if err != nil {
 		edit.Fields, edit.Unchecked = fields, err.Error()
 		o.TemplateEdit = edit
-		return nil
+		return nil //nolint:nilerr // it holds only the rollout, not the reconcile
 	}
 	edit.Fields, err = desired.EditedFields(o.Network, admitted, live)
 	switch {
