@@ -204,7 +204,7 @@ var table = slices.Concat(
 			"New stake gets a part of what others have earned before: it comes, collects and leaves."},
 		Bug{"commission-and-all", "node/ledger execution.reward", `a.earn(b - c)`, `a.earn(b)`,
 			"The commission is shared out a second time: every block makes money."},
-		Bug{"enters-too-light", "node/ledger execution.enter", `a.Bonded < b`, `a.Bonded+1 < b`,
+		Bug{"enters-too-light", "node/ledger execution.loadCandidate", `a.Bonded < b`, `a.Bonded+1 < b`,
 			"A validator enters with less than the least stake."},
 		Bug{"the-present-count-as-absent", "node/ledger execution.miss", `if a { b.c.Missed = 0 }`, `if a && limit == 0 { b.c.Missed = 0 }`,
 			"A validator that signs leaves the set like one that is away: a slow line costs it its place."},
