@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/controllers/internal/warnings"
 	"github.com/posnet/posnet/controllers/internal/workload"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
@@ -161,7 +162,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	r.fillCertificates(n, &o.TLS, next)
 	next.Restore = o.Restore.Status
 	next.Reason = withRestoreReason(policy.Reason(next.Conditions), next.Restore)
-	fillWarnings(next, now)
+	warnings.Fill(next, now)
 	return next
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/templatediff"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
@@ -30,8 +31,17 @@ func (r *Reader) observeTemplateEdit(ctx context.Context, o *view.Observation) e
 
 	declared := o.DeclaredRevisions[live.Inputs]
 	if declared != "" && !view.IsLiveTemplate(o.StatefulSet, &desired.Template{Revision: declared}) {
-		if err := r.compareWithRevision(ctx, o, declared); err != nil {
+		change, err := r.compareWithRevision(ctx, o.Cluster(), declared)
+		if err != nil {
 			return err
+		}
+		o.TemplateEdit = change.edit
+		if change.editsImage {
+			delete(o.DeclaredImages, live.Inputs) // the pods beside the nodes follow the edit
+		}
+		if change.adjusted != nil {
+			keepDeclaredImage(o.Cluster(), o.DeclaredImages, change.adjusted)
+			o.Templates.Good = goodAfterAdjustment(o.Cluster(), good, declared, change.adjusted)
 		}
 	}
 
@@ -42,85 +52,89 @@ func (r *Reader) observeTemplateEdit(ctx context.Context, o *view.Observation) e
 	return nil
 }
 
-// compareWithRevision finds whether the live template differs from the declared revision, and who has changed it.
-func (r *Reader) compareWithRevision(ctx context.Context, o *view.Observation, name string) error {
+// templateChange is how the live template differs from the declared revision. The zero value is no difference.
+type templateChange struct {
+	edit       *view.TemplateEdit
+	editsImage bool
+	// adjusted is the template of the revision if only admission has changed it.
+	adjusted *corev1.PodTemplateSpec
+}
+
+// compareWithRevision finds whether the live template differs from a revision, and who has changed it.
+func (r *Reader) compareWithRevision(ctx context.Context, cl *view.Cluster, name string) (templateChange, error) {
 	revision := &appsv1.ControllerRevision{}
 	found, err := r.Objects.Get(ctx, name, revision)
 	switch {
 	case err != nil:
-		return err
-	case !found && view.GenerationObserved(o.StatefulSet):
-		o.TemplateEdit = &view.TemplateEdit{}
-		return nil
+		return templateChange{}, err
+	case !found && view.GenerationObserved(cl.StatefulSet):
+		return templateChange{edit: &view.TemplateEdit{}}, nil
 	case !found:
-		return nil // the controller of a restored StatefulSet has yet to create it
+		return templateChange{}, nil // the controller of a restored StatefulSet has yet to create it
 	}
 
-	live := &o.StatefulSet.Spec.Template
+	live := &cl.StatefulSet.Spec.Template
 	original, err := desired.RevisionTemplate(revision)
 	if err != nil {
-		return err
+		return templateChange{}, err
 	}
-	fields, err := desired.EditedFields(o.Network, original, live)
+	fields, err := templatediff.EditedFields(cl.Network, original, live)
 	if err != nil || len(fields) == 0 {
-		return err
+		return templateChange{}, err
 	}
 
 	// A policy that is newer than the template adjusts it with the next write of the StatefulSet, by any client. So only
 	// what an undo would change is an edit.
-	edit := &view.TemplateEdit{Original: original, Revision: revision.Revision}
-	admitted, err := r.dryRunTemplate(ctx, o, original)
-	if err != nil {
-		edit.Fields, edit.Unchecked = fields, err.Error()
-		o.TemplateEdit = edit
-		return nil //nolint:nilerr // it holds only the rollout, not the reconcile
+	edit := &view.TemplateEdit{Fields: fields, Original: original, Revision: revision.Revision}
+	admitted, failure := r.dryRunTemplate(ctx, cl, original)
+	if failure != "" { // it holds only the rollout, not the reconcile
+		edit.Unchecked = failure
+		return templateChange{edit: edit}, nil
 	}
-	edit.Fields, err = desired.EditedFields(o.Network, admitted, live)
+	edit.Fields, err = templatediff.EditedFields(cl.Network, admitted, live)
 	switch {
 	case err != nil:
-		return err
+		return templateChange{}, err
 	case len(edit.Fields) == 0:
-		acceptAdjustment(o, name, original)
-		return nil
+		return templateChange{adjusted: original}, nil
 	}
-
-	o.TemplateEdit = edit
-	if desired.ImageOf(&admitted.Spec) != desired.ImageOf(&live.Spec) {
-		delete(o.DeclaredImages, o.Cluster().LiveTemplate().Inputs) // the pods beside the nodes follow the edit
-	}
-	return nil
+	return templateChange{edit: edit, editsImage: desired.ImageOf(&admitted.Spec) != cl.TemplateImage()}, nil
 }
 
-// dryRunTemplate returns what admission would make of a pod template in the StatefulSet.
+// dryRunTemplate returns what admission would make of a pod template in the StatefulSet, or else why that is unknown.
 func (r *Reader) dryRunTemplate(
-	ctx context.Context, o *view.Observation, template *corev1.PodTemplateSpec,
-) (*corev1.PodTemplateSpec, error) {
-	next := o.StatefulSet.DeepCopy()
+	ctx context.Context, cl *view.Cluster, template *corev1.PodTemplateSpec,
+) (admitted *corev1.PodTemplateSpec, failure string) {
+	next := cl.StatefulSet.DeepCopy()
 	next.Spec.Template = *template.DeepCopy()
-	desired.InheritMetadata(o.Network, &next.Spec.Template.ObjectMeta) // a policy may demand it by now
+	desired.InheritMetadata(cl.Network, &next.Spec.Template.ObjectMeta) // a policy may demand it by now
 
-	err := r.Objects.Cache.Patch(ctx, next, client.MergeFrom(o.StatefulSet), client.DryRunAll, client.FieldOwner(kube.FieldOwner))
+	err := r.Objects.Cache.Patch(ctx, next, client.MergeFrom(cl.StatefulSet), client.DryRunAll, client.FieldOwner(kube.FieldOwner))
 	if err != nil {
-		return nil, err
+		return nil, err.Error()
 	}
-	return &next.Spec.Template, nil
+	return &next.Spec.Template, ""
 }
 
-// acceptAdjustment makes the live template the successor of a revision that only admission has changed, so that no pod
-// restarts for it. original is the template of that revision.
-func acceptAdjustment(o *view.Observation, revision string, original *corev1.PodTemplateSpec) {
-	cl := o.Cluster()
-	live, good := cl.LiveTemplate(), o.Templates.Good
-
-	// If the status has the new image, an earlier operator has given it to the pods beside the nodes, which then keep it.
-	image := desired.ImageOf(&original.Spec)
-	isNewImage := cl.TemplateImage() != image && cl.TemplateImage() != o.Network.Status.Image
-	if isNewImage && o.DeclaredImages[live.Inputs] == "" {
-		o.DeclaredImages[live.Inputs] = image
+// keepDeclaredImage adds the image that the live template had before admission adjusted it, unless one is recorded. If the
+// status has the new image, an earlier operator has given it to the pods beside the nodes, which then keep it.
+func keepDeclaredImage(cl *view.Cluster, images desired.ByInputs, original *corev1.PodTemplateSpec) {
+	image, inputs := desired.ImageOf(&original.Spec), cl.LiveTemplate().Inputs
+	isNewImage := cl.TemplateImage() != image && cl.TemplateImage() != cl.Network.Status.Image
+	if isNewImage && images[inputs] == "" {
+		images[inputs] = image
 	}
+}
 
-	restarts := desired.AsksForRestart(original, &o.StatefulSet.Spec.Template)
-	if !restarts && view.GenerationObserved(o.StatefulSet) && good.Is(revision) && good.Revision != live.Revision {
-		o.Templates.Good = cl.Renewed(good, live.Revision)
+// goodAfterAdjustment makes the live template the successor of a good revision that only admission has changed, so that no
+// pod restarts for it. original is the template of that revision, and good may be nil.
+func goodAfterAdjustment(
+	cl *view.Cluster, good *desired.Template, revision string, original *corev1.PodTemplateSpec,
+) *desired.Template {
+	live := cl.LiveTemplate().Revision
+	restarts := templatediff.AsksForRestart(original, &cl.StatefulSet.Spec.Template)
+	if restarts || !view.GenerationObserved(cl.StatefulSet) || !good.Is(revision) || good.Revision == live {
+		return good
 	}
+	return cl.Renewed(good, live)
 }

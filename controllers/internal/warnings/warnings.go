@@ -1,4 +1,5 @@
-package controllers
+// Package warnings computes status.warning: the problems that do not stop payments.
+package warnings
 
 import (
 	"cmp"
@@ -32,9 +33,9 @@ var backupFailureNames = map[string]string{
 	v1alpha1.ReasonGap:     v1alpha1.ReasonBackupGap,
 }
 
-// fillWarnings sets status.warning from the rest of the status. While anything is wrong, it also replaces the messages
+// Fill sets status.warning from the rest of the status. While anything is wrong, it also replaces the messages
 // with which Degraded and Stalled say that all is well. Their status and reason stay.
-func fillWarnings(next *v1alpha1.PoSNetworkStatus, now time.Time) {
+func Fill(next *v1alpha1.PoSNetworkStatus, now time.Time) {
 	var all []string
 	notes := chainNotes(next)
 	for _, kind := range declaredConditions {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/templatediff"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 )
@@ -37,7 +38,7 @@ func (s *Syncer) describeChanges(ctx context.Context, in *Input, v *view.Pod) []
 	if err != nil {
 		return nil
 	}
-	changes, err := desired.TemplateChanges(old, &in.StatefulSet.Spec.Template)
+	changes, err := templatediff.Changes(old, &in.StatefulSet.Spec.Template)
 	if err != nil {
 		return nil
 	}
