@@ -9,7 +9,7 @@ import (
 func TestTheWordsOfAJoiningNodeDecideNothing(t *testing.T) {
 	t.Parallel()
 	for message, download := range map[string]api.Download{
-		"nobody offers a snapshot":          {Seeking: true, Progress: "alone", Problem: "no peer is connected"},
+		"no peer offers a snapshot":         {Seeking: true, Progress: "alone", Problem: "no peer is connected"},
 		"looking for peers with more; 25 %": {Progress: "25 %"},
 	} {
 		v := &Pod{Node: &api.Node{Reason: api.ReasonJoiningBySnapshot, Message: message, Download: &download}}
