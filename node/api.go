@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/internal/livesettings"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/measure"
 )
 
 // APISettings are what clients of the API may do. Zero values are the defaults of [httpapi.Limits].
@@ -92,6 +93,7 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 		},
 		Logger:   p.log,
 		Metrics:  &p.metrics.HTTP,
+		Refused:  measure.Admissions{Metrics: &p.metrics.Mempool}.Refused,
 		Ready:    p.status.isReady,
 		Recovery: p.status.recoveryReport,
 		Feed:     func() httpapi.Feed { return p.status.chain.Load().feed },

@@ -34,10 +34,13 @@ func (p *process) openReplica(c *chainNode) (err error) {
 		changed:      true, // so that the first view is published
 	}
 
-	reader := c.reader // OnDrop must not refer to c
+	reader, metrics := c.reader, &p.metrics.Mempool // OnDrop must not refer to c
 	config := p.replicaConfig(c.store, c.genesis)
-	config.Pool.OnDrop = func(tx *mempool.Tx, why chain.RefusalCode) { reader.NotifyDropped(tx.ID, why) }
-	config.Pool.OnFinal = measure.Admissions{Metrics: &p.metrics.Mempool}.Final
+	config.Pool.OnDrop = func(tx *mempool.Tx, why chain.RefusalCode) {
+		metrics.Dropped(string(why))
+		reader.NotifyDropped(tx.ID, why)
+	}
+	config.Pool.OnFinal = measure.Admissions{Metrics: metrics}.Final
 	config.Ports = replicaPorts(c.loop, c.net)
 	config.Upgrade = p.live.Upgrade
 	config.ResumeAbove = p.live.ResumeAbove

@@ -103,6 +103,11 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 	})
 
 	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
+	monitor := c.warnings // no part refers back to c
+	refused := func(err error) {
+		admissions.Refused(err)
+		monitor.Refused(err)
+	}
 	started := time.Now()
 	c.reader = query.New(query.Sources{
 		Genesis:    c.genesis,
@@ -117,7 +122,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		SyncTarget: c.lag.target,
 		Warnings:   c.warnings.Current,
 		Accepted:   admissions.Accepted,
-		Refused:    admissions.Refused,
+		Refused:    refused,
 
 		MayHashCursors: func() bool { return c.mayHashCursors(started) },
 	})

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/internal/livesettings"
 	"github.com/posnet/posnet/node/internal/peerkey"
 	"github.com/posnet/posnet/node/join"
+	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/telemetry"
@@ -77,7 +78,7 @@ type process struct {
 }
 
 func newProcess(cfg Config, live *livesettings.Settings, identity *Identity) *process {
-	p := &process{cfg: cfg, log: cfg.Log.Logger, metrics: telemetry.NewMetrics(), live: live, identity: identity}
+	p := &process{cfg: cfg, log: cfg.Log.Logger, metrics: measure.NewMetrics(), live: live, identity: identity}
 	p.metrics.Registry.MustRegister(cfg.Log.Messages)
 	p.status = newStatus(&p.cfg, live, &identity.Public)
 	p.adopter = p.status.adopter

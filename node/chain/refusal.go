@@ -34,6 +34,17 @@ const (
 	RefusedFrozen       RefusalCode = "frozen"
 )
 
+// RefusalCodes returns all of them. The lists of the API, the metrics, the manual and the clients are derived from
+// this one, or tested against it.
+func RefusalCodes() []RefusalCode {
+	return []RefusalCode{
+		RefusedMalformed, RefusedTooLarge, RefusedSignature, RefusedNonceUsed, RefusedNonceGap, RefusedBalance,
+		RefusedFee, RefusedExpired, RefusedDuplicate, RefusedPoolFull, RefusedNotValidator, RefusedRegistered,
+		RefusedKeyInUse, RefusedBadKey, RefusedBadProof, RefusedSupply, RefusedUnknownKind, RefusedLast,
+		RefusedNoEntry, RefusedNotEntitled, RefusedBadParams, RefusedNotAgreed, RefusedNoAsset, RefusedFrozen,
+	}
+}
+
 // Refusal is the error for a transaction that cannot be accepted as it is.
 type Refusal struct {
 	Code    RefusalCode

@@ -2,14 +2,18 @@ package httpapi
 
 import (
 	"log/slog"
+	"maps"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/labstack/echo/v4"
 
 	"github.com/posnet/posnet/internal/service/accesslog"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/tokenfile"
 )
@@ -17,6 +21,8 @@ import (
 const (
 	// errorCode is the key in [echo.Context] of the code of an error answer.
 	errorCode = "error_code"
+	// outcomeCounts is the key in [echo.Context] of the result of [outcomesOf].
+	outcomeCounts = "outcomes"
 	// slowRead is the duration from which successful reads are logged at level info. There may be thousands of faster
 	// ones a second.
 	slowRead = time.Second
@@ -34,20 +40,10 @@ func (s *Server) logRequest(c echo.Context, took time.Duration) {
 	code, _ := c.Get(errorCode).(string)
 	failed, _ := c.Get(failure).(error)
 
-	level, message := slog.LevelInfo, "request answered"
-	isRead := method == http.MethodGet || method == http.MethodHead
-	switch {
-	case failed != nil:
-		level, message = slog.LevelError, "request failed"
-	case status >= http.StatusBadRequest:
-		level, message = refusalLevel(r, status), "request refused"
-	case polledRoutes[c.Path()] || (isRead && took < slowRead):
-		level = slog.LevelDebug
-	}
-
+	level, message := describeRequest(c, took)
 	kind := accesslog.Kind{Level: level, Code: code, TokenName: name}
 	var address, agent string
-	if failed != nil || status >= http.StatusBadRequest {
+	if level > slog.LevelDebug && (failed != nil || status >= http.StatusBadRequest) {
 		address, agent = c.RealIP(), r.UserAgent()
 		kind = s.accessLog.Count(kind, address)
 	}
@@ -59,7 +55,56 @@ func (s *Server) logRequest(c echo.Context, took time.Duration) {
 		Method: method, URL: withoutOwnToken(r, loggedURL(r)), Agent: withoutOwnToken(r, agent),
 		Status: status, Took: took,
 	}
-	s.accessLog.Write(r.Context(), message, kind, address, append(shown.Attrs(s.isToken), telemetry.Err(failed))...)
+	var counts []slog.Attr
+	outcomes, _ := c.Get(outcomeCounts).(map[string]int)
+	for _, outcome := range slices.Sorted(maps.Keys(outcomes)) {
+		counts = append(counts, slog.Int(outcome, outcomes[outcome]))
+	}
+	attrs := append(shown.Attrs(s.isToken), slog.GroupAttrs("outcomes", counts...), telemetry.Err(failed))
+	s.accessLog.Write(r.Context(), message, kind, address, attrs...)
+}
+
+// outcomesOf returns a new map in which a handler counts the transactions of its answer by status, for the log.
+func outcomesOf(c echo.Context) map[string]int {
+	outcomes := map[string]int{}
+	c.Set(outcomeCounts, outcomes)
+	return outcomes
+}
+
+// describeRequest returns the level and the message of a request's line.
+func describeRequest(c echo.Context, took time.Duration) (slog.Level, string) {
+	r, status := c.Request(), c.Response().Status
+	code, _ := c.Get(errorCode).(string)
+	switch {
+	case status == statusClientLeft:
+		return slog.LevelDebug, "client disconnected"
+	case c.Get(failure) != nil:
+		return slog.LevelError, "request failed"
+	case isStillWaiting(c, code):
+		return slog.LevelDebug, "wait ended without a result"
+	case code == api.CodeTimeout || code == api.CodeShuttingDown: // its transaction may become final
+		return slog.LevelInfo, "request interrupted"
+	case code == string(chain.RefusedDuplicate):
+		return slog.LevelDebug, "transaction already accepted"
+	case status >= http.StatusBadRequest:
+		return refusalLevel(r, status), "request refused"
+	}
+
+	// A follower's request for the next block is slow by design.
+	isFollowing := (c.QueryParam("wait") != "" || wantsStream(r)) && c.Get(outcomeCounts) == nil
+	isRoutineRead := r.Method == http.MethodGet && (took < slowRead || isFollowing)
+	if polledRoutes[c.Path()] || isRoutineRead {
+		return slog.LevelDebug, "request answered"
+	}
+	return slog.LevelInfo, "request answered"
+}
+
+// isStillWaiting reports whether an answer says only "not yet". Clients repeat such a request for as long as a halt lasts.
+func isStillWaiting(c echo.Context, code string) bool {
+	outcomes, _ := c.Get(outcomeCounts).(map[string]int)
+	allPending := len(outcomes) == 1 && outcomes[api.OutcomePending] > 0
+	notFound := code == api.CodeBlockNotFound || code == api.CodeTxNotFound
+	return code == api.CodeWaitTimeout || (c.QueryParam("wait") != "" && (allPending || notFound))
 }
 
 // isToken reports whether the node accepts a word as a token, or has revoked it.
@@ -105,10 +150,10 @@ func (s *Server) handshakeFailed(client net.Addr, err error) {
 	s.accessLog.Write(s.closing, "TLS handshake failed", kind, address, detail)
 }
 
-// longParameters are those whose values are as long as tokens.
+// longParameters are those whose values are as long as tokens. A test compares them with openapi.yaml.
 var longParameters = map[string]bool{
-	"accounts": true, "asset": true, "blockHash": true, "cursor": true, "kinds": true, "notBefore": true,
-	"since": true, "tickets": true, "until": true,
+	"accounts": true, "asset": true, "blockHash": true, "cursor": true, "from": true, "kinds": true,
+	"notBefore": true, "since": true, "tickets": true, "until": true,
 }
 
 // loggedURL returns the path and the query of a request, without user info and without what may be a token in a

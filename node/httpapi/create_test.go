@@ -243,12 +243,10 @@ func TestEveryRefusalHasItsStatusInTheSpecification(t *testing.T) {
 	}
 	w := newWorld(t, httpapi.Options{})
 	body := fmt.Sprintf(`{"transaction":"%x"}`, w.Transfer(1, 5))
-	for _, code := range []chain.RefusalCode{
-		chain.RefusedMalformed, chain.RefusedTooLarge, chain.RefusedSignature, chain.RefusedNonceUsed, chain.RefusedNonceGap,
-		chain.RefusedBalance, chain.RefusedFee, chain.RefusedExpired, chain.RefusedDuplicate, chain.RefusedPoolFull,
-		chain.RefusedNotValidator, chain.RefusedRegistered, chain.RefusedKeyInUse, chain.RefusedBadKey, chain.RefusedBadProof,
-		chain.RefusedSupply, chain.RefusedUnknownKind, chain.RefusedNotAgreed, chain.RefusedNoAsset, chain.RefusedFrozen,
-	} {
+	for _, code := range chain.RefusalCodes() {
+		if api.StatusOf(string(code)) == http.StatusInternalServerError {
+			t.Errorf("%s has no status", code)
+		}
 		s, err := httpapi.New(refusing{w.Solo, fmt.Errorf("pool: %w", chain.Refuse(code, "because"))}, httpapi.Options{})
 		if err != nil {
 			t.Fatal(err)

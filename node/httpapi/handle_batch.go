@@ -48,7 +48,9 @@ func (s *Server) CreateTransactions(c echo.Context) error {
 	}
 
 	out := api.BatchResult{Refused: []api.RefusedTx{}}
+	outcomes := outcomesOf(c)
 	for i, r := range results {
+		outcomes[outcomeOf(r.Err).Status]++
 		if r.Err == nil {
 			out.Accepted++
 			continue
@@ -76,7 +78,8 @@ func (s *Server) acquireBatch(c echo.Context) (release func(), err error) {
 		// Refusing a batch transaction by transaction costs almost as much as admitting it, so one batch at a time is checked while
 		// the pool is full: it may pay more than what waits.
 		if !s.fullPoolSlots.TryAcquire(1) {
-			return nil, fail(string(chain.RefusedPoolFull), "too many transactions are waiting at this node: send the batch again later")
+			return nil, s.refuseEarly(chain.Refuse(chain.RefusedPoolFull,
+				"too many transactions are waiting at this node: send the batch again later"))
 		}
 		releaseFullPool = func() { s.fullPoolSlots.Release(1) }
 	}
@@ -109,7 +112,7 @@ func (s *Server) readBatch(c echo.Context, split func(body []byte) ([][]byte, er
 	}
 	raws, err := split(body)
 	if err != nil {
-		return nil, err
+		return nil, s.refuseEarly(err)
 	}
 	if len(raws) == 0 {
 		return nil, fail(api.CodeBadRequest, "the batch is empty")
@@ -198,7 +201,8 @@ func splitLines(body []byte) (raws [][]byte, err error) {
 		raw, err := decodeTransaction(line)
 		if err != nil {
 			e := asAPIError(err)
-			return nil, fail(e.body.Code, "line "+strconv.Itoa(number)+" of the batch: "+e.body.Message)
+			inLine := fail(e.body.Code, "line "+strconv.Itoa(number)+" of the batch: "+e.body.Message)
+			return nil, errors.Join(inLine, err) // the first is the answer, and the second is counted
 		}
 		raws = append(raws, raw)
 	}

@@ -29,7 +29,7 @@ func (s *Server) PutTransaction(c echo.Context, p api.PutTransactionParams) erro
 	}
 	tx, err := chain.DecodeTx(raw)
 	if err != nil {
-		return undecodable(err)
+		return s.refuseEarly(undecodable(err))
 	}
 	if body := tx.Tx.ID(); body != id {
 		return fail(api.CodeBadParameter, fmt.Sprintf("id: the transaction in the body is %s", body))
@@ -46,6 +46,7 @@ func (s *Server) PutTransaction(c echo.Context, p api.PutTransactionParams) erro
 	if err != nil {
 		return err
 	}
+	outcomesOf(c)[outcome.Status]++
 	out, err := s.describeOutcome(ctx, id, tx, outcome, p.Proof != nil && *p.Proof)
 	if err == nil && wait > 0 && out.Status == api.OutcomePending {
 		out.Delay = s.delay()

@@ -49,6 +49,11 @@ func (s *Server) PutTransactions(c echo.Context, p api.PutTransactionsParams) er
 			return err
 		}
 	}
+
+	outcomes := outcomesOf(c)
+	for _, o := range batch.outcomes {
+		outcomes[o.Status]++
+	}
 	return c.JSON(http.StatusOK, batch.answer())
 }
 

@@ -48,6 +48,7 @@ func (s *Server) CreateTransaction(c echo.Context, p api.CreateTransactionParams
 	where := BasePath + "/transactions/" + id.String()
 	c.Response().Header().Set(echo.HeaderLocation, forwardedPrefix(c.Request())+where)
 	if wait == 0 {
+		outcomesOf(c)[api.OutcomePending]++
 		return c.JSON(http.StatusAccepted, api.Accepted{Id: id, Status: api.Pending})
 	}
 	if err := s.waitFinal(ctx, id, wait); err != nil {
@@ -227,10 +228,14 @@ func (s *Server) answerTx(c echo.Context, id chain.Hash) error {
 		return err
 	}
 	out, err := s.describeTx(ctx, tx)
-	if err == nil && !tx.Final {
+	if err != nil {
+		return err
+	}
+	if !tx.Final {
 		out.Delay = s.delay()
 	}
-	return respond(c, out, err)
+	outcomesOf(c)[string(out.Status)]++
+	return c.JSON(http.StatusOK, out)
 }
 
 // describeTx is a transaction with its proof when it is final.

@@ -2,9 +2,11 @@ package httpapi
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"regexp"
 	"strings"
@@ -31,7 +33,11 @@ func (s *Server) access(next echo.HandlerFunc) echo.HandlerFunc {
 		defer cancel()
 		c.SetRequest(c.Request().WithContext(ctx))
 		if err := next(c); err != nil {
+			abandoned := isAbandoned(c, err)
 			c.Error(err)
+			if abandoned {
+				c.Response().Status = statusClientLeft
+			}
 		}
 		took, code := time.Since(began), c.Response().Status
 		pattern := c.Path()
@@ -47,6 +53,19 @@ func (s *Server) access(next echo.HandlerFunc) echo.HandlerFunc {
 		s.logRequest(c, took)
 		return nil
 	}
+}
+
+// statusClientLeft is the status in the log and the metrics of a request whose client has disconnected, as in nginx. It is
+// never sent.
+const statusClientLeft = 499
+
+// isAbandoned reports whether a handler has failed only because its client has disconnected. Any other error keeps its
+// status, so that a client cannot hide a refusal by disconnecting.
+func isAbandoned(c echo.Context, err error) bool {
+	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "write" {
+		return c.Response().Committed
+	}
+	return errors.Is(c.Request().Context().Err(), context.Canceled) && asAPIError(err).body.Code == api.CodeTimeout
 }
 
 // recoverPanic turns the panic of a handler into an error.

@@ -29,3 +29,11 @@ func precedesLogin(r *http.Request) bool {
 	forPage := outsideAPI || strings.Contains(r.Header.Get(echo.HeaderAccept), echo.MIMETextHTML)
 	return forPage && r.Header.Get(echo.HeaderAuthorization) == ""
 }
+
+// refuseEarly counts and returns an error with which transactions are refused before the pool has seen them.
+func (s *Server) refuseEarly(err error) error {
+	if err != nil && s.opts.Refused != nil {
+		s.opts.Refused(err)
+	}
+	return err
+}

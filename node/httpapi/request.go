@@ -84,7 +84,8 @@ func (s *Server) readTransaction(c echo.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return decodeTransaction(body)
+	raw, err := decodeTransaction(body)
+	return raw, s.refuseEarly(err)
 }
 
 func decodeTransaction(body []byte) ([]byte, error) {

@@ -4,7 +4,6 @@ package measure
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -107,21 +106,3 @@ func messageKind(e *chain.Evidence) string {
 	}
 	return chain.Prevote.String()
 }
-
-// Admissions counts the transactions that clients and peers offer to the pool. Any goroutine may use it.
-type Admissions struct{ Metrics *telemetry.MempoolMetrics }
-
-// Accepted counts transactions that the pool has accepted.
-func (a Admissions) Accepted(transactions int) { a.Metrics.Accepted.Add(float64(transactions)) }
-
-// Refused counts a [*chain.Refusal] by its code, and ignores other errors. It also ignores a duplicate: clients and
-// peers repeat good transactions.
-func (a Admissions) Refused(err error) {
-	refusal, ok := errors.AsType[*chain.Refusal](err)
-	if ok && refusal.Code != chain.RefusedDuplicate {
-		a.Metrics.Rejected(string(refusal.Code))
-	}
-}
-
-// Final records how many milliseconds a transaction of this node's clients has taken to become final.
-func (a Admissions) Final(millis uint64) { a.Metrics.Latency.Observe(float64(millis) / 1000) }

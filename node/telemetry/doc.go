@@ -19,8 +19,8 @@
 // # The metrics
 //
 // [NewMetrics] makes every metric of a node in a registry of its own. Names start with posnet_, units are base units
-// (seconds, bytes), and no label ever carries an address, a hash, a height or anything else that a peer could choose: peers must not
-// be able to fill the memory of a Prometheus. The exception is the owner that a validator claims, of which the set bounds the number.
+// (seconds, bytes), and no label carries a value that a peer or a client could choose: they must not be able to fill the memory of a
+// Prometheus. The exception is the owner that a validator claims, of which the set bounds the number.
 // Packages that may not import this one (everything pure or durable) take a func; node connects it to a metric.
 //
 // # The private port

@@ -27,7 +27,8 @@ type Metrics struct {
 }
 
 // NewMetrics makes and registers the metrics of one node, with those of the Go runtime and of the process.
-func NewMetrics() *Metrics {
+// reasons are the refusal codes of the chain, which this package may not import.
+func NewMetrics(reasons ...string) *Metrics {
 	registry := prometheus.NewRegistry()
 	factory := promauto.With(registry)
 	m := &Metrics{
@@ -35,7 +36,7 @@ func NewMetrics() *Metrics {
 		Consensus: newConsensusMetrics(factory),
 		Validator: newValidatorMetrics(factory),
 		Rules:     newRuleMetrics(factory),
-		Mempool:   newMempoolMetrics(factory),
+		Mempool:   newMempoolMetrics(factory, reasons),
 		Peers:     newPeerMetrics(factory),
 		Catchup:   newCatchupMetrics(factory),
 		Storage:   newStorageMetrics(factory),

@@ -5,14 +5,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// rejectReasons are the chain's refusal codes, as in the answers of the API. They are repeated here because this
-// package may not import the chain.
-var rejectReasons = []string{
-	"malformed", "too_large", "wrong_signature", "bad_nonce", "nonce_gap", "insufficient_balance", "fee_too_low",
-	"expired", "duplicate", "pool_full", "not_a_validator", "already_registered", "key_in_use", "bad_key", "bad_proof",
-	"supply", "unknown_kind", "other",
-}
-
 // MempoolMetrics is about transactions that wait for a block.
 type MempoolMetrics struct {
 	Transactions prometheus.Gauge
@@ -23,9 +15,12 @@ type MempoolMetrics struct {
 	Final        prometheus.Counter
 	Latency      prometheus.Histogram
 	Rejects      *prometheus.CounterVec
+	Drops        *prometheus.CounterVec
+
+	reasons []string // the values of the label of Rejects and Drops, besides "other"
 }
 
-func newMempoolMetrics(factory promauto.Factory) MempoolMetrics {
+func newMempoolMetrics(factory promauto.Factory, reasons []string) MempoolMetrics {
 	m := MempoolMetrics{
 		Transactions: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_mempool_transactions",
@@ -58,15 +53,29 @@ func newMempoolMetrics(factory promauto.Factory) MempoolMetrics {
 		})),
 		Rejects: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "posnet_mempool_rejected_total",
-			Help: "Transactions refused by this node's pool, by reason. Repeats of a waiting or final one do not count.",
+			Help: "Transactions refused by this node, by refusal code. Repeats of a waiting or final one do not count, " +
+				"and a batch that is refused as a whole counts once.",
 		}, []string{"reason"}),
+		Drops: factory.NewCounterVec(prometheus.CounterOpts{
+			Name: "posnet_mempool_dropped_total",
+			Help: "Accepted transactions that left this node's pool without becoming final, by refusal code. " +
+				"One that is replaced counts as fee_too_low or bad_nonce.",
+		}, []string{"reason"}),
+		reasons: reasons,
 	}
 
-	startAtZero(m.Rejects.WithLabelValues, rejectReasons...)
+	all := append([]string{"other"}, reasons...)
+	startAtZero(m.Rejects.WithLabelValues, all...)
+	startAtZero(m.Drops.WithLabelValues, all...)
 	return m
 }
 
 // Rejected counts a refusal; reason is the chain.RefusalCode.
 func (m MempoolMetrics) Rejected(reason string) {
-	m.Rejects.WithLabelValues(known(reason, rejectReasons)).Inc()
+	m.Rejects.WithLabelValues(known(reason, m.reasons)).Inc()
+}
+
+// Dropped counts a transaction that has left the pool without a block; reason is the chain.RefusalCode.
+func (m MempoolMetrics) Dropped(reason string) {
+	m.Drops.WithLabelValues(known(reason, m.reasons)).Inc()
 }

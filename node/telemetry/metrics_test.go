@@ -78,6 +78,7 @@ func TestNoLabelTakesAValueThatAStrangerChose(t *testing.T) {
 		m.Peers.Banned(odd)
 		m.Peers.Dropped(odd, "in")
 		m.Mempool.Rejected(odd)
+		m.Mempool.Dropped(odd)
 		m.Storage.Fsync(odd, time.Millisecond)
 		m.HTTP.Request(odd, "", 404, time.Millisecond)
 	}

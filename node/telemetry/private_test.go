@@ -22,7 +22,7 @@ func well(context.Context) []telemetry.Reason { return nil }
 
 func privatePort(live, ready telemetry.Probe) (http.Handler, *telemetry.Logging) {
 	log := ringOf(4096, 1<<20)
-	m := telemetry.NewMetrics()
+	m := telemetry.NewMetrics("bad_nonce")
 	m.Registry.MustRegister(log.Messages)
 	return telemetry.PrivateHandler(m.Registry, live, ready, log.Ring, log.Logger), log
 }

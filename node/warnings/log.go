@@ -2,6 +2,7 @@ package warnings
 
 import (
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -45,6 +46,7 @@ type observation struct {
 	view     *replica.View
 	warnings []api.Warning
 	slowSync time.Duration // the mean time of a sync while the disk is slow, or 0
+	poolFull bool          // a transaction was refused with pool_full since the last check
 
 	stuck, behind, alone bool
 }
@@ -81,6 +83,9 @@ func (l *warningLog) update(o *observation) {
 	if o.slowSync > 0 {
 		found[reasonSlowDisk] = slowDisk(o.slowSync, l.validators.pod(l.validators.self))
 	}
+	if o.poolFull {
+		found[reasonPoolFull] = fullPool(o.view.Height, l.validators.pod(l.validators.self))
+	}
 	if o.behind && o.view.Height == l.height && !o.stuck && !o.view.DiskFull {
 		found[api.StateCatchingUp] = l.stalledCatchUp(o.view.Height)
 	}
@@ -97,6 +102,12 @@ func (l *warningLog) problemOf(w api.Warning, o *observation) problem {
 	kind, known := kinds[w.Reason]
 	if !known {
 		kind = incidentKind{slog.LevelWarn, warnAfter, "warning: " + w.Reason, "warning ended: " + w.Reason}
+	}
+	if w.Reason == api.WarningChainHalted || w.Reason == api.ReasonListening {
+		// The pods come first, because a column of a log stream shows only the beginning.
+		if pods := l.validators.offlinePods(o.view); len(pods) > 0 {
+			w.Message = "offline pods: " + strings.Join(pods, ", ") + "; " + w.Message
+		}
 	}
 	p := problem{incidentKind: kind, subject: []any{"reason", w.Reason}, details: []any{"detail", w.Message}}
 

@@ -190,3 +190,34 @@ func TestADiskIsSlowFromMostSyncsUntilFewAre(t *testing.T) {
 	syncs(1, 19)
 	n.logsWithin(10, "INFO disk no longer slow web-0 30s")
 }
+
+func TestAHaltNamesThePodsThatAreMissing(t *testing.T) {
+	t.Parallel()
+	n := newLoggingNode(t)
+	n.sees(4, 2)
+	n.warnings = []api.Warning{{Reason: api.WarningChainHalted, Message: "block 8 is due"}}
+	n.log.update(&n.observation)
+	if want := `"detail":"offline pods: web-2, web-3; block 8 is due"`; !strings.Contains(n.out.String(), want) {
+		t.Errorf("it logs %s, want %s", &n.out, want)
+	}
+}
+
+func TestAFullPoolIsOneIncidentUntilABlockHasMadeRoom(t *testing.T) {
+	t.Parallel()
+	n := newLoggingNode(t)
+	n.view.Due = true
+	var m Monitor
+	refuse := func(code chain.RefusalCode, want ...string) {
+		m.Refused(chain.Refuse(code, "because"))
+		n.poolFull = m.poolFull.Swap(false)
+		n.logsWithin(1, want...)
+		n.poolFull = false
+		n.logsWithin(29)
+	}
+
+	refuse(chain.RefusedBalance)
+	refuse(chain.RefusedPoolFull, "WARN mempool full web-0")
+	refuse(chain.RefusedPoolFull)
+	n.view.Height++
+	n.logsWithin(10, "INFO mempool no longer full web-0 1m0s")
+}

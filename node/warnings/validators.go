@@ -2,6 +2,7 @@ package warnings
 
 import (
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -37,6 +38,18 @@ func (l *validatorLog) addOffline(v *replica.View, found map[string]problem) {
 			found[member.Address.String()] = l.offline(&member)
 		}
 	}
+}
+
+// offlinePods returns the known pods of the other members that are offline.
+func (l *validatorLog) offlinePods(v *replica.View) (pods []string) {
+	for i := range v.Set.Len() {
+		member := v.Set.At(i).Address
+		if pod := l.podOf(member); pod != "" && member != l.self && !v.OnlineBy[member] {
+			pods = append(pods, pod)
+		}
+	}
+	slices.Sort(pods)
+	return pods
 }
 
 func (l *validatorLog) offline(member *stake.Validator) problem {

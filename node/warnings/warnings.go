@@ -51,6 +51,7 @@ type Monitor struct {
 	startedAt time.Duration                 // the uptime at which it was made
 	current   atomic.Pointer[[]api.Warning] // the result of the last check
 	dueSince  atomic.Int64                  // the uptime since which the next block is due, or 0 if it is not
+	poolFull  atomic.Bool                   // a transaction was refused with pool_full since the last check
 	syncs     syncTimes
 }
 
@@ -94,7 +95,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 
 		now := m.cfg.Uptime()
 		log.update(&observation{
-			now: now, view: v, warnings: m.Current(), slowSync: m.syncs.judge(now),
+			now: now, view: v, warnings: m.Current(), slowSync: m.syncs.judge(now), poolFull: m.poolFull.Swap(false),
 			stuck: m.cfg.Stuck() != "", behind: m.cfg.Behind(), alone: len(m.cfg.Network.Peers()) == 0,
 		})
 		return nil

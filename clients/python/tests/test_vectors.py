@@ -7,12 +7,16 @@ from decimal import Decimal
 
 import pay
 import posnet
+from posnet.failures import _REFUSALS
 from posnet.keys import verifies
 
 from .fixtures import VECTORS, key_of
 
 
 class Vectors(unittest.TestCase):
+    def test_every_refusal_code_is_known(self):
+        self.assertEqual(_REFUSALS | {"duplicate"}, set(VECTORS["refusalCodes"]))
+
     def test_addresses(self):
         for v in VECTORS["testKeys"]:
             self.assertEqual(pay.address_of(key_of(v["seedOf"])), v["address"])

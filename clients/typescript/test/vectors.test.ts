@@ -7,11 +7,16 @@ import { bytesToHex, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { formatAddress, parseAddress } from "../dist/address.js";
 import { formatUnits, parseUnits, pos, units } from "../dist/amount.js";
+import { transactionRefusals } from "../dist/endpoint.js";
 import { Key, verify } from "../dist/key.js";
 import { type Body, encode, idOf, messageOf, validUntil } from "../dist/transaction.js";
 
 const vectors = JSON.parse(readFileSync(new URL("../../vectors.json", import.meta.url), "utf8"));
 const seedOf = (text: string) => sha256(utf8ToBytes(text));
+
+test("every refusal code is known", () => {
+  assert.deepEqual(new Set([...transactionRefusals, "duplicate"]), new Set(vectors.refusalCodes));
+});
 
 test("keys and addresses are those of the vectors", () => {
   for (const v of vectors.testKeys) {

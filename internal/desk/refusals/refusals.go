@@ -6,6 +6,7 @@ package refusals
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"net"
 	"net/http"
@@ -24,6 +25,11 @@ type noteKey struct{}
 func Watch(r *http.Request, log *accesslog.Log, tokenName string, isToken func(word string) bool) *http.Request {
 	began := time.Now()
 	write := func(refusal *deskapi.Error) {
+		// A client that disconnects cancels the desk's calls to the nodes, which then seem unavailable.
+		if refusal.Status >= http.StatusInternalServerError && errors.Is(r.Context().Err(), context.Canceled) {
+			return
+		}
+
 		// Some errors of pages have no code.
 		code := cmp.Or(refusal.Code, strings.ReplaceAll(strings.ToLower(http.StatusText(refusal.Status)), " ", "_"))
 		address, _, _ := net.SplitHostPort(r.RemoteAddr)

@@ -2,6 +2,7 @@ package web
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"time"
@@ -74,7 +75,7 @@ func (s *site) filledIn(r *http.Request, name string, failure error) (*page, *fo
 	}
 
 	refusal := desk.ErrorOf(failure)
-	if refusal.Code == desk.CodeInternal {
+	if refusal.Code == desk.CodeInternal && !errors.Is(failure, context.Canceled) {
 		s.log.Error("page failed with an internal error", "path", r.URL.Path, "error", failure)
 	}
 	book, _ := s.desk.Book()

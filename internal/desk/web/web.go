@@ -10,6 +10,7 @@
 package web
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -80,7 +81,7 @@ func (s *site) handle(serve handler) http.HandlerFunc {
 		}
 
 		refusal := desk.ErrorOf(err)
-		if refusal.Code == desk.CodeInternal {
+		if refusal.Code == desk.CodeInternal && !errors.Is(err, context.Canceled) {
 			s.log.Error("page failed with an internal error", "path", r.URL.Path, "error", err)
 		}
 		book, _ := s.desk.Book()

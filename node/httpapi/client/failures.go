@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/connection"
@@ -79,7 +80,7 @@ func NotAccepted(err error) bool { return Refused(err) && notDelivered(err) }
 // notDelivered reports whether the error of one request proves that the request put nothing into the chain's pools.
 func notDelivered(err error) bool {
 	if e, ok := errors.AsType[*Error](err); ok {
-		return rejecting[e.Code] || e.belowMinHeight()
+		return isRejection(e.Code) || e.belowMinHeight()
 	}
 	if e, ok := errors.AsType[*net.OpError](err); ok && e.Op == "dial" {
 		return true
@@ -87,19 +88,16 @@ func notDelivered(err error) bool {
 	return isOtherChain(err) || connection.IsCertificateError(err)
 }
 
-// rejecting are the codes that a node sends only if it has not taken a transaction. A gateway may send others, such as
-// bad_request, after it has passed the request on.
-var rejecting = map[string]bool{
-	api.CodeUnauthorized: true, api.CodeReadOnly: true,
-	api.CodeRateLimited: true, api.CodeTooManyWaiters: true, api.CodeAwaitingGenesis: true,
-
-	string(chain.RefusedMalformed): true, string(chain.RefusedUnknownKind): true, string(chain.RefusedTooLarge): true,
-	string(chain.RefusedSignature): true, string(chain.RefusedBalance): true, string(chain.RefusedFee): true,
-	string(chain.RefusedNonceGap): true, string(chain.RefusedPoolFull): true, string(chain.RefusedNotValidator): true,
-	string(chain.RefusedRegistered): true, string(chain.RefusedKeyInUse): true, string(chain.RefusedBadKey): true,
-	string(chain.RefusedBadProof): true, string(chain.RefusedSupply): true, string(chain.RefusedLast): true,
-	string(chain.RefusedNoEntry): true, string(chain.RefusedNotEntitled): true, string(chain.RefusedBadParams): true,
-	string(chain.RefusedNotAgreed): true, string(chain.RefusedNoAsset): true, string(chain.RefusedFrozen): true,
+// isRejection reports whether a node sends a code only if it has not taken a transaction. A gateway may send others, such
+// as bad_request, after it has passed the request on.
+func isRejection(code string) bool {
+	switch code {
+	case api.CodeUnauthorized, api.CodeReadOnly, api.CodeRateLimited, api.CodeTooManyWaiters, api.CodeAwaitingGenesis:
+		return true
+	case string(chain.RefusedDuplicate), string(chain.RefusedNonceUsed), string(chain.RefusedExpired):
+		return false // a transaction that is pending or final gets these too
+	}
+	return slices.Contains(chain.RefusalCodes(), chain.RefusalCode(code))
 }
 
 // belowMinHeight reports whether the node has not reached the height that the request asked for.
