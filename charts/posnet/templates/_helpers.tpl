@@ -113,6 +113,7 @@ monitors written for version 0.1.0 query them in that form.
 {{- $instance := dict "openmetrics_endpoint" "http://%%host%%:8080/metrics" "namespace" "posnet" "metrics" $names -}}
 {{- $_ := set $instance "tags" (list "pod_name:%%kube_pod_name%%") -}}
 {{- $_ := set $instance "tag_by_endpoint" false -}}
+{{- $_ := set $instance "max_returned_metrics" 1000000 -}}
 ,{{ toJson $instance }}
 {{- end -}}
 {{- end -}}

@@ -2,20 +2,12 @@ package datadog
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 )
 
 // object is a JSON object of Datadog's API.
 type object = map[string]any
-
-// What a query is restricted to: the choices at the top of the dashboard, or all.
-const (
-	chosen    = "$env,$namespace,$network"
-	chosenEnv = "$env" // for what is not about one network
-	all       = "*"
-)
 
 // What a query has a line for.
 var (
@@ -25,62 +17,27 @@ var (
 	eachExport  = []string{"kube_namespace", "database", "schema"}
 )
 
-// term is a metric in an expression, as in "max:online_stake / max:total_stake". A counter is named with .count, for how many
-// in each interval, or .rate, for how many a second.
-var term = regexp.MustCompile(`\b(avg|max|min|sum|p\d\d):([a-z_]+)(\.count|\.rate)?`)
-
-// query writes one term as Datadog does.
-func query(t []string, scope string, by []string) string {
-	aggregation, metric, counted := t[1], t[2], t[3]
-	if slices.Equal(by, eachOwner) && !strings.HasPrefix(metric, "owner_") {
-		by = eachNetwork // Datadog applies the value of a network to each of its owners
-	}
-	q := aggregation + ":posnet." + metric
-	if counted != "" {
-		q += ".count"
-	}
-	q += "{" + scope + "}"
-	if len(by) > 0 {
-		q += " by {" + strings.Join(by, ",") + "}"
-	}
-	switch counted {
-	case ".count":
-		q += ".as_count()"
-	case ".rate":
-		q += ".as_rate()"
-	}
-	return q
-}
-
-// inline writes an expression as monitors have it: in one piece.
-func inline(expression, scope string, by []string) string {
-	return term.ReplaceAllStringFunc(expression, func(s string) string { return query(term.FindStringSubmatch(s), scope, by) })
-}
-
 // series is one formula of a widget: a line, or a column of a table.
 type series struct {
 	name       string
 	expression string
 	by         []string
-	scope      string // empty: chosen
+	tags       string // that its metrics must have, besides the choices at the top of the dashboard
+	lowIsBad   bool   // a point of a graph is the lowest value of its interval, and not the highest
 	formats    []object
 }
 
 // request writes series as Datadog does: named queries, and formulas of these names.
-func request(format string, wanted ...series) object {
+func request(where place, wanted ...series) object {
 	var queries, formulas []object
 	for _, s := range wanted {
-		scope := s.scope
-		if scope == "" {
-			scope = chosen
-		}
 		formula := object{"alias": s.name}
-		formula["formula"] = term.ReplaceAllStringFunc(s.expression, func(found string) string {
-			t := term.FindStringSubmatch(found)
+		formula["formula"] = replaceTerms(s.expression, func(t term) string {
 			name := fmt.Sprintf("q%d", len(queries))
-			q := object{"data_source": "metrics", "name": name, "query": query(t, scope, s.by)}
-			if format == "scalar" {
-				q["aggregator"] = overTime(t)
+			scope := strings.TrimSuffix(t.choices()+","+s.tags, ",")
+			q := object{"data_source": "metrics", "name": name, "query": t.query(where, scope, s)}
+			if where == inTable {
+				q["aggregator"] = t.overTime()
 			}
 			queries = append(queries, q)
 			return name
@@ -90,21 +47,7 @@ func request(format string, wanted ...series) object {
 		}
 		formulas = append(formulas, formula)
 	}
-	return object{"response_format": format, "queries": queries, "formulas": formulas}
-}
-
-// overTime is how the values of a term become the one of a cell.
-func overTime(t []string) string {
-	aggregation, counted := t[1], t[3]
-	switch {
-	case counted == ".rate":
-		return "avg"
-	case counted == ".count":
-		return "sum"
-	case strings.HasPrefix(aggregation, "p"):
-		return "percentile"
-	}
-	return "last"
+	return object{"response_format": where, "queries": queries, "formulas": formulas}
 }
 
 // Colours of a cell. Datadog takes the first that fits.
@@ -129,7 +72,7 @@ type widget struct {
 // table has a row for each group and a column for each series. It covers one minute, the shortest span that Datadog
 // offers, because a program that has ended keeps its last value and its colour for that long.
 func table(width, height int, title, about string, columns ...series) widget {
-	r := request("scalar", columns...)
+	r := request(inTable, columns...)
 	r["sort"] = object{"count": 100, "order_by": []object{{"type": "formula", "index": 0, "order": "asc"}}}
 	return widget{width, height, object{
 		"type": "query_table", "title": title, "description": about, "requests": []object{r}, "has_search_bar": "never",
@@ -139,7 +82,7 @@ func table(width, height int, title, about string, columns ...series) widget {
 
 // graph has time on its x axis; display is line, bars or area.
 func graph(title, about, display string, lines ...series) widget {
-	r := request("timeseries", lines...)
+	r := request(inGraph, lines...)
 	r["display_type"] = display
 	return widget{4, 3, object{
 		"type": "timeseries", "title": title, "description": about, "requests": []object{r},

@@ -35,7 +35,10 @@ func validators() widget {
 			ofPods("Disk sync (s)", syncTime, yellow(">", maxSyncTime)).tagged(ofVotes),
 			ofPods("Block lag", "max:catchup_lag_blocks", yellow(">", 10)),
 		),
-		graph("Stake online (%)", "A quorum needs more than two thirds. Normal: 100.", "line", ofNetworks("online", stakeOnline)).
+		graph("Stake online (%)", "A quorum needs more than two thirds. Normal: 100. The worst view also falls if one node starts "+
+			"or is cut off. In a long time range, only that line shows a short outage.", "line",
+			ofNetworks("best view", stakeOnline).lowest(),
+			ofNetworks("worst view", "100 * min:online_stake / max:total_stake").lowest()).
 			with("markers", []object{{"value": "y = 66.67", "display_type": "error dashed", "label": "quorum"}}),
 		graph("Missed votes", "Normal: near 0, except after a restart.", "bars", ofPods("missed", "sum:votes_missed.count")),
 		graph("Double signs", "Normal: 0. Otherwise two processes share a key, or there is an attack.", "bars",
@@ -46,11 +49,11 @@ func validators() widget {
 // Every node counts every final transaction, so one node's count is the network's.
 func transactions() widget {
 	return group("Transactions and clients",
-		graph("Throughput (tx/s)", "Normal: the rate at which clients submit.", "line",
+		graph("Throughput (tx/s)", "Normal: the rate at which clients submit. A node that catches up raises it.", "line",
 			ofNetworks("finalized", "max:transactions_final.rate")),
 		graph("Finality (s)", "From a transaction's submission until it is final. Normal: below 1.", "line",
 			ofNetworks("p50", "p50:transaction_latency_seconds"), ofNetworks("p99", "p99:transaction_latency_seconds")),
-		graph("Mempool usage (%)", "At 100, transactions are rejected. Normal: near 0.", "line",
+		graph("Mempool usage (%)", "From 50, clients are refused unless they pay a higher fee. Normal: near 0.", "line",
 			ofPods("usage", "100 * max:mempool_transactions / max:mempool_max_transactions")),
 		graph("Rejected transactions", "pool_full means overload, and other reasons are client errors. Normal: 0.", "bars",
 			series{name: "rejected", expression: "sum:mempool_rejected.count", by: []string{"reason"}}.tagged("!reason:duplicate")),
@@ -80,13 +83,14 @@ func consensus() widget {
 
 func nodeResources() widget {
 	return group("Storage and peers",
-		graph("Disk free (%)", "Normal: above 20.", "line", ofPods("free", diskFree)),
+		graph("Disk free (%)", "Normal: above 20.", "line", ofPods("free", diskFree).lowest()),
 		graph("Disk used by state (%)", "Pruning cannot free it. Normal: below 50.", "line",
 			ofPods("state", "100 * max:state_bytes / max:disk_limit_bytes")),
 		graph("State records", "Normal: grows with use.", "line", ofNetworks("records", "max:state_records")),
 		graph("Disk sync duration p99 (s)", "Normal: milliseconds. Above 0.1, the disk is too slow for a validator.", "line",
 			series{name: "p99", expression: "p99:fsync_seconds", by: append([]string{"file"}, eachPod...)}),
-		graph("Connected peers", "Normal: in a small network, all other nodes.", "line", ofPods("peers", "sum:peers")),
+		graph("Connected peers", "Normal: in a small network, both directions add up to all other nodes.", "line",
+			series{name: "peers", expression: "min:peers", by: append([]string{"direction"}, eachPod...)}.lowest()),
 		graph("Catch-up lag (blocks)", "Normal: 0, or falling after a restart.", "line", ofPods("lag", "max:catchup_lag_blocks")),
 	)
 }
@@ -133,10 +137,11 @@ func operator() widget {
 			name: "True", expression: "cutoff_min(max:operator_network_condition, 1)", by: append([]string{"type", "reason"}, eachNetwork...),
 		}),
 		graph("Validators ready", "Normal: as many as desired.", "line",
-			ofNetworks("ready", "max:operator_network_validators_ready"), ofNetworks("desired", "max:operator_network_validators")),
+			ofNetworks("ready", "max:operator_network_validators_ready").lowest(),
+			ofNetworks("desired", "max:operator_network_validators").lowest()),
 		graph("Reconcile errors", "By the failed step. Normal: 0, or single errors, which are retried.", "bars",
-			series{name: "errors", expression: "sum:operator_step_errors.count", by: []string{"step"}, scope: chosenEnv}),
-		logs(4, "Actions, warnings and errors of the operator", "source:posnet-operator $env", operatorFields),
+			series{name: "errors", expression: "sum:operator_step_errors.count", by: []string{"step"}}),
+		logs(4, "Actions, warnings and errors of the operator", "source:posnet-operator", operatorFields),
 	)
 }
 

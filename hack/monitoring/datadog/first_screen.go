@@ -14,7 +14,13 @@ func ofNetworks(name, expression string, formats ...object) series {
 
 // tagged restricts a series to those with more tags.
 func (s series) tagged(tags string) series {
-	s.scope = chosen + "," + tags
+	s.tags = tags
+	return s
+}
+
+// lowest makes a graph show the lowest value of each interval.
+func (s series) lowest() series {
+	s.lowIsBad = true
 	return s
 }
 
@@ -44,7 +50,8 @@ func chainStatus() widget {
 }
 
 func diskAndBackup() widget {
-	return table(5, 2, "Disk and backup", "Normal: more than 14 days, and backup current is 1. That cell is empty without a backup.",
+	return table(5, 2, "Disk and backup", "Normal: more than 14 days, and backup current is 1. "+
+		"The first cell is empty for half an hour after a node has started, and the second without a backup.",
 		ofNetworks("Disk full in (days)", "cutoff_min(min:disk_full_in_seconds, 0) / 86400",
 			red("<", 3), yellow("<", 14), green(">=", 14)),
 		ofNetworks("Backup current", "min:operator_network_condition", red("<", 1), green(">=", 1)).
@@ -52,16 +59,19 @@ func diskAndBackup() widget {
 	)
 }
 
-// signers is a graph, because a pod that is down sends nothing, and a table would omit it.
+// signers is a graph, because a pod that is down sends nothing, and a table would omit it. It covers an hour, because the
+// intervals of a longer range would outlast an outage.
 func signers() widget {
 	return graph("Validators up", "Normal: 1 for each pod. A pod at 0 is down, does not sign, or was removed.", "line",
-		series{name: "up", expression: "default_zero(max:validator_signing)", by: []string{"pod_name", "kube_namespace"}}).
+		series{name: "up", expression: "default_zero(max:validator_signing)", by: []string{"pod_name", "kube_namespace"}}.lowest()).
+		with("time", object{"live_span": "1h"}).
 		with("legend_layout", "vertical").with("legend_columns", []string{"value"})
 }
 
+// blockRate leaves out the height 0, which a node reports while it starts.
 func blockRate() widget {
 	return graph("New blocks", "Normal: rises with the load, from one block per spec.params.maxIdle.", "bars",
-		ofNetworks("blocks", "diff(max:chain_height)"))
+		ofNetworks("blocks", "diff(cutoff_min(max:chain_height, 1))"))
 }
 
 func monitorSummary() widget {

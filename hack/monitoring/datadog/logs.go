@@ -7,9 +7,10 @@ const (
 )
 
 // The columns of a log stream, besides time, status and message: whom a line is about, and why it was written.
+// pod_name is the pod that has written the line, and @pod the one that it is about.
 var (
-	podFields      = []string{"pod_name", "@reason", "@detail"}
-	operatorFields = []string{"@namespace", "@name", "@reason", "@detail"}
+	podFields      = []string{"@pod", "@reason", "@detail", "@error.message", "pod_name"}
+	operatorFields = []string{"@namespace", "@name", "@pod", "@reason", "@detail", "@error.message"}
 )
 
 // nodeTrouble selects the warnings and errors of nodes and their companions.

@@ -26,11 +26,13 @@ type instance struct {
 	Rename        map[string]string `json:"rename_labels"`
 	Tags          []string          `json:"tags"`
 	Ignore        []string          `json:"ignore_tags"`
+	Interval      int               `json:"min_collection_interval"`
+	MaxSeries     int               `json:"max_returned_metrics"`
 }
 
 // A query as in "sum:posnet.votes_missed.count{$env} by {pod_name}.as_count()".
 var query = regexp.MustCompile(
-	`(avg|max|min|sum|p\d\d):(posnet\.[a-z_]+)(\.count)?\{([^}]*)\}(?: by \{([^}]*)\})?(\.as_count\(\)|\.as_rate\(\))?`)
+	`(avg|max|min|sum|p\d\d):(posnet\.[a-z_]+)(\.count)?\{([^}]*)\}(?: by \{([^}]*)\})?((?:\.\w+\([^)]*\))*)`)
 
 // The manifests with the checks of nodes and of the operator.
 const (
@@ -100,8 +102,15 @@ func TestQueriesAskForWhatTheAgentSends(t *testing.T) {
 // answers checks that a query, in the parts that the expression above finds, fits the metric's kind and its tags.
 func (m *sent) answers(t *testing.T, q []string, choices map[string]string) {
 	t.Helper()
-	if counted := m.kind == "count"; counted != (q[3] != "") || counted != (q[6] != "") {
+	if counted := m.kind == "count"; counted != (q[3] != "") {
 		t.Errorf("%s is a %s: %s", q[2], m.kind, q[0])
+	}
+	limitsFill := strings.Contains(q[6], ".fill(") || (m.kind == "count" && strings.Contains(q[6], ".as_count()"))
+	if limitsFill == (m.kind == "distribution") {
+		t.Errorf("wrong fill for a %s: %s", m.kind, q[0])
+	}
+	if slices.Contains(m.from, operator) && strings.Contains(q[4], "$env") {
+		t.Errorf("the operator does not have the env of its networks: %s", q[0])
 	}
 	if q[1] != "avg" && (m.kind == "distribution") != strings.HasPrefix(q[1], "p") {
 		t.Errorf("%s of a %s: %s", q[1], m.kind, q[0])
@@ -131,6 +140,12 @@ func arrives(t *testing.T, metrics map[string]*sent, manifest, golden string) {
 		t.Fatal(err)
 	}
 	check := checks["openmetrics"].Instances[0]
+	if check.Interval != 0 {
+		t.Errorf("%s changes the interval of its check, on which fills and rates rely", manifest)
+	}
+	if manifest == operator && check.MaxSeries < 100_000 {
+		t.Errorf("%s drops the series of many networks", manifest)
+	}
 	tags := []string{"env", "service", "version"}
 	if !slices.Contains(check.Ignore, "^kube_namespace:") {
 		tags = append(tags, "kube_namespace")

@@ -34,7 +34,7 @@ type alert struct {
 
 // A disk is slow if the syncs before votes and proposals take longer than maxSyncTime seconds on average.
 const (
-	syncTime    = "avg:fsync_seconds"
+	syncTime    = "avg:fsync_seconds.distribution"
 	ofVotes     = "!file:store"
 	maxSyncTime = 0.02
 )
@@ -83,6 +83,25 @@ var alerts = []alert{
 		message: "The operator, the Datadog agent or the whole cluster is down. Check that the networks run: " +
 			"other monitors cannot report an outage of all their nodes now.",
 		window: "max(last_5m)", expression: "max:operator_workers", comparator: "<", threshold: 1, noData: 10,
+	},
+	{
+		// A lasting failure is retried at least every 30 seconds.
+		heading: "PosnetOperatorFails", priority: 2, name: "The operator keeps failing",
+		message: "At least one network is not repaired, changed or scaled. The operator's log names it.",
+		window:  "sum(last_30m)", expression: "sum:operator_step_errors.count", comparator: ">=", threshold: 50, transient: true,
+	},
+	{
+		// A pod that is down sends nothing, so the operator must count it.
+		heading: "PosnetNodeDown", priority: 3, name: "A node is down",
+		message: "For 15 minutes, not all pods have been ready. " + why,
+		window:  "min(last_15m)", expression: "max:operator_network_validators - max:operator_network_validators_ready",
+		by: eachNetwork, comparator: ">=", threshold: 1,
+	},
+	{
+		heading: "PosnetUpgradeNotWanted", priority: 2, name: "Nodes differ about a protocol upgrade",
+		message: "Not all nodes have scheduled it for the same height, so the chain may halt there.",
+		window:  "min(last_15m)", expression: "max:protocol_upgrade_height - min:protocol_upgrade_height",
+		by: eachNetwork, comparator: ">=", threshold: 1,
 	},
 	{
 		heading: "PosnetValidatorSlow", priority: 2, name: "A validator is slow",
@@ -193,7 +212,7 @@ func (a alert) subject() string {
 
 func monitors() []object {
 	var out []object
-	for _, a := range slices.Concat(alerts, clientAlerts, bookAlerts, backupAlerts) {
+	for _, a := range slices.Concat(alerts, lagAlerts, clientAlerts, bookAlerts, backupAlerts) {
 		out = append(out, a.monitor())
 	}
 	return out
@@ -219,7 +238,9 @@ func (a alert) monitor() object {
 		delete(options, "notify_no_data") // on_missing_data replaces it
 	}
 
-	expression := inline(a.expression, cmp.Or(a.scope, a.only, all), a.by)
+	expression := replaceTerms(a.expression, func(t term) string {
+		return t.query(inMonitor, cmp.Or(a.scope, a.only, "*"), series{by: a.by})
+	})
 	return object{
 		"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,
 		"query":   a.window + ":" + expression + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),

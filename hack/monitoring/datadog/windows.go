@@ -10,7 +10,7 @@ import (
 const startupGrace = 5 * 60
 
 // windowForm matches the window of a monitor, such as "min(last_5m)".
-var windowForm = regexp.MustCompile(`^(min|max|sum)\(last_(\d+)([mhd])\)$`)
+var windowForm = regexp.MustCompile(`^(min|max|sum|percentile)\(last_(\d+)([mhd])\)$`)
 
 // mustLast is for how many seconds a problem must last before the monitor fires: the whole window if it judges the best
 // value in it, and else 0.
@@ -24,8 +24,8 @@ func (a alert) mustLast() int {
 	if parts[1] != best {
 		return 0
 	}
-	count, _ := strconv.Atoi(parts[2]) // it has only digits
-	return count * map[string]int{"m": 60, "h": 60 * 60, "d": day}[parts[3]]
+	units, _ := strconv.Atoi(parts[2]) // it has only digits
+	return units * map[string]int{"m": 60, "h": 60 * 60, "d": day}[parts[3]]
 }
 
 // newGroupDelay keeps Datadog from judging a window by the first samples of a new group.

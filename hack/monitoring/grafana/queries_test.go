@@ -77,3 +77,18 @@ func TestVariablesAreReplacedInEveryFormThatGrafanaHas(t *testing.T) {
 		t.Errorf("a value that was given is not used: %s", got)
 	}
 }
+
+// Google's managed Prometheus refuses any other selector.
+func TestEveryQueryAndVariableNamesItsMetricsExactly(t *testing.T) {
+	t.Parallel()
+	files, err := Files()
+	if err != nil {
+		t.Fatal(err)
+	}
+	withoutName := regexp.MustCompile(`.*(__name__ *(=~|!)|label_values\(\{).*`)
+	for name, text := range files {
+		if line := withoutName.Find(text); line != nil {
+			t.Errorf("%s has %s", name, line)
+		}
+	}
+}

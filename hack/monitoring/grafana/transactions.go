@@ -52,14 +52,19 @@ func clientErrors(p *page) {
 	q := from(oneNetwork)
 	p.row("Mempool and client errors")
 	p.line(8,
-		bounded(chart("Mempool usage", "The fullest mempool. At 100%, it rejects transactions. Normal: near 0%.", "percentunit",
+		bounded(chart("Mempool usage", "The fullest mempool. From 50%, it refuses clients unless they pay a higher fee. "+
+			"Normal: near 0%.", "percentunit",
 			series{"by count", q(`max(posnet_mempool_transactions{$S} / posnet_mempool_max_transactions{$S})`)},
 			series{"by size", q(`max(posnet_mempool_bytes{$S} / posnet_mempool_max_bytes{$S})`)}).
-			Max(1), step{0.8, "red"}),
+			Max(1), step{0.5, "red"}),
 		rare("Rejected transactions", "By reason, at the node that rejects most. pool_full means overload, and other reasons "+
 			"are client errors. Duplicates do not count. Normal: 0.", "suffix:tx/s",
 			series{"{{reason}}", q(`max by (reason) (rate(posnet_mempool_rejected_total{$S, reason!="duplicate"}[$R]))` +
 				counted("posnet_mempool_rejected_total", "reason"))}),
+		rare("Dropped transactions", "Accepted, and then removed without becoming final: expired, replaced or no longer valid. "+
+			"By reason, at the node that drops most. Normal: 0.", "suffix:tx/s",
+			series{"{{reason}}", q(`max by (reason) (rate(posnet_mempool_dropped_total{$S}[$R]))` +
+				counted("posnet_mempool_dropped_total", "reason"))}),
 		rare("Refused requests", "401: a wrong or missing token. 403: a read-only token submits. 426: HTTP instead of HTTPS. "+
 			"429: rate limit. TLS: failed handshakes. Normal: 0, or a single 401 after a token rotation.", "reqps",
 			series{"{{code}}", q(`sum by (code) (rate(posnet_http_refusals_total{$S}[$R]))`)},

@@ -26,22 +26,20 @@ func several(name, label, query string) *dashboard.QueryVariableBuilder {
 		})
 }
 
-// upOrExpected selects series that exist while no node answers, and also while no pod is a target.
-const upOrExpected = `__name__=~"up|posnet:network_expected"`
-
 // cluster has no values, and is empty, if the series lack that label.
 func cluster() cog.Builder[dashboard.VariableModel] {
-	return choice("cluster", "Cluster", `label_values({`+upOrExpected+`, job=~"posnet-.+|"}, cluster)`)
+	return choice("cluster", "Cluster", `label_values(up{job=~"posnet-.+"}, cluster)`)
 }
 
-// ofNodes choose one network.
+// ofNodes choose one network, among those that had a pod in the time range. Google's managed Prometheus needs the exact
+// name of one metric here. The operator's series would have the wrong namespace if they are scraped without honor_labels.
 func ofNodes() []cog.Builder[dashboard.VariableModel] {
-	const networks = upOrExpected + `, job=~"posnet-node|", ` + oneCluster
+	const networks = `job="posnet-node", ` + oneCluster
 	return []cog.Builder[dashboard.VariableModel]{
 		datasource(),
 		cluster(),
-		choice("namespace", "Namespace", `label_values({`+networks+`}, namespace)`),
-		choice("network", "Network", `label_values({`+networks+`, namespace="$namespace"}, network)`),
+		choice("namespace", "Namespace", `label_values(up{`+networks+`}, namespace)`),
+		choice("network", "Network", `label_values(up{`+networks+`, namespace="$namespace"}, network)`),
 	}
 }
 
