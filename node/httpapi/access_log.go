@@ -41,9 +41,14 @@ func (s *Server) logRequest(c echo.Context, took time.Duration) {
 	failed, _ := c.Get(failure).(error)
 
 	level, message := describeRequest(c, took)
+	// Clients repeat a batch that was refused item by item as often as one that was refused as a whole.
+	outcomes, _ := c.Get(outcomeCounts).(map[string]int)
+	hasRefusals := outcomes[api.OutcomeRefused] > 0 && outcomes[api.OutcomeFinal] == 0
+
 	kind := accesslog.Kind{Level: level, Code: code, TokenName: name}
 	var address, agent string
-	if level > slog.LevelDebug && (failed != nil || status >= http.StatusBadRequest) {
+	isError := failed != nil || (status >= http.StatusBadRequest && code != api.CodeWaitTimeout)
+	if level > slog.LevelDebug && (isError || hasRefusals) {
 		address, agent = c.RealIP(), r.UserAgent()
 		kind = s.accessLog.Count(kind, address)
 	}
@@ -56,7 +61,6 @@ func (s *Server) logRequest(c echo.Context, took time.Duration) {
 		Status: status, Took: took,
 	}
 	var counts []slog.Attr
-	outcomes, _ := c.Get(outcomeCounts).(map[string]int)
 	for _, outcome := range slices.Sorted(maps.Keys(outcomes)) {
 		counts = append(counts, slog.Int(outcome, outcomes[outcome]))
 	}
@@ -80,6 +84,8 @@ func describeRequest(c echo.Context, took time.Duration) (slog.Level, string) {
 		return slog.LevelDebug, "client disconnected"
 	case c.Get(failure) != nil:
 		return slog.LevelError, "request failed"
+	case code == api.CodeWaitTimeout && r.Method == http.MethodPost: // a repetition would be a duplicate
+		return slog.LevelInfo, "transaction accepted, and still pending"
 	case isStillWaiting(c, code):
 		return slog.LevelDebug, "wait ended without a result"
 	case code == api.CodeTimeout || code == api.CodeShuttingDown: // its transaction may become final

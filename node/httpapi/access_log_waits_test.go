@@ -48,7 +48,7 @@ func TestTheLogSaysWhetherAPaymentIsPendingOrFinalAtEachRoute(t *testing.T) {
 	body := fmt.Sprintf(`{"transaction":"%x"}`, raw)
 
 	w.post("/transaction/create/"+wait, body)
-	log.has(t, waiting)
+	log.has(t, `INFO msg="transaction accepted, and still pending"`)
 	w.post("/transaction/create/", body)
 	log.has(t, `DEBUG msg="transaction already accepted"`)
 	id := w.outcome(raw, "").Id
@@ -65,10 +65,24 @@ func TestTheLogSaysWhetherAPaymentIsPendingOrFinalAtEachRoute(t *testing.T) {
 	w.Forge()
 	w.put(raw, wait)
 	log.has(t, answered, "outcomes.final=1")
+	w.ask(http.MethodPost, httpapi.BasePath+"/transaction/batch/", body, false)
+	log.has(t, answered, "outcomes.final=1")
 	w.putBatch(wait, raw, w.Transfer(2, 1<<55))
 	log.has(t, answered, "outcomes.final=1", "outcomes.refused=1")
 	w.put(w.Transfer(2, 1<<55), wait)
 	log.has(t, `INFO msg="request refused"`, "error_code=insufficient_balance")
+}
+
+func TestARepeatedBatchOfRefusalsCannotFloodTheLog(t *testing.T) {
+	t.Parallel()
+	var log lastLine
+	w := newWorld(t, httpapi.Options{Logger: log.logger()})
+	for range 20 {
+		w.putBatch("", w.Transfer(1, 1<<55))
+	}
+	if lines := strings.Count(log.String(), "level=INFO"); lines != 5 {
+		t.Errorf("the log has %d lines, want 5", lines)
+	}
 }
 
 // closedConnection fails like a connection that the client has closed.

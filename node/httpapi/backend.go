@@ -159,8 +159,9 @@ type Freshness struct {
 
 // Submitted is the result for one transaction: Err is a [*chain.Refusal] when it is at fault, and nil when it is pending.
 type Submitted struct {
-	ID  chain.Hash // zero if it could not be read
-	Err error
+	ID    chain.Hash // zero if it could not be read
+	Err   error
+	Final bool // Err only means that it is final already
 }
 
 // TxRef is what the chain needs to find a transaction.

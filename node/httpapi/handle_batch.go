@@ -50,7 +50,11 @@ func (s *Server) CreateTransactions(c echo.Context) error {
 	out := api.BatchResult{Refused: []api.RefusedTx{}}
 	outcomes := outcomesOf(c)
 	for i, r := range results {
-		outcomes[outcomeOf(r.Err).Status]++
+		if r.Final {
+			outcomes[api.OutcomeFinal]++
+		} else {
+			outcomes[outcomeOf(r.Err).Status]++
+		}
 		if r.Err == nil {
 			out.Accepted++
 			continue
@@ -179,7 +183,8 @@ func splitSequence(body []byte) (raws [][]byte, err error) {
 		}
 		var raw []byte
 		if raw, rest, err = chain.CutBytes(rest, chain.MaxTxBytesV3); err != nil {
-			return nil, fail(api.CodeBadRequest, fmt.Sprintf("item %d of the CBOR sequence: %v", len(raws), err))
+			inItem := fail(api.CodeBadRequest, fmt.Sprintf("item %d of the CBOR sequence: %v", len(raws), err))
+			return nil, errors.Join(inItem, malformed("%v", err)) // the first is the answer, and the second is counted
 		}
 		raws = append(raws, raw)
 	}

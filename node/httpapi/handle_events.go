@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -180,7 +181,8 @@ func (s *Server) stream(c echo.Context, send func(*eventWriter) error) error {
 	defer s.opts.Metrics.Streams.Dec()
 	_ = w.control.SetReadDeadline(time.Time{}) // fails without a connection, in tests
 	err = send(w)
-	if errors.Is(err, context.Canceled) || c.Response().Committed {
+	_, writeFailed := errors.AsType[*net.OpError](err)
+	if errors.Is(err, context.Canceled) || writeFailed {
 		return nil // the client has disconnected
 	}
 	return err

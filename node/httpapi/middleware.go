@@ -65,7 +65,7 @@ func isAbandoned(c echo.Context, err error) bool {
 	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "write" {
 		return c.Response().Committed
 	}
-	return errors.Is(c.Request().Context().Err(), context.Canceled) && asAPIError(err).body.Code == api.CodeTimeout
+	return errors.Is(c.Request().Context().Err(), context.Canceled) && errors.Is(err, context.Canceled)
 }
 
 // recoverPanic turns the panic of a handler into an error.

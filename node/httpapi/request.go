@@ -30,7 +30,7 @@ func readBody(c echo.Context, most int64) ([]byte, error) {
 		return nil, fail(api.CodeTimeout, "the request body did not arrive in time: send it again, or less at once")
 	}
 	if err != nil {
-		return nil, fail(api.CodeBadRequest, "the request body could not be read to its end")
+		return nil, errors.Join(fail(api.CodeBadRequest, "the request body could not be read to its end"), c.Request().Context().Err())
 	}
 	return body, nil
 }

@@ -34,7 +34,9 @@ func (c *Chain) SubmitAll(_ context.Context, raws [][]byte) []httpapi.Submitted 
 		switch {
 		case r.Err == nil:
 			fresh = append(fresh, r.Tx.Raw)
-		case !c.repeatsFinal(r.ID, r.Err):
+		case c.repeatsFinal(r.ID, r.Err):
+			out[i].Final = true
+		default:
 			c.from.Refused(r.Err)
 		}
 	}

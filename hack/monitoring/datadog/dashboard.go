@@ -77,7 +77,7 @@ func consensus() widget {
 			ofNetworks("p50", "p50:consensus_finality_seconds"), ofNetworks("p99", "p99:consensus_finality_seconds")),
 		graph("Consensus round", "Normal: 0. It rises when a proposer fails.", "line", ofNetworks("round", "max:consensus_round")),
 		graph("Clock skew (s)", "Time in other validators' proposals minus each node's clock. Normal: within 1.", "line",
-			ofPods("skew", "max:proposal_time_offset_seconds")),
+			ofPods("highest", "max:proposal_time_offset_seconds"), ofPods("lowest", "min:proposal_time_offset_seconds").lowest()),
 	)
 }
 

@@ -5,7 +5,7 @@ var lagAlerts = []alert{
 	{
 		// A monitor can only add counts up, so a number stands for the duration: a refused client retries once a second.
 		heading: "PosnetPoolFull", priority: 2, name: "A mempool is full",
-		message: "Clients get the error pool_full and must retry. Transactions arrive faster than they become final.",
+		message: "At least 300 transactions in ten minutes got pool_full: they arrive faster than they become final.",
 		window:  "sum(last_10m)", expression: "sum:mempool_rejected.count", only: "reason:pool_full", by: eachNetwork,
 		comparator: ">=", threshold: 300, transient: true,
 	},
@@ -18,8 +18,9 @@ var lagAlerts = []alert{
 	{
 		// A node measures only the proposals of others, so one whose clock is wrong sees the difference in all of them.
 		heading: "PosnetClocksDiffer", priority: 3, name: "Clocks differ",
-		message: "The clock of {{pod_name.name}} and the times of the others' blocks differ by more than a second.",
-		window:  "min(last_15m)", expression: "abs(max:proposal_time_offset_seconds)", by: eachPod,
+		message: "The clock of {{pod_name.name}} and the times of the others' blocks differ by more than a second. " +
+			"On a halted or idle chain, this is the difference at the last block.",
+		window: "min(last_15m)", expression: "abs(max:proposal_time_offset_seconds)", by: eachPod,
 		comparator: ">", threshold: 1, transient: true,
 	},
 	{

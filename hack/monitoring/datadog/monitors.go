@@ -91,11 +91,11 @@ var alerts = []alert{
 		window:  "sum(last_30m)", expression: "sum:operator_step_errors.count", comparator: ">=", threshold: 50, transient: true,
 	},
 	{
-		// A pod that is down sends nothing, so the operator must count it.
+		// A pod that is down sends nothing, so the others are counted, by a limit that is the same in all.
 		heading: "PosnetNodeDown", priority: 3, name: "A node is down",
-		message: "For 15 minutes, not all pods have been ready. " + why,
-		window:  "min(last_15m)", expression: "max:operator_network_validators - max:operator_network_validators_ready",
-		by: eachNetwork, comparator: ">=", threshold: 1,
+		message: "For 15 minutes, not all pods have sent data. " + why,
+		window:  "min(last_15m)", by: eachNetwork, comparator: ">=", threshold: 0.5, transient: true,
+		expression: "max:operator_network_validators - sum:mempool_max_transactions / max:mempool_max_transactions",
 	},
 	{
 		heading: "PosnetUpgradeNotWanted", priority: 2, name: "Nodes differ about a protocol upgrade",
@@ -113,6 +113,13 @@ var alerts = []alert{
 		heading: "PosnetNodeStopped", priority: 2, name: "A node has stopped signing permanently",
 		message: "{{pod_name.name}} has stopped signing: {{reason.name}}. A restart alone does not fix this.",
 		window:  "max(last_5m)", expression: "max:node_stopped", by: append([]string{"reason"}, eachPod...), comparator: ">=", threshold: 1,
+	},
+	{
+		// A query cannot weight the forecasts by stake, but the volumes of a network fill at the same pace.
+		heading: "PosnetDisksFull", priority: 1, name: "All disks are full within four hours",
+		message: "The chain halts then. Enlarge the volumes, or enable pruning on nodes that keep all blocks.",
+		window:  "max(last_15m)", expression: "cutoff_min(max:disk_full_in_seconds, 0)", by: eachNetwork,
+		comparator: "<", threshold: 4 * 60 * 60,
 	},
 	{
 		heading: "PosnetDiskFillsUp", priority: 2, name: "A disk is nearly full",

@@ -26,7 +26,7 @@ func Watch(r *http.Request, log *accesslog.Log, tokenName string, isToken func(w
 	began := time.Now()
 	write := func(refusal *deskapi.Error) {
 		// A client that disconnects cancels the desk's calls to the nodes, which then seem unavailable.
-		if refusal.Status >= http.StatusInternalServerError && errors.Is(r.Context().Err(), context.Canceled) {
+		if refusal.Status == http.StatusServiceUnavailable && errors.Is(r.Context().Err(), context.Canceled) {
 			return
 		}
 
