@@ -18,7 +18,7 @@ spec:
   # A critical alert ends only on evidence. Its last clause reads ALERTS, and keeps it firing while its source is gone.
   # If the summary has a figure, that clause gives -1, and the figure is left out.
   #
-  # promtool test rules alerts_test.yaml tests them.
+  # promtool test rules *_test.yaml tests them.
   groups:
   # A pod without an address is no target and has no "up", so an outage looks like a deletion. Only the operator can tell
   # them apart. These rules remember what it has declared, for the time when it is gone too.

@@ -12,7 +12,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-const cases = root + "/config/monitoring/prometheus/alerts_test.yaml"
+const casesDir = root + "/config/monitoring/prometheus/"
+
+var caseFiles = []string{"alerts_test.yaml", "alerts_long_test.yaml"}
 
 // scenario is a test for promtool, as far as it matters here.
 type scenario struct {
@@ -25,17 +27,20 @@ type expectation struct {
 	Samples []struct{ Labels string } `yaml:"exp_samples"`
 }
 
-func scenarios(t *testing.T) []scenario {
+func scenarios(t *testing.T) (all []scenario) {
 	t.Helper()
-	text, err := os.ReadFile(cases)
-	if err != nil {
-		t.Fatal(err)
+	for _, name := range caseFiles {
+		text, err := os.ReadFile(casesDir + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var file struct{ Tests []scenario }
+		if err := yaml.Unmarshal(text, &file); err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, file.Tests...)
 	}
-	var file struct{ Tests []scenario }
-	if err := yaml.Unmarshal(text, &file); err != nil {
-		t.Fatal(err)
-	}
-	return file.Tests
+	return all
 }
 
 // metric parses the name of a series.
@@ -107,7 +112,12 @@ func isFromRules(name string) bool { return name == "ALERTS" || strings.HasPrefi
 func TestPromtoolAgrees(t *testing.T) {
 	t.Parallel()
 	runPromtool(t, "check", "rules", "--lint-fatal", rules)
-	runPromtool(t, "test", "rules", cases)
+	for _, name := range caseFiles {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			runPromtool(t, "test", "rules", casesDir+name)
+		})
+	}
 }
 
 func runPromtool(t *testing.T, args ...string) {
