@@ -74,3 +74,9 @@ func (c *Config) KnowsChainBegun() bool {
 	}
 	return c.LiveDir != "" && livesettings.ChainBegunIn(c.LiveDir)
 }
+
+// ExpectsKeys reports whether the settings are those of a node that has run before: its owner has stated that the chain has
+// begun. The operator states that for new pods too.
+func (c *Config) ExpectsKeys() bool {
+	return c.NetworkUID == "" && (c.ChainBegun || (c.LiveDir != "" && livesettings.ChainBegunIn(c.LiveDir)))
+}

@@ -129,7 +129,7 @@ var Table = map[string]Rule{
 	"node/internal/feed": sequential, "node/measure": sequential, "node/peers": sequential, "node/pruning": sequential,
 	"node/replica": sequential, "node/sim/faults": sequential, "node/terminal": sequential, "node/textfile": sequential,
 	"node/tokenfile": sequential, "node/volume": sequential, "node/wal": sequential, "node/warnings": sequential,
-	"node/yamlfile": sequential, "node/internal/lag": sequential,
+	"node/yamlfile": sequential, "node/internal/lag": sequential, "node/internal/copies": sequential,
 
 	"hack/...":                  {May: []string{"..."}},
 	"hack/conformance/godriver": {May: Imported},

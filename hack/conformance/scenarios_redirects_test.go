@@ -30,6 +30,16 @@ var redirectScenarios = []scenario{
 		s.expectMention(s.expect(c.balance(s.payee), errored), target.url)
 	}},
 
+	{"a token does not follow a redirect from https to http", allClients, func(s *scene) {
+		s.redirectFromTLS(func(dir connectionDirectory, _ string) { dir.write("token", "secret-of-the-shop") })
+	}},
+
+	{"a password does not follow a redirect from https to http", allClients, func(s *scene) {
+		s.redirectFromTLS(func(dir connectionDirectory, url string) {
+			dir.write("url", strings.Replace(url, "://", "://shop:secret-of-the-shop@", 1))
+		})
+	}},
+
 	{"a proxy's 413 for one payment is not retried", allClients, func(s *scene) {
 		var count atomic.Int64
 		s.front.become(on(submissions, thenDoing(proxyError(http.StatusRequestEntityTooLarge), func(*request) { count.Add(1) }), s.honest))
@@ -39,6 +49,24 @@ var redirectScenarios = []scenario{
 			s.t.Errorf("the payment was sent %d times", got)
 		}
 	}},
+}
+
+// redirectFromTLS redirects a read to plain HTTP on the same host. logIn writes the credentials for a URL.
+func (s *scene) redirectFromTLS(logIn func(dir connectionDirectory, url string)) {
+	hasCredentials := func(r *request) bool { return r.header.Get("Authorization") != "" }
+	leaked, sent := newEvent(), newEvent()
+	plain := s.gateway(on(hasCredentials, firing(leaked, s.honest), s.honest))
+	redirect := redirecting(http.StatusTemporaryRedirect, plain)
+	certificate := s.selfSigned()
+	secure := s.secureGateway(certificate, on(hasCredentials, firing(sent, redirect), redirect))
+
+	dir := s.connectionDirectory(secure.gateway)
+	dir.write("ca.crt", certificate.authority)
+	logIn(dir, secure.url)
+	s.finish(s.caller(dir.only).balance(s.payee))
+	if !isClosed(sent.done) || isClosed(leaked.done) {
+		s.t.Errorf("credentials were sent with TLS: %t, and without: %t", isClosed(sent.done), isClosed(leaked.done))
+	}
 }
 
 // redirecting sends each request to the same path of another gateway.

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // DirVariable is the environment variable that names a connection directory.
@@ -57,7 +58,7 @@ func Load(dir string) (*Settings, error) {
 	}
 	if dir != "" {
 		if err := s.readDir(dir); err != nil {
-			return nil, fmt.Errorf("%s: %w", origin, err)
+			return nil, fmt.Errorf("%s: %w", origin, terminal.HideSecret(err, dir))
 		}
 	}
 

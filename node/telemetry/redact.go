@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // redacted replaces a secret.
@@ -18,6 +20,7 @@ var pemBlock = regexp.MustCompile(`(?s)-----BEGIN [A-Z0-9 ]+-----.*?(?:-----END 
 var userInfo = regexp.MustCompile(`://[^/?#\s"]+@`)
 
 func redactText(s string) string {
+	s = terminal.WithoutSecrets(s)
 	if strings.Contains(s, "@") {
 		s = userInfo.ReplaceAllString(s, "://"+redacted+"@")
 	}

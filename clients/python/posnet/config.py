@@ -10,6 +10,7 @@ from pathlib import Path
 
 from . import arguments
 from .directory import Directory, parse_genesis_hash
+from .file_names import check_file_name
 from .settings import Setting, reading, variable
 from .tokens import check_token, token_file_of_environment, token_from_environment
 
@@ -35,7 +36,11 @@ def configure(
     is_argument = connection_dir is not None
     path = variable("POSNET_CONNECTION_DIR") if connection_dir is None else connection_dir
     with reading("connection_dir" if is_argument else "POSNET_CONNECTION_DIR"):
-        directory = Directory(Path(arguments.path("it", path))) if path else None
+        directory = None
+        if path:
+            path = arguments.path("it", path)
+            check_file_name(path)
+            directory = Directory(Path(path))
 
     if token is not None:
         arguments.text("token", token)

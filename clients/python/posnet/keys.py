@@ -15,6 +15,7 @@ from . import arguments
 from .addresses import format_address, parse_address
 from .deadline import Deadline
 from .errors import InvalidPayment, Refused
+from .file_names import check_file_name
 from .parts import weight_of
 from .transactions import NO_SIGNATURE, Approval, Signed, Transaction
 
@@ -45,6 +46,8 @@ def load_key(path: str | os.PathLike[str]) -> Ed25519PrivateKey:
     is_descriptor = isinstance(path, int) and not isinstance(path, bool)
     if not is_descriptor and not arguments.path("the key's path", path):
         raise FileNotFoundError("the key's path is empty")
+    if not is_descriptor:
+        check_file_name(path)
 
     with open(path, "rb") as file:
         pem = file.read(_MAX_KEY_BYTES + 1)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 from pathlib import Path
 
+from .file_names import check_file_name
 from .settings import SettingFile, reading, variable
 
 _MAX_FILE_BYTES = 64 << 10
@@ -25,6 +26,7 @@ def token_from_environment() -> str:
     file = token_file_of_environment()
     if file:
         with reading("POSNET_API_TOKEN_FILE"):
+            check_file_name(variable("POSNET_API_TOKEN_FILE"))
             return _require_token(file.read_text(), file.path)
 
     value = variable("POSNET_API_TOKEN")

@@ -29,6 +29,8 @@ const { values: flags } = parseArgs({
 });
 if (!flags.asset || !flags.price) throw new Error("give --asset and --price, such as --asset EURB.812.3 --price 12.50");
 
+// The error of readFile would print a key that was given in place of its file.
+if (!existsSync(flags["key-file"])) throw new Error("--key-file: the name of an existing file was expected");
 const key = Key.fromPEM(await readFile(flags["key-file"], "utf8"));
 const urls = flags.nodes ? flags.nodes.split(",") : []; // none: those of the connection directory
 const net = await connect(urls, { onOutage: (error) => console.error(`node: ${JSON.stringify(error.message)}`) });

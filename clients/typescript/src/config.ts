@@ -2,6 +2,7 @@
 import { asText, warn } from "./arguments.js";
 import { checkGenesisHash, Directory } from "./directory.js";
 import { variable } from "./runtime.js";
+import { checkFileName } from "./secrets.js";
 import { from, Setting } from "./setting.js";
 import { checkToken, tokenFileOfEnvironment, tokenFromEnvironment } from "./token.js";
 
@@ -42,6 +43,7 @@ export function configure(urls: string[], options: ConnectOptions): Config {
   const isOption = connectionDir !== undefined;
   const path = connectionDir ?? variable("POSNET_CONNECTION_DIR");
   const source = isOption ? "connectionDir" : "POSNET_CONNECTION_DIR";
+  if (path) checkFileName(source, path);
   const directory = path ? from(source, () => new Directory(path)) : undefined;
 
   return {

@@ -23,6 +23,7 @@ interface Cryptography {
 }
 
 interface FileSystem {
+  existsSync(path: string): boolean;
   statSync(path: string, options: { throwIfNoEntry: false }): { isFile(): boolean; isDirectory(): boolean } | undefined;
   openSync(path: string, flags: "r"): number;
   readSync(file: number, into: Uint8Array): number;

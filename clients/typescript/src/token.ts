@@ -1,5 +1,6 @@
 // API tokens in the environment and in files. Browsers have neither.
 import { builtin, hasBuiltins, variable } from "./runtime.js";
+import { checkFileName } from "./secrets.js";
 import { from, readText, type SettingFile } from "./setting.js";
 
 export const tokenFormat = { maxBytes: 64 << 10, parse: firstToken };
@@ -8,6 +9,7 @@ export const tokenFormat = { maxBytes: 64 << 10, parse: firstToken };
 export function tokenFileOfEnvironment(): SettingFile | undefined {
   const path = variable("POSNET_API_TOKEN_FILE");
   if (variable("POSNET_API_TOKEN") || !path || !hasBuiltins()) return undefined;
+  checkFileName("POSNET_API_TOKEN_FILE", path);
   return { ...tokenFormat, path: builtin("node:path").resolve(path) };
 }
 

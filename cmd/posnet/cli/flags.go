@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // PathVar adds a flag for a file or a directory. A ~ at its start is the home directory, also where no shell
@@ -19,16 +20,46 @@ func PathVar(f *pflag.FlagSet, into *string, name, value, usage string) {
 	if home, err := ExpandHome(value); err == nil {
 		*into = home
 	}
-	f.Var((*path)(into), name, usage)
+	note := terminal.NoteFileName
+	if strings.Contains(usage, "`directory`") {
+		note = terminal.NoteDirectoryName
+	}
+	f.Var(&path{into, note}, name, usage)
+
+	note(value)
+	if terminal.MayBeSecret(value) {
+		f.Lookup(name).DefValue = "" // which the help shows
+	}
 }
 
-type path string
+// PathsVar adds a flag that is repeated for each of several files.
+func PathsVar(f *pflag.FlagSet, into *[]string, name, usage string) {
+	f.StringArrayVar(into, name, nil, usage)
+	flag := f.Lookup(name)
+	flag.Value, flag.DefValue = paths{flag.Value, flag.Value.(pflag.SliceValue)}, ""
+}
 
-func (p *path) String() string { return string(*p) }
+type paths struct {
+	pflag.Value
+	pflag.SliceValue
+}
+
+func (p paths) Set(s string) error {
+	terminal.NoteFileName(s)
+	return p.Value.Set(s)
+}
+
+type path struct {
+	value *string
+	note  func(name string) // keeps a secret in its place out of messages
+}
+
+func (p *path) String() string { return *p.value }
 func (p *path) Type() string   { return "string" }
 func (p *path) Set(s string) error {
+	p.note(s)
 	expanded, err := ExpandHome(s)
-	*p = path(expanded)
+	*p.value = expanded
 	return err
 }
 

@@ -10,6 +10,9 @@ var connectionGuards = []guard{
 		inTypeScript("nodes.ts", `this.#wasAdmitted && mayPass`, `false`),
 		inPython("nodes.py", `self._was_admitted and may_pass`, `False`),
 	}},
+	{"credentials stay with TLS", "a token does not follow a redirect from https to http", []removal{
+		inGo(goNodes+"redirects.go", `next.Header.Del("Authorization")`, ``),
+	}},
 	{"a proxy's page is an outage", "a proxy loses its route while a payment is pending", []removal{
 		inTypeScript("endpoint.ts", `"outage", error, mayHaveAccepted: true, stray`, `"refusal", error, mayHaveAccepted: true, stray`),
 		inPython("nodes.py", `failure.stray and self._has_worked`, `False`),

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/posnet/posnet/internal/connection"
 )
 
 const (
@@ -51,11 +53,12 @@ func (e environment) credentialSources(transport http.RoundTripper) ([]source, e
 		return []source{{name: "the environment", provider: &credentials.Static{Value: key}}}, nil
 	}
 
-	portal := &http.Client{Transport: transport, Timeout: tokenTimeout}
+	portal := &http.Client{Transport: transport, Timeout: tokenTimeout, CheckRedirect: connection.KeepTLS}
 	files := source{name: filesSource, provider: &profile{portal: portal}, optional: e.first("AWS_PROFILE") == ""}
 
 	// An IAM provider ignores AWS_EC2_METADATA_DISABLED. It asks the instance metadata unless it has a token file or a URI.
 	role := &credentials.IAM{Client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: tokenTimeout}}
+	role.Client.CheckRedirect = connection.KeepTLS
 	role.EKSIdentity.TokenFile = e("AWS_WEB_IDENTITY_TOKEN_FILE")
 	role.Container.CredentialsRelativeURI = e("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")
 	role.Container.CredentialsFullURI = e("AWS_CONTAINER_CREDENTIALS_FULL_URI")

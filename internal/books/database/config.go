@@ -2,6 +2,7 @@ package database
 
 import (
 	"cmp"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +12,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/posnet/posnet/node/terminal"
 )
 
 const (
@@ -53,7 +56,25 @@ func parse(connection string) (*pgx.ConnConfig, error) {
 	if isMisread(config, connection) {
 		return nil, errInvalid
 	}
+	requireNamesOfPublicCAs(config)
 	return config, nil
+}
+
+// requireNamesOfPublicCAs makes sslmode=verify-ca without sslrootcert check the server's name. pgx then trusts the
+// system's authorities, which sign for anyone. libpq refuses to connect, but a correctly named server must keep working.
+func requireNamesOfPublicCAs(config *pgx.ConnConfig) {
+	for _, attempt := range attemptsOf(config) {
+		settings, host := attempt.TLSConfig, attempt.Host
+		if settings == nil || settings.VerifyPeerCertificate == nil || settings.RootCAs != nil {
+			continue
+		}
+		settings.VerifyConnection = func(state tls.ConnectionState) error {
+			if err := state.PeerCertificates[0].VerifyHostname(host); err != nil {
+				return fmt.Errorf("sslmode=verify-ca accepts another name only from the authority in sslrootcert: %w", err)
+			}
+			return nil
+		}
+	}
 }
 
 // parameterName matches the parameters whose values pgx checks.
@@ -63,7 +84,7 @@ var parameterName = regexp.MustCompile(
 // withoutSecrets keeps of an error of pgx only the name of a file or of a parameter.
 func withoutSecrets(err error) error {
 	if file, ok := errors.AsType[*fs.PathError](err); ok {
-		return fmt.Errorf("read a file for the connection to the database: %w", file)
+		return fmt.Errorf("read a file for the connection to the database: %w", terminal.HideSecret(file, file.Path))
 	}
 	failure, ok := errors.AsType[*pgconn.ParseConfigError](err)
 	if !ok {

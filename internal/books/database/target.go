@@ -5,11 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/posnet/posnet/node/terminal"
 )
 
 const (
@@ -97,14 +98,11 @@ func (t Target) hasFixedPassword() bool {
 	return err == nil && config.Password != ""
 }
 
-// readConnection returns the connection string in a file. Its errors omit the path, which may be a URL by mistake.
+// readConnection returns the connection string in a file.
 func readConnection(path string) (string, error) {
 	content, err := readAtMost(path, maxConnectionBytes+1)
-	if failure, ok := errors.AsType[*fs.PathError](err); ok {
-		err = failure.Err
-	}
 	if err != nil {
-		return "", fmt.Errorf("read the file with the address of the database: %w", err)
+		return "", fmt.Errorf("read the file with the address of the database: %w", terminal.HideSecret(err, path))
 	}
 	if len(content) > maxConnectionBytes {
 		return "", fmt.Errorf("the file with the address of the database has more than %d bytes", maxConnectionBytes)

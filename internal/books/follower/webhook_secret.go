@@ -4,9 +4,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
-	"errors"
 	"fmt"
-	"io/fs"
 	"strings"
 
 	"github.com/posnet/posnet/internal/service/livefile"
@@ -28,11 +26,7 @@ type secrets [][]byte
 // loadSecrets reads a file with one secret on each line. Its errors never show a secret.
 func loadSecrets(path string) (*livefile.Value[secrets], error) {
 	parse := func(contents [][]byte) (secrets, error) { return parseSecrets(path, contents[0]) }
-	file, err := livefile.Load(parse, livefile.Text(path, maxSecretFileBytes))
-	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable && strings.HasPrefix(path, secretPrefix) {
-		return nil, errors.New("cannot read the file: give the name of a file that has the secret, not the secret itself")
-	}
-	return file, err
+	return livefile.Load(parse, livefile.Text(path, maxSecretFileBytes))
 }
 
 func parseSecrets(path string, text []byte) (secrets, error) {

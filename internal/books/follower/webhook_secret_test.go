@@ -17,16 +17,6 @@ func secretOf(letter string) string {
 	return secretPrefix + base64.StdEncoding.EncodeToString([]byte(strings.Repeat(letter, 32)))
 }
 
-func TestASecretInPlaceOfItsFileIsNotShown(t *testing.T) {
-	t.Parallel()
-	secret := secretOf("a")
-
-	_, err := loadSecrets(secret)
-	if err == nil || strings.Contains(err.Error(), secret) || !strings.Contains(err.Error(), "not the secret itself") {
-		t.Errorf("got %v, want advice without the secret", err)
-	}
-}
-
 func TestTheSecretIsReadAgainAndTheLastValidOneStays(t *testing.T) {
 	t.Parallel()
 	library, err := standardwebhooks.NewWebhook(secretOf("b"))

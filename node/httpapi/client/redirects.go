@@ -6,22 +6,25 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/posnet/posnet/internal/connection"
 )
 
-// maxRedirects is the default limit of net/http.
-const maxRedirects = 10
-
 // keepingMethod returns a copy of h that refuses a redirect which would turn a submission into a read. That read could
-// wait for a transaction that was never sent.
+// wait for a transaction that was never sent. The copy also sends no credentials from https to http.
 func keepingMethod(h *http.Client) *http.Client {
 	guarded := *h
 	guarded.CheckRedirect = func(next *http.Request, via []*http.Request) error {
+		if connection.LeavesTLS(next, via) {
+			next.Header.Del("Authorization")
+			next.URL.User = nil
+		}
 		switch {
 		case next.Method != via[0].Method:
 			return errors.New("the redirect changes the method")
 		case h.CheckRedirect != nil:
 			return h.CheckRedirect(next, via)
-		case len(via) >= maxRedirects:
+		case len(via) >= connection.MaxRedirects:
 			return errors.New("too many redirects")
 		}
 		return nil

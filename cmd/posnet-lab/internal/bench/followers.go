@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -93,7 +94,7 @@ func (o *followers) followStream(ctx context.Context, node *client.Client, accou
 	if token := node.CurrentToken(); token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)
 	}
-	res, err := (&http.Client{Transport: o.transport}).Do(req)
+	res, err := (&http.Client{Transport: o.transport, CheckRedirect: connection.KeepTLS}).Do(req)
 	if err != nil {
 		return ctx.Err() != nil
 	}

@@ -62,16 +62,13 @@ func oneKeyPerLine(text string) string {
 }
 
 func addIdentityFlag(cmd *cobra.Command, into *[]string) {
-	cmd.Flags().StringArrayVar(into, "identity", nil,
+	cli.PathsVar(cmd.Flags(), into, "identity",
 		"`file` with private keys of age that decrypt the archive; repeat for several")
 }
 
 func readIdentities(paths []string) ([]age.Identity, error) {
 	var all []age.Identity
 	for _, arg := range paths {
-		if hasPrivateKey(arg) {
-			return nil, errors.New("--identity: this is a private key: save it in a file, and name that file")
-		}
 		path, err := cli.ExpandHome(arg)
 		if err != nil {
 			return nil, err

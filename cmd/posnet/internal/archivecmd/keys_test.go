@@ -41,12 +41,9 @@ func TestAPrivateKeyInPlaceOfItsFileIsNotRepeated(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	_, asIdentity := readIdentities([]string{string(text)})
-	_, asRecipient := parseRecipients([]string{string(text)})
-	for _, err := range []error{asIdentity, asRecipient} {
-		if err == nil || hasPrivateKey(err.Error()) || !strings.Contains(err.Error(), "private") {
-			t.Errorf("got %v", err)
-		}
+	_, err = parseRecipients([]string{string(text)})
+	if err == nil || hasPrivateKey(err.Error()) || !strings.Contains(err.Error(), "private") {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // Result is how a check ended. They are ordered from good to bad.
@@ -44,14 +45,16 @@ type Finding struct {
 	Do     string `json:"do,omitempty"` // how to fix it
 }
 
-func ok(found string, values ...any) Finding { return Finding{Found: fmt.Sprintf(found, values...)} }
+func ok(found string, values ...any) Finding {
+	return Finding{Found: terminal.WithoutSecrets(fmt.Sprintf(found, values...))}
+}
 
 func warn(do, found string, values ...any) Finding {
-	return Finding{Result: Warning, Found: fmt.Sprintf(found, values...), Do: do}
+	return Finding{Result: Warning, Found: ok(found, values...).Found, Do: terminal.WithoutSecrets(do)}
 }
 
 func fault(do, found string, values ...any) Finding {
-	return Finding{Result: Fault, Found: fmt.Sprintf(found, values...), Do: do}
+	return Finding{Result: Fault, Found: ok(found, values...).Found, Do: terminal.WithoutSecrets(do)}
 }
 
 // worst combines the most serious of several findings into one. Without findings the result is OK.

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -135,7 +136,13 @@ func readAddressOrKey(cmd *cobra.Command, book *addressbook.Book, arg string) (c
 
 	public, keyErr := keys.ParsePublic([]byte(arg))
 	isMistyped := strings.HasPrefix(strings.ToLower(textfile.StripWhitespace(arg)), chain.AddressPrefix+"1")
+	isSecret := keyErr != nil && !isMistyped && terminal.IsRandomSecret(arg)
+	if isSecret {
+		terminal.NoteFileName(arg) // callers may quote their whole flag
+	}
 	switch {
+	case isSecret && errors.Is(keyErr, keys.ErrNotPEM):
+		return chain.Address{}, terminal.HideSecret(fmt.Errorf("%s is not an address, nor is it a key file here", arg), arg)
 	case isMistyped || errors.Is(keyErr, keys.ErrNotPEM):
 		return chain.Address{}, fmt.Errorf("%w; nor is it a key file here", book.Explain(arg, err))
 	case keyErr != nil: // without the argument, which may be a secret

@@ -38,7 +38,7 @@ func newRoot(c *cluster) *cobra.Command {
 	}
 	c.flags.StringP("namespace", "n", "", "namespace of the network (default: that of the context)")
 	c.flags.String("context", "", "kubeconfig context to use")
-	c.flags.String("kubeconfig", "", "path to the kubeconfig file")
+	cli.PathVar(&c.flags, new(string), "kubeconfig", "", "kubeconfig `file` to use")
 	root.PersistentFlags().AddFlagSet(&c.flags)
 	root.PersistentFlags().DurationVar(&c.timeout, "timeout", defaultTimeout, "how long each call of kubectl may take")
 	cli.AddOutputFlag(root, &c.output)

@@ -74,7 +74,7 @@ It refuses before any change if a network lives there, and is safe to repeat. Se
 
 func addRestoreFlags(cmd *cobra.Command) *restoreFlags {
 	o, f := new(restoreFlags), cmd.Flags()
-	f.StringArrayVar(&o.identityFiles, "identity", nil,
+	cli.PathsVar(f, &o.identityFiles, "identity",
 		"`file` with private keys of age that decrypt FILE and the backup; repeat for several")
 	cli.PathVar(f, &o.credentialsFile, "credentials", "",
 		"`file` with lines such as AWS_ACCESS_KEY_ID=..., or \"saved\" (default: the variables AWS_*, else the saved ones)")

@@ -1,0 +1,33 @@
+"""Keeps a secret that was given in place of its file out of errors. clients/vectors.json has examples."""
+
+from __future__ import annotations
+
+import errno
+import os
+import re
+
+_MIN_SECRET = 16  # the length of the shortest token
+_MIN_CAPITALS = 4  # of a text in base64
+
+
+def check_file_name(path: str | os.PathLike[str]) -> None:
+    """Raises FileNotFoundError, without repeating the name, if no file has it and it may be a secret."""
+    if _may_be_secret(os.fsdecode(path).strip()):
+        message = "a file name was expected; the value is not shown, as it may be the secret itself"
+        raise FileNotFoundError(errno.ENOENT, message)
+
+
+def _may_be_secret(name: str) -> bool:
+    if os.path.lexists(name):
+        return False
+    if re.search(r"-----BEGIN |://|:\S*@|\n|(?i:password *=)", name):
+        return True
+
+    word = name.strip("\"'").partition(" ")[0]  # a token may be followed by its name
+    if len(word) < _MIN_SECRET or re.search(r"\.[A-Za-z][A-Za-z0-9]{0,5}$", word):
+        return False
+    if not re.search(r"[/\\]", word):
+        return True
+
+    is_like_base64 = re.match(r"[\w+/=-]+$", word) is not None and len(re.findall("[A-Z]", word)) >= _MIN_CAPITALS
+    return is_like_base64 and not os.path.lexists(re.findall("^/*[^/]*", word)[0])

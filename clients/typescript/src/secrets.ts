@@ -1,0 +1,25 @@
+// Keeps a secret that was given in place of its file out of errors. clients/vectors.json has examples.
+import { builtin, hasBuiltins } from "./runtime.js";
+
+/** The length of the shortest token. */
+const minSecret = 16;
+
+/** Throws, without repeating the name, if no file has it and it may be a secret. */
+export function checkFileName(source: string, name: string): void {
+  if (hasBuiltins() && mayBeSecret(String(name).trim())) {
+    throw new TypeError(`${source}: a file name was expected; the value is not shown, as it may be the secret itself`);
+  }
+}
+
+function mayBeSecret(name: string): boolean {
+  const { existsSync } = builtin("node:fs");
+  if (existsSync(name)) return false;
+  if (/-----BEGIN |:\/\/|:\S*@|\n|password *=/i.test(name)) return true;
+
+  const [word = ""] = name.replace(/^["']+|["']+$/g, "").split(" "); // a token may be followed by its name
+  if (word.length < minSecret || /\.[a-z][a-z0-9]{0,5}$/i.test(word)) return false;
+  if (!/[/\\]/.test(word)) return true;
+
+  const isLikeBase64 = /^[\w+/=-]+$/.test(word) && word.replace(/[^A-Z]/g, "").length >= 4;
+  return isLikeBase64 && !existsSync(/^\/*[^/]*/.exec(word)?.[0] ?? "");
+}
