@@ -38,6 +38,8 @@ type chainNode struct {
 	catchup     *catchup.Catchup
 	lag         *lagMeter
 	search      *privacy.Search // nil unless the chain is private
+	roster      *peers.Roster   // nil unless the chain is private
+	copies      *warnings.Copies
 
 	loop      *loop
 	halt      *halt

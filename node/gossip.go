@@ -17,15 +17,21 @@ import (
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/node/warnings"
 )
 
 // addNetwork creates the network and the catch-up, which pass frames and blocks to the loop.
 func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 	key, mode := peerkey.Choose(p.identity.Peer, p.identity.Signer, lastErr)
 	config := p.gossipConfig(c.genesisHash)
-	config.Key = key
+	config.Key, config.MaySign = key, mode == peerkey.Own
+	c.copies = &warnings.Copies{Uptime: uptime}
+	view, hasHalted := c.loop.view, c.copies.ChainHasHalted
+	config.Progress = func() (uint64, bool) { return view().Height, hasHalted() }
+	config.OnCopies = c.copies.Note
 	if p.cfg.PrivateChain {
 		roster := peers.NewRoster(c.loop.view, c.store.StateReader())
+		c.roster = roster
 		c.search = &privacy.Search{View: c.loop.view, Uptime: uptime}
 		config.Privacy = &gossip.Privacy{Standing: roster.Standing, Searching: c.search.Active}
 		p.logAdmission(key)

@@ -71,6 +71,11 @@ func ensureValidatorKeys(c *Config, dir string, log *slog.Logger) error {
 	if err := createSigner(c.DataDir, dir); err != nil {
 		return err
 	}
+	if c.ExpectsKeys() {
+		log.Warn("new keys generated, because the data directory had none: this node is not an existing validator", "dir", dir,
+			"detail", "if it should be one, stop it, and mount its volume or correct --data-dir")
+		return nil
+	}
 	log.Info("validator keys generated", "dir", dir)
 	return nil
 }

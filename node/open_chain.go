@@ -86,6 +86,10 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 	self := &p.identity.Public
 	signedAtStart := p.identity.Signer.State()
 
+	var exclusion func() (string, bool)
+	if roster := c.roster; roster != nil {
+		exclusion = func() (string, bool) { return roster.Exclusion(self.Keys.Peer) }
+	}
 	c.warnings = warnings.NewMonitor(warnings.Config{
 		Self:         self.Address,
 		SignedHeight: signedAtStart.Height,
@@ -96,6 +100,10 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Network:      c.net,
 		Uptime:       uptime,
 		PodOf:        func(validator chain.Address) string { return p.podOf(c.net, validator) },
+		JailNote:     func(validator chain.Address) string { return c.reader.JailNote(validator) },
+		Stopped:      c.halt.reason,
+		Copies:       c.copies,
+		Exclusion:    exclusion,
 		Log:          p.log,
 
 		RestoredHeight: datadir.LoadOrigin(p.cfg.DataDir).Height,

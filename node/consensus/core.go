@@ -136,7 +136,8 @@ func (c *Core) handle(e Event) {
 		c.onPeerState(e)
 	case KeyUsedElsewhere:
 		c.halt(stopreason.DoubleIdentity, "a "+e.Message+" is signed with this validator's key, but not by this process: "+
-			"stop the other one, and start this one only with the sign-state of the newer")
+			"another one runs, or this data directory is an old copy. Stop any other. Once this node has reached that height, "+
+			"stop it, run 'posnet keys resume', and start it. "+stopreason.IfHalted)
 	}
 }
 

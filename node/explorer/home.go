@@ -34,7 +34,7 @@ type homePage struct {
 // homeState is what decides whether the page has changed.
 type homeState struct {
 	Halted     string // why no block comes, if one is due
-	Differs    string // which nodes have not adopted the same recovery
+	Differs    string // why this node may not have the chain of the others
 	NotPrivate int    // the peers that this private node admits, and that serve any peer
 	SyncTarget uint64 // where the chain is, while this node is behind; else 0
 	Height     uint64 // of the newest block here
@@ -76,7 +76,7 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 		switch w.Reason {
 		case api.WarningChainHalted:
 			body.Halted = w.Message
-		case api.WarningRecoveryDiffers:
+		case api.WarningRecoveryDiffers, api.WarningNotAdmitted:
 			body.Differs = w.Message
 		}
 	}

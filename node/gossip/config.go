@@ -46,6 +46,12 @@ type Config struct {
 
 	// Prefer reports whether a peer is admitted beyond the number of others; nil: none is.
 	Prefer func(chain.PublicKey) bool
+	// OnCopies is told when two running processes have the key of a preferred peer; nil: nothing is.
+	OnCopies func(chain.PublicKey)
+	// Progress returns at once the node's last block, and whether the next is long overdue; nil: neither is known.
+	Progress func() (height uint64, halted bool)
+	// MaySign is false for a node whose validator has stopped, or that only downloads a snapshot.
+	MaySign bool
 	// Privacy makes the node private: only members and guests receive anything of the chain. nil: every peer does.
 	Privacy *Privacy
 
@@ -134,6 +140,12 @@ func (c Config) withDefaults() (_ Config, err error) {
 	c.maxSilence = cmp.Or(c.maxSilence, maxSilence)
 	if c.Prefer == nil {
 		c.Prefer = func(chain.PublicKey) bool { return false }
+	}
+	if c.OnCopies == nil {
+		c.OnCopies = func(chain.PublicKey) {}
+	}
+	if c.Progress == nil {
+		c.Progress = func() (uint64, bool) { return 0, false }
 	}
 	if c.Live == nil {
 		c.Live = func() Settings { return Settings{} }

@@ -9,6 +9,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/copies"
 )
 
 // frameTimeout is how long a frame may take from its first byte to its last, for each started MiB.
@@ -22,13 +23,6 @@ func (n *Network) acceptConsensus(s network.Stream) {
 	}
 	defer context.AfterFunc(l.ctx, func() { _ = s.Reset() })()
 
-	l.mu.Lock()
-	if l.in != nil {
-		_ = l.in.Reset() // frames have an order in one stream only
-	}
-	l.in = s
-	l.mu.Unlock()
-
 	err := n.readFrames(l, s)
 	n.reportInvalid(l.id, err)
 	n.log.Debug("consensus stream ended", slog.String("peer", l.id.String()), slog.Any("error", err))
@@ -38,6 +32,7 @@ func (n *Network) acceptConsensus(s network.Stream) {
 func (n *Network) readFrames(l *link, s network.Stream) error {
 	r := bufio.NewReaderSize(s, 4096)
 	begin := time.Now().Add(frameTimeout)
+	var process copies.Process
 	for first := true; ; first = false {
 		if err := s.SetReadDeadline(begin); err != nil {
 			return err
@@ -55,14 +50,23 @@ func (n *Network) readFrames(l *link, s network.Stream) error {
 		if err != nil {
 			return err
 		}
-		l.heard.mark()
 
 		isHello := kind == frameHello
-		switch {
-		case first && isHello && len(body) == processIDBytes:
-			n.onHello(l, [processIDBytes]byte(body), s.Conn())
-		case first || isHello:
+		if first != isHello || (isHello && len(body) != processIDBytes) {
 			return errMalformed
+		}
+		if isHello {
+			process = copies.Process(body)
+			n.copies.greeted(l, process, s.Conn().Stat().Opened)
+		}
+		if !n.copies.admits(l, process) {
+			return s.Conn().Close()
+		}
+		l.heard.mark()
+
+		switch {
+		case isHello:
+			n.onHello(l, process, s)
 		case kind == frameClique && len(body) == len(chain.Hash{}):
 			l.clique.store(chain.Hash(body))
 		case kind == frameClique:
@@ -102,12 +106,16 @@ func (l *link) readFrame(s network.Stream, r *bufio.Reader) (FrameKind, []byte, 
 	return kind, body, err
 }
 
-// onHello records the id of the process behind conn. If it has changed, the peer has restarted, perhaps with another address,
+// onHello records the id of the process behind a stream. If it has changed, the peer has restarted, perhaps with another address,
 // and its older connections are dead, which only a keep-alive timeout would show. They are closed, so that the stream to
 // the peer moves to the new connection. A new stream alone proves no restart: when both sides dial at the same time, each has
 // its stream on another connection, and they would keep closing each other's.
-func (n *Network) onHello(l *link, processID [processIDBytes]byte, conn network.Conn) {
+func (n *Network) onHello(l *link, processID [processIDBytes]byte, s network.Stream) {
 	l.mu.Lock()
+	if l.in != nil {
+		_ = l.in.Reset() // frames have an order in one stream only
+	}
+	l.in = s
 	before := l.processID
 	l.processID = processID
 	l.mu.Unlock()
@@ -126,7 +134,7 @@ func (n *Network) onHello(l *link, processID [processIDBytes]byte, conn network.
 	}
 	n.background(requestTimeout, func(context.Context) {
 		for _, c := range n.host.Network().ConnsToPeer(l.id) {
-			if c.ID() != conn.ID() {
+			if c.ID() != s.Conn().ID() {
 				_ = c.Close()
 			}
 		}

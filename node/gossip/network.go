@@ -18,6 +18,7 @@ import (
 
 	"github.com/posnet/posnet/node/gossip/internal/admission"
 	"github.com/posnet/posnet/node/gossip/internal/relay"
+	"github.com/posnet/posnet/node/internal/copies"
 	"github.com/posnet/posnet/node/listen"
 )
 
@@ -31,7 +32,7 @@ type Network struct {
 	log       *slog.Logger
 	id        PeerID
 	protos    protocols
-	processID [processIDBytes]byte
+	processID copies.Process
 
 	lifecycle sync.Mutex // held by Start and Close
 	ctx       context.Context
@@ -57,6 +58,7 @@ type Network struct {
 	relayedSlots  *listen.Slots // instead of requestSlots, for relayed peers that are not preferred
 	strangerSlots *listen.Slots // instead of both, for the strangers of a private node
 	retries       *retries
+	copies        *copyWatch
 
 	oldPeerSeen atomic.Pointer[time.Time] // when a peer of release 0.4.0 or before was last connected; nil: never
 }
@@ -85,6 +87,10 @@ func New(cfg Config) (*Network, error) {
 		retries:       &retries{slots: listen.NewSlots(maxRetries, listen.MaxPerClient(maxRetries))},
 	}
 	rand.Read(n.processID[:]) // never fails
+	if cfg.MaySign {
+		n.processID.MarkAsSigner()
+	}
+	n.copies = newCopyWatch(&n.cfg)
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.mesh = newMesh(n)
 

@@ -3,6 +3,7 @@ package integration
 import (
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -33,6 +34,13 @@ func TestAStoppedCopyFollowsTheChainBesideItsOriginal(t *testing.T) {
 		t.Fatalf("the copy has the reason %q and the peer ID %s, and the original has %s", second.Reason, second.PeerID, first.PeerID)
 	}
 
+	network.eventually("its status has the stop, with the way out of a halt", func() bool {
+		var status api.Status
+		network.get(duplicate, "status", &status)
+		return slices.ContainsFunc(status.Warnings, func(w api.Warning) bool {
+			return w.Reason == api.WarningStopped && strings.Contains(w.Message, "docs/recovery.md")
+		})
+	})
 	network.eventually("both are connected at the same time", func() bool {
 		var all api.Peers
 		network.get(other, "peers", &all)

@@ -146,6 +146,32 @@ func TestBarringAnOwnerCutsOffItsFollower(t *testing.T) {
 	network.bar(remaining, barred, true)
 	network.isCutOff(barred, remaining)
 	network.isCutOff(follower, remaining)
+	network.saysNotAdmitted(barred, "barred")
+}
+
+func TestAnOwnerThatHasLeftIsToldSo(t *testing.T) {
+	t.Parallel()
+	skipIfShort(t)
+	const remaining, leaver = 0, 1
+	network := newPrivateNet(t, 2, 0, nil)
+	network.run(remaining)
+	network.run(leaver)
+	network.follows(leaver, remaining)
+
+	fees := chain.Tx{Kind: chain.TxTransfer, To: network.address(leaver), Amount: chain.UnitsPerPOS}
+	network.commit(remaining, network.faucet, fees)
+	unstake := chain.Tx{Kind: chain.TxAdjust, To: network.address(leaver), Payload: chain.TargetPayload(0)}
+	network.commit(remaining, network.owners[leaver].account, unstake)
+	network.isCutOff(leaver, remaining)
+	network.saysNotAdmitted(leaver, "minimum stake")
+}
+
+// saysNotAdmitted waits until that is a node's only warning.
+func (network *privateNet) saysNotAdmitted(i int, why string) {
+	network.eventually("the node says that it is not admitted", func() bool {
+		found := network.status(i).Warnings
+		return len(found) == 1 && found[0].Reason == api.WarningNotAdmitted && strings.Contains(found[0].Message, why)
+	})
 }
 
 func TestAHaltedChainResumesWithAValidatorThatKnowsNoMemberAndHasNoSeeds(t *testing.T) {

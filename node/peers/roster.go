@@ -60,6 +60,23 @@ func (r *Roster) Standing(key chain.PublicKey) gossip.Standing {
 	return standing
 }
 
+// Exclusion returns why a node key is no member, or is about to be none, and otherwise "". A node that leaves may never
+// receive the block after which its standing changes.
+func (r *Roster) Exclusion(key chain.PublicKey) (why string, isRegistered bool) {
+	validator, err := r.validatorOf(key)
+	switch {
+	case err != nil:
+		return "", false
+	case validator == nil:
+		return "it is no validator", false
+	case validator.Record.Barred != 0:
+		return "its validator is barred", true
+	case validator.Bonded < max(1, r.view().Params.Staking.MinStake):
+		return "its validator has less than the minimum stake", true
+	}
+	return "", true
+}
+
 // read looks up the standing of a key that is not in the current set.
 func (r *Roster) read(v *replica.View, key chain.PublicKey) (gossip.Standing, error) {
 	validator, err := r.validatorOf(key)

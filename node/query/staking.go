@@ -80,6 +80,9 @@ func (c *Chain) Stake(_ context.Context, addr chain.Address) (*api.StakeOfAccoun
 	}
 	c.explainRemovals(with, m.Height+1)
 	c.addPresence(with)
+	if err := c.addJailNotes(m, with); err != nil {
+		return nil, err
+	}
 	for i := range out.Validators {
 		out.Validators[i].Note = staking.BondNote(&with[i])
 	}

@@ -10,3 +10,8 @@ const (
 	// UpgradeNeeded means that the node's release is too old for the chain.
 	UpgradeNeeded = "UpgradeNeeded"
 )
+
+// IfHalted follows the advice to resume after [DoubleIdentity]. Peers keep the unknown vote until its height is final, so
+// the node would stop again.
+const IfHalted = "If the height in 'posnet query status' stays below that although all other validators run, " +
+	"resuming cannot help: keep this node off, and drop its validator in a recovery, see docs/recovery.md"

@@ -17,11 +17,15 @@ const (
 	startTime = time.Minute
 )
 
-// kinds has each reason of a warning, except for a full disk, which the replica logs.
+// kinds has each reason of a warning, except for a full disk and a stop, which the replica logs.
 var kinds = map[string]incidentKind{
 	api.WarningChainHalted: {slog.LevelError, 0, "chain halted", "chain resumed"},
 	api.ReasonLoopStuck: {slog.LevelError, time.Second,
 		"node stuck: its disk or its log output may hang", "node no longer stuck"},
+	api.WarningTwoCopies: {slog.LevelError, 0, "two copies of a validator run", "second copy of a validator no longer seen"},
+	api.WarningJailed:    {slog.LevelError, 0, "validator slashed and jailed", "validator no longer jailed"},
+	api.WarningNotAdmitted: {slog.LevelWarn, warnAfter,
+		"node no longer admitted to the private chain", "node admitted to the private chain again"},
 	api.WarningCannotSign: {slog.LevelError, warnAfter, "validator cannot sign", "validator can sign again"},
 	api.ReasonListening:   {slog.LevelWarn, startTime, "no quorum reachable since the start", "quorum reached"},
 	api.WarningNoPeers:    {slog.LevelWarn, startTime, "no peers reachable", "peers reachable again"},
@@ -65,7 +69,7 @@ func newWarningLog(cfg *Config) *warningLog {
 	return &warningLog{
 		incidents: incidents{log: cfg.Log, open: map[string]*incident{}},
 		validators: validatorLog{
-			log: cfg.Log, self: cfg.Self, podOf: cfg.PodOf,
+			log: cfg.Log, self: cfg.Self, podOf: cfg.PodOf, jailNote: cfg.JailNote,
 			seen: map[chain.Address]bool{}, leftAt: map[chain.Address]time.Duration{},
 		},
 	}
@@ -76,7 +80,7 @@ func (l *warningLog) update(o *observation) {
 	for _, w := range o.warnings {
 		// A node with a full disk commits no blocks, whether or not the others do.
 		causedByFullDisk := w.Reason == api.ReasonDiskFull || (w.Reason == api.WarningChainHalted && o.view.DiskFull)
-		if !causedByFullDisk {
+		if !causedByFullDisk && w.Reason != api.WarningStopped {
 			found[w.Reason] = l.problemOf(w, o)
 		}
 	}
@@ -93,7 +97,9 @@ func (l *warningLog) update(o *observation) {
 
 	if o.isCurrent() {
 		l.validators.logSetChanges(o)
-		l.validators.addOffline(o.view, found)
+		if _, isShutOut := found[api.WarningNotAdmitted]; !isShutOut {
+			l.validators.addOffline(o.view, found)
+		}
 	}
 	l.incidents.update(o, found)
 }
@@ -117,7 +123,7 @@ func (l *warningLog) problemOf(w api.Warning, o *observation) problem {
 		p.begins += haltCause(o)
 		p.lasted = haltedAfter
 		p.details = append(p.details, "height", height+1, "round", o.view.Round)
-	} else {
+	} else if w.Reason != api.WarningTwoCopies { // which is about another pod
 		p.subject = append(p.subject, l.validators.pod(l.validators.self))
 	}
 	return p

@@ -31,7 +31,10 @@ func newLoggingNode(t *testing.T) *loggingNode {
 		i, _ := n.all.Index(validator)
 		return fmt.Sprint("web-", i)
 	}
-	n.log = newWarningLog(&Config{Self: n.all.At(0).Address, PodOf: podOf, Log: slog.New(slog.NewJSONHandler(&n.out, nil))})
+	n.log = newWarningLog(&Config{
+		Self: n.all.At(0).Address, PodOf: podOf, Log: slog.New(slog.NewJSONHandler(&n.out, nil)),
+		JailNote: func(chain.Address) string { return "" },
+	})
 	n.sees(4, 4)
 	return n
 }
@@ -154,12 +157,22 @@ func TestEachWarningIsLoggedOnceWithItsEnd(t *testing.T) {
 		}
 		n := newLoggingNode(t)
 		n.view.HeardQuorum = true
+		pod := " web-0"
+		if reason == api.WarningTwoCopies {
+			pod = ""
+		}
 		for range 2 {
 			n.warnings = []api.Warning{{Reason: reason}}
-			n.logsWithin(1)
-			n.logsWithin(119, fmt.Sprint(kind.level, " ", kind.begins, " web-0"))
+			begins := fmt.Sprint(kind.level, " ", kind.begins, pod)
+			if reason == api.WarningTwoCopies || reason == api.WarningJailed { // at once
+				n.logsWithin(1, begins)
+				n.logsWithin(119)
+			} else {
+				n.logsWithin(1)
+				n.logsWithin(119, begins)
+			}
 			n.warnings = nil
-			n.logsWithin(10, "INFO "+kind.ends+" web-0 2m0s")
+			n.logsWithin(10, "INFO "+kind.ends+pod+" 2m0s")
 		}
 	}
 }

@@ -73,8 +73,8 @@ func haltedChain(v *replica.View, since time.Time) string {
 
 // perhapsCutOff is the doubt about a halt that a node without peers reports.
 func perhapsCutOff(self gossip.PeerID) string {
-	return ". This node has no peer, so the chain may continue without it. A private chain refuses it if it is barred, " +
-		"or if it is no member and no owner lists " + self.String() + " as a guest"
+	return ". This node has no peer, so the chain may continue without it, or with a second copy of its validator. " +
+		"A private chain refuses it if it is barred, or if it is no member and no owner lists " + self.String() + " as a guest"
 }
 
 // offlineValidators lists the validators that are missing for a quorum.

@@ -17,9 +17,10 @@ const reasonOffline = "ValidatorOffline"
 
 // validatorLog finds the validators that are offline, and logs those that leave or enter the set.
 type validatorLog struct {
-	log   *slog.Logger
-	self  chain.Address
-	podOf func(chain.Address) string
+	log      *slog.Logger
+	self     chain.Address
+	podOf    func(chain.Address) string
+	jailNote func(chain.Address) string
 
 	last   *replica.View                   // at the last comparison of the sets, or nil
 	seen   map[chain.Address]bool          // the members that have been online since this node started
@@ -73,7 +74,7 @@ func (l *validatorLog) logSetChanges(o *observation) {
 	}
 
 	for _, member := range onlyIn(before.Set, v.Set) {
-		log := l.log.With(l.names(&member)...).With("height", v.Height)
+		log := l.log.With(l.names(&member)...).With("height", v.Height, telemetry.Optional("detail", l.jailNote(member.Address)))
 		switch {
 		case member.Address == l.self:
 			log.Warn("validator left the set: this node no longer votes")

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/telemetry"
 )
 
 // haltedAfter is how long a block must be due before the chain counts as halted, as for the operator: a round with an
@@ -42,7 +43,13 @@ type Config struct {
 	Uptime  func() time.Duration // a monotonic clock
 	Log     *slog.Logger
 
-	PodOf func(validator chain.Address) string // the name of its pod, or ""
+	PodOf    func(validator chain.Address) string // the name of its pod, or ""
+	JailNote func(validator chain.Address) string // the cause, cost and end of its jail, or ""
+	Stopped  func() *telemetry.Reason             // why the node's validator has stopped signing, or nil
+	Copies   *Copies
+
+	// Exclusion returns why the node's state does not make it a member, or "". It is nil unless the chain is private.
+	Exclusion func() (why string, isRegistered bool)
 }
 
 // Monitor keeps the warnings of a node. Its methods may be called from any goroutine.
@@ -53,11 +60,16 @@ type Monitor struct {
 	dueSince  atomic.Int64                  // the uptime since which the next block is due, or 0 if it is not
 	poolFull  atomic.Bool                   // a transaction was refused with pool_full since the last check
 	syncs     syncTimes
+	joinedAt  time.Time // when it was made, which is right after a join by snapshot
+
+	// Only checks use these.
+	jailNote   string
+	jailHeight uint64 // at which jailNote was read
 }
 
 // NewMonitor returns a monitor that has no warnings until it runs.
 func NewMonitor(cfg Config) *Monitor {
-	m := &Monitor{cfg: cfg, startedAt: cfg.Uptime()}
+	m := &Monitor{cfg: cfg, startedAt: cfg.Uptime(), joinedAt: time.Now()}
 	m.current.Store(new([]api.Warning))
 	return m
 }
@@ -111,6 +123,11 @@ func (m *Monitor) check() []api.Warning {
 	}
 
 	v := m.cfg.View()
+	if stop := m.cfg.Stopped(); stop != nil {
+		add(api.WarningStopped, stop.Code+": "+stop.Message)
+	}
+	m.cfg.Copies.halted.Store(m.halted(v) != "")
+	add(api.WarningTwoCopies, m.cfg.Copies.describe(v))
 	if v.DiskFull {
 		add(api.ReasonDiskFull, DiskFull)
 	}
@@ -121,6 +138,12 @@ func (m *Monitor) check() []api.Warning {
 	case v.AwaitsChain:
 		add(api.ReasonAwaitingChain, noPeerHasChain)
 	default:
+		add(api.WarningJailed, m.jailed(v))
+		message, hasLeft := m.notAdmitted(v)
+		add(api.WarningNotAdmitted, message)
+		if hasLeft { // it would take the members for offline
+			return found
+		}
 		add(api.ReasonRecovering, Recovering(v, m.cfg.Self))
 		add(api.WarningChainHalted, m.halted(v))
 		add(api.WarningCannotSign, cannotSign(v, m.cfg.Self, m.cfg.SignedHeight))
@@ -129,7 +152,7 @@ func (m *Monitor) check() []api.Warning {
 	add(api.WarningRecoveryDiffers, OtherRecoveries(m.cfg.Network.OtherRecoveries()))
 	add(api.ReasonListening, MissingValidators(v))
 	add(api.WarningClocksDiffer, m.cfg.Network.ClockDifference())
-	add(api.WarningTrustTooOld, oldTrust(m.cfg.TrustedTime, uint64(time.Now().UnixMilli()), v.Params.Staking.Unbonding))
+	add(api.WarningTrustTooOld, oldTrust(m.cfg.TrustedTime, uint64(m.joinedAt.UnixMilli()), v.Params.Staking.Unbonding))
 	add(api.WarningPeerNotPrivate, openPeers(m.cfg.Network.Peers()))
 	if v.Recovery == nil { // otherwise its seeds are lost, or have not adopted it yet
 		add(api.WarningNoPeers, strings.Join(m.cfg.Network.SeedErrors(), "; "))

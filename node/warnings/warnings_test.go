@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/telemetry"
 )
 
 func TestAHaltedChainSaysSinceWhenAndWhoIsMissing(t *testing.T) {
@@ -51,6 +52,8 @@ func TestPayersAreToldOfAFullDiskAtOnceAlsoWhileTheOthersContinue(t *testing.T) 
 			Uptime:  func() time.Duration { return time.Second },
 			Behind:  func() bool { return behind },
 			Stuck:   func() string { return "" },
+			Stopped: func() *telemetry.Reason { return nil },
+			Copies:  new(Copies),
 			View:    func() *replica.View { return &replica.View{Set: validators(t, 4), DiskFull: true} },
 		})
 

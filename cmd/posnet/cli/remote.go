@@ -108,6 +108,9 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 		r.client.AtLeast(r.minHeight)
 		r.client.FallsBack = true
 		r.client.Warn = func(text string) { Warn(cmd, text) }
+		if cmd.HasParent() && cmd.Parent().Name() == "query" && cmd.Name() != "status" { // the status tells it itself
+			r.client.Unsynced = warnOfOldAnswer(cmd)
+		}
 		var once sync.Once
 		r.client.Retrying = func(err error) {
 			once.Do(func() {
@@ -123,6 +126,21 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 	ctx, cancel := context.WithTimeoutCause(cmd.Context(), r.Timeout,
 		fmt.Errorf("no answer within --timeout %s", r.Timeout))
 	return r.client, ctx, func() { cancel(); r.client.Close() }, nil
+}
+
+// warnOfOldAnswer returns a function for [client.Client].Unsynced that warns once. It is nil for a question about the past,
+// which a node that was restored for that period answers without peers.
+func warnOfOldAnswer(cmd *cobra.Command) func(string, uint64) {
+	if cmd.Flags().Changed("until") {
+		return nil
+	}
+	var once sync.Once
+	return func(address string, height uint64) {
+		once.Do(func() {
+			Warn(cmd, fmt.Sprintf("this may be old: the node at %s is at block %d, and is behind or hears no quorum; "+
+				"'posnet query status' says why", address, height))
+		})
+	}
 }
 
 // Each returns a client for each node, for commands that must know which one has answered. None of them retries or checks

@@ -11,6 +11,9 @@ func (s *Status) Delay() string {
 	if message := s.warning(ReasonLoopStuck); message != "" {
 		return "it waits at a node that hangs: " + message
 	}
+	if message := s.warning(WarningNotAdmitted); message != "" {
+		return "it waits at a private node that cannot pass it on: " + message
+	}
 	if message := s.warning(ReasonRecovering); message != "" {
 		return "it waits for a recovery of the chain: " + message
 	}

@@ -82,6 +82,14 @@ const (
 	WarningCannotSign = "CannotSign"
 	// WarningClocksDiffer means that the node's clock differs from those of its peers.
 	WarningClocksDiffer = "ClocksDiffer"
+	// WarningJailed means that the node's validator has signed conflicting messages, and is slashed and jailed.
+	WarningJailed = "Jailed"
+	// WarningNotAdmitted means that the node is no member of its private chain, and no validator admits it as a guest.
+	WarningNotAdmitted = "NotAdmitted"
+	// WarningStopped means that the node has the state [StateStopped]. The message begins with the reason.
+	WarningStopped = "Stopped"
+	// WarningTwoCopies means that two running processes have the keys of another validator.
+	WarningTwoCopies = "TwoCopies"
 	// WarningNoPeers means that the node cannot connect to its seeds.
 	WarningNoPeers = "NoPeers"
 	// WarningPeerNotPrivate means that a private node admits a peer that serves the chain to any peer.

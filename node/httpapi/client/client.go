@@ -47,6 +47,9 @@ type Client struct {
 	// Warn, if set, is told of a node that [Client.FindNewest] has skipped, and of two running branches of the chain.
 	// Calls may be concurrent.
 	Warn func(text string)
+	// Unsynced, if set, is told when a client of [NewFailover] returns the answer of a node that is not synced, because it has
+	// found no other. Calls may be concurrent.
+	Unsynced func(address string, height uint64)
 	// FallsBack is for a program that makes do with another request if its nodes are too old for one. A client of
 	// [NewFailover] then reports that, instead of waiting for a node that is down and may be newer.
 	FallsBack bool

@@ -188,6 +188,9 @@ func (s *search[T]) conclude(rest leftovers[T]) (answer *T, done bool, err error
 	allUnable := len(rest.unable) == len(s.client.failover.nodes)
 	switch {
 	case rest.unsynced != nil:
+		if tell := s.client.Unsynced; tell != nil {
+			tell(addressOf(rest.unsyncedFrom.node.base), rest.unsyncedFrom.height)
+		}
 		return rest.unsynced, true, nil
 	case rest.refusal != nil:
 		return nil, true, s.qualify(rest.refusal)

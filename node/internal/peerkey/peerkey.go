@@ -22,7 +22,7 @@ import (
 // These errors end a run, and tell the next one which key to use. All of them match ErrChange.
 var (
 	ErrChange     = errors.New("the node changes its peer ID")
-	ErrYield      = fmt.Errorf("%w to a temporary one, because another process uses its keys", ErrChange)
+	ErrYield      = fmt.Errorf("%w to a temporary one, because another process has used its keys", ErrChange)
 	errYieldAgain = fmt.Errorf("%w and still signs", ErrYield)
 	ErrRegain     = fmt.Errorf("%w back to its own, because it is cut off from the chain", ErrChange)
 )

@@ -53,6 +53,9 @@ func checkKeys(s *subject) Finding {
 	switch {
 	case len(bad) > 0:
 		return worst(bad)
+	case missing > 0 && s.cfg.ExpectsKeys():
+		return warn("if this is an existing validator, mount its volume or correct --data-dir",
+			"chain-begun is set, but %s has no keys: the node would make new ones", s.cfg.DataDir)
 	case missing > 0:
 		return ok("the node makes them at its first start")
 	}

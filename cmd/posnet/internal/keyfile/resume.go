@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/signer"
+	"github.com/posnet/posnet/node/stopreason"
 	"github.com/posnet/posnet/node/terminal"
 )
 
@@ -29,12 +30,13 @@ contradiction costs stake (it is slashed) and the validator its place (it is jai
 
 Before you lift it:
   1. find the other process and end it permanently: a second pod, a copy of the volume, an old machine that may come back;
-  2. let this node follow the chain until it is past the height named in the reason (it follows while it is stopped), so
+  2. let this node follow the chain until it has reached the height named in the reason (it follows while it is stopped), so
      that all that the other process signed belongs to heights that are decided;
   3. stop this node.
 
 Nothing else changes: what this key has signed stays recorded, and nothing of what the other process signed is taken over.
-If the node meets such a message again, it stops again.`,
+If the node meets such a message again, it stops again. So if the chain stays below that height although all other
+validators run, keep this node off, and drop its validator in a recovery: see docs/recovery.md.`,
 		Example: "  posnet keys resume --data-dir /var/lib/posnet/node --" + resumeFlag,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -54,7 +56,10 @@ If the node meets such a message again, it stops again.`,
 // resume lifts the stop of a validator and describes what it did.
 func resume(dataDir string, sure bool) (report string, err error) {
 	dir := filepath.Join(dataDir, validatorDir)
-	s, err := signer.Open(vfs.Default, dir) // fails while a node holds the lock
+	s, err := signer.Open(vfs.Default, dir)
+	if errors.Is(err, signer.ErrInUse) {
+		return "", fmt.Errorf("%w: stop the node that runs on %s, repeat this command, and start it again", signer.ErrInUse, dataDir)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -68,12 +73,14 @@ func resume(dataDir string, sure bool) (report string, err error) {
 		stop.Reason, stop.Seen, dir, s.State())
 	if !sure {
 		return "", fmt.Errorf("%s. If that process comes back, both will contradict each other, and the stake is slashed. "+
-			"End it, let this node follow past that height, and repeat the command with --%s; "+
-			"'posnet keys resume --help' explains it", why, resumeFlag)
+			"End it, let this node reach that height, and repeat the command with --%s; "+
+			"'posnet keys resume --help' explains it. %s", why, resumeFlag, stopreason.IfHalted)
 	}
 
 	if err := s.Resume(); err != nil {
 		return "", err
 	}
-	return "was stopped for " + why + "\nit signs again when its node is started", nil
+	return fmt.Sprintf("was stopped for %s\nit signs again when its node is started, provided that block %d is final. "+
+		"If it stops again, it has found a later signature, whose height then counts. %s",
+		why, stop.Seen.Height, stopreason.IfHalted), nil
 }

@@ -98,6 +98,9 @@ func showStatus(w io.Writer, s *api.Status, removed ...api.Validator) {
 	if hasWarning(s, api.WarningChainHalted) {
 		state = "halted, " + state
 	}
+	if hasWarning(s, api.WarningNotAdmitted) {
+		state = "not admitted: this node does not see the current chain"
+	}
 	if hasWarning(s, api.WarningRestored) {
 		state = "restored: the chain's validators are missing, and without them it needs a recovery"
 	}
@@ -176,7 +179,9 @@ func showNode(w io.Writer, n *api.Node) {
 	if n.Private {
 		cli.Row(w, "private", "yes")
 	}
-	showWarnings(w, slices.DeleteFunc(n.Warnings, func(w api.Warning) bool { return strings.Contains(n.Message, w.Message) })) // those that the message already has
+	showWarnings(w, slices.DeleteFunc(n.Warnings, func(w api.Warning) bool {
+		return w.Reason == api.WarningStopped || strings.Contains(n.Message, w.Message)
+	})) // those that the message already has
 }
 
 // protocolText is the protocol version of the chain, and the newer versions that the node supports and signals.

@@ -201,6 +201,9 @@ func adjust(cmd *cobra.Command, s *txFlags, validator string, r request, target 
 			if b := &own.Validators[i]; b.Validator == to && (b.Bonded > 0 || b.Earned > 0) {
 				worth, err := target(b)
 				tx.Payload = chain.TargetPayload(worth)
+				if err == nil && worth < uint64(b.Bonded) {
+					s.warnOfLeaving(ctx, to, uint64(b.Bonded)-worth)
+				}
 				return err
 			}
 		}

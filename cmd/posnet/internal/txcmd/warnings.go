@@ -62,6 +62,24 @@ func (s *session) warnBeforeLeavingPending(ctx context.Context, from *api.Accoun
 	return s.warnBeforeSigning(ctx, from, tx)
 }
 
+// warnOfLeaving warns if a validator is no member of its private chain once it has less stake by an amount. Without an
+// answer there is nothing to warn of.
+func (s *session) warnOfLeaving(ctx context.Context, validator chain.Address, amount uint64) {
+	if status, err := s.client.Status(ctx); err != nil || status.Privacy == nil {
+		return
+	}
+	stake, stakeErr := s.client.StakeOf(ctx, validator)
+	rules, rulesErr := s.client.Rules(ctx)
+	if stakeErr != nil || rulesErr != nil || stake.Own == nil {
+		return
+	}
+
+	if uint64(stake.Own.Bonded) < amount+max(1, rules.Params.Staking.MinStake) {
+		s.warn("with this, %s leaves the private chain, and its node gets no more blocks. To see and spend the returned "+
+			"stake, use a member's API, or ask a member to list %s as a guest", cli.Short(validator), stake.Own.PeerID)
+	}
+}
+
 // note prints a text on standard error, unless it is empty.
 func (s *session) note(text string) {
 	if text != "" {
