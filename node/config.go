@@ -173,7 +173,7 @@ func (c *Config) Check() error {
 	case c.DataDir == "":
 		return errors.New("the data directory is missing: set --data-dir")
 	case net.ParseIP(c.IP) == nil:
-		return fmt.Errorf("--ip %q is not an IP address", c.IP)
+		return fmt.Errorf("--ip %q is not an IP address: give one of this machine, localhost, or 0.0.0.0 for all", c.IP)
 	case c.PrivatePort >= 0 && net.ParseIP(c.PrivateIP) == nil:
 		return fmt.Errorf("--private-ip %q is not an IP address", c.PrivateIP)
 	case c.CacheBytes < MinCacheBytes:

@@ -80,6 +80,24 @@ func ExpandHome(s string) (string, error) {
 	return filepath.Join(home, rest), nil
 }
 
+// IPVar adds a flag for an address to listen on. It also takes the name localhost.
+func IPVar(f *pflag.FlagSet, into *string, name, value, usage string) {
+	*into = value
+	f.Var((*listenIP)(into), name, usage)
+}
+
+type listenIP string
+
+func (ip *listenIP) String() string { return string(*ip) }
+func (ip *listenIP) Type() string   { return "string" }
+func (ip *listenIP) Set(s string) error {
+	if strings.EqualFold(s, "localhost") {
+		s = "127.0.0.1"
+	}
+	*ip = listenIP(s)
+	return nil
+}
+
 // MillisFlag is a flag with a duration that the chain keeps in milliseconds.
 type MillisFlag uint64
 

@@ -56,7 +56,7 @@ func (s *Settings) identityFlags(cfg *node.Config) *pflag.FlagSet {
 // peerFlags configure how the node finds other nodes, and joins their chain.
 func peerFlags(cfg *node.Config) *pflag.FlagSet {
 	f := &pflag.FlagSet{SortFlags: false}
-	f.StringVar(&cfg.IP, "ip", cfg.IP, "`address` to listen on, for peers and for the API")
+	cli.IPVar(f, &cfg.IP, "ip", cfg.IP, "`address` to listen on, for peers and for the API")
 	f.IntVar(&cfg.PeerPort, "node-port", cfg.PeerPort, "TCP and UDP `port` for peers, or 0 for a free one")
 	f.StringVar(&cfg.Announce, "announce", "",
 		"`host:port` at which peers reach this node behind NAT, published ports or a load balancer")
@@ -123,7 +123,7 @@ func (s *Settings) monitoringFlags(cfg *node.Config) *pflag.FlagSet {
 	f := &pflag.FlagSet{SortFlags: false}
 	f.StringVar(&s.logLevel, "log-level", "info", "lowest level to log: debug, info, warn or error")
 	f.StringVar(&s.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
-	f.StringVar(&cfg.PrivateIP, "private-ip", cfg.PrivateIP, "`address` to listen on for metrics, health and logs")
+	cli.IPVar(f, &cfg.PrivateIP, "private-ip", cfg.PrivateIP, "`address` to listen on for metrics, health and logs")
 	f.IntVar(&cfg.PrivatePort, "private-port", cfg.PrivatePort,
 		"`port` of metrics, health and logs, 0 for a free one or -1 for none")
 	f.StringSliceVar(&cfg.WatchedAccounts, "watched-accounts", nil, "`addresses` whose POS for fees the metrics show")
