@@ -62,7 +62,7 @@ func (n *Network) FollowEntries(ctx context.Context, q api.EntryQuery) iter.Seq2
 				return
 			}
 			q = q.After(page)
-			wait = client.LongPoll
+			wait = client.FollowHold
 		}
 	}
 }

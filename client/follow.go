@@ -55,7 +55,7 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 		}
 	}
 	for ctx.Err() == nil {
-		page, err := n.RetryingNode().Events(ctx, query, position, client.LongPoll)
+		page, err := n.RetryingNode().Events(ctx, query, position, client.FollowHold)
 		if err != nil {
 			return explainLoss(err)
 		}

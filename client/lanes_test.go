@@ -89,6 +89,7 @@ func TestEachCallReachesTheSecondNodeWhateverTimeTheOthersHave(t *testing.T) {
 				})
 			}
 			calls.Wait()
+			time.Sleep(time.Minute) // in fake time, for the request that asks the first node for its status
 		})
 	}
 }

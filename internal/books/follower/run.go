@@ -123,7 +123,7 @@ func newFollower(cfg *Config) *follower {
 	f := &follower{
 		cfg:         cfg,
 		query:       api.EntryQuery{Accounts: cfg.Accounts, Assets: cfg.Assets, Limit: pageSize},
-		longPoll:    min(client.LongPoll, cfg.Timeout/2),
+		longPoll:    min(client.FollowHold, cfg.Timeout/2),
 		log:         cfg.Log,
 		progress:    newProgress(health.NewMonitor(cfg.Log.Logger)),
 		measuresLag: cfg.MetricsAddress != "",

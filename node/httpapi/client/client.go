@@ -44,7 +44,7 @@ type Client struct {
 	CallTimeout time.Duration
 	// Retrying, if set, is called with the reason when no node has answered, before each retry. Only a client of [NewFailover] retries.
 	Retrying func(error)
-	// Warn, if set, is told of a node that [Client.FindNewest] has skipped, and of two running branches of the chain.
+	// Warn, if set, is told of a node that is left because it is silent or not synced, and of two running branches of the chain.
 	// Calls may be concurrent.
 	Warn func(text string)
 	// Unsynced, if set, is told when a client of [NewFailover] returns the answer of a node that is not synced, because it has

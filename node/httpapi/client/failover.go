@@ -29,6 +29,7 @@ type endpoint struct {
 	user     *url.Userinfo
 	throttle *throttle
 	silence  silence
+	unsynced atomic.Bool // its last answer to a follower said so
 	verified atomic.Bool // it sends no X-Genesis-Hash, and its status has named the right chain
 }
 
@@ -135,6 +136,24 @@ func (f *failover) checkChain(node *endpoint, genesis chain.Hash) error {
 	}
 	return nil
 }
+
+// order returns the positions of the nodes for a round. Silent ones come last, unless the chain has yet to be named.
+func (f *failover) order() []int {
+	var answering, silent []int
+	first := int(f.current.Load())
+	for i := range f.nodes {
+		index := (first + i) % len(f.nodes)
+		if f.nodes[index].silence.lasts() && f.hasChoice() {
+			silent = append(silent, index)
+		} else {
+			answering = append(answering, index)
+		}
+	}
+	return append(answering, silent...)
+}
+
+// hasChoice reports whether any of several nodes may answer. Until the chain is named, the first one names it.
+func (f *failover) hasChoice() bool { return len(f.nodes) > 1 && f.chain.Load() != nil }
 
 // pass makes the next node that is not silent the first to be asked, if there is one.
 func (f *failover) pass(index int) {

@@ -118,7 +118,7 @@ func onlyThisNode(err error) bool {
 	}
 
 	switch Code(err) {
-	case api.CodePruned, api.CodeTxNotFound, api.CodeBlockNotFound, api.CodeAssetNotFound, api.CodeCursorAhead:
+	case api.CodePruned, api.CodeTxNotFound, api.CodeBlockNotFound, api.CodeCursorAhead:
 		return true
 	}
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {

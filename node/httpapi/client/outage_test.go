@@ -23,6 +23,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/pause"
 )
 
 // These tests run under a fake clock, with nodes that are functions.
@@ -131,6 +132,7 @@ func inScene(t *testing.T, names []string, test func(*scene)) {
 		}
 		s.must(err)
 		test(s)
+		pause.For(t.Context(), time.Minute) // late requests end
 	})
 }
 

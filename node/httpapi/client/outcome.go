@@ -269,10 +269,11 @@ func (c *Client) WhyPending(ctx context.Context, id chain.Hash) string {
 	if !errors.Is(ctx.Err(), context.Canceled) { // else the user interrupted, and waits for the end
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
 		defer cancel()
+		s, statusErr := c.Status(ctx) // first, because a search for the transaction may wait for a node that is down
 		if tx, err := c.Transaction(ctx, id); err == nil && len(tx.MissingNonces) > 0 {
 			return api.WaitsFor(tx.MissingNonces)
 		}
-		if s, err := c.Status(ctx); err == nil && s.Delay() != "" {
+		if statusErr == nil && s.Delay() != "" {
 			return s.Delay()
 		}
 	}

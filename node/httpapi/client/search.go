@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
 )
@@ -17,6 +18,8 @@ const (
 	// LongPoll is for how long the node holds a request by default while there is nothing new. Many load balancers cut a
 	// request after 30 s.
 	LongPoll = 20 * time.Second
+	// FollowHold is the same for a follower, which notices a frozen or cut-off node only after that time.
+	FollowHold = 5 * time.Second
 
 	// A node has [connection.FirstTimeout] for an answer, beyond the time for which it may hold the request. That doubles
 	// with each round, up to longestTimeout.
@@ -68,6 +71,10 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 		}
 
 		awaitsBlock := isBehind(err) && time.Since(began) < behindPatience
+		if s.leftEarly && !s.isRetry && ctx.Err() == nil { // no other node has helped, so it gets its whole time
+			s.isRetry = true
+			continue
+		}
 		if s.triesOnce() && !awaitsBlock {
 			return nil, err
 		}
@@ -78,7 +85,7 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("%w; %w", err, withoutForeignCause(ctx, context.Cause(ctx)))
 		}
-		s.timeout = min(2*s.timeout, longestTimeout)
+		s.timeout, s.isRetry = min(2*s.timeout, longestTimeout), true
 	}
 }
 
@@ -103,6 +110,8 @@ type search[T any] struct {
 	client *Client
 
 	timeout    time.Duration // of each request in this round
+	isRetry    bool          // this is not the first round
+	leftEarly  bool          // a request has ended with errSilent
 	mayBeSent  bool          // a node may have accepted the transaction, so that a refusal proves nothing
 	lostAnswer bool          // a submission ended without an answer of a node
 	trouble    error         // the last error that a retry may cure, unless the end of the context caused it
@@ -116,9 +125,11 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 	f := s.client.failover
 	var rest leftovers[T]
 
-	first := int(f.current.Load())
-	for i := range f.nodes {
-		index := (first + i) % len(f.nodes)
+	for i, index := range f.order() {
+		if s.skips(ctx, f.nodes[index], &rest) {
+			s.client.probeSilentNodes(ctx)
+			continue
+		}
 		v := &visit{failover: f, node: f.nodes[index], minHeight: f.height.Load()}
 		node := v.client(s.client)
 		answer, err := s.try(ctx, node, i == len(f.nodes)-1)
@@ -126,7 +137,11 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			s.busy = err
 		}
 		isTemporary := node.outlasts(s.path, err) || s.client.awaitsCertificate(err)
+		rest.poolIsFull = rest.poolIsFull || Code(err) == string(chain.RefusedPoolFull)
 		err = s.qualify(err)
+		if err == nil && isPageOfFollower(answer) {
+			s.client.watchFollowed(ctx, v)
+		}
 
 		switch {
 		case err == nil && s.counts(v, answer):
@@ -143,7 +158,7 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		case sameEverywhere(err):
 			f.pass(index)
 			return nil, true, err
-		case onlyThisNode(err):
+		case onlyThisNode(err), Code(err) == api.CodeAssetNotFound && v.unsynced:
 			rest.unable = append(rest.unable, err)
 		case Refused(err) && Code(err) != api.CodeNoGenesis:
 			rest.refusal = cmp.Or(rest.refusal, err)
@@ -152,8 +167,7 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		}
 
 		// A node that refuses one request still works. The other calls stay with it, because the next may be silent.
-		works := !isTemporary && !v.unsynced && showsWorkingNode(err) && Code(err) != api.CodeNoGenesis
-		if !works {
+		if isTemporary || !v.worksDespite(err) {
 			f.pass(index)
 		}
 		if ctx.Err() != nil {
@@ -163,11 +177,33 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 	return s.conclude(rest)
 }
 
+func (v *visit) worksDespite(err error) bool {
+	return !v.unsynced && showsWorkingNode(err) && Code(err) != api.CodeNoGenesis
+}
+
+// skips reports whether a round leaves a node out. Once another node has replied, a silent one would only add a wait, and
+// the doubt whether it has accepted the transaction.
+func (s *search[T]) skips(ctx context.Context, node *endpoint, rest *leftovers[T]) bool {
+	isRefused := rest.refusal != nil || rest.poolIsFull
+	if !isRefused && rest.unsynced == nil {
+		return false
+	}
+
+	wouldAddDoubt := isRefused && s.submits && !s.mayBeSent
+	isKnown := node.silence.isCertain(rest.unsynced != nil)
+	if !isKnown && (!wouldAddDoubt || !s.client.isSilent(ctx, node)) {
+		return false
+	}
+	s.client.warnOfSilence(node)
+	return true
+}
+
 // leftovers are the answers of a round that have not ended it.
 type leftovers[T any] struct {
 	unsynced     *T     // the newest answer of a node that is not synced
 	unsyncedFrom *visit // where it is from
 	refusal      error
+	poolIsFull   bool    // a node has refused the transaction for now
 	unable       []error // of nodes at which a retry is pointless
 }
 
@@ -217,9 +253,25 @@ func (s *search[T]) try(ctx context.Context, node *Client, last bool) (*T, error
 	ctx, cancel := context.WithTimeout(ctx, s.hold+s.timeoutOf(ctx, last)) // a node that hangs keeps its connection open
 	defer cancel()
 
+	// Later rounds are patient, since no other node has helped.
+	if s.client.failover.hasChoice() && !s.isRetry {
+		hold := s.hold
+		if s.submits { // most are final long before it ends
+			hold = 0
+		}
+		var stop func()
+		ctx, stop = s.client.leaveIfSilent(ctx, node.visit.node, hold)
+		defer stop()
+	}
+
 	due := time.Now().Add(s.hold)
 	answer, err := s.ask(ctx, node)
 	node.visit.node.silence.noteTimeout(ctx, due, err)
+	if err != nil && errors.Is(context.Cause(ctx), errSilent) {
+		err = fmt.Errorf("ask the node at %s: %w", node.Address(), errSilent)
+		s.leftEarly = true
+		s.client.warnOfSilence(node.visit.node)
+	}
 	throttle.note(err, node.visit.described)
 	if s.submits && !notDelivered(err) {
 		s.mayBeSent = true

@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
 	"github.com/posnet/posnet/internal/connection"
 )
 
@@ -15,24 +17,41 @@ const silenceMemory = 10 * time.Second
 
 // silence remembers that a node has neither answered nor refused, as when its machine is off.
 type silence struct {
-	noticed atomic.Pointer[time.Time] // nil: it has answered since
-	warned  atomic.Bool               // a warning has named the node since its last answer
-	probed  atomic.Bool               // a request of [Client.probeSilentNodes] is open
+	noticed   atomic.Pointer[time.Time] // nil: it has answered since
+	confirmed atomic.Pointer[time.Time] // the same, for more than being late in a survey
+	warned    atomic.Bool               // a warning has named the node since its last answer
+	probed    atomic.Bool               // a request of [Client.probeSilentNodes] is open
+	answers   atomic.Uint64             // how many the node has given
+	check     singleflight.Group        // concurrent calls share the requests of [Client.isSilent]
 }
 
 func (s *silence) note() { s.noticed.Store(new(time.Now())) }
+
+func (s *silence) confirm() {
+	s.note()
+	s.confirmed.Store(new(time.Now()))
+}
+
+// isCertain reports whether a round may do without the node. The answer of a node that is not synced may be of an
+// abandoned branch, so it needs recent evidence.
+func (s *silence) isCertain(againstUnsynced bool) bool {
+	at := s.confirmed.Load()
+	return at != nil && (!againstUnsynced || time.Since(*at) < silenceMemory)
+}
 
 // noteTimeout looks at the end of a request with this context, whose answer was due at some time. A caller that had
 // hardly any time proves nothing about the node.
 func (s *silence) noteTimeout(ctx context.Context, due time.Time, err error) {
 	timedOut := err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded)
 	if timedOut && time.Since(due) >= connection.SpareWait(ctx) {
-		s.note()
+		s.confirm()
 	}
 }
 
 func (s *silence) end() {
+	s.answers.Add(1)
 	s.noticed.Store(nil)
+	s.confirmed.Store(nil)
 	s.warned.Store(false)
 }
 
@@ -54,5 +73,69 @@ func (c *Client) probeSilentNodes(ctx context.Context) {
 			defer node.silence.probed.Store(false)
 			single.reportHeight(ctx)
 		}()
+	}
+}
+
+// warnOfSilence names a silent node once, until it answers again.
+func (c *Client) warnOfSilence(node *endpoint) {
+	if node.silence.isRecent() && !node.silence.warned.Swap(true) {
+		c.warn(addressOf(node.base) + " has not answered in time; continuing without it")
+	}
+}
+
+// errSilent ends a request before its timeout.
+var errSilent = errors.New("it is silent, while another node answers")
+
+// leaveIfSilent returns a context for a request, which ends if the answer is overdue and the node is silent. hold is for
+// how long no answer is due. Call stop after the request.
+func (c *Client) leaveIfSilent(ctx context.Context, node *endpoint, hold time.Duration) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	answers := node.silence.answers.Load()
+	overdue := time.AfterFunc(hold+connection.SpareWait(ctx), func() {
+		if node.silence.answers.Load() == answers && c.isSilent(ctx, node) {
+			cancel(errSilent)
+		}
+	})
+	return ctx, func() {
+		overdue.Stop()
+		cancel(nil)
+	}
+}
+
+// isSilent finds out whether a node leaves a request for its status unanswered, while another node answers one. So neither
+// a slow request nor a slow link of the client makes a node silent.
+func (c *Client) isSilent(ctx context.Context, node *endpoint) bool {
+	checked := node.silence.check.DoChan("", func() (any, error) {
+		ctx := context.WithoutCancel(ctx) // other calls may wait for the result
+		answers := node.silence.answers.Load()
+		replied := make(chan surveyReply, len(c.failover.nodes))
+		c.askForHeight(ctx, node, replied)
+		select {
+		case <-replied:
+			return false, nil
+		case <-time.After(2 * connection.SpareWait(ctx)):
+		}
+
+		for _, other := range c.failover.nodes {
+			if other != node {
+				c.askForHeight(ctx, other, replied)
+			}
+		}
+		for {
+			switch reply := <-replied; {
+			case reply.node == node, node.silence.answers.Load() != answers:
+				return false, nil
+			case reply.answered:
+				node.silence.confirm()
+				return true, nil
+			}
+		}
+	})
+
+	select {
+	case result := <-checked:
+		return result.Val.(bool)
+	case <-ctx.Done():
+		return false
 	}
 }

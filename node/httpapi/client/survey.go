@@ -25,16 +25,19 @@ func (c *Client) FindNewest(ctx context.Context) {
 			continue
 		}
 		pending[node] = true
-		single := (&visit{failover: f, node: node}).client(c)
-		go func() { replied <- surveyReply{node: node, answered: single.reportHeight(ctx)} }()
+		c.askForHeight(ctx, node, replied)
 	}
 	awaitReplies(ctx, pending, replied)
 
 	for _, node := range f.nodes {
-		if node.silence.isRecent() && !node.silence.warned.Swap(true) {
-			c.warn(addressOf(node.base) + " has not answered in time; continuing without it")
-		}
+		c.warnOfSilence(node)
 	}
+}
+
+// askForHeight runs [Client.reportHeight] in the background.
+func (c *Client) askForHeight(ctx context.Context, node *endpoint, replied chan<- surveyReply) {
+	single := (&visit{failover: c.failover, node: node}).client(c)
+	go func() { replied <- surveyReply{node: node, answered: single.reportHeight(ctx)} }()
 }
 
 type surveyReply struct {
