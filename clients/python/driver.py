@@ -13,6 +13,7 @@ import urllib.request
 from typing import Any
 
 import posnet
+import posnet.liveness
 import posnet.nodes
 
 _SENDING = ("pay", "deal", "cancel", "send")
@@ -211,7 +212,7 @@ def _set_first_timeout() -> None:
     millis = os.environ.get("POSNET_TEST_FIRST_TIMEOUT_MS")
     if millis:
         posnet.nodes._FIRST_LIMIT = int(millis) / 1000
-        posnet.nodes._SPARE_WAIT = posnet.nodes._FIRST_LIMIT
+        posnet.nodes._SPARE_WAIT = posnet.liveness._OVERDUE = posnet.nodes._FIRST_LIMIT
         posnet.nodes._LAST_LIMIT = max(posnet.nodes._LAST_LIMIT, posnet.nodes._FIRST_LIMIT)
 
 

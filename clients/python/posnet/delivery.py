@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import itertools
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
@@ -72,7 +71,8 @@ class Delivery:
         """Raises Refused if no node accepts or knows the transaction, and Unreachable at the deadline."""
         patience = Patience()
         reason = "the time is over"
-        for round_number in itertools.count():
+        round_number = 0  # how many rounds have had no answer
+        while True:
             failures: list[Failure] = []
             with self._share() as shared:
                 if shared is None and self.deadline.passed():
@@ -95,6 +95,7 @@ class Delivery:
 
             reason = str(failure)
             pause(round_number, failures, self.deadline)
+            round_number += 1
             if self.deadline.passed() and (failure.is_refusal or failure.is_denial):
                 raise failure.refused()
 
@@ -128,7 +129,11 @@ class Delivery:
             is_pending = any(earlier.synced for earlier, _ in undecided)
             if is_pending and self.nodes.probe_if_silent(node):
                 continue
+            if undecided and self.nodes.may_skip(node, against_unsynced=True):
+                continue
             try:
+                if any(failure.is_refusal for failure in failures):
+                    self.nodes.require_sign_of_life(node, self.deadline)
                 waited = self._waits
                 answer = self._put(node, round_number)
                 if not waited and answer.synced and self._waits:

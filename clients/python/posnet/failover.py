@@ -8,7 +8,7 @@ from typing import TypeVar
 
 from .deadline import Deadline
 from .errors import PosnetError, Unreachable
-from .failures import Failure, Patience, most_relevant
+from .failures import Failure, Kind, Patience, most_relevant
 from .losses import LossMark
 from .nodes import Answer, Nodes, Request
 
@@ -42,6 +42,11 @@ def read(
         answers: list[Answer[T]] = []
         failures: list[Failure] = []
         for node in nodes.in_order():
+            # Once a node has replied, a silent one would only add a wait.
+            is_refused = any(failure.kind is Kind.DEFINITE and not failure.lacks_route for failure in failures)
+            has_reply = bool(answers) or (is_refused and not unanimous)
+            if has_reply and nodes.may_skip(node, against_unsynced=any(not each.synced for each in answers)):
+                continue
             try:
                 answer = nodes.ask(node, request, round_number, deadline)
                 check(answer, round_number)

@@ -9,6 +9,7 @@ import queue
 import re
 import threading
 from collections.abc import Callable, Iterable, Iterator
+from concurrent import futures
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
@@ -18,6 +19,7 @@ from .deadline import Deadline
 from .directory import parse_genesis_hash
 from .failures import Failure, Kind, is_behind
 from .fields import MALFORMED
+from .liveness import Liveness
 from .losses import LossMark
 from .per_process import PerProcess
 from .silence import Silence
@@ -78,6 +80,7 @@ class Nodes:
         self._endpoints = [Endpoint(url, config.token, trust) for url in config.urls]
         self._throttles = {node: Throttle(node.url) for node in self._endpoints}
         self._silences = {node: Silence(node.url) for node in self._endpoints}
+        self._liveness = Liveness(self._silences, self._answers)
         self._has_directory = config.has_directory
         self._has_worked = False  # a node has answered
         self._was_admitted = False  # a node has accepted the credentials
@@ -96,16 +99,23 @@ class Nodes:
         self._first = 0
         self._recovered: Endpoint | None = None  # the node that has shown the newest loss first
         self._warned_of_branches = False
+        self._unsynced: set[Endpoint] = set()  # whose last answer to a follower said so
         self._checked: set[Endpoint] = set()  # nodes without headers whose /status has shown the right chain
 
     @property
     def are_several(self) -> bool:
         return len(self._endpoints) > 1
 
+    @property
+    def _has_choice(self) -> bool:
+        """Whether any of several nodes may answer. Until the chain is named, the first one names it."""
+        return self.are_several and bool(self.genesis_hash)
+
     def in_order(self) -> list[Endpoint]:
-        """Returns all nodes in the order in which to ask them."""
+        """Returns all nodes in the order in which to ask them. Silent ones come last."""
         first = self._first
-        return self._endpoints[first:] + self._endpoints[:first]
+        rotated = self._endpoints[first:] + self._endpoints[:first]
+        return sorted(rotated, key=lambda node: self._has_choice and self._silences[node].lasts)
 
     def prefer(self, node: Endpoint) -> None:
         self._first = self._endpoints.index(node)
@@ -125,12 +135,41 @@ class Nodes:
             silence.probe = _start(self._ask_for_losses, node, queue.SimpleQueue())
         return True
 
+    def may_skip(self, node: Endpoint, against_unsynced: bool = False) -> bool:
+        """Reports whether a round that has another node's reply can do without this one, which is then probed."""
+        return self._silences[node].is_certain(against_unsynced) and self.probe_if_silent(node)
+
+    def require_sign_of_life(self, node: Endpoint, deadline: Deadline) -> None:
+        """Raises Failure for a silent node. A transaction that was sent there could no longer count as refused."""
+        if not self._silences[node].is_certain():
+            futures.wait([self._liveness.check(node)], min(deadline.remaining() / 2, _LAST_LIMIT))
+        if self.may_skip(node):
+            raise _silent(node, may_have_accepted=False)
+
+    def _ask_unless_silent(self, node: Endpoint, request: Request[T], deadline: Deadline) -> Answer[T]:
+        """`_ask` for the first round. It stops waiting if the answer is overdue and the node is silent."""
+        due = request.wait if request.body is None else 0  # most transactions are final long before their wait ends
+        answer = self._liveness.unless_silent(node, due, lambda: self._ask(node, request, 0, deadline))
+        if answer is None:
+            raise _silent(node, may_have_accepted=True)
+        return answer
+
+    def _watch_followed(self, answer: Answer[Any]) -> None:
+        """Names a node that a follower leaves. Silent ones are probed, so that their return is known in time."""
+        if answer.synced:
+            self._unsynced.discard(answer.node)
+        elif answer.node not in self._unsynced:
+            self._unsynced.add(answer.node)
+            log.warning("%s is behind or hears no quorum; preferring the other nodes", answer.node.url)
+        for node in self._endpoints:
+            self.probe_if_silent(node)
+
     def _leave(self, node: Endpoint) -> None:
         """Makes requests begin at the next node that is not silent. Until the chain is known, the order stays."""
         node.disconnect()
         with self._lock:
             if self.genesis_hash and self._endpoints[self._first] is node:
-                others = (other for other in self.in_order()[1:] if not self._silences[other].lasts)
+                others = (other for other in self.in_order() if other is not node and not self._silences[other].lasts)
                 self.prefer(next(others, node))
 
     def await_backoff(self, deadline: Deadline) -> None:
@@ -148,7 +187,10 @@ class Nodes:
     def _ask_now(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
         """`ask` without the limits on load."""
         try:
-            answer = self._ask(node, request, round_number, deadline)
+            if self._has_choice and round_number == 0:  # later rounds are patient, since no other node has helped
+                answer = self._ask_unless_silent(node, request, deadline)
+            else:
+                answer = self._ask(node, request, round_number, deadline)
         except Failure as failure:
             failure.kind = self._kind_by_experience(node, failure)
             if failure.kind is not Kind.DEFINITE:
@@ -162,6 +204,8 @@ class Nodes:
             self._was_admitted = True
         if not answer.synced:
             self.pass_over(node)
+        if self._has_choice and request.wait and request.body is None:
+            self._watch_followed(answer)
         return answer
 
     def status(self, node: Endpoint, round_number: int, deadline: Deadline) -> Any:
@@ -207,11 +251,16 @@ class Nodes:
         """Replies whether the node has answered. The order of the nodes must not depend on which thread ends first."""
         answered = True
         try:
-            self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
-        except Failure as failure:
-            answered = failure.code != "unreachable" and not failure.stray
+            answered = self._answers(node)
         finally:
             replies.put(answered)
+
+    def _answers(self, node: Endpoint) -> bool:
+        try:
+            self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
+        except Failure as failure:
+            return failure.code != "unreachable" and not failure.stray
+        return True
 
     def _kind_by_experience(self, node: Endpoint, failure: Failure) -> Kind:
         """Before the settings have worked, a failure may show that they are wrong. Later it shows an outage."""
@@ -271,7 +320,7 @@ class Nodes:
             yield
         except Failure:
             if overdue.passed():
-                self._silences[node].note()
+                self._silences[node].confirm()
             raise
         self._silences[node].end()
 
@@ -345,6 +394,11 @@ def _start(work: Callable[..., None], *args: object) -> threading.Thread:
     thread = threading.Thread(target=work, args=args, name="posnet", daemon=True)
     thread.start()
     return thread
+
+
+def _silent(node: Endpoint, may_have_accepted: bool) -> Failure:
+    message = f"{node.url}: no answer in time, while another node answers"
+    return Failure(Kind.TEMPORARY, "unreachable", message, may_have_accepted=may_have_accepted)
 
 
 def _send(node: Endpoint, path: str, body: bytes | None, limit: Deadline) -> Response:

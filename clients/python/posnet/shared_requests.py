@@ -144,19 +144,24 @@ class SharedRequests:
     def _round(
         self, request: Request[T], calls: int, deadline: Deadline, failures: list[Failure]
     ) -> Iterator[Answer[T]]:
+        has_reply = False
         for node in self._nodes.in_order():
             if deadline.passed() or not self.available:
                 return
+            if has_reply and self._nodes.may_skip(node, against_unsynced=True):
+                continue
             try:
                 answer = self._nodes.ask(node, request, 0, deadline)
             except Failure as failure:
                 failures.append(failure)
+                has_reply |= failure.is_refusal or failure.is_unknown_request
                 if failure.bars_route:
                     self._suspension = Deadline(_SUSPENSION)
                 continue
 
             if calls > 1:
                 self._busy_until = Deadline(_BUSY)
+            has_reply = True
             yield answer
 
 

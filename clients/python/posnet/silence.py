@@ -17,14 +17,30 @@ class Silence:
         self._url = url
         self.lasts = False  # the node has not answered since its silence was noted
         self.probe: threading.Thread | None = None  # the last request that asked whether it has returned
+        self.answers = 0  # how many the node has given
         self._remembered = Deadline(0)
+        self._confirmed: Deadline | None = None  # as _remembered, for more than being late in a survey
         self._warned = False  # a warning has named the node since its last answer
 
     def note(self) -> None:
         self.lasts = True
         self._remembered = Deadline(_MEMORY)
 
+    def confirm(self) -> None:
+        self.note()
+        self._confirmed = Deadline(_MEMORY)
+
+    def is_certain(self, against_unsynced: bool = False) -> bool:
+        """Reports whether a round may do without the node.
+
+        The answer of a node that is not synced may be of an abandoned branch, so it needs recent evidence.
+        """
+        confirmed = self._confirmed
+        return confirmed is not None and not (against_unsynced and confirmed.passed())
+
     def end(self) -> None:
+        self._confirmed = None
+        self.answers += 1
         self.lasts = False
         self._remembered = Deadline(0)
         self._warned = False

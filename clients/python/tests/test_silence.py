@@ -24,6 +24,7 @@ class SilentNodes(test_sharing.Scene):
         self.warnings: list[str] = []
         for patch in [
             mock.patch.multiple("posnet.nodes", _SPARE_WAIT=0, _FIRST_LIMIT=PATIENCE, _LAST_LIMIT=PATIENCE),
+            mock.patch("posnet.liveness._OVERDUE", PATIENCE),
             mock.patch.multiple("posnet.silence", _MEMORY=math.inf, warn=self.warnings.append),
         ]:
             patch.start()
@@ -66,3 +67,17 @@ class SilentNodes(test_sharing.Scene):
         probe.join()
         nodes.pass_over(first)
         self.assertIs(nodes.in_order()[0], spare)
+
+    def test_a_read_leaves_a_silent_first_node_and_the_next_one_does_not_ask_it(self) -> None:
+        self.connect(self.silent, self.node)
+        has_ended = threading.Event()
+        self.addCleanup(has_ended.set)
+        for route in ["accounts", "status"]:
+            self.silent.behaviours[route] = lambda _: has_ended.wait()
+
+        with mock.patch("posnet.liveness._OVERDUE", 0):
+            self.net.account(SENDER)
+        self.net.account(SENDER)
+
+        self.assertEqual(len(self.node.paths("accounts")), 2)
+        self.assertLessEqual(len(self.silent.paths("accounts")), 1)
