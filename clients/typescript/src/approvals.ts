@@ -18,7 +18,7 @@ import { aliasesOf, isDealOf } from "./names.js";
 import { feeRate, type Order } from "./order.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf, samePayments, weightOf } from "./parts.js";
-import { storedWithTicket } from "./pay.js";
+import { abortable, storedWithTicket } from "./pay.js";
 import type { Connection } from "./payment.js";
 import { signApproval, type Signer } from "./signed.js";
 import { TicketCall } from "./ticket-call.js";
@@ -201,15 +201,14 @@ export async function merge(connection: Connection, files: readonly ApprovalFile
   return new ApprovalFile(first.genesisHash, tx, approvals.sort(compareApprovals), name);
 }
 
-export async function send(connection: Connection, file: ApprovalFile): Promise<Paid> {
+export async function send(connection: Connection, file: ApprovalFile, signal?: AbortSignal): Promise<Paid> {
   const body = transactionOf(connection, file);
   warnIfNameless(file, file.name);
   const sendable = { id: file.id, body, request: { transaction: bytesToHex(file.signed()) } };
   const delay = new Delay();
-  const call = new TicketCall(connection, orderOf(file, file.name), { file: sendable }, delay);
-  return call.run().catch((error: unknown) => {
-    throw delay.explain(error);
-  });
+  const order = orderOf(file, file.name);
+  const call = new TicketCall({ ...connection, signal }, order, { file: sendable }, delay);
+  return abortable(connection, { signal, delay }, order, () => call.run());
 }
 
 function orderOf(file: ApprovalFile, name: string | undefined): Order {

@@ -5,6 +5,7 @@ import { variable } from "./runtime.js";
 import { checkFileName } from "./secrets.js";
 import { from, Setting } from "./setting.js";
 import { checkToken, tokenFileOfEnvironment, tokenFromEnvironment } from "./token.js";
+import type { Fetch } from "./trust.js";
 
 export interface ConnectOptions {
   /** How long each call tries, in milliseconds. The default is 60,000. */
@@ -20,6 +21,8 @@ export interface ConnectOptions {
   connectionDir?: string | undefined;
   /** Receives the error of each request that a node could not answer. `follow` reports outages in no other way. */
   onOutage?: ((error: Error) => void) | undefined;
+  /** Sends all requests in place of the global `fetch`, as through a proxy. A directory's `ca.crt` does not apply to it. */
+  fetch?: Fetch | undefined;
 }
 
 export interface Config {
@@ -31,14 +34,16 @@ export interface Config {
   genesisHash: string;
   hasDirectory: boolean;
   onOutage: ConnectOptions["onOutage"];
+  fetch: Fetch | undefined;
 }
 
 /** Reads the settings. It throws a TypeError that names the source of one that is not valid. */
 export function configure(urls: string[], options: ConnectOptions): Config {
-  const { connectionDir, token, genesisHash, onOutage } = options;
+  const { connectionDir, token, genesisHash, onOutage, fetch } = options;
   if (token !== undefined) asText("token", token);
   if (genesisHash !== undefined) asText("genesisHash", genesisHash);
   if (onOutage && typeof onOutage !== "function") warn("`onOutage` is not a function, so no outage is reported");
+  if (fetch && typeof fetch !== "function") warn("`fetch` is not a function, so the global one is used");
 
   const isOption = connectionDir !== undefined;
   const path = connectionDir ?? variable("POSNET_CONNECTION_DIR");
@@ -53,6 +58,7 @@ export function configure(urls: string[], options: ConnectOptions): Config {
     genesisHash: genesisHash === undefined ? defaultChain(directory) : checkGenesisHash(genesisHash, "genesisHash"),
     hasDirectory: directory !== undefined,
     onOutage: typeof onOutage === "function" ? onOutage : undefined,
+    fetch: typeof fetch === "function" ? fetch : undefined,
   };
 }
 

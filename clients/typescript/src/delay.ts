@@ -20,8 +20,8 @@ export class Delay {
   }
 
   /** Asks for the reason while the call waits for a transaction that it cannot send. A failure is ignored. */
-  async ask(nodes: Nodes, deadline: number): Promise<void> {
-    for await (const reply of nodes.round({ path: "/status", read: delayInStatus, deadline }, 0)) {
+  async ask(nodes: Nodes, deadline: number, signal?: AbortSignal): Promise<void> {
+    for await (const reply of nodes.round({ path: "/status", read: delayInStatus, deadline, signal }, 0)) {
       if (reply.kind !== "answer") continue;
       this.note({ status: "pending", delay: reply.answer });
       return;

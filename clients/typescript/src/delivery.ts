@@ -20,6 +20,7 @@ export interface Sender {
   /** Only a transaction with a ticket may share requests. */
   submissions?: SharedSubmissions;
   deadline: number;
+  signal: AbortSignal | undefined;
   delay: Delay;
   /** Whether this call chose the transaction's nonce, and has not sent the transaction with another fee. */
   choseNonce: boolean;
@@ -65,7 +66,7 @@ export class Delivery {
   }
 
   async run(): Promise<Result> {
-    const { nodes, deadline } = this.#sender;
+    const { nodes, deadline, signal } = this.#sender;
     let first: Endpoint | undefined;
     let atNodeSince = Date.now();
     // With an ordinary nonce, a first request that waits would hold up the account's other payments. And during a wait,
@@ -82,7 +83,7 @@ export class Delivery {
         if (Date.now() >= deadline) return { state: "undecided", error: new Error("it is not final yet") };
 
         const pause = round.waited && !round.othersFinal ? began + shortestHold - Date.now() : 0;
-        if (pause > 0) await sleep(pause);
+        if (pause > 0) await sleep(pause, signal);
 
         const hasWaited = round.othersFinal ? Date.now() - atNodeSince >= hold : round.waited;
         if (hasWaited) atNodeSince = Date.now();
@@ -101,7 +102,7 @@ export class Delivery {
       const worthWaiting = this.mayBeAccepted && failures.some(({ kind }) => kind === "outage");
       if (refusal && !worthWaiting) return { state: "undecided", error: refusal.error };
 
-      const hasTime = await pauseAfter(failedRounds, deadline, failures);
+      const hasTime = await pauseAfter(failedRounds, deadline, failures, signal);
       if (!hasTime) {
         const poolFull = failures.find(({ error }) => hasCode(error, "pool_full"));
         return { state: "undecided", error: (refusal ?? poolFull)?.error ?? unreachable(failures) };
@@ -112,11 +113,11 @@ export class Delivery {
 
   /** One round, in a shared request if that can decide it. */
   async #submit(first: Endpoint | undefined, wait: number, number: number): Promise<Round> {
-    const { deadline } = this.#sender;
+    const { deadline, signal } = this.#sender;
     const alone = () => this.#round(this.#request(first, wait), number);
     if (!this.#submissions) return alone();
 
-    const joined = await this.#submissions.join(this.#signed, { deadline, first, wait: hold }, alone);
+    const joined = await this.#submissions.join(this.#signed, { deadline, signal, first, wait: hold }, alone);
     if ("own" in joined) return joined.own;
 
     const round = this.#judgeShared(joined.shared);
@@ -193,6 +194,7 @@ export class Delivery {
         if (submits && reply.kind !== "stale") this.mayHaveSubmitted = true;
       },
       deadline: this.#sender.deadline,
+      signal: this.#sender.signal,
       first,
       wait,
     };

@@ -6,7 +6,7 @@ import { mostRedirects, nodeAddress, redirected, targetOf } from "./redirects.js
 import type { Setting } from "./setting.js";
 import { readRetryAfter, Throttle } from "./throttle.js";
 import { unlessAborted } from "./time.js";
-import { causeOf, type Incoming, isCertificateError, type Outgoing, Trust } from "./trust.js";
+import { causeOf, type Fetch, type Incoming, isCertificateError, type Outgoing, Trust } from "./trust.js";
 
 /** The codes with which a node refuses a transaction. `duplicate` is not one: the node has the transaction. */
 export const transactionRefusals: readonly string[] = [
@@ -64,12 +64,12 @@ export class Endpoint {
   readonly #token: Setting;
   readonly #trust: Trust;
 
-  constructor(text: string, token: Setting, authorities: Setting) {
+  constructor(text: string, token: Setting, authorities: Setting, fetch?: Fetch) {
     const url = parseURL(text);
     if (url.username || url.password) this.#password = btoa(percentDecode(`${url.username}:${url.password}`));
     this.url = url.origin + url.pathname.replace(/\/+$/, "");
     this.#token = token;
-    this.#trust = new Trust(authorities);
+    this.#trust = new Trust(authorities, fetch);
   }
 
   /** Whether its requests have a token from a file, which may be replaced. */
@@ -77,7 +77,7 @@ export class Endpoint {
     return !this.#password && this.#token.mayChange;
   }
 
-  /** Sends a GET request, or a PUT request if there is a body. It never throws. */
+  /** Sends a GET request, or a PUT request if there is a body. A failure is a response. */
   async send(path: string, body: string | undefined, signal: AbortSignal): Promise<Response> {
     const token = this.#token.current();
     const response = await this.#exchange(path, this.#request(token, body, signal));
@@ -108,6 +108,8 @@ export class Endpoint {
         // The deadline must not depend on whether an implementation of fetch aborts a stalled body.
         response = await unlessAborted(request.signal, () => this.#trust.send(url, request));
       } catch (thrown) {
+        // So Next.js ends its attempt to render a page at build time. Retries would stall the build.
+        if ((thrown as { digest?: string } | undefined)?.digest === "DYNAMIC_SERVER_USAGE") throw thrown;
         return { ...noState, ...noResponse(place, thrown) };
       }
 

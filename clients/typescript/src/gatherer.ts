@@ -1,6 +1,6 @@
 // Gathers concurrent calls into groups, each of which shares one request. It knows nothing about payments.
 import { afterPromises } from "./runtime.js";
-import { until } from "./time.js";
+import { unlessAborted, until } from "./time.js";
 
 /** How long a group waits for the requests before it, in milliseconds. */
 const longestWait = 10;
@@ -10,6 +10,7 @@ export interface Member {
   size: number;
   /** When it stops waiting, in Unix milliseconds. */
   deadline: number;
+  signal?: AbortSignal | undefined;
 }
 
 /** The request that a group shares. */
@@ -65,12 +66,14 @@ export class Gatherer<Key, Call extends Member, Answer> {
 
   /** Joins the next group. If no other call does, it runs `alone`, which counts as a request in flight. */
   async join<Own>(key: Key, call: Call, alone: () => Promise<Own>): Promise<Joined<Own, Answer>> {
+    call.signal?.throwIfAborted();
     const queue = this.#queues.get(key) ?? { key, inFlight: 0 };
     this.#queues.set(key, queue);
 
     const group = this.#enter(queue, call);
     try {
-      const answers = await until(call.deadline, group.answers).catch(() => undefined);
+      const answers = await until(call.deadline, unlessAborted(call.signal, () => group.answers)).catch(() => undefined);
+      call.signal?.throwIfAborted();
       return answers === "alone" ? { own: await alone() } : { shared: answers?.get(call) };
     } finally {
       this.#leave(queue, group, call);

@@ -146,12 +146,12 @@ export class Network {
    * What has become of an account's name, from its ticket and those of its aliases. It needs no key. The status is
    * `unknown` if no node can tell, and before protocol version 3.
    */
-  async lookup(account: string, name: string): Promise<NameStatus> {
+  async lookup(account: string, name: string, options: { signal?: AbortSignal } = {}): Promise<NameStatus> {
     const { nodes, timeout } = this.#connection;
     const { genesisHash } = nodes.chain;
     asAddress("account", account);
     const order = cancellationOrder(genesisHash, account, { once: name }); // any order of the name has its tickets
-    return lookUp(nodes.asker(Date.now() + timeout), genesisHash, order);
+    return lookUp(nodes.asker(Date.now() + timeout, signalIn(options)), genesisHash, order);
   }
 
   /** What a file pays, with the full names of its assets. It throws unless the file is a transfer or a deal. */
@@ -178,8 +178,8 @@ export class Network {
   }
 
   /** Sends a complete file, with the results of `pay`. Any holder of a refused file can send it until it expires. */
-  async send(file: ApprovalFile): Promise<Paid> {
-    return approvals.send(this.#connection, file);
+  async send(file: ApprovalFile, options: { signal?: AbortSignal } = {}): Promise<Paid> {
+    return approvals.send(this.#connection, file, signalIn(options));
   }
 
   /** The record of the asset with a full name, such as "EURB.812.3". It throws `asset_not_found` if there is none. */

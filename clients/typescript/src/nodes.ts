@@ -1,4 +1,5 @@
 // Fail-over: which node is asked next, for how long, and when the client gives up. Durations are in milliseconds.
+import { warn } from "./arguments.js";
 import { Chain, type Question, type Reply } from "./chain.js";
 import type { Config } from "./config.js";
 import { Endpoint, type Failure } from "./endpoint.js";
@@ -50,6 +51,10 @@ export class Nodes {
   readonly #all: Endpoint[];
   readonly #onOutage: Config["onOutage"];
   readonly #silence = new Silence();
+  /** The nodes whose last answer to a follower said that they are not synced. */
+  readonly #unsynced = new Set<Endpoint>();
+  /** The open requests for a status, for which no call may be waiting. */
+  readonly #probes = new Set<AbortController>();
   #preferred: Endpoint;
   /** Whether a node has accepted the credentials. */
   #wasAdmitted = false;
@@ -58,9 +63,9 @@ export class Nodes {
   /** Comes before a payment. Its answers may be older than a loss of that payment. */
   readonly #paymentSurvey = new Survey(() => this.#askAll());
 
-  constructor({ urls, token, authorities, genesisHash, onOutage }: Config) {
+  constructor({ urls, token, authorities, genesisHash, onOutage, fetch }: Config) {
     this.chain = new Chain(genesisHash);
-    this.#all = urls.map((url) => new Endpoint(url, token, authorities));
+    this.#all = urls.map((url) => new Endpoint(url, token, authorities, fetch));
     this.#onOutage = onOutage;
     this.#preferred = this.#all[0]!;
   }
@@ -72,8 +77,44 @@ export class Nodes {
 
   /** Where a wait continues: at the next node that is not silent, or else at the same one. */
   after(node: Endpoint): Endpoint {
-    this.#silence.probe((silent) => this.#askOne(silent, statusRequest, 0));
+    this.#probeSilent();
     return this.#beginningAt(node).find((next) => next !== node && !this.#silence.lasts(next)) ?? node;
+  }
+
+  #probeSilent(): void {
+    this.#silence.probe((silent) => this.#probe(silent));
+  }
+
+  /** Ends the requests that would keep a process alive after it has aborted its calls. Other calls rely on a survey. */
+  endProbes(): void {
+    for (const request of this.#probes) request.abort();
+  }
+
+  #probe(node: Endpoint): Promise<void> {
+    const request = new AbortController();
+    this.#probes.add(request);
+    return this.#askStatus(node, request.signal).finally(() => this.#probes.delete(request));
+  }
+
+  /** Rejects unless a node answers. */
+  async #askStatus(node: Endpoint, signal?: AbortSignal): Promise<void> {
+    const reply = await this.#askOne(node, { ...statusRequest, signal }, 0);
+    if (reply.kind === "outage" && reply.lossMark === undefined) throw reply.error; // no node has sent it
+  }
+
+  #isSilent(node: Endpoint): Promise<boolean> {
+    return this.#silence.check(node, this.#all, 2 * grace.spare, (each) => this.#probe(each));
+  }
+
+  /** Whether any of several nodes may answer. Until the chain is named, the first one names it. */
+  get #hasChoice(): boolean {
+    return this.#all.length > 1 && this.chain.genesisHash !== "";
+  }
+
+  /** The nodes of a round. Silent ones come last. */
+  #inOrder(first: Endpoint): Endpoint[] {
+    const rank = (node: Endpoint) => Number(this.#hasChoice && this.#silence.lasts(node));
+    return this.#beginningAt(first).sort((a, b) => rank(a) - rank(b));
   }
 
   #beginningAt(node: Endpoint): Endpoint[] {
@@ -118,10 +159,7 @@ export class Nodes {
     if (this.#all.length === 1) return;
 
     const pending = new Set(this.#all.filter((node) => !this.#silence.isRecent(node)));
-    const answers = [...pending].map(async (node) => {
-      const reply = await this.#askOne(node, statusRequest, 0).finally(() => pending.delete(node));
-      if (reply.kind === "outage" && reply.lossMark === undefined) throw reply.error; // no node has sent it
-    });
+    const answers = [...pending].map((node) => this.#askStatus(node).finally(() => pending.delete(node)));
 
     // The time begins with the first answer, so that a slow link does not make all nodes late.
     await Promise.any(answers).catch(() => {});
@@ -134,7 +172,7 @@ export class Nodes {
   /** Returns the first answer that counts. Throws a PosnetError after a conclusive refusal, or at the deadline. */
   async ask<T>(request: Request<T>): Promise<Reply<T> & { kind: "answer" }> {
     const seen = this.chain.lossMark;
-    const reply = await this.#search(request);
+    const reply = await this.#search(request).finally(() => request.signal?.aborted && this.endProbes());
     if (!request.showsEarlier?.(reply.answer)) return reply;
 
     const isOutdated = await unlessAborted(request.signal, () => this.outdates(seen, request.deadline));
@@ -176,14 +214,28 @@ export class Nodes {
   /** Asks each node once, until the caller stops. Replies of nodes that are not synced come last. */
   async *round<T>(request: Request<T>, round: number): AsyncGenerator<Reply<T>, void, void> {
     const unsynced: Reply<T>[] = [];
+    let isRefused = false;
 
-    for (const node of this.#beginningAt(request.first ?? this.#preferred)) {
+    for (const node of this.#inOrder(request.first ?? this.#preferred)) {
+      // Once a node has replied, a silent one would only add a wait, and the doubt whether it has accepted a transaction.
+      const wouldAddDoubt = isRefused && request.body !== undefined;
+      if (wouldAddDoubt && !this.#silence.isCertain(node)) await unlessAborted(request.signal, () => this.#isSilent(node));
+      if ((isRefused || unsynced.length > 0) && this.#silence.isCertain(node, unsynced.length > 0)) {
+        this.#probeSilent();
+        yield notSent(node, new Error(`${node.url} has not answered in time`));
+        continue;
+      }
+
       const reply = this.#excuseDenial(await this.#askThrottled(node, request, round));
       request.signal?.throwIfAborted();
       request.observe?.(reply);
       if (reply.kind === "outage") this.#report(reply.error);
 
       const answered = reply.kind === "answer";
+      isRefused ||= answered
+        ? request.refuse?.(reply.answer) !== undefined
+        : reply.kind === "refusal" || hasCode(reply.error, "pool_full");
+      if (answered && request.wait && request.body === undefined) this.#watchFollowed(node, reply.synced);
       if (answered && !publicPaths.includes(request.path)) this.#wasAdmitted = true;
       if (answered && reply.synced && !request.wait) this.prefer(node);
 
@@ -194,6 +246,17 @@ export class Nodes {
 
     // A later node may have shown a loss.
     for (const reply of unsynced) yield this.chain.unlessStale(reply);
+  }
+
+  /** Names the nodes that a follower avoids. A silent one is probed, so that its return is known before it is needed. */
+  #watchFollowed(node: Endpoint, synced: boolean): void {
+    if (!this.#hasChoice) return;
+
+    if (!synced && !this.#unsynced.has(node)) warn(`${node.url} is behind or hears no quorum; preferring the other nodes`);
+    if (synced) this.#unsynced.delete(node);
+    else this.#unsynced.add(node);
+    this.#silence.warn();
+    this.#probeSilent();
   }
 
   /** Once the credentials have worked, a 401 is an outage if a proxy sent it, or if a new token may arrive. */
@@ -223,7 +286,8 @@ export class Nodes {
 
     try {
       const { backoffReason } = throttle;
-      return backoffReason ? heldBack(node, backoffReason) : await this.#askOne(node, request, round);
+      const mayLeave = this.#hasChoice && round === 0; // later rounds are patient, since no other node has helped
+      return backoffReason ? heldBack(node, backoffReason) : await this.#askOne(node, request, round, mayLeave);
     } finally {
       slots?.release();
     }
@@ -238,7 +302,8 @@ export class Nodes {
     return { wait, limit };
   }
 
-  async #askOne<T>(node: Endpoint, request: Request<T>, round: number): Promise<Reply<T>> {
+  /** With `mayLeave`, the request ends early if its answer is overdue and the node is silent. */
+  async #askOne<T>(node: Endpoint, request: Request<T>, round: number, mayLeave = false): Promise<Reply<T>> {
     const { wait, limit } = this.#times(request, round);
 
     // A restored chain stays below `minHeight`. Only a request without it lets the nodes answer `cursor_ahead`.
@@ -249,9 +314,17 @@ export class Nodes {
     const abort = () => controller.abort();
     request.signal?.addEventListener("abort", abort);
     const timer = setTimeout(() => {
-      if (limit - wait >= grace.spare) this.#silence.note(node); // a caller with hardly any time proves nothing
+      if (limit - wait >= grace.spare) this.#silence.confirm(node); // a caller with hardly any time proves nothing
       controller.abort(new Error(`no answer within ${limit / 1000} s`));
     }, limit);
+
+    const answers = this.#silence.answersOf(node);
+    const leaveIfSilent = async () => {
+      const isSilent = this.#silence.answersOf(node) === answers && (await this.#isSilent(node));
+      if (isSilent) controller.abort(new Error("no answer, while another node answers"));
+    };
+    const due = request.body === undefined ? wait : 0; // most transactions are final long before their wait ends
+    const overdue = mayLeave ? setTimeout(() => void leaveIfSilent(), due + grace.spare) : undefined;
 
     try {
       const reply = await this.chain.ask(node, request, { wait, anyHeight, signal: controller.signal });
@@ -259,14 +332,20 @@ export class Nodes {
       return reply;
     } finally {
       clearTimeout(timer);
+      clearTimeout(overdue);
       request.signal?.removeEventListener("abort", abort);
     }
   }
 }
 
 /** The reply for a request that was not sent. */
+function notSent(node: Endpoint, error: Error, busy = false): Reply<never> {
+  return { node, synced: true, lossMark: undefined, kind: "outage", error, mayHaveAccepted: false, busy };
+}
+
+/** The same if the node needs a pause. */
 function heldBack(node: Endpoint, error: Error): Reply<never> {
-  return { node, synced: true, lossMark: undefined, kind: "outage", error, mayHaveAccepted: false, busy: true };
+  return notSent(node, error, true);
 }
 
 /**

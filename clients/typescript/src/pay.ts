@@ -38,7 +38,7 @@ export async function pay(connection: Connection, signer: Signer, payment: Payme
   misplaced.checkValidity(payment);
 
   const withTicket = asFlag("ticket", payment.ticket) || order.want.kind === "deal" || order.want.from !== key;
-  return abortable(caller, order, () => payOrder(connection, caller, order, withTicket));
+  return abortable(connection, caller, order, () => payOrder(connection, caller, order, withTicket));
 }
 
 export async function payDeal(connection: Connection, signer: Signer, deal: Deal, outbox?: Outbox): Promise<Paid> {
@@ -49,7 +49,7 @@ export async function payDeal(connection: Connection, signer: Signer, deal: Deal
 
   const foreign = paymentsOf(order.want).find(({ from }) => from !== order.want.from);
   if (foreign) throw new TypeError(`the deal needs the approval of ${foreign.from}: use propose`);
-  return abortable(caller, order, () => payOrder(connection, caller, order, true));
+  return abortable(connection, caller, order, () => payOrder(connection, caller, order, true));
 }
 
 export async function cancel(connection: Connection, signer: Signer, name: Name, outbox?: Outbox): Promise<void> {
@@ -77,9 +77,10 @@ export async function cancel(connection: Connection, signer: Signer, name: Name,
 
 /** Uses up the ticket that decides for an order. */
 async function cancelTicket(connection: Connection, caller: Caller, order: Order, stops?: Signed): Promise<void> {
-  const call = new TicketCall(connection, order, { signer: caller.signer, stops }, caller.delay);
+  const { signer, signal, delay } = caller;
+  const call = new TicketCall({ ...connection, signal }, order, { signer, stops }, delay);
   try {
-    await abortable(caller, order, () => call.run());
+    await abortable(connection, caller, order, () => call.run());
   } catch (cause) {
     if (hasCode(cause, "other_payment")) {
       throw new PosnetError("already_paid", `it is too late to cancel: ${cause.message}`, { cause });
@@ -109,7 +110,7 @@ export async function storedWithTicket(
 async function payOrder(connection: Connection, caller: Caller, order: Order, withTicket: boolean): Promise<Paid> {
   warnIfPOSIsImplied(connection.nodes, order);
 
-  const { signer, outbox, delay } = caller;
+  const { signer, outbox, signal, delay } = caller;
   const deadline = Date.now() + connection.timeout;
   const { name } = order;
   const unasked = !withTicket;
@@ -117,7 +118,7 @@ async function payOrder(connection: Connection, caller: Caller, order: Order, wi
   let shown: Shown | undefined;
 
   const run = (): Promise<Paid> => {
-    const rest = { ...connection, timeout: deadline - Date.now() };
+    const rest = { ...connection, signal, timeout: deadline - Date.now() };
     if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces, shown, unasked }, delay).run();
     if (!outbox) throw new TypeError("a payment of POS needs an outbox, or `ticket: true`");
     if (order.want.kind !== "transfer") {
@@ -157,11 +158,17 @@ function callerOf(connection: Connection, signer: Signer, given: Outbox | undefi
   return { signer: new AbortableSigner(signer, signal), outbox, signal, delay: new Delay() };
 }
 
-/** After an abort nothing more is signed, but what is signed may still become final. */
-async function abortable({ signal, delay }: Caller, { name }: Order, call: () => Promise<Paid>): Promise<Paid> {
+/** After an abort nothing more is signed or sent, but what was sent may still become final. */
+export async function abortable(
+  { nodes }: Connection,
+  { signal, delay }: Pick<Caller, "signal" | "delay">,
+  { name }: Order,
+  call: () => Promise<Paid>,
+): Promise<Paid> {
   try {
     return await unlessAborted(signal, call);
   } catch (error) {
+    if (signal?.aborted) nodes.endProbes();
     throw delay.explain(signal?.aborted ? unknownOutcome(name, "the call was aborted", error) : error);
   }
 }

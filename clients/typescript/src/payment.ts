@@ -56,6 +56,8 @@ export interface Connection {
   timeout: number;
   /** The outbox of calls that name none. */
   outbox?: Outbox | undefined;
+  /** Ends the requests and pauses of one call, which has its own copy of the connection. */
+  signal?: AbortSignal | undefined;
 }
 
 /** A transaction that the outbox holds for the name, and what this call knows about it. */
@@ -75,6 +77,7 @@ export class PaymentCall {
   readonly #name: string;
   readonly #contents: Body;
   readonly #deadline: number;
+  readonly #signal: AbortSignal | undefined;
   readonly #delay: Delay;
   readonly #entry: Entry;
   #endTurn = () => {};
@@ -92,6 +95,7 @@ export class PaymentCall {
     this.#name = name;
     this.#contents = want;
     this.#deadline = Date.now() + connection.timeout;
+    this.#signal = connection.signal;
     this.#delay = delay;
     this.#entry = new Entry(outbox, name, connection.nodes.chain.genesisHash, this.#deadline);
   }
@@ -138,7 +142,7 @@ export class PaymentCall {
           stored = await this.#raiseFee(stored);
           break;
         case "failed":
-          if (replacements > 0) await sleep(failurePause);
+          if (replacements > 0) await sleep(failurePause, this.#signal);
           stored = await this.#signNew(stored.signed, result.expired);
           break;
       }
@@ -155,7 +159,8 @@ export class PaymentCall {
     if (!mayGetTicket) return alone();
 
     const { nodes, reads } = this.#connection;
-    const joined = await reads.join(this.#from, ticketsOf(nodes.chain.genesisHash, this.#order), this.#deadline, alone);
+    const tickets = ticketsOf(nodes.chain.genesisHash, this.#order);
+    const joined = await reads.join(this.#from, tickets, this.#deadline, alone, this.#signal);
     if ("own" in joined) return joined.own;
     if (joined.shared) throw new OtherNonce(this.#name, undefined, joined.shared);
     return alone();
@@ -168,6 +173,7 @@ export class PaymentCall {
     const delivery = new Delivery(stored.signed, {
       nodes: this.#connection.nodes,
       deadline: this.#deadline,
+      signal: this.#signal,
       delay: this.#delay,
       choseNonce: stored.choseNonce,
       mayBeAccepted: stored.mayBeAccepted,
@@ -233,7 +239,8 @@ export class PaymentCall {
   async #ticketIsTaken(): Promise<boolean> {
     const { nodes } = this.#connection;
     try {
-      return isTaken(await readDecidingTicket(nodes.asker(this.#deadline), nodes.chain.genesisHash, this.#order));
+      const ask = nodes.asker(this.#deadline, this.#signal);
+      return isTaken(await readDecidingTicket(ask, nodes.chain.genesisHash, this.#order));
     } catch (error) {
       throw unknownOutcome(this.#name, `its tickets cannot be read: ${reason(error)}`, error);
     }
@@ -322,13 +329,13 @@ export class PaymentCall {
       return new PosnetError("insufficient_balance", message);
     };
 
-    const request = { ...accountQuestion(this.#from), deadline: this.#deadline, refuse };
+    const request = { ...accountQuestion(this.#from), deadline: this.#deadline, signal: this.#signal, refuse };
     return (await this.#connection.nodes.ask(request)).answer;
   }
 
   async #feeIsOutdated(signed: Signed): Promise<boolean> {
     try {
-      const { answer } = await this.#connection.nodes.ask({ ...accountQuestion(this.#from), deadline: this.#deadline });
+      const answer = await this.#connection.nodes.asker(this.#deadline, this.#signal)(accountQuestion(this.#from));
       return this.#minFee(answer) > signed.body.fee;
     } catch {
       return false; // the refusal then counts like any other

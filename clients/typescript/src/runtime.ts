@@ -55,8 +55,16 @@ export function variable(name: string): string {
   return currentProcess()?.env?.[name]?.trim() ?? "";
 }
 
+export function hasProcess(): boolean {
+  return currentProcess() !== undefined;
+}
+
 export function hasBuiltins(): boolean {
-  return currentProcess()?.getBuiltinModule !== undefined;
+  try {
+    return currentProcess()?.getBuiltinModule?.("node:path") !== undefined;
+  } catch {
+    return false; // in an edge route of Next.js, the functions of the process exist, and throw
+  }
 }
 
 /** Runs a function without a timer: on Node.js when no promise can continue, and elsewhere as a microtask. */

@@ -44,9 +44,10 @@ export class SharedReads {
     tickets: bigint[],
     deadline: number,
     alone: () => Promise<Own>,
+    signal?: AbortSignal,
   ): Promise<Joined<Own, Shown>> {
-    if (!(await this.#requests.admits(deadline))) return { own: await alone() };
-    return this.#gatherer.join(address, { tickets, size: tickets.length, deadline }, alone);
+    if (!(await this.#requests.admits(deadline, signal))) return { own: await alone() };
+    return this.#gatherer.join(address, { tickets, size: tickets.length, deadline, signal }, alone);
   }
 
   async #send(address: string, reads: Read[], signal: AbortSignal): Promise<Shown[]> {

@@ -31,8 +31,8 @@ export class SharedRequests {
   }
 
   /** Whether a call with this deadline should look for others. Those that arrive during a backoff then form one group. */
-  async admits(deadline: number): Promise<boolean> {
-    await this.#nodes.awaitBackoff(deadline);
+  async admits(deadline: number, signal?: AbortSignal): Promise<boolean> {
+    await this.#nodes.awaitBackoff(deadline, signal);
     return !this.#isPaused && deadline - Date.now() >= leastTime;
   }
 

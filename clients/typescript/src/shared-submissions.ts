@@ -64,14 +64,14 @@ export class SharedSubmissions {
   /** Submits a transaction with a ticket, in place of `request`. A call that finds no other runs `alone`. */
   async join<Own>(
     tx: Sendable,
-    request: Pick<Request<unknown>, "deadline" | "first" | "wait">,
+    request: Pick<Request<unknown>, "deadline" | "first" | "signal" | "wait">,
     alone: () => Promise<Own>,
   ): Promise<{ own: Own } | { shared: Submitted }> {
-    const { deadline, first = this.#nodes.preferred, wait = 0 } = request;
-    if (!(await this.#requests.admits(deadline))) return { own: await alone() };
+    const { deadline, signal, first = this.#nodes.preferred, wait = 0 } = request;
+    if (!(await this.#requests.admits(deadline, signal))) return { own: await alone() };
 
     const encoding = encodingOf(tx);
-    const submission = { id: tx.id, encoding, wait, size: encoding.length + punctuation, deadline };
+    const submission = { id: tx.id, encoding, wait, size: encoding.length + punctuation, deadline, signal };
     const joined = await this.#gatherer.join(first, submission, alone);
     return "own" in joined ? joined : { shared: joined.shared ?? unanswered };
   }

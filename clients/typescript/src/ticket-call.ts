@@ -82,7 +82,7 @@ export class TicketCall {
     this.#order = order;
     this.#deadline = Date.now() + connection.timeout;
     this.#delay = delay;
-    this.#ask = connection.nodes.asker(this.#deadline);
+    this.#ask = connection.nodes.asker(this.#deadline, connection.signal);
 
     if ("file" in source) {
       this.#held = { tx: source.file, mayBeAccepted: false };
@@ -119,8 +119,9 @@ export class TicketCall {
       const paid = state.order === this.#order ? await this.#followOwn(state) : await this.#followAlias(state);
       if (paid) return this.#report(state, receipt(paid, round === 0 && state.usedBy !== undefined));
 
-      if (state.pending && round >= quickRounds) await this.#delay.ask(this.#connection.nodes, this.#deadline);
-      const hasTime = round < quickRounds || (await pauseAfter(round - quickRounds, this.#deadline));
+      const { nodes, signal } = this.#connection;
+      if (state.pending && round >= quickRounds) await this.#delay.ask(nodes, this.#deadline, signal);
+      const hasTime = round < quickRounds || (await pauseAfter(round - quickRounds, this.#deadline, [], signal));
       if (!hasTime) throw this.#unknown("it is not final yet");
     }
   }
@@ -222,7 +223,7 @@ export class TicketCall {
     const tickets = ticketsOf(nodes.chain.genesisHash, this.#order);
     const joined = this.#shown
       ? { shared: this.#shown }
-      : await reads.join(want.from, tickets, this.#deadline, () => this.#readRest());
+      : await reads.join(want.from, tickets, this.#deadline, () => this.#readRest(), this.#connection.signal);
     this.#shown = undefined;
     if ("own" in joined) return joined.own;
 
@@ -345,11 +346,12 @@ export class TicketCall {
 
   /** Sends a transaction until an answer decides, and returns the ticket's record if it is used. */
   async #deliver(held: Held): Promise<UsedBy | undefined> {
-    const { nodes, inFlight, submissions } = this.#connection;
+    const { nodes, inFlight, submissions, signal } = this.#connection;
     const { body } = held.tx;
     const delivery = new Delivery(held.tx, {
       nodes,
       submissions,
+      signal,
       deadline: this.#deadline,
       delay: this.#delay,
       choseNonce: false,
@@ -359,7 +361,10 @@ export class TicketCall {
       answered: () => {},
     });
 
-    const result = await delivery.run();
+    const result = await delivery.run().catch((error: unknown) => {
+      inFlight.add(body); // an aborted request may have arrived
+      throw error;
+    });
     held.mayBeAccepted = delivery.mayBeAccepted;
     if (held.mayBeAccepted) inFlight.add(body);
 

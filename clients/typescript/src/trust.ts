@@ -2,7 +2,7 @@
 //
 // Node's fetch takes no authorities, and Node 20 cannot list those that the process trusts. A request therefore has two
 // ways: node:https, which trusts only ca.crt, and fetch. No byte of it is sent on a way that refuses the certificate.
-import { builtin, hasBuiltins, type IncomingMessage } from "./runtime.js";
+import { builtin, hasBuiltins, hasProcess, type IncomingMessage } from "./runtime.js";
 import type { Setting } from "./setting.js";
 
 /** How long an unused connection stays open, in milliseconds, as with fetch. */
@@ -30,20 +30,24 @@ export interface Incoming {
   text: string;
 }
 
+export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+
 /** The authorities of one node's certificate. */
 export class Trust {
   readonly #authorities: Setting;
+  readonly #fetch: Fetch | undefined;
   #pool: { authorities: string; agent: object } | undefined;
   /** Whether the authorities of the process were the last to verify the node. */
   #prefersFetch = false;
 
-  constructor(authorities: Setting) {
+  constructor(authorities: Setting, fetch?: Fetch) {
+    this.#fetch = fetch;
     this.#authorities = authorities;
   }
 
   /** Sends a request. After a certificate error it reads the authorities again, and tries once more if they differ. */
   async send(url: string, request: Outgoing): Promise<Incoming> {
-    if (!url.startsWith("https:")) return viaFetch(url, request);
+    if (this.#fetch || !url.startsWith("https:")) return viaFetch(url, request, this.#fetch);
 
     const authorities = this.#authorities.current();
     try {
@@ -85,8 +89,11 @@ export class Trust {
   }
 }
 
-async function viaFetch(url: string, request: Outgoing): Promise<Incoming> {
-  const response = await fetch(url, hasBuiltins() ? { ...request, redirect: "manual" } : request);
+async function viaFetch(url: string, request: Outgoing, send: Fetch = fetch): Promise<Incoming> {
+  const init: RequestInit = { ...request };
+  if (hasBuiltins()) init.redirect = "manual";
+  if (hasProcess()) init.cache = "no-store"; // Next.js ignores Cache-Control. Some other runtimes refuse this field
+  const response = await send(url, init);
   const header = (name: string) => response.headers.get(name) ?? undefined;
   return { status: response.status, header, text: await response.text() };
 }

@@ -47,7 +47,6 @@ for (const [path, call] of Object.entries(paths)) {
 test("an aborted call has the last reason of a node", async (t) => {
   const chain = new FakeChain(t);
   const controller = new AbortController();
-  // An aborted payment goes on. This one is final with the next answer, so that it sends nothing to a later test's chain.
   const abortAtSubmission = (path: string) => {
     if (!path.startsWith("/transactions")) return;
     controller.abort();

@@ -445,6 +445,22 @@ test("an abort ends only its own call", async (t) => {
   assert.equal(chain.counts().sharedSubmission, 1);
 });
 
+test("after an abort nothing more is sent, and the names can be repeated", async (t) => {
+  const { clock, chain, pay, payAll } = await start(t);
+  const controller = new AbortController();
+  chain.behaviours.sharedSubmission = refusing(503, "unavailable");
+  const calls = Promise.all(["a", "b"].map((name) => pay(name, { signal: controller.signal })));
+  await clock.advance(500);
+  controller.abort();
+  assert.deepEqual(await calls, ["not_known", "not_known"]);
+
+  const sent = chain.counts();
+  await clock.advance(60_000);
+  assert.deepEqual(chain.counts(), sent);
+  chain.behaviours = {};
+  assert.deepEqual(await payAll("ab"), ["paid", "paid"]);
+});
+
 test("an asset is remembered for ten seconds", async (t) => {
   const { clock, chain, payAll } = await start(t);
   await payAll("a", { asset: euro });

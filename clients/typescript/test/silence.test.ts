@@ -70,3 +70,31 @@ test("a wait moves on to a silent spare only after its return", async (t) => {
   await clock.advance(1_000);
   assert.equal(next(), "http://spare");
 });
+
+test("a silent first node costs a second once the chain is named, and then nothing", async (t) => {
+  delays.dying = 0;
+  const { clock, named } = await start(t, "near");
+  const nodes = new Nodes(configure(["http://dying", "http://near"], { token: "" }));
+  const first = nodes.preferred;
+  const timeRead = async (): Promise<number> => {
+    const began = clock.elapsed;
+    await clock.finish(nodes.ask({ path: "/status", read: () => undefined, deadline: Infinity, first }));
+    return clock.elapsed - began;
+  };
+
+  await timeRead();
+  delays.dying = delays.off!;
+  assert.deepEqual([await timeRead(), await timeRead()], [1_050, 0]);
+  assert.deepEqual(named, ["http://dying"]);
+});
+
+test("a program's own fetch gets each request, and is told not to cache", async (t) => {
+  const { clock } = await start(t, "near");
+  const modes: unknown[] = [];
+  const viaProxy = (url: string, init: RequestInit) => {
+    modes.push(init.cache);
+    return fetch(url.replace("down", "near"), init);
+  };
+  await clock.finish(connect(["http://down"], { token: "", fetch: viaProxy }));
+  assert.deepEqual(modes, ["no-store"]);
+});
