@@ -16,7 +16,7 @@ var currentScenarios = slices.Concat(
 	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
 	connectionScenarios, ticketScenarios, ticketFaultScenarios, approvalScenarios, dealScenarios, aliasScenarios,
 	newOutboxScenarios, namedFileScenarios, lookupScenarios, whiteSpaceScenarios, silenceScenarios, sharingScenarios,
-	batchFaultScenarios, unsharedScenarios, lossScenarios, loadScenarios, redirectScenarios,
+	batchFaultScenarios, unsharedScenarios, lossScenarios, loadScenarios, redirectScenarios, otherNodeScenarios(),
 )
 
 var allScenarios = slices.Concat(currentScenarios, releaseScenarios)

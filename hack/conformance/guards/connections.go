@@ -13,6 +13,11 @@ var connectionGuards = []guard{
 	{"credentials stay with TLS", "a token does not follow a redirect from https to http", []removal{
 		inGo(goNodes+"redirects.go", `next.Header.Del("Authorization")`, ``),
 	}},
+	{"a refused payment skips a silent node", "a payment is declined beside a silent second node", []removal{
+		inGo(goNodes+"search.go", `s.skips(ctx, f.nodes[index], &rest)`, `false`),
+		inTypeScript("nodes.ts", `(isRefused || unsynced.length > 0)`, `unsynced.length > 0`),
+		inPython("delivery.py", `self.nodes.require_sign_of_life(node, self.deadline)`, `pass`),
+	}},
 	{"a proxy's page is an outage", "a proxy loses its route while a payment is pending", []removal{
 		inTypeScript("endpoint.ts", `"outage", error, mayHaveAccepted: true, stray`, `"refusal", error, mayHaveAccepted: true, stray`),
 		inPython("nodes.py", `failure.stray and self._has_worked`, `False`),
