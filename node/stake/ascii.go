@@ -5,8 +5,17 @@ import (
 	"strings"
 )
 
-// String draws the ring of a lottery as text, one line for each arc. The mark * is the reference.
+// String is [Draw.Ring] with the validators' indexes, and the result.
 func (d Draw) String() string {
+	text := d.Ring(func(a Arc) string { return fmt.Sprintf("v%-3d", a.Validator) })
+	if len(d.Excluded) > 0 {
+		text += fmt.Sprintf("  sit out (won an earlier round): %v\n", d.Excluded)
+	}
+	return text + fmt.Sprintf("  winner: v%d\n", d.Winner)
+}
+
+// Ring draws the ring of a lottery as text, one line for each arc. The mark * is the reference.
+func (d Draw) Ring(label func(Arc) string) string {
 	const width = 40
 	var b strings.Builder
 	fmt.Fprintf(&b, "height %d round %d: reference %d of %d lots\n", d.Height, d.Round, d.Reference, d.Total)
@@ -17,12 +26,8 @@ func (d Draw) String() string {
 			at := min(scale(d.Reference, d.Total, width), len(bar)-1)
 			bar = bar[:at] + "*" + bar[at+1:]
 		}
-		fmt.Fprintf(&b, "  v%-3d |%-*s| lots %d to %d, offset %d\n", a.Validator, width+1, bar, a.Start, a.End-1, a.Offset)
+		fmt.Fprintf(&b, "  %s |%-*s| lots %d to %d, offset %d\n", label(a), width+1, bar, a.Start, a.End-1, a.Offset)
 	}
-	if len(d.Excluded) > 0 {
-		fmt.Fprintf(&b, "  sit out (won an earlier round): %v\n", d.Excluded)
-	}
-	fmt.Fprintf(&b, "  winner: v%d\n", d.Winner)
 	return b.String()
 }
 

@@ -184,8 +184,5 @@ func showDraw(w io.Writer, v *verifiedDraw) {
 	}
 	fmt.Fprintln(w, "Computed here from the chain's public data; the node's answer agrees.")
 	fmt.Fprintln(w)
-	fmt.Fprint(w, d.String())
-	for _, a := range d.Arcs {
-		fmt.Fprintf(w, "  v%-3d is %s\n", a.Validator, v.set.At(a.Validator).Address)
-	}
+	fmt.Fprint(w, d.Ring(func(a stake.Arc) string { return cli.Short(v.set.At(a.Validator).Address) }))
 }
