@@ -81,7 +81,7 @@ func (d *Desk) admit(ctx context.Context, r *request.Request, report payroll.Rep
 	}
 	text := e.Opened.Request().Marshal() // without spare and void approvals
 	caller := CallerOf(ctx)
-	origin := store.Origin{Mark: d.mark(ctx), Token: caller.ID, Bytes: len(text), Report: *report.Shortened(), Losses: e.losses}
+	origin := store.Origin{Mark: d.mark(ctx), Token: caller.ID, Bytes: len(text), Losses: e.losses}
 
 	if err := cmp.Or(d.checkWanted(e), d.checkExpiry(e)); err != nil {
 		return nil, err
@@ -103,6 +103,9 @@ func (d *Desk) admit(ctx context.Context, r *request.Request, report payroll.Rep
 	}
 
 	if err := d.config.Store.NoteCopy(e.ID, text, d.sourceOf(e).Note(d.now())); err != nil {
+		return nil, d.storeFailed(err)
+	}
+	if origin.Report, err = d.storeUnused(e.ID, report); err != nil {
 		return nil, d.storeFailed(err)
 	}
 	if err := d.config.Store.Create(e.ID, origin, text); err != nil {

@@ -137,7 +137,7 @@ func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
 	if err != nil {
 		return nil, d.explainName(ctx, err, p.From, name)
 	}
-	return d.propose(ctx, r, file.Report)
+	return d.propose(ctx, r, file.ReportOfUpload())
 }
 
 // parse reads the rows. isName tells a payee that is called Total from the label of a total.

@@ -67,20 +67,26 @@ func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int) (*
 		return nil, d.explainName(ctx, err, e.Sender, name)
 	}
 
-	return d.propose(ctx, r, reportOnRest(e, rows, leftOut))
+	return d.propose(ctx, r, d.reportOnRest(e, rows, leftOut))
 }
 
 // reportOnRest passes on what a stopped run's file has said, because the rows still come from there.
-func reportOnRest(e *Entry, rows []payroll.Row, leftOut []int) payroll.Report {
+func (d *Desk) reportOnRest(e *Entry, rows []payroll.Row, leftOut []int) payroll.Report {
 	report := payroll.Report{Notes: []string{"the rows are those of " + e.Name}}
 	if len(leftOut) > 0 {
 		report.Notes = append(report.Notes, fmt.Sprint("these rows were left out: ", leftOut))
 	}
 
 	const wholeFile = " (in the whole file)"
-	for _, group := range e.Record.Origin.Groups {
+	for _, group := range d.UnusedColumns(e) {
 		report.Groups = append(report.Groups, strings.TrimSuffix(group, wholeFile)+wholeFile)
 	}
+	if unused := d.UnusedByRow(e); unused != nil {
+		for _, row := range rows {
+			report.UnusedByRow = append(report.UnusedByRow, unused[row.Line-1])
+		}
+	}
+
 	for _, warning := range e.Record.Origin.Warnings() {
 		before := warning.Rows.Numbers(e.Rows)
 		var now []int

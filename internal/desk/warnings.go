@@ -112,7 +112,9 @@ func (d *Desk) Notes(e *Entry) (notes []string) {
 	if e.Rows > 1 && e.Record.Origin.ControlTotal == "" {
 		notes = append(notes, "no control total was checked")
 	}
-	notes = append(notes, e.Record.Origin.Figures()...)
+	report := e.Record.Origin.Report
+	report.Groups = d.UnusedColumns(e)
+	notes = append(notes, report.Figures()...)
 	if first := d.FirstPayments(e); first.Text != "" {
 		notes = append(notes, first.Text)
 	}

@@ -3,6 +3,7 @@
 //	GENESIS/ID/origin.json       when and with which token the request was stored
 //	GENESIS/ID/copy-SHA256.json  the request with a set of signatures, named after its content
 //	GENESIS/ID/note-SHA256.json  when that copy was stored, and the names of its parties then
+//	GENESIS/ID/unused-*.txt      what the unused columns of its payment file say
 //	GENESIS/ID/rejected.json     a mark: the desk has closed the request
 //	GENESIS/ID/ended.json        a mark: a desk has found that the chain has ended it
 //	GENESIS/ID/checked.json      after a loss: whether the chain still has the request

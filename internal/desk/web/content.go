@@ -52,6 +52,7 @@ type row struct {
 	From, To party
 	Amount   amount
 	Memo     string
+	Unused   string // what the other columns of its file say
 	Paid     bool
 	Warnings []int // the numbers of those that are about it
 	IsFirst  bool  // the desk has never paid its address
@@ -159,6 +160,12 @@ func (c *content) Only() *row {
 		return nil
 	}
 	return &c.Rows[0]
+}
+
+// Tables divides the rows, so that a browser lays out only those in view.
+func (c *content) Tables() [][]row {
+	const rowsInTable = 100
+	return slices.Collect(slices.Chunk(c.Rows, rowsInTable))
 }
 
 func (p *payee) add(asset amounts.Asset, units api.Units) {

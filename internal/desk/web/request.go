@@ -23,6 +23,7 @@ type requestPage struct {
 
 	Record   store.Record
 	Notes    []string // on how its file was read
+	Unused   []string // what the unused columns of that file say
 	Refusal  string
 	Damaged  bool
 	Stopping *desk.Entry // the cancellation that waits, or nil
@@ -112,6 +113,7 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
 	s.addHistory(ctx, p, e, record, book)
+	s.addUnused(p, e)
 	if err := s.addWarnings(ctx, p, e, record, description); err != nil {
 		return err
 	}
@@ -177,5 +179,14 @@ func (p *requestPage) addActions(e *desk.Entry, book *addressbook.Book, ours []c
 			ID: e.ID, Account: partyOf(book, account), Messages: strings.Join(messages, " "),
 			NeedsConsent: e.Opened.NeedsConsent(account), ValidUntil: e.ValidUntil, OneOfSeveral: len(waiting) > 1,
 		})
+	}
+}
+
+func (s *site) addUnused(p *requestPage, e *desk.Entry) {
+	p.Unused = s.desk.UnusedColumns(e)
+	if lines := s.desk.UnusedByRow(e); len(lines) == len(p.Rows) {
+		for i, line := range lines {
+			p.Rows[i].Unused = line
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/big"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/csvtext"
@@ -42,10 +43,10 @@ func (p *parser) checkBalance(c *column, isStrict bool) []lineWarning {
 		if figure == nil {
 			continue
 		}
-		switch figure.Cmp(amountOf(p.rows[v.row])) {
-		case 0:
+		switch excess := new(big.Rat).Sub(amountOf(p.rows[v.row]), figure); {
+		case excess.Sign() == 0:
 			equal++
-		case -1:
+		case excess.Cmp(roundingError(p.rows[v.row])) > 0:
 			below = append(below, v)
 		}
 	}
@@ -55,8 +56,20 @@ func (p *parser) checkBalance(c *column, isStrict bool) []lineWarning {
 
 	// Another heading may mean the balance of an account, or what is left after this payment.
 	isCertain := c.heading() == "open balance" && 2*equal >= len(p.rows)
-	isAdvisory := !p.layout.isQuestioned(c) || (!isStrict && !isCertain)
-	return []lineWarning{{text: p.describeBalances(c, below), lines: p.linesOf(below), isAdvisory: isAdvisory}}
+	isConfirmed := p.options.control.sum != nil || p.layout.isIgnoredByFlag(c) // a wrong total refuses the file anyway
+	return []lineWarning{{
+		text: p.describeBalances(c, below), lines: p.linesOf(below),
+		isAdvisory: isConfirmed || (!isStrict && !isCertain), isLowBalance: true,
+	}}
+}
+
+// roundingError returns half a cent, or half a unit of a later decimal place that the amount has. It is at most a
+// hundredth of the amount, because the asset may have more places than the row shows.
+func roundingError(row Row) *big.Rat {
+	_, fraction, _ := strings.Cut(row.Amount, ".")
+	halfUnit := amountOf(Row{Amount: "0." + strings.Repeat("0", max(2, len(fraction))) + "5"})
+	hundredth := new(big.Rat).Mul(amountOf(row), big.NewRat(1, 100))
+	return slices.MinFunc([]*big.Rat{halfUnit, hundredth}, (*big.Rat).Cmp)
 }
 
 // figureOf returns the number in a cell, or nil. It drops the sign, because some books show debts as negative.

@@ -13,6 +13,7 @@ import (
 type cell struct {
 	row   int // the index of the payment
 	value string
+	plain string // see [plainWords]
 }
 
 func cellsWhere(cells []cell, matches func(cell) bool) (found []cell) {
@@ -43,21 +44,25 @@ func (c *column) heading() string { return strings.Join(c.words, " ") }
 // isQuestioned reports whether a column is ignored, and its values lead to warnings. At a terminal, --ignore-column
 // silences those, except for a desk, because those who approve there have not seen the clerk's choice.
 func (l *layout) isQuestioned(c *column) bool {
-	isSilenced := c.setByFlag && l.audience == audience.Terminal && !l.forDesk
+	isSilenced := l.isIgnoredByFlag(c) && !l.forDesk
 	return c.role == "" && !isSilenced
+}
+
+func (l *layout) isIgnoredByFlag(c *column) bool {
+	return c.role == "" && c.setByFlag && l.audience == audience.Terminal
 }
 
 // keepUnused records the unused values of a payment, because only the whole column shows which of them stand out.
 func (l *layout) keepUnused(row int, r record) {
 	for i, value := range r.fields {
 		if c := l.columns[i]; value != "" && c.role == "" {
-			c.cells = append(c.cells, cell{row: row, value: value})
+			c.cells = append(c.cells, cell{row: row, value: value, plain: plainWords(value)})
 		}
 	}
 }
 
-// cautions returns the first warnings about rows that an unused column speaks against.
-func (p *parser) cautions() (warnings []lineWarning) {
+// cautions returns the first warnings about rows that an unused column speaks against, and [File.Assumption].
+func (p *parser) cautions() (warnings []lineWarning, assumption string) {
 	order, isStrict := p.likelyDateOrder(), p.layout.isCoveredByStrict()
 	for _, c := range p.layout.matching(func(c *column) bool { return len(c.cells) > 0 }) {
 		if len(warnings) >= maxErrors {
@@ -77,9 +82,11 @@ func (p *parser) cautions() (warnings []lineWarning) {
 			warning := p.cautionAbout(c, marked, "every row is paid at once")
 			warning.isAdvisory = !isStrict
 			warnings = append(warnings, warning)
+		} else if isStrict && assumption == "" {
+			assumption = p.assumptionAbout(c, order)
 		}
 	}
-	return warnings
+	return warnings, assumption
 }
 
 func (p *parser) cautionAbout(c *column, marked []cell, result string) lineWarning {

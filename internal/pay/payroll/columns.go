@@ -234,7 +234,7 @@ func (l *layout) describe() []string {
 		}
 	}
 	notes := []string{"columns used: " + strings.Join(used, ", ")}
-	if ignored := l.matching(func(c *column) bool { return c.role == "" }); len(ignored) > 0 {
+	if ignored := l.matching((*column).isUnused); len(ignored) > 0 {
 		notes = append(notes, "columns ignored: "+listColumns(ignored))
 	}
 	return notes

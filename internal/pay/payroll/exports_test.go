@@ -154,6 +154,8 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Open balance", "1000|200|400", "[]"},
 		{"Open balance", "700|200|€150.00", "[3]"},
 		{"Open balance", "700|0|400", "[2]"},
+		{"Open balance", "700|199.9951|400", "[]"},
+		{"Open balance", "700|199.99|400", "[2]"},
 		{"Outstanding", "300", "[1]?"},
 		{"Due date;Outstanding", "2027-01-01;300", "[1]"},
 		{"Open balance", "400|200", "[1]"},

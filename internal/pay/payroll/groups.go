@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// maxGroups is how many values an unused column may have and still be shown. One with more identifies its rows.
+	// maxGroups is how many values an unused column may have and still be summed. One with more identifies its rows.
 	maxGroups = 10
 	// maxLabelLength is how many characters of a value or a heading are shown.
 	maxLabelLength = 40
@@ -61,21 +61,30 @@ func (c *column) sortsRows() bool {
 
 func hasDigit(text string) bool { return strings.ContainsFunc(text, unicode.IsDigit) }
 
-// describeGroups returns lines such as "Type: Invoice, 11 rows, 3,900.00; Credit note, 1 row, 450.00".
-func (l *layout) describeGroups() (lines []string) {
-	for _, c := range l.matching((*column).sortsRows) {
-		byAsset := map[string]*big.Rat{}
-		for _, g := range c.groups {
-			maps.Copy(byAsset, g.sums)
+// describeGroups returns lines such as "Status: Open" and "Type: Invoice, 11 rows, 3,900.00; Credit note, 1 row, 450.00".
+func (l *layout) describeGroups(rows int) (lines []string) {
+	for _, c := range l.columns {
+		switch {
+		case c.isConstant(rows):
+			lines = append(lines, c.show(c.cells[0]))
+		case c.sortsRows():
+			lines = append(lines, c.title()+": "+c.describeSums())
 		}
-
-		var groups []string
-		for _, g := range c.groups {
-			groups = append(groups, g.describe(len(byAsset) > 1))
-		}
-		lines = append(lines, label(cmp.Or(c.name, c.String()))+": "+strings.Join(groups, "; "))
 	}
 	return lines
+}
+
+func (c *column) describeSums() string {
+	byAsset := map[string]*big.Rat{}
+	for _, g := range c.groups {
+		maps.Copy(byAsset, g.sums)
+	}
+
+	var groups []string
+	for _, g := range c.groups {
+		groups = append(groups, g.describe(len(byAsset) > 1))
+	}
+	return strings.Join(groups, "; ")
 }
 
 func (g *group) describe(withAssets bool) string {

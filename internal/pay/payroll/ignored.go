@@ -45,7 +45,11 @@ func (l *layout) checkIgnored(r record) []error {
 		if value == "" || c.role != "" || c.setByFlag || c.reported {
 			continue
 		}
-		what, choice := l.resemblance(words(l.certain(c.name)), l.certain(value))
+		inName := c.words
+		if name := l.certain(c.name); name != c.name {
+			inName = words(name)
+		}
+		what, choice := l.resemblance(inName, l.certain(value))
 		if what == "" {
 			continue
 		}

@@ -51,8 +51,12 @@ type File struct {
 	Report
 	// Advisories counts the warnings of the report that a correct file may get too, and that --strict lets pass.
 	Advisories int
+	// LowBalances counts the other warnings that are about an open balance. --strict lets them pass once the run has begun.
+	LowBalances int
 	// Assumption is what the reader has taken for granted without a warning, if anything. --strict refuses it.
 	Assumption string
+
+	unused []*column
 }
 
 // Parse reads a file's content. An error names the wrong lines.
@@ -205,14 +209,17 @@ func (p *parser) finish(t *table) (*File, error) {
 	p.checkTotalOnTop()
 	p.checkDirections()
 	p.checkEmptyAssets()
-	file := &File{Rows: p.rows, Report: p.report(t), Assumption: p.assumption()}
+	cautions, assumption := p.cautions()
+	file := &File{Rows: p.rows, Report: p.report(t), Assumption: assumption, unused: p.layout.matching((*column).isUnused)}
 	if file.Assumption != "" {
-		file.Notes = append(file.Notes, "assuming that "+file.Assumption)
+		file.Notes = append(file.Notes, assumptionPrefix+file.Assumption)
 	}
-	for _, w := range slices.Concat(p.lineWarnings(), p.fileWarnings(t), p.cautions()) {
+	for _, w := range slices.Concat(p.lineWarnings(), p.fileWarnings(t), cautions) {
 		file.Warn(review.Warning{Text: w.text, Rows: p.rowsIn(w.lines)})
 		if w.isAdvisory {
 			file.Advisories++
+		} else if w.isLowBalance {
+			file.LowBalances++
 		}
 	}
 

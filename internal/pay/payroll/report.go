@@ -11,6 +11,8 @@ import (
 // WarningPrefix begins each note of a [Report] that is a warning.
 const WarningPrefix = "warning: "
 
+const assumptionPrefix = "assuming that "
+
 // Report is what clerks and approvers are told about a file. A desk stores it; up to release 0.6.0, only its notes.
 type Report struct {
 	// Notes say which columns were used, what was left out, and what may be a mistake.
@@ -19,8 +21,11 @@ type Report struct {
 	WarnedRows []review.RowRanges `json:"warnedRows,omitempty"`
 	// ControlTotal has the figures that the clerk has stated, and that the file agrees with. It is empty without any.
 	ControlTotal string `json:"controlTotal,omitempty"`
-	// Groups has a line for each unused column that has few values, with the sum of the rows for each value.
+	// Groups has a line for each unused column that has few values, with the sum of the rows for each value. For a
+	// desk, further lines name the other columns and the assumption. Up to release 0.8.0, a desk's records have them.
 	Groups []string `json:"groups,omitempty"`
+	// UnusedByRow has a line for each payment of an uploaded file, with the unused values that differ between rows.
+	UnusedByRow []string `json:"-"`
 }
 
 // Warn adds a warning.
@@ -51,14 +56,17 @@ func (r *Report) Figures() (lines []string) {
 		lines = append(lines, "the control total matches: "+r.ControlTotal)
 	}
 	for _, group := range r.Groups {
-		lines = append(lines, "unused column "+group)
+		if !strings.HasPrefix(group, assumptionPrefix) {
+			group = "unused column " + group
+		}
+		lines = append(lines, group)
 	}
 	return lines
 }
 
 // Shortened returns the report within bounds, because a desk reads it with each list of its requests.
 func (r *Report) Shortened() *Report {
-	const maxLines, maxNoteBytes, maxGroupBytes = 100, 500, 2000
+	const maxLines, maxGroupLines, maxNoteBytes, maxGroupBytes = 100, 2 * maxPreviewColumns, 500, 2000
 
 	short := &Report{
 		WarnedRows:   r.WarnedRows[:min(len(r.WarnedRows), maxLines)],
@@ -67,7 +75,7 @@ func (r *Report) Shortened() *Report {
 	for _, note := range r.Notes[:min(len(r.Notes), maxLines)] {
 		short.Notes = append(short.Notes, withoutMiddle(note, maxNoteBytes))
 	}
-	for _, group := range r.Groups[:min(len(r.Groups), maxLines)] {
+	for _, group := range r.Groups[:min(len(r.Groups), maxGroupLines)] {
 		short.Groups = append(short.Groups, withoutMiddle(group, maxGroupBytes))
 	}
 	return short
@@ -83,9 +91,10 @@ func withoutMiddle(text string, limit int) string {
 
 // lineWarning is a warning about some lines of a file.
 type lineWarning struct {
-	text       string
-	lines      []int
-	isAdvisory bool // see [File.Advisories]
+	text         string
+	lines        []int
+	isAdvisory   bool // see [File.Advisories]
+	isLowBalance bool
 }
 
 // warn records that a line is paid with a warning. Lines with the same reason share one.
@@ -99,7 +108,7 @@ func (p *parser) warn(line int, reason string) {
 }
 
 func (p *parser) report(t *table) Report {
-	report := Report{Notes: p.layout.describe(), Groups: p.layout.describeGroups()}
+	report := Report{Notes: p.layout.describe(), Groups: p.layout.describeGroups(len(p.rows))}
 	skipped := func(lines []int, why string) {
 		if len(lines) > 0 {
 			report.Notes = append(report.Notes, fmt.Sprintf("skipped %s: %s", listLines(lines), why))

@@ -56,7 +56,7 @@ func (l *layout) checkFields(r record) error {
 		return fmt.Errorf("%s; quote a field that contains %q", l.expected(), l.separator)
 	}
 	if slices.ContainsFunc(r.fields, func(field string) bool { return strings.Contains(field, "\n") }) {
-		return errors.New("a field contains a line break: check its quotes")
+		return errors.New("a field contains a line break: remove the line break, or add the closing quote if one is missing")
 	}
 	return nil
 }

@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// Words in the heading of a column that may say whether to pay.
+// Words in the heading of a column that may say whether to pay. All guesses of this package are frozen: more words never
+// close the gap, and each one refuses files that scripts pay today. Approvers see the values instead: see unused.go.
 var (
-	// scheduleWords head a column in which no row should stand out. A new word makes --strict refuse more files, so add
-	// it to otherStatusWords instead.
+	// scheduleWords head a column in which no row should stand out. Unlike otherStatusWords, they count for --strict.
 	scheduleWords = slices.Concat(dateWords, approvalWords, stopWords, statusWords,
 		[]string{"payer", "sender", "debtor", "from", "source account"})
 	statusWords      = strings.Fields("status statut state estado stato")
@@ -34,7 +34,7 @@ var hold = regexp.MustCompile(`(?i)\b(on.?hold|hold|blocked|stop(ped)?|suspended
 // dayCount matches a value such as "21 days" or "In 12 days".
 var dayCount = regexp.MustCompile(`^([Ii]n \d\d? days|-?\d{1,3} \pL+)$`)
 
-// These match a value as [cell.says] writes it.
+// These match a value as [plainWords] writes it.
 var (
 	paidStatus = regexp.MustCompile(`^(part(ial)?ly )?(` + paidPattern + `)$`)
 	// payableStatus has the ordinary statuses, of which a correct file has any mix.
@@ -56,16 +56,17 @@ var (
 		`^([-–—0 €$£]*|[fn]|n a|no|none|false|nein|falsch|non|faux|no hold|not (on hold|blocked)|0?1 0?1 (1900|0001))$`)
 )
 
-// says matches the words of a value, in lower case and without punctuation or a currency.
-func (v cell) says(pattern *regexp.Regexp) bool {
-	text := v.value
+func (v cell) says(pattern *regexp.Regexp) bool { return pattern.MatchString(v.plain) }
+
+// plainWords returns the words of a value, in lower case and without punctuation or a currency.
+func plainWords(text string) string {
 	if hasDigit(text) {
 		text = withoutCurrency(text)
 	}
 	if found := words(text); len(found) > 0 { // a tick has none
 		text = strings.Join(found, " ")
 	}
-	return pattern.MatchString(text)
+	return text
 }
 
 // forbidsPayment looks at what a status says beyond its ordinary part, as in "Overdue (partially paid)".
@@ -99,8 +100,10 @@ func (p *parser) speaksAgainst(c *column, v cell, isUnusual bool, order dateOrde
 		isPaid := c.has(stopWords) || (paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows))
 		return isPaid || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
 	}
-	return (c.has(scheduleWords) || c.has(otherStatusWords)) && p.statusSpeaksAgainst(c, v, isUnusual)
+	return c.hasStatuses() && p.statusSpeaksAgainst(c, v, isUnusual)
 }
+
+func (c *column) hasStatuses() bool { return c.has(scheduleWords) || c.has(otherStatusWords) }
 
 // statusSpeaksAgainst judges a value that matters only because of its heading.
 func (p *parser) statusSpeaksAgainst(c *column, v cell, isUnusual bool) bool {
@@ -112,7 +115,7 @@ func (p *parser) statusSpeaksAgainst(c *column, v cell, isUnusual bool) bool {
 	case c.has(approvalWords):
 		return !v.says(affirmative) && !c.has(nameWords)
 	case c.has(stopWords):
-		isDeducted := p.layout.column(roleAmount).hasBalances()
+		isDeducted := p.layout.column(roleAmount).hasBalances() && !v.says(affirmative) // 1 is a flag
 		isHarmless := p.figureOf(c, v) != nil && (isDeducted || c.hasQuantities())
 		return !isHarmless
 	}

@@ -34,18 +34,12 @@ func (l *layout) isCoveredByStrict() bool {
 	return false
 }
 
-// assumption describes the first column that may speak against its rows although none stands out, or is empty. A clean
-// export can look the same, so this is no warning. --strict refuses it, because scripts run unattended.
-func (p *parser) assumption() string {
-	if !p.layout.isCoveredByStrict() {
-		return ""
-	}
-
-	order := p.likelyDateOrder()
-	for _, c := range p.layout.matching(p.layout.isQuestioned) {
-		unclear := cellsWhere(c.cells, func(v cell) bool { return p.isUnclear(c, v, order) })
-		if len(unclear) > 0 && len(p.standingOut(c, order)) == 0 {
-			return fmt.Sprintf("rows with %s in the column %s are unpaid and may be paid now", textfile.Quote(unclear[0].value), c)
+// assumptionAbout is empty unless a column in which no row stands out may still speak against its rows. A clean export
+// can look the same, so this is no warning. --strict refuses it, because scripts run unattended.
+func (p *parser) assumptionAbout(c *column, order dateOrder) string {
+	for _, v := range c.cells {
+		if p.isUnclear(c, v, order) {
+			return fmt.Sprintf("rows with %s in the column %s are unpaid and may be paid now", textfile.Quote(v.value), c)
 		}
 	}
 	return ""
@@ -61,5 +55,5 @@ func (p *parser) isUnclear(c *column, v cell, order dateOrder) bool {
 		return isInSomeRows || (days <= pastEverywhere && paymentDate.MatchString(c.heading()))
 	}
 	const isUnusual = true // whatever the other rows say
-	return !c.has(nameWords) && p.speaksAgainst(c, v, isUnusual, order)
+	return c.hasStatuses() && !c.has(nameWords) && p.speaksAgainst(c, v, isUnusual, order)
 }

@@ -48,7 +48,7 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status", "--control-total", "5")
 
 	warnings := []string{`in the uploaded file, the column "Due" is not used`, `in the uploaded file, the column "Status" is not used`}
-	warnings = append(warnings, "atches: 5.00", "Status: on hold, 1 row, 5.00")
+	warnings = append(warnings, "atches: 5.00", "Status: on hold")
 	o.shows(o.get(token, page), http.StatusOK, warnings...)
 	clitest.Shows(t, o.posnet("tx", "show", o.url+page), warnings...)
 }

@@ -1,0 +1,108 @@
+package payroll
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// Approvers see the unused columns as they are written, so that they need not rely on guesses about them.
+const (
+	maxValueBytes = 1000
+	titlesInLine  = 20
+	// maxUnusedBytes is for all rows together, each of which gets an equal share.
+	maxUnusedBytes = 20 << 20
+)
+
+// ReportOfUpload returns the report for the desk that has read the file. It has the unused values of each row.
+func (f *File) ReportOfUpload() Report {
+	report := f.reportForDesk("the desk shows the values below each row")
+	if varying := f.varyingColumns(); len(varying) > 0 {
+		for row := range f.Rows {
+			report.UnusedByRow = append(report.UnusedByRow, showRow(varying, row, maxUnusedBytes/len(f.Rows)))
+		}
+	}
+	return report
+}
+
+// ReportOfCommand returns the report that a command sends to a desk. It travels in a URL, which has no room for rows.
+func (f *File) ReportOfCommand() Report {
+	return f.reportForDesk("only the author has seen the value of each row")
+}
+
+// reportForDesk makes the groups name every unused column. The new lines come first, so that a limit drops them last.
+func (f *File) reportForDesk(aboutVarying string) Report {
+	var lines []string
+	if f.Assumption != "" {
+		lines = append(lines, assumptionPrefix+f.Assumption)
+	}
+	for varying := range slices.Chunk(f.varyingColumns(), titlesInLine) {
+		lines = append(lines, titles(varying)+": "+aboutVarying)
+	}
+	empty := slices.DeleteFunc(slices.Clone(f.unused), func(c *column) bool { return len(c.cells) > 0 || c.name == "" })
+	for some := range slices.Chunk(empty, titlesInLine) {
+		lines = append(lines, titles(some)+": (empty)")
+	}
+
+	report := f.Report
+	report.Notes = slices.DeleteFunc(slices.Clone(f.Notes), func(note string) bool { return strings.HasPrefix(note, assumptionPrefix) })
+	report.Groups = slices.Concat(lines, f.Groups)
+	return report
+}
+
+func (f *File) varyingColumns() []*column {
+	return slices.DeleteFunc(slices.Clone(f.unused), func(c *column) bool { return len(c.cells) == 0 || c.isConstant(len(f.Rows)) })
+}
+
+// showRow returns a line such as "Due: 1 May · Note: paid by check". It counts the values for which it has no room.
+func showRow(columns []*column, row, room int) string {
+	const separator = " · "
+
+	var shown []string
+	leftOut := 0
+	for _, c := range columns {
+		v := c.cellOf(row)
+		if v.value == "" {
+			continue
+		}
+		if text := c.show(v); len(text) <= room {
+			shown = append(shown, text)
+			room -= len(text) + len(separator)
+		} else {
+			leftOut++
+		}
+	}
+
+	if leftOut > 0 {
+		shown = append(shown, fmt.Sprintf("(no room for %s: ask for the file)", plural(leftOut, "more value")))
+	}
+	return strings.Join(shown, separator)
+}
+
+func (c *column) isUnused() bool { return c.role == "" }
+
+// isConstant reports whether an unused column has the same value in all rows.
+func (c *column) isConstant(rows int) bool {
+	return len(c.cells) == rows && !slices.ContainsFunc(c.cells, func(v cell) bool { return v.value != c.cells[0].value })
+}
+
+func (c *column) show(v cell) string {
+	return terminal.Line(c.title() + ": " + withoutMiddle(v.value, maxValueBytes))
+}
+
+func (c *column) title() string {
+	if c.name == "" {
+		return c.String()
+	}
+	return label(c.name)
+}
+
+func titles(columns []*column) string {
+	names := make([]string, len(columns))
+	for i, c := range columns {
+		names[i] = c.title()
+	}
+	return strings.Join(names, ", ")
+}
