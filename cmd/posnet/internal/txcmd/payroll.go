@@ -61,11 +61,11 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", path, cli.OfferAssets(ctx, out.client, by.account, err))
 		}
-		if err := file.checkWarnings(cmd, read, run); err != nil {
+		if err := file.checkWarnings(out, read, run); err != nil {
 			return err
 		}
 		if (file.whole || s.desk != "") && !file.dryRun {
-			return proposeRun(out, s, run, terms, read.Report)
+			return proposeRun(out, s, run, terms, read.ReportOfCommand())
 		}
 		out.warnOfUnknownPayees(run)
 		if file.dryRun {

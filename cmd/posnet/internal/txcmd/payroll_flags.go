@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/addressbook"
-	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -18,7 +17,8 @@ import (
 // payrollFlags are --parts and the flags that need it.
 type payrollFlags struct {
 	path                       string
-	dryRun, whole, strict      bool
+	dryRun, whole              bool
+	failOnWarning, strict      bool
 	assets, columns, ignored   []string
 	controlTotal, controlCount string
 }
@@ -34,9 +34,10 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringArrayVar(&p.ignored, "ignore-column", nil, "name or number of a `column` of --parts that has no bearing on the payments")
 	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
 	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
+	f.BoolVar(&p.failOnWarning, "fail-on-warning", false,
+		"pay nothing if there is any warning about the file of --parts or its payees, unless the run has begun")
 	f.BoolVar(&p.strict, "strict", false,
-		"refuse the file of --parts for unknown statuses, past dates of payment and warnings about its rows "+
-			"(without due dates, only for some), but not for unknown payees")
+		"for existing scripts: refuse the file of --parts for some warnings and assumptions; prefer --fail-on-warning")
 }
 
 // refuseWithoutFile fails if a flag is given that only --parts uses.
@@ -47,7 +48,7 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 	if p.whole {
 		return errors.New("--whole needs --parts")
 	}
-	for _, name := range []string{"asset", "column", "ignore-column", "control-total", "control-count", "strict"} {
+	for _, name := range []string{"asset", "column", "ignore-column", "control-total", "control-count", "fail-on-warning", "strict"} {
 		if cmd.Flags().Changed(name) {
 			return fmt.Errorf("--%s needs --parts; a --part is always FROM,TO,AMOUNT,ASSET[,MEMO]", name)
 		}
@@ -110,35 +111,6 @@ func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, er
 		}
 	}
 	return file, nil
-}
-
-// checkWarnings prints the warnings about equal rows, which need their addresses. With --strict it fails if the file has
-// these, others that are not advisory, or an assumption.
-func (p *payrollFlags) checkWarnings(cmd *cobra.Command, file *payroll.File, run *payroll.Run) error {
-	equal := run.EqualRows()
-	for _, warning := range equal {
-		cli.Warn(cmd, warning)
-	}
-
-	warnings := len(file.Warnings()) - file.Advisories + len(equal)
-	if p.strict && warnings > 0 {
-		return payer.AsRefused(fmt.Errorf("%s has %s, so --strict refuses it: "+
-			"correct or remove those rows, or check them and omit --strict", p.path, cli.Plural(warnings, "warning")))
-	}
-	return p.checkAssumption(cmd, file, run)
-}
-
-// checkAssumption lets a run continue that has begun: its date of payment may have passed since, and a refusal would tell
-// a script that nothing was paid.
-func (p *payrollFlags) checkAssumption(cmd *cobra.Command, file *payroll.File, run *payroll.Run) error {
-	if !p.strict || file.Assumption == "" {
-		return nil
-	}
-	if hasBegun, err := run.HasBegun(cmd.Context()); hasBegun || err != nil {
-		return err
-	}
-	return payer.AsRefused(fmt.Errorf("%s: --strict refuses it, because it is not certain that %s: "+
-		"check them, and then omit --strict or, without --desk, give --ignore-column", p.path, file.Assumption))
 }
 
 // parseWithDefaultAsset applies the default asset only to a file that has no column for it.
