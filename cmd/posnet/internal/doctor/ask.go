@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 
@@ -82,16 +83,17 @@ func (s *subject) askAt(base string, transport http.RoundTripper) (nodeAnswer, e
 	return nodeAnswer{n, c, clockAhead(noted.date, began, s.now())}, err
 }
 
-// dateNoter records the Date header of an answer, which nodes of every version send.
+// dateNoter records the Date header of the first answer, which nodes of every version send. Concurrent checks use it later.
 type dateNoter struct {
 	http.RoundTripper
+	once sync.Once
 	date time.Time
 }
 
 func (d *dateNoter) RoundTrip(r *http.Request) (*http.Response, error) {
 	res, err := d.RoundTripper.RoundTrip(r)
 	if err == nil {
-		d.date, _ = http.ParseTime(res.Header.Get("Date")) // zero: unknown
+		d.once.Do(func() { d.date, _ = http.ParseTime(res.Header.Get("Date")) }) // zero: unknown
 	}
 	return res, err
 }
