@@ -113,7 +113,8 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 	f.BoolVar(&d.seedRoles, "seed-roles", false, "run the three nodes and the rules that 'posnet sample' is written for")
 	f.BoolVar(&d.logs, "logs", false, "show the nodes' log lines, each with its node's name")
 	f.StringVar(&d.upgrade, "upgrade", "", "`VERSION@HEIGHT`, such as 3@1000: move a chain that is kept to the next version of the protocol from that height on")
-	cli.IPVar(f, &d.ip, "ip", "127.0.0.1", "`address` to listen on: 127.0.0.1, or 0.0.0.0 in a container, which exposes all ports and the faucet")
+	cli.IPVar(f, &d.ip, "ip", "127.0.0.1",
+		"`address` to listen on: 127.0.0.1, or 0.0.0.0 in a container, which exposes all ports and the faucet")
 	f.IntVar(&d.apiPort, "api-port", 8050, "first `port` of the APIs")
 	f.IntVar(&d.peerPort, "node-port", 8010, "first `port` for peers")
 	f.IntVar(&d.privatePort, "private-port", 9464, "first `port` of metrics and health")
