@@ -51,3 +51,12 @@ func (w *copyWatch) admits(l *link, p copies.Process) bool {
 	tracker := w.trackers[l.id]
 	return tracker == nil || tracker.Admits(p, w.now())
 }
+
+// claimed takes the height that a peer has just claimed.
+func (w *copyWatch) claimed(id PeerID, height uint64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if tracker := w.trackers[id]; tracker != nil {
+		tracker.Claimed(height, w.now())
+	}
+}

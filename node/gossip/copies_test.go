@@ -21,7 +21,10 @@ func TestTwoCopiesAreReportedAndTheOneThatRemainsIsHeard(t *testing.T) {
 	if bytes.Compare(ignored.processID[:], chosen.processID[:]) < 0 {
 		chosen, ignored = ignored, chosen
 	}
-	eventually(t, "the peer reports them", reported.Load)
+	eventually(t, "the peer reports them, and ignores one", func() bool {
+		peer.SetPeerHeight(chosen.ID(), 0)
+		return reported.Load() && !peer.copies.admits(&link{id: ignored.ID()}, ignored.processID)
+	})
 
 	if err := chosen.Close(); err != nil {
 		t.Fatal(err)

@@ -122,6 +122,7 @@ func (n *Network) versionOf(id PeerID) string {
 
 // SetPeerHeight records the height that a connected peer claims. For any other peer, and before Start, it does nothing.
 func (n *Network) SetPeerHeight(id PeerID, height uint64) {
+	n.copies.claimed(id, height)
 	if l := n.link(id); l != nil {
 		l.height.Store(height)
 	}

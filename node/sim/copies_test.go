@@ -58,6 +58,9 @@ func applyCopyRule(s *sim.Simulation, r *rand.Rand) *copyRule {
 				rule.reported[sender]++
 			}
 			if trackers[key].Admits(process, now) {
+				if height, isClaim := replica.ClaimedHeight(m.Kind, m.Payload); isClaim {
+					trackers[key].Claimed(height, now)
+				}
 				s.Deliver(m.From, m.To, m.Kind, m.Payload, 0)
 				return
 			}

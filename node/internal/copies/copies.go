@@ -46,6 +46,9 @@ type Tracker struct {
 	replacedAt        time.Duration
 	returns           int // how often in a row the replaced process has connected again
 
+	// Each says that the last height which the process has claimed was not below the node's own.
+	currentIsLevel, replacedIsLevel bool
+
 	chosen, ignored Process
 	until           Moment // the choice ends at this time or this height; zero: there is none
 }
@@ -66,12 +69,17 @@ func (t *Tracker) Greeted(p Process, opened time.Duration, now Moment) (twoCopie
 	} else {
 		t.returns = 0
 	}
+	t.replacedIsLevel, t.currentIsLevel = t.currentIsLevel, t.replacedIsLevel && p == t.replaced
 	t.replaced, t.current, t.replacedAt = t.current, p, now.Time
 	if t.returns < 2 { // each must have outlived the other
 		return false
 	}
 
-	t.returns = 0
+	if !t.currentIsLevel || !t.replacedIsLevel { // an outdated copy must catch up, because that stops it
+		return true
+	}
+
+	t.returns, t.currentIsLevel, t.replacedIsLevel = 0, false, false
 	if !now.Halted && t.current.isSigner() && t.replaced.isSigner() {
 		if bytes.Compare(t.replaced[:], t.current[:]) < 0 {
 			t.current, t.replaced = t.replaced, t.current
@@ -81,6 +89,9 @@ func (t *Tracker) Greeted(p Process, opened time.Duration, now Moment) (twoCopie
 	}
 	return true
 }
+
+// Claimed takes the height in a frame of the admitted process that has greeted last.
+func (t *Tracker) Claimed(height uint64, now Moment) { t.currentIsLevel = height >= now.Height }
 
 // Admits takes a frame of a process, and reports whether it may be read.
 func (t *Tracker) Admits(p Process, now Moment) bool {

@@ -6,7 +6,8 @@ import (
 )
 
 // A script has an event for each 100 ms: a letter is the greeting of that process on a new connection, and a capital one
-// on an old connection. The process 0 has stopped signing. A dot is a second, + is eight blocks, and * a halt.
+// on an old connection. The process 0 has stopped signing, and o has no blocks.
+// A dot is a second, + is eight blocks, and * a halt.
 // In the result, - is an ignored greeting, and ! an admitted one that proves two copies.
 func TestWhichProcessIsAdmitted(t *testing.T) {
 	t.Parallel()
@@ -16,6 +17,7 @@ func TestWhichProcessIsAdmitted(t *testing.T) {
 		"the lower ID came first":                {"ababab", "aba-a-"},
 		"the lower ID came second":               {"bababa", "bab!-a"},
 		"the choice lasts while it is heard":     {"baba..a..b", "bab!..a..-"},
+		"an outdated copy may catch up":          {"+aoaoao", "+aoa!!!"},
 		"the chosen copy ends":                   {"baba...b", "bab!...b"},
 		"the ignored copy restarts":              {"babac", "bab!c"},
 		"blocks will stop the ignored copy":      {"baba+b", "bab!+b"},
@@ -45,8 +47,13 @@ func TestWhichProcessIsAdmitted(t *testing.T) {
 			case tracker.Greeted(p, opened, now):
 				got[i] = '!'
 			}
-			if !tracker.Admits(p, now) {
+			switch {
+			case !tracker.Admits(p, now):
 				got[i] = '-'
+			case event == 'o':
+				tracker.Claimed(0, now)
+			case event >= '0':
+				tracker.Claimed(now.Height, now)
 			}
 		}
 		if string(got) != c.want {
