@@ -84,6 +84,10 @@ func TestAPrivateChainKeepsAnOwnerOnAnOldReleaseAndReportsIt(t *testing.T) {
 	all := w.fourOwners()
 	updated, late := all[:3], all[3]
 	late.Install(released)
+	w.genesisFlags = map[*machine][]string{}
+	for _, m := range updated {
+		w.genesisFlags[m] = []string{"--absent-limit", "1000"} // as docs/owners.md says for a partner on an earlier release
+	}
 	for i, m := range all {
 		m.Posnet("init", "--announce", fmt.Sprintf("11.0.0.%d:8010", i+1))
 	}
