@@ -44,7 +44,7 @@ var plants = map[string][]plant{
 			"--logs: no longer supports use without a value"},
 		{devnetCommand, `f.IntVar\(&d.peerPort, .*`, `f.Bool("node-port", false, "")`,
 			"--node-port: no longer supports a value"},
-		{devnetCommand, `f.StringVar\(&d.ip, .*`, `$0; f.Lookup("ip").Hidden = true`, ""},
+		{devnetCommand, `cli.IPVar\(f, &d.ip, .*\n.*`, `$0; f.Lookup("ip").Hidden = true`, ""},
 		{devnetCommand, `f.BoolVar\(&d.seedRoles, .*`, `$0; f.Lookup("seed-roles").Deprecated = "no"`, ""},
 		{devnetCommand, `f.StringVar\(&d.upgrade, .*`, `f.Int("upgrade", 0, "")`,
 			"--upgrade: now requires a value of type int"},
