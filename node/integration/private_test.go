@@ -158,10 +158,7 @@ func TestAnOwnerThatHasLeftIsToldSo(t *testing.T) {
 	network.run(leaver)
 	network.follows(leaver, remaining)
 
-	fees := chain.Tx{Kind: chain.TxTransfer, To: network.address(leaver), Amount: chain.UnitsPerPOS}
-	network.commit(remaining, network.faucet, fees)
-	unstake := chain.Tx{Kind: chain.TxAdjust, To: network.address(leaver), Payload: chain.TargetPayload(0)}
-	network.commit(remaining, network.owners[leaver].account, unstake)
+	network.stake(remaining, leaver, 0)
 	network.isCutOff(leaver, remaining)
 	network.saysNotAdmitted(leaver, "minimum stake")
 }
