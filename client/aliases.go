@@ -41,7 +41,7 @@ func (n *Network) ticketRecord(ctx context.Context, account chain.Address, numbe
 
 	for {
 		seen := n.survey.mark()
-		ticket, err := n.RetryingNode().Ticket(ctx, account, number, false)
+		ticket, err := n.RetryingNode().LookUpTicket(ctx, account, number)
 		if err != nil || ticket.UsedBy == nil || !n.survey.outdates(ctx, seen) {
 			return ticket, err
 		}

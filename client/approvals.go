@@ -175,7 +175,7 @@ func feeOfFile(ctx context.Context, node *client.Client, o *order, minFee uint64
 	if !settlement.CancelsTicket(&o.want) {
 		return max(o.fee, minFee*weight), nil
 	}
-	ticket, err := node.Ticket(ctx, o.want.From, o.want.Nonce, false)
+	ticket, err := node.LookUpTicket(ctx, o.want.From, o.want.Nonce)
 	if err != nil {
 		return 0, err
 	}

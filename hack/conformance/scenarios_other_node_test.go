@@ -40,6 +40,16 @@ var pairOutcomes = []struct {
 	{"an asset is unknown", func(s *scene, both ...option) {
 		s.expectMention(s.expect(s.machine(both...).payDeal(s.payroll("NONE.1.0")), refused), "NONE.1.0")
 	}},
+	{"a name was paid in a pruned block", func(s *scene, both ...option) {
+		o := s.order("order-1")
+		s.expect(s.caller().payByTicket(o), paid)
+		s.front.become(edited(s.honest, prunedTicket))
+		s.expect(s.caller(both...).payByTicket(o), paid)
+	}},
+	{"an asset is unknown in a halt", func(s *scene, both ...option) {
+		s.front.become(s.halted(newEvent()))
+		s.expectMention(s.expect(s.machine(both...).payDeal(s.payroll("NONE.1.0")), refused), "NONE.1.0")
+	}},
 	{"a name is cancelled", func(s *scene, both ...option) {
 		s.expect(s.machine(both...).cancelTicket("order-1"), cancelled)
 	}},

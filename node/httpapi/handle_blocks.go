@@ -196,7 +196,7 @@ func (s *Server) blockByHash(ctx context.Context, id string) (*Block, error) {
 	}
 	b, err := s.backend.Chain().BlockByHash(ctx, hash)
 	if errors.Is(err, ErrNotFound) {
-		return nil, fail(api.CodeBlockNotFound, "no final block here has this hash"+s.since())
+		return nil, s.notInHistory(api.CodeBlockNotFound, "no final block here has this hash")
 	}
 	return b, err
 }
@@ -216,12 +216,13 @@ func (s *Server) heightOf(id string) (uint64, error) {
 	return height, nil
 }
 
-// since explains that a missing block or transaction may be older than this node's history.
-func (s *Server) since() string {
-	if first := s.backend.Node().FirstHeight; first > 1 {
-		return fmt.Sprintf("; this node's history begins at height %d, and it may be older", first)
+// notInHistory explains that a missing block or transaction may be older than this node's history.
+func (s *Server) notInHistory(code, message string) *apiError {
+	first := s.backend.Node().FirstHeight
+	if first > 1 {
+		message += fmt.Sprintf("; this node's history begins at height %d, and it may be older", first)
 	}
-	return ""
+	return fail(code, message).with("firstHeight", first)
 }
 
 // blockError explains an error of reading the block of a height.

@@ -201,7 +201,9 @@ func (s *Server) findTx(ctx context.Context, id chain.Hash) (*Tx, error) {
 	tx, err := s.backend.Chain().Tx(ctx, id)
 	if errors.Is(err, ErrNotFound) {
 		const unknown = "this node knows no transaction with this id: it may not have arrived yet, was refused, or is pruned"
-		return nil, fail(api.CodeTxNotFound, unknown+s.since()+s.lostInRecovery())
+		failure := s.notInHistory(api.CodeTxNotFound, unknown)
+		failure.body.Message += s.lostInRecovery()
+		return nil, failure
 	}
 	return tx, err
 }

@@ -270,8 +270,9 @@ func TestWhatDoesNotExistHasAnErrorOfItsOwn(t *testing.T) {
 	for path, code := range map[string]string{
 		"/blocks/1": api.CodePruned, "/blocks/" + none: api.CodeBlockNotFound, "/transactions/" + none: api.CodeTxNotFound,
 	} {
-		if e := w.get(path).fails(code); !strings.Contains(e.Message, "history begins at height 2") {
-			t.Errorf("%s does not report where the history begins: %s", path, e.Message)
+		e := w.get(path).fails(code)
+		if !strings.Contains(e.Message, "history begins at height 2") || fmt.Sprint(e.Details["firstHeight"]) != "2" {
+			t.Errorf("%s does not report where the history begins: %+v", path, e)
 		}
 	}
 	var n api.Node

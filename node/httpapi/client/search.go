@@ -42,7 +42,8 @@ type question[T any] struct {
 	submits bool          // the request may put a transaction into the pool
 	ask     func(ctx context.Context, node *Client) (*T, error)
 
-	oneRound bool // no node is asked twice
+	oneRound      bool // no node is asked twice
+	acceptsPruned bool // errNoHistory is an answer, if no node that is reachable knows more
 }
 
 // answer returns the answer of the client's node. A client of several nodes searches for one that counts.
@@ -136,6 +137,7 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		if _, isBusy := Busy(err); isBusy {
 			s.busy = err
 		}
+		rest.mayAnswerSoon = rest.mayAnswerSoon || isBehind(err) || Code(err) == api.CodeRateLimited
 		isTemporary := node.outlasts(s.path, err) || s.client.awaitsCertificate(err)
 		rest.poolIsFull = rest.poolIsFull || Code(err) == string(chain.RefusedPoolFull)
 		err = s.qualify(err)
@@ -160,6 +162,9 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			return nil, true, err
 		case onlyThisNode(err), Code(err) == api.CodeAssetNotFound && v.unsynced:
 			rest.unable = append(rest.unable, err)
+			if s.showsAbsence(err, v) {
+				rest.absence, rest.absenceFrom = err, v
+			}
 		case Refused(err) && Code(err) != api.CodeNoGenesis:
 			rest.refusal = cmp.Or(rest.refusal, err)
 		case ctx.Err() == nil || s.trouble == nil:
@@ -185,12 +190,13 @@ func (v *visit) worksDespite(err error) bool {
 // the doubt whether it has accepted the transaction.
 func (s *search[T]) skips(ctx context.Context, node *endpoint, rest *leftovers[T]) bool {
 	isRefused := rest.refusal != nil || rest.poolIsFull
-	if !isRefused && rest.unsynced == nil {
+	if !isRefused && rest.unsynced == nil && rest.absence == nil {
 		return false
 	}
 
 	wouldAddDoubt := isRefused && s.submits && !s.mayBeSent
-	isKnown := node.silence.isCertain(rest.unsynced != nil)
+	againstUnsynced := rest.unsynced != nil || (rest.absence != nil && rest.absenceFrom.unsynced)
+	isKnown := node.silence.isCertain(againstUnsynced)
 	if !isKnown && (!wouldAddDoubt || !s.client.isSilent(ctx, node)) {
 		return false
 	}
@@ -205,6 +211,10 @@ type leftovers[T any] struct {
 	refusal      error
 	poolIsFull   bool    // a node has refused the transaction for now
 	unable       []error // of nodes at which a retry is pointless
+	absence      error   // the last of those for which showsAbsence holds
+	absenceFrom  *visit
+
+	mayAnswerSoon bool // a node is alive, but busy or behind
 }
 
 func (l *leftovers[T]) addUnsynced(answer *T, from *visit) {
@@ -224,9 +234,7 @@ func (s *search[T]) conclude(rest leftovers[T]) (answer *T, done bool, err error
 	allUnable := len(rest.unable) == len(s.client.failover.nodes)
 	switch {
 	case rest.unsynced != nil:
-		if tell := s.client.Unsynced; tell != nil {
-			tell(addressOf(rest.unsyncedFrom.node.base), rest.unsyncedFrom.height)
-		}
+		s.reportIfUnsynced(rest.unsyncedFrom)
 		return rest.unsynced, true, nil
 	case rest.refusal != nil:
 		return nil, true, s.qualify(rest.refusal)
@@ -234,8 +242,17 @@ func (s *search[T]) conclude(rest leftovers[T]) (answer *T, done bool, err error
 		return nil, false, s.qualify(reason) // a load balancer may choose another node next time
 	case allUnable, s.client.FallsBack && lacksRequest(reason):
 		return nil, true, s.qualify(reason)
+	case rest.absence != nil && !rest.absenceFrom.missesLoss() && !rest.mayAnswerSoon:
+		s.reportIfUnsynced(rest.absenceFrom)
+		return nil, true, rest.absence
 	}
 	return nil, false, s.qualify(cmp.Or(s.trouble, reason))
+}
+
+func (s *search[T]) reportIfUnsynced(from *visit) {
+	if tell := s.client.Unsynced; tell != nil && from.unsynced {
+		tell(addressOf(from.node.base), from.height)
+	}
 }
 
 // try asks one node. last means that it is the last one of this round.

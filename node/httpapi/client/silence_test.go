@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -54,6 +55,65 @@ func TestASilentNodeCostsASecondOnceWhereverItIsListed(t *testing.T) {
 			p.readOfAssetTakes(1050 * time.Millisecond)
 			p.readOfAssetTakes(0)
 			p.hasWarned(1, "has not answered in time")
+		})
+	}
+}
+
+func TestASilentNodeIsAwaitedOnlyIfItMayHaveBlocksThatTheOtherHasPruned(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		code, details string
+		waits         bool
+	}{
+		{api.CodeTxNotFound, `{"firstHeight":1}`, false},
+		{api.CodeBlockNotFound, `{"firstHeight":1}`, false},
+		{api.CodeBlockNotFound, `{"height":6}`, false},
+		{api.CodeTxNotFound, `{"firstHeight":9}`, true},
+		{api.CodeTxNotFound, `{}`, true}, // up to release 0.8.0
+		{api.CodeBlockNotFound, `{"firstHeight":9}`, true},
+		{api.CodePruned, `{"firstHeight":9}`, true},
+	} {
+		for position := range 2 {
+			var isOff atomic.Bool
+			body := fmt.Sprintf(`{"error":{"code":%q,"message":"no","details":%s}}`, tc.code, tc.details)
+			lacking := butForStatus(node(api.StatusOf(tc.code), body))
+			nodes := []behaviour{lacking, lacking}
+			nodes[position] = untilOff(&isOff, lacking)
+
+			withNodePair(t, nodes[0], nodes[1], func(p *nodePair) {
+				p.surveyTakes(0)
+				isOff.Store(true)
+				p.CallTimeout = time.Minute
+
+				for _, want := range []time.Duration{1050 * time.Millisecond, 0} {
+					code, began := tc.code, time.Now()
+					if tc.waits {
+						code, want = "", p.CallTimeout
+					}
+					_, err := p.Block(p.t.Context(), "7")
+					if got := time.Since(began); got != want || err == nil || client.Code(err) != code {
+						p.t.Errorf("%s: got %v after %s, want the code %q after %s", body, err, got, code, want)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestAnUnsyncedNodeDeniesAnAssetOnlyIfItHasTheBlockOfItsIssue(t *testing.T) {
+	t.Parallel()
+	unsynced := func(r *http.Request) (*http.Response, error) {
+		response, err := butForStatus(refusing(api.CodeAssetNotFound))(r)
+		response.Header.Set("X-Node-Synced", "false")
+		response.Header.Set("X-Final-Height", "7")
+		return response, err
+	}
+	for asset, want := range map[string]string{"EURB.7.0": api.CodeAssetNotFound, "EURB.8.0": ""} {
+		withNodePair(t, unsynced, switchedOff, func(p *nodePair) {
+			p.CallTimeout = time.Minute
+			if _, err := p.Asset(p.t.Context(), asset, false); err == nil || client.Code(err) != want {
+				p.t.Errorf("%s: got %v, want the code %q", asset, err, want)
+			}
 		})
 	}
 }

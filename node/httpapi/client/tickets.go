@@ -11,12 +11,23 @@ import (
 )
 
 // Ticket reports whether an account has used a ticket, or a transaction with it waits at the node. If a node has pruned
-// the transaction that used it, a client of several nodes asks the others.
+// the transaction that used it, a client of several nodes asks the others, and waits for those that are down.
 func (c *Client) Ticket(ctx context.Context, account chain.Address, ticket uint64, proof bool) (*api.Ticket, error) {
+	return c.ticket(ctx, question[api.Ticket]{}, account, ticket, proof)
+}
+
+// LookUpTicket is [Client.Ticket] for a caller that can do without a pruned transaction: it waits for no node that is down.
+func (c *Client) LookUpTicket(ctx context.Context, account chain.Address, ticket uint64) (*api.Ticket, error) {
+	return c.ticket(ctx, question[api.Ticket]{acceptsPruned: true}, account, ticket, false)
+}
+
+func (c *Client) ticket(
+	ctx context.Context, q question[api.Ticket], account chain.Address, ticket uint64, proof bool,
+) (*api.Ticket, error) {
 	path := "/accounts/" + account.String() + "/tickets/" + strconv.FormatUint(ticket, 10)
 
 	var pruned *api.Ticket
-	ask := func(ctx context.Context, node *Client) (*api.Ticket, error) {
+	q.ask = func(ctx context.Context, node *Client) (*api.Ticket, error) {
 		out := new(api.Ticket)
 		if err := node.request(ctx, http.MethodGet, path, withProof(proof), nil, out); err != nil {
 			return nil, err
@@ -31,7 +42,7 @@ func (c *Client) Ticket(ctx context.Context, account chain.Address, ticket uint6
 		return out, nil
 	}
 
-	out, err := question[api.Ticket]{ask: ask}.answer(ctx, c)
+	out, err := q.answer(ctx, c)
 	if errors.Is(err, errNoHistory) { // no other node knows more
 		return pruned, nil
 	}
