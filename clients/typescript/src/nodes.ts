@@ -4,6 +4,7 @@ import { Chain, type Question, type Reply } from "./chain.js";
 import type { Config } from "./config.js";
 import { Endpoint, type Failure } from "./endpoint.js";
 import { hasCode, LossError, PosnetError } from "./errors.js";
+import { Probes } from "./probes.js";
 import { Silence } from "./silence.js";
 import { Survey } from "./survey.js";
 import { sleep, unlessAborted, until } from "./time.js";
@@ -53,8 +54,6 @@ export class Nodes {
   readonly #silence = new Silence();
   /** The nodes whose last answer to a follower said that they are not synced. */
   readonly #unsynced = new Set<Endpoint>();
-  /** The open requests for a status, for which no call may be waiting. */
-  readonly #probes = new Set<AbortController>();
   #preferred: Endpoint;
   /** Whether a node has accepted the credentials. */
   #wasAdmitted = false;
@@ -62,6 +61,7 @@ export class Nodes {
   readonly #survey = new Survey(() => this.#askAll());
   /** Comes before a payment. Its answers may be older than a loss of that payment. */
   readonly #paymentSurvey = new Survey(() => this.#askAll());
+  readonly probes = new Probes([this.#survey, this.#paymentSurvey]);
 
   constructor({ urls, token, authorities, genesisHash, onOutage, fetch }: Config) {
     this.chain = new Chain(genesisHash);
@@ -85,19 +85,12 @@ export class Nodes {
     this.#silence.probe((silent) => this.#probe(silent));
   }
 
-  /** Ends the requests that would keep a process alive after it has aborted its calls. Other calls rely on a survey. */
-  endProbes(): void {
-    for (const request of this.#probes) request.abort();
-  }
-
   #probe(node: Endpoint): Promise<void> {
-    const request = new AbortController();
-    this.#probes.add(request);
-    return this.#askStatus(node, request.signal).finally(() => this.#probes.delete(request));
+    return this.probes.run(node, (signal) => this.#askStatus(node, signal));
   }
 
   /** Rejects unless a node answers. */
-  async #askStatus(node: Endpoint, signal?: AbortSignal): Promise<void> {
+  async #askStatus(node: Endpoint, signal: AbortSignal): Promise<void> {
     const reply = await this.#askOne(node, { ...statusRequest, signal }, 0);
     if (reply.kind === "outage" && reply.lossMark === undefined) throw reply.error; // no node has sent it
   }
@@ -138,20 +131,22 @@ export class Nodes {
 
   /** Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail or are late. */
   survey(deadline: number): Promise<void> {
-    return this.#survey.wait((deadline - Date.now()) / 2, 0);
+    return this.#survey.wait((deadline - Date.now()) / 2, undefined, 0);
   }
 
   /** Keeps a payment or a cancellation from going to a branch that a recovery has abandoned. */
-  findStaleNodes(deadline: number): Promise<void> {
-    return this.#paymentSurvey.wait((deadline - Date.now()) / 4);
+  findStaleNodes(deadline: number, signal?: AbortSignal): Promise<void> {
+    const maxWait = (deadline - Date.now()) / 4;
+    return this.#paymentSurvey.wait(maxWait, signal).finally(() => this.probes.endIfAborted(signal));
   }
 
   /**
    * Whether a request must be repeated that began at the loss mark `seen`. A node that has missed a loss may report that
    * it is synced, as a returned validator of the old chain does, so only a recent survey can reveal it.
    */
-  async outdates(seen: string, deadline: number): Promise<boolean> {
-    await this.#survey.wait(Math.max((deadline - Date.now()) / 2, shortestLimit));
+  async outdates(seen: string, deadline: number, signal?: AbortSignal): Promise<boolean> {
+    const maxWait = Math.max((deadline - Date.now()) / 2, shortestLimit);
+    await this.#survey.wait(maxWait, signal).finally(() => this.probes.endIfAborted(signal));
     return this.chain.lossMark !== seen;
   }
 
@@ -159,24 +154,28 @@ export class Nodes {
     if (this.#all.length === 1) return;
 
     const pending = new Set(this.#all.filter((node) => !this.#silence.isRecent(node)));
-    const answers = [...pending].map((node) => this.#askStatus(node).finally(() => pending.delete(node)));
+    const answers = [...pending].map((node) => this.#probe(node).finally(() => pending.delete(node)));
+    const doubtful = [...this.probes.interrupted].filter((node) => !this.#silence.isCertain(node));
+    const checks = doubtful.map((node) => this.#isSilent(node));
 
     // The time begins with the first answer, so that a slow link does not make all nodes late.
     await Promise.any(answers).catch(() => {});
     await until(Date.now() + grace.spare, Promise.allSettled(answers)).catch(() => {});
 
     for (const node of pending) this.#silence.note(node);
+    await Promise.all(checks);
     this.#silence.warn();
   }
 
   /** Returns the first answer that counts. Throws a PosnetError after a conclusive refusal, or at the deadline. */
   async ask<T>(request: Request<T>): Promise<Reply<T> & { kind: "answer" }> {
     const seen = this.chain.lossMark;
-    const reply = await this.#search(request).finally(() => request.signal?.aborted && this.endProbes());
+    const search = () => this.#search(request).finally(() => this.probes.endIfAborted(request.signal));
+    const reply = await search();
     if (!request.showsEarlier?.(reply.answer)) return reply;
 
-    const isOutdated = await unlessAborted(request.signal, () => this.outdates(seen, request.deadline));
-    return isOutdated ? this.#search(request) : reply;
+    const isOutdated = await this.outdates(seen, request.deadline, request.signal);
+    return isOutdated ? search() : reply;
   }
 
   /** Repeats rounds until a node answers. */
@@ -215,6 +214,8 @@ export class Nodes {
   async *round<T>(request: Request<T>, round: number): AsyncGenerator<Reply<T>, void, void> {
     const unsynced: Reply<T>[] = [];
     let isRefused = false;
+
+    if (this.probes.interrupted.size > 0 && !request.signal?.aborted) this.#probeSilent();
 
     for (const node of this.#inOrder(request.first ?? this.#preferred)) {
       // Once a node has replied, a silent one would only add a wait, and the doubt whether it has accepted a transaction.

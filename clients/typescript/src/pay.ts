@@ -168,7 +168,7 @@ export async function abortable(
   try {
     return await unlessAborted(signal, call);
   } catch (error) {
-    if (signal?.aborted) nodes.endProbes();
+    nodes.probes.endIfAborted(signal);
     throw delay.explain(signal?.aborted ? unknownOutcome(name, "the call was aborted", error) : error);
   }
 }

@@ -101,7 +101,7 @@ export class PaymentCall {
   }
 
   async run(): Promise<Paid> {
-    await this.#connection.nodes.findStaleNodes(this.#deadline);
+    await this.#connection.nodes.findStaleNodes(this.#deadline, this.#signal);
     try {
       return await this.#settle();
     } finally {
@@ -121,7 +121,7 @@ export class PaymentCall {
       this.#endTurn();
 
       const mayBeEarlier = !stored.choseNonce && result.state !== "undecided" && result.state !== "fee_outdated";
-      if (mayBeEarlier && (await nodes.outdates(seen, this.#deadline))) continue;
+      if (mayBeEarlier && (await nodes.outdates(seen, this.#deadline, this.#signal))) continue;
 
       switch (result.state) {
         case "paid": {

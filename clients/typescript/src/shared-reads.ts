@@ -58,7 +58,7 @@ export class SharedReads {
 
     const showsEarlier = [...reply.answer.tickets.values()].some(({ usedBy }) => usedBy);
     const deadline = Math.max(...reads.map((read) => read.deadline));
-    if (showsEarlier && (await this.#nodes.outdates(seen, deadline))) return [];
+    if (showsEarlier && (await this.#nodes.outdates(seen, deadline, signal))) return [];
     return reads.map(() => reply.answer);
   }
 }

@@ -1,5 +1,5 @@
 // Limits how often all nodes are asked for their losses. Durations are in milliseconds.
-import { until } from "./time.js";
+import { unlessAborted, until } from "./time.js";
 
 /** For how long the answers count. */
 const interval = 60_000;
@@ -9,16 +9,33 @@ export class Survey {
   readonly #askAll: () => Promise<void>;
   #began = -Infinity;
   #running: Promise<void> | undefined;
+  #waiters = 0;
 
   constructor(askAll: () => Promise<void>) {
     this.#askAll = askAll;
   }
 
+  get isAwaited(): boolean {
+    return this.#waiters > 0;
+  }
+
   /** Waits for answers that are younger than `maxAge`, but no longer than `maxWait`. */
-  async wait(maxWait: number, maxAge = interval): Promise<void> {
+  async wait(maxWait: number, signal?: AbortSignal, maxAge = interval): Promise<void> {
+    signal?.throwIfAborted();
     const age = Math.abs(Date.now() - this.#began); // the clock may have been set back
     if (age >= maxAge) this.#start();
-    if (this.#running) await until(Date.now() + maxWait, this.#running).catch(() => {});
+    const running = this.#running;
+    if (!running) return;
+
+    this.#waiters++;
+    await until(Date.now() + maxWait, unlessAborted(signal, () => running)).catch(() => {});
+    this.#waiters--;
+    signal?.throwIfAborted();
+  }
+
+  /** Makes the next call ask again. */
+  discard(): void {
+    this.#began = -Infinity;
   }
 
   #start(): void {

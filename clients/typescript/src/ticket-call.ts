@@ -98,7 +98,7 @@ export class TicketCall {
   }
 
   async run(): Promise<Paid> {
-    await this.#connection.nodes.findStaleNodes(this.#deadline);
+    await this.#connection.nodes.findStaleNodes(this.#deadline, this.#connection.signal);
     try {
       return await this.#rounds();
     } catch (error) {

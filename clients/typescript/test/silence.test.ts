@@ -9,7 +9,7 @@ import { FakeChain } from "./fake-chain.js";
 import { FakeClock } from "./fake-clock.js";
 
 /** By host name, in milliseconds. */
-const delays: Record<string, number> = { off: 3_600_000, far: 1_000, farther: 1_300 };
+const delays: Record<string, number> = { off: 3_600_000, late: 600, far: 1_000, farther: 1_300 };
 
 class DelayedChain extends FakeChain {
   override status = { height: 0 };
@@ -86,6 +86,51 @@ test("a silent first node costs a second once the chain is named, and then nothi
   delays.dying = delays.off!;
   assert.deepEqual([await timeRead(), await timeRead()], [1_050, 0]);
   assert.deepEqual(named, ["http://dying"]);
+});
+
+test("a survey ends with the last call that is aborted, and the next call repeats it", async (t) => {
+  const { clock } = await start(t, "near");
+  const nodes = new Nodes(configure(["http://near", "http://off"], { token: "" }));
+  const calls = [new AbortController(), new AbortController()];
+  const ended = calls.map(({ signal }) => assert.rejects(nodes.findStaleNodes(Infinity, signal), { name: "AbortError" }));
+
+  for (const [i, call] of calls.entries()) {
+    await clock.advance(100);
+    assert.notEqual(clock.timers.size, 0);
+    call.abort();
+    await ended[i];
+  }
+  await clock.advance(0);
+  assert.equal(clock.timers.size, 0);
+
+  await clock.finish(nodes.findStaleNodes(Infinity));
+  assert.equal(clock.elapsed, 200 + 700);
+});
+
+test("an abort ends the request to a late node, and the next call asks that node again", async (t) => {
+  const { clock } = await start(t, "near");
+  const nodes = new Nodes(configure(["http://near", "http://far"], { token: "" }));
+  const request = { path: "/status", read: () => undefined, deadline: Infinity };
+  await clock.finish(nodes.findStaleNodes(Infinity));
+
+  await assert.rejects(nodes.ask({ ...request, signal: AbortSignal.abort() }), { name: "AbortError" });
+  await clock.advance(0);
+  assert.equal(clock.timers.size, 0);
+
+  await clock.finish(nodes.ask(request));
+  await clock.advance(delays.far!);
+  assert.equal(nodes.after(nodes.preferred).url, "http://far");
+});
+
+test("after an abort, a payment waits for the late node whose answer the abort has prevented", async (t) => {
+  const { clock } = await start(t, "near");
+  const nodes = new Nodes(configure(["http://near", "http://late"], { token: "" }));
+  await clock.finish(nodes.findStaleNodes(Infinity));
+  await assert.rejects(nodes.findStaleNodes(Infinity, AbortSignal.abort()), { name: "AbortError" });
+  await clock.advance(5_000);
+
+  await clock.finish(nodes.findStaleNodes(Infinity));
+  assert.equal(nodes.after(nodes.preferred).url, "http://late");
 });
 
 test("a program's own fetch gets each request, and is told not to cache", async (t) => {
