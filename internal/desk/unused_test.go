@@ -1,6 +1,9 @@
 package desk_test
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/posnet/posnet/internal/desk"
@@ -24,6 +27,31 @@ func TestApproversSeeUnusedValuesAsTextAndNoRecordKeepsThem(t *testing.T) {
 	o.pay(e)
 	o.retireAll()
 	o.reads(e.Link, "3 rows", "!paid by check", "!Status: Open")
+}
+
+func TestARecordKeepsWarningsWithoutTheValuesThatTheyQuote(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	p := o.payroll("may", 0)
+	p.CSV = []byte("to;amount;Status;Open balance;Side\n" +
+		"The worker;3;Open;3;Soll\nThe worker;1;on hold, in hospital;1;Soll\nThe worker;5;Open;4.37;Haben\n")
+	e := o.entry(o.ProposeRun(o.ctx, p))
+	o.reads(e.Link, `such as "on hold, in hospital"`, "only 4.37 open", `says "Haben"`)
+
+	o.pay(e)
+	o.retireAll()
+	o.reads(e.Link, `"Status" is not used`, `"Open balance" is below the amount`, `"Side" sets these rows apart`)
+	paths, _ := filepath.Glob(filepath.Join(o.dir, "*", "records", e.ID.String()+".json"))
+	if len(paths) != 1 {
+		t.Fatalf("got the records %q, want one", paths)
+	}
+	record, err := os.ReadFile(paths[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	if value := regexp.MustCompile(`hospital| 4\.37|Haben`).Find(record); value != nil {
+		t.Errorf("the record has %q: %s", value, record)
+	}
 }
 
 func TestTheRestOfARunKeepsTheValuesOfItsRows(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
@@ -48,6 +49,7 @@ func (x *Index) Draft(ctx context.Context, catalog *amounts.Catalog, e *Source) 
 	switch {
 	case isFirst:
 		stored = &Record{Record: e.Stored}
+		stored.Origin.RemoveValues()
 	case err != nil: // it may be the only source of names and times
 		return nil, err
 	}
@@ -192,8 +194,9 @@ func warningsOf(known []review.Warning, notes []store.CopyNote) []review.Warning
 	all := slices.Clone(known)
 	for _, note := range notes {
 		for _, warning := range note.Warnings {
-			if !slices.Contains(all, warning) {
-				all = append(all, warning)
+			kept := review.Warning{Text: payroll.WithoutValues(warning.Text), Rows: warning.Rows}
+			if !slices.Contains(all, kept) && !slices.Contains(known, warning) { // release 0.8.0 has kept the values
+				all = append(all, kept)
 			}
 		}
 	}

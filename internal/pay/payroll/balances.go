@@ -104,5 +104,5 @@ func (p *parser) describeBalances(c *column, below []cell) string {
 	if len(below) > maxShown {
 		rows = append(rows, "also check "+listLines(p.linesOf(below[maxShown:])))
 	}
-	return fmt.Sprintf("the column %s is below the amount: %s", c, strings.Join(rows, "; "))
+	return "the column " + c.String() + beforeBalances + strings.Join(rows, "; ")
 }

@@ -92,7 +92,7 @@ func (p *parser) cautions() (warnings []lineWarning, assumption string) {
 func (p *parser) cautionAbout(c *column, marked []cell, result string) lineWarning {
 	lines := p.linesOf(marked)
 	return lineWarning{lines: lines, text: fmt.Sprintf(
-		"the column %s is not used, so %s, whatever it says there: check values such as %s in %s",
+		"the column %s is not used, so %s"+beforeExample+"check values such as %s in %s",
 		c, result, textfile.Quote(marked[0].value), listLines(lines))}
 }
 

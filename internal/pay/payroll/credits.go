@@ -1,7 +1,6 @@
 package payroll
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -55,7 +54,7 @@ func (p *parser) checkCredit(r record) {
 func (p *parser) checkDirections() {
 	for _, c := range p.layout.matching(p.layout.isQuestioned) {
 		for _, g := range c.opposedGroups() {
-			reason := fmt.Sprintf("the column %s says %s, so the amount %s", c, textfile.Quote(g.value), mayBeOwed)
+			reason := "the column " + c.String() + beforeValue + textfile.Quote(g.value) + afterValue
 			for _, line := range g.lines {
 				p.warn(line, reason)
 			}
