@@ -46,12 +46,12 @@ The faults of the profile last until every node has decided --heights blocks and
 all but Byzantine ones end, and the network must make progress. Every step is checked: no two blocks at a height, no conflicting
 signatures by an honest key, no loss of final blocks, correct draws and balances, bounded memory. A violation ends the run with exit
 code 1.`,
-		Example: `  posnet sim --seed 7                            anything may go wrong
-  posnet sim --seed 7 -v                         show each event
-  posnet sim --seed 7 --minimise                 shrink what fails to the least that fails
-  posnet sim --profile disks --seeds 1000        seeds 1 to 1000, and which faults struck how often
+		Example: `  posnet sim --seed 7                      anything may go wrong
+  posnet sim --seed 7 -v                   show each event
+  posnet sim --seed 7 --minimise           shrink a failure
+  posnet sim --profile disks --seeds 1000  seeds 1 to 1000, with fault counts
   posnet sim --fault crash,message-loss --nodes 7 --heights 500
-  posnet sim --list                              all profiles and faults`,
+  posnet sim --list                        all profiles and faults`,
 		Args: cobra.NoArgs,
 	}
 	f := cmd.Flags()
