@@ -21,7 +21,7 @@ var lossGuards = []guard{
 	{"all nodes are asked before a payment", "an old validator that knows of no recovery gets no new ticket", []removal{
 		inCLI("cmd/posnet/internal/txcmd/session.go", `s.engine.AskAllNodes(ctx)`, ``),
 		inGo("client/survey.go", `n.paymentSurvey.await(ctx, surveyInterval, timeLeft(ctx)/4)`, ``),
-		inTypeScript("ticket-call.ts", `await this.#connection.nodes.findStaleNodes(this.#deadline);`, ``),
+		inTypeScript("ticket-call.ts", `await this.#connection.nodes.findStaleNodes(this.#deadline, this.#connection.signal);`, ``),
 		inPython("reads.py", `nodes.payment_survey.get().wait(nodes.ask_all, deadline.remaining() / 4)`, `pass`),
 	}},
 	{"an unsynced node does not end a wait", "an unsynced stale node does not decide after a wait", []removal{
