@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -144,7 +143,7 @@ func (t *namedTicket) state() *NameState {
 
 // timeOf returns the time of a block, or zero if no node shows it.
 func (n *Network) timeOf(ctx context.Context, height uint64) time.Time {
-	block, err := n.node.Block(ctx, strconv.FormatUint(height, 10))
+	block, err := n.node.LookUpBlock(ctx, height)
 	if err != nil {
 		return time.Time{}
 	}

@@ -5,6 +5,7 @@ package conformance
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 )
 
@@ -43,7 +44,8 @@ var pairOutcomes = []struct {
 	{"a name was paid in a pruned block", func(s *scene, both ...option) {
 		o := s.order("order-1")
 		s.expect(s.caller().payByTicket(o), paid)
-		s.front.become(edited(s.honest, prunedTicket))
+		blockReads := func(r *request) bool { return strings.HasPrefix(r.path, "/blocks/") }
+		s.front.become(on(blockReads, s.chain.refusing("pruned"), edited(s.honest, prunedTicket)))
 		s.expect(s.caller(both...).payByTicket(o), paid)
 	}},
 	{"an asset is unknown in a halt", func(s *scene, both ...option) {

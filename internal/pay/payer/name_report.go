@@ -3,7 +3,6 @@ package payer
 import (
 	"context"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -146,7 +145,7 @@ func (e *Engine) BlockTime(ctx context.Context, height uint64) *api.Time {
 	ctx, cancel := context.WithTimeout(ctx, blockTimeLimit)
 	defer cancel()
 
-	block, err := tryingOnce(e.config.Nodes).Block(ctx, strconv.FormatUint(height, 10))
+	block, err := tryingOnce(e.config.Nodes).LookUpBlock(ctx, height)
 	if err != nil {
 		return nil
 	}

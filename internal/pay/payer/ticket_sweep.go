@@ -25,7 +25,7 @@ func (c *call) finishTicketIfKnown(ctx context.Context, record *outbox.Ticket) {
 	if settlement.IsCancellation(tx) {
 		return // 'posnet tx resume' exits with 1 for it
 	}
-	onChain, err := tryingOnce(c.nodes).Ticket(ctx, record.From, record.Nonce, false)
+	onChain, err := tryingOnce(c.nodes).LookUpTicket(ctx, record.From, record.Nonce)
 	if err != nil || onChain.UsedBy == nil || onChain.UsedBy.Id != tx.ID() {
 		return
 	}

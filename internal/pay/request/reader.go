@@ -77,7 +77,7 @@ func (r *reader) readDeal(ctx context.Context, file *approval.File) (Deal, error
 
 // readTaken leaves all but the usual case, a ticket that has paid the file, to the engine.
 func (r *reader) readTaken(ctx context.Context, file *approval.File, deal *Deal) error {
-	ticket, err := r.engine.Nodes().Ticket(ctx, file.Tx.From, file.Tx.Nonce, false)
+	ticket, err := r.engine.Nodes().LookUpTicket(ctx, file.Tx.From, file.Tx.Nonce)
 	if err != nil {
 		return err
 	}

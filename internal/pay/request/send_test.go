@@ -1,6 +1,8 @@
 package request_test
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
@@ -180,6 +182,21 @@ func TestATicketWhoseTransactionNoNodeHasStopsTheRunWithAnUnknownOutcome(t *test
 	c.is(r, request.Unknown, 0)
 	c.send(t.Context(), r, payer.Unknown)
 	c.hasPaid(100)
+}
+
+func TestARunThatWasPaidInAPrunedBlockIsFinalWhileAnotherNodeIsDown(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	r := c.approved(c.run("may", c.rows(1, 3)), c.Alice, c.Bob)
+	c.send(t.Context(), r, payer.Paid)
+	c.solo.Prune(c.solo.Forge())
+
+	down := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	defer down.Close()
+	c.connect(c.url, down.URL)
+	c.is(r, request.Final, 3)
 }
 
 func TestOneApprovalCancelsTheRestOfARun(t *testing.T) {

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -18,23 +19,24 @@ func (q question[T]) showsAbsence(err error, from *visit) bool {
 		return q.acceptsPruned && errors.Is(err, errNoHistory)
 	}
 
-	hasAllBlocks := fmt.Sprint(e.Details["firstHeight"]) == "1"
+	hasOldest, hasNewest := fmt.Sprint(e.Details["firstHeight"]) == "1", !from.unsynced
 	switch e.Code {
+	case api.CodePruned:
+		return q.acceptsPruned
 	case api.CodeTxNotFound:
-		return hasAllBlocks
+		return hasOldest && hasNewest
 	case api.CodeBlockNotFound:
 		isAboveNewest := e.Details["height"] != nil
-		return hasAllBlocks || isAboveNewest
+		return (hasOldest || isAboveNewest) && hasNewest
 	case api.CodeAssetNotFound:
-		asset, ok := assetOfPath(q.path)
+		asset, ok := assetID(cmp.Or(q.asset, strings.TrimPrefix(q.path, "/assets/")))
 		return ok && asset.Height() <= from.height
 	}
 	return false
 }
 
-// assetOfPath returns the asset that [Client.Asset] asks for, by its name or its number.
-func assetOfPath(path string) (chain.AssetID, bool) {
-	text := strings.TrimPrefix(path, "/assets/")
+// assetID reads the full name of an asset, or its number.
+func assetID(text string) (chain.AssetID, bool) {
 	if name, err := chain.ParseAssetName(text); err == nil {
 		return name.ID, true
 	}

@@ -57,7 +57,7 @@ func (c *Client) AccountWithAsset(ctx context.Context, addr chain.Address, asset
 		}
 		return a, nil
 	}
-	return question[api.Account]{ask: ask}.answer(ctx, c)
+	return question[api.Account]{ask: ask, asset: asset}.answer(ctx, c)
 }
 
 func withProof(proof bool) url.Values {

@@ -89,6 +89,13 @@ func (c *Client) Block(ctx context.Context, id string) (*api.Block, error) {
 	return get[api.Block](ctx, c, "/blocks/"+url.PathEscape(id), nil)
 }
 
+// LookUpBlock is [Client.Block] for a caller that can do without a pruned block: it waits for no node that is down.
+func (c *Client) LookUpBlock(ctx context.Context, height uint64) (*api.Block, error) {
+	q := newQuestion[api.Block](http.MethodGet, "/blocks/"+strconv.FormatUint(height, 10), nil, nil)
+	q.acceptsPruned = true
+	return q.answer(ctx, c)
+}
+
 // BlockProof leads from the genesis to a block, which id names as for [Client.Block]. It is not verified:
 // [Verifier.TrustedSet] does that. Nodes up to release 0.5.0 answer with not_found.
 func (c *Client) BlockProof(ctx context.Context, id string) (*api.BlockProof, error) {

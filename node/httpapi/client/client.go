@@ -152,6 +152,10 @@ type sequence []byte
 
 // call sends a request and returns its answer: a []byte takes it as it is, anything else as JSON.
 func call[T any](ctx context.Context, c *Client, method, path string, query url.Values, in any) (*T, error) {
+	return newQuestion[T](method, path, query, in).answer(ctx, c)
+}
+
+func newQuestion[T any](method, path string, query url.Values, in any) question[T] {
 	q := question[T]{path: path, hold: held(query), submits: method != http.MethodGet}
 	q.ask = func(ctx context.Context, node *Client) (*T, error) {
 		out := new(T) // of this node alone: decoding keeps fields that the answer omits
@@ -160,7 +164,7 @@ func call[T any](ctx context.Context, c *Client, method, path string, query url.
 		}
 		return out, nil
 	}
-	return q.answer(ctx, c)
+	return q
 }
 
 // request is call at one node.

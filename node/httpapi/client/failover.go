@@ -21,6 +21,7 @@ type failover struct {
 	unmarked atomic.Bool                // a node has answered without a mark, as those up to release 0.5.0 do
 
 	warnedOfBranches atomic.Bool
+	hasFollower      atomic.Bool // a page of entries or events has been read
 }
 
 // endpoint is the URL of a node, or of a load balancer in front of several.

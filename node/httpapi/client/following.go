@@ -6,11 +6,14 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// isPageOfFollower reports whether an answer is one that a program asks for again and again, to follow the chain.
-func isPageOfFollower(answer any) bool {
+// isReadOfFollower reports whether an answer is one that a program asks for again and again, to follow the chain.
+func (f *failover) isReadOfFollower(answer any) bool {
 	switch answer.(type) {
 	case *api.EventPage, *entryPageJSON:
+		f.hasFollower.Store(true)
 		return true
+	case *api.Status: // an export reads it before each page, and so leaves a node here
+		return f.hasFollower.Load()
 	}
 	return false
 }

@@ -42,8 +42,9 @@ type question[T any] struct {
 	submits bool          // the request may put a transaction into the pool
 	ask     func(ctx context.Context, node *Client) (*T, error)
 
-	oneRound      bool // no node is asked twice
-	acceptsPruned bool // errNoHistory is an answer, if no node that is reachable knows more
+	oneRound      bool   // no node is asked twice
+	acceptsPruned bool   // a pruned block is an answer, if no node that is reachable has it
+	asset         string // that the call is about, unless the path names it
 }
 
 // answer returns the answer of the client's node. A client of several nodes searches for one that counts.
@@ -141,7 +142,7 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		isTemporary := node.outlasts(s.path, err) || s.client.awaitsCertificate(err)
 		rest.poolIsFull = rest.poolIsFull || Code(err) == string(chain.RefusedPoolFull)
 		err = s.qualify(err)
-		if err == nil && isPageOfFollower(answer) {
+		if err == nil && f.isReadOfFollower(answer) {
 			s.client.watchFollowed(ctx, v)
 		}
 

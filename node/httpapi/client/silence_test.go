@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -100,19 +101,87 @@ func TestASilentNodeIsAwaitedOnlyIfItMayHaveBlocksThatTheOtherHasPruned(t *testi
 	}
 }
 
-func TestAnUnsyncedNodeDeniesAnAssetOnlyIfItHasTheBlockOfItsIssue(t *testing.T) {
+func TestALookupOfAPrunedBlockWaitsForNoSilentNode(t *testing.T) {
 	t.Parallel()
-	unsynced := func(r *http.Request) (*http.Response, error) {
-		response, err := butForStatus(refusing(api.CodeAssetNotFound))(r)
+	withNodePair(t, butForStatus(refusing(api.CodePruned)), switchedOff, func(p *nodePair) {
+		for _, want := range []time.Duration{1050 * time.Millisecond, 0} {
+			began := time.Now()
+			_, err := p.TryingOnce().LookUpBlock(p.t.Context(), 7)
+			if got := time.Since(began); got != want || client.Code(err) != api.CodePruned {
+				p.t.Errorf("got %v after %s, want pruned after %s", err, got, want)
+			}
+		}
+	})
+}
+
+// unsyncedAt7 is a node that has seven blocks, and is behind or cut off.
+func unsyncedAt7(b behaviour) behaviour {
+	return func(r *http.Request) (*http.Response, error) {
+		response, err := b(r)
 		response.Header.Set("X-Node-Synced", "false")
 		response.Header.Set("X-Final-Height", "7")
 		return response, err
 	}
+}
+
+func TestAnUnsyncedNodeCannotDenyABlockThatARestartingNodeHas(t *testing.T) {
+	t.Parallel()
+	for _, refusal := range []string{
+		`"code":"tx_not_found","details":{"firstHeight":1}`,
+		`"code":"block_not_found","details":{"firstHeight":1}`,
+		`"code":"block_not_found","details":{"height":7}`,
+	} {
+		lacking := unsyncedAt7(butForStatus(node(http.StatusNotFound, `{"error":{"message":"no",`+refusal+`}}`)))
+		var isBack atomic.Bool
+		restarting := func(r *http.Request) (*http.Response, error) {
+			if isBack.Load() {
+				return healthy(r)
+			}
+			return down(r)
+		}
+
+		withNodePair(t, lacking, restarting, func(p *nodePair) {
+			time.AfterFunc(2*time.Second, func() { isBack.Store(true) })
+			if _, err := p.Block(p.t.Context(), "9"); err != nil {
+				p.t.Errorf("%s: got %v, want the answer of the other node", refusal, err)
+			}
+		})
+	}
+}
+
+func TestAFollowerNamesANodeThatItLeavesWhenItReadsTheStatus(t *testing.T) {
+	t.Parallel()
+	var isCutOff atomic.Bool
+	first := func(r *http.Request) (*http.Response, error) {
+		if isCutOff.Load() {
+			return unsyncedAt7(healthy)(r)
+		}
+		return healthy(r)
+	}
+
+	withNodePair(t, first, healthy, func(p *nodePair) {
+		if _, err := p.Events(p.t.Context(), nil, "", 0); err != nil {
+			p.t.Fatal(err)
+		}
+		isCutOff.Store(true)
+		if _, err := p.Status(p.t.Context()); err != nil {
+			p.t.Fatal(err)
+		}
+		p.hasWarned(1, "http://first is behind or hears no quorum")
+	})
+}
+
+func TestAnUnsyncedNodeDeniesAnAssetOnlyIfItHasTheBlockOfItsIssue(t *testing.T) {
+	t.Parallel()
+	unsynced := unsyncedAt7(butForStatus(refusing(api.CodeAssetNotFound)))
 	for asset, want := range map[string]string{"EURB.7.0": api.CodeAssetNotFound, "EURB.8.0": ""} {
 		withNodePair(t, unsynced, switchedOff, func(p *nodePair) {
 			p.CallTimeout = time.Minute
 			if _, err := p.Asset(p.t.Context(), asset, false); err == nil || client.Code(err) != want {
 				p.t.Errorf("%s: got %v, want the code %q", asset, err, want)
+			}
+			if _, err := p.AccountWithAsset(p.t.Context(), chain.Address{1}, asset, false); err == nil || client.Code(err) != want {
+				p.t.Errorf("a balance of %s: got %v, want the code %q", asset, err, want)
 			}
 		})
 	}
