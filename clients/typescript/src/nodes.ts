@@ -7,7 +7,7 @@ import { hasCode, LossError, PosnetError } from "./errors.js";
 import { Probes } from "./probes.js";
 import { Silence } from "./silence.js";
 import { Survey } from "./survey.js";
-import { sleep, unlessAborted, until } from "./time.js";
+import { sleep, until } from "./time.js";
 
 /**
  * How long a node may take beyond the requested wait, in the first round and at most. `spare` is how long a survey
@@ -220,7 +220,9 @@ export class Nodes {
     for (const node of this.#inOrder(request.first ?? this.#preferred)) {
       // Once a node has replied, a silent one would only add a wait, and the doubt whether it has accepted a transaction.
       const wouldAddDoubt = isRefused && request.body !== undefined;
-      if (wouldAddDoubt && !this.#silence.isCertain(node)) await unlessAborted(request.signal, () => this.#isSilent(node));
+      if (wouldAddDoubt && !this.#silence.isCertain(node)) {
+        await this.probes.waitFor(() => this.#isSilent(node), request.signal);
+      }
       if ((isRefused || unsynced.length > 0) && this.#silence.isCertain(node, unsynced.length > 0)) {
         this.#probeSilent();
         yield notSent(node, new Error(`${node.url} has not answered in time`));

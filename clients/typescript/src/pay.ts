@@ -130,7 +130,7 @@ async function payOrder(connection: Connection, caller: Caller, order: Order, wi
   for (let changes = 0; ; changes++) {
     try {
       const paid = await run();
-      if (order.name !== name) await warnOfAlias(connection.nodes, name, order.name, paid);
+      if (order.name !== name) await warnOfAlias({ ...connection, signal }, name, order.name, paid);
       return paid;
     } catch (error) {
       if (changes === mostChanges) throw error;

@@ -2,12 +2,14 @@
 // aborted its calls.
 import type { Endpoint } from "./endpoint.js";
 import type { Survey } from "./survey.js";
+import { unlessAborted } from "./time.js";
 
 export class Probes {
   /** The nodes whose last request an abort has ended. One that was only late may have been about to show a loss. */
   readonly interrupted = new Set<Endpoint>();
   readonly #surveys: Survey[];
   readonly #open = new Map<AbortController, Endpoint>();
+  #waiters = 0;
 
   constructor(surveys: Survey[]) {
     this.#surveys = surveys;
@@ -24,9 +26,21 @@ export class Probes {
     }
   }
 
+  /** Waits for a check whose requests the abort of another call must not end. */
+  async waitFor(check: () => Promise<unknown>, signal: AbortSignal | undefined): Promise<void> {
+    this.#waiters++;
+    try {
+      await unlessAborted(signal, check);
+    } finally {
+      this.#waiters--;
+      this.endIfAborted(signal);
+    }
+  }
+
   /** Ends the open requests after an aborted call, unless another call waits for their answers. */
   endIfAborted(signal: AbortSignal | undefined): void {
-    if (!signal?.aborted || this.#open.size === 0 || this.#surveys.some((survey) => survey.isAwaited)) return;
+    const isAwaited = this.#waiters > 0 || this.#surveys.some((survey) => survey.isAwaited);
+    if (!signal?.aborted || this.#open.size === 0 || isAwaited) return;
 
     for (const survey of this.#surveys) survey.discard();
     for (const [request, node] of this.#open) {

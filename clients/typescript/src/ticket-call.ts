@@ -128,12 +128,11 @@ export class TicketCall {
 
   /** Warns if the caller may have meant a new payment. */
   async #report({ order }: State, paid: Paid): Promise<Paid> {
-    const { nodes } = this.#connection;
     if (order !== this.#order && !order.cancels) {
-      await warnOfAlias(nodes, this.#order.name, order.name, paid);
+      await warnOfAlias(this.#connection, this.#order.name, order.name, paid);
     } else if (paid.earlier && this.#unasked && !this.#held) {
       const isStored = await this.#entry?.read().catch(() => true); // by a concurrent call, since this one began
-      if (!isStored) await warnOfOtherOutbox(nodes, order.name, paid);
+      if (!isStored) await warnOfOtherOutbox(this.#connection, order.name, paid);
     }
     return paid;
   }

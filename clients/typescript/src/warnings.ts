@@ -6,6 +6,7 @@ import type { Nodes } from "./nodes.js";
 import type { Order } from "./order.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf } from "./parts.js";
+import type { Connection } from "./payment.js";
 import { Recent } from "./recent.js";
 import { cancelsTicket } from "./ticket.js";
 
@@ -32,15 +33,15 @@ export function warnBeforeFirstBlock(name: string): void {
 }
 
 /** A name was not paid, because the payment of another name counts for it. */
-export async function warnOfAlias(nodes: Nodes, name: string, alias: string, { height }: Paid): Promise<void> {
-  const fact = `it is the same payment as ${quote(alias)}, which was paid ${await whenPaid(nodes, height)}`;
+export async function warnOfAlias(connection: Connection, name: string, alias: string, { height }: Paid): Promise<void> {
+  const fact = `it is the same payment as ${quote(alias)}, which was paid ${await whenPaid(connection, height)}`;
   const remedy = "repeat it under a name that differs in more than a final #1 or white space";
   warn(`nothing was paid for ${quote(name)}: ${fact}. If it is a separate payment, ${remedy}`);
 }
 
 /** Only the chain knows a name for which the caller has not asked for a ticket. */
-export async function warnOfOtherOutbox(nodes: Nodes, name: string, { height }: Paid): Promise<void> {
-  const fact = `that name was paid ${await whenPaid(nodes, height)}, with another outbox`;
+export async function warnOfOtherOutbox(connection: Connection, name: string, { height }: Paid): Promise<void> {
+  const fact = `that name was paid ${await whenPaid(connection, height)}, with another outbox`;
   const remedy = "Give a new payment a new name. If this is a repetition, `ticket: true` omits this warning";
   warn(`nothing was paid for ${quote(name)}: ${fact}. ${remedy}`);
 }
@@ -67,17 +68,21 @@ export function warnIfNameless(file: ApprovalFile, name: string | undefined): vo
   warn(`the file of transaction ${file.id} ${fact}. To check that, approve it with the option \`once\``);
 }
 
-async function whenPaid(nodes: Nodes, height: number): Promise<string> {
+async function whenPaid({ nodes, signal }: Connection, height: number): Promise<string> {
   const known = dates.get(nodes) ?? new Recent(1024);
   dates.set(nodes, known);
-  const date = await (known.get(height) ?? known.set(height, readDate(nodes, height)));
+  const date = await (known.get(height) ?? known.set(height, readDate(nodes, height, signal).catch(() => "")));
   return date ? `on ${date} in block ${height}` : `in block ${height}`;
 }
 
-/** It is "" if no node shows the block. */
-function readDate(nodes: Nodes, height: number): Promise<string> {
+/** It is "" if no node shows the block. A date is not worth waiting for a node that is down, so there is one round. */
+async function readDate(nodes: Nodes, height: number, signal?: AbortSignal): Promise<string> {
   const read = (block: unknown): string => new Date((block as { time: string }).time).toISOString();
-  return nodes.asker(Date.now() + dateTimeLimit)({ path: `/blocks/${height}`, read, impatient: true }).catch(() => "");
+  const request = { path: `/blocks/${height}`, read, deadline: Date.now() + dateTimeLimit, signal };
+  for await (const reply of nodes.round(request, 0)) {
+    if (reply.kind === "answer") return reply.answer;
+  }
+  return "";
 }
 
 function quote(name: string): string {

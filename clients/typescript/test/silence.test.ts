@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 
 import { configure } from "../dist/config.js";
-import { connect } from "../dist/index.js";
+import { connect, PosnetError } from "../dist/index.js";
 import { Nodes } from "../dist/nodes.js";
 import { sleep } from "../dist/time.js";
-import { FakeChain } from "./fake-chain.js";
+import { warnOfAlias } from "../dist/warnings.js";
+import { FakeChain, genesisHash } from "./fake-chain.js";
 import { FakeClock } from "./fake-clock.js";
 
 /** By host name, in milliseconds. */
@@ -16,6 +17,10 @@ class DelayedChain extends FakeChain {
 
   protected override async respond(url: URL, init: RequestInit): Promise<Response> {
     if (url.hostname === "down") throw new TypeError("fetch failed");
+    if (url.hostname === "pruning" && !url.pathname.endsWith("/status")) {
+      const headers = { "X-Genesis-Hash": genesisHash };
+      return Response.json({ error: { code: "pruned", message: "no" } }, { status: 410, headers });
+    }
     const delay = delays[url.hostname];
     if (delay) await sleep(delay, init.signal!);
     return super.respond(url, init);
@@ -131,6 +136,35 @@ test("after an abort, a payment waits for the late node whose answer the abort h
 
   await clock.finish(nodes.findStaleNodes(Infinity));
   assert.equal(nodes.after(nodes.preferred).url, "http://late");
+});
+
+test("the abort of another call sends no refused transaction to a silent node", async (t) => {
+  const { clock } = await start(t, "near");
+  const nodes = new Nodes(configure(["http://near", "http://off"], { token: "" }));
+  const refuse = () => new PosnetError("frozen", "declined");
+  const submission = { path: "/status", body: "{}", read: () => undefined, refuse, deadline: Infinity };
+  const mayHaveAccepted: boolean[] = [];
+  const round = (async () => {
+    for await (const reply of nodes.round(submission, 0)) mayHaveAccepted.push(reply.kind === "outage" && reply.mayHaveAccepted);
+  })();
+
+  await clock.advance(100);
+  nodes.probes.endIfAborted(AbortSignal.abort());
+  await clock.finish(round);
+  assert.deepEqual(mayHaveAccepted, [false, false]);
+  assert.equal(clock.elapsed, 700);
+});
+
+test("a warning does without the date of a pruned block, rather than wait for a silent node", async (t) => {
+  const { clock } = await start(t, "near");
+  const nodes = new Nodes(configure(["http://pruning", "http://off"], { token: "" }));
+  for (const [height, want] of [[1, 1_050], [2, 0]] as const) {
+    const began = clock.elapsed;
+    const warned = t.mock.method(console, "warn", () => {});
+    await clock.finish(warnOfAlias({ nodes } as never, "may", "may#1", { height } as never));
+    assert.equal(clock.elapsed - began, want);
+    assert.match(warned.mock.calls.at(-1)!.arguments[0], /which was paid in block/);
+  }
 });
 
 test("a program's own fetch gets each request, and is told not to cache", async (t) => {
