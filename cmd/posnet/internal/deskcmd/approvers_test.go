@@ -7,12 +7,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/internal/desk/web"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
 )
 
 func TestApproversSeeWhatWillGoWrong(t *testing.T) {
@@ -51,6 +53,31 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	warnings = append(warnings, "atches: 5.00", "Status: on hold")
 	o.shows(o.get(token, page), http.StatusOK, warnings...)
 	clitest.Shows(t, o.posnet("tx", "show", o.url+page), warnings...)
+}
+
+func TestFailOnWarningReportsNoRefusalOfARunThatTheDeskMayStillPay(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	acme := o.Acme.Address.String()
+	o.write("run.csv", "to;amount\nNordic Freight;5\n")
+	run := []string{"deal", "--parts", "run.csv", "--asset", euro, "--address-book", "book.csv", "--fail-on-warning"}
+	page := o.propose("run", run...)
+	repetitionExits := func(want int, says string) {
+		t.Helper()
+		cmd := o.command(slices.Concat([]string{"tx"}, run, []string{"--once", "run", "--for", acme, "--desk", o.url})...)
+		out, err := cmd.CombinedOutput()
+		if cmd.ProcessState.ExitCode() != want {
+			t.Fatalf("got %v, want exit code %d:\n%s", err, want, out)
+		}
+		clitest.Shows(t, string(out), says)
+	}
+
+	freeze := chain.Tx{Kind: chain.TxFreeze, To: o.Worker.Address, Payload: chain.FreezePayload(o.EuroID, true)}
+	o.solo.Commit(o.solo.Approve(freeze, o.Bank.Own()))
+	repetitionExits(1, "--fail-on-warning pays nothing")
+
+	o.posnet("tx", "approve", o.url+page, "--for", acme, "--key-file", "bob.pem")
+	repetitionExits(3, "has this name and all approvals")
 }
 
 func TestTheRowsOfATerminalsWarningAreMarked(t *testing.T) {

@@ -62,6 +62,9 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 			return fmt.Errorf("%s: %w", path, cli.OfferAssets(ctx, out.client, by.account, err))
 		}
 		if err := file.checkWarnings(out, read, run); err != nil {
+			if file.failOnWarning && !file.dryRun { // a desk that has all approvals pays despite the refusal
+				return out.classifyProposal(s, by.account, s.once, err)
+			}
 			return err
 		}
 		if (file.whole || s.desk != "") && !file.dryRun {

@@ -37,7 +37,7 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.BoolVar(&p.failOnWarning, "fail-on-warning", false,
 		"pay nothing if there is any warning about the file of --parts or its payees, unless the run has begun")
 	f.BoolVar(&p.strict, "strict", false,
-		"for existing scripts: refuse the file of --parts for some warnings and assumptions; prefer --fail-on-warning")
+		"for existing scripts: refuse the file of --parts for some warnings and assumptions; --fail-on-warning covers all warnings")
 }
 
 // refuseWithoutFile fails if a flag is given that only --parts uses.
