@@ -138,9 +138,8 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		if _, isBusy := Busy(err); isBusy {
 			s.busy = err
 		}
-		rest.mayAnswerSoon = rest.mayAnswerSoon || isBehind(err) || Code(err) == api.CodeRateLimited
+		rest.noteDelay(err)
 		isTemporary := node.outlasts(s.path, err) || s.client.awaitsCertificate(err)
-		rest.poolIsFull = rest.poolIsFull || Code(err) == string(chain.RefusedPoolFull)
 		err = s.qualify(err)
 		if err == nil && f.isReadOfFollower(answer) {
 			s.client.watchFollowed(ctx, v)
@@ -216,6 +215,12 @@ type leftovers[T any] struct {
 	absenceFrom  *visit
 
 	mayAnswerSoon bool // a node is alive, but busy or behind
+}
+
+// noteDelay remembers the errors by which a node that is alive asks for more time.
+func (l *leftovers[T]) noteDelay(err error) {
+	l.mayAnswerSoon = l.mayAnswerSoon || isBehind(err) || Code(err) == api.CodeRateLimited
+	l.poolIsFull = l.poolIsFull || Code(err) == string(chain.RefusedPoolFull)
 }
 
 func (l *leftovers[T]) addUnsynced(answer *T, from *visit) {
