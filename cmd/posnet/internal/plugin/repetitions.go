@@ -34,7 +34,7 @@ func referToRepetitions(messages []*string) {
 // shownMessages are the messages that the status command prints, in their order.
 func (s *status) shownMessages(parts []part) (messages []*string) {
 	for i, k := range s.Conditions {
-		if s.shows(k) {
+		if s.shows(k) && s.showsMessage(k) {
 			messages = append(messages, &s.Conditions[i].Message)
 		}
 	}

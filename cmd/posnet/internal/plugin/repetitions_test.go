@@ -26,6 +26,22 @@ func TestStatusPrintsALongMessageOnce(t *testing.T) {
 	}
 }
 
+// An outdated record omits the message of Ready, which quotes that of Available.
+func TestStatusRefersOnlyToAMessageThatItHasPrinted(t *testing.T) {
+	t.Parallel()
+	const said = "the quorum lacks pos13p06d…dpd3 (owner initech): bring them back if you can"
+	halted := strings.ReplaceAll(`{"metadata":{"name":"web","namespace":"shop"},"status":{"conditions":[
+		{"type":"Ready","status":"False","reason":"NotAvailable","message":"NoQuorum: SAID"},
+		{"type":"Available","status":"False","reason":"NoQuorum","message":"SAID"}]}}`, "SAID", said)
+
+	for state, operators := range map[string]string{"running": items(operatorPod("True", "")), "down": items()} {
+		kubectl := fakeKubectl{list: items(halted), listOperators: operators}
+		if text := clitest.Must(t, kubectl.plugin(), "status"); strings.Count(text, said) != 1 {
+			t.Errorf("the operator is %s, and the output is\n%s", state, text)
+		}
+	}
+}
+
 // Operators up to 0.3.0 recorded the declared stake for a pod that had none.
 func TestStatusShowsNoStakeThatTheLiveSetLacks(t *testing.T) {
 	t.Parallel()

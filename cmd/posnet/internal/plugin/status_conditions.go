@@ -74,18 +74,22 @@ func (s *status) shows(k condition) bool {
 	return k.isNotable()
 }
 
+// showsMessage reports whether the message is printed with a condition that is shown.
+func (s *status) showsMessage(k condition) bool {
+	if s.Outdated != "" {
+		return k.isNotable() // the message of a healthy condition is a promise about the present
+	}
+	isUnconfirmed := k.Type == "Ready" && k.Status == "True" && s.Operator != operatorRunning
+	return k.Reason != "Stable" && !isUnconfirmed // the message of Stable adds nothing
+}
+
 func (s *status) showCondition(w io.Writer, k condition) {
 	if s.Outdated != "" {
 		cli.Row(w, k.Type, fmt.Sprintf("was %s (%s)", k.Status, k.Reason))
-		if k.isNotable() { // the message of a healthy condition is a promise about the present
-			cli.Row(w, "", "  "+k.Message)
-		}
-		return
+	} else {
+		cli.Row(w, k.Type, fmt.Sprintf("%s (%s) since %s", k.Status, k.Reason, cli.Time(k.Since)))
 	}
-
-	cli.Row(w, k.Type, fmt.Sprintf("%s (%s) since %s", k.Status, k.Reason, cli.Time(k.Since)))
-	isUnconfirmed := k.Type == "Ready" && k.Status == "True" && s.Operator != operatorRunning
-	if k.Reason != "Stable" && !isUnconfirmed { // the message of Stable adds nothing
+	if s.showsMessage(k) {
 		cli.Row(w, "", "  "+k.Message)
 	}
 }
