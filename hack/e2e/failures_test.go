@@ -296,9 +296,13 @@ func inCluster(ctx context.Context, command ...string) error {
 func (n *network) pause(ordinals ...int) (goOn func()) {
 	n.t.Helper()
 	uids := n.uids(ordinals...)
-	if stopped := signal(uids, syscall.SIGSTOP); stopped != len(uids) {
-		n.t.Fatalf("%d processes of the nodes %v are on this machine", stopped, ordinals)
-	}
+	// A node may be restarting: its liveness probe ends it after a pause of a minute.
+	eventually(n.t, fmt.Sprint("the nodes ", ordinals, " are paused"), func(context.Context) error {
+		if stopped := signal(uids, syscall.SIGSTOP); stopped != len(uids) {
+			return fmt.Errorf("%d of their processes are on this machine", stopped)
+		}
+		return nil
+	})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
