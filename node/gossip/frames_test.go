@@ -5,6 +5,10 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/libp2p/go-libp2p/core/event"
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip/internal/address"
 )
@@ -55,6 +59,9 @@ func TestAPeerThatEndsIsReportedOnceAndFoundAgainWithAnotherPort(t *testing.T) {
 	again := func() *node { return startAs(t, key, func(c *Config) { c.Seeds = []string{seed} }) }
 	b := again()
 	waitConnected(t, a, b)
+	// Close ends listeners and connections in any order, so a could dial b once more, and would rightly report that.
+	listeners := b.host.Network().(*swarm.Swarm)
+	listeners.ListenClose(listeners.ListenAddresses()...)
 	if err := b.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -67,6 +74,20 @@ func TestAPeerThatEndsIsReportedOnceAndFoundAgainWithAnotherPort(t *testing.T) {
 	defer a.mu.Unlock()
 	if fmt.Sprint(a.events) != "[true false true]" {
 		t.Fatalf("want OnPeer with up, down, up, got %v", a.events)
+	}
+}
+
+func TestALateEventOfALostConnectionKeepsTheNewLink(t *testing.T) {
+	t.Parallel()
+	a := start(t, nil)
+	b := connect(t, a)
+	waitConnected(t, a, b)
+	l := a.link(b.ID())
+
+	a.connectionChanged(event.EvtPeerConnectednessChanged{Peer: b.ID(), Connectedness: network.NotConnected})
+
+	if l.ctx.Err() != nil {
+		t.Fatal("the link of a connected peer has ended")
 	}
 }
 

@@ -250,12 +250,17 @@ func (n *Network) close() (err error) {
 func (n *Network) watchConnections(changes event.Subscription) {
 	defer context.AfterFunc(n.ctx, func() { _ = changes.Close() })()
 	for change := range changes.Out() {
-		c := change.(event.EvtPeerConnectednessChanged)
-		if c.Connectedness == network.Connected {
-			n.ensureLink(c.Peer)
-		} else if l := n.link(c.Peer); l != nil {
-			l.cancel()
-		}
+		n.connectionChanged(change.(event.EvtPeerConnectednessChanged))
+	}
+}
+
+// connectionChanged makes or ends the link of a peer. The event of a lost connection can arrive after the peer has
+// connected again, and must not end the new link.
+func (n *Network) connectionChanged(c event.EvtPeerConnectednessChanged) {
+	if c.Connectedness == network.Connected {
+		n.ensureLink(c.Peer)
+	} else if l := n.link(c.Peer); l != nil && !n.isConnected(c.Peer) {
+		l.cancel()
 	}
 }
 
