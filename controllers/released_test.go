@@ -47,3 +47,17 @@ func TestTheVersionsInAStatusOfRelease080AreRead(t *testing.T) {
 			got.OperatorVersion, got.NodeVersions, nodeVersions(got.Validators))
 	}
 }
+
+// The operator of release 0.9.0 has written these annotations on a platform that adds a mirror to each image. Never change them.
+func TestTheDeclaredImageOfRelease090IsRead(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("testdata/0.9.0/statefulset-annotations.json")
+	require.NoError(t, err)
+	set := &appsv1.StatefulSet{}
+	require.NoError(t, yaml.UnmarshalStrict(text, &set.Annotations))
+
+	images, inputs := desired.DeclaredImagesOf(set), set.Annotations[desired.PodInputsAnnotation]
+	if images[inputs] != "posnet:v1" {
+		t.Errorf("got the images %v, want posnet:v1 for the template %q", images, inputs)
+	}
+}

@@ -18,6 +18,7 @@ RELEASED=(
   "05f9aeea22643eedacddb451de2153dd1c2c05d4 0.6.0"
   "aec271ad2581df78e3a179d0f15c459a94e5e4ff 0.7.0"
   "d68f89cca07811805c43e51726c768c3c84819e4 0.8.0"
+  "8ebbd9de87e03390d1ebbb8f277d77bd655d1135 0.9.0"
 )
 
 use_build_flags # the first releases have other flags, and would compile their dependencies again

@@ -121,3 +121,24 @@ func TestTheWarningsAndTheControlTotalOfRelease070Open(t *testing.T) {
 		}
 	}
 }
+
+// A desk of release 0.9.0 has paid one run, whose file has the unused columns Status and Note. Never change it.
+func TestTheUnusedColumnsOfRelease090Open(t *testing.T) {
+	t.Parallel()
+	s := openReleased(t, "testdata/0.9.0")
+	ids, err := s.IDs()
+	require.NoError(t, err)
+
+	for file, want := range map[store.Unused][]string{
+		store.UnusedColumns: {
+			"Status, Note: the desk shows the values below each row",
+			"Status: Open, 2 rows, 8.00; on hold, in hospital, 1 row, 1.00",
+			"Note: urgent, 1 row, 3.00; paid by check, 1 row, 1.00; (empty), 1 row, 5.00",
+		},
+		store.UnusedByRow: {"Status: Open · Note: urgent", "Status: on hold, in hospital · Note: paid by check", "Status: Open"},
+	} {
+		if got := s.ReadUnused(ids[0], file); !slices.Equal(got, want) {
+			t.Errorf("%s has the lines %q, want %q", file, got, want)
+		}
+	}
+}
