@@ -16,8 +16,6 @@ const (
 	forever        = 60 * minute
 )
 
-func kill(s *sim.Simulation) { s.After(failsAt, func() { s.Nodes[0].Stop(forever) }) }
-
 func freeze(duration uint64) func(*sim.Simulation) {
 	return func(s *sim.Simulation) { s.After(failsAt, func() { s.Nodes[0].Freeze(duration) }) }
 }
@@ -83,26 +81,6 @@ func keepsItsTurns(t *testing.T, got, other *outageFigures) {
 	if got.forged == 0 || 10*got.forged*other.turns < 8*other.forged*got.turns {
 		t.Errorf("it forged in %d of %d turns, against %d of %d", got.forged, got.turns, other.forged, other.turns)
 	}
-}
-
-func TestOutageOfOneValidatorDoesNotDelayPayments(t *testing.T) {
-	t.Parallel()
-	o := outage{from: afterFirstWait, to: 15 * second}
-	healthy := o.run(t)
-
-	for _, o.plan = range []func(*sim.Simulation){kill, freeze(forever)} {
-		got := o.run(t)
-		atMost(t, 50, got, 150, healthy)
-		atMost(t, 99, got, 400, healthy)
-	}
-
-	o.to = failsAt + 24*second
-	o.plan = func(s *sim.Simulation) {
-		for i, n := range s.Nodes {
-			s.After(failsAt+uint64(i)*6*second, func() { n.Stop(4 * second) })
-		}
-	}
-	atMost(t, 50, o.run(t), 150, healthy)
 }
 
 func TestOutageCostsNoHonestValidatorItsTurns(t *testing.T) {
@@ -171,7 +149,7 @@ func TestOutageIsNoSlowerBesideNodesThatWait(t *testing.T) {
 	longPrecommit.PrecommitTimeout = 2 * longPrecommit.ProposeTimeout
 
 	for _, params := range []*chain.Params{paramsWithoutFee(), longPrecommit} {
-		o := outage{plan: kill, params: params, from: afterFirstWait, to: 40 * second}
+		o := outage{plan: die(0), params: params, from: afterFirstWait, to: 40 * second}
 		before := o.withoutSkipping().run(t)
 		for _, o.waiting = range [][]int{{1}, {1, 2}} {
 			got := o.run(t)

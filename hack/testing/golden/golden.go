@@ -13,6 +13,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
+// Updating reports whether the files are rewritten. A test that tolerates small differences then passes its exact output.
+func Updating() bool { return *update }
+
 // maxLines is the number of lines that a failure shows of each side.
 const maxLines = 20
 

@@ -1,0 +1,182 @@
+//go:build !race || full
+
+package sim_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/sim"
+	"github.com/posnet/posnet/node/sim/disk"
+)
+
+// The times between which a scene is measured, unless it has its own. The first waits are over by then.
+const (
+	settled  = 15 * second
+	sceneEnd = settled + 30*second
+)
+
+// The one-way delays between the validators of a scene.
+const (
+	near  = 2
+	apart = 40
+)
+
+// scene is a row of the table in testdata/scenes.txt. Its chain has the default settings, equal stakes, 20 payments a
+// second, and disks that take a millisecond for a sync.
+type scene struct {
+	name string
+	outage
+
+	sizes   []int // the numbers of validators for which it exists; nil: four and seven
+	inShort bool  // it is near, and has the fewest of these
+}
+
+var scenes = []scene{
+	{name: "healthy"},
+	{name: "one dies", outage: outage{plan: die(0), from: failsAt}},
+	{name: "one is dead", outage: outage{plan: die(0)}},
+	{name: "one is frozen", outage: outage{plan: freeze(forever)}},
+	{name: "one has syncs of 30 ms", outage: outage{plan: slowDisk}},
+	{name: "one has syncs of 150 ms", outage: outage{plan: slowDisks(150, 0)}},
+	{name: "one has a round trip of 600 ms", outage: outage{plan: farAway(300)}},
+	{name: "one trails", outage: outage{plan: trail(0)}},
+	{name: "one catches up slowly", outage: outage{plan: catchUpSlowly}},
+	{name: "one shuts down", outage: outage{plan: shutDown(0), from: failsAt}},
+	{name: "all restart in turn", outage: outage{plan: restartInTurn(0), from: failsAt}},
+
+	{name: "one is dead, one is slow", outage: outage{plan: together(slowDisk, die(1))}},
+	{name: "one catches up slowly, one dies", outage: outage{plan: together(catchUpSlowly, later(settled, die(1)))}},
+	{name: "two are dead", outage: outage{plan: die(0, 1)}, sizes: []int{7}},
+	{name: "two shut down", outage: outage{plan: shutDown(0, 1), from: failsAt}, sizes: []int{7}},
+	{name: "two trail", outage: outage{plan: trail(0, 1)}, sizes: []int{7}},
+	{name: "two are slow", outage: outage{plan: slowDisks(30, 0, 1)}},
+	{name: "one is dead, one trails", outage: outage{plan: together(die(0), trail(1))}, sizes: []int{7}},
+	{name: "one is dead, the others restart", outage: outage{plan: together(die(0), restartInTurn(1)), from: failsAt}, sizes: []int{7}},
+
+	{name: "one is dead for 15 min", outage: longAfter(15*minute, die(0))},
+	{name: "one trails for 15 min", outage: longAfter(15*minute, trail(0))},
+	{name: "two are dead for 15 min", outage: longAfter(15*minute, die(0, 1)), sizes: []int{7}},
+	{name: "one is dead at the periodic wait", outage: longAfter(10*minute-5*second, die(0))},
+}
+
+// allScenes returns each scene for each number of validators and each distance.
+func allScenes() (all []scene) {
+	for _, validators := range []int{4, 7} {
+		for _, link := range []uint64{near, apart} {
+			for _, s := range scenes {
+				if s.sizes == nil {
+					s.sizes = []int{4, 7}
+				}
+				if slices.Contains(s.sizes, validators) {
+					all = append(all, s.with(validators, link))
+				}
+			}
+		}
+	}
+	return all
+}
+
+func (s scene) with(validators int, link uint64) scene {
+	s.validators, s.link = validators, link
+	s.name = fmt.Sprintf("%d at %d ms: %s", validators, link, s.name)
+	s.inShort = validators == s.sizes[0] && link == near
+	s.from, s.to = cmp.Or(s.from, settled), cmp.Or(s.to, sceneEnd)
+
+	if s.plan == nil {
+		s.plan = together()
+	}
+	s.plan = together(allDisksTake(1), s.plan)
+	return s
+}
+
+// longAfter measures a plan from some time on. Until shortly before, the chain is idle, which is quick to simulate.
+func longAfter(from uint64, plan func(*sim.Simulation)) outage {
+	return outage{plan: plan, idleUntil: from - settled, from: from, to: from + sceneEnd - settled}
+}
+
+// later delays a plan, whose failure then happens at that time.
+func later(at uint64, plan func(*sim.Simulation)) func(*sim.Simulation) {
+	return func(s *sim.Simulation) { s.After(at-failsAt, func() { plan(s) }) }
+}
+
+// strike is a plan that does something to some validators at failsAt.
+func strike(validators []int, hit func(*sim.Node)) func(*sim.Simulation) {
+	return func(s *sim.Simulation) {
+		for _, i := range validators {
+			s.After(failsAt, func() { hit(s.Nodes[i]) })
+		}
+	}
+}
+
+// die makes machines vanish, so that their connections stay open.
+func die(validators ...int) func(*sim.Simulation) {
+	return strike(validators, func(n *sim.Node) { n.Crash(disk.All(), forever) })
+}
+
+func shutDown(validators ...int) func(*sim.Simulation) {
+	return strike(validators, func(n *sim.Node) { n.Stop(forever) })
+}
+
+// restartInTurn stops each validator from the first on for two seconds, as a rollout does.
+func restartInTurn(first int) func(*sim.Simulation) {
+	return func(s *sim.Simulation) {
+		for i, n := range s.Nodes[first:] {
+			s.After(failsAt+uint64(i)*4*second, func() { n.Stop(2 * second) })
+		}
+	}
+}
+
+// trail reboots validators, which then cannot get the blocks that they have missed.
+func trail(validators ...int) func(*sim.Simulation) {
+	return strike(validators, func(n *sim.Node) {
+		n.Crash(disk.All(), 8*second)
+		n.OnFetch(func(f *sim.Fetch) {
+			if f.To == n {
+				f.Blocks, f.Err = nil, errors.New("the blocks are pruned")
+			}
+		})
+	})
+}
+
+// catchUpSlowly reboots the first validator, which then gets two blocks in a tenth of a second.
+var catchUpSlowly = strike([]int{0}, func(n *sim.Node) {
+	n.Crash(disk.All(), 8*second)
+	n.OnFetch(func(f *sim.Fetch) {
+		if f.To == n {
+			f.Blocks, f.Delay = f.Blocks[:min(len(f.Blocks), 2)], 100
+		}
+	})
+})
+
+func slowDisks(ms uint64, validators ...int) func(*sim.Simulation) {
+	return func(s *sim.Simulation) {
+		for _, i := range validators {
+			delaySyncs(s.Nodes[i], ms)
+		}
+	}
+}
+
+// farAway makes all that the first validator sends and receives take so long.
+func farAway(oneWay uint64) func(*sim.Simulation) {
+	return func(s *sim.Simulation) {
+		isFar := func(a, b *sim.Node) bool { return a.Index == 0 || b.Index == 0 }
+		s.OnSend(func(m *sim.Message) {
+			if isFar(m.From, m.To) {
+				m.Delay = oneWay
+			}
+		})
+		s.OnGossip(func(g *sim.Gossip) {
+			if isFar(g.From, g.To) {
+				g.Delay = oneWay
+			}
+		})
+		s.OnFetch(func(f *sim.Fetch) {
+			if isFar(f.By, f.To) {
+				f.Delay = 2 * oneWay
+			}
+		})
+	}
+}
