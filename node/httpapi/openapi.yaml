@@ -1860,8 +1860,18 @@ components:
         syncTarget: {type: integer, format: int64, x-go-type: uint64, description: The highest height it knows to be certified.}
         validators: {type: integer}
         totalStake: {$ref: "#/components/schemas/Amount"}
-        onlineStake: {$ref: "#/components/schemas/Amount"}
-        faultTolerant: {type: boolean, description: The heaviest online validator could stop and the chain would continue.}
+        onlineStake: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The stake of the members that can vote: this node hears them, and they are not behind."}
+        trailingStake:
+          allOf: [{$ref: "#/components/schemas/Amount"}]
+          x-go-type-skip-optional-pointer: true
+          description: >-
+            The stake of the members that this node hears, but that are too far behind to vote. It is not part of `onlineStake`.
+            Absent if it is 0, and from nodes up to 0.9.0.
+        faultTolerant:
+          type: boolean
+          description: >-
+            The heaviest online validator could stop and the chain would continue. A validator that is behind is no spare, and
+            a node that is behind itself says false.
         peers: {type: integer}
         mempool: {$ref: "#/components/schemas/MempoolSize"}
         idle: {type: boolean, description: It waits for work; no block is due.}
@@ -2619,8 +2629,8 @@ components:
         stake: {$ref: "#/components/schemas/Amount"}
         share: {type: string, pattern: '^[0-9]{1,3}\.[0-9]{4}$', description: "Percent of the total, with four decimals.", example: "25.0000"}
         validators: {type: integer, minimum: 1, description: The number of its members.}
-        online: {type: integer, minimum: 0, description: The number of its members that are online.}
-        onlineStake: {$ref: "#/components/schemas/Amount"}
+        online: {type: integer, minimum: 0, description: The number of its members that are online. One that is behind does not count.}
+        onlineStake: {allOf: [{$ref: "#/components/schemas/Amount"}], description: The stake of those members.}
     Validator:
       type: object
       description: A registered validator.
@@ -2634,7 +2644,13 @@ components:
         vrfKey: {$ref: "#/components/schemas/PublicKey"}
         peerKey: {$ref: "#/components/schemas/PublicKey"}
         peerID: {type: string}
-        online: {type: boolean, description: "This node has heard a message signed by it lately; outside of the set: its node is connected to this one."}
+        online: {type: boolean, description: "It can vote: this node has heard it lately, and it is not behind. Outside of the set: its node is connected to this one."}
+        trailing:
+          type: boolean
+          x-go-type-skip-optional-pointer: true
+          description: >-
+            It is a member whose node is heard, but is too far behind to vote. Never true together with `online`. Absent if
+            false, and from nodes up to 0.9.0, which report such a member as online.
         forged: {type: integer, format: int64, x-go-type: uint64, description: Blocks it forged.}
         jailed: {type: boolean, description: It contradicted itself and is shut out.}
         jailedAt: {type: integer, format: int64, x-go-type: uint64, x-go-type-skip-optional-pointer: true, description: The height at which it was jailed; absent if it is not.}

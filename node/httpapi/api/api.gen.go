@@ -784,8 +784,10 @@ type Owner struct {
 	// Name Empty for the members without a claim that this node knows.
 	Name string `json:"name"`
 
-	// Online The number of its members that are online.
-	Online      int    `json:"online"`
+	// Online The number of its members that are online. One that is behind does not count.
+	Online int `json:"online"`
+
+	// OnlineStake The stake of those members.
 	OnlineStake Amount `json:"onlineStake"`
 
 	// Share Percent of the total, with four decimals.
@@ -1053,7 +1055,7 @@ type Status struct {
 	CatchingUp bool   `json:"catchingUp"`
 	ChainID    string `json:"chainID"`
 
-	// FaultTolerant The heaviest online validator could stop and the chain would continue.
+	// FaultTolerant The heaviest online validator could stop and the chain would continue. A validator that is behind is no spare, and a node that is behind itself says false.
 	FaultTolerant bool `json:"faultTolerant"`
 	GenesisHash   Hash `json:"genesisHash"`
 
@@ -1064,9 +1066,11 @@ type Status struct {
 	Idle bool `json:"idle"`
 
 	// Losses The recoveries in the node's blocks that have accepted a loss, oldest first. Absent if there is none.
-	Losses      Losses      `json:"losses,omitempty"`
-	Mempool     MempoolSize `json:"mempool"`
-	OnlineStake Amount      `json:"onlineStake"`
+	Losses  Losses      `json:"losses,omitempty"`
+	Mempool MempoolSize `json:"mempool"`
+
+	// OnlineStake The stake of the members that can vote: this node hears them, and they are not behind.
+	OnlineStake Amount `json:"onlineStake"`
 
 	// Owners The members of the set by the owner that they claim, largest stake first. Absent if no member claims an owner.
 	Owners Owners `json:"owners,omitempty"`
@@ -1087,7 +1091,10 @@ type Status struct {
 	// SyncTarget The highest height it knows to be certified.
 	SyncTarget uint64 `json:"syncTarget"`
 	TotalStake Amount `json:"totalStake"`
-	Validators int    `json:"validators"`
+
+	// TrailingStake The stake of the members that this node hears, but that are too far behind to vote. It is not part of `onlineStake`. Absent if it is 0, and from nodes up to 0.9.0.
+	TrailingStake Amount `json:"trailingStake,omitempty"`
+	Validators    int    `json:"validators"`
 
 	// Version Of the node's program. Absent from older nodes.
 	Version string `json:"version,omitempty"`
@@ -1286,7 +1293,7 @@ type Validator struct {
 	// Example: set_full
 	NoteCode string `json:"noteCode,omitempty"`
 
-	// Online This node has heard a message signed by it lately; outside of the set: its node is connected to this one.
+	// Online It can vote: this node has heard it lately, and it is not behind. Outside of the set: its node is connected to this one.
 	Online bool `json:"online"`
 
 	// Owner The owner that its node last claimed (`--owner`); the chain does not check it. Absent if this node knows no claim.
@@ -1303,8 +1310,11 @@ type Validator struct {
 	Shares Amount `json:"shares,omitempty"`
 
 	// Stake In the set of this height; 0 if it is not a member.
-	Stake  Amount    `json:"stake"`
-	VrfKey PublicKey `json:"vrfKey"`
+	Stake Amount `json:"stake"`
+
+	// Trailing It is a member whose node is heard, but is too far behind to vote. Never true together with `online`. Absent if false, and from nodes up to 0.9.0, which report such a member as online.
+	Trailing bool      `json:"trailing,omitempty"`
+	VrfKey   PublicKey `json:"vrfKey"`
 }
 
 // ValidatorKeys defines model for ValidatorKeys.

@@ -24,11 +24,10 @@ func (s *Status) Delay() string {
 		return "it waits for the end of a recovery: " + DescribeSkip(s.Height, s.Recovery.EmptyBlocksLeft)
 	}
 
-	hearsQuorum := s.OnlineStake > 2*(s.TotalStake-s.OnlineStake)
-	if message := s.warning(WarningRecoveryDiffers); message != "" && !hearsQuorum {
+	if message := s.warning(WarningRecoveryDiffers); message != "" && !s.HearsQuorum() {
 		return "it waits at a node that hears no quorum: " + message
 	}
-	if s.Privacy != nil && !hearsQuorum {
+	if s.Privacy != nil && !s.HearsQuorum() {
 		return "it waits at a private node, which passes it on only when it hears a quorum of validators"
 	}
 	return ""
