@@ -127,6 +127,7 @@ func TestADrainWaitsForTheAbsentValidatorOfAnotherOwner(t *testing.T) {
 	}{
 		{"votes", 1, func(*chainclient.Validator) {}},
 		{"is about to leave", 0, func(v *chainclient.Validator) { v.NoteCode = api.NoteLeaves }},
+		{"is behind", 0, func(v *chainclient.Validator) { v.Online, v.Trailing = false, true }},
 		{"has left", 0, func(v *chainclient.Validator) { v.Stake, v.Online, v.Missed = 0, false, 1000 }},
 		{"enters", 0, func(v *chainclient.Validator) { v.Stake = 0 }},
 		{"enters behind a relay", 0, func(v *chainclient.Validator) {

@@ -50,6 +50,7 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		Height:     o.Chain.Status.Height,
 		TotalStake: o.Chain.Validators.TotalStake,
 		Online:     o.Validators().Online(),
+		Behind:     o.Liveness().Behind(),
 		Topology:   peeringInput(o).Topology(),
 		Halted:     o.Chain.Halted,
 		Advice:     o.Liveness().QuorumAdvice(),

@@ -102,6 +102,8 @@ type fakeCluster struct {
 	missesTurns bool           // the ledger counts the turns of validators that are offline, towards absentLimit
 	unready     map[int32]bool // pods that fail their readiness probe although their nodes answer
 
+	trailing []chain.Address // members that the nodes hear, and report as too far behind to vote
+
 	paidAt  uint64         // the height of the last block with a transaction
 	brought map[int32]disk // the keys in spec.validators.keysSecretRef, by ordinal
 

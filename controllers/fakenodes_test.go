@@ -119,6 +119,9 @@ func (w *fakeCluster) online(genesis chain.Hash) map[chain.Address]bool {
 			online[d.account.Public()] = true
 		}
 	}
+	for _, a := range w.trailing {
+		online[a] = false
+	}
 	return online
 }
 
@@ -134,7 +137,9 @@ func (w *fakeCluster) Validators(_ context.Context, host, _ string) (chainclient
 		v.Validators = slices.DeleteFunc(v.Validators, func(one chainclient.Validator) bool { return one.Stake == 0 })
 	}
 	for i := range v.Validators {
-		v.Validators[i].Online = online[v.Validators[i].Address]
+		one := &v.Validators[i]
+		one.Online = online[one.Address]
+		one.Trailing = one.Stake > 0 && slices.Contains(w.trailing, one.Address)
 	}
 	v.Owners = w.owners(v.Validators)
 	return v, nil
@@ -150,6 +155,9 @@ func (w *fakeCluster) Status(ctx context.Context, host, token string) (chainclie
 	for _, one := range v.Validators {
 		if one.Online {
 			s.OnlineStake += api.Units(one.Stake)
+		}
+		if one.Trailing {
+			s.TrailingStake += api.Units(one.Stake)
 		}
 	}
 	return s, nil

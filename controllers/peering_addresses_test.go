@@ -130,6 +130,14 @@ func TestAnAddressThatOthersDoNotKnowIsReported(t *testing.T) {
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonAddressChanged,
 		"validator 0 moved from globex.example:30000 to globex.example:32000")
 
+	// An owner that is behind is connected, and learns the address.
+	w.trailing = append(w.trailing, w.others[0].account.Public())
+	w.rounds(r, 2)
+	if c := w.condition(v1alpha1.ConditionDegraded); c.Reason == v1alpha1.ReasonAddressChanged {
+		t.Errorf("the network counts as cut off: %s", c.Message)
+	}
+
+	w.trailing = nil
 	setAway(false)
 	w.wantRest(r)
 	w.wantHealthy()

@@ -154,6 +154,17 @@ func TestAValidatorIsResumedAboveTheBlocksThatItsNodeLacks(t *testing.T) {
 	}
 }
 
+func TestAValidatorIsResumedWhileOthersAreBehind(t *testing.T) {
+	t.Parallel()
+	w := newBroughtKeys(t)
+	w.loseVolume(true)
+	w.trailing = append(w.trailing, w.validatorOf(0), w.validatorOf(1))
+	w.runFor(w.r, 3, 0)
+	if w.permission() == "" {
+		t.Error("it gets no permission, although its node hears a quorum")
+	}
+}
+
 func TestAValidatorIsResumedOnlyIfItsPreviousProcessHasEnded(t *testing.T) {
 	t.Parallel()
 	byForce := func(ready corev1.ConditionStatus, taints ...corev1.Taint) func(*broughtKeys) {

@@ -15,11 +15,14 @@ import (
 func TestNoChangeOfStakeCountsOnKeysThatAreAboutToBeLost(t *testing.T) {
 	t.Parallel()
 	for name, x := range map[string]struct {
-		podEnds bool
-		change  func(*v1alpha1.ValidatorsSpec)
+		podEnds, isBehind bool
+		change            func(*v1alpha1.ValidatorsSpec)
 	}{
-		"scaling down during a reset": {true, func(v *v1alpha1.ValidatorsSpec) { v.Replicas = new(int32(2)) }},
-		"more stake for a pod whose claim is deleted": {false, func(v *v1alpha1.ValidatorsSpec) {
+		"scaling down during a reset": {true, false, func(v *v1alpha1.ValidatorsSpec) { v.Replicas = new(int32(2)) }},
+		"more stake for a pod whose claim is deleted": {false, false, func(v *v1alpha1.ValidatorsSpec) {
+			v.Overrides = []v1alpha1.StakeOverride{{Ordinal: 1, Stake: "5000"}}
+		}},
+		"more stake for such a pod while it is behind": {false, true, func(v *v1alpha1.ValidatorsSpec) {
 			v.Overrides = []v1alpha1.StakeOverride{{Ordinal: 1, Stake: "5000"}}
 		}},
 	} {
@@ -29,6 +32,9 @@ func TestNoChangeOfStakeCountsOnKeysThatAreAboutToBeLost(t *testing.T) {
 			r := w.operator()
 			w.untilReady(r)
 
+			if x.isBehind {
+				w.trailing = append(w.trailing, w.validatorOf(1))
+			}
 			w.deleteClaimInUse(1)
 			if x.podEnds {
 				pod := &corev1.Pod{}

@@ -154,15 +154,21 @@ type Validator struct {
 	Shares  uint64 // that Bonded consists of; more than it once a part was burnt
 	Missed  uint64 // its consecutive missed turns to forge
 	Owner   string // the name that its node claims; empty if it claims none
-	Online  bool
-	Jailed  bool // it has signed conflicting messages, and has not entered the set since
-	Barred  bool // it may not enter the set until a decision admits it
+	Online  bool   // it can vote
+	Jailed  bool   // it has signed conflicting messages, and has not entered the set since
+	Barred  bool   // it may not enter the set until a decision admits it
+
+	// Trailing is set for a member whose node is heard, but is too far behind to vote. It is not Online.
+	Trailing bool
 
 	// NoteCode is why it is not in the set, or is about to leave it, such as [api.NoteJoins]; otherwise empty.
 	NoteCode string
 	// Note says the same to a person. Its words may change, so no decision depends on them.
 	Note string
 }
+
+// Present reports whether its node is there, even if it is behind. Such a validator is not lost.
+func (v Validator) Present() bool { return v.Online || v.Trailing }
 
 // Validators are the registered validators, at most [api.MaxValidators]. Their stakes sum to TotalStake, at most [chain.MaxSupply].
 type Validators struct {
@@ -199,7 +205,7 @@ func validatorOf(v *api.Validator) *Validator {
 	released.AddCodes(v)
 	return &Validator{
 		Address: v.Address, Stake: uint64(v.Stake), Bonded: uint64(v.Bonded), Shares: uint64(v.Shares), Missed: v.Missed,
-		Owner: clip(v.Owner, maxOwnerName), Online: v.Online, Jailed: v.Jailed, Barred: v.Barred,
+		Owner: clip(v.Owner, maxOwnerName), Online: v.Online, Trailing: v.Trailing, Jailed: v.Jailed, Barred: v.Barred,
 		NoteCode: clip(v.NoteCode, 64), Note: clip(v.Note, 256),
 	}
 }

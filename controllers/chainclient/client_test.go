@@ -238,6 +238,12 @@ func TestReportsAreReadAsTheAPIWritesThem(t *testing.T) {
 	if err != nil || len(v.Validators) != 2 || v.TotalStake != 20 || v.Validators[0].Bonded != 12 || !v.Validators[1].Online {
 		t.Errorf("validators %+v, error %v; the total is added up here, not believed", v, err)
 	}
+	behind := serve(t, "/validators", func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintf(w, `{"validators":[%s]}`, strings.Replace(one, `"online":true`, `"online":false,"trailing":true`, 1))
+	})
+	if all, err := chainclient.New(time.Minute).Validators(t.Context(), behind, ""); err != nil || !all.Validators[0].Present() {
+		t.Errorf("a validator that is behind is read as %+v, error %v", all, err)
+	}
 	many := serve(t, "/validators", func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = fmt.Fprintf(w, `{"height":7,"validators":[%s%s]}`, one, strings.Repeat(","+one, api.MaxValidators-1))
 	})

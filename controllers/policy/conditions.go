@@ -45,7 +45,9 @@ type ChainView struct {
 	TotalStake uint64
 	// Online are the validators that vote.
 	Online []Online
-	// Topology is where they run, and how they reach each other.
+	// Behind names the members that run, but are too far behind to vote.
+	Behind []string
+	// Topology is where the validators run, and how they reach each other.
 	Topology Topology
 	// Halted: work has been due for longer than any round should take, without a block.
 	Halted bool
@@ -226,6 +228,7 @@ func available(f Facts) metav1.Condition {
 	voting, total := VotingStake(f.Chain.Online), f.Chain.TotalStake
 	short := fmt.Sprintf("validators with %s of %s POS are online, and a quorum needs more than 2/3",
 		chain.FormatPOS(voting), chain.FormatPOS(total))
+	short += FirstOf(f.Chain.Behind, 2, ", ", "; too far behind to vote: %s")
 	if f.Chain.Advice != "" {
 		short += "; " + f.Chain.Advice // before what the pods say, since a long message is cut off
 	}

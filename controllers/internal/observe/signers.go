@@ -13,7 +13,6 @@ import (
 
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/view"
-	"github.com/posnet/posnet/controllers/policy"
 )
 
 const (
@@ -95,7 +94,7 @@ func (r *Reader) currentHeight(ctx context.Context, o *view.Observation, v *view
 		recordFailure(o, "the chain's status from "+v.Pod.Name, err)
 		return 0
 	}
-	if status.CatchingUp || !policy.Quorum(uint64(status.OnlineStake), uint64(status.TotalStake)) {
+	if status.CatchingUp || !status.HearsQuorum() {
 		return 0
 	}
 

@@ -43,10 +43,10 @@ func (k KnownAddresses) port(ordinal int32) int32 {
 	return int32(port)
 }
 
-// cutOff reports whether the chain has validators of other owners, and none of them is online.
+// cutOff reports whether the chain has validators of other owners, and none of them is heard.
 func (in *Input) cutOff() bool {
 	others := in.Validators.Others()
-	return len(others) > 0 && !slices.ContainsFunc(others, func(v chainclient.Validator) bool { return v.Online })
+	return len(others) > 0 && !slices.ContainsFunc(others, chainclient.Validator.Present)
 }
 
 // applyPeeringService applies the Service of a pod. Unless the spec fixes its node port, it asks for knownPort, and

@@ -11,10 +11,11 @@ import (
 // A validator whose volume claim was deleted votes until its pod has ended, and nodes report it as online for some
 // seconds more. A change that counted on its vote could leave a third of the stake with keys that no longer exist.
 
-// endingVoters are the ordinals of the validators that are still online although their keys are about to be lost.
+// endingVoters are the ordinals of the validators that still run although their keys are about to be lost. One that is
+// behind may vote again at any moment.
 func (in *Input) endingVoters() (ordinals []int32) {
 	for _, record := range in.History {
-		if !record.Lost && in.Validators.Get(record.Address).Online && in.losesVolume(record.Ordinal) {
+		if !record.Lost && in.Validators.Get(record.Address).Present() && in.losesVolume(record.Ordinal) {
 			ordinals = append(ordinals, record.Ordinal)
 		}
 	}

@@ -19,7 +19,7 @@ func (vs *Validators) Absentees() []chainclient.Validator {
 	list := lists.Filter(vs.Chain.Validators.Validators, func(v chainclient.Validator) bool {
 		// Another owner may have staked to a node that has never run. Entering resets the missed turns, and until
 		// it is a member, only a direct peer counts as online.
-		hasRun := v.Missed > 0 || v.Online || v.NoteCode == api.NoteJoins
+		hasRun := v.Missed > 0 || v.Present() || v.NoteCode == api.NoteJoins
 		return foreign[v.Address] && hasRun && vs.canEnter(&v)
 	})
 	for _, ordinal := range vs.ExpectedVoters() {

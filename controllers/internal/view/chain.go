@@ -23,15 +23,16 @@ type Chain struct {
 	Halted     bool      // work is due and the height does not change
 }
 
-// SeesQuorum reports whether the validators that the node reports as online have a quorum.
+// SeesQuorum reports whether the validators that the node hears have a quorum. Those that are behind count, so the
+// chain may have halted nevertheless.
 func (c *Chain) SeesQuorum() bool {
-	var online uint64
+	var present uint64
 	for _, v := range c.Validators.Validators {
-		if v.Online {
-			online += v.Stake
+		if v.Present() {
+			present += v.Stake
 		}
 	}
-	return policy.Quorum(online, c.Validators.TotalStake)
+	return policy.Quorum(present, c.Validators.TotalStake)
 }
 
 // UnchangedBonds are the treasury's bonds with the members of the set.

@@ -45,7 +45,7 @@ func (o *Observation) Liveness() *Liveness {
 }
 
 // missingForQuorum lists the members of the set that are gone, if the others have no quorum. A pod that has its keys
-// and its votes is not gone, even if it waits for the others.
+// and its votes is not gone, even if it waits for the others. Nor is a validator that is behind.
 func (l *Liveness) missingForQuorum() (missing []recovering.Validator) {
 	if l.chain == nil || l.chain.Status.Height == 0 {
 		return nil
@@ -54,7 +54,7 @@ func (l *Liveness) missingForQuorum() (missing []recovering.Validator) {
 	var present uint64
 	for _, one := range l.chain.Validators.Validators {
 		own := lists.Find(l.Pods, func(v *Pod) bool { return v.Node != nil && v.Node.Address == one.Address })
-		isPresent := one.Online
+		isPresent := one.Present()
 		if own != nil {
 			isPresent = !own.InState(api.StateStopped) && !own.AwaitsChain()
 		}
@@ -68,6 +68,19 @@ func (l *Liveness) missingForQuorum() (missing []recovering.Validator) {
 		return nil
 	}
 	return missing
+}
+
+// Behind names the members of the set, of any owner, that are too far behind to vote.
+func (l *Liveness) Behind() (names []string) {
+	if l.chain == nil {
+		return nil
+	}
+	for _, one := range l.chain.Validators.Validators {
+		if one.Trailing {
+			names = append(names, l.validators.Describe(one.Address).String())
+		}
+	}
+	return names
 }
 
 // QuorumAdvice names the validators that the quorum lacks, and the remedy. It is empty if a recovery cannot help, or is

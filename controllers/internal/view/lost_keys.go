@@ -54,7 +54,7 @@ func (l *Liveness) DiagnoseLostKeys() (found problem.List) {
 }
 
 // keysForQuorum reports whether the validators that can still sign have a quorum: those of the pods and of other
-// owners, or all that are online.
+// owners, or all that a node hears.
 func (l *Liveness) keysForQuorum() bool {
 	if l.chain == nil {
 		return true // not known
@@ -68,7 +68,7 @@ func (l *Liveness) keysForQuorum() bool {
 			held += one.Stake
 		}
 	}
-	return policy.Quorum(max(held, uint64(l.chain.Status.OnlineStake)), l.chain.Validators.TotalStake)
+	return policy.Quorum(held, l.chain.Validators.TotalStake) || l.chain.Status.HearsQuorum()
 }
 
 // lostKeys reports whether a pod runs in place of a validator, with other keys that have no stake.

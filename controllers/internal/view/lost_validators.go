@@ -70,5 +70,5 @@ func (vs *Validators) HasDeadStake(a chain.Address) bool {
 	if vs.account != nil {
 		bond = vs.account.Bonds[a]
 	}
-	return bond > 0 || v.Stake > v.Bonded || v.Stake > 0 && !v.Online
+	return bond > 0 || v.Stake > v.Bonded || (v.Stake > 0 && !v.Present())
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/policy"
 )
 
 // ExpectsVote reports whether the network is Stable only while the pod of an ordinal votes: stake is declared for it,
@@ -39,6 +40,13 @@ func (vs *Validators) Votes(ordinal int32) bool {
 	return one.Stake > 0 && one.Online
 }
 
+// Trails reports whether a node reports the validator of an ordinal as too far behind to vote. Its own node may not
+// know that, and its pod may still be ready.
+func (vs *Validators) Trails(ordinal int32) bool {
+	a, _ := vs.Address(ordinal)
+	return vs.Get(a).Trailing
+}
+
 // Ready counts the pods that vote.
 func (vs *Validators) Ready() int {
 	return len(lists.Filter(vs.Pods, func(v *Pod) bool { return vs.Votes(v.Ordinal) }))
@@ -59,6 +67,8 @@ func (vs *Validators) KeptOut(ordinal int32) string {
 		return vs.WithAbsence(ordinal, cmp.Or(v.Message(), "its state is "+v.State()))
 	case vs.Chain == nil:
 		return "no node reports the validator set"
+	case one.Trailing:
+		return "it is in the set, but too far behind to vote"
 	case one.Stake > 0 && !one.Online:
 		return "it is in the set, but the other nodes report it as offline"
 	case one.Stake > 0:
@@ -74,7 +84,8 @@ func (vs *Validators) KeptOut(ordinal int32) string {
 	}
 
 	// The notes of nodes up to 0.8.0 promise that it joins by itself.
-	if vs.canEnter(&one) && !vs.Chain.SeesQuorum() {
+	quorumVotes := policy.Quorum(policy.VotingStake(vs.Online()), vs.Chain.Validators.TotalStake)
+	if vs.canEnter(&one) && !quorumVotes {
 		return "it cannot enter the validator set while the chain is halted"
 	}
 	return cmp.Or(one.Note, "it enters the validator set")

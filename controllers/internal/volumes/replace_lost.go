@@ -109,6 +109,8 @@ func (in *Input) whyChainNeeds(v *view.Pod, now time.Time) string {
 	switch {
 	case in.Validators.Get(address).Online:
 		return "the validator is still online"
+	case in.Validators.Get(address).Trailing:
+		return "the validator still runs, and is only behind"
 	case !policy.Quorum(policy.VotingStake(in.Validators.Online()), in.Chain.Validators.TotalStake):
 		return "the other validators have no quorum, so the chain may need its keys"
 	case in.Chain.Halted || now.Sub(in.Chain.Status.BlockTime.Time) >= recentBlockAge:

@@ -98,6 +98,9 @@ func (in *Input) rolloutFacts(target RolloutTarget, templates desired.Templates,
 		if int(v.Ordinal) < len(stake.Pods) {
 			pod.Stake = stake.Pods[v.Ordinal]
 		}
+		if in.Validators.Trails(v.Ordinal) {
+			pod.Voting, pod.Absent = false, true
+		}
 		if in.Liveness.StartedInHalt(v) || in.Restore.Active || in.Validators.Enters(v) {
 			pod.Failed = "" // no template would make it ready
 		}

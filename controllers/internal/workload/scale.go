@@ -116,7 +116,7 @@ func (in *Input) withoutLeavingVotes(s policy.StakeFacts) policy.StakeFacts {
 func (in *Input) votingOf(s policy.StakeFacts) []uint64 {
 	voting := make([]uint64, len(s.Pods))
 	for _, v := range in.Pods {
-		if int(v.Ordinal) < len(voting) && v.Voting() {
+		if int(v.Ordinal) < len(voting) && v.Voting() && !in.Validators.Trails(v.Ordinal) {
 			voting[v.Ordinal] = s.Pods[v.Ordinal]
 		}
 	}
@@ -130,7 +130,8 @@ func (in *Input) DisruptionStake(s policy.StakeFacts, replicas int32) policy.Sta
 	s.Pods = s.Pods[:replicas]
 	s.External += in.stakeOfSuccessors()
 	for _, v := range in.Pods {
-		if v.Ordinal < replicas && v.Ready() && v.Node != nil && !v.Participates() {
+		cannotVote := (v.Node != nil && !v.Participates()) || in.Validators.Trails(v.Ordinal)
+		if v.Ordinal < replicas && v.Ready() && cannotVote {
 			s.External += s.Pods[v.Ordinal]
 			s.Pods[v.Ordinal] = 0
 		}
