@@ -9,7 +9,7 @@ from typing import Any
 from .deadline import Deadline
 from .errors import OutcomeUnknown
 from .failures import Failure
-from .fields import MALFORMED, number
+from .fields import MALFORMED, hears_quorum, number
 from .memos import escape
 from .nodes import Nodes, Request
 
@@ -74,7 +74,7 @@ def _delay_in_status(json: Any) -> str:
         return f"it waits for the end of a recovery: {left} empty blocks are left"
 
     is_private = json.get("privacy") is not None
-    if is_private and 3 * number(json["onlineStake"]) <= 2 * number(json["totalStake"]):
+    if is_private and not hears_quorum(json):
         return "it waits at a private node, which passes it on only when it hears a quorum of validators"
     return ""
 

@@ -11,7 +11,7 @@ from . import arguments
 from .deadline import Deadline
 from .failover import read
 from .failures import Failure, Kind
-from .fields import MALFORMED, number, text
+from .fields import MALFORMED, hears_quorum, number, text
 from .nodes import WAIT, Answer, Nodes, Request
 from .records import Entry, Event
 
@@ -75,7 +75,7 @@ def _require_cursor(url: str, status: Any, cursor: str) -> None:
     """Raises Failure if a node is behind a cursor. Nodes of earlier releases report only that there are no events."""
     try:
         behind = number(status["height"]) < _height_before(cursor)
-        synced = not status["catchingUp"] and 3 * number(status["onlineStake"]) > 2 * number(status["totalStake"])
+        synced = not status["catchingUp"] and hears_quorum(status)
     except MALFORMED:
         raise Failure(Kind.TEMPORARY, "bad_answer", f"{url} sent a malformed status") from None
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 # What reading a document of the wrong shape raises.
 MALFORMED = (ValueError, LookupError, TypeError, AttributeError, RecursionError)
 
@@ -27,3 +29,9 @@ def text(value: object) -> str:
     if not isinstance(value, str) or not value:
         raise ValueError(f"{value!r} is empty or not a string")
     return value
+
+
+def hears_quorum(status: Any) -> bool:
+    """Reports whether the node of a status hears more than two thirds of the stake, including validators that are behind."""
+    heard = number(status["onlineStake"]) + number(status.get("trailingStake", 0))
+    return 3 * heard > 2 * number(status["totalStake"])

@@ -57,7 +57,7 @@ class Delays(test_names.Scene):
             "it waits for a recovery of the chain: why": {"warnings": [{"reason": "Recovering", "message": "why"}]},
             "it waits for the end of a recovery: 120 empty blocks are left": {"recovery": {"emptyBlocksLeft": 120}},
             "it waits at a private node, which passes it on only when it hears a quorum of validators": private,
-            "": {**private, "onlineStake": "3"},
+            "": {**private, "trailingStake": "1"},
         }.items():
             with self.subTest(reason), mock.patch.object(self.node, "read", functools.partial(read_with, status)):
                 self.assert_reason(reason, self.pay, ticket=True)

@@ -45,7 +45,7 @@ export function delayInOutcome({ delay, missingNonces }: Pick<api.Outcome, "dela
 
 /** The reason that a node with this status would give in an outcome, or "". */
 function delayInStatus(json: unknown): string {
-  const { warnings, recovery, catchingUp, privacy, onlineStake, totalStake } = json as api.Status;
+  const { warnings, recovery, catchingUp, privacy, onlineStake, trailingStake = "0", totalStake } = json as api.Status;
   const diskFull = warnings?.find(({ reason }) => reason === "DiskFull");
   if (diskFull) return printable(`it waits at a node whose disk is full: ${diskFull.message}`);
 
@@ -61,7 +61,8 @@ function delayInStatus(json: unknown): string {
   const left = recovery?.emptyBlocksLeft;
   if (left && !catchingUp) return printable(`it waits for the end of a recovery: ${left} empty blocks are left`);
 
-  const lacksQuorum = privacy && 3n * BigInt(onlineStake) <= 2n * BigInt(totalStake);
+  // A node also hears the validators that are too far behind to vote.
+  const lacksQuorum = privacy && 3n * (BigInt(onlineStake) + BigInt(trailingStake)) <= 2n * BigInt(totalStake);
   return lacksQuorum ? "it waits at a private node, which passes it on only when it hears a quorum of validators" : "";
 }
 

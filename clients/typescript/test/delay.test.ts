@@ -80,3 +80,13 @@ for (const [reason, status] of Object.entries({
     assert.deepEqual(chain.sent, []);
   });
 }
+
+test("a private node hears the validators that are behind", async (t) => {
+  const chain = new FakeChain(t);
+  chain.pending = [payment("wages#1")];
+  chain.status = { privacy: {}, onlineStake: "2", trailingStake: "1", totalStake: "3" };
+
+  const net = await chain.connect({ timeout: 300 });
+  const withoutReason = ({ code, message }: PosnetError) => code === "not_known" && !message.includes("a node last reported");
+  await assert.rejects(net.pay(acme, { ...wages, ticket: true }), withoutReason);
+});

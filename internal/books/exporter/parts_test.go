@@ -132,6 +132,7 @@ func TestANodeThatMayLackBlocksDoesNotMakeTheExportSynced(t *testing.T) {
 		want   bool
 	}{
 		"it hears a quorum": {api.Status{OnlineStake: 3, TotalStake: 4}, true},
+		"others are behind": {api.Status{OnlineStake: 2, TrailingStake: 1, TotalStake: 4}, true},
 		"it is cut off":     {api.Status{OnlineStake: 2, TotalStake: 3}, false},
 		"it is catching up": {api.Status{OnlineStake: 4, TotalStake: 4, CatchingUp: true}, false},
 	} {

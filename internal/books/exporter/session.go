@@ -74,8 +74,7 @@ func (s *session) advance(ctx context.Context) error {
 
 // knowsNewestBlock is false for a node that is behind or cut off. The export is no more recent than its node.
 func knowsNewestBlock(status *api.Status) bool {
-	hasQuorum := 3*status.OnlineStake > 2*status.TotalStake
-	return hasQuorum && !status.CatchingUp
+	return status.HearsQuorum() && !status.CatchingUp
 }
 
 // errNodeBehind means that a node's entries end before a block that a node has reported.

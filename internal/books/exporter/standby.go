@@ -16,7 +16,7 @@ const idlePolls = 5
 
 // An exporter on a machine that is cut off may still reach the database, and must not keep its successor waiting.
 const (
-	// defaultStaleTimeout is how long it stays active while its node has no new block, and no quorum online.
+	// defaultStaleTimeout is how long it stays active while its node has no new block, and hears no quorum.
 	defaultStaleTimeout = 30 * time.Second
 	// handoverPolls is for how many intervals it stays away after that, or after no node has answered.
 	handoverPolls = idlePolls + 2

@@ -14,7 +14,7 @@ const lagInterval = time.Second
 type chainEnd struct {
 	askedAt  time.Time
 	height   uint64
-	isCutOff bool // the node was behind or had no quorum online, so the chain may be longer
+	isCutOff bool // the node was behind or heard no quorum, so the chain may be longer
 }
 
 // measureLag advances the time before which every entry has been delivered, once the blocks up to a height have been.

@@ -8,7 +8,6 @@ import (
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
-	"github.com/posnet/posnet/node/stake"
 )
 
 // errNewLoss means that a node has shown other losses during a step, whose answers may therefore be of two branches.
@@ -58,7 +57,7 @@ func (f *follower) losses(ctx context.Context, at Checkpoint) (api.Losses, error
 
 // knowsNewestBlock reports whether the node of a status knows the end of the chain.
 func knowsNewestBlock(status *api.Status) bool {
-	return !status.CatchingUp && stake.Quorum(uint64(status.OnlineStake), uint64(status.TotalStake))
+	return !status.CatchingUp && status.HearsQuorum()
 }
 
 // isRunning reports whether a status lists every loss so far. A chain that is halted or restored may be about to have one.

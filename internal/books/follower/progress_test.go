@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/internal/service/health"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // Dashboards, alerts and docs/metrics.md are checked against this list.
@@ -59,5 +60,12 @@ func TestTheStatusHasTheCodeOfItsProblem(t *testing.T) {
 		if got := p.status().ProblemCode; got != "" {
 			t.Errorf("%s: after a success, the code is %q", name, got)
 		}
+	}
+}
+
+func TestANodeThatHearsValidatorsThatAreBehindIsNotCutOff(t *testing.T) {
+	t.Parallel()
+	if !knowsNewestBlock(&api.Status{OnlineStake: 2, TrailingStake: 1, TotalStake: 4}) {
+		t.Error("a node that hears three of four validators counts as cut off")
 	}
 }
