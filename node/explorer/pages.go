@@ -133,6 +133,11 @@ func (p *validatorsPage) Tolerance() tolerance { return toleranceOf(&p.status) }
 // Needs reports whether the chain halts if a validator stops.
 func (p *validatorsPage) Needs(v *api.Validator) bool { return isIndispensable(v, &p.status) }
 
+// IsBehind reports whether a listed member of an owner is too far behind to vote.
+func (p *validatorsPage) IsBehind(owner string) bool {
+	return slices.ContainsFunc(p.Members, func(v api.Validator) bool { return v.Trailing && v.Owner == owner })
+}
+
 func (e *Explorer) validators(c echo.Context) error {
 	ctx, ch := c.Request().Context(), e.backend.Chain()
 	v, err := ch.Validators(ctx, 0)

@@ -11,6 +11,7 @@ type tolerance struct {
 	Quorum   bool    // the validators that are online can make blocks final
 	Survives bool    // they still can after any one of them stops
 	Online   float64 // their part of the stake
+	Behind   float64 // the part of those that are too far behind to vote
 }
 
 func toleranceOf(s *api.Status) tolerance {
@@ -22,6 +23,7 @@ func toleranceOf(s *api.Status) tolerance {
 		Quorum:   stake.Quorum(uint64(s.OnlineStake), uint64(s.TotalStake)),
 		Survives: s.FaultTolerant,
 		Online:   float64(s.OnlineStake) / float64(s.TotalStake),
+		Behind:   float64(s.TrailingStake) / float64(s.TotalStake),
 	}
 }
 

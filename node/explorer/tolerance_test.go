@@ -36,3 +36,16 @@ func TestPagesSayWhetherTheChainSurvivesOneMoreFailure(t *testing.T) {
 		t.Error("a node that is catching up judges who is online")
 	}
 }
+
+func TestAValidatorThatIsBehindIsNoSpareAndIsNotAway(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25, 25, 25, 25)
+	w.away, w.behind, w.owners = []int{0}, []int{0}, []string{"acme"}
+	h := w.Serve(t, httpapi.Options{}).Handler()
+
+	shows(t, h, "/validators", http.StatusOK, "One more failure can halt the chain.", "another 25.0 % are too far behind")
+	page := view(h, "/validators").Body.String()
+	if strings.Count(page, "<strong>behind</strong>") != 2 || strings.Contains(page, "<strong>away") {
+		t.Errorf("the validator and its owner are not shown as behind:\n%s", page)
+	}
+}

@@ -27,6 +27,7 @@ type world struct {
 	LateEvery  uint64
 	owners     []string // of the first validators of Set
 	away       []int    // the positions in Set of the validators that are offline
+	behind     []int    // those of away that are heard, and only behind
 	catchingUp bool
 	gifts      keys.PrivateKey // of the explorer's faucet; zero: it has none
 	peers      []api.Peer      // of a private node; nil: the node is not private
@@ -177,6 +178,9 @@ func (w *world) Status() api.Status {
 		if !online[v.Address] {
 			s.OnlineStake -= api.Units(v.Stake)
 		}
+		if slices.Contains(w.behind, i) {
+			s.TrailingStake += api.Units(v.Stake)
+		}
 	}
 	s.FaultTolerant = w.Set.FaultTolerant(online)
 	s.CatchingUp = w.catchingUp
@@ -203,6 +207,7 @@ func (w *world) member(i int) api.Validator {
 	v := w.Set.At(i)
 	out := staking.Describe(v.Address, &ledger.Validator{Keys: v.Keys, Bonded: v.Stake}, w.Set)
 	out.PeerID, out.Online = httpapitest.PeerID, !slices.Contains(w.away, i)
+	out.Trailing = slices.Contains(w.behind, i)
 	if i < len(w.owners) {
 		out.Owner = w.owners[i]
 	}

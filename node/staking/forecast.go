@@ -180,8 +180,10 @@ func (p Presence) Uncertain(before Presence) bool {
 	return changesUnheard && p.Total > 0 && !stake.Quorum(p.Online, p.Total)
 }
 
-// HearsQuorum reports whether a node hears a quorum of the set of the next block, by the validators that it reports.
-func HearsQuorum(all []api.Validator) bool {
+// QuorumOnline reports whether a quorum of the set of the next block can vote, by the validators that a node reports.
+// One that is behind does not count: a change that waits for it takes effect when it is online again, which no forecast
+// assumes.
+func QuorumOnline(all []api.Validator) bool {
 	var online, total uint64
 	for i := range all {
 		total += uint64(all[i].Stake)

@@ -32,3 +32,11 @@ func TestMembersAreGroupedByOwnerLargestFirst(t *testing.T) {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
 }
+
+func TestStakeWithAValidatorThatIsBehindEarnsNothing(t *testing.T) {
+	t.Parallel()
+	const want = "its node is behind: it forges no blocks, and earns nothing until it has caught up"
+	if got := staking.BondNote(&api.Validator{Member: true, Stake: 10, Trailing: true}); got != want {
+		t.Errorf("the note is %q", got)
+	}
+}

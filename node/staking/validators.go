@@ -52,6 +52,8 @@ func BondNote(v *api.Validator) string {
 		return v.Note + ", and earns nothing from then on"
 	case v.Note != "":
 		return "it earns nothing outside of the validator set: " + v.Note
+	case v.Trailing:
+		return "its node is behind: it forges no blocks, and earns nothing until it has caught up"
 	case !v.Online:
 		return "its node is offline: it forges no blocks, and earns nothing until it is back"
 	}

@@ -30,7 +30,7 @@ const maxOfflineListed = 5
 // errTooFewOnline means that the node cannot tell which validators are online. Either it is cut off from some, or the
 // chain has halted, and then no transaction becomes final before they are back.
 var errTooFewOnline = errors.New("the node does not hear a quorum of the validators: " +
-	"ask another one with --node, or bring the validators online")
+	"ask another one with --node, bring the validators online, or wait for those that are behind")
 
 // Guard checks transactions before they are sent.
 type Guard struct {
@@ -111,7 +111,7 @@ func (g Guard) forecast(
 	after = f.Presence()
 	halts = after.Halts(before)
 	keepsSoleMember := before.Online == 0 && len(before.Offline) == 1 && slices.Equal(before.Offline, after.Offline)
-	if !halts && !keepsSoleMember && after.Uncertain(before) && !staking.HearsQuorum(all) {
+	if !halts && !keepsSoleMember && after.Uncertain(before) && !staking.QuorumOnline(all) {
 		return after, false, errTooFewOnline
 	}
 	return after, halts, nil
@@ -167,6 +167,6 @@ func describeHalt(cause string, p staking.Presence) string {
 		names = append(names, fmt.Sprintf("and %d more", more))
 	}
 	return fmt.Sprintf("%s would halt the chain: %s of %s POS in the validator set would be online, and a quorum is "+
-		"more than two thirds. These validators are offline: %s",
+		"more than two thirds. These validators are offline or behind: %s",
 		cause, chain.FormatPOS(p.Online), chain.FormatPOS(p.Total), strings.Join(names, ", "))
 }

@@ -2,6 +2,7 @@ package quorum
 
 import (
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -42,5 +43,21 @@ func TestAValidatorThatIsAboutToJoinCountsWithNodesOfAnyRelease(t *testing.T) {
 		if (halt != "") != c.halts {
 			t.Errorf("%s: the forecast is %q, want a halt: %t", name, halt, c.halts)
 		}
+	}
+}
+
+// The change would become final when the validator has caught up, and would then leave two of three online.
+func TestBarringAValidatorThatIsBehindIsRefusedWhileTheChainWaitsForIt(t *testing.T) {
+	t.Parallel()
+	var all []api.Validator
+	for i := range byte(4) {
+		all = append(all, api.Validator{Address: chain.Address{i + 1}, Member: true, Stake: 25, Bonded: 25, Online: i >= 2})
+	}
+	all[0].Trailing = true
+
+	bar := &chain.Tx{Kind: chain.TxDecide, To: all[0].Address, Payload: chain.BarredPayload(true)}
+	params := chain.DefaultParams()
+	if _, _, err := (Guard{}).forecast(t.Context(), &params, all, nil, bar); !errors.Is(err, errTooFewOnline) {
+		t.Errorf("the error is %v, want %v", err, errTooFewOnline)
 	}
 }

@@ -46,6 +46,9 @@ type status struct {
 	RecordedAt time.Time     `json:"recordedAt,omitzero"`  // when the operator last recorded a height
 	Outdated   string        `json:"outdated,omitempty"`   // why conditions and states are not current
 	LiveQuorum *bool         `json:"liveQuorum,omitempty"` // LiveFrom sees more than 2/3 of the stake online
+
+	// LiveBehind are the validators of any owner that LiveFrom reports as too far behind to vote.
+	LiveBehind []chain.Address `json:"liveBehind,omitempty"`
 }
 
 type validatorStatus struct {
@@ -228,6 +231,7 @@ func showStatus(w io.Writer, s *status) {
 	cli.Row(w, "network", s.Namespace+"/"+s.Name)
 	cli.Row(w, "height", fmt.Sprintf("%d, from %s", s.Height, cmp.Or(s.LiveFrom, "the operator's last record ("+s.LiveError+")")))
 	showFreshness(w, s)
+	showBehind(w, s)
 	showVersions(w, s)
 	for _, k := range s.Conditions {
 		if s.shows(k) {

@@ -34,6 +34,7 @@ type liveState string
 const (
 	// From a node, about the members of the validator set.
 	liveOnline  liveState = "Online"
+	liveBehind  liveState = "Behind"
 	liveOffline liveState = "Offline"
 
 	// From Kubernetes.
@@ -43,7 +44,7 @@ const (
 )
 
 func (l liveState) isDown() bool {
-	return l == liveOffline || l == livePodNotReady || l == livePodMissing
+	return l == liveOffline || l == liveBehind || l == livePodNotReady || l == livePodMissing
 }
 
 // observe adds what pods and nodes say now to the operator's record, and decides whether that record is outdated.
@@ -145,6 +146,9 @@ func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
 		if v.Online {
 			online += uint64(v.Stake)
 		}
+		if v.Trailing {
+			s.LiveBehind = append(s.LiveBehind, v.Address)
+		}
 	}
 	s.LiveQuorum = new(online > chain.MulDiv(uint64(live.TotalStake), 2, 3))
 }
@@ -165,6 +169,8 @@ func (v *validatorStatus) update(reported []api.Validator) {
 	case live.Stake == 0 || v.Live == livePodMissing: // a node notices a missing pod only after a while
 	case live.Online:
 		v.Live = liveOnline
+	case live.Trailing:
+		v.Live = liveBehind
 	default:
 		v.Live = liveOffline
 	}
@@ -193,6 +199,15 @@ func (s *status) whyOutdated() string {
 	return ""
 }
 
+// showBehind names the validators that are too far behind to vote. Those of other owners have no other row.
+func showBehind(w io.Writer, s *status) {
+	var lines []string
+	for _, a := range s.LiveBehind {
+		lines = append(lines, a.String()+" cannot vote before it has caught up")
+	}
+	cli.Rows(w, "behind", lines...)
+}
+
 // showFreshness says how far the rest can be trusted. It is silent while an operator keeps the record current.
 func showFreshness(w io.Writer, s *status) {
 	if s.Operator == operatorRunning && s.Outdated == "" {
@@ -205,7 +220,7 @@ func showFreshness(w io.Writer, s *status) {
 	case *s.LiveQuorum:
 		cli.Row(w, "quorum", "yes: "+s.LiveFrom+" sees more than 2/3 of the stake online")
 	default:
-		cli.Row(w, "quorum", "NO: "+s.LiveFrom+" sees 1/3 of the stake or more offline, which halts the chain")
+		cli.Row(w, "quorum", "NO: "+s.LiveFrom+" sees 1/3 of the stake or more offline or behind, which halts the chain")
 	}
 
 	cli.Row(w, "operator", map[operatorState]string{

@@ -43,6 +43,13 @@ func TestStatusNeverPresentsAnOldRecordAsLive(t *testing.T) {
 			fakeKubectl{list: record, listOperators: items(), askFirstNode: nodeAnswer(42, false)},
 			[]string{"NOT running", "NO: web-0", "Offline (recorded as Running)", runbook},
 		},
+		"a validator is behind": {
+			fakeKubectl{
+				list: record, listOperators: items(),
+				askFirstNode: strings.Replace(nodeAnswer(42, false), `"online"`, `"trailing":true,"online"`, 1),
+			},
+			[]string{"NO: web-0", "Behind (recorded as Running)", "cannot vote before it has caught up"},
+		},
 		"no node answers": {
 			fakeKubectl{list: record, listOperators: items()},
 			[]string{"NOT running", "no node has reported", "Unknown (recorded as Running)", runbook},

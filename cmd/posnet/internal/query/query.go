@@ -116,7 +116,10 @@ func showStatus(w io.Writer, s *api.Status, removed ...api.Validator) {
 	cli.Row(w, "validators", s.Validators)
 	showRemoved(w, s, removed)
 	cli.Row(w, "stake online", fmt.Sprintf("%s of %s", cli.POS(s.OnlineStake), cli.POS(s.TotalStake)))
-	showOffline(w, s.Owners)
+	if s.TrailingStake > 0 {
+		cli.Row(w, "stake behind", cli.POS(s.TrailingStake)+", which cannot vote before it has caught up")
+	}
+	showOffline(w, s)
 	cli.Row(w, "fault tolerant", yes(s.FaultTolerant))
 	cli.Row(w, "peers", s.Peers)
 	showPrivacy(w, s.Privacy)

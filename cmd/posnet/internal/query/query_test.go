@@ -75,6 +75,13 @@ func TestOwnersAreShownOnlyIfThereAreAny(t *testing.T) {
 	clitest.Shows(t, query("status"), "owners offline  none")
 	url = lying(t, url, "/status", func(s string) string { return strings.Replace(s, `"online":1`, `"online":0`, 1) })
 	clitest.Shows(t, query("status"), "owners offline  acme: 1 of 1 validator\n")
+
+	url = lying(t, url, "/status", func(s string) string { return strings.Replace(s, `{`, `{"trailingStake":"25000000",`, 1) })
+	clitest.Shows(t, query("status"), "25 POS, which cannot vote", "owners offline or behind  acme")
+	url = lying(t, url, "/validators", func(s string) string {
+		return strings.Replace(s, `"online":true`, `"online":false,"trailing":true`, 1)
+	})
+	clitest.Shows(t, query("validators"), " behind ")
 }
 
 func TestAnEmptyGenesisDoesNotMakeTheNodeTrusted(t *testing.T) {

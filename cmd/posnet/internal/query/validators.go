@@ -35,7 +35,7 @@ func showValidators(w io.Writer, v *api.Validators) {
 	row := table(w, 8, slices.ContainsFunc(v.Validators, func(x api.Validator) bool { return x.Owner != "" }))
 	row("VALIDATOR", "STAKE", "SHARE", "BONDED", "FORGED", "ONLINE", "JAILED", "MISSED", "OWNER")
 	for _, x := range v.Validators {
-		row(x.Address, cli.POS(x.Stake), x.Share+" %", cli.POS(x.Bonded), x.Forged, yes(x.Online), yes(x.Jailed), x.Missed, cmp.Or(x.Owner, "-"))
+		row(x.Address, cli.POS(x.Stake), x.Share+" %", cli.POS(x.Bonded), x.Forged, online(&x), yes(x.Jailed), x.Missed, cmp.Or(x.Owner, "-"))
 	}
 	if len(v.Owners) > 0 {
 		cli.Row(w)
@@ -52,18 +52,32 @@ func showValidators(w io.Writer, v *api.Validators) {
 	}
 }
 
-// showOffline names the owners that have validators offline, if the chain has owners.
-func showOffline(w io.Writer, owners []api.Owner) {
+// online is the column ONLINE.
+func online(v *api.Validator) string {
+	if v.Trailing {
+		return "behind"
+	}
+	return yes(v.Online)
+}
+
+// showOffline names the owners that have validators offline or behind, if the chain has owners. A status does not say
+// whose validators are the ones behind.
+func showOffline(w io.Writer, s *api.Status) {
 	var offline []string
-	for _, o := range owners {
+	for _, o := range s.Owners {
 		if o.Online < o.Validators {
 			offline = append(offline, fmt.Sprintf("%s: %d of %s", cmp.Or(o.Name, unnamed), o.Validators-o.Online, cli.Plural(o.Validators, "validator")))
 		}
 	}
-	if len(owners) > 0 && len(offline) == 0 {
+	if len(s.Owners) > 0 && len(offline) == 0 {
 		offline = []string{"none"}
 	}
-	cli.Rows(w, "owners offline", offline...)
+
+	label := "owners offline"
+	if s.TrailingStake > 0 {
+		label += " or behind"
+	}
+	cli.Rows(w, label, offline...)
 }
 
 // table returns a function that writes a row: only its first columns, unless wide is set.

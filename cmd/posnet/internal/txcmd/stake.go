@@ -83,6 +83,8 @@ func warnOfValidator(ctx context.Context, s *session, tx *chain.Tx, v *api.Valid
 	case tx.To == tx.From: // the validator's own stake is how it joins the set
 	case v.Note != "" && !joins:
 		s.warn("stake with %s earns nothing while that is not in the validator set: %s", cli.Short(tx.To), v.Note)
+	case v.Trailing:
+		s.warn("stake with %s earns nothing until its node has caught up, which is behind now", cli.Short(tx.To))
 	case !v.Online:
 		s.warn("stake with %s earns nothing until its node runs, which is offline now", cli.Short(tx.To))
 	}
