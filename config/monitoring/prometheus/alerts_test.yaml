@@ -378,6 +378,69 @@ tests:
     - {labels: 'ALERTS{alertname="PosnetNotFaultTolerant",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
     - {labels: 'ALERTS{alertname="PosnetNodeDown",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-2"}', value: 1}
 
+- name: a validator is behind, and a node that is further behind takes it for online
+  interval: 15s
+  input_series:
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '900x60'}
+  - {series: 'posnet_catchup_lag_blocks{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x60'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x60'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '3000x60'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x60'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x60'}
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '500x60'}
+  - {series: 'posnet_catchup_lag_blocks{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '400x60'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '4000x60'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '3000x60'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '1x60'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '0x60'}
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="reader-0"}', values: '100x60'}
+  - {series: 'posnet_catchup_lag_blocks{job="posnet-node",namespace="shop",network="web",pod="reader-0"}', values: '800x60'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="reader-0"}', values: '4000x60'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="reader-0"}', values: '4000x60'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="reader-0"}', values: '0x60'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="reader-0"}', values: '1x60'}
+  promql_expr_test:
+  - eval_time: 11m
+    expr: ALERTS{alertname=~"PosnetNoQuorum|PosnetNotFaultTolerant"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNotFaultTolerant",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: two validators are behind, and the last takes the other for online
+  interval: 15s
+  input_series:
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '900x60'}
+  - {series: 'posnet_catchup_lag_blocks{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x60'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x60'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '2000x60'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '2x60'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x60'}
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '100x60'}
+  - {series: 'posnet_catchup_lag_blocks{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '800x60'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '4000x60'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '3000x60'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '1x60'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '0x60'}
+  promql_expr_test:
+  - eval_time: 11m
+    expr: ALERTS{alertname=~"PosnetNoQuorum|PosnetNotFaultTolerant"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNoQuorum",alertstate="firing",severity="critical",namespace="shop",network="web"}', value: 1}
+
+- name: the only node of an owner is behind, and another validator is down
+  interval: 15s
+  input_series:
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '100x60'}
+  - {series: 'posnet_catchup_lag_blocks{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '800x60'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x60'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '2000x60'}
+  - {series: 'posnet_validators_offline{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '2x60'}
+  - {series: 'posnet_fault_tolerant{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x60'}
+  promql_expr_test:
+  - eval_time: 2m
+    expr: ALERTS{alertname=~"PosnetNoQuorum|PosnetNotFaultTolerant"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNoQuorum",alertstate="firing",severity="critical",namespace="shop",network="web"}', value: 1}
+
 - name: the set shrinks because a validator is absent, and the operator reports it a minute later
   interval: 15s
   input_series:

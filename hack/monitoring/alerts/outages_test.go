@@ -28,6 +28,9 @@ func TestTheStatusTellsLoadFromIdlenessAndFailures(t *testing.T) {
 		{"it has left the set", status, history{absent: "1x10"}, degraded},
 		{"it still counts", "Validators offline", history{absent: "1x10", "posnet_validators_offline{NODE}": "0x10"}, 1},
 		{"half are down", status, history{online: "2x10", "up{PEER}": "0x10"}, noQuorum},
+		{"a node that is behind sees a quorum", status, history{
+			online: "2x10", "posnet_online_stake{PEER}": "3x10", "posnet:outdated_view{PEER}": "9x10",
+		}, noQuorum},
 		{"too many have failed", "Fault tolerance", history{online: "2x10", "posnet_fault_tolerant{NODE}": "0x10"}, exceeded},
 		{"all have just failed", status, history{
 			"up{NODE}": "1x9 0", final: "0+9x9 stale", online: "4x9 stale", "posnet_chain_height{NODE}": "1+6x9 stale",

@@ -142,7 +142,7 @@ var alerts = []alert{
 	{
 		// Some networks are made without room for a failure. They are well while everybody is there.
 		heading: "PosnetNotFaultTolerant", priority: 3, name: "One more failure halts the chain",
-		message: "A validator is offline. If one more fails, the chain may lose its quorum.",
+		message: "A validator is offline, or too far behind to vote. If one more fails, the chain may lose its quorum.",
 		window:  "min(last_10m)", expression: "clamp_max(min:validators_offline, 1) - max:fault_tolerant", by: eachNetwork,
 		comparator: ">=", threshold: 1,
 	},

@@ -51,7 +51,7 @@ func faultTolerance() *stat.PanelBuilder {
 		"Whether the chain survives the failure of any one more validator. Normal: One may fail, which needs at least four "+
 			"validators. Otherwise, bring back those that are down before you restart another. "+
 			"The operator's dashboard also considers shared machines.",
-		from(oneNetwork)("0 * "+quorumLost+" + 2\nor max(posnet_fault_tolerant{$S})"),
+		from(oneNetwork)("0 * "+quorumLost+" + 2\nor max(posnet_fault_tolerant{$S}"+unlessOutdated+")"),
 		word{"0", "None may fail", "orange"}, word{"1", "One may fail", "green"}, word{"2", "Exceeded", "red"},
 	).ColorMode(common.BigValueColorModeValue)
 }

@@ -36,11 +36,15 @@ const (
 	refusalAlerts = `max(ALERTS{alertname=~"PosnetClientsRefused|PosnetHandshakesFail", alertstate="firing", $S})`
 )
 
+// unlessOutdated leaves out the nodes that are behind another one: they may take a validator for online that is behind too.
+const unlessOutdated = ` unless posnet:outdated_view{` + oneNetwork + `}`
+
 // quorumLost has a value while even the best informed node sees two thirds of the stake or less.
-const quorumLost = `(max(posnet_online_stake{$S}) <= 2/3 * max(posnet_total_stake{$S} > 0))`
+const quorumLost = `(max(posnet_online_stake{$S}` + unlessOutdated + `) <= 2/3 * max(posnet_total_stake{$S} > 0))`
 
 // offlineValidators is the count of the best informed node. A node that still waits for the genesis knows of none.
-const offlineValidators = `min(posnet_validators_offline{` + oneNetwork + `} and posnet_total_stake{` + oneNetwork + `} > 0)`
+const offlineValidators = `min(posnet_validators_offline{` + oneNetwork + `} and posnet_total_stake{` + oneNetwork + `} > 0` +
+	unlessOutdated + `)`
 
 // absentValidators have left the set, and may be those of other owners.
 const absentValidators = `max(posnet_operator_network_validators_absent{` + ofNetwork + `})`

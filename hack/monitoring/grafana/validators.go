@@ -18,7 +18,7 @@ or 0 * max by (pod) (up{$N})`
 
 // isolated selects the pods that see no quorum, and less stake than another node does.
 const isolated = `max by (pod) (posnet_online_stake{$S} <= 2/3 * posnet_total_stake{$S})
-  < on () group_left () max(posnet_online_stake{` + oneNetwork + `})`
+  < on () group_left () max(posnet_online_stake{` + oneNetwork + `}` + unlessOutdated + `)`
 
 // slow shows a slow disk at once. Missed proposals count only through the alert, because a node that returns counts
 // those of its absence.

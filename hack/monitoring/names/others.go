@@ -46,6 +46,7 @@ var recorded = map[string]string{
 	"posnet:operator_active":            "cluster operator pod instance",
 	"posnet:network_declared:timestamp": "cluster namespace network operator",
 	"posnet:network_expected":           "cluster namespace network",
+	"posnet:outdated_view":              "cluster namespace network pod job instance",
 	"posnet:pod_expected":               "cluster namespace network pod",
 }
 

@@ -62,6 +62,14 @@ groups:
 
 - name: posnet-chain
   rules:
+  # A node that is behind takes every validator that is ahead of it for online, even one that is behind too. So its view
+  # counts only while no other node has more blocks.
+  - record: posnet:outdated_view
+    expr: |
+      posnet_catchup_lag_blocks > 0
+      and posnet_chain_height < on (cluster, namespace, network) group_left ()
+        max by (cluster, namespace, network) (posnet_chain_height)
+
   # The operator knows which networks have not begun, which are stopped, and which only cannot be scraped.
   # Nodes that these rules have never seen, as in the operator's namespace on OpenShift, are not missed without it.
   - alert: PosnetNetworkDown
@@ -90,7 +98,7 @@ groups:
   # A node that has just started, or is cut off, has no votes of others: the best informed node counts.
   - alert: PosnetNoQuorum
     expr: |
-      max by (cluster, namespace, network) (posnet_online_stake / posnet_total_stake) <= 2 / 3
+      max by (cluster, namespace, network) (posnet_online_stake / posnet_total_stake unless posnet:outdated_view) <= 2 / 3
       or
       -max by (cluster, namespace, network) (ALERTS{alertname="PosnetNoQuorum", alertstate="firing"})
       and on (cluster, namespace, network) posnet:network_expected
@@ -100,7 +108,7 @@ groups:
       severity: critical
     annotations:
       summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.namespace }}/{{ $labels.network }}: no quorum{{ if ge $value 0.0 }}, only {{ $value | humanizePercentage }} of the stake is online{{ end }}'
-      description: The chain is halted until validators with more than two thirds of the stake are online. Transactions stay pending, and the chain then resumes automatically. On a chain of several owners, the nodes here may only be cut off from the others. If the missing validators are permanently lost, see docs/recovery.md.
+      description: The chain is halted until validators with more than two thirds of the stake are online. One that is behind does not count until it has caught up. Transactions stay pending, and the chain then resumes automatically. On a chain of several owners, the nodes here may only be cut off from the others. If the missing validators are permanently lost, see docs/recovery.md.
       runbook: docs/troubleshooting.md#posnetnoquorum
 
   # An idle chain has no block due. Only validators that hear a quorum now and then are asked, since one that is cut off waits alone; and
@@ -170,12 +178,13 @@ groups:
       runbook: docs/troubleshooting.md#posnetdisksfull
 
   # Networks that are made without room for a failure, such as of one validator, are well as long as everybody is there.
+  # A validator that is too far behind to vote counts as offline.
   # A validator that stays away leaves the set, and then only the operator misses it. The range covers the time until it reports that.
   # Without the operator, the alert lasts while a pod is down.
   - alert: PosnetNotFaultTolerant
     expr: |
       (
-        min by (cluster, namespace, network) (posnet_validators_offline and posnet_total_stake > 0) > 0
+        min by (cluster, namespace, network) (posnet_validators_offline and posnet_total_stake > 0 unless posnet:outdated_view) > 0
         or
         max by (cluster, namespace, network) (label_replace(posnet_operator_network_validators_absent, "network", "$1", "name", "(.+)")) > 0
         or
@@ -188,14 +197,14 @@ groups:
         unless on (cluster, namespace, network) label_replace(
           posnet_operator_network_validators_absent, "network", "$1", "name", "(.+)")
       )
-      and max by (cluster, namespace, network) (posnet_fault_tolerant) == 0
-      and max by (cluster, namespace, network) (posnet_online_stake / posnet_total_stake) > 2 / 3
+      and max by (cluster, namespace, network) (posnet_fault_tolerant unless posnet:outdated_view) == 0
+      and max by (cluster, namespace, network) (posnet_online_stake / posnet_total_stake unless posnet:outdated_view) > 2 / 3
     for: 10m
     labels:
       severity: warning
     annotations:
       summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.namespace }}/{{ $labels.network }}: validators offline: {{ $value }}; another failure may halt the chain'
-      description: Transactions are still finalized. The chain loses its quorum if the largest remaining validator fails.
+      description: Transactions are still finalized. A validator that is behind counts as offline. The chain loses its quorum if the largest remaining validator fails.
       runbook: docs/troubleshooting.md#posnetnotfaulttolerant
 
   - alert: PosnetSlowFinality
