@@ -94,19 +94,23 @@ func TestALateEventOfALostConnectionKeepsTheNewLink(t *testing.T) {
 func TestARestartIsNoticedWhileTheOldConnectionSeemsAlive(t *testing.T) {
 	t.Parallel()
 	a := start(t, nil)
-	b := connect(t, a)
+	b := start(t, func(c *Config) { c.Seeds, c.Blocks = []string{a.api(t)}, states{base: 50} })
 	waitConnected(t, a, b)
 	l := a.link(b.ID())
-	eventually(t, "b said hello", func() bool {
+	eventually(t, "b said hello, and where its blocks begin", func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return l.processID == b.processID
+		return l.processID == b.processID && l.base.Load() == 50
 	})
-	// The same key in another process, while the first connection is still open.
-	c := startAs(t, b.key, func(c *Config) { c.Seeds = []string{a.api(t)} })
+	// The same key in another process with older blocks, while the first connection is still open.
+	c := startAs(t, b.key, func(c *Config) { c.Seeds, c.Blocks = []string{a.api(t)}, states{base: 5} })
 	eventually(t, "a speaks to the new process", func() bool {
 		a.Broadcast(FrameVote, []byte("who is there?"))
 		return len(c.got()) > 0
+	})
+	eventually(t, "a knows of its older blocks", func() bool {
+		peers := a.Peers()
+		return len(peers) == 1 && peers[0].Base == 5
 	})
 	for _, conn := range a.host.Network().ConnsToPeer(b.ID()) {
 		if !address.IP(conn.RemoteMultiaddr()).IsLoopback() {

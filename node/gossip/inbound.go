@@ -132,11 +132,12 @@ func (n *Network) onHello(l *link, processID [processIDBytes]byte, s network.Str
 	if before == processID {
 		return
 	}
-	n.background(requestTimeout, func(context.Context) {
+	n.background(requestTimeout, func(ctx context.Context) {
 		for _, c := range n.host.Network().ConnsToPeer(l.id) {
 			if c.ID() != s.Conn().ID() {
 				_ = c.Close()
 			}
 		}
+		n.askBase(ctx, l.id) // the link outlives the restart, and the new process may have older blocks
 	})
 }
