@@ -87,6 +87,6 @@ func (c *chainNode) mayHashCursors(started time.Time) bool {
 		return true // no such release follows a recovered chain
 	}
 
-	isDiscovering := time.Since(started) < discoveryTime && v.Online < v.Set.Total()
+	isDiscovering := time.Since(started) < discoveryTime && v.Present() < v.Set.Total()
 	return !isDiscovering && !c.net.HasOldPeer()
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/internal/privacy"
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/warnings"
 )
@@ -38,7 +39,7 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 	}
 
 	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
-	meter, loop := &lagMeter{view: c.loop.view}, c.loop
+	meter, loop := &lagMeter{view: func() *replica.View { return view().ForLag() }}, c.loop
 	deliver := func(f peers.Frame) bool {
 		meter.noteFrame(&f)
 		return loop.enqueue(f)

@@ -76,8 +76,7 @@ func (l *loop) enqueue(f peers.Frame) bool {
 		room /= 2
 	}
 
-	size := int64(len(f.Payload))
-	queued := l.queuedBytes.Add(size)
+	queued := l.queuedBytes.Add(int64(len(f.Payload)))
 	if queued <= room {
 		select {
 		case l.frames <- f:
@@ -85,19 +84,26 @@ func (l *loop) enqueue(f peers.Frame) bool {
 		default:
 		}
 	}
-	l.queuedBytes.Add(-size)
+	l.release(f)
 	return false
 }
 
 // handle passes a frame to the replica, and frees its room in the inbox.
 func (l *loop) handle(f peers.Frame) {
-	defer l.queuedBytes.Add(-int64(len(f.Payload)))
+	defer l.release(f)
 
+	if f.Closed {
+		l.replica.PeerDown(f.Key)
+		return
+	}
 	err := l.replica.HandleFrame(f.Peer, f.Key, f.Kind, f.Payload)
 	if err != nil && f.Refused != nil {
 		f.Refused(err)
 	}
 }
+
+// release frees the room of a frame in the inbox.
+func (l *loop) release(f peers.Frame) { l.queuedBytes.Add(-int64(len(f.Payload))) }
 
 // peerUp tells the replica of a new peer, unless the loop is busy: vote states are repeated anyway.
 func (l *loop) peerUp(peer string) {

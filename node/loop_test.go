@@ -6,7 +6,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/peers"
-	"github.com/posnet/posnet/node/replica"
 )
 
 // fill offers a frame until there is no room for it, and returns the bytes taken.
@@ -21,7 +20,6 @@ func (l *loop) fill(f peers.Frame) (n int) {
 func TestTheInboxIsBoundedInBytes(t *testing.T) {
 	t.Parallel()
 	l := newLoop()
-	l.replica = new(replica.Replica) // has no state: it knows no kind of frame but refuses it
 	largest := make([]byte, chain.MaxProposalBytes)
 	others := l.fill(peers.Frame{Peer: "other", Kind: 99, Payload: largest})
 	if others == 0 || others > inboxBytes/2 {
@@ -35,7 +33,7 @@ func TestTheInboxIsBoundedInBytes(t *testing.T) {
 		t.Error("a frame finds room where there is none")
 	}
 	for len(l.frames) > 0 {
-		l.handle(<-l.frames)
+		l.release(<-l.frames)
 	}
 	if again := l.fill(peers.Frame{Peer: "other", Kind: 99, Payload: largest}); again != others {
 		t.Errorf("%d bytes of other peers fit after the inbox was emptied, %d before", again, others)

@@ -92,7 +92,7 @@ func (p *publisher) publish(r *replica.Replica) {
 		return
 	}
 	last := p.reader.View()
-	chainWasRunning := last != nil && last.Set.Quorum(last.Online)
+	chainWasRunning := last != nil && last.HasQuorumPresent()
 	if chainWasRunning && p.age() > stuckAfter {
 		p.resumedAt.Store(int64(uptime())) // before publishedAt, so that the node is not ready in between
 	}

@@ -64,5 +64,5 @@ func mayHaveMissedRemoval(v *replica.View, sinceResumed time.Duration) bool {
 	if !v.Validator || v.Set.Len() == 1 {
 		return false
 	}
-	return sinceResumed < backlogTime || (sinceResumed < reconnectTime && !v.Set.Quorum(v.Online))
+	return sinceResumed < backlogTime || (sinceResumed < reconnectTime && !v.HasQuorumPresent())
 }

@@ -350,7 +350,7 @@ var table = slices.Concat(
 			"The data directory does not make a node private: a start without the flag fails, or opens the chain."},
 		Bug{"search-ends-unconfirmed", "node/internal/privacy Search.check", `*a.awaited <= b`, yes,
 			"A node that returns with an old state sends new payments to former members, until it counts as behind."},
-		Bug{"never-searching", "node/internal/privacy Search.Active", `!a.Set.Quorum(b)`, no,
+		Bug{"never-searching", "node/internal/privacy Search.Active", `!a.HasQuorumPresent()`, no,
 			"A node that hears no quorum refuses strangers: with an outdated set it never returns, and the chain stays halted."},
 	),
 	breaks("A full disk ends no network",

@@ -4,12 +4,30 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
+
+// seesTrailing reports whether the status, the validators and the metrics of a node say that one of four trails.
+func (network *testNet) seesTrailing(i int, address string) bool {
+	var status api.Status
+	var set api.Validators
+	network.get(i, "status", &status)
+	network.get(i, "validators", &set)
+
+	quarter := status.TotalStake / 4
+	inStatus := !status.FaultTolerant && status.OnlineStake == 3*quarter && status.TrailingStake == quarter
+	inList := !slices.ContainsFunc(set.Validators, func(v api.Validator) bool {
+		return v.Trailing != (v.Address.String() == address) || v.Online == v.Trailing
+	})
+	inMetrics := network.metric(i, "posnet_fault_tolerant") == 0 && network.metric(i, "posnet_validators_offline") == 1
+	return inStatus && inList && inMetrics
+}
 
 // A node that was offline while the others dropped the blocks it needs next reports that, and downloads a snapshot once it trusts a block; it
 // keeps its keys, and what it has until then.
@@ -47,10 +65,23 @@ func TestANodeThatWasAwayForTooLongTakesOverAState(t *testing.T) {
 	if n.Height < was.Height || n.FirstHeight != 1 {
 		t.Errorf("it had the blocks up to %d, now it has those from %d to %d", was.Height, n.FirstHeight, n.Height)
 	}
+	for i := range 4 {
+		network.eventually(fmt.Sprint("node ", i, " counts it as trailing, and as no spare"), func() bool {
+			return network.seesTrailing(i, network.self(3).Address)
+		})
+	}
 	network.stop(3)
+
+	// The others keep only some seconds of this chain, and would drop the trusted block while the node waits for its missing one.
+	tune := network.tune
+	network.tune = nil
+	for i := range 3 {
+		network.stop(i)
+		network.start(i)
+	}
+
 	var b aBlock
 	network.get(0, "blocks/latest", &b)
-	tune := network.tune
 	network.tune = func(i int, cfg *node.Config) {
 		tune(i, cfg)
 		cfg.TrustHeight, cfg.TrustHash = b.Height, b.Hash

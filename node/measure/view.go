@@ -30,7 +30,7 @@ func (r *Recorder) recordChain(v *replica.View) {
 	m.StakeOnline.Set(float64(v.Online))
 	m.Validators.Set(float64(v.Set.Len()))
 	m.Offline.Set(float64(v.Set.Len() - len(v.OnlineBy)))
-	m.FaultTolerant.Set(boolean(v.Set.FaultTolerant(v.OnlineBy)))
+	m.FaultTolerant.Set(boolean(v.FaultTolerant()))
 	m.BlockDue.Set(boolean(v.Due))
 	m.BlockTime.Set(float64(v.Time) / 1000)
 

@@ -53,7 +53,7 @@ func NewCatchup(cfg CatchupConfig) (*catchup.Catchup, error) {
 	})
 }
 
-// QuorumHeight returns the lowest height that online validators with more than two thirds of the stake do not exceed,
+// QuorumHeight returns the lowest height that present validators with more than two thirds of the stake do not exceed,
 // by their claims. known is false without such validators. self is the node key of this node, which counts too.
 func QuorumHeight(peers []gossip.Peer, v *replica.View, self chain.PublicKey) (height uint64, known bool) {
 	claims := append(slices.Clone(peers), gossip.Peer{Key: self, Height: v.Height})
@@ -63,7 +63,7 @@ func QuorumHeight(peers []gossip.Peer, v *replica.View, self chain.PublicKey) (h
 	for _, p := range claims {
 		hasClaimed := p.Height > 0 || v.Height == 0 // a new connection begins with 0
 		i, isValidator := v.Set.ByPeer(p.Key)
-		if !hasClaimed || !isValidator || !v.OnlineBy[v.Set.At(i).Address] {
+		if !hasClaimed || !isValidator || !v.IsPresent(v.Set.At(i).Address) {
 			continue
 		}
 		claimed += v.Set.At(i).Stake

@@ -29,13 +29,14 @@ func peer(key byte, height uint64) gossip.Peer {
 	return gossip.Peer{Key: chain.PublicKey{key}, Height: height}
 }
 
-func TestOnlyOnlineValidatorsThatHaveClaimedAHeightMakeAQuorum(t *testing.T) {
+func TestOnlyPresentValidatorsThatHaveClaimedAHeightMakeAQuorum(t *testing.T) {
 	t.Parallel()
 	const self, offline = 1, 4
 	view := &replica.View{
-		Height:   10,
-		Set:      equalValidators(t, 4),
-		OnlineBy: map[chain.Address]bool{{1}: true, {2}: true, {3}: true},
+		Height:     10,
+		Set:        equalValidators(t, 4),
+		OnlineBy:   map[chain.Address]bool{{1}: true, {2}: true},
+		TrailingBy: map[chain.Address]bool{{3}: true},
 	}
 
 	for name, c := range map[string]struct {

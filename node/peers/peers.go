@@ -46,6 +46,10 @@ type Frame struct {
 	Kind      byte
 	Payload   []byte
 	Refused   func(error) // is called if the replica refuses the frame; may be nil
+
+	// Closed marks the end of the peer's frames, and is no message: the last connection to it has closed. It waits in the
+	// same queue, because a frame that is handled after it shows that the peer is back.
+	Closed bool
 }
 
 // NewNetwork creates the network of a node. It connects to no peer until it is started: what the replica sends while
@@ -96,6 +100,11 @@ func (h *frameHandler) isValidator(key chain.PublicKey) bool {
 func (h *frameHandler) onPeer(id gossip.PeerID, up bool) {
 	if up {
 		h.connected(string(id))
+		return
+	}
+	if key, err := gossip.KeyOf(id); err == nil {
+		// If there is no room, the node waits once for that forger.
+		h.deliver(Frame{Peer: string(id), Key: key, Validator: h.isValidator(key), Closed: true})
 	}
 }
 

@@ -137,7 +137,8 @@ func (c *Chain) Status() api.Status {
 		Height: v.Height, BlockHash: v.Hash, BlockTime: api.TimeOfMillis(v.Time), Round: v.Round, Step: v.Step.String(),
 		CatchingUp: behind, SyncTarget: max(target, v.Height),
 		Validators: v.Set.Len(), TotalStake: api.Units(v.Set.Total()), OnlineStake: api.Units(v.Online),
-		FaultTolerant: !isStuck && v.Set.FaultTolerant(v.OnlineBy),
+		TrailingStake: api.Units(v.Trailing),
+		FaultTolerant: !isStuck && v.FaultTolerant(),
 		Peers:         len(c.from.Network.Peers()), Mempool: api.MempoolSize{Transactions: pool.Transactions, Bytes: pool.Bytes},
 		Privacy: c.Privacy(), Warnings: warnings, Recovery: describeRecovery(v), Losses: lossesOf(v),
 		// A single validator's view is always taken between two blocks, so its step is idle even when transactions wait.

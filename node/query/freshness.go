@@ -22,9 +22,9 @@ func (c *Chain) Freshness() httpapi.Freshness {
 	now := c.from.Now()
 
 	// A node that was paused, or whose disk hangs, has heard no validator since it published the view.
-	isRecent := now.Sub(*c.published.Load()) <= replica.OnlineWindow*time.Millisecond
+	isRecent := now.Sub(*c.published.Load()) <= replica.PresenceWindow*time.Millisecond
 	view := c.view.Load()
-	hearsQuorum := isRecent && view.Set.Quorum(view.Online)
+	hearsQuorum := isRecent && view.HasQuorumPresent()
 	return httpapi.Freshness{
 		GenesisHash: c.genesisText,
 		Height:      view.Height,

@@ -104,7 +104,7 @@ func (c *Chain) Entering(addr chain.Address) (*ledger.Validator, error) {
 
 // addPresence adds to validators what only the node knows.
 func (c *Chain) addPresence(all []api.Validator) {
-	heard, connected := c.view.Load().OnlineBy, map[chain.PublicKey]bool{c.from.Self: true}
+	view, connected := c.view.Load(), map[chain.PublicKey]bool{c.from.Self: true}
 	for _, p := range c.from.Network.Peers() {
 		connected[p.Key] = true
 	}
@@ -112,7 +112,8 @@ func (c *Chain) addPresence(all []api.Validator) {
 		v := &all[i]
 		v.PeerID = gossip.IDOf(v.PeerKey).String()
 		v.Owner = c.from.Network.OwnerOf(v.PeerKey)
-		v.Online = v.Member && heard[v.Address] || !v.Member && connected[v.PeerKey]
+		v.Online = (v.Member && view.OnlineBy[v.Address]) || (!v.Member && connected[v.PeerKey])
+		v.Trailing = v.Member && view.TrailingBy[v.Address]
 	}
 }
 

@@ -162,7 +162,7 @@ func (r *Replica) begin(rec *consensus.Recovery) {
 	}
 	r.signalledVersion = r.wantedVersion()
 	rules := r.rules()
-	r.silent.beginHeight(&rules, r.tip.time, r.cfg.Peer)
+	r.silent.beginHeight(&rules, r.tip.time, r.cfg.Ports.Uptime())
 	r.handle(consensus.Begin{Rules: rules, ParentTime: r.tip.time, Version: r.signalledVersion, Recovered: rec})
 	if r.tip.params.MaxIdle > 0 {
 		due := r.tip.time + r.tip.params.MaxIdle

@@ -43,7 +43,7 @@ func TestAFollowerHearsTheValidatorsToo(t *testing.T) {
 	waits("the word of half of the stake", 1_000_000, 1)
 	says(t, m, set.At(1).Keys.Peer, chain.VoteState{Height: 1})
 	waits("the word of all", 0, 0)
-	m.pass(10 * replica.OnlineWindow)
+	m.pass(10 * replica.PresenceWindow)
 	if v := m.replica.View(); !v.HeardQuorum || v.Online != 0 {
 		t.Errorf("long after all went away: listened %v, stake of %d online; want true and 0", v.HeardQuorum, v.Online)
 	}
@@ -61,7 +61,7 @@ func TestAValidatorThatLeftIsOfflineWhateverTheWallClock(t *testing.T) {
 		t.Errorf("a stake of %d is online, want that of the one that was heard", v.Online)
 	}
 	w.setBack = 3_600_000
-	m.pass(2 * replica.OnlineWindow)
+	m.pass(2 * replica.PresenceWindow)
 	if v := m.replica.View(); v.Online != 0 {
 		t.Errorf("after the clock was set back an hour, a validator that is gone counts as online, with a stake of %d", v.Online)
 	}

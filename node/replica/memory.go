@@ -39,7 +39,7 @@ func (r *Replica) MemoryUse() consensus.MemoryUse {
 		{What: "early frames", Count: len(r.early), Max: maxEarly},
 		{What: "pieces of evidence", Count: len(r.evidence), Max: maxEvidence},
 		{What: "executed blocks of the height", Count: len(r.outcomes), Max: maxOutcomes},
-		{What: "peers seen", Count: len(r.lastSeen), Max: maxSeenPeers},
+		{What: "peers seen", Count: len(r.standings.peers), Max: maxSeenPeers},
 		{What: "transactions in the pool", Count: pool.Transactions, Max: pool.MaxTransactions},
 		{What: "bytes in the pool", Count: pool.Bytes, Max: pool.MaxBytes},
 	}...)

@@ -209,7 +209,7 @@ func (o *outage) until(done func() bool) {
 
 // idle lets more time pass than a validator counts as online.
 func (o *outage) idle() {
-	end := o.time + 2*replica.OnlineWindow*time.Millisecond
+	end := o.time + 2*replica.PresenceWindow*time.Millisecond
 	o.until(func() bool { return o.events[0].at > end })
 }
 

@@ -3,7 +3,6 @@ package replica
 import (
 	"crypto/sha256"
 	"errors"
-	"maps"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
@@ -39,7 +38,15 @@ func (f *frame) hasBlock() bool { return f.kind == FrameProposal || f.isDraft() 
 // HandleFrame handles a message from a peer. key is the peer's node key, which the
 // transport has authenticated.
 func (r *Replica) HandleFrame(peer string, key chain.PublicKey, kind byte, payload []byte) error {
-	r.silent.noteAlive(key)
+	r.standings.noteFrame(key, r.cfg.Ports.Uptime())
+	if height, isClaim := ClaimedHeight(kind, payload); isClaim {
+		r.standings.noteState(key, height, r.core.Rules().Set, r.cfg.Ports.Uptime())
+	}
+	return r.dispatch(peer, key, kind, payload)
+}
+
+// dispatch handles a frame that has just arrived, or that has waited for its height.
+func (r *Replica) dispatch(peer string, key chain.PublicKey, kind byte, payload []byte) error {
 	if running := r.err == nil && (!r.isPaused() || kind == FrameState); !running {
 		return nil // not the sender's fault, and peers resend what is missing
 	}
@@ -88,7 +95,9 @@ func (r *Replica) vote(peer string, key chain.PublicKey, payload []byte) error {
 		return nil
 	}
 	r.noteHolder(peer, key, &v)
-	r.noteForgerOf(&v.Vote)
+	if !v.Vote.BlockHash.IsZero() {
+		r.silent.noteBlockVote(v.Vote.Round, !r.core.LacksProposal(v.Vote.Round), r.cfg.Ports.Uptime())
+	}
 	r.handle(consensus.VoteReceived{Vote: verified})
 	return nil
 }
@@ -170,7 +179,7 @@ func (r *Replica) keepEarly(height uint64, f frame) {
 	if height != r.core.Height()+1 || len(r.early) >= maxEarly {
 		return
 	}
-	if _, validator := r.core.Rules().Set.ByPeer(f.key); !validator {
+	if !hasPeer(r.core.Rules().Set, f.key) {
 		return
 	}
 	if f.kind == FrameProposal { // the forger has found its draft invalid
@@ -200,7 +209,7 @@ func (r *Replica) replayEarly() {
 	early := r.early
 	r.early = nil
 	for _, f := range early {
-		if err := r.HandleFrame(f.peer, f.key, f.kind, f.payload); err != nil {
+		if err := r.dispatch(f.peer, f.key, f.kind, f.payload); err != nil {
 			r.log.Debug("early frame refused", "peer", f.peer, "error", err)
 		}
 	}
@@ -224,7 +233,6 @@ func (r *Replica) peerState(peer string, key chain.PublicKey, payload []byte) er
 	if err != nil {
 		return errors.Join(ErrHostile, err)
 	}
-	r.markSeen(key)
 	i, ok := r.core.Rules().Set.ByPeer(key)
 	if ok {
 		r.noteClaim(r.core.Rules().Set.At(i).Address, s.Height)
@@ -247,32 +255,6 @@ func (r *Replica) noteRound(validator chain.Address, s *chain.VoteState) {
 	}
 }
 
-// maxSeenPeers bounds lastSeen; the largest validator set fits.
-const maxSeenPeers = stake.MaxValidators
-
-// markSeen records when a peer last sent its vote state. It may become a validator
-// later, so any peer is recorded; when the table is full only validators are, and
-// the first new one evicts all others.
-func (r *Replica) markSeen(key chain.PublicKey) {
-	if _, known := r.lastSeen[key]; !known && len(r.lastSeen) >= maxSeenPeers {
-		set := r.core.Rules().Set
-		if _, validator := set.ByPeer(key); !validator {
-			return
-		}
-		maps.DeleteFunc(r.lastSeen, func(k chain.PublicKey, _ uint64) bool {
-			_, validator := set.ByPeer(k)
-			return !validator
-		})
-	}
-	r.lastSeen[key] = r.cfg.Ports.Uptime()
-}
-
-// isOnline reports whether a peer has sent its vote state within the last [OnlineWindow].
-func (r *Replica) isOnline(key chain.PublicKey) bool {
-	last, seen := r.lastSeen[key]
-	return seen && last+OnlineWindow >= r.cfg.Ports.Uptime()
-}
-
 // PeerUp sends the vote state to a peer that has just connected.
 func (r *Replica) PeerUp(peer string) {
 	if r.awaitsChain() || r.mustNotBeHeard() {
@@ -292,7 +274,7 @@ func (r *Replica) cannotSign() bool { return r.isPaused() || r.core.Halted() }
 // isPaused reports whether the core gets no messages of peers. On a full disk they would only pile up.
 func (r *Replica) isPaused() bool { return r.diskFull || r.awaitsChain() || r.awaitsRecovery() }
 
-// isSilent reports whether this node sends no regular vote states, so that others do not count it as online.
+// isSilent reports whether this node sends no regular vote states, so that others count it as down.
 func (r *Replica) isSilent() bool {
 	if r.awaitsRecovery() {
 		return r.diskFull || r.mustNotBeHeard()
@@ -306,6 +288,8 @@ func (r *Replica) Tick() {
 	if r.err != nil {
 		return
 	}
+	r.standings.noteTip(r.tip.height, r.cfg.Ports.Uptime())
+	r.isBehind = r.cfg.Behind != nil && r.cfg.Behind()
 	r.retryStalled()
 	r.voteIfAllAdopted()
 	r.noteUpgrade()

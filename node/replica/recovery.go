@@ -76,7 +76,7 @@ func (r *Replica) checkReadiness() {
 // unheardMembers lists the other members whose vote state has not arrived.
 func (r *Replica) unheardMembers(record *recovery.Record) (unheard []chain.Address) {
 	for _, m := range record.Members {
-		if _, heard := r.lastSeen[m.Keys.Peer]; !heard && m.Address != r.cfg.Self {
+		if !r.standings.hasEverSentState(m.Keys.Peer) && m.Address != r.cfg.Self {
 			unheard = append(unheard, m.Address)
 		}
 	}
@@ -159,7 +159,7 @@ func (r *Replica) checkDue(b *chain.Block) error {
 	return ledger.Due(&r.tip.params, &b.Header, txs, len(b.Evidence), r.tip.time, r.tip.pending)
 }
 
-// viewRecovery adds the records to a view that has the online validators.
+// viewRecovery adds the records to a view.
 func (r *Replica) viewRecovery(v *View) {
 	v.Recoveries = r.recoveries
 	record := r.pendingRecovery()
@@ -172,11 +172,11 @@ func (r *Replica) viewRecovery(v *View) {
 		v.Recovery.Problem = r.gate.problem.Error()
 	}
 	for _, m := range record.Members {
-		isOnline := r.isOnline(m.Keys.Peer)
+		isPresent := r.standings.of(m.Keys.Peer, r.cfg.Ports.Uptime()) != down
 		if m.Address == r.cfg.Self {
-			isOnline = r.gate.ready
+			isPresent = r.gate.ready
 		}
-		if !isOnline {
+		if !isPresent {
 			v.Recovery.Waiting = append(v.Recovery.Waiting, m.Address)
 		}
 	}

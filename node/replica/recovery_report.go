@@ -55,12 +55,13 @@ func (r *Replica) whyLost(scheduled *stake.Set, logged *loggedHeight) string {
 	return ""
 }
 
+// reportOnline lists the validators that are not lost. That includes those that trail.
 func (r *Replica) reportOnline(report *recovery.Report) {
 	v := r.View()
-	report.HasQuorum = v.Set.Quorum(v.Online)
+	report.HasQuorum = v.HasQuorumPresent()
 	report.Online = []recovery.Online{}
 	for i := range v.Set.Len() {
-		if a := v.Set.At(i).Address; v.OnlineBy[a] && a != r.cfg.Self {
+		if a := v.Set.At(i).Address; v.IsPresent(a) && a != r.cfg.Self {
 			report.Online = append(report.Online, recovery.Online{Address: a, Round: r.peerRounds[a]})
 		}
 	}

@@ -7,16 +7,20 @@ import (
 	"github.com/posnet/posnet/node/consensus"
 )
 
-// The lottery keeps drawing a validator that is down. A node waits for its proposal once. If that forger is silent for the
-// whole wait, the node skips its later turns: it ends their round 0 at once, until it has a sign of life.
+// The lottery keeps drawing a validator that cannot forge. A node skips its turns: it ends their round at once. It does so
+// for a validator that trails, and for one that is silent. A validator is silent if it has sent nothing during a whole
+// wait for its proposal, or if its connections have closed. That lasts until the node has a sign of life.
 //
 // Safety never depends on a timer, and liveness depends on those of later rounds, which are not shortened. A peer can
 // make a node wait, as it would without this rule, but cannot keep a connected forger skipped: that sends a frame at least
 // once a second. A slow or distant validator also sends its late votes, so it keeps the waits in which it catches up.
 
+// skippableRounds is how many rounds of a height may be skipped. All later ones have their full timers.
+const skippableRounds = 2
+
 // A validator without a connection to this node can show that it is alive only while the chain waits, because peers pass
-// on only what is overdue. So a node waits again for each forger whenever the height or the time of the chain passes a
-// multiple of these. All nodes do so in the same turn: a quorum that skips would not wait for the rest.
+// on only what is overdue. So a node waits again for each silent forger whenever the height or the time of the chain passes
+// a multiple of these. All nodes do so in the same turn: a quorum that skips would not wait for the rest.
 const (
 	retryHeights = 2048           // a third of the stake has fewer turns in these than the absentLimit of older chains
 	retryMillis  = 10 * 60 * 1000 // for a chain with few blocks
@@ -26,98 +30,136 @@ const (
 // other nodes. Its silence means little, and that path is sometimes too slow.
 const relayedMisses = 8
 
-// silentForgers decides for which forgers this node does not wait. Its maps have node keys of the current set.
+// silentForgers decides for which forgers this node does not wait. Its maps have node keys of the current set, and its
+// times are of [Ports].Uptime.
 type silentForgers struct {
-	skipped    map[chain.PublicKey]bool
-	missesLeft map[chain.PublicKey]int // of relayedMisses; a connected forger has none
-	period     uint64                  // counts the retries; all entries of skipped are from this period
+	standings *standings
+	self      chain.PublicKey
 
-	forger  chain.PublicKey // of round 0 of the open height
-	isSelf  bool            // this node is that forger
-	heard   bool            // the forger has shown that it is alive since that round began
-	halfway uint64          // the Uptime at which half of the full wait for its proposal is over
-	saved   uint64          // milliseconds by which the precommit step of that round was shortened
+	silentSince map[chain.PublicKey]uint64 // an entry holds until the validator sends a frame after that time
+	missesLeft  map[chain.PublicKey]int    // of relayedMisses; a connected forger has none
+	period      uint64                     // counts the retries; all entries of silentSince are from this period
+
+	forgers   [skippableRounds]chain.PublicKey // of the first rounds of the open height
+	began     uint64                           // when its round 0 began
+	isRelayed bool                             // the block of that round has come through other nodes
+	halfway   uint64                           // when half of the full wait for the current round's proposal is over
+	saved     uint64                           // milliseconds by which precommit steps were shortened since the last wait
 }
 
-func newSilentForgers() silentForgers {
-	return silentForgers{skipped: map[chain.PublicKey]bool{}, missesLeft: map[chain.PublicKey]int{}}
+func newSilentForgers(standings *standings, self chain.PublicKey) silentForgers {
+	return silentForgers{
+		standings: standings, self: self,
+		silentSince: map[chain.PublicKey]uint64{}, missesLeft: map[chain.PublicKey]int{},
+	}
 }
 
 // beginHeight must be called before the core sets a timer of the height.
-func (s *silentForgers) beginHeight(rules *consensus.Rules, parentTime uint64, self chain.PublicKey) {
+func (s *silentForgers) beginHeight(rules *consensus.Rules, parentTime, now uint64) {
 	period := rules.Height/retryHeights + parentTime/retryMillis
 	if period != s.period {
 		s.period = period
-		clear(s.skipped)
+		clear(s.silentSince)
 	}
 
 	// A validator that has left the set is alive when it enters again.
-	hasLeft := func(key chain.PublicKey) bool {
-		_, isMember := rules.Set.ByPeer(key)
-		return !isMember
+	maps.DeleteFunc(s.silentSince, func(key chain.PublicKey, _ uint64) bool { return !hasPeer(rules.Set, key) })
+	maps.DeleteFunc(s.missesLeft, func(key chain.PublicKey, _ int) bool {
+		return !hasPeer(rules.Set, key) || s.standings.of(key, now) != down
+	})
+
+	for round := range uint64(skippableRounds) {
+		s.forgers[round] = rules.Set.At(rules.Set.Winner(rules.Seed, rules.Height, round)).Keys.Peer
 	}
-	maps.DeleteFunc(s.skipped, func(key chain.PublicKey, _ bool) bool { return hasLeft(key) })
-	maps.DeleteFunc(s.missesLeft, func(key chain.PublicKey, _ int) bool { return hasLeft(key) })
-
-	s.forger = rules.Set.At(rules.Set.Winner(rules.Seed, rules.Height, 0)).Keys.Peer
-	s.isSelf = s.forger == self
-	s.saved = 0
+	s.isRelayed, s.saved = false, 0
 }
 
-// noteAlive records a sign of life, such as any frame on the node's own connection.
-func (s *silentForgers) noteAlive(key chain.PublicKey) {
-	delete(s.skipped, key)
-	delete(s.missesLeft, key)
-	if key == s.forger {
-		s.heard = true
+// skips reports whether this node does not wait for the proposal of a round of the open height.
+func (s *silentForgers) skips(round, now uint64) bool {
+	if round >= skippableRounds || s.forgers[round] == s.self {
+		return false
 	}
+	forger := s.forgers[round]
+	since, wasSilent := s.silentSince[forger]
+	isSilent := wasSilent && !s.standings.sentFrameAfter(forger, since)
+	return isSilent || s.standings.of(forger, now) == trailing
 }
 
-// noteRelayedBlock records that the forger has proposed a block, although it has no connection to this node.
-func (s *silentForgers) noteRelayedBlock() {
-	s.noteAlive(s.forger)
-	s.missesLeft[s.forger] = relayedMisses
+// noteSilence records that a validator is silent, unless it sends a frame after some time, or has done so.
+func (s *silentForgers) noteSilence(key chain.PublicKey, since uint64) {
+	s.silentSince[key] = max(s.silentSince[key], since)
 }
 
-// noteMissedTurn records that the wait for the forger has ended without a proposal.
+// noteMissedTurn records that the wait for the forger of round 0 has ended without a proposal.
 func (s *silentForgers) noteMissedTurn() {
-	if s.heard || s.isSelf {
+	switch forger := s.forgers[0]; {
+	case s.isRelayed:
+	case s.missesLeft[forger] > 0:
+		s.missesLeft[forger]--
+	default:
+		s.noteSilence(forger, s.began)
+	}
+}
+
+// noteBlockVote takes a verified vote for a block of a round as a sign of life of its forger, if that block has not come
+// from the forger itself. hasProposal is whether this node holds the block.
+func (s *silentForgers) noteBlockVote(round uint64, hasProposal bool, now uint64) {
+	if round >= skippableRounds {
 		return
 	}
-	if s.missesLeft[s.forger] > 0 {
-		s.missesLeft[s.forger]--
-		return
+
+	switch forger := s.forgers[round]; {
+	case s.standings.of(forger, now) == down:
+		delete(s.silentSince, forger)
+		s.missesLeft[forger] = relayedMisses
+		s.isRelayed = s.isRelayed || round == 0
+	case !hasProposal:
+		// Its connection may have closed a moment ago. A forger that shuts down right after its proposal stays silent.
+		delete(s.silentSince, forger)
 	}
-	s.skipped[s.forger] = true
 }
 
 // startTimer returns the milliseconds of a timer that the core sets. The prevote step keeps its time, which runs out only
 // if other validators have received a block.
 func (s *silentForgers) startTimer(e consensus.SetTimer, now uint64) uint64 {
-	switch round, step := e.Timer.Round, e.Timer.Step; {
-	case round == 0 && step == consensus.StepPropose:
-		s.heard = false
+	switch round := e.Timer.Round; e.Timer.Step {
+	case consensus.StepPropose:
+		if round == 0 {
+			s.began = now
+		}
 		s.halfway = now + e.After/2
-		if s.skipped[s.forger] {
+		if s.skips(round, now) {
 			return 0
 		}
-	case round == 0 && step == consensus.StepPrecommit && s.skipped[s.forger]:
+
+		// This forger may not have skipped, and then begins its round so much later.
+		after := e.After + s.saved
+		s.saved = 0
+		return after
+	case consensus.StepPrecommit:
 		// Precommits that come so early show that a quorum skips. A node that went ahead alone would propose too soon, and
 		// the payments that arrive while the others wait would miss the block.
-		if now < s.halfway {
-			s.saved = e.After
+		if s.skips(round, now) && now < s.halfway {
+			s.saved += e.After
 			return 0
 		}
-	case round == 1 && step == consensus.StepPropose:
-		// The next forger may not have skipped, and then begins this round so much later.
-		return e.After + s.saved
 	}
 	return e.After
 }
 
-// noteForgerOf takes a verified vote for a block of round 0 as a sign of life of a forger that is not connected.
-func (r *Replica) noteForgerOf(v *chain.Vote) {
-	if v.Round == 0 && !v.BlockHash.IsZero() && !r.isOnline(r.silent.forger) {
-		r.silent.noteRelayedBlock()
+// PeerDown reports that the last connection to a peer has closed, as when its process ends. Call it after
+// [Replica.HandleFrame] has had the peer's last frame. It only spares the first wait for that forger: the peer's standing
+// does not change.
+func (r *Replica) PeerDown(key chain.PublicKey) {
+	if !hasPeer(r.core.Rules().Set, key) {
+		return
+	}
+	now, round := r.cfg.Ports.Uptime(), r.core.Round()
+	wasSkipped := r.silent.skips(round, now)
+	r.silent.noteSilence(key, now)
+
+	isAwaited := r.core.StepName() == consensus.StepPropose && !wasSkipped
+	if isAwaited && r.silent.skips(round, now) {
+		r.cfg.Ports.SetTimer(consensus.Timer{Height: r.core.Height(), Round: round, Step: consensus.StepPropose}, 0)
 	}
 }

@@ -67,7 +67,7 @@ func (n *Node) release() {
 	_ = n.Store.Close()
 }
 
-// Stop ends a process as SIGTERM does; it starts again after some milliseconds.
+// Stop ends a process as SIGTERM does, which closes its connections. It starts again after some milliseconds.
 func (n *Node) Stop(down uint64) {
 	if !n.Up() {
 		return
@@ -75,6 +75,9 @@ func (n *Node) Stop(down uint64) {
 	n.note('s', n.Index)
 	n.Logf("%s is stopped at height %d", n.Name, n.Height)
 	n.release()
+	for _, peer := range n.peers() {
+		peer.NoticeClose(n)
+	}
 	n.After(down, n.restart)
 }
 

@@ -64,7 +64,7 @@ func (s *statuses) add(v *replica.View) {
 	s.fewestOnline, s.mostOnline = min(s.fewestOnline, online), max(s.mostOnline, online)
 
 	s.count++
-	if v.Set.FaultTolerant(v.OnlineBy) {
+	if v.FaultTolerant() {
 		s.tolerant++
 	}
 }

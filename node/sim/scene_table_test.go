@@ -105,3 +105,20 @@ func TestOutageScenesHaveTheRecordedFigures(t *testing.T) {
 	}
 	golden.Check(t, tablePath, strings.Join(table, ""))
 }
+
+// These promises hold whatever -update has written.
+func TestOutageScenesKeepThePromises(t *testing.T) {
+	t.Parallel()
+	recorded := readTable(t)
+	for _, s := range allScenes() {
+		got, healthy := recorded[s.name], recorded[scenes[0].with(s.validators, s.link).name]
+		if s.isNotAwaited && s.link == near && (got.p99 > 2*healthy.p99 || got.failed > 0) {
+			t.Errorf("%s: p99 is %d ms against %d, and %d rounds have failed", s.name, got.p99, healthy.p99, got.failed)
+		}
+
+		allOnline := fmt.Sprintf("%d-%d", s.validators, s.validators)
+		if s.keepsPace && (got.tolerant != 100 || got.online != allOnline) {
+			t.Errorf("%s: %s validators were online, and the chain was fault tolerant at %d %%", s.name, got.online, got.tolerant)
+		}
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/posnet/posnet/node/sim"
 	"github.com/posnet/posnet/node/sim/disk"
@@ -30,35 +29,38 @@ type scene struct {
 	name string
 	outage
 
-	sizes   []int // the numbers of validators for which it exists; nil: four and seven
-	inShort bool  // it is near, and has the fewest of these
+	needsSeven bool // four validators would halt
+	inShort    bool // this form runs with -short: it is near, and has no more validators than it needs
+
+	keepsPace    bool // all validators do, so every node must call them online
+	isNotAwaited bool // its troubled validators cannot forge, and no first or periodic wait is measured
 }
 
 var scenes = []scene{
-	{name: "healthy"},
+	{name: "healthy", keepsPace: true},
 	{name: "one dies", outage: outage{plan: die(0), from: failsAt}},
-	{name: "one is dead", outage: outage{plan: die(0)}},
-	{name: "one is frozen", outage: outage{plan: freeze(forever)}},
-	{name: "one has syncs of 30 ms", outage: outage{plan: slowDisk}},
+	{name: "one is dead", outage: outage{plan: die(0)}, isNotAwaited: true},
+	{name: "one is frozen", outage: outage{plan: freeze(forever)}, isNotAwaited: true},
+	{name: "one has syncs of 30 ms", outage: outage{plan: slowDisk}, keepsPace: true},
 	{name: "one has syncs of 150 ms", outage: outage{plan: slowDisks(150, 0)}},
-	{name: "one has a round trip of 600 ms", outage: outage{plan: farAway(300)}},
-	{name: "one trails", outage: outage{plan: trail(0)}},
+	{name: "one has a round trip of 600 ms", outage: outage{plan: farAway(300)}, keepsPace: true},
+	{name: "one trails", outage: outage{plan: trail(0)}, isNotAwaited: true},
 	{name: "one catches up slowly", outage: outage{plan: catchUpSlowly}},
-	{name: "one shuts down", outage: outage{plan: shutDown(0), from: failsAt}},
+	{name: "one shuts down", outage: outage{plan: shutDown(0), from: failsAt}, isNotAwaited: true},
 	{name: "all restart in turn", outage: outage{plan: restartInTurn(0), from: failsAt}},
 
 	{name: "one is dead, one is slow", outage: outage{plan: together(slowDisk, die(1))}},
 	{name: "one catches up slowly, one dies", outage: outage{plan: together(catchUpSlowly, later(settled, die(1)))}},
-	{name: "two are dead", outage: outage{plan: die(0, 1)}, sizes: []int{7}},
-	{name: "two shut down", outage: outage{plan: shutDown(0, 1), from: failsAt}, sizes: []int{7}},
-	{name: "two trail", outage: outage{plan: trail(0, 1)}, sizes: []int{7}},
-	{name: "two are slow", outage: outage{plan: slowDisks(30, 0, 1)}},
-	{name: "one is dead, one trails", outage: outage{plan: together(die(0), trail(1))}, sizes: []int{7}},
-	{name: "one is dead, the others restart", outage: outage{plan: together(die(0), restartInTurn(1)), from: failsAt}, sizes: []int{7}},
+	{name: "two are dead", outage: outage{plan: die(0, 1)}, needsSeven: true, isNotAwaited: true},
+	{name: "two shut down", outage: outage{plan: shutDown(0, 1), from: failsAt}, needsSeven: true, isNotAwaited: true},
+	{name: "two trail", outage: outage{plan: trail(0, 1)}, needsSeven: true, isNotAwaited: true},
+	{name: "two are slow", outage: outage{plan: slowDisks(30, 0, 1)}, keepsPace: true},
+	{name: "one is dead, one trails", outage: outage{plan: together(die(0), trail(1))}, needsSeven: true, isNotAwaited: true},
+	{name: "one is dead, the others restart", outage: outage{plan: together(die(0), restartInTurn(1)), from: failsAt}, needsSeven: true},
 
-	{name: "one is dead for 15 min", outage: longAfter(15*minute, die(0))},
-	{name: "one trails for 15 min", outage: longAfter(15*minute, trail(0))},
-	{name: "two are dead for 15 min", outage: longAfter(15*minute, die(0, 1)), sizes: []int{7}},
+	{name: "one is dead for 15 min", outage: longAfter(15*minute, die(0)), isNotAwaited: true},
+	{name: "one trails for 15 min", outage: longAfter(15*minute, trail(0)), isNotAwaited: true},
+	{name: "two are dead for 15 min", outage: longAfter(15*minute, die(0, 1)), needsSeven: true, isNotAwaited: true},
 	{name: "one is dead at the periodic wait", outage: longAfter(10*minute-5*second, die(0))},
 }
 
@@ -67,10 +69,7 @@ func allScenes() (all []scene) {
 	for _, validators := range []int{4, 7} {
 		for _, link := range []uint64{near, apart} {
 			for _, s := range scenes {
-				if s.sizes == nil {
-					s.sizes = []int{4, 7}
-				}
-				if slices.Contains(s.sizes, validators) {
+				if validators == 7 || !s.needsSeven {
 					all = append(all, s.with(validators, link))
 				}
 			}
@@ -82,7 +81,7 @@ func allScenes() (all []scene) {
 func (s scene) with(validators int, link uint64) scene {
 	s.validators, s.link = validators, link
 	s.name = fmt.Sprintf("%d at %d ms: %s", validators, link, s.name)
-	s.inShort = validators == s.sizes[0] && link == near
+	s.inShort = link == near && (validators == 4 || s.needsSeven)
 	s.from, s.to = cmp.Or(s.from, settled), cmp.Or(s.to, sceneEnd)
 
 	if s.plan == nil {

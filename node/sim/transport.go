@@ -64,6 +64,7 @@ func (s *Simulation) dispatch(m *Message) {
 		if damaged {
 			from.damagedUntil = max(from.damagedUntil, s.Now+delay+damageLasts)
 		}
+		from.lastArrival = max(from.lastArrival, s.Now+delay)
 		s.After(delay, func() {
 			if to.address == address && to.connects(fingerprint) {
 				to.receive(from, kind, payload, damaged)
@@ -75,6 +76,16 @@ func (s *Simulation) dispatch(m *Message) {
 // Deliver sends a frame that a fault has made, without the filters.
 func (s *Simulation) Deliver(from, to *Node, kind byte, payload []byte, delay uint64) {
 	s.dispatch(&Message{From: from, To: to, Kind: kind, Payload: payload, Delay: delay, Copies: 1})
+}
+
+// NoticeClose tells a node that its connection to a peer has closed, after the frames that are on their way. The caller
+// decides whether later frames are lost.
+func (n *Node) NoticeClose(peer *Node) {
+	if n.OfPreviousRelease {
+		return
+	}
+	arrives := max(peer.lastArrival, n.Now+max(n.cfg.Link, minDelay))
+	n.schedule(n.life, arrives-n.Now, func() { n.Replica.PeerDown(peer.public.Keys.Peer) })
 }
 
 // damageLasts is how long a damaged message may have consequences, such as requests for a height that no node has claimed; milliseconds.
@@ -126,7 +137,7 @@ func (n *Node) behind(v *replica.View) bool {
 			claims = append(claims, lag.Claim{Peer: other.public.Keys.Peer, Height: height})
 		}
 	}
-	return n.tracker.Update(time.Duration(n.Now-epoch)*time.Millisecond, v, claims).Behind
+	return n.tracker.Update(time.Duration(n.Now-epoch)*time.Millisecond, v.ForLag(), claims).Behind
 }
 
 func (n *Node) enginePorts(life int) catchup.Ports {

@@ -82,7 +82,7 @@ func newConsensusMetrics(factory promauto.Factory) ConsensusMetrics {
 		}),
 		StakeOnline: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_online_stake",
-			Help: "Stake of the validators whose votes this node has seen lately, in base units; finality needs " +
+			Help: "Stake of the validators that this node hears and that are not behind, in base units; finality needs " +
 				"more than 2/3 of posnet_total_stake.",
 		}),
 		Validators: factory.NewGauge(prometheus.GaugeOpts{
@@ -91,11 +91,11 @@ func newConsensusMetrics(factory promauto.Factory) ConsensusMetrics {
 		}),
 		Offline: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_validators_offline",
-			Help: "Validators of the current set whose votes this node has not seen lately.",
+			Help: "Validators of the current set that this node does not hear, or that are too far behind to vote.",
 		}),
 		FaultTolerant: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_fault_tolerant",
-			Help: "1 while any one of the validators online may stop without stopping finality, else 0.",
+			Help: "1 while any one of the validators online may stop without stopping finality, else 0. A node that is behind reports 0.",
 		}),
 		BlockDue: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_block_due",

@@ -41,7 +41,7 @@ var (
 			"Absent if none claims one.",
 		[]string{"owner"}, nil)
 	ownerOnline = prometheus.NewDesc("posnet_owner_online_stake",
-		"The part of posnet_owner_stake whose votes this node has seen lately, in base units.", []string{"owner"}, nil)
+		"The part of posnet_owner_stake that this node hears and that is not behind, in base units.", []string{"owner"}, nil)
 	relayedPeers = prometheus.NewDesc("posnet_peers_relayed",
 		"Connected peers whose connection runs through another peer.", nil, nil)
 	lagBlocks = prometheus.NewDesc("posnet_catchup_lag_blocks",

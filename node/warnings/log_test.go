@@ -100,6 +100,17 @@ func TestAValidatorIsOfflineUntilItVotesAgain(t *testing.T) {
 	n.logsWithin(60, "INFO validator entered the set again web-3 1m0s", "INFO validator online again web-3 1m30s")
 }
 
+func TestAValidatorThatTrailsIsLoggedAsBehind(t *testing.T) {
+	t.Parallel()
+	n := newLoggingNode(t)
+	n.logsWithin(10)
+	n.sees(4, 3)
+	n.view.TrailingBy = map[chain.Address]bool{n.all.At(3).Address: true}
+	n.logsWithin(60, "WARN validator too far behind to vote web-3")
+	n.sees(4, 4)
+	n.logsWithin(60, "INFO validator caught up web-3 1m0s")
+}
+
 func TestAStartIsNoIncidentUnlessItLasts(t *testing.T) {
 	t.Parallel()
 	n := newLoggingNode(t)

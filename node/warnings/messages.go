@@ -64,7 +64,7 @@ func haltedChain(v *replica.View, since time.Time) string {
 	case v.Recovery != nil && len(v.Recovery.Waiting) > 0:
 		return text + "the recovery " + v.Recovery.Record.ID.Short() + " is pending"
 	case !v.Set.Quorum(v.Online):
-		return text + offlineValidators(v)
+		return text + lackingValidators(v)
 	case len(v.OtherVersions) > 0:
 		return text + differentVersions(v)
 	}
@@ -77,16 +77,27 @@ func perhapsCutOff(self gossip.PeerID) string {
 		"A private chain refuses it if it is barred, or if it is no member and no owner lists " + self.String() + " as a guest"
 }
 
-// offlineValidators lists the validators that are missing for a quorum.
-func offlineValidators(v *replica.View) string {
-	var offline []stake.Validator
+// lackingValidators lists the validators that are missing for a quorum: those that are down, and those that trail.
+func lackingValidators(v *replica.View) string {
+	var offline, behind []stake.Validator
 	for i := range v.Set.Len() {
-		if member := v.Set.At(i); !v.OnlineBy[member.Address] {
+		switch member := v.Set.At(i); {
+		case v.TrailingBy[member.Address]:
+			behind = append(behind, member)
+		case !v.OnlineBy[member.Address]:
 			offline = append(offline, member)
 		}
 	}
-	return fmt.Sprintf("offline validators: %s; %s of %s POS are online, and a quorum needs more than two thirds",
-		heaviest(offline), chain.FormatPOS(v.Online), chain.FormatPOS(v.Set.Total()))
+
+	var text string
+	if len(offline) > 0 {
+		text += "offline validators: " + heaviest(offline) + "; "
+	}
+	if len(behind) > 0 {
+		text += "validators that are behind, and vote once they have caught up: " + heaviest(behind) + "; "
+	}
+	return text + fmt.Sprintf("%s of %s POS are online, and a quorum needs more than two thirds",
+		chain.FormatPOS(v.Online), chain.FormatPOS(v.Set.Total()))
 }
 
 // differentVersions lists the validators that vote for another version of the protocol than this node.

@@ -9,14 +9,14 @@ import (
 // notAdmitted explains why a node that is no member of its private chain hears no validator, or returns "". hasLeft is
 // false for a guest, which cannot tell from its state whether it was dropped.
 func (m *Monitor) notAdmitted(v *replica.View) (message string, hasLeft bool) {
-	if m.cfg.Exclusion == nil || v.DiskFull || v.Set.Quorum(v.Online) {
+	if m.cfg.Exclusion == nil || v.DiskFull || v.HasQuorumPresent() {
 		return "", false
 	}
 	if v.Recovery != nil || len(m.cfg.Network.OtherRecoveries()) > 0 { // the likelier cause
 		return "", false
 	}
-	for validator, online := range v.OnlineBy {
-		if online && validator != m.cfg.Self {
+	for i := range v.Set.Len() {
+		if member := v.Set.At(i).Address; member != m.cfg.Self && v.IsPresent(member) {
 			return "", false
 		}
 	}

@@ -12,10 +12,13 @@ import (
 	"github.com/posnet/posnet/node/telemetry"
 )
 
-// reasonOffline is only logged. The API lists the offline validators instead.
-const reasonOffline = "ValidatorOffline"
+// These reasons are only logged. The API lists the validators instead.
+const (
+	reasonOffline = "ValidatorOffline"
+	reasonBehind  = "ValidatorBehind"
+)
 
-// validatorLog finds the validators that are offline, and logs those that leave or enter the set.
+// validatorLog finds the validators that are offline or behind, and logs those that leave or enter the set.
 type validatorLog struct {
 	log      *slog.Logger
 	self     chain.Address
@@ -23,11 +26,11 @@ type validatorLog struct {
 	jailNote func(chain.Address) string
 
 	last   *replica.View                   // at the last comparison of the sets, or nil
-	seen   map[chain.Address]bool          // the members that have been online since this node started
+	seen   map[chain.Address]bool          // the members that have been present since this node started
 	leftAt map[chain.Address]time.Duration // the uptime at which each former member left the set
 }
 
-// addOffline adds a problem for each other member of the set that is offline.
+// addOffline adds a problem for each other member of the set that is offline or behind.
 func (l *validatorLog) addOffline(v *replica.View, found map[string]problem) {
 	for i := range v.Set.Len() {
 		member := v.Set.At(i)
@@ -35,6 +38,9 @@ func (l *validatorLog) addOffline(v *replica.View, found map[string]problem) {
 		case member.Address == l.self:
 		case v.OnlineBy[member.Address]:
 			l.seen[member.Address] = true
+		case v.TrailingBy[member.Address]:
+			l.seen[member.Address] = true
+			found[reasonBehind+member.Address.String()] = l.behind(&member)
 		case l.seen[member.Address] || v.Validator: // a follower need not be connected to every validator
 			found[member.Address.String()] = l.offline(&member)
 		}
@@ -45,7 +51,7 @@ func (l *validatorLog) addOffline(v *replica.View, found map[string]problem) {
 func (l *validatorLog) offlinePods(v *replica.View) (pods []string) {
 	for i := range v.Set.Len() {
 		member := v.Set.At(i).Address
-		if pod := l.podOf(member); pod != "" && member != l.self && !v.OnlineBy[member] {
+		if pod := l.podOf(member); pod != "" && member != l.self && !v.IsPresent(member) {
 			pods = append(pods, pod)
 		}
 	}
@@ -57,13 +63,26 @@ func (l *validatorLog) offline(member *stake.Validator) problem {
 	p := problem{
 		incidentKind: incidentKind{slog.LevelWarn, startTime, "validator offline", "validator online again"},
 		subject:      append(l.names(member), "reason", reasonOffline),
-		// One that is removed from the set stays offline until it has entered again.
-		resolved: func(o *observation) bool { return o.isCurrent() && o.view.OnlineBy[member.Address] },
+		resolved:     untilOnline(member.Address),
 	}
 	if l.seen[member.Address] {
-		p.after, p.lasted = warnAfter, replica.OnlineWindow*time.Millisecond
+		p.after, p.lasted = warnAfter, replica.PresenceWindow*time.Millisecond
 	}
 	return p
+}
+
+// behind is the problem of a member that trails. Like that of an offline one, it lasts until the member is online.
+func (l *validatorLog) behind(member *stake.Validator) problem {
+	return problem{
+		incidentKind: incidentKind{slog.LevelWarn, warnAfter, "validator too far behind to vote", "validator caught up"},
+		subject:      append(l.names(member), "reason", reasonBehind),
+		resolved:     untilOnline(member.Address),
+	}
+}
+
+// untilOnline keeps an incident open until a validator votes. One that is removed from the set must enter it again.
+func untilOnline(validator chain.Address) func(*observation) bool {
+	return func(o *observation) bool { return o.isCurrent() && o.view.OnlineBy[validator] }
 }
 
 func (l *validatorLog) logSetChanges(o *observation) {
@@ -78,6 +97,8 @@ func (l *validatorLog) logSetChanges(o *observation) {
 		switch {
 		case member.Address == l.self:
 			log.Warn("validator left the set: this node no longer votes")
+		case before.TrailingBy[member.Address]:
+			log.Warn("validator left the set while behind", "reason", reasonBehind)
 		case l.seen[member.Address] && !before.OnlineBy[member.Address]:
 			log.Warn("validator left the set while offline", "reason", reasonOffline)
 		default:

@@ -177,7 +177,7 @@ func (m *Monitor) halted(v *replica.View) string {
 	}
 
 	text := haltedChain(v, time.Now().Add(-lasts))
-	if v.DiskFull || v.Set.Quorum(v.Online) || v.Recovery != nil {
+	if v.DiskFull || v.HasQuorumPresent() || v.Recovery != nil {
 		return text
 	}
 

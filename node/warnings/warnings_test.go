@@ -32,6 +32,15 @@ func TestAHaltedChainSaysSinceWhenAndWhoIsMissing(t *testing.T) {
 			t.Errorf("%q is missing in: %s", want, text)
 		}
 	}
+
+	v.TrailingBy = map[chain.Address]bool{}
+	for i := range set.Len() {
+		v.TrailingBy[set.At(i).Address] = !v.OnlineBy[set.At(i).Address]
+	}
+	if text := haltedChain(v, since); !strings.Contains(text, "behind") || !strings.Contains(text, "(4 POS)") || strings.Contains(text, "offline") {
+		t.Errorf("where the missing validator trails, the message is: %s", text)
+	}
+
 	v.Online = 7 * chain.UnitsPerPOS
 	if text := haltedChain(v, since); !strings.Contains(text, "clocks") || strings.Contains(text, "offline") {
 		t.Errorf("with enough stake online the message is: %s", text)

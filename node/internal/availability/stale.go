@@ -13,7 +13,7 @@ import (
 // A seed or a validator may report a recovery that this node lacks, and which may have undone its last blocks. Other peers
 // count only on a node that has no connection at all. Such a report is only a claim, so it must not stop a working chain:
 //
-//   - With a quorum online, a node answers as usual, but says that it is not synced. Clients then ask their other nodes first,
+//   - With a quorum present, a node answers as usual, but says that it is not synced. Clients then ask their other nodes first,
 //     and a recovered one shows them the loss. If none does, they use this node's answer.
 //   - Without a quorum, a node is stale. It does not say how a transaction has ended. Its entries stay readable.
 
@@ -39,7 +39,7 @@ func (c *Chain) Freshness() httpapi.Freshness {
 // stale returns an [httpapi.ErrUnavailable] if the node is stale, and otherwise nil.
 func (c *Chain) stale() error {
 	v := c.View()
-	if v.Set.Quorum(v.Online) {
+	if v.HasQuorumPresent() {
 		return nil
 	}
 

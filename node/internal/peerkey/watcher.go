@@ -69,7 +69,7 @@ func (w *Watcher) CarryOver(err error) error {
 func (w *Watcher) noteContact(now time.Time) {
 	v := w.View()
 	isOriginal := func(p gossip.Peer) bool { return p.Key == w.Self.Keys.Peer }
-	inContact := v.Height != w.height || v.Set.Quorum(v.Online) || slices.ContainsFunc(w.Peers(), isOriginal)
+	inContact := v.Height != w.height || v.HasQuorumPresent() || slices.ContainsFunc(w.Peers(), isOriginal)
 	if inContact || w.lastContact.IsZero() {
 		w.lastContact = now
 	}

@@ -41,6 +41,7 @@ func TestAStoppedNodeReturnsToItsOwnKeyOnlyIfItIsCutOff(t *testing.T) {
 		"nothing arrives":    {func(*Watcher, *replica.View) {}, ErrRegain},
 		"a block arrives":    {func(_ *Watcher, v *replica.View) { v.Height++ }, nil},
 		"a quorum is online": {func(_ *Watcher, v *replica.View) { v.Online = 10 }, nil},
+		"a quorum trails":    {func(_ *Watcher, v *replica.View) { v.Trailing = 10 }, nil},
 		"the original is connected": {func(w *Watcher, _ *replica.View) {
 			w.Peers = func() []gossip.Peer { return []gossip.Peer{{Key: w.Self.Keys.Peer}} }
 		}, nil},

@@ -19,13 +19,13 @@ const (
 type isolation struct {
 	isolated atomic.Bool
 
-	quorumAt time.Duration // the uptime at which the node last had a quorum online, or started
+	quorumAt time.Duration // the uptime at which the node last had a quorum present, or started
 	height   uint64        // of the node, until isolatedAfter later
 }
 
 // update takes the current view. Only one goroutine may call it.
 func (i *isolation) update(v *replica.View, now time.Duration) {
-	if v.Set.Quorum(v.Online) {
+	if v.HasQuorumPresent() {
 		i.quorumAt = now
 	}
 	if now-i.quorumAt < isolatedAfter {
@@ -36,6 +36,6 @@ func (i *isolation) update(v *replica.View, now time.Duration) {
 
 	chainContinues := v.Height > i.height
 	mayBeRestart := v.HeardQuorum && now-i.quorumAt < longestRestart
-	allOffline := v.Online == 0 && !mayBeRestart
+	allOffline := v.Present() == 0 && !mayBeRestart
 	i.isolated.Store(chainContinues || allOffline)
 }

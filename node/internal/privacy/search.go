@@ -36,7 +36,7 @@ type Search struct {
 // Active reports whether the node searches. Any goroutine may call it.
 func (s *Search) Active() bool {
 	v := s.View()
-	return !v.Set.Quorum(v.Online) || !s.current.Load()
+	return !v.HasQuorumPresent() || !s.current.Load()
 }
 
 // Isolated reports whether the node is cut off from the validators. Any goroutine may call it.
@@ -52,12 +52,12 @@ func (s *Search) Run(ctx context.Context) error {
 	})
 }
 
-// check begins or ends a search. Ending one needs a confirmation: a quorum is online before the node counts as behind,
+// check begins or ends a search. Ending one needs a confirmation: a quorum is present before the node counts as behind,
 // and it would meanwhile send new transactions to former members.
 func (s *Search) check() {
 	v := s.View()
 	switch {
-	case s.Behind() || !v.Set.Quorum(v.Online):
+	case s.Behind() || !v.HasQuorumPresent():
 		s.current.Store(false)
 		s.awaited = nil
 	case !s.current.Load():

@@ -56,7 +56,13 @@ func TestANodeSearchesUntilAQuorumConfirmsItsHeight(t *testing.T) {
 		}
 	}
 
-	v.Online = 6
+	v.Online, v.Trailing = 6, 4
+	s.check()
+	if s.Active() {
+		t.Error("it searches, although it is in contact with a quorum of which some trail")
+	}
+
+	v.Trailing = 0
 	if !s.Active() {
 		t.Error("without a quorum, the search waits for the next check")
 	}

@@ -271,7 +271,7 @@ func (o *owners) adoptEverywhere(nodes []*sim.Node, file *recovery.List) {
 func (o *owners) joinRunningChain(nodes []*sim.Node) {
 	i := slices.IndexFunc(nodes, func(n *sim.Node) bool {
 		v := n.Replica.View()
-		return v.Recovery == nil && v.Set.Quorum(v.Online)
+		return v.Recovery == nil && v.HasQuorumPresent()
 	})
 	if i < 0 {
 		return

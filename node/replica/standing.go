@@ -1,0 +1,132 @@
+package replica
+
+import (
+	"maps"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/stake"
+)
+
+// standing is what the chain can expect of a validator's node.
+type standing int
+
+const (
+	// down: it has sent no vote state for PresenceWindow.
+	down standing = iota
+	// trailing: it is there, but so far behind that it can neither vote nor forge. It is no spare, and it is not lost.
+	trailing
+	// level: it keeps pace with the chain. The API and the metrics call it online.
+	level
+)
+
+const (
+	// PresenceWindow is how long after its last vote state a peer is not down, in milliseconds.
+	PresenceWindow = 3000
+
+	// trailsAfter is how many milliseconds this node must have had a block before a peer that lacks it trails. A node that
+	// keeps pace by its own measure lacks no block for more than two seconds. The rest is for the round trip, and for a
+	// busy event loop on either side.
+	trailsAfter = 5000
+	// tipInterval is how often this node's height is recorded for that, in milliseconds.
+	tipInterval = 250
+
+	// maxSeenPeers bounds the peers that are recorded; the largest validator set fits.
+	maxSeenPeers = stake.MaxValidators
+)
+
+// standings decides the standing of each peer, by comparing its last vote state with this node's own blocks. Nothing that
+// another peer says is used, so no peer can lower another's standing. All times are of [Ports].Uptime.
+type standings struct {
+	peers map[chain.PublicKey]lastHeard // by node key; those that have sent a vote state
+	tips  []tipAt                       // of this node, oldest first; the first is the one that peers must have
+}
+
+// lastHeard is what a peer has last sent on its own connection.
+type lastHeard struct {
+	frameAt uint64 // any frame
+	stateAt uint64 // a vote state
+	trails  bool   // that state lacked a block that this node had trailsAfter earlier
+}
+
+// tipAt is the height that this node had at some time.
+type tipAt struct{ height, at uint64 }
+
+// newStandings takes the height at which the node starts. That block counts as old: otherwise each restart would make a
+// stuck validator look level for some seconds.
+func newStandings(height uint64) *standings {
+	return &standings{peers: map[chain.PublicKey]lastHeard{}, tips: []tipAt{{height: height}}}
+}
+
+// noteTip takes this node's height. Call it regularly.
+func (s *standings) noteTip(height, now uint64) {
+	if newest := s.tips[len(s.tips)-1]; height > newest.height && now >= newest.at+tipInterval {
+		s.tips = append(s.tips, tipAt{height, now})
+	}
+	for len(s.tips) > 1 && now >= s.tips[1].at+trailsAfter {
+		s.tips = s.tips[1:]
+	}
+}
+
+// noteFrame takes any frame of a peer.
+func (s *standings) noteFrame(key chain.PublicKey, now uint64) {
+	if last, isKnown := s.peers[key]; isKnown {
+		last.frameAt = now
+		s.peers[key] = last
+	}
+}
+
+// noteState takes the last decided height in a peer's vote state. The peer may become a validator later, so any peer is
+// recorded. When the table is full only members of the set are, and the first new one evicts all other peers.
+func (s *standings) noteState(key chain.PublicKey, height uint64, set *stake.Set, now uint64) {
+	if _, isKnown := s.peers[key]; !isKnown && len(s.peers) >= maxSeenPeers {
+		if !hasPeer(set, key) {
+			return
+		}
+		maps.DeleteFunc(s.peers, func(other chain.PublicKey, _ lastHeard) bool { return !hasPeer(set, other) })
+	}
+	s.peers[key] = lastHeard{frameAt: now, stateAt: now, trails: height < s.tips[0].height}
+}
+
+// of returns the standing of a peer.
+func (s *standings) of(key chain.PublicKey, now uint64) standing {
+	switch {
+	case !s.sentStateWithin(key, PresenceWindow, now):
+		return down
+	case s.peers[key].trails:
+		return trailing
+	}
+	return level
+}
+
+func (s *standings) sentStateWithin(key chain.PublicKey, millis, now uint64) bool {
+	last, isKnown := s.peers[key]
+	return isKnown && last.stateAt+millis >= now
+}
+
+func (s *standings) sentFrameAfter(key chain.PublicKey, at uint64) bool {
+	return s.peers[key].frameAt > at
+}
+
+// hasEverSentState reports whether a peer has sent its vote state since this node started.
+func (s *standings) hasEverSentState(key chain.PublicKey) bool {
+	_, isKnown := s.peers[key]
+	return isKnown
+}
+
+// hasPeer reports whether a node key is that of a member of a set.
+func hasPeer(set *stake.Set, key chain.PublicKey) bool {
+	_, isMember := set.ByPeer(key)
+	return isMember
+}
+
+// ownStanding is the standing of this node's validator. It trails while [Config].Behind says so, which is sooner than
+// its peers notice.
+func (r *Replica) ownStanding() standing {
+	switch {
+	case r.isSilent():
+		return down
+	case r.isBehind:
+		return trailing
+	}
+	return level
+}

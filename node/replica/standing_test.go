@@ -1,0 +1,106 @@
+package replica
+
+import (
+	"encoding/binary"
+	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/stake"
+)
+
+// setOf returns a set of equal validators with some node keys.
+func setOf(t *testing.T, peers ...chain.PublicKey) *stake.Set {
+	t.Helper()
+	var members []stake.Validator
+	for _, key := range peers {
+		members = append(members, stake.Validator{Address: chain.Address(key), Stake: 1, Keys: chain.ValidatorKeys{Peer: key}})
+	}
+	set, err := stake.NewSet(members)
+	require.NoError(t, err)
+	return set
+}
+
+// afterAMinute returns the standings of a node that has started at height 0, and had a new block every 50 ms.
+func afterAMinute() (s *standings, height, now uint64) {
+	s = newStandings(0)
+	for now < 60_000 {
+		height, now = height+1, now+50
+		s.noteTip(height, now)
+	}
+	return s, height, now
+}
+
+func TestAStandingFollowsFromThePeersLastVoteState(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		lacks, age uint64 // the blocks that the state lacks, and the milliseconds since it came
+		want       standing
+	}{
+		"it has all blocks":                  {0, 0, level},
+		"it lacks the blocks of 5 s":         {100, 0, level},
+		"it lacks older blocks":              {106, 0, trailing},
+		"it has been silent for 3 s":         {0, PresenceWindow, level},
+		"it has been silent for longer":      {0, PresenceWindow + 1, down},
+		"it trailed, and has fallen silent":  {1000, PresenceWindow + 1, down},
+		"it trails, and is silent for a bit": {1000, PresenceWindow, trailing},
+	} {
+		s, height, now := afterAMinute()
+		set := setOf(t, theForger, anotherNode)
+		s.noteState(theForger, height-c.lacks, set, now)
+
+		// Neither other frames, nor what another peer claims, change that.
+		s.noteFrame(theForger, now+c.age)
+		s.noteState(anotherNode, height+1_000_000, set, now)
+		if got := s.of(theForger, now+c.age); got != c.want {
+			t.Errorf("%s: the standing is %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestAPeerTrailsInAHaltUntilItHasTheLastBlock(t *testing.T) {
+	t.Parallel()
+	s, height, now := afterAMinute()
+	for range 120 {
+		now += 50
+		s.noteTip(height, now)
+	}
+	if len(s.tips) != 1 {
+		t.Errorf("%d heights are kept, want only the last", len(s.tips))
+	}
+
+	for claimed, want := range map[uint64]standing{height - 1: trailing, height: level} {
+		s.noteState(theForger, claimed, setOf(t, theForger), now)
+		if got := s.of(theForger, now); got != want {
+			t.Errorf("at height %d of %d, the standing is %d, want %d", claimed, height, got, want)
+		}
+	}
+}
+
+func TestANodeThatRestartsKnowsAtOnceWhoTrails(t *testing.T) {
+	t.Parallel()
+	s := newStandings(100)
+	s.noteState(theForger, 50, setOf(t, theForger), 1)
+	if got := s.of(theForger, 1); got != trailing {
+		t.Errorf("the standing is %d, want trailing", got)
+	}
+}
+
+func TestStrangersCannotDisplaceTheStandingOfAMember(t *testing.T) {
+	t.Parallel()
+	s, set := newStandings(0), setOf(t, theForger, anotherNode)
+	s.noteState(theForger, 0, set, 1)
+	for i := range uint64(2 * maxSeenPeers) {
+		var stranger chain.PublicKey
+		binary.BigEndian.PutUint64(stranger[8:], 1+i)
+		s.noteState(stranger, 0, set, 1)
+	}
+	if len(s.peers) > maxSeenPeers {
+		t.Errorf("%d peers are recorded", len(s.peers))
+	}
+
+	s.noteState(anotherNode, 0, set, 1)
+	if s.of(theForger, 1) != level || s.of(anotherNode, 1) != level {
+		t.Errorf("the members have the standings %d and %d, want level", s.of(theForger, 1), s.of(anotherNode, 1))
+	}
+}
