@@ -300,6 +300,9 @@ jobs:
           - profile: pairs
             seeds: 1000
             flags: ""
+          - profile: spares
+            seeds: 2000
+            flags: ""
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup-go

@@ -30,4 +30,10 @@ var silentForgers = slices.Concat(
 		Bug{"silent-is-awaited", "node/replica Replica.Timer", `a.LacksProposal(0)`, no,
 			"A validator that is down delays payments at each of its turns."},
 	)),
+	judgedBy("node/sim/faults CalledFaultTolerant", breaks("The status is true",
+		Bug{"trailing-is-a-spare", "node/replica standings.of", `a.trails`, no,
+			"Nodes say that one more validator may stop, and the chain halts when one does."},
+		Bug{"trailing-counts-itself", "node/replica Replica.Tick", `a.Behind != nil`, no,
+			"A node that is behind says that one more validator may stop."},
+	)),
 )

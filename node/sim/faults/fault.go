@@ -31,6 +31,7 @@ const (
 	peersGroup     = "peers" // of a node that catches up
 	pairsGroup     = "pairs"
 	heldGroup      = "held-votes"
+	sparesGroup    = "spares"
 )
 
 // define makes a fault. It holds no state: a run's is made by plan.
@@ -58,7 +59,7 @@ func group(name string, all ...sim.Fault) []sim.Fault {
 func All() []sim.Fault {
 	return slices.Concat(
 		network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays, assets,
-		recoveries, gossip, conditions, heldVotes,
+		recoveries, gossip, conditions, heldVotes, spares,
 	)
 }
 

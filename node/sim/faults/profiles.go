@@ -33,6 +33,7 @@ var Profiles = []Profile{
 	{recoveryGroup, "a third of the stake or more is permanently lost, and careless owners recover the chain", 0},
 	{pairsGroup, "on a busy chain, two conditions at once: dead, frozen, slow, distant, returning, of the previous release", 0},
 	{heldGroup, "crashes and full disks while a slow validator holds its votes back, and other things go wrong", 3},
+	{sparesGroup, "validators die, return, trail and slow down; when a node says that one more may stop, one does", 0},
 }
 
 // FindProfile returns the profile of a name.
@@ -48,7 +49,7 @@ func FindProfile(name string) (Profile, error) {
 }
 
 func (p Profile) has(f sim.Fault) bool {
-	hasOwnScenario := f.Group == recoveryGroup || f.Group == pairsGroup || f.Group == heldGroup
+	hasOwnScenario := slices.Contains([]string{recoveryGroup, pairsGroup, heldGroup, sparesGroup}, f.Group)
 	return f.Group == p.Name || (p.Name == "chaos" && !hasOwnScenario)
 }
 
@@ -81,6 +82,8 @@ func (p Profile) Scenario(seed uint64) sim.Config {
 		return recoveryScenario(seed)
 	case pairsGroup:
 		return pairScenario(seed)
+	case sparesGroup:
+		return spareScenario(seed)
 	}
 	cfg := p.ScenarioBeforeVersion3(seed)
 	planVersion3(&cfg)
