@@ -21,7 +21,7 @@ func TestPagesSayWhetherTheChainSurvivesOneMoreFailure(t *testing.T) {
 	}{
 		{nil, "The chain survives one more failure.</strong> 100 %", 0},
 		{[]int{0}, "One more failure can halt the chain.</strong> 75.0 %", 3},
-		{[]int{0, 1}, "Too few validators are online.</strong> This node hears 50.0 %", 0},
+		{[]int{0, 1}, "Too few validators are online.</strong> 50.0 % of the stake can vote", 0},
 	} {
 		w.away = c.away
 		shows(t, h, "/", http.StatusOK, c.says)

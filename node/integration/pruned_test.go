@@ -26,7 +26,8 @@ func (network *testNet) seesTrailing(i int, address string) bool {
 		return v.Trailing != (v.Address.String() == address) || v.Online == v.Trailing
 	})
 	inMetrics := network.metric(i, "posnet_fault_tolerant") == 0 && network.metric(i, "posnet_validators_offline") == 1
-	return inStatus && inList && inMetrics
+	blamesPeers := slices.ContainsFunc(status.Warnings, func(w api.Warning) bool { return w.Reason == api.ReasonListening })
+	return inStatus && inList && inMetrics && !blamesPeers
 }
 
 // A node that was offline while the others dropped the blocks it needs next reports that, and downloads a snapshot once it trusts a block; it

@@ -150,7 +150,9 @@ func (m *Monitor) check() []api.Warning {
 		add(api.WarningSkippingBlocks, skippingBlocks(v))
 	}
 	add(api.WarningRecoveryDiffers, OtherRecoveries(m.cfg.Network.OtherRecoveries()))
-	add(api.ReasonListening, MissingValidators(v))
+	if !v.Behind { // it counts no validator that is ahead, although it reaches them
+		add(api.ReasonListening, MissingValidators(v))
+	}
 	add(api.WarningClocksDiffer, m.cfg.Network.ClockDifference())
 	add(api.WarningTrustTooOld, oldTrust(m.cfg.TrustedTime, uint64(m.joinedAt.UnixMilli()), v.Params.Staking.Unbonding))
 	add(api.WarningPeerNotPrivate, openPeers(m.cfg.Network.Peers()))
