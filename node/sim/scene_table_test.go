@@ -17,11 +17,12 @@ const tablePath = "testdata/scenes.txt"
 const tableHead = `# What payers see in the scenes of scenes_test.go, in simulated milliseconds. A scene is named after its validators, and the
 # one-way delay between them. To write this file: go test ./node/sim -run OutageScenes -update
 #
+#   p50, p99  percentiles of the time until a payment is final
 #   pause     the longest time in which a payment waited, and none became final
 #   failed    rounds without a block, for which payments waited at least the propose timeout
 #   skipped   the other rounds without a block
 #   tolerant  how often the running nodes said faultTolerant, in percent
-#   online    the fewest and the most validators that one of them called online
+#   online    the fewest and the most validators that one of them called online, including nodes that are far behind
 #
 #                                                 p50    p99  pause failed skipped tolerant online
 `

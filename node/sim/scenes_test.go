@@ -42,7 +42,7 @@ var scenes = []scene{
 	{name: "one is dead", outage: outage{plan: die(0)}, isNotAwaited: true},
 	{name: "one is frozen", outage: outage{plan: freeze(forever)}, isNotAwaited: true},
 	{name: "one has syncs of 30 ms", outage: outage{plan: slowDisk}, keepsPace: true},
-	{name: "one has syncs of 150 ms", outage: outage{plan: slowDisks(150, 0)}},
+	{name: "one has syncs of 150 ms", outage: outage{plan: slowDisks(150, 0)}}, // too slow to keep pace
 	{name: "one has a round trip of 600 ms", outage: outage{plan: farAway(300)}, keepsPace: true},
 	{name: "one trails", outage: outage{plan: trail(0)}, isNotAwaited: true},
 	{name: "one catches up slowly", outage: outage{plan: catchUpSlowly}},

@@ -32,6 +32,6 @@ def text(value: object) -> str:
 
 
 def hears_quorum(status: Any) -> bool:
-    """Reports whether the node of a status hears more than two thirds of the stake, including validators that are behind."""
+    """Reports whether a status shows more than two thirds of the stake, including validators that are behind."""
     heard = number(status["onlineStake"]) + number(status.get("trailingStake", 0))
     return 3 * heard > 2 * number(status["totalStake"])
