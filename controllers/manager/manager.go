@@ -79,8 +79,9 @@ func Add(mgr ctrl.Manager, r reconcile.Reconciler, workers int) error {
 	})
 	changed := builder.WithPredicates(predicate.ResourceVersionChangedPredicate{})
 	backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetryDelay, maxRetryDelay)
-	b := ctrl.NewControllerManagedBy(mgr).Named("posnetwork").For(&v1alpha1.PoSNetwork{}, changed).
-		WithOptions(controller.Options{MaxConcurrentReconciles: workers, RateLimiter: backoff})
+	// The priority queue ranks the networks that exist at the start last, so they would starve while others are polled.
+	options := controller.Options{MaxConcurrentReconciles: workers, RateLimiter: backoff, UsePriorityQueue: new(false)}
+	b := ctrl.NewControllerManagedBy(mgr).Named("posnetwork").For(&v1alpha1.PoSNetwork{}, changed).WithOptions(options)
 	for _, kind := range Owned {
 		b.Watches(kind, byLabel, changed)
 	}
