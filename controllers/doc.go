@@ -30,6 +30,7 @@
 // A maintenance step is a write that no later step needs. If any other step is blocked or refused, the remaining ones are
 // skipped. Once the chain runs, the steps that start pods skip no others either, so one refused object stops only what needs it.
 // A step with independent writes joins their errors, and each is classified by itself.
+// After a write has timed out, the further ones of that reconcile fail without a request, see internal/kube/timeouts.go.
 // Conflicts and failures that last for a minute become a problem too, see failing.go.
 //
 // # Deadlines

@@ -169,6 +169,7 @@ func workloadInput(o *view.Observation) *workload.Input {
 		ServiceAccountMissing: o.ServiceAccountMissing,
 		TerminatingPods:       o.TerminatingPods,
 		TemplateEdit:          o.TemplateEdit,
+		Rewrite:               o.Rewrite,
 		DeclaredRevisions:     o.DeclaredRevisions,
 		DeclaredImages:        o.DeclaredImages,
 		Account:               o.Account,

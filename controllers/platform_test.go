@@ -98,21 +98,20 @@ func forEachWrite(t *testing.T, test func(t *testing.T, resource, stage string))
 func TestARefusedObjectStopsOnlyWhatNeedsIt(t *testing.T) {
 	t.Parallel()
 	forEachWrite(t, func(t *testing.T, resource, stage string) {
-		outlast(t, resource, stage, policyText, func(o client.Object) error { return denied(resource, o) })
+		newCompanyCluster(t).outlast(resource, stage, policyText, func(o client.Object) error { return denied(resource, o) })
 	})
 }
 
 func TestAWebhookThatIsDownStopsOnlyWhatNeedsIt(t *testing.T) {
 	t.Parallel()
 	forEachWrite(t, func(t *testing.T, resource, stage string) {
-		outlast(t, resource, stage, "failed calling webhook", func(client.Object) error { return webhookDown() })
+		newCompanyCluster(t).outlast(resource, stage, "failed calling webhook", func(client.Object) error { return webhookDown() })
 	})
 }
 
 // outlast fails each write of a resource until the status has a text, and the stage has ended unless it needs that resource.
-func outlast(t *testing.T, resource, stage, text string, fail func(client.Object) error) {
-	t.Helper()
-	w := newCompanyCluster(t)
+func (w *companyCluster) outlast(resource, stage, text string, fail func(client.Object) error) {
+	w.t.Helper()
 	hasEnded := w.begin(stage, func(written string, o client.Object) error {
 		if written != resource {
 			return nil

@@ -58,6 +58,7 @@ func (r *Reconciler) newReconciliation(n *v1alpha1.PoSNetwork) *reconciliation {
 // run runs the steps, and then writes the status.
 func (c *reconciliation) run(ctx context.Context) (reconcile.Result, error) {
 	ctx = c.memory.observe.WithPins(ctx)
+	c.memory.kube.BeginReconcile()
 	c.runSteps(ctx, steps)
 	if c.report.fatal != nil {
 		c.reportFailedStep(ctx)

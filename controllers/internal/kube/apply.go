@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -57,7 +58,7 @@ func (k *Objects) ApplyOver(
 	case live == nil && base != nil:
 		return nil, nil, apierrors.NewConflict(schema.GroupResource{Resource: kind}, o.GetName(), errors.New("it was deleted"))
 	case live == nil:
-		stored, err = k.applyAndRecord(ctx, manifest, nil, "", writeKey)
+		stored, err = k.create(ctx, manifest, writeKey)
 		return stored, nil, err
 	case !Owns(k.Network, live) && live.GetDeletionTimestamp() != nil: // not an error: the pods can run without it
 		return nil, problem.List{earlierOwner(live)}, nil
@@ -70,6 +71,9 @@ func (k *Objects) ApplyOver(
 		return live, nil, err
 	}
 	log.FromContext(ctx).V(1).Info("object differs from what is declared", "kind", kind, "object_name", o.GetName(), "at", at)
+	if k.isAsRewritten(manifest, live) {
+		return live, NotIdempotent(ObjectName(live), strings.TrimPrefix(at, ".")), nil
+	}
 	if k.contested(writeKey) {
 		return live, problem.List{problem.New(v1alpha1.ReasonObjectContested,
 			"%s %s is reverted each time the operator corrects it (%s): another client manages it, "+
@@ -84,7 +88,7 @@ func (k *Objects) ApplyOver(
 	if err := k.confirmOwner(ctx, freed, manifest); err != nil {
 		return live, nil, err
 	}
-	stored, err = k.applyAndRecord(ctx, manifest, base, freed.GetResourceVersion(), writeKey)
+	stored, err = k.update(ctx, manifest, base, freed.GetResourceVersion(), writeKey)
 	return cmp.Or(stored, live), nil, err
 }
 
@@ -107,9 +111,23 @@ func hashedManifest(o desired.Object) (manifest *unstructured.Unstructured, hash
 	return manifest, hash, nil
 }
 
-// applyAndRecord writes a manifest over the base, or else over the version that was read, and remembers the write under
-// writeKey. It returns the API server's answer.
-func (k *Objects) applyAndRecord(
+// create applies a manifest whose object does not exist, and returns the API server's answer.
+func (k *Objects) create(ctx context.Context, manifest *unstructured.Unstructured, writeKey string) (desired.Object, error) {
+	answer, err := k.serverSideApply(ctx, manifest, &metav1.ObjectMeta{})
+	if err != nil {
+		return nil, err
+	}
+	k.recordWrite(writeKey)
+
+	// The next write of a StatefulSet keeps its template anyway, and one now could change that under its first pods.
+	if _, isSet := answer.(*appsv1.StatefulSet); !isSet {
+		logUnrecorded(ctx, manifest, k.recordCreation(ctx, manifest, answer))
+	}
+	return answer, nil
+}
+
+// update writes a manifest over the base, or else over the version that was read. It returns the API server's answer.
+func (k *Objects) update(
 	ctx context.Context, manifest *unstructured.Unstructured, base *metav1.ObjectMeta, version, writeKey string,
 ) (desired.Object, error) {
 	// The base has a UID too: its resource version alone would let the API server create a deleted object again.
@@ -124,10 +142,17 @@ func (k *Objects) applyAndRecord(
 	if base != nil {
 		over.ResourceVersion = answer.GetResourceVersion()
 	}
-	if err := k.recordAdmission(ctx, manifest, answer, over); err != nil { // the write itself has succeeded
+	answer, err = k.recordUpdate(ctx, manifest, answer, over)
+	logUnrecorded(ctx, manifest, err)
+	return answer, nil
+}
+
+// logUnrecorded takes the result of recording admission. The write itself has succeeded, and after an error the next
+// reconcile applies the manifest again.
+func logUnrecorded(ctx context.Context, manifest *unstructured.Unstructured, err error) {
+	if err != nil {
 		log.FromContext(ctx).V(1).Info("adjusted object not annotated", "object_name", manifest.GetName(), "error", err)
 	}
-	return answer, nil
 }
 
 // serverSideApply returns the API server's answer. The stored object must have the resource version and the UID of over,

@@ -3,7 +3,9 @@ package kube
 import (
 	"time"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/problem"
 )
 
 // Memory is what this package remembers of a network between reconciles. The zero value is empty.
@@ -12,6 +14,10 @@ type Memory struct {
 	writes map[string][]time.Time
 	// undone is the last patch of each object's metadata that admission has undone, by kind and name.
 	undone map[string]string
+	// rewritten is the [admittedHash] of each object that admission changes anew at each write, by kind and name.
+	rewritten map[string]string
+
+	timeouts timeouts
 }
 
 const (
@@ -33,4 +39,11 @@ func (k *Objects) recordWrite(writeKey string) {
 func (k *Objects) contested(writeKey string) bool {
 	times := k.Memory.writes[writeKey]
 	return len(times) >= contestedWrites && k.Now().Sub(times[len(times)-contestedWrites]) < contestedWindow
+}
+
+// NotIdempotent is the problem of an object, such as "Service web", whose fields admission changes anew at each write.
+func NotIdempotent(object, fields string) problem.List {
+	return problem.List{problem.New(v1alpha1.ReasonObjectContested,
+		"an admission policy changes %s anew at each write (%s), so the operator writes it only when it must: "+
+			"make that policy idempotent, or have it exempt this network", object, fields)}
 }

@@ -9,6 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -38,26 +39,68 @@ func differingPath(manifest *unstructured.Unstructured, live desired.Object) (st
 	return at, nil
 }
 
-// recordAdmission annotates an object that has just been applied, if admission has replaced values. If that fails, the next
-// reconcile applies it again.
-func (k *Objects) recordAdmission(
-	ctx context.Context, manifest *unstructured.Unstructured, answer desired.Object, over *metav1.ObjectMeta,
-) error {
-	at, err := differingPath(manifest, answer)
-	if err != nil || at == "" {
-		return err
-	}
-	hash, err := admittedHash(manifest, answer)
-	if err != nil {
+// recordCreation annotates an object that has just been created, if admission has replaced values. A patch does that,
+// because sending the manifest again would undo a policy that acts only on creation.
+func (k *Objects) recordCreation(ctx context.Context, manifest *unstructured.Unstructured, answer desired.Object) error {
+	hash, err := hashIfAdjusted(manifest, answer)
+	if err != nil || hash == "" {
 		return err
 	}
 
+	annotated := answer.DeepCopyObject().(desired.Object)
+	annotated.SetAnnotations(withAdmitted(answer.GetAnnotations(), hash))
+	return k.Writer("patch", annotated).Patch(ctx, annotated, client.MergeFrom(answer), client.FieldOwner(FieldOwner))
+}
+
+// recordUpdate annotates an object that has just been updated, if admission has replaced values. It returns the object as
+// it is then, also with an error.
+func (k *Objects) recordUpdate(
+	ctx context.Context, manifest *unstructured.Unstructured, answer desired.Object, over *metav1.ObjectMeta,
+) (desired.Object, error) {
+	hash, err := hashIfAdjusted(manifest, answer)
+	if err != nil || hash == "" {
+		return answer, err
+	}
+
 	// Admission gets the same input again. With a patch, it would adjust its own result.
-	annotated, annotations := manifest.DeepCopy(), manifest.GetAnnotations()
-	annotations[admittedAnnotation] = hash
-	annotated.SetAnnotations(annotations)
-	_, err = k.serverSideApply(ctx, annotated, over)
-	return err
+	annotated := manifest.DeepCopy()
+	annotated.SetAnnotations(withAdmitted(manifest.GetAnnotations(), hash))
+	second, err := k.serverSideApply(ctx, annotated, over)
+	if err != nil {
+		return answer, err
+	}
+
+	// If the same input has another result, no annotation can ever match.
+	secondHash, err := admittedHash(manifest, second)
+	if err == nil && secondHash != hash {
+		if k.Memory.rewritten == nil {
+			k.Memory.rewritten = map[string]string{}
+		}
+		k.Memory.rewritten[ObjectName(second)] = secondHash
+	}
+	return second, err
+}
+
+// isAsRewritten reports whether an object is as the last write has left it, under a policy that changes it at each write.
+func (k *Objects) isAsRewritten(manifest *unstructured.Unstructured, live desired.Object) bool {
+	hash, err := admittedHash(manifest, live)
+	return err == nil && hash == k.Memory.rewritten[ObjectName(live)]
+}
+
+// hashIfAdjusted is the value of [admittedAnnotation] that an answer needs; "" if it needs none, or has it.
+func hashIfAdjusted(manifest *unstructured.Unstructured, answer desired.Object) (string, error) {
+	at, err := differingPath(manifest, answer)
+	if err != nil || at == "" {
+		return "", err
+	}
+	return admittedHash(manifest, answer)
+}
+
+func withAdmitted(annotations map[string]string, hash string) map[string]string {
+	all := map[string]string{}
+	maps.Copy(all, annotations)
+	all[admittedAnnotation] = hash
+	return all
 }
 
 // admittedHash is the value of [admittedAnnotation]. It leaves out the metadata that the API server and other controllers

@@ -19,15 +19,34 @@ func init() {
 		{"apply", "ConfigMap"}, {"apply", "Ingress"}, {"apply", "NetworkPolicy"},
 		{"apply", "PodDisruptionBudget"}, {"apply", "Service"}, {"apply", "StatefulSet"},
 		{"create", "ConfigMap"}, {"create", "Secret"}, {"create-eviction", "Pod"}, {"delete", "Pod"},
-		{"patch-status", "PoSNetwork"},
+		{statusVerb, "PoSNetwork"},
 	} {
 		apiWrites.WithLabelValues(w[0], w[1]) // at zero, so that a rate includes the first write
 	}
 }
 
-// Writer counts a write to the Kubernetes API, and returns the client for it, which logs it.
+// statusVerb is that of a write of the network's status.
+const statusVerb = "patch-status"
+
+// Writer returns the client for a write to the Kubernetes API, which counts and logs it. See timeouts.go for when the write
+// fails without a request.
 func (k *Objects) Writer(verb string, o client.Object) client.Client {
 	gvk, _ := k.Cache.GroupVersionKindFor(o) // the write reports an unknown kind
-	apiWrites.WithLabelValues(verb, cmp.Or(gvk.Kind, "unknown")).Inc()
-	return &loggingClient{Client: k.Cache, log: k.Log.With(podAttr(o)), object: gvk.Kind + " " + o.GetName()}
+	object := gvk.Kind + " " + o.GetName()
+	gate := func(write func() error) error {
+		// The status tells the owner about a timeout, so it does not wait behind one.
+		return k.Memory.timeouts.try(verb+" "+object, verb == statusVerb, k.Now, func() error {
+			apiWrites.WithLabelValues(verb, cmp.Or(gvk.Kind, "unknown")).Inc()
+			return write()
+		})
+	}
+	return &loggingClient{Client: gatedClient{k.Cache, gate}, log: k.Log.With(podAttr(o)), object: object}
+}
+
+// DryRunner returns the client for a dry run. That is no write, but waits for the same webhooks.
+func (k *Objects) DryRunner(o client.Object) client.Client {
+	gate := func(dryRun func() error) error {
+		return k.Memory.timeouts.try("dry-run "+ObjectName(o), false, k.Now, dryRun)
+	}
+	return client.NewDryRunClient(gatedClient{k.Cache, gate})
 }

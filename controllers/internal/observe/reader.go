@@ -27,6 +27,9 @@ type Nodes interface {
 
 // Memory is what this package remembers of a network between reconciles. The zero value is empty.
 type Memory struct {
+	// adjustedRevision is the last revision of the pod template that only admission had changed.
+	adjustedRevision string
+
 	// chain is the last view of the chain, and chainSeen its time.
 	chain     *view.Chain
 	chainSeen time.Time

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"maps"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/templatediff"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
@@ -30,12 +32,12 @@ func (r *Reader) observeTemplateEdit(ctx context.Context, o *view.Observation) e
 	maps.DeleteFunc(o.DeclaredImages, isObsolete)
 
 	declared := o.DeclaredRevisions[live.Inputs]
-	if declared != "" && !view.IsLiveTemplate(o.StatefulSet, &desired.Template{Revision: declared}) {
-		change, err := r.compareWithRevision(ctx, o.Cluster(), declared)
+	if !view.IsLiveTemplate(o.StatefulSet, &desired.Template{Revision: declared}) || declared == "" {
+		change, err := r.examineTemplate(ctx, o.Cluster(), declared)
 		if err != nil {
 			return err
 		}
-		o.TemplateEdit = change.edit
+		o.TemplateEdit, o.Rewrite = change.edit, change.rewrite
 		if change.editsImage {
 			delete(o.DeclaredImages, live.Inputs) // the pods beside the nodes follow the edit
 		}
@@ -58,10 +60,32 @@ type templateChange struct {
 	editsImage bool
 	// adjusted is the template of the revision if only admission has changed it.
 	adjusted *corev1.PodTemplateSpec
+	rewrite  view.Rewrite
 }
 
-// compareWithRevision finds whether the live template differs from a revision, and who has changed it.
-func (r *Reader) compareWithRevision(ctx context.Context, cl *view.Cluster, name string) (templateChange, error) {
+// examineTemplate looks at a live template whose revision is not the declared one, which may be empty. Recording it takes a
+// write, so it first finds out whether that write would change the template again.
+func (r *Reader) examineTemplate(ctx context.Context, cl *view.Cluster, declared string) (change templateChange, err error) {
+	var next []string
+	live := &cl.StatefulSet.Spec.Template
+	if admitted, failure := r.dryRunTemplate(ctx, cl, live); failure == "" { // otherwise the write fails too
+		if next, err = templatediff.EditedFields(cl.Network, live, admitted); err != nil {
+			return change, err
+		}
+	}
+
+	if declared != "" {
+		change, err = r.compareWithRevision(ctx, cl, declared, next)
+	}
+	change.rewrite.Next = next
+	return change, err
+}
+
+// compareWithRevision finds whether the live template differs from a revision, and who has changed it. rewritten are
+// the fields that admission would change in the live template.
+func (r *Reader) compareWithRevision(
+	ctx context.Context, cl *view.Cluster, name string, rewritten []string,
+) (templateChange, error) {
 	revision := &appsv1.ControllerRevision{}
 	found, err := r.Objects.Get(ctx, name, revision)
 	switch {
@@ -92,13 +116,22 @@ func (r *Reader) compareWithRevision(ctx context.Context, cl *view.Cluster, name
 		return templateChange{edit: edit}, nil
 	}
 	edit.Fields, err = templatediff.EditedFields(cl.Network, admitted, live)
-	switch {
-	case err != nil:
+	if err != nil {
 		return templateChange{}, err
-	case len(edit.Fields) == 0:
-		return templateChange{adjusted: original}, nil
 	}
-	return templateChange{edit: edit, editsImage: desired.ImageOf(&admitted.Spec) != cl.TemplateImage()}, nil
+
+	// A policy that appends, or writes the time, gives no two runs the same result.
+	rewrite := view.Rewrite{Repeated: lists.Filter(rewritten, func(path string) bool { return templatediff.Overlaps(path, fields) })}
+	edit.Fields = slices.DeleteFunc(edit.Fields, func(path string) bool { return templatediff.Overlaps(path, rewrite.Repeated) })
+
+	// Under such a policy the live revision stays unrecorded. It must not become an edit when the policy is removed.
+	if len(edit.Fields) == 0 && view.GenerationObserved(cl.StatefulSet) {
+		r.Memory.adjustedRevision = cl.LiveTemplate().Revision
+	}
+	if len(edit.Fields) == 0 || view.IsLiveTemplate(cl.StatefulSet, &desired.Template{Revision: r.Memory.adjustedRevision}) {
+		return templateChange{adjusted: original, rewrite: rewrite}, nil
+	}
+	return templateChange{edit: edit, editsImage: desired.ImageOf(&admitted.Spec) != cl.TemplateImage(), rewrite: rewrite}, nil
 }
 
 // dryRunTemplate returns what admission would make of a pod template in the StatefulSet, or else why that is unknown.
@@ -109,7 +142,7 @@ func (r *Reader) dryRunTemplate(
 	next.Spec.Template = *template.DeepCopy()
 	desired.InheritMetadata(cl.Network, &next.Spec.Template.ObjectMeta) // a policy may demand it by now
 
-	err := r.Objects.Cache.Patch(ctx, next, client.MergeFrom(cl.StatefulSet), client.DryRunAll, client.FieldOwner(kube.FieldOwner))
+	err := r.Objects.DryRunner(next).Patch(ctx, next, client.MergeFrom(cl.StatefulSet), client.FieldOwner(kube.FieldOwner))
 	if err != nil {
 		return nil, err.Error()
 	}

@@ -44,6 +44,15 @@ func EditedFields(n *v1alpha1.PoSNetwork, declared, live *corev1.PodTemplateSpec
 	return paths, err
 }
 
+// Overlaps reports whether a path is one of some others, is inside one, or contains one.
+func Overlaps(path string, others []string) bool {
+	contains := func(outer, inner string) bool {
+		rest, found := strings.CutPrefix(inner, outer)
+		return found && (rest == "" || rest[0] == '.' || rest[0] == '[')
+	}
+	return slices.ContainsFunc(others, func(other string) bool { return contains(path, other) || contains(other, path) })
+}
+
 // Change is one difference between two pod templates.
 type Change struct {
 	Path     string

@@ -57,6 +57,7 @@ type Observation struct {
 	FailedRequests    []string         // the requests to nodes that have failed, for messages
 	TerminatingPods   []*corev1.Pod    // the pods that are being deleted, including those of an earlier StatefulSet
 	TemplateEdit      *TemplateEdit    // nil unless the pod template was changed by hand
+	Rewrite           Rewrite          // what admission does to that template at a write
 	DeclaredRevisions desired.ByInputs // the pod templates as the operator wrote them
 	DeclaredImages    desired.ByInputs // their images before admission
 

@@ -65,6 +65,12 @@ type TemplateEdit struct {
 	Unchecked string
 }
 
+// Rewrite is what admission does to the live pod template. It is known only while the revision of that is not recorded.
+type Rewrite struct {
+	Next     []string // the fields that another write would change
+	Repeated []string // those of them that an earlier write has changed already, so the policy is not idempotent
+}
+
 // Waits names an object without which pods of the declared template could not start; empty if there is none.
 // Until it exists, the StatefulSet keeps its template, and a new network gets none.
 func (pt *PodTemplate) Waits() string {

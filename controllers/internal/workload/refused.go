@@ -9,7 +9,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
@@ -85,7 +84,8 @@ func (s *Syncer) recordResumption(in *Input, evidence retry) {
 
 // dryRun returns why the pods could not be replaced by those of want; empty if they could. See [retry] for estimated.
 func (s *Syncer) dryRun(ctx context.Context, in *Input, want *appsv1.StatefulSet) (refusal string, estimated bool, err error) {
-	err = s.Objects.Cache.Create(ctx, firstPod(want, in.StatefulSet.UID), client.DryRunAll)
+	pod := firstPod(want, in.StatefulSet.UID)
+	err = s.Objects.DryRunner(pod).Create(ctx, pod)
 	var quotaRefusal string
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err): // the name is checked after admission

@@ -56,11 +56,14 @@ func (s *Syncer) ApplyStatefulSet(ctx context.Context, in *Input, change Change)
 
 	if in.StatefulSet == nil {
 		in.recordImages(want, plan.Input)
-		found, err := s.Objects.Apply(ctx, want)
+		stored, found, err := s.Objects.ApplyOver(ctx, want, nil)
+		if err == nil && len(found) == 0 {
+			s.Memory.rememberWrite(want, stored)
+		}
 		return unchanged, slices.Concat(claimProblems, found), err
 	}
 	result, found, err := s.updateStatefulSet(ctx, in, change, want)
-	return result, slices.Concat(claimProblems, found), err
+	return result, slices.Concat(claimProblems, found, in.diagnoseRewrite()), err
 }
 
 // updateStatefulSet gives an existing StatefulSet the values of want, with the pod template that it is to have now.
@@ -90,6 +93,10 @@ func (s *Syncer) updateStatefulSet(
 	want.Spec.VolumeClaimTemplates = in.StatefulSet.Spec.VolumeClaimTemplates
 	result.Changing = want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]
 
+	if s.Memory.onlyMakesARevision(in, want) {
+		return result, blocked, nil
+	}
+
 	base := in.StatefulSet
 	if result.Changing {
 		base, err = s.discardTemplateEdit(ctx, in)
@@ -101,6 +108,7 @@ func (s *Syncer) updateStatefulSet(
 	// The template and the records in want come from a read that may be seconds old.
 	stored, found, err := s.Objects.ApplyOver(ctx, want, &base.ObjectMeta)
 	if err == nil && len(found) == 0 {
+		s.Memory.rememberWrite(want, stored)
 		s.recordResumption(in, resumed)
 		s.emitImageChange(in, image, desired.ImageOf(&stored.(*appsv1.StatefulSet).Spec.Template.Spec), result.Failed)
 	}
@@ -152,6 +160,10 @@ func (s *Syncer) RetryMissingPods(ctx context.Context, in *Input) error {
 	missingForLong := !in.MissingSince.IsZero() && now.Sub(in.MissingSince) >= retriggerInterval
 	if in.StatefulSet == nil || !missingForLong || now.Sub(m.retriggered) < retriggerInterval {
 		return nil
+	}
+
+	if len(in.Rewrite.Next) > 0 {
+		return nil // each annotation would make a revision, and push the recorded one out of the history
 	}
 
 	set := &appsv1.StatefulSet{}

@@ -29,6 +29,7 @@ type Input struct {
 	ServiceAccountMissing bool
 	TerminatingPods       []*corev1.Pod
 	TemplateEdit          *view.TemplateEdit
+	Rewrite               view.Rewrite
 	DeclaredRevisions     desired.ByInputs
 	DeclaredImages        desired.ByInputs
 	Account               *chainclient.Account
@@ -45,6 +46,8 @@ type Memory struct {
 	lastDryRun time.Time
 	// lastRetry is why such a template was last tried again; zero if a dry run has been refused since.
 	lastRetry retry
+	// lastWrite is what this operator has last applied to the StatefulSet.
+	lastWrite setWrite
 }
 
 // Syncer writes the StatefulSet of a network, its pods and the objects around them.
