@@ -228,9 +228,9 @@ func (c *reconciliation) replacePods(ctx context.Context) (problem.List, error) 
 
 	in := workloadInput(c.observed)
 	c.workload.EmitRolloutEnd(in, c.out.templates.Templates)
-	evictionWaits, err := c.workload.ReplacePods(ctx, in, c.decided.rollout)
+	evictionWaits, found, err := c.workload.ReplacePods(ctx, in, c.decided.rollout)
 	c.out.restartWaits = cmp.Or(evictionWaits, c.out.restartWaits)
-	return nil, err
+	return found, err
 }
 
 func (c *reconciliation) retryMissingPods(ctx context.Context) (problem.List, error) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/problem"
@@ -62,6 +64,18 @@ func (in *Input) DiagnoseTerminatingPods(now time.Time) (found problem.List) {
 			found.Add(v1alpha1.ReasonPodStuck,
 				"pod %s is still Terminating a minute after its grace period: %s", pod.Name, view.TerminationAdvice(pod))
 		}
+	}
+	return found
+}
+
+// diagnoseReplicas reports that admission has changed the number of pods in a StatefulSet that is applied. The operator
+// accepts what admission makes of a write, so it would not notice the end of that policy.
+func diagnoseReplicas(want, stored *appsv1.StatefulSet) (found problem.List) {
+	if *stored.Spec.Replicas != *want.Spec.Replicas {
+		found.Add(v1alpha1.ReasonObjectRefused,
+			"an admission policy sets the replicas of StatefulSet %[1]s to %[2]d instead of %[3]d: correct spec.validators.replicas; "+
+				"or have the policy exempt this network, and then run kubectl scale statefulset %[1]s --replicas=%[3]d",
+			want.Name, *stored.Spec.Replicas, *want.Spec.Replicas)
 	}
 	return found
 }

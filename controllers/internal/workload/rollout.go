@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,8 +14,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 )
@@ -135,10 +138,16 @@ func rolloutPod(v *view.Pod, outdated, idle bool, now time.Time) policy.RolloutP
 	}
 }
 
-// ReplacePods carries out the decision of policy.Rollout, and returns why a pod could not be replaced. The StatefulSet
-// controller creates each pod again from the newest template. Each call names the pod by UID, so a stale operator
-// cannot replace a newer pod.
-func (s *Syncer) ReplacePods(ctx context.Context, in *Input, rollout policy.RolloutDecision) (waits string, err error) {
+// severalBudgets is in the API server's refusal to evict a pod that two disruption budgets select. Its status has no
+// reason or cause that tells it from the failure of a webhook, which may pass.
+const severalBudgets = "more than one PodDisruptionBudget"
+
+// ReplacePods carries out the decision of policy.Rollout, and returns why a pod could not be replaced, also as a problem
+// if only the owner can change that. The StatefulSet controller creates each pod again from the newest template. Each
+// call names the pod by UID, so a stale operator cannot replace a newer pod.
+func (s *Syncer) ReplacePods(
+	ctx context.Context, in *Input, rollout policy.RolloutDecision,
+) (waits string, found problem.List, err error) {
 	for _, v := range in.Pods {
 		switch {
 		case slices.Contains(rollout.Delete, v.Ordinal):
@@ -157,14 +166,20 @@ func (s *Syncer) ReplacePods(ctx context.Context, in *Input, rollout policy.Roll
 		case apierrors.IsTooManyRequests(err):
 			waits = "the disruption budget allows no eviction now: " + err.Error()
 		case errors.Is(err, context.DeadlineExceeded): // the decision is too old for the remaining pods
-			return "the API server has not allowed the eviction yet", nil
-		case apierrors.IsInternalError(err): // such as two budgets for one pod
+			return "the API server has not allowed the eviction yet", nil, nil
+		case apierrors.IsInternalError(err) && strings.Contains(err.Error(), severalBudgets):
+			waits = err.Error()
+			found.Add(v1alpha1.ReasonWaitingToRestart,
+				"pod %s has %s, so neither the rollout nor a drain can evict it: keep only budget %s on the validators, "+
+					"and delete the other or narrow its selector; kubectl describe poddisruptionbudgets shows them",
+				v.Pod.Name, severalBudgets, in.Network.Name)
+		case apierrors.IsInternalError(err):
 			waits = err.Error()
 		default:
-			return waits, fmt.Errorf("replace pod %s: %w", v.Pod.Name, err)
+			return waits, found, fmt.Errorf("replace pod %s: %w", v.Pod.Name, err)
 		}
 	}
-	return waits, nil
+	return waits, found, nil
 }
 
 // evictionTimeout is less than the 10 s after which client-go repeats an eviction while a changed disruption budget is

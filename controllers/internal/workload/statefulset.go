@@ -111,6 +111,7 @@ func (s *Syncer) updateStatefulSet(
 		s.Memory.rememberWrite(want, stored)
 		s.recordResumption(in, resumed)
 		s.emitImageChange(in, image, desired.ImageOf(&stored.(*appsv1.StatefulSet).Spec.Template.Spec), result.Failed)
+		found = diagnoseReplicas(want, stored.(*appsv1.StatefulSet))
 	}
 	return result, slices.Concat(blocked, found), err
 }
