@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/preflight"
 	"github.com/posnet/posnet/node/tokenfile"
 )
@@ -30,9 +32,10 @@ var errNoEndpoint = errors.New("it is not created until the certificate of spec.
 // connection is how a companion reaches the API. Its program reads the token and the authorities again, so they can
 // change while it runs.
 type connection struct {
-	nodes []string          // the address of each pod, which begins with the archive pods
-	files map[string][]byte // of its connection directory; empty if it needs none
-	salt  string            // the UID of the Secret from which the token is derived
+	nodes  []string          // the address of each pod, which begins with the archive pods
+	domain string            // of those addresses
+	files  map[string][]byte // of its connection directory; empty if it needs none
+	salt   string            // the UID of the Secret from which the token is derived
 }
 
 // readOnce is what a program takes from the directory only at its start.
@@ -41,7 +44,7 @@ func (c *connection) readOnce() []string {
 }
 
 func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error) {
-	c := connection{files: map[string][]byte{}}
+	c := connection{files: map[string][]byte{}, domain: desired.NodeDomain(r.Nodes)}
 	if !spec.ReadsAPI {
 		return c, nil
 	}
@@ -55,7 +58,12 @@ func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error)
 		return c, err
 	}
 
-	c.nodes = desired.NodeAddresses(r.Nodes, r.Pods)
+	nodes := r.Nodes
+	nodes.ClusterDomain, err = r.clusterDomain(ctx, spec)
+	if err != nil {
+		return c, err
+	}
+	c.nodes, c.domain = desired.NodeAddresses(nodes, r.Pods), desired.NodeDomain(nodes)
 	if endpoint.HTTPS {
 		c.useTLS(endpoint)
 	}
@@ -81,6 +89,24 @@ func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error)
 			needed, r.TokenSecret, desired.TokenKey)
 	}
 	return c, nil
+}
+
+// clusterDomain is the one in which a companion seeks the nodes. A pod that is ready keeps its own, so that another value
+// restarts none that works. One that reaches no node is not ready after half a minute.
+func (r *Runner) clusterDomain(ctx context.Context, spec *Spec) (string, error) {
+	if spec.MetricsPort == "" { // it has no readiness probe
+		return r.Nodes.ClusterDomain, nil
+	}
+	pods, err := r.pods(ctx, spec)
+	if err != nil {
+		return "", err
+	}
+
+	ready := lists.Find(pods, func(p corev1.Pod) bool { return ownContainer(&p).Ready })
+	own := lists.Find(ready.Spec.Containers, func(c corev1.Container) bool { return c.Name == spec.Name })
+	nodes := lists.Find(own.Args, func(arg string) bool { return strings.HasPrefix(arg, nodeFlag) })
+	_, service, _ := strings.Cut(nodes, ".") // without the flag and the first pod's name
+	return cmp.Or(desired.ClusterDomainIn(service), r.Nodes.ClusterDomain), nil
 }
 
 // endpoint is that of the API. While that is unknown, it is the one in the stored connection directory.

@@ -15,11 +15,14 @@ import (
 // portName is the name of [Spec].Port.
 const portName = "http"
 
+// nodeFlag begins the argument with the addresses of the nodes.
+const nodeFlag = "--node="
+
 // podTemplate is the pod of a companion, without what comes from the operator's own objects. nodes may be empty.
 func podTemplate(in desired.Input, spec *Spec, nodes []string) (*corev1.PodTemplateSpec, error) {
 	args := slices.Clone(spec.Args)
 	if len(nodes) > 0 {
-		args = append(args, "--node="+strings.Join(nodes, ","))
+		args = append(args, nodeFlag+strings.Join(nodes, ","))
 	}
 	if spec.MetricsPort != "" {
 		args = append(args, fmt.Sprintf("--metrics-address=:%d", desired.PrivatePort), "--log-format=json")

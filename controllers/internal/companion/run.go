@@ -123,7 +123,7 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 		readOnce = nil
 	}
 	if spec.Template != nil {
-		addEnv(&p.pod.Spec.Containers[0], spec.Template.Env, desired.NodeDomain(r.Nodes))
+		addEnv(&p.pod.Spec.Containers[0], spec.Template.Env, p.connection.domain)
 	}
 	if spec.Schedule == "" { // each run of a CronJob reads all of it again
 		p.pod.Annotations[inputsAnnotation], err = digest(p.pod, spec.Files, p.connection.readOnce(), readOnce)
