@@ -131,7 +131,7 @@ func (d *decision) desiredInput(
 		Network:           o.Network,
 		Image:             image,
 		MaxUnavailable:    peeringInput(o).Topology().SpareRelay(spareStake, o.Cluster().HaltAllowed()),
-		ClusterDomain:     c.ClusterDomain,
+		ClusterDomain:     c.domains().For(o.Cluster()),
 		ClusterAssignsUID: c.ClusterAssignsUID,
 		OperatorNamespace: c.Namespace,
 		CurrentDefaults:   o.Cluster().HasCurrentDefaults(),

@@ -230,7 +230,7 @@ const (
 		PeerNotPrivate`
 	// These need the fixtures of their own tests, or more than two minutes.
 	reasonsTestedApart = `CertificateMissing CertificateInvalid CertificateExpired RestoreFailed
-		WaitingForAddress ObjectContested NodeTrouble NoProgress`
+		WaitingForAddress ObjectContested NodeTrouble NoProgress WrongClusterDomain`
 	// These are only declared beside reasons of Degraded.
 	reasonsThatNeverStall = `Restoring Held Rehearsal SkippingBlocks WaitingForInvitation CertificateValid
 		WaitingForCertificate CertificateExpiring IngressCertificateMissing IngressNeedsHTTPS`

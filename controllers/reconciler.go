@@ -89,6 +89,10 @@ type Config struct {
 	Namespace string
 	// ClusterDomain is the DNS domain of the cluster, such as "cluster.local".
 	ClusterDomain string
+	// DetectedDomain is the DNS domain of the cluster according to the operator's own pod; empty if that is unknown.
+	DetectedDomain string
+	// HelmRelease is the release that has installed the operator, for commands in messages; empty without one.
+	HelmRelease string
 	// PollInterval is how often nodes are queried while nothing changes. At least 1 s.
 	PollInterval time.Duration
 	// CanaryPeriod is how long the first pod must have run on a new template before the next one is replaced.

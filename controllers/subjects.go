@@ -36,7 +36,7 @@ func (r *Reconciler) subjects(n *v1alpha1.PoSNetwork) subjects {
 	return subjects{
 		observer: &observe.Reader{
 			Objects: objects, Nodes: r.Nodes, Now: r.Now, Memory: &m.observe,
-			PollInterval: r.Config.PollInterval, Backup: &m.addons.Backup, EndedPods: &r.endedPods,
+			PollInterval: r.Config.PollInterval, Backup: &m.addons.Backup, EndedPods: &r.endedPods, Domains: r.Config.domains(),
 		},
 		bootstrap:    &bootstrap.Syncer{Objects: objects, Nodes: r.Nodes, Memory: &m.bootstrap},
 		durable:      &durable.Syncer{Objects: objects},

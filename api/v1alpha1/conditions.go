@@ -141,6 +141,7 @@ const (
 	ReasonChainLost             = "ChainLost"
 	ReasonPodsNotCreated        = "PodsNotCreated"
 	ReasonPodStuck              = "PodStuck"
+	ReasonWrongClusterDomain    = "WrongClusterDomain"
 	ReasonVolumePending         = "VolumePending"
 	ReasonVolumeCannotGrow      = "VolumeCannotGrow"
 	ReasonTreasuryEmpty         = "TreasuryEmpty"

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -45,6 +46,7 @@ func run(ctx context.Context, o options) error {
 	}
 	kube.QPS, kube.Burst = o.kubeAPIQPS, o.kubeAPIBurst
 	o.Version = telemetry.Build().Version
+	o.DetectedDomain, o.HelmRelease = detectDomain(os.DirFS("/"), o.Namespace), os.Getenv("HELM_RELEASE")
 	kube.UserAgent = "posnet-operator/" + o.Version
 	namespaces, err := checkNamespaces(ctx, kube, o.watchNamespaces, logger)
 	if err != nil {
@@ -69,7 +71,8 @@ func run(ctx context.Context, o options) error {
 	}
 	build := telemetry.Build()
 	logger.InfoContext(ctx, "operator starting", slog.String("version", build.Version), slog.String("revision", build.Revision),
-		slog.String("image", o.Image), slog.String("namespace", o.Namespace))
+		slog.String("image", o.Image), slog.String("namespace", o.Namespace),
+		slog.String("cluster_domain", o.ClusterDomain), slog.String("detected_domain", o.DetectedDomain))
 	err = mgr.Start(ctx)
 	if errors.Is(err, manager.ErrNamespacesChanged) && ctx.Err() == nil {
 		logger.Info("operator restarting", slog.String("reason", err.Error()))

@@ -79,6 +79,8 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
+        - name: HELM_RELEASE # for commands in the status of a network
+          value: {{ .Release.Name | quote }}
         {{- with ((.Values.resources).limits).memory }}
         - name: GOMEMLIMIT
           valueFrom:

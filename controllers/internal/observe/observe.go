@@ -40,6 +40,7 @@ func (r *Reader) Observe(ctx context.Context) (*view.Observation, error) {
 		r.abbreviateMessages,
 		r.queryTreasury,
 		r.queryPeers,
+		r.observeIsolation,
 		r.observeZones,
 		r.observeRestore,
 		r.observeContinuity,

@@ -62,6 +62,8 @@ type Reader struct {
 	Backup    *backup.Memory
 	EndedPods *EndedPods
 	Memory    *Memory
+	// Domains tell which pods may have a wrong cluster domain.
+	Domains view.Domains
 }
 
 // WithPins returns the context for the requests of a reconcile. Once the network is observed, requests with it use HTTPS

@@ -39,6 +39,9 @@ type Pod struct {
 	Node     *chainclient.Node
 	// Peers are the connections of its node; nil unless it was asked for them, and answered.
 	Peers *chainclient.Peers
+	// Isolated means that its node waits for peers and has none, although it has had time to find another pod that runs.
+	// It is set only if the pod's cluster domain is in doubt; see [Domains.Doubts].
+	Isolated bool
 	// Token is the one that its node accepts; zero if the node asks for none.
 	Token Token
 	// Zone is that of its machine, as far as it is known.

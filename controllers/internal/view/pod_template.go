@@ -143,10 +143,14 @@ func (pt *PodTemplate) Outdated(v *Pod) bool {
 
 // OutdatedBy is [PodTemplate.outdated] with another record of the good and the failed template than the stored one.
 func (pt *PodTemplate) OutdatedBy(v *Pod, t desired.Templates) bool {
-	if pt.StatefulSet == nil || pt.StatefulSet.Status.UpdateRevision == "" || pt.HasNewest(v, t) {
+	if pt.StatefulSet == nil || pt.StatefulSet.Status.UpdateRevision == "" {
 		return false
 	}
 	newest := pt.StatefulSet.Status.UpdateRevision
+	if pt.HasNewest(v, t) {
+		// A corrected cluster domain replaces only the pods that need it.
+		return v.Isolated && v.Revision != newest && v.Domain() != pt.TemplateDomain()
+	}
 	leftAsItIs := t.Failed != nil && t.Good != nil && v.Revision == t.Failed.Revision && newest == t.Good.Revision
 	return !leftAsItIs || pt.chain == nil || pt.chain.Halted
 }

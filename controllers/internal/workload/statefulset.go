@@ -91,7 +91,8 @@ func (s *Syncer) updateStatefulSet(
 	in.recordImageChange(want, image, s.Now())
 	// volumeClaimTemplates are immutable, and another version may render them differently.
 	want.Spec.VolumeClaimTemplates = in.StatefulSet.Spec.VolumeClaimTemplates
-	result.Changing = want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]
+	otherInputs := want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]
+	result.Changing = otherInputs || in.correctsDomain(want)
 
 	if s.Memory.onlyMakesARevision(in, want) {
 		return result, blocked, nil

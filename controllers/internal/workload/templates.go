@@ -30,6 +30,7 @@ func (s *Syncer) reviewFailed(
 // chooseTemplate gives want the pod template that the StatefulSet is to have now, and returns the templates to record:
 //
 //   - the live one if frozen is set;
+//   - a new one, if it corrects a cluster domain in which pods find no peer;
 //   - the live one while the owner's choice is unchanged, even if this version renders it differently: an upgrade of
 //     the operator restarts no pod;
 //   - the last good one, while the spec still asks for one that failed, or when it asks for the good one again;
@@ -51,6 +52,11 @@ func (s *Syncer) chooseTemplate(
 		want.Annotations[desired.DeclaredRevisionsAnnotation] = "{}"
 		want.Annotations[desired.TemplatesAnnotation] = "{}"
 		return desired.Templates{}, nil
+	case t.Failed == nil && live == inputs && in.correctsDomain(want):
+		want.Annotations[desired.DeclaredRevisionsAnnotation] = "{}" // the new revision is no edit
+		if t.Good != nil && view.IsLiveTemplate(in.StatefulSet, t.Good) {
+			t.Good = in.Renewed(t.Good, "") // pods that work need no restart
+		}
 	case t.Failed != nil && in.hasOnlyPodsThat(t.Failed, (*view.Pod).Voting):
 		recovered := t.Failed
 		t.Failed = nil
@@ -71,6 +77,12 @@ func (s *Syncer) chooseTemplate(
 		keepTemplate(want, in.StatefulSet)
 	}
 	return t, nil
+}
+
+// correctsDomain reports whether pods find no peer in the cluster domain of the live template, and want has another.
+func (in *Input) correctsDomain(want *appsv1.StatefulSet) bool {
+	differs := desired.ClusterDomainOf(&want.Spec.Template.Spec) != in.TemplateDomain()
+	return differs && in.TemplateIsolates() && view.GenerationObserved(in.StatefulSet)
 }
 
 // renewMetadata gives the template in want the metadata of the spec, for pods that are created later: an admission
