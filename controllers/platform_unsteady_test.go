@@ -259,3 +259,17 @@ func TestADeploymentRestsAlthoughAPolicyWritesTheTime(t *testing.T) {
 		t.Errorf("after %d writes, the status is:\n%s", writes, w.messages())
 	}
 }
+
+func TestReplicasThatAreSetBackAreNotBlamedOnASecondOperator(t *testing.T) {
+	t.Parallel()
+	w, r := readyNetwork(t, `{}`)
+	w.rounds(r, 3)
+	w.scaleTo(5)
+	for range 9 {
+		set := w.set()
+		set.Spec.Replicas = new(int32(4))
+		w.must(w.api.Update(t.Context(), set))
+		w.must(w.reconcile(r))
+	}
+	w.wantStalled(v1alpha1.ReasonObjectContested, "a policy or an autoscaler sets its replicas")
+}

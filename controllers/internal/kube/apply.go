@@ -75,10 +75,7 @@ func (k *Objects) ApplyOver(
 		return live, NotIdempotent(ObjectName(live), strings.TrimPrefix(at, ".")), nil
 	}
 	if k.contested(writeKey) {
-		return live, problem.List{problem.New(v1alpha1.ReasonObjectContested,
-			"%s %s is reverted each time the operator corrects it (%s): another client manages it, "+
-				"perhaps a second installation of the operator that watches this namespace; leave it to one of them",
-			kind, o.GetName(), strings.TrimPrefix(at, "."))}, nil
+		return live, reverted(ObjectName(live), strings.TrimPrefix(at, ".")), nil
 	}
 
 	freed, err := k.freePorts(ctx, o, live)

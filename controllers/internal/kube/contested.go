@@ -41,6 +41,17 @@ func (k *Objects) contested(writeKey string) bool {
 	return len(times) >= contestedWrites && k.Now().Sub(times[len(times)-contestedWrites]) < contestedWindow
 }
 
+// reverted is the problem of a contested object, such as "Service web".
+func reverted(object, field string) problem.List {
+	cause := "another client manages it, perhaps a second installation of the operator that watches this namespace; " +
+		"leave it to one of them"
+	if field == "spec.replicas" {
+		cause = "a policy or an autoscaler sets its replicas; have that exempt this network, or declare what it allows"
+	}
+	return problem.List{problem.New(v1alpha1.ReasonObjectContested,
+		"%s is reverted each time the operator corrects it (%s): %s", object, field, cause)}
+}
+
 // NotIdempotent is the problem of an object, such as "Service web", whose fields admission changes anew at each write.
 func NotIdempotent(object, fields string) problem.List {
 	return problem.List{problem.New(v1alpha1.ReasonObjectContested,

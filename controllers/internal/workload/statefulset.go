@@ -94,7 +94,7 @@ func (s *Syncer) updateStatefulSet(
 	otherInputs := want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]
 	result.Changing = otherInputs || in.correctsDomain(want)
 
-	if s.Memory.onlyMakesARevision(in, want) {
+	if !result.Changing && s.Memory.onlyMakesARevision(in, want) {
 		return result, blocked, nil
 	}
 
