@@ -14,7 +14,6 @@ import (
 
 // conditionFacts is the input from which package policy computes the conditions.
 func conditionFacts(o *view.Observation, d *decision, out outcome, found problem.List) policy.Facts {
-	storage := volumesInput(o)
 	f := policy.Facts{
 		Paused:         o.Network.Spec.Paused,
 		Stopped:        d.stopped,
@@ -24,7 +23,7 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		Waiting:        out.genesis.Waits,
 		Joins:          o.Network.Spec.Join != nil,
 		Problems:       found,
-		StorageDiffers: cmp.Or(durableInput(o).RetentionDiffers(), storage.StorageDiffers(), storage.ReclaimPolicyDiffers()),
+		StorageDiffers: storageDiffers(o),
 		ArchiveLacks:   o.Cluster().ArchivePods().Problem(),
 		Changing:       out.templates.Pending(o.StatefulSet),
 		ChangeWaits:    out.changeWaits,
@@ -59,6 +58,18 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		EmptyBlocksLeft: o.Liveness().EmptyBlocksLeft(),
 	}
 	return f
+}
+
+// storageDiffers is the most important difference between the spec and the volumes. The user's claims are named beside
+// it, since either may last.
+func storageDiffers(o *view.Observation) string {
+	storage := volumesInput(o)
+	first := cmp.Or(durableInput(o).RetentionDiffers(), storage.StorageDiffers(), storage.ReclaimPolicyDiffers())
+	ofUser := storage.UserClaimsDiffer()
+	if first != "" && ofUser != "" {
+		return first + "; " + ofUser
+	}
+	return cmp.Or(first, ofUser)
 }
 
 func podFacts(pt *view.PodTemplate, templates desired.Templates) (pods []policy.Pod) {

@@ -83,7 +83,7 @@ func (c *reconciliation) ensureTokenSecret(ctx context.Context) (problem.List, e
 }
 
 func (c *reconciliation) deleteEmptyClaims(ctx context.Context) (problem.List, error) {
-	kept, err := c.volumes.DeleteEmptyClaims(ctx, c.observed.Network, c.observed.Claims)
+	kept, err := c.volumes.DeleteEmptyClaims(ctx, volumesInput(c.observed))
 	if err != nil {
 		return nil, err
 	}
@@ -192,7 +192,7 @@ func (c *reconciliation) keepRecoveries(ctx context.Context) (problem.List, erro
 }
 
 func (c *reconciliation) growVolumes(ctx context.Context) (problem.List, error) {
-	return c.volumes.Grow(ctx, c.observed.Network, c.observed.Claims, c.decided.claims)
+	return c.volumes.Grow(ctx, volumesInput(c.observed), c.decided.claims)
 }
 
 func (c *reconciliation) syncPodMetadata(ctx context.Context) (problem.List, error) {

@@ -11,14 +11,18 @@ type Disk struct {
 	FullIn int64
 	// Reported: it was reported as nearly full before.
 	Reported bool
+	// Fixed means that the operator may not enlarge it. It then neither makes the others grow, nor waits to grow itself.
+	Fixed bool
 }
 
 // VolumeFacts are the input for the size of volumes.
 type VolumeFacts struct {
 	// Size and MaxSize are declared, in bytes; with a MaxSize of 0 volumes do not grow by themselves.
 	Size, MaxSize int64
-	// Asked are the sizes that the claims of the pods request.
+	// Asked are the sizes that the claims of the pods request, apart from those of fixed disks.
 	Asked []int64
+	// LargestFixed is the most that the claim of a fixed disk requests; 0 if there is none.
+	LargestFixed int64
 	// Disks of the nodes that answer.
 	Disks []Disk
 }
@@ -49,9 +53,9 @@ func Volumes(f VolumeFacts) VolumeDecision {
 		smallest, largest = slices.Min(f.Asked), slices.Max(f.Asked)
 	}
 	target := max(f.Size, smallest, min(largest, f.MaxSize))
-	d := VolumeDecision{Target: target, Grow: target, Largest: max(target, largest)}
+	d := VolumeDecision{Target: target, Grow: target, Largest: max(target, largest, f.LargestFixed)}
 	for _, disk := range f.Disks {
-		if d.Target < f.MaxSize && disk.needsGrowth(d.Target) {
+		if d.Target < f.MaxSize && !disk.Fixed && disk.needsGrowth(d.Target) {
 			d.Grow = d.Target + min(d.Target/2, f.MaxSize-d.Target)
 			d.Grow += min(padding(d.Grow), f.MaxSize-d.Grow)
 			return d
@@ -62,7 +66,7 @@ func Volumes(f VolumeFacts) VolumeDecision {
 		if disk.Reported { // estimates vary
 			limit += day / 2
 		}
-		if disk.FullIn >= 0 && disk.FullIn < limit && disk.grown(d.Target) {
+		if disk.FullIn >= 0 && disk.FullIn < limit && (disk.Fixed || disk.grown(d.Target)) {
 			d.NearlyFull = append(d.NearlyFull, disk.Ordinal)
 		}
 	}

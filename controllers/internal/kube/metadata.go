@@ -26,7 +26,7 @@ func (k *Objects) SyncMetadata(
 		OwnerReferences: WithoutOwner(next.GetOwnerReferences(), v1alpha1.Kind, k.Network.Name),
 	}
 	edit(&m)
-	if _, isSecret := o.(*corev1.Secret); isSecret && !hasOwnLabels(k.Network, o) {
+	if _, isSecret := o.(*corev1.Secret); isSecret && !HasOwnLabels(k.Network, o) {
 		m.OwnerReferences = WithoutOwner(m.OwnerReferences, v1alpha1.Kind, k.Network.Name)
 	}
 	desired.InheritMetadata(k.Network, &m)

@@ -25,11 +25,11 @@ func Owns(n *v1alpha1.PoSNetwork, o client.Object) bool {
 	if owner := metav1.GetControllerOfNoCopy(o); owner != nil {
 		return owner.UID == n.UID
 	}
-	return hasOwnLabels(n, o)
+	return HasOwnLabels(n, o)
 }
 
-// hasOwnLabels reports whether an object has the labels that the operator gives only to what it creates.
-func hasOwnLabels(n *v1alpha1.PoSNetwork, o client.Object) bool {
+// HasOwnLabels reports whether an object has the labels that the operator gives only to what it creates.
+func HasOwnLabels(n *v1alpha1.PoSNetwork, o client.Object) bool {
 	return o.GetLabels()[desired.ManagedByLabel] == desired.ManagedBy && o.GetLabels()[desired.NetworkLabel] == n.Name
 }
 

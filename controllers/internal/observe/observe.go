@@ -6,8 +6,8 @@ import (
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
-// Observe reads everything that decisions need. Objects come from caches, except the genesis, the invitation, Secrets
-// and events. With an error it returns what it has read before.
+// Observe reads everything that decisions need. Objects come from caches, except the genesis, the invitation, Secrets,
+// events and claims without the network's labels. With an error it returns what it has read before.
 func (r *Reader) Observe(ctx context.Context) (*view.Observation, error) {
 	n := r.Objects.Network
 	o := &view.Observation{Network: n, History: historyInStatus(n), Check: view.LastChainCheck(&n.Status)}
@@ -25,6 +25,7 @@ func (r *Reader) Observe(ctx context.Context) (*view.Observation, error) {
 		r.observeLostMachines,
 		r.observePeering,
 		r.observeGenesis,
+		r.observeScaledAwayClaims,
 		r.observeRehearsal,
 		r.observeIngress,
 		r.queryNodes,

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/continuity"
@@ -45,6 +47,8 @@ type Memory struct {
 	pins chainclient.Pins
 	// volumes are the PersistentVolumes of the claims, by name.
 	volumes map[string]volumeReading
+	// goneClaims are the claims of scaled-away validators that no longer exist, and need not be read again.
+	goneClaims map[types.UID]bool
 	// zones are those of the machines of the pods, by name.
 	zones map[string]view.Zone
 	// unchangedBonds is since when the treasury's bonds are unchanged.

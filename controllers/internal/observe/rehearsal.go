@@ -37,7 +37,7 @@ func becomesRehearsal(cl *view.Cluster) bool {
 		return false
 	}
 	retained := func(c *corev1.PersistentVolumeClaim) bool {
-		return c.Annotations[desired.AddressAnnotation] != "" && c.Annotations[desired.NetworkUIDAnnotation] != string(n.UID)
+		return cl.AddressOnClaim(c) != "" && c.Annotations[desired.NetworkUIDAnnotation] != string(n.UID)
 	}
 	return !slices.ContainsFunc(cl.Claims, retained)
 }

@@ -3,8 +3,6 @@ package observe
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,35 +13,6 @@ import (
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
-
-// mayEndPods reports whether this reconcile may stop or replace pods.
-func mayEndPods(pt *view.PodTemplate) bool {
-	wanted := desired.Replicas(pt.Network)
-	return slices.ContainsFunc(pt.Pods, func(v *view.Pod) bool {
-		return pt.Network.Spec.Stopped || v.Ordinal >= wanted || pt.Outdated(v)
-	})
-}
-
-// observeClaims lists the volume claims of all validators, including those that were scaled away.
-func (r *Reader) observeClaims(ctx context.Context, o *view.Observation) error {
-	var from client.Reader = r.Objects.Cache
-	if mayEndPods(o.PodTemplate()) {
-		from = r.Objects.APIReader // the cache may not show yet that a claim is deleted
-	}
-
-	var claims corev1.PersistentVolumeClaimList
-	mine := client.MatchingLabels{desired.NetworkLabel: o.Network.Name}
-	if err := from.List(ctx, &claims, client.InNamespace(o.Network.Namespace), mine); err != nil {
-		return fmt.Errorf("list volume claims: %w", err)
-	}
-	for _, c := range claims.Items {
-		if _, ok := desired.ClaimOrdinal(o.Network.Name, c.Name); ok {
-			o.Claims = append(o.Claims, &c)
-		}
-	}
-	slices.SortFunc(o.Claims, func(a, b *corev1.PersistentVolumeClaim) int { return strings.Compare(a.Name, b.Name) })
-	return nil
-}
 
 // volumeReadInterval is how often the PersistentVolume of a healthy pod is read. They are not watched.
 const volumeReadInterval = time.Minute
@@ -97,7 +66,7 @@ func (r *Reader) readVolume(ctx context.Context, name string) (*corev1.Persisten
 	return volume, nil
 }
 
-// observeRemovedClaims finds the pods that run without a claim. The cache may lag, and has only labelled claims.
+// observeRemovedClaims finds the pods that run without a claim. The cache may lag.
 func (r *Reader) observeRemovedClaims(ctx context.Context, o *view.Observation) error {
 	lacksVolume := func(c *corev1.PersistentVolumeClaim) bool { return c.Status.Phase == corev1.ClaimPending }
 	for _, v := range lists.Filter(o.Pods, (*view.Pod).HoldsVolume) {

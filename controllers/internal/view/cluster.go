@@ -56,8 +56,7 @@ func (cl *Cluster) MayBeStranger(v *Pod) bool {
 	if known == "" || v.Node.GenesisHash == known {
 		return false
 	}
-	c := cl.Claim(v.Ordinal)
-	return v.Node.GenesisHash != "" || c != nil && c.Annotations[desired.AddressAnnotation] != ""
+	return v.Node.GenesisHash != "" || cl.AddressOnClaim(cl.Claim(v.Ordinal)) != ""
 }
 
 // AnsweredAddress is the validator address that the node of an ordinal reports.
@@ -73,11 +72,7 @@ func (cl *Cluster) AddressOnVolume(ordinal int32) (chain.Address, bool) {
 	if a, ok := cl.AnsweredAddress(ordinal); ok {
 		return a, true
 	}
-	c := cl.Claim(ordinal)
-	if c == nil {
-		return chain.Address{}, false
-	}
-	a, err := chain.ParseAddress(c.Annotations[desired.AddressAnnotation])
+	a, err := chain.ParseAddress(cl.AddressOnClaim(cl.Claim(ordinal)))
 	return a, err == nil
 }
 

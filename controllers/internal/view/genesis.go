@@ -108,7 +108,7 @@ func (cl *Cluster) RecordHolders() (holders []client.Object) {
 	if cl.Genesis != nil && !kube.ManagedElsewhere(cl.Genesis.ConfigMap) {
 		holders = append(holders, cl.Genesis.ConfigMap)
 	}
-	if c := cl.Claim(0); Bound(c) {
+	if c := cl.Claim(0); Bound(c) && !cl.IsUserClaim(c) {
 		holders = append(holders, c)
 	}
 	return holders

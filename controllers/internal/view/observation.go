@@ -26,7 +26,7 @@ type Observation struct {
 	StatefulSet     *appsv1.StatefulSet             // nil if there is none yet
 	Templates       desired.Templates               // the good and the failed pod template, as the StatefulSet records them
 	Pods            Pods                            // the pods of the StatefulSet, by ordinal
-	Claims          []*corev1.PersistentVolumeClaim // including those of pods that were scaled away
+	Claims          []*corev1.PersistentVolumeClaim // including the user's, and those of pods that were scaled away
 	Genesis         *Genesis                        // nil if none is stored
 	Chain           *Chain                          // nil if no node with a chain answers
 	History         History                         // the validators that pods run or have run

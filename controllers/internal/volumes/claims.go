@@ -27,11 +27,9 @@ type ClaimPlan struct {
 
 // DeleteEmptyClaims deletes claims without a volume that were created for an earlier PoSNetwork of this name, or for a
 // spec that has been corrected since then: they may ask for a storage class that does not exist. It returns the others.
-func (s *Syncer) DeleteEmptyClaims(
-	ctx context.Context, n *v1alpha1.PoSNetwork, claims []*corev1.PersistentVolumeClaim,
-) (kept []*corev1.PersistentVolumeClaim, err error) {
-	for _, c := range claims {
-		if !view.IsEmptyClaim(c) || !c.DeletionTimestamp.IsZero() || !isOutdatedClaim(n, c) {
+func (s *Syncer) DeleteEmptyClaims(ctx context.Context, in *Input) (kept []*corev1.PersistentVolumeClaim, err error) {
+	for _, c := range in.Claims {
+		if in.IsUserClaim(c) || !view.IsEmptyClaim(c) || !c.DeletionTimestamp.IsZero() || !isOutdatedClaim(in.Network, c) {
 			kept = append(kept, c)
 			continue
 		}
@@ -135,7 +133,7 @@ func (s *Syncer) createClaim(ctx context.Context, c *corev1.PersistentVolumeClai
 // data is to be deleted with it. It runs before the steps that give stake to the keys on the volumes. A claim is not
 // changed before it is bound, since each write restarts the binding.
 func (s *Syncer) syncClaimMetadata(ctx context.Context, in *Input) error {
-	for _, c := range in.Claims {
+	for _, c := range in.ManagedClaims() {
 		ordinal, _ := desired.ClaimOrdinal(in.Network.Name, c.Name)
 		a, answers := in.AnsweredAddress(ordinal)
 		inUse := answers || in.Genesis != nil && view.Bound(c)
@@ -161,5 +159,5 @@ func (s *Syncer) syncClaimMetadata(ctx context.Context, in *Input) error {
 			return err
 		}
 	}
-	return nil
+	return s.releaseUserClaims(ctx, in)
 }

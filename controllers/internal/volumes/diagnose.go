@@ -1,6 +1,7 @@
 package volumes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -33,6 +34,13 @@ func (in *Input) DiagnoseDisks(volumes policy.VolumeDecision) (found problem.Lis
 
 // DiskAdvice is the remedy for a disk that is full, or soon will be.
 func (in *Input) DiskAdvice(volumes policy.VolumeDecision) string {
+	fixed := in.Pods.Ordinals(func(v *view.Pod) bool {
+		needsSpace := v.HasReason(api.ReasonDiskFull) || slices.Contains(volumes.NearlyFull, v.Ordinal)
+		return needsSpace && in.IsUserClaim(in.Claim(v.Ordinal))
+	})
+	if len(fixed) > 0 {
+		return "raise spec.storage.size, and enlarge the claims yourself, because " + in.labelAdvice(fixed)
+	}
 	if volumes.Grow > volumes.Target {
 		return "the volumes grow now"
 	}
@@ -74,7 +82,12 @@ func (s *Syncer) DiagnoseUnboundClaims(ctx context.Context, in *Input) (problem.
 		if err != nil {
 			return nil, err
 		}
-		if found := unboundClaim(c, why, now); len(found) > 0 {
+		found := unboundClaim(c, why, now)
+		if len(found) > 0 && in.IsUserClaim(c) { // the usual remedy, spec.storage, does not apply to it
+			found[0].Message = fmt.Sprintf("volume claim %s is not bound: %s; correct it yourself, because %s",
+				c.Name, cmp.Or(why, "it has no storage class, and no PersistentVolume matches it"), in.labelAdvice([]int32{v.Ordinal}))
+		}
+		if len(found) > 0 {
 			return found, nil
 		}
 	}

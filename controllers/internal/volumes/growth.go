@@ -48,7 +48,7 @@ func (in *Input) StorageDiffers() string {
 	var differ []string
 	for ordinal := range desired.Replicas(in.Network) {
 		c := in.Claim(ordinal)
-		if !view.Bound(c) {
+		if !view.Bound(c) || in.IsUserClaim(c) { // the user has chosen its disk on purpose
 			continue
 		}
 		if asked := c.Spec.Resources.Requests[corev1.ResourceStorage]; asked.Value() > largestDeclared(in.Network) {
@@ -68,9 +68,14 @@ func (in *Input) DecideGrowth(replicas int32, nearlyFull []int32) policy.VolumeD
 	size := desired.VolumeSize(in.Network)
 	f := policy.VolumeFacts{Size: size.Value(), MaxSize: cmp.Or(in.Network.Spec.Storage.MaxSize, &resource.Quantity{}).Value()}
 	for _, c := range in.Claims {
-		if ordinal, _ := desired.ClaimOrdinal(in.Network.Name, c.Name); ordinal < replicas && view.Bound(c) {
-			asked := c.Spec.Resources.Requests[corev1.ResourceStorage]
-			f.Asked = append(f.Asked, asked.Value())
+		if ordinal, _ := desired.ClaimOrdinal(in.Network.Name, c.Name); ordinal >= replicas || !view.Bound(c) {
+			continue
+		}
+		asked := c.Spec.Resources.Requests.Storage().Value()
+		if in.IsUserClaim(c) {
+			f.LargestFixed = max(f.LargestFixed, asked)
+		} else {
+			f.Asked = append(f.Asked, asked)
 		}
 	}
 
@@ -84,6 +89,7 @@ func (in *Input) DecideGrowth(replicas int32, nearlyFull []int32) policy.VolumeD
 			Size:     int64(v.Node.Disk.SizeBytes),
 			FullIn:   -1,
 			Reported: slices.Contains(nearlyFull, v.Ordinal),
+			Fixed:    in.IsUserClaim(in.Claim(v.Ordinal)),
 		}
 		if in := v.Node.Disk.FullInSeconds; in != nil && v.Node.State != api.StateCatchingUp {
 			disk.FullIn = int64(*in)
@@ -95,10 +101,9 @@ func (in *Input) DecideGrowth(replicas int32, nearlyFull []int32) policy.VolumeD
 
 // Grow enlarges the volumes one after the other, so that a storage problem affects only one validator. Pods need
 // not run for it.
-func (s *Syncer) Grow(
-	ctx context.Context, n *v1alpha1.PoSNetwork, claims []*corev1.PersistentVolumeClaim, plan ClaimPlan,
-) (found problem.List, err error) {
-	for _, c := range claims {
+func (s *Syncer) Grow(ctx context.Context, in *Input, plan ClaimPlan) (found problem.List, err error) {
+	n := in.Network
+	for _, c := range in.ManagedClaims() {
 		ordinal, _ := desired.ClaimOrdinal(n.Name, c.Name)
 		if ordinal >= plan.Replicas || !view.Bound(c) || !c.DeletionTimestamp.IsZero() {
 			continue

@@ -2,6 +2,7 @@ package volumes
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -73,16 +74,8 @@ func (in *Input) claimsAre(ordinals []int32) string {
 }
 
 func (in *Input) adviceForLostClaims(ordinals []int32) string {
-	var claims []string
-	for _, ordinal := range ordinals {
-		claims = append(claims, desired.ClaimName(in.Network.Name, ordinal))
-	}
-	if len(claims) > maxNamedVolumes {
-		claims = []string{"-l", desired.NetworkLabel + "=" + in.Network.Name}
-	}
-
 	advice := fmt.Sprintf("if the volume still exists, run kubectl annotate pvc %s pv.kubernetes.io/bind-completed- "+
-		"to bind it again; otherwise create the PersistentVolume again for the same disk", strings.Join(claims, " "))
+		"to bind it again; otherwise create the PersistentVolume again for the same disk", in.claimArguments(ordinals))
 	if lists.Every(ordinals, in.hasQuorumWithout) {
 		advice += ", or reset one pod at a time"
 	}
@@ -105,6 +98,10 @@ func (in *Input) adviceForDeletedClaims(ordinals []int32) string {
 	if len(pods) > 1 {
 		restart = policy.FirstOf(pods, 4, ", ", "delete pods %s one at a time: ") +
 			"each gets its volume back, and must be ready and vote again before you delete the next"
+	}
+	// The next claim would follow the spec, and gets an empty volume if the user's is smaller or has another access mode.
+	if slices.ContainsFunc(ordinals, func(ordinal int32) bool { return in.IsUserClaim(in.Claim(ordinal)) }) {
+		restart = "create the claims again yourself before you delete any pod, since the operator's may not fit their volumes"
 	}
 
 	var volumes []string

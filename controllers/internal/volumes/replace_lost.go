@@ -63,6 +63,8 @@ func (in *Input) whyNotReplace(v *view.Pod, now time.Time) string {
 		return "its volume may hold the only true ledger"
 	case in.Network.Spec.Validators.KeysSecretRef != nil:
 		return "it never replaces a validator with keysSecretRef, so make sure that the machine is off, and reset the pod"
+	case in.IsUserClaim(in.Claim(v.Ordinal)):
+		return in.labelAdvice([]int32{v.Ordinal})
 	case now.Before(due):
 		return "it replaces the validator at " + due.UTC().Format(time.RFC3339)
 	case in.Genesis == nil || in.Chain == nil || in.Chain.Host == "":
