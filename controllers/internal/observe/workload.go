@@ -122,9 +122,29 @@ func (r *Reader) observePodRefusal(ctx context.Context, o *view.Observation) err
 		}
 		earliest := m.missingSince.Add(-view.CreationTimeout) // a refusal may precede the reconcile that first misses the pod
 		o.PodRefusal = view.PodRefusal{Why: why, Current: at.After(earliest)}
+		o.PodRefusal.NameTaken, err = r.takenPodName(ctx, o.Cluster())
+		if err != nil {
+			return err
+		}
 	}
 	o.MissingSince = m.missingSince
 	return nil
+}
+
+// takenPodName is the name of the first missing pod if an unrelated pod has it, and otherwise "". Such a pod is not
+// listed, and the StatefulSet controller leaves no event about it.
+func (r *Reader) takenPodName(ctx context.Context, cl *view.Cluster) (string, error) {
+	var ordinal int32
+	for cl.Pod(ordinal) != nil {
+		ordinal++
+	}
+
+	pod := &corev1.Pod{}
+	found, err := r.Objects.Get(ctx, desired.PodName(cl.Network.Name, ordinal), pod)
+	if !found || metav1.IsControlledBy(pod, cl.StatefulSet) || !pod.DeletionTimestamp.IsZero() {
+		return "", err
+	}
+	return pod.Name, nil
 }
 
 // observeServiceAccount looks for the account of spec.podTemplate.serviceAccountName.

@@ -104,4 +104,6 @@ func (o *Observation) AfterGenesis(created *Genesis) *Observation {
 type PodRefusal struct {
 	Why     string // empty if it refuses none, or no pod is missing
 	Current bool   // it has refused a pod since they are missing
+	// NameTaken is the name of a missing pod that an unrelated pod has; empty if there is none.
+	NameTaken string
 }

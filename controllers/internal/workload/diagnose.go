@@ -82,6 +82,9 @@ func diagnoseReplicas(want, stored *appsv1.StatefulSet) (found problem.List) {
 
 // DiagnoseMissingPods reports why pods are not created.
 func (in *Input) DiagnoseMissingPods() (found problem.List) {
+	if name := in.PodRefusal.NameTaken; name != "" {
+		found.Add(v1alpha1.ReasonConflict, "Pod %s exists and does not belong to this network: rename or delete one of them", name)
+	}
 	if in.PodRefusal.Why != "" {
 		found.Add(v1alpha1.ReasonPodsNotCreated, "%d of %d pods exist: %s; %s",
 			len(in.Pods), *in.StatefulSet.Spec.Replicas,
