@@ -74,7 +74,11 @@ func newFile(n *Object) (*File, error) {
 func (c *Cluster) collectObjects(ctx context.Context, n *Object, named []reference) (present, error) {
 	name := n.Metadata.Name
 	refs := slices.Concat(generatedFor(name, n.Spec), refsOf(named), []Ref{accessOf(name)})
-	objects, err := c.get(ctx, slices.DeleteFunc(refs, func(r Ref) bool { return !r.isData() })...)
+	refs = slices.DeleteFunc(refs, func(r Ref) bool { return !r.isData() })
+	for _, v := range n.Status.Validators { // by name, since a claim that the user has made may lack the label
+		refs = append(refs, claimOf(name, v.Ordinal))
+	}
+	objects, err := c.get(ctx, refs...)
 	if err != nil {
 		return nil, err
 	}

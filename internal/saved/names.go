@@ -1,6 +1,9 @@
 package saved
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+)
 
 // The kinds of objects.
 const (
@@ -65,5 +68,10 @@ func (r Ref) argument() string {
 func secret(name string) Ref    { return Ref{kindSecret, name} }
 func configMap(name string) Ref { return Ref{kindConfigMap, name} }
 
+// claimOf is the volume claim of a network's pod.
+func claimOf(network string, ordinal int) Ref {
+	return Ref{kindClaim, "data-" + network + "-" + strconv.Itoa(ordinal)}
+}
+
 // firstClaim is the volume claim of a network's pod 0.
-func firstClaim(network string) Ref { return Ref{kindClaim, "data-" + network + "-0"} }
+func firstClaim(network string) Ref { return claimOf(network, 0) }

@@ -63,7 +63,8 @@ func (c *Cluster) deletion(name string) []string {
 
 // deleteCommands is [Cluster.deletion] for a message.
 func (c *Cluster) deleteCommands(name string) string {
-	return "  " + strings.Join(c.deletion(name), "\n  ")
+	return "  " + strings.Join(c.deletion(name), "\n  ") + "\nIf you have made claims such as " + firstClaim(name).Name +
+		" yourself, without that label, delete them by name"
 }
 
 // findStage refuses a network that lives, here or in another namespace.

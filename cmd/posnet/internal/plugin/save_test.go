@@ -178,3 +178,16 @@ func TestSaveSaysThatARehearsalNeedsACopyOfTheBackupVolume(t *testing.T) {
 	c.network.Spec["backup"] = map[string]any{"claimName": "web-backups"}
 	clitest.Shows(t, c.save(), "first copy the volume web-backups")
 }
+
+func TestAFileHasTheClaimsThatTheUserHasMade(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	c.objects["shop/persistentvolumeclaim/data-web-0"].Metadata.Labels = nil
+	require.NoError(t, json.Unmarshal([]byte(`{"validators":[{"ordinal":0}]}`), &c.network.Status))
+	c.save()
+
+	isClaim := func(o *saved.Object) bool { return o.Metadata.Name == "data-web-0" && len(o.Metadata.Labels) == 0 }
+	if !slices.ContainsFunc(c.read().Objects, isClaim) {
+		t.Error("the file lacks data-web-0, or has labelled it")
+	}
+}
