@@ -45,7 +45,7 @@ func (p *process) openReplica(c *chainNode) (err error) {
 	config.Upgrade = p.live.Upgrade
 	config.ResumeAbove = p.live.ResumeAbove
 	config.ChainBegun = p.live.ChainHasBegun
-	config.Behind = c.lag.behind
+	config.Lag = c.lag.target
 	config.Observer = c.loop.publisher.observer()
 	c.loop.replica, err = replica.Open(config)
 	if err != nil {

@@ -33,7 +33,7 @@ var silentForgers = slices.Concat(
 	judgedBy("node/sim/faults CalledFaultTolerant", breaks("The status is true",
 		Bug{"trailing-is-a-spare", "node/replica standings.of", `a.trails`, no,
 			"Nodes say that one more validator may stop, and the chain halts when one does."},
-		Bug{"trailing-counts-itself", "node/replica Replica.Tick", `a.Behind != nil`, no,
+		Bug{"trailing-counts-itself", "node/replica Replica.Tick", `a.Lag != nil`, no,
 			"A node that is behind says that one more validator may stop."},
 	)),
 )

@@ -289,7 +289,10 @@ func (r *Replica) Tick() {
 		return
 	}
 	r.standings.noteTip(r.tip.height, r.cfg.Ports.Uptime())
-	r.isBehind = r.cfg.Behind != nil && r.cfg.Behind()
+	if r.cfg.Lag != nil {
+		target, behind := r.cfg.Lag()
+		r.ownPace.update(r.tip.height, target, behind, r.cfg.Ports.Uptime())
+	}
 	r.retryStalled()
 	r.voteIfAllAdopted()
 	r.noteUpgrade()

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"maps"
 
 	"github.com/posnet/posnet/node/chain"
@@ -119,13 +120,32 @@ func hasPeer(set *stake.Set, key chain.PublicKey) bool {
 	return isMember
 }
 
-// ownStanding is the standing of this node's validator. It trails while [Config].Behind says so, which is sooner than
-// its peers notice.
+// paceInterval is how many milliseconds a node that is behind has to reach a claimed height, to show that it keeps pace.
+const paceInterval = 1000
+
+// ownPace decides whether this node trails. That begins when it is behind, which is sooner than its peers notice. It ends
+// as soon as the node keeps pace: to steady its readiness, a node may count as behind for much longer, although it votes.
+type ownPace struct {
+	trails  bool
+	awaited uint64 // the height that the others claimed at the last check; 0: the node was not behind
+	checkAt uint64 // the Uptime of the next check
+}
+
+func (p *ownPace) update(height, target uint64, behind bool, now uint64) {
+	switch {
+	case !behind:
+		*p = ownPace{}
+	case now >= p.checkAt:
+		*p = ownPace{trails: height < cmp.Or(p.awaited, target), awaited: target, checkAt: now + paceInterval}
+	}
+}
+
+// ownStanding is the standing of this node's validator.
 func (r *Replica) ownStanding() standing {
 	switch {
 	case r.isSilent():
 		return down
-	case r.isBehind:
+	case r.ownPace.trails:
 		return trailing
 	}
 	return level

@@ -104,3 +104,25 @@ func TestStrangersCannotDisplaceTheStandingOfAMember(t *testing.T) {
 		t.Errorf("the members have the standings %d and %d, want level", s.of(theForger, 1), s.of(anotherNode, 1))
 	}
 }
+
+func TestANodeTrailsOnlyUntilItKeepsPace(t *testing.T) {
+	t.Parallel()
+	var pace ownPace
+	for _, step := range []struct {
+		name                string
+		now, height, target uint64
+		behind, want        bool
+	}{
+		{"it is distant", 1000, 90, 100, false, false},
+		{"it falls behind", 1050, 90, 200, true, true},
+		{"it gains too few blocks", 2050, 150, 220, true, true},
+		{"it has caught up, and stays unready after a relapse", 3050, 235, 240, true, false},
+		{"it is stuck again", 4050, 236, 260, true, true},
+		{"it is no longer behind", 4100, 260, 261, false, false},
+	} {
+		pace.update(step.height, step.target, step.behind, step.now)
+		if pace.trails != step.want {
+			t.Errorf("%s: it trails: %t", step.name, pace.trails)
+		}
+	}
+}

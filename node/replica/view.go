@@ -30,7 +30,7 @@ type View struct {
 	Trailing   uint64 // stake
 	TrailingBy map[chain.Address]bool
 	JustOnline uint64 // the part of Online and Trailing that was seen in the last half of PresenceWindow
-	Behind     bool   // this node is behind the chain, whether or not it is a member
+	Trails     bool   // this node does, whether or not it is a member
 
 	HoldsVotes bool // votes of the next height wait, because others will probably decide it sooner
 
@@ -50,9 +50,9 @@ type View struct {
 	Missing     []stake.Validator
 }
 
-// FaultTolerant reports whether the chain continues if any one validator stops. A node that is behind cannot tell,
+// FaultTolerant reports whether the chain continues if any one validator stops. A node that trails cannot tell,
 // because another validator that trails may be ahead of it.
-func (v *View) FaultTolerant() bool { return !v.Behind && v.Set.FaultTolerant(v.OnlineBy) }
+func (v *View) FaultTolerant() bool { return !v.Trails && v.Set.FaultTolerant(v.OnlineBy) }
 
 // IsPresent reports whether a member is online or trails.
 func (v *View) IsPresent(member chain.Address) bool {
@@ -82,7 +82,7 @@ func (r *Replica) View() View {
 	v := View{
 		Height: r.tip.height, Hash: r.tip.hash, Time: r.tip.time, Round: r.core.Round(), Step: r.core.StepName(),
 		Voting: r.core.Voting(), Set: r.voters(), Seed: r.tip.seed, Params: r.tip.params, Protocol: r.tip.version,
-		Due: r.hasWork(), DiskFull: r.diskFull, Behind: r.isBehind,
+		Due: r.hasWork(), DiskFull: r.diskFull, Trails: r.ownPace.trails,
 	}
 	v.HoldsVotes = len(r.held.effects) > 0
 	v.AwaitsChain = r.awaitsChain()

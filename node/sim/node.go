@@ -62,7 +62,7 @@ type Node struct {
 	ticking      uint64            // instant of the engine's next tick, when planned
 	claims       map[string]uint64 // by peer: the height it claims to have decided
 	tracker      lag.Tracker
-	isBehind     bool             // by the tracker, at the last tick
+	progress     lag.Progress     // by the tracker, at the last tick
 	lastArrival  uint64           // when the last of the frames that it has sent so far arrives
 	draftDelays  map[*Node]uint64 // by peer: how long its last draft took
 	life         int              // counts starts, so that events of an earlier process are dropped
@@ -84,7 +84,7 @@ type Node struct {
 func (n *Node) open() (err error) {
 	n.life++
 	n.lag, n.ticking, n.Replica, n.engine = 0, 0, nil, nil
-	n.backlog, n.tracker, n.isBehind = nil, lag.Tracker{}, false
+	n.backlog, n.tracker, n.progress = nil, lag.Tracker{}, lag.Progress{}
 	n.Store, err = store.Open(n.Disk, "db", store.Options{
 		Genesis: n.GenesisHash, MemTableBytes: 4 << 20, CacheBytes: 1 << 20, TreeCacheBytes: 1 << 20,
 		StateCacheBytes:   8 << 10,                                                        // so that it turns over
@@ -111,7 +111,7 @@ func (n *Node) open() (err error) {
 		Genesis: n.Genesis, Self: n.public.Address, Key: n.public.Keys.Consensus, Peer: n.public.Keys.Peer,
 		Signer: n.signer, Store: n.Store, FS: n.Disk, WALDir: "wal",
 		Logger: slog.New(slog.DiscardHandler), Signatures: known, Pool: pool, Ports: n.ports(life), Observer: n.observer(life), Upgrade: n.upgrade,
-		Behind: func() bool { return n.isBehind },
+		Lag: func() (uint64, bool) { return n.progress.Target, n.progress.Behind },
 	}
 	err = n.adopt(cfg)
 	if err == nil && n.OnlyWithRecovery && n.Recoveries == nil {
@@ -152,7 +152,7 @@ func (n *Node) tick(life int, after uint64) {
 		n.Replica.Tick()
 		next := uint64(tickBusy)
 		v := n.Replica.View()
-		n.isBehind = n.behind(&v) // as often as the tracker needs
+		n.progress = n.measureLag(&v) // as often as the tracker needs
 		if v.Step == consensus.StepIdle && v.Voting && !v.DiskFull {
 			next = tickIdle
 		}

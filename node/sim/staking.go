@@ -143,7 +143,7 @@ const enterEvery = 2000
 func (n *Node) enterSet(life int) {
 	n.schedule(life, enterEvery, func() {
 		n.enterSet(life)
-		if v := n.Replica.View(); v.Validator || !v.HeardQuorum || n.behind(&v) {
+		if v := n.Replica.View(); v.Validator || !v.HeardQuorum || n.measureLag(&v).Behind {
 			return
 		}
 		if raw := n.Replica.Enter(n.Account, n.Peer); raw != nil {

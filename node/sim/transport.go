@@ -122,22 +122,22 @@ func (n *Node) noteClaim(from *Node, kind byte, payload []byte) {
 		return
 	}
 
-	n.behind(new(n.Replica.View())) // the time to reach that height begins now
+	n.measureLag(new(n.Replica.View())) // the time to reach that height begins now
 	life := n.life
 	n.schedule(life, 0, func() {
 		n.stepEngine(life, func(at time.Duration) error { return n.engine.Hint(at, height) })
 	})
 }
 
-// behind reports whether the node is behind the chain, as package lag defines that.
-func (n *Node) behind(v *replica.View) bool {
+// measureLag returns whether the node is behind the chain, as package lag defines that.
+func (n *Node) measureLag(v *replica.View) lag.Progress {
 	var claims []lag.Claim
 	for _, other := range n.Nodes {
 		if height, ok := n.claims[other.Name]; ok && other.twinOf == nil {
 			claims = append(claims, lag.Claim{Peer: other.public.Keys.Peer, Height: height})
 		}
 	}
-	return n.tracker.Update(time.Duration(n.Now-epoch)*time.Millisecond, v.ForLag(), claims).Behind
+	return n.tracker.Update(time.Duration(n.Now-epoch)*time.Millisecond, v.ForLag(), claims)
 }
 
 func (n *Node) enginePorts(life int) catchup.Ports {

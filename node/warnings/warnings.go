@@ -150,7 +150,7 @@ func (m *Monitor) check() []api.Warning {
 		add(api.WarningSkippingBlocks, skippingBlocks(v))
 	}
 	add(api.WarningRecoveryDiffers, OtherRecoveries(m.cfg.Network.OtherRecoveries()))
-	if !v.Behind { // it counts no validator that is ahead, although it reaches them
+	if !v.Trails { // it counts no validator that is ahead, although it reaches them
 		add(api.ReasonListening, MissingValidators(v))
 	}
 	add(api.WarningClocksDiffer, m.cfg.Network.ClockDifference())

@@ -16,13 +16,12 @@ import (
 
 // The parts of a phase, in milliseconds.
 const (
-	changeTime = 6000   // in which the troubles begin, and reboots end
-	claimDelay = 7000   // after which docs/nodes.md promises that the claim is true
-	steadyTime = 10_000 // that a node may need in addition before it says that it keeps pace
-	checkTime  = 8000   // in which the chain must continue
-	phaseTime  = changeTime + claimDelay + steadyTime + checkTime + 1000
+	changeTime = 6000 // in which the troubles begin, and reboots end
+	claimDelay = 7000 // after which docs/nodes.md promises that the claim is true
+	checkTime  = 8000 // in which the chain must continue
+	phaseTime  = changeTime + claimDelay + checkTime + 1000
 
-	phases = 3
+	phases = 4
 )
 
 var spares = group(sparesGroup,
@@ -40,12 +39,12 @@ var spares = group(sparesGroup,
 // sparePhase has the troubles of the current phase.
 type sparePhase struct {
 	*injector
-	ends       uint64               // when the phase is over
-	lastChange uint64               // when its last trouble begins, or its last reboot ends
-	unable     map[*sim.Node]bool   // those that are dead or may trail
-	syncTime   map[*sim.Node]uint64 // of slow disks
-	distance   map[*sim.Node]uint64 // the further one-way delay of distant nodes
-	prunedTo   map[*sim.Node]uint64 // the node can fetch no block up to this height
+	ends        uint64               // when the phase is over
+	lastChange  uint64               // when its last trouble begins, or its last reboot ends
+	allKeepPace bool                 // none is dead or may trail
+	syncTime    map[*sim.Node]uint64 // of slow disks
+	distance    map[*sim.Node]uint64 // the further one-way delay of distant nodes
+	prunedTo    map[*sim.Node]uint64 // the node can fetch no block up to this height
 }
 
 // install makes the network and the disks follow the troubles of each phase.
@@ -72,7 +71,7 @@ func (p *sparePhase) begin() {
 		}
 	}
 	*p = sparePhase{
-		injector: p.injector, ends: p.Now + phaseTime, lastChange: p.Now, unable: map[*sim.Node]bool{},
+		injector: p.injector, ends: p.Now + phaseTime, lastChange: p.Now, allKeepPace: true,
 		syncTime: map[*sim.Node]uint64{}, distance: map[*sim.Node]uint64{}, prunedTo: map[*sim.Node]uint64{},
 	}
 
@@ -81,12 +80,10 @@ func (p *sparePhase) begin() {
 		p.planTrouble(all[i])
 	}
 
-	if len(p.unable) > 0 {
-		p.Later(p.lastChange+claimDelay-p.Now, p.actOnClaim)
-		return
-	}
-	p.Later(p.lastChange+claimDelay+steadyTime-p.Now, func() {
-		p.expectClaim()
+	p.Later(p.lastChange+claimDelay-p.Now, func() {
+		if p.allKeepPace {
+			p.expectClaim()
+		}
 		p.actOnClaim()
 	})
 }
@@ -97,7 +94,7 @@ func (p *sparePhase) planTrouble(n *sim.Node) {
 
 	switch trouble := oneOf(p.random, "dies", "trails", "trails", "reboots", "is slow", "is distant"); trouble {
 	case "dies":
-		p.unable[n] = true
+		p.allKeepPace = false
 		p.Later(begins, func() { p.end(n, p.ends-p.Now) })
 	case "is slow":
 		p.Later(begins, func() { p.syncTime[n] = p.between(10, 30) })
@@ -107,7 +104,7 @@ func (p *sparePhase) planTrouble(n *sim.Node) {
 		p.lastChange = max(p.lastChange, p.Now+begins+rebootTime)
 		p.Later(begins, func() { p.end(n, rebootTime) })
 		if trouble == "trails" {
-			p.unable[n] = true
+			p.allKeepPace = false
 			p.Later(begins+rebootTime, func() { p.prunedTo[n] = p.Books.Height })
 		}
 	}
