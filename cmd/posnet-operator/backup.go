@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -64,7 +65,11 @@ func backup(ctx context.Context, api client.Client, network client.ObjectKey, to
 	defer cancel()
 
 	kept := &unstructured.UnstructuredList{Object: map[string]any{"apiVersion": "v1", "kind": "PersistentVolumeClaimList"}}
-	err := api.List(ctx, kept, client.InNamespace(network.Namespace), client.MatchingLabels{desired.NetworkLabel: network.Name})
+	err := api.List(ctx, kept, client.InNamespace(network.Namespace))
+	kept.Items = slices.DeleteFunc(kept.Items, func(claim unstructured.Unstructured) bool {
+		_, isOfValidator := desired.ClaimOrdinal(network.Name, claim.GetName()) // one that the user has made lacks the label
+		return !isOfValidator && claim.GetLabels()[desired.NetworkLabel] != network.Name
+	})
 	get := func(version, kind, name string) unstructured.Unstructured {
 		o := unstructured.Unstructured{Object: map[string]any{"apiVersion": version, "kind": kind}}
 		err = errors.Join(err, api.Get(ctx, client.ObjectKey{Namespace: network.Namespace, Name: name}, &o))

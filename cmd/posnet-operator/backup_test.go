@@ -41,6 +41,11 @@ func TestABackupHasWhatCannotBeMadeAgain(t *testing.T) {
 			Annotations: map[string]string{"pv.kubernetes.io/bind-completed": "yes", "posnet.dev/address": "pos1"},
 		}
 	}
+	usersClaim := func(name string) *corev1.PersistentVolumeClaim {
+		claim := &corev1.PersistentVolumeClaim{ObjectMeta: meta(name)}
+		claim.Labels = nil
+		return claim
+	}
 	treasury := &corev1.Secret{ObjectMeta: meta("web-treasury"), Data: map[string][]byte{"account.pem": []byte("key")}}
 	lists := 0
 	api := fake.NewClientBuilder().WithScheme(scheme).WithInterceptorFuncs(interceptor.Funcs{
@@ -56,6 +61,7 @@ func TestABackupHasWhatCannotBeMadeAgain(t *testing.T) {
 	}).WithObjects(
 		&corev1.ConfigMap{ObjectMeta: meta("web-genesis")}, &corev1.Secret{ObjectMeta: meta("web-faucet")}, &corev1.Secret{ObjectMeta: meta("web-ceremony")},
 		&corev1.PersistentVolumeClaim{ObjectMeta: meta("data-web-0"), Spec: corev1.PersistentVolumeClaimSpec{VolumeName: "pv-1"}},
+		usersClaim("data-web-1"), usersClaim("data-website-0"),
 		&v1alpha1.PoSNetwork{ObjectMeta: meta("web"), Spec: v1alpha1.PoSNetworkSpec{Faucet: v1alpha1.FaucetSpec{Enabled: true}}},
 	).Build()
 	if _, err := backup(t.Context(), api, web, "safe"); err == nil || !strings.Contains(err.Error(), "web-treasury") {
@@ -80,7 +86,10 @@ func TestABackupHasWhatCannotBeMadeAgain(t *testing.T) {
 			t.Errorf("%s has the metadata %v", o.GetName(), o.Object["metadata"])
 		}
 	}
-	want := []string{"PersistentVolumeClaim data-web-0", "ConfigMap web-genesis", "Secret web-treasury", "Secret web-faucet", "PoSNetwork web"}
+	want := []string{
+		"PersistentVolumeClaim data-web-0", "PersistentVolumeClaim data-web-1",
+		"ConfigMap web-genesis", "Secret web-treasury", "Secret web-faucet", "PoSNetwork web",
+	}
 	if !slices.Equal(names, want) {
 		t.Errorf("the backup has %v, want %v", names, want)
 	}
