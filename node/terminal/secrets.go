@@ -25,6 +25,10 @@ var (
 	base64Word   = regexp.MustCompile(`^[\w+/=-]+$`)
 	randomRun    = regexp.MustCompile(`[A-Za-z0-9+/]{16}`)
 	fourCapitals = regexp.MustCompile(`([A-Z].*){4}`)
+	documentName = regexp.MustCompile(`(?i)\.(csv|tsv|xlsx?|ods|txt|json|ya?ml|pem)$`)
+	wordPart     = regexp.MustCompile(`[A-Za-z0-9+=]+`)
+	writtenPart  = regexp.MustCompile(`^([a-z]*([A-Z][a-z]{2,})*|[A-Z]*)[0-9]{0,8}$`)
+	properName   = regexp.MustCompile(`^[A-Z][a-z]+( |$)`)
 	topDirectory = regexp.MustCompile(`^/*[^/]*`)
 )
 
@@ -34,7 +38,14 @@ func MayBeSecret(name string) bool {
 	trimmed := strings.TrimSpace(name)
 	unquoted := strings.Trim(trimmed, `"'`)
 	first, _, _ := strings.Cut(unquoted, " ") // a token may be followed by its name
-	return (secretSyntax.MatchString(trimmed) || isLikeToken(first)) && !exists(trimmed) && !exists(name)
+	isDocument := documentName.MatchString(unquoted) && isWritten(first)
+	return (secretSyntax.MatchString(trimmed) || (isLikeToken(first) && !isDocument)) && !exists(trimmed) && !exists(name)
+}
+
+// isWritten reports whether a text has only words and numbers, such as POSNET_KEY or Payments2027. A generated one mixes
+// cases and digits. That alone proves nothing, because people also write tokens and passwords.
+func isWritten(text string) bool {
+	return !slices.ContainsFunc(wordPart.FindAllString(text, -1), func(part string) bool { return !writtenPart.MatchString(part) })
 }
 
 func isLikeToken(word string) bool {
@@ -42,7 +53,8 @@ func isLikeToken(word string) bool {
 	case len(word) < minSecret || hasExtension.MatchString(word):
 		return false
 	case strings.ContainsAny(word, `/\`): // base64 has slashes too
-		return base64Word.MatchString(word) && fourCapitals.MatchString(word) && !exists(topDirectory.FindString(word))
+		isLikeBase64 := base64Word.MatchString(word) && fourCapitals.MatchString(word) && !isWritten(word)
+		return isLikeBase64 && !exists(topDirectory.FindString(word))
 	}
 	return true
 }
@@ -115,7 +127,7 @@ func NoteFileName(name string) {
 
 // IsRandomSecret is [MayBeSecret] where a name of several words is likely, as for a directory or a payee.
 func IsRandomSecret(name string) bool {
-	return (randomRun.MatchString(name) || secretSyntax.MatchString(name)) && MayBeSecret(name)
+	return ((randomRun.MatchString(name) && !properName.MatchString(name)) || secretSyntax.MatchString(name)) && MayBeSecret(name)
 }
 
 // NoteDirectoryName is [NoteFileName] for a directory.

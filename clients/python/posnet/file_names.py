@@ -23,11 +23,20 @@ def _may_be_secret(name: str) -> bool:
     if re.search(r"-----BEGIN |://|:\S*@|\n|(?i:password *=)", name):
         return True
 
-    word = name.strip("\"'").partition(" ")[0]  # a token may be followed by its name
+    unquoted = name.strip("\"'")
+    word = unquoted.partition(" ")[0]  # a token may be followed by its name
     if len(word) < _MIN_SECRET or re.search(r"\.[A-Za-z][A-Za-z0-9]{0,5}$", word):
+        return False
+    if re.search(r"(?i)\.(csv|tsv|xlsx?|ods|txt|json|ya?ml|pem)$", unquoted) and _is_written(word):
         return False
     if not re.search(r"[/\\]", word):
         return True
 
     is_like_base64 = re.match(r"[\w+/=-]+$", word) is not None and len(re.findall("[A-Z]", word)) >= _MIN_CAPITALS
-    return is_like_base64 and not os.path.lexists(re.findall("^/*[^/]*", word)[0])
+    return is_like_base64 and not _is_written(word) and not os.path.lexists(re.findall("^/*[^/]*", word)[0])
+
+
+def _is_written(text: str) -> bool:
+    """Reports whether a text has only words and numbers, such as POSNET_KEY. A generated one mixes cases and digits."""
+    parts = re.findall("[A-Za-z0-9+=]+", text)
+    return all(re.fullmatch("([a-z]*([A-Z][a-z]{2,})*|[A-Z]*)[0-9]{0,8}", part) for part in parts)

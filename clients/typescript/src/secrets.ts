@@ -16,10 +16,18 @@ function mayBeSecret(name: string): boolean {
   if (existsSync(name)) return false;
   if (/-----BEGIN |:\/\/|:\S*@|\n|password *=/i.test(name)) return true;
 
-  const [word = ""] = name.replace(/^["']+|["']+$/g, "").split(" "); // a token may be followed by its name
+  const unquoted = name.replace(/^["']+|["']+$/g, "");
+  const [word = ""] = unquoted.split(" "); // a token may be followed by its name
   if (word.length < minSecret || /\.[a-z][a-z0-9]{0,5}$/i.test(word)) return false;
+  if (/\.(csv|tsv|xlsx?|ods|txt|json|ya?ml|pem)$/i.test(unquoted) && isWritten(word)) return false;
   if (!/[/\\]/.test(word)) return true;
 
   const isLikeBase64 = /^[\w+/=-]+$/.test(word) && word.replace(/[^A-Z]/g, "").length >= 4;
-  return isLikeBase64 && !existsSync(/^\/*[^/]*/.exec(word)?.[0] ?? "");
+  return isLikeBase64 && !isWritten(word) && !existsSync(/^\/*[^/]*/.exec(word)?.[0] ?? "");
+}
+
+/** Reports whether a text has only words and numbers, such as POSNET_KEY. A generated one mixes cases and digits. */
+function isWritten(text: string): boolean {
+  const parts = text.match(/[A-Za-z0-9+=]+/g) ?? [];
+  return parts.every((part) => /^([a-z]*([A-Z][a-z]{2,})*|[A-Z]*)[0-9]{0,8}$/.test(part));
 }
