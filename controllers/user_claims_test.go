@@ -144,7 +144,7 @@ func TestARolloutSparesPodsWhoseUserClaimsAreDeleted(t *testing.T) {
 	w.declareTag("v2")
 	w.runFor(r, 4, time.Minute)
 
-	w.wantStalled(v1alpha1.ReasonKeysAtRisk, "patch pv pv-data-demo-0 pv-data-demo-1", "create the claims again yourself")
+	w.wantStalled(v1alpha1.ReasonKeysAtRisk, "patch pv pv-data-demo-0 pv-data-demo-1", "script for your own claims")
 	w.wantSamePods(pods)
 	if w.mayEvict("demo-0") {
 		t.Error("a drain may evict a pod")

@@ -55,7 +55,8 @@ func (in *Input) StorageDiffers() string {
 			differ = append(differ, fmt.Sprintf("%s asks for %s", c.Name, asked.String()))
 		}
 		if otherStorage(want, c) {
-			differ = append(differ, c.Name+" has another storage class or access mode")
+			differ = append(differ, fmt.Sprintf("%s has another storage class or access mode (%q, %v)",
+				c.Name, *cmp.Or(c.Spec.StorageClassName, new("")), c.Spec.AccessModes))
 		}
 	}
 	return policy.FirstOf(differ, 3, ", ",

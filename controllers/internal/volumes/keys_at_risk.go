@@ -101,7 +101,8 @@ func (in *Input) adviceForDeletedClaims(ordinals []int32) string {
 	}
 	// The next claim would follow the spec, and gets an empty volume if the user's is smaller or has another access mode.
 	if slices.ContainsFunc(ordinals, func(ordinal int32) bool { return in.IsUserClaim(in.Claim(ordinal)) }) {
-		restart = "create the claims again yourself before you delete any pod, since the operator's may not fit their volumes"
+		restart = "run the manual's script for your own claims before you delete any pod: kubectl apply cannot replace a " +
+			"claim that is Terminating, and the operator's next one may not fit its volume"
 	}
 
 	var volumes []string
