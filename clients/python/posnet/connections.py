@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import functools
 import http.client
 import io
+import select
 import socket
 import ssl
 import urllib.parse
@@ -114,14 +116,12 @@ class _Stream(io.RawIOBase):
         return True
 
     def readinto(self, buffer: Any) -> int:
-        _set_timeout(self._sock, self._limit)
-        return self._sock.recv_into(buffer)
+        return _complete(self._sock, self._limit, lambda: self._sock.recv_into(buffer))
 
     def sendall(self, data: bytes) -> None:
         rest = memoryview(data)
         while rest:
-            _set_timeout(self._sock, self._limit)
-            sent = self._sock.send(rest)
+            sent = _complete(self._sock, self._limit, functools.partial(self._sock.send, rest), writes=True)
             rest = rest[sent:]
 
 
@@ -137,14 +137,20 @@ def _connect(host: str, context: ssl.SSLContext | None, limit: Deadline) -> sock
     name = address.hostname or ""
     port = address.port or (http.client.HTTPS_PORT if context else http.client.HTTP_PORT)
     sock = limit.run(lambda: _dial(name, port, limit))  # the lookup of a name has no timeout
+    sock.setblocking(False)
     if not context:
         return sock
 
     # The handshake stays on the caller's thread. A thread that has used OpenSSL takes one of its locks as it ends, and
     # the child of a fork at that moment would wait for that lock forever.
     with sock:  # wrap_socket takes its descriptor
-        _set_timeout(sock, limit)
-        return context.wrap_socket(sock, server_hostname=name)
+        secure = context.wrap_socket(sock, server_hostname=name, do_handshake_on_connect=False)
+    try:
+        _complete(secure, limit, secure.do_handshake)
+    except BaseException:
+        secure.close()
+        raise
+    return secure
 
 
 def _dial(name: str, port: int, limit: Deadline) -> socket.socket:
@@ -159,17 +165,31 @@ def _dial(name: str, port: int, limit: Deadline) -> socket.socket:
     return connection.sock
 
 
-def _set_timeout(sock: socket.socket, limit: Deadline) -> None:
-    seconds = limit.remaining()
-    if seconds == 0:
-        raise TimeoutError("no answer in time")
-    sock.settimeout(seconds)
+def _complete(sock: socket.socket, limit: Deadline, operation: Callable[[], T], writes: bool = False) -> T:
+    """Repeats an operation of a non-blocking socket until it succeeds. Only `limit` waits, so it can end the wait."""
+    while not limit.passed():
+        try:
+            return operation()
+        except BlockingIOError:
+            must_write = writes
+        except (ssl.SSLWantReadError, ssl.SSLWantWriteError) as error:
+            must_write = isinstance(error, ssl.SSLWantWriteError)
+        limit.wait(functools.partial(_is_ready, sock, must_write))
+    raise TimeoutError("no answer in time")
+
+
+def _is_ready(sock: socket.socket, writes: bool, seconds: float) -> bool:
+    if not hasattr(select, "poll"):  # as on Windows. Elsewhere, select refuses descriptors from 1,024 on
+        return any(select.select([] if writes else [sock], [sock] if writes else [], [sock], seconds))
+
+    poll = select.poll()
+    poll.register(sock, select.POLLOUT if writes else select.POLLIN)
+    return bool(poll.poll(1000 * seconds))
 
 
 def _is_open(sock: socket.socket) -> bool:
     """Reports whether the server has neither closed an idle connection nor sent anything on it."""
     try:
-        sock.settimeout(0)
         sock.recv(1)
     except OSError as error:
         return isinstance(error, (BlockingIOError, ssl.SSLWantReadError))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextvars
 import math
-import queue
 import threading
 import time
 from collections.abc import Callable
@@ -17,13 +16,19 @@ T = TypeVar("T")
 # In a thread of `aio`: the event that is set when its task is cancelled.
 cancellation: contextvars.ContextVar[threading.Event | None] = contextvars.ContextVar("cancellation", default=None)
 
+# Called before each wait of a request. It returns the seconds after which to call it again, or raises to end the wait.
+Watch = Callable[[], float]
+
 
 class Deadline:
     """The time by which a call must end. None or infinity means that it has no limit."""
 
-    def __init__(self, seconds: float | None, cancelled: threading.Event | None = None) -> None:
+    def __init__(
+        self, seconds: float | None, cancelled: threading.Event | None = None, watch: Watch | None = None
+    ) -> None:
         self._end = math.inf if seconds is None else time.monotonic() + seconds
         self._cancelled = cancelled
+        self._watch = watch
 
     @classmethod
     def of_call(cls, seconds: float | None) -> Deadline:
@@ -50,27 +55,33 @@ class Deadline:
     def acquire(self, lock: threading.Lock) -> bool:
         return lock.acquire(timeout=min(self.remaining(), threading.TIMEOUT_MAX))
 
+    def wait(self, is_ready: Callable[[float], bool]) -> None:
+        """Calls `is_ready` with the seconds for which it may block, until it holds. Raises TimeoutError at the end."""
+        while True:
+            seconds = min(self.remaining(), self._watch() if self._watch else math.inf, threading.TIMEOUT_MAX)
+            if is_ready(seconds):
+                return
+            if self.passed():
+                raise TimeoutError("no answer in time")
+
     def run(self, function: Callable[[], T]) -> T:
         """Returns the function's result. At the deadline it raises TimeoutError and leaves the function running."""
         if self._end == math.inf:
             return function()
 
         results: list[T] = []
-        ended: queue.SimpleQueue[BaseException | None] = queue.SimpleQueue()
+        errors: list[BaseException] = []
+        ended = threading.Event()
 
         def work() -> None:
             try:
                 results.append(function())
             except BaseException as error:
-                ended.put(error)
-            else:
-                ended.put(None)
+                errors.append(error)
+            ended.set()
 
         threading.Thread(target=work, name="posnet", daemon=True).start()
-        try:
-            error = ended.get(timeout=min(self.remaining(), threading.TIMEOUT_MAX))
-        except queue.Empty:
-            raise TimeoutError("no answer in time") from None
-        if error is not None:
-            raise error
+        self.wait(ended.wait)
+        if errors:
+            raise errors.pop()
         return results[0]

@@ -2,20 +2,32 @@
 
 from __future__ import annotations
 
+import math
 import threading
 import weakref
 from collections.abc import Callable
 from concurrent import futures
-from typing import Any, TypeVar
+from typing import NamedTuple
 
 from .background import in_background
+from .deadline import Deadline, Watch
 from .per_process import PerProcess
 from .silence import Silence
 from .transport import Endpoint
 
-T = TypeVar("T")
-
 _OVERDUE = 0.35  # seconds after which a node is asked for its status, for which it has twice as long
+_POLL = 0.01  # seconds between two looks at a check whose result is due
+
+
+class Silent(Exception):
+    """Ends a request whose node has proved silent. The request may have arrived."""
+
+
+class Check(NamedTuple):
+    """An attempt to find out whether a node is silent."""
+
+    earliest: Deadline  # before it, the result cannot be true
+    is_silent: futures.Future[bool]
 
 
 class Liveness:
@@ -29,29 +41,41 @@ class Liveness:
         # It asks a node for its status. A cycle with its owner would keep the connections of a dropped network open.
         self._answers = weakref.WeakMethod(answers)
         self._lock = threading.Lock()
-        self._checks: PerProcess[dict[Endpoint, futures.Future[bool]]] = PerProcess(dict)
+        self._checks: PerProcess[dict[Endpoint, Check]] = PerProcess(dict)
 
-    def unless_silent(self, node: Endpoint, due: float, request: Callable[[], T]) -> T | None:
-        """Returns the result of a request that may take `due` seconds, or None as soon as its node proves silent."""
+    def watch(self, node: Endpoint, due: float) -> Watch:
+        """Returns the watch of a request that begins now and may take `due` seconds. It raises Silent.
+
+        The request stays on its caller's thread, and needs no other until it is overdue.
+        """
         silence = self._silences[node]
         answers = silence.answers
-        asked = in_background(request)
-        if futures.wait([asked], due + _OVERDUE).done or silence.answers != answers:
-            return asked.result()
+        overdue = Deadline(due + _OVERDUE)
+        check: Check | None = None
 
-        check = self.check(node)
-        both: list[futures.Future[Any]] = [asked, check]
-        futures.wait(both, return_when=futures.FIRST_COMPLETED)
-        if not asked.done() and check.result():
-            return None
-        return asked.result()
+        def look() -> float:
+            nonlocal check
+            if check is None:
+                if not overdue.passed():
+                    return overdue.remaining()
+                if silence.answers != answers:
+                    return math.inf
+                check = self.check(node)
 
-    def check(self, node: Endpoint) -> futures.Future[bool]:
+            if not check.is_silent.done():
+                return max(check.earliest.remaining(), _POLL)
+            if check.is_silent.result():
+                raise Silent
+            return math.inf
+
+        return look
+
+    def check(self, node: Endpoint) -> Check:
         """Starts to find out whether a node is silent. Concurrent calls share the result."""
         checks = self._checks.get()
         with self._lock:
-            if node not in checks or checks[node].done():
-                checks[node] = in_background(self._is_silent, node, self._answers())
+            if node not in checks or checks[node].is_silent.done():
+                checks[node] = Check(Deadline(2 * _OVERDUE), in_background(self._is_silent, node, self._answers()))
             return checks[node]
 
     def _is_silent(self, node: Endpoint, ask: Callable[[Endpoint], bool]) -> bool:

@@ -15,11 +15,11 @@ from typing import Any, Generic, TypeVar
 
 from .arguments import warn
 from .config import configure
-from .deadline import Deadline
+from .deadline import Deadline, Watch
 from .directory import parse_genesis_hash
 from .failures import Failure, Kind, is_behind
 from .fields import MALFORMED
-from .liveness import Liveness
+from .liveness import Liveness, Silent
 from .losses import LossMark
 from .per_process import PerProcess
 from .silence import Silence
@@ -142,17 +142,17 @@ class Nodes:
     def require_sign_of_life(self, node: Endpoint, deadline: Deadline) -> None:
         """Raises Failure for a silent node. A transaction that was sent there could no longer count as refused."""
         if not self._silences[node].is_certain():
-            futures.wait([self._liveness.check(node)], min(deadline.remaining() / 2, _LAST_LIMIT))
+            futures.wait([self._liveness.check(node).is_silent], min(deadline.remaining() / 2, _LAST_LIMIT))
         if self.may_skip(node):
             raise _silent(node, may_have_accepted=False)
 
     def _ask_unless_silent(self, node: Endpoint, request: Request[T], deadline: Deadline) -> Answer[T]:
         """`_ask` for the first round. It stops waiting if the answer is overdue and the node is silent."""
         due = request.wait if request.body is None else 0  # most transactions are final long before their wait ends
-        answer = self._liveness.unless_silent(node, due, lambda: self._ask(node, request, 0, deadline))
-        if answer is None:
-            raise _silent(node, may_have_accepted=True)
-        return answer
+        try:
+            return self._ask(node, request, 0, deadline, self._liveness.watch(node, due))
+        except Silent:
+            raise _silent(node, may_have_accepted=True) from None
 
     def _watch_followed(self, answer: Answer[Any]) -> None:
         """Names a node that a follower leaves. Silent ones are probed, so that their return is known in time."""
@@ -208,9 +208,9 @@ class Nodes:
             self._watch_followed(answer)
         return answer
 
-    def status(self, node: Endpoint, round_number: int, deadline: Deadline) -> Any:
+    def status(self, node: Endpoint, round_number: int, deadline: Deadline, watch: Watch | None = None) -> Any:
         """Returns the /status of a node without headers. Raises Failure unless it shows the right chain."""
-        response = _send(node, "/status", None, Deadline(self._limit(0, round_number, deadline)))
+        response = _send(node, "/status", None, Deadline(self._limit(0, round_number, deadline), watch=watch))
         try:
             status = response.json()
             genesis_hash = parse_genesis_hash(status["genesisHash"])
@@ -273,10 +273,13 @@ class Nodes:
             return Kind.DOUBTFUL
         return failure.kind
 
-    def _ask(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
+    def _ask(
+        self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline, watch: Watch | None = None
+    ) -> Answer[T]:
         min_height = self._height if request.about_chain and not request.allow_past else 0
+        seconds = self._limit(request.wait, round_number, deadline)
         with self._noting_silence(node, request.wait):
-            response = self._exchange(node, request, min_height, self._limit(request.wait, round_number, deadline))
+            response = self._exchange(node, request, min_height, seconds, watch)
         failure = None if response.ok else Failure.of(node.url, response)
         if failure:
             self._throttles[node].note(response)
@@ -288,7 +291,7 @@ class Nodes:
             self._warn_of_two_branches(node, response)  # before its mark can replace the other
             self._note_losses(node, response.loss_mark)
         elif request.about_chain and uses_chain and node not in self._checked:
-            self.status(node, round_number, deadline)
+            self.status(node, round_number, deadline, watch)
 
         may_stay_behind = failure is not None and response.loss_mark is not None and is_behind(response)
         if request.about_chain and (uses_chain or may_stay_behind) and self.misses_loss(response):
@@ -367,8 +370,10 @@ class Nodes:
         share = 0.5 if self.are_several else 1
         return min(wait + patience, share * deadline.remaining())
 
-    def _exchange(self, node: Endpoint, request: Request[T], min_height: int, seconds: float) -> Response:
-        limit = Deadline(seconds)
+    def _exchange(
+        self, node: Endpoint, request: Request[T], min_height: int, seconds: float, watch: Watch | None
+    ) -> Response:
+        limit = Deadline(seconds, watch=watch)
         path = request.path
         if request.wait and "wait=" not in path:
             milliseconds = max(1, int(1000 * min(request.wait, seconds * 2 / 3)))

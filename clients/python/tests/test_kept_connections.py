@@ -80,6 +80,18 @@ class Keeping(Scene):
             self.assertEqual([self.request(), self.request(b"{}"), self.request()], [200] * 3)
         self.assertEqual(len(self.server.connections), 1)
 
+    def test_a_body_that_is_larger_than_the_buffers_arrives_whole(self) -> None:
+        body = os.urandom(8 << 20)
+        for is_secure in [False, True]:
+            authorities = self.secure() if is_secure else ""
+            self.node = Endpoint(self.server.url, Setting(""), Trust(Setting(authorities)))
+            self.faults = [lambda exchange: exchange.answer(200 if exchange.body == body else 400, {})]
+            self.assertEqual(self.request(body), 200)
+
+    def test_a_system_without_poll_waits_with_select(self) -> None:
+        with mock.patch("posnet.connections.select", mock.Mock(["select"], select=select.select)):
+            self.assertEqual([self.request(), self.request(bytes(8 << 20))], [200, 200])
+
     def test_a_connection_that_the_server_has_closed_gets_no_body(self) -> None:
         self.request()
         self.server.connections[0].shutdown(socket.SHUT_RDWR)

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import math
+import socket
 import threading
 from unittest import mock
 
+import posnet
 from posnet.deadline import Deadline
+from posnet.liveness import Liveness
 from posnet.reads import find_stale_nodes
 
 from . import test_sharing
-from .fixtures import SENDER
+from .fixtures import GENESIS, SENDER
 from .sharing_node import SharingNode, reset
 from .threads import PATIENCE
 
@@ -67,6 +70,31 @@ class SilentNodes(test_sharing.Scene):
         probe.join()
         nodes.pass_over(first)
         self.assertIs(nodes.in_order()[0], spare)
+
+    def test_a_prompt_read_starts_no_thread(self) -> None:
+        self.connect(self.node, self.silent)
+        with mock.patch.object(threading.Thread, "start", side_effect=AssertionError):
+            self.net.account(SENDER)
+
+    def test_an_overdue_read_stays_with_a_node_that_answers_the_check(self) -> None:
+        self.connect(self.node, self.silent)
+        is_checked = threading.Event()
+        self.node.behaviours["accounts"] = lambda exchange: (is_checked.wait(PATIENCE), self.node.serve(exchange))
+
+        def is_silent(*_: object) -> bool:
+            is_checked.set()
+            return False
+
+        with mock.patch("posnet.liveness._OVERDUE", 0), mock.patch.object(Liveness, "_is_silent", is_silent):
+            self.net.account(SENDER)
+        self.assertEqual((len(self.node.paths("accounts")), self.silent.paths("accounts")), (1, []))
+
+    def test_a_read_leaves_a_node_that_is_silent_in_the_handshake(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as silent, mock.patch("posnet.liveness._OVERDUE", 0):
+            urls = [f"https://127.0.0.1:{silent.getsockname()[1]}", self.node.url]
+            with mock.patch("posnet.nodes.log") as log:
+                posnet.connect(urls, genesis_hash=GENESIS, timeout=None)
+        self.assertIn("while another node answers", str(log.warning.call_args.args[1]))
 
     def test_a_read_leaves_a_silent_first_node_and_the_next_one_does_not_ask_it(self) -> None:
         self.connect(self.silent, self.node)
