@@ -8,11 +8,27 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from typing import TypeVar
 
+from . import forks
+
 T = TypeVar("T")
 
 
-def in_background(work: Callable[..., T], *args: object) -> Future[T]:
+def start(work: Callable[..., None], *args: object) -> threading.Thread:
     """Unlike a thread of an executor, this one does not delay the exit of the program."""
+
+    def run() -> None:
+        try:
+            work(*args)
+        finally:
+            forks.note_end_of_thread()
+
+    thread = threading.Thread(target=contextvars.copy_context().run, args=(run,), name="posnet", daemon=True)
+    thread.start()
+    return thread
+
+
+def in_background(work: Callable[..., T], *args: object) -> Future[T]:
+    """`start` for work that has a result."""
     future: Future[T] = Future()
 
     def run() -> None:
@@ -21,5 +37,5 @@ def in_background(work: Callable[..., T], *args: object) -> Future[T]:
         except BaseException as error:
             future.set_exception(error)
 
-    threading.Thread(target=contextvars.copy_context().run, args=(run,), name="posnet", daemon=True).start()
+    start(run)
     return future

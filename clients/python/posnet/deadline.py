@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable
 from typing import TypeVar
 
-from . import arguments
+from . import arguments, forks
 
 T = TypeVar("T")
 
@@ -59,8 +59,9 @@ class Deadline:
         """Calls `is_ready` with the seconds for which it may block, until it holds. Raises TimeoutError at the end."""
         while True:
             seconds = min(self.remaining(), self._watch() if self._watch else math.inf, threading.TIMEOUT_MAX)
-            if is_ready(seconds):
-                return
+            with forks.allowed():
+                if is_ready(seconds):
+                    return
             if self.passed():
                 raise TimeoutError("no answer in time")
 

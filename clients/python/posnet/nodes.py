@@ -13,6 +13,7 @@ from concurrent import futures
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
+from . import background, forks
 from .arguments import warn
 from .config import configure
 from .deadline import Deadline, Watch
@@ -132,7 +133,7 @@ class Nodes:
         if not silence.lasts:
             return False
         if silence.probe is None or not silence.probe.is_alive():
-            silence.probe = _start(self._ask_for_losses, node, queue.SimpleQueue())
+            silence.probe = background.start(self._ask_for_losses, node, queue.SimpleQueue())
         return True
 
     def may_skip(self, node: Endpoint, against_unsynced: bool = False) -> bool:
@@ -227,12 +228,12 @@ class Nodes:
 
     def ask_all(self) -> threading.Thread | None:
         """Starts to ask each node, so that none counts afterwards that has missed a loss. Late requests continue."""
-        return _start(self._await_losses) if self.are_several else None
+        return background.start(self._await_losses) if self.are_several else None
 
     def _await_losses(self) -> None:
         replies: queue.SimpleQueue[bool] = queue.SimpleQueue()
         asked = [node for node in self._endpoints if not self._silences[node].is_recent()]
-        requests = {node: _start(self._ask_for_losses, node, replies) for node in asked}
+        requests = {node: background.start(self._ask_for_losses, node, replies) for node in asked}
 
         # The time begins with the first answer, so that a slow link does not make all nodes late.
         for _ in requests:
@@ -256,8 +257,10 @@ class Nodes:
             replies.put(answered)
 
     def _answers(self, node: Endpoint) -> bool:
+        """Asks a node for its status. This is the only request that background threads make."""
         try:
-            self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
+            with forks.delayed():
+                self._ask(node, Request("/status", dict, allow_past=True), 0, Deadline(None))
         except Failure as failure:
             return failure.code != "unreachable" and not failure.stray
         return True
@@ -393,12 +396,6 @@ class Nodes:
         if genesis_hash != self.genesis_hash:
             message = f"{node.url} belongs to the chain {genesis_hash!r}, not {self.genesis_hash!r}"
             raise Failure(Kind.DOUBTFUL, "other_chain", message, may_have_accepted=False)
-
-
-def _start(work: Callable[..., None], *args: object) -> threading.Thread:
-    thread = threading.Thread(target=work, args=args, name="posnet", daemon=True)
-    thread.start()
-    return thread
 
 
 def _silent(node: Endpoint, may_have_accepted: bool) -> Failure:

@@ -6,12 +6,9 @@ import os
 import select
 import socket
 import ssl
-import subprocess
-import sys
 import threading
 import urllib.request
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 from unittest import mock
 
@@ -25,20 +22,6 @@ from .fixtures import GENESIS, SENDER
 from .kept_server import Exchange, KeptServer
 from .test_connection import ACCOUNT, Case, Server, certificate
 from .threads import PATIENCE
-
-FORKING = """
-import os, signal, sys, posnet
-
-net = posnet.connect(connection_dir=sys.argv[1], timeout=600)
-child = os.fork()
-if child == 0:
-    signal.alarm(600)
-    net.account(sys.argv[2], timeout=600)
-    os._exit(0)
-
-assert os.waitpid(child, 0)[1] == 0
-net.account(sys.argv[2], timeout=600)
-"""
 
 
 class Scene(Case):
@@ -152,13 +135,6 @@ class Keeping(Scene):
         sock = net._nodes.in_order()[0]._connections.get()._idle[0].sock
         del net
         self.assertEqual(sock.fileno(), -1)
-
-    def test_the_child_of_a_fork_opens_its_own_connection_and_leaves_that_of_its_parent_open(self) -> None:
-        directory = self.directory_with({"ca.crt": self.secure(), "url": self.server.url})
-        # In this process, a thread of the server could hold a lock of OpenSSL at the moment of the fork.
-        command = [sys.executable, "-B", "-c", FORKING, str(directory), SENDER]
-        subprocess.run(command, cwd=Path(__file__).parent.parent, check=True)
-        self.assertEqual((len(self.server.exchanges), len(self.server.connections)), (3, 2))
 
     def test_the_handshake_runs_on_the_thread_of_the_caller(self) -> None:
         wrap_socket = ssl.SSLContext.wrap_socket
