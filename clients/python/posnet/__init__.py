@@ -14,6 +14,7 @@ from .amounts import format_amount, format_units, parse_amount, parse_units
 from .approval_file import ApprovalFile
 from .assets import Asset
 from .book_pages import Balance, BalancePage, BookEntry, EntryPage
+from .custom_transport import HTTPRequest, HTTPResponse, Transport
 from .database import open_database
 from .deals import Part
 from .errors import Cancelled, InvalidPayment, LossError, OutcomeUnknown, PosnetError, Refused, Unreachable
@@ -39,6 +40,8 @@ __all__ = [
     "Entry",
     "EntryPage",
     "Event",
+    "HTTPRequest",
+    "HTTPResponse",
     "History",
     "InvalidPayment",
     "Key",
@@ -56,6 +59,7 @@ __all__ = [
     "SQLiteOutbox",
     "Signer",
     "Transaction",
+    "Transport",
     "Unreachable",
     "address_of",
     "connect",

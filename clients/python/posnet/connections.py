@@ -41,6 +41,7 @@ class Connections:
 
     def __init__(self) -> None:
         self._idle: collections.deque[_Idle] = collections.deque()  # oldest first
+        self._max_idle_connections = _MAX_IDLE_CONNECTIONS
         weakref.finalize(self, _close_oldest, self._idle, keep=0)
 
     def exchange(
@@ -66,6 +67,11 @@ class Connections:
     def close(self) -> None:
         """Closes the idle connections."""
         _close_oldest(self._idle, keep=0)
+
+    def stop_keeping(self) -> None:
+        """Closes the idle connections, and from now on each other one when its request ends."""
+        self._max_idle_connections = 0
+        self.close()
 
     def _take(self, context: ssl.SSLContext | None, max_idle: float) -> socket.socket | None:
         with contextlib.suppress(IndexError):
@@ -98,7 +104,7 @@ class Connections:
             sock.close()
         else:
             self._idle.append(_Idle(sock, context, monotonic()))
-            _close_oldest(self._idle, keep=_MAX_IDLE_CONNECTIONS)
+            _close_oldest(self._idle, keep=self._max_idle_connections)
         return result
 
 

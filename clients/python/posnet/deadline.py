@@ -16,8 +16,12 @@ T = TypeVar("T")
 # In a thread of `aio`: the event that is set when its task is cancelled.
 cancellation: contextvars.ContextVar[threading.Event | None] = contextvars.ContextVar("cancellation", default=None)
 
-# Called before each wait of a request. It returns the seconds after which to call it again, or raises to end the wait.
+# Called before each wait of a request. It returns the seconds after which to call it again, or raises Silent.
 Watch = Callable[[], float]
+
+
+class Silent(Exception):
+    """Ends a request whose node has proved silent. The request may have arrived."""
 
 
 class Deadline:

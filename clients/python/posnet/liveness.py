@@ -10,17 +10,13 @@ from concurrent import futures
 from typing import NamedTuple
 
 from .background import in_background
-from .deadline import Deadline, Watch
+from .deadline import Deadline, Silent, Watch
 from .per_process import PerProcess
 from .silence import Silence
 from .transport import Endpoint
 
 _OVERDUE = 0.35  # seconds after which a node is asked for its status, for which it has twice as long
 _POLL = 0.01  # seconds between two looks at a check whose result is due
-
-
-class Silent(Exception):
-    """Ends a request whose node has proved silent. The request may have arrived."""
 
 
 class Check(NamedTuple):

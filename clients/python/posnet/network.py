@@ -12,6 +12,7 @@ from .agreement import Missing
 from .approval_file import ApprovalFile
 from .assets import IMPLIED_POS, Asset, ImpliedPOS, read_asset
 from .book_pages import BalancePage, EntryPage
+from .custom_transport import Transport
 from .deadline import Deadline
 from .deals import Intent, Part
 from .errors import InvalidPayment, OutcomeUnknown
@@ -35,6 +36,7 @@ def connect(
     genesis_hash: str | None = None,
     timeout: float | None = DEFAULT_TIMEOUT,
     connection_dir: str | os.PathLike[str] | None = None,
+    transport: Transport | None = None,
 ) -> Network:
     """Waits until a node answers, and returns the network. Raises Unreachable, Refused or ValueError.
 
@@ -44,8 +46,10 @@ def connect(
 
     `connection_dir` has any of the files url, token, genesis-hash and ca.crt, which come before these defaults. Its own
     default is POSNET_CONNECTION_DIR, whose files yield to the other variables. "" is no directory.
+
+    `transport` makes all HTTP requests in place of the client. It must send each of them at most once.
     """
-    nodes = Nodes(urls, token, genesis_hash, connection_dir)
+    nodes = Nodes(urls, token, genesis_hash, connection_dir, transport)
     reads.greet(nodes, Deadline.of_call(timeout))
     return Network(nodes, timeout)
 
@@ -66,6 +70,25 @@ class Network:
         self._nodes = nodes
         self._timeout = timeout
         self._payer = Payer(nodes, Sharing(nodes), valid_until)
+
+    def close(self) -> None:
+        """Closes the connections to the nodes, without blocking. One that is in use closes when its request ends.
+
+        It ends no call, so it never makes an outcome unknown. Later calls work too, but keep no connection open.
+        """
+        self._nodes.close()
+
+    def __enter__(self) -> Network:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    async def __aenter__(self) -> Network:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        self.close()
 
     @property
     def genesis_hash(self) -> str:

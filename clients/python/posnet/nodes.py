@@ -14,13 +14,14 @@ from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
 from . import background, forks
-from .arguments import warn
+from .arguments import warn, wrong_type
 from .config import configure
-from .deadline import Deadline, Watch
+from .custom_transport import Transport
+from .deadline import Deadline, Silent, Watch
 from .directory import parse_genesis_hash
 from .failures import Failure, Kind, is_behind
 from .fields import MALFORMED
-from .liveness import Liveness, Silent
+from .liveness import Liveness
 from .losses import LossMark
 from .per_process import PerProcess
 from .silence import Silence
@@ -75,10 +76,14 @@ class Nodes:
         token: str | None = None,
         genesis_hash: str | None = None,
         connection_dir: str | os.PathLike[str] | None = None,
+        transport: Transport | None = None,
     ) -> None:
+        if transport is not None and not callable(transport):
+            raise wrong_type("transport", transport, "a function from a posnet.HTTPRequest to a posnet.HTTPResponse")
+
         config = configure(urls, token, genesis_hash, connection_dir)
         trust = Trust(config.authorities)
-        self._endpoints = [Endpoint(url, config.token, trust) for url in config.urls]
+        self._endpoints = [Endpoint(url, config.token, trust, transport) for url in config.urls]
         self._throttles = {node: Throttle(node.url) for node in self._endpoints}
         self._silences = {node: Silence(node.url) for node in self._endpoints}
         self._liveness = Liveness(self._silences, self._answers)
@@ -111,6 +116,10 @@ class Nodes:
     def _has_choice(self) -> bool:
         """Whether any of several nodes may answer. Until the chain is named, the first one names it."""
         return self.are_several and bool(self.genesis_hash)
+
+    def close(self) -> None:
+        for node in self._endpoints:
+            node.close()
 
     def in_order(self) -> list[Endpoint]:
         """Returns all nodes in the order in which to ask them. Silent ones come last."""

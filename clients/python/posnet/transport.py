@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import contextvars
 import email.utils
 import functools
 import http.client
@@ -19,8 +20,10 @@ from dataclasses import dataclass
 from email.message import Message
 from typing import Any
 
+from . import arguments
 from .connections import Connections
-from .deadline import Deadline
+from .custom_transport import HTTPRequest, HTTPResponse, Transport
+from .deadline import Deadline, Silent
 from .fields import MALFORMED, text
 from .losses import LossMark, parse_loss_mark
 from .memos import escape
@@ -136,7 +139,7 @@ class Response:
 class Endpoint:
     """The URL of a node. `url` has no credentials, so it is safe to print."""
 
-    def __init__(self, url: str, token: Setting, trust: Trust) -> None:
+    def __init__(self, url: str, token: Setting, trust: Trust, transport: Transport | None = None) -> None:
         parts = _split(url)
         host = parts.netloc.rpartition("@")[2]
         self.url = f"{parts.scheme}://{host}{parts.path.rstrip('/')}"
@@ -147,6 +150,7 @@ class Endpoint:
 
         self._token = token
         self._trust = trust
+        self._transport = transport
         self._password = ""
         if parts.username or parts.password:
             credentials = urllib.parse.unquote_to_bytes(f"{parts.username}:{parts.password or ''}")
@@ -171,6 +175,10 @@ class Endpoint:
         """Closes the idle connections, so that a load balancer can pass the next request to another node."""
         self._connections.get().close()
 
+    def close(self) -> None:
+        """`disconnect` for good: no connection stays open after its request."""
+        self._connections.get().stop_keeping()
+
     def _send_verified(self, path: str, body: bytes | None, token: str, limit: Deadline) -> Response:
         """Sends a request, and once more if a certificate error finds new authorities."""
         authorities = self._trust.authorities.current()
@@ -189,11 +197,15 @@ class Endpoint:
         elif token:
             request.add_unredirected_header("Authorization", "Bearer " + token)
 
+        if body:
+            request.add_header("Content-Type", "application/json")
+        if self._transport is not None:
+            return _send_through(self._transport, request, body, limit)
+
         # The body is taken from this list once: for sending, or after a failure, which proves that it was not sent.
         unsent = [body] if body else []
         if body:
             request.data = _take(unsent)
-            request.add_header("Content-Type", "application/json")
             request.add_header("Content-Length", str(len(body)))
 
         try:
@@ -245,6 +257,32 @@ def _split(url: str) -> urllib.parse.SplitResult:
 def _take(unsent: list[bytes]) -> Iterator[bytes]:
     with contextlib.suppress(IndexError):
         yield unsent.pop()
+
+
+def _send_through(
+    transport: Transport, request: urllib.request.Request, body: bytes | None, limit: Deadline
+) -> Response:
+    """Calls a program's transport in a thread, so that deadlines hold even if it hangs. Its errors prove nothing."""
+    seconds = limit.remaining()
+    if seconds == 0:
+        raise NoAnswer("no answer in time", delivered=False)
+
+    sent = HTTPRequest(request.get_method(), request.full_url, dict(request.header_items()), body, seconds)
+    context = contextvars.copy_context()  # which has the caller's span
+    try:
+        received = limit.run(lambda: context.run(transport, sent))
+        if not isinstance(received, HTTPResponse):
+            raise arguments.wrong_type("its result", received, "a posnet.HTTPResponse")
+
+        headers = Message()
+        for name, value in received.headers.items():
+            headers[name] = arguments.text(f"the header {name}", value)
+        status = arguments.integer("the status", received.status)
+        return Response(status, headers, bytes(memoryview(received.body)), sent.url)
+    except Silent:
+        raise
+    except Exception as error:
+        raise NoAnswer(escape(f"the transport failed: {type(error).__name__}: {error}"), delivered=True) from None
 
 
 def _open(request: urllib.request.Request, context: ssl.SSLContext | None, limit: Deadline) -> Response:

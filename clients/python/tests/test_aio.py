@@ -67,5 +67,10 @@ class Tasks(unittest.IsolatedAsyncioTestCase):
 
         await self.cancel_at("entries", follow())
 
+    async def test_async_with_closes_the_connections(self) -> None:
+        async with self.net as net:
+            sock = net._nodes.in_order()[0]._connections.get()._idle[0].sock
+        self.assertEqual(sock.fileno(), -1)
+
     async def test_an_iteration_has_all_items(self) -> None:
         self.assertEqual([item async for item in aio.iterate(iter("ab"))], ["a", "b"])

@@ -136,6 +136,21 @@ class Keeping(Scene):
         del net
         self.assertEqual(sock.fileno(), -1)
 
+    def test_with_closes_the_connections_and_a_later_call_keeps_none(self) -> None:
+        with self.connect({"url": self.server.url}) as net:
+            idle = net._nodes.in_order()[0]._connections.get()._idle
+            sock = idle[0].sock
+        self.assertEqual(sock.fileno(), -1)
+
+        net.close()
+        self.assertEqual((net.account(SENDER).balance, len(idle)), (5, 0))
+
+    def test_a_request_that_is_in_flight_at_close_gets_its_answer_and_then_closes_its_connection(self) -> None:
+        net = self.connect({"url": self.server.url})
+        sock = net._nodes.in_order()[0]._connections.get()._idle[0].sock
+        self.faults = [lambda exchange: (net.close(), exchange.answer(200, ACCOUNT))]
+        self.assertEqual((net.account(SENDER).balance, sock.fileno()), (5, -1))
+
     def test_the_handshake_runs_on_the_thread_of_the_caller(self) -> None:
         wrap_socket = ssl.SSLContext.wrap_socket
         threads = []
