@@ -15,7 +15,7 @@ class PosnetError(Exception):
 
 
 class Refused(PosnetError):
-    """A request was refused. For a payment: no node may have accepted it up to this call."""
+    """A request was refused. For a payment: the connection and the outbox know of no node that may have it."""
 
     code = "refused"
 

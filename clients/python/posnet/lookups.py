@@ -10,6 +10,7 @@ from . import reads
 from .deadline import Deadline
 from .deals import Intent
 from .errors import PosnetError
+from .in_flight import InFlight
 from .names import aliases_of
 from .nodes import Nodes
 from .notices import warn_of_uncancelled_ticket
@@ -48,16 +49,27 @@ class NamedTicket:
         return cancels_ticket(self.want) and by is not None and cancels_ticket(by)
 
 
-def lookup(nodes: Nodes, account: str, name: str, deadline: Deadline) -> PaymentStatus:
+def lookup(nodes: Nodes, in_flight: InFlight, account: str, name: str, deadline: Deadline) -> PaymentStatus:
     """Raises InvalidPayment for a blank name or an invalid address."""
     want = Intent.cancellation(name, account).want  # only its sender matters
     try:
-        if not has_tickets(reads.account(nodes, account, deadline)):
+        sender = reads.account(nodes, account, deadline)
+        if not has_tickets(sender):
             raise no_tickets()
+
         states = []
-        for named in read_tickets(nodes, want, [name, *aliases_of(name)], deadline):
-            states.append(_status(nodes, named, deadline))
-            if states[-1].status == "paid":
+        for each in [name, *aliases_of(name)]:
+            ticket = ticket_for(reads.genesis_hash(nodes, deadline), each)
+            open_before = in_flight.open_id(sender, ticket)  # another call may conclude it during the read
+            (named,) = read_tickets(nodes, want, [each], deadline)
+            state = _status(nodes, named, deadline)
+
+            # A gateway or another node may hold a transaction that this node has not seen.
+            open_id = in_flight.open_id(sender, ticket) or open_before
+            if state.status == "unused" and open_id:
+                state = PaymentStatus("pending", each, open_id)
+            states.append(state)
+            if state.status == "paid":
                 break
     except PosnetError as error:
         return PaymentStatus("unknown", name, reason=str(error))

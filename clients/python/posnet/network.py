@@ -168,12 +168,14 @@ class Network:
         """Returns what has become of an account's name on the chain. It needs no key.
 
         The chain does not know names that were paid without a ticket. The status is unknown if the nodes cannot tell.
+        It is pending also while only this object knows of a transaction that can still become final. Unused is not
+        final, because another process may have sent one: cancel the name before you pay in another way.
         """
         try:
             deadline = self._begin(Intent.cancellation(name, account), timeout)
         except OutcomeUnknown as error:
             return PaymentStatus("unknown", name, reason=str(error))
-        return lookups.lookup(self._nodes, account, name, deadline)
+        return lookups.lookup(self._nodes, self._payer.in_flight, account, name, deadline)
 
     def propose(
         self,

@@ -74,8 +74,13 @@ class TicketCall:
 
     def run(self) -> Receipt:
         """Raises Refused, Cancelled or OutcomeUnknown."""
-        with self._delay.explaining():
-            return self._rounds()
+        try:
+            with self._delay.explaining():
+                return self._rounds()
+        except OutcomeUnknown:
+            if self.held and self.held.may_happen:  # the call may have ended before it sent what its outbox holds
+                self.in_flight.note_stored(self.held.signed.tx)
+            raise
 
     def _rounds(self) -> Receipt:
         """Each reads the ticket first, so that no refusal is reported for a payment that another machine has made."""
@@ -97,7 +102,9 @@ class TicketCall:
             elif self._cancels_visible_name(account, ticket):
                 self._cancel_visible_name()
             elif not self._awaits_alias(account):
-                used_by = self._deliver(self._prepare(account, ticket.pending))
+                held = self._prepare(account, ticket.pending)
+                with self.in_flight.sending(held.signed.tx):
+                    used_by = self._deliver(held)
                 if used_by:
                     return self._conclude(used_by, earlier=False)
 

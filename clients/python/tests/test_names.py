@@ -331,6 +331,50 @@ class Lookups(Scene):
             self.assertEqual(self.net.lookup(SENDER, status), PaymentStatus(status, name, tx.id, height))
         self.assertEqual(self.net.lookup(SENDER, "a"), PaymentStatus("unused", "a"))
 
+    def lose_payment(self, name: str) -> Transaction:
+        """A gateway keeps the transaction, and the nodes refuse its repetition."""
+        answers = [(504, {})]
+        self.node.on_put = lambda _: answers.pop() if answers else REFUSAL
+        with mock.patch.object(Deadline, "sleep"), self.assertRaises(posnet.OutcomeUnknown):
+            self.net.pay(KEY, name, to=RECIPIENT, amount=5, ticket=True)
+        self.node.on_put = self.node.finalize
+        return self.node.sent[-1]
+
+    def test_after_an_unknown_outcome_a_name_and_its_alias_are_pending_until_the_ticket_is_used(self) -> None:
+        tx = self.lose_payment("a")
+        for name in ("a", "a#1"):
+            self.assertEqual(self.net.lookup(SENDER, name), PaymentStatus("pending", "a", tx.id))
+        self.assertEqual([self.net.lookup(SENDER, "b").status, self.net.lookup(OTHER, "a").status], ["unused"] * 2)
+
+        self.node.use(tx)
+        self.assertEqual(self.net.lookup(SENDER, "a").status, "paid")
+
+    def test_a_cancellation_or_the_expiry_ends_that(self) -> None:
+        self.lose_payment("a")
+        self.net.cancel(KEY, "a")
+        self.assertEqual(self.net.lookup(SENDER, "a").status, "cancelled")
+
+        self.lose_payment("b")
+        with mock.patch("tests.ticket_node.BLOCK_TIME", "2999-01-01T00:00:00Z"):
+            self.assertEqual(self.net.lookup(SENDER, "b").status, "unused")
+
+    def test_a_name_is_pending_while_another_call_sends_it_and_unused_after_a_refusal(self) -> None:
+        seen = []
+        self.node.on_put = lambda _: seen.append(self.net.lookup(SENDER, "a").status) or REFUSAL
+        self.assertRaises(posnet.Refused, self.net.pay, KEY, "a", to=RECIPIENT, amount=5, ticket=True)
+        self.assertEqual((seen, self.net.lookup(SENDER, "a").status), (["pending"], "unused"))
+
+    def test_a_transaction_that_a_call_has_only_found_in_its_outbox_is_pending(self) -> None:
+        outbox = self.new_outbox()
+        signed = keys.sign(KEY, named("a", PAYMENT), GENESIS, Deadline(None))
+        outbox.put("a", signed.text, None)
+        with (
+            mock.patch("posnet.reads.account", side_effect=posnet.Unreachable),
+            self.assertRaises(posnet.OutcomeUnknown),
+        ):
+            self.net.pay(KEY, "a", to=RECIPIENT, amount=5, outbox=outbox, ticket=True)
+        self.assertEqual(self.net.lookup(SENDER, "a"), PaymentStatus("pending", "a", signed.tx.id))
+
     def test_unknown_precedes_pending_and_pending_precedes_cancelled(self) -> None:
         self.node.hold(named("unknown", PAYMENT))
         self.node.use(named("unknown#1", PAYMENT), pruned=True)
