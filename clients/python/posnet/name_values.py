@@ -11,12 +11,20 @@ import enum
 import numbers
 import re
 import uuid
+from typing import Union, cast
 
 from . import arguments
 from .errors import InvalidPayment
 
+Name = Union[str, int, uuid.UUID]  # the types that have one obvious text
+
 _MISSING = ("None", "nan", "NaN", "NaT", "<NA>")  # how empty cells of tables print
 _MEMORY_ADDRESS = re.compile("<.* at 0x[0-9a-fA-F]+")
+
+
+def as_given(name: Name) -> str:
+    """Changes only the static type. An outbox must get the value itself, under which it has earlier payments."""
+    return cast(str, name)
 
 
 def check_name(name: object) -> None:

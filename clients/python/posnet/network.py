@@ -19,6 +19,7 @@ from .errors import InvalidPayment, OutcomeUnknown
 from .keys import Key, address_of, as_signer
 from .lookups import PaymentStatus
 from .losses import Loss
+from .name_values import Name, as_given
 from .nodes import Nodes
 from .notices import warn_of_one_ticket
 from .outbox import Outbox
@@ -98,7 +99,7 @@ class Network:
     def pay(
         self,
         key: Key,
-        name: str,
+        name: Name,
         *,
         to: str,
         amount: int,
@@ -118,6 +119,7 @@ class Network:
         that, and so does an `account` other than the key's own. On protocol version 3, a new SQLiteOutbox implies it
         too. A payment in the outbox keeps its kind of nonce. Without `asset`, it pays POS with a warning.
         """
+        name = as_given(name)
         key = as_signer(key)
         sender = _sender(key, account)
         if asset == "POS":
@@ -132,7 +134,7 @@ class Network:
     def pay_deal(
         self,
         key: Key,
-        name: str,
+        name: Name,
         parts: Iterable[Part],
         *,
         memo: str | bytes = "",
@@ -142,7 +144,7 @@ class Network:
     ) -> Receipt:
         """`pay` with a ticket, for 1 to 100 parts of which all happen or none. Only the sender may give."""
         key = as_signer(key)
-        order = Intent.deal(name, _sender(key, account), parts, memo)
+        order = Intent.deal(as_given(name), _sender(key, account), parts, memo)
         if order.others_give():
             raise InvalidPayment("the deal needs the approval of another account: use propose")
         return self._payer.pay(key, order, outbox, self._deadline(timeout), ticket=True)
@@ -150,7 +152,7 @@ class Network:
     def cancel(
         self,
         key: Key,
-        name: str,
+        name: Name,
         *,
         outbox: Outbox | None = None,
         account: str | None = None,
@@ -162,15 +164,17 @@ class Network:
         first. The outbox is only read, to refuse a name that has no ticket there.
         """
         key = as_signer(key)
-        self._payer.cancel(key, Intent.cancellation(name, _sender(key, account)), outbox, self._deadline(timeout))
+        order = Intent.cancellation(as_given(name), _sender(key, account))
+        self._payer.cancel(key, order, outbox, self._deadline(timeout))
 
-    def lookup(self, account: str, name: str, *, timeout: float | None = None) -> PaymentStatus:
+    def lookup(self, account: str, name: Name, *, timeout: float | None = None) -> PaymentStatus:
         """Returns what has become of an account's name on the chain. It needs no key.
 
         The chain does not know names that were paid without a ticket. The status is unknown if the nodes cannot tell.
         It is pending also while only this object knows of a transaction that can still become final. Unused is not
         final, because another process may have sent one: cancel the name before you pay in another way.
         """
+        name = as_given(name)
         try:
             deadline = self._begin(Intent.cancellation(name, account), timeout)
         except OutcomeUnknown as error:
@@ -180,7 +184,7 @@ class Network:
     def propose(
         self,
         account: str,
-        name: str,
+        name: Name,
         parts: Iterable[Part],
         *,
         memo: str | bytes = "",
@@ -192,25 +196,25 @@ class Network:
         `account` pays the fee and owns the name. `valid_for` is in seconds; the default is seven days, or an hour if
         another account gives. Raises Refused if an alias of the name is used or pending.
         """
-        order = Intent.deal(name, account, parts, memo)
+        order = Intent.deal(as_given(name), account, parts, memo)
         return approvals.propose(self._nodes, order, valid_for, self._begin(order, timeout))
 
-    def propose_cancellation(self, account: str, name: str, *, timeout: float | None = None) -> ApprovalFile:
+    def propose_cancellation(self, account: str, name: Name, *, timeout: float | None = None) -> ApprovalFile:
         """Returns a file that cancels one ticket of a name, and warns that `propose_cancellations` is safer.
 
         The name is cancelled when `send` returns or raises Cancelled.
         """
-        order = Intent.cancellation(name, account)
+        order = Intent.cancellation(as_given(name), account)
         file = approvals.propose(self._nodes, order, None, self._begin(order, timeout))
-        warn_of_one_ticket(name)
+        warn_of_one_ticket(order.name)
         return file
 
-    def propose_cancellations(self, account: str, name: str, *, timeout: float | None = None) -> list[ApprovalFile]:
+    def propose_cancellations(self, account: str, name: Name, *, timeout: float | None = None) -> list[ApprovalFile]:
         """`cancel` for several signatures: a file for each ticket of the name and its aliases that is not cancelled.
 
         Approve and send them in order. Raises Refused with the code already_paid if a payment was first.
         """
-        order = Intent.cancellation(name, account)
+        order = Intent.cancellation(as_given(name), account)
         return approvals.propose_every_ticket(self._nodes, order, self._begin(order, timeout))
 
     def parts(self, file: ApprovalFile, *, timeout: float | None = None) -> list[Part]:
