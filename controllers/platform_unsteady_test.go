@@ -10,6 +10,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -98,6 +99,43 @@ func TestTheBudgetFollowsAResetWhileAllOtherWritesTimeOut(t *testing.T) {
 	w.round()
 	if w.mayEvict("demo-2") {
 		t.Error("a second validator may be evicted")
+	}
+}
+
+func TestANewBudgetDoesNotWaitBehindTheTimeoutOfAnEarlierOne(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]func(*companyCluster){
+		"it is deleted":    func(w *companyCluster) { w.deleteObject(testName, &policyv1.PodDisruptionBudget{}) },
+		"a volume is lost": func(w *companyCluster) { w.loseVolume(3) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newCompanyCluster(t)
+			w.settle()
+			silence, budgetIsSilent, budgetTimeouts, budgetWrites := w.silence(), true, 0, 0
+			w.admit = func(resource string, o client.Object) error {
+				switch {
+				case resource != "poddisruptionbudgets":
+				case budgetIsSilent:
+					budgetTimeouts++
+				default:
+					budgetWrites++
+					return nil
+				}
+				return silence(o)
+			}
+			w.declareTeam("payments")
+			w.until("all writes have timed out, and the budget's again", func() bool { return budgetTimeouts == 2 })
+
+			budgetIsSilent = false
+			change(w)
+			w.kubernetes()
+			w.round()
+			w.round()
+			if budgetWrites == 0 {
+				t.Error("the budget waits for its turn")
+			}
+		})
 	}
 }
 

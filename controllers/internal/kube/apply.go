@@ -162,7 +162,7 @@ func (k *Objects) serverSideApply(
 	request.SetUID(over.UID)
 
 	configuration := client.ApplyConfigurationFromUnstructured(request)
-	err := k.Writer("apply", manifest).Apply(ctx, configuration, client.FieldOwner(FieldOwner), client.ForceOwnership)
+	err := k.writer("apply", variantOf(manifest, over), manifest).Apply(ctx, configuration, client.FieldOwner(FieldOwner), client.ForceOwnership)
 	if err != nil {
 		return nil, fmt.Errorf("apply %s %s: %w", manifest.GetKind(), manifest.GetName(), err)
 	}
@@ -175,6 +175,18 @@ func (k *Objects) serverSideApply(
 		return nil, fmt.Errorf("read the applied %s %s: %w", manifest.GetKind(), manifest.GetName(), err)
 	}
 	return answer.(desired.Object), nil
+}
+
+// variantOf tells the applies of an object apart that must not wait for each other after a timeout. A webhook may hold only
+// updates. A new disruption budget is urgent, and rare enough not to displace the other writes.
+func variantOf(manifest *unstructured.Unstructured, over *metav1.ObjectMeta) string {
+	switch {
+	case over.ResourceVersion == "" && over.UID == "":
+		return "creation"
+	case manifest.GetKind() == "PodDisruptionBudget":
+		return manifest.GetAnnotations()[appliedAnnotation]
+	}
+	return ""
 }
 
 // freePorts removes ports of a live Service that conflict with declared ones by name or number. Server-side apply

@@ -30,12 +30,15 @@ const statusVerb = "patch-status"
 
 // Writer returns the client for a write to the Kubernetes API, which counts and logs it. See timeouts.go for when the write
 // fails without a request.
-func (k *Objects) Writer(verb string, o client.Object) client.Client {
+func (k *Objects) Writer(verb string, o client.Object) client.Client { return k.writer(verb, "", o) }
+
+// writer is [Objects.Writer] for one of several variants of a write. The timeout of one does not delay the others.
+func (k *Objects) writer(verb, variant string, o client.Object) client.Client {
 	gvk, _ := k.Cache.GroupVersionKindFor(o) // the write reports an unknown kind
 	object := gvk.Kind + " " + o.GetName()
 	gate := func(write func() error) error {
 		// The status tells the owner about a timeout, so it does not wait behind one.
-		return k.Memory.timeouts.try(verb+" "+object, verb == statusVerb, k.Now, func() error {
+		return k.Memory.timeouts.try(verb+" "+object+" "+variant, verb == statusVerb, k.Now, func() error {
 			apiWrites.WithLabelValues(verb, cmp.Or(gvk.Kind, "unknown")).Inc()
 			return write()
 		})
