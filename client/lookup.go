@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -16,9 +18,11 @@ type Status string
 
 // The results of [Network.Lookup].
 const (
-	// StatusUnused means that no ticket of the name is used or pending. It may have been paid with an ordinary nonce.
+	// StatusUnused means that no ticket of the name is used or pending. It may have been paid with an ordinary nonce,
+	// and a transaction that another [Network] has sent may still arrive. Only [Network.Cancel] excludes that.
 	StatusUnused Status = "unused"
-	// StatusPending means that a payment or a cancellation waits in a node's pool.
+	// StatusPending means that a payment or a cancellation waits in a node's pool, or that this [Network] has sent one
+	// that can still become final.
 	StatusPending Status = "pending"
 	// StatusPaid means that a transaction other than a cancellation is final. Of a payroll, that is its first deal.
 	StatusPaid Status = "paid"
@@ -74,20 +78,19 @@ func (n *Network) lookup(ctx context.Context, address chain.Address, name string
 	if account.Protocol < chain.Version3 {
 		return &NameState{Status: StatusUnknown, Name: name}, nil
 	}
-	return n.readName(ctx, address, name, shownTickets{})
+	return n.readName(ctx, account, name, shownTickets{})
 }
 
 // readName returns what the tickets of a name say together. If that is "cancelled", it warns of each unused one.
-func (n *Network) readName(ctx context.Context, address chain.Address, name string, shown shownTickets) (*NameState, error) {
+func (n *Network) readName(ctx context.Context, account *api.Account, name string, shown shownTickets) (*NameState, error) {
 	var unused []string
 	best := &NameState{Status: StatusUnused, Name: name}
 	for _, spelling := range append([]string{name}, settlement.Aliases(name)...) {
-		ticket, err := n.readTicket(ctx, address, spelling, shown)
+		state, err := n.readState(ctx, account, spelling, shown)
 		if err != nil {
 			return nil, err
 		}
 
-		state := ticket.state()
 		if state.Status == StatusUnused {
 			unused = append(unused, spelling)
 		}
@@ -107,9 +110,29 @@ func (n *Network) readName(ctx context.Context, address chain.Address, name stri
 	return best, nil
 }
 
+// readState returns what one ticket and the transactions in flight say about a name. The account must have been read
+// before, so that a transaction that had expired by then cannot have used the ticket since.
+func (n *Network) readState(ctx context.Context, account *api.Account, name string, shown shownTickets) (*NameState, error) {
+	number, _ := chain.TicketFor(n.genesis, name) // readTicket reports the error
+	key := ticketOf{account.Address, number}
+
+	before := n.inFlight.all(key) // a call that ends during the read forgets its transaction
+	ticket, err := n.readTicket(ctx, account.Address, name, shown)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, tx := range append(n.inFlight.all(key), before...) {
+		if !isTaken(ticket.Ticket) && !client.Expired(account, tx.ValidUntil) {
+			return &NameState{Status: StatusPending, Name: name, ID: tx.ID()}, nil
+		}
+	}
+	return ticket.state(), nil
+}
+
 // warnIfPartlyCancelled reads all tickets of a name of which one is cancelled.
-func (n *Network) warnIfPartlyCancelled(ctx context.Context, address chain.Address, name string, shown shownTickets) {
-	state, err := n.readName(ctx, address, name, shown)
+func (n *Network) warnIfPartlyCancelled(ctx context.Context, account *api.Account, name string, shown shownTickets) {
+	state, err := n.readName(ctx, account, name, shown)
 	switch {
 	case err != nil:
 		warnOfUncancelledTicket(ctx, name, name, StatusUnknown)

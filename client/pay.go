@@ -37,7 +37,9 @@ type Receipt struct {
 }
 
 // Errors of [Network.Pay], [Network.PayDeal] and [Network.Send]. Any other error means that the payment was refused or
-// not sent: no node has accepted it.
+// not sent: no node has accepted it from this call, or from an earlier one that the [Network] or the outbox knows of.
+// So after [ErrOutcomeUnknown], repeat the call until it is paid or cancelled, or use [Network.Cancel] before you pay in
+// another way.
 var (
 	// ErrOutcomeUnknown means that the payment may have happened, or may still happen. Call Pay again with the same name.
 	ErrOutcomeUnknown = errors.New("its outcome is unknown")

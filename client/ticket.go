@@ -66,8 +66,8 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	if err == nil && c.aliasName != "" && !settlement.CancelsTicket(&c.want) {
 		c.net.warnOfAlias(ctx, c.name, c.aliasName, receipt)
 	}
-	if errors.Is(err, ErrCancelled) && c.name != "" && !settlement.CancelsTicket(&c.want) {
-		c.net.warnIfPartlyCancelled(ctx, c.want.From, c.name, c.shown)
+	if errors.Is(err, ErrCancelled) && c.account != nil && c.name != "" && !settlement.CancelsTicket(&c.want) {
+		c.net.warnIfPartlyCancelled(ctx, c.account, c.name, c.shown)
 	}
 	return receipt, c.delay.explain(withoutForeignCause(ctx, err))
 }
@@ -119,6 +119,9 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 // readFailure is the error of a call that could not read. Another machine may have used the ticket. But a caller that
 // has not asked for one gets what it would without: a payment that cannot read its account is not sent.
 func (c *ticketCall) readFailure(ctx context.Context, cause error) error {
+	if c.holdsOrder() && c.heldMayHappen() { // it may come from the outbox, which a lookup does not read
+		c.net.inFlight.add(c.ticket(), c.held.tx)
+	}
 	if !c.implied || c.account != nil {
 		return unknown(cause)
 	}
@@ -161,7 +164,7 @@ func (c *ticketCall) readTickets(ctx context.Context, shown shownTickets) (ticke
 		c.net.inFlight.drop(c.ticket(), until)
 	}
 	if ticket.Pending != nil {
-		c.net.inFlight.add(c.ticket(), ticket.Pending.Tx.ValidUntil)
+		c.net.inFlight.add(c.ticket(), settlement.TxOf(&ticket.Pending.Tx))
 	}
 
 	state := ticketState{account: account, Ticket: ticket}
@@ -205,6 +208,9 @@ func (c *ticketCall) holdsOrder() bool {
 
 // send submits the held transaction, and returns the ticket's record if it is used.
 func (c *ticketCall) send(ctx context.Context) (*api.UsedBy, error) {
+	endSending := c.net.inFlight.beginSending(c.ticket(), *c.held.tx)
+	defer endSending()
+
 	outcome, err := c.poll(ctx)
 	c.delay.note(outcome)
 	if client.NotAccepted(err) {
@@ -212,7 +218,7 @@ func (c *ticketCall) send(ctx context.Context) (*api.UsedBy, error) {
 		return nil, nil
 	}
 
-	c.net.inFlight.add(c.ticket(), c.held.tx.ValidUntil)
+	c.net.inFlight.add(c.ticket(), c.held.tx)
 	switch {
 	case client.Garbled(err) && ctx.Err() == nil:
 		return nil, nil

@@ -71,14 +71,14 @@ func (c *ticketCall) pollOnce(ctx context.Context) (outcome *api.Outcome, cutSho
 	began := time.Now()
 	turn, err := c.net.sharing.submit(ctx, c.held.raw)
 	if err != nil {
-		c.net.inFlight.add(c.ticket(), c.held.tx.ValidUntil) // also if the cause is the refusal of another call
+		c.net.inFlight.add(c.ticket(), c.held.tx) // also if the cause is the refusal of another call
 		return nil, false, fmt.Errorf("it is not final yet: %w", err)
 	}
 	defer turn.End()
 
 	shared := turn.Result
 	if shared.MayBeAccepted {
-		c.net.inFlight.add(c.ticket(), c.held.tx.ValidUntil)
+		c.net.inFlight.add(c.ticket(), c.held.tx)
 	}
 
 	switch shared.Status {

@@ -165,7 +165,7 @@ func (c *ticketCall) signAndStore(ctx context.Context, tx *chain.Tx) error {
 // hold makes s, which may be nil, the transaction to send. Its predecessor may still become final.
 func (c *ticketCall) hold(s *stored) {
 	if c.holdsOrder() && !c.held.unaccepted && !c.expired {
-		c.net.inFlight.add(c.ticket(), c.held.tx.ValidUntil)
+		c.net.inFlight.add(c.ticket(), c.held.tx)
 	}
 	c.held = s
 	c.expired = false

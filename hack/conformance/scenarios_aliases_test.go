@@ -203,4 +203,67 @@ var lookupScenarios = []scenario{
 		s.expectStatus(c.lookUp("order-2"), "pending")
 		s.expectNothingSent()
 	})},
+
+	{"a name is pending after an unknown outcome", allClients, onVersion3(func(s *scene) {
+		o := s.order("order-1")
+		c := s.leftInFlight(o)
+		tx := s.lastSent()
+		for _, name := range []string{o.name, o.name + lineEnd} {
+			if found := s.expectStatus(c.lookUp(name), "pending"); found.TxID != tx.ID().String() {
+				s.t.Errorf("%q is pending with %q, want %s", name, found.TxID, tx.ID())
+			}
+		}
+		s.expectStatus(c.lookUp("order-2"), "unused")
+
+		s.cancelByHand(o.name + firstDeal) // the chain would still accept the payment
+		s.expectStatus(c.lookUp(o.name), "pending")
+
+		s.expect(c.cancelTicket(o.name), cancelled)
+		s.expectStatus(c.lookUp(o.name), cancelled)
+	})},
+
+	{"a name is pending while its payment is being sent", allClients, onVersion3(func(s *scene) {
+		o := s.order("order-1")
+		arrived, release := newEvent(), newEvent()
+		s.front.become(on(submissions, held(arrived, release, s.honest), s.honest))
+
+		c := s.caller()
+		paying := c.payByTicket(o)
+		s.await(arrived, paying)
+		s.expectStatus(c.lookUp(o.name), "pending")
+
+		release.fire()
+		s.expect(paying, paid)
+		s.expectStatus(c.lookUp(o.name), paid)
+	})},
+
+	{"a name is unused after a refusal", allClients, onVersion3(func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(on(submissions, s.chain.refusing(noFunds), s.honest))
+
+		c := s.caller()
+		s.expect(c.payByTicket(o), refused)
+		s.expectStatus(c.lookUp(o.name), "unused")
+	})},
+}
+
+// leftInFlight returns a caller whose payment has ended as unknown. No node has it, but the audit delivers it.
+func (s *scene) leftInFlight(o order) *caller {
+	s.t.Helper()
+	sent := newEvent()
+	s.front.become(on(submissions, firing(sent, s.chain.withholding), s.honest))
+	defer s.heal()
+
+	// Only the payment gets the short deadline. A library remembers it in its process, and the command line in its outbox.
+	c := s.machine()
+	pay := func(deadline option) *call {
+		var short settings
+		deadline(&short)
+		if s.client.isCommandLine() {
+			return s.caller(withOutbox(c.Outbox), deadline).payByTicket(o)
+		}
+		return c.payWith(o, operation{Ticket: true, TimeoutMs: short.TimeoutMs})
+	}
+	s.expect(s.shortly(sent, pay), unknown)
+	return c
 }

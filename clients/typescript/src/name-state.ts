@@ -1,7 +1,8 @@
 // What has become of a name on the chain, from its own ticket and those of its aliases.
 import type { Ask } from "./agreement.js";
-import { accountQuestion } from "./answers.js";
+import { type Account, accountQuestion } from "./answers.js";
 import { noTickets, PosnetError, reason } from "./errors.js";
+import { hasExpired, type InFlight } from "./in-flight.js";
 import { visibleName } from "./names.js";
 import { type Order, renamed } from "./order.js";
 import type { Shown } from "./shared-reads.js";
@@ -16,7 +17,10 @@ export interface NamedTicket extends Ticket {
 
 /** What `Network.lookup` has found. */
 export interface NameStatus {
-  /** `unused` says nothing about a payment without a ticket, of which only its outbox knows the name. */
+  /**
+   * `pending` includes a transaction that this connection has sent, and that can still become final. `unused` says
+   * nothing about one that another connection has sent, or about a payment without a ticket.
+   */
   status: "unused" | "pending" | "paid" | "cancelled" | "unknown";
   /** The name whose ticket is used or pending. It may be an alias, such as "suppliers#1" for the run "suppliers". */
   name?: string;
@@ -91,12 +95,18 @@ export async function findUsedBy(ask: Ask, { order, usedBy }: Omit<NamedTicket, 
 }
 
 /** The status of an order's name. A payment under any of its names comes first, because the money has moved. */
-export async function lookUp(ask: Ask, genesisHash: string, order: Order): Promise<NameStatus> {
+export async function lookUp(ask: Ask, genesisHash: string, order: Order, inFlight: InFlight): Promise<NameStatus> {
+  const wants = [order, ...order.aliases.map((alias) => aliasOrder(genesisHash, order, alias))].map(({ want }) => want);
+  const known = () => wants.flatMap((want) => inFlight.all(want));
+  const before = known(); // a call that ends during the reads forgets its transaction
+
   try {
     const account = await ask(accountQuestion(order.want.from));
     if (!hasTickets(account)) throw noTickets();
 
-    const tickets = await readEveryTicket(ask, genesisHash, order);
+    const read = await readEveryTicket(ask, genesisHash, order);
+    const sent = [...known(), ...before];
+    const tickets = read.map((ticket) => withSent(ticket, sent, account));
     const statuses = await Promise.all(tickets.map((ticket) => statusOf(ask, ticket)));
     const result = statuses.reduce((best, next) => (rank(next) < rank(best) ? next : best));
 
@@ -106,6 +116,12 @@ export async function lookUp(ask: Ask, genesisHash: string, order: Order): Promi
   } catch (error) {
     return { status: "unknown", reason: reason(error) };
   }
+}
+
+/** Counts a transaction as pending that no node shows, unless it had expired when the account was read. */
+function withSent(ticket: NamedTicket, sent: Body[], account: Account): NamedTicket {
+  const pending = sent.find(({ nonce, validUntil }) => nonce === ticket.order.want.nonce && !hasExpired(account, validUntil));
+  return pending && !isTaken(ticket) ? { ...ticket, pending } : ticket;
 }
 
 /** Reads all tickets of a name of which one is cancelled, unless they are shown. */

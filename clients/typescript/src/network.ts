@@ -86,7 +86,9 @@ export class Network {
 
   /**
    * Pays, and returns when the payment is final. After the error `not_known`, call it again with the same name and
-   * outbox. After `cancelled`, the name never pays. Any other error means that no node has accepted the payment.
+   * outbox until it is paid or cancelled, or `cancel` the name before you pay in another way. After `cancelled`, the
+   * name never pays. Any other error means that no node has accepted the payment from this call, or from an earlier one
+   * that the connection or the outbox knows of.
    *
    * With a ticket, the outbox is optional. A payment that the outbox holds keeps its kind of nonce. On protocol
    * version 3, a new name gets its ticket if the outbox implies tickets, as a new `fileOutbox` does.
@@ -147,11 +149,11 @@ export class Network {
    * `unknown` if no node can tell, and before protocol version 3.
    */
   async lookup(account: string, name: string, options: { signal?: AbortSignal } = {}): Promise<NameStatus> {
-    const { nodes, timeout } = this.#connection;
+    const { nodes, timeout, inFlight } = this.#connection;
     const { genesisHash } = nodes.chain;
     asAddress("account", account);
     const order = cancellationOrder(genesisHash, account, { once: name }); // any order of the name has its tickets
-    return lookUp(nodes.asker(Date.now() + timeout, signalIn(options)), genesisHash, order);
+    return lookUp(nodes.asker(Date.now() + timeout, signalIn(options)), genesisHash, order, inFlight);
   }
 
   /** What a file pays, with the full names of its assets. It throws unless the file is a transfer or a deal. */

@@ -237,7 +237,9 @@ export class PaymentCall {
   }
 
   async #ticketIsTaken(): Promise<boolean> {
-    const { nodes } = this.#connection;
+    const { nodes, inFlight } = this.#connection;
+    if (inFlight.has(this.#order.want)) return true; // no node may show it yet
+
     try {
       const ask = nodes.asker(this.#deadline, this.#signal);
       return isTaken(await readDecidingTicket(ask, nodes.chain.genesisHash, this.#order));

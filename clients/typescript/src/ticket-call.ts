@@ -246,6 +246,7 @@ export class TicketCall {
       if (ticket.pending) inFlight.add(ticket.pending);
       return { ...ticket, account };
     } catch (error) {
+      if (this.#heldMayHappen) inFlight.add(this.#held!.tx.body); // it may come from the outbox, which a lookup does not read
       throw this.#unknown(error);
     }
   }
@@ -360,12 +361,15 @@ export class TicketCall {
       answered: () => {},
     });
 
+    const endSending = inFlight.beginSending(body);
     const result = await delivery.run().catch((error: unknown) => {
       inFlight.add(body); // an aborted request may have arrived
+      endSending();
       throw error;
     });
     held.mayBeAccepted = delivery.mayBeAccepted;
     if (held.mayBeAccepted) inFlight.add(body);
+    endSending();
 
     switch (result.state) {
       case "paid":

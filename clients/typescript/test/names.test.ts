@@ -320,6 +320,40 @@ test("a lookup prefers a pending payment to a cancellation", async (t) => {
   for (const name of ["wages", "wages "]) assert.equal((await net.lookup(acme.address, name)).status, "pending");
 });
 
+/** Leaves the payment of wages with an unknown outcome. No node shows it. */
+async function leaveInFlight(chain: FakeChain, net: Network): Promise<void> {
+  chain.stall = () => ({});
+  await assert.rejects(net.pay(acme, { ...wages, ticket: true }), { code: "not_known" });
+  chain.stall = undefined;
+}
+
+test("a name with an unknown outcome is pending until its transaction expires", async (t) => {
+  const [chain, net] = await start(t);
+  await leaveInFlight(chain, net);
+  assert.equal((await net.lookup(acme.address, "wages")).status, "pending");
+  assert.equal((await net.lookup(bob.address, "wages")).status, "unused");
+
+  chain.time += 24 * 3_600_000;
+  assert.deepEqual(await net.lookup(acme.address, "wages"), { status: "unused" });
+});
+
+test("a stored payment is pending after a call that could not read its ticket", async (t) => {
+  const [chain, net] = await start(t);
+  const outbox = await table({ wages: payment("wages") });
+  chain.before = (request) => assert.ok(!request.includes("tickets"));
+  await assert.rejects(net.pay(acme, { ...wages, ticket: true }, outbox), { code: "not_known" });
+
+  chain.before = () => {};
+  assert.deepEqual(await net.lookup(acme.address, "wages"), { status: "pending", name: "wages", id: idOf(payment("wages")) });
+});
+
+test("a name with an unknown outcome keeps its ticket in an outbox that implies none", async (t) => {
+  const [chain, net] = await start(t);
+  await leaveInFlight(chain, net);
+  await net.pay(acme, wages, await table());
+  assert.deepEqual(chain.final.map(({ nonce }) => nonce), [payment("wages").nonce]);
+});
+
 test("cancelling a name with white space stops both spellings", async (t) => {
   const [chain, net] = await start(t);
   assert.equal((await net.proposeCancellation({ once: "wages\r", for: acme.address })).name, "wages");

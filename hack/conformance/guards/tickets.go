@@ -26,6 +26,15 @@ var ticketGuards = []guard{
 		inTypeScript("ticket-call.ts", `mayHappen ? this.#unknown(cause) : cause`, `cause`),
 		inPython("ticket_call.py", `self._held_may_happen() or self.in_flight.has(self.order.want)`, `False`),
 	}},
+	{"a lookup counts what was sent", "a name is pending after an unknown outcome", []removal{
+		inCLI("internal/pay/payer/name.go", `case liveTransaction(s.record, s.sender) != nil:`, `case false:`),
+		inGo("client/in_flight.go", `all = append(all, tx)`, `_ = tx`),
+		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#sending].flatMap(`),
+	}},
+	{"a lookup counts what is being sent", "a name is pending while its payment is being sent", []removal{
+		inGo("client/in_flight.go", `slices.Clone(f.sending[t])`, `[]*chain.Tx{}`),
+		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#left].flatMap(`),
+	}},
 	{"a pending ticket is awaited", "a ticket that another machine has pending is awaited", []removal{
 		inGo(goTicketSign, `!c.isMadeBy(pending)`, `true`),
 		inTypeScript("ticket-call.ts", ` && !isPending`, ``),
