@@ -38,6 +38,7 @@ updates:
     directories:
       - /
       - /clients/typescript
+      - /clients/typescript/test/workerd
     schedule:
       interval: weekly
     commit-message:

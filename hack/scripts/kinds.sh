@@ -76,6 +76,8 @@ row monitoring    both   local    promtool                    hack/monitoring:./
 row full          full   local    postgres,minio,heights      @slow                -count=1 -timeout 40m
 # The same for cmd/posnet, without the tests of the kinds process and clients.
 row commands      full   local    postgres,minio              ./cmd/posnet         -count=1 -timeout 40m -skip '^(TestProcess|TestClients)'
+# The TypeScript client in the runtime of Cloudflare Workers.
+row workerd       full   local    workerd                     -
 # The race detector in packages that start goroutines. Their networks run in real time, and need a normal priority.
 row race-all      full   local    cgo,posnet,postgres         @concurrent          -short -race -tags full -timeout 1h
 # What every program says after a recovery has undone final payments.

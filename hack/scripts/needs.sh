@@ -68,6 +68,15 @@ need_promtool() {
 
 need_python() { if python_ready; then export POSNET_PYTHON="$PYTHON"; fi; }
 
+# need_workerd installs the runtime of Cloudflare Workers, which is too large for every build of the TypeScript client.
+need_workerd() {
+  typescript_ready || skip_kind
+  local dir="$TYPESCRIPT/test/workerd"
+  if [[ "$dir/package-lock.json" -nt "$dir/node_modules/.package-lock.json" ]]; then
+    heartbeat "npm ci" npm --prefix "$dir" ci --no-audit --no-fund --ignore-scripts
+  fi
+}
+
 need_releases() {
   POSNET_RELEASED="$(hack/scripts/released.sh --programs | paste -s -d : -)" || return
   export POSNET_RELEASED

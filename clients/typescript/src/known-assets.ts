@@ -2,6 +2,7 @@ import type { Ask } from "./agreement.js";
 import { assetQuestion } from "./asset.js";
 import type { Chain } from "./chain.js";
 import { Recent } from "./recent.js";
+import { isWorkerd } from "./runtime.js";
 import { until } from "./time.js";
 
 const mostAssets = 1024;
@@ -13,7 +14,8 @@ interface Lookup {
   began: number;
   /** The chain's at that time. */
   lossMark: string;
-  answer: Promise<unknown>;
+  /** Undefined if a node has confirmed the asset, and nothing is left to wait for. */
+  answer: Promise<unknown> | undefined;
 }
 
 /** The full names of the assets that a node has confirmed a moment ago, or is being asked for. */
@@ -35,8 +37,9 @@ export class KnownAssets {
     }
 
     const lookup = { began: Date.now(), lossMark, answer: ask(assetQuestion(asset)) };
-    this.#lookups.set(asset, lookup);
+    if (!isWorkerd()) this.#lookups.set(asset, lookup);
     await lookup.answer;
+    if (isWorkerd()) this.#lookups.set(asset, { ...lookup, answer: undefined });
   }
 }
 

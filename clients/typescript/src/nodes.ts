@@ -5,6 +5,7 @@ import type { Config } from "./config.js";
 import { Endpoint, type Failure } from "./endpoint.js";
 import { hasCode, LossError, PosnetError } from "./errors.js";
 import { Probes } from "./probes.js";
+import { isWorkerd } from "./runtime.js";
 import { Silence } from "./silence.js";
 import { Survey } from "./survey.js";
 import { sleep, until } from "./time.js";
@@ -282,7 +283,8 @@ export class Nodes {
 
     const { throttle } = node;
     const waitingSlots = request.body === undefined ? undefined : throttle.waiting;
-    const slots = request.wait ? waitingSlots : throttle.prompt;
+    const usualSlots = request.wait ? waitingSlots : throttle.prompt;
+    const slots = isWorkerd() ? undefined : usualSlots; // a dropped call would keep its slot for ever
     if (slots && !(await slots.acquire(this.#times(request, round).limit, request.signal))) {
       return heldBack(node, new Error(`${node.url} has not answered this client's earlier requests`));
     }

@@ -1,6 +1,7 @@
 // The open requests for a status. They outlast the call that starts them, but must not keep a process alive that has
 // aborted its calls.
 import type { Endpoint } from "./endpoint.js";
+import { isWorkerd } from "./runtime.js";
 import type { Survey } from "./survey.js";
 import { unlessAborted } from "./time.js";
 
@@ -17,7 +18,7 @@ export class Probes {
 
   async run(node: Endpoint, ask: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const request = new AbortController();
-    this.#open.set(request, node);
+    if (!isWorkerd()) this.#open.set(request, node); // a Worker must not abort the I/O of another request
     try {
       await ask(request.signal);
     } finally {

@@ -59,6 +59,14 @@ export function hasProcess(): boolean {
   return currentProcess() !== undefined;
 }
 
+/**
+ * Whether this is workerd, the runtime of Cloudflare Workers. When a request to a Worker ends, the runtime drops the I/O and
+ * the timers of its calls, and runs no `finally`. So calls may share data there, but none may wait for another's promise.
+ */
+export function isWorkerd(): boolean {
+  return (globalThis as { navigator?: { userAgent?: string } }).navigator?.userAgent === "Cloudflare-Workers";
+}
+
 export function hasBuiltins(): boolean {
   try {
     return currentProcess()?.getBuiltinModule?.("node:path") !== undefined;

@@ -5,6 +5,7 @@ import type { Failure } from "./endpoint.js";
 import { hasCode } from "./errors.js";
 import type { Member } from "./gatherer.js";
 import { type Nodes, pauseAfter, type Request } from "./nodes.js";
+import { isWorkerd } from "./runtime.js";
 
 /** For how long nothing is shared after a node or a proxy has lacked a route. */
 const pause = 60_000;
@@ -33,7 +34,7 @@ export class SharedRequests {
   /** Whether a call with this deadline should look for others. Those that arrive during a backoff then form one group. */
   async admits(deadline: number, signal?: AbortSignal): Promise<boolean> {
     await this.#nodes.awaitBackoff(deadline, signal);
-    return !this.#isPaused && deadline - Date.now() >= leastTime;
+    return !isWorkerd() && !this.#isPaused && deadline - Date.now() >= leastTime;
   }
 
   /**

@@ -1,6 +1,7 @@
 // Remembers the nodes that neither answer nor refuse, as when their machine is off. Durations are in milliseconds.
 import { warn } from "./arguments.js";
 import type { Endpoint } from "./endpoint.js";
+import { isWorkerd } from "./runtime.js";
 import { until } from "./time.js";
 
 /** For how long surveys skip a silent node. It is short, because a node that was down may return with a recovery. */
@@ -69,6 +70,8 @@ export class Silence {
       return isSilent;
     };
 
+    if (isWorkerd()) return run();
+
     const running = this.#checks.get(node) ?? run().finally(() => this.#checks.delete(node));
     this.#checks.set(node, running);
     return running;
@@ -77,7 +80,7 @@ export class Silence {
   /** Finds out in the background whether the silent nodes have returned, with one request at a time for each. */
   probe(ask: (node: Endpoint) => Promise<unknown>): void {
     for (const node of this.#noticed.keys()) {
-      if (this.#probed.has(node)) continue;
+      if (this.#probed.has(node) && !isWorkerd()) continue;
       this.#probed.add(node);
       const release = () => this.#probed.delete(node);
       ask(node).then(release, release);

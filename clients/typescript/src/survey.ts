@@ -1,4 +1,5 @@
 // Limits how often all nodes are asked for their losses. Durations are in milliseconds.
+import { isWorkerd } from "./runtime.js";
 import { unlessAborted, until } from "./time.js";
 
 /** For how long the answers count. */
@@ -23,7 +24,8 @@ export class Survey {
   async wait(maxWait: number, signal?: AbortSignal, maxAge = interval): Promise<void> {
     signal?.throwIfAborted();
     const age = Math.abs(Date.now() - this.#began); // the clock may have been set back
-    if (age >= maxAge) this.#start();
+    const needsOwn = this.#running !== undefined && isWorkerd();
+    if (age >= maxAge || needsOwn) this.#start();
     const running = this.#running;
     if (!running) return;
 
@@ -40,7 +42,8 @@ export class Survey {
 
   #start(): void {
     const running = this.#askAll().finally(() => {
-      if (this.#running === running) this.#running = undefined;
+      // In a busy Worker, the latest survey might never be the one that has ended.
+      if (this.#running === running || isWorkerd()) this.#running = undefined;
     });
     this.#began = Date.now();
     this.#running = running;

@@ -2,7 +2,7 @@
 //
 // Node's fetch takes no authorities, and Node 20 cannot list those that the process trusts. A request therefore has two
 // ways: node:https, which trusts only ca.crt, and fetch. No byte of it is sent on a way that refuses the certificate.
-import { builtin, hasBuiltins, hasProcess, type IncomingMessage } from "./runtime.js";
+import { builtin, hasBuiltins, hasProcess, type IncomingMessage, isWorkerd } from "./runtime.js";
 import type { Setting } from "./setting.js";
 
 /** How long an unused connection stays open, in milliseconds, as with fetch. */
@@ -92,10 +92,21 @@ export class Trust {
 async function viaFetch(url: string, request: Outgoing, send: Fetch = fetch): Promise<Incoming> {
   const init: RequestInit = { ...request };
   if (hasBuiltins()) init.redirect = "manual";
-  if (hasProcess()) init.cache = "no-store"; // Next.js ignores Cache-Control. Some other runtimes refuse this field
+  if (hasProcess()) Object.assign(init, uncached());
   const response = await send(url, init);
   const header = (name: string) => response.headers.get(name) ?? undefined;
   return { status: response.status, header, text: await response.text() };
+}
+
+/** The options that keep Next.js from caching an answer, since it ignores Cache-Control. */
+function uncached(): object {
+  const standard = { cache: "no-store" } as const;
+  try {
+    if (isWorkerd()) void new Request("http://localhost", standard);
+    return standard;
+  } catch {
+    return { next: { revalidate: 0 } }; // before the compatibility date 2024-11-11, Workers refuse `cache`
+  }
 }
 
 async function viaAgent(url: string, { body, ...options }: Outgoing, agent: object): Promise<Incoming> {

@@ -8,6 +8,7 @@ import type { Paid } from "./outcome.js";
 import { paymentsOf } from "./parts.js";
 import type { Connection } from "./payment.js";
 import { Recent } from "./recent.js";
+import { isWorkerd } from "./runtime.js";
 import { cancelsTicket } from "./ticket.js";
 
 /** How long a warning waits for the date of a block, in milliseconds. */
@@ -70,7 +71,7 @@ export function warnIfNameless(file: ApprovalFile, name: string | undefined): vo
 
 async function whenPaid({ nodes, signal }: Connection, height: number): Promise<string> {
   const known = dates.get(nodes) ?? new Recent(1024);
-  dates.set(nodes, known);
+  if (!isWorkerd()) dates.set(nodes, known);
   const date = await (known.get(height) ?? known.set(height, readDate(nodes, height, signal).catch(() => "")));
   return date ? `on ${date} in block ${height}` : `in block ${height}`;
 }

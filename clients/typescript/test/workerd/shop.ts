@@ -1,0 +1,40 @@
+// A Worker with one connection for all requests. The body of a request says which call it makes.
+import { connect, Key, type Network, type Outbox } from "../../dist/index.js";
+
+export interface Call {
+  op: "pay" | "lookup" | "account";
+  name?: string;
+  /** Of a payment. POS gets an ordinary nonce. */
+  asset?: string;
+  /** If set, the request ends as soon as the test answers at /leave, and the runtime drops the call. */
+  leaves?: boolean;
+}
+
+const [key, payee] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
+const rows = new Map<string, string>();
+const outbox: Outbox = {
+  get: (name) => rows.get(name),
+  put: (name, signed, replaces) => rows.get(name) === replaces && rows.set(name, signed),
+};
+
+let connection: Network | undefined;
+
+async function perform({ op, name = "", asset = "POS" }: Call): Promise<string> {
+  // With so long a timeout, a call that waits for a dropped one does not recover by itself.
+  const net = (connection ??= await connect(["http://a.test", "http://b.test"], { timeout: 86_400_000 }));
+  if (op === "lookup") return (await net.lookup(key.address, name)).status;
+  if (op === "account") return (await net.account(key.address)) && "read";
+
+  const payment = { once: name, to: payee.address, asset, amount: 1n };
+  await net.pay(key, payment, asset === "POS" ? outbox : undefined);
+  return "paid";
+}
+
+export default {
+  async fetch(request: Request): Promise<Response> {
+    const call = (await request.json()) as Call;
+    const results = [perform(call).catch((error) => String(error.code ?? error))];
+    if (call.leaves) results.push(fetch("http://a.test/leave").then(() => "left"));
+    return new Response(await Promise.race(results));
+  },
+};
