@@ -61,7 +61,10 @@ func (c *caller) payPayroll(d deal) *call {
 	return c.read("payroll", operation{Name: d.name, Parts: d.parts})
 }
 
-func (c *caller) lookUp(name string) *call { return c.read("lookup", operation{Name: name}) }
+// lookUp gives the command line its outbox, which knows what a library's connection does.
+func (c *caller) lookUp(name string) *call {
+	return c.read("lookup", operation{Name: name, flags: []string{"--outbox", c.Outbox}})
+}
 
 func (c *caller) merge(files ...string) *call { return c.read("merge", operation{Files: files}) }
 

@@ -53,7 +53,8 @@ func (c *caller) performCommand(op operation) report {
 	case "resume":
 		return c.resumeByCommand(op)
 	case "lookup":
-		return c.run("query", "payment", c.Address.String(), op.Name).report(succeeded, errored)
+		args := []string{"query", "payment", c.Address.String(), op.Name}
+		return c.run(append(args, op.flags...)...).report(succeeded, errored)
 	default:
 		return c.followByCommand(op)
 	}

@@ -215,11 +215,15 @@ var lookupScenarios = []scenario{
 		}
 		s.expectStatus(c.lookUp("order-2"), "unused")
 
-		s.cancelByHand(o.name + firstDeal) // the chain would still accept the payment
-		s.expectStatus(c.lookUp(o.name), "pending")
-
 		s.expect(c.cancelTicket(o.name), cancelled)
 		s.expectStatus(c.lookUp(o.name), cancelled)
+	})},
+
+	{"a name is pending after an unknown outcome although its alias is cancelled", allClients, onVersion3(func(s *scene) {
+		o := s.order("order-1")
+		c := s.leftInFlight(o)
+		s.cancelByHand(o.name + firstDeal) // the chain would still accept the payment
+		s.expectStatus(c.lookUp(o.name), "pending")
 	})},
 
 	{"a name is pending while its payment is being sent", allClients, onVersion3(func(s *scene) {

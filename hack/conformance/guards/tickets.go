@@ -31,6 +31,9 @@ var ticketGuards = []guard{
 		inGo("client/in_flight.go", `all = append(all, tx)`, `_ = tx`),
 		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#sending].flatMap(`),
 	}},
+	{"a cancelled alias hides nothing", "a name is pending after an unknown outcome although its alias is cancelled", []removal{
+		inCLI("internal/pay/payer/name_lookup.go", `s.ticketState() == NamePending`, `false`),
+	}},
 	{"a lookup counts what is being sent", "a name is pending while its payment is being sent", []removal{
 		inGo("client/in_flight.go", `slices.Clone(f.sending[t])`, `[]*chain.Tx{}`),
 		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#left].flatMap(`),

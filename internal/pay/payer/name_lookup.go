@@ -44,6 +44,10 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 	if err := c.readAliases(ctx, s, s.name); err != nil { // release 0.4.0 can pay the alias of a cancelled name
 		return nil, err
 	}
+	if s.ticketState() == NamePending { // the chain would accept the outbox's transaction although an alias is cancelled
+		s.aliases = slices.DeleteFunc(s.aliases, (*NameStatus).isCancellation)
+	}
+
 	isCancelledPayroll := slices.ContainsFunc(s.aliases, (*NameStatus).isCancellation) && c.journal.payroll(account, s.name) != nil
 	if s.isOnChain() && !isCancelledPayroll {
 		s.aliases = slices.DeleteFunc(s.aliases, (*NameStatus).isCancellation) // they only complete its own
