@@ -137,6 +137,7 @@ func (s *shop) payRefunds(ctx context.Context) error {
 }
 
 // pay reports whether a refund is finished. Repeating it is safe, because the chain accepts the ticket of its name once.
+// Only a payment or a cancellation finishes it: after a refusal, the request of an earlier attempt may still arrive.
 func (s *shop) pay(ctx context.Context, r refund) bool {
 	ctx, cancel := context.WithTimeout(ctx, refundTimeout)
 	defer cancel()

@@ -89,7 +89,10 @@ async function record(page) {
   for (const line of report) console.log(line);
 }
 
-/** Reports whether a refund is finished. Repeating it is safe, because the chain accepts the ticket of its name once. */
+/**
+ * Reports whether a refund is finished. Repeating it is safe, because the chain accepts the ticket of its name once.
+ * Only a payment or a cancellation finishes it: after a refusal, the request of an earlier attempt may still arrive.
+ */
 async function pay({ name, to, asset, amount }) {
   try {
     await net.pay(key, { once: name, ticket: true, to, asset, amount: BigInt(amount), memo: name });
