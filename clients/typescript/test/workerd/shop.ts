@@ -6,6 +6,8 @@ export interface Call {
   name?: string;
   /** Of a payment. POS gets an ordinary nonce. */
   asset?: string;
+  /** Of a payment, in milliseconds. */
+  timeout?: number;
   /** If set, the request ends as soon as the test answers at /leave, and the runtime drops the call. */
   leaves?: boolean;
 }
@@ -19,13 +21,13 @@ const outbox: Outbox = {
 
 let connection: Network | undefined;
 
-async function perform({ op, name = "", asset = "POS" }: Call): Promise<string> {
+async function perform({ op, name = "", asset = "POS", timeout }: Call): Promise<string> {
   // With so long a timeout, a call that waits for a dropped one does not recover by itself.
   const net = (connection ??= await connect(["http://a.test", "http://b.test"], { timeout: 86_400_000 }));
   if (op === "lookup") return (await net.lookup(key.address, name)).status;
   if (op === "account") return (await net.account(key.address)) && "read";
 
-  const payment = { once: name, to: payee.address, asset, amount: 1n };
+  const payment = { once: name, to: payee.address, asset, amount: 1n, timeout };
   await net.pay(key, payment, asset === "POS" ? outbox : undefined);
   return "paid";
 }

@@ -38,6 +38,12 @@ for (const compatibility of compatibilities) {
     });
   }
 
+  test(`${setting}: the turn of a dropped payment without a ticket ends at its timeout`, async (t) => {
+    const worker = await Worker.start(t, compatibility);
+    await worker.drop({ ...order(1, "POS"), timeout: 500 }, including("/accounts/")); // it may time out first
+    assert.equal(await worker.call(order(2, "POS")), "paid");
+  });
+
   test(`${setting}: a payment that is dropped while it is sent is pending`, async (t) => {
     const worker = await Worker.start(t, compatibility);
     await worker.drop(order(1), including("/transactions"));
