@@ -200,7 +200,7 @@ class Payer:
             # With a ticket, a transfer to the own account would read as a cancellation.
             can_imply = failed is None and has_tickets(account) and not cancels_ticket(want)
             implied = can_imply and wants_ticket(outbox, order.name)
-            if implied or ticket_is_taken(self.nodes, account, order.name, want, deadline):
+            if implied or self._is_in_flight(order) or ticket_is_taken(self.nodes, account, order.name, want, deadline):
                 error = NeedsTicket(f"payment {order.name!r} continues with its ticket: repeat it with the same name")
                 error.account = account
                 error.failed = failed
@@ -212,6 +212,11 @@ class Payer:
         transfer = Order(order.name, want.sender, want.to, want.amount, want.memo)
         claim = Claim(self.sequences.setdefault(want.sender, Sequence()))
         return Payment(self.nodes, outbox, key, transfer, claim, deadline, self.valid_until, before_signing)
+
+    def _is_in_flight(self, order: Intent) -> bool:
+        """Reports whether this connection has sent the name with its ticket, which no node may show yet."""
+        genesis_hash = self.nodes.genesis_hash
+        return genesis_hash is not None and self.in_flight.has(order.on_chain(genesis_hash).want)
 
 
 def _check_plain_text(nodes: Nodes, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:

@@ -349,6 +349,11 @@ class Lookups(Scene):
         self.node.use(tx)
         self.assertEqual(self.net.lookup(SENDER, "a").status, "paid")
 
+    def test_a_name_with_an_unknown_outcome_keeps_its_ticket_in_an_outbox_that_implies_none(self) -> None:
+        tx = self.lose_payment("a")
+        self.net.pay(KEY, "a", to=RECIPIENT, amount=5, outbox=self.old_outbox())
+        self.assertEqual({sent.nonce for sent in self.node.sent}, {tx.nonce})
+
     def test_a_cancellation_or_the_expiry_ends_that(self) -> None:
         self.lose_payment("a")
         self.net.cancel(KEY, "a")

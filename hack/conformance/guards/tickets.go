@@ -30,6 +30,7 @@ var ticketGuards = []guard{
 		inCLI("internal/pay/payer/name.go", `case liveTransaction(s.record, s.sender) != nil:`, `case false:`),
 		inGo("client/in_flight.go", `all = append(all, tx)`, `_ = tx`),
 		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#sending].flatMap(`),
+		inPython("lookups.py", `state.status == "unused" and open_id`, `False`),
 	}},
 	{"a cancelled alias hides nothing", "a name is pending after an unknown outcome although its alias is cancelled", []removal{
 		inCLI("internal/pay/payer/name_lookup.go", `s.ticketState() == NamePending`, `false`),
@@ -37,6 +38,7 @@ var ticketGuards = []guard{
 	{"a lookup counts what is being sent", "a name is pending while its payment is being sent", []removal{
 		inGo("client/in_flight.go", `slices.Clone(f.sending[t])`, `[]*chain.Tx{}`),
 		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#left].flatMap(`),
+		inPython("in_flight.py", `self._sending[call] = tx`, `pass`),
 	}},
 	{"a pending ticket is awaited", "a ticket that another machine has pending is awaited", []removal{
 		inGo(goTicketSign, `!c.isMadeBy(pending)`, `true`),
