@@ -1,15 +1,9 @@
 package controllers
 
 import (
-	"cmp"
-	"fmt"
 	"strings"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/diagnose"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
@@ -17,39 +11,6 @@ func (c Config) domains() view.Domains {
 	return view.Domains{Configured: strings.TrimSuffix(c.ClusterDomain, "."), Detected: c.DetectedDomain}
 }
 
-// domainAdvice is how to give the operator the detected domain.
-func (c Config) domainAdvice() string {
-	return fmt.Sprintf("the cluster's domain is %[1]s: "+
-		"run helm upgrade %[2]s charts/posnet --namespace %[3]s --reuse-values --set clusterDomain=%[1]s; "+
-		"without Helm, give the operator --cluster-domain=%[1]s",
-		c.DetectedDomain, cmp.Or(c.HelmRelease, "RELEASE"), c.Namespace)
-}
-
-// diagnoseDomain reports pods that cannot find each other until the operator gets another cluster domain.
-func (c Config) diagnoseDomain(cl *view.Cluster) (found problem.List) {
-	domains, live := c.domains(), cl.TemplateDomain()
-	if cl.TemplateIsolates() && domains.Contradicts(live) && domains.Contradicts(domains.Configured) {
-		found.Add(v1alpha1.ReasonWrongClusterDomain, "the nodes do not find each other in the DNS domain %s; %s", live, c.domainAdvice())
-	}
-	return found
-}
-
-// adviseCompanionsOnDomain adds the remedy to the conditions of companions whose error names a node in a doubtful
-// domain. A single validator needs no DNS, so its network has no other sign of that mistake.
-func (c Config) adviseCompanionsOnDomain(domain string, status *v1alpha1.PoSNetworkStatus) {
-	if status.Replicas != 1 || domain == "" || !c.domains().Contradicts(domain) {
-		return
-	}
-
-	advice := "; if DNS does not know the node's name, " + c.domainAdvice()
-	for _, kind := range []string{v1alpha1.ConditionBackedUp, v1alpha1.ConditionBooksCurrent, v1alpha1.ConditionDesksReady} {
-		condition := apimeta.FindStatusCondition(status.Conditions, kind)
-		if condition == nil || condition.Status != metav1.ConditionFalse {
-			continue
-		}
-		// A condition that this reconcile has not computed may have the advice already.
-		if strings.Contains(condition.Message, ".svc."+domain) && !strings.HasSuffix(condition.Message, advice) {
-			condition.Message = problem.Truncate(condition.Message, problem.MaxMessage-len(advice)) + advice
-		}
-	}
+func (c Config) installation() diagnose.Installation {
+	return diagnose.Installation{Domains: c.domains(), HelmRelease: c.HelmRelease, Namespace: c.Namespace}
 }

@@ -241,8 +241,8 @@ func TestTheCompanionOfASingleValidatorGetsTheAdviceOnce(t *testing.T) {
 		{Type: v1alpha1.ConditionBackedUp, Status: metav1.ConditionFalse, Message: lookup + strings.Repeat(".", 900)},
 		{Type: v1alpha1.ConditionBooksCurrent, Status: metav1.ConditionFalse, Message: "the database is down"},
 	}}
-	c.adviseCompanionsOnDomain(defaultDomain, status)
-	c.adviseCompanionsOnDomain(defaultDomain, status)
+	c.installation().AdviseCompanionsOnDomain(defaultDomain, status)
+	c.installation().AdviseCompanionsOnDomain(defaultDomain, status)
 
 	backup, books := status.Conditions[0].Message, status.Conditions[1].Message
 	if strings.Count(backup, domainCommand) != 1 || len(backup) > problem.MaxMessage || strings.Contains(books, "helm") {

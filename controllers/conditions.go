@@ -6,8 +6,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/durable"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/controllers/internal/volumes"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -23,7 +25,7 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		Waiting:        out.genesis.Waits,
 		Joins:          o.Network.Spec.Join != nil,
 		Problems:       found,
-		StorageDiffers: storageDiffers(o),
+		StorageDiffers: storageDiffers(durableInput(o), volumesInput(o)),
 		ArchiveLacks:   o.Cluster().ArchivePods().Problem(),
 		Changing:       out.templates.Pending(o.StatefulSet),
 		ChangeWaits:    out.changeWaits,
@@ -62,9 +64,8 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 
 // storageDiffers is the most important difference between the spec and the volumes. The user's claims are named beside
 // it, since either may last.
-func storageDiffers(o *view.Observation) string {
-	storage := volumesInput(o)
-	first := cmp.Or(durableInput(o).RetentionDiffers(), storage.StorageDiffers(), storage.ReclaimPolicyDiffers())
+func storageDiffers(retention *durable.Input, storage *volumes.Input) string {
+	first := cmp.Or(retention.RetentionDiffers(), storage.StorageDiffers(), storage.ReclaimPolicyDiffers())
 	ofUser := storage.UserClaimsDiffer()
 	if first != "" && ofUser != "" {
 		return first + "; " + ofUser

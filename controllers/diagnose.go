@@ -19,7 +19,7 @@ func (c *reconciliation) diagnose(ctx context.Context) (problem.List, error) {
 	}
 
 	found := slices.Concat(
-		c.r.Config.diagnoseDomain(o.Cluster()), // it causes several of the others
+		c.r.Config.installation().DiagnoseDomain(o.Cluster()), // it causes several of the others
 		o.Restore.Problems,
 		ofNodes.RecoveryProblems(),
 		ofNodes.ContinuityProblems(),

@@ -159,7 +159,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	r.fillBackup(n, out.companions.Backup, next)
 	r.fillDeliveries(n, out.companions.Deliveries, next)
 	r.fillDesks(n, out.companions.Desks, next)
-	r.Config.adviseCompanionsOnDomain(d.workload.Input.ClusterDomain, next)
+	r.Config.installation().AdviseCompanionsOnDomain(d.workload.Input.ClusterDomain, next)
 	r.fillCertificates(n, &o.TLS, next)
 	next.Restore = o.Restore.Status
 	next.Reason = withRestoreReason(policy.Reason(next.Conditions), next.Restore)

@@ -41,10 +41,12 @@ func (r *Reader) observeClaims(ctx context.Context, o *view.Observation) error {
 	}
 	sortClaims(o.Claims)
 
-	for ordinal := range ordinalsWithPods(o.Cluster()) {
-		if err := r.findClaim(ctx, o, ordinal); err != nil {
+	cl := o.Cluster()
+	for ordinal := range ordinalsWithPods(cl) {
+		if err := r.findClaim(ctx, cl, ordinal); err != nil {
 			return err
 		}
+		o.Claims = cl.Claims
 	}
 	return nil
 }
@@ -58,36 +60,37 @@ func ordinalsWithPods(cl *view.Cluster) int32 {
 	return count
 }
 
-// observeScaledAwayClaims finds the user's claims of validators that were scaled away. Only the history knows of them.
-func (r *Reader) observeScaledAwayClaims(ctx context.Context, o *view.Observation) error {
-	gone, first := map[types.UID]bool{}, ordinalsWithPods(o.Cluster())
-	for _, record := range view.GenesisRecord[view.History](o.Genesis, desired.ValidatorsAnnotation) {
+// withScaledAwayClaims returns the claims, and also the user's claims of validators that were scaled away. Only the history
+// that is stored with the genesis knows of them.
+func (r *Reader) withScaledAwayClaims(ctx context.Context, cl *view.Cluster) ([]*corev1.PersistentVolumeClaim, error) {
+	gone, first := map[types.UID]bool{}, ordinalsWithPods(cl)
+	for _, record := range view.GenesisRecord[view.History](cl.Genesis, desired.ValidatorsAnnotation) {
 		if record.Ordinal < first || record.Lost || record.Claim == "" {
 			continue
 		}
 		if !r.Memory.goneClaims[record.Claim] {
-			if err := r.findClaim(ctx, o, record.Ordinal); err != nil {
-				return err
+			if err := r.findClaim(ctx, cl, record.Ordinal); err != nil {
+				return cl.Claims, err
 			}
 		}
-		gone[record.Claim] = o.Cluster().Claim(record.Ordinal) == nil
+		gone[record.Claim] = cl.Claim(record.Ordinal) == nil
 	}
 	r.Memory.goneClaims = gone
-	return nil
+	return cl.Claims, nil
 }
 
 // findClaim reads the claim of an ordinal by name, unless it was listed. Neither the list nor the cache has a claim that
 // the user has made without the network's labels, and no watch reports its changes.
-func (r *Reader) findClaim(ctx context.Context, o *view.Observation, ordinal int32) error {
-	if o.Cluster().Claim(ordinal) != nil {
+func (r *Reader) findClaim(ctx context.Context, cl *view.Cluster, ordinal int32) error {
+	if cl.Claim(ordinal) != nil {
 		return nil
 	}
 
 	c := &corev1.PersistentVolumeClaim{}
-	found, err := r.Objects.Get(ctx, desired.ClaimName(o.Network.Name, ordinal), c)
+	found, err := r.Objects.Get(ctx, desired.ClaimName(cl.Network.Name, ordinal), c)
 	if found {
-		o.Claims = append(o.Claims, c)
-		sortClaims(o.Claims)
+		cl.Claims = append(cl.Claims, c)
+		sortClaims(cl.Claims)
 	}
 	return err
 }

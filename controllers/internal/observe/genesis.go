@@ -38,7 +38,9 @@ func (r *Reader) observeGenesis(ctx context.Context, o *view.Observation) error 
 			stored.Name, err)
 	}
 	o.Genesis = view.NewGenesis(g, stored)
-	return nil
+
+	o.Claims, err = r.withScaledAwayClaims(ctx, o.Cluster())
+	return err
 }
 
 // parseStoredGenesis accepts only a file that pods of an older image can read too: plain JSON within their limit, with

@@ -13,21 +13,21 @@ import (
 // discoveryTimeout is how long nodes may take to find each other. The cluster's DNS caches addresses for that long.
 const discoveryTimeout = 30 * time.Second
 
-// observeIsolation finds the pods that a wrong cluster domain may keep from their peers. It asks for their connections,
+// markIsolated finds the pods that a wrong cluster domain may keep from their peers. It asks for their connections,
 // because a node also waits if the domain works and too few validators run.
-func (r *Reader) observeIsolation(ctx context.Context, o *view.Observation) error {
+func (r *Reader) markIsolated(ctx context.Context, cl *view.Cluster) {
 	now := r.Now()
-	if o.Genesis == nil || now.Sub(o.Genesis.ConfigMap.CreationTimestamp.Time) < discoveryTimeout {
-		return nil // a node seeks no peers before it has the genesis
+	if cl.Genesis == nil || now.Sub(cl.Genesis.ConfigMap.CreationTimestamp.Time) < discoveryTimeout {
+		return // a node seeks no peers before it has the genesis
 	}
 
-	settled := lists.Filter(o.Pods, func(v *view.Pod) bool {
+	settled := lists.Filter(cl.Pods, func(v *view.Pod) bool {
 		process := view.NodeContainerStatus(v.Pod).State.Running
 		justStarted := process != nil && now.Sub(process.StartedAt.Time) < discoveryTimeout
 		return v.HasChain() && !justStarted && v.SinceReadyChanged(now) >= discoveryTimeout
 	})
 	if len(settled) < 2 {
-		return nil // there is nobody to find
+		return // there is nobody to find
 	}
 
 	suspects := lists.Filter(settled, func(v *view.Pod) bool {
@@ -41,5 +41,4 @@ func (r *Reader) observeIsolation(ctx context.Context, o *view.Observation) erro
 	for i, v := range suspects {
 		v.Isolated = isolated[i]
 	}
-	return nil
 }

@@ -65,6 +65,7 @@ const maxRelaysAsked = 8
 // direct connection to another owner's node only if the node can be dialled. On a private network, the answers also show
 // whether the pods are admitted, and which peers are not private.
 func (r *Reader) queryPeers(ctx context.Context, o *view.Observation) error {
+	r.markIsolated(ctx, o.Cluster())
 	if len(o.Validators().Others()) == 0 && !o.Private {
 		return nil
 	}
