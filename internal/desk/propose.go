@@ -221,10 +221,13 @@ func (d *Desk) ProposeCancellation(ctx context.Context, id chain.Hash) (*Entry, 
 func (d *Desk) propose(ctx context.Context, r *request.Request, report payroll.Report) (*Entry, error) {
 	e, err := d.submit(ctx, r, report)
 	waits, isRefused := errors.AsType[*nameWaitsError](err)
-	if isRefused && waits.rival.Opened.Request().SamePayments(r) {
-		return d.keep(ctx, waits.rival, false)
+	if !isRefused || !waits.rival.Opened.Request().SamePayments(r) {
+		return e, err
 	}
-	return e, err
+	if err := d.checkWithheld(waits.rival, report); err != nil {
+		return nil, err
+	}
+	return d.keep(ctx, waits.rival, false)
 }
 
 // checkName returns a name without what a person cannot see in a form.

@@ -1,12 +1,15 @@
 package desk_test
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
 )
 
 func (o *office) runWithNotes() *desk.Entry {
@@ -62,4 +65,54 @@ func TestTheRestOfARunKeepsTheValuesOfItsRows(t *testing.T) {
 
 	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{1}))
 	o.reads(rest.Link, "Not signed: Note: paid by check 2 The worker", "!Not signed: Note: <b>", "Status: Open (in the whole file)")
+}
+
+var privateValue = regexp.MustCompile(`hospital| 4\.37|Haben|Sparkasse`)
+
+// privateRun has four private columns, to which it gives one meaning.
+func (o *office) privateRun(meaning string) desk.Payroll {
+	p := o.payroll("may", 0)
+	p.CSV = []byte("to;amount;Status;Open balance;Side;Bank\nThe worker;3;Open;3;Soll;Sparkasse\n" +
+		"The worker;1;on hold, in hospital;1;Soll;Sparkasse\nThe worker;5;Open;4.37;Haben;Sparkasse\n")
+	p.Meanings = strings.Fields("to amount" + strings.Repeat(" "+meaning, 4))
+	return p
+}
+
+// hasNoPrivateValue searches a request's page and every file of the desk.
+func (o *office) hasNoPrivateValue(e *desk.Entry) {
+	o.t.Helper()
+	if value := privateValue.FindString(o.page("GET", e.Link)); value != "" {
+		o.t.Errorf("the page has %q", value)
+	}
+	o.must(filepath.WalkDir(o.dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		text, err := os.ReadFile(path)
+		if value := privateValue.Find(text); value != nil {
+			o.t.Errorf("%s has %q", path, value)
+		}
+		return err
+	}))
+}
+
+func TestWithheldValuesAreNeverStored(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	e := o.entry(o.ProposeRun(o.ctx, o.privateRun("withheld")))
+	o.reads(e.Link, "Status, Open balance, Side, Bank", "withheld by the author", `"Status" is not used`)
+	o.hasNoPrivateValue(e)
+	if again := o.entry(o.ProposeRun(o.ctx, o.privateRun("withheld"))); again.ID != e.ID {
+		t.Error("repeating the upload has made another request")
+	}
+
+	o.pay(e)
+	o.hasNoPrivateValue(e)
+}
+
+func TestWithholdingAColumnOfARequestThatWaitsIsRefused(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.entry(o.ProposeRun(o.ctx, o.privateRun("unused")))
+	o.refused(failure(o.ProposeRun(o.ctx, o.privateRun("withheld"))), deskapi.CodeNameWaits, "reject that request")
 }

@@ -28,7 +28,7 @@ type currencyChoice struct {
 func (*uploadedFile) Meanings() []struct{ Value, Label string } {
 	return []struct{ Value, Label string }{
 		{"to", "Payee"}, {"amount", "Amount"}, {"asset", "Currency or asset"}, {"memo", "Memo, public"},
-		{"from", "Paying account"}, {payroll.Unused, "Not used"},
+		{"from", "Paying account"}, {payroll.Unused, "Not used, shown"}, {payroll.Withheld, "Not used, withheld"},
 	}
 }
 

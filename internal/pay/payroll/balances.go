@@ -95,6 +95,11 @@ func (p *parser) figureOf(c *column, v cell) *big.Rat {
 func (p *parser) describeBalances(c *column, below []cell) string {
 	const maxShown = 6 // a desk shortens a longer note
 
+	start := "the column " + c.String() + beforeBalances
+	if c.withheld {
+		return start + "check " + listLines(p.linesOf(below))
+	}
+
 	var rows []string
 	for _, v := range below[:min(len(below), maxShown)] {
 		row := p.rows[v.row]
@@ -104,5 +109,5 @@ func (p *parser) describeBalances(c *column, below []cell) string {
 	if len(below) > maxShown {
 		rows = append(rows, "also check "+listLines(p.linesOf(below[maxShown:])))
 	}
-	return "the column " + c.String() + beforeBalances + strings.Join(rows, "; ")
+	return start + strings.Join(rows, "; ")
 }

@@ -91,9 +91,11 @@ func (p *parser) cautions() (warnings []lineWarning, assumption string) {
 
 func (p *parser) cautionAbout(c *column, marked []cell, result string) lineWarning {
 	lines := p.linesOf(marked)
-	return lineWarning{lines: lines, text: fmt.Sprintf(
-		"the column %s is not used, so %s"+beforeExample+"check values such as %s in %s",
-		c, result, textfile.Quote(marked[0].value), listLines(lines))}
+	what := listLines(lines)
+	if !c.withheld {
+		what = fmt.Sprintf("values such as %s in %s", textfile.Quote(marked[0].value), what)
+	}
+	return lineWarning{lines: lines, text: fmt.Sprintf("the column %s is not used, so %s"+beforeExample+"check %s", c, result, what)}
 }
 
 func (p *parser) linesOf(cells []cell) []int {

@@ -20,6 +20,7 @@ type column struct {
 	role   role     // empty if it is ignored
 
 	setByFlag bool     // a flag or a preview has chosen its role, which is therefore not guessed or questioned
+	withheld  bool     // it is ignored, and no report may have its values. They still lead to warnings
 	reported  bool     // checkIgnored has reported one of its values, and reports no other
 	cells     []cell   // of an ignored column, without the empty ones
 	groups    []*group // of an ignored column; it stops growing above maxGroups
@@ -132,6 +133,9 @@ func (l *layout) applyFlags(options *Options) error {
 		if err := l.assign(name, ""); err != nil {
 			return fmt.Errorf("--ignore-column: %w", err)
 		}
+	}
+	for _, c := range l.matching(l.isIgnoredByFlag) {
+		c.withheld = c.withheld || l.forDesk
 	}
 	return nil
 }

@@ -55,6 +55,9 @@ func (p *parser) checkDirections() {
 	for _, c := range p.layout.matching(p.layout.isQuestioned) {
 		for _, g := range c.opposedGroups() {
 			reason := "the column " + c.String() + beforeValue + textfile.Quote(g.value) + afterValue
+			if c.withheld {
+				reason = "the column " + c.String() + insteadOfValue + afterValue
+			}
 			for _, line := range g.lines {
 				p.warn(line, reason)
 			}

@@ -65,6 +65,7 @@ func hasDigit(text string) bool { return strings.ContainsFunc(text, unicode.IsDi
 func (l *layout) describeGroups(rows int) (lines []string) {
 	for _, c := range l.columns {
 		switch {
+		case c.withheld:
 		case c.isConstant(rows):
 			lines = append(lines, c.show(c.cells[0]))
 		case c.sortsRows():

@@ -22,9 +22,10 @@ type Options struct {
 	IsKeyFile func(written string) bool
 	// Audience is where the errors are shown, which decides the remedies that they name.
 	Audience audience.Audience
-	// ForDesk means that a command passes the warnings on to the approvers at a desk.
+	// ForDesk means that a command passes the warnings on to the approvers at a desk. Ignored columns are then [Withheld].
 	ForDesk bool
-	// Meanings has what a person has chosen for each column of a [Preview]: a role of --column, or [Unused]. It may be nil.
+	// Meanings has what a person has chosen for each column of a [Preview]: a role of --column, [Unused] or [Withheld].
+	// It may be nil.
 	Meanings []string
 	// Now decides which dates are far ahead. The zero value means the present.
 	Now time.Time

@@ -12,6 +12,8 @@ import (
 const (
 	// Unused is the meaning of a column that has no bearing on the payments. The others are the roles of --column.
 	Unused = "unused"
+	// Withheld is like Unused, but the column's values appear in no [Report].
+	Withheld = "withheld"
 
 	previewRows = 3
 	// maxPreviewColumns and maxCurrencies bound the fields of a form.
@@ -136,6 +138,8 @@ func (l *layout) applyMeanings(meanings []string) error {
 		use := role(meanings[i])
 		switch {
 		case use == Unused:
+		case use == Withheld:
+			c.withheld = true
 		case !slices.Contains(roles, use):
 			return fmt.Errorf("choose what the column %s means", c)
 		case l.column(use) != nil:

@@ -14,6 +14,8 @@ const (
 	afterValue     = ", so the amount " + mayBeOwed
 )
 
+const insteadOfValue = " sets these rows apart"
+
 // WithoutValues returns a warning without the unused values that it quotes, which may be private. Other text stays.
 func WithoutValues(warning string) string {
 	for _, phrase := range []string{beforeExample, beforeBalances} {
@@ -22,7 +24,7 @@ func WithoutValues(warning string) string {
 		}
 	}
 	if start, _, found := strings.Cut(warning, beforeValue); found && strings.HasSuffix(warning, afterValue) {
-		return start + " sets these rows apart" + afterValue
+		return start + insteadOfValue + afterValue
 	}
 	return warning
 }

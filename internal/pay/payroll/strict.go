@@ -34,11 +34,17 @@ func (l *layout) isCoveredByStrict() bool {
 	return false
 }
 
+const allRowsArePayable = "all rows are unpaid and may be paid now"
+
 // assumptionAbout is empty unless a column in which no row stands out may still speak against its rows. A clean export
 // can look the same, so this is no warning. --strict refuses it, because scripts run unattended.
 func (p *parser) assumptionAbout(c *column, order dateOrder) string {
 	for _, v := range c.cells {
-		if p.isUnclear(c, v, order) {
+		switch {
+		case !p.isUnclear(c, v, order):
+		case c.withheld:
+			return fmt.Sprintf("%s, whatever the column %s says", allRowsArePayable, c)
+		default:
 			return fmt.Sprintf("rows with %s in the column %s are unpaid and may be paid now", textfile.Quote(v.value), c)
 		}
 	}

@@ -16,6 +16,9 @@ const (
 	maxUnusedBytes = 20 << 20
 )
 
+// afterWithheld ends a line of [Report.Groups] that names withheld columns. Desks have stored it, so it must not change.
+const afterWithheld = ": withheld by the author"
+
 // ReportOfUpload returns the report for the desk that has read the file. It has the unused values of each row.
 func (f *File) ReportOfUpload() Report {
 	report := f.reportForDesk("the desk shows the values below each row")
@@ -27,7 +30,7 @@ func (f *File) ReportOfUpload() Report {
 	return report
 }
 
-// ReportOfCommand returns the report that a command sends to a desk. It travels in a URL, which has no room for rows.
+// ReportOfCommand returns the report that a command sends to a desk. It lacks the values of each row.
 func (f *File) ReportOfCommand() Report {
 	return f.reportForDesk("only the author has seen the value of each row")
 }
@@ -38,10 +41,14 @@ func (f *File) reportForDesk(aboutVarying string) Report {
 	if f.Assumption != "" {
 		lines = append(lines, assumptionPrefix+f.Assumption)
 	}
+	withheld := slices.DeleteFunc(slices.Clone(f.unused), func(c *column) bool { return !c.withheld })
+	for some := range slices.Chunk(withheld, titlesInLine) {
+		lines = append(lines, titles(some)+afterWithheld)
+	}
 	for varying := range slices.Chunk(f.varyingColumns(), titlesInLine) {
 		lines = append(lines, titles(varying)+": "+aboutVarying)
 	}
-	empty := slices.DeleteFunc(slices.Clone(f.unused), func(c *column) bool { return len(c.cells) > 0 || c.name == "" })
+	empty := slices.DeleteFunc(f.shownColumns(), func(c *column) bool { return len(c.cells) > 0 || c.name == "" })
 	for some := range slices.Chunk(empty, titlesInLine) {
 		lines = append(lines, titles(some)+": (empty)")
 	}
@@ -52,8 +59,16 @@ func (f *File) reportForDesk(aboutVarying string) Report {
 	return report
 }
 
+// NamesWithheld reports whether a line of [Report.Groups] names columns that were withheld.
+func NamesWithheld(line string) bool { return strings.HasSuffix(line, afterWithheld) }
+
+// shownColumns returns the unused columns that are not withheld, in a new slice.
+func (f *File) shownColumns() []*column {
+	return slices.DeleteFunc(slices.Clone(f.unused), func(c *column) bool { return c.withheld })
+}
+
 func (f *File) varyingColumns() []*column {
-	return slices.DeleteFunc(slices.Clone(f.unused), func(c *column) bool { return len(c.cells) == 0 || c.isConstant(len(f.Rows)) })
+	return slices.DeleteFunc(f.shownColumns(), func(c *column) bool { return len(c.cells) == 0 || c.isConstant(len(f.Rows)) })
 }
 
 // showRow returns a line such as "Due: 1 May · Note: paid by check". It counts the values for which it has no room.

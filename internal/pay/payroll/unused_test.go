@@ -1,9 +1,14 @@
 package payroll
 
 import (
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/internal/pay/audience"
 )
 
 func TestADeskIsToldOfEveryUnusedColumn(t *testing.T) {
@@ -36,5 +41,51 @@ func TestARowCountsTheValuesThatDoNotFit(t *testing.T) {
 	const want = `Note: by\ncheck · (no room for 1 more value: ask for the file)`
 	if got := showRow(columns, 0, 50); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// privateFile has a column for each way in which a report shows a value.
+const privateFile = "to;amount;Status;Open balance;Side;Payment date;Bank;Unit;Bill\n" +
+	"a;3;Open;3;Soll;2020-11-29;Sparkasse;CHF;B-1\n" +
+	"b;1;on hold, in hospital;1;Soll;2020-11-29;Sparkasse;CHF;B-2\n" +
+	"c;5;Open;4.37;Haben;2020-11-30;Sparkasse;CHF;B-3\n"
+
+var privateValue = regexp.MustCompile(`hospital|4\.37|Soll|Haben|2020|Sparkasse|CHF`)
+
+// readPrivateFile gives all unused columns but Bill one meaning, as a form does.
+func readPrivateFile(t *testing.T, meaning string) *File {
+	t.Helper()
+	options := optionsOf(t, euros)
+	options.Audience = audience.Form
+	options.Meanings = strings.Fields("to amount " + strings.Repeat(meaning+" ", 6) + Unused)
+	file, err := Parse([]byte(privateFile), options)
+	require.NoError(t, err)
+	return file
+}
+
+func TestAWithheldColumnIsNamedAndMarksRowsButShowsNoValue(t *testing.T) {
+	t.Parallel()
+	options := optionsOf(t, euros)
+	options.ForDesk = true
+	for _, number := range strings.Fields("3 4 5 6 7 8") {
+		require.NoError(t, options.IgnoreColumn(number))
+	}
+	byFlags, err := Parse([]byte(privateFile), options)
+	require.NoError(t, err)
+	shown := readPrivateFile(t, Unused)
+
+	for name, report := range map[string]Report{
+		"an upload": readPrivateFile(t, Withheld).ReportOfUpload(), "a command": byFlags.ReportOfCommand(),
+	} {
+		text := fmt.Sprint(report)
+		if privateValue.MatchString(text) || !strings.Contains(text, `whatever the column "Payment date" says`) {
+			t.Errorf("%s reports a value, or no assumption: %s", name, text)
+		}
+		if !slices.Contains(report.Groups, "Status, Open balance, Side, Payment date, Bank, Unit: withheld by the author") {
+			t.Errorf("%s does not name the withheld columns: %q", name, report.Groups)
+		}
+		if len(report.WarnedRows) != 4 || !slices.Equal(report.WarnedRows, shown.WarnedRows) {
+			t.Errorf("%s marks the rows %q, want four warnings, with %q", name, report.WarnedRows, shown.WarnedRows)
+		}
 	}
 }

@@ -50,9 +50,13 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status", "--control-total", "5")
 
 	warnings := []string{`in the uploaded file, the column "Due" is not used`, `in the uploaded file, the column "Status" is not used`}
-	warnings = append(warnings, "atches: 5.00", "Status: on hold")
-	o.shows(o.get(token, page), http.StatusOK, warnings...)
-	clitest.Shows(t, o.posnet("tx", "show", o.url+page), warnings...)
+	warnings = append(warnings, "atches: 5.00", "31.01.2999", "withheld by the author")
+	inBrowser, atTerminal := o.get(token, page), o.posnet("tx", "show", o.url+page)
+	o.shows(inBrowser, http.StatusOK, warnings...)
+	clitest.Shows(t, atTerminal, warnings...)
+	if shown := inBrowser.text + atTerminal; strings.Contains(shown, "on hold") {
+		t.Errorf("approvers see a value of the column that --ignore-column names:\n%s", shown)
+	}
 }
 
 func TestFailOnWarningReportsNoRefusalOfARunThatTheDeskMayStillPay(t *testing.T) {

@@ -63,10 +63,12 @@ func TestAClerkSaysWhatTheColumnsOfAWorkbookMean(t *testing.T) {
 
 	page, fields := o.previews(file.String())
 	o.shows(page, http.StatusOK, "Check the columns", "Supplier", "2380.5", `name="currency" value="Euro"`)
+	o.shows(page, http.StatusOK, "Everyone who can open this desk can read", `<option value="withheld">`)
 
-	fields["meaning"] = []string{"to", "unused", "amount", "asset", "unused"}
+	fields["meaning"] = []string{"to", "withheld", "amount", "asset", "unused"}
 	fields.Set("currency-asset", "")
-	o.shows(o.submitRun(fields, ""), http.StatusUnprocessableEntity, "choose what it stands for", fields.Get("content"), `"to" selected`)
+	o.shows(o.submitRun(fields, ""), http.StatusUnprocessableEntity, "choose what it stands for", fields.Get("content"),
+		`"to" selected`, `"withheld" selected`)
 
 	fields.Set("currency-asset", euro)
 	fields.Set("control-total", "2000")

@@ -95,7 +95,7 @@ func TestStrictOnlyWarnsOfALowBalanceThatIsConfirmed(t *testing.T) {
 
 	atDesk := wholeRun + " --strict --desk " + o.newNaiveDesk().url
 	o.tx(1, atDesk, warning)
-	o.tx(0, atDesk+" --ignore-column 4", warning)
+	o.tx(0, atDesk+" --ignore-column 4", "is below the amount: check line 2")
 
 	o.tx(1, payWages+" --strict --control-count 2", "--control-total or --ignore-column")
 	o.tx(0, payWages+" --strict --control-total 6", warning, "2 of 2 rows")
