@@ -147,8 +147,8 @@ func (d *Desk) Reject(ctx context.Context, id chain.Hash) (*Entry, error) {
 	return d.RejectFor(ctx, id, "")
 }
 
-// RejectFor closes an incomplete or lost request, which frees its name. It revokes no signature. It can be repeated, and
-// the first reason stays.
+// RejectFor closes an incomplete or lost request, which frees its name and deletes the values of its unused columns. It
+// revokes no signature. It can be repeated, and the first reason stays.
 func (d *Desk) RejectFor(ctx context.Context, id chain.Hash, reason string) (*Entry, error) {
 	mark := d.mark(ctx)
 	mark.Reason = strings.TrimSpace(reason)
@@ -161,6 +161,9 @@ func (d *Desk) RejectFor(ctx context.Context, id chain.Hash, reason string) (*En
 	case err != nil:
 		return nil, err
 	case e.Status == deskapi.Rejected:
+		if err := d.config.Store.DeleteUnused(id); err != nil { // the first call may have failed after its mark
+			return nil, d.storeFailed(err)
+		}
 		return d.keep(ctx, e, false)
 	case e.Lost != nil:
 		return d.dismiss(ctx, e, mark)

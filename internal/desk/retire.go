@@ -37,7 +37,8 @@ func (d *Desk) mayRetire(record store.Record) bool {
 }
 
 // sweep does what is due each hour. It makes the desk read all again, so that it finds damage and what it has missed of
-// other desks, and it removes the directories that a crash has left without a copy.
+// other desks, and it removes the directories that a crash has left without a copy. It also deletes the unused values
+// that a crash, a restore or an earlier release has left in a rejected request.
 func (w *watcher) sweep() error {
 	d := w.desk
 	w.sweptAt = d.now()
@@ -51,7 +52,10 @@ func (w *watcher) sweep() error {
 
 	ids, err := d.config.Store.IDs()
 	for _, id := range ids {
-		_, err := d.config.Store.Load(id)
+		record, err := d.config.Store.Load(id)
+		if err == nil && record.Rejected != nil {
+			failures = errors.Join(failures, d.config.Store.DeleteUnused(id))
+		}
 		if errors.Is(err, store.ErrNotFound) && d.now().Sub(d.config.Store.ChangedAt(id)) >= maxValidity {
 			failures = errors.Join(failures, d.config.Store.Delete(id))
 		}

@@ -116,3 +116,37 @@ func TestWithholdingAColumnOfARequestThatWaitsIsRefused(t *testing.T) {
 	o.entry(o.ProposeRun(o.ctx, o.privateRun("unused")))
 	o.refused(failure(o.ProposeRun(o.ctx, o.privateRun("withheld"))), deskapi.CodeNameWaits, "reject that request")
 }
+
+func TestRejectingARequestDeletesItsUnusedValues(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	e := o.entry(o.ProposeRun(o.ctx, o.privateRun("unused")))
+	o.approve(e, o.Alice) // its note has the warnings too
+	o.reads(e.Link, "hospital", "4.37", "Haben", "Sparkasse", "unused columns are deleted")
+
+	o.entry(o.Reject(o.ctx, e.ID))
+	o.hasNoPrivateValue(e)
+	o.settle()
+	o.hasNoPrivateValue(e)
+	o.reads(e.Link, "Approved by", `"Status" is not used`)
+}
+
+func TestTheValuesThatACrashLeavesAfterARejectionAreDeleted(t *testing.T) {
+	t.Parallel()
+	for name, goOn := range map[string]func(*office, *desk.Entry){
+		"by the first round":    func(o *office, _ *desk.Entry) { o.settle() },
+		"by rejecting it again": func(o *office, e *desk.Entry) { o.entry(o.Reject(o.ctx, e.ID)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := newOffice(t)
+			e := o.entry(o.ProposeRun(o.ctx, o.privateRun("unused")))
+			dir := filepath.Dir(o.files(e, "origin.json")[0])
+			o.must(os.WriteFile(filepath.Join(dir, "rejected.json"), []byte("{}"), 0o600))
+
+			o.restart()
+			goOn(o, e)
+			o.hasNoPrivateValue(e)
+		})
+	}
+}

@@ -40,4 +40,4 @@ func (s *Store) CopyNotes(record Record) (notes []CopyNote) {
 	return notes
 }
 
-func noteName(digest chain.Hash) string { return "note-" + digest.String() + ".json" }
+func noteName(digest chain.Hash) string { return notePrefix + digest.String() + ".json" }

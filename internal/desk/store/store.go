@@ -3,7 +3,7 @@
 //	GENESIS/ID/origin.json       when and with which token the request was stored
 //	GENESIS/ID/copy-SHA256.json  the request with a set of signatures, named after its content
 //	GENESIS/ID/note-SHA256.json  when that copy was stored, and the names of its parties then
-//	GENESIS/ID/unused-*.txt      what the unused columns of its payment file say
+//	GENESIS/ID/unused-*.txt      what the unused columns of its payment file say, until it is rejected
 //	GENESIS/ID/rejected.json     a mark: the desk has closed the request
 //	GENESIS/ID/ended.json        a mark: a desk has found that the chain has ended it
 //	GENESIS/ID/checked.json      after a loss: whether the chain still has the request
@@ -48,6 +48,7 @@ const (
 	endedFile    = "ended.json"
 	copyPrefix   = "copy-"
 	copySuffix   = ".json"
+	notePrefix   = "note-"
 )
 
 // ErrNotFound means that the store has no copy of a request.
@@ -226,8 +227,14 @@ func (s *Store) AddCopy(id chain.Hash, text []byte) error {
 	return s.write(id, copyName(chain.Sum(text)), text)
 }
 
-// Reject marks a request as rejected. Nothing removes that mark.
-func (s *Store) Reject(id chain.Hash, mark Mark) error { return s.writeNote(id, rejectedFile, mark) }
+// Reject marks a request as rejected, and then calls [Store.DeleteUnused]. Nothing removes that mark. It comes first, so
+// that a crash cannot leave a request that waits without the values which its approvers should see.
+func (s *Store) Reject(id chain.Hash, mark Mark) error {
+	if err := s.writeNote(id, rejectedFile, mark); err != nil {
+		return err
+	}
+	return s.DeleteUnused(id)
+}
 
 // End marks a request as ended.
 func (s *Store) End(id chain.Hash, end End) error { return s.writeNote(id, endedFile, end) }

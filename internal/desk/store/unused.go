@@ -1,14 +1,19 @@
 package store
 
 import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/terminal"
 )
 
 // Unused names a file with lines about the unused columns of a payment file. They may be private, so no record has them,
-// and they go with the request's directory.
+// and they go with the request's directory, or when it is rejected.
 type Unused string
 
 // The files of type Unused.
@@ -36,4 +41,65 @@ func (s *Store) ReadUnused(id chain.Hash, file Unused) []string {
 		return nil
 	}
 	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
+}
+
+// DeleteUnused removes the values of unused columns from a request's directory: their files, and what the warnings in
+// the origin and the notes quote. It writes nothing if there are none. A crash leaves some of them, and a repetition
+// removes those.
+func (s *Store) DeleteUnused(id chain.Hash) error {
+	names, err := s.fs.List(s.path(id))
+	if errors.Is(err, fs.ErrNotExist) { // it is retired
+		return nil
+	}
+
+	hasChanged := false
+	for _, name := range names {
+		had, failure := s.deleteValuesIn(id, name)
+		hasChanged = hasChanged || had
+		if !errors.Is(failure, fs.ErrNotExist) { // another desk was faster
+			err = errors.Join(err, failure)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("delete the values of unused columns: %w", err)
+	}
+	if !hasChanged {
+		return nil
+	}
+	return s.Sync(id)
+}
+
+// deleteValuesIn removes or rewrites a file of a request if it has such values, and reports whether it had any.
+func (s *Store) deleteValuesIn(id chain.Hash, name string) (had bool, _ error) {
+	path := s.path(id, name)
+	switch {
+	case name == string(UnusedColumns), name == string(UnusedByRow):
+		return true, s.fs.Remove(path)
+
+	case name == originFile:
+		var origin Origin
+		if s.readJSON(path, &origin) != nil { // no page shows what cannot be read
+			return false, nil
+		}
+		before := origin.Report
+		origin.RemoveValues()
+		origin.Groups = nil // of releases up to 0.8.0
+		if len(before.Groups) > 0 || !slices.Equal(origin.Notes, before.Notes) {
+			return true, s.replaceJSON(s.path(id), name, origin)
+		}
+
+	case strings.HasPrefix(name, notePrefix):
+		var note CopyNote
+		if s.readJSON(path, &note) != nil {
+			return false, nil
+		}
+		before := slices.Clone(note.Warnings)
+		for i, warning := range before {
+			note.Warnings[i].Text = payroll.WithoutValues(warning.Text)
+		}
+		if !slices.Equal(note.Warnings, before) {
+			return true, s.replaceJSON(s.path(id), name, note)
+		}
+	}
+	return false, nil
 }
