@@ -70,6 +70,9 @@ func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int) (*
 	return d.propose(ctx, r, d.reportOnRest(e, rows, leftOut))
 }
 
+// InWholeFile ends each line of [Desk.UnusedColumns] for the rest of a run, because its sums include the other rows.
+const InWholeFile = " (in the whole file)"
+
 // reportOnRest passes on what a stopped run's file has said, because the rows still come from there.
 func (d *Desk) reportOnRest(e *Entry, rows []payroll.Row, leftOut []int) payroll.Report {
 	report := payroll.Report{Notes: []string{"the rows are those of " + e.Name}}
@@ -77,9 +80,8 @@ func (d *Desk) reportOnRest(e *Entry, rows []payroll.Row, leftOut []int) payroll
 		report.Notes = append(report.Notes, fmt.Sprint("these rows were left out: ", leftOut))
 	}
 
-	const wholeFile = " (in the whole file)"
 	for _, group := range d.UnusedColumns(e) {
-		report.Groups = append(report.Groups, strings.TrimSuffix(group, wholeFile)+wholeFile)
+		report.Groups = append(report.Groups, strings.TrimSuffix(group, InWholeFile)+InWholeFile)
 	}
 	if unused := d.UnusedByRow(e); unused != nil {
 		for _, row := range rows {

@@ -24,12 +24,15 @@ func TestApproversSeeUnusedValuesAsTextAndNoRecordKeepsThem(t *testing.T) {
 	o := newOffice(t)
 	e := o.runWithNotes()
 	o.restart()
-	o.reads(e.Link, "Not signed: Note: <b>urgent</b> 2 The worker", "Not signed: Note: paid by check 3 The worker",
-		"Status: Open", "!Status: Open,", "!Not signed: Status")
+	o.reads(e.Link, "From the file: Note: <b>urgent</b> 2 The worker", "From the file: Note: paid by check 3 The worker",
+		"Column Value Rows Total", "Status Open Note <b>urgent</b> 1 3.00 paid by check 1 1.00 (empty) 1 5.00", "!From the file: Status")
+	if page := o.page("GET", e.Link); strings.Index(page, `<table class="sums">`) < strings.LastIndex(page, `data-sign=`) {
+		t.Error("the table of unused columns comes before the form that approves")
+	}
 
 	o.pay(e)
 	o.retireAll()
-	o.reads(e.Link, "3 rows", "!paid by check", "!Status: Open")
+	o.reads(e.Link, "3 rows", "!paid by check", "!Status Open")
 }
 
 func TestARecordKeepsWarningsWithoutTheValuesThatTheyQuote(t *testing.T) {
@@ -64,7 +67,8 @@ func TestTheRestOfARunKeepsTheValuesOfItsRows(t *testing.T) {
 	o.expire(e)
 
 	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{1}))
-	o.reads(rest.Link, "Not signed: Note: paid by check 2 The worker", "!Not signed: Note: <b>", "Status: Open (in the whole file)")
+	o.reads(rest.Link, "From the file: Note: paid by check 2 The worker", "!From the file: Note: <b>",
+		"Status Open", "They describe the whole file", "!(in the whole file)")
 }
 
 var privateValue = regexp.MustCompile(`hospital| 4\.37|Haben|Sparkasse`)

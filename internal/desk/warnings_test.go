@@ -24,9 +24,11 @@ func TestApproversSeeTheControlTotalTheGroupsAndTheWarnedRows(t *testing.T) {
 
 	p.ControlTotal = "4,00"
 	e := o.entry(o.ProposeRun(o.ctx, p))
-	shown := []string{"4.00 in 2 payments", "Type: Invoice, 1 row, 3.00; Credit note, 1 row, 1.00", "line 5: this reads like a credit note"}
+	shown := []string{"4.00 in 2 payments", "line 5: this reads like a credit note"}
 	o.reads(e.Link, shown...)
 	o.reads("/api"+e.Link, shown...)
+	o.reads(e.Link, "Type Invoice 1 3.00 Credit note 1 1.00")
+	o.reads("/api"+e.Link, "Type: Invoice, 1 row, 3.00; Credit note, 1 row, 1.00")
 	o.reads(e.Link, "Go to row 2", "2 Total Warning 1", "!The worker Warning")
 
 	unchecked := o.run("june", 2)

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -22,8 +23,8 @@ type requestPage struct {
 	*content
 
 	Record   store.Record
-	Notes    []string // on how its file was read
-	Unused   []string // what the unused columns of that file say
+	Notes    []string       // on how its file was read
+	Unused   *unusedColumns // of that file, or nil
 	Refusal  string
 	Damaged  bool
 	Stopping *desk.Entry // the cancellation that waits, or nil
@@ -48,6 +49,12 @@ type requestPage struct {
 	MayResend            bool
 	IsSendable           bool
 	WaitsForPartner      bool
+}
+
+// unusedColumns is what a file says besides its payments.
+type unusedColumns struct {
+	payroll.Summary
+	OfWholeFile bool // the request has only the rest of that file's rows
 }
 
 type approval struct {
@@ -183,7 +190,14 @@ func (p *requestPage) addActions(e *desk.Entry, book *addressbook.Book, ours []c
 }
 
 func (s *site) addUnused(p *requestPage, e *desk.Entry) {
-	p.Unused = s.desk.UnusedColumns(e)
+	if lines := s.desk.UnusedColumns(e); len(lines) > 0 {
+		p.Unused = new(unusedColumns)
+		for i, line := range lines {
+			lines[i], p.Unused.OfWholeFile = strings.CutSuffix(line, desk.InWholeFile)
+		}
+		p.Unused.Summary = payroll.SummaryOf(lines)
+	}
+
 	if lines := s.desk.UnusedByRow(e); len(lines) == len(p.Rows) {
 		for i, line := range lines {
 			p.Rows[i].Unused = line
