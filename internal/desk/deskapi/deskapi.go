@@ -1,8 +1,8 @@
 // Package deskapi is the HTTP interface of 'posnet desk': its paths and JSON, and the client of the command line.
 //
 //	GET  /api/requests            the open and the lost requests, as a [List]
-//	POST /api/requests            stores a request or merges its signatures, and returns its [Item]; the query
-//	                              tells the approvers of a new one about its file: see [ReportOf]
+//	POST /api/requests            stores a request or merges its signatures, and returns its [Item]; with ?proposal,
+//	                              the body also tells approvers about its file: see [Proposal] and [ReportOf]
 //	GET  /api/requests/ID         the [Item] of a request, also after it has ended
 //	POST /api/requests/ID/reject  closes an incomplete or lost request, and returns its [Item]; ?reason=TEXT says why
 //	POST /api/requests/ID/resend  sends a lost request again, and returns its [Item]

@@ -1,6 +1,7 @@
 package deskapi
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/url"
 
@@ -8,11 +9,33 @@ import (
 	"github.com/posnet/posnet/internal/pay/review"
 )
 
+// ProposalParameter in the query of a submission says that its body is a [Proposal].
+const ProposalParameter = "proposal"
+
+// Proposal is a request with what its approvers are told about its file. That may be private, and proxies log URLs.
+type Proposal struct {
+	Request       json.RawMessage  `json:"request"`
+	ControlTotal  string           `json:"controlTotal,omitempty"`
+	Warnings      []review.Warning `json:"warnings,omitempty"`
+	UnusedColumns []string         `json:"unusedColumns,omitempty"` // see [payroll.Report.Groups]
+}
+
+// Report returns what a proposal says about its file.
+func (p *Proposal) Report() payroll.Report {
+	report := payroll.Report{ControlTotal: p.ControlTotal, Groups: p.UnusedColumns}
+	for _, warning := range p.Warnings {
+		report.Warn(warning)
+	}
+	return report
+}
+
 // maxQueryBytes is well below the 8 KiB that proxies accept in a URL.
 const maxQueryBytes = 6000
 
-// queryOf has as much of a report as fits, the warnings first, and a warning about what does not.
+// queryOf is for desks up to release 0.9.0. It has as much of a report's outline as fits, the warnings first,
+// and a warning about what does not.
 func queryOf(report payroll.Report) string {
+	report = report.Outline()
 	query, leftOut := url.Values{}, 0
 	add := func(name, value string) bool {
 		fits := len(query.Encode())+len(url.QueryEscape(value)) <= maxQueryBytes
@@ -53,7 +76,7 @@ func queryOf(report payroll.Report) string {
 	return "?" + query.Encode()
 }
 
-// ReportOf returns what the query of a new request says about its file.
+// ReportOf returns what the query of a new request says about its file. Commands up to release 0.9.0 send it there.
 func ReportOf(query url.Values) payroll.Report {
 	report := payroll.Report{ControlTotal: query.Get("control-total"), Groups: query["group"]}
 	for i, text := range query["warning"] {

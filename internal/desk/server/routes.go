@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -71,7 +72,16 @@ func (s *server) submit(w http.ResponseWriter, r *http.Request) error {
 		return refusal(http.StatusBadRequest, desk.CodeInvalid, "the upload was interrupted, or too slow: try again")
 	}
 
-	e, err := s.Desk.SubmitWithReport(r.Context(), text, deskapi.ReportOf(r.URL.Query()))
+	report := deskapi.ReportOf(r.URL.Query())
+	if r.URL.Query().Has(deskapi.ProposalParameter) {
+		var proposal deskapi.Proposal
+		if err := json.Unmarshal(text, &proposal); err != nil {
+			return refusal(http.StatusUnprocessableEntity, desk.CodeInvalid, "not a proposal: "+err.Error())
+		}
+		text, report = proposal.Request, proposal.Report()
+	}
+
+	e, err := s.Desk.SubmitWithReport(r.Context(), text, report)
 	if err != nil {
 		return err
 	}

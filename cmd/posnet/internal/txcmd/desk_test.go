@@ -100,7 +100,7 @@ func (d *naiveDesk) submit(w http.ResponseWriter, r *http.Request) {
 	text, _ := io.ReadAll(r.Body)
 	submitted, err := request.Parse(text)
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
+		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
 		return
 	}
 	d.posts++
