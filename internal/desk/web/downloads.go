@@ -29,18 +29,19 @@ func (s *site) downloadStatement(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	month := r.Form.Get("month")
-	period, monthErr := statement.ParseMonth(month)
-	zone, zoneErr := statement.ParseZone(strings.TrimSpace(r.Form.Get("time-zone")))
-	if err := cmp.Or(monthErr, zoneErr); err != nil {
-		return &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}
+	if err := expandMonth(r.Form); err != nil {
+		return err
 	}
-
-	read, err := s.desk.Statement(r.Context(), account, r.Form.Get("asset"), period.In(zone))
+	period, err := periodOf(r.Form)
 	if err != nil {
 		return err
 	}
-	name := fmt.Sprintf("%s-%s-%s", month, read.Asset, account)
+
+	read, err := s.desk.Statement(r.Context(), account, r.Form.Get("asset"), period)
+	if err != nil {
+		return err
+	}
+	name := fmt.Sprintf("%s-%s-%s", periodName(period), read.Asset, account)
 	if read.Gap != nil {
 		name = "incomplete-" + name
 	}
@@ -98,23 +99,36 @@ func listOf(names []string) string {
 	return strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", ")
 }
 
-// historyColumns are those of the download, which has a line for each row of a request.
+// historyColumns are those of the download, which has a line for each row of a request. The headings of
+// the [timeColumns] also name their zone.
 var historyColumns = []string{
-	"time (UTC)", "payment", "row", "result", "amount", "asset", "payee", "payee address", "memo", "account",
-	"entered (UTC)", "entered by", "approved by", "rejected (UTC)", "rejected by", "reason",
+	"time", "payment", "row", "result", "amount", "asset", "payee", "payee address", "memo", "account",
+	"entered", "entered by", "approved by", "rejected", "rejected by", "reason",
 	"height", "transaction", "request", "superseded by",
 }
 
+var timeColumns = []string{"time", "entered", "rejected"}
+
+func historyHeadings(zone *time.Location) []string {
+	headings := slices.Clone(historyColumns)
+	for i, column := range headings {
+		if slices.Contains(timeColumns, column) {
+			headings[i] += " (" + zone.String() + ")"
+		}
+	}
+	return headings
+}
+
 func (s *site) downloadHistory(w http.ResponseWriter, r *http.Request) error {
-	q, err := s.queryOf(r)
+	q, err := s.searchOf(r)
 	if err != nil {
-		return &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}
+		return err
 	}
 	gaps, err := s.desk.HistoryGaps(r.Context())
 	if err != nil {
 		return err
 	}
-	all, err := s.desk.History(r.Context(), q, 0, math.MaxInt)
+	all, err := s.desk.History(r.Context(), q.Query, 0, math.MaxInt)
 	if err != nil {
 		return err
 	}
@@ -129,13 +143,13 @@ func (s *site) downloadHistory(w http.ResponseWriter, r *http.Request) error {
 }
 
 // writeHistory reads one record at a time, the oldest first. It stops if the browser has gone.
-func (s *site) writeHistory(ctx context.Context, w http.ResponseWriter, q history.Query, all []history.Found) {
+func (s *site) writeHistory(ctx context.Context, w http.ResponseWriter, q search, all []history.Found) {
 	file, err := statement.BeginCSV(w)
 	if err != nil {
 		return
 	}
 	defer file.Flush()
-	_ = file.Write(historyColumns) // the next write returns the error too
+	_ = file.Write(historyHeadings(q.zone)) // the next write returns the error too
 
 	for _, found := range slices.Backward(all) {
 		lines := []csvLine{{"payment": found.Name, "result": "Damaged record", "request": found.ID.String()}}
@@ -166,15 +180,15 @@ func (l csvLine) cells() []string {
 }
 
 // csvLinesOf returns the rows of a record that a query selects. A request without rows has one line.
-func csvLinesOf(record *history.Record, found history.Found, q history.Query) (lines []csvLine) {
+func csvLinesOf(record *history.Record, found history.Found, q search) (lines []csvLine) {
 	number := 0
 	for i, deal := range record.Deals {
 		at := record.Time
 		if deal.IsPaid() && !deal.Time.IsZero() {
 			at = deal.Time
 		}
-		common := dealLine(record, found, &deal)
-		common["time (UTC)"] = timeCell(at)
+		common := dealLine(record, found, &deal, q.zone)
+		common["time"] = timeCell(at, q.zone)
 		if found.Rows == 0 && i == len(record.Deals)-1 {
 			return []csvLine{common}
 		}
@@ -199,13 +213,13 @@ func csvLinesOf(record *history.Record, found history.Found, q history.Query) (l
 }
 
 // dealLine has what all rows of a deal have in common.
-func dealLine(record *history.Record, found history.Found, deal *history.Deal) csvLine {
+func dealLine(record *history.Record, found history.Found, deal *history.Deal, zone *time.Location) csvLine {
 	line := csvLine{
 		"payment": titleOf(itemOf(found.Summary)), "result": resultOf(found).Word, "account": record.Sender.String(),
-		"entered (UTC)": timeCell(record.Origin.Time), "entered by": record.Origin.By, "request": record.ID.String(),
+		"entered": timeCell(record.Origin.Time, zone), "entered by": record.Origin.By, "request": record.ID.String(),
 	}
 	if rejected := record.Rejected; rejected != nil {
-		line["rejected (UTC)"], line["rejected by"], line["reason"] = timeCell(rejected.Time), rejected.By, rejected.Reason
+		line["rejected"], line["rejected by"], line["reason"] = timeCell(rejected.Time, zone), rejected.By, rejected.Reason
 	}
 	if !found.Successor.IsZero() {
 		line["superseded by"] = found.Successor.String()
@@ -234,4 +248,4 @@ func dealLine(record *history.Record, found history.Found, deal *history.Deal) c
 }
 
 // timeCell has no zone, because spreadsheets take a time with one for text.
-func timeCell(t time.Time) string { return t.UTC().Format(time.DateTime) }
+func timeCell(t time.Time, zone *time.Location) string { return t.In(zone).Format(time.DateTime) }

@@ -29,7 +29,7 @@ type formPage struct {
 	Assets   []assetChoice
 	Payees   []addressbook.Entry
 	HasBook  bool
-	Month    string        // the default of a statement
+	From, To string        // the days that a statement has by default
 	File     *uploadedFile // only on the page of columns
 
 	MaxRows, MaxMemoBytes int
@@ -119,7 +119,7 @@ func (s *site) choices(ctx context.Context, name string) (body *formPage, err er
 	case "pay":
 		body.Payees, err = s.payeeChoices(ctx, book)
 	case "statement":
-		body.Month, err = s.defaultMonth(ctx)
+		body.From, body.To, err = s.defaultDays(ctx)
 	}
 	return body, err
 }
@@ -142,18 +142,19 @@ func (s *site) payeeChoices(ctx context.Context, book *addressbook.Book) ([]addr
 	return slices.DeleteFunc(slices.Clone(book.Entries()), isOnlyKey), nil
 }
 
-// defaultMonth is the last month, unless the chain began after it.
-func (s *site) defaultMonth(ctx context.Context) (string, error) {
+// defaultDays are the first and the last of the last month, unless the chain began after it.
+func (s *site) defaultDays(ctx context.Context) (from, to string, err error) {
 	genesis, _, err := s.desk.Nodes().Genesis(ctx)
 	if err != nil {
-		return "", err
+		return "", "", err
 	}
 
 	month := statement.MonthOf(time.Now().UTC()).Since
 	if time.UnixMilli(int64(genesis.Time)).Before(month) {
 		month = month.AddDate(0, -1, 0)
 	}
-	return month.Format(statement.MonthLayout), nil
+	from, to = daysOf(statement.MonthOf(month))
+	return from, to, nil
 }
 
 // assetChoices lists what the accounts hold. Anyone can send them a lookalike, so assets of unnamed issuers come last.

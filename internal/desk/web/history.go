@@ -1,8 +1,6 @@
 package web
 
 import (
-	"cmp"
-	"fmt"
 	"html/template"
 	"net/http"
 	"net/url"
@@ -24,6 +22,7 @@ const recordsPerPage = 50
 type historyPage struct {
 	Records    []recorded
 	IsFiltered bool
+	Zone       *time.Location // of the dates
 	desk.Gaps
 	// These are links. Newer and Older are empty if there is no such page.
 	Download, Newer, Older template.URL
@@ -48,10 +47,10 @@ type recorded struct {
 }
 
 func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
-	q, err := s.queryOf(r)
+	q, err := s.searchOf(r)
 	if err != nil {
 		p := s.page(r, "History", historyPage{IsFiltered: true})
-		p.explain(r, &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}, nil)
+		p.explain(r, desk.ErrorOf(err), nil)
 		return p.write(w, "history")
 	}
 	written, _ := strconv.ParseUint(r.Form.Get("page"), 10, 24) // anything else is the first page
@@ -60,12 +59,14 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	found, err := s.desk.History(r.Context(), q, (number-1)*recordsPerPage, recordsPerPage+1)
+	found, err := s.desk.History(r.Context(), q.Query, (number-1)*recordsPerPage, recordsPerPage+1)
 	if err != nil {
 		return err
 	}
 
-	body := historyPage{Gaps: *gaps, IsFiltered: q != history.Query{} || number > 1, Download: searchLink(r, "history.csv", 0)}
+	body := historyPage{
+		Gaps: *gaps, Zone: q.zone, IsFiltered: q.Query != history.Query{} || number > 1, Download: searchLink(r, "history.csv", 0),
+	}
 	if number > 1 {
 		body.Newer = searchLink(r, "history", number-1)
 	}
@@ -74,7 +75,7 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 		found = found[:recordsPerPage]
 	}
 	for _, each := range found {
-		if row, matches := s.matchOf(each, q); matches {
+		if row, matches := s.matchOf(each, q.Query); matches {
 			row.OpenTickets = s.desk.OpenTickets(r.Context(), each.Summary)
 			body.Records = append(body.Records, row)
 		}
@@ -85,7 +86,7 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 // searchLink leads to a path with the present search. A page of 0 is none.
 func searchLink(r *http.Request, path string, page int) template.URL {
 	query := url.Values{}
-	for _, field := range []string{"name", "payee", "from", "to"} {
+	for _, field := range []string{"name", "payee", "from", "to", "time-zone"} {
 		if value := r.Form.Get(field); value != "" {
 			query.Set(field, value)
 		}
@@ -97,39 +98,25 @@ func searchLink(r *http.Request, path string, page int) template.URL {
 	return template.URL(link.String()) //nolint:gosec // the path is a constant, and the query is encoded
 }
 
-// queryOf reads the form of a search. A payee's present name also finds what was paid to its address under another.
-func (s *site) queryOf(r *http.Request) (history.Query, error) {
-	q := history.Query{Name: strings.TrimSpace(r.Form.Get("name")), Payee: strings.TrimSpace(r.Form.Get("payee"))}
-	book, _ := s.desk.Book()
-	q.Address, _ = book.Resolve(q.Payee) // it may be only a part of a name
-
-	first, firstErr := dayOf(r.Form.Get("from"))
-	last, lastErr := dayOf(r.Form.Get("to"))
-	if err := cmp.Or(firstErr, lastErr); err != nil {
-		return q, err
-	}
-
-	q.Since = first
-	if last.IsZero() {
-		return q, nil
-	}
-	q.Until = last.AddDate(0, 0, 1)
-	if last.Before(first) {
-		return q, fmt.Errorf("the period begins after %s, its last day: exchange the two dates", last.Format(time.DateOnly))
-	}
-	return q, nil
+// search is a query with the zone in which its results are shown.
+type search struct {
+	history.Query
+	zone *time.Location
 }
 
-// dayOf returns the zero time for an empty field.
-func dayOf(written string) (time.Time, error) {
-	if written = strings.TrimSpace(written); written == "" {
-		return time.Time{}, nil
-	}
-	day, err := time.Parse(time.DateOnly, written)
+// searchOf reads the form of a search. A payee's present name also finds what was paid to its address under another.
+func (s *site) searchOf(r *http.Request) (search, error) {
+	period, err := periodOf(r.Form)
 	if err != nil {
-		return day, fmt.Errorf("%q is not a date: write it like 2027-01-31", written)
+		return search{}, err
 	}
-	return day, nil
+
+	q := history.Query{
+		Name: strings.TrimSpace(r.Form.Get("name")), Payee: strings.TrimSpace(r.Form.Get("payee")), Since: period.Since, Until: period.Until,
+	}
+	book, _ := s.desk.Book()
+	q.Address, _ = book.Resolve(q.Payee) // it may be only a part of a name
+	return search{Query: q, zone: period.Zone}, nil
 }
 
 // matchOf describes only those rows of a run that a search by memo or payee selects, and reports whether there are any.

@@ -174,7 +174,8 @@ func TestAStatementHasNames(t *testing.T) {
 	clitest.Shows(t, a.Header.Get("Content-Disposition"), `attachment; filename="`+month+"-"+euro)
 
 	query.Set("time-zone", "Berlin")
-	o.shows(o.get(auditorsToken, "/statement.csv?"+query.Encode()), http.StatusUnprocessableEntity, "is not a time zone", `value="Berlin"`)
+	o.shows(o.get(auditorsToken, "/statement.csv?"+query.Encode()), http.StatusUnprocessableEntity, "is not a time zone", `value="Berlin"`,
+		`value="`+month+`-01"`)
 }
 
 func TestTheStatementOfANewChainDefaultsToItsFirstMonth(t *testing.T) {
@@ -184,7 +185,7 @@ func TestTheStatementOfANewChainDefaultsToItsFirstMonth(t *testing.T) {
 	o.must(err)
 
 	first := time.UnixMilli(int64(genesis.Time)).UTC().Format(statement.MonthLayout)
-	o.shows(o.get(token, "/statement"), http.StatusOK, `type="month" value="`+first+`"`)
+	o.shows(o.get(token, "/statement"), http.StatusOK, `name="from" type="date" value="`+first+`-01"`)
 }
 
 func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
