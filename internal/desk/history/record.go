@@ -71,6 +71,14 @@ type Deal struct {
 // IsPaid reports whether the deal is final, and counts for this request. A transaction counts for one request only.
 func (d *Deal) IsPaid() bool { return d.Status == request.Final && d.Other.IsZero() }
 
+// TimeOf returns the time by which the rows of a deal belong to a period: when they were paid, or else that of the record.
+func (r *Record) TimeOf(deal *Deal) time.Time {
+	if deal.IsPaid() && !deal.Time.IsZero() {
+		return deal.Time
+	}
+	return r.Time
+}
+
 // Payment is a row.
 type Payment struct {
 	From   chain.Address `json:"from,omitzero"` // zero for the sender

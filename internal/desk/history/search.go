@@ -35,6 +35,11 @@ func (q Query) Overlaps(first, last time.Time) bool {
 	return !last.Before(q.Since) && (q.Until.IsZero() || first.Before(q.Until))
 }
 
+// Spans reports whether all rows of a record lie in the period.
+func (q Query) Spans(s *Summary) bool {
+	return q.Overlaps(s.since, s.since) && q.Overlaps(s.until, s.until)
+}
+
 func contains(text, part string) bool {
 	return part == "" || strings.Contains(strings.ToLower(text), strings.ToLower(part))
 }
@@ -74,7 +79,7 @@ func (x *Index) Search(q Query, skip, limit int) (found []Found) {
 			break
 		}
 		hasName := contains(s.Name, q.Name) || strings.Contains(s.memos, strings.ToLower(q.Name))
-		matches := q.Overlaps(s.since, s.Time) && hasName && (q.Payee == "" || slices.ContainsFunc(s.payees, hasPayee))
+		matches := q.Overlaps(s.since, s.until) && hasName && (q.Payee == "" || slices.ContainsFunc(s.payees, hasPayee))
 		switch {
 		case matches && skip > 0:
 			skip--

@@ -37,6 +37,7 @@ type Summary struct {
 	memos     string                 // in lower case, one in each line
 	own, paid []chain.Hash           // the request's transactions, and those that count for it
 	since     time.Time              // of its first paid deal; at the latest Time
+	until     time.Time              // of its last paid deal, which may follow a rejection; at the earliest Time
 	height    uint64                 // a loss from this height or below can change the record
 	losses    api.Losses             // that the chain had when the record was last checked
 }
@@ -81,7 +82,7 @@ func (r *Record) Summary() *Summary {
 		Version: Version{ID: r.ID, Sender: r.Sender, Name: r.Name, Cancellation: r.Cancellation, Entered: r.Origin.Time},
 		Marks:   MarksOf(r.Record), Recorded: true,
 		Kind: r.Kind, Status: r.Status, Lost: r.Lost, SupersededBy: r.SupersededBy, Time: r.Time,
-		since: r.Time, losses: r.Seen(),
+		since: r.Time, until: r.Time, losses: r.Seen(),
 	}
 
 	var memos []string
@@ -124,6 +125,9 @@ func (s *Summary) addDeal(deal *Deal) {
 	s.PaidRows += len(deal.Payments)
 	if !deal.Time.IsZero() && deal.Time.Before(s.since) {
 		s.since = deal.Time
+	}
+	if deal.Time.After(s.until) {
+		s.until = deal.Time
 	}
 }
 

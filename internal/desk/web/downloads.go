@@ -183,10 +183,7 @@ func (l csvLine) cells() []string {
 func csvLinesOf(record *history.Record, found history.Found, q search) (lines []csvLine) {
 	number := 0
 	for i, deal := range record.Deals {
-		at := record.Time
-		if deal.IsPaid() && !deal.Time.IsZero() {
-			at = deal.Time
-		}
+		at := record.TimeOf(&deal)
 		common := dealLine(record, found, &deal, q.zone)
 		common["time"] = timeCell(at, q.zone)
 		if found.Rows == 0 && i == len(record.Deals)-1 {

@@ -119,10 +119,10 @@ func (s *site) searchOf(r *http.Request) (search, error) {
 	return search{Query: q, zone: period.Zone}, nil
 }
 
-// matchOf describes only those rows of a run that a search by memo or payee selects, and reports whether there are any.
+// matchOf describes only those rows of a run that a search selects, and reports whether there are any.
 func (s *site) matchOf(found history.Found, q history.Query) (recorded, bool) {
 	whole := s.recordedOf(found)
-	if found.Rows <= 1 || (q.Name == "" && q.Payee == "") {
+	if found.Rows <= 1 || (q.Name == "" && q.Payee == "" && q.Spans(found.Summary)) {
 		return whole, true
 	}
 	record, err := s.desk.Index().Load(found.ID)
@@ -130,8 +130,14 @@ func (s *site) matchOf(found history.Found, q history.Query) (recorded, bool) {
 		return whole, true
 	}
 
-	for i, deal := range record.Deals {
-		record.Deals[i].Payments = slices.DeleteFunc(deal.Payments, func(p history.Payment) bool { return !q.HasRow(record, p) })
+	var latest time.Time // of the selected rows
+	for i := range record.Deals {
+		deal := &record.Deals[i]
+		at := record.TimeOf(deal)
+		deal.Payments = slices.DeleteFunc(deal.Payments, func(p history.Payment) bool { return !q.Overlaps(at, at) || !q.HasRow(record, p) })
+		if len(deal.Payments) > 0 && at.After(latest) {
+			latest = at
+		}
 	}
 	selected := found
 	selected.Summary = record.Summary()
@@ -140,7 +146,7 @@ func (s *site) matchOf(found history.Found, q history.Query) (recorded, bool) {
 	}
 
 	part := s.recordedOf(selected)
-	part.Kind, part.OfRows = whole.Kind, found.Rows
+	part.Time, part.Kind, part.OfRows = latest, whole.Kind, found.Rows
 	paidByEarlierVersion := whole.IsPaid && selected.PaidRows == 0
 	return part, selected.Rows > 0 && !paidByEarlierVersion
 }
