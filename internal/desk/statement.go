@@ -3,6 +3,7 @@ package desk
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/posnet/posnet/internal/books/changes"
 	"github.com/posnet/posnet/node/chain"
@@ -21,21 +22,35 @@ func (d *Desk) Statement(ctx context.Context, account chain.Address, asset strin
 	if _, _, err := d.cache.records(); err != nil { // so that the index has the name of each request
 		return nil, d.storeFailed(err)
 	}
+
+	s, err := d.readStatement(ctx, account, asset, period)
+	switch {
+	case errors.Is(err, statement.ErrTooLong):
+		return nil, invalid(fmt.Errorf("%w, and the node has no balance of that time: use 'posnet query statement'", err))
+	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded): // a node that does not answer fails much sooner
+		return nil, tooLong("the period takes too long to read")
+	case err != nil:
+		return nil, d.Explain(ctx, err)
+	case s.Shortened:
+		return nil, tooLong("the period has more than 50,000 entries")
+	}
+	return s, nil
+}
+
+func (d *Desk) readStatement(
+	ctx context.Context, account chain.Address, asset string, period statement.Period,
+) (*statement.Statement, error) {
 	genesis, _, err := d.Nodes().Genesis(ctx)
 	if err != nil {
-		return nil, d.Explain(ctx, err)
+		return nil, err
 	}
-
 	reader := statement.Reader{
 		Node: d.Nodes(), Genesis: genesis, BlockTime: changes.BlockTime(d.Nodes()),
 		MaxEntries: maxStatementEntries, OmitOtherAssets: true,
 	}
-	s, err := reader.Read(ctx, account, asset, period)
-	if err != nil {
-		return nil, d.Explain(ctx, err)
-	}
-	if s.Shortened {
-		return nil, invalid(errors.New("the period has more than 50,000 entries: choose a shorter one, or use 'posnet query statement'"))
-	}
-	return s, nil
+	return reader.Read(ctx, account, asset, period)
+}
+
+func tooLong(reason string) error {
+	return invalid(fmt.Errorf("%s: choose a shorter one, or use 'posnet query statement', which has no limit", reason))
 }
