@@ -9,6 +9,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
@@ -22,6 +23,9 @@ type accountPage struct {
 
 	Holdings *holdings // nil: it has only POS
 	Main     *holding  // the asset that the page shows first; nil: POS
+
+	ChainID string
+	Genesis chain.Hash
 
 	Filter     *filter
 	Unit       assets.Unit // of the filter's asset; POS if it has all
@@ -45,7 +49,7 @@ func (e *Explorer) account(c echo.Context) error {
 	}
 
 	status := ch.Status()
-	body := accountPage{Total: status.TotalStake, Filter: f}
+	body := accountPage{Total: status.TotalStake, Filter: f, ChainID: genesis.ChainID, Genesis: status.GenesisHash}
 	body.Months = f.choices(api.TimeOfMillis(genesis.Time).Time, status.BlockTime.Time)
 	body.Account, err = ch.Account(ctx, f.account, false)
 	if err != nil {
@@ -149,7 +153,7 @@ func (e *Explorer) addEntries(c echo.Context, judge *assetJudge, body *accountPa
 		s, err := e.readPage(ctx, f, limit)
 		if err == nil {
 			body.alignWith(s)
-			body.Statement, err = statementPage(s, f, e.backend.Chain().Status().GenesisHash)
+			body.Statement, err = statementPage(s, f, body.Genesis)
 			return err
 		}
 		if !errors.Is(err, statement.ErrTooLong) {

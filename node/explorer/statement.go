@@ -47,6 +47,17 @@ type shownStatement struct {
 	OlderListed string // the entries that the statement did not reach
 }
 
+// OpeningRow returns the balance before the oldest row of the page.
+func (s *shownStatement) OpeningRow() balanceRow { return s.Parts[len(s.Parts)-1].Opening }
+
+// ClosingRow returns the balance after the newest row of the page.
+func (s *shownStatement) ClosingRow() balanceRow { return s.Parts[0].Closing }
+
+// IsPartial reports whether the page begins or ends in the middle of a month.
+func (s *shownStatement) IsPartial() bool {
+	return s.OpeningRow().Time.IsZero() || s.ClosingRow().Time.IsZero()
+}
+
 // shownMonth is the part of a month that is on a page. Its opening balance and rows add up to its closing balance.
 type shownMonth struct {
 	Month            month
