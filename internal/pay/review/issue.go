@@ -39,7 +39,7 @@ func (r *Reviewer) issueWarnings(ctx context.Context, tx *chain.Tx) ([]string, e
 // earlierIssues lists the assets of an issuer whose letters look like the new ones, as far as the nodes tell in time.
 // An asset is among its issuer's balances only once it is minted, so this also reads the issuer's latest transactions.
 func (r *Reviewer) earlierIssues(ctx context.Context, tx *chain.Tx, letters string) (names []string) {
-	r.read(ctx, []chain.Address{tx.From})
+	_, _ = r.read(ctx, []chain.Address{tx.From})
 	for _, held := range r.balances[tx.From] {
 		if isOwed := held.Amount < 0; isOwed && looksLike(letters, held.Asset) {
 			names = append(names, held.Asset)

@@ -37,7 +37,7 @@ func (r *Reviewer) lookalikeWarnings(ctx context.Context, tx *chain.Tx) []string
 	for _, id := range ids {
 		everyone = addMissing(everyone, parties[id]...)
 	}
-	complete := r.read(ctx, everyone)
+	complete, _ := r.read(ctx, everyone) // an error makes it incomplete
 
 	var warnings []string
 	for _, id := range ids {

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -44,8 +45,8 @@ func TestTheHoldingsOfTheLargestDealTakeThreeRequests(t *testing.T) {
 	}
 	defer nodes.Close()
 
-	_, complete := readHoldings(t.Context(), nodes, make([]chain.Address, 2*chain.MaxParts+1))
-	if complete || requests.Load() != 3 {
+	complete, err := NewReviewer(nodes, nil, audience.Terminal).read(t.Context(), make([]chain.Address, 2*chain.MaxParts+1))
+	if complete || err != nil || requests.Load() != 3 {
 		t.Errorf("got %d requests and complete=%t, want 3 and false", requests.Load(), complete)
 	}
 }

@@ -2,25 +2,40 @@ package review
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // maxNewPayees is how many new payees a note names. Each of them takes a request.
 const maxNewPayees = 10
 
-// NewPayeeNote names the payees that the chain has never seen. It is "" if there are none, or the nodes do not tell.
-// Call it after [Reviewer.Warnings], whose balances it uses.
+// NewPayeeNote names the payees that the chain has never seen, and says if the nodes did not tell of some. It is "" if all
+// are known. Call it after [Reviewer.Warnings], whose balances it uses.
 func (r *Reviewer) NewPayeeNote(ctx context.Context, parts []chain.Part) string {
-	empty := r.emptyPayees(ctx, parts)
+	empty, err := r.emptyPayees(ctx, parts)
+	note := r.describeEmptyPayees(ctx, empty)
+	switch unchecked := notChecked("being unknown to the chain"); {
+	case err == nil:
+		return note
+	case note == "":
+		return unchecked
+	default:
+		return note + ". Also, " + unchecked
+	}
+}
 
-	ctx, cancel := withLookupLimit(ctx)
-	defer cancel()
+func (r *Reviewer) describeEmptyPayees(ctx context.Context, empty []chain.Address) string {
 	checked := min(len(empty), maxNewPayees)
-	unseen, err := r.neverSeen(ctx, empty[:checked])
+	var unseen []chain.Address
+	err := r.lookUp(ctx, func(ctx context.Context, nodes *client.Client) (err error) {
+		unseen, err = neverSeen(ctx, nodes, empty[:checked])
+		return err
+	})
 
 	const advice = "with its owner, because a payment cannot be taken back"
 	switch others := len(empty) - checked; {
@@ -39,8 +54,9 @@ func (r *Reviewer) NewPayeeNote(ctx context.Context, parts []chain.Part) string 
 	return fmt.Sprintf("the chain has never seen the payees %s. Check each address %s", firstOf(unseen, checked), advice)
 }
 
-// emptyPayees lists the payees that have no POS, and have never held another asset. Those that pay too are left out.
-func (r *Reviewer) emptyPayees(ctx context.Context, parts []chain.Part) []chain.Address {
+// emptyPayees lists the payees that have no POS, and have never held another asset. Those that pay too are left out. With
+// an error, it lists those that it has found so far.
+func (r *Reviewer) emptyPayees(ctx context.Context, parts []chain.Part) (empty []chain.Address, err error) {
 	skipped := map[chain.Address]bool{}
 	for _, p := range parts {
 		skipped[p.From] = true
@@ -54,7 +70,7 @@ func (r *Reviewer) emptyPayees(ctx context.Context, parts []chain.Part) []chain.
 	}
 
 	for some := range slices.Chunk(payees, api.MaxAccounts) { // each request has its own time limit
-		if !r.read(ctx, some) {
+		if err = r.readUntilKnown(ctx, some); err != nil {
 			break
 		}
 	}
@@ -62,14 +78,30 @@ func (r *Reviewer) emptyPayees(ctx context.Context, parts []chain.Part) []chain.
 		held := r.balances[payee]
 		isEmpty := r.isWhole[payee] && len(held) == 1 && held[0].Amount == 0
 		return !isEmpty
-	})
+	}), err
+}
+
+// readUntilKnown reads balances until it can tell of each account whether it is empty. Strangers can give an account any
+// number of assets. So after a cut answer it follows no cursor, but asks again without the accounts that have filled it.
+func (r *Reviewer) readUntilKnown(ctx context.Context, accounts []chain.Address) error {
+	for {
+		if complete, err := r.read(ctx, accounts); complete || err != nil {
+			return err
+		}
+
+		rest := slices.DeleteFunc(slices.Clone(accounts), func(a chain.Address) bool { return len(r.balances[a]) > 1 })
+		if len(rest) == len(accounts) {
+			return errors.New("a page of balances is too short") // no node cuts one so early
+		}
+		accounts = rest
+	}
 }
 
 // neverSeen lists the addresses that have neither stake nor an account in the state. Only a proof tells an address that
 // was never used from one that has spent all its POS.
-func (r *Reviewer) neverSeen(ctx context.Context, addresses []chain.Address) (unseen []chain.Address, err error) {
+func neverSeen(ctx context.Context, nodes *client.Client, addresses []chain.Address) (unseen []chain.Address, err error) {
 	for _, address := range addresses {
-		account, err := quietly(r.nodes).Account(ctx, address, true)
+		account, err := nodes.Account(ctx, address, true)
 		if err != nil {
 			return nil, err
 		}

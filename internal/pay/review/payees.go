@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // Row is a payment that has yet to be made.
@@ -39,7 +40,7 @@ func (r *Reviewer) PayeeWarnings(ctx context.Context, rows []Row) []Warning {
 func (r *Reviewer) frozenWarnings(ctx context.Context, rows []Row) (warnings []Warning) {
 	isFrozen, err := r.frozenHoldings(ctx, rows)
 	if err != nil {
-		warnings = append(warnings, Warning{Text: "not all payees could be checked for a frozen holding"})
+		warnings = append(warnings, Warning{Text: notChecked("a frozen holding")})
 	}
 
 	var frozen []Row
@@ -90,9 +91,11 @@ func (r *Reviewer) frozenHoldings(ctx context.Context, rows []Row) (map[holding]
 
 		slices.SortFunc(accounts, chain.Address.Compare)
 		for some := range slices.Chunk(slices.Compact(accounts), api.MaxAccounts) {
-			limited, cancel := withLookupLimit(ctx)
-			page, err := TryBalances(limited, r.nodes, api.BalanceQuery{Accounts: some, Assets: []string{asset.Name}, Limit: len(some)})
-			cancel()
+			var page *api.BalancePage
+			err := r.lookUp(ctx, func(ctx context.Context, nodes *client.Client) (err error) {
+				page, err = nodes.Balances(ctx, api.BalanceQuery{Accounts: some, Assets: []string{asset.Name}, Limit: len(some)})
+				return err
+			})
 			if err != nil {
 				return frozen, err
 			}
@@ -104,36 +107,42 @@ func (r *Reviewer) frozenHoldings(ctx context.Context, rows []Row) (map[holding]
 	return frozen, nil
 }
 
-// SigningKeyWarnings has a warning for each of the accounts whose keys some rows pay. It stops at the first account that no
-// node shows.
+// SigningKeyWarnings has a warning for each of the accounts whose keys some rows pay. At the first account that no node
+// shows, it stops with a warning about that.
 func (r *Reviewer) SigningKeyWarnings(ctx context.Context, accounts []chain.Address, rows []Row) (warnings []Warning) {
-	ctx, cancel := withLookupLimit(ctx)
-	defer cancel()
-
-	for _, address := range accounts {
-		account, err := quietly(r.nodes).Account(ctx, address, false)
-		if err != nil {
-			break
-		}
-		var toKeys []Row
-		for _, row := range rows {
-			if row.To != address && row.To != row.From && slices.Contains(account.CurrentKeys().Keys, row.To) {
-				toKeys = append(toKeys, row)
+	err := r.lookUp(ctx, func(ctx context.Context, nodes *client.Client) error {
+		for _, address := range accounts {
+			account, err := nodes.Account(ctx, address, false)
+			if err != nil {
+				return err
 			}
+			warnings = append(warnings, paysKeysOf(address, account.CurrentKeys().Keys, rows)...)
 		}
-
-		const advice = "Its owner may be unable to spend from it: ask for the address of their account"
-		switch {
-		case len(toKeys) == 0:
-		case len(rows) == 1:
-			text := fmt.Sprintf("the payee %s is a signing key of %s. %s", toKeys[0].To, address, advice)
-			warnings = append(warnings, About(toKeys, text))
-		default:
-			text := fmt.Sprintf("a payee is a signing key of %s: %s. %s", address, describeRows(toKeys), advice)
-			warnings = append(warnings, About(toKeys, text))
-		}
+		return nil
+	})
+	if err != nil && len(rows) > 0 {
+		warnings = append(warnings, Warning{Text: notChecked("being signing keys")})
 	}
 	return warnings
+}
+
+// paysKeysOf has a warning if some rows pay the signing keys of an account.
+func paysKeysOf(address chain.Address, keys []chain.Address, rows []Row) []Warning {
+	var toKeys []Row
+	for _, row := range rows {
+		if row.To != address && row.To != row.From && slices.Contains(keys, row.To) {
+			toKeys = append(toKeys, row)
+		}
+	}
+
+	const advice = "Its owner may be unable to spend from it: ask for the address of their account"
+	switch {
+	case len(toKeys) == 0:
+		return nil
+	case len(rows) == 1:
+		return []Warning{About(toKeys, fmt.Sprintf("the payee %s is a signing key of %s. %s", toKeys[0].To, address, advice))}
+	}
+	return []Warning{About(toKeys, fmt.Sprintf("a payee is a signing key of %s: %s. %s", address, describeRows(toKeys), advice))}
 }
 
 // describeRows names the first rows with their payees.

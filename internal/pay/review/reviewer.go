@@ -31,6 +31,8 @@ type Reviewer struct {
 	balances map[chain.Address][]api.Balance
 	// isWhole has the accounts whose balances are all there. A failed or cut answer leaves its accounts out.
 	isWhole map[chain.Address]bool
+	// patience is for how long the reads of a check of payees are retried; 0: they are tried once, within lookupLimit.
+	patience time.Duration
 }
 
 // NewReviewer returns a reviewer whose warnings name the remedies that their reader has.
@@ -41,39 +43,61 @@ func NewReviewer(nodes *client.Client, catalog *amounts.Catalog, reader audience
 	}
 }
 
-// read adds the balances of accounts, and reports whether it has all of them.
-func (r *Reviewer) read(ctx context.Context, accounts []chain.Address) (complete bool) {
+// Patient returns a reviewer that retries the reads of a check of payees for some time, like any other read. It is for a
+// caller that pays nothing without those checks. Both reviewers share what they read.
+func (r *Reviewer) Patient(patience time.Duration) *Reviewer {
+	patient := *r
+	patient.patience = patience
+	return &patient
+}
+
+// lookUp runs the reads of one check.
+func (r *Reviewer) lookUp(ctx context.Context, reads func(context.Context, *client.Client) error) error {
+	if r.patience == 0 {
+		ctx, cancel := withLookupLimit(ctx)
+		defer cancel()
+		return reads(ctx, quietly(r.nodes))
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, r.patience)
+	defer cancel()
+	err := reads(ctx, r.nodes)
+	if err != nil {
+		r.patience = 0 // nothing is paid now, so the other checks need not wait as long
+	}
+	return err
+}
+
+// notChecked is the warning about a check of the payees that could not be made.
+func notChecked(what string) string {
+	return "not all payees could be checked for " + what + ", because no node has answered"
+}
+
+// read adds the balances of accounts, and reports whether it has all of them. For the largest deal it makes three requests.
+func (r *Reviewer) read(ctx context.Context, accounts []chain.Address) (complete bool, err error) {
 	unread := slices.DeleteFunc(slices.Clone(accounts), func(a chain.Address) bool { return r.isWhole[a] })
-	balances, complete := readHoldings(ctx, r.nodes, unread)
+	balances := map[chain.Address][]api.Balance{}
+	complete = true
+	err = r.lookUp(ctx, func(ctx context.Context, nodes *client.Client) error {
+		for some := range slices.Chunk(unread, api.MaxAccounts) {
+			page, err := nodes.Balances(ctx, api.BalanceQuery{Accounts: some, Assets: []string{api.AllAssets}, Limit: maxHoldings})
+			if err != nil {
+				return err
+			}
+			complete = complete && page.Next == ""
+			for _, b := range page.Balances {
+				balances[b.Account] = append(balances[b.Account], b)
+			}
+		}
+		return nil
+	})
+
+	complete = complete && err == nil
 	maps.Copy(r.balances, balances)
 	for _, account := range unread {
 		r.isWhole[account] = complete
 	}
-	return complete
-}
-
-// readHoldings returns the balances of accounts. For the largest deal it makes three requests, without retries.
-func readHoldings(
-	ctx context.Context, nodes *client.Client, accounts []chain.Address,
-) (balances map[chain.Address][]api.Balance, complete bool) {
-	ctx, cancel := withLookupLimit(ctx)
-	defer cancel()
-
-	balances = map[chain.Address][]api.Balance{}
-	complete = true
-	for some := range slices.Chunk(accounts, api.MaxAccounts) {
-		query := api.BalanceQuery{Accounts: some, Assets: []string{api.AllAssets}, Limit: maxHoldings}
-		page, err := TryBalances(ctx, nodes, query)
-		if err != nil {
-			return balances, false
-		}
-
-		complete = complete && page.Next == ""
-		for _, b := range page.Balances {
-			balances[b.Account] = append(balances[b.Account], b)
-		}
-	}
-	return balances, complete
+	return complete, err
 }
 
 // withLookupLimit leaves most of the remaining time to the payment.

@@ -86,6 +86,16 @@ func (o *office) tx(code int, line string, says ...string) string {
 		o.t.Fatal("any mistake exits with 1: require a text too")
 	}
 
+	out, err := o.run(line)
+	if got := exitCode(err); got != code {
+		o.t.Fatalf("%s exits with %d, want %d:\n%s", line, got, code, out)
+	}
+	clitest.Shows(o.t, out, says...)
+	return strings.ReplaceAll(out, o.dir+string(filepath.Separator), "@")
+}
+
+// run is [office.tx] without a check. Its output includes the error.
+func (o *office) run(line string) (string, error) {
 	prefix := o.dir + string(filepath.Separator)
 	args := []string{"tx", "--node", o.node}
 	for _, arg := range strings.Fields(line) {
@@ -105,12 +115,7 @@ func (o *office) tx(code int, line string, says ...string) string {
 	if err != nil {
 		out.WriteString(err.Error())
 	}
-
-	if got := exitCode(err); got != code {
-		o.t.Fatalf("%s exits with %d, want %d:\n%s", line, got, code, &out)
-	}
-	clitest.Shows(o.t, out.String(), says...)
-	return strings.ReplaceAll(out.String(), prefix, "@")
+	return out.String(), err
 }
 
 // hasEuros checks a balance after all pending transactions.

@@ -81,6 +81,7 @@ func (s *session) warnOfUnknownPayees(run *payroll.Run) (warnings int) {
 }
 
 // warnOfDoubtfulPayees names the payees that are frozen, signing keys or new to the chain, as a request does for its approvers.
+// A check that could not be made counts as a warning too.
 func (s *session) warnOfDoubtfulPayees(run *payroll.Run) (warnings int) {
 	var parts []chain.Part
 	for _, deal := range run.Unpaid() {
@@ -88,8 +89,9 @@ func (s *session) warnOfDoubtfulPayees(run *payroll.Run) (warnings int) {
 		parts = append(parts, order.Tx.Payments()...)
 	}
 
-	found := review.Texts(s.reviewer.PayeeWarnings(s.cmd.Context(), review.RowsOf(parts, 0)))
-	if unseen := s.reviewer.NewPayeeNote(s.cmd.Context(), parts); unseen != "" {
+	reviewer := s.reviewer.Patient(s.remote.Timeout)
+	found := review.Texts(reviewer.PayeeWarnings(s.cmd.Context(), review.RowsOf(parts, 0)))
+	if unseen := reviewer.NewPayeeNote(s.cmd.Context(), parts); unseen != "" {
 		found = append(found, unseen)
 	}
 	for _, warning := range found {
