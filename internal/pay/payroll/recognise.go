@@ -64,6 +64,18 @@ func isNumber(text string) bool {
 	return ok
 }
 
+// isAmount reports whether a field is a number, also with a currency, a sign, brackets, or a dash in place of its decimals.
+// Most of these are refused in a payment, so their row must not pass as the header.
+func isAmount(field string) bool {
+	const around = "+-−–—(),. \u00a0"
+	return isNumber(strings.Trim(withoutCurrency(strings.Trim(field, around)), around))
+}
+
+// isValue reports whether a field cannot be a heading.
+func isValue(field string) bool {
+	return isAmount(field) || isAsset(field) || address.MatchString(field)
+}
+
 // isAsset requires a letter, because a date such as 15.12.2026 has the form of a full name too.
 func isAsset(text string) bool {
 	_, err := chain.ParseAssetName(text)
@@ -111,9 +123,8 @@ func (o *Options) isPartialHeader(r record) bool {
 	return o.mayBeHeader(r) && (o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount))
 }
 
-// mayBeHeader reports whether a record has several fields, and neither a number, an account nor an asset.
+// mayBeHeader reports whether a record has several fields, and neither an amount, an account nor an asset.
 func (o *Options) mayBeHeader(r record) bool {
-	isValue := func(field string) bool { return isNumber(field) || isAsset(field) || address.MatchString(field) }
 	if len(r.fields) < 2 || slices.ContainsFunc(r.fields, isValue) {
 		return false
 	}

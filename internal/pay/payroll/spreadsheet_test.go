@@ -93,6 +93,27 @@ func TestAPreviewLeavesDoubtfulColumnsToThePerson(t *testing.T) {
 	}
 }
 
+func TestARowWithAnAmountIsNotTakenForTheHeader(t *testing.T) {
+	t.Parallel()
+	for _, amount := range []string{
+		"-450.00", "+450", "−450,00", "(450.00)", "450.00-", "1.200", "1.200,-", "1.200,– €", "-€450.00", "EUR -450", "(€ 450)",
+	} {
+		for text, want := range map[string]string{
+			"Lieferant;Nr;Zahlbetrag\nMill;CN-7;" + amount + "\nMill;R1;2,50": "[2 3]",
+			"Mill;CN-7;" + amount + "\nMill;R1;2,50":                          "[1 2]",
+			"Mill;Memo;" + amount + "\n@a;R1;2,50":                            "[1 2]",
+		} {
+			preview, err := PreviewOf(&csvtext.Text{CSV: withAddresses(text)}, Options{})
+			if err != nil {
+				t.Fatalf("%q: %v", text, err)
+			}
+			if got := fmt.Sprint(preview.Lines); got != want {
+				t.Errorf("%q: the rows are in the lines %s, want %s", text, got, want)
+			}
+		}
+	}
+}
+
 func TestTheChosenMeaningsDecideAndSilenceNoWarning(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, meanings, want string }{
