@@ -30,6 +30,7 @@ type sheet struct {
 	uncalculated  bool // the workbook asks to be calculated, so its results may be placeholders
 	mayBeOutdated bool // that, or it is calculated only on request
 	strikes       *strikes
+	zeroSizes     *zeroSizes
 	styles        map[int]*excelize.Style // those that were looked up, by index
 }
 
@@ -42,8 +43,8 @@ type sheetRow struct {
 func decodeWorkbook(content []byte) (_ *Text, err error) {
 	decoding.Lock()
 	defer decoding.Unlock()
-	strikes := newStrikes()
-	if err := checkPackage(content, strikes); err != nil {
+	strikes, sizes := newStrikes(), map[string]*zeroSizes{}
+	if err := checkPackage(content, strikes, sizes); err != nil {
 		return nil, err
 	}
 
@@ -67,7 +68,7 @@ func decodeWorkbook(content []byte) (_ *Text, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s.strikes = strikes
+	s.strikes, s.zeroSizes = strikes, zeroSizesOf(book, s.name, sizes)
 	s.readCalculation()
 	return s.text()
 }

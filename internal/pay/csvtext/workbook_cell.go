@@ -73,11 +73,11 @@ func (s *sheet) hasFormula(name string) bool {
 
 func (s *sheet) checkVisible(row sheetRow, column int) error {
 	// Each way of asking the library misses a case: a row without a number, or a first row below empty ones.
-	if isVisible, _ := s.book.GetRowVisible(s.name, row.line); !isVisible || row.isHidden {
+	if isVisible, _ := s.book.GetRowVisible(s.name, row.line); !isVisible || row.isHidden || s.zeroSizes.rows[row.line] {
 		return errors.New("is in a hidden or filtered row: show or delete all such rows")
 	}
 	letters, _ := excelize.ColumnNumberToName(column) // the cell has a name
-	if isVisible, _ := s.book.GetColVisible(s.name, letters); !isVisible {
+	if isVisible, _ := s.book.GetColVisible(s.name, letters); !isVisible || s.zeroSizes.hasColumn(column) {
 		return errors.New("is in a hidden column: delete all such columns, or show them; " +
 			"the users of a desk can read a column unless you withhold it")
 	}

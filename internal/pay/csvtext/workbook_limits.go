@@ -34,7 +34,7 @@ var errTooLarge = fmt.Errorf("the workbook has more than %d MiB when unpacked, o
 	"copy the table into a new one, or save it as CSV UTF-8", maxUnpackedBytes>>20)
 
 // checkPackage refuses a zip file that is no workbook, or exceeds a limit. It passes all elements on to strikes.
-func checkPackage(content []byte, strikes *strikes) error {
+func checkPackage(content []byte, strikes *strikes, sizes map[string]*zeroSizes) error {
 	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
 	if err != nil {
 		return errDamaged
@@ -46,7 +46,9 @@ func checkPackage(content []byte, strikes *strikes) error {
 
 	used := usage{byElement: map[string]int{}}
 	for _, part := range archive.File {
-		if err := used.addPart(part, strikes); err != nil {
+		ofPart := &zeroSizes{rows: map[int]bool{}}
+		sizes[strings.ReplaceAll(part.Name, `\`, "/")] = ofPart // as the library names it
+		if err := used.addPart(part, strikes, ofPart); err != nil {
 			return err
 		}
 	}
@@ -65,7 +67,7 @@ type usage struct {
 	stringBytes  int  // of the last shared string
 }
 
-func (u *usage) addPart(part *zip.File, strikes *strikes) error {
+func (u *usage) addPart(part *zip.File, strikes *strikes, sizes *zeroSizes) error {
 	if part.UncompressedSize64 > maxUnpackedBytes-u.bytes { // package zip reads no more than is announced
 		return errTooLarge
 	}
@@ -97,6 +99,7 @@ func (u *usage) addPart(part *zip.File, strikes *strikes) error {
 				return errTooLarge
 			}
 			strikes.start(token)
+			sizes.start(token)
 		case xml.EndElement:
 			strikes.end(token)
 		case xml.CharData:
