@@ -170,5 +170,13 @@ func widestHeader(start []record) int {
 			at, width = i, len(r.fields)
 		}
 	}
+
+	// A first row whose amount cannot be read, such as "450.00 CR", has no values either. A full line above it comes first.
+	for i := at; i > 0 && slices.ContainsFunc(start[i].fields, figure.MatchString); i-- {
+		above := start[i-1].fields
+		if len(above) >= width && !slices.Contains(above, "") && !slices.ContainsFunc(above, hasValue) {
+			at = i - 1
+		}
+	}
 	return at
 }

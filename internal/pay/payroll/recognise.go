@@ -39,7 +39,9 @@ var headings = map[role][]string{
 
 var (
 	// address also matches one that is mistyped.
-	address  = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
+	address = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
+	// figure is part of an amount or of an account's number, and is longer than a year.
+	figure   = regexp.MustCompile(`\d[.,]\d\d|\d{5}`)
 	wordHump = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
 	nonASCII = regexp.MustCompile(`[[:^ascii:]]`)
 )
@@ -67,7 +69,7 @@ func isNumber(text string) bool {
 // isAmount reports whether a field is a number, also with a currency, a sign, brackets, or a dash in place of its decimals.
 // Most of these are refused in a payment, so their row must not pass as the header.
 func isAmount(field string) bool {
-	const around = "+-−–—(),. \u00a0"
+	const around = "+-−–—()[]<>,. \u00a0"
 	return isNumber(strings.Trim(withoutCurrency(strings.Trim(field, around)), around))
 }
 

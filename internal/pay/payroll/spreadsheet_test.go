@@ -97,6 +97,7 @@ func TestARowWithAnAmountIsNotTakenForTheHeader(t *testing.T) {
 	t.Parallel()
 	for _, amount := range []string{
 		"-450.00", "+450", "−450,00", "(450.00)", "450.00-", "1.200", "1.200,-", "1.200,– €", "-€450.00", "EUR -450", "(€ 450)",
+		"[450.00]", "<450>",
 	} {
 		for text, want := range map[string]string{
 			"Lieferant;Nr;Zahlbetrag\nMill;CN-7;" + amount + "\nMill;R1;2,50": "[2 3]",
@@ -110,6 +111,25 @@ func TestARowWithAnAmountIsNotTakenForTheHeader(t *testing.T) {
 			if got := fmt.Sprint(preview.Lines); got != want {
 				t.Errorf("%q: the rows are in the lines %s, want %s", text, got, want)
 			}
+		}
+	}
+}
+
+func TestARowWithAnUnreadableAmountDoesNotReplaceTheHeader(t *testing.T) {
+	t.Parallel()
+	const header, row = "Lieferant;Nr;Zahlbetrag;Konto\n", "Mill;R1;2,50;DE77770002"
+	for text, want := range map[string]string{
+		header + "Mill;CN-7;450,00 CR;Bank\n" + row:                       "[2 3]",
+		header + "Mill;CN-7;;DE77770001\nMill;R0;TBD;DE77770001\n" + row:  "[2 3 4]",
+		"Wer;Was;Wie viel;Wohin\nLieferant;Nr;Betrag 2027;Konto\n" + row:  "[3]",
+		"Liste;;;Seite A\nLieferant;Nr;Offen am 31.12.2026;Konto\n" + row: "[3]",
+	} {
+		preview, err := PreviewOf(&csvtext.Text{CSV: text}, Options{})
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+		if got := fmt.Sprint(preview.Lines); got != want {
+			t.Errorf("%q: the rows are in the lines %s, want %s", text, got, want)
 		}
 	}
 }
