@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import contextvars
 import http.client
-import json
 import re
 import threading
 import urllib.parse
@@ -108,5 +107,5 @@ class Transports(test_sharing.Scene):
 
     def test_the_fake_node_of_the_readme_works(self) -> None:
         readme = (CLIENT / "README.md").read_text(encoding="utf-8")
-        (example,) = re.findall(r"^```python\n(def fake_node.*?)^```", readme, re.MULTILINE | re.DOTALL)
-        exec(example, {"posnet": posnet, "json": json, "shop": SENDER})
+        (example,) = re.findall(r"^```python\n(import json\n\ndef fake_node.*?)^```", readme, re.MULTILINE | re.DOTALL)
+        exec(example, {"posnet": posnet, "shop": SENDER})
