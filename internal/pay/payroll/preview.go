@@ -154,29 +154,3 @@ func (l *layout) applyMeanings(meanings []string) error {
 	}
 	return nil
 }
-
-// widestHeader returns the index of the widest record that has no values and is above one with a number, or -1. It is
-// a guess for headings in any language, and so only for a person who then sees them.
-func widestHeader(start []record) int {
-	// Split at its decimal comma, the row "Mill;1.200,-" has no field that is a value.
-	hasValue := func(field string) bool {
-		return slices.ContainsFunc(strings.FieldsFunc(field, func(r rune) bool { return r == ';' || r == '\t' }), isValue)
-	}
-
-	at, width := -1, 1
-	for i, r := range start[:max(len(start)-1, 0)] {
-		isHeader := !slices.ContainsFunc(r.fields, hasValue) && slices.ContainsFunc(start[i+1].fields, isAmount)
-		if isHeader && len(r.fields) > width {
-			at, width = i, len(r.fields)
-		}
-	}
-
-	// A first row whose amount cannot be read, such as "450.00 CR", has no values either. A full line above it comes first.
-	for i := at; i > 0 && slices.ContainsFunc(start[i].fields, figure.MatchString); i-- {
-		above := start[i-1].fields
-		if len(above) >= width && !slices.Contains(above, "") && !slices.ContainsFunc(above, hasValue) {
-			at = i - 1
-		}
-	}
-	return at
-}

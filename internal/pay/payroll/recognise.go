@@ -40,10 +40,12 @@ var headings = map[role][]string{
 var (
 	// address also matches one that is mistyped.
 	address = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
-	// figure is part of an amount or of an account's number, and is longer than a year.
-	figure   = regexp.MustCompile(`\d[.,]\d\d|\d{5}`)
+	// figure is part of an amount or of an account's number, but not of a date.
+	figure   = regexp.MustCompile(`\d[.,]\d\d(?:$|[^.\d])|\d{5}`)
 	wordHump = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
 	nonASCII = regexp.MustCompile(`[[:^ascii:]]`)
+	// numberedHeading matches "90+", "1.", "31.12." and "Pos. 1".
+	numberedHeading = regexp.MustCompile(`(?i)^\d+\+$|^[\d.]+\.$|^pos\. ?\d+$`)
 )
 
 // words returns those of a name such as "Net pay" or "sourceCurrency", in lower case.
@@ -70,8 +72,11 @@ func isNumber(text string) bool {
 // Most of these are refused in a payment, so their row must not pass as the header.
 func isAmount(field string) bool {
 	const around = "+-−–—()[]<>,. \u00a0"
-	return isNumber(strings.Trim(withoutCurrency(strings.Trim(field, around)), around))
+	return !numberedHeading.MatchString(field) && isNumber(strings.Trim(withoutCurrency(strings.Trim(field, around)), around))
 }
+
+// isUnsignedAmount reports whether a field is a number, with nothing around it but a currency.
+func isUnsignedAmount(field string) bool { return isNumber(withoutCurrency(field)) }
 
 // isValue reports whether a field cannot be a heading.
 func isValue(field string) bool {
@@ -125,9 +130,15 @@ func (o *Options) isPartialHeader(r record) bool {
 	return o.mayBeHeader(r) && (o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount))
 }
 
-// mayBeHeader reports whether a record has several fields, and neither an amount, an account nor an asset.
+// mayBeHeader reports whether a record has several fields, and neither an amount, an account nor an asset. Beside
+// a name for the recipient or the amount, fields such as "(1)" and "EUR 2027" are headings too.
 func (o *Options) mayBeHeader(r record) bool {
-	if len(r.fields) < 2 || slices.ContainsFunc(r.fields, isValue) {
+	isNamed := o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount)
+	isNoHeading := func(field string) bool {
+		isHeading := isNamed && isAmount(field) && !isNumber(field) && !isAsset(field)
+		return isValue(field) && !isHeading
+	}
+	if len(r.fields) < 2 || slices.ContainsFunc(r.fields, isNoHeading) {
 		return false
 	}
 	hasKnownName := slices.ContainsFunc(roles, func(use role) bool { return o.hasHeading(r, use) })

@@ -134,6 +134,34 @@ func TestARowWithAnUnreadableAmountDoesNotReplaceTheHeader(t *testing.T) {
 	}
 }
 
+func TestAHeaderMayHaveHeadingsWithNumbers(t *testing.T) {
+	t.Parallel()
+	for top, want := range map[string]string{
+		"Payee;Net;(1)":                    "[2 3]",
+		"Payee;Net;EUR 2027":               "[2 3]",
+		"Payee;Net;+30":                    "[2 3]",
+		"Lieferant;Zahlbetrag;90+":         "[2 3]",
+		"Lieferant;Zahlbetrag;1.":          "[2 3]",
+		"Lieferant;Zahlbetrag;31.12.":      "[2 3]",
+		"Lieferant;Zahlbetrag;Pos. 1":      "[2 3]",
+		"Lieferant;Zahlbetrag;(2027)":      "[2 3]",
+		"Lieferant;Zahlbetrag;+30":         "[2 3]",
+		"Lieferant;Zahlbetrag;Konto, 1200": "[2 3]",
+
+		"Acme;Liste;Mai\nLieferant;Zahlbetrag;31.12.2026": "[3 4]",
+
+		"Acme;Liste;vom;Mai\nSaldo;-450,00\nLieferant;Zahlbetrag;Text": "[4 5]",
+	} {
+		preview, err := PreviewOf(&csvtext.Text{CSV: top + "\nMill;10,50;a\nCarrier;20,25;b"}, Options{})
+		if err != nil {
+			t.Fatalf("%q: %v", top, err)
+		}
+		if got := fmt.Sprint(preview.Lines); got != want {
+			t.Errorf("%q: the rows are in the lines %s, want %s", top, got, want)
+		}
+	}
+}
+
 func TestTheChosenMeaningsDecideAndSilenceNoWarning(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, meanings, want string }{
