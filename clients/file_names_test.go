@@ -36,6 +36,8 @@ var fileNames = []fileName{
 	{"https://hooks.example.com/services/FINANCE/xyzzy", true},
 	{"https://example.com/xyzzy/payments January.csv", true},
 	{"Correctxyzzyhorsebattery", true},
+	{"Winter2027/Treasuryxyzzy/ACME", true},
+	{"KXQT/MZRP/xyzzy/DLVC", true},
 	{"0a1b2c3d4e5f6a7bxyzzy token.txt", true},
 	{"a-xyzzy-with-its-name erp.example", true},
 	{"/vault/xyzzys/POSNET_KEY", false},

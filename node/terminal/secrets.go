@@ -53,8 +53,9 @@ func isLikeToken(word string) bool {
 	case len(word) < minSecret || hasExtension.MatchString(word):
 		return false
 	case strings.ContainsAny(word, `/\`): // base64 has slashes too
-		isLikeBase64 := base64Word.MatchString(word) && fourCapitals.MatchString(word) && !isWritten(word)
-		return isLikeBase64 && !exists(topDirectory.FindString(word))
+		isLikeBase64 := base64Word.MatchString(word) && fourCapitals.MatchString(word)
+		isPath := word[0] == '/' && isWritten(word) // a password may have slashes between its words
+		return isLikeBase64 && !isPath && !exists(topDirectory.FindString(word))
 	}
 	return true
 }

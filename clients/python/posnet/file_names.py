@@ -33,7 +33,8 @@ def _may_be_secret(name: str) -> bool:
         return True
 
     is_like_base64 = re.match(r"[\w+/=-]+$", word) is not None and len(re.findall("[A-Z]", word)) >= _MIN_CAPITALS
-    return is_like_base64 and not _is_written(word) and not os.path.lexists(re.findall("^/*[^/]*", word)[0])
+    is_path = word.startswith("/") and _is_written(word)  # a password may have slashes between its words
+    return is_like_base64 and not is_path and not os.path.lexists(re.findall("^/*[^/]*", word)[0])
 
 
 def _is_written(text: str) -> bool:

@@ -23,7 +23,8 @@ function mayBeSecret(name: string): boolean {
   if (!/[/\\]/.test(word)) return true;
 
   const isLikeBase64 = /^[\w+/=-]+$/.test(word) && word.replace(/[^A-Z]/g, "").length >= 4;
-  return isLikeBase64 && !isWritten(word) && !existsSync(/^\/*[^/]*/.exec(word)?.[0] ?? "");
+  const isPath = word.startsWith("/") && isWritten(word); // a password may have slashes between its words
+  return isLikeBase64 && !isPath && !existsSync(/^\/*[^/]*/.exec(word)?.[0] ?? "");
 }
 
 /** Reports whether a text has only words and numbers, such as POSNET_KEY. A generated one mixes cases and digits. */
