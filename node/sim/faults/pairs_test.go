@@ -77,7 +77,8 @@ func TestADistantValidatorEntersTheSetOfAChainThatNeverPauses(t *testing.T) {
 	cfg.Nodes, cfg.TxEvery, cfg.Link, cfg.FaultLeast = 4, 0, 10, 18_000
 	cfg.Params.MaxIdle, cfg.Params.ProposeTimeout, cfg.Params.Staking.AbsentLimit = 1, 1500, lowAbsentLimit
 	cfg.Faults = []sim.Fault{condition("distant reboot", "", func(f *injector, n *sim.Node) {
-		f.Later(1000, func() { n.Stop(5000) })
+		// It misses about 120 blocks. With many more, it is late twice while it catches up, and then waits for 10 s: see package lag.
+		f.Later(1000, func() { n.Stop(3300) })
 		f.Later(2000, func() { f.moveAway(n, 300) })
 	})}
 
