@@ -492,7 +492,7 @@ var table = slices.Concat(
 			"The stored block hash is not compared: after a restore, the books keep payments that the chain has lost."},
 		Bug{"last-page-has-an-end", "internal/books/exporter spanOf", `a.Next == ""`, no,
 			"The check ends at the last listed balance: the accounts after it get no opening, and are never compared."},
-		Bug{"synced-with-a-cut-off-node", "internal/books/exporter knowsNewestBlock", `3*a > 2*b`, yes,
+		Bug{"synced-with-a-cut-off-node", "internal/books/exporter knowsNewestBlock", `a.HearsQuorum()`, yes,
 			"A node that is cut off counts as current: the books fall behind without an alert."},
 	),
 	breaks("A proof of a file is true",
