@@ -78,8 +78,8 @@ func (s *Store) deleteValuesIn(id chain.Hash, name string) (had bool, _ error) {
 
 	case name == originFile:
 		var origin Origin
-		if s.readJSON(path, &origin) != nil { // no page shows what cannot be read
-			return false, nil
+		if s.readJSON(path, &origin) != nil {
+			return false, nil //nolint:nilerr // no page shows what cannot be read, and the next sweep tries again
 		}
 		before := origin.Report
 		origin.RemoveValues()
@@ -91,7 +91,7 @@ func (s *Store) deleteValuesIn(id chain.Hash, name string) (had bool, _ error) {
 	case strings.HasPrefix(name, notePrefix):
 		var note CopyNote
 		if s.readJSON(path, &note) != nil {
-			return false, nil
+			return false, nil //nolint:nilerr // as for the origin
 		}
 		before := slices.Clone(note.Warnings)
 		for i, warning := range before {
