@@ -20,13 +20,18 @@ type balancer struct {
 	mu      sync.Mutex
 	nodes   []*node
 	turn    int
-	clients map[string]int // requests by connection
+	clients map[net.Conn]int // requests by connection; the kernel may give a later one the same port
 }
+
+// connKey is the key of a request's connection in its context.
+type connKey struct{}
 
 func newBalancer(t *testing.T) *balancer {
 	t.Helper()
-	b := &balancer{clients: map[string]int{}}
-	s := httptest.NewServer(b)
+	b := &balancer{clients: map[net.Conn]int{}}
+	s := httptest.NewUnstartedServer(b)
+	s.Config.ConnContext = func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, connKey{}, c) }
+	s.Start()
 	t.Cleanup(s.Close)
 	b.at = s.Listener.Addr().String()
 	return b
@@ -42,7 +47,8 @@ func (b *balancer) add(n *node) {
 func (b *balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.clients[r.RemoteAddr]++
+	conn, _ := r.Context().Value(connKey{}).(net.Conn)
+	b.clients[conn]++
 	b.turn++
 	if b.turn%4 == 0 || len(b.nodes) == 0 {
 		http.Error(w, "not yet", http.StatusServiceUnavailable)
@@ -73,7 +79,7 @@ func TestNodesWithoutPeersFindEachOtherThroughAService(t *testing.T) {
 	defer b.mu.Unlock()
 	for client, questions := range b.clients {
 		if questions > 1 {
-			t.Errorf("%d questions came on the connection from %s: each needs a new one to meet another node", questions, client)
+			t.Errorf("%d questions came on the connection from %s: each needs a new one to meet another node", questions, client.RemoteAddr())
 		}
 	}
 }
