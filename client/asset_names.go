@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// assetMemory is for how long a confirmation counts. A transaction has only the number of an asset, and after a
-	// restore of the chain that can be another asset's.
+	// assetMemory is how long a node's confirmation of an asset's full name, such as EURB.812.3, is cached. A transaction
+	// has only the asset's number (812.3), and after a restore of the chain that number can belong to another asset.
 	assetMemory = 10 * time.Second
 	// maxAssetNames limits how many confirmations are kept.
 	maxAssetNames = 1024
@@ -28,13 +28,16 @@ type assetNames struct {
 	askedAt map[confirmation]time.Time
 }
 
-// confirmation is the name of an asset, and the losses that were known when a node was asked for it.
+// confirmation is the key of the cache: an asset's full name, and the losses that the client knew of when it asked a
+// node. A loss is a range of final blocks that a recovery has undone, perhaps with the asset's issue. A new loss changes
+// the key, so earlier confirmations no longer match.
 type confirmation struct {
 	name   string
 	losses api.LossMark
 }
 
-// lookupKey is what the calls of one shared lookup have in common.
+// lookupKey says which concurrent calls may share one lookup: those for the same asset in the same [lane], that is, with
+// a similar time left until their deadlines.
 type lookupKey struct {
 	name string
 	lane lane
@@ -67,7 +70,8 @@ func (a *assetNames) confirm(ctx context.Context, name string) error {
 	return turn.Result
 }
 
-// lookUp asks a node, unless the lookup that the call has waited for has confirmed the name.
+// lookUp asks a node for the asset, and caches its name if it exists. It checks the cache again first, because an earlier
+// lookup may have confirmed the name while this call waited in the queue.
 func (a *assetNames) lookUp(ctx context.Context, name string) error {
 	if a.isConfirmed(name) {
 		return nil

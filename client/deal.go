@@ -9,12 +9,14 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Deal is 1 to 100 payments, of which all happen or none. It needs protocol version 3, and always uses a ticket.
+// Deal is 1 to 100 payments, of which all happen or none. It needs protocol version 3, and always uses a ticket: a nonce
+// that is derived from the deal's name (its idempotency key), so that the chain executes the sender's deal of that name
+// at most once.
 type Deal struct {
 	Parts []Part
 	Memo  string        // at most 128 bytes; also the memo of each part that has none
 	Fee   uint64        // in base units of POS; 0: the lowest that the network accepts
-	For   chain.Address // the sender, who pays the fee and owns the name; zero: the account of the key that signs
+	For   chain.Address // the sender, who pays the fee and whose ticket is used; zero: the account of the signing key
 }
 
 // Part is one payment of a [Deal].
@@ -26,7 +28,7 @@ type Part struct {
 	Memo   string // at most 40 bytes
 }
 
-// PayDeal is [Network.PayWith] for a deal in which only the sender gives. box may be nil. A deal that needs more than
+// PayDeal is [Network.PayWith] for a deal in which only the sender pays. box may be nil. A deal that needs more than
 // one signature begins with [Network.Propose].
 func (n *Network) PayDeal(ctx context.Context, signer crypto.Signer, name string, d Deal, box Outbox) (*Receipt, error) {
 	key, err := keyOf(signer)

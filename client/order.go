@@ -10,12 +10,13 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// order is what a caller wants to happen under a name.
+// order is the transaction that a caller asks for, before it is signed. Its name is the caller's idempotency key. Its
+// nonce is the name's ticket, which is derived from the name, so every retry of the order has the same nonce.
 type order struct {
 	name   string
 	want   chain.Tx // with the name's ticket, and without fee and expiry
 	assets []string // the full names of its assets other than POS; only a node can confirm them
-	fee    uint64   // the least that the caller wants to pay
+	fee    uint64   // the fee that the caller has asked for; the network's minimum is paid if that is higher
 }
 
 // checkName refuses a name that no payment can have.
@@ -60,7 +61,8 @@ func (n *Network) paymentOrder(from chain.Address, name string, p Payment) (*ord
 	return n.newOrder(name, chain.Tx{Kind: chain.TxTransfer, From: from, To: p.To, Amount: p.Amount, Memo: []byte(p.Memo)}, p.Fee)
 }
 
-// dealOrder is the order of a deal. A single payment of POS by the sender is a transfer, which every program can read.
+// dealOrder returns the order of a deal. If the deal is a single payment of POS by the sender, it is encoded as a plain
+// transfer, which programs that do not know deals can read too.
 func (n *Network) dealOrder(from chain.Address, name string, d Deal) (*order, error) {
 	parts, assets, err := encodeParts(from, d.Parts)
 	if err != nil {
@@ -118,7 +120,8 @@ func (o *order) check() error {
 	return tx.Check()
 }
 
-// confirmAssets fails unless each asset has the name that the caller gave.
+// confirmAssets fails unless a node confirms the full name of each asset of the order. The transaction has only the
+// assets' numbers, so without this check a name with a wrong number could pay in another asset.
 func (o *order) confirmAssets(ctx context.Context, names *assetNames) error {
 	for _, name := range o.assets {
 		if err := names.confirm(ctx, name); err != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// gatherTime is the longest that a call waits for others.
+	// gatherTime is the longest that a call is delayed so that concurrent calls can join its request.
 	gatherTime = 10 * time.Millisecond
 
 	// The limits of one shared request. The body stays below the 1 MiB that many proxies allow.
@@ -23,11 +23,13 @@ const (
 	maxSharedTxs     = 500
 	maxSharedBody    = 512<<10 - len(`{"transactions":[]}`)
 
-	// A node holds a shared submission for half of the shortest remaining time, but within these limits.
+	// A shared submission is a long poll: the node holds the request until one of its transactions is final, or until a
+	// timeout. That timeout is half of the time until the calls' earliest deadline, but within these limits.
 	shortestHold = 200 * time.Millisecond
 	longestHold  = 2 * time.Second
 
-	// sharingPause is for how long calls make their own requests after an answer that batches are not available.
+	// sharingPause is how long sharing stays off after a node or a proxy has answered that it does not support batch
+	// requests. Each call makes its own requests meanwhile.
 	sharingPause = time.Minute
 	// longestRepetition is for how long a group repeats its request while the nodes are busy.
 	longestRepetition = 30 * time.Second
@@ -47,10 +49,10 @@ type readKey struct {
 	lane    lane
 }
 
-// shownTickets is what a shared read has shown to one call. The zero value shows nothing.
+// shownTickets is one call's part of the answer to a shared read. It is zero if the read has failed or was not made.
 type shownTickets struct {
 	account *api.Account
-	tickets map[uint64]*api.Ticket // those of the call that the answer has
+	tickets map[uint64]*api.Ticket // by number; a ticket that the call has asked for may be missing
 }
 
 func (s shownTickets) anyUsed() bool {
@@ -68,7 +70,8 @@ type submission struct {
 	deadline time.Time // zero: none
 }
 
-// delivery is what a shared request has shown of one transaction. The zero value shows nothing, and has sent nothing.
+// delivery is one transaction's part of the result of a shared submission. The zero value means that nothing is known of
+// its outcome, and that the shared request has not put it into any node's pool.
 type delivery struct {
 	client.Delivery
 	cutShort bool // the node has answered early, because a transaction of the request was final
@@ -92,7 +95,8 @@ func newSharing(node func() *client.Client) *sharing {
 	return s
 }
 
-// read reads an account and some of its tickets with those of other calls, unless the call is alone.
+// read reads an account and some of its tickets in one request with concurrent calls. If no other call joins, or if this
+// one may not share, it reads nothing and sets Alone in the result: the caller then makes its own requests.
 func (s *sharing) read(ctx context.Context, account chain.Address, tickets []uint64) (gather.Turn[shownTickets], error) {
 	s.node().AwaitBackoff(ctx) // the calls that arrive meanwhile then form one group
 	if !s.admits(ctx) {
@@ -128,7 +132,8 @@ func (s *sharing) readAll(ctx context.Context, key readKey, calls [][]uint64) []
 	return results
 }
 
-// ticketsIn returns the tickets of an answer by number, except those of which another node may know more.
+// ticketsIn returns the tickets of an answer by number. If the node has pruned the transaction that used a ticket, and
+// the client has other nodes, that ticket is left out. The call then reads it separately, and so asks those nodes.
 func (s *sharing) ticketsIn(batch *api.TicketBatch) map[uint64]*api.Ticket {
 	tickets := map[uint64]*api.Ticket{}
 	for _, number := range batch.Unused {
@@ -145,7 +150,8 @@ func (s *sharing) ticketsIn(batch *api.TicketBatch) map[uint64]*api.Ticket {
 	return tickets
 }
 
-// submit sends a transaction with those of other calls, unless the call is alone.
+// submit sends a transaction in one request with those of concurrent calls. If no other call joins, or if this one may
+// not share, it sends nothing and sets Alone in the result: the caller then submits the transaction itself.
 func (s *sharing) submit(ctx context.Context, raw []byte) (gather.Turn[delivery], error) {
 	s.node().AwaitBackoff(ctx)
 	if !s.admits(ctx) {
@@ -177,8 +183,10 @@ func (s *sharing) submitAll(ctx context.Context, _ lane, calls []submission) []d
 	return results
 }
 
-// repeatWhileBusy makes a group's request, and keeps the group together while the nodes ask it to slow down. It leaves
-// half of the time to the calls' own requests, because a limit may be too low for any request of this size.
+// repeatWhileBusy makes a shared request, and retries it after a delay while the nodes are busy (see [client.Busy]). The
+// calls would only add load if each continued alone. But a rate limit may be too low for any request of this size, so the
+// retries stop after half of the remaining time, or after longestRepetition. The calls have the rest for their own
+// requests.
 func (s *sharing) repeatWhileBusy(ctx context.Context, request func() error) {
 	until := time.Now().Add(min(timeLeft(ctx)/2, longestRepetition))
 	for {
@@ -206,7 +214,8 @@ func holdFor(calls []submission) time.Duration {
 	return max(hold, shortestHold).Round(time.Millisecond)
 }
 
-// admits reports whether a call may share a request. The shortest hold must not take more than half of its time.
+// admits reports whether a call may share a request: sharing is not paused, and the call has at least twice shortestHold
+// until its deadline. A node may hold a shared submission for shortestHold, however little time a call has.
 func (s *sharing) admits(ctx context.Context) bool {
 	return !s.isPaused() && timeLeft(ctx) >= 2*shortestHold
 }

@@ -12,7 +12,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// prepare makes sure that the call holds a transaction that is worth sending, while the ticket is unused.
+// prepare chooses the transaction that the call sends next, c.held. It is called while no block has used the ticket, the
+// nonce that is derived from the payment's name. It keeps the transaction that the call has, or signs and stores a new
+// one if [ticketCall.next] returns one. All of them have the same ticket, so at most one becomes final.
 func (c *ticketCall) prepare(ctx context.Context, state ticketState) error {
 	beginsAnew := (c.held == nil || c.expired) && !c.mayBecomeFinal(state.account)
 	if beginsAnew {
@@ -49,8 +51,9 @@ func (c *ticketCall) prepare(ctx context.Context, state ticketState) error {
 	return nil
 }
 
-// awaitEqual ends a refused call, unless another machine's transaction with the same payments is pending: a pool holds
-// only one transaction for a ticket. It then waits for one answer about that transaction, and the call continues.
+// awaitEqual handles a refusal that a new signature cannot cure. A node's pool holds only one transaction for a ticket,
+// so the cause may be that another machine has already sent the same payments. If such a transaction is pending,
+// awaitEqual polls it once, and the call continues. Otherwise it returns the error that ends the call.
 func (c *ticketCall) awaitEqual(ctx context.Context, pending *api.Transaction) error {
 	if !c.isMadeBy(pending) {
 		return c.failure(c.refusal)
@@ -58,7 +61,8 @@ func (c *ticketCall) awaitEqual(ctx context.Context, pending *api.Transaction) e
 	return c.await(ctx, pending)
 }
 
-// await waits for one answer about another machine's transaction.
+// await polls another machine's pending transaction once, which waits a short time for its outcome. It then clears the
+// call's refusal. The call learns the outcome when it reads the ticket again.
 func (c *ticketCall) await(ctx context.Context, pending *api.Transaction) error {
 	outcome, err := c.node.Poll(ctx, chain.Encode(settlement.SignedOf(&pending.Tx)))
 	c.delay.note(outcome)
@@ -76,7 +80,8 @@ func (o *order) isMadeBy(pending *api.Transaction) bool {
 
 var errNoTickets = errors.New("tickets, assets and deals need protocol version 3, which this chain has not reached")
 
-// otherPayment is the error of an order whose name the outbox holds for another one.
+// otherPayment returns the error for a name under which the outbox has stored a different payment than the order. If the
+// order's payments are pending all the same, they may still happen, so the outcome is unknown.
 func (c *ticketCall) otherPayment(pending *api.Transaction) error {
 	if c.isMadeBy(pending) {
 		return unknown(errors.New("it is pending, but the outbox holds its name for another payment"))
@@ -110,8 +115,12 @@ func (c *ticketCall) next(ctx context.Context, state ticketState) (*chain.Tx, er
 	return &tx, nil
 }
 
-// improved returns the held transaction for a new signature, if its fee has become too low, or if it is refused and
-// another key has signed it. The expiry stays.
+// improved returns a replacement for the held transaction, to be signed, or nil if none is needed or the account cannot
+// afford it. The replacement has a higher fee and the same expiry. It is needed in three cases:
+//
+//   - The held fee is below the network's minimum.
+//   - The held transaction is a cancellation whose fee is too low to displace the pending payment.
+//   - The nodes have refused the held transaction, another key has signed it, and this call has not signed yet.
 func (c *ticketCall) improved(state ticketState) *chain.Tx {
 	held := decoded(c.held.raw)
 	fee := c.leastFee(state.account, state.Pending)
@@ -145,7 +154,9 @@ func (c *ticketCall) isAffordable(account *api.Account) bool {
 	return affords(account, c.spends(), c.leastFee(account, nil))
 }
 
-// signAndStore replaces the held transaction by tx, also in the outbox unless another call was first.
+// signAndStore signs tx, writes it to the outbox if there is one, and makes it the held transaction. The write is a
+// compare-and-swap, which does nothing if another call has stored a transaction for the name first. So the caller must
+// read the outbox again, with [ticketCall.load], before it sends anything.
 func (c *ticketCall) signAndStore(ctx context.Context, tx *chain.Tx) error {
 	c.signed = true
 	raw, err := c.key.signTx(ctx, c.net.genesis, tx)
@@ -162,7 +173,9 @@ func (c *ticketCall) signAndStore(ctx context.Context, tx *chain.Tx) error {
 	return nil
 }
 
-// hold makes s, which may be nil, the transaction to send. Its predecessor may still become final.
+// hold makes s, which may be nil, the transaction to send. If a node may have accepted the one that it replaces, that one
+// can still become final. It is then recorded as in flight, so that a later error is reported as an unknown outcome, and
+// not as a refusal.
 func (c *ticketCall) hold(s *stored) {
 	if c.holdsOrder() && !c.held.unaccepted && !c.expired {
 		c.net.inFlight.add(c.ticket(), c.held.tx)
@@ -180,7 +193,7 @@ func (c *ticketCall) heldBytes() []byte {
 	return c.held.raw
 }
 
-// load holds the transaction that the outbox has for the name, if there is one.
+// load reads the outbox's transaction for the name, if there is one, verifies it, and makes it the one to send.
 func (c *ticketCall) load(ctx context.Context) error {
 	if c.box == nil {
 		return nil
@@ -209,8 +222,9 @@ func (c *ticketCall) load(ctx context.Context) error {
 	return nil
 }
 
-// abandon is the error of a call that could not sign or store. If the outbox has changed meanwhile, another call may
-// send what it holds now.
+// abandon returns the error of a call that cannot continue because of cause, such as a failure to sign or to store. It
+// reads the outbox once more, even if ctx has ended. If a transaction was stored there meanwhile, another call may send
+// it, so the outcome is unknown instead of refused.
 func (c *ticketCall) abandon(ctx context.Context, cause error) error {
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastLookup)
 	defer cancel()
