@@ -9,11 +9,14 @@ import (
 	"github.com/posnet/posnet/node/terminal"
 )
 
-// A name counts as cancelled as soon as one of its tickets is. Whatever reports that also names the tickets that are
-// still open, because the chain would accept a transaction with them.
+// A payment's name (its idempotency key) has a ticket: the nonce that is derived from it. The name's aliases, which are
+// other names for the same payment, each have their own. The name is reported as cancelled as soon as a cancellation has
+// used one of these tickets. But the chain would still accept a payment with any that is open, that is, not used by a
+// block. So each report of a cancellation also lists the open tickets.
 
-// OpenTickets returns those of a cancelled name and its aliases whose tickets no block has used. It passes a warning to
-// warn, which may be nil, for each of them, for one that is paid, and if the nodes do not answer.
+// OpenTickets checks a cancelled name and its aliases, and returns the names among them whose tickets no block has used.
+// It calls warn, which may be nil, for each such name, for each that was paid in spite of the cancellation, and if the
+// nodes do not answer.
 func (e *Engine) OpenTickets(ctx context.Context, account chain.Address, name string, warn func(string)) []string {
 	return e.newCall(Order{Terms: Terms{Warn: warn}}).warnOfOpenTickets(ctx, account, name)
 }
@@ -34,7 +37,8 @@ func (c *call) warnOfOpenTickets(ctx context.Context, account chain.Address, nam
 	return rest.open
 }
 
-// addOpenTickets completes the report of a name, which may be nil, if that says "cancelled".
+// addOpenTickets fills in sent.OpenTickets and warns of them, if sent reports a cancelled ticket and does not list any
+// yet. sent may be nil.
 func (c *call) addOpenTickets(ctx context.Context, sent *Sent, name string) {
 	isCancelled := sent != nil && sent.Status == string(settlement.Cancelled) && chain.IsTicket(sent.Nonce)
 	if isCancelled && sent.OpenTickets == nil {
@@ -42,8 +46,11 @@ func (c *call) addOpenTickets(ctx context.Context, sent *Sent, name string) {
 	}
 }
 
-// namesToCancel returns a name and its aliases. If NAME is cancelled too, NAME#1 counts as a part of that cancellation,
-// which does not need NAME#1#1.
+// namesToCancel returns the names whose tickets the cancellation of a name must use up: the name and its aliases.
+//
+// NAME#1, the first deal of the payroll NAME, is a special case, because its aliases are NAME and NAME#1#1. If a
+// cancellation has used the ticket of NAME or is about to, then NAME#1 is cancelled only as an alias of NAME. The result
+// is then that for NAME, which does not include NAME#1#1.
 func (c *call) namesToCancel(ctx context.Context, sender *api.Account, name string) []string {
 	if payroll, index, isDeal := settlement.PayrollOf(name); isDeal && index == 0 {
 		if s, err := c.ticketStatus(ctx, sender, payroll); err == nil && s.isCancellation() {
@@ -76,7 +83,9 @@ func (c *call) uncancelled(ctx context.Context, account chain.Address, name stri
 			rest.open = append(rest.open, other)
 		case s.ticketState() == NamePaid:
 			rest.paid = append(rest.paid, other)
-		default: // if its block is pruned, the caller's file may have shown the cancellation
+		default:
+			// A cancellation has used the ticket, or a transaction whose block is pruned. The latter counts as a
+			// cancellation too, because the caller may have recognised its ID from an approval file.
 			isCancelled = true
 		}
 	}

@@ -11,8 +11,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Quote returns the fee of an order whose transaction is complete. from is its sender. It fails if the order is to be
-// sent, and its signer does not suffice.
+// Quote returns the fee that an order would pay. order.Tx must be filled in, because the fee depends on its content, and
+// from is the sender's account. For a proposal, the fee covers the most approvals that it can need. Any other order is
+// sent with one signature, so Quote fails if the order has no signer, or one that cannot sign for the account alone.
 func (e *Engine) Quote(ctx context.Context, order Order, from *api.Account) (uint64, error) {
 	c := e.newCall(order)
 	tx := &c.order.Tx
@@ -33,7 +34,8 @@ func (e *Engine) Quote(ctx context.Context, order Order, from *api.Account) (uin
 	return c.feeOf(from, settlement.WeightFor(tx, order.Signer.Key))
 }
 
-// feeOf is the order's fee, or else the least that the network accepts for a transaction of a weight.
+// feeOf returns the fee that the order specifies, or else the network's minimum fee times weight. The weight of a
+// transaction is the number of its payments, at least 1, plus the number of its approvals.
 func (c *call) feeOf(account *api.Account, weight uint64) (uint64, error) {
 	if c.order.Fee == "" {
 		return client.Fee(account, c.engine.genesisFee) * weight, nil
@@ -60,8 +62,10 @@ func (c *call) maxWeight(ctx context.Context, tx *chain.Tx) (uint64, error) {
 	return tx.Weight(agreement.MostApprovals()), nil
 }
 
-// replacement returns a stored transaction with the order's fee or the network's minimum, or nil if that is not higher.
-// The nonce and the expiry stay, so at most one of the two becomes final. It fails if the account cannot afford the fee.
+// replacement returns a copy of the stored transaction old with a higher fee, or nil if [call.feeOf] is not above the old
+// fee. If the order specifies a fee, the copy has exactly that. Otherwise it has the network's minimum, or more if that
+// is needed to replace old in a pool. The nonce and the expiry stay, so at most one of the two becomes final. It fails if
+// the account cannot afford the copy.
 func (c *call) replacement(account *api.Account, old *chain.Tx, label string) (*chain.Tx, error) {
 	fee, err := c.feeOf(account, settlement.WeightFor(old, c.order.Signer.Key))
 	if err != nil || fee <= old.Fee {

@@ -11,8 +11,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// checkLost asks the chain about a transaction that a loss may have undone, and sets its status and remedy. It returns
-// false if the chain or a pool has the transaction, or has cancelled it.
+// checkLost asks the chain whether a loss has undone a transaction, and if so sets l.Status and l.Remedy. A loss is a
+// range of final blocks that a recovery of the chain has discarded. isLost is false if there is nothing to repeat or to
+// report, as when a block or a node's pool has the transaction, or a cancellation of it.
 func (c *call) checkLost(ctx context.Context, l *Lost) (isLost bool, err error) {
 	sender, err := c.nodes.Account(ctx, l.Tx.From, false)
 	if err != nil {
@@ -60,7 +61,10 @@ func (c *call) checkLostNonce(ctx context.Context, l *Lost) (isLost bool, _ erro
 		l.Status = LostUnknown
 	case found.state != NameLost:
 		return false, nil
-	case l.Cancellation && found.rivalHeight > 0: // the archive has it, without the payment that it has cancelled
+	case l.Cancellation && found.rivalHeight > 0:
+		// The cancellation is known only from the archive (the backup of the lost blocks), which does not show the payment
+		// that it cancelled. Another transaction has now used the nonce. A cancellation has the expiry of its payment, so
+		// that transaction counts as the cancelled payment only if the expiries match.
 		l.Status = LostOvertaken
 		return settlement.SameExpiry(l.Tx, found.rival), nil
 	case l.entry.State == settlement.Superseded:
@@ -101,7 +105,7 @@ func (c *call) checkLostTicket(ctx context.Context, sender *api.Account, l *Lost
 	}
 	alias := s.takenAlias()
 	if alias != nil && (alias.isOnChain() || alias.record != nil && isCancelled(alias.record)) {
-		return false, nil // the alias decides the name
+		return false, nil // the payment was sent or cancelled under an alias, so it must not be repeated under this name
 	}
 	if l.record.State == settlement.Superseded {
 		l.Status = LostSuperseded
@@ -109,7 +113,10 @@ func (c *call) checkLostTicket(ctx context.Context, sender *api.Account, l *Lost
 	return true, nil
 }
 
-// checkUse reports whether a transaction is lost although its ticket is used, and sets its status.
+// checkUse is the part of checkLostTicket for a ticket that a block of the present chain has used. The transaction is not
+// lost if that block precedes the loss, if the ticket was used for the same effect or for a cancellation, or if the
+// outbox already has it as superseded. Otherwise something else has its ticket, or no node shows what has: checkUse then
+// sets l.Status and l.UsedBy, and returns true.
 func (l *Lost) checkUse(used *api.UsedBy) (isLost bool) {
 	_, state, _ := settlement.JudgeUse(used, doesSameAs(l.Tx), l.Tx)
 	isKept := used.Height < l.Loss.FirstHeight
@@ -145,8 +152,12 @@ func (c *call) statusOfUnused(ctx context.Context, sender *api.Account, l *Lost)
 	return LostValid, nil
 }
 
-// isLostAsset reports whether the issue of an asset is lost. If the recovery has skipped too few blocks, another asset
-// can have its number.
+// isLostAsset reports whether the loss of l has also undone the transaction that issued an asset.
+//
+// An asset's number is the height and position of its issue. A recovery puts empty blocks in place of the lost ones, but
+// if it makes too few, a new asset can get the number of a lost one. So finding the number on the chain is no proof, and
+// a node is asked only if the heights do not decide: the block at the first lost height may have been kept, and if the
+// height of l is not known, the asset may have been issued after the recovery.
 func (c *call) isLostAsset(ctx context.Context, asset chain.AssetID, l *Lost) (bool, error) {
 	switch {
 	case asset == chain.POS || asset.Height() < l.Loss.FirstHeight:

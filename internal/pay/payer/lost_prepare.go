@@ -27,7 +27,8 @@ func (c *call) prepareLost(ctx context.Context, l *Lost) (resender, error) {
 		return nil, err
 	}
 	c.readLosses(ctx)
-	suffices, err := c.stillSuffices(ctx, sender, l) // a change of keys may have been repeated since it was listed
+	// Check the signatures again: a lost change of the account's keys may have been sent again since FindLost listed l.
+	suffices, err := c.stillSuffices(ctx, sender, l)
 	if err != nil {
 		return nil, err
 	}
@@ -51,8 +52,10 @@ func (c *call) prepareLost(ctx context.Context, l *Lost) (resender, error) {
 	return c.prepareLostNonce(ctx, sender, l, suffices)
 }
 
-// checkSigner fails unless a signer, which may be nil, may sign the transaction again. Anyone who writes to the archive can
-// add a transaction with a foreign approval, so the key signs again only what it has signed before.
+// checkSigner fails unless a signer, which may be nil, may sign the lost transaction again. It needs a key for the
+// sender. If the transaction is known only from the archive (the backup of the lost blocks), that key must also be among
+// its signers. Otherwise anyone who can write to the archive could add a transaction of this account, approved with a key
+// of their own, and have it signed here.
 func (l *Lost) checkSigner(by *Signer) error {
 	switch {
 	case !by.HasKey() || by.Account != l.Tx.From:
@@ -72,7 +75,8 @@ func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (r
 
 	signed := l.signed
 	if l.Cancellation {
-		if t.status.isCancellation() && t.pending() != nil { // as after the repetition of an alias
+		// A cancellation may be pending already, because repeating that of an alias cancels this ticket too.
+		if t.status.isCancellation() && t.pending() != nil {
 			signed = t.pending()
 		} else if !suffices {
 			if signed, err = t.signCancellation(ctx); err != nil {
@@ -106,7 +110,9 @@ func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (r
 	}, nil
 }
 
-// refuseAfterUnpaidDeal keeps the order of a payroll: a deal is sent only when the one before it is paid as it was.
+// refuseAfterUnpaidDeal refuses to repeat a deal of a payroll until the deal before it is final, with the payments that
+// the outbox has stored for it. A payroll is paid as the deals NAME#1, NAME#2 and so on. If another version of the
+// payroll has paid the earlier deal, it may have included rows of this one, which would then be paid twice.
 func (t *ticket) refuseAfterUnpaidDeal(ctx context.Context) error {
 	payroll, index, isDeal := settlement.PayrollOf(t.Name)
 	if !isDeal || index == 0 {
@@ -120,15 +126,18 @@ func (t *ticket) refuseAfterUnpaidDeal(ctx context.Context) error {
 	stored := transactionOf(previous.record)
 	switch {
 	case stored == nil || isPayment(stored) && len(stored.Payments()) < chain.MaxParts:
-		return nil // the name only looks like that of a deal, or another machine has paid the earlier deals
+		// There is nothing to compare if another machine has paid the earlier deals. And only the last deal of a payroll
+		// can have fewer than MaxParts payments, so after a shorter one, this name only looks like that of a deal.
+		return nil
 	case previous.ticketState() == NamePaid && previous.isTakenFor(stored):
 		return nil
 	}
 	return AsRefused(fmt.Errorf("%s must be paid first, and is %s: repeat the payroll's command", previous.name, previous.ticketState()))
 }
 
-// prepareLostNonce stores the transaction first. The entry keeps its state until a node has accepted that, so that it is
-// still listed after a crash or a refusal.
+// prepareLostNonce is [call.prepareLost] for a payment with an ordinary nonce. A transaction that is signed again, or
+// that only the archive has, is stored in the outbox before it is sent. The entry keeps its old state until a node has
+// accepted the transaction, so that [Engine.FindLost] still lists it after a crash or a refusal.
 func (c *call) prepareLostNonce(ctx context.Context, sender *api.Account, l *Lost, suffices bool) (_ resender, err error) {
 	signed := l.signed
 	if !suffices {
@@ -159,7 +168,9 @@ func (c *call) prepareLostNonce(ctx context.Context, sender *api.Account, l *Los
 	return p.settle, nil
 }
 
-// prepareLost reopens the cancellation of a payment. It signs one, unless the stored one suffices.
+// prepareLost is [call.prepareLost] for the lost cancellation of a payment with an ordinary nonce. It puts the entry back
+// into the state Cancelling, in which the cancellation is sent until its outcome is known. It signs a new cancellation
+// unless suffices says that a node would accept the stored one. It retries if the entry has changed meanwhile.
 func (p cancellation) prepareLost(ctx context.Context, suffices bool) (resender, error) {
 	err := errChanged
 	for errors.Is(err, errChanged) {

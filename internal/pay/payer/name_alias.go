@@ -10,10 +10,16 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// An alias means the same payment as a name, but has another ticket. The chain does not connect the two, so every call
-// reads the aliases before it uses a name's own ticket, and continues with one that is taken.
+// A name is a payment's idempotency key, and its ticket is the nonce that is derived from it. An alias is another name
+// for the same payment: NAME#1, the first deal of the payroll NAME, or a spelling of the name that differs only in outer
+// white space or control characters. An alias has another ticket, and the chain does not connect the two, so it would pay
+// both.
+//
+// Every call therefore reads the tickets of the aliases before it uses a name's own. If one is taken, which means that a
+// transaction with it is final or may become final, the call continues with that ticket instead.
 
-// aliases returns [settlement.Aliases], and the other spellings under which the outbox has a ticket.
+// aliases returns the aliases of a name: those that [settlement.Aliases] derives from the name itself, and those that
+// come from its other spellings (see [journal.spellings]) if the outbox has a record of their ticket.
 func (j *journal) aliases(account chain.Address, name string) []string {
 	var stored []string
 	for _, spelling := range j.spellings(name) {
@@ -37,7 +43,8 @@ func (j *journal) aliases(account chain.Address, name string) []string {
 	return all
 }
 
-// askAliases adds the aliases of a name to its status, unless its own ticket decides.
+// askAliases reads the tickets of a name's aliases into s. It skips that if a block or the node's pool has the name's own
+// ticket, because that transaction then determines the outcome.
 func (c *call) askAliases(ctx context.Context, s *NameStatus, name string) error {
 	if name == "" || s.isOnChain() {
 		return nil
@@ -58,8 +65,9 @@ func (c *call) readAliases(ctx context.Context, s *NameStatus, name string) erro
 	return nil
 }
 
-// takenAlias returns the alias that decides in place of the name's own ticket, or nil. A paid one comes first, and
-// then any other that is used.
+// takenAlias returns the alias whose ticket a call must follow instead of the name's own, or nil if none is taken. It
+// prefers an alias that is paid, then one whose ticket a block has used in another way, as for a cancellation, and then
+// any other that is taken, such as a pending one.
 func (s *NameStatus) takenAlias() *NameStatus {
 	isPaid := func(alias *NameStatus) bool { return alias.ticketState() == NamePaid }
 	isUsed := func(alias *NameStatus) bool { return alias.onChain.UsedBy != nil }
@@ -72,8 +80,9 @@ func (s *NameStatus) takenAlias() *NameStatus {
 	return nil
 }
 
-// resolve returns the ticket with which a call must continue: that of a taken alias, or else t.
-// An error carries an outcome.
+// resolve returns the ticket with which a call must continue: that of a taken alias, or else t. It fails with an unknown
+// outcome if a transaction with t's own ticket may still become final, and the alias is not known to do the same. Each of
+// its errors carries an outcome, which says whether the payment may have happened.
 func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
 	if t.inFile == nil && t.status.ticketState() == NameCancelled {
 		return t.resolveCancelled(ctx)
@@ -94,8 +103,9 @@ func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
 	return t.switchTo(ctx, alias.name)
 }
 
-// resolveCancelled is [ticket.resolve] for a name whose own ticket is cancelled. An alias may have been paid before the
-// cancellation has reached it.
+// resolveCancelled is [ticket.resolve] for a name whose own ticket is cancelled. A cancellation uses up the tickets of a
+// name and its aliases one after the other, so a payment under an alias may have become final first. If so, it returns
+// the ticket of that alias, so that the name is reported as paid.
 func (t *ticket) resolveCancelled(ctx context.Context) (*ticket, error) {
 	rest, err := t.call.uncancelled(ctx, t.From, t.paymentName)
 	if err != nil {
@@ -127,7 +137,8 @@ func (c *call) recordOf(account chain.Address, alias string) outbox.Ticket {
 	return outbox.Ticket{Name: alias, Account: account, From: account, Nonce: nonce}
 }
 
-// isTakenFor reports whether the transaction that has taken a ticket is known to have the effect of tx.
+// isTakenFor reports whether the transaction that has used the ticket, or may be about to, is known to have the same
+// effect as tx.
 func (s *NameStatus) isTakenFor(tx *chain.Tx) bool {
 	taker := s.transaction()
 	return taker != nil && sameEffect(tx, taker)

@@ -8,8 +8,10 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// spellings returns the other names that look like a name, and that the outbox may have: those that it has recorded,
-// and those that release 0.4.0 commonly got from a text file.
+// spellings returns the other spellings under which the outbox may have a name. Spellings of a name differ only in
+// characters that people do not see: see [settlement.VisibleName]. The result has those that [call.noteSpelling] has
+// recorded, and the visible name. Release 0.4.0 recorded none, so it also has the forms that a name commonly gets from a
+// text file: with a carriage return or a space after it, or a byte order mark before it.
 func (j *journal) spellings(name string) []string {
 	visible := settlement.VisibleName(name)
 	if visible == "" || j.box == nil {
@@ -19,7 +21,9 @@ func (j *journal) spellings(name string) []string {
 	return slices.DeleteFunc(all, func(spelling string) bool { return spelling == name })
 }
 
-// storedSpelling returns the spelling under which the outbox has a name with an ordinary nonce, or else the name.
+// storedSpelling returns the spelling of a name that a call must use to find an earlier payment. That is the name itself,
+// unless the outbox has nothing under it, and has a taken payment with an ordinary nonce (the account's sequence number)
+// under another spelling. Spellings with a ticket are found as aliases instead.
 func (j *journal) storedSpelling(account chain.Address, name string) string {
 	if own := j.nameStatus(account, name); own.entry != nil || own.record != nil {
 		return name
@@ -32,7 +36,8 @@ func (j *journal) storedSpelling(account chain.Address, name string) string {
 	return name
 }
 
-// noteSpelling records a name that has characters which people do not see, and warns of them.
+// noteSpelling warns if a name has characters that people do not see, and records that spelling in the outbox. A later
+// call with another spelling of the name can then find this payment, instead of paying again.
 func (c *call) noteSpelling(name string) {
 	visible := settlement.VisibleName(name)
 	if visible == name {
@@ -49,7 +54,8 @@ func (c *call) noteSpelling(name string) {
 	}
 }
 
-// warnOfLetterCase points out that the outbox has a new name in lower or upper case, which is another payment.
+// warnOfLetterCase warns if a name is unused in the outbox, but its lower-case or upper-case form is taken. Names are
+// case-sensitive, so the call makes a second payment, which the user may not intend.
 func (c *call) warnOfLetterCase(account chain.Address, name string) {
 	if c.journal.nameStatus(account, name).State() != NameUnused {
 		return

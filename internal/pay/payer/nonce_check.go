@@ -13,7 +13,8 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// finding is what the chain has of an entry.
+// finding is the result of comparing an entry with the chain. An entry is what the outbox stores of a payment with an
+// ordinary nonce, the account's sequence number.
 type finding struct {
 	state  NameState
 	height uint64 // of the block that has paid or cancelled it, if it is known
@@ -23,12 +24,15 @@ type finding struct {
 	rivalHeight uint64
 }
 
-// checkEntry is the one function that compares an entry with the chain, whatever state it has stored. It sends and
-// stores nothing.
+// checkEntry is the one function that compares an entry with the chain. It does so even if the entry is stored as final,
+// because a loss may have undone that: a recovery of the chain can discard final blocks. If any node then reports a loss
+// that the call did not know, the answers may have come from the old chain, so it asks again. It sends and stores
+// nothing.
 func (c *call) checkEntry(ctx context.Context, e *outbox.Entry) (finding, error) {
 	switch {
 	case e.State == settlement.Cancelled && e.Cancellation == "" && e.Height == 0:
-		return finding{state: NameCancelled}, nil // no node has accepted it, or it has expired
+		// It was cancelled without a transaction, because no node had accepted the payment, or it had expired.
+		return finding{state: NameCancelled}, nil
 	case e.State == settlement.Refused || e.State == settlement.Failed:
 		if state, height := finalState(ctx, c.nodes, e); height > 0 && state == settlement.Final {
 			return finding{state: NamePaid, height: height}, nil
@@ -55,7 +59,8 @@ func (c *call) checkEntry(ctx context.Context, e *outbox.Entry) (finding, error)
 	}
 }
 
-// mayHaveLost reports whether a lost block may have had the transaction of an entry.
+// mayHaveLost reports whether a loss may have undone the transaction of an entry. That needs a loss that the entry has
+// not recorded and that can include its block, and a transaction that is not known to have expired before that loss.
 func (c *call) mayHaveLost(ctx context.Context, e *outbox.Entry) bool {
 	_, hasLoss := lossSince(c.losses, e.Losses, e.Height)
 	return hasLoss && !c.expiredBeforeLosses(ctx, lostOfEntry(e))
@@ -69,9 +74,9 @@ func (c *call) checkUnused(ctx context.Context, account *api.Account, e *outbox.
 	case e.Open() && !mayBeUndone && isValid:
 		return finding{state: NamePending}, nil
 	case e.Open() && !mayBeUndone:
-		return finding{state: NameUnknown}, nil // resuming it reports the expiry
+		return finding{state: NameUnknown}, nil // it has expired, which [Engine.Resume] will report
 	case e.State == settlement.Cancelled && e.Height == 0 && !isValid:
-		return finding{state: NameCancelled}, nil // by its expiry
+		return finding{state: NameCancelled}, nil // no block has a cancellation, but the payment has expired
 	case isBehind(account, c.losses, e.Losses, e.Height):
 		return finding{state: NameUnknown}, nil
 	}
@@ -120,7 +125,8 @@ func (c *call) checkUsed(ctx context.Context, e *outbox.Entry) finding {
 	return finding{state: NameLost, rival: by, rivalHeight: user.Height}
 }
 
-// asStored is the finding for a used nonce, if no loss has touched it and the nodes cannot say more.
+// asStored returns the finding that the entry's stored state implies. checkUsed falls back on it if the nonce is used,
+// and the nodes show nothing that contradicts that state.
 func asStored(e *outbox.Entry) finding {
 	switch e.State {
 	case settlement.Final:
@@ -152,8 +158,9 @@ func (c *call) sentPages(ctx context.Context, from chain.Address, lowest uint64)
 	}
 }
 
-// userOfNonce searches the sender's history for the transaction that has used the nonce of an entry. It returns nil if
-// no node shows that, or if the entry's block is pruned and no loss has touched it.
+// userOfNonce searches the sender's history for the transaction that has used the nonce of an entry. It returns nil if no
+// node shows that transaction. It also gives up if the node has pruned the entry's block and no loss can have undone that
+// block, because the stored outcome then still holds.
 func (c *call) userOfNonce(ctx context.Context, e *outbox.Entry) *api.HistoryTx {
 	tx := e.Tx()
 	loss, mayBeUndone := lossSince(c.losses, e.Losses, e.Height)

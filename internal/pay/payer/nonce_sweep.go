@@ -12,15 +12,19 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// A sweep delays a payment, so it has limits. Each call adds one entry at most.
+// A sweep runs before a payment and delays it, so it is limited in time, and in the number of payments that it checks of
+// each kind of nonce. A call adds at most one unfinished payment to the outbox, so the sweeps still keep up.
 const (
 	sweepEntries = 32
 	sweepTime    = 2 * time.Second
 )
 
-// Sweep finishes the payments of earlier calls that did not wait, if the nodes report them as final or, with an ordinary
-// nonce, as cancelled. It sends nothing. Any other outcome stays until 'posnet tx resume' has reported it. The entry of
-// the next order is left to that order.
+// Sweep updates the outbox for earlier calls that sent a payment and did not wait for its outcome. It marks a payment as
+// finished if the nodes report it as final or, with an ordinary nonce, as cancelled. It sends nothing. A payment with any
+// other outcome stays unfinished until 'posnet tx resume' has reported it to the user.
+//
+// next is the order that the caller is about to pay. Sweep skips the payment of that name, which the order handles
+// itself.
 func (e *Engine) Sweep(ctx context.Context, next Order) {
 	ctx, cancel := context.WithTimeout(ctx, sweepTime)
 	defer cancel()
@@ -32,7 +36,7 @@ func (e *Engine) Sweep(ctx context.Context, next Order) {
 }
 
 func (c *call) sweepNonces(ctx context.Context) {
-	unfinished, _ := c.journal.unfinished() // create reports unreadable entries
+	unfinished, _ := c.journal.unfinished() // newPayment.create warns of unreadable entries
 	rand.Shuffle(len(unfinished), func(i, j int) { unfinished[i], unfinished[j] = unfinished[j], unfinished[i] })
 
 	asked := 0

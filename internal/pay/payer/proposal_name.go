@@ -13,11 +13,16 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// maxDeals bounds the search for the deal of a payroll in a file that carries no name. It is a million rows.
+// maxDeals is how many deal names (NAME#1, NAME#2 and so on) nameOfFile tries for an approval file that carries no name.
+// A payroll is paid in deals of 100 rows, so this covers a million rows.
 const maxDeals = 10_000
 
-// nameOfFile returns the name whose ticket a file has, or "": the one that it carries, or else the given name or that
-// of one of its deals. confirmed reports whether the file belongs to the given name.
+// nameOfFile returns the payment name of an approval file, or "" if it is not known. The file's nonce is a ticket, which
+// is a hash of that name, so a candidate can be checked, but the name cannot be computed.
+//
+// A file normally carries its name. If it does not, the candidates are given, which is the name that the user gave, and
+// the deal names of a payroll of that name. confirmed reports whether the result is given or one of its deals, apart from
+// invisible characters.
 func nameOfFile(file *approval.File, given string) (name string, confirmed bool) {
 	if carried := file.VerifiedName(); carried != "" {
 		payroll, _, _ := settlement.PayrollOf(carried)
@@ -40,7 +45,8 @@ func nameOfFile(file *approval.File, given string) (name string, confirmed bool)
 	return "", false
 }
 
-// nameOfWaiting returns the name under which a file with the same ticket waits in the outbox, or "".
+// nameOfWaiting finds the name of an approval file that carries none, as after it was reformatted. It returns the name of
+// the outbox's unfinished record with the file's ticket, or "".
 func (j *journal) nameOfWaiting(file *approval.File) string {
 	if j.box == nil || !file.LacksName() {
 		return ""
@@ -54,8 +60,13 @@ func (j *journal) nameOfWaiting(file *approval.File) string {
 	return ""
 }
 
-// recordOfFile returns the name and account under which the outbox keeps a file. A file of the signer's account is
-// kept under its verified name. For a deal of another account, the order's name only labels the signer's approval.
+// recordOfFile returns the name and account under which the outbox keeps an approval file. confirmed is from
+// [nameOfFile].
+//
+// A file that the signer's account sends is kept under its verified name. If the user gave a name that is not the file's,
+// the file is refused: paying the file would not use that name's ticket, so the name could be paid again. The exception
+// is a change of keys without a name. For that, and for a file that another account sends, such a name is accepted with a
+// warning, and only identifies the signer's approval in this outbox.
 func (c *call) recordOfFile(file *approval.File, label string, confirmed bool) (outbox.Ticket, error) {
 	given, verified := c.order.Name, file.Name
 	record := outbox.Ticket{Name: given, Account: file.Tx.From}
@@ -86,7 +97,8 @@ func orNamed(verified string) string {
 	return ", but " + verified
 }
 
-// warnOfOtherFiles points out the files that compete with a proposal for its name, and a transaction that does.
+// warnOfOtherFiles warns if a pending transaction or another approval file has the proposal's name, but a different
+// effect. Only one of them can happen.
 func (p *Proposal) warnOfOtherFiles() {
 	t, tx := p.ticket, &p.File.Tx
 	if t.onChain.UsedBy != nil || settlement.CancelsTicket(tx) {
@@ -99,8 +111,9 @@ func (p *Proposal) warnOfOtherFiles() {
 	t.warnOfFiles(doesSameAs(tx), tx)
 }
 
-// warnOfFiles points out the files of the ticket's name that can still be sent, and do something else than isFulfilledBy
-// recognises. own is the transaction of the call's file, or nil.
+// warnOfFiles warns of each approval file of the ticket's name or its aliases that can still be sent, and that would do
+// something other than the call intends. isFulfilledBy reports whether a transaction does what the call intends. own is
+// the transaction of the call's own file, or nil.
 func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) {
 	named := t.call.journal.nameStatus(t.From, t.paymentName)
 	named.sender = t.sender
@@ -133,7 +146,7 @@ func (p *Proposal) recordFile() {
 	}
 
 	path, err := filepath.Abs(p.path)
-	if err != nil || strings.Contains(p.path, "://") { // a link to a desk
+	if err != nil || strings.Contains(p.path, "://") { // the URL of a request at an approval desk (the web UI)
 		path = p.path
 	}
 	file := outbox.NewApprovalFile(path, &p.File.Tx)
@@ -146,7 +159,9 @@ func (p *Proposal) recordFile() {
 	}
 }
 
-// recheckAliases fails if an alias was taken since the proposal was opened, as while a person read it.
+// recheckAliases reads the name's aliases again just before signing, and fails if one is taken by now. A person may have
+// spent a long time reading the proposal since it was opened, and the payment may have been sent under an alias
+// meanwhile.
 func (p *Proposal) recheckAliases(ctx context.Context) error {
 	t := p.ticket
 	if t.paymentName == "" {

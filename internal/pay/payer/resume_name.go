@@ -9,8 +9,9 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// resumeName continues a name of an account that has no transaction of its own in the outbox: it was paid elsewhere,
-// waits in a file, or is a payroll.
+// resumeName is [Engine.Resume] for a payment name under which the outbox has no transaction. It asks the chain what has
+// become of the name: another machine may have paid it, an approval file may still be collecting signatures, or it may be
+// a payroll, whose transactions are the deals NAME#1, NAME#2 and so on.
 func resumeName(ctx context.Context, c *call, account chain.Address, name string, wait bool) (*Sent, error) {
 	s, err := c.lookup(ctx, account, name)
 	if err != nil {
@@ -41,7 +42,8 @@ func resumeName(ctx context.Context, c *call, account chain.Address, name string
 	return sent, partlyPaidOr(s, nil)
 }
 
-// resumeLastTicket resumes the ticket that decides a name; for a payroll, that of the last deal that was sent.
+// resumeLastTicket resumes the transaction that has the name's ticket, or the ticket of a taken alias. For a payroll, it
+// resumes the last deal that was sent.
 func (s *NameStatus) resumeLastTicket(ctx context.Context, c *call, wait bool) (*Sent, error) {
 	name := s.name
 	for _, deal := range s.deals {
@@ -120,7 +122,10 @@ func (s *NameStatus) isFinishedPayroll() bool {
 	return wasEnded || s.State() == NamePaid || s.State() == NameCancelled
 }
 
-// resumeFiles reports a name whose files wait for approval, without an error. Files that have expired are reported once.
+// resumeFiles is [Engine.Resume] for a name whose approval files are still collecting signatures. That is no error: it
+// reports the newest file as incomplete. If a transaction was sent for the name meanwhile, and is not lost, it resumes
+// that instead. If all files have expired, it warns, marks the record so that the warning is not repeated, and returns
+// nil, nil.
 func resumeFiles(ctx context.Context, c *call, stored *outbox.Ticket, wait bool) (*Sent, error) {
 	t, err := c.openTicket(ctx, *stored, stored.Name)
 	if err != nil {

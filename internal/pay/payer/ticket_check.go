@@ -6,7 +6,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// lacksRecord reports whether a node calls a ticket unused that the outbox knows as used, or has sent before a loss.
+// lacksRecord reports whether the chain lacks a transaction that the outbox has recorded: the node says that the ticket
+// is unused, although a block has used it or may have (see [wasUsed]). Either the node lags, or a loss has undone that
+// block. It is false if the payment can no longer be sent and has been proposed again in an approval file.
 func (s *NameStatus) lacksRecord() bool {
 	if s.onChain == nil || s.isOnChain() || s.record == nil || s.expiredBeforeLosses {
 		return false
@@ -15,8 +17,9 @@ func (s *NameStatus) lacksRecord() bool {
 	return wasUsed(s.record, s.losses) && !isProposedAgain
 }
 
-// wasUsed reports whether a block has used the ticket of a record, or may have before a loss. A command that did not
-// wait has never seen that block.
+// wasUsed reports whether, according to the outbox's record, a block has used a ticket or may have. A command that sends
+// without waiting never learns whether its transaction became final. So if there has been a loss since, that is, a
+// recovery has discarded final blocks, one of those blocks may have had the transaction.
 func wasUsed(record *outbox.Ticket, losses api.Losses) bool {
 	switch record.State {
 	case settlement.Final, settlement.Cancelled:
@@ -28,14 +31,17 @@ func wasUsed(record *outbox.Ticket, losses api.Losses) bool {
 	return false
 }
 
-// isCancelled reports whether the last word of a record is a cancellation. One that was sent from a file is stored like
-// a payment.
+// isCancelled reports whether a record is in the state Cancelled, or its stored transaction is a cancellation. The state
+// alone does not suffice, because a cancellation that was sent from an approval file is stored with the states of a
+// payment.
 func isCancelled(record *outbox.Ticket) bool {
 	tx := transactionOf(record)
 	return record.State == settlement.Cancelled || tx != nil && settlement.IsCancellation(tx)
 }
 
-// refuseLostCancellation keeps a cancelled name from paying while the chain lacks its cancellation.
+// refuseLostCancellation fails if the outbox has the name as cancelled, but the chain does not have the cancellation, as
+// after a loss. The ticket is then unused again, so the chain would accept the payment that the user has cancelled. Only
+// this check stops it.
 func (t *ticket) refuseLostCancellation() error {
 	mayHaveBeenFinal := wasUsed(&t.Ticket, t.status.losses) && !t.status.expiredBeforeLosses
 	if t.onChain.UsedBy != nil || !isCancelled(&t.Ticket) || !mayHaveBeenFinal {

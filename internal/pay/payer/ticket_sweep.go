@@ -19,11 +19,12 @@ func (c *call) sweepTickets(ctx context.Context) {
 	}
 }
 
-// finishTicketIfKnown finishes a record whose own payment has used its ticket. Any other outcome has to be reported.
+// finishTicketIfKnown marks an outbox record as final if a node reports that the record's own transaction has used its
+// ticket. After any other outcome the record stays unfinished, so that 'posnet tx resume' reports it to the user.
 func (c *call) finishTicketIfKnown(ctx context.Context, record *outbox.Ticket) {
 	tx := transactionOf(record)
 	if settlement.IsCancellation(tx) {
-		return // 'posnet tx resume' exits with 1 for it
+		return // left to 'posnet tx resume', which reports the cancellation with exit code 1
 	}
 	onChain, err := tryingOnce(c.nodes).LookUpTicket(ctx, record.From, record.Nonce)
 	if err != nil || onChain.UsedBy == nil || onChain.UsedBy.Id != tx.ID() {
