@@ -14,14 +14,17 @@ type failover struct {
 	nodes   []*endpoint
 	current atomic.Int64             // index of the node that is asked first
 	height  atomic.Uint64            // the highest height of any answer
-	chain   atomic.Pointer[ownChain] // nil: no node has named its chain yet
+	chain   atomic.Pointer[ownChain] // nil: the client does not know its chain yet
+
+	// A loss is a range of final blocks that a recovery has undone. A node's answers have a mark, the header X-Losses,
+	// which identifies the list of losses that the node knows.
 
 	lossMark atomic.Pointer[shownMark]  // the newest of any answer; nil: no node has sent one
 	losses   atomic.Pointer[api.Losses] // the list that was read last, which may be older than lossMark
 	unmarked atomic.Bool                // a node has answered without a mark, as those up to release 0.5.0 do
 
 	warnedOfBranches atomic.Bool
-	hasFollower      atomic.Bool // a page of entries or events has been read
+	hasFollower      atomic.Bool // the program follows the chain: it has read a page of entries or events
 }
 
 // endpoint is the URL of a node, or of a load balancer in front of several.
@@ -30,11 +33,11 @@ type endpoint struct {
 	user     *url.Userinfo
 	throttle *throttle
 	silence  silence
-	unsynced atomic.Bool // its last answer to a follower said so
+	unsynced atomic.Bool // its last answer to a program that follows the chain had X-Node-Synced: false
 	verified atomic.Bool // it sends no X-Genesis-Hash, and its status has named the right chain
 }
 
-// ownChain is the chain whose answers count.
+// ownChain is the chain whose answers the client accepts. To name the chain is to tell the client its genesis hash.
 type ownChain struct {
 	genesis  chain.Hash
 	fallback bool   // a node other than the first one named it
@@ -46,14 +49,17 @@ type ownChain struct {
 //
 // Without addresses, it takes those of POSNET_NODE or of the connection directory: see [Options].
 //
-// The first node that answers names the chain, unless [Client.Expect] or the connection directory does. Answers of other
-// chains are ignored, and so are answers below a height that the client has seen, or from before a loss that it has seen.
+// The client accepts answers of one chain only: that of [Client.Expect] or of the connection directory, or else that of
+// the first node that answers. It also ignores stale answers: reads below a height that it has seen, and answers of a
+// node that has missed a loss that another node has reported. A loss is a range of final blocks that a recovery has
+// undone.
 func NewFailover(h *http.Client, addresses ...string) (*Client, error) {
 	return Options{HTTP: h}.NewFailover(addresses...)
 }
 
-// TryingOnce returns a client of the same nodes that asks each of them once, and then returns the error. If its field
-// Retrying is set, it retries as a client of [NewFailover] does. Both clients share what they learn.
+// TryingOnce returns a client of the same nodes that asks each of them once, and then returns the error instead of
+// retrying. If [Client.Retrying] is set on the returned client, it does retry, as a client of [NewFailover] does. Both
+// clients share what they learn.
 func (c *Client) TryingOnce() *Client {
 	once := *c
 	once.once = true
@@ -138,7 +144,8 @@ func (f *failover) checkChain(node *endpoint, genesis chain.Hash) error {
 	return nil
 }
 
-// order returns the positions of the nodes for a round. Silent ones come last, unless the chain has yet to be named.
+// order returns the indexes of the nodes in the order in which to try them, beginning with the current one. Nodes that
+// are silent, which means that they have recently failed to answer in time, come last if [failover.hasChoice] allows it.
 func (f *failover) order() []int {
 	var answering, silent []int
 	first := int(f.current.Load())
@@ -153,10 +160,12 @@ func (f *failover) order() []int {
 	return append(answering, silent...)
 }
 
-// hasChoice reports whether any of several nodes may answer. Until the chain is named, the first one names it.
+// hasChoice reports whether the client may pass over a slow node: it has several nodes, and knows its chain. Until then,
+// the first node that answers determines the chain, so the first listed node must get its full timeout.
 func (f *failover) hasChoice() bool { return len(f.nodes) > 1 && f.chain.Load() != nil }
 
-// pass makes the next node that is not silent the first to be asked, if there is one.
+// pass fails over from the node at index: later requests begin with the next node that is not silent. It does nothing if
+// there is no such node, or if the node at index is not the current one.
 func (f *failover) pass(index int) {
 	for step := 1; step < len(f.nodes); step++ {
 		next := (index + step) % len(f.nodes)

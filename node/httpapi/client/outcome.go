@@ -22,23 +22,29 @@ const (
 )
 
 const (
-	// pendingHold is for how long one node may hold a request for a pending transaction. The next request goes to the
-	// next node, since this one may be cut off.
+	// pendingHold is the timeout of one long poll for a pending transaction. It is short, and the next poll goes to the
+	// next node, because this node may be cut off from the network and never see the transaction become final.
 	pendingHold = 2 * time.Second
 	// pendingPause is the least time between such requests: some nodes and proxies answer at once.
 	pendingPause = 200 * time.Millisecond
 )
 
-// Put submits a signed transaction and returns its outcome, for which it waits at most for wait, and a minute. It may be
-// repeated, at any node. An error is no outcome: the transaction may have been accepted, unless [NotAccepted] reports
-// otherwise. If a transaction with a ticket is final and its block is pruned, the outcome has UsedBy instead of Transaction.
+// Put submits a signed transaction and returns its outcome. While the transaction is pending, the node delays its answer
+// for up to wait, but at most a minute. Put is idempotent, so it is safe to retry, at any node.
+//
+// An error does not mean that the transaction has failed: a node may have accepted it, unless [NotAccepted] reports
+// otherwise. If a transaction with a ticket is final and its block is pruned, the outcome has UsedBy instead of
+// Transaction.
 func (c *Client) Put(ctx context.Context, raw []byte, wait time.Duration) (*api.Outcome, error) {
 	out, _, err := c.submit(ctx, raw, waitFor(min(wait, time.Minute)))
 	return out, err
 }
 
-// PutNew is [Client.Put], without waiting, for a transaction that has never been sent. earlier is the transaction that
-// had its nonce before any node saw it, and so was not sent in its place; it is zero if none is known.
+// PutNew is [Client.Put], without waiting, for a transaction that has never been sent.
+//
+// If the first request that can have delivered it finds that another transaction has already used its nonce, earlier is
+// the ID of that transaction. Otherwise it is zero. That transaction had the nonce before any node saw raw, so it was not
+// sent as a replacement of raw. This helps a caller to tell two equal payments apart.
 func (c *Client) PutNew(ctx context.Context, raw []byte) (out *api.Outcome, earlier chain.Hash, err error) {
 	return c.submit(ctx, raw, nil)
 }
@@ -75,7 +81,8 @@ func (c *Client) submit(ctx context.Context, raw []byte, query url.Values) (_ *a
 	return out, earlier, err
 }
 
-// isUnexplained reports whether an outcome lacks the transaction that has replaced it, which another node may have.
+// isUnexplained reports whether an outcome says that another transaction has used the nonce, but does not include that
+// transaction. The node may have pruned it, and another node may still have it.
 func isUnexplained(o *api.Outcome) bool {
 	hasTicketUser := o.UsedBy != nil && o.UsedBy.Transaction != nil
 	return o.Status == api.OutcomeReplaced && o.By == nil && !hasTicketUser
@@ -115,8 +122,8 @@ func mayHavePassedOn(err error) bool {
 	return ok && strange.code != http.StatusMethodNotAllowed && strange.code != http.StatusNotImplemented
 }
 
-// plausible reports whether an answer is the outcome of a transaction. Anything else must not count as a payment that
-// did not happen.
+// plausible reports whether an answer is a consistent outcome of tx. A malformed answer, or one about another
+// transaction, must become an error: a caller that read it as expired or replaced might pay again.
 func plausible(o *api.Outcome, tx *chain.Tx) bool {
 	id := tx.ID()
 	if o.Id != id {
@@ -161,7 +168,7 @@ func (c *Client) postInstead(ctx context.Context, raw []byte, id chain.Hash) (*a
 	case err == nil || refused == nil: // another node behind the same address may not have received it yet
 		pending := &api.Outcome{Id: id, Status: api.OutcomePending}
 		if c.visit != nil {
-			pending.Height = c.visit.minHeight // the node's is unknown
+			pending.Height = c.visit.minHeight // the node's height is unknown, so use the highest that the client has seen
 		}
 		return pending, nil
 	case usedBefore[Code(refused)]: // perhaps by this very transaction, which the node does not find
@@ -175,8 +182,8 @@ var usedBefore = map[string]bool{
 	string(chain.RefusedDuplicate): true, string(chain.RefusedNonceUsed): true, string(chain.RefusedExpired): true,
 }
 
-// Poll is [Client.Put] for a transaction that is pending. It waits for about two seconds at one node, and less before
-// the deadline of ctx.
+// Poll is [Client.Put] for a transaction that is pending. It waits for about two seconds at one node, or for half of the
+// time until the deadline of ctx if that is shorter.
 func (c *Client) Poll(ctx context.Context, raw []byte) (*api.Outcome, error) {
 	began := time.Now()
 	out, err := c.Put(ctx, raw, holdWithin(ctx, pendingHold))
@@ -227,9 +234,9 @@ func (c *Client) Settle(ctx context.Context, raw []byte) (*api.Outcome, error) {
 	}
 }
 
-// WaitFinal returns the transaction once it is final. It asks again until ctx ends, so it outlasts the API's longest
-// wait and passing refusals. It also waits for a transaction that the node has not seen yet, and for a node that has
-// answered before and is down.
+// WaitFinal returns the transaction once it is final. It polls until ctx ends, so it can wait longer than the API allows
+// for one request, and it retries after temporary errors such as a rate limit. It also waits for a transaction that the
+// node has not seen yet, and for a node that has answered before and is down.
 func (c *Client) WaitFinal(ctx context.Context, id chain.Hash) (*api.Transaction, error) {
 	hold := LongPoll
 	if c.failover != nil {

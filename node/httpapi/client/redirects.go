@@ -10,8 +10,9 @@ import (
 	"github.com/posnet/posnet/internal/connection"
 )
 
-// keepingMethod returns a copy of h that refuses a redirect which would turn a submission into a read. That read could
-// wait for a transaction that was never sent. The copy also sends no credentials from https to http.
+// keepingMethod returns a copy of h that refuses a redirect which changes the HTTP method. After a 301, 302 or 303,
+// net/http repeats a PUT or POST as a GET without the body. A submission would so become a read, which could wait for a
+// transaction that was never sent. The copy also drops the credentials at a redirect from https to http.
 func keepingMethod(h *http.Client) *http.Client {
 	guarded := *h
 	guarded.CheckRedirect = func(next *http.Request, via []*http.Request) error {

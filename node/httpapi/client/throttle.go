@@ -12,12 +12,14 @@ import (
 )
 
 const (
-	// The most requests that one node gets at once, of those that it answers at once and of submissions that wait. They
-	// are counted apart, so that a halted chain does not delay reads.
+	// The limits on concurrent requests to one address. A prompt request is one that the node answers immediately. A
+	// waiting request is a submission that the node holds until its transaction is final. They are counted separately, so
+	// that submissions that pile up on a halted chain do not delay reads.
 	maxPromptRequests  = 64
 	maxWaitingRequests = 128
 
-	// For how long an address that is overloaded gets no request: without Retry-After, and at most.
+	// An overloaded address gets no request for the time of its Retry-After header, but for at least defaultBackoff,
+	// which also applies without that header, and for at most longestBackoff.
 	defaultBackoff = 250 * time.Millisecond
 	longestBackoff = time.Minute
 )
@@ -37,7 +39,9 @@ func newThrottle() *throttle {
 	return &throttle{prompt: make(chan struct{}, maxPromptRequests), waiting: make(chan struct{}, maxWaitingRequests)}
 }
 
-// acquire waits for a free slot, at most for patience. A read that waits for news needs none: it may last for months.
+// acquire takes a slot for a request, and fails with errNoSlot if none becomes free within patience or before ctx ends.
+// waits means that the node may hold the request, and submits that it sends a transaction. A long-polling read needs no
+// slot, because a program that follows the chain repeats it without end, and would occupy the slot permanently.
 func (t *throttle) acquire(ctx context.Context, waits, submits bool, patience time.Duration) (release func(), err error) {
 	if waits && !submits {
 		return func() {}, nil
@@ -63,8 +67,9 @@ func (t *throttle) acquire(ctx context.Context, waits, submits bool, patience ti
 	return nil, errNoSlot
 }
 
-// note begins a backoff after a 429, or a proxy's 503. A node's own 503 concerns one request, or one node of several
-// behind the address.
+// note begins a backoff for the address if err is a 429 (a rate limit), or a 503 from a proxy. fromNode means that the
+// response came from a node. A node's own 503 begins none: it concerns only one request, or only one of several nodes
+// behind a load balancer.
 func (t *throttle) note(err error, fromNode bool) {
 	status, delay := statusOf(err)
 	isOverloaded := status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable && !fromNode

@@ -14,7 +14,8 @@ import (
 // maxRecordBytes is more than any record of the state that a proof shows.
 const maxRecordBytes = 1024
 
-// VerifyKeys checks the proofs of an account, as [Verifier.VerifyAccount] does, and returns the keys that speak for it.
+// VerifyKeys checks the proofs of an account, as [Verifier.VerifyAccount] does, and returns the keys that may sign for
+// it.
 func (v *Verifier) VerifyKeys(set *stake.Set, a *api.Account) (*api.Keys, error) {
 	account, err := v.VerifyAccount(set, a)
 	if err != nil {
@@ -35,8 +36,8 @@ func (v *Verifier) VerifyKeys(set *stake.Set, a *api.Account) (*api.Keys, error)
 	return api.KeysOf(keys, account.Serial), nil
 }
 
-// VerifyAsset checks that an answer describes the asset in the state of a block that the set made final. set must be
-// that of the proof's height. The proof does not cover Outstanding.
+// VerifyAsset checks that an answer describes the asset as it is in the state of a final block. set must be the validator
+// set at the proof's height, which has signed that block. The proof does not cover Outstanding.
 func (v *Verifier) VerifyAsset(set *stake.Set, a *api.Asset) error {
 	name := chain.AssetName{Name: a.Name, ID: chain.AssetID(a.Number)}
 	var record ledger.Asset
@@ -56,8 +57,10 @@ func (v *Verifier) VerifyAsset(set *stake.Set, a *api.Asset) error {
 	return nil
 }
 
-// VerifyTicket checks that a ticket is unused, or used by the id and height of the answer, in the state of a block that
-// the set made final. set must be that of the proof's height. [VerifyTransaction] checks the transaction itself.
+// VerifyTicket checks a node's answer about a ticket, the nonce that is derived from a payment's name. The state of a
+// final block must show what the answer says: that the ticket is unused, or that the transaction with the given ID used
+// it at the given height. set must be the validator set at the proof's height. [VerifyTransaction] checks the transaction
+// itself.
 func (v *Verifier) VerifyTicket(set *stake.Set, t *api.Ticket) error {
 	var record ledger.Ticket
 	found, err := v.verifyRecord(set, t.Proof, ledger.TicketKey(t.Account, t.Ticket), &record)
@@ -74,8 +77,9 @@ func (v *Verifier) VerifyTicket(set *stake.Set, t *api.Ticket) error {
 	return nil
 }
 
-// VerifyHolding checks the proofs of an account's Holding, and returns what they show of the asset with a full name, which
-// is what to use. set must be that of the height of the account's proof.
+// VerifyHolding checks the proofs of a.Holding for the asset with a full name, such as EURB.812.3, and returns the
+// holding that they prove. Use the result, because the values in a.Holding are only the node's claim. set must be the
+// validator set at the height of the account's proof.
 func (v *Verifier) VerifyHolding(set *stake.Set, a *api.Account, asset string) (*api.Holding, error) {
 	name, err := chain.ParseAssetName(asset)
 	if err != nil {
