@@ -10,7 +10,12 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// namedTicket is what the nodes show of the ticket of a name.
+// namedTicket is the state of a name's ticket, as the nodes report it.
+//
+// A name is the idempotency key of a payment. Its ticket is the nonce that is derived from it, which the chain lets an
+// account use only once. An alias is another name for the same payment, such as NAME#1 for NAME: see
+// [settlement.Aliases]. An alias has a different ticket, and the chain does not connect the two, so the client checks
+// the aliases before it uses a name's own ticket.
 type namedTicket struct {
 	name string
 	*api.Ticket
@@ -19,7 +24,8 @@ type namedTicket struct {
 // isTaken reports whether a ticket is used or pending.
 func isTaken(ticket *api.Ticket) bool { return ticket.UsedBy != nil || ticket.Pending != nil }
 
-// readTicket needs protocol version 3.
+// readTicket returns the state of a name's ticket. The caller must have checked that the chain has protocol version 3,
+// which introduced tickets.
 func (n *Network) readTicket(ctx context.Context, account chain.Address, name string, shown shownTickets) (*namedTicket, error) {
 	number, err := chain.TicketFor(n.genesis, name)
 	if err != nil {
@@ -33,7 +39,11 @@ func (n *Network) readTicket(ctx context.Context, account chain.Address, name st
 	return &namedTicket{name, ticket}, nil
 }
 
-// ticketRecord reads a ticket unless it is shown, and does so again if it is used in a block that may be lost.
+// ticketRecord returns the state of a ticket: from shown, the result of an earlier batch read, or else from a node.
+//
+// A recovery of the chain can undo final blocks, which is called a loss. If the node reports the ticket as used, and the
+// client has learned of a loss since the request began, the answer may come from the old chain. ticketRecord then
+// retries the request.
 func (n *Network) ticketRecord(ctx context.Context, account chain.Address, number uint64, shown shownTickets) (*api.Ticket, error) {
 	if ticket := shown.tickets[number]; ticket != nil {
 		return ticket, nil
@@ -48,8 +58,9 @@ func (n *Network) ticketRecord(ctx context.Context, account chain.Address, numbe
 	}
 }
 
-// decidingAlias returns the first alias of a name that is used, else the first that is pending, else nil. It decides
-// only while the name's own ticket is not taken.
+// decidingAlias returns the alias whose ticket determines the result for a name: the first that is used, else the first
+// that is pending, else nil. Call it only if the name's own ticket is neither used nor pending, because that ticket
+// takes precedence.
 func (n *Network) decidingAlias(ctx context.Context, account chain.Address, name string, shown shownTickets) (*namedTicket, error) {
 	var pending *namedTicket
 	for _, alias := range settlement.Aliases(name) {
@@ -75,8 +86,9 @@ func (n *Network) decidingTicket(ctx context.Context, account chain.Address, nam
 	return n.decidingAlias(ctx, account, name, shownTickets{})
 }
 
-// leavesOpen reports whether the ticket of an alias is only cancelled, which is no reason to refuse the file of another
-// cancellation, want: the chain would still accept a payment with that file's ticket.
+// leavesOpen reports whether an approval file with the transaction want may proceed although t, the ticket of an alias,
+// is taken. That is so if want is a cancellation and t was cancelled too. The file is still needed, because the chain
+// would accept a payment with the file's own ticket.
 func (t *namedTicket) leavesOpen(want *chain.Tx) bool {
 	return settlement.CancelsTicket(want) && t.state().Status == StatusCancelled
 }
@@ -91,30 +103,33 @@ func (t *namedTicket) pendingError() error {
 	return unknown(t.explain(fmt.Errorf("transaction %s is pending with that ticket", t.Pending.Id)))
 }
 
-// followAlias lets an alias decide in place of the call's own ticket. It returns neither a receipt nor an error if the
-// call must read the tickets again.
+// followAlias handles a call whose own ticket is free, while the ticket of an alias is used or pending. The alias is the
+// same payment, so the call must not pay with its own ticket. followAlias returns the result of the call, or neither a
+// receipt nor an error if the call must read the tickets again.
 func (c *ticketCall) followAlias(ctx context.Context, alias *namedTicket) (*Receipt, error) {
 	c.byAlias = true
 	c.aliasName = alias.name
 	switch {
-	case c.key == nil && alias.leavesOpen(&c.want):
+	case c.key == nil && alias.leavesOpen(&c.want): // a cancellation file is sent despite a cancelled alias
 		c.alone = true
 		return nil, nil
 	case alias.UsedBy != nil:
 		return c.judgeAlias(alias)
-	case c.cancels:
+	case c.cancels: // the alias is pending, so its ticket is the one to cancel first
 		c.hold(nil)
 		c.visible = false
 		c.order = c.renamed(alias.name, alias.Ticket.Ticket)
 		return nil, nil
-	case c.isMadeBy(alias.Pending):
+	case c.isMadeBy(alias.Pending): // the same payment is pending under the alias: wait for it
 		c.wasOpen = true
 		return nil, c.await(ctx, alias.Pending)
 	}
 	return nil, alias.pendingError()
 }
 
-// turnToVisibleName makes a cancellation use up the ticket of the visible name, which stops both spellings.
+// turnToVisibleName switches a cancellation to the visible form of its name: the name without control characters, byte
+// order marks and outer white space. That form is an alias of the name as it was given, so clients find the cancellation
+// under either spelling.
 func (c *ticketCall) turnToVisibleName() {
 	c.order = c.net.visibleOrder(c.order)
 	c.visible = false
@@ -122,14 +137,17 @@ func (c *ticketCall) turnToVisibleName() {
 	c.alone = true
 }
 
-// hasVisibleAlias reports whether the visible form of a name is another name.
+// hasVisibleAlias reports whether [settlement.VisibleName] turns a name into a different one that is not empty.
 func hasVisibleAlias(name string) bool {
 	visible := settlement.VisibleName(name)
 	return visible != "" && visible != name
 }
 
-// judgeAlias reports the result of a used alias. The chain does not know aliases, so it would still accept a
-// transaction with the call's own ticket.
+// judgeAlias returns the result of a call for whose name an alias has a used ticket.
+//
+// If the alias was cancelled or used for another payment, the call would normally report that. But the chain does not
+// know aliases, and would still accept a transaction with the call's own ticket. While such a transaction may become
+// final, a call that pays or sends reports an unknown outcome instead.
 func (c *ticketCall) judgeAlias(alias *namedTicket) (*Receipt, error) {
 	receipt, err := judgeUse(&c.want, alias.UsedBy)
 	if err == nil {
@@ -146,10 +164,12 @@ func (c *ticketCall) judgeAlias(alias *namedTicket) (*Receipt, error) {
 
 var errStillValid = errors.New("a transaction with its own ticket can become final until it expires")
 
-// errVisibleName means that the payment is the one that the outbox holds under the visible form of its name.
+// errVisibleName means that the outbox, the caller's store of signed transactions, holds the payment under the visible
+// form of its name. Network.pay then starts over with that name, so that the payment does not get a second nonce.
 var errVisibleName = fmt.Errorf("%w: the outbox holds it under its name without white space", ErrOutcomeUnknown)
 
-// checkVisibleName returns [errVisibleName] if the outbox, which may be nil, holds another spelling of the name.
+// checkVisibleName returns [errVisibleName] if the visible form of the name differs from the name, and the outbox holds
+// a transaction under that form. box may be nil.
 func checkVisibleName(ctx context.Context, box Outbox, name string) error {
 	visible := settlement.VisibleName(name)
 	canBeStored := checkName(visible) == nil

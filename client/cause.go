@@ -8,9 +8,12 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// withoutForeignCause returns err, unless that wraps a cause of the end of ctx which reads as the result of a call. Package
-// errgroup cancels a group of calls with the error of one of them, which says nothing about the others. An unknown outcome
-// stays unknown.
+// withoutForeignCause keeps a call from reporting the result of another call as its own.
+//
+// Package errgroup cancels the context of a group with the error of the first call that fails. The other calls then wrap
+// that error, as [context.Cause], so errors.Is(err, ErrCancelled) could hold for a payment that was only interrupted. If
+// err wraps a cause that looks like such a result, withoutForeignCause returns an error that has the text of err and
+// wraps ctx.Err() instead. An unknown outcome stays unknown. Any other error is returned unchanged.
 func withoutForeignCause(ctx context.Context, err error) error {
 	cause := context.Cause(ctx)
 	readsAsResult := isVerdict(cause) || errors.Is(cause, ErrExpired) || errors.Is(cause, ErrOutcomeUnknown) || client.Code(cause) != ""
@@ -25,7 +28,8 @@ func withoutForeignCause(ctx context.Context, err error) error {
 	return interrupted
 }
 
-// isVerdict reports whether an error says what has become of a name.
+// isVerdict reports whether an error is a definite result for a payment's name (its idempotency key): the name is
+// cancelled, belongs to another payment, or is already paid.
 func isVerdict(err error) bool {
 	return errors.Is(err, ErrCancelled) || errors.Is(err, ErrOtherPayment) || errors.Is(err, ErrPaid)
 }

@@ -27,7 +27,8 @@ var publications = gather.Queue[DirOutbox, newFile, error]{
 	AwaitsWaves: true,
 }
 
-// publish creates a file, unless another writer was first, and returns when that is durable.
+// publish creates a file, and returns once it is durable. If another writer has created the path first, that file stays
+// and publish returns nil, so the caller must read the outbox again to learn which value is stored.
 func (d DirOutbox) publish(ctx context.Context, file newFile) error {
 	turn, err := publications.Join(context.WithoutCancel(ctx), d, file) // the caller must learn whether it is stored
 	if err != nil {
@@ -37,8 +38,9 @@ func (d DirOutbox) publish(ctx context.Context, file newFile) error {
 	return turn.Result
 }
 
-// publishAll returns an error, or nil, for each file. A file gets its path only when its content is durable, so a crash
-// leaves any of them complete, and perhaps temporary files.
+// publishAll creates the files, and returns an error, or nil, for each. It writes and syncs each under a temporary name
+// before it links it to its path. After a crash, each path is therefore either absent or complete. Temporary files may
+// remain.
 func (d DirOutbox) publishAll(files []newFile) []error {
 	err := os.MkdirAll(string(d), 0o777) //nolint:gosec // the umask decides who shares it
 	if err == nil {

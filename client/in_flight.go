@@ -13,13 +13,16 @@ type ticketOf struct {
 	ticket  uint64
 }
 
-// inFlight remembers the tickets with which earlier calls have left a transaction that a node may have accepted. Without
-// an outbox, nothing else keeps a later call from reporting such a payment as refused, or its name as unused.
+// inFlight remembers, for each ticket (the nonce that is derived from a payment's name), transactions that a node may
+// have accepted and whose outcome is not known, as after a timeout. Such a transaction can still become final after its
+// call has returned. If the caller has no outbox that stores it, only this memory keeps a retry from reporting the
+// payment as refused, and a lookup from reporting its name as unused.
 type inFlight struct {
 	mu   sync.Mutex
 	left map[ticketOf]*chain.Tx // of those transactions, the one that expires last
-	// sending has a transaction for each submission that is under way. Only lookups count them, because two calls that
-	// are refused at the same time must not make each other's outcome unknown.
+	// sending has a transaction for each submission that is under way. It makes a lookup report the name as pending.
+	// Calls that pay ignore it: otherwise two concurrent calls that are both refused would each see the other's
+	// submission, and report an unknown outcome.
 	sending map[ticketOf][]*chain.Tx
 }
 
@@ -51,11 +54,11 @@ func (f *inFlight) add(t ticketOf, tx *chain.Tx) {
 		f.left = map[ticketOf]*chain.Tx{}
 	}
 	if earlier := f.left[t]; earlier == nil || earlier.ValidUntil <= tx.ValidUntil {
-		f.left[t] = new(*tx) // that of a file belongs to the caller
+		f.left[t] = new(*tx) // a copy, because tx may be part of the caller's approval file
 	}
 }
 
-// drop forgets the transactions that are valid no longer than validUntil.
+// drop forgets the transaction that calls have left with a ticket, unless it expires later than validUntil.
 func (f *inFlight) drop(t ticketOf, validUntil uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

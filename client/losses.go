@@ -9,9 +9,12 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// Losses asks the nodes which heights recoveries have undone, oldest first. A program that stores results of payments
-// stores this list with them, and repeats its calls from [api.Losses.FirstLostSince] on when it changes. Nodes up to
-// release 0.5.0 list none.
+// Losses asks the nodes for the losses of the chain, oldest first. A loss is a range of heights whose blocks may have
+// been final, and that a recovery of the chain has undone.
+//
+// A program that stores results of payments should store this list with them. When the list changes, the program must
+// repeat each call whose result is at or above the height that [api.Losses.FirstLostSince] returns. Nodes up to release
+// 0.5.0 list no losses.
 func (n *Network) Losses(ctx context.Context) (api.Losses, error) {
 	n.survey.askAll(ctx)
 	status, err := n.RetryingNode().Status(ctx)
@@ -40,7 +43,8 @@ func (e *LossError) Error() string {
 // Unwrap returns the node's error.
 func (e *LossError) Unwrap() error { return e.cause }
 
-// explainLoss returns a [LossError] if a node has named a loss in an error, and otherwise that error.
+// explainLoss converts a node's cursor_ahead error into a [LossError] if its details have the first lost height. It
+// returns any other error unchanged.
 func explainLoss(err error) error {
 	refusal, ok := errors.AsType[*client.Error](err)
 	if !ok || refusal.Code != api.CodeCursorAhead {

@@ -14,18 +14,19 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// payment is one call of Pay with an ordinary nonce: the state machine of docs/client-rules.md, "Pay once".
+// payment is one call of Pay with an ordinary nonce, the account's next number. Only the outbox ties that nonce to the
+// name (the idempotency key), so each transaction is stored before it is sent. See docs/client-rules.md, "Pay once".
 type payment struct {
 	Payment
 	name   string
-	ticket uint64 // of the name; this call never signs with it
+	ticket uint64 // the nonce derived from the name; only used to look for an earlier payment with it
 	from   chain.Address
 	key    signingKey
 	weight uint64 // of its transaction
 	box    Outbox
 	// unstored is a transaction whose write has failed. The outbox may return it and still lose it, so it is not sent.
 	unstored []byte
-	wasOpen  bool // the call has seen that the payment is not final, or may have made it final
+	wasOpen  bool // the call saw the payment unfinished, or may have made it final; the [OnEarlier] hook is not run
 	delay    delay
 
 	net    *Network
@@ -39,14 +40,14 @@ type stored struct {
 	tx  *chain.Tx
 
 	fresh      bool         // this call chose its nonce
-	unaccepted bool         // this call stored it, and no node may have accepted it
-	cameFirst  chain.Hash   // the transaction that had its nonce before any node saw it; zero: none
+	unaccepted bool         // this call stored it, and it is certain that no node has accepted it
+	cameFirst  chain.Hash   // a transaction that had the nonce before any node saw this one; zero: none
 	sent       bool         // a request for it has ended, with outcome or err
 	outcome    *api.Outcome // the last answer
 	err        error
 }
 
-// weight is what the least fee of the transaction is a multiple of.
+// weight is how many times the transaction must pay the network's minimum fee.
 func (s *stored) weight() uint64 { return decoded(s.raw).Weight() }
 
 // decoded reads a transaction that has been signed or verified.
@@ -57,7 +58,7 @@ func decoded(raw []byte) *chain.SignedTx {
 
 // run returns the receipt, or an error that tells the caller what is known.
 func (p *payment) run(ctx context.Context) (*Receipt, error) {
-	var failed *stored // it did not happen and never will
+	var failed *stored // the previous transaction, if it can never become final and must be replaced
 	for {
 		s, err := p.obtain(ctx, failed)
 		if err != nil {
@@ -69,7 +70,7 @@ func (p *payment) run(ctx context.Context) (*Receipt, error) {
 		switch {
 		case err != nil:
 			return nil, err
-		case !s.fresh && p.net.survey.outdates(ctx, seen):
+		case !s.fresh && p.net.survey.outdates(ctx, seen): // a recovery may have undone this outcome: ask again
 			continue
 		case state == settlement.Cancelled:
 			return nil, ErrCancelled
@@ -144,7 +145,9 @@ func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
 		return s, err
 	}
 	if failed != nil && failed.outcome.Status == api.OutcomeExpired && account.Nonce >= failed.tx.Nonce {
-		return &stored{raw: failed.raw, tx: failed.tx}, nil // ask again: an equal payment may have used its nonce since
+		// The expired transaction's nonce is used now, perhaps by an equal payment that was sent in its place. Signing
+		// again could then pay twice, so ask for its outcome again.
+		return &stored{raw: failed.raw, tx: failed.tx}, nil
 	}
 	if otherRoute != nil {
 		return nil, otherRoute
@@ -206,7 +209,8 @@ func (p *payment) fee(account *api.Account) uint64 {
 	return max(p.Fee, client.Fee(account, p.net.minFee)*p.weight)
 }
 
-// nonce chooses the nonce. That of an expired transaction is used again, since later payments wait for it.
+// nonce chooses the nonce of a new transaction. If the failed transaction has left its nonce unused, the new one takes
+// that or a lower free one, because the account's later payments wait until the gap is filled.
 func (p *payment) nonce(account *api.Account, failed *stored) uint64 {
 	p.nonces.release(p)
 	next := p.nonces.next(account.NextNonce)
@@ -270,7 +274,8 @@ func (p *payment) load(ctx context.Context, old *stored) (*stored, error) {
 	return &stored{raw: raw, tx: tx}, nil
 }
 
-// send makes one request for a transaction, and records the answer. Only the first request does not wait.
+// send submits a transaction once, and records the answer in s. The first request for s does not wait. Later ones are
+// long polls, which the node holds for a while if the transaction is pending.
 func (p *payment) send(ctx context.Context, s *stored) {
 	if !s.sent {
 		addToIndex(ctx, p.box, s.tx.ID(), s.raw)
@@ -341,14 +346,16 @@ func (p *payment) settle(ctx context.Context, s *stored) (*stored, settlement.St
 	}
 }
 
-// evidence is what this call knows about the transaction that used the nonce.
+// evidence returns what this call knows about another transaction that has used the nonce of s. If that transaction is
+// an equal payment, the evidence can prove that it is a separate one, and was not sent in place of s.
 func (p *payment) evidence(ctx context.Context, s *stored) settlement.Evidence {
 	by := s.outcome.By
 	if by == nil || s.outcome.Status != api.OutcomeReplaced {
 		return settlement.Evidence{}
 	}
 
-	// The index also has earlier transactions of this name, but only those with the same expiry can use its nonce.
+	// The outbox's index lists by ID the transactions that were sent with this outbox, so one that is listed belongs to
+	// another payment. The exception is this payment with another fee, which has the same expiry.
 	other := !settlement.SameExpiry(s.tx, settlement.TxOf(&by.Tx)) && isIndexed(ctx, p.box, by.Id)
 	return settlement.Evidence{OtherPayment: other, CameFirst: by.Id == s.cameFirst}
 }
@@ -372,8 +379,9 @@ func (p *payment) raiseFee(ctx context.Context, s *stored) (*stored, error) {
 	return raised, nil
 }
 
-// unknown marks an error as one after which the payment may have happened. It hides the code of a node's refusal, which
-// a caller would take for the outcome, and the result of another payment with which the context was cancelled.
+// unknown wraps err in [ErrOutcomeUnknown]: the payment may have happened. Two kinds of error are kept only as text,
+// because a caller would mistake them for this payment's outcome: a node's refusal, and a result such as [ErrCancelled],
+// which another payment may have left as the cause of a shared context.
 func unknown(err error) error {
 	if client.Refused(err) || isVerdict(err) {
 		return fmt.Errorf("%w: %v", ErrOutcomeUnknown, err)

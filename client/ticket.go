@@ -12,16 +12,20 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// ticketCall is one call that pays, sends or cancels with a ticket: the rules of docs/client-rules.md, "Pay once with a ticket".
-// All its transactions have the same ticket, so signing again is always safe. What needs care is the report.
+// ticketCall is one call that pays, sends or cancels with a ticket: the nonce that is derived from the payment's name,
+// its idempotency key. It implements docs/client-rules.md, "Pay once with a ticket".
+//
+// The chain lets an account use a ticket only once, so signing again with the same ticket cannot pay twice. The risk is
+// in the result: a caller that is told "refused" may pay in another way. So while a transaction with the ticket may
+// still become final, a failure is reported as [ErrOutcomeUnknown].
 type ticketCall struct {
 	*order
-	key     *signingKey // nil: held is an approval file's, and cannot be signed again
+	key     *signingKey // nil if the call sends an approval file, whose transaction it cannot sign again
 	box     Outbox      // may be nil
 	cancels bool        // the order is a cancellation, which must outbid a pending payment
-	visible bool        // the cancellation is for the visible form of the name, unless a ticket of the name is taken
+	visible bool        // a cancellation switches to [settlement.VisibleName] if no ticket of the name is taken
 	failed  []byte      // a transaction with an ordinary nonce that box holds, and that can never become final
-	implied bool        // box implies the ticket, and the payment has made no request before this call
+	implied bool        // the ticket is the default of box, and the payment has not read its account before this call
 
 	net  *Network
 	node *client.Client
@@ -32,9 +36,9 @@ type ticketCall struct {
 	refusal error   // the last answer to held, if no node has accepted it
 
 	account *api.Account // the sender, as last read
-	shown   shownTickets // what came with that read
-	byAlias bool         // an alias has decided in place of the name's own ticket
-	alone   bool         // the order has its final name, whose aliases do not count
+	shown   shownTickets // the tickets that a batch read returned together with account
+	byAlias bool         // the call has followed an alias: another name for the same payment, with its own ticket
+	alone   bool         // the call uses only the ticket of the order, and does not read those of its aliases
 	wasOpen bool         // the call has seen that the payment is not final
 	delay   delay
 
@@ -72,8 +76,9 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	return receipt, c.delay.explain(withoutForeignCause(ctx, err))
 }
 
-// settle repeats rounds until one decides. Each reads the ticket's record first, so that no refusal is reported for a
-// payment that another machine has made.
+// settle reads the ticket, signs if necessary and sends, and retries these steps until it has a result or an error. Each
+// round begins with the read, also after a node has refused the transaction: another machine may have made the payment,
+// and the call must then report it as paid.
 func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 	for {
 		if err := c.load(ctx); err != nil {
@@ -116,10 +121,15 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 	}
 }
 
-// readFailure is the error of a call that could not read. Another machine may have used the ticket. But a caller that
-// has not asked for one gets what it would without: a payment that cannot read its account is not sent.
+// readFailure returns the error of a call that could not read the account or the tickets.
+//
+// The outcome is normally unknown, because another machine may have used the ticket. The exception is a call that has a
+// ticket only by the default of its outbox, and has never read the account. Its caller gets the same result as with an
+// ordinary nonce: the payment was not sent, unless the outbox or inFlight has a transaction for it.
 func (c *ticketCall) readFailure(ctx context.Context, cause error) error {
-	if c.holdsOrder() && c.heldMayHappen() { // it may come from the outbox, which a lookup does not read
+	// The held transaction may come from the outbox. Lookup does not read the outbox, so it learns from inFlight that
+	// the name is pending.
+	if c.holdsOrder() && c.heldMayHappen() {
 		c.net.inFlight.add(c.ticket(), c.held.tx)
 	}
 	if !c.implied || c.account != nil {
@@ -134,7 +144,9 @@ func (c *ticketCall) readFailure(ctx context.Context, cause error) error {
 	return c.abandon(ctx, cause)
 }
 
-// readAlone reads the account, and then the tickets: a balance that is too low may be the result of this very payment.
+// readAlone reads the account and the tickets with requests of its own, when the batch read that concurrent calls share
+// is of no use. It reads the tickets last: if the balance is too low because this very payment has just become final,
+// the ticket then shows that.
 func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 	account, err := c.node.Account(ctx, c.want.From, false)
 	if err == nil && c.held == nil && !c.isAffordable(account) {
@@ -147,7 +159,8 @@ func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 	return c.readTickets(ctx, shownTickets{account: account})
 }
 
-// readTickets reads the tickets that count, unless they were shown with the account.
+// readTickets returns the state of the call's ticket. If that is free, it also checks the aliases, unless c.alone is
+// set. It asks a node only for the tickets that are not in shown.
 func (c *ticketCall) readTickets(ctx context.Context, shown shownTickets) (ticketState, error) {
 	account := shown.account
 	c.account = account
@@ -182,7 +195,7 @@ func (c *ticketCall) judge(used *api.UsedBy) (*Receipt, error) {
 
 	want := &c.want
 	if c.holdsOrder() {
-		want = c.held.tx // its ID suffices where the block is pruned
+		want = c.held.tx // if the nodes have pruned the block, the ID of this transaction can still prove the payment
 	}
 	return judgeUse(want, used)
 }
@@ -206,7 +219,9 @@ func (c *ticketCall) holdsOrder() bool {
 	return c.held != nil && settlement.SamePayments(c.held.tx, &c.want)
 }
 
-// send submits the held transaction, and returns the ticket's record if it is used.
+// send submits the held transaction, and returns the transaction that has used the ticket, if there is one. It returns
+// nil, nil if the call must start another round: the transaction is pending, has expired or was refused, or the response
+// was not a valid answer.
 func (c *ticketCall) send(ctx context.Context) (*api.UsedBy, error) {
 	endSending := c.net.inFlight.beginSending(c.ticket(), *c.held.tx)
 	defer endSending()
@@ -249,8 +264,9 @@ func (c *ticketCall) mayBecomeFinal(account *api.Account) bool {
 
 func (c *ticketCall) heldMayHappen() bool { return c.held != nil && !c.held.unaccepted && !c.expired }
 
-// failure is the error of a call that cannot continue. It is a refusal only if no transaction with the ticket is known
-// that may still become final.
+// failure returns the error of a call that cannot continue. A plain error tells the caller that the payment was not
+// made. So if the call knows of a transaction with the ticket that a node may have accepted, failure wraps the cause in
+// [ErrOutcomeUnknown].
 func (c *ticketCall) failure(cause error) error {
 	if c.heldMayHappen() || c.net.inFlight.get(c.ticket()) != 0 {
 		return unknown(cause)
