@@ -15,22 +15,26 @@ import (
 type Target struct {
 	// Label is a name, the ID of a transaction, or the path of a file.
 	Label string
-	// ReadFile is set if a file of that path exists. A payment that the outbox has under the label comes first.
+	// ReadFile reads the approval file whose path is Label; it is nil if there is no such file. If the outbox also has a
+	// payment under the label, that payment is cancelled and the file is not read.
 	ReadFile func() (*approval.File, error)
-	// AnyName cancels the ticket of a name even if no payment is known by it.
+	// AnyName cancels the name's ticket even if neither the outbox nor the nodes know a payment of that name.
 	AnyName bool
-	// OwnOnly skips a payment with an ordinary nonce that another account than the signer's has under the name.
+	// OwnOnly applies if the outbox has the label for another account's payment with an ordinary nonce. Cancel then
+	// looks for a ticket of the signer's account first, instead of selecting that payment.
 	OwnOnly bool
 }
 
-// Subject is the payment of the target, before any node has been asked about it.
+// Subject selects the target's payment, so that an error can be classified before any node has answered. If the target
+// is a ticket and the cancellation is to be sent, another machine may have paid it, so such an error is [Unknown].
 func (t Target) Subject(terms Terms) Subject {
 	hasTicket := t.AnyName || t.ReadFile != nil
 	return Labelled(t.Label).MaybePaidElsewhere(hasTicket && terms.ProposeAs == "")
 }
 
-// Cancel stops a payment by using its nonce for a transfer to its own account. For a name with a ticket, it does the
-// same with the tickets of its aliases.
+// Cancel stops a payment by using up its nonce with a cancellation, normally a transfer to the payment's own sender. The
+// chain executes only one of the two. If the nonce is a ticket, which is derived from the payment's name, Cancel also
+// uses up the tickets of the name's aliases: the other names that mean the same payment.
 func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result {
 	if terms.Signer == nil {
 		return resultOf(nil, AsRefused(ErrNoSigner))
@@ -100,8 +104,9 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 	return nil, t, err
 }
 
-// ticketToCancel returns the ticket of a file or a name, or nil if the label is neither. Without AnyName, a name counts
-// only if it is known: cancelling a misspelt one would succeed, and leave the payment alive.
+// ticketToCancel returns the ticket of a file or a name, or nil if the label is neither. Without AnyName, it also
+// returns nil for a name that neither the outbox nor the nodes know. Every name has a ticket, so the cancellation of a
+// misspelt name would succeed, while the intended payment could still happen.
 func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, error) {
 	label, account := target.Label, f.order.Signer.Account
 	stored := f.journal.nameStatus(account, label).record // readTicket reports a damaged one
@@ -136,7 +141,9 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 	return t, nil
 }
 
-// readTicketToCancel returns the ticket that a name is about to use, which for a payroll is that of its first deal.
+// readTicketToCancel returns the ticket to cancel first for a name: that of an alias if one is in use, and otherwise
+// normally its own. For example, a payroll NAME is paid as the deals NAME#1, NAME#2 and so on, so the ticket that stops
+// it is that of the alias NAME#1.
 func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, name string) (*ticket, error) {
 	t, err := f.readOwnTicket(ctx, account, name)
 	if err != nil {
@@ -146,7 +153,9 @@ func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, n
 	alias, visible := t.status.aliasInUse(), settlement.VisibleName(name)
 	switch {
 	case alias == nil && t.initialState == NameUnused && visible != name && visible != "":
-		return f.readTicket(ctx, account, visible) // that is an alias of every spelling, so it stops them all
+		// The name is unused, and has outer white space or invisible characters. Cancel the name without them: it is an
+		// alias of every such spelling, so a client that pays any of them finds the cancellation.
+		return f.readTicket(ctx, account, visible)
 	case alias == nil:
 		return t, nil
 	case alias.isFullDeal():
@@ -157,7 +166,8 @@ func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, n
 	return t.resolve(ctx)
 }
 
-// isKnown reports whether a ticket is in use, or is that of the next deal of a payroll.
+// isKnown reports whether there is evidence that a ticket belongs to a real payment: its name is in use, or it is a
+// later deal of a payroll (NAME#2 and so on) whose previous deal is paid and has the maximum number of payments.
 func (f finder) isKnown(ctx context.Context, t *ticket) bool {
 	if t.initialState != NameUnused {
 		return true

@@ -17,9 +17,11 @@ import (
 type Config struct {
 	Nodes  *client.Client
 	Outbox Outbox
-	// Timeout is how long callers let a call take. Messages name it; the call's context enforces it.
+	// Timeout is the time limit that callers give a call, through its context. The engine quotes it in error messages,
+	// and applies it itself only to each step of a call that checks many payments, such as [Engine.FindLost].
 	Timeout time.Duration
-	// LastChain is the genesis hash that the first node had last; zero if it is unknown.
+	// LastChain is the genesis hash that the first node of Nodes reported in an earlier run; zero if it is unknown. If
+	// that node is down, it keeps a failover from moving a payment to another chain.
 	LastChain chain.Hash
 	// IssuerOf, if set, returns the issuer of an asset, which the caller may have read already. Calls may be concurrent.
 	IssuerOf func(ctx context.Context, asset chain.AssetID) (chain.Address, error)
@@ -31,19 +33,21 @@ type Config struct {
 type Engine struct {
 	config     Config
 	genesis    chain.Hash
-	genesisFee uint64      // of a transaction, for nodes that do not report the present one
+	genesisFee uint64      // the minimum fee in the genesis, for nodes that do not report the current one
 	box        *outbox.Box // nil if there is no place for an outbox, as in some containers
 	boxErr     error       // why box is nil
-	boxIsNew   bool        // Connect has created the outbox, so no earlier loss concerns it
+	boxIsNew   bool        // Connect has created the outbox, so it has no payment that an earlier recovery has undone
 
-	// validator is the first of the genesis, which stays registered. A cancellation without POS names it.
+	// validator is the first validator of the genesis, which always stays registered. An account whose balance is only
+	// the fee cannot cancel by a transfer to itself, and needs a validator's address for [settlement.WithoutPOS].
 	validator chain.Address
 
 	survey survey
 }
 
-// Connect opens the outbox and identifies the chain. If the first node is down, the stored payments of the subject
-// help to choose the chain.
+// Connect opens the outbox and identifies the chain. subject selects the payments that the caller is going to work on.
+// If the first node is down and [Config.LastChain] is zero, Connect expects the chain for which the outbox has stored
+// those payments.
 func Connect(ctx context.Context, config Config, subject Subject) (*Engine, error) {
 	e := &Engine{config: config}
 	if box, err := config.Outbox.locate(); err == nil {
@@ -85,8 +89,9 @@ func (e *Engine) identifyChain(ctx context.Context, subject Subject) (*chain.Gen
 	return g, nil
 }
 
-// earlierChain is the chain that the first node had last, or else that of the subject's payments. If neither is known,
-// it is the offered one.
+// earlierChain returns the chain to expect when the first node is down, and another node has answered with the genesis
+// hash offered. That is [Config.LastChain], if it is set. Otherwise it is offered, unless the outbox has payments of the
+// subject only on other chains: then it is the chain of the first of them.
 func (e *Engine) earlierChain(offered chain.Hash, subject Subject) chain.Hash {
 	if seen := e.config.LastChain; !seen.IsZero() {
 		return seen

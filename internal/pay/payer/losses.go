@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/node/terminal"
 )
 
-// surveyInterval is for how long the answers of all nodes to [Engine.AskAllNodes] count.
+// surveyInterval is how long [Engine.AskAllNodes] relies on the last answers before it asks the nodes again.
 const surveyInterval = time.Minute
 
 // survey remembers when all nodes were last asked.
@@ -19,9 +19,11 @@ type survey struct {
 	at time.Time
 }
 
-// AskAllNodes lets every node show its losses, at most once a minute. The client then ignores nodes that have missed
-// one. Call it before paying, and before reporting that something was final earlier: such a node may continue the
-// abandoned branch.
+// AskAllNodes asks every node for its status, at most once a minute, so that the client learns of all losses. A loss is
+// a range of blocks that a recovery of the chain has undone. A node that has missed the recovery may still serve or
+// extend the old chain, and the client ignores that node only once another has reported the loss.
+//
+// Call it before paying, and before reporting that a transaction of an earlier call is final.
 func (e *Engine) AskAllNodes(ctx context.Context) {
 	e.survey.mu.Lock()
 	defer e.survey.mu.Unlock()
@@ -30,7 +32,9 @@ func (e *Engine) AskAllNodes(ctx context.Context) {
 	}
 
 	limited := ctx
-	if deadline, ok := ctx.Deadline(); ok { // FindNewest halves the time again, which leaves a payment three quarters
+	// Give FindNewest half of the remaining time. It uses at most half of what it gets, so three quarters remain for the
+	// payment.
+	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
 		limited, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
@@ -49,7 +53,8 @@ func (e *Engine) knownLosses(ctx context.Context) (api.Losses, error) {
 	return e.config.Nodes.Losses(ctx)
 }
 
-// readLosses updates the call's losses. After a failure it keeps the older ones, so an answer is checked once more.
+// readLosses updates c.losses. If the request fails, it keeps the older list. An outcome is then stored with that list,
+// so a later call takes the missing losses for new ones and checks the outcome again.
 func (c *call) readLosses(ctx context.Context) {
 	if losses, err := c.engine.knownLosses(ctx); err == nil {
 		c.losses = losses
@@ -64,15 +69,18 @@ func (c *call) learnsOfLoss(ctx context.Context) bool {
 	return c.losses.Mark() != before
 }
 
-// lossSince returns the loss that may have undone a stored answer. seen are the losses that were stored with the answer,
-// and height is that of its block, or 0 if that is not known. Only the chain can say whether the answer still holds.
+// lossSince returns the loss that may have undone an answer that the outbox has stored. now is the chain's current list
+// of losses, and seen is the list that was stored with the answer. height is that of the answer's block, or 0 if it is
+// not known. If a loss is found, the caller must ask the chain whether the answer still holds.
 func lossSince(now, seen api.Losses, height uint64) (loss api.Loss, found bool) {
 	added := now.Since(seen)
 	if loss, found = added.Covering(height); found {
 		return loss, true
 	}
 
-	// The recovery has skipped too few blocks, or the height is not known.
+	// No new loss has the height in its range, which ends with the empty blocks that its recovery has made. But a
+	// recovery may have made too few to reach the old chain's last block, so any loss that begins at or below the height
+	// counts. If the height is not known, take the loss that begins lowest.
 	for _, candidate := range added {
 		switch {
 		case height == 0 && (!found || candidate.FirstHeight < loss.FirstHeight):
@@ -84,14 +92,17 @@ func lossSince(now, seen api.Losses, height uint64) (loss api.Loss, found bool) 
 	return loss, found
 }
 
-// isBehind reports whether a node may lack a stored block only because it lags, or has missed a recovery.
+// isBehind reports whether the node that returned account has not reached the height of a stored answer, while no new
+// loss affects that height. The node then lags or has missed a recovery, so a transaction that it lacks is not
+// necessarily lost. The other parameters are those of [lossSince].
 func isBehind(account *api.Account, now, seen api.Losses, height uint64) bool {
 	_, mayBeLost := lossSince(now, seen, height)
 	return !mayBeLost && account.Height < height
 }
 
-// lostCancellation is the error of paying a name whose cancellation the chain lacks. contested means that another
-// transaction waits with its nonce.
+// lostCancellation returns the error for an attempt to pay a name that the outbox has as cancelled, while the chain does
+// not have the cancellation, as after a loss. The payment is not sent, and the outcome is [Refused]. It is [Unknown] if
+// contested is set, which means that another transaction is pending with the same nonce.
 func (c *call) lostCancellation(label string, seen api.Losses, height uint64, contested bool) error {
 	cause := "the chain does not have the cancellation"
 	if loss, found := lossSince(c.losses, seen, height); found {

@@ -8,8 +8,11 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// sortLost puts what is urgent first, with the lower nonces that it waits for. Otherwise it keeps the order of the lost
-// blocks, in which a payment may need an earlier one.
+// sortLost sorts transactions that a recovery has undone into the order in which to send them again.
+//
+// Urgent ones, such as cancellations, come first: see [Lost.IsUrgent]. An account's ordinary nonces are executed in
+// sequence, so the lower nonces that an urgent transaction has to wait for come first too. Within each of the two
+// groups, the order is that of the lost blocks, because a payment may depend on an earlier one.
 func sortLost(lost []*Lost) {
 	lastUrgent := map[chain.Address]uint64{}
 	for _, l := range lost {
@@ -28,7 +31,8 @@ func sortLost(lost []*Lost) {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), byHeight, compareNames(a.Name, b.Name))
 	})
 
-	// The outbox does not know every height, so the nonces of an account exchange their places until they ascend.
+	// The outbox does not know every height, so the sort may have put an account's ordinary nonces out of sequence. Keep
+	// the positions that each account has in the list, and fill them with its transactions by ascending nonce.
 	byNonce := map[chain.Address][]*Lost{}
 	compareNonces := func(a, b *Lost) int { return cmp.Compare(a.Tx.Nonce, b.Tx.Nonce) }
 	for _, l := range slices.SortedStableFunc(slices.Values(lost), compareNonces) {

@@ -8,7 +8,8 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// samePayment refuses a name that was given to another payment.
+// samePayment returns an error unless the order o asks for the same payment as e, which the outbox has stored. It keeps
+// a name, the idempotency key, from being reused with other parameters.
 func samePayment(e *outbox.Entry, o *Order) error {
 	tx, old := &o.Tx, e.Tx()
 	if o.Summary != "" && e.Request == o.Summary && old.From == tx.From {
@@ -39,7 +40,8 @@ func sameEffect(a, b *chain.Tx) bool {
 		return settlement.SamePayments(a, b)
 	}
 
-	// The serial is that of the time of signing.
+	// A change of keys has a serial number, which depends on the account's state when it was signed. Ignore it, so that
+	// a retry of the same change still matches.
 	x, errA := a.KeysChange()
 	y, errB := b.KeysChange()
 	sameKeys := string(chain.Encode(&x.Keys)) == string(chain.Encode(&y.Keys))
@@ -51,8 +53,9 @@ func doesSameAs(tx *chain.Tx) func(*chain.Tx) bool {
 	return func(other *chain.Tx) bool { return sameEffect(tx, other) }
 }
 
-// isFulfilledBy reports whether a transaction of the same account does what the order asks for. What the order takes from
-// the state of the chain cannot be compared.
+// isFulfilledBy reports whether a transaction of the same account does what the order asks for. Some orders, such as a
+// transfer of the whole balance, are completed from the state of the chain when they are signed. That state may have
+// changed since, so only their kind, their recipient and the memo of a transfer are compared.
 func (o *Order) isFulfilledBy(tx *chain.Tx) bool {
 	dependsOnState := o.Summary != "" || o.Tx.Kind == chain.TxRegister
 	if !dependsOnState {

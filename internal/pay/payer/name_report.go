@@ -22,21 +22,23 @@ type Report struct {
 	Files []string `json:"files,omitempty"`
 
 	Payroll *PayrollReport `json:"payroll,omitempty"`
-	// Lost is set if the chain lacks a transaction of the name, or a deal of its payroll.
+	// Lost is set if a transaction of the name, or of its payroll, was or may have been final, and the chain no longer
+	// has it, as after a recovery that has undone blocks.
 	Lost *LossReport `json:"lost,omitempty"`
 
-	Tx *chain.Tx `json:"-"` // that of ID, if it is known
+	Tx *chain.Tx `json:"-"` // the transaction whose ID is above; nil if it is not known
 }
 
-// LossReport says what a name has lost.
+// LossReport describes a payment or cancellation that the chain no longer has.
 type LossReport struct {
 	Cancellation bool   `json:"cancellation,omitempty"` // the cancellation is lost, so the payment can happen again
-	Height       uint64 `json:"height,omitempty"`       // that it had, if the outbox knows it
+	Height       uint64 `json:"height,omitempty"`       // of its lost block, if the outbox knows it
 	// FirstLostHeight is 0 if the nodes publish no loss, as those of release 0.5.0.
 	FirstLostHeight uint64 `json:"firstLostHeight,omitempty"`
 }
 
-// PayrollReport says how far a payroll has come.
+// PayrollReport is the progress of a payroll: a list of payments, its rows, that is paid in a sequence of transactions.
+// Each is a deal with several rows, and they have the names NAME#1, NAME#2 and so on.
 type PayrollReport struct {
 	PaidRows int `json:"paidRows"`
 	// Rows and Source are known only to the outbox that has run the payroll.
@@ -106,7 +108,8 @@ func (s *NameStatus) waitingFiles() (paths []string) {
 	return paths
 }
 
-// addTicket names the transaction that has taken a ticket, if there is one.
+// addTicket sets ID, Height and Tx to the transaction that has used the ticket of s, or is about to. If there is none,
+// it changes nothing.
 func (r *Report) addTicket(s *NameStatus) {
 	tx := s.transaction()
 	switch {

@@ -19,7 +19,8 @@ var (
 	errNonceTaken    = errors.New("another command took the nonce while the transaction was signed")
 )
 
-// newPayment is an order that is about to get an ordinary nonce. Once its transaction is stored, it is [tracked].
+// newPayment is an order that is about to get an ordinary nonce: the account's next number, which only the outbox ties
+// to the order's name. Once its transaction is stored there, the payment is a [tracked].
 type newPayment struct{ *call }
 
 func (d newPayment) prepareAndBegin(ctx context.Context) (*tracked, error) {
@@ -109,7 +110,8 @@ func (d newPayment) storeAndSend(ctx context.Context, e *outbox.Entry, inFlight 
 	}
 	defer release()
 
-	// Commands of earlier releases do not lock the account.
+	// Look the name up once more. Commands of earlier releases do not take the account's lock, so one of them may have
+	// stored the name while this call was signing.
 	if p, err := d.findExisting(); p != nil || err != nil {
 		return p, err
 	}
@@ -133,8 +135,9 @@ func (d newPayment) storeAndSend(ctx context.Context, e *outbox.Entry, inFlight 
 	return p, nil
 }
 
-// mergeRaised makes one entry of a payment and of p, if p only raises its fee. Otherwise both would be reported, and
-// paid again, if they fail. The caller holds the lock.
+// mergeRaised handles a caller that has raised a fee by hand: p has no name, and repeats an unfinished payment with the
+// same nonce and expiry. It merges p into that payment's entry. With two entries, a failure would be reported twice, and
+// the user might pay both again. The caller holds the lock.
 func (d newPayment) mergeRaised(p *tracked) {
 	unfinished, _ := d.journal.unfinished() // create has reported unreadable entries
 	for _, original := range unfinished {
@@ -155,8 +158,9 @@ func (d newPayment) mergeRaised(p *tracked) {
 	}
 }
 
-// checkUnique fails if a finished payment has the same transaction as e, which would then count for both. That takes a
-// fixed expiry, and a nonce that was given or came from a node that lags.
+// checkUnique fails if the outbox has a final payment with the very same transaction as e. The nodes would report e as
+// final too, although the money has moved only once. An expiry is normally partly random, so this can happen only if the
+// caller has set the expiry, and the nonce was set too or came from a node that lags.
 func (d newPayment) checkUnique(e *outbox.Entry) error {
 	if d.journal.box == nil || !d.order.Expiry.Given {
 		return nil
@@ -175,8 +179,13 @@ func (d newPayment) checkUnique(e *outbox.Entry) error {
 	return nil
 }
 
-// claimNonce records in e and in the unfinished entries with its nonce that they are rivals: different payments with one
-// nonce. It fails with errNonceTaken if such an entry is not among inFlight, and so was stored while e was signed.
+// claimNonce checks the nonce of e against the unfinished entries of the outbox. inFlight are those that existed before
+// e was signed.
+//
+// If the call chose the nonce, and an entry that is not among inFlight has it too, another command has taken it
+// meanwhile: claimNonce fails with errNonceTaken, and begin retries. If that entry is among inFlight, as a refused
+// payment may be, both entries record each other as rivals: different payments with one nonce. When one becomes final,
+// the other is then known to have failed, even if their contents are equal.
 func (d newPayment) claimNonce(e *outbox.Entry, inFlight []*outbox.Entry) error {
 	unfinished, _ := d.journal.unfinished() // create has reported unreadable entries
 	for _, other := range unfinished {

@@ -11,7 +11,7 @@ import (
 )
 
 // sendFirst sends a stored transaction that no node has accepted, and records the answer. The caller holds the lock of
-// the outbox, so that no other call sends it meanwhile and a refusal is certain.
+// the outbox, so no other call can send the transaction meanwhile. A refusal therefore proves that no node has it.
 func (p *tracked) sendFirst(ctx context.Context) {
 	ctx, cancel := context.WithTimeoutCause(ctx, lockedRequestTimeout, errLockedTimeout)
 	defer cancel()
@@ -40,14 +40,16 @@ func (p *tracked) sendFirst(ctx context.Context) {
 	}
 }
 
-// retryRefused sends a payment that was refused once more, unless it has to be signed again: then it fails.
+// retryRefused retries a payment that the nodes refused earlier, by sending the stored transaction again. If the payment
+// needs a new transaction instead (see isOutdated), it sends nothing and marks the payment as failed. That frees the
+// name, so that [Engine.Pay] can sign again.
 func (p *tracked) retryRefused(ctx context.Context) error {
 	outdated, err := p.isOutdated(ctx)
 	if err != nil {
 		return err
 	}
 	var quorumErr error
-	if !outdated { // a new transaction is checked before it is signed
+	if !outdated { // an outdated transaction is not sent, and its replacement gets its own check
 		quorumErr = p.checkQuorumOfRefused(ctx)
 	}
 
@@ -59,7 +61,8 @@ func (p *tracked) retryRefused(ctx context.Context) error {
 	if !isRefused(p.Entry) {
 		return nil
 	}
-	if quorumErr != nil { // only now: another call may have sent the payment during the check
+	// Report this only now, under the lock: if another call has sent the payment during the check, it is not refused.
+	if quorumErr != nil {
 		return quorumErr
 	}
 
@@ -77,8 +80,9 @@ func (p *tracked) retryRefused(ctx context.Context) error {
 	return nil
 }
 
-// isOutdated reports whether a refused payment needs a new transaction: it could displace another payment that has
-// got its nonce, its fee is not the one that the call asks for, or its amount depends on the balance.
+// isOutdated reports whether a payment that no node has ever accepted must be signed again rather than resent. There are
+// three reasons: it transfers the whole balance, which may have changed; its fee differs from the one that this call
+// would pay; or another payment has been given its nonce since, and resending could displace that one.
 func (p *tracked) isOutdated(ctx context.Context) (bool, error) {
 	if !p.NeverAccepted() {
 		return false, nil
@@ -119,8 +123,10 @@ func (p *tracked) checkQuorumOfRefused(ctx context.Context) error {
 	return nil
 }
 
-// raiseFee signs a payment with the order's fee, or the network's minimum, if that is higher. It reports whether the
-// payment has another transaction afterwards. tooLow means that a node has just refused its fee.
+// raiseFee signs the payment again with the order's fee, or else the network's minimum, if that is higher than its
+// present fee, and stores the result. The nonce stays the same. It returns true if the caller must start its step again:
+// the fee was raised, or another call has changed or cancelled the payment meanwhile. tooLow means that a node has just
+// refused the transaction because of its fee.
 func (p *tracked) raiseFee(ctx context.Context, tooLow bool) bool {
 	tx, ok := p.withHigherFee(ctx, tooLow)
 	if !ok {

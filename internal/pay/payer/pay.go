@@ -8,7 +8,11 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Pay makes an order happen once, or finds that it has happened. A name keeps the kind of nonce that it has.
+// Pay makes an order happen once, or finds that it has happened. The order's name is its idempotency key: a retry with
+// the same name continues the same payment.
+//
+// A payment uses either an ordinary nonce, which the outbox ties to the name, or a ticket, which is derived from the
+// name. A name that is in use keeps its kind of nonce, whatever the order prefers, because two nonces could both pay.
 func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	c := e.newCall(order)
 	if order.Route != PayrollDeal {
@@ -65,5 +69,6 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	return c.result(subject, sent, err)
 }
 
-// maxNonceAttempts is how often a nonce is asked for that is used already: a node that has just started may be behind.
+// maxNonceAttempts limits how often Pay signs a payment whose ordinary nonce turns out to be used by another
+// transaction. Retries are needed because a node that has just started may be behind, and suggest a nonce that is used.
 const maxNonceAttempts = 5

@@ -13,7 +13,8 @@ import (
 // Outcome is what a call has found out about a payment.
 type Outcome string
 
-// After Refused and Failed, the caller may order the payment again. After Unknown, it must keep the name.
+// After Refused and Failed, the caller may order the payment again. After Unknown, it must retry only under the same
+// name, the idempotency key, because another name could pay a second time.
 const (
 	Paid      Outcome = "paid"      // it is final
 	Pending   Outcome = "pending"   // it or its cancellation was accepted, and the call did not wait
@@ -27,14 +28,16 @@ const (
 // Result is the answer to a call.
 type Result struct {
 	Outcome Outcome
-	// Err says why the call did not achieve its purpose, or is nil. For example, Paid is an error for a cancellation.
-	// It carries its outcome also when it is wrapped and passed to [Engine.Classify].
+	// Err says why the call did not achieve its purpose, or is nil. That depends on the call: if a cancellation comes
+	// too late, Outcome is Paid and Err is set. Err carries its outcome, also if it is wrapped and passed to
+	// [Engine.Classify].
 	Err error
 	// Sent is the transaction that the outcome is about; nil if there is none to show.
 	Sent *Sent
 	// Proposal is the answer to [Terms.ProposeAs]. It is not signed yet.
 	Proposal *Proposal
-	// Others cancel the remaining tickets of a name, if a cancellation is proposed. They are not signed yet either.
+	// Others are set if Proposal cancels a name. One proposal uses up one ticket, so there is another for each remaining
+	// ticket of the name and its aliases. They are not signed yet either.
 	Others []*Proposal
 	// HasVersion3 means that the call has seen that the chain has protocol version 3.
 	HasVersion3 bool
@@ -42,7 +45,8 @@ type Result struct {
 	reusable *tracked // the payment that ReleaseName removes; nil unless the order is reusable
 }
 
-// ReleaseName lets the name of a paid order pay again, if it is [Order.Reusable] and has an ordinary nonce.
+// ReleaseName removes a paid order from the outbox, so that the next order with its name is a new payment. It does
+// nothing unless the order is [Order.Reusable] and has an ordinary nonce.
 func (r Result) ReleaseName() {
 	if r.Outcome == Paid && r.reusable != nil {
 		r.reusable.removeOrWarn()
@@ -138,7 +142,8 @@ func AsUnknown(err error) error {
 	return &outcomeError{err, Unknown}
 }
 
-// AsRefused marks an error as a refusal, whatever the outbox holds.
+// AsRefused marks an error as a refusal. [Engine.Classify] keeps that mark, even if the outbox has a payment that may
+// have happened.
 func AsRefused(err error) error { return &outcomeError{err, Refused} }
 
 // AsFailed marks the error of a payment whose transaction can never become final.

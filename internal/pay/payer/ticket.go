@@ -11,14 +11,15 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// ticket is what is known of one ticket of an account.
+// ticket is what one call knows of one ticket of an account, from the outbox and from the nodes. A ticket is a nonce
+// that is derived from a payment's name, its idempotency key. The chain lets the account use it only once.
 type ticket struct {
 	// Ticket is the record as it is stored, or will be. A record without a name is never stored.
 	outbox.Ticket
 	call *call
 
-	// paymentName is the name from which the ticket is derived; "" if that is not known. It differs from the record's
-	// Name if that only labels an approval of another account's transaction.
+	// paymentName is the name from which the ticket is derived; "" if that is not known. It can differ from the record's
+	// Name: an account that approves another account's transaction may record it under a name of its own.
 	paymentName string
 	// requestedName is the name that the caller gave, if paymentName is an alias of it; otherwise "".
 	requestedName string
@@ -46,8 +47,9 @@ type ticket struct {
 	cancelsAliases bool
 }
 
-// readTicket returns the ticket that decides a name: its own, or that of an alias. It signs nothing.
-// An error carries an outcome.
+// readTicket returns the ticket with which a call must continue for a name. That is the name's own ticket, unless an
+// alias (another name for the same payment) is already in use: see [ticket.resolve]. It signs nothing. An error carries
+// an outcome.
 func (c *call) readTicket(ctx context.Context, from chain.Address, name string) (*ticket, error) {
 	t, err := c.readOwnTicket(ctx, from, name)
 	if err != nil {
@@ -69,7 +71,8 @@ func (c *call) readOwnTicket(ctx context.Context, from chain.Address, name strin
 	return t, t.askAliases(ctx)
 }
 
-// openTicket is [call.readTicket] for a record, whose name may be missing or only label another account's ticket.
+// openTicket is [call.readTicket] for a caller that has a record instead of a name. The ticket is taken from the record,
+// and not derived from its Name, which may be empty or a local name for another account's transaction.
 func (c *call) openTicket(ctx context.Context, wanted outbox.Ticket, label string) (*ticket, error) {
 	t, err := c.openOwnTicket(ctx, wanted, label)
 	if err != nil {
@@ -101,7 +104,9 @@ func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label st
 	}
 	if name.record != nil {
 		t.Ticket = *name.record
-		t.KeyOnly = false // the key's own account takes part now
+		// A KeyOnly record only notes that this account's key has signed the name for From. Now the account itself takes
+		// part in that transaction, so the record becomes a full one.
+		t.KeyOnly = false
 	}
 
 	var err error
@@ -112,7 +117,7 @@ func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label st
 		return nil, AsRefused(err)
 	}
 	if t.Transaction != "" {
-		name.record = &t.Ticket // also that of a transaction which only the nodes have
+		name.record = &t.Ticket // the outbox may lack this record, if its transaction was fetched from a node
 	}
 	name.sender = t.sender
 	if err := c.askChain(ctx, name, &t.Ticket); err != nil {
@@ -129,8 +134,9 @@ func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label st
 	return t, nil
 }
 
-// ticketOfFile returns the ticket that decides a file, whose name must be verified. named has the name and account under
-// which the outbox knows it, if any.
+// ticketOfFile is [call.readTicket] for an approval file. It trusts file.Name, so the caller must have verified that the
+// file's ticket is derived from that name. named has the name and the account under which the outbox records the file,
+// if any.
 func (c *call) ticketOfFile(ctx context.Context, file *approval.File, path string, named outbox.Ticket) (*ticket, error) {
 	if file.Genesis != c.genesis {
 		return nil, AsRefused(fmt.Errorf("%s is for chain %s, and the node at %s belongs to chain %s: name another with --node",
@@ -215,7 +221,8 @@ func (t *ticket) advance(next settlement.State) {
 	t.storeOrWarn()
 }
 
-// finish records that a block has used the ticket, or that of an alias. Its files cannot be sent any more.
+// finish records that the block at height has used the ticket, or that of an alias, and drops the approval files from
+// the record, because they must not be sent any more. It writes the record only if something has changed.
 func (t *ticket) finish(next settlement.State, height uint64) {
 	hasFiles := len(t.Files) > 0
 	t.Files = nil
@@ -231,8 +238,9 @@ func (t *ticket) finish(next settlement.State, height uint64) {
 	}
 }
 
-// keepUser stores the transaction that has used the ticket if the record could not repeat it after a loss: it has only
-// files, or a cancellation that came too late.
+// keepUser copies the transaction that has used the ticket into the record, so that it can be sent again if a recovery
+// undoes its block. That is needed in two cases: the record has only approval files and no sent transaction, or it has a
+// cancellation that came too late to stop the payment. keepUser does not write the record; finish does.
 func (t *ticket) keepUser(used *api.UsedBy) {
 	if used.Transaction == nil {
 		return
@@ -245,7 +253,7 @@ func (t *ticket) keepUser(used *api.UsedBy) {
 	}
 	if tx, err := settlement.Verify(t.Genesis, chain.Encode(user)); err == nil && tx.From == t.From && tx.Nonce == t.Nonce {
 		t.SetSigned(user)
-		t.State = settlement.Sent // until finish stores it
+		t.State = settlement.Sent // finish replaces this state, and writes the record because it has changed
 	}
 }
 

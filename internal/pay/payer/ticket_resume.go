@@ -54,13 +54,17 @@ func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
 	if err := t.checkQuorumOfUnsent(ctx, &signed.Tx); err != nil {
 		return nil, err
 	}
-	if !wait { // the pass that waits follows one that does not, and must not ask the signer again
+	// [Engine.Resume] first sends every payment without waiting, and then waits for those that are pending. Raise the
+	// fee only in the first pass, so that the signer is not asked twice.
+	if !wait {
 		signed = t.raiseFee(ctx, signed)
 	}
 	return t.sendAndReport(ctx, signed, isFulfilledBy, wait)
 }
 
-// resumeCancellation reports the payment instead of its cancellation, once one of them is final.
+// resumeCancellation sends a cancellation again. The caller of Resume asks about the payment, and not about its
+// cancellation. So once a block has used the ticket, it resumes the ticket again, which reports the payment as paid or
+// as cancelled.
 func (t *ticket) resumeCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
 	sent, err := t.sendAndReportCancellation(ctx, signed, wait)
 	if sent != nil && sent.Height > 0 {
@@ -72,8 +76,9 @@ func (t *ticket) resumeCancellation(ctx context.Context, signed *chain.SignedTx,
 	return sent, err
 }
 
-// resumeAliases reports the used ticket of a cancellation, and cancels the name's other tickets. Without the key, the
-// record stays unfinished while one of them is open.
+// resumeAliases continues the cancellation of a name after a block has used its first ticket. If a payment has used it,
+// resumeAliases only reports that. Otherwise it also cancels the tickets of the name's aliases, which needs the key.
+// Without the key, the record stays unfinished while one of them is open, so that a later Resume finds it.
 func (t *ticket) resumeAliases(ctx context.Context, wait bool) (*Sent, error) {
 	first, outcome := t.reportUsed(t.onChain.UsedBy, isPayment)
 	if first == nil || first.Status != string(settlement.Cancelled) {
@@ -99,8 +104,9 @@ func (t *ticket) resumeAliases(ctx context.Context, wait bool) (*Sent, error) {
 	return all.Sent, all.Err
 }
 
-// raiseFee returns a stored payment with the order's fee or the network's minimum, if that is higher and the signer
-// suffices. Otherwise it returns the payment as it is.
+// raiseFee signs a stored payment again with the order's fee, or else the network's minimum, if that is higher than its
+// present fee. It returns the payment unchanged if the fee cannot be raised, as when the account requires more
+// signatures than that of the call's key.
 func (t *ticket) raiseFee(ctx context.Context, stored *chain.SignedTx) *chain.SignedTx {
 	if !t.mayRaise(&stored.Tx) {
 		return stored
