@@ -22,14 +22,16 @@ import (
 // proxy that does not pass the request on.
 var ErrNoBatches = errors.New("the request for a batch is not available")
 
-// Tickets returns an account, and those of 1 to 256 tickets that it has not used and that are not pending. For the
-// others, see [Client.Ticket]. It asks each node at most once.
+// Tickets checks 1 to 256 tickets of an account in one request. A ticket is a nonce that is derived from a payment's
+// name, its idempotency key. The result has the account, and lists the tickets that are neither used nor pending. Use
+// [Client.Ticket] to read the others. Tickets asks each node at most once.
 func (c *Client) Tickets(ctx context.Context, account chain.Address, tickets []uint64) (*api.TicketBatch, error) {
 	return c.tickets(ctx, account, tickets, url.Values{})
 }
 
-// TicketRecords is [Client.Tickets] with the records of the other tickets. Any of them may be missing, and nodes up to
-// release 0.5.0 send none.
+// TicketRecords is like [Client.Tickets], and also returns the records of the tickets that are used or pending. Any
+// record may be missing, and nodes up to release 0.5.0 send none, so a missing record does not mean that a ticket is
+// unused.
 func (c *Client) TicketRecords(ctx context.Context, account chain.Address, tickets []uint64) (*api.TicketBatch, error) {
 	return c.tickets(ctx, account, tickets, url.Values{"records": {"true"}})
 }
@@ -61,8 +63,9 @@ func (c *Client) tickets(ctx context.Context, account chain.Address, tickets []u
 	return askForBatch(ctx, c, question[api.TicketBatch]{ask: ask})
 }
 
-// decodeTickets reads the answer to a request for some tickets. [decode] would refuse a long list of numbers, so the
-// request limits its length instead.
+// decodeTickets decodes the answer to a request for asked tickets. [decode] guards against hostile JSON, and would
+// reject a long list of numbers. So the list of unused tickets bypasses it, and is limited by the number of tickets that
+// were asked for.
 func decodeTickets(answer []byte, asked int) (*api.TicketBatch, error) {
 	var parts struct{ Account, Unused, Records json.RawMessage }
 	if err := json.Unmarshal(answer, &parts); err != nil {
@@ -100,8 +103,9 @@ type Delivery struct {
 	MayBeAccepted bool
 }
 
-// PutBatch submits 1 to 1,000 signed transactions, and waits until one is final: at most for wait, and a minute. It asks
-// each node at most once. It returns a delivery for each transaction, also with an error.
+// PutBatch submits 1 to 1,000 signed transactions, and waits until one of them is final. The timeout of that wait is
+// wait, but at most a minute. It fails over to the other nodes, and asks each at most once. It returns a [Delivery] for
+// each transaction even with an error, because a request that has failed may still have reached a node.
 func (c *Client) PutBatch(ctx context.Context, raws [][]byte, wait time.Duration) ([]Delivery, error) {
 	body := api.PutBatchRequest{Transactions: make([]string, len(raws))}
 	for i, raw := range raws {
@@ -142,7 +146,9 @@ func (c *Client) PutBatch(ctx context.Context, raws [][]byte, wait time.Duration
 	return deliveries, err
 }
 
-// learn takes from an outcome what it proves. onlyRequest means that no other request may have reached a node.
+// learn updates d from the node's outcome for its transaction, and ignores an outcome with another ID. onlyRequest means
+// that no other request of the call may have reached a node. Only then does a refusal prove that no node has accepted
+// the transaction.
 func (d *Delivery) learn(o *api.BatchOutcome, delay string, onlyRequest bool) {
 	if o.Id == nil || *o.Id != d.ID {
 		return

@@ -14,7 +14,7 @@ type entryPageJSON struct {
 	Entries []entryJSON `json:"entries"`
 }
 
-// entryJSON hides the fields of an entry that hold addresses.
+// entryJSON shadows the address fields of [api.Entry] with strings, so that decoding the JSON does not parse them.
 type entryJSON struct {
 	api.Entry
 	Account      string   `json:"account"`

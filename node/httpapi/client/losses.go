@@ -7,9 +7,10 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Losses returns the ranges of heights that recoveries have undone, as of the client's last answer or a later one. A
-// client of [NewFailover] makes no request while the headers of its answers show that it knows them. Nodes up to release
-// 0.5.0 list none. The caller must not change the result.
+// Losses returns the losses of the chain: the ranges of heights whose blocks its recoveries have undone. The list is at
+// least as new as the client's last answer. A client of [NewFailover] caches it, and makes no request while the X-Losses
+// header of its answers shows that the cache is current. Nodes up to release 0.5.0 list no losses. The caller must not
+// change the result.
 func (c *Client) Losses(ctx context.Context) (api.Losses, error) {
 	if known, ok := c.failover.knownLosses(); ok {
 		return known, nil
@@ -25,7 +26,8 @@ func (c *Client) Losses(ctx context.Context) (api.Losses, error) {
 	return status.Losses, nil
 }
 
-// LossMark returns the newest mark in the answers that a client of [NewFailover] has received. known is false until a
+// LossMark returns the newest loss mark that a client of [NewFailover] has received. A mark identifies a node's list of
+// losses by its length and its last recovery, and comes in the X-Losses header of each answer. known is false until a
 // node has sent one, which nodes up to release 0.5.0 never do.
 func (c *Client) LossMark() (mark api.LossMark, known bool) {
 	if c.failover == nil {
@@ -38,7 +40,8 @@ func (c *Client) LossMark() (mark api.LossMark, known bool) {
 	return newest.LossMark, true
 }
 
-// knownLosses returns the list that has the newest mark, if the client has it. f may be nil.
+// knownLosses returns the list of losses without a request, if the newest mark shows that there are none, or matches the
+// cached list. f may be nil.
 func (f *failover) knownLosses() (losses api.Losses, ok bool) {
 	if f == nil {
 		return nil, false
@@ -61,7 +64,7 @@ type shownMark struct {
 	node *endpoint
 }
 
-// noteLosses records the mark of an answer, unless the client knows of more losses.
+// noteLosses makes the mark of a node's answer the newest, unless the client has already seen one with more losses.
 func (f *failover) noteLosses(mark api.LossMark, node *endpoint) {
 	for {
 		old := f.lossMark.Load()
@@ -72,7 +75,10 @@ func (f *failover) noteLosses(mark api.LossMark, node *endpoint) {
 			continue
 		}
 
-		// Before the first answer, the height is that of [Client.AtLeast].
+		// The client ignores nodes below the highest height that it has seen, and after a loss that height may belong to
+		// the old chain. So reset it if the mark has changed, or if the first mark shows a loss and nodes have answered
+		// without a mark before. Otherwise keep it: before the first answer, it is what the caller gave to
+		// [Client.AtLeast].
 		if old != nil || mark.Count > 0 && f.unmarked.Load() {
 			f.height.Store(0) // the heights that the client has seen may be those of lost blocks
 		}
@@ -80,8 +86,9 @@ func (f *failover) noteLosses(mark api.LossMark, node *endpoint) {
 	}
 }
 
-// warnOfTwoBranches warns once if a node that hears a quorum lacks the recovery of another. Only a person can tell
-// whether that was a rehearsal. The visit must have a mark.
+// warnOfTwoBranches warns, once for each client, if the visited node is synced and yet lacks a recovery that another
+// node has reported. Two branches of the chain are then running. The client cannot tell whether the recovery was real or
+// a rehearsal (a test of a restore), so a person must choose. v.lossMark must not be nil.
 func (v *visit) warnOfTwoBranches(warn func(string)) {
 	newest := v.failover.lossMark.Load()
 	if v.unsynced || newest == nil || newest.node == v.node {
@@ -103,12 +110,13 @@ func (v *visit) missesLoss() bool {
 		return false
 	}
 	if v.lossMark == nil {
-		return v.unsynced // a node of an earlier release that hears a quorum is on the chain that has continued
+		// Nodes up to release 0.5.0 send no mark. If such a node is synced, assume that it is on the recovered chain.
+		return v.unsynced
 	}
 	return v.lossMark.Count < newest.Count
 }
 
-// missedLoss is the reason why the answer of such a node does not count.
+// missedLoss returns the error with which the client rejects the answer of a node for which missesLoss is true.
 func (v *visit) missedLoss() error {
 	return fmt.Errorf("%s lacks the recovery %s: %w", addressOf(v.node.base), v.failover.lossMark.Load().Newest.Short(), errMissedLoss)
 }

@@ -11,8 +11,10 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// tokenTrial is for how long after the first answer a refused token is an error, unless a node has accepted one. Most
-// clients begin with a request that needs none, and a command with a wrong token should not wait for its timeout.
+// tokenTrial is how long after its first answer a client treats a refused token as a wrong setting, which ends the call.
+// After that time, or once a node has accepted a token, the refusal may be due to a rotation, and the client retries if
+// the token can change. The first answer alone proves nothing, because most clients begin with a request that needs no
+// token. Without the trial, a command with a wrong token would retry until its timeout.
 const tokenTrial = 10 * time.Second
 
 // openPaths are those that a node may answer without looking at the token.
@@ -21,8 +23,9 @@ var openPaths = map[string]bool{
 	"/status": true, "/validators": true, "/genesis": true, "/params": true, "/blockchain/": true,
 }
 
-// record is what has worked for a client and its copies. An error that means a wrong setting at first is temporary once
-// the same settings have worked.
+// record remembers what has worked for a client and its copies, to decide which errors to retry. For a new client, an
+// error such as a bad certificate or a proxy's error page suggests a wrong setting. Once the same settings have worked,
+// the same error suggests an outage, and is temporary.
 type record struct {
 	mu            sync.Mutex
 	firstAnswer   time.Time // zero: no node has answered
@@ -74,8 +77,8 @@ func (r *record) hasServed(path string) bool {
 	return r.paths[path]
 }
 
-// outlasts reports whether the error of a request is temporary for this client, although it would end the call of a new
-// one. It says nothing about whether a transaction was delivered.
+// outlasts reports whether the client should retry after an error that would end the call of a new client, because its
+// settings have worked before: see [record]. It says nothing about whether a transaction was delivered.
 func (c *Client) outlasts(path string, err error) bool {
 	if err == nil || !c.record.hasWorked() {
 		return false
@@ -87,9 +90,9 @@ func (c *Client) outlasts(path string, err error) bool {
 	switch code := Code(err); code {
 	case "":
 		return connection.IsCertificateError(err)
-	case api.CodeUnauthorized: // nodes and the file learn of a rotation at different times
+	case api.CodeUnauthorized: // when a token is rotated, the nodes and the client's token file change at different times
 		return c.tokenMayChange() && c.record.tokenHasWorked()
-	case api.CodeNotFound: // an older node behind the same address
+	case api.CodeNotFound: // the path has worked before, so a node of an older release may be behind the same address
 		return c.record.hasServed(path)
 	default:
 		isDescribed := c.visit != nil && c.visit.described
@@ -97,8 +100,9 @@ func (c *Client) outlasts(path string, err error) bool {
 	}
 }
 
-// awaitsCertificate reports whether even a new client of several nodes retries after a certificate error. An ingress may
-// serve a default certificate for a while. Only a connection directory says which authority to expect.
+// awaitsCertificate reports whether a client of several nodes retries after a TLS certificate error even if no node has
+// answered yet. It normally does, because an ingress may serve a default certificate for a while. It does not if its
+// settings come from a connection directory (see [Options]), which says which certificate authority to expect.
 func (c *Client) awaitsCertificate(err error) bool {
 	return !c.hasDirectory && connection.IsCertificateError(err)
 }

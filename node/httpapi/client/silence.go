@@ -11,14 +11,15 @@ import (
 	"github.com/posnet/posnet/internal/connection"
 )
 
-// silenceMemory is for how long [Client.FindNewest] skips a silent node. It is short, because a node that was down may
-// return with a recovery.
+// silenceMemory is how long [Client.FindNewest] skips a silent node. It is short, because a node that was down may come
+// back as the only one that knows of a recovery of the chain, which the client must learn of.
 const silenceMemory = 10 * time.Second
 
-// silence remembers that a node has neither answered nor refused, as when its machine is off.
+// silence remembers that a node has neither answered nor refused the connection, as when its machine is off. Each
+// request to such a node would last until its timeout, so failover asks it last or skips it.
 type silence struct {
-	noticed   atomic.Pointer[time.Time] // nil: it has answered since
-	confirmed atomic.Pointer[time.Time] // the same, for more than being late in a survey
+	noticed   atomic.Pointer[time.Time] // when it was last late or found silent; nil: it has answered since
+	confirmed atomic.Pointer[time.Time] // like noticed, but set only by a timeout or by [Client.isSilent]
 	warned    atomic.Bool               // a warning has named the node since its last answer
 	probed    atomic.Bool               // a request of [Client.probeSilentNodes] is open
 	answers   atomic.Uint64             // how many the node has given
@@ -32,15 +33,17 @@ func (s *silence) confirm() {
 	s.confirmed.Store(new(time.Now()))
 }
 
-// isCertain reports whether a round may do without the node. The answer of a node that is not synced may be of an
-// abandoned branch, so it needs recent evidence.
+// isCertain reports whether the silence is confirmed, so that a round (one pass through the nodes) may skip the node.
+// againstUnsynced means that the round would then use the answer of a node that is not synced. That answer may come from
+// blocks that a recovery has undone, so the confirmation must be more recent than silenceMemory.
 func (s *silence) isCertain(againstUnsynced bool) bool {
 	at := s.confirmed.Load()
 	return at != nil && (!againstUnsynced || time.Since(*at) < silenceMemory)
 }
 
-// noteTimeout looks at the end of a request with this context, whose answer was due at some time. A caller that had
-// hardly any time proves nothing about the node.
+// noteTimeout confirms the silence if a request has failed because the deadline of ctx has passed. due is when the
+// answer was expected. The node must have had at least [connection.SpareWait] beyond that, because a timeout after a
+// very short deadline proves nothing about it.
 func (s *silence) noteTimeout(ctx context.Context, due time.Time, err error) {
 	timedOut := err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded)
 	if timedOut && time.Since(due) >= connection.SpareWait(ctx) {
@@ -62,7 +65,8 @@ func (s *silence) isRecent() bool {
 	return noticed != nil && time.Since(*noticed) < silenceMemory
 }
 
-// probeSilentNodes finds out in the background whether they have returned, so that a wait can move on to them.
+// probeSilentNodes asks each silent node for its status in the background. An answer ends the node's silence, so that a
+// call that is long polling can fail over to it again.
 func (c *Client) probeSilentNodes(ctx context.Context) {
 	for _, node := range c.failover.nodes {
 		if !node.silence.lasts() || node.silence.probed.Swap(true) {
@@ -86,8 +90,9 @@ func (c *Client) warnOfSilence(node *endpoint) {
 // errSilent ends a request before its timeout.
 var errSilent = errors.New("it is silent, while another node answers")
 
-// leaveIfSilent returns a context for a request, which ends if the answer is overdue and the node is silent. hold is for
-// how long no answer is due. Call stop after the request.
+// leaveIfSilent lets a request fail over before its timeout. It returns a context for the request, which is cancelled
+// with errSilent if the answer is overdue and [Client.isSilent] finds the node silent. hold is how long the node may
+// keep a long poll open before its answer is due. Call stop after the request.
 func (c *Client) leaveIfSilent(ctx context.Context, node *endpoint, hold time.Duration) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	answers := node.silence.answers.Load()

@@ -10,15 +10,17 @@ import (
 	"github.com/posnet/posnet/node/stake"
 )
 
-// Verifier checks answers against a genesis and the recoveries that its user trusts. The functions with the names of
-// its methods trust no recovery.
+// Verifier checks the answers of nodes against a genesis and the recoveries that its user trusts. A recovery replaces
+// the validators of a halted chain. Package-level functions such as [VerifyAccount] do the same as the methods of the
+// same name, but trust no recovery.
 type Verifier struct {
 	genesis    chain.Hash
 	recoveries *recovery.List
 }
 
-// NewVerifier returns the verifier of a chain. records are those of a recovery file, and may be empty. Trust them like
-// the genesis: their members can prove anything.
+// NewVerifier returns the verifier of a chain. records are those of a recovery file, and may be empty. They must come
+// from a source that you trust as much as that of the genesis: the validators that a record names can sign any block,
+// and the verifier accepts it.
 func NewVerifier(genesis chain.Hash, records []chain.Recovery) (*Verifier, error) {
 	list, err := recovery.NewList(records)
 	if err == nil {
