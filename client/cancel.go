@@ -16,12 +16,16 @@ import (
 // an alias.
 var ErrPaid = errors.New("it is already paid")
 
-// Cancel uses up the ticket of a name, so that the account never pays it with a ticket. It returns nil once a
-// cancellation is final, [ErrPaid] if a payment was first, and [ErrOutcomeUnknown] if it should be called again. After
-// any other error, the name is not cancelled. If an alias of the name is pending, Cancel uses up that ticket first.
+// Cancel stops the payment with a name (its idempotency key). It sends a cancellation that uses the name's ticket, the
+// nonce that is derived from the name, so that the chain accepts no payment with that ticket afterwards. It returns nil
+// once a cancellation is final, [ErrPaid] if a payment was first, and [ErrOutcomeUnknown] if the call should be
+// retried. After any other error, the name is not cancelled.
 //
-// It then uses up the other tickets of the name and its [settlement.Aliases], each for a fee, so that the chain refuses
-// even an approval file that has lost its name. If the account or the key does not suffice for that, it logs a warning.
+// A name has [settlement.Aliases]: other names that mean the same payment, but have other tickets. If an alias is
+// pending, Cancel uses up that ticket first. In the end it uses up all remaining tickets of the name and its aliases,
+// each for a fee. The reason is that reformatting an approval file drops the name in it, and then no client can check
+// its aliases: only the chain can still refuse it. If the account cannot pay such a fee, or the key alone may not sign
+// for the account, Cancel logs a warning and leaves that ticket unused.
 //
 // account is zero for that of the signer's key. box may be nil, and is only read: Cancel refuses a name that it holds
 // with an ordinary nonce, which no ticket can stop.
@@ -46,7 +50,8 @@ func (n *Network) Cancel(ctx context.Context, signer crypto.Signer, name string,
 	return nil
 }
 
-// lastingRefusals mean that the account or the key does not suffice, so that repeating a cancellation cannot help.
+// lastingRefusals mean that the account cannot pay the fee, or that the key alone may not sign for it. Retrying the
+// cancellation cannot help.
 var lastingRefusals = []chain.RefusalCode{chain.RefusedBalance, chain.RefusedNotAgreed, chain.RefusedSignature}
 
 // cancelEveryTicket uses up the tickets of a cancelled name and of its aliases that are still unused.
@@ -107,7 +112,8 @@ func (n *Network) cancel(ctx context.Context, key signingKey, o *order, box Outb
 	return nil
 }
 
-// cancelVisibleName cancels the payment that the outbox holds under the visible form of the name, if there is one.
+// cancelVisibleName cancels the payment that the outbox holds under the [settlement.VisibleName], if there is one. That
+// is the name without control characters and outer white space, and it means the same payment.
 func (n *Network) cancelVisibleName(ctx context.Context, key signingKey, o *order, box Outbox) error {
 	err := checkVisibleName(ctx, box, o.name)
 	if errors.Is(err, errVisibleName) {

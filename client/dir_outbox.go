@@ -16,10 +16,11 @@ import (
 // DirOutbox is an [Outbox] in a directory, which Put creates. Several processes may use it at once, and several users if
 // their umask allows it. The file system must support hard links.
 //
-// A file is never changed. The first value of a name is in the file NAME, and each later one in NAME.HASH, with the hash
-// of the value that it replaces. Only one writer can create a file, so no lock is needed.
+// The keys are the names of payments (their idempotency keys), and the values are signed transactions. A file is never
+// changed. The first value of a name is in the file NAME, and each later one in NAME.HASH, with the hash of the value
+// that it replaces. Only one writer can create a file, which makes Put a compare-and-swap without a lock.
 //
-// A new directory implies tickets: see [DirOutbox.ImpliesTickets].
+// With a new directory, payments use tickets by default: see [DirOutbox.ImpliesTickets] and [Payment.Ticket].
 type DirOutbox string
 
 // maxOutboxValue is the size limit of a value in a [DirOutbox], in bytes.
@@ -44,8 +45,9 @@ func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
 	}
 }
 
-// Put implements [Outbox]. A crash leaves the old value or the new one, and perhaps a temporary file. Concurrent
-// calls share the sync of the directory.
+// Put implements [Outbox]. If the current value is not old, another call was first: Put changes nothing and returns
+// nil. A crash leaves the old value or the new one, and perhaps a temporary file. Concurrent calls share the sync of
+// the directory.
 func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) error {
 	if d == "" {
 		return errors.New("the DirOutbox is empty: name its directory")
@@ -61,7 +63,8 @@ func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) err
 	return d.publish(ctx, newFile{d.path(name, old), signed})
 }
 
-// path is the file of the value that replaces old.
+// path returns the file in which the successor of the value old is stored. If old is empty, that is the name's first
+// file.
 func (d DirOutbox) path(name string, old []byte) string {
 	file := fileName(name)
 	if len(old) > 0 {

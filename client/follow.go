@@ -16,15 +16,15 @@ import (
 
 // Event is a final transaction of a followed account.
 type Event struct {
-	// Position is behind the transaction. Follow continues there.
+	// Position is the cursor just after the transaction. Pass it to [Network.Follow] to continue with the next event.
 	Position string
 	Height   uint64
 	Time     time.Time // of its block
 	Tx       api.Tx
 }
 
-// Position is behind everything that is final now. A program that begins to follow stores it first, so that it misses nothing if it ends
-// before the first event.
+// Position returns the cursor just after everything that is final now. A program should store it before it first calls
+// [Network.Follow], so that it misses nothing if it restarts before the first event.
 func (n *Network) Position(ctx context.Context) (string, error) {
 	page, err := n.RetryingNode().Events(ctx, nil, "", 0)
 	if err != nil {
@@ -33,10 +33,13 @@ func (n *Network) Position(ctx context.Context) (string, error) {
 	return page.Next, nil
 }
 
-// Follow calls do with every final transaction that some accounts send or are paid, in the order of the chain, from a position on; "" is
-// now. Store the event's position together with what do does, in one database transaction, and each event counts exactly once. It
-// ends with the error of do, with ctx, or when no node has the position: then the error has the code pruned, other_chain or cursor_ahead.
-// After a recovery that has accepted a loss, the last is a [LossError].
+// Follow calls do with every final transaction that one of the accounts sends, or that pays one of them, in the order
+// of the chain. It starts at position; "" means now. To process each event exactly once, store its position in the same
+// database transaction as the effects of do.
+//
+// Follow ends when do returns an error, when ctx ends, or when no node has the position. In that last case, the error
+// has the code pruned, other_chain or cursor_ahead. It is a [LossError] if the position is in blocks that a recovery of
+// the chain has undone.
 func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position string, do func(Event) error) error {
 	if len(accounts) == 0 {
 		return errors.New("no account is named to follow")
@@ -48,7 +51,9 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 		names = append(names, a.String())
 	}
 	query := url.Values{"accounts": {strings.Join(names, ",")}}
-	if position == "" { // a request without one that ends without an answer would lose what came while it was held
+	// Resolve "now" before the first long poll. Otherwise, the retry of a poll that has failed would start at a later
+	// "now", and skip the events in between.
+	if position == "" {
 		var err error
 		if position, err = n.Position(ctx); err != nil {
 			return err
@@ -73,7 +78,9 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 		}
 		position = page.Next
 		if len(page.Events) == 0 {
-			if _, err := n.RetryingNode().Status(ctx); err != nil { // to skip a node that is behind and has no new events
+			// An empty page may only mean that this node is behind. A request for the status fails over to another node
+			// in that case, and the next poll goes there.
+			if _, err := n.RetryingNode().Status(ctx); err != nil {
 				return err
 			}
 		}

@@ -13,18 +13,21 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Status is what the chain shows of a name.
+// Status is what the chain shows of a payment's name (its idempotency key). It follows from the name's tickets: the
+// nonces that are derived from the name and from its [settlement.Aliases], which mean the same payment.
 type Status string
 
 // The results of [Network.Lookup].
 const (
-	// StatusUnused means that no ticket of the name is used or pending. It may have been paid with an ordinary nonce,
-	// and a transaction that another [Network] has sent may still arrive. Only [Network.Cancel] excludes that.
+	// StatusUnused means that no ticket of the name is used or pending. That does not prove that nothing is paid: the
+	// name may have been paid with an ordinary nonce, and a transaction that another [Network] has sent may still
+	// arrive. Only [Network.Cancel] rules out such a late arrival.
 	StatusUnused Status = "unused"
 	// StatusPending means that a payment or a cancellation waits in a node's pool, or that this [Network] has sent one
 	// that can still become final.
 	StatusPending Status = "pending"
-	// StatusPaid means that a transaction other than a cancellation is final. Of a payroll, that is its first deal.
+	// StatusPaid means that a transaction other than a cancellation is final. For a payroll, which is paid in several
+	// transactions (deals), it only says that the first one is.
 	StatusPaid Status = "paid"
 	// StatusCancelled means that a cancellation is final.
 	StatusCancelled Status = "cancelled"
@@ -32,14 +35,15 @@ const (
 	StatusUnknown Status = "unknown"
 )
 
-// precedence orders the statuses of a name's tickets. Release 0.4.0 can use several of them, so a cancellation of one
-// says nothing about the others.
+// precedence decides the status of a name whose tickets have different ones: the earliest in the list wins. Cancelled
+// comes late, because release 0.4.0 does not know aliases, and may have paid with one ticket although another is
+// cancelled.
 var precedence = []Status{StatusPaid, StatusUnknown, StatusPending, StatusCancelled, StatusUnused}
 
 // NameState is what has become of a name.
 type NameState struct {
 	Status Status
-	Name   string     // whose ticket the transaction has: the name itself or an alias, such as suppliers#1 for suppliers
+	Name   string     // from which the transaction's ticket is derived: the name or an alias, such as suppliers#1 for suppliers
 	ID     chain.Hash // of the transaction; zero if there is none
 	Height uint64     // of its block; 0 unless it is final
 	Time   time.Time  // of its block; zero unless it is final and a node has the block
@@ -48,8 +52,8 @@ type NameState struct {
 // Lookup reports what has become of an account's name, by its ticket and those of its aliases. It needs no key and sends
 // nothing. The chain does not know names that were paid with an ordinary nonce.
 //
-// If the tickets differ, the status is the first of paid, unknown, pending, cancelled and unused that one of them has.
-// A cancelled name that still has an unused ticket gets a warning.
+// If the tickets have different statuses, the result is the first of paid, unknown, pending, cancelled and unused that
+// one of them has. If the name is cancelled but still has an unused ticket, Lookup logs a warning.
 func (n *Network) Lookup(ctx context.Context, account chain.Address, name string) (*NameState, error) {
 	if err := checkName(name); err != nil {
 		return nil, err
@@ -81,7 +85,8 @@ func (n *Network) lookup(ctx context.Context, address chain.Address, name string
 	return n.readName(ctx, account, name, shownTickets{})
 }
 
-// readName returns what the tickets of a name say together. If that is "cancelled", it warns of each unused one.
+// readName reads the tickets of a name and of its aliases, and returns the state that comes first in precedence. If
+// that is "cancelled", it warns of each unused ticket, with which a payment is still possible.
 func (n *Network) readName(ctx context.Context, account *api.Account, name string, shown shownTickets) (*NameState, error) {
 	var unused []string
 	best := &NameState{Status: StatusUnused, Name: name}
@@ -110,13 +115,18 @@ func (n *Network) readName(ctx context.Context, account *api.Account, name strin
 	return best, nil
 }
 
-// readState returns what one ticket and the transactions in flight say about a name. The account must have been read
-// before, so that a transaction that had expired by then cannot have used the ticket since.
+// readState returns the state of one ticket. An unused ticket counts as pending while this Network has sent, or is
+// sending, a transaction with it that has not expired.
+//
+// account decides what has expired, and must have been read before this call. In the other order, a transaction could
+// become final after the read of the ticket and expire before that of the account, and a paid name would look unused.
 func (n *Network) readState(ctx context.Context, account *api.Account, name string, shown shownTickets) (*NameState, error) {
 	number, _ := chain.TicketFor(n.genesis, name) // readTicket reports the error
 	key := ticketOf{account.Address, number}
 
-	before := n.inFlight.all(key) // a call that ends during the read forgets its transaction
+	// Look before the read as well as after it: a concurrent payment that ends meanwhile removes its transaction from
+	// inFlight, although the read may still show the ticket as unused.
+	before := n.inFlight.all(key)
 	ticket, err := n.readTicket(ctx, account.Address, name, shown)
 	if err != nil {
 		return nil, err
@@ -130,7 +140,8 @@ func (n *Network) readState(ctx context.Context, account *api.Account, name stri
 	return ticket.state(), nil
 }
 
-// warnIfPartlyCancelled reads all tickets of a name of which one is cancelled.
+// warnIfPartlyCancelled is called when one ticket of a name is cancelled. It warns if another is not, or cannot be
+// read, because a payment with that ticket may have been made or may still be made.
 func (n *Network) warnIfPartlyCancelled(ctx context.Context, account *api.Account, name string, shown shownTickets) {
 	state, err := n.readName(ctx, account, name, shown)
 	switch {

@@ -9,11 +9,13 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// surveyInterval is for how long the answers of all nodes about their losses count.
+// surveyInterval is for how long the answers to a survey are reused before all nodes are asked again.
 const surveyInterval = time.Minute
 
-// survey keeps a node that has missed a loss from deciding on a transaction. Such a node may report that it is synced,
-// as a returned validator of the old chain does, so only the other nodes can reveal it.
+// survey asks all nodes which losses they know of. A loss is a range of final blocks that a recovery of the chain has
+// undone. A node that has missed the recovery is stale: it still shows the lost payments as final. It may even report
+// that it is synced, as a validator of the old chain does when it comes back, so only the other nodes can reveal it.
+// Once any node has reported the loss, the HTTP client ignores the answers of stale nodes.
 type survey struct {
 	node *client.Client
 
@@ -22,14 +24,18 @@ type survey struct {
 	done  chan struct{} // closed when every node has answered, has failed or is late
 }
 
-// mark identifies the losses that are known now.
+// mark returns a value that identifies the losses of which the client knows. It changes when the client learns of
+// another.
 func (s *survey) mark() api.LossMark {
 	mark, _ := s.node.LossMark()
 	return mark
 }
 
-// outdates reports whether a request must be repeated that began when the mark was seen. It asks all nodes first,
-// unless that was done recently. It also returns true if ctx ends while it waits for them.
+// outdates reports whether a request must be repeated. seen is the result of [survey.mark] from before the request. If
+// the client has learned of a loss since then, the answer may come from the old chain.
+//
+// To find out, outdates first asks all nodes, unless that was done within surveyInterval. It also returns true if ctx
+// ends while it waits for them, because the answer is then unchecked.
 func (s *survey) outdates(ctx context.Context, seen api.LossMark) bool {
 	interrupted := s.await(ctx, surveyInterval, timeLeft(ctx)/2)
 	return interrupted || s.mark() != seen
@@ -38,12 +44,15 @@ func (s *survey) outdates(ctx context.Context, seen api.LossMark) bool {
 // askAll asks all nodes, even if that was done recently.
 func (s *survey) askAll(ctx context.Context) { s.await(ctx, 0, timeLeft(ctx)/2) }
 
-// findStaleNodes keeps a payment or a cancellation from going to a branch that a recovery has abandoned.
+// findStaleNodes runs a survey before a payment or a cancellation, unless it has done so within surveyInterval.
+// Otherwise the transaction could go to a stale node, and become final only on the branch that a recovery has
+// abandoned.
 func (n *Network) findStaleNodes(ctx context.Context) {
 	n.paymentSurvey.await(ctx, surveyInterval, timeLeft(ctx)/4)
 }
 
-// await waits for answers that are younger than maxAge, but no longer than maxWait.
+// await starts a survey, unless the last one began less than maxAge ago, and waits at most maxWait for its end.
+// interrupted means that ctx has ended during the wait; reaching maxWait does not count.
 func (s *survey) await(ctx context.Context, maxAge, maxWait time.Duration) (interrupted bool) {
 	if s.node.NodeCount() == 1 {
 		return false
@@ -63,8 +72,8 @@ func (s *survey) await(ctx context.Context, maxAge, maxWait time.Duration) (inte
 	return ctx.Err() != nil
 }
 
-// start asks all nodes, unless that began less than maxAge ago. The requests outlast ctx, because other calls rely on
-// their answers.
+// start asks all nodes, unless the last survey began less than maxAge ago, and returns the done channel of the current
+// survey. Cancelling ctx does not end the requests, because other calls rely on their answers.
 func (s *survey) start(ctx context.Context, maxAge time.Duration) <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
