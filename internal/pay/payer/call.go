@@ -20,11 +20,14 @@ type call struct {
 	journal *journal
 	order   Order
 
-	// needsOwnTicket is set by a call that cancels one particular ticket. A cancelled alias does not take its place,
-	// because the chain would still accept a transaction with it.
+	// needsOwnTicket is set by a call that cancels one particular ticket. Such a call ignores aliases that are
+	// cancelled, and does not report the name as cancelled because of them: the chain would still accept a payment with
+	// this ticket.
 	needsOwnTicket bool
 
-	// losses are the chain's as of [call.readLosses]. An answer is stored with those from before its request.
+	// losses are the chain's losses (final blocks that a recovery has undone) as of the last [call.readLosses]. An
+	// outcome is stored with the losses that were known before it was requested. A loss that occurs during the request
+	// is then missing from that list, so the outcome is checked again.
 	losses api.Losses
 
 	// The fields below begin as false, and never change back.
@@ -34,7 +37,8 @@ type call struct {
 	// hasVersion3 is set when a node has reported protocol version 3 or later. It becomes [Result.HasVersion3].
 	hasVersion3 bool
 	// ticketByDefault is set by refuseTicketed if the order did not ask for a ticket, and gets one because that is the
-	// default of its outbox. ticket.store then reserves the name for the sender, as an ordinary nonce would.
+	// default of its outbox. A ticket protects a name only within one account, so ticket.store then also reserves the
+	// name for the sender. The outbox refuses it for other accounts, as it does a name with an ordinary nonce.
 	ticketByDefault bool
 	// ticketRead is set when a node has reported the state of a ticket. [Engine.Cancel] then no longer has to assume
 	// that another machine may have paid the name.
@@ -51,7 +55,8 @@ func (e *Engine) newCall(order Order) *call {
 	return c
 }
 
-// result returns the result of the call. It classifies an error that carries no outcome.
+// result returns the result of the call. If err does not say whether the payment may have happened, the outcome is
+// [Unknown] if an earlier call may have paid the subject, and otherwise [Refused].
 func (c *call) result(subject Subject, sent *Sent, err error) Result {
 	r := resultOf(sent, c.engine.config.Outbox.classify(err, c.genesis, subject))
 	r.HasVersion3 = c.hasVersion3
@@ -110,7 +115,8 @@ func (c *call) completeForOneKey(ctx context.Context, account *api.Account, tx *
 	return c.review(ctx, account, tx)
 }
 
-// fillIn adds what an order takes from the state of the chain, and checks the quorum. inFlight are the payments of the
+// fillIn adds to tx what the order takes from the state of the chain. It fails if an alias of the name waits for
+// approval, or if tx changes the validator set and does not pass [Terms.KeepsQuorum]. inFlight are the payments of the
 // outbox whose outcome is unknown.
 func (c *call) fillIn(ctx context.Context, account *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
 	if err := refuseWaitingAlias(c.journal, account, c.order.Name); err != nil {

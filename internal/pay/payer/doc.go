@@ -3,13 +3,22 @@
 //
 // # Terms
 //
-// docs/glossary.md defines name, ticket, alias, deal and outbox. Besides:
-//
+//   - A name is the idempotency key of a payment: a retry with the same name continues it instead of paying again.
+//   - A ticket is a nonce that is derived from a name. An ordinary nonce is the account's next sequence number.
+//   - A deal is one transaction with several payments. A payroll pays a list of rows as the deals NAME#1, NAME#2, ...
+//   - An alias is another name for the same payment, with another ticket: NAME#1 for NAME, or another spelling, which
+//     differs only in outer white space or control characters.
+//   - An approval file holds a transaction while it collects signatures (approvals). A [Proposal] is such a file in use.
+//   - The outbox is the directory in which signed transactions are stored before they are sent. A journal is one call's
+//     access to it.
+//   - A loss is a range of final blocks that a recovery of the chain has undone.
 //   - A label is a name or the ID of a transaction, as a user refers to a payment.
-//   - An entry is what the outbox stores of a payment with an ordinary nonce, and a record of one with a ticket.
+//   - The outbox stores a payment with an ordinary nonce as an entry, and a payment with a ticket as a record.
 //   - A name is taken if one of its transactions is final, or may become final without another approval.
 //   - An error carries an outcome if it says whether the payment may have happened: [AsRefused], [AsFailed] and
 //     [AsUnknown] attach one. To classify an error is to attach the right one if it has none.
+//
+// docs/glossary.md has the other terms of the project.
 //
 // # Why nothing is paid twice
 //
@@ -30,15 +39,18 @@
 //     expired or that another payment has used its nonce, or no node has ever accepted it (tracked.retryRefused).
 //     A name that is paid or cancelled stays in the outbox (tracked.advance).
 //
-// A name keeps its kind of nonce. A new name gets its ticket, unless the outbox is from an earlier release or a ticket
-// cannot express the order (refuseTicketed). Before an ordinary nonce is chosen, the chain is asked for the ticket.
-// name_rules.go has what each path refuses, and the outbox's part is read again under the lock that covers each write.
+// A name keeps its kind of nonce. A new name gets its ticket, unless the outbox is from release 0.4.0 or earlier, or a
+// ticket cannot express the order (refuseTicketed). Before a call chooses an ordinary nonce, it asks the chain whether
+// the name's ticket is taken, and if so continues with the ticket. name_rules.go has the checks that keep a name from
+// getting a second nonce. Those that read the outbox are repeated under the lock that covers each write, because
+// another call may have stored the name meanwhile.
 //
-// A name has aliases, which have other tickets: the first deal of a payroll is NAME#1, and a name may arrive with white
-// space around it. While its own ticket is unused, a call reads those too, and continues with one that is taken
-// (name_alias.go). An approval file carries its name, so the same holds when it is approved or sent. A later deal of a
-// payroll is sent only after the one before it is final (packages payroll and request), so checking the first is enough.
-// A file can lose its name, so the cancellation of a name also uses up the tickets of its aliases (cancel_aliases.go).
+// The chain does not know that a name and its aliases are one payment. So while a name's own ticket is unused, a call
+// also reads the tickets of its aliases, and continues with one that is taken (name_alias.go). An approval file carries
+// its name, so the same holds when it is approved or sent. A later deal of a payroll is sent only after the one before
+// it is final (packages payroll and request), so checking the first is enough. Reformatting a file drops its name, and
+// then no call can find its aliases. The cancellation of a name therefore also uses up the tickets of its aliases, so
+// that the chain itself refuses such a file (cancel_aliases.go).
 //
 // [NameStatus.State] is the one function that says what has become of a name. Paying, approving, cancelling and resuming
 // ask it through call.openOwnTicket or refuseTicketed, and [Engine.Lookup] returns it.
@@ -48,10 +60,11 @@
 //
 // # Losses
 //
-// A recovery can undo final blocks, so no stored outcome is reported without asking the chain: call.checkEntry does that
-// for an ordinary nonce, and [NameStatus.State] for a ticket. Entries and records store the chain's losses with their
-// outcome, which tells [Engine.FindLost] which of them to check (lost*.go). [Engine.RepeatLost] keeps each nonce and
-// ticket, so it cannot pay twice. A name whose cancellation is lost is refused until it is cancelled again.
+// A recovery can undo final blocks, so no stored outcome is reported without asking the chain: call.checkEntry does
+// that for an ordinary nonce, and [NameStatus.State] for a ticket. Each outcome is stored with the list of losses that
+// were known at the time. [Engine.FindLost] checks the payments that a loss outside their list may have undone
+// (lost*.go). [Engine.RepeatLost] keeps each nonce and ticket, so it cannot pay twice. A name whose cancellation is
+// lost is refused until it is cancelled again.
 //
 // # Limits
 //
@@ -60,6 +73,7 @@
 //   - A ticket belongs to one account. Only the outbox keeps a key from paying a name from two accounts.
 //   - The chain does not know aliases. Two calls under different aliases both pay if neither sees the other's
 //     transaction. A file that has lost its name, or is sent by release 0.4.0, pays although an alias is paid.
-//   - A name without white space finds its other spellings only in the outbox.
+//   - If a name was paid with white space around it, a call without that white space notices only if its outbox has
+//     that spelling.
 //   - [Result.ReleaseName] frees a name on purpose.
 package payer

@@ -14,7 +14,8 @@ import (
 type Outbox struct {
 	// Dir is the directory, which must be writable. The default is the user's outbox.
 	Dir string
-	// Required means that the default must be writable too. Otherwise, orders that do not need it continue without it.
+	// Required makes a call fail if the user's default outbox cannot be written. Otherwise, orders that do not need an
+	// outbox continue without it. A Dir that is set is always required.
 	Required bool
 	// ReadOnly means that the outbox is not created, and need not exist. It is for calls that sign and send nothing.
 	ReadOnly bool
@@ -49,7 +50,8 @@ func outboxError(why error) error {
 
 var errNoOutbox = errors.New("no payments are kept on this machine: --outbox names another place")
 
-// journal is one call's access to the outbox.
+// journal is one call's access to the outbox, the directory of signed transactions. It is not a log of its own: it
+// looks up the payments of one chain, and decides whether the call may continue if the outbox cannot be written.
 type journal struct {
 	box      *outbox.Box // nil if there is no outbox, and after the call has decided to continue without it
 	genesis  chain.Hash
@@ -57,7 +59,8 @@ type journal struct {
 	warn     func(format string, args ...any)
 }
 
-// unavailable continues without an outbox that cannot be written, unless the call relies on it.
+// unavailable handles a failure to write to the outbox. If the call requires the outbox, it returns an error. Otherwise
+// it warns and returns nil, and the call continues without an outbox.
 func (j *journal) unavailable(why error) error {
 	if j.required {
 		return outboxError(why)
@@ -67,7 +70,8 @@ func (j *journal) unavailable(why error) error {
 	return nil
 }
 
-// lockForNew takes a lock of the outbox for a new payment, which may continue without an outbox.
+// lockForNew takes a lock of the outbox before a new payment is stored. A busy lock is an error. Any other failure goes
+// to [journal.unavailable], so j.box may be nil after a return without an error, and then no lock is held.
 func (j *journal) lockForNew(lock func(*outbox.Box) (func(), error)) (release func(), err error) {
 	if j.box == nil {
 		return func() {}, nil
@@ -105,7 +109,8 @@ func (j *journal) findStored(label string) (*outbox.Entry, error) {
 	return j.findByID(id), nil
 }
 
-// findByID returns the entry that has a transaction, or nil. The nodes are asked for one that no readable entry has.
+// findByID returns the entry that has the transaction with this ID, or nil. It ignores entries that cannot be read,
+// because finder.find asks the nodes for an ID that is not found here.
 func (j *journal) findByID(id chain.Hash) *outbox.Entry {
 	matches := func(e *outbox.Entry) bool { return e.Genesis == j.genesis && e.Has(id) }
 	entries, _ := j.unfinished()
@@ -127,7 +132,8 @@ func (j *journal) hasTicket(account chain.Address, name string) bool {
 	return record != nil || unreadable != nil
 }
 
-// payroll returns the record of a payroll, or nil. Without it, only the payroll's length is unknown.
+// payroll returns what the outbox has stored about a payroll, or nil. No payment depends on it: without it, the call
+// only does not know how many rows the payroll has.
 func (j *journal) payroll(account chain.Address, name string) *outbox.Payroll {
 	if j.box == nil {
 		return nil

@@ -6,8 +6,9 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// NoticeLoss returns the first lost height of the losses of which no call with this outbox has been told. It reports
-// each loss once, and none to an outbox that is newer.
+// NoticeLoss lets a command warn once of each loss, that is, of final blocks that a recovery has undone. If the chain
+// has losses that the outbox has not noted yet, it notes them, and returns the first lost height and true. isNew is
+// false if [Connect] has just created the outbox, because no earlier loss can have undone its payments.
 func (e *Engine) NoticeLoss(ctx context.Context) (firstLost uint64, isNew bool) {
 	if e.box == nil || e.config.Outbox.ReadOnly {
 		return 0, false
@@ -25,8 +26,8 @@ func (e *Engine) NoticeLoss(ctx context.Context) (firstLost uint64, isNew bool) 
 	return firstLost, isNew && !e.boxIsNew
 }
 
-// NoteListed stores the losses that a person has been shown, for [Engine.WarnOfMissedLoss]. It writes even to an outbox
-// that is only read, but creates none.
+// NoteListed notes in the outbox that the user has been shown these losses, so that [Engine.WarnOfMissedLoss] can
+// recognise nodes that lack them later. It writes even if [Outbox.ReadOnly] is set, but does not create an outbox.
 func (e *Engine) NoteListed(losses api.Losses) {
 	if e.box == nil || !e.box.Exists() {
 		return
@@ -37,8 +38,9 @@ func (e *Engine) NoteListed(losses api.Losses) {
 	}
 }
 
-// WarnOfMissedLoss warns if all nodes show fewer losses than the outbox has noted. That is no reason to refuse a payment,
-// because the rehearsal of a restore leaves such a note too.
+// WarnOfMissedLoss warns if all nodes show fewer losses than the outbox has noted. They may have missed a recovery, and
+// what they report as final may be lost. It only warns, and refuses no payment, because the note may also come from a
+// rehearsal: a test of a restore, whose recovery the real chain never has.
 func (e *Engine) WarnOfMissedLoss(ctx context.Context, warn func(format string, args ...any)) {
 	if e.box == nil {
 		return
@@ -55,8 +57,11 @@ func (e *Engine) WarnOfMissedLoss(ctx context.Context, warn func(format string, 
 	}
 }
 
-// StillLost is [Engine.FindLost] for the whole outbox, without what [Engine.Resume] sends anyway. On a chain without a
-// loss, or after it has once found nothing, it only asks all nodes for their losses.
+// StillLost returns the lost transactions of the whole outbox, as [Engine.FindLost] does. It leaves out those that are
+// superseded, and those that are unfinished, which [Engine.Resume] sends anyway.
+//
+// The search reads the whole outbox, so a complete one that finds nothing is noted there. Until the next loss, and on a
+// chain without any, StillLost then only asks the nodes for their losses.
 func (e *Engine) StillLost(ctx context.Context, warn func(string)) ([]*Lost, error) {
 	losses, err := e.lossesToClear(ctx)
 	if err != nil || len(losses) == 0 {
@@ -81,7 +86,8 @@ func (e *Engine) StillLost(ctx context.Context, warn func(string)) ([]*Lost, err
 	return lost, nil
 }
 
-// lossesToClear returns the losses of the chain, unless the outbox is known to lack nothing after them.
+// lossesToClear returns the losses of the chain if the outbox must be searched for lost payments. It returns nil if
+// there are none, or if an earlier search has covered all of them and found nothing.
 func (e *Engine) lossesToClear(ctx context.Context) (api.Losses, error) {
 	if e.box == nil {
 		return nil, nil

@@ -17,7 +17,9 @@ type slot struct {
 	nonce uint64
 }
 
-// suspects merges the transactions of the outbox with those of the archive, and returns those that a loss may have undone.
+// suspects returns the transactions that a loss (final blocks that a recovery has undone) may have removed from the
+// chain. It merges two sources: stored are those of the outbox, and s.Archived those of the lost blocks in the backup.
+// The caller must still ask the chain about each.
 func (s LostSearch) suspects(genesis chain.Hash, stored []*Lost) (all []*Lost) {
 	slices.SortStableFunc(stored, func(a, b *Lost) int { return cmp.Compare(len(b.seen()), len(a.seen())) })
 	for _, a := range slices.Backward(s.Archived) {
@@ -56,7 +58,10 @@ func (s LostSearch) selects(l *Lost) bool {
 	return len(s.Accounts) == 0 || slices.Contains(s.Accounts, l.Tx.From) || approved
 }
 
-// mergeSlot leaves each payment of a slot once, and none that was cancelled. Only one of them can be repeated.
+// mergeSlot reduces the transactions that share one nonce or ticket. It merges a transaction of the archive into an
+// earlier element that is the same payment, and drops the payments that were cancelled. If no payment remains, it
+// returns the cancellations. Otherwise it returns the payments, and marks all but one as superseded or taken, because
+// only one can use the nonce again.
 func mergeSlot(newestFirst []*Lost) []*Lost {
 	var distinct []*Lost
 	for _, l := range newestFirst {
@@ -85,7 +90,8 @@ func mergeSlot(newestFirst []*Lost) []*Lost {
 		return cancellations
 	}
 
-	// The newest that is known to have been final gets the nonce. That also stops the payments that were cancelled.
+	// The newest payment that is known to have been final gets the nonce, or else the newest of all. Once it has used
+	// the nonce, the cancelled payments cannot happen either, so their cancellations need not be repeated.
 	winner := payments[max(0, slices.IndexFunc(payments, func(l *Lost) bool { return l.Height > 0 }))]
 	winner.stopsOther = slices.ContainsFunc(cancellations, func(l *Lost) bool { return l.Height > 0 })
 	for _, l := range payments {
@@ -101,8 +107,10 @@ func mergeSlot(newestFirst []*Lost) []*Lost {
 	return payments
 }
 
-// cancels reports whether l is the cancellation of a payment with the same nonce. An ordinary nonce may have been meant
-// for several payments. A cancellation has the expiry of its own, which changes if that is signed again after a loss.
+// cancels reports whether l is the cancellation of a payment, which has the same nonce. A ticket belongs to one name,
+// so any cancellation with it is. An ordinary nonce may have been given to several payments in turn. A cancellation
+// copies the expiry of its payment, which identifies that payment. Signing again after a loss can change an expiry, so
+// a transaction whose ID is in l's entry counts too.
 func (l *Lost) cancels(payment *Lost) bool {
 	if !l.Cancellation || l.record != nil {
 		return l.Cancellation
@@ -186,7 +194,8 @@ func (l *Lost) setSigned(signed *chain.SignedTx) {
 	l.Cancellation = settlement.IsCancellation(l.Tx)
 }
 
-// setCancellation makes l the cancellation of a payment. signed may be nil.
+// setCancellation makes l the cancellation of a payment. signed is nil if the outbox does not have the signed
+// cancellation, as when another machine has sent it. It is then rebuilt from the payment, without a signature or an ID.
 func (l *Lost) setCancellation(signed *chain.SignedTx, payment *chain.Tx) {
 	if signed != nil {
 		l.setSigned(signed)
@@ -198,7 +207,8 @@ func (l *Lost) setCancellation(signed *chain.SignedTx, payment *chain.Tx) {
 	l.Cancellation = true
 }
 
-// seen are the losses that the outbox has stored with the transaction.
+// seen returns the losses that were known when the outbox stored the transaction's state. Only other losses can have
+// undone it since.
 func (l *Lost) seen() api.Losses {
 	if l.entry != nil {
 		return l.entry.Losses

@@ -12,7 +12,9 @@ import (
 
 func firstDeal(payroll string) string { return settlement.DealName(payroll, 0) }
 
-// firstDeal returns the payroll that a name stands for and its first deal, or nil if the name is not that of a payroll.
+// firstDeal finds out whether the name is that of a payroll that has begun. A payroll NAME pays its rows in the deals
+// NAME#1, NAME#2 and so on, so that is the case if the alias in use is NAME#1, in any spelling. It returns the
+// payroll's name in that spelling and the status of the deal, or else "" and nil.
 func (s *NameStatus) firstDeal() (payroll string, first *NameStatus) {
 	first = s.aliasInUse()
 	if first == nil {
@@ -25,7 +27,8 @@ func (s *NameStatus) firstDeal() (payroll string, first *NameStatus) {
 	return payroll, first
 }
 
-// payrollState relies on all deals before the last one that was read being paid.
+// payrollState returns the state of a whole payroll. All elements of s.deals but the last are paid (see call.askDeals),
+// so the state follows from the last one, and from the number of rows if the outbox has it.
 func (s *NameStatus) payrollState() NameState {
 	last := s.deals[len(s.deals)-1].ticketState()
 	allRowsPaid := s.payroll != nil && s.paidRows() >= s.payroll.Rows
@@ -47,8 +50,9 @@ func (s *NameStatus) paidRows() (rows int) {
 	return rows
 }
 
-// refuseWaitingAlias fails if the payroll with this name, or another spelling of the name, waits for approval. Its file
-// has another ticket, and a program that does not know the name in it would still send it.
+// refuseWaitingAlias fails if the outbox shows that an alias of the name waits for approval: the payroll with this
+// name, or another spelling. The alias's approval file has another ticket, so the chain would accept both transactions.
+// A program that does not read the name in the file, such as release 0.4.0, would send it even after this name is paid.
 func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 	if name == "" {
 		return nil
@@ -61,7 +65,7 @@ func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 
 	for _, alias := range j.aliases(sender.Address, name) {
 		if firstDeal(alias) == name {
-			continue // a payroll may replace a single payment
+			continue // name is the first deal of a payroll, which may replace a single payment that waits
 		}
 		switch s := statusOf(alias); {
 		case s.recordErr != nil:
@@ -70,7 +74,7 @@ func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 		case alias == firstDeal(name):
 			return AsUnknown(fmt.Errorf("%s is the name of a payroll that waits for approval, and whose rows may be paid: "+
 				"repeat its command to continue it, or with --dry-run to see what is paid", name))
-		case statusOf(name).ticketState() != NameAwaitsApproval: // otherwise each spelling would stop the other
+		case statusOf(name).ticketState() != NameAwaitsApproval: // if both wait, a refusal would block them both
 			return AsUnknown(fmt.Errorf("%q is the same payment as %q, which waits for approval and may be paid: "+
 				"repeat its command with that spelling, or cancel it", name, alias))
 		}
@@ -78,8 +82,11 @@ func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 	return nil
 }
 
-// PayrollName returns the spelling of a name under which a payroll must be paid: the one that it was begun with. It
-// fails if the name was used for anything but the payroll's first deal.
+// PayrollName returns the spelling of a name under which a payroll must be paid. If the payroll was begun under another
+// spelling, it must continue under that one, because the tickets of its deals are derived from it.
+//
+// It fails if the outbox has the name with an ordinary nonce. It also fails if the tickets of both NAME and NAME#1 are
+// taken, unless both by cancellations: the name was then used for something besides this payroll.
 func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name string, terms Terms) (string, error) {
 	c := e.newCall(Order{Terms: terms})
 	c.noteSpelling(name)
@@ -98,7 +105,7 @@ func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name st
 			return "", AsRefused(fmt.Errorf("nothing was signed: the name %s is %s apart from this payroll; "+
 				"use a new name only for rows that are not paid", name, t.status.ticketState()))
 		}
-		return name, nil // its first deal is compared with that ticket
+		return name, nil // NAME is an alias of NAME#1, so the first deal is later compared with this ticket's transaction
 	}
 
 	if payroll, first := t.status.firstDeal(); first != nil {
@@ -111,8 +118,8 @@ func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name st
 	return name, nil
 }
 
-// RecordPayroll keeps the length of a payroll, so that [Engine.Resume] and [Engine.Lookup] know whether it is finished.
-// No payment depends on the record.
+// RecordPayroll stores how many rows a payroll has, which the chain does not know, so that [Engine.Resume] and
+// [Engine.Lookup] can tell whether it is finished. No payment depends on the record.
 func (e *Engine) RecordPayroll(payroll outbox.Payroll) error {
 	if e.box == nil {
 		return nil
@@ -121,7 +128,8 @@ func (e *Engine) RecordPayroll(payroll outbox.Payroll) error {
 	return e.box.PutPayroll(&payroll)
 }
 
-// TicketState returns the state of a name that must have a ticket. It fails if the name has another nonce.
+// TicketState returns the state of a name that must be paid with its ticket. It fails if the outbox has given the name
+// another nonce, such as an ordinary one.
 func (e *Engine) TicketState(ctx context.Context, account chain.Address, name string) (NameState, error) {
 	t, err := e.newCall(Order{}).readTicket(ctx, account, name)
 	if err != nil {

@@ -82,7 +82,8 @@ func needVersion3(a *api.Account) error {
 		"version 3: see \"Upgrade the protocol\" in docs/upgrading.md", max(a.Protocol, 1))
 }
 
-// tryingOnce is a client for requests that a call can do without: it asks each node once, and reports nothing.
+// tryingOnce returns a client for requests that a call can do without. It fails over to each node once, instead of
+// retrying until the timeout. The hook Retrying is cleared, because a client that has one keeps retrying.
 func tryingOnce(nodes *client.Client) *client.Client {
 	once := nodes.TryingOnce()
 	once.Retrying = nil

@@ -10,13 +10,15 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// report explains the outcome of a payment that is not open any more. err is that of its last answer.
+// report returns the result of a payment with an ordinary nonce whose state is settled, so that there is nothing more
+// to wait for. err is the error that came with that state, or nil. The returned error tells the user whether to pay
+// again.
 func (p *tracked) report(state settlement.State, err error) (*Sent, error) {
 	sent := sentOf(p, state)
 	switch {
 	case state == settlement.Final:
 		return sent, nil
-	case state == settlement.Cancelled && hasOutcome(err): // the cancellation is lost
+	case state == settlement.Cancelled && hasOutcome(err): // the chain lacks the cancellation, as after a recovery
 		sent.Status = string(NameLost)
 		return sent, err
 	case state == settlement.Cancelled:
@@ -42,7 +44,8 @@ func (p *tracked) report(state settlement.State, err error) (*Sent, error) {
 	return sent, AsFailed(err)
 }
 
-// undecided explains an error of the nodes for a payment that one of them may have accepted.
+// undecided wraps the error of a call that cannot learn the outcome of its payment. A node may have accepted the
+// transaction, so the outcome is [Unknown], and the message says how to continue.
 func (p *tracked) undecided(err error) error {
 	next := p.nextStep()
 	if client.Code(err) == string(chain.RefusedFee) {
@@ -62,7 +65,7 @@ func (p *tracked) nextStep() string {
 	return "continue with: " + p.call.engine.ResumeCommand(p.Label())
 }
 
-// sentOf describes a payment by its last answer.
+// sentOf describes a payment for the caller, with the details of the last answer that a node gave about it.
 func sentOf(p *tracked, state settlement.State) *Sent {
 	sent := describe(p.Tx(), string(state))
 	sent.Name = p.Name

@@ -14,7 +14,8 @@ import (
 
 // Order is what a caller wants to happen once.
 type Order struct {
-	// Name identifies the payment: an order with the same name continues it. Without a name, it is a new payment.
+	// Name is the idempotency key: an order with the same name continues the same payment. Without a name, each order
+	// is a new payment.
 	Name string
 	// Tx is the transaction without its nonce, fee and expiry. A zero sender means the signer's account.
 	Tx chain.Tx
@@ -25,12 +26,15 @@ type Order struct {
 	Route Route
 	// Nonce is an ordinary nonce that the caller has chosen; 0 means the account's next.
 	Nonce uint64
-	// Reusable gives the name an ordinary nonce even if its ticket is used. See [Result.ReleaseName].
+	// Reusable is for a name that may pay again after [Result.ReleaseName]. A ticket can be used only once, so with
+	// [PreferNonce] the name gets an ordinary nonce even if its ticket is used or the outbox defaults to tickets.
 	Reusable bool
 	// ChangesSet means that the transaction can change the validator set, and must pass [Terms.KeepsQuorum].
 	ChangesSet bool
 
-	// Prepare, if set, completes a transaction of protocol version 3 before it is compared with an earlier one.
+	// Prepare, if set, fills in the parts of Tx that must be looked up first, such as an asset. It is for transactions
+	// that need protocol version 3. It runs at most once, before Tx is compared with an earlier transaction of the
+	// name.
 	Prepare func(ctx context.Context, tx *chain.Tx) error
 	// Fill, if set, adds what depends on the chain, just before a new transaction is signed. inFlight are the payments
 	// whose outcome is unknown.
@@ -42,15 +46,16 @@ type Order struct {
 // Terms say how a call signs, sends and waits. Only paying and cancelling need a signer; the rest is optional.
 type Terms struct {
 	Signer *Signer
-	// Account is the one whose names [Engine.Resume] asks the chain for; zero means that of the outbox or the signer.
+	// Account is the paying account of the names that [Engine.Resume] looks up on the chain, where a ticket belongs to
+	// an account. Zero means the account for which the outbox has the name, or else the signer's.
 	Account chain.Address
 	// Fee is an amount of POS, such as 0.01. The default is the least that the network accepts.
 	Fee    string
 	Expiry Expiry
 	// Wait makes the call last until the outcome is certain, or its context ends.
 	Wait bool
-	// ProposeAs makes the call send nothing, and return a [Proposal] with a ticket. Messages call the proposal by
-	// this value, such as the path of its file.
+	// ProposeAs, if set, makes the call send nothing, and return a [Proposal]: a transaction with a ticket, for others
+	// to approve. The value is what messages call the proposal, such as the path of its file.
 	ProposeAs string
 
 	// Review is called with a transaction and its sender before it is signed for the first time. An error stops the call.
@@ -91,8 +96,9 @@ func (o *Order) Check() error {
 
 func (o *Order) wantsTicket() bool { return o.Route != PreferNonce || o.ProposeAs != "" }
 
-// fitsTicket reports whether a ticket can express the order. It replaces the nonce, must expire, and would make a
-// transfer to its own sender a cancellation.
+// fitsTicket reports whether the order can be sent with a ticket. It cannot if it chooses its own nonce, if it never
+// expires (a transaction with a ticket must), or if it would be taken for the ticket's cancellation, as a transfer to
+// its own sender would.
 func (o *Order) fitsTicket() bool {
 	return o.Nonce == 0 && !o.Expiry.isUnlimited() && !settlement.CancelsTicket(&o.Tx)
 }
@@ -100,12 +106,15 @@ func (o *Order) fitsTicket() bool {
 // NeedsOutbox reports whether only an outbox can keep the order from being paid twice.
 func (o *Order) NeedsOutbox() bool { return o.Name != "" && !o.wantsTicket() }
 
-// Subject is the payment of the order, before any node has been asked about it.
+// Subject selects the order's payment, to classify an error that occurs before any node has been asked. If the order
+// pays with a ticket, another machine may have paid it, so such an error is [Unknown].
 func (o *Order) Subject() Subject {
 	return Named(o.Name).MaybePaidElsewhere(o.wantsTicket() && o.ProposeAs == "")
 }
 
-// SetPayments makes tx a deal, or a transfer if it is one payment of its sender in POS, which every shop notices.
+// SetPayments puts the payments into tx. A single payment of POS from the sender becomes a plain transfer, so that a
+// recipient that only watches for transfers notices it. Anything else becomes a deal, as does a payment that has a memo
+// besides that of tx.
 func SetPayments(tx *chain.Tx, parts []chain.Part) {
 	first := parts[0]
 	twoMemos := len(first.Memo) > 0 && len(tx.Memo) > 0
@@ -123,8 +132,8 @@ func SetPayments(tx *chain.Tx, parts []chain.Part) {
 	}
 }
 
-// TransferAllSummary begins the summary of an order that empties its account. After a refusal it is signed again,
-// because its amount depends on the balance.
+// TransferAllSummary is the prefix of the [Order.Summary] of an order that empties its account. Its amount depends on
+// the balance, so if the nodes have refused it, a retry signs a new transaction instead of resending the stored one.
 const TransferAllSummary = "transfer all to "
 
 // transfersAll reports whether a payment was meant to empty its account.

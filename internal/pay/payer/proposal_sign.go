@@ -9,8 +9,9 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// SignAsAuthor approves a new proposal for the signer's account, and for the one that pays the fee if that lists the key
-// too. It records the name in the outbox, so the caller may hand out the file afterwards.
+// SignAsAuthor adds the first approvals (signatures) to a new proposal: for the signer's account, and for the sender,
+// which pays the fee, if the same key may sign for that too. It then records the name and the file in the outbox, so
+// that later calls know that the payment waits for approval. The caller may hand out the file only afterwards.
 func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 	t := p.ticket
 	if t.onChain.UsedBy != nil {
@@ -42,8 +43,9 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 	return t.store()
 }
 
-// WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer's approval does not
-// count, or if the signer would pay in a deal that its sender, another account, could delay for long.
+// WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer's approval does not count.
+// It also fails if the signer's account pays in another account's deal whose expiry is far away, unless [Terms.Expiry]
+// accepts that: only the sender can cancel a deal, and it could send this one at any time until then.
 func (p *Proposal) WouldSign() (bool, error) {
 	if err := p.refuseLostCancellation(); err != nil {
 		return false, err
@@ -75,8 +77,9 @@ func (p *Proposal) WouldSign() (bool, error) {
 	return true, nil
 }
 
-// Approve drops void approvals, and adds that of the signer if it is needed. It records the name in the outbox, so the
-// caller may hand out the file afterwards.
+// Approve drops the approvals of keys that may no longer sign, because nodes would refuse the transaction, and adds
+// that of the signer if it is needed. Like [Proposal.SignAsAuthor], it then records the name and the file in the
+// outbox. The caller may hand out the file only afterwards.
 func (p *Proposal) Approve(ctx context.Context) error {
 	signs, err := p.WouldSign()
 	if err != nil {

@@ -6,7 +6,9 @@ import (
 	"github.com/posnet/posnet/internal/pay/outbox"
 )
 
-// Subject selects the payments that a call is about. The zero value selects none, as for a payment without a name.
+// Subject selects the payments that a call is about. When the call fails, [Engine.Classify] looks them up in the
+// outbox, to tell whether an earlier call may have paid them. The zero value selects none, as for a payment without a
+// name (idempotency key).
 type Subject struct {
 	// At most one of name, labels and unfinished is set.
 	name       string
@@ -41,8 +43,9 @@ func (s Subject) selects(e *outbox.Entry) bool {
 	return slices.ContainsFunc(s.labels, e.HasLabel)
 }
 
-// tickets returns the subject's records, of all chains. Those that are unfinished include the names that have files, and
-// come with an error that lists what cannot be read.
+// tickets returns the outbox's records of the subject's payments with tickets, of all chains. If the subject is all
+// unfinished payments, that includes names with approval files, and the error lists the records that cannot be read.
+// Otherwise the error is nil.
 func (s Subject) tickets(box *outbox.Box) ([]*outbox.Ticket, error) {
 	switch {
 	case s.name != "":

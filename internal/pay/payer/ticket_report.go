@@ -9,13 +9,16 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// compareUse compares the transaction that has used the ticket with the payment. If its block is pruned, it looks for
-// that transaction among those of the record and of the call's file.
+// compareUse returns the transaction that has used the ticket, and whether it is this payment (Final), a cancellation
+// (Cancelled) or something else (an error). If the nodes have pruned its block, they report only its ID. compareUse
+// then looks for that ID among the transactions of the outbox's record and of the call's approval file.
 func (t *ticket) compareUse(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool) (*chain.Tx, settlement.State, error) {
 	return settlement.JudgeUse(used, isFulfilledBy, append(transactionsOf(&t.Ticket), t.inFile)...)
 }
 
-// reportUsed is the outcome of a payment whose ticket is used. isFulfilledBy recognises a transaction that makes the payment.
+// reportUsed returns the outcome of a payment whose ticket a final transaction has used, and updates the outbox's
+// record. The payment is paid if isFulfilledBy accepts that transaction, refused if it is a cancellation or another
+// payment, and unknown if it cannot be read.
 func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool) (*Sent, error) {
 	t.call.engine.reached(used.Height)
 	by, state, err := t.compareUse(used, isFulfilledBy)
