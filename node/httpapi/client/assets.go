@@ -12,7 +12,8 @@ import (
 )
 
 // Asset returns the asset with a full name, such as EURB.812.3. It fails with [api.CodeAssetNotFound] if there is none,
-// and with [api.CodeNotFound] at a node of a release without assets. POS has no record.
+// and with [api.CodeNotFound] at a node of a release without assets. POS, the chain's own currency, cannot be looked up
+// this way.
 func (c *Client) Asset(ctx context.Context, name string, proof bool) (*api.Asset, error) {
 	asset, err := get[api.Asset](ctx, c, "/assets/"+url.PathEscape(name), withProof(proof))
 	if err != nil {
@@ -34,8 +35,9 @@ func (c *Client) AssetByNumber(ctx context.Context, number uint64, proof bool) (
 	return c.Asset(ctx, strconv.FormatUint(number, 10), proof)
 }
 
-// AccountWithAsset is [Client.Account] with the Holding of the asset of a full name other than POS. It fails with
-// [api.CodeAssetNotFound] if there is no such asset, and at nodes up to release 0.5.0.
+// AccountWithAsset is [Client.Account], and also sets the field Holding to the account's balance of one asset. asset is
+// a full name, such as EURB.812.3, and must not be POS. It fails with [api.CodeAssetNotFound] if there is no such
+// asset. It also fails at nodes up to release 0.5.0, which do not report holdings.
 func (c *Client) AccountWithAsset(ctx context.Context, addr chain.Address, asset string, proof bool) (*api.Account, error) {
 	path := "/accounts/" + addr.String()
 	query := url.Values{"asset": {asset}, "proof": {strconv.FormatBool(proof)}}

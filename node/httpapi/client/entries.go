@@ -23,8 +23,8 @@ func (c *Client) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage,
 	return c.WaitEntries(ctx, q, 0)
 }
 
-// WaitEntries is [Client.Entries] for an ascending query, except that the node holds an empty page until there is an
-// entry, for at most wait and a minute.
+// WaitEntries is [Client.Entries] as a long poll, for an ascending query: if there is no entry yet, the node waits for
+// one before it answers. It waits no longer than wait, which is capped at a minute.
 func (c *Client) WaitEntries(ctx context.Context, q api.EntryQuery, wait time.Duration) (*api.EntryPage, error) {
 	query := selection(q.Accounts, q.Assets, q.Cursor, q.Limit)
 	maps.Copy(query, waitFor(min(wait, time.Minute)))
@@ -61,7 +61,8 @@ func (c *Client) Balances(ctx context.Context, q api.BalanceQuery) (*api.Balance
 	return (*api.BalancePage)(page), explainNoEntries(err)
 }
 
-// earlierBalances is a page whose height does not show that its node is behind.
+// earlierBalances is a page of balances at a past time, whose height is low on purpose. It has a type of its own so
+// that heightOf ignores it: otherwise the client would take the node for one that is behind, and fail over.
 type earlierBalances api.BalancePage
 
 // selection returns the parameters that entries and balances share.

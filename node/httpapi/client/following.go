@@ -12,14 +12,16 @@ func (f *failover) isReadOfFollower(answer any) bool {
 	case *api.EventPage, *entryPageJSON:
 		f.hasFollower.Store(true)
 		return true
-	case *api.Status: // an export reads it before each page, and so leaves a node here
+	// An export reads the status before each page, so this is the request at which it fails over to another node.
+	case *api.Status:
 		return f.hasFollower.Load()
 	}
 	return false
 }
 
-// watchFollowed names the nodes that a follower avoids, after an answer of one. It also probes the silent ones, so that
-// one that has returned is known before it is needed.
+// watchFollowed is called after a node has answered a follower. A follower runs for long and fails over without an
+// error, so this warns when that node is no longer synced, and of each node that is silent (does not respond at all).
+// It also probes the silent nodes in the background, so that one that is back is known before it is needed.
 func (c *Client) watchFollowed(ctx context.Context, v *visit) {
 	if !c.failover.hasChoice() {
 		return

@@ -11,8 +11,9 @@ func (c *Client) RawBlocks(ctx context.Context, from uint64) ([]byte, error) {
 	return c.raw(ctx, "/raw/blocks", url.Values{"from": {strconv.FormatUint(from, 10)}})
 }
 
-// RawState is the encoded description of a state. With height 0 the node chooses a recent one. Only the same node can
-// answer later calls about it.
+// RawState is the encoded description of the ledger's state at a height, with the manifest of the chunks that
+// [Client.RawChunk] reads. With height 0 the node chooses a recent one. Only the same node can answer later calls about
+// it.
 func (c *Client) RawState(ctx context.Context, height uint64) ([]byte, error) {
 	query := url.Values{}
 	if height > 0 {

@@ -18,18 +18,19 @@ const (
 	// LongPoll is for how long the node holds a request by default while there is nothing new. Many load balancers cut a
 	// request after 30 s.
 	LongPoll = 20 * time.Second
-	// FollowHold is the same for a follower, which notices a frozen or cut-off node only after that time.
+	// FollowHold replaces LongPoll when following the chain. It is short, because a frozen or cut-off node is noticed
+	// only after it.
 	FollowHold = 5 * time.Second
 
-	// A node has [connection.FirstTimeout] for an answer, beyond the time for which it may hold the request. That doubles
-	// with each round, up to longestTimeout.
+	// longestTimeout caps the timeout of a request, which begins at [connection.FirstTimeout] and doubles with each
+	// pass over the nodes (a round). The time of a long poll is added to it.
 	longestTimeout = 15 * time.Second
 
-	// singleTimeout is the same for a client of one node, unless the caller has set a limit.
+	// singleTimeout is the timeout of a client of one node, unless the caller has set one. A long poll is added too.
 	singleTimeout = time.Minute
 
-	// behindPause is the delay before a retry at nodes that are behind, mostly by the time that a block takes from one
-	// to another.
+	// behindPause is the delay before a retry at nodes that lack a block that the client has seen. It is short, because
+	// the block is usually on its way to them.
 	behindPause = 50 * time.Millisecond
 	// behindPatience is for how long a client of [Client.TryingOnce] waits for such nodes.
 	behindPatience = 5 * time.Second
@@ -37,17 +38,18 @@ const (
 
 // question is a call that any node can answer.
 type question[T any] struct {
-	path    string        // may be empty if it has parameters
-	hold    time.Duration // for how long a node may keep the request before it answers
+	path    string        // of the request; may be empty if it has a variable part, such as an address
+	hold    time.Duration // of a long poll: for how long a node may wait before it answers
 	submits bool          // the request may put a transaction into the pool
 	ask     func(ctx context.Context, node *Client) (*T, error)
 
 	oneRound      bool   // no node is asked twice
-	acceptsPruned bool   // a pruned block is an answer, if no node that is reachable has it
+	acceptsPruned bool   // report "pruned" if no reachable node has the block, without waiting for nodes that are down
 	asset         string // that the call is about, unless the path names it
 }
 
-// answer returns the answer of the client's node. A client of several nodes searches for one that counts.
+// answer makes the call. A client of [NewFailover] fails over from node to node until it has an answer that counts (see
+// visit) or a final error. Unless it tries only once, it retries with backoff until ctx ends.
 func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 	if c.CallTimeout > 0 {
 		var cancel context.CancelFunc
@@ -73,7 +75,8 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 		}
 
 		awaitsBlock := isBehind(err) && time.Since(began) < behindPatience
-		if s.leftEarly && !s.isRetry && ctx.Err() == nil { // no other node has helped, so it gets its whole time
+		// A silent node was left early, but no other node has helped. Retry at once, and give it its full timeout.
+		if s.leftEarly && !s.isRetry && ctx.Err() == nil {
 			s.isRetry = true
 			continue
 		}
@@ -100,24 +103,25 @@ func (q question[T]) askSingle(ctx context.Context, c *Client) (*T, error) {
 	}
 
 	answer, err := q.ask(ctx, c)
-	if c.visit == nil { // a search has yet to verify the answer
+	if c.visit == nil { // during a failover, search.try records the answer once it is verified
 		c.record.note(q.path, err)
 	}
 	return answer, err
 }
 
-// search is one call of a client of several nodes.
+// search is the state of one call of a failover client. A node is silent if it does not respond at all, as when its
+// machine is off.
 type search[T any] struct {
 	question[T]
 	client *Client
 
 	timeout    time.Duration // of each request in this round
 	isRetry    bool          // this is not the first round
-	leftEarly  bool          // a request has ended with errSilent
+	leftEarly  bool          // a request was abandoned before its timeout, because its node is silent
 	mayBeSent  bool          // a node may have accepted the transaction, so that a refusal proves nothing
 	lostAnswer bool          // a submission ended without an answer of a node
 	trouble    error         // the last error that a retry may cure, unless the end of the context caused it
-	busy       error         // the last error for which [Busy] holds
+	busy       error         // the last rate limit or overload error: see [Busy]
 }
 
 func (s *search[T]) triesOnce() bool { return s.client.once && s.client.Retrying == nil }
@@ -171,7 +175,8 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			s.trouble = err
 		}
 
-		// A node that refuses one request still works. The other calls stay with it, because the next may be silent.
+		// Make later calls begin at the next node, unless this one works and has only refused this request. The next
+		// node may be silent, which would cost them a wait.
 		if isTemporary || !v.worksDespite(err) {
 			f.pass(index)
 		}
@@ -186,8 +191,9 @@ func (v *visit) worksDespite(err error) bool {
 	return !v.unsynced && showsWorkingNode(err) && Code(err) != api.CodeNoGenesis
 }
 
-// skips reports whether a round leaves a node out. Once another node has replied, a silent one would only add a wait, and
-// the doubt whether it has accepted the transaction.
+// skips reports whether a round leaves out a silent node, which it does only after another node has replied. Asking it
+// would add a wait. For a refused transaction, it would also make the outcome unknown, because the silent node may have
+// accepted it.
 func (s *search[T]) skips(ctx context.Context, node *endpoint, rest *leftovers[T]) bool {
 	isRefused := rest.refusal != nil || rest.poolIsFull
 	if !isRefused && rest.unsynced == nil && rest.absence == nil {
@@ -204,14 +210,14 @@ func (s *search[T]) skips(ctx context.Context, node *endpoint, rest *leftovers[T
 	return true
 }
 
-// leftovers are the answers of a round that have not ended it.
+// leftovers are the replies of a round that did not end it. If no better one comes, conclude chooses among them.
 type leftovers[T any] struct {
 	unsynced     *T     // the newest answer of a node that is not synced
 	unsyncedFrom *visit // where it is from
 	refusal      error
 	poolIsFull   bool    // a node has refused the transaction for now
 	unable       []error // of nodes at which a retry is pointless
-	absence      error   // the last of those for which showsAbsence holds
+	absence      error   // the last of those that can stand as "not found" or "pruned": see showsAbsence
 	absenceFrom  *visit
 
 	mayAnswerSoon bool // a node is alive, but busy or behind
@@ -231,7 +237,7 @@ func (l *leftovers[T]) addUnsynced(answer *T, from *visit) {
 
 // conclude returns the result of a round in which no answer has counted.
 func (s *search[T]) conclude(rest leftovers[T]) (answer *T, done bool, err error) {
-	if rest.unsynced != nil && rest.unsyncedFrom.missesLoss() { // a later node of this round has shown it
+	if rest.unsynced != nil && rest.unsyncedFrom.missesLoss() { // a node that was asked later has revealed the loss
 		rest.unable = append(rest.unable, rest.unsyncedFrom.missedLoss())
 		rest.unsynced = nil
 	}
@@ -276,10 +282,11 @@ func (s *search[T]) try(ctx context.Context, node *Client, last bool) (*T, error
 	ctx, cancel := context.WithTimeout(ctx, s.hold+s.timeoutOf(ctx, last)) // a node that hangs keeps its connection open
 	defer cancel()
 
-	// Later rounds are patient, since no other node has helped.
+	// In the first round, fail over early if the node is silent. Later rounds wait for the full timeout, because no
+	// other node has helped.
 	if s.client.failover.hasChoice() && !s.isRetry {
 		hold := s.hold
-		if s.submits { // most are final long before it ends
+		if s.submits { // most transactions are final long before the long poll ends, so the answer is due at once
 			hold = 0
 		}
 		var stop func()
@@ -308,7 +315,8 @@ func (s *search[T]) try(ctx context.Context, node *Client, last bool) (*T, error
 	return answer, err
 }
 
-// timeoutOf leaves time for the other nodes.
+// timeoutOf returns the timeout of a request. Unless the node is the last of the round, that is at most half of the
+// time that ctx leaves after the long poll, so that time remains for a failover.
 func (s *search[T]) timeoutOf(ctx context.Context, last bool) time.Duration {
 	if last && s.triesOnce() {
 		return max(s.timeout, longestTimeout)
@@ -320,8 +328,9 @@ func (s *search[T]) timeoutOf(ctx context.Context, last bool) time.Duration {
 	return min(s.timeout, max(time.Until(deadline)-s.hold, 0)/2)
 }
 
-// counts reports whether an answer ends the search. That of a node that is not synced may be outdated, and the
-// blocks in which it has a payment may have been undone by a recovery that it has missed.
+// counts reports whether a verified answer ends the search. That of a node that is not synced may be outdated, so other
+// nodes are asked first. The exception is a long poll, unless its answer ends a payment: the node may have that from
+// blocks that were undone by a recovery that it has missed.
 func (s *search[T]) counts(v *visit, answer *T) bool {
 	if !v.unsynced || independentOfBlocks(answer) {
 		return true
@@ -329,7 +338,8 @@ func (s *search[T]) counts(v *visit, answer *T) bool {
 	return s.hold > 0 && !settlesPayment(answer) && !hasFinalOutcome(answer)
 }
 
-// qualify removes the code from a refusal if another request may have delivered the transaction.
+// qualify turns a refusal into an error without a code if another request of this call may have delivered the
+// transaction. Otherwise [NotAccepted] would tell the caller that no node has it, and the caller might pay again.
 func (s *search[T]) qualify(err error) error {
 	if s.mayBeSent && NotAccepted(err) || s.lostAnswer && Refused(err) {
 		return fmt.Errorf("%w; a node now answers: %v", errMayBeSent, err)
@@ -337,7 +347,8 @@ func (s *search[T]) qualify(err error) error {
 	return err
 }
 
-// mostUseful chooses among the errors of nodes that are unable to answer.
+// mostUseful returns the error to report when nodes cannot answer. It prefers one about the request to one that only
+// says that a node is of another chain, has missed a loss or is too old.
 func mostUseful(unable []error) error {
 	var reason error
 	for _, err := range unable {

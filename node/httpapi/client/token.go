@@ -34,8 +34,10 @@ func (c *Client) CurrentToken() string {
 	return token
 }
 
-// tokenToSend fails only for a token that cannot be sent. A file that cannot be read is no error before a node asks for
-// a token: POSNET_API_TOKEN_FILE also configures nodes, and some requests need no token.
+// tokenToSend returns the token of the next request, or "" for none. It fails only if the token is not valid in a
+// header. If the token's file cannot be read, the request is sent anyway, and explainToken reports the file if a node
+// then asks for a token. The reasons are that some requests need no token, and that POSNET_API_TOKEN_FILE may have been
+// set to configure a node rather than this client.
 func (c *Client) tokenToSend() (string, error) {
 	if c.user != nil {
 		return "", nil
@@ -69,7 +71,9 @@ func (c *Client) renewToken(method, sent string, failure error) (string, bool) {
 	}
 
 	token, err := c.token.Reload()
-	mayBeSent := byProxy && method != http.MethodGet // the caller must learn that, whatever a second answer says
+	// A proxy may have forwarded a transaction before it answered 401. Do not retry then: a refusal of the second
+	// request would hide from the caller that the first may have been accepted.
+	mayBeSent := byProxy && method != http.MethodGet
 	return token, err == nil && token != sent && !mayBeSent
 }
 

@@ -15,8 +15,10 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// visit is one attempt of a client of several nodes at one of them. It decides whether the node's answer counts.
-// A nil visit, that of a client of one node, accepts every answer.
+// visit is one attempt of a failover client (see [NewFailover]) at one of its nodes. It decides whether the node's
+// answer counts, that is, may be returned to the caller. An answer does not count if the node belongs to another chain,
+// is behind a height that the client has seen, or has missed a loss: a recovery that has undone final blocks. A nil
+// visit, that of a client of one node, accepts every answer.
 type visit struct {
 	failover  *failover
 	node      *endpoint
@@ -26,7 +28,7 @@ type visit struct {
 	unsynced  bool   // the node is catching up or cut off
 	height    uint64 // the node's final height
 
-	lossMark *api.LossMark // nil: the node has sent none
+	lossMark *api.LossMark // identifies the losses that the node knows of; nil: it has sent no such header
 }
 
 // client returns a client of this node with the settings of c.
@@ -40,7 +42,8 @@ func (v *visit) client(c *Client) *Client {
 // withoutHeight are the paths whose answers do not depend on blocks.
 var withoutHeight = map[string]bool{"/ping/": true, "/node": true, "/node/attest": true, "/genesis": true, "/peers": true}
 
-// withMinHeight makes the node wait for the blocks that the client has seen.
+// withMinHeight adds the parameter minHeight to a query, which makes the node wait until it has the blocks that the
+// client has seen. That keeps an answer after a failover from being older than an earlier one.
 func (v *visit) withMinHeight(path string, query url.Values) url.Values {
 	if v == nil || v.minHeight == 0 || withoutHeight[path] {
 		return query
@@ -75,7 +78,7 @@ func (v *visit) readHeaders(h http.Header, warn func(string)) error {
 	v.height, _ = strconv.ParseUint(h.Get(api.HeaderFinalHeight), 10, 64) // 0 if a proxy has removed it
 	if mark, err := api.ParseLossMark(h.Get(api.HeaderLosses)); err == nil {
 		v.lossMark = &mark
-		v.warnOfTwoBranches(warn) // before this mark can replace the other
+		v.warnOfTwoBranches(warn) // first: it compares with the newest known mark, which noteLosses may replace
 		v.failover.noteLosses(mark, v.node)
 	} else {
 		v.failover.unmarked.Store(true)
@@ -83,9 +86,12 @@ func (v *visit) readHeaders(h http.Header, warn func(string)) error {
 	return nil
 }
 
-// verify returns the reason why the node's answer, or its refusal in failure, does not count; nil if it does.
+// verify checks what the node has returned: an answer, or the error failure. It returns an error if that must be
+// ignored, because the node is of another chain, has missed a loss or is behind. It returns nil otherwise, also for a
+// failure that is no answer at all, such as a timeout.
 func (v *visit) verify(ctx context.Context, node *Client, answer any, failure error) error {
-	if isBehind(failure) && v.lossMark != nil && v.missesLoss() { // it may never catch up
+	// A node that is behind is normally retried. One that has missed a loss may never catch up, so report the loss.
+	if isBehind(failure) && v.lossMark != nil && v.missesLoss() {
 		return fmt.Errorf("%w: %w", v.missedLoss(), failure)
 	}
 
@@ -113,8 +119,10 @@ func (v *visit) verify(ctx context.Context, node *Client, answer any, failure er
 	return nil
 }
 
-// verifyChain checks the chain of a node that does not name it in its responses. It asks for the node's status the first
-// time, and after each answer that allows a payment to be signed again.
+// verifyChain checks the chain of a node that sends no genesis hash in its headers, as those of earlier releases do.
+// Unless the answer has the hash, it asks for the node's status the first time. It asks again after "expired" or
+// "replaced": those let the caller sign the payment again, which would pay twice if the answer came from another chain.
+// It also asks again after a page without a cursor.
 func (v *visit) verifyChain(ctx context.Context, node *Client, answer any, failure error) error {
 	genesis, named := genesisOf(answer, failure)
 	if !named {
@@ -139,7 +147,8 @@ func (v *visit) verifyChain(ctx context.Context, node *Client, answer any, failu
 	return err
 }
 
-// lacksPosition reports whether an answer is a page from which a reader cannot continue, as any JSON of a proxy would be.
+// lacksPosition reports whether an answer is a page without the cursor at which to continue. That suggests that it is
+// not from a node: unrelated JSON from a proxy decodes to such a page.
 func lacksPosition(answer any) bool {
 	switch page := answer.(type) {
 	case *api.EventPage:
@@ -150,7 +159,8 @@ func lacksPosition(answer any) bool {
 	return false
 }
 
-// mayBeCutOff reports whether another node may have news, after this one has held a request.
+// mayBeCutOff reports whether the answer to a long poll suggests that the node is cut off from the network: it is not
+// synced, or what the caller waits for has not happened there. The next request then goes to another node.
 func (v *visit) mayBeCutOff(answer any) bool {
 	switch a := answer.(type) {
 	case *api.Outcome:
@@ -217,8 +227,8 @@ func independentOfBlocks(answer any) bool {
 	return false
 }
 
-// settlesPayment reports whether an answer says how a transaction has ended. Only a loss changes that, so a node that
-// lags can give it.
+// settlesPayment reports whether an answer says how a transaction has ended. Later blocks cannot change that, only a
+// loss can, so such an answer counts even from a node that is below the height that the client has seen.
 func settlesPayment(answer any) bool {
 	switch a := answer.(type) {
 	case *api.Outcome:
