@@ -17,14 +17,17 @@ import (
 // ErrExpired means that an approval file can no longer become final. Propose it again under the same name.
 var ErrExpired = errors.New("it has expired")
 
-// Propose returns the file in which a deal collects its approvals, without any. d.For is its sender. Pass the file on
-// with its method Marshal and [approval.Parse]; the command line and the other clients read it too.
+// Propose returns a new approval file for a deal, with no approvals yet. d.For is the sender, and name is the
+// idempotency key. Pass the file on with its method Marshal and [approval.Parse]; the command line and the other
+// clients read it too.
 //
-// A validFor of 0 is seven days, or an hour if another account gives. Of all files and payments of one sender and name,
-// at most one becomes final. The file carries the name.
+// A validFor of 0 means seven days, or an hour if an account other than the sender pays in the deal. The file contains
+// the name, and its transaction has the name's ticket as its nonce. So of all files and payments with the ticket of one
+// sender and name, at most one becomes final.
 //
-// If an alias of the name is used, the error is [ErrPaid], [ErrCancelled] or [ErrOtherPayment]. While one is pending, it
-// is [ErrOutcomeUnknown].
+// An alias is another name for the same payment. If a final transaction has used the ticket of an alias, the error is
+// [ErrPaid], [ErrCancelled] or [ErrOtherPayment]. While a transaction with such a ticket is pending, it is
+// [ErrOutcomeUnknown].
 func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor time.Duration) (*approval.File, error) {
 	o, err := n.dealOrder(d.For, name, d)
 	if err != nil {
@@ -39,10 +42,13 @@ func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor tim
 	return file, nil
 }
 
-// ProposeCancellation returns a file that cancels one ticket of a name, and logs a warning that
-// [Network.ProposeCancellations] is safer. The name is cancelled when [Network.Send] returns a receipt or [ErrCancelled]
-// for the file. If an alias of the name is pending, the file is for that alias. If no ticket of the name is taken, it is
-// for the [settlement.VisibleName].
+// ProposeCancellation returns an approval file that cancels a name. The name is cancelled when [Network.Send] returns a
+// receipt or [ErrCancelled] for the file.
+//
+// A name and each of its aliases have a ticket of their own, and the file cancels only one of them. The call therefore
+// logs a warning that [Network.ProposeCancellations] is safer. It chooses the name's own ticket if that is used or
+// pending, or else that of an alias with a pending transaction. If none of the tickets is used or pending, it chooses
+// that of the [settlement.VisibleName].
 func (n *Network) ProposeCancellation(ctx context.Context, name string, account chain.Address) (*approval.File, error) {
 	o, err := n.cancellationOrder(account, name)
 	if err != nil {
@@ -58,8 +64,11 @@ func (n *Network) ProposeCancellation(ctx context.Context, name string, account 
 }
 
 // ProposeCancellations is [Network.Cancel] for an account that needs several signatures. It returns a file for each
-// ticket of the name and its [settlement.Aliases] that is not cancelled yet. Approve and send them in order. The chain
-// then refuses even an approval file that has lost its name. The error is [ErrPaid] if a payment was first.
+// ticket of the name and its [settlement.Aliases] that is not cancelled yet. Approve and send them in order. The error
+// is [ErrPaid] if a payment has already used one of the tickets.
+//
+// All tickets are cancelled because reformatting an approval file drops the name from it, and a client cannot check the
+// aliases of such a file. Once its own ticket is cancelled, the chain itself refuses it.
 func (n *Network) ProposeCancellations(ctx context.Context, name string, account chain.Address) ([]*approval.File, error) {
 	o, err := n.cancellationOrder(account, name)
 	if err != nil {
@@ -79,7 +88,9 @@ func (n *Network) proposeEveryTicket(ctx context.Context, o *order) ([]*approval
 		return nil, err
 	}
 
-	var pending, unused []*approval.File // a pending payment keeps its aliases' files from being approved
+	// The files for pending tickets come first. While a payment is pending with one ticket, Approve refuses the files
+	// for its aliases, so that payment must be cancelled before them.
+	var pending, unused []*approval.File
 	for _, name := range append([]string{o.name}, settlement.Aliases(o.name)...) {
 		ticket, err := n.readTicket(ctx, o.want.From, name, shownTickets{})
 		switch {
@@ -164,7 +175,9 @@ func (n *Network) newFile(ctx context.Context, o *order, account *api.Account, v
 	return file, nil
 }
 
-// feeOfFile is the fee for the most approvals that an order can need. That of a cancellation outbids a pending payment.
+// feeOfFile returns the fee for a new approval file. The minimum fee grows with the number of approvals, and the fee
+// cannot change once it is signed, so it covers the most approvals that the order can need. The fee of a cancellation
+// is also high enough to replace a payment that is pending with the same ticket.
 func feeOfFile(ctx context.Context, node *client.Client, o *order, minFee uint64) (uint64, error) {
 	agreement, err := approval.ReadAgreement(ctx, node, &o.want)
 	if err != nil {
@@ -195,14 +208,16 @@ func (n *Network) Missing(ctx context.Context, file *approval.File) ([]chain.Mis
 type ApproveOptions struct {
 	// For is the account for which the key approves. Zero is the key's own.
 	For chain.Address
-	// ValidUntil accepts an expiry up to this time. Without it, an account does not give in another account's deal that
-	// is valid for more than two hours: the error is [approval.ErrLongExpiry].
+	// ValidUntil is the latest expiry that the approver accepts. It matters if the account pays in a deal whose sender
+	// is another account, because only the sender can cancel a deal. By default, Approve refuses such a deal with
+	// [approval.ErrLongExpiry] if it is valid for more than two hours.
 	ValidUntil time.Time
 }
 
-// Approve adds a key's approval to a file if it is still missing, drops approvals that no longer count, and returns who
-// has yet to approve. It sends nothing. The error is [approval.ErrNotAsked] if the key does not count. A file
-// whose name has a used or pending alias is refused as by [Network.Propose].
+// Approve adds a key's approval to a file if it is still missing, drops approvals that are no longer valid, such as
+// those of replaced keys, and returns who has yet to approve. It sends nothing. The error is [approval.ErrNotAsked] if
+// the key is not one of those that can approve the transaction. If the ticket of an alias of the file's name is used or
+// pending, the file is refused with the same errors as in [Network.Propose].
 //
 // It signs whatever the file says, so check file.Tx and its Payments first.
 func (n *Network) Approve(
@@ -287,9 +302,10 @@ func (n *Network) checkChain(file *approval.File) error {
 	return nil
 }
 
-// Send sends a complete file and returns when its payments are final, with the results of [Network.Pay]. Anyone may call
-// it, any number of times. An incomplete file is refused with the code not_agreed, and an old one with [ErrExpired].
-// The aliases of a file's name count as they do for Pay.
+// Send sends a complete file and returns when its payments are final, with the results of [Network.Pay]. Anyone may
+// call it, any number of times. An incomplete file is refused with the code not_agreed, and an expired one with
+// [ErrExpired]. Like Pay, it first checks the aliases of the file's name, so that a payment that was made under an
+// alias is not made again.
 //
 // Anyone who holds a refused file can still make it final until it expires. Only [Network.Cancel] prevents that.
 func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, error) {

@@ -4,17 +4,18 @@
 //	receipt, err := net.Pay(ctx, key, "order-4711", client.Payment{To: shop, Asset: "POS", Amount: 1_500_000}, outbox)
 //	err = net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error { … })
 //
-// A payment has a name and happens once, however often it is requested: [Network.Pay] stores what it has signed in an [Outbox] and sends
-// the same bytes until their outcome is known. [Network.Follow] gives each event a position; stored with what the program did for
-// it, no event is missed or counted twice, whatever restarts.
+// A payment has a name, which is its idempotency key: it happens once, however often it is retried. [Network.Pay]
+// stores the signed transaction under that name in an [Outbox], and sends the same bytes until their outcome is known.
+// [Network.Follow] gives each event a position. A program that stores the position together with its own work for that
+// event misses no event and counts none twice, even after a restart.
 //
 // From protocol version 3 on, [Payment.Ticket] lets the chain itself pay a name once, without a shared outbox.
 // [Network.PayDeal] makes several payments at once, in POS or other assets. [Network.Propose], [Network.Approve] and
-// [Network.Send] collect the signatures of several people or accounts. [Network.Cancel] ends a name, and
-// [Network.Lookup] says what has become of one.
+// [Network.Send] collect the signatures of several people or accounts. [Network.Cancel] prevents any payment under a
+// name, and [Network.Lookup] says what has become of one.
 //
-// [Network.Entries], [Network.FollowEntries] and [Network.Balances] read the books: every change of a balance, and its result.
-// [Network.Losses] lists the heights that recoveries have undone.
+// [Network.Entries], [Network.FollowEntries] and [Network.Balances] read every change of a balance, and the resulting
+// balances. [Network.Losses] lists the heights that recoveries have undone.
 //
 // [Network.PayWith] signs with a key that is elsewhere, such as in a KMS or an HSM.
 //
@@ -22,8 +23,22 @@
 // the URL, the token, the genesis hash and the certificate authority, and a running program follows their rotation.
 // POSNET_NODE, POSNET_API_TOKEN and POSNET_API_TOKEN_FILE win over it. A URL may have user:password@ instead of a token.
 //
-// Every node answers every request, so a call continues at the next node when one does not answer. A node may lie about balances:
-// package node/httpapi/client has proofs, and all other requests.
+// Every node can answer every request, so a call fails over to the next node when one does not answer. A node may lie
+// about balances: package node/httpapi/client has proofs, and all other requests.
+//
+// # Terms
+//
+//   - The outbox is durable storage that holds one signed transaction for each name.
+//   - An ordinary nonce is the next sequence number of an account. The chain executes at most one transaction for each
+//     nonce, but only the outbox knows which name an ordinary nonce belongs to.
+//   - A ticket is a nonce that is derived from the name, so every machine computes the same one. It is used once a
+//     final transaction has it, pending while a transaction with it waits at a node, and taken in both cases.
+//   - An alias is another name for the same payment, with another ticket: the name without surrounding white space, or
+//     NAME#1 for NAME. The chain does not know aliases, so the client checks their tickets itself.
+//   - A deal is a transaction with several payments, of which all happen or none.
+//   - An approval file holds a transaction with a ticket while its signatures, the approvals, are collected.
+//   - A loss is a range of final blocks that were undone by a recovery, which restarts a halted chain. A node that has
+//     missed the recovery still shows the payments of those blocks.
 package client
 
 import (
@@ -43,21 +58,28 @@ type Network struct {
 	genesis chain.Hash
 	minFee  uint64 // of the genesis, for nodes that do not report the current one
 
-	// validator is the first of the genesis, which stays registered. A cancellation without POS names it.
+	// validator is the first validator of the genesis, which always stays registered. An account that has no POS beyond
+	// the fee cannot cancel a ticket by a transfer to itself, so it sends a stake adjustment without effect to this
+	// validator instead: see settlement.WithoutPOS.
 	validator chain.Address
 
 	accounts sync.Map // of chain.Address to *nonces
 	inFlight inFlight
 	dates    dates
 
-	survey        *survey // before the result of an earlier transaction is reported
-	paymentSurvey *survey // before a payment; its answers may be older than a loss of that payment
+	// survey asks all nodes for their losses before a call reports the result of an earlier transaction.
+	survey *survey
+	// paymentSurvey does the same before a call pays, cancels or sends a file. The two do not share their cached
+	// answers: those from before a payment cannot show a loss that has undone that payment since.
+	paymentSurvey *survey
 
-	warnedOfPOS atomic.Bool // a payment has named no asset, which gets one warning
+	warnedOfPOS atomic.Bool // the warning about a payment that names no asset has been logged
 
 	sharing    *sharing
 	assetNames *assetNames
-	hasTickets atomic.Bool // the account that a payment has read last was of protocol version 3 or later
+	// hasTickets means that the chain supports tickets (protocol version 3 or later), according to the most recent read
+	// of an account by a payment. It is false before the first.
+	hasTickets atomic.Bool
 }
 
 // Options say which network [ConnectWith] connects to. Each may be empty.
@@ -116,7 +138,9 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 	n.survey = &survey{node: n.node}
 	n.paymentSurvey = &survey{node: n.node}
 	n.sharing = newSharing(n.RetryingNode)
-	n.sharing.reads.SendsOne = n.hasTickets.Load // one request in place of one for the account and for each ticket
+	// Once the chain is known to support tickets, even a single call uses the batch request. It returns the account and
+	// all tickets at once, which would otherwise take one request each.
+	n.sharing.reads.SendsOne = n.hasTickets.Load
 	n.assetNames = newAssetNames(n.RetryingNode)
 	return n, nil
 }

@@ -13,17 +13,21 @@ import (
 	"github.com/posnet/posnet/node/durable"
 )
 
-// ticketsFile is the empty file that marks a [DirOutbox] as one that implies tickets. No name has this file.
+// ticketsFile is an empty marker file. In a [DirOutbox] that has it, new payments get a ticket, the nonce that is
+// derived from their name, even if the caller has not asked for one. It cannot collide with the file of a payment,
+// because fileName escapes dots.
 const ticketsFile = ".tickets"
 
-// ImpliesTickets implements [TicketOutbox]. It is true for a directory that is new, or was when Put first wrote to it.
-// It is false for a directory that release 0.4.0 or an older one began.
+// ImpliesTickets implements [TicketOutbox]: it reports whether new payments get a ticket by default. That is true for a
+// directory that is still absent or empty, and for one that was so when Put first wrote to it. It is false for a
+// directory whose first payment was stored by release 0.4.0 or earlier.
 func (d DirOutbox) ImpliesTickets(context.Context) (bool, error) {
-	if marked, _ := d.isMarked(); marked { // without a listing; an error recurs below
+	if marked, _ := d.isMarked(); marked { // the fast path needs no listing; after an error, use the slow one
 		return true, nil
 	}
 
-	// In this order, a concurrent Put cannot make a new directory look old: it writes the mark first.
+	// Look for payments first, and then for the marker again. A concurrent Put writes the marker before the first
+	// payment, so if the listing shows a payment in a new directory, the second check finds the marker.
 	isNew, err := d.isNew()
 	if isNew || err != nil {
 		return isNew, err

@@ -11,8 +11,10 @@ import (
 type nonces struct {
 	turn chan struct{} // holds an element while a payment chooses its nonce
 
-	mu   sync.Mutex
-	held map[*payment]uint64 // of running payments that a node has accepted; other nodes may not have them yet
+	mu sync.Mutex
+	// held has the nonce of each running payment that a node has accepted. Another node may not have received that
+	// payment yet, and would report its nonce as free.
+	held map[*payment]uint64
 }
 
 func (n *Network) noncesOf(account chain.Address) *nonces {
@@ -21,8 +23,9 @@ func (n *Network) noncesOf(account chain.Address) *nonces {
 	return found.(*nonces)
 }
 
-// lock waits until no other payment is between choosing a nonce and the first answer to it. If that answer is a refusal,
-// the nonce must go to the next payment, or all later ones would wait for it.
+// lock lets one payment of the account at a time choose a nonce. The payment keeps the lock until a node has answered
+// its first request. If the node refuses it, the next payment must get the same nonce: the chain executes nonces in
+// order, so a gap would block all later payments.
 func (a *nonces) lock(ctx context.Context) (unlock func(), err error) {
 	select {
 	case a.turn <- struct{}{}:
@@ -32,7 +35,7 @@ func (a *nonces) lock(ctx context.Context) (unlock func(), err error) {
 	}
 }
 
-// next is the first nonce from that of the node on that no running payment holds.
+// next returns the lowest nonce that no running payment holds, starting at atNode, the next nonce according to a node.
 func (a *nonces) next(atNode uint64) uint64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -10,13 +10,16 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// errOtherNonce means that the outbox holds the name with the other kind of nonce.
+// errOtherNonce means that the call tried an ordinary nonce (the account's next sequence number) while the outbox holds
+// a transaction with a ticket (the nonce derived from the name), or the reverse. [Network.pay] then switches to the
+// stored kind, because a name with two nonces could be paid twice.
 var errOtherNonce = fmt.Errorf("%w: the outbox holds it with another kind of nonce", ErrOutcomeUnknown)
 
-// needsTicketError ends a call with an ordinary nonce before it signs, so that the payment continues with its ticket.
+// needsTicketError is how an attempt with an ordinary nonce tells [Network.pay], before it signs a new transaction,
+// that the payment must use its ticket instead.
 type needsTicketError struct {
 	failed []byte // what the outbox holds for the name, which can never become final; nil: nothing
-	unread bool   // the call has not read its account
+	unread bool   // the attempt ended before it read the account from a node
 }
 
 func (*needsTicketError) Error() string { return "it needs its ticket" }
@@ -26,8 +29,10 @@ func (*needsTicketError) Unwrap() error { return ErrOutcomeUnknown }
 // maxRoutes limits how often a call starts over. Only an outbox that keeps changing reaches it.
 const maxRoutes = 6
 
-// pay pays an order with the kind of nonce that is asked for, unless the outbox or the chain has the name already, or
-// the outbox implies a ticket. A call changes its route only while it has nothing under way.
+// pay pays an order by one of two routes: with the name's ticket, or with an ordinary nonce. withTicket is the caller's
+// choice. It is overruled if the outbox or the chain already has the name with the other kind of nonce, or if the
+// outbox gives new names a ticket by default. The attempt then returns an error that says so, and pay starts over. That
+// happens only while the call has no transaction in flight.
 func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket bool, box Outbox) (*Receipt, error) {
 	if err := o.check(); err != nil {
 		return nil, fmt.Errorf("payment %s: %w", o.name, err)
@@ -37,7 +42,7 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 	name, askedForTicket := o.name, withTicket
 	var (
 		receipt *Receipt
-		left    needsTicketError // by the call with an ordinary nonce that came just before; zero: none did
+		left    needsTicketError // from the previous attempt, if that handed over to the ticket; otherwise zero
 		err     error
 	)
 	for range maxRoutes {
@@ -73,7 +78,9 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 }
 
 func (n *Network) payWithNonce(ctx context.Context, key signingKey, o *order, box Outbox) (*Receipt, error) {
-	if o.want.Kind != chain.TxTransfer { // the outbox has a transfer
+	// Only a transfer can have an ordinary nonce here. Any other order gets this far only because the outbox holds a
+	// transfer under its name, so the name belongs to another payment.
+	if o.want.Kind != chain.TxTransfer {
 		return nil, ErrOtherPayment
 	}
 
@@ -105,8 +112,11 @@ func (n *Network) noteProtocol(account *api.Account) {
 	n.hasTickets.Store(account.Protocol >= chain.Version3)
 }
 
-// lockNonces waits for the payment's turn to choose a nonce. If the outbox implies a ticket and another call has found
-// that the chain has tickets, the payment needs no turn and no request here: its read of the ticket has the account too.
+// lockNonces waits for the payment's turn to choose an ordinary nonce.
+//
+// It returns a needsTicketError instead if the outbox gives new names a ticket and another call has already found that
+// the chain supports tickets. Such a payment needs no lock, and need not read its account here, because the request
+// that reads its ticket returns the account too.
 func (p *payment) lockNonces(ctx context.Context, failed *stored) (unlock func(), err error) {
 	implied, err := p.outboxImpliesTicket(ctx, failed)
 	mayLeave := implied && err == nil // checkRoute reports the error
@@ -122,7 +132,9 @@ func (p *payment) lockNonces(ctx context.Context, failed *stored) (unlock func()
 	return unlock, err
 }
 
-// outboxImpliesTicket reports whether the outbox gives the payment a ticket on a chain that has tickets.
+// outboxImpliesTicket reports whether the outbox gives this payment a ticket by default, provided that the chain
+// supports tickets. The default applies only to new names, so not if the outbox holds a failed transaction for the
+// name.
 func (p *payment) outboxImpliesTicket(ctx context.Context, failed *stored) (bool, error) {
 	toItself := p.To == p.from // with a ticket, it would read as a cancellation
 	box, ok := p.box.(TicketOutbox)
@@ -146,7 +158,10 @@ func (p *payment) checkRoute(ctx context.Context, account *api.Account, failed *
 	return &needsTicketError{}
 }
 
-// needsTicket reports whether the outbox implies a ticket, or the name has been sent with one.
+// needsTicket reports whether the payment must use its ticket although the caller has not asked for that. It must if
+// the outbox gives new names a ticket. It also must if an earlier call of this Network may have sent a transaction with
+// the ticket, or a node shows the ticket of the name or of an alias as used or pending: an ordinary nonce could then
+// pay a second time.
 func (p *payment) needsTicket(ctx context.Context, account *api.Account, failed *stored) (bool, error) {
 	if account.Protocol < chain.Version3 {
 		return false, nil

@@ -11,8 +11,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// A shared submission can tell a call only that its transaction is pending or final. In every other case the call makes
-// its own request, and that decides.
+// Concurrent calls with tickets batch their reads and their submissions into shared requests (sharing.go). A call takes
+// only two results from a shared submission: that its transaction is pending, or that it is final. In every other case,
+// such as a refusal or an expiry, it submits the transaction again in a request of its own, and uses that answer.
 
 // read returns the state of the account and of the tickets.
 func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
@@ -29,7 +30,11 @@ func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
 	return c.readTickets(ctx, turn.Result)
 }
 
-// counts reports whether the call can use a shared read that began when a mark of the losses was seen.
+// counts reports whether the call can use the result of a shared read. If not, it must make its own requests.
+//
+// A used ticket ends the call, so it must not come from a block that a recovery has undone. seen identifies the losses,
+// the undone ranges of blocks, that the client knew before the read; if it has learned of another one since, the result
+// is discarded. So is a balance that is too low for the payment, because a node with newer blocks may show more.
 func (c *ticketCall) counts(ctx context.Context, shown shownTickets, seen api.LossMark) bool {
 	if shown.account == nil || shown.account.Protocol < chain.Version3 {
 		return false
@@ -37,10 +42,11 @@ func (c *ticketCall) counts(ctx context.Context, shown shownTickets, seen api.Lo
 	if shown.anyUsed() {
 		return !c.net.survey.outdates(ctx, seen)
 	}
-	return c.key == nil || c.isAffordable(shown.account) // a file has its fee already
+	return c.key == nil || c.isAffordable(shown.account) // without a key, it sends an approval file and signs nothing
 }
 
-// tickets are those that must be unused before the call signs: its own, and those of the aliases that count.
+// tickets returns the tickets that must be unused before the call signs: that of its name, and those of the name's
+// aliases, which are other names for the same payment. If c.alone is set, the aliases are not checked.
 func (c *ticketCall) tickets() []uint64 {
 	tickets := []uint64{c.want.Nonce}
 	if c.alone {
@@ -54,7 +60,7 @@ func (c *ticketCall) tickets() []uint64 {
 	return tickets
 }
 
-// poll submits the held transaction, and waits for a while for its outcome.
+// poll submits c.held, the call's signed transaction, and waits briefly for its outcome, which may still be pending.
 func (c *ticketCall) poll(ctx context.Context) (*api.Outcome, error) {
 	began := time.Now()
 	for {
@@ -65,13 +71,16 @@ func (c *ticketCall) poll(ctx context.Context) (*api.Outcome, error) {
 	}
 }
 
-// pollOnce takes part in one request. cutShort means that the transaction is pending, and that its wait has ended
-// because another one was final.
+// pollOnce submits the transaction once, in a shared request if possible. A node answers a shared request as soon as
+// one of its transactions is final. cutShort means that this happened for another call's transaction, and that this
+// call's is still pending.
 func (c *ticketCall) pollOnce(ctx context.Context) (outcome *api.Outcome, cutShort bool, err error) {
 	began := time.Now()
 	turn, err := c.net.sharing.submit(ctx, c.held.raw)
 	if err != nil {
-		c.net.inFlight.add(c.ticket(), c.held.tx) // also if the cause is the refusal of another call
+		// ctx has ended, but the shared request may have sent the transaction. That holds even if err looks like a
+		// refusal: it is the context's cause, which may be the error of another payment.
+		c.net.inFlight.add(c.ticket(), c.held.tx)
 		return nil, false, fmt.Errorf("it is not final yet: %w", err)
 	}
 	defer turn.End()
