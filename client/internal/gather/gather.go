@@ -1,11 +1,12 @@
 // Package gather lets concurrent calls share one request, and does not delay calls that come one at a time.
 //
-// A call that finds no request in flight makes its own at once. Calls that arrive meanwhile form a group, which leaves
-// when a request ends, when it has waited long enough, or when it is full. A call joins only a request that has not begun,
-// so its result is never older than the call.
+// A call that finds no request in flight makes its own at once. Calls that arrive meanwhile form a group, which is sent
+// as one request when a request in flight ends, when the group has waited long enough, or when it is full. A call joins
+// only a request that has not begun, so its result is never older than the call.
 //
-// Callers whose payments became final in one block return together, as a wave. If the first of them left at once, it would
-// take a sync and a block for itself, and the others would wait for both. [Queue.AwaitsWaves] keeps them together.
+// Callers whose payments became final in the same block return together, and make their next calls at almost the same
+// time. Such a burst is called a wave. If its first call were sent at once, that call would take a disk sync and a
+// block for itself, and the others would have to wait for both. With [Queue.AwaitsWaves], it waits briefly for them.
 package gather
 
 import (
@@ -30,7 +31,8 @@ type Queue[Key comparable, Item, Result any] struct {
 	// Send makes one request for the items of a group, and returns a result for each. ctx ends when all callers have left.
 	// It has the latest of their deadlines, if each has one.
 	Send func(ctx context.Context, key Key, items []Item) []Result
-	// SendsOne reports whether a group of one item goes to Send too. Otherwise, or if it is nil, that call is alone.
+	// SendsOne reports whether a group of only one item is passed to Send too. If it is nil or returns false, Join
+	// tells that caller to make its own request: see [Turn.Alone].
 	SendsOne func() bool
 	// Patience is for how long a group waits for a request to end. 0 is no limit, so requests overlap only if a group is full.
 	Patience time.Duration
@@ -59,7 +61,7 @@ type group[Key comparable, Item, Result any] struct {
 	sent    bool
 	alone   bool          // its only call makes its own request
 	callers int           // that still wait for the sent group
-	end     func()        // ends the request: when the last of them has left, or the only one is done
+	end     func()        // ends the request; called when all callers have left, or by Turn.End if alone
 	ready   chan struct{} // closed when the calls have their results, or the only call may make its request
 }
 
@@ -70,7 +72,7 @@ type call[Item, Result any] struct {
 	result   Result
 }
 
-// Turn is the end of a call's wait.
+// Turn is what [Queue.Join] returns: the result of a shared request, or the permission to make a request alone.
 type Turn[Result any] struct {
 	// Alone means that the call is the only one of its group. It makes its own request, which is in flight until End.
 	Alone bool
@@ -252,7 +254,8 @@ func (g *group[Key, Item, Result]) items() []Item {
 	return items
 }
 
-// context lasts as long as that of the most patient call.
+// context returns the context of the group's request. It has the latest deadline of the calls, or none if one of them
+// has none.
 func (g *group[Key, Item, Result]) context() (context.Context, context.CancelFunc) {
 	var latest time.Time
 	for _, c := range g.calls {
