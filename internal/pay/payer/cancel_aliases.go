@@ -10,11 +10,14 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// An approval file can lose its name, and then no client finds its aliases. The cancellation of a name therefore uses up
-// their tickets too, so that the chain itself refuses such a file.
+// A name is the idempotency key of a payment, and its ticket is the nonce that is derived from it. An alias is another
+// name for the same payment, with another ticket. Clients check the aliases before they send an approval file, but
+// reformatting a file drops its name, and then no client can find them. Cancelling a name therefore uses up the tickets
+// of its aliases too, so that the chain itself refuses such a file.
 
-// cancelName is [ticket.cancel] for a label. If that is a name, or the ID of a name in the outbox, the call also cancels
-// its other tickets.
+// cancelName cancels the ticket t. label is how the user has referred to the payment. If it is a name, or the ID of the
+// transaction that the outbox stores under a name, the tickets of the name's aliases are cancelled too. For any other
+// label, such as the path of a file, only t is cancelled.
 func (t *ticket) cancelName(ctx context.Context, label string) Result {
 	if stored := transactionOf(&t.Ticket); stored != nil && stored.ID().String() == label {
 		label = t.label
@@ -55,11 +58,12 @@ func (t *ticket) proposeOthers(ctx context.Context, first Result, names []string
 	return first
 }
 
-// cancelOthers uses up the tickets of names, apart from t, whose cancellation is first. It returns the transaction to
-// report: that one, or a payment that has used one of the tickets. An error carries an outcome.
+// cancelOthers cancels the tickets of names, except t itself. first is the cancellation of t, which has been sent
+// already. It returns the transaction to report: first, updated with the other cancellations, or a payment that has
+// used one of the tickets. An error says whether the payment may have happened.
 //
-// The outbox keeps only the first cancellation, which is unfinished while another is. A repeated call finds the others
-// on the chain.
+// The outbox stores only the cancellation of t. That record stays unfinished while any of the other cancellations is
+// pending, so that [Engine.Resume] continues the work. A repeated call finds the other cancellations on the chain.
 func (t *ticket) cancelOthers(ctx context.Context, first *Sent, names []string) (*Sent, error) {
 	for _, name := range names {
 		if name == t.paymentName {
@@ -98,14 +102,15 @@ func (t *ticket) cancelOthers(ctx context.Context, first *Sent, names []string) 
 	return first, nil
 }
 
-// finishCancellation finishes the record of a name, unless its cancellation is still pending.
+// finishCancellation marks t's record in the outbox as cancelled. It does nothing while sent is still pending.
 func (t *ticket) finishCancellation(sent *Sent) {
 	if sent.Status == string(settlement.Cancelled) {
 		t.finish(settlement.Cancelled, sent.Height)
 	}
 }
 
-// cancelAliases is [ticket.cancelOthers] for a step that decides itself whether it waits.
+// cancelAliases calls [ticket.cancelOthers] for all names of t's payment, with wait in place of the order's Wait. It is
+// for resuming and for repeating lost transactions, which send first and wait in a later pass.
 func (t *ticket) cancelAliases(ctx context.Context, first Sent, wait bool) (*Sent, error) {
 	ordered := t.call.order.Wait
 	defer func() { t.call.order.Wait = ordered }()
@@ -119,7 +124,8 @@ func (t *ticket) hasSigner() bool {
 	return by.HasKey() && by.Account == t.From
 }
 
-// unrecorded opens the own ticket of another name of t's payment, without a record in the outbox.
+// unrecorded reads the ticket of name, which is another name of t's payment, without following any alias. The result
+// has no Name, so nothing that is sent with it is stored in the outbox.
 func (t *ticket) unrecorded(ctx context.Context, name string) (*ticket, error) {
 	wanted := t.call.recordOf(t.From, name)
 	wanted.Name = ""

@@ -11,10 +11,10 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// LostStatus is what has become of a lost transaction.
+// LostStatus is what has become of a [Lost] transaction.
 type LostStatus string
 
-// Only the first two can be repeated.
+// The statuses of a lost transaction. [Engine.RepeatLost] sends only those that are LostValid or LostUnsigned.
 const (
 	LostValid      LostStatus = "lost"            // its signed bytes can be sent again
 	LostUnsigned   LostStatus = "needs signature" // it has expired, or its fee or signatures no longer suffice
@@ -27,14 +27,18 @@ const (
 	LostPossiblyRepeated LostStatus = "possibly repeated" // an equal transaction with another nonce was made after the loss
 )
 
-// Lost is a transaction that was final, or may have been, and that the chain lacks.
+// Lost is a transaction that a loss has removed from the chain. A loss is a range of final blocks that a recovery has
+// undone. The transaction was in one of them, or may have been: a call that did not wait has never seen its block.
+//
+// It is known from the outbox, which stores what this machine has signed, or from the archive, the backup that still
+// has the undone blocks.
 type Lost struct {
 	Name string // "" if it has none, or only the archive has it
 	// Tx is the transaction. A cancellation that another machine has sent is rebuilt, and has no ID.
 	Tx           *chain.Tx
 	ID           chain.Hash
 	Cancellation bool
-	Height       uint64 // that it had; 0 if the outbox does not know
+	Height       uint64 // of the undone block that had it; 0 if the outbox does not know
 	Loss         api.Loss
 	Status       LostStatus
 	// UsedBy is the transaction that has its nonce or ticket now; zero if there is none.
@@ -43,20 +47,23 @@ type Lost struct {
 	Remedy string
 
 	signed *chain.SignedTx // nil for a rebuilt cancellation
-	// Exactly one of entry and record is set. For a transaction of the archive it is not stored yet.
+	// Exactly one of entry (for an ordinary nonce) and record (for a ticket) is set. If archived is true, only the
+	// archive has the transaction, and the entry or record was built from it and is not in the outbox yet.
 	entry    *outbox.Entry
 	record   *outbox.Ticket
 	archived bool
 	// inArchive means that the archive shows a lost block with this payment of the outbox.
 	inArchive bool
-	// stopsOther means that its nonce is also that of a cancelled payment, which can happen while the nonce is free.
+	// stopsOther means that a cancelled payment was signed with the same nonce. The loss has freed that nonce, so the
+	// cancelled payment could become final until this transaction uses the nonce again.
 	stopsOther bool
 }
 
 // IsRepeatable reports whether [Engine.RepeatLost] would try to send it.
 func (l *Lost) IsRepeatable() bool { return l.Status == LostValid || l.Status == LostUnsigned }
 
-// IsUrgent reports whether something unwanted can happen until it is repeated.
+// IsUrgent reports whether the transaction prevented something that is possible again until it is repeated: a cancelled
+// payment, the use of a frozen asset, or the use of replaced keys.
 func (l *Lost) IsUrgent() bool {
 	return l.Cancellation || l.stopsOther || l.Tx.Kind == chain.TxFreeze || l.Tx.Kind == chain.TxKeys
 }
@@ -68,7 +75,7 @@ func (l *Lost) Label() string { return cmp.Or(l.Name, l.ID.String()) }
 type Archived struct {
 	Signed *chain.SignedTx
 	Height uint64
-	Loss   api.Loss // that has undone the block
+	Loss   api.Loss // the loss that includes the block
 }
 
 // LostSearch says where [Engine.FindLost] looks.
@@ -112,7 +119,9 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 	}
 	moved := newMovedSearch(c, search.Archived, stored)
 
-	// This precedes the merge with the archive, which may have a later transaction for the same payment.
+	// Drop the stored transactions that had expired before the losses, and do so before suspects merges the outbox with
+	// the archive. The archive may have a later transaction for the same payment, which must not be merged into the
+	// expired one.
 	hadExpired := func(l *Lost) bool { return search.selects(l) && c.expiredBeforeLosses(ctx, l) }
 	candidates := slices.DeleteFunc(slices.Clone(stored), hadExpired)
 
@@ -134,7 +143,8 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 	return lost, unreadable == nil, nil
 }
 
-// stepContext limits one step of a call whose length depends on the outbox.
+// stepContext applies the engine's timeout to one step, such as checking one transaction. It is for calls whose number
+// of steps grows with the outbox, so that no single timeout would suit the whole call.
 func (e *Engine) stepContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	limit := e.config.Timeout
 	if limit <= 0 {

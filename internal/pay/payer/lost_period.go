@@ -8,11 +8,13 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// The blocks of a loss were made after the last kept block, and before the recovery. This file compares that period
-// with the life of a transaction whose block was never seen.
+// A loss is a range of final blocks that a recovery has undone. If the outbox has a transaction but never learned its
+// outcome, one of those blocks may have had it. They were made after the last block that the recovery kept, and before
+// the recovery itself. This file checks whether the transaction was valid at any time in that period.
 
-// ExpiredBefore reports whether a transaction had expired by the last block that a loss has kept, so that no lost block
-// had it. isKnown is false if no node has that block.
+// ExpiredBefore reports whether a transaction with this validUntil had already expired at the last block before a loss,
+// so that none of the undone blocks can have had it. isKnown is false if that takes the block's time, and no node has
+// the block.
 func (e *Engine) ExpiredBefore(ctx context.Context, loss api.Loss, validUntil uint64) (expired, isKnown bool) {
 	expiry, isTime := chain.TimeUntil(validUntil)
 	if !isTime {
@@ -25,9 +27,11 @@ func (e *Engine) ExpiredBefore(ctx context.Context, loss api.Loss, validUntil ui
 	return !expiry.After(kept.Time), true
 }
 
-// RecoveredBefore reports whether the chain is known to have continued after a loss before some time.
+// RecoveredBefore reports whether the recovery that caused a loss is known to have happened before the time at. It
+// compares at with the time of one of the first blocks after the recovery, and returns false if no node has that block.
 func (e *Engine) RecoveredBefore(ctx context.Context, loss api.Loss, at time.Time) bool {
-	continued := e.BlockTime(ctx, min(loss.FirstHeight+1, loss.EmptyUntil)) // the first block may be a carried one
+	// Prefer the second block: the recovery may have carried the first over from the old chain, with its old time.
+	continued := e.BlockTime(ctx, min(loss.FirstHeight+1, loss.EmptyUntil))
 	return continued != nil && continued.Before(at)
 }
 
@@ -42,7 +46,8 @@ func (l *Lost) isUnfinished() bool {
 // wasSeenFinal reports whether the outbox or the archive knows that a block had the transaction.
 func (l *Lost) wasSeenFinal() bool { return l.Height > 0 || l.inArchive || !l.isUnfinished() }
 
-// expiredBeforeLosses reports whether a stored transaction had provably expired before each loss that followed it.
+// expiredBeforeLosses reports whether a stored transaction is certainly in no undone block: it was never seen in a
+// block, there have been losses since it was stored, and it had expired before each of them.
 func (c *call) expiredBeforeLosses(ctx context.Context, l *Lost) bool {
 	if l.wasSeenFinal() {
 		return false
@@ -56,10 +61,12 @@ func (c *call) expiredBeforeLosses(ctx context.Context, l *Lost) bool {
 	return len(later) > 0
 }
 
-// whyUnproven says why an expired payment may have nothing to do with any loss, or returns "" if it was valid during one.
+// whyUnproven is for an expired payment that was never seen in a block. It returns the reason to doubt that a loss has
+// undone the payment, or "" if the payment was valid during a loss, or is not of that kind.
 //
-// Releases up to 0.5.0 store no losses, so only the time of its file shows that a payment was sent after one. Copying
-// changes that time too. It therefore counts only up to the expiry, and takes no payment off the list.
+// Releases up to 0.5.0 do not store the chain's losses with a payment, so only the modification time of its file shows
+// that it was sent after a recovery. That is weak evidence, because copying the outbox changes the time too. A time
+// after the payment's expiry is therefore ignored, and a doubtful payment is still listed, as [LostUnknown].
 func (c *call) whyUnproven(ctx context.Context, l *Lost) (reason string) {
 	if l.wasSeenFinal() || l.Cancellation {
 		return ""

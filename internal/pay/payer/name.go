@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// NameState is what has become of a name.
+// NameState is what has become of a name, the idempotency key of a payment.
 type NameState string
 
 // The states of a name.
@@ -18,7 +18,7 @@ const (
 	NameUnused         NameState = "unused"               // also after a refusal, or when its transaction has expired
 	NameAwaitsApproval NameState = "waiting for approval" // a proposal was signed, and is not known to be sent
 	NamePending        NameState = "pending"              // a payment or a cancellation may still become final
-	NamePartlyPaid     NameState = "partly paid"          // a payroll has final deals, and none is known to be its last
+	NamePartlyPaid     NameState = "partly paid"          // some deals of a payroll are paid, and more may be owed
 	NamePaid           NameState = "paid"
 	NameCancelled      NameState = "cancelled"
 	NameLost           NameState = "lost"    // the chain lacks a payment or cancellation that was, or may have been, final
@@ -28,8 +28,12 @@ const (
 // Taken reports whether a transaction under the name is final, or may become so without another approval.
 func (s NameState) Taken() bool { return s != NameUnused && s != NameAwaitsApproval }
 
-// NameStatus is what is known about one name of one account. journal.nameStatus reads the outbox's part, and
-// call.askChain adds the chain's. A step that holds the outbox's lock uses the first part alone.
+// NameStatus is what is known about one name of one account, from two sources. journal.nameStatus reads the outbox,
+// which stores what this machine has signed. call.askChain then adds what the nodes show. Code that holds the outbox's
+// lock uses only the outbox's part.
+//
+// A name is paid either with an ordinary nonce, the account's next sequence number, or with its ticket, the nonce that
+// is derived from the name. The outbox stores the first as an entry, and the second as a record.
 type NameStatus struct {
 	account chain.Address
 	name    string
@@ -50,11 +54,13 @@ type NameStatus struct {
 	losses api.Losses
 	// expiredBeforeLosses means that no lost block can have had the transaction of the record.
 	expiredBeforeLosses bool
-	// ofEntry is what the chain has of the account's own entry; nil if it was not asked.
+	// ofEntry is the result of checking entry against the chain. It is nil if that was not done, as for the entry of
+	// another account.
 	ofEntry *finding
 	// onChain is the state of the ticket at a node; nil if no node was asked.
 	onChain *api.Ticket
-	// aliases are the statuses of the tickets of the name's aliases. They are not read if its own ticket decides.
+	// aliases are the statuses of the tickets of the name's aliases, its other names for the same payment. They are
+	// usually not read if the name's own ticket is used or pending, because that ticket then determines the state.
 	aliases []*NameStatus
 	// deals are those of the payroll with this name, in order; empty if it is no payroll. All but the last are paid.
 	deals []*NameStatus
@@ -62,8 +68,9 @@ type NameStatus struct {
 	payroll *outbox.Payroll
 }
 
-// precedence orders the states of a name's ticket, its ordinary nonce and its aliases. Money that has moved, or may
-// have, counts before a cancellation.
+// precedence says which state [NameStatus.State] returns if the name's ticket, its ordinary nonce and its aliases have
+// different ones: the first in this list. A state in which money has moved, or may have, comes before NameCancelled, so
+// that such a name is not reported as cancelled.
 var precedence = []NameState{NamePaid, NameUnknown, NamePending, NameLost, NameCancelled, NameAwaitsApproval}
 
 // State says what has become of the name. The state of a payroll follows from its deals.
@@ -116,7 +123,8 @@ func (s *NameStatus) ticketState() NameState {
 		return NamePending
 	case len(s.liveFiles()) > 0:
 		return NameAwaitsApproval
-	case s.record.State == "" && len(s.record.Files) == 0 && !s.record.Expired: // release 0.4.0 has written the file
+	// Release 0.4.0 stored a record when it signed an approval file, but did not list the file in it.
+	case s.record.State == "" && len(s.record.Files) == 0 && !s.record.Expired:
 		return NameAwaitsApproval
 	}
 	return NameUnused
@@ -151,7 +159,7 @@ func (s *NameStatus) nonceState() NameState {
 	case s.entry.Open() && (s.sender == nil || MayStillHappen(s.sender, s.entry.Tx())):
 		return NamePending
 	}
-	return NameUnknown // resuming it may tell
+	return NameUnknown // Engine.Resume may find the outcome
 }
 
 // transaction returns the transaction that has used the ticket or is about to, or nil if none is known.
@@ -209,7 +217,8 @@ func transactionOf(record *outbox.Ticket) *chain.Tx {
 	return &record.Signed().Tx
 }
 
-// transactionsOf returns all transactions that a record, which may be nil, has: they help where a block is pruned.
+// transactionsOf returns the transaction of a record, which may be nil, and those of its approval files. If the block
+// that used a ticket is pruned, a node reports only the ID of the transaction, which may match one of these.
 func transactionsOf(record *outbox.Ticket) []*chain.Tx {
 	if record == nil {
 		return nil

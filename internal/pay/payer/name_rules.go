@@ -12,12 +12,16 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// The rules in this file keep a name from getting a second nonce.
+// A name is the idempotency key of a payment. The chain executes each nonce once, so a name can pay twice only if it
+// gets two nonces. The rules in this file prevent that. A nonce is either ordinary, the account's next sequence number,
+// or the ticket that is derived from the name. The outbox stores a payment with an ordinary nonce as an entry, and one
+// with a ticket as a record.
 
 // errHasTicket means that a name must not get an ordinary nonce. [Engine.Pay] then continues with its ticket.
 var errHasTicket = errors.New("this name is paid with a ticket: add --ticket")
 
-// takesTicket reports whether an order asks for a ticket, and its name cannot have an ordinary nonce.
+// takesTicket reports whether an order is paid with its ticket from the start. A deal of a payroll always is. An order
+// that prefers a ticket is, unless the outbox shows that its name has, or may have, an ordinary nonce already.
 func takesTicket(c *call) bool {
 	if c.order.Route != PreferTicket {
 		return c.order.Route == PayrollDeal
@@ -26,8 +30,9 @@ func takesTicket(c *call) bool {
 	return !s.hasOwnEntry() && s.nonceState() == NameUnused
 }
 
-// entryToContinue returns the entry that an order with an ordinary nonce must continue, or nil if the outbox lets it
-// have a new nonce.
+// entryToContinue looks up the name of an order that is about to get an ordinary nonce. If the outbox has an entry for
+// the same payment, the order is a retry, and must continue that entry. It returns nil if the outbox does not have the
+// name, and errHasTicket if the name must be paid with its ticket.
 func entryToContinue(s *NameStatus, order *Order) (*outbox.Entry, error) {
 	if s.entryErr != nil {
 		return nil, s.entryErr
@@ -49,8 +54,9 @@ func entryToContinue(s *NameStatus, order *Order) (*outbox.Entry, error) {
 	return s.entry, nil
 }
 
-// refuseTicketed fails with errHasTicket if an order that could have an ordinary nonce must have a ticket: that is the
-// default of its outbox, or the nodes have the ticket of its name or of an alias.
+// refuseTicketed is called before a name gets a new ordinary nonce. It returns errHasTicket if the name must use its
+// ticket instead: either the outbox gives new names a ticket by default, or the nodes show the ticket of the name or of
+// an alias as used or pending, so that an ordinary nonce could pay a second time.
 func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
 	if c.order.Name == "" || c.order.Reusable || account.Protocol < chain.Version3 {
 		return nil
@@ -70,8 +76,12 @@ func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
 	return nil
 }
 
-// refuseOtherAccount fails if the outbox has given a name to another account, with a ticket by default. An ordinary
-// nonce would have that effect too, so the same command cannot pay again with another key.
+// refuseOtherAccount fails if the outbox has reserved the name for a payment from another account, unless that payment
+// was refused or has failed.
+//
+// With an ordinary nonce, a name is unique in the outbox across all accounts, so repeating a command with another key
+// cannot pay again. A ticket is unique only for one account. To keep that protection for a name that gets its ticket by
+// default, [ticket.reserveName] reserves the name.
 func refuseOtherAccount(j *journal, account chain.Address, name string) error {
 	holder := j.nameStatus(chain.Address{}, name)
 	if holder.recordErr != nil {
@@ -89,7 +99,8 @@ func refuseOtherAccount(j *journal, account chain.Address, name string) error {
 		"repeat its command unchanged; use a new name only for a new payment", name, other.From, other.State))
 }
 
-// reserveName records whose name it is, for refuseOtherAccount. The caller holds the lock.
+// reserveName stores that t's name belongs to t's sender, as a record under the zero account, which refuseOtherAccount
+// reads. The caller holds the outbox's lock.
 func (t *ticket) reserveName() error {
 	journal := t.call.journal
 	if holder := journal.nameStatus(chain.Address{}, t.Name).record; holder != nil && holder.From == t.From {
@@ -138,7 +149,10 @@ func refuseLibrary(s *NameStatus) error {
 		"which posnet tx cannot continue: repeat it in that program", s.libraryFile, s.name))
 }
 
-// refusePaidItself fails if an account approves a ticket under a name that it has paid itself, from any machine.
+// refusePaidItself is for an account that approves a file under a name from which the file's ticket is not derived, as
+// in another account's deal. The chain does not connect that name with the file, so it would also execute a payment
+// with the account's own ticket for the name. The approval is refused if the nodes show that ticket, or that of an
+// alias, as used or pending, whichever machine has sent it.
 func refusePaidItself(ctx context.Context, t *ticket) error {
 	isOwn := t.Account == t.From && settlement.IsTicketOf(t.Genesis, t.Name, t.Nonce)
 	if t.Name == "" || isOwn {
@@ -160,8 +174,10 @@ func refusePaidItself(ctx context.Context, t *ticket) error {
 	return nil
 }
 
-// reserveNameOfKey keeps a key that signs a name for another account from also paying it from its own. The chain pays a
-// name once per account, so it would accept the same order for both.
+// reserveNameOfKey is for a key that signs a named payment for another account (--for). The chain pays a name once per
+// account, so the same command without --for would pay again, from the key's own account. To prevent that, it stores a
+// record of the name under the key's own account. It fails if the outbox shows that this account may have paid the name
+// already.
 func (t *ticket) reserveNameOfKey() error {
 	by := t.call.order.Signer
 	if t.Name == "" || by.Account == by.Key || t.From == by.Key {

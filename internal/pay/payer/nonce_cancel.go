@@ -89,7 +89,9 @@ func (p cancellation) beginCancellation(ctx context.Context) error {
 	return nil // settle asks again after any other error
 }
 
-// reopenIfLost returns errChanged after it has reopened a payment whose cancellation the chain lacks.
+// reopenIfLost checks a payment that the outbox has as cancelled, because a recovery may have undone the block of its
+// cancellation. If the chain shows it as neither cancelled nor paid, it sets the payment back to cancelling, and
+// returns errChanged so that the caller cancels it again.
 func (p cancellation) reopenIfLost(ctx context.Context) error {
 	found, err := p.call.checkEntry(ctx, p.Entry)
 	if err != nil {
@@ -108,7 +110,8 @@ func (p cancellation) reopenIfLost(ctx context.Context) error {
 	return cmp.Or(p.store(), errChanged)
 }
 
-// cancelRefused cancels a payment that no node has accepted. It sends nothing: the nonce may be that of another order.
+// cancelRefused cancels a payment that no node has accepted, by only marking it in the outbox. A refused payment does
+// not keep its nonce, so another order may have that nonce now, and sending a cancellation could displace that order.
 func (p cancellation) cancelRefused() error {
 	release, changed := p.lock()
 	defer release()
@@ -119,7 +122,8 @@ func (p cancellation) cancelRefused() error {
 	return p.store()
 }
 
-// signCancellation pays the order's fee, or else the least that the network accepts and that displaces the payment.
+// signCancellation signs the cancellation. Its fee is that of the order, if one is given. The default, and the minimum,
+// is the lowest fee that the network accepts and that replaces the payment in a node's pool.
 func (p cancellation) signCancellation(ctx context.Context, account *api.Account) ([]byte, error) {
 	displaced := p.Tx().Fee
 	occupant, own, err := p.occupant(ctx, account)
@@ -181,13 +185,15 @@ func (p cancellation) markCancelling(cancellation []byte) (before settlement.Sta
 	return before, p.store()
 }
 
-// nameIsFree reports whether the outbox has no entry for the name of a payment, because it has just failed.
+// nameIsFree reports whether the outbox has no entry under the payment's name. That happens if another call has just
+// found that the payment failed, and has removed its entry.
 func (p cancellation) nameIsFree() bool {
 	e, err := p.call.journal.box.Current(p.Entry)
 	return e == nil && err == nil
 }
 
-// unmarkCancelling lets a payment continue whose cancellation no node has accepted.
+// unmarkCancelling undoes markCancelling after the nodes have refused the cancellation, so that the payment continues
+// in its earlier state.
 func (p cancellation) unmarkCancelling(before settlement.State) {
 	release, changed := p.lock()
 	defer release()
@@ -206,14 +212,18 @@ func (p cancellation) unmarkCancelling(before settlement.State) {
 // occupiedPause is the delay between requests while another payment has the nonce of one that is being cancelled.
 const occupiedPause = 500 * time.Millisecond
 
-// sendCancellation returns the outcome of a payment that is being cancelled. It sends the payment's own transaction
-// only when that cannot get into a block any more.
+// sendCancellation sends the stored cancellation, and returns the outcome of the payment that it cancels.
+//
+// A node reports the outcome of a transaction in answer to its submission. Submitting the payment could make it happen,
+// however, so that is done only once it cannot get into a block any more. Until then, the outcome is pending.
 func (p cancellation) sendCancellation(ctx context.Context, longPoll bool) (*api.Outcome, error) {
 	account, err := p.call.nodes.Account(ctx, p.Tx().From, false)
 	if err != nil {
 		return nil, err
 	}
-	signed := cancellationOf(p.Entry) // it outlasts the payment if it was signed again after a loss
+	// A cancellation normally expires with its payment. One that was signed after a recovery undid a block can be valid
+	// for longer, so both expiries are checked.
+	signed := cancellationOf(p.Entry)
 	if !MayStillHappen(account, p.Tx()) && (signed == nil || !MayStillHappen(account, &signed.Tx)) {
 		return p.call.nodes.Put(ctx, p.Raw(), 0)
 	}
@@ -261,10 +271,11 @@ func (p cancellation) occupant(ctx context.Context, account *api.Account) (tx *c
 	return tx, cancels || settlement.Equal(tx, p.Tx()) && !p.isOtherPayment(pending), nil
 }
 
-// resendRival returns the transaction of another payment of the outbox that a node has accepted with the nonce of p, or
-// nil. It sends that again, since this node may lack it.
+// resendRival looks in the outbox for a rival of p: another payment that was signed with the same nonce, and that a
+// node has accepted. It sends the rival again, since the current node may lack it, and returns its transaction if that
+// may still be pending. Otherwise it returns nil.
 func (p cancellation) resendRival(ctx context.Context) *chain.Tx {
-	unfinished, _ := p.call.journal.unfinished() // the pool is looked at too
+	unfinished, _ := p.call.journal.unfinished() // after an error, occupant still checks the node's pool
 	for _, other := range unfinished {
 		if other.State != settlement.Sent || !slices.ContainsFunc(p.Rivals, other.Has) {
 			continue

@@ -11,12 +11,17 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// errChanged means that a payment has another transaction now, or that an answer is outdated, so the caller must
-// start its step again.
+// errChanged tells the caller to start its step again, because what it knew is outdated. Either another call has
+// changed the payment in the outbox, for example by raising its fee, or a recovery may have undone the block that a
+// node's answer was about.
 var errChanged = errors.New("the payment has another transaction")
 
-// settle finds out the outcome of a payment, and stores it. An error carries an outcome, and explains the result that
-// is returned with it, if any. A stored outcome is checked too: its block may be lost.
+// settle finds out the outcome of a payment with an ordinary nonce, and stores it in the outbox. With wait, it retries
+// until the outcome is certain or ctx ends. It asks the chain even if the outbox has an outcome already, because a
+// recovery may have undone that block.
+//
+// An error says whether the payment may have happened. It can come together with a result, such as a payment that is
+// still pending at the timeout.
 func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 	err := p.awaitFirstSend()
 	if errors.Is(err, errGone) && p.Name != "" { // a name leaves the outbox only when its transaction has failed
@@ -37,7 +42,9 @@ func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 		}
 
 		stuck := err != nil || longPoll || !p.choseNonce
-		notRetried := err != nil && isRefused(p.Entry) && p.refusal == nil // a higher fee would send it unchecked
+		// If the entry is still marked as refused, but no node has refused it in this call, retryRefused has failed
+		// before sending it, for example in the quorum check. Such a payment is not signed with a higher fee.
+		notRetried := err != nil && isRefused(p.Entry) && p.refusal == nil
 		if stuck && !notRetried && p.raiseFee(ctx, client.Code(err) == string(chain.RefusedFee)) {
 			longPoll = false
 			continue
@@ -63,8 +70,9 @@ func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 	}
 }
 
-// awaitFirstSend rereads an entry that another call may be sending for the first time. That call holds the lock
-// until it has stored the answer, and its refusal is certain only if no other call has sent the transaction.
+// awaitFirstSend waits for another call that may be sending this entry for the first time, and then rereads the entry.
+// That call holds the outbox's lock until it has stored the node's answer. If this call sent the transaction meanwhile,
+// the other could report a refusal although a node has accepted the payment.
 func (p *tracked) awaitFirstSend() error {
 	if p.State != settlement.Signed || p.newOutcome != nil || p.fetched {
 		return nil
@@ -106,7 +114,7 @@ func (p *tracked) step(ctx context.Context, longPoll bool) (settlement.State, er
 		return "", errChanged
 	}
 	if p.State == settlement.Final && prunedAfter(err, p.Height) && !p.mayBeUndone() {
-		return p.State, nil // the nonce is used, and no node can say more than the outbox
+		return p.State, nil // the nodes have pruned its block, so the stored outcome stands
 	}
 	if err != nil {
 		return p.openState(), err
@@ -154,7 +162,9 @@ func (p *tracked) record(o *api.Outcome) (settlement.State, error) {
 
 	cancellationWon := o.By != nil && settlement.IsCancellation(settlement.TxOf(&o.By.Tx))
 	if p.Foreign && next == settlement.Cancelled && p.State != next && !cancellationWon {
-		next = settlement.Failed // the program that waits for it cannot see a cancellation
+		// Another program has signed this payment, and it has ended without a cancellation in a block. That program
+		// sees only a failed transaction, and may sign the payment again, so it must not be reported as cancelled.
+		next = settlement.Failed
 	}
 
 	before := p.Height
@@ -165,7 +175,7 @@ func (p *tracked) record(o *api.Outcome) (settlement.State, error) {
 	case next == settlement.Cancelled && o.By != nil:
 		p.Height = o.By.Height
 	case o.Height < p.Height && next.Open() && !p.mayBeUndone():
-		return next, err // the node may only be behind the block of the payment
+		return next, err // keep the stored outcome: the node may just not have that block yet
 	default:
 		p.Height = 0
 	}

@@ -13,13 +13,14 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Proposal is a transaction with a ticket that collects approvals. The caller stores its file. One goroutine owns it.
+// Proposal is a transaction that collects its signatures, the approvals, in a file. Its nonce is a ticket, which is
+// derived from the payment's name (its idempotency key). The caller stores the file. It is not safe for concurrent use.
 type Proposal struct {
 	File      *approval.File
 	Agreement chain.Agreement // who must approve
 
 	path        string    // of its file
-	ticket      *ticket   // the file's own, or that of an alias that is taken
+	ticket      *ticket   // the file's own, unless another name of the same payment (an alias) is taken: then that one's
 	signer      *Signer   // may be nil
 	usedAt      *api.Time // the time of the block that used the ticket, if it is known
 	keysChanged bool      // it is a change of keys that can never be sent, because another one is final
@@ -40,10 +41,10 @@ type Progress struct {
 	Asset    string          `json:"asset,omitempty"`  // that a final issue has created
 	PayAgain bool            `json:"payAgain,omitempty"`
 	Earlier  bool            `json:"earlier,omitempty"` // it was final when the proposal was opened
-	Time     *api.Time       `json:"time,omitempty"`    // of its block, if it is earlier and a node has that block
+	Time     *api.Time       `json:"time,omitempty"`    // of its block, if Earlier is set and a node has that block
 }
 
-// Name is the name of the payment if the file's ticket confirms it, and otherwise "".
+// Name returns the name that the file contains, or "" if it has none or its ticket is not derived from that name.
 func (p *Proposal) Name() string { return p.File.VerifiedName() }
 
 // Label is the name under which the signer's outbox keeps the file, or "". It need not be [Proposal.Name].
@@ -57,8 +58,8 @@ func (p *Proposal) IsContested() bool {
 	return p.ticket.onChain.UsedBy == nil && p.ticket.mayBeAccepted
 }
 
-// IsUnreadable reports whether another transaction has used the ticket, and no node still has it. The progress is then
-// replaced, although that transaction may have made the same payments.
+// IsUnreadable reports whether another transaction has used the ticket, and the nodes have pruned that transaction.
+// [Proposal.Progress] then reports the status "replaced", although that transaction may have made the same payments.
 func (p *Proposal) IsUnreadable() bool {
 	used := p.ticket.onChain.UsedBy
 	if used == nil {
@@ -68,7 +69,9 @@ func (p *Proposal) IsUnreadable() bool {
 	return errors.Is(err, settlement.ErrNoHistory)
 }
 
-// Classify attaches an outcome to an error of the proposal's steps, or of the caller's own, unless it carries one.
+// Classify attaches an outcome to an error that has none: Unknown if a transaction with the ticket may be or become
+// final, and otherwise Refused. Use it for errors of the proposal's methods and for the caller's own, such as a failure
+// to write the file.
 func (p *Proposal) Classify(err error) error { return p.ticket.classify(err) }
 
 // Progress is derived from the file's present approvals, and the ticket as it was when the proposal was opened.
@@ -168,7 +171,8 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 	return sent, err
 }
 
-// refuseLostCancellation lets only a cancellation be approved or sent for a name that has lost one.
+// refuseLostCancellation fails if the name was cancelled, and a recovery has undone that cancellation. The chain would
+// then accept the payment again, so the only file that may be approved or sent is a new cancellation.
 func (p *Proposal) refuseLostCancellation() error {
 	if settlement.CancelsTicket(&p.File.Tx) {
 		return nil
@@ -176,7 +180,8 @@ func (p *Proposal) refuseLostCancellation() error {
 	return p.ticket.refuseLostCancellation()
 }
 
-// aliasIsPending is the error of a file whose name is about to be used for something else, under an alias.
+// aliasIsPending returns the error for a file that must not be sent, because an alias of its name is taken by a
+// transaction that is not final: one that is pending, or one whose block a recovery has undone.
 func (p *Proposal) aliasIsPending() error {
 	if p.ticket.initialState == NameLost {
 		return AsUnknown(fmt.Errorf("the name of %s was used as %q in a block that is lost: see %s",

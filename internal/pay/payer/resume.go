@@ -10,9 +10,10 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Resume sends the payments of these names or IDs again, or without any, all that are unfinished. With a signer, it
-// raises fees that are too low. It returns the result of each payment that it has found, and one for the whole call.
-// Files that wait for approval and payrolls that are partly paid are only reported.
+// Resume retries payments by sending their transactions again. labels are their names or transaction IDs; without
+// labels, it resumes all unfinished payments of the outbox. With a signer, it raises fees that are too low. It returns
+// the result of each payment that it has found, and one for the whole call. Files that wait for approval and payrolls
+// that are partly paid are only reported.
 func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each []Result, whole Result) {
 	c := e.newCall(Order{Terms: terms})
 	subject := Labelled(labels...)
@@ -23,7 +24,7 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 	for _, settle := range payments {
 		result := resultOf(settle(false))
 		switch {
-		case result.Sent == nil && result.Err == nil: // a warning has reported it
+		case result.Sent == nil && result.Err == nil: // its approval files have expired, and resumeFiles has warned
 		case terms.Wait && result.Outcome == Pending:
 			pending = append(pending, settle)
 		default:
@@ -47,7 +48,8 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 			c.addOpenTickets(ctx, result.Sent, result.Sent.Name)
 		}
 		allPaid = allPaid && result.Outcome == Paid
-		if result.Outcome == Unknown { // the first error decides the outcome of the call
+		// The first error of the list decides the outcome of the whole call, so put an unknown outcome first.
+		if result.Outcome == Unknown {
 			errs = errors.Join(result.Err, errs)
 		} else {
 			errs = errors.Join(errs, result.Err)
@@ -70,7 +72,7 @@ func wasNotFound(r Result) bool {
 	return notFound
 }
 
-// settler finds out the outcome of one payment. An error carries an outcome.
+// settler resumes one payment and finds out its outcome. An error says whether the payment may have happened.
 type settler func(wait bool) (*Sent, error)
 
 // resumable returns the payments of these names or IDs, or all that are unfinished.
@@ -144,8 +146,9 @@ func (f finder) settlerOf(ctx context.Context, p *tracked) settler {
 	return func(wait bool) (*Sent, error) { return p.settle(ctx, wait) }
 }
 
-// accountOf returns the account whose name a label is: the one for which the outbox has an alias of it, unless the
-// caller has named one. It is zero if that is not known.
+// accountOf chooses the account for which to look up the name label on the chain, since a ticket belongs to one
+// account. It is the account that the caller has given, or else one for which the outbox has an alias or another
+// spelling of the name, or else the signer's. It is zero if there is none of these.
 func (f finder) accountOf(label string) chain.Address {
 	if !f.order.Account.IsZero() {
 		return f.order.Account

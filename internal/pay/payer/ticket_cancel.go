@@ -11,7 +11,8 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// cancel uses up a ticket by a transaction that pays no other account, and returns the outcome.
+// cancel uses up a ticket, the nonce that is derived from a payment's name, by a transaction that pays no other
+// account. Once that is final, the chain refuses any payment with the ticket. It returns the outcome.
 func (t *ticket) cancel(ctx context.Context) Result {
 	if t.From != t.call.order.Signer.Account {
 		return resultOf(nil, AsRefused(fmt.Errorf("only the sender of a transaction can cancel it, which is %s: "+
@@ -25,7 +26,9 @@ func (t *ticket) cancel(ctx context.Context) Result {
 	}
 
 	signed := cmp.Or(t.pending(), t.stored())
-	t.mayBeAccepted = signed != nil && settlement.IsCancellation(&signed.Tx) // from here on, it refers to the cancellation
+	// So far, mayBeAccepted was about the payment. From here on it is about the cancellation, so that an error is a
+	// refusal unless an earlier cancellation may still become final.
+	t.mayBeAccepted = signed != nil && settlement.IsCancellation(&signed.Tx)
 	if !t.mayBeAccepted || t.call.raisesFee(&signed.Tx) {
 		var err error
 		if signed, err = t.signCancellation(ctx); err != nil {
@@ -52,8 +55,9 @@ func (t *ticket) signCancellation(ctx context.Context) (*chain.SignedTx, error) 
 	return chain.DecodeTx(raw)
 }
 
-// completeCancellation applies the order's expiry, and its fee or else the least that displaces what is pending. It
-// returns the form of the cancellation that the sender can afford.
+// completeCancellation sets the expiry and the fee of a cancellation. The fee is that of the order, or else the lowest
+// that replaces a pending payment. A cancellation normally transfers one base unit to its sender. If the balance covers
+// only the fee, it returns the form of [settlement.WithoutPOS] instead, which transfers nothing.
 func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (_ *chain.Tx, err error) {
 	if t.call.order.Expiry.Given {
 		if tx.ValidUntil, err = t.call.order.Expiry.resolveFinite(t.sender); err != nil {
@@ -74,7 +78,8 @@ func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (_ *chain.Tx,
 	return settlement.WithoutPOS(tx, uint64(t.sender.Balance), t.call.engine.validator), nil
 }
 
-// sendAndReportCancellation returns no error if the ticket is cancelled or, without wait, may still be.
+// sendAndReportCancellation stores and sends a cancellation. It returns no error if the ticket is cancelled or, without
+// wait, if the cancellation is pending.
 func (t *ticket) sendAndReportCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
 	o, err := t.storeAndSend(ctx, signed, settlement.Cancelling, wait)
 	if o == nil {

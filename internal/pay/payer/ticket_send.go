@@ -12,8 +12,9 @@ import (
 	"github.com/posnet/posnet/node/staking"
 )
 
-// sendAndReport sends a transaction with a ticket and reports its outcome. isFulfilledBy recognises another one that
-// does the same.
+// sendAndReport sends a transaction whose nonce is a ticket, and reports its outcome. Another transaction may use the
+// ticket first, such as a retry from another machine. isFulfilledBy reports whether that one makes the same payment,
+// which then counts as paid.
 func (t *ticket) sendAndReport(
 	ctx context.Context, signed *chain.SignedTx, isFulfilledBy func(*chain.Tx) bool, wait bool,
 ) (*Sent, error) {
@@ -34,8 +35,9 @@ func (t *ticket) sendAndReport(
 	return sent, err
 }
 
-// storeAndSend stores a transaction with a state, and sends it. With wait, it polls until the outcome is certain. It
-// returns the last outcome, if there was one. An error carries an outcome.
+// storeAndSend stores a transaction in the outbox with the given state, and only then sends it. With wait, it polls
+// until the transaction is no longer pending, or ctx ends. It returns a node's last answer, if there was one. An error
+// says whether the payment may have happened.
 func (t *ticket) storeAndSend(
 	ctx context.Context, signed *chain.SignedTx, state settlement.State, wait bool,
 ) (last *api.Outcome, _ error) {
@@ -44,7 +46,10 @@ func (t *ticket) storeAndSend(
 	t.Awaited = t.call.order.Wait
 	t.SetSigned(signed)
 	if before.Transaction == "" || before.State == settlement.Refused || before.State == settlement.Failed {
-		t.Losses = t.call.losses // otherwise a lost transaction stays listed until a node has accepted it
+		// The record has no earlier transaction that a recovery could have undone, so it gets the chain's current
+		// losses. Any other record keeps its old list until recordAcceptance, so that FindLost still reports it if no
+		// node accepts this transaction.
+		t.Losses = t.call.losses
 	}
 	if err := t.store(); err != nil {
 		return nil, t.classify(err)
@@ -76,7 +81,9 @@ func (t *ticket) storeAndSend(
 	}
 }
 
-// recordAcceptance records that a node has accepted a transaction whose earlier block is lost.
+// recordAcceptance updates the record after a node has reported its transaction as pending. If a recovery has undone an
+// earlier block with it, the record still has that height, or lacks that loss. Updating both marks the transaction as
+// sent again since the loss.
 func (t *ticket) recordAcceptance() {
 	if t.Height == 0 && len(t.call.losses.Since(t.Losses)) == 0 {
 		return
@@ -86,8 +93,9 @@ func (t *ticket) recordAcceptance() {
 	t.storeOrWarn()
 }
 
-// recordRefusal records that no node has accepted the stored transaction. An earlier one takes its place again if a
-// node may have accepted that, or if it is a lost cancellation.
+// recordRefusal records that the nodes have refused the transaction that storeAndSend has just stored. That write has
+// replaced earlierTx, if there was one. It is restored if a node may have accepted it, or if the name was cancelled and
+// a recovery has undone that: in both cases the outbox must not forget it.
 func (t *ticket) recordRefusal(earlier settlement.State, earlierTx string, refusal error) error {
 	if earlierTx == "" || !earlier.MayHaveHappened() && earlier != settlement.Cancelled {
 		t.advance(settlement.Refused)
@@ -103,8 +111,9 @@ func (t *ticket) recordRefusal(earlier settlement.State, earlierTx string, refus
 	return refusedError(refusal)
 }
 
-// checkQuorumOfUnsent applies [Terms.KeepsQuorum] to a transaction with a ticket that was signed earlier, and that no
-// node has.
+// checkQuorumOfUnsent calls [Terms.KeepsQuorum] before a transaction that was signed earlier is sent, because the
+// validator set may have changed since. It skips the check if the transaction does not affect that set, or if a node
+// may have accepted a transaction with the ticket already.
 func (t *ticket) checkQuorumOfUnsent(ctx context.Context, tx *chain.Tx) error {
 	if t.mayBeAccepted || !staking.Affects(tx.Kind) || settlement.IsCancellation(tx) {
 		return nil
