@@ -20,7 +20,8 @@ func get[T any](ctx context.Context, c *Client, path string, query url.Values) (
 	return call[T](ctx, c, http.MethodGet, path, query, nil)
 }
 
-// post returns an empty answer with an error.
+// post sends a POST request. After an error it returns a pointer to a zero T, not nil, so that a caller can read a
+// field of the answer without checking the error first.
 func post[T any](ctx context.Context, c *Client, path string, in any) (*T, error) {
 	out, err := call[T](ctx, c, http.MethodPost, path, nil, in)
 	if err != nil {
@@ -40,8 +41,9 @@ func (c *Client) Node(ctx context.Context) (*api.Node, error) {
 	return get[api.Node](ctx, c, "/node", nil)
 }
 
-// Attest has the node prove its identity under the secret of a ceremony; nonce
-// is [chain.NonceBytes] fresh random bytes. [chain.Attestation.Check] checks it.
+// Attest asks the node to prove its identity with the secret of the ceremony, the step in which the operator collects
+// the validators' public keys for the genesis. nonce is the challenge: [chain.NonceBytes] fresh random bytes.
+// [chain.Attestation.Check] checks the answer.
 func (c *Client) Attest(ctx context.Context, nonce []byte) (*chain.Attestation, error) {
 	return post[chain.Attestation](ctx, c, "/node/attest", api.AttestRequest{Nonce: hex.EncodeToString(nonce)})
 }
@@ -89,20 +91,22 @@ func (c *Client) Block(ctx context.Context, id string) (*api.Block, error) {
 	return get[api.Block](ctx, c, "/blocks/"+url.PathEscape(id), nil)
 }
 
-// LookUpBlock is [Client.Block] for a caller that can do without a pruned block: it waits for no node that is down.
+// LookUpBlock is [Client.Block] for a caller that can continue without the block. If the reachable nodes have pruned
+// it, the call fails at once, whereas Block may wait for a node that is down and could still have it.
 func (c *Client) LookUpBlock(ctx context.Context, height uint64) (*api.Block, error) {
 	q := newQuestion[api.Block](http.MethodGet, "/blocks/"+strconv.FormatUint(height, 10), nil, nil)
 	q.acceptsPruned = true
 	return q.answer(ctx, c)
 }
 
-// BlockProof leads from the genesis to a block, which id names as for [Client.Block]. It is not verified:
-// [Verifier.TrustedSet] does that. Nodes up to release 0.5.0 answer with not_found.
+// BlockProof returns the evidence that links a block to the genesis; id is as for [Client.Block]. It does not verify
+// the proof: [Verifier.TrustedSet] does that. Nodes up to release 0.5.0 answer with not_found.
 func (c *Client) BlockProof(ctx context.Context, id string) (*api.BlockProof, error) {
 	return get[api.BlockProof](ctx, c, "/blocks/"+url.PathEscape(id)+"/proof", nil)
 }
 
-// Draw is the lottery of a block; round nil is the one it was forged in.
+// Draw returns the lottery that selects the proposer of a block in a round. A nil round means the round in which the
+// block was made.
 func (c *Client) Draw(ctx context.Context, id string, round *uint64) (*api.Draw, error) {
 	q := url.Values{}
 	if round != nil {
@@ -116,12 +120,14 @@ func (c *Client) Account(ctx context.Context, addr chain.Address, proof bool) (*
 	return get[api.Account](ctx, c, "/accounts/"+addr.String(), withProof(proof))
 }
 
-// StakeOf is what an account has with each validator, and what comes back when.
+// StakeOf returns an account's stake with each validator, and the amounts that are being unstaked, with when they
+// return.
 func (c *Client) StakeOf(ctx context.Context, addr chain.Address) (*api.StakeOfAccount, error) {
 	return ofAccount[api.StakeOfAccount](ctx, c, addr, "/stake", nil)
 }
 
-// ofAccount gets something below an account. Nodes of 0.1.0 knew nothing there, and took the rest of the path for a part of the address.
+// ofAccount gets a subresource of an account, /accounts/{address}{path}. Nodes of release 0.1.0 have none, and take the
+// path for a part of the address. Their bad_parameter error is therefore changed to not_found.
 func ofAccount[T any](ctx context.Context, c *Client, addr chain.Address, path string, query url.Values) (*T, error) {
 	out, err := get[T](ctx, c, "/accounts/"+addr.String()+path, query)
 	if e, ok := errors.AsType[*Error](err); ok && e.Code == api.CodeBadParameter && strings.Contains(e.Message, addr.String()+path) {
@@ -172,12 +178,12 @@ func (c *Client) Transaction(ctx context.Context, id chain.Hash) (*api.Transacti
 	return get[api.Transaction](ctx, c, "/transactions/"+id.String(), nil)
 }
 
-// Proof shows that a transaction is final, without a node; see [notary.Proof.Check].
+// Proof returns a proof that a transaction is final, which [notary.Proof.Check] verifies offline.
 func (c *Client) Proof(ctx context.Context, id chain.Hash) (*notary.Proof, error) {
 	return get[notary.Proof](ctx, c, "/transactions/"+id.String()+"/proof", nil)
 }
 
-// waitFor is the query that has a node hold a request for so long at most.
+// waitFor returns the query for a long poll with the timeout d, or nil if d is not positive.
 func waitFor(d time.Duration) url.Values {
 	if d <= 0 {
 		return nil
@@ -196,8 +202,8 @@ func page(cursor string, limit int) url.Values {
 	return q
 }
 
-// SubmitBatch sends many signed transactions in their encodings, one after the other. What the node refuses is in the
-// answer, by position; an error means that it may have taken any of them.
+// SubmitBatch sends many encoded signed transactions in one request, and the node processes them in order. The answer
+// lists those that it has refused, by position. After an error, the node may have accepted any of them.
 func (c *Client) SubmitBatch(ctx context.Context, raws [][]byte) (*api.BatchResult, error) {
 	size := 0
 	for _, raw := range raws {
@@ -215,8 +221,8 @@ func (c *Client) SubmitSequence(ctx context.Context, body []byte) (*api.BatchRes
 	return post[api.BatchResult](ctx, c, "/transaction/batch/", sequence(body))
 }
 
-// RawBlock is the encoding of a final block. If there is none of this height yet, the node waits for it, as long as wait says and
-// a minute at most, before it answers [api.CodeBlockNotFound]; 0 is not to wait.
+// RawBlock returns the encoding of a final block. If the block does not exist yet, the node waits for it for up to
+// wait, but at most a minute, and then answers [api.CodeBlockNotFound]. With a wait of 0, it answers at once.
 func (c *Client) RawBlock(ctx context.Context, height uint64, wait time.Duration) ([]byte, error) {
 	raw, err := get[[]byte](ctx, c, "/blocks/"+strconv.FormatUint(height, 10)+"/raw", waitFor(wait))
 	if err != nil {
@@ -230,8 +236,8 @@ func (c *Client) History(ctx context.Context, addr chain.Address, query url.Valu
 	return ofAccount[api.HistoryPage](ctx, c, addr, "/transactions", query)
 }
 
-// Events is what became final from a position on, "" being now; see the API for accounts and blocks. It waits for at most wait, and a minute,
-// until there is something.
+// Events returns a page of what became final after the position cursor; "" means from now on. query has the API's
+// filters accounts and blocks. If there are no events yet, the node waits for one for up to wait, but at most a minute.
 func (c *Client) Events(ctx context.Context, query url.Values, cursor string, wait time.Duration) (*api.EventPage, error) {
 	q := url.Values{}
 	maps.Copy(q, query)

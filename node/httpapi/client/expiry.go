@@ -14,9 +14,12 @@ const (
 	expiryMillis, spreadMillis = 3_600_000, 1 << 20
 )
 
-// Expiry is how long a transaction should be valid that the owner of an account signs now: an hour and some minutes, or where the chain
-// knows no times so many blocks as pass in 5 to 12 minutes when it is busy, and in some days when it is idle. A part of it is random, so
-// that two programs that choose the same nonce for equal payments do not make one transaction of them, which both would take for their own.
+// Expiry returns the default validUntil for a transaction that the account signs now: an hour and some minutes from
+// now. Protocol version 1 has no expiry by time, so there it is a height, which a busy chain reaches in 5 to 12 minutes
+// and an idle one in some days.
+//
+// A part of the value is random. Otherwise two programs that choose the same nonce for equal payments could sign the
+// same transaction. It would be executed once, and both would report their payment as made.
 func Expiry(a *api.Account) uint64 {
 	if !knowsTimes(a) {
 		return a.Height + expiryBlocks + rand.Uint64N(spreadBlocks)
@@ -24,14 +27,17 @@ func Expiry(a *api.Account) uint64 {
 	return Until(a, expiryMillis*time.Millisecond) + rand.Uint64N(spreadMillis)
 }
 
-// Until is a validUntil that is a time from now, on a chain that knows times. An idle chain may have made its last block long ago.
+// Until returns the validUntil, in Unix milliseconds, for a transaction that expires after d. It needs protocol version
+// 2 or later. It counts from the local clock or the time of the last block, whichever is later, because an idle chain
+// may have made its last block long ago.
 func Until(a *api.Account, d time.Duration) uint64 {
 	return uint64(max(a.BlockTime.UnixMilli(), time.Now().UnixMilli()) + d.Milliseconds())
 }
 
 func knowsTimes(a *api.Account) bool { return a.Protocol >= 2 && a.BlockTime != nil }
 
-// Expired reports whether no block after the one that an account was read at can have a transaction.
+// Expired reports whether a transaction with this validUntil can no longer get into a block. It judges by the height
+// and the block time at which the account was read, not by the local clock.
 func Expired(a *api.Account, validUntil uint64) bool {
 	rules, now := chain.ParamsV1(), uint64(0)
 	if knowsTimes(a) {
@@ -40,7 +46,8 @@ func Expired(a *api.Account, validUntil uint64) bool {
 	return rules.Expired(validUntil, a.Height+1, now+1)
 }
 
-// Fee is the least that the next transaction of an account pays. Older nodes do not report it: then it is that of the genesis.
+// Fee returns the minimum fee that the node has reported with an account. Older nodes report none: then it returns
+// genesis, the minimum fee of the genesis file.
 func Fee(a *api.Account, genesis uint64) uint64 {
 	if a.MinFee == nil {
 		return genesis

@@ -22,9 +22,11 @@ import (
 // POSNET_NODE, POSNET_API_TOKEN and POSNET_API_TOKEN_FILE win over the directory that POSNET_CONNECTION_DIR names.
 // The files of the token and of the authorities are read again while the client is in use.
 type Options struct {
-	// ConnectionDir replaces POSNET_CONNECTION_DIR, and its files win over the other variables.
+	// ConnectionDir is the connection directory to use instead of POSNET_CONNECTION_DIR. Unlike those of that
+	// directory, its files take precedence over POSNET_NODE, POSNET_API_TOKEN and POSNET_API_TOKEN_FILE.
 	ConnectionDir string
-	// Isolated makes a client that takes nothing from these variables and from directories, as for the nodes of others.
+	// Isolated makes the client ignore these environment variables and any connection directory. Use it for nodes that
+	// someone else runs, which must not receive your token.
 	Isolated bool
 	// HTTP sends the requests with its own TLS settings, so ca.crt and server-name have no effect. It may be nil.
 	HTTP *http.Client

@@ -7,11 +7,13 @@ import (
 	"github.com/posnet/posnet/internal/connection"
 )
 
-// FindNewest asks all nodes of a client of [NewFailover] for their height, so that later calls get answers that are at
-// least as new, and none from a node that has missed a loss.
+// FindNewest asks all nodes of a failover client ([NewFailover]) for their status. Later calls then get answers that
+// are at least as new as the highest height reported. They also ignore a node that has missed a loss, a range of final
+// blocks that a recovery has undone, because such a node still shows those blocks.
 //
-// It waits at most 0.35 s after the first answer, and leaves the caller half of its time. A later answer counts from
-// when it arrives. It skips nodes that have just timed out, and names silent ones to [Client.Warn].
+// It waits at most 0.35 s after the first answer, and each request times out after at most half of the time that ctx
+// has left. An answer that arrives after FindNewest has returned still takes effect for later calls. Nodes that were
+// late or timed out in the last 10 s are skipped, and [Client.Warn] is told of nodes that do not answer in time.
 func (c *Client) FindNewest(ctx context.Context) {
 	f := c.failover
 	if f == nil || len(f.nodes) == 1 || ctx.Err() != nil {
@@ -45,8 +47,8 @@ type surveyReply struct {
 	answered bool // false if the connection has failed, or only a proxy has replied
 }
 
-// awaitReplies waits for the pending nodes, and notes the silence of those that are late. Their time begins with the
-// first answer, so that a slow link does not make all of them late.
+// awaitReplies waits for the pending nodes, and marks those that are late as silent. The timeout starts at the first
+// answer, so that a slow link of the client does not make all of them late.
 func awaitReplies(ctx context.Context, pending map[*endpoint]bool, replied <-chan surveyReply) {
 	var late <-chan time.Time
 	for len(pending) > 0 {
@@ -67,8 +69,8 @@ func awaitReplies(ctx context.Context, pending map[*endpoint]bool, replied <-cha
 	}
 }
 
-// reportHeight records the height and the losses of the node that c visits. Cancelling ctx does not end the request,
-// because later calls rely on its answer.
+// reportHeight asks one node for its status, and records its height and its losses in the failover state. c must be the
+// single-node client of a [visit]. Cancelling ctx does not end the request, because later calls rely on its answer.
 func (c *Client) reportHeight(ctx context.Context) (answered bool) {
 	began := time.Now()
 	limit := connection.FirstTimeout(ctx)
@@ -83,8 +85,10 @@ func (c *Client) reportHeight(ctx context.Context) (answered bool) {
 	v.node.silence.noteTimeout(ctx, began, err)
 	answered = err == nil || v.described
 	if known := v.failover.lossMark.Load(); known != nil && known.Count > 0 && v.lossMark == nil {
-		return answered // a node of an earlier release may have the height of an abandoned branch
+		// The chain has had a loss, but this node runs a release that does not report losses. Its height may be that of
+		// blocks that the recovery has undone, so it is not recorded.
+		return answered
 	}
-	_ = v.verify(ctx, c, status, err) // it raises the height
+	_ = v.verify(ctx, c, status, err) // called for its effect: it raises the highest height seen
 	return answered
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/posnet/posnet/node/stake"
 )
 
-// SetOf makes the validator set of an answer and checks that it has the hash
-// the answer has. The caller has to know whether that hash is the chain's.
+// SetOf builds the validator set from a node's answer, and checks it against the answer's own SetHash. That shows only
+// that the answer is consistent: the caller must verify that the hash is the chain's.
 func SetOf(v *api.Validators) (*stake.Set, error) {
 	var members []stake.Validator
 	for _, x := range v.Validators {
@@ -31,9 +31,9 @@ func SetOf(v *api.Validators) (*stake.Set, error) {
 	return set, nil
 }
 
-// CheckHeader shows that a header is final: it is of this chain and height, of
-// this set, and certified by more than two thirds of the set's stake. The members
-// of a recovery that carries the block may certify it instead.
+// CheckHeader verifies that a header is final: it has the expected chain, height and validator set, and its certificate
+// is signed by more than two thirds of the set's stake. If the chain halted at this block and a recovery carried the
+// block over, the validators that continue after the recovery may have signed the certificate instead.
 func (v *Verifier) CheckHeader(set *stake.Set, height uint64, h *chain.Header, cert *chain.Certificate) error {
 	switch {
 	case h.Genesis != v.genesis:
@@ -60,8 +60,8 @@ func (v *Verifier) VerifyAccount(set *stake.Set, a *api.Account) (ledger.Account
 	return acc, nil
 }
 
-// VerifyTransaction checks that a final transaction is in the block whose
-// header is given, and that the node describes the bytes that are there.
+// VerifyTransaction checks the Merkle proof of a final transaction against a block's header, and that the proven bytes
+// are the transaction with the ID tx.Id. It does not compare the other fields of tx with those bytes.
 func VerifyTransaction(h *chain.Header, tx *api.Transaction) error {
 	p := tx.Proof
 	if p == nil {
