@@ -40,8 +40,9 @@ func (n *Network) Entries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.
 //
 // Store a page's Next and BlockHash together with what you do for its entries, and resume with them as Cursor and
 // BlockHash: then each entry counts exactly once. The sequence ends with an error: that of ctx, one with the code
-// pruned or other_chain, or one with the code cursor_ahead if the chain was restored and has other blocks. After
-// a recovery that has accepted the loss, that is a [LossError].
+// pruned or other_chain, or one with the code cursor_ahead if the chain was restored and has other blocks. If the
+// chain lists the cursor's block as lost, that is, undone by a recovery, the error is a [LossError], which says where
+// to resume.
 func (n *Network) FollowEntries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.EntryPage, error] {
 	warnOfOddSelection(ctx, q.Accounts, q.Assets, q.Limit)
 	if q.Cursor == "" && q.Since.IsZero() {

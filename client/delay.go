@@ -13,7 +13,8 @@ import (
 // maxDelayLength is how many characters of a node's text an error repeats.
 const maxDelayLength = 500
 
-// delay is the last reason that a node has given for a pending transaction of one call.
+// delay is the reason that a node gave last for why the transaction of a call is still pending, such as a halted chain.
+// If the call ends without an outcome, as after a timeout, its error includes that reason.
 type delay struct{ reason string }
 
 // note records an answer, which is nil if the request has failed. A pending answer without a reason keeps the last

@@ -10,8 +10,11 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// takenAlias returns the alias that decides in place of a name, or nil. A file whose own ticket is taken needs no
-// check: the chain lets only one transaction use it.
+// takenAlias returns the ticket of an alias of name that is taken (used or pending), or nil. An alias is another name
+// for the same payment, such as NAME#1 for NAME. It has another ticket, so the chain would execute both.
+//
+// It also returns nil if the name's own ticket is taken. An approval file with that ticket cannot add a payment,
+// because the chain lets only one transaction use a ticket.
 func (n *Network) takenAlias(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
 	ticket, err := n.decidingTicket(ctx, account, name)
 	if err != nil || ticket == nil || ticket.name == name {
@@ -20,7 +23,12 @@ func (n *Network) takenAlias(ctx context.Context, account chain.Address, name st
 	return ticket, nil
 }
 
-// orderToPropose returns an order under the name that its file must have, or refuses it because an alias is taken.
+// orderToPropose returns the order for which to write an approval file. If an alias of its name is used or pending, it
+// fails, because the file could pay a second time.
+//
+// A cancellation moves to another name in two cases. If an alias is pending, it gets that alias's ticket, which is the
+// one that is about to pay. If no ticket is taken and the name has outer white space or control characters, it gets the
+// ticket of the name without them.
 func (n *Network) orderToPropose(ctx context.Context, o *order) (*order, error) {
 	cancels := settlement.CancelsTicket(&o.want)
 	taken, err := n.decidingTicket(ctx, o.want.From, o.name)
@@ -51,7 +59,8 @@ func (n *Network) checkAliases(ctx context.Context, file *approval.File) error {
 	return fmt.Errorf("approve %s: %w", name, alias.refusal(&file.Tx))
 }
 
-// refusal says why a taken alias leaves no room for a file with the transaction want.
+// refusal returns the error of proposing or approving a file with the transaction want, although t, the ticket of an
+// alias of its name, is used or pending.
 func (t *namedTicket) refusal(want *chain.Tx) error {
 	if t.UsedBy == nil {
 		return t.pendingError()

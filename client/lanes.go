@@ -9,16 +9,19 @@ import (
 )
 
 const (
-	// ampleTime outlasts two nodes that hang, also in a request without a deadline.
+	// ampleTime is enough for a failover past two nodes that hang, even if each of them gets its full timeout, as it
+	// does in a request without a deadline.
 	ampleTime = 16 * time.Second
-	// lanesPerHalving makes the remaining times in one lane differ by less than a fifth.
+	// lanesPerHalving is the number of lanes between a remaining time and half of it. With 4, the remaining times of
+	// the calls in one lane differ by less than a fifth.
 	lanesPerHalving = 4
 )
 
-// lane is the calls that may share a request. Those with ample time are in lane 0.
+// lane groups calls by the time that is left until their deadlines. Only calls of one lane share a request. Lane 0 has
+// those with at least ampleTime, and all calls if there is only one node.
 //
-// A shared request divides the time of its most patient caller among the nodes. If the first node hangs, a caller with
-// much less time would end before the second one is asked.
+// A shared request derives its timeout for each node from the latest deadline among its callers. If the first node
+// hangs, a caller with a much earlier deadline would time out before the second node is asked.
 type lane int
 
 func laneOf(ctx context.Context, node func() *client.Client) lane {

@@ -6,22 +6,27 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// Outbox keeps signed payments by their names, best in the database in which the program keeps its orders. [DirOutbox]
-// keeps them in files.
+// Outbox stores the signed transaction of each payment under the payment's name, which is its idempotency key. A retry
+// then sends the stored transaction instead of signing a second payment. The best place for an outbox is the database
+// in which the program keeps its orders. [DirOutbox] keeps it in files.
 //
-// Pay also stores a copy of each transaction under a name that begins with "posnet-tx-". That index tells two payments
-// with equal contents from one that was resent by hand. An outbox may refuse such names; the outcome of such a pair of
-// payments can then remain unknown.
+// Pay also stores a copy of each transaction under a name that begins with "posnet-tx-". It needs that index when a
+// transaction with equal contents but another expiry has used a payment's nonce. If the index has that transaction, it
+// is a separate payment, and Pay signs again. Otherwise it may be this payment, resent by hand. An outbox may refuse
+// such names; the outcome can then remain unknown.
 type Outbox interface {
 	// Get returns what is kept for a name, or nil. It must return an error, not nil, if the value cannot be read.
 	Get(ctx context.Context, name string) (signed []byte, err error)
-	// Put replaces old, which is nil at first, by signed, and returns when it is durable: nothing is sent before. If the
-	// outbox has something other than old, another call was first, and Put changes nothing.
+	// Put is an atomic compare-and-swap: it stores signed under name only if the stored value is still old, which is
+	// nil for a new name. It must not return before the write is durable, because the transaction is sent next. If the
+	// outbox has another value, another call was first: Put changes nothing and returns nil.
 	Put(ctx context.Context, name string, signed, old []byte) error
 }
 
-// TicketOutbox is an [Outbox] that can ask for tickets in place of its callers. On protocol version 3, a name that it
-// does not hold then gets its ticket, so that two copies of a program pay once even if they do not share the outbox.
+// TicketOutbox is an [Outbox] that can make tickets the default, as if every payment had set Payment.Ticket. A ticket
+// is a nonce that is derived from the payment's name, and the chain accepts it only once. On protocol version 3, a name
+// that the outbox does not hold then gets its ticket, so that two copies of a program pay once even if they do not
+// share the outbox.
 type TicketOutbox interface {
 	Outbox
 	// ImpliesTickets reports whether new names get their tickets.

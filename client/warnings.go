@@ -22,7 +22,8 @@ func (n *Network) warnIfPOSIsImplied(ctx context.Context, name string, parts ...
 	}
 }
 
-// warnOfOddSelection points out the values in the selection of a list that have no effect.
+// warnOfOddSelection warns of filters and limits in a query of entries or balances that are probably mistakes, such as
+// the value of an unset variable.
 func warnOfOddSelection(ctx context.Context, accounts []chain.Address, assets []string, limit int) {
 	if slices.Contains(accounts, chain.Address{}) {
 		slog.WarnContext(ctx, "posnet: one of the accounts is the zero address, which has no payments")
@@ -47,21 +48,25 @@ func warnBeforeFirstBlock(ctx context.Context, name string) {
 		"name", name, "remedy", "repeat it only with this outbox")
 }
 
-// warnOfAlias points out that a name was not paid, because the payment of another name counts for it.
+// warnOfAlias warns that a call has succeeded without a new payment, because its name was paid under an alias: another
+// name for the same payment, such as NAME#1 for NAME. The caller may have meant two payments.
 func (n *Network) warnOfAlias(ctx context.Context, name, alias string, paid *Receipt) {
 	slog.WarnContext(ctx, "posnet: nothing was paid: the name is the same payment as its alias",
 		"name", name, "alias", alias, "paid", n.dateOf(ctx, paid.Height), "block", paid.Height,
 		"remedy", "if it is a separate payment, repeat it under a name that differs in more than a final #1 or white space")
 }
 
-// warnOfOtherOutbox points out that only the chain knows a name for which the caller has not asked for a ticket.
+// warnOfOtherOutbox warns that a call has succeeded without a new payment, because the chain shows its name as paid
+// although the outbox lacks it. A caller that has not asked for a ticket may not expect the chain to remember names,
+// and may have reused one for a new payment.
 func (n *Network) warnOfOtherOutbox(ctx context.Context, name string, paid *Receipt) {
 	slog.WarnContext(ctx, "posnet: nothing was paid: the name was paid with another outbox",
 		"name", name, "paid", n.dateOf(ctx, paid.Height), "block", paid.Height,
 		"remedy", "give a new payment a new name; if this is a repetition, Payment.Ticket omits this warning")
 }
 
-// wasPaidElsewhere reports whether the call has found its own ticket used, and its outbox lacks the name.
+// wasPaidElsewhere reports, after a successful call, whether the payment was made without this outbox: the name's own
+// ticket was already used when the call first read it, and the outbox has no transaction for the name.
 func (c *ticketCall) wasPaidElsewhere(ctx context.Context) bool {
 	if c.wasOpen || c.aliasName != "" || c.held != nil {
 		return false
