@@ -8,8 +8,11 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// Classify attaches an outcome to an error, which must not be nil, unless it carries one. That is Unknown if an earlier
-// call may have paid the subject, and otherwise Refused, which tells the caller that the payment was not made.
+// Classify turns an error, which must not be nil, into a result that tells the caller whether the payment may have
+// happened. subject selects the payments that the failed call was about.
+//
+// An error that already carries an outcome keeps it. Otherwise the outcome is [Unknown] if an earlier call may have
+// made one of those payments. If none can have, it is [Refused], which tells the caller that the payment was not made.
 func (e *Engine) Classify(err error, subject Subject) Result {
 	return resultOf(nil, e.config.Outbox.classify(err, e.genesis, subject))
 }
@@ -61,8 +64,8 @@ func (o Outbox) mayHaveHappened(genesis chain.Hash, subject Subject) bool {
 	return unreadable != nil || e != nil && e.State.MayHaveHappened()
 }
 
-// entries returns the payments of a subject, on all chains, that may have happened. It reads every entry, unless
-// the subject is those that are unfinished.
+// entries returns the subject's payments with ordinary nonces that may have happened, on all chains. It reads every
+// entry of the outbox, unless the subject selects only the unfinished payments.
 func (o Outbox) entries(subject Subject) ([]*outbox.Entry, error) {
 	box, err := o.locate()
 	if subject.isEmpty() || err != nil {

@@ -32,7 +32,8 @@ func (f finder) find(ctx context.Context, label string) (*tracked, error) {
 	return nil, notBegunError{label: label, outbox: f.journal.box.Dir()}
 }
 
-// notBegunError is the error of a name for which the outbox has no ordinary nonce.
+// notBegunError means that the outbox has no entry for a name, that is, no payment with an ordinary nonce. The name may
+// still have been paid with its ticket.
 type notBegunError struct{ label, outbox string }
 
 func (e notBegunError) Error() string {
@@ -82,8 +83,9 @@ func (f finder) unfinishedNonces() (payments []*tracked, _ error) {
 	return payments, nil
 }
 
-// selectedTickets returns the records that labels name, and the labels that name none. Without labels, it returns those
-// whose outcome is unknown or that have files. The error lists records that cannot be read.
+// selectedTickets returns the outbox's records of payments with tickets that match labels (names or transaction IDs),
+// and the labels that match no record. Without labels, it returns the records whose outcome is unknown or that have
+// approval files. The error lists records that cannot be read.
 func (f finder) selectedTickets(labels []string) (selected []*outbox.Ticket, others []string, _ error) {
 	if f.journal.box == nil {
 		return nil, labels, nil

@@ -9,11 +9,15 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// movedSearch finds archived payments that may have been made again with another nonce. The command line and the
-// libraries do that for a name whose transaction has expired, and the archive does not have the name.
+// movedSearch finds lost payments that may already have been made again with another nonce, so that repeating them
+// would pay twice. A payment is lost if a recovery has undone its block. There are two cases:
 //
-// It also finds payments of the outbox that may have been made again under another name, with a release up to 0.5.0.
-// Those could not list what was lost.
+// A payment is known only from the archive (the backup, which has the lost blocks), and has expired. If its name was
+// retried since, the command line or a library has signed it again with another nonce. The archive has no names, so
+// only an equal transaction of the same sender shows that.
+//
+// A payment is in the outbox, and the user has paid it again under another name with a release up to 0.5.0. Those
+// releases had no way to list or repeat lost payments.
 type movedSearch struct {
 	call     *call
 	archived []Archived
@@ -63,8 +67,8 @@ func (m *movedSearch) check(ctx context.Context, l *Lost) {
 	}
 }
 
-// paidWithoutNote returns the transactions that equal a lost payment, became final after its loss, and are stored without
-// that loss. It needs the sender's history only if the outbox has a candidate.
+// paidWithoutNote returns those of [movedSearch.storedWithoutNote] that have the same effect as the lost payment l, and
+// became final after its loss. It reads the sender's history only if the outbox has such a candidate.
 func (m *movedSearch) paidWithoutNote(ctx context.Context, l *Lost) ([]*chain.Tx, error) {
 	equal := map[chain.Hash]bool{}
 	for _, other := range m.storedWithoutNote(l) {
@@ -83,7 +87,9 @@ func (m *movedSearch) paidWithoutNote(ctx context.Context, l *Lost) ([]*chain.Tx
 	return slices.DeleteFunc(slices.Clone(final), func(tx *chain.Tx) bool { return !equal[tx.ID()] }), nil
 }
 
-// storedWithoutNote returns what a lost payment's sender may have sent after the loss, without storing that loss.
+// storedWithoutNote returns the outbox's transactions that the sender of l may have sent after the loss with a release
+// up to 0.5.0. Later releases store the chain's losses with each transaction, so these are the ones that lack this loss
+// (the "note"), and whose height is unknown or above the lost blocks.
 func (m *movedSearch) storedWithoutNote(l *Lost) []*Lost {
 	since := senderSince{l.Tx.From, l.Loss.FirstHeight}
 	if known, ok := m.unnoted[since]; ok {
@@ -101,7 +107,8 @@ func (m *movedSearch) storedWithoutNote(l *Lost) []*Lost {
 	return found
 }
 
-// sentAfter returns what the chain and the outbox have of the sender of a lost payment, since its loss.
+// sentAfter returns the transactions that the sender of l has made since the loss: those that are final on the chain,
+// and those that the outbox has stored since, which may still become final.
 func (m *movedSearch) sentAfter(ctx context.Context, l *Lost) ([]*chain.Tx, error) {
 	final, err := m.finalSince(ctx, l)
 	if err != nil {
@@ -143,7 +150,8 @@ func (m *movedSearch) finalSince(ctx context.Context, l *Lost) ([]*chain.Tx, err
 	return all, nil
 }
 
-// wasLostToo reports whether a transaction repeats one that was lost together with l, and has kept its nonce.
+// wasLostToo reports whether tx has the nonce and the effect of an archived transaction that was lost together with l.
+// It is then the repetition of that transaction, and not l with a new nonce, although the two payments are equal.
 func (m *movedSearch) wasLostToo(tx *chain.Tx, l *Lost) bool {
 	return slices.ContainsFunc(m.archived, func(a Archived) bool {
 		return a.Loss == l.Loss && a.Signed.Tx.Nonce == tx.Nonce && sameEffect(&a.Signed.Tx, tx)

@@ -11,8 +11,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// RepeatLost sends lost transactions again, in the order of [Engine.FindLost], each with its own nonce or ticket. It
-// returns a result for each, and one for the whole call. Each step has the engine's timeout.
+// RepeatLost sends transactions again whose blocks a recovery has undone, in the order of [Engine.FindLost]. Each keeps
+// its nonce or ticket, so none can be executed twice. It returns a result for each, and one for the whole call. The
+// engine's timeout applies separately to sending each transaction and to waiting for it.
 //
 // Even without [Terms.Wait], it waits for a transaction that a later one may depend on.
 func (e *Engine) RepeatLost(ctx context.Context, lost []*Lost, terms Terms) (each []Result, whole Result) {
@@ -54,7 +55,9 @@ type awaited struct {
 // resender sends a prepared transaction, and reports its outcome. It may be called again. An error carries an outcome.
 type resender func(ctx context.Context, wait bool) (*Sent, error)
 
-// dependsOn reports whether all that was sent up to previous must be final before next is sent.
+// dependsOn reports whether next must wait until previous, and all that was sent before it, is final. A later deal of a
+// payroll must not be paid before the earlier ones. A change of keys or a freeze decides whether next is allowed. And
+// an urgent transaction, such as a cancellation, must take effect before one that is not urgent.
 func dependsOn(next, previous *Lost) bool {
 	_, deal, _ := settlement.PayrollOf(next.Name)
 	changesRights := previous.Tx.Kind == chain.TxKeys || previous.Tx.Kind == chain.TxFreeze
@@ -83,7 +86,8 @@ func (r *repetition) send(ctx context.Context, i int) {
 	}
 }
 
-// awaitSent waits for the transactions that were sent, except those behind a nonce that nothing has used.
+// awaitSent waits for the outcomes of the transactions that were sent. It does not wait for one whose account has a gap
+// in its nonces: that cannot become final until other transactions use the missing nonces, so its outcome is unknown.
 func (r *repetition) awaitSent(ctx context.Context) {
 	for _, a := range r.sent {
 		l := r.lost[a.index]
@@ -110,7 +114,8 @@ func (r *repetition) record(i int, sent *Sent, err error) {
 	r.results[i] = resultOf(sent, err)
 }
 
-// whole joins the errors. The first decides the outcome, which is unknown if any is.
+// whole returns the result of the whole call, with all errors joined. The first error decides the outcome, so those
+// with an unknown outcome are put first.
 func (r *repetition) whole() Result {
 	var errs []error
 	for _, result := range r.results {

@@ -41,16 +41,22 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 		return s, c.askDeals(ctx, s)
 	}
 
-	if err := c.readAliases(ctx, s, s.name); err != nil { // release 0.4.0 can pay the alias of a cancelled name
+	// The name's own ticket is unused or cancelled. Read the aliases in both cases: release 0.4.0 does not know
+	// aliases, so it can have paid one of a cancelled name.
+	if err := c.readAliases(ctx, s, s.name); err != nil {
 		return nil, err
 	}
-	if s.ticketState() == NamePending { // the chain would accept the outbox's transaction although an alias is cancelled
+	// The outbox has a transaction that the node does not show, and that may still become final. A cancelled alias does
+	// not stop it, because the chain does not know aliases.
+	if s.ticketState() == NamePending {
 		s.aliases = slices.DeleteFunc(s.aliases, (*NameStatus).isCancellation)
 	}
 
+	// Cancelling a name also cancels its aliases. If its own ticket is cancelled, those add nothing, and are left out.
+	// The exception is a payroll, whose first deal is such an alias and is needed to report its deals.
 	isCancelledPayroll := slices.ContainsFunc(s.aliases, (*NameStatus).isCancellation) && c.journal.payroll(account, s.name) != nil
 	if s.isOnChain() && !isCancelledPayroll {
-		s.aliases = slices.DeleteFunc(s.aliases, (*NameStatus).isCancellation) // they only complete its own
+		s.aliases = slices.DeleteFunc(s.aliases, (*NameStatus).isCancellation)
 		if s.State() == NameCancelled {
 			return s, nil
 		}
@@ -58,9 +64,12 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 	return s, c.askDeals(ctx, s)
 }
 
-// askDeals adds the deals of the payroll that a name stands for, if any, up to the first that is not paid.
+// askDeals adds the status of each deal if the name is that of a payroll. A payroll is a bulk payment that is split
+// into transactions with several payments each, its deals, under the names NAME#1, NAME#2 and so on. Reading stops
+// after the first deal that is not paid or not full.
 func (c *call) askDeals(ctx context.Context, s *NameStatus) error {
-	if s.onChain.UsedBy != nil && s.isFullDeal() { // a payroll can begin with a program's deal of its name
+	// A program may have paid the first deal under NAME itself, instead of NAME#1.
+	if s.onChain.UsedBy != nil && s.isFullDeal() {
 		s.payroll = c.journal.payroll(s.account, s.name)
 	}
 	name, first := s.name, s
@@ -82,7 +91,8 @@ func (c *call) askDeals(ctx context.Context, s *NameStatus) error {
 	return nil
 }
 
-// isFullDeal reports whether the name has paid a deal with the most parts, so that a payroll may have another.
+// isFullDeal reports whether the name's ticket has paid a deal with the maximum number of payments. Only then can a
+// payroll have a further deal.
 func (s *NameStatus) isFullDeal() bool {
 	return s.ticketState() == NamePaid && len(s.transaction().Payments()) == chain.MaxParts
 }
@@ -99,8 +109,9 @@ func (j *journal) nameStatus(account chain.Address, name string) *NameStatus {
 	return s
 }
 
-// askChain adds the state of a record's ticket, or without a record, of the name's own. They differ if the
-// account has approved a transaction of another one.
+// askChain reads the state of a ticket from the nodes into s: the ticket of record, or if that is nil, the one that is
+// derived from the name. The two differ if the name only labels this account's approval of another account's
+// transaction.
 func (c *call) askChain(ctx context.Context, s *NameStatus, record *outbox.Ticket) (err error) {
 	if record == nil {
 		record = &outbox.Ticket{From: s.account}
@@ -116,6 +127,8 @@ func (c *call) askChain(ctx context.Context, s *NameStatus, record *outbox.Ticke
 		if err == nil && s.lacksRecord() {
 			s.expiredBeforeLosses = c.expiredBeforeLosses(ctx, lostOfRecord(s.record))
 		}
+		// A node that has missed a recovery may show the ticket as used in a block that is lost. So ask all nodes
+		// before trusting a used ticket, and read it again if one of them reveals a new loss.
 		if err != nil || s.onChain.UsedBy == nil || !c.learnsOfLoss(ctx) {
 			return err
 		}
@@ -125,7 +138,8 @@ func (c *call) askChain(ctx context.Context, s *NameStatus, record *outbox.Ticke
 	}
 }
 
-// ticketStatus reads what is known of the own ticket of a name, without its aliases and ordinary nonce.
+// ticketStatus reads what the outbox and the nodes know of the ticket that is derived from a name. It ignores the
+// name's aliases, and a payment of that name with an ordinary nonce.
 func (c *call) ticketStatus(ctx context.Context, sender *api.Account, name string) (*NameStatus, error) {
 	stored := c.journal.nameStatus(sender.Address, name)
 	s := &NameStatus{account: sender.Address, name: name, sender: sender, recordErr: stored.recordErr}

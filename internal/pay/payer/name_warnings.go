@@ -8,10 +8,11 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Release 0.4.0 paid an alias as a payment of its own, and paid a name again in a new outbox. Both now look like a
-// repetition, so the call succeeds without paying. These warnings keep that from happening in silence.
+// A call succeeds without paying if its name, or an alias such as NAME#1 for NAME, is already paid: it takes the order
+// for a retry. In release 0.4.0 an alias was a separate payment, and a new outbox could pay a name again. A user who
+// relies on either would miss a payment without noticing, so these functions warn.
 
-// warnOfAlias points out that a name was not paid, because the transaction sent of another name counts for it.
+// warnOfAlias warns that nothing was paid for name, because sent, the transaction of its alias, is the same payment.
 func (c *call) warnOfAlias(ctx context.Context, name, alias string, sent *Sent) {
 	c.warn("nothing was paid for %q: it is the same payment as %q, which %s. If it is a separate payment, repeat it "+
 		"under a name that differs in more than a final #1 or white space", name, alias, c.whenPaid(ctx, sent))
@@ -24,7 +25,8 @@ func (c *call) warnIfByAlias(ctx context.Context, sent *Sent, err error) {
 	}
 }
 
-// warnIfPaidElsewhere points out that only the chain knows the name of an order which has not asked for a ticket.
+// warnIfPaidElsewhere warns if nothing was paid because the name's own ticket was taken earlier, and this outbox has no
+// record of it. An order that asks for a ticket gets no warning: its caller expects the chain to remember names.
 func (c *call) warnIfPaidElsewhere(ctx context.Context, sent *Sent, err error) {
 	foundOwnTicket := err == nil && sent.Earlier && sent.Alias == ""
 	if !foundOwnTicket || c.order.wantsTicket() || c.journal.hasTicket(sent.From, c.order.Name) {

@@ -10,7 +10,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// complete returns the transaction of an order with what depends on the chain: nonce, fee and how long it is valid.
+// complete returns the order's transaction with the fields that depend on the chain: an ordinary nonce, the fee and the
+// expiry. inFlight are the outbox's payments whose outcome is unknown. It fails with errHasTicket if the name must be
+// paid with a ticket instead.
 func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*chain.Tx, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, lockedRequestTimeout, errLockedTimeout)
 	defer cancel()
@@ -46,8 +48,9 @@ func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*ch
 	return &tx, nil
 }
 
-// warnBeforeFirstBlock points out a name that would get a ticket a moment later: a chain that is founded for version 3
-// has version 2 until block 1.
+// warnBeforeFirstBlock warns that a name gets an ordinary nonce, which only this outbox ties to it, although it might
+// get a ticket a moment later. Tickets need protocol version 3, and a new chain that is set up for it still has version
+// 2 until block 1.
 func (d newPayment) warnBeforeFirstBlock(account *api.Account) {
 	if account.Height == 0 && !d.order.Reusable && d.order.fitsTicket() {
 		d.warn("the node has no block yet, so the chain will not record the name %q. Repeat this payment only with this "+
@@ -95,8 +98,9 @@ func (d newPayment) nextNonce(ctx context.Context, account *api.Account, inFligh
 	return next
 }
 
-// inheritExpiry handles a fee that is raised by hand, with a chosen nonce. The new transaction gets the validUntil of
-// the equal one that it replaces, so that a program which waits for that one recognises it as the same payment.
+// inheritExpiry handles a user who raises the fee of a payment by sending it again with --nonce. The new transaction
+// gets the validUntil of the equal one that it replaces, unless the order has its own expiry. A program that waits for
+// the original recognises the replacement as the same payment only by that value.
 func (d newPayment) inheritExpiry(ctx context.Context, account *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
 	if d.order.Expiry.Given {
 		return nil
@@ -106,7 +110,8 @@ func (d newPayment) inheritExpiry(ctx context.Context, account *api.Account, inF
 	for _, e := range inFlight {
 		originals = append(originals, e.Tx())
 	}
-	if account.Nonce < tx.Nonce && tx.Nonce != account.NextNonce { // the next nonce is free
+	// The original may be pending at the node, unless its nonce is already final, or is NextNonce, which is free.
+	if account.Nonce < tx.Nonce && tx.Nonce != account.NextNonce {
 		pending, err := PendingWithNonce(ctx, d.nodes, tx.From, tx.Nonce)
 		if err != nil {
 			return err

@@ -10,7 +10,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// tracked is a payment with an ordinary nonce that this call follows. Other calls may change its entry at any time.
+// tracked is a payment with an ordinary nonce (not a ticket) whose outcome this call is finding out. Entry is the
+// call's copy of what the outbox stores of it. Other calls may change the stored entry at any time, so lock reads it
+// again.
 type tracked struct {
 	*outbox.Entry
 	call *call
@@ -21,8 +23,9 @@ type tracked struct {
 	fetched bool
 	// choseNonce means that this call chose the nonce, so it may sign again if another transaction takes that.
 	choseNonce bool
-	// cameFirst is the transaction that had the nonce before any node saw this one; zero if there was none. sendFirst
-	// sets it, and only with choseNonce. Such a transaction cannot be this payment with a higher fee.
+	// cameFirst is the ID of another transaction that had already used the nonce when this one was sent for the very
+	// first time; zero if there was none. No node had seen this payment then, so the other cannot be a copy of it with
+	// a higher fee. sendFirst sets it, and only with choseNonce.
 	cameFirst chain.Hash
 	// seenUnfinished means that this call has signed the transaction or seen it pending. Without it, a final payment is
 	// reported as [Sent.Earlier].
@@ -47,8 +50,10 @@ type tracked struct {
 // errGone means that another call has removed a payment from the outbox, after it reported the outcome.
 var errGone = errors.New("another command has finished the payment")
 
-// lostNonce reports whether the payment failed after a refusal, or only because its nonce went to another transaction,
-// so that the call may sign it again. A transaction that replaced it with a higher fee was sent on purpose.
+// lostNonce reports whether a failed payment may be signed again at once, with a new nonce. That is so if the nodes had
+// refused it, or if this call chose the nonce and another transaction happened to take it.
+//
+// A transaction with a higher fee that came after this one does not count: someone has replaced the payment on purpose.
 func (p *tracked) lostNonce() bool {
 	if p.State != settlement.Failed || p.unwritable != nil {
 		return false
@@ -64,7 +69,7 @@ func (p *tracked) lostNonce() bool {
 	return o.By.Id == p.cameFirst || uint64(o.By.Tx.Fee) <= p.Tx().Fee
 }
 
-// weight is that of the payment's transaction if its signer signs it again.
+// weight is the multiple of the network's minimum fee that the transaction must pay if p.signer signs it again.
 func (p *tracked) weight() uint64 {
 	if p.signer == nil {
 		return 1
@@ -72,7 +77,8 @@ func (p *tracked) weight() uint64 {
 	return settlement.WeightFor(p.Tx(), p.signer.Key)
 }
 
-// openState is what is known of the payment without an answer.
+// openState is the state to assume when a request for the outcome has failed. A stored outcome such as Final counts
+// only as Sent then, because a recovery may have undone its block.
 func (p *tracked) openState() settlement.State {
 	if p.Open() {
 		return p.State
@@ -136,8 +142,11 @@ func (p *tracked) removeOrWarn() {
 	}
 }
 
-// advance moves a payment to a new state. A name must never pay again, and a call that still waits must learn of a
-// cancellation, so those entries stay. The caller holds the lock.
+// advance moves a payment to a new state, and stores or removes its entry. The caller holds the lock.
+//
+// The entry stays while the payment may still happen, and after a cancellation, which a call that still waits must
+// learn of. Unless the payment has failed, it also stays if it has a name, so that a retry does not pay again, or if it
+// is [outbox.Entry.Repeated].
 func (p *tracked) advance(next settlement.State) {
 	p.State = next
 	stays := next.Open() || next == settlement.Cancelled || p.Name != "" && next != settlement.Failed
@@ -148,7 +157,8 @@ func (p *tracked) advance(next settlement.State) {
 	}
 }
 
-// mayBeUndone reports whether a loss may have undone what is stored of the payment.
+// mayBeUndone reports whether the chain has had a loss since the entry was stored, and that loss may include the
+// payment's block. A loss is a range of final blocks that a recovery has undone.
 func (p *tracked) mayBeUndone() bool {
 	_, found := lossSince(p.call.losses, p.Losses, p.Height)
 	return found
@@ -166,7 +176,8 @@ func (p *tracked) isOtherPayment(by *api.Tx) bool {
 		return false // only an equal one is worth reading every entry
 	}
 
-	// Without an unreadable entry the outcome is unknown, which is safe.
+	// WithID skips entries that cannot be read. That is safe: an equal transaction that is not known to be another
+	// payment makes the outcome unknown, so nothing is signed again.
 	return slices.ContainsFunc(p.call.journal.box.WithID(by.Id), func(e *outbox.Entry) bool {
 		isRival := slices.ContainsFunc(p.Rivals, e.Has)
 		hasOtherName := e.Name != "" && e.Name != p.Name

@@ -14,7 +14,8 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// propose returns the proposal for an order.
+// propose returns the proposal for an order: an unsigned transaction with a ticket, in an approval file that collects
+// the signatures of several keys. It sends nothing.
 func propose(ctx context.Context, c *call) Result {
 	t, err := ticketForFile(ctx, c)
 	if err != nil {
@@ -49,7 +50,8 @@ func propose(ctx context.Context, c *call) Result {
 	return proposalResult(ctx, t, tx, Proposed)
 }
 
-// ticketForFile is the ticket of the order. A change of keys needs no name: its serial lets it happen only once.
+// ticketForFile returns the ticket for the order's approval file, which requires a name. Only a change of keys may lack
+// one, and gets a random ticket: it has a serial number, which the chain accepts only once.
 func ticketForFile(ctx context.Context, c *call) (*ticket, error) {
 	from := c.order.Tx.From
 	if c.order.Name != "" {
@@ -65,7 +67,9 @@ func ticketForFile(ctx context.Context, c *call) (*ticket, error) {
 	return c.openTicket(ctx, outbox.Ticket{Account: from, From: from, Nonce: nonce}, c.order.ProposeAs)
 }
 
-// completeForFile returns the transaction of an order, with time and a fee for all approvals.
+// completeForFile returns the order's transaction for an approval file. The approvals sign its fee and its expiry, so
+// neither can change later. By default, the fee therefore covers the most approvals that can be needed, and the expiry
+// leaves time to collect them.
 func (t *ticket) completeForFile(ctx context.Context) (*chain.Tx, error) {
 	tx := t.call.order.Tx
 	tx.Nonce = t.Nonce
@@ -88,7 +92,9 @@ func (t *ticket) completeForFile(ctx context.Context) (*chain.Tx, error) {
 		}
 	}
 
-	inFlight, _ := t.call.journal.unfinished() // they have ordinary nonces, and only inform checks
+	// Only [Order.Fill] looks at these. They have ordinary nonces and cannot use the ticket, so one that cannot be read
+	// is no reason to stop.
+	inFlight, _ := t.call.journal.unfinished()
 	return &tx, t.call.fillIn(ctx, t.sender, inFlight, &tx)
 }
 
@@ -103,7 +109,9 @@ func proposeCancellation(ctx context.Context, t *ticket) Result {
 		return resultOf(nil, AsRefused(err))
 	}
 
-	t.Name = "" // the outbox keeps its record of the payment
+	// A record without a name is never stored, so the cancellation's file does not replace the outbox's record of the
+	// payment.
+	t.Name = ""
 	return proposalResult(ctx, t, tx, Proposed)
 }
 
@@ -120,7 +128,8 @@ func (p *Proposal) Cancellation(ctx context.Context) (*approval.File, error) {
 	return file, nil
 }
 
-// cancellationForFile returns a cancellation with time and a fee for all approvals.
+// cancellationForFile returns the transaction that cancels the ticket nonce, with an expiry that leaves time to collect
+// approvals, and a fee that covers all of them.
 func (t *ticket) cancellationForFile(ctx context.Context, nonce uint64) (*chain.Tx, error) {
 	tx := settlement.TicketCancellation(t.From, nonce, 0, 0)
 	tx.ValidUntil = fileExpiry(t.sender, tx)
@@ -144,8 +153,11 @@ func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcom
 	return Result{Outcome: outcome, Proposal: p, HasVersion3: true}
 }
 
-// Open returns the proposal in the file at a path. With a name, it refuses a file that the name does not belong to.
-// That needs an outbox, which alone ties a name to the ticket of another account.
+// Open returns the proposal in an approval file that was read from path. name may be empty. Otherwise Open refuses a
+// payment of the signer's own account that does not belong to that name.
+//
+// For another account's transaction, the name only labels the signer's approval. The chain does not know that label, so
+// a name requires an outbox.
 func (e *Engine) Open(ctx context.Context, file *approval.File, path, name string, terms Terms) (*Proposal, error) {
 	if name != "" && e.box == nil {
 		return nil, Undecided(outboxError(e.boxErr))

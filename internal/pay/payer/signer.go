@@ -42,8 +42,9 @@ func (s *Signer) HasKey() bool { return s != nil && !s.Key.IsZero() }
 
 func (s *Signer) identity() chain.Signer { return chain.Signer{Account: s.Account, Key: s.Key} }
 
-// bind returns the function that signs tx, and the context in which to wait for it. That context never ends, so that
-// Sign can remove its processes and files before the call returns.
+// bind returns a function that signs tx with Sign, and the context with which to wait for that function. Sign itself
+// gets ctx, and returns when that ends. The returned context is never cancelled, so that the caller waits until Sign
+// has cleaned up: it may have started an external command and written temporary files.
 func (s *Signer) bind(ctx context.Context, account chain.Address, tx *chain.Tx) (context.Context, settlement.Signer) {
 	return context.WithoutCancel(ctx), func(message []byte) ([]byte, error) { return s.Sign(ctx, account, tx, message) }
 }
@@ -77,7 +78,8 @@ func (c *call) checkSignerSuffices(ctx context.Context, from *api.Account, tx *c
 	}
 	alone := chain.Signer{Account: tx.From, Key: by.Key}
 	missing := agreement.Missing([]chain.Signer{alone})
-	mayBeNodeKey := tx.Kind == chain.TxEnter && !ownKey && !agreement.Counts(alone) // the nodes decide
+	// A validator's node key may also sign a TxEnter. Whether this is that key is left to the nodes to check.
+	mayBeNodeKey := tx.Kind == chain.TxEnter && !ownKey && !agreement.Counts(alone)
 
 	flags := "--once NAME --out FILE"
 	if settlement.CancelsTicket(tx) {
@@ -94,8 +96,8 @@ func (c *call) checkSignerSuffices(ctx context.Context, from *api.Account, tx *c
 		"and let the others run 'posnet tx approve FILE --key-file KEY'", listMissing(missing), flags)
 }
 
-// agreementOf is [approval.ReadAgreement] for a sender that was just read. For a payment from that account alone, it
-// reads nothing again.
+// agreementOf returns the agreement of tx: the accounts that must approve it, with their keys and thresholds. It is
+// [approval.ReadAgreement], but does not read the sender's account, from, again if that is the only one that pays.
 func (c *call) agreementOf(ctx context.Context, from *api.Account, tx *chain.Tx) (chain.Agreement, error) {
 	onlyPays := tx.Kind == chain.TxTransfer || tx.Kind == chain.TxDeal
 	othersPay := slices.ContainsFunc(tx.Payments(), func(part chain.Part) bool { return part.From != tx.From })

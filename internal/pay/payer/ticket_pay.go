@@ -10,8 +10,10 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// payByTicket makes the transaction of a name happen once, or finds that it has. An error carries an outcome, and
-// explains the transaction that is returned with it, if any.
+// payByTicket pays the call's order with the ticket of its name: a nonce that is derived from that idempotency key, and
+// that the chain accepts only once. If the payment is already final or pending, it reports that transaction instead.
+//
+// An error carries an outcome. If a transaction is returned too, it is the one that the error is about.
 func payByTicket(ctx context.Context, c *call) (*Sent, error) {
 	t, err := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
 	if err != nil {
@@ -27,7 +29,8 @@ func payByTicket(ctx context.Context, c *call) (*Sent, error) {
 		return sent, err
 	}
 
-	// Another call may have been first, or the stored transaction needs a new fee or signature.
+	// The nodes have refused the transaction. Another call may have taken the ticket meanwhile, or the stored
+	// transaction may need a new fee or signature. In both cases, read the ticket again and retry once.
 	now, unread := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
 	if unread != nil || now.onChain.Status == api.TicketUnused && stored == nil {
 		return sent, err
@@ -50,7 +53,10 @@ func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, e
 	}
 
 	signed := earlier
-	isConfirmed := t.Request == t.call.order.Summary // otherwise signing again could change what is paid
+	// Sign again for a higher fee only if the record was stored for the same request. An order such as "transfer all"
+	// takes its amount from the chain, so signing it in place of a transaction from elsewhere could change what is
+	// paid.
+	isConfirmed := t.Request == t.call.order.Summary
 	if earlier == nil || isConfirmed && t.call.raisesFee(&earlier.Tx) {
 		var err error
 		if signed, err = t.signOrder(ctx); err != nil {
@@ -62,7 +68,12 @@ func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, e
 	return t.sendAndReport(ctx, signed, isFulfilledBy, t.call.order.Wait)
 }
 
-// matcher is [Order.isFulfilledBy], made exact by the outbox where the transaction does not show what was asked for.
+// matcher returns the function that reports whether a transaction with the ticket is the payment that the order asks
+// for. That is normally [Order.isFulfilledBy].
+//
+// But an order such as "transfer all" takes its amount from the chain, so its transaction does not show what was asked
+// for. The outbox stores that as Request. If it shows that the name may have been paid for another request, no
+// transaction matches. If the name was used without this outbox, the request cannot be compared, and matcher warns.
 func (t *ticket) matcher() func(*chain.Tx) bool {
 	isKnown := t.Request != "" || t.SignedHere
 	if isKnown && t.call.order.Summary != t.Request && t.MayHaveHappened() {
@@ -95,7 +106,9 @@ func (t *ticket) signOrder(ctx context.Context) (*chain.SignedTx, error) {
 	if err := t.call.completeForOneKey(ctx, t.sender, &tx); err != nil {
 		return nil, err
 	}
-	inFlight, _ := t.call.journal.unfinished() // they have ordinary nonces, and only inform checks
+	// Only [Order.Fill] looks at these. They have ordinary nonces and cannot use the ticket, so one that cannot be read
+	// is no reason to stop.
+	inFlight, _ := t.call.journal.unfinished()
 	if err := t.call.fillIn(ctx, t.sender, inFlight, &tx); err != nil {
 		return nil, err
 	}
