@@ -11,8 +11,12 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// showsAbsence reports whether an error answers the question, unless a node that is reachable knows more. A node that
-// lacks the blocks in question cannot tell, so the client then waits for the nodes that are down.
+// showsAbsence reports whether a node's "not found" or "pruned" error may be the result of the call, if no other
+// reachable node has the data. Otherwise the client retries until the nodes that are down return, because they may have
+// the only copy.
+//
+// "Not found" is conclusive only from a node that has all blocks in which the data could be. "Pruned" suffices only for
+// a caller that can do without the data.
 func (q question[T]) showsAbsence(err error, from *visit) bool {
 	e, ok := errors.AsType[*Error](err)
 	if !ok {

@@ -10,6 +10,23 @@
 //
 // A node may lie. [Client.TrustedSet] and [VerifyAccount] check what it says
 // against a genesis.
+//
+// # Failover and retries
+//
+// A client of [New] asks one node. A client of [NewFailover] asks several in turn, each with a timeout; one pass through
+// them is a round. It retries until an answer counts or the context ends, and backs off from a node that reports a rate
+// limit. docs/client-rules.md, "Which answers count", has the rules.
+//
+// # Terms
+//
+//   - A ticket is a nonce that is derived from a payment's name, its idempotency key. An account can use it only once.
+//   - A refusal is a node's error that a retry would not cure: see [Refused].
+//   - A node is unsynced if it reports that it is catching up or cut off.
+//   - A node is silent if it does not answer in time, as when its machine is off. It is then asked last.
+//   - A loss is a range of final blocks that a recovery of the chain has undone.
+//   - A mark is the header X-Losses: the number of a node's losses, and the fingerprint of the newest recovery. A node
+//     with a lower number than another has missed a loss, and its answers are ignored.
+//   - A follower is a caller that keeps polling for new entries or events.
 package client
 
 import (
@@ -33,7 +50,7 @@ import (
 // transactions and the largest genesis both fit.
 const maxAnswer = 32 << 20
 
-// Client is a connection to one node. Change its fields before its first call.
+// Client is a connection to one node, or to several with failover. Change its fields before its first call.
 type Client struct {
 	MaxAnswer int64  // bytes; a longer answer is an error
 	UserAgent string // sent with each request; "" is Go's own
@@ -44,14 +61,15 @@ type Client struct {
 	CallTimeout time.Duration
 	// Retrying, if set, is called with the reason when no node has answered, before each retry. Only a client of [NewFailover] retries.
 	Retrying func(error)
-	// Warn, if set, is told of a node that is left because it is silent or not synced, and of two running branches of the chain.
-	// Calls may be concurrent.
+	// Warn, if set, is called when the client avoids a node because it is silent or not synced, and when two nodes run
+	// different branches of the chain. Calls may be concurrent.
 	Warn func(text string)
 	// Unsynced, if set, is told when a client of [NewFailover] returns the answer of a node that is not synced, because it has
 	// found no other. Calls may be concurrent.
 	Unsynced func(address string, height uint64)
-	// FallsBack is for a program that makes do with another request if its nodes are too old for one. A client of
-	// [NewFailover] then reports that, instead of waiting for a node that is down and may be newer.
+	// FallsBack is for a program that can use another request if the nodes are too old to know the one that it prefers.
+	// A client of [NewFailover] then returns the error of such a node. By default it retries while any node is down,
+	// because that one may run a newer release.
 	FallsBack bool
 
 	base     string        // with /api/v1, without a trailing slash
@@ -167,7 +185,7 @@ func newQuestion[T any](method, path string, query url.Values, in any) question[
 	return q
 }
 
-// request is call at one node.
+// request sends a request to c's own node, without failover. It asks for at least the height that the client has seen.
 func (c *Client) request(ctx context.Context, method, path string, query url.Values, in, out any) error {
 	err := c.exchange(ctx, method, path, c.visit.withMinHeight(path, query), in, out)
 	if refusesMinHeight(err) { // a node of an earlier release

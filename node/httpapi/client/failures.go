@@ -18,7 +18,8 @@ var (
 	// errNoHistory: the nonce of a transaction is used, and the node does not know by which one.
 	errNoHistory = errors.New("another transaction has the nonce of this one, and the node keeps no history that shows which")
 	errMayBeSent = errors.New("an earlier request may have been accepted")
-	// errMissedLoss: another node has shown a loss that this one has not.
+	// errMissedLoss: another node has reported a loss (final blocks that a recovery has undone) that this one does not
+	// list.
 	errMissedLoss = errors.New("the node may still have blocks that a recovery has undone")
 )
 
@@ -46,8 +47,9 @@ func isOtherChain(err error) bool {
 	return ok
 }
 
-// Refused reports whether an error is a node's final answer to the request. Other errors are temporary: no answer, a
-// busy node, one that stops. For a transaction, see [NotAccepted].
+// Refused reports whether an error is a node's definite answer to the request, which a retry would not change. Other
+// errors are temporary: a timeout, a rate limit, a node that is busy or shutting down. A refusal does not prove that a
+// transaction was not accepted: see [NotAccepted].
 func Refused(err error) bool {
 	code := Code(err)
 	return code != "" && !passing[code]
@@ -67,7 +69,7 @@ func Blocked(err error) bool {
 	return ok && strange.concernsRequest()
 }
 
-// passing are the codes after which the same request may work.
+// passing are the codes of temporary errors, after which a retry of the same request may succeed.
 var passing = map[string]bool{
 	api.CodeTooManyWaiters: true, api.CodeRateLimited: true, api.CodeUnavailable: true, api.CodeShuttingDown: true,
 	api.CodeAwaitingGenesis: true, api.CodeTimeout: true, api.CodeInternal: true, string(chain.RefusedPoolFull): true,
@@ -113,8 +115,10 @@ func isBehind(err error) bool {
 
 // onlyThisNode reports whether another node may answer, while a retry at this one is pointless.
 func onlyThisNode(err error) bool {
+	// The cursor is in blocks that a recovery has undone. That holds for the whole chain, so there is no point in
+	// waiting for a node that is down.
 	if e, ok := errors.AsType[*Error](err); ok && e.Details[api.DetailFirstLostHeight] != nil {
-		return false // a loss is one of the chain, so a node that is down is not worth waiting for
+		return false
 	}
 
 	switch Code(err) {

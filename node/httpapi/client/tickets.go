@@ -10,8 +10,9 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Ticket reports whether an account has used a ticket, or a transaction with it waits at the node. If a node has pruned
-// the transaction that used it, a client of several nodes asks the others, and waits for those that are down.
+// Ticket returns the state of an account's ticket, a nonce that is derived from a payment's name: unused, pending in
+// the node's pool, or used. If a node has pruned the transaction that used it, a client of several nodes asks the
+// others, and waits for those that are down.
 func (c *Client) Ticket(ctx context.Context, account chain.Address, ticket uint64, proof bool) (*api.Ticket, error) {
 	return c.ticket(ctx, question[api.Ticket]{}, account, ticket, proof)
 }
@@ -66,7 +67,8 @@ func plausibleTicket(t *api.Ticket, account chain.Address, ticket uint64) bool {
 	return false
 }
 
-// hasUsed reports whether a record can be that of an account's ticket.
+// hasUsed reports whether by plausibly describes the use of this ticket by this account. It must have an ID and a
+// height. Its transaction is nil if the block is pruned, and must otherwise match.
 func hasUsed(by *api.UsedBy, account chain.Address, ticket uint64) bool {
 	if by.Id.IsZero() || by.Height == 0 {
 		return false

@@ -18,10 +18,13 @@ func (c *Client) TrustedSet(
 	return (&Verifier{genesis: g.Hash()}).TrustedSet(ctx, c, g, height, claimed, progress)
 }
 
-// TrustedSet is the validator set of a height, shown to follow from the genesis, or from the last recovery before it.
-// If the claimed set is another one than theirs, it checks the node's proof of that block, by the rules of a file's proof.
-// A node of release 0.5.0 or older serves none, so the proof is then made from some of its blocks. progress, when set, is
-// told of each block that is fetched for that.
+// TrustedSet returns the validator set of a height, proven from the genesis, or from the last recovery before that
+// height. claimed is the hash of the set that the caller expects; the result can differ from it. No request is needed
+// if the set of that genesis or recovery has this hash, or if the height is its first block. Otherwise TrustedSet
+// fetches the proof of the block from a node, and package notary checks it.
+//
+// A node of release 0.5.0 or older serves no proofs, so the proof is then built from some of its blocks. progress, if
+// set, is called for each block that is fetched for that.
 func (v *Verifier) TrustedSet(
 	ctx context.Context, c *Client, g *chain.Genesis, height uint64, claimed chain.Hash, progress func(height uint64),
 ) (*stake.Set, error) {
@@ -69,8 +72,12 @@ func (p *blockProver) setOf(ctx context.Context, height uint64, claimed chain.Ha
 	return set, err
 }
 
-// latestSet returns the validators of the last block if that is proven and not below a height, and otherwise nil. A node
-// with little space may remove a block moments after it has answered with it, and the set rarely changes meanwhile.
+// latestSet returns the proven validators of the node's latest block, or nil if the proof fails or that block is below
+// height.
+//
+// It is the fallback for a block that is pruned: a node with a small disk may prune a block moments after it has
+// answered a read at that height. The set rarely changes meanwhile, so the latest one is usually the one that is
+// needed.
 func (p *blockProver) latestSet(ctx context.Context, height uint64) *stake.Set {
 	proof, err := p.client.BlockProof(ctx, "latest")
 	if err != nil {
@@ -126,7 +133,7 @@ func (p *blockProver) check(proof *api.BlockProof) (*chain.Header, *stake.Set, e
 	return path.Proven(p.genesis, p.verifier.recoveries)
 }
 
-// makeProof searches the blocks of an older node as a newer one does itself.
+// makeProof builds the proof of a block from the blocks of a node that is too old to serve proofs.
 func (p *blockProver) makeProof(ctx context.Context, height uint64) (*api.BlockProof, error) {
 	node, err := p.client.Node(ctx)
 	if err != nil {
