@@ -9,7 +9,7 @@ import (
 
 const (
 	runbook = "docs/troubleshooting.md"
-	// monitorTag is how the dashboard finds the monitors.
+	// monitorTag is how the dashboard and the user's notification rule find the monitors.
 	monitorTag = "service:posnet"
 	why        = "Its conditions say why: `kubectl describe posnet {{posnet_network.name}} -n {{kube_namespace.name}}`"
 )
@@ -19,7 +19,8 @@ type alert struct {
 	heading    string // of the runbook; empty: its beginning, which tells how to read a network's conditions
 	name       string
 	message    string
-	priority   int // 1 pages someone, 2 is for today, 3 for this week
+	priority   int    // 1 pages someone, 2 is for today, 3 for this week
+	tag        string // in addition to monitorTag, so that a notification rule can select this monitor alone
 	window     string
 	expression string // without a scope, it has a value while the group lives: a monitor without data stays as it was
 	by         []string
@@ -42,6 +43,9 @@ const (
 // alerts are about the chain, its nodes and the operator. Datadog converts the values of tags to lower case.
 var alerts = []alert{
 	{
+		// A node that is behind takes every validator that is ahead of it for online, even one that is behind too. The
+		// Prometheus alerts ignore such a node, but a monitor cannot. So this monitor and those of fault tolerance may stay
+		// silent while two nodes are behind. "The chain has halted" still fires once a block is due.
 		heading: "PosnetNoQuorum", priority: 1, name: "The chain has no quorum",
 		message: "No quorum: at most two thirds of the stake is online, so the chain has halted.",
 		window:  "max(last_2m)", expression: "max:online_stake / max:total_stake", by: eachNetwork,
@@ -79,7 +83,7 @@ var alerts = []alert{
 	{
 		// The leader sends this metric also without networks. The monitor has no groups, which Datadog would forget
 		// after a day. It does not page, because an operator that was uninstalled is just as silent.
-		heading: "PosnetOperatorDown", priority: 2, name: "The operator sends no data",
+		heading: "PosnetOperatorDown", priority: 2, tag: "alert:posnet-operator-down", name: "The operator sends no data",
 		message: "The operator, the Datadog agent or the whole cluster is down. Check that the networks run: " +
 			"other monitors cannot report an outage of all their nodes now.",
 		window: "max(last_5m)", expression: "max:operator_workers", comparator: "<", threshold: 1, noData: 10,
@@ -245,11 +249,16 @@ func (a alert) monitor() object {
 		delete(options, "notify_no_data") // on_missing_data replaces it
 	}
 
+	tags := []string{monitorTag}
+	if a.tag != "" {
+		tags = append(tags, a.tag)
+	}
+
 	expression := replaceTerms(a.expression, func(t term) string {
 		return t.query(inMonitor, cmp.Or(a.scope, a.only, "*"), series{by: a.by})
 	})
 	return object{
-		"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,
+		"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": tags, "options": options,
 		"query":   a.window + ":" + expression + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),
 		"message": a.subject() + a.message + "\n\nWhat to do: " + link + " in the repository of posnet.",
 	}

@@ -41,7 +41,7 @@ func (a alert) newGroupDelay() int {
 
 // needsFullWindow does the same for series that end and return, as when a network is stopped and started. Datadog
 // remembers their group, so it is not new. A full window has data at its beginning, and at most three empty intervals.
-// Both waits begin with the first sample, so they do not add up.
+// So a gap in the data can delay the monitor. Both waits begin with the first sample, so they do not add up.
 func (a alert) needsFullWindow() bool {
 	return a.mustLast() > 0
 }
