@@ -65,8 +65,8 @@ metrics:
   service:
     enabled: true
     annotations: {}
-# Objects for the Prometheus operator and Grafana. kube-prometheus-stack takes only monitors and rules that carry the label of its own
-# release, such as labels: {release: kube-prometheus-stack}.
+# Objects for the Prometheus operator (0.78 or later) and Grafana. kube-prometheus-stack takes only monitors and rules that carry the
+# label of its own release, such as labels: {release: kube-prometheus-stack}.
 monitoring:
   # Namespaces of networks that get a podMonitor and rules of their own, for a Prometheus that ignores namespace selectors, such as that of
   # OpenShift for user workloads. There the default is watchNamespaces.

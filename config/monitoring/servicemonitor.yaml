@@ -1,4 +1,4 @@
-# Scrapes the operator. Needs the Prometheus operator.
+# Scrapes the operator. Needs Prometheus operator 0.78 or later, for scrapeClassicHistograms.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

@@ -1,5 +1,5 @@
 # Scrapes the nodes, the backup's writer, the exports, the webhooks and the desks of every network, in all namespaces.
-# Needs the Prometheus operator.
+# Needs Prometheus operator 0.78 or later, for scrapeClassicHistograms.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
