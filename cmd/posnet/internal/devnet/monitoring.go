@@ -49,6 +49,9 @@ const writtenByDevnet = "# Written by each start of posnet devnet."
 
 // prometheusConfig labels the nodes as in a cluster, so that dashboards and alerts work.
 func (d *devnet) prometheusConfig() []byte {
+	// The command names the storage, because the default of Debian's Prometheus belongs to its service.
+	command := terminal.Command("prometheus", "--config.file="+filepath.Join(d.dir, "prometheus.yml"),
+		"--storage.tsdb.path="+filepath.Join(d.dir, "prometheus"))
 	b := fmt.Appendf(nil, writtenByDevnet+` With Prometheus on this machine: %s
 global:
   scrape_interval: 5s
@@ -57,7 +60,7 @@ rule_files: [alerts.yaml]
 scrape_configs:
 - job_name: posnet-node
   static_configs:
-`, terminal.Command("prometheus", "--config.file="+filepath.Join(d.dir, "prometheus.yml")))
+`, command)
 	for i := range d.nodes {
 		b = fmt.Appendf(b, "  - targets: [\"127.0.0.1:%d\"]\n    labels: {namespace: devnet, network: devnet, pod: n%d}\n", d.privatePort+i, i)
 	}

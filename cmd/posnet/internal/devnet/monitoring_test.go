@@ -61,6 +61,15 @@ func TestADevnetBringsWhatPrometheusAndGrafanaNeed(t *testing.T) {
 	}
 }
 
+func TestTheCommandForPrometheusKeepsItsDataInTheDevnet(t *testing.T) {
+	t.Parallel()
+	d := &devnet{nodes: 1, privatePort: 9500, dir: "net"}
+	comment, _, _ := strings.Cut(string(d.prometheusConfig()), "\n")
+	if want := "--storage.tsdb.path=" + filepath.Join("net", "prometheus"); !strings.Contains(comment, want) {
+		t.Errorf("got %q, want a command with %s", comment, want)
+	}
+}
+
 func TestADevnetLeavesAPrometheusConfigurationThatIsNotItsOwn(t *testing.T) {
 	t.Parallel()
 	d := &devnet{nodes: 1, privatePort: 9500, dir: t.TempDir()}
