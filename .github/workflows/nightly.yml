@@ -1,4 +1,7 @@
 # What takes too long for every push.
+#
+# The schedule starts the jobs only if the repository variable NIGHTLY is true, because a private copy of the repository pays
+# for their hours. A run by hand needs no variable. A workflow cannot have a condition, so every job repeats it.
 name: nightly
 on:
   schedule:
@@ -15,6 +18,7 @@ env:
 
 jobs:
   everything:
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04 # has conda, which installs MinIO
     timeout-minutes: 240
     steps:
@@ -35,6 +39,7 @@ jobs:
   # When this passes with a new Go, raise TESTED_GO in hack/scripts/go.sh, and the version in the README.
   newest-go:
     name: The newest stable Go
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -49,6 +54,7 @@ jobs:
 
   race:
     name: The race detector in packages that start no goroutines
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -60,6 +66,7 @@ jobs:
 
   conformance:
     name: Fresh histories of the four payment clients
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
@@ -75,6 +82,7 @@ jobs:
 
   endurance:
     name: Every kind of transaction, on nodes that are killed and paused
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 80
     steps:
@@ -85,6 +93,7 @@ jobs:
 
   fuzz:
     name: Fresh inputs for every decoder
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -100,6 +109,7 @@ jobs:
 
   guards:
     name: Payment clients without their guards
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -113,6 +123,7 @@ jobs:
 
   owners:
     name: 16 validators of four owners behind NAT
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
@@ -124,6 +135,7 @@ jobs:
   # On kind, the tests of owners, volumes, the release notes and most of monitoring are skipped.
   embedded:
     name: End to end on the embedded cluster
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04 # has conda
     timeout-minutes: 150
     steps:
@@ -145,6 +157,7 @@ jobs:
 
   localkube:
     name: The embedded cluster itself
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04 # has conda
     timeout-minutes: 60
     steps:
@@ -159,6 +172,7 @@ jobs:
   # digest, as the notes of that release ask.
   kind:
     name: kind (Kubernetes ${{ matrix.kubernetes }})
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04 # has conda, which installs MinIO
     timeout-minutes: 150
     strategy:
@@ -216,6 +230,7 @@ jobs:
 
   machines:
     name: Four machines in four zones, on kind
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04 # has conda, which installs MinIO
     timeout-minutes: 120
     env:
@@ -241,6 +256,7 @@ jobs:
 
   release:
     name: Reproducible release for all platforms
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04 # has conda
     timeout-minutes: 90
     env:
@@ -259,6 +275,7 @@ jobs:
 
   mutants:
     name: Mutation tests
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     steps:
@@ -276,6 +293,7 @@ jobs:
 
   soak:
     name: Fresh worlds of the simulator, ${{ matrix.profile }}
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     strategy:
