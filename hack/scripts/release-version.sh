@@ -16,6 +16,7 @@ fi
 if [[ "$tag" != *-* ]]; then
   [[ "$tag" == "v$chart" ]] || die "Chart.yaml has version $chart: set it to ${tag#v} before tagging"
   grep -qE "^## $chart( |$)" CHANGELOG.md || die "CHANGELOG.md has no section '## $chart': write it before tagging"
-  [[ "$(grep -m 1 '^## ' CHANGELOG.md)" == "## $chart"* ]] || die "CHANGELOG.md lists changes after $chart: give them a new version before tagging"
+  newest="$(grep -m 1 '^## ' CHANGELOG.md | cut -d ' ' -f 2)"
+  [[ "$newest" == "$chart" ]] || die "CHANGELOG.md lists changes after $chart: give them a new version before tagging"
 fi
 echo "${tag#v}"

@@ -31,6 +31,9 @@ func TestReleaseVersionFollowsTheTagAndTheChart(t *testing.T) {
 		{"missing tag", "export RELEASE_TAG=v1.9.3", "^error: this is not a clean checkout"},
 		{"malformed tag", "git tag v1.9", "^error: tag v1.9 is not a version"},
 		{"unreleased changes", `printf '## Unreleased\n## 1.9.3\n' >CHANGELOG.md; commit; git tag v1.9.3`, "^error: CHANGELOG.md lists changes after"},
+		{"later version with the same beginning", `printf '## 1.9.30\n## 1.9.3\n' >CHANGELOG.md; commit; git tag v1.9.3`, "^error: CHANGELOG.md lists changes after"},
+		{"two digits", `echo 'version: 1.10.0' >charts/posnet/Chart.yaml; printf '## 1.10.0 (today)\n## 1.9.3\n' >CHANGELOG.md
+			commit; git tag v1.9.3; git tag v1.10.0`, `^1\.10\.0\n$`},
 		{"outdated chart", "git tag v2.0.0", "^error: Chart.yaml has version 1.9.3"},
 		{"missing notes", "echo >CHANGELOG.md; commit; git tag v1.9.3", "^error: CHANGELOG.md has no section"},
 	} {
