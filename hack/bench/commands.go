@@ -84,7 +84,7 @@ func declarePayments(f *flag.FlagSet) benchmark {
 	numberVar(f, &s.Later, "later", 60_000, bounds{1, 10_000_000}, "`number` of payments after the period of the statement")
 	durationVar(f, &s.Idle, "idle", 30*time.Second, 0,
 		"`time` for which the egress of idle validators is counted, or 0; they make a block every 10s")
-	choicesVar(f, &s.Systems, "systems", payments.Systems, "the `systems` of the part outage")
+	choicesVar(f, &s.Systems, "systems", payments.Systems, "the `systems` of the parts links and outage")
 	durationVar(f, &s.Slow, "slow", 20*time.Second, time.Second, "`time` of the load with a slow disk")
 
 	return func(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet) error {

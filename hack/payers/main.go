@@ -43,7 +43,8 @@ type job struct {
 	StopFile string   `json:"stopFile"` // once it exists, the time is over; "": none
 
 	// For paced.
-	Rate int `json:"rate"` // payments a second
+	Rate   int  `json:"rate"`   // payments a second
+	Random bool `json:"random"` // they arrive independently of each other, instead of at equal intervals
 
 	// For pay.
 	Callers int    `json:"callers"`

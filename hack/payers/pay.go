@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -49,8 +50,9 @@ func (p *payer) payAtRate(ctx context.Context) (result, error) {
 	var calls sync.WaitGroup
 	var mu sync.Mutex
 	var millis []float64
+	nextArrival := p.arrivals()
 	for i := 0; ctx.Err() == nil && (i == 0 || p.hasTime()); i++ {
-		due := p.began.Add(time.Duration(i) * time.Second / time.Duration(p.Rate))
+		due := p.began.Add(nextArrival())
 		time.Sleep(time.Until(due))
 		calls.Go(func() {
 			if err := p.payOne(ctx, i, nil); err != nil {
@@ -64,6 +66,21 @@ func (p *payer) payAtRate(ctx context.Context) (result, error) {
 	}
 	calls.Wait()
 	return result{Paid: len(millis), Millis: millis}, context.Cause(ctx)
+}
+
+// arrivals returns a function that gives the time of each payment in turn, from the beginning of the job. Random times are
+// the same in every run.
+func (j *job) arrivals() func() time.Duration {
+	random := rand.New(rand.NewPCG(1, 1))
+	var next time.Duration
+	return func() time.Duration {
+		due, intervals := next, 1.0
+		if j.Random {
+			intervals = random.ExpFloat64()
+		}
+		next += time.Duration(intervals / float64(j.Rate) * float64(time.Second))
+		return due
+	}
 }
 
 func (p *payer) payOne(ctx context.Context, i int, outbox client.Outbox) error {

@@ -88,12 +88,12 @@ func (v Variant) forOutage() Variant {
 var Default = Variant{Name: "cometbft-default", settings: loopback, batch: 10}
 
 // config returns the config.toml of one node, from the text that CometBFT wrote and the IDs of all nodes.
-func (v Variant) config(toml string, ids []string, self int) (string, error) {
+func (v Variant) config(toml string, h hosts, ids []string, self int) (string, error) {
 	var own, libp2p []string
 	for i, id := range ids {
 		if i != self {
-			own = append(own, id+"@"+peerAddress(i))
-			libp2p = append(libp2p, fmt.Sprintf("{ host = %q, id = %q, persistent = true }", peerAddress(i), id))
+			own = append(own, id+"@"+h.peerAddress(i))
+			libp2p = append(libp2p, fmt.Sprintf("{ host = %q, id = %q, persistent = true }", h.peerAddress(i), id))
 		}
 	}
 

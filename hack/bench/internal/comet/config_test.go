@@ -82,9 +82,17 @@ persistent_peers = ""
 			`{ host = "127.0.0.1:27651", id = "a", persistent = true }, `+
 			`{ host = "127.0.0.1:27655", id = "c", persistent = true }]`, 1),
 	} {
-		got, err := Variant{libp2p: libp2p}.config(written, []string{"a", "b", "c"}, 1)
+		got, err := Variant{libp2p: libp2p}.config(written, nil, []string{"a", "b", "c"}, 1)
 		if err != nil || got != want {
 			t.Errorf("libp2p %t: got (%v)\n%s\nwant\n%s", libp2p, err, got, want)
 		}
+	}
+}
+
+func TestANodeListsItsPeersAtTheirHosts(t *testing.T) {
+	t.Parallel()
+	got, err := Variant{}.config("[p2p]\npersistent_peers = 0", hosts{{IP: "10.78.0.1"}, {IP: "10.78.0.2"}}, []string{"a", "b"}, 0)
+	if want := "[p2p]\npersistent_peers = \"b@10.78.0.2:27653\""; err != nil || got != want {
+		t.Errorf("got %q (%v), want %q", got, err, want)
 	}
 }

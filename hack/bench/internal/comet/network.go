@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,8 +31,18 @@ type node struct {
 
 const firstPort = 27650 // below the ports that connections take at random
 
-func rpcAddress(i int) string  { return fmt.Sprintf("127.0.0.1:%d", firstPort+2*i) }
-func peerAddress(i int) string { return fmt.Sprintf("127.0.0.1:%d", firstPort+2*i+1) }
+// hosts are where the nodes run. Without any, they all run on loopback.
+type hosts []proc.Host
+
+func (h hosts) of(i int) proc.Host {
+	if i < len(h) {
+		return h[i]
+	}
+	return proc.Host{IP: "127.0.0.1"}
+}
+
+func (h hosts) rpcAddress(i int) string  { return fmt.Sprintf("%s:%d", h.of(i).IP, firstPort+2*i) }
+func (h hosts) peerAddress(i int) string { return fmt.Sprintf("%s:%d", h.of(i).IP, firstPort+2*i+1) }
 
 // home is the directory of a node, with its keys, configuration and data.
 func home(s round.Setup, i int) string { return filepath.Join(s.Dir, fmt.Sprintf("node%d", i)) }
@@ -63,14 +74,18 @@ func start(ctx context.Context, s round.Setup, v Variant) (n *network, err error
 		if err != nil {
 			return n, err
 		}
-		n.nodes = append(n.nodes, &node{Process: p, rpc: newClient(rpcAddress(i)), data: home(s, i)})
+		n.nodes = append(n.nodes, &node{Process: p, rpc: newClient(hosts(s.Hosts).rpcAddress(i)), data: home(s, i)})
 	}
 	return n, n.ready(ctx, 2)
 }
 
 func startNode(s round.Setup, v Variant, i int) (*proc.Process, error) {
-	return proc.Start(s.Records, fmt.Sprintf("%s-%d", v.Name, i), s.Exe, "node", "--home", home(s, i),
-		"--proxy_app", "kvstore", "--rpc.laddr", "tcp://"+rpcAddress(i), "--p2p.laddr", "tcp://"+peerAddress(i))
+	h := hosts(s.Hosts)
+	words := slices.Concat(h.of(i).Launcher, []string{
+		s.Exe, "node", "--home", home(s, i), "--proxy_app", "kvstore",
+		"--rpc.laddr", "tcp://" + h.rpcAddress(i), "--p2p.laddr", "tcp://" + h.peerAddress(i),
+	})
+	return proc.Start(s.Records, fmt.Sprintf("%s-%d", v.Name, i), words[0], words[1:]...)
 }
 
 func nodeIDs(ctx context.Context, s round.Setup, v Variant) ([]string, error) {
@@ -89,7 +104,7 @@ func nodeIDs(ctx context.Context, s round.Setup, v Variant) ([]string, error) {
 func configure(s round.Setup, v Variant, ids []string) error {
 	for i := range ids {
 		err := rewrite(filepath.Join(home(s, i), "config", "config.toml"), func(b []byte) ([]byte, error) {
-			text, err := v.config(string(b), ids, i)
+			text, err := v.config(string(b), s.Hosts, ids, i)
 			return []byte(text), err
 		})
 		if err == nil && v.blockBytes > 0 {

@@ -17,6 +17,9 @@ import (
 type Outage struct {
 	loader
 	variant Variant
+
+	// RandomArrivals gives a load with a rate random intervals instead of equal ones.
+	RandomArrivals bool
 }
 
 // StartOutage starts a healthy network of a variant, with posnet's timeouts.
@@ -26,7 +29,7 @@ func StartOutage(ctx context.Context, s round.Setup, v Variant) (*Outage, error)
 	if err != nil {
 		return nil, fmt.Errorf("start a network of CometBFT: %w", err)
 	}
-	return &Outage{loader{net: n, setup: s, txs: newTransactions(), batch: v.batch}, v}, nil
+	return &Outage{loader: loader{net: n, setup: s, txs: newTransactions(), batch: v.batch}, variant: v}, nil
 }
 
 // AddTimeouts adds a row for each consensus timeout of an [Outage], in milliseconds.
@@ -94,9 +97,13 @@ func (o *Outage) Load(
 	}()
 	s := &sender{rpc: rpc, txs: o.txs, next: &o.next, win: win, batch: o.batch, full: new(atomic.Uint64)}
 	began := time.Now()
-	if rate > 0 {
+	switch {
+	case rate > 0 && o.RandomArrivals:
+		err = s.paceAtRandom(sending, began, float64(rate))
+	case rate > 0:
 		err = s.pace(sending, began, float64(rate))
-	} else {
+	default:
+		s.batch = min(s.batch, callers)
 		err = s.flood(sending)
 	}
 	if err != nil {

@@ -3,6 +3,7 @@ package comet
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"sync/atomic"
 	"time"
 )
@@ -57,6 +58,20 @@ func (s *sender) pace(ctx context.Context, began time.Time, rate float64) error 
 			offered += n
 		}
 	}
+}
+
+// paceAtRandom is [sender.pace] for single transactions that arrive independently of each other. Their times are those of
+// posnet's payer in hack/payers, which has the same seed.
+func (s *sender) paceAtRandom(ctx context.Context, began time.Time, rate float64) error {
+	random := rand.New(rand.NewPCG(1, 1))
+	for due := began; rest(ctx, time.Until(due)); {
+		s.win.force(1)
+		if err := s.send(ctx, 1, due); err != nil {
+			return err
+		}
+		due = due.Add(time.Duration(random.ExpFloat64() / rate * float64(time.Second)))
+	}
+	return nil
 }
 
 // send sends n transactions that are due (or now), again and again until the

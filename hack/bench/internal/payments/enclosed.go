@@ -24,21 +24,21 @@ type linksJob struct {
 	Port   int
 	Output string // the file for its [linkFindings]; "": it only makes the links
 
-	Key            string
+	System         string // one of [Systems]
 	Build          workspace.Build
-	Payers         payers
-	OnlyBatches    bool
+	Payers         payers // of posnet
+	Congestion     wan.Congestion
 	Duration, Idle time.Duration
 }
 
 // checkLinks finds out whether this machine can make links.
 func (b *benchmark) checkLinks(ctx context.Context) error {
-	err := b.runEnclosed(ctx, linksJob{})
+	err := b.runEnclosed(ctx, linksJob{Congestion: wan.BBR})
 	if err == nil || ctx.Err() != nil {
 		return err
 	}
-	return fmt.Errorf("%w; the part %s needs user namespaces, /dev/net/tun, ip and nsenter: provide them, or leave it out of --parts",
-		err, partLinks)
+	return fmt.Errorf("%w; the part %s needs user namespaces, /dev/net/tun, ip, nsenter and the kernel module tcp_bbr: "+
+		"provide them, or leave it out of --parts", err, partLinks)
 }
 
 func (b *benchmark) enclose(ctx context.Context, j linksJob) (found linkFindings, err error) {
@@ -80,7 +80,7 @@ func RunEnclosed(ctx context.Context, argument string, note func(string)) (err e
 	if err := json.Unmarshal([]byte(argument), &j); err != nil {
 		return fmt.Errorf("read the job: %w", err)
 	}
-	links, err := wan.Open(ctx, owners)
+	links, err := wan.Open(ctx, owners, j.Congestion)
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,11 @@ func RunEnclosed(ctx context.Context, argument string, note func(string)) (err e
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
 
-	found, err := measureOwners(ctx, w, links, j)
+	measure := measureOwners
+	if _, ok := cometVariants[j.System]; ok {
+		measure = measureCometOwners
+	}
+	found, err := measure(ctx, w, links, j)
 	if err != nil {
 		return fmt.Errorf("%w (the logs of its nodes are in %s)", err, w.Records)
 	}

@@ -39,12 +39,18 @@ type outages struct {
 	alone, withSpare []float64
 }
 
-// measureOutage runs the scenarios with each system in turn. Each round has a new network, and only one runs at a time.
-func (b *benchmark) measureOutage(ctx context.Context) error {
+// systemTitles has the title of each of the [Systems] that this run can measure.
+func (b *benchmark) systemTitles() map[string]string {
 	titles := map[string]string{systemThis: b.this.Name, systemComet: b.comet.Name, systemLibp2p: b.comet.Name + " with libp2p"}
 	if b.Other != NoOther {
 		titles[systemOther], titles[systemMixed] = b.other.Name, "both builds, mixed"
 	}
+	return titles
+}
+
+// measureOutage runs the scenarios with each system in turn. Each round has a new network, and only one runs at a time.
+func (b *benchmark) measureOutage(ctx context.Context) error {
+	titles := b.systemTitles()
 	var all []*outages
 	for _, system := range b.Systems {
 		if title, ok := titles[system]; ok {
@@ -213,23 +219,9 @@ func (b *benchmark) addBetterTransport(all []*outages) {
 		return
 	}
 
-	table := b.sheet.Table(partOutage+"/better", "against the better transport of CometBFT",
-		figure.Column("this", b.this.Name), figure.Column("own", "its own"), figure.Column("libp2p", "libp2p"),
-		figure.Column("better", "the better"), figure.Column("ratio", b.this.Name+" / the better"))
-	names := []string{"its own", "libp2p"}
+	table := b.newBetterTable(partOutage)
 	for _, s := range scenarios {
-		for i, f := range outageFigures {
-			rivals := []float64{own.medians(s)[i], libp2p.medians(s)[i]}
-			best := f.better.Best(rivals)
-			offered := s.rate > 0 && f.better == figure.More // the load sets this rate, not the system
-			if best < 0 || offered {
-				continue
-			}
-			ours := this.medians(s)[i]
-			row := table.Add(s.key()+"/"+f.key, s.String()+": "+f.title,
-				ours, rivals[0], rivals[1], rivals[best], figure.Ratio(ours, rivals[best]))
-			row.Remark = names[best]
-		}
+		table.add(s.key(), s.String(), s.rate > 0, this.medians(s), own.medians(s), libp2p.medians(s))
 	}
 }
 
@@ -241,8 +233,8 @@ func (o *outages) remark(s scenario) string {
 	return fmt.Sprintf("failed in %d of the rounds: %v", len(o.failures[s]), o.failures[s][0])
 }
 
-// outageFigures are the figures of a scenario.
-var outageFigures = []struct {
+// loadFigures are the figures of a load that all systems have.
+var loadFigures = []struct {
 	key, title string
 	better     figure.Direction
 	of         func(figure.Load) float64
@@ -252,10 +244,10 @@ var outageFigures = []struct {
 	{"p99Ms", "p99 ms", figure.Less, func(l figure.Load) float64 { return l.P99 }},
 }
 
-// medians returns a value for each of [outageFigures].
+// medians returns a value for each of [loadFigures].
 func (o *outages) medians(s scenario) []float64 {
 	var values []float64
-	for _, f := range outageFigures {
+	for _, f := range loadFigures {
 		values = append(values, figure.Median(o.loads[s], f.of))
 	}
 	return values

@@ -74,6 +74,7 @@ type job struct {
 	Parts   int      `json:"parts"`
 
 	Rate     int      `json:"rate"`
+	Random   bool     `json:"random"`
 	Spares   []string `json:"spares"`
 	StopFile string   `json:"stopFile"`
 

@@ -52,10 +52,10 @@ type Settings struct {
 	Payments int           // of each kind, in a round of the part cost
 	Later    int           // payments between the two readings of the statement
 	Idle     time.Duration // for which the egress of idle validators is counted; 0: not at all
-	Systems  []string      // of the part outage
+	Systems  []string      // of the parts links and outage
 	Slow     time.Duration // of the load with a slow disk
 
-	// BuildComet builds CometBFT, for the part outage.
+	// BuildComet builds CometBFT, for the parts links and outage.
 	BuildComet func(context.Context) (workspace.Build, error)
 }
 
@@ -131,7 +131,8 @@ func (b *benchmark) prepare(ctx context.Context) error {
 	}
 
 	usesComet := slices.Contains(b.Systems, systemComet) || slices.Contains(b.Systems, systemLibp2p)
-	if slices.Contains(b.Parts, partOutage) && usesComet {
+	comparesSystems := slices.Contains(b.Parts, partOutage) || slices.Contains(b.Parts, partLinks)
+	if comparesSystems && usesComet {
 		var err error
 		if b.comet, err = b.BuildComet(ctx); err != nil {
 			return err

@@ -135,7 +135,7 @@ func TestEveryChosenLibraryPaysWithAndWithoutAnOutbox(t *testing.T) {
 
 func TestTheFindingsOfTheEnclosedProcessSurviveItsFile(t *testing.T) {
 	t.Parallel()
-	want := linkFindings{Trials: map[string]linkSample{bytesTrial: {sample{Paid: 1, P99: 2, Rounds: 3}, 4}}, IdleBytesPerDay: 5}
+	want := linkFindings{Trials: map[string]linkSample{bytesTrial: {sample{Paid: 1, P99: 2, Rounds: 3}, 4, "failed"}}, IdleBytesPerDay: 5}
 	text, err := json.Marshal(want)
 	if err != nil {
 		t.Fatal(err)

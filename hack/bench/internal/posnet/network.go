@@ -32,12 +32,12 @@ const (
 
 // Spec describes a new network.
 type Spec struct {
-	Name       string // of its directory and logs
-	Exe        string // "": the workspace's program
-	Validators int    // with equal stakes
-	Assets     bool   // it begins with protocol version 3, which releases before 0.4.0 do not know
-	Second     bool   // it runs beside another network
-	Hosts      []Host // of the validators; none: loopback
+	Name       string      // of its directory and logs
+	Exe        string      // "": the workspace's program
+	Validators int         // with equal stakes
+	Assets     bool        // it begins with protocol version 3, which releases before 0.4.0 do not know
+	Second     bool        // it runs beside another network
+	Hosts      []proc.Host // of the validators; none: loopback
 
 	PortOffset int            // a multiple of 16, for networks that run beside a first and a second one
 	Env        []string       // of its nodes, as NAME=VALUE

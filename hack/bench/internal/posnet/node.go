@@ -18,12 +18,6 @@ const (
 
 const loopback = "127.0.0.1"
 
-// Host is where a node runs. The zero value is this machine's loopback.
-type Host struct {
-	IP       string
-	Launcher []string // the command that runs a program there
-}
-
 // Node is one node of a [Network].
 type Node struct {
 	Dir string // its data and keys
@@ -32,7 +26,7 @@ type Node struct {
 	Wrapper []string
 
 	name         string
-	host         Host
+	host         proc.Host
 	port         int // of the API
 	api, private *api
 	process      *proc.Process // nil: it is down, or a devnet owns it

@@ -4,6 +4,8 @@ package round
 import (
 	"fmt"
 	"time"
+
+	"github.com/posnet/posnet/hack/bench/internal/proc"
 )
 
 // Setup is one round of one system.
@@ -15,6 +17,8 @@ type Setup struct {
 	Dir, Records string
 	// Validators is how many nodes there are; all of them vote with equal power.
 	Validators int
+	// Hosts are those of CometBFT's validators; none means loopback.
+	Hosts []proc.Host
 	// Idle is how many transactions are sent one at a time; 0 leaves it out.
 	Idle int
 	// Warmup and Duration are of each load; what happens in the warm-up is not

@@ -2,6 +2,7 @@ package wan
 
 import (
 	"io"
+	"math/rand/v2"
 	"net/netip"
 	"sync"
 	"sync/atomic"
@@ -30,10 +31,16 @@ func address(device int) netip.Addr {
 type Link struct {
 	Delay         time.Duration // one way
 	BitsPerSecond float64       // that a host can send to all others together; 0: no limit
+	Loss          float64       // the share of packets that are lost at random, from 0 to 1
 }
 
 // uplink is the connection over which a host sends one packet after the other.
-type uplink struct{ busyUntil time.Time }
+type uplink struct {
+	busyUntil time.Time
+	random    *rand.Rand // chooses the packets that are lost
+}
+
+func newUplink(host int) *uplink { return &uplink{random: rand.New(rand.NewPCG(uint64(host), 1))} }
 
 // send returns when a packet arrives, or false if it is dropped.
 func (u *uplink) send(now time.Time, bytes int, l Link) (arrival time.Time, ok bool) {
@@ -46,7 +53,7 @@ func (u *uplink) send(now time.Time, bytes int, l Link) (arrival time.Time, ok b
 	if l.BitsPerSecond > 0 {
 		u.busyUntil = u.busyUntil.Add(time.Duration(8 * float64(bytes) * float64(time.Second) / l.BitsPerSecond))
 	}
-	return u.busyUntil.Add(l.Delay), true
+	return u.busyUntil.Add(l.Delay), u.random.Float64() >= l.Loss
 }
 
 // router passes IPv4 packets between devices. The last device is the benchmark's: its packets are neither delayed nor counted.
@@ -79,7 +86,7 @@ func (r *router) receive(from int, underWay chan<- packet) {
 	defer close(underWay)
 	own := len(r.devices) - 1
 
-	var up uplink
+	up := newUplink(from)
 	for {
 		data := make([]byte, maxPacket)
 		n, err := r.devices[from].Read(data)

@@ -75,7 +75,7 @@ func TestPacketsOfTheBenchmarkAreNeitherDelayedNorCounted(t *testing.T) {
 
 func TestAFullUplinkDropsPacketsUntilItHasRoom(t *testing.T) {
 	t.Parallel()
-	var up uplink
+	up := newUplink(0)
 	now, taken := time.Unix(0, 0), 0
 	for range 100 {
 		if _, ok := up.send(now, 1250, slow); ok {
@@ -87,6 +87,19 @@ func TestAFullUplinkDropsPacketsUntilItHasRoom(t *testing.T) {
 	}
 	if _, ok := up.send(now.Add(10*time.Millisecond), 1250, slow); !ok {
 		t.Error("it drops a packet after one has left")
+	}
+}
+
+func TestALossyLinkLosesItsShareOfPackets(t *testing.T) {
+	t.Parallel()
+	up, lost := newUplink(0), 0
+	for range 100_000 {
+		if _, ok := up.send(time.Unix(0, 0), 1250, Link{Loss: 0.01}); !ok {
+			lost++
+		}
+	}
+	if lost < 900 || lost > 1100 {
+		t.Errorf("%d of 100,000 packets were lost, want about 1,000", lost)
 	}
 }
 

@@ -1,4 +1,4 @@
-// Package wan joins hosts of one machine by links with a delay and a limited bandwidth.
+// Package wan joins hosts of one machine by links with a delay, a limited bandwidth and packet loss.
 //
 // Each host is a network namespace with a TUN device, and this process carries the packets between them. The kernel's own TCP
 // and UDP are therefore part of a measurement, and so are headers, acknowledgements and retransmissions. It needs neither root
@@ -19,11 +19,20 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/posnet/posnet/hack/bench/internal/posnet"
+	"github.com/posnet/posnet/hack/bench/internal/proc"
 	"github.com/posnet/posnet/hack/bench/internal/workspace"
 )
 
 const deviceName = "wan"
+
+// Congestion is a congestion control algorithm of TCP, by its name in Linux.
+type Congestion string
+
+// CUBIC is the default of Linux. BBR keeps its rate when packets are lost.
+const (
+	CUBIC Congestion = "cubic"
+	BBR   Congestion = "bbr"
+)
 
 // Enclosure makes a new process the root of its own user and network namespaces, in which it can call [Open].
 func Enclosure() syscall.SysProcAttr {
@@ -36,14 +45,15 @@ func Enclosure() syscall.SysProcAttr {
 
 // WAN is hosts and their links. This process and its children reach every host without delay.
 type WAN struct {
-	Hosts []posnet.Host
+	Hosts []proc.Host
 
 	namespaces []*os.File
 	router     *router
 }
 
 // Open makes hosts whose links have no delay and no limit. The process must have been started with [Enclosure].
-func Open(ctx context.Context, hosts int) (*WAN, error) {
+// A connection keeps the algorithm with which it began, so that is no part of a [Link].
+func Open(ctx context.Context, hosts int, congestion Congestion) (*WAN, error) {
 	if err := checkEnclosed(); err != nil {
 		return nil, err
 	}
@@ -56,17 +66,17 @@ func Open(ctx context.Context, hosts int) (*WAN, error) {
 	w := &WAN{}
 	var devices []io.ReadWriteCloser
 	for i := range hosts {
-		namespace, device, err := newHost(ctx, i)
+		namespace, device, err := newHost(ctx, i, congestion)
 		if err != nil {
 			return nil, err
 		}
 		launcher := []string{nsenter, fmt.Sprintf("--net=/proc/%d/fd/%d", os.Getpid(), namespace.Fd())}
-		w.Hosts = append(w.Hosts, posnet.Host{IP: address(i).String(), Launcher: launcher})
+		w.Hosts = append(w.Hosts, proc.Host{IP: address(i).String(), Launcher: launcher})
 		w.namespaces = append(w.namespaces, namespace)
 		devices = append(devices, device)
 	}
 
-	own, err := connect(ctx, hosts)
+	own, err := connect(ctx, hosts, congestion)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +113,7 @@ func checkEnclosed() error {
 }
 
 // newHost makes a network namespace, which lasts while its file is open.
-func newHost(ctx context.Context, index int) (namespace, device *os.File, err error) {
+func newHost(ctx context.Context, index int, congestion Congestion) (namespace, device *os.File, err error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -114,7 +124,7 @@ func newHost(ctx context.Context, index int) (namespace, device *os.File, err er
 			return
 		}
 		if namespace, err = os.Open("/proc/thread-self/ns/net"); err == nil {
-			device, err = connect(ctx, index)
+			device, err = connect(ctx, index, congestion)
 		}
 	}()
 	<-done
@@ -122,7 +132,7 @@ func newHost(ctx context.Context, index int) (namespace, device *os.File, err er
 }
 
 // connect gives the namespace of the calling thread a device with its address.
-func connect(ctx context.Context, index int) (*os.File, error) {
+func connect(ctx context.Context, index int, congestion Congestion) (*os.File, error) {
 	ip, err := workspace.Find("ip", "install iproute2")
 	if err != nil {
 		return nil, err
@@ -132,12 +142,12 @@ func connect(ctx context.Context, index int) (*os.File, error) {
 		return nil, err
 	}
 
-	// CUBIC is the default of Linux. Naming it makes the figures independent of this machine's setting.
+	// Naming the algorithm in the route makes the figures independent of this machine's setting.
 	commands := fmt.Sprintf(`link set lo up
 link set %[1]s up mtu %[2]d txqueuelen %[3]d
 address add %[4]s/32 dev %[1]s
-route add %[5]s dev %[1]s congctl cubic
-`, deviceName, maxPacket, maxUnderWay, address(index), subnet)
+route add %[5]s dev %[1]s congctl %[6]s
+`, deviceName, maxPacket, maxUnderWay, address(index), subnet, congestion)
 	configure := exec.CommandContext(ctx, ip, "-batch", "-")
 	configure.Stdin = strings.NewReader(commands)
 	if out, err := configure.CombinedOutput(); err != nil {
