@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -19,9 +20,10 @@ import (
 func (p *process) openStore(ctx context.Context, genesis chain.Hash) (*store.Store, error) {
 	dir := filepath.Join(p.cfg.DataDir, datadir.DatabaseDir)
 	options := store.Options{
-		Genesis:       genesis,
-		Logger:        p.log,
-		MemTableBytes: memTableBytes(&p.identity.Public.Address),
+		Genesis:        genesis,
+		Logger:         p.log,
+		MemTableBytes:  memTableBytes(&p.identity.Public.Address),
+		TreeBufferSeed: binary.BigEndian.Uint64(p.identity.Public.Address[:]),
 		OnFatal: func(err error) {
 			p.log.Error("the disk failed: the process ends, and the next start continues from what is durable", "error", err)
 		},

@@ -36,6 +36,8 @@ func TestACrashAtAnyWriteLeavesABlockWholeOrAbsent(t *testing.T) {
 	opts := Options{MemTableBytes: 64 << 10, TreeCacheBytes: 16 << 10, TreeBufferHeights: 3}
 	files := opts // the tree goes there
 	files.TreeFileBytes = 1
+	uneven := files // generations end at other heights
+	uneven.TreeBufferHeights, uneven.TreeBufferSeed = 8, 1
 	for _, run := range []struct {
 		unsynced int
 		opts     Options
@@ -45,6 +47,7 @@ func TestACrashAtAnyWriteLeavesABlockWholeOrAbsent(t *testing.T) {
 		{0, opts, "", 1}, {50, opts, "", 1}, {100, opts, "", 1},
 		{0, files, " and files", 1}, {50, files, " and files", 1}, {100, files, " and files", 1},
 		{50, opts, " and groups", 2}, {0, files, " and files and groups", 4},
+		{50, uneven, " and files and shortened generations", 1},
 	} {
 		unsynced, opts := run.unsynced, run.opts
 		t.Run(fmt.Sprintf("with %d%% of what was not synced%s", unsynced, run.name), func(t *testing.T) {

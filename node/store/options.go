@@ -37,6 +37,10 @@ type Options struct {
 	TreeBufferBytes   int64
 	TreeBufferHeights uint64
 
+	// TreeBufferSeed, unless 0, seeds the random amounts by which generations end before those bounds. Give each node of a
+	// network its own, so that they do not all close a generation in the same block.
+	TreeBufferSeed uint64
+
 	// TreeFileBytes is the size from which a generation of the tree is written as sorted files that the database ingests, past
 	// its log; 0 means 1 MiB. Smaller ones go with the batches of commits, to avoid thousands of tiny files.
 	TreeFileBytes int64

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"math/rand/v2"
 	"sync"
 
 	"github.com/posnet/posnet/node/ledger/tree"
@@ -22,6 +23,7 @@ type treeBuffer struct {
 	written tree.Version // the newest version that is complete on the disk
 	open    *generation
 	closed  *generation // is being written; nil: nothing is
+	jitter  *rand.Rand  // shortens the generations; nil: they have their full length
 
 	applying sync.Mutex   // held with a read lock of mu while a delta is computed
 	mu       sync.RWMutex // guards flat, which only commits change. While it is free, flat has the version of the published tip.
@@ -35,6 +37,7 @@ type generation struct {
 	made      int          // nodes, with those that its later blocks replaced, which are never written
 	left      int          // the others
 	heights   uint64
+	length    float64 // the share of each limit at which it is full, at most 1
 	last      tree.Version
 	stale     []tree.NodeKey // of older generations, which it replaced
 	next      int            // of a closed generation: the first of nodes that is not written
@@ -45,11 +48,30 @@ type generation struct {
 }
 
 func newTreeBuffer(opts *Options) *treeBuffer {
-	return &treeBuffer{
+	t := &treeBuffer{
 		maxBytes: opts.TreeBufferBytes, maxHeights: opts.TreeBufferHeights, minFileBytes: opts.TreeFileBytes,
-		cacheBytes: opts.TreeCacheBytes,
-		open:       &generation{}, flat: tree.NewFlat(nil),
+		cacheBytes: opts.TreeCacheBytes, flat: tree.NewFlat(nil),
 	}
+	if opts.TreeBufferSeed != 0 {
+		t.jitter = rand.New(rand.NewPCG(opts.TreeBufferSeed, 0))
+	}
+	t.open = t.newGeneration()
+	return t
+}
+
+// maxJitter is the largest share by which a generation is shortened. Shorter generations write more bytes.
+const maxJitter = 0.25
+
+// newGeneration returns an empty generation with a random length.
+//
+// Closing a generation delays the commit of its last block. All nodes commit the same blocks, so with equal limits
+// they would all stall at the same height, and consensus with them. Shortening only the first generation is not
+// enough: when a burst of payments follows a quiet time, all nodes count from its first block again.
+func (t *treeBuffer) newGeneration() *generation {
+	if t.jitter == nil {
+		return &generation{length: 1}
+	}
+	return &generation{length: 1 - maxJitter*t.jitter.Float64()}
 }
 
 // part is what of a closed generation one commit writes.
@@ -130,8 +152,11 @@ func (t *treeBuffer) endBlocks(blocks uint64) {
 }
 
 func (t *treeBuffer) isFull(g *generation) bool {
-	hasLargeBlocks := g.heights >= maxHeightsOfMany && g.made >= manyNodes
-	return int64(g.left)*t.flat.BytesPerNode() >= t.maxBytes || g.heights >= t.maxHeights || hasLargeBlocks
+	reached := func(count, limit float64) bool { return count >= g.length*limit }
+	heights, bytes := float64(g.heights), float64(int64(g.left)*t.flat.BytesPerNode())
+
+	hasLargeBlocks := reached(heights, maxHeightsOfMany) && reached(float64(g.made), manyNodes)
+	return reached(bytes, float64(t.maxBytes)) || reached(heights, float64(t.maxHeights)) || hasLargeBlocks
 }
 
 // wrote records that p is durable.
@@ -179,5 +204,5 @@ func (t *treeBuffer) close() {
 	// Recovered nodes have the versions that the next commit deletes first. A file of them would overlap with that deletion, and to
 	// ingest it above the deletion Pebble would have to begin a new log, which it cannot undo when the disk fails.
 	g.files = len(g.nodes) > 0 && sizeOf(g.nodes) >= uint64(t.minFileBytes) && !g.recovered
-	t.closed, t.open = g, &generation{}
+	t.closed, t.open = g, t.newGeneration()
 }

@@ -5,6 +5,8 @@ package store
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -22,6 +24,7 @@ func TestTheTreeInMemoryKeepsToItsLimit(t *testing.T) {
 			TreeCacheBytes:    rapid.SampledFrom([]int64{1, 3_000, 6_000, 12_000, 1 << 20}).Draw(t, "bytes in memory"),
 			TreeBufferBytes:   rapid.SampledFrom([]int64{4_000, 1 << 20}).Draw(t, "bytes of a generation"),
 			TreeBufferHeights: rapid.Uint64Range(1, 6).Draw(t, "heights of a generation"),
+			TreeBufferSeed:    rapid.Uint64().Draw(t, "seed"),
 			TreeFileBytes:     rapid.SampledFrom([]int64{1, 10_000}).Draw(t, "bytes of one that has files"),
 		}
 		s, err := Open(vfs.NewMem(), "data", opts)
@@ -217,6 +220,95 @@ func TestAGenerationOfLargeBlocksIsShorter(t *testing.T) {
 			t.Errorf("with %d nodes a block a generation has %d heights, want %d", made, heights, want)
 		}
 	}
+}
+
+// closingHeights returns the heights at which a node closes its generations. The first quiet blocks make no nodes, and
+// each later one makes 1,000.
+func closingHeights(opts Options, quiet, heights uint64) (closed []uint64) {
+	b := newTreeBuffer(new(opts.withDefaults()))
+	for h := uint64(1); h <= heights; h++ {
+		if h > quiet {
+			b.open.made += 1000
+		}
+		if b.endBlocks(1); b.closed != nil {
+			closed = append(closed, h)
+			b.closed = nil // as if it were written at once
+		}
+	}
+	return closed
+}
+
+// Consensus continues while one of four validators closes a generation, and waits if more do.
+func TestNodesCloseTheirGenerationsAtDifferentHeights(t *testing.T) {
+	t.Parallel()
+	const validators, heights = 4, 100_000
+	for _, quiet := range []uint64{0, 1000, 20_000} {
+		closing, generations := map[uint64]int{}, 0
+		for seed := range uint64(validators) {
+			for _, h := range closingHeights(Options{TreeBufferSeed: 1 + seed}, quiet, heights) {
+				closing[h]++
+				generations++
+			}
+		}
+
+		shared := generations - len(closing)
+		if shared > generations/50 || slices.Max(slices.Collect(maps.Values(closing))) == validators {
+			t.Errorf("after %d quiet blocks, %d of %d generations close with one of another node", quiet, shared, generations)
+		}
+	}
+}
+
+func TestASeedShortensEachGenerationALittleAndAlwaysAlike(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		opts := Options{TreeBufferSeed: rapid.Uint64Min(1).Draw(t, "seed")}
+		closed := closingHeights(opts, 0, 10*maxHeightsOfMany)
+		if again := closingHeights(opts, 0, 10*maxHeightsOfMany); len(closed) < 10 || !slices.Equal(closed, again) {
+			t.Fatalf("generations close at %v, and then at %v", closed, again)
+		}
+
+		previous := uint64(0)
+		for _, h := range closed {
+			if length := h - previous; length > maxHeightsOfMany || float64(length) < (1-maxJitter)*maxHeightsOfMany {
+				t.Fatalf("the generation that closes at %d has %d heights", h, length)
+			}
+			previous = h
+		}
+	})
+}
+
+// Whatever the lengths of its generations, a node that crashes after any block has the tree of that block, also if its
+// next start has another seed.
+func TestACrashKeepsTheTreeWhereverGenerationsClose(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		fs, height := vfs.NewCrashableMem(), uint64(0)
+		for life := range 3 {
+			s, err := Open(fs, "data", Options{
+				TreeBufferHeights: rapid.Uint64Range(1, 16).Draw(t, "heights of a generation"),
+				TreeBufferSeed:    rapid.Uint64Min(1).Draw(t, "seed"),
+				TreeFileBytes:     rapid.SampledFrom([]int64{1, 1 << 20}).Draw(t, "bytes of one that has files"),
+				MemTableBytes:     256 << 10,
+			})
+			if err == nil && life == 0 {
+				err = initialize(s)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			err = check(s)
+			for range rapid.IntRange(1, 20).Draw(t, "blocks") {
+				height++
+				err = errors.Join(err, commitNext(s, height))
+			}
+			err = errors.Join(err, check(s))
+			fs = fs.CrashClone(vfs.CrashCloneCfg{})
+			if err := errors.Join(err, s.Close()); err != nil {
+				t.Fatalf("life %d, up to height %d: %v", life, height, err)
+			}
+		}
+	})
 }
 
 // A store that was closed in order has nothing to repeat at the next start, wherever in a generation it was.

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 )
 
@@ -52,28 +53,44 @@ func (f *Flat) Since(from Version) []*Node {
 		return nil
 	}
 
-	c := collector{tree: f, from: from}
+	c := collector{tree: f, from: from, levels: map[level][]*Node{}}
 	c.collect(&f.root, RootKey(f.version))
 
-	// The nodes of each depth were collected in the order of their paths.
-	slices.SortStableFunc(c.nodes, func(a, b *Node) int {
-		return cmp.Or(cmp.Compare(a.key.Version, b.key.Version), cmp.Compare(a.key.Depth, b.key.Depth))
-	})
-	return c.nodes
+	// Each level is already in the order of its paths, so only the levels need sorting. Sorting the nodes themselves
+	// would take about as long as collecting them, and the commit of a block waits for it.
+	nodes := make([]*Node, 0, c.count)
+	for _, l := range slices.SortedFunc(maps.Keys(c.levels), level.compare) {
+		nodes = append(nodes, c.levels[l]...)
+	}
+	return nodes
+}
+
+// level is the part of a [NodeKey] that is compared before the path.
+type level struct {
+	version Version
+	depth   uint8
+}
+
+func (l level) compare(other level) int {
+	return cmp.Or(cmp.Compare(l.version, other.version), cmp.Compare(l.depth, other.depth))
 }
 
 // collector makes stored nodes of the forks and leaves of a tree.
 type collector struct {
-	tree  *Flat
-	from  Version
-	nodes []*Node
+	tree   *Flat
+	from   Version
+	levels map[level][]*Node
+	count  int // of the nodes in all levels
 }
 
 // collect adds the node that begins at a subtree, and the recent nodes below it.
 func (c *collector) collect(s *subtree, key NodeKey) {
 	var n node
 	c.fill(&n, key, s, 0, len(n.children))
-	c.nodes = append(c.nodes, n.node(key))
+
+	l := level{key.Version, key.Depth}
+	c.levels[l] = append(c.levels[l], n.node(key))
+	c.count++
 }
 
 // fill sets those 1, 2, 4, 8 or 16 neighbouring children of a node that a subtree covers.
