@@ -129,7 +129,10 @@ func TestNoParameterOfTheAPIIsTakenForAToken(t *testing.T) {
 				}
 				pair := p.Value.Name + "=" + w.Spare.String()
 				w.plain(http.MethodGet, httpapi.BasePath+"/ping?"+pair)
-				log.has(t, pair)
+				if !strings.Contains(log.String(), pair) {
+					t.Errorf("the log hides the value of %s: add it to longParameters in access_log.go: %s", p.Value.Name, &log)
+				}
+				log.Reset()
 			}
 		}
 	}

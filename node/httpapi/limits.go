@@ -157,6 +157,17 @@ func (s *Server) limitRate(next echo.HandlerFunc) echo.HandlerFunc {
 	}
 }
 
+// withCost makes each call of a handler count for cost requests. [Server.limitRate] has already counted the first.
+func (s *Server) withCost(cost int, serve echo.HandlerFunc) echo.HandlerFunc {
+	if cost <= 1 {
+		return serve
+	}
+	return func(c echo.Context) error {
+		s.charge(c, cost-1)
+		return serve(c)
+	}
+}
+
 // checkRate counts n requests of the client, or refuses them.
 func (s *Server) checkRate(c echo.Context, n int) error {
 	if n > 0 && s.clients.rate > 0 && !s.clients.bucket(clientOf(c)).AllowN(time.Now(), n) {

@@ -61,10 +61,10 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 				w.batch("application/cbor-seq", sequence(w.Transfer(4, 7))).is(200, nil)
 			case path == "/transactions":
 				w.putBatch("", w.Transfer(6, 7)).is(200, nil)
-			case method == http.MethodPut:
+			case method == http.MethodPut && path == "/transactions/{id}":
 				w.put(w.Transfer(5, 7), "").is(200, nil)
-			case good[path] == "":
-				t.Errorf("%s %s is in openapi.yaml and not tried here", method, path)
+			case method != http.MethodGet || good[path] == "":
+				t.Errorf("%s %s has no sample request: add one to this test", method, path)
 			default:
 				w.get(good[path]).is(200, nil)
 			}

@@ -16,47 +16,68 @@ import (
 // route is a method and a pattern that this server answers.
 type route struct{ method, pattern string }
 
-// addRoutes adds the operations of openapi.yaml, with which a test compares them, and the pages for people. [normalizeRequest] removes
-// trailing slashes.
+// endpoint declares a route of the API.
+type endpoint struct {
+	method, path string // in Echo's form; [normalizeRequest] removes trailing slashes
+	// cost is how many requests a call counts for at the rate limit, or bySize. A test fails if it is missing.
+	cost  int
+	serve echo.HandlerFunc
+}
+
+// bySize is the cost of a route whose work grows with the size of its request or its answer. A call counts as one
+// request, and the handler adds more: with [Server.checkRate] before the work, or with [Server.charge] after it.
+const bySize = -1
+
+// endpoints lists the operations of openapi.yaml, and the pages that show it. "Adding a route" in docs/architecture.md
+// says what else a new one needs.
+func (s *Server) endpoints() []endpoint {
+	const v1 = BasePath
+	return []endpoint{
+		{method: http.MethodGet, path: "/ping", cost: 1, serve: s.Ping},
+		{method: http.MethodGet, path: v1 + "/ping", cost: 1, serve: s.Ping},
+		{method: http.MethodGet, path: v1 + "/openapi.json", cost: 1, serve: s.GetOpenAPI},
+		{method: http.MethodGet, path: v1 + "/node", cost: 1, serve: s.GetNode},
+		{method: http.MethodPost, path: v1 + "/node/attest", cost: 1, serve: s.Attest},
+		{method: http.MethodGet, path: v1 + "/genesis", cost: 1, serve: withQuery(s.GetGenesis)},
+		{method: http.MethodGet, path: v1 + "/status", cost: 1, serve: s.GetStatus},
+		{method: http.MethodGet, path: v1 + "/peers", cost: 1, serve: s.ListPeers},
+		{method: http.MethodGet, path: v1 + "/recovery", cost: 1, serve: withQuery(s.GetRecovery)},
+		{method: http.MethodGet, path: v1 + "/blockchain", cost: 1, serve: withQuery(s.ListBlocks)},
+		{method: http.MethodGet, path: v1 + "/blocks/:id", cost: 1, serve: withQuery(s.GetBlock)},
+		{method: http.MethodGet, path: v1 + "/blocks/:id/raw", cost: 1, serve: withQuery(s.GetRawBlock)},
+		{method: http.MethodGet, path: v1 + "/blocks/:id/draw", cost: 1, serve: withQuery(s.GetDraw)},
+		{method: http.MethodGet, path: v1 + "/blocks/:id/proof", cost: 1, serve: s.GetBlockProof},
+		{method: http.MethodGet, path: v1 + "/raw/blocks", cost: 1, serve: withQuery(s.GetRawBlocks)},
+		{method: http.MethodGet, path: v1 + "/raw/state", cost: 1, serve: withQuery(s.GetRawState)},
+		{method: http.MethodGet, path: v1 + "/events", cost: 1, serve: withQuery(s.ListEvents)},
+		{method: http.MethodGet, path: v1 + "/accounts/:address", cost: 1, serve: withQuery(s.GetAccount)},
+		{method: http.MethodGet, path: v1 + "/accounts/:address/stake", cost: 1, serve: s.GetAccountStake},
+		{method: http.MethodGet, path: v1 + "/accounts/:address/transactions", cost: bySize, serve: withQuery(s.ListAccountTransactions)},
+		{method: http.MethodGet, path: v1 + "/accounts/:address/tickets", cost: bySize, serve: withQuery(s.GetTickets)},
+		{method: http.MethodGet, path: v1 + "/accounts/:address/tickets/:ticket", cost: 1, serve: withQuery(s.GetTicket)},
+		{method: http.MethodGet, path: v1 + "/assets/:asset", cost: 1, serve: withQuery(s.GetAsset)},
+		{method: http.MethodGet, path: v1 + "/entries", cost: bySize, serve: withQuery(s.ListEntries)},
+		{method: http.MethodGet, path: v1 + "/balances", cost: bySize, serve: withQuery(s.ListBalances)},
+		{method: http.MethodGet, path: v1 + "/validators", cost: 1, serve: withQuery(s.ListValidators)},
+		{method: http.MethodGet, path: v1 + "/stake", cost: 1, serve: withQuery(s.ListStake)},
+		{method: http.MethodGet, path: v1 + "/params", cost: 1, serve: s.GetParams},
+		{method: http.MethodPost, path: v1 + "/transaction/create", cost: 1, serve: withQuery(s.CreateTransaction)},
+		{method: http.MethodPost, path: v1 + "/transaction/batch", cost: bySize, serve: s.CreateTransactions},
+		{method: http.MethodGet, path: v1 + "/transaction/transaction_pool", cost: 1, serve: withQuery(s.ListPool)},
+		{method: http.MethodPut, path: v1 + "/transactions", cost: bySize, serve: withQuery(s.PutTransactions)},
+		{method: http.MethodGet, path: v1 + "/transactions/:id", cost: 1, serve: withQuery(s.GetTransaction)},
+		{method: http.MethodPut, path: v1 + "/transactions/:id", cost: 1, serve: withQuery(s.PutTransaction)},
+		{method: http.MethodGet, path: v1 + "/transactions/:id/proof", cost: 1, serve: s.GetTransactionProof},
+		{method: http.MethodGet, path: v1 + "/docs", cost: 1, serve: s.serveDocs},
+		{method: http.MethodGet, path: v1 + "/docs/*", cost: 1, serve: s.serveDocs},
+	}
+}
+
+// addRoutes adds the endpoints, and the pages for people.
 func (s *Server) addRoutes() {
-	s.echo.GET("/ping", s.Ping)
-	v1 := s.echo.Group(BasePath)
-	v1.GET("/ping", s.Ping)
-	v1.GET("/openapi.json", s.GetOpenAPI)
-	v1.GET("/node", s.GetNode)
-	v1.POST("/node/attest", s.Attest)
-	v1.GET("/genesis", withQuery(s.GetGenesis))
-	v1.GET("/status", s.GetStatus)
-	v1.GET("/peers", s.ListPeers)
-	v1.GET("/recovery", withQuery(s.GetRecovery))
-	v1.GET("/blockchain", withQuery(s.ListBlocks))
-	v1.GET("/blocks/:id", withQuery(s.GetBlock))
-	v1.GET("/blocks/:id/raw", withQuery(s.GetRawBlock))
-	v1.GET("/blocks/:id/draw", withQuery(s.GetDraw))
-	v1.GET("/blocks/:id/proof", s.GetBlockProof)
-	v1.GET("/raw/blocks", withQuery(s.GetRawBlocks))
-	v1.GET("/raw/state", withQuery(s.GetRawState))
-	v1.GET("/events", withQuery(s.ListEvents))
-	v1.GET("/accounts/:address", withQuery(s.GetAccount))
-	v1.GET("/accounts/:address/stake", s.GetAccountStake)
-	v1.GET("/accounts/:address/transactions", withQuery(s.ListAccountTransactions))
-	v1.GET("/accounts/:address/tickets", withQuery(s.GetTickets))
-	v1.GET("/accounts/:address/tickets/:ticket", withQuery(s.GetTicket))
-	v1.GET("/assets/:asset", withQuery(s.GetAsset))
-	v1.GET("/entries", withQuery(s.ListEntries))
-	v1.GET("/balances", withQuery(s.ListBalances))
-	v1.GET("/validators", withQuery(s.ListValidators))
-	v1.GET("/stake", withQuery(s.ListStake))
-	v1.GET("/params", s.GetParams)
-	v1.POST("/transaction/create", withQuery(s.CreateTransaction))
-	v1.POST("/transaction/batch", s.CreateTransactions)
-	v1.GET("/transaction/transaction_pool", withQuery(s.ListPool))
-	v1.PUT("/transactions", withQuery(s.PutTransactions))
-	v1.GET("/transactions/:id", withQuery(s.GetTransaction))
-	v1.PUT("/transactions/:id", withQuery(s.PutTransaction))
-	v1.GET("/transactions/:id/proof", s.GetTransactionProof)
-	v1.GET("/docs", s.serveDocs)
-	v1.GET("/docs/*", s.serveDocs)
+	for _, e := range s.endpoints() {
+		s.echo.Add(e.method, e.path, s.withCost(e.cost, e.serve))
+	}
 	s.addSite()
 	for _, r := range s.echo.Routes() {
 		s.routes[route{r.Method, r.Path}] = true

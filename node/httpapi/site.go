@@ -37,10 +37,7 @@ func (s *Server) addSite() {
 	home := toDocs
 	if s.opts.Site != nil {
 		for _, p := range s.opts.Site.Pages() {
-			serve := func(c echo.Context) error {
-				s.charge(c, p.Costs-1) // one is counted already
-				return p.Serve(c)
-			}
+			serve := s.withCost(p.Costs, p.Serve)
 			if p.Path != "/" {
 				s.echo.Add(p.Method, p.Path, serve)
 				continue
