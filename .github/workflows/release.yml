@@ -1,5 +1,5 @@
 # A tag such as v1.2.0 publishes the output of `make release` under the name of this repository. Signing is keyless: Sigstore and npm trust
-# the identity of this workflow. See "Releases" in CONTRIBUTING.md.
+# the identity of this workflow. See "Releases" in hack/README.md.
 name: release
 on:
   push:

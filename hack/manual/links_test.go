@@ -16,7 +16,8 @@ func TestEveryRelativeLinkLeadsToItsFileAndSection(t *testing.T) {
 	t.Parallel()
 	tree := os.DirFS(repository)
 	patterns := []string{
-		"*.md", "docs/*.md", "docs/*/*.md", "charts/*/README.md", "client/README.md", "clients/*/README.md", "hack/*/README.md",
+		"*.md", "docs/*.md", "docs/*/*.md", "charts/*/README.md", "client/README.md", "clients/*/README.md",
+		"hack/README.md", "hack/*/README.md",
 	}
 	for _, pattern := range patterns {
 		pages, err := fs.Glob(tree, pattern)
