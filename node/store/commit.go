@@ -105,6 +105,7 @@ func (s *Store) CommitAll(first Commit, next func(*Staged) *Commit) (committed i
 		return 0, ErrNoGenesis
 	}
 
+	s.buffer.closeFull()
 	g := &group{s: s, tip: tip, staged: Staged{store: s}}
 	if err := g.add(&first); err != nil {
 		return 0, err

@@ -216,6 +216,7 @@ func (s *Store) Close() error {
 	if s.closing.Load() {
 		return ErrClosed
 	}
+	s.buffer.closeFull()     // also after a failure, so that no goroutine is left
 	failure := s.flushTree() // before pruning is locked, which ingest does
 	s.abortSpill()
 	s.pruning.Lock()

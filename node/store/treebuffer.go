@@ -25,6 +25,10 @@ type treeBuffer struct {
 	closed  *generation // is being written; nil: nothing is
 	jitter  *rand.Rand  // shortens the generations; nil: they have their full length
 
+	// collected delivers the nodes of the open generation once that is full; nil: it is not. A goroutine reads them from
+	// flat, which must not change until they have been received.
+	collected chan []*tree.Node
+
 	applying sync.Mutex   // held with a read lock of mu while a delta is computed
 	mu       sync.RWMutex // guards flat, which only commits change. While it is free, flat has the version of the published tip.
 	flat     *tree.Flat
@@ -64,7 +68,7 @@ const maxJitter = 0.25
 
 // newGeneration returns an empty generation with a random length.
 //
-// Closing a generation delays the commit of its last block. All nodes commit the same blocks, so with equal limits
+// Closing a generation can delay the next commit. All nodes commit the same blocks, so with equal limits
 // they would all stall at the same height, and consensus with them. Shortening only the first generation is not
 // enough: when a burst of payments follows a quiet time, all nodes count from its first block again.
 func (t *treeBuffer) newGeneration() *generation {
@@ -139,16 +143,27 @@ func (t *treeBuffer) commit(d *tree.Delta) error {
 	return nil
 }
 
-// endBlocks counts some committed blocks, closes the open generation if it is full, and evicts what does not fit.
+// endBlocks counts some committed blocks, and evicts what does not fit. If the open generation is full, it begins to
+// collect its nodes, and the caller must call [treeBuffer.closeFull] before the tree changes again.
 func (t *treeBuffer) endBlocks(blocks uint64) {
 	t.open.heights += blocks
-	if t.closed == nil && t.isFull(t.open) {
-		t.close()
-	}
+	full := t.closed == nil && t.isFull(t.open)
 
 	t.mu.Lock()
-	defer t.mu.Unlock()
 	t.flat.Evict(t.written, t.cacheBytes)
+	t.mu.Unlock()
+
+	if full {
+		t.collect()
+	}
+}
+
+// collect begins to copy the nodes of the open generation. That takes longer than a usual block, so it runs in the
+// background while the node answers payers and votes on the next block.
+func (t *treeBuffer) collect() {
+	collected, first := make(chan []*tree.Node, 1), t.written+1
+	go func() { collected <- t.flat.Since(first) }()
+	t.collected = collected
 }
 
 func (t *treeBuffer) isFull(g *generation) bool {
@@ -175,7 +190,10 @@ func (t *treeBuffer) nextUnwritten() (p part, more bool) {
 		if t.open.heights == 0 {
 			return p, false
 		}
-		t.close()
+		if t.collected == nil {
+			t.collect()
+		}
+		t.closeFull()
 	}
 	t.closed.perPart = len(t.closed.nodes)
 	return t.part(), true
@@ -187,6 +205,7 @@ func (t *treeBuffer) nextUnwritten() (p part, more bool) {
 func (t *treeBuffer) recovered(blocks uint64) {
 	t.open.recovered = true
 	t.endBlocks(blocks)
+	t.closeFull()
 	if t.closed != nil && blocks > generationsInMemory*t.maxHeights+partsOfGeneration {
 		t.closed.perPart = len(t.closed.nodes)
 	}
@@ -195,10 +214,15 @@ func (t *treeBuffer) recovered(blocks uint64) {
 // generationsInMemory is how many generations are in memory at most: the open one, and one that is being written.
 const generationsInMemory = 2
 
-// close ends the open generation. The one before it must be written.
-func (t *treeBuffer) close() {
+// closeFull ends the open generation if its nodes are being collected, and waits for them. What is written when therefore
+// depends only on the blocks, and never on how fast they were collected.
+func (t *treeBuffer) closeFull() {
+	if t.collected == nil {
+		return
+	}
 	g := t.open
-	g.nodes = t.flat.Since(t.written + 1)
+	g.nodes, t.collected = <-t.collected, nil
+
 	parts := max(partsOfGeneration, int(g.heights/blocksPerPart))
 	g.perPart = len(g.nodes)/parts + 1
 	// Recovered nodes have the versions that the next commit deletes first. A file of them would overlap with that deletion, and to

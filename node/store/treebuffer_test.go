@@ -191,6 +191,7 @@ func TestALongGenerationIsWrittenInManyParts(t *testing.T) {
 	defer mustClose(t, s)
 	parts := 0
 	for h := uint64(1); h <= 10*heights; h++ {
+		s.buffer.closeFull() // as the commit does first
 		if p, g := s.buffer.part(), s.buffer.closed; g != nil {
 			if parts++; len(p.nodes) > len(g.nodes)*blocksPerPart/heights+1 {
 				t.Fatalf("at height %d a commit writes %d of %d nodes", h, len(p.nodes), len(g.nodes))
@@ -215,6 +216,7 @@ func TestAGenerationOfLargeBlocksIsShorter(t *testing.T) {
 			heights++
 			b.open.made += made
 			b.endBlocks(1)
+			b.closeFull()
 		}
 		if heights != want {
 			t.Errorf("with %d nodes a block a generation has %d heights, want %d", made, heights, want)
@@ -230,7 +232,8 @@ func closingHeights(opts Options, quiet, heights uint64) (closed []uint64) {
 		if h > quiet {
 			b.open.made += 1000
 		}
-		if b.endBlocks(1); b.closed != nil {
+		b.endBlocks(1)
+		if b.closeFull(); b.closed != nil {
 			closed = append(closed, h)
 			b.closed = nil // as if it were written at once
 		}

@@ -57,7 +57,7 @@ func (f *Flat) Since(from Version) []*Node {
 	c.collect(&f.root, RootKey(f.version))
 
 	// Each level is already in the order of its paths, so only the levels need sorting. Sorting the nodes themselves
-	// would take about as long as collecting them, and the commit of a block waits for it.
+	// would take about as long as collecting them, and the next commit of a block may be waiting.
 	nodes := make([]*Node, 0, c.count)
 	for _, l := range slices.SortedFunc(maps.Keys(c.levels), level.compare) {
 		nodes = append(nodes, c.levels[l]...)
