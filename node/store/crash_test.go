@@ -3,6 +3,7 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -94,13 +95,16 @@ func TestACrashAtAnyWriteOfReclaimingKeepsTheRootAndTheStoreStillShrinks(t *test
 			t.Parallel()
 			mem := &cloneFS{MemFS: vfs.NewCrashableMem()}
 			loss := vfs.CrashCloneCfg{UnsyncedDataPercent: unsynced, RNG: rand.New(rand.NewPCG(1, 2))}
+
+			// Each crash is a copy of the whole disk, and all of them together take gigabytes. So a write waits until the
+			// test has checked the crash before the previous write.
+			crashes := make(chan *vfs.MemFS)
 			var mu sync.Mutex
-			var crashes []*vfs.MemFS
 			recording := &errorfs.Toggle{Injector: errorfs.InjectorFunc(func(op errorfs.Op) error {
 				if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
 					mu.Lock()
 					defer mu.Unlock()
-					crashes = append(crashes, mem.CrashClone(loss))
+					crashes <- mem.CrashClone(loss)
 				}
 				return nil
 			})}
@@ -108,26 +112,47 @@ func TestACrashAtAnyWriteOfReclaimingKeepsTheRootAndTheStoreStillShrinks(t *test
 			root := s.Root()
 
 			recording.On()
-			pruneAll(t, s, 1)
-			noError(t, s.ReclaimTree(t.Context()))
-			mustClose(t, s)
-			t.Logf("%d crashes", len(crashes))
-			if len(crashes) < 40 {
-				t.Fatalf("only %d write operations were seen", len(crashes))
-			}
-
-			for i, disk := range crashes {
-				if testing.Short() && i%4 != 0 {
+			go func() {
+				defer close(crashes)
+				if err := errors.Join(pruneAndReclaim(t.Context(), s), s.Close()); err != nil {
+					t.Error(err)
+				}
+			}()
+			defer func() {
+				for range crashes { // lets the store finish after a failed check
 					continue
 				}
-				s := mustOpen(t, disk, oftenWritten)
-				if got := s.Root(); got != root {
-					t.Errorf("after crash %d the root is %s, want %s", i, got, root)
+			}()
+
+			seen := 0
+			for disk := range crashes {
+				if !testing.Short() || seen%4 == 0 {
+					s := mustOpen(t, disk, oftenWritten)
+					if got := s.Root(); got != root {
+						t.Errorf("after crash %d the root is %s, want %s", seen, got, root)
+					}
+					wantReclaimed(t, s, all)
+					mustClose(t, s)
 				}
-				wantReclaimed(t, s, all)
-				mustClose(t, s)
+				seen++
+			}
+			t.Logf("%d crashes", seen)
+			if seen < 40 {
+				t.Fatalf("only %d write operations were seen", seen)
 			}
 		})
+	}
+}
+
+func pruneAndReclaim(ctx context.Context, s *Store) error {
+	for {
+		more, err := s.Prune(1)
+		if err != nil {
+			return err
+		}
+		if !more {
+			return s.ReclaimTree(ctx)
+		}
 	}
 }
 
