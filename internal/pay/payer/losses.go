@@ -63,10 +63,14 @@ func (c *call) readLosses(ctx context.Context) {
 
 // learnsOfLoss reports whether any node has a loss that the call did not know, so that it must ask again.
 func (c *call) learnsOfLoss(ctx context.Context) bool {
+	nodes, listed := c.engine.config.Nodes, c.losses.Mark()
+	shown, _ := nodes.LossMark()
 	c.engine.AskAllNodes(ctx)
-	before := c.losses.Mark()
 	c.readLosses(ctx)
-	return c.losses.Mark() != before
+
+	// The request for the list can fail. The header of a node's answer is then the only sign of the loss.
+	nowShown, _ := nodes.LossMark()
+	return c.losses.Mark() != listed || nowShown != shown
 }
 
 // lossSince returns the loss that may have undone an answer that the outbox has stored. now is the chain's current list
