@@ -99,7 +99,7 @@ func (p *payer) needsMore(sent int) bool {
 	return sent == 0 || p.hasTime()
 }
 
-// send returns when the last transaction of a batch is final.
+// send returns when all transactions of a batch are final. No other program may be paying at its node.
 func (p *payer) send(ctx context.Context, batch [][]byte) error {
 	node := p.net.RetryingNode()
 	answer, err := node.SubmitBatch(ctx, batch)
@@ -114,6 +114,16 @@ func (p *payer) send(ctx context.Context, batch [][]byte) error {
 		}
 	}
 
-	_, err = node.WaitFinal(ctx, chain.Sum(chain.BodyOf(batch[len(batch)-1])))
-	return err
+	// Transactions with tickets have no order, and a distant forger may get the end of a batch first. So after the last
+	// one, wait for any that the pool still has.
+	for id := chain.Sum(chain.BodyOf(batch[len(batch)-1])); ; {
+		if _, err := node.WaitFinal(ctx, id); err != nil {
+			return err
+		}
+		waiting, err := node.Pool(ctx, "", 1)
+		if err != nil || len(waiting.Transactions) == 0 {
+			return err
+		}
+		id = waiting.Transactions[0].Id
+	}
 }
