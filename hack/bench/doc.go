@@ -24,7 +24,7 @@
 //	peak   as much as is taken (or --rate), for --warmup and then --duration
 //	paced  half of the peak just measured, for as long again
 //
-// A p99 is set by the one or two longest stalls of a load, such as those of a compaction. It varies severalfold between
+// A p99 is set by the one or two longest stalls of a load. It varies severalfold between
 // rounds in both systems, so only the median of several full rounds can be compared.
 //
 // Processor time and memory of the nodes are read from /proc while the load runs, disk from the blocks their directories
