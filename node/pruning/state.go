@@ -2,6 +2,8 @@ package pruning
 
 import (
 	"context"
+	"math/rand/v2"
+	"time"
 
 	"github.com/posnet/posnet/node/pause"
 )
@@ -13,7 +15,7 @@ func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
 		p.Log.Error("failed to count state records; growth cannot be predicted", "error", err)
 	}
 
-	for pause.For(ctx, CheckInterval) {
+	for pause.For(ctx, stateInterval()) {
 		for more := true; more && ctx.Err() == nil; {
 			var err error
 			if more, err = p.Store.Prune(keep); err != nil {
@@ -25,6 +27,10 @@ func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
 	}
 	return nil
 }
+
+// stateInterval returns the time until old versions are removed again: [CheckInterval] on average. It is random because
+// nodes that have started together would otherwise all flush and compact in the same moment, and delay the same blocks.
+func stateInterval() time.Duration { return CheckInterval/2 + rand.N(CheckInterval) }
 
 // reclaim returns the space of the removed versions to the disk. It logs a failure that lasts only once.
 func (p *Pruner) reclaim(ctx context.Context) {
