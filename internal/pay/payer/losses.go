@@ -69,8 +69,9 @@ func (c *call) learnsOfLoss(ctx context.Context) bool {
 	c.readLosses(ctx)
 
 	// The request for the list can fail. The header of a node's answer is then the only sign of the loss.
+	// Only its count is compared: one address that alternates between two branches would change the rest at every request.
 	nowShown, _ := nodes.LossMark()
-	return c.losses.Mark() != listed || nowShown != shown
+	return c.losses.Mark() != listed || nowShown.Count > shown.Count
 }
 
 // lossSince returns the loss that may have undone an answer that the outbox has stored. now is the chain's current list
