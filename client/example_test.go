@@ -23,7 +23,7 @@ func ExampleNetwork_Pay() {
 	defer cancel()
 	net := must(client.Connect(ctx)) // without URLs, it takes those of POSNET_NODE
 	defer net.Close()
-	customer := loadKey("customer.pem")
+	customer := loadKey("customer.pem") // the key of an account that has POS
 	shop := must(chain.ParseAddress("pos13r8pf7ssfvgsljpl62s2hg3fw2afhtq8e4eenc9r5h0h6fvz4zjqm3pr89"))
 
 	// With Ticket, the chain itself remembers the name, so the last argument needs no outbox.
@@ -56,7 +56,8 @@ func ExampleNetwork_Lookup() {
 	shop := must(chain.ParseAddress("pos13r8pf7ssfvgsljpl62s2hg3fw2afhtq8e4eenc9r5h0h6fvz4zjqm3pr89"))
 	must(net.Pay(ctx, customer, "order-4711", client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Ticket: true}, nil))
 
-	// "unused" does not prove that a name will stay unpaid: another process may have sent its payment. Cancel does.
+	// "unused" does not prove that a name will stay unpaid: another process may have sent its payment.
+	// To make sure that it is never paid, cancel it.
 	for _, name := range []string{"order-4711", "order-4712"} {
 		state := must(net.Lookup(ctx, customer.Public(), name))
 		fmt.Println(name, "is", state.Status)
@@ -111,6 +112,9 @@ func ExampleNetwork_Follow() {
 
 	stop := errors.New("stop after one event")
 	err := net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error {
+		if e.Tx.To != shop {
+			return nil // the shop's own payments are events too
+		}
 		fmt.Println(e.Tx.Memo, "has paid", chain.FormatPOS(uint64(e.Tx.Amount)), "POS")
 		return stop // a shop stores the order and e.Position in one database transaction, and returns nil
 	})
