@@ -67,7 +67,8 @@ func TestTheSpecificationSaysWhichOperationsNeedAToken(t *testing.T) {
 			takesToken := operation.Security == nil // it inherits the default
 			lists401 := operation.Responses.Status(http.StatusUnauthorized) != nil
 			if takesToken != refused || lists401 != refused {
-				t.Errorf("%s %s: refused without a token: %t; openapi.yaml has the token: %t, and 401: %t",
+				t.Errorf("%s %s: in openapi.yaml, an operation that needs a token must have the default security and a 401 response, "+
+					"and any other neither. It needs a token: %t, has the default security: %t, has a 401 response: %t",
 					method, path, refused, takesToken, lists401)
 			}
 		}
