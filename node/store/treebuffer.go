@@ -215,10 +215,10 @@ func (t *treeBuffer) recovered(blocks uint64) {
 const generationsInMemory = 2
 
 // closeFull ends the open generation if its nodes are being collected, and waits for them. What is written when therefore
-// depends only on the blocks, and never on how fast they were collected.
-func (t *treeBuffer) closeFull() {
+// depends only on the blocks, and never on how fast they were collected. It reports whether it has closed a generation.
+func (t *treeBuffer) closeFull() bool {
 	if t.collected == nil {
-		return
+		return false
 	}
 	g := t.open
 	g.nodes, t.collected = <-t.collected, nil
@@ -229,4 +229,5 @@ func (t *treeBuffer) closeFull() {
 	// ingest it above the deletion Pebble would have to begin a new log, which it cannot undo when the disk fails.
 	g.files = len(g.nodes) > 0 && sizeOf(g.nodes) >= uint64(t.minFileBytes) && !g.recovered
 	t.closed, t.open = g, t.newGeneration()
+	return true
 }
