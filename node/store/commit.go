@@ -105,8 +105,9 @@ func (s *Store) CommitAll(first Commit, next func(*Staged) *Commit) (committed i
 		return 0, ErrNoGenesis
 	}
 
+	leftOver := 0 // parts of the tree
 	if s.buffer.closeFull() {
-		s.spillParts(1) // the part of the previous commit, which did not wait for the nodes
+		leftOver = 1 // the previous commit did not wait for the nodes, so this one writes that part too
 	}
 	g := &group{s: s, tip: tip, staged: Staged{store: s}}
 	if err := g.add(&first); err != nil {
@@ -118,19 +119,14 @@ func (s *Store) CommitAll(first Commit, next func(*Staged) *Commit) (committed i
 
 	s.buffer.wrote(g.part)
 	s.buffer.endBlocks(uint64(len(g.commits)))
-	s.spillParts(len(g.commits))
-	return len(g.commits), nil
-}
-
-// spillParts writes so many parts of the tree, for blocks that are already durable. An error of the tree must not fail those
-// blocks: OnFatal and the next write report a failed disk.
-func (s *Store) spillParts(parts int) {
-	for range parts {
+	for range leftOver + len(g.commits) {
+		// The blocks are already durable, so an error of the tree must not fail them. OnFatal and the next call report a failed disk.
 		if err := s.spill(); err != nil {
 			s.log.Debug("nodes of the state tree wait in memory", "error", err)
-			return
+			break
 		}
 	}
+	return len(g.commits), nil
 }
 
 // block writes the block and its certificate, and returns the values that it adds to the dictionary.

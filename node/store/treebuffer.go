@@ -153,8 +153,15 @@ func (t *treeBuffer) endBlocks(blocks uint64) {
 	t.flat.Evict(t.written, t.cacheBytes)
 	t.mu.Unlock()
 
-	if full {
-		t.collect()
+	if !full {
+		return
+	}
+	t.collect()
+
+	// The next commit of a node that catches up follows at once, and a few nodes take no time. Waiting for them now
+	// lets this commit begin to write them.
+	if blocks > 1 || t.open.left < partsOfGeneration {
+		t.closeFull()
 	}
 }
 
