@@ -7,6 +7,7 @@ import http.server
 import json
 import os
 import pathlib
+import socket
 import subprocess
 import tempfile
 import threading
@@ -94,6 +95,18 @@ class ScriptedNode:
         return {"genesisHash": self.genesis, "height": 6}
 
 
+def claim_ports(test: unittest.TestCase) -> int:
+    """Claims a range of ports until the test ends, as hack/testing/process/ports.go describes. Returns its first free port."""
+    for first in range(11_000, 30_000, 1000):
+        try:
+            claim = socket.create_server(("127.0.0.1", first))
+        except OSError:
+            continue  # another test program has this range
+        test.addCleanup(claim.close)
+        return first + 1
+    raise AssertionError("all port ranges are in use: run fewer test programs at once")
+
+
 def start_devnet(test: unittest.TestCase) -> tuple[str, pathlib.Path]:
     """Starts one node of the program in POSNET. Returns its URL and the faucet's key file."""
     program = os.environ.get("POSNET")
@@ -101,7 +114,7 @@ def start_devnet(test: unittest.TestCase) -> tuple[str, pathlib.Path]:
         test.skipTest("POSNET does not name the program posnet: run make clients-test")
 
     data = directory(test)
-    port = 14_600 + 4 * (os.getpid() % 100)  # below the ephemeral ports
+    port = claim_ports(test)
     ports = ["--api-port", str(port), "--node-port", str(port + 1), "--private-port", str(port + 2)]
     command = [program, "devnet", "--nodes", "1", "--data", str(data), *ports]
     devnet = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)

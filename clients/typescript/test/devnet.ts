@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
 
 import { Key } from "../dist/index.js";
 
@@ -19,17 +20,32 @@ export interface Devnet {
   stop(): Promise<void>;
 }
 
+/** Claims a range of ports until the process ends, as hack/testing/process/ports.go describes. Returns its first free port. */
+async function claimPorts(): Promise<number> {
+  for (let first = 11_000; first < 30_000; first += 1000) {
+    const claim = createServer().listen(first, "127.0.0.1").unref();
+    try {
+      await once(claim, "listening");
+      return first + 1;
+    } catch {
+      // Another test program has this range.
+    }
+  }
+  throw new Error("all port ranges are in use: run fewer test programs at once");
+}
+
 export async function startDevnet(posnet: string): Promise<Devnet> {
   const data = mkdtempSync(join(tmpdir(), "posnet-client-"));
-  const port = 20_000 + 16 * (process.pid % 700); // below those that systems give away
+  const port = await claimPorts();
   const args = ["devnet", "--data", data, "--api-port", port, "--node-port", port + 4, "--private-port", port + 8].map(String);
-  const child: ChildProcess = spawn(posnet, args, { stdio: ["ignore", "pipe", "inherit"] });
+  const child: ChildProcess = spawn(posnet, args, { stdio: ["ignore", "pipe", "pipe"] });
   const ended = once(child, "exit");
+  const errors = text(child.stderr!);
   let ready = false;
   for await (const line of createInterface(child.stdout!)) {
     if ((ready = / ready in /.test(line))) break;
   }
-  if (!ready) throw new Error("the devnet did not start; it says why above");
+  if (!ready) throw new Error(`the devnet did not start: ${await errors}`);
   child.stdout!.resume();
   const faucetFile = join(data, "faucet.pem");
   const urls = [0, 1, 2, 3].map((i) => `http://127.0.0.1:${port + i}`);
@@ -44,6 +60,7 @@ export async function startDevnet(posnet: string): Promise<Devnet> {
     async stop() {
       child.kill("SIGINT");
       await ended;
+      process.stderr.write(await errors);
       rmSync(data, { recursive: true, force: true });
     },
   };

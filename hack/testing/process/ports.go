@@ -12,7 +12,8 @@ import (
 )
 
 // The ports lie below those that the kernel assigns, so that no outgoing connection takes that of a stopped node. Each
-// test program claims one range, so that no other test program takes it either.
+// test program claims one range, so that no other test program takes it either. The tests of the TypeScript and Python
+// clients claim the same ranges, in devnet.ts and fixtures.py.
 const (
 	firstPort = 11000
 	rangeSize = 1000
