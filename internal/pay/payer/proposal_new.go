@@ -178,6 +178,12 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 		named.Name = "" // nothing is signed, so a name with another nonce is no reason to refuse the file
 	}
 
+	// The keys are read before the ticket. If this very change becomes final in between, the ticket then shows that. In the
+	// other order, the ticket would be unused and the keys changed, as if another change had been first.
+	keysChanged, err := isOutdatedKeysChange(ctx, c.nodes, &file.Tx)
+	if err != nil {
+		return nil, Undecided(err)
+	}
 	t, err := c.ticketOfFile(ctx, file, path, named)
 	if err != nil {
 		return nil, err
@@ -186,7 +192,12 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 		c.warn("%s has no name: an old release has written it, or it was reformatted. It is therefore not checked whether "+
 			"it was paid in another form, such as a payroll. To check that, approve it with --once NAME", path)
 	}
-	return newProposal(ctx, t, file, path)
+	p, err := newProposal(ctx, t, file, path)
+	if err != nil {
+		return nil, err
+	}
+	p.keysChanged = keysChanged && t.onChain.UsedBy == nil
+	return p, nil
 }
 
 func newProposal(ctx context.Context, t *ticket, file *approval.File, path string) (*Proposal, error) {
@@ -201,9 +212,6 @@ func newProposal(ctx context.Context, t *ticket, file *approval.File, path strin
 		return p, nil
 	}
 
-	if p.keysChanged, err = isOutdatedKeysChange(ctx, t.call.nodes, &file.Tx); err != nil {
-		return nil, t.classify(err)
-	}
 	if err := t.call.review(ctx, t.sender, &file.Tx); err != nil {
 		return nil, t.classify(err)
 	}
@@ -211,7 +219,7 @@ func newProposal(ctx context.Context, t *ticket, file *approval.File, path strin
 	return p, nil
 }
 
-// isOutdatedKeysChange reports whether a transaction is a change of keys that cannot be sent, because another one was first.
+// isOutdatedKeysChange reports whether a transaction is a change of keys that cannot be sent, because its serial is used.
 func isOutdatedKeysChange(ctx context.Context, nodes *client.Client, tx *chain.Tx) (bool, error) {
 	if tx.Kind != chain.TxKeys {
 		return false, nil

@@ -32,6 +32,7 @@ type company struct {
 
 	terms       payer.Terms // of proposals
 	gets, puts  atomic.Int64
+	beforeGet   func(count int64) // may be nil
 	afterPut    func(count int64) // may be nil
 	lacksBatch  bool
 	holdsBlocks bool
@@ -69,7 +70,9 @@ func (c *company) serve(node http.Handler, w http.ResponseWriter, r *http.Reques
 		return
 	}
 	if r.Method != http.MethodPut {
-		c.gets.Add(1)
+		if count := c.gets.Add(1); c.beforeGet != nil {
+			c.beforeGet(count)
+		}
 		node.ServeHTTP(w, r)
 		return
 	}

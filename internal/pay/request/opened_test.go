@@ -159,6 +159,32 @@ func TestAChangeOfKeysIsReplacedWhenAnotherComesFirst(t *testing.T) {
 	c.send(t.Context(), r, payer.Refused)
 }
 
+func TestAChangeOfKeysThatBecomesFinalWhileItIsReadIsNotReplaced(t *testing.T) {
+	t.Parallel()
+	for before := int64(1); ; before++ {
+		c := newCompany(t)
+		board, err := chain.NewKeys(1, 1, c.Alice.Address)
+		c.must(err)
+		change := chain.Tx{Kind: chain.TxKeys, To: c.Acme.Address, Payload: chain.KeysPayload(2, board)}
+		r := c.approved(c.single("board", change), c.Alice, c.Bob)
+		signed := c.solo.Approve(r.Files()[0].Tx, c.Alice.For(c.Acme), c.Bob.For(c.Acme))
+
+		c.gets.Store(0)
+		c.beforeGet = func(count int64) {
+			if count == before {
+				c.solo.Commit(signed)
+			}
+		}
+		if status := c.open(r).Status; status != request.Complete && status != request.Final {
+			t.Errorf("with its block before read %d, the change is %s, want complete or final", before, status)
+		}
+		if c.gets.Load() < before {
+			return
+		}
+		c.is(r, request.Final, 0)
+	}
+}
+
 func TestARunIsRefusedIfItIsTooLongOrLacksFunds(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
