@@ -40,12 +40,12 @@ var headings = map[role][]string{
 var (
 	// address also matches one that is mistyped.
 	address = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
-	// figure is part of an amount or of an account's number, but not of a date.
-	figure   = regexp.MustCompile(`\d[.,]\d\d(?:$|[^.\d])|\d{5}`)
+	// figure is part of an amount or of an account's number, but not of a date or a percentage.
+	figure   = regexp.MustCompile(`\d[.,]\d\d(?:$|[^.\d%])|\d{5}`)
 	wordHump = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
 	nonASCII = regexp.MustCompile(`[[:^ascii:]]`)
-	// numberedHeading matches "90+", "1.", "31.12." and "Pos. 1".
-	numberedHeading = regexp.MustCompile(`(?i)^\d+\+$|^[\d.]+\.$|^pos\. ?\d+$`)
+	// numberedHeading matches "90+", ">30", "1.", "31.12." and "Pos. 1".
+	numberedHeading = regexp.MustCompile(`(?i)^\d+\+$|^[<>] ?\d+$|^[\d.]+\.$|^pos\. ?\d+$`)
 )
 
 // words returns those of a name such as "Net pay" or "sourceCurrency", in lower case.

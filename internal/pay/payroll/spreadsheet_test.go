@@ -148,7 +148,8 @@ func TestAHeaderMayHaveHeadingsWithNumbers(t *testing.T) {
 		"Lieferant;Zahlbetrag;+30":         "[2 3]",
 		"Lieferant;Zahlbetrag;Konto, 1200": "[2 3]",
 
-		"Acme;Liste;Mai\nLieferant;Zahlbetrag;31.12.2026": "[3 4]",
+		"Acme;Liste;Mai\nLieferant;Zahlbetrag;31.12.2026":   "[3 4]",
+		"Acme;Liste;Mai\nLieferant;Zahlbetrag;Skonto 2,50%": "[3 4]",
 
 		"Acme;Liste;vom;Mai\nSaldo;-450,00\nLieferant;Zahlbetrag;Text": "[4 5]",
 	} {
@@ -159,6 +160,18 @@ func TestAHeaderMayHaveHeadingsWithNumbers(t *testing.T) {
 		if got := fmt.Sprint(preview.Lines); got != want {
 			t.Errorf("%q: the rows are in the lines %s, want %s", top, got, want)
 		}
+	}
+}
+
+func TestAHeaderOfAgeBracketsMayBeAboveWholeAmounts(t *testing.T) {
+	t.Parallel()
+	const text = "Lieferant;Zahlbetrag;<30;>30;> 60\nMill;1200;600;600;0\nCarrier;1400;1400;0;0"
+	preview, err := PreviewOf(&csvtext.Text{CSV: text}, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := fmt.Sprint(preview.Lines); got != "[2 3]" {
+		t.Errorf("the rows are in the lines %s, want [2 3]", got)
 	}
 }
 
