@@ -59,6 +59,28 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	}
 }
 
+func TestACommandWarnsIfTheRequestThatWaitsShowsAColumnThatItWithholds(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.write("run.csv", "to;amount;Note\n"+o.Worker.Address.String()+";5;private\n")
+	warns := func(name string, flags ...string) bool {
+		args := []string{
+			"tx", "deal", "--parts", "run.csv", "--asset", euro, "--once", name,
+			"--for", o.Acme.Address.String(), "--key-file", "alice.pem", "--desk", o.url,
+		}
+		return strings.Contains(o.posnet(append(args, flags...)...), "may show columns that you withhold now")
+	}
+
+	if warns("shown") || !warns("shown", "--ignore-column", "Note") {
+		t.Error("want a warning only from the second command, which withholds a column that the desk has")
+	}
+	for range 2 {
+		if warns("withheld", "--ignore-column", "Note") {
+			t.Error("got a warning about a column that was withheld from the start")
+		}
+	}
+}
+
 func TestFailOnWarningReportsNoRefusalOfARunThatTheDeskMayStillPay(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -51,6 +51,7 @@ func (s *session) deposit(flags *txFlags, made *requests.Request, desk *deskapi.
 		return nil, s.classifyProposal(flags, made.Sender(), made.Name(), err)
 	}
 	place.FileReport = s.fileReport
+	s.warnIfNotWithheld(place)
 	r, err := s.openRequest(place)
 	if err != nil {
 		return nil, err
@@ -68,6 +69,16 @@ func (s *session) deposit(flags *txFlags, made *requests.Request, desk *deskapi.
 		}
 	}
 	return r, nil
+}
+
+// warnIfNotWithheld does not refuse, because a script may repeat a command that an earlier release has run.
+func (s *session) warnIfNotWithheld(place *cosign.Place) {
+	ctx, cancel := s.stepContext()
+	defer cancel()
+	if place.MayShowWithheld(ctx) {
+		s.warn("%s waits already, and may show columns that you withhold now: to delete their values, reject it and repeat this command",
+			place.Path)
+	}
 }
 
 func (s *session) placeFor(flags *txFlags, made *requests.Request, desk *deskapi.Client) (_ *cosign.Place, err error) {
