@@ -96,7 +96,7 @@ class ScriptedNode:
 
 
 def claim_ports(test: unittest.TestCase) -> int:
-    """Claims a range of ports until the test ends, as hack/testing/process/ports.go describes. Returns its first free port."""
+    """Claims a range of ports for the test, as hack/testing/process/ports.go does. Returns its first free port."""
     for first in range(11_000, 30_000, 1000):
         try:
             claim = socket.create_server(("127.0.0.1", first))
