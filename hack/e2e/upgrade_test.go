@@ -93,6 +93,7 @@ func (e *env) upgradeOperator(t *testing.T, released string) *releasedNetwork {
 	s.Name = "web" // as in the manual
 	n := e.apply(t, namespace, s)
 	n.condition(v1alpha1.ConditionReady, metav1.ConditionTrue) // what the first version tells of
+	n.paysThrough(0)                                           // Ready needs only a quorum, which this pod may not be part of
 	if keepsCompanions(filepath.Base(released)) {
 		e.createArchiveClaim(t, namespace)
 		n.edit(addCompanions)
