@@ -18,18 +18,35 @@ import (
 
 var newFixture = flag.String("new-fixture", "", "write an archive of the present format to this new `file`")
 
-// fixtures are archives that every later release must read. Never change one: add one for a new format. Each has the
-// blocks 6 to 12 of a private chain, a base, another snapshot, and a recovery whose file is recovery.json. One segment is unencrypted.
-var fixtures = []struct{ file, genesis, lastBlock string }{
+// fixtures are archives that every later release must read. Never change one: add one for a new format. Each is of a
+// private chain, and has a recovery whose file is recovery.json.
+var fixtures = []struct {
+	file, genesis, lastBlock          string
+	firstHeight, height, transactions uint64 // that a verification reports
+}{
+	// These two have the blocks 6 to 12, a base, and another snapshot. One segment is unencrypted.
 	{
 		file:      "testdata/format-1.zip",
 		genesis:   "ca8a95ba3c1fa84b2dffa51c2343f25bf29cb0a3a60c485568f6a1c536788591",
 		lastBlock: "24be4dd32effc8a15eaa7b9abb3e9707b9df92d28e1b25d0d0e3b94b99043428",
+
+		firstHeight: 6, height: 12, transactions: 5,
 	},
 	{
 		file:      "testdata/periodic.zip",
 		genesis:   "ca8a95ba3c1fa84b2dffa51c2343f25bf29cb0a3a60c485568f6a1c536788591",
 		lastBlock: "24be4dd32effc8a15eaa7b9abb3e9707b9df92d28e1b25d0d0e3b94b99043428",
+
+		firstHeight: 6, height: 12, transactions: 5,
+	},
+	// posnet archive write of release 0.10.0 wrote this one, with a periodic snapshot. Its node ran on that release's recovered
+	// data directory in node/integration, and had added an issue and a deal.
+	{
+		file:      "testdata/0.10.0.zip",
+		genesis:   "704242a2fcf6f4993bc3fe4215eab7522d292e315485e91708e3b831b742fca3",
+		lastBlock: "7722aaf576f81e8e6ed3e2c4bb964020d4abed60c1700b6f36f9391a01cf2054",
+
+		firstHeight: 1, height: 15, transactions: 4,
 	},
 }
 
@@ -46,7 +63,13 @@ func TestArchivesOfEveryFormatAreVerifiedAndRestored(t *testing.T) {
 		must(t, err)
 		must(t, r.genesis.UnmarshalText([]byte(f.genesis)))
 
-		for _, o := range []outcome{r.verify(), r.restore(), r.with(Config{Since: Latest}).restore()} {
+		verified := r.verify()
+		must(t, verified.err)
+		if got := verified.result; got.FirstHeight != f.firstHeight || got.Height != f.height || got.Transactions != f.transactions {
+			t.Errorf("%s: got %+v, want %+v", f.file, got, f)
+		}
+
+		for _, o := range []outcome{verified, r.restore(), r.with(Config{Since: Latest}).restore()} {
 			must(t, o.err)
 			if o.result.Hash.String() != f.lastBlock || !o.result.Private {
 				t.Errorf("%s: got %+v", f.file, o.result)
