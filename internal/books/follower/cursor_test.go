@@ -18,6 +18,7 @@ func TestStoredCursorFilesAreRead(t *testing.T) {
 		return h
 	}
 	genesis := hash("53725235161565085ffa9d2b95850aca8025993fec3473d2eec84d4ebec5031c")
+	solo := hash("f1b73740d1fee1a4cfae4f01d15deadb317c7f97f0358185cac9ea621d4e73f6")
 
 	for name, want := range map[string]Checkpoint{
 		"cursor-between-pages.json": {
@@ -39,6 +40,20 @@ func TestStoredCursorFilesAreRead(t *testing.T) {
 			QuietFrom:   58,
 			UnsureAbove: 40,
 			UsedUndone:  40,
+		},
+		"cursor-between-pages-0.10.0.json": {
+			GenesisHash: solo,
+			Cursor:      "3.0.f1b73740",
+			BlockHash:   hash("2449b497e2823f1b77bc7d400c8494ae6504e21d8b8949cd833c717dd617f3ad"),
+			QuietFrom:   3,
+		},
+		"cursor-within-page-0.10.0.json": {
+			GenesisHash: solo,
+			Cursor:      "2.1.f1b73740",
+			PageEnd:     "3.0.f1b73740",
+			BlockHash:   hash("2449b497e2823f1b77bc7d400c8494ae6504e21d8b8949cd833c717dd617f3ad"),
+			QuietFrom:   3,
+			UnsureAbove: 1,
 		},
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name))
