@@ -6,14 +6,26 @@ import (
 	"testing"
 )
 
-// Release 0.6.0 has exported the story "a b c", and then its recovery.
+// The exporter of each release has exported the story "a b c", and then its recovery.
 func TestStoredBooksWithLostEntriesAreContinued(t *testing.T) {
 	t.Parallel()
+	for _, release := range []string{"0.6.0", "0.10.0"} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			continueStoredBooks(t, "testdata/after-loss-"+release+".sql")
+		})
+	}
+}
+
+func continueStoredBooks(t *testing.T, file string) {
 	const recovered = "a LOSS - - - b"
-	dump, err := os.ReadFile("testdata/after-loss-0.6.0.sql")
+	dump, err := os.ReadFile(file)
 	must(t, err)
 	f := newShopFixture(t)
 	f.load(string(dump), "--set", "ON_ERROR_STOP=1")
+
+	f.moveTo(recovered)
+	f.matchesChain(1) // before an exporter could repair anything
 
 	f.moveTo(recovered + " d")
 	s := f.session()
