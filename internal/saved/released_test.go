@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"time"
 
 	"filippo.io/age"
 
@@ -13,12 +14,10 @@ import (
 	"github.com/posnet/posnet/hack/testing/require"
 )
 
-// Release 0.7.0 has saved a network whose Secrets have no real keys. Never change these files.
-const (
-	releasedFile = "testdata/0.7.0.age"
-	// releasedObjects has the network with its marker, its objects, and the Secret web-restore of a restore.
-	releasedObjects = "testdata/0.7.0-cluster.json"
-)
+// The code of these releases has saved a network whose Secrets have no real keys, as testdata/RELEASE.age. The file
+// RELEASE-cluster.json has the network with its marker, and its objects. That of 0.7.0 also has the Secret web-restore of
+// a restore. Never change these files.
+var releases = []string{"0.7.0", "0.10.0"}
 
 // clusterWith answers kubectl get, by name or by the label of a network.
 func clusterWith(objects []*Object) *Cluster {
@@ -35,29 +34,51 @@ func clusterWith(objects []*Object) *Cluster {
 	return &Cluster{Kubectl: get}
 }
 
-func readReleased(t *testing.T) (f *File, objects []*Object) {
+func readReleased(t *testing.T, release string) (f *File, objects []*Object) {
 	t.Helper()
-	f, err := ReadFile(releasedFile, []age.Identity{archivetest.Identity(t, "fixture")})
+	f, err := ReadFile("testdata/"+release+".age", []age.Identity{archivetest.Identity(t, "fixture")})
 	require.NoError(t, err)
-	text, err := os.ReadFile(releasedObjects)
+	text, err := os.ReadFile("testdata/" + release + "-cluster.json")
 	require.NoError(t, err)
 	require.NoError(t, unmarshal(text, &objects))
 	return f, objects
 }
 
 // If the digests were computed differently, an upgrade would report every saved file as out of date.
-func TestASaveOfRelease070IsStillCurrent(t *testing.T) {
+func TestASaveOfAReleaseIsStillCurrent(t *testing.T) {
 	t.Parallel()
-	f, objects := readReleased(t)
-	got := clusterWith(objects).CheckLastSave(t.Context(), "web")
-	if want := (&LastSave{Time: f.SavedAt}); !sameJSON(got, want) {
+	for _, release := range releases {
+		f, objects := readReleased(t, release)
+		got := clusterWith(objects).CheckLastSave(t.Context(), "web")
+		if want := (&LastSave{Time: f.SavedAt}); !sameJSON(got, want) {
+			t.Errorf("%s: got %+v, want %+v", release, got, want)
+		}
+	}
+}
+
+func TestASaveOfRelease0100IsReadWhole(t *testing.T) {
+	t.Parallel()
+	want := sample(t)
+	want.SavedAt = time.Date(2027, time.January, 5, 12, 13, 33, 0, time.UTC)
+	want.Treasury, want.Image = "pos1treasury", "posnet:0.10.0"
+	want.NamespaceLabels = map[string]string{"team": "payments"}
+
+	treasury, genesis, claim := want.Objects[0], want.Objects[1], want.Objects[2]
+	claim.Metadata.Labels = map[string]string{"posnet.dev/network": "web"}
+	tokens := &Object{
+		APIVersion: "v1", Kind: "Secret", Metadata: Metadata{Name: "web-issued-tokens"},
+		Data: map[string]string{"tokens.json": "eyJwYXlyb2xsIjp7ImN1cnJlbnQiOnt9fX0="},
+	}
+	want.Objects = []*Object{tokens, treasury, claim, genesis}
+
+	if got, _ := readReleased(t, "0.10.0"); !sameJSON(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
 
 func TestACopyOfASavedNetworkDoesNotCountAsSaved(t *testing.T) {
 	t.Parallel()
-	_, objects := readReleased(t)
+	_, objects := readReleased(t, "0.7.0")
 	network := objects[0]
 	network.Metadata.UID = "another"
 
@@ -68,7 +89,7 @@ func TestACopyOfASavedNetworkDoesNotCountAsSaved(t *testing.T) {
 
 func TestTheNamespaceLabelsAndTheDateOfRelease070AreRead(t *testing.T) {
 	t.Parallel()
-	f, objects := readReleased(t)
+	f, objects := readReleased(t, "0.7.0")
 	if f.NamespaceLabels["team"] != "payments" {
 		t.Errorf("got the labels %v, want team=payments", f.NamespaceLabels)
 	}
