@@ -1,8 +1,9 @@
 package withnode_test
 
 import (
-	_ "embed"
+	"embed"
 	"encoding/json"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -34,5 +35,47 @@ func TestATicketInTheDirOutboxOfAReleaseIsResent(t *testing.T) {
 	receipt, err := net.Pay(t.Context(), solo.Faucet, released.Name, byTicket, client.DirOutbox(dir))
 	if err != nil || receipt.ID != released.ID {
 		t.Errorf("got %+v and %v, want transaction %s", receipt, err, released.ID)
+	}
+}
+
+// Release 0.10.0 paid one name in each of these, with the block in blocks.txt, and left another pending. The outbox of
+// "tickets" was new, and that of "nonces" was made to look like one of 0.4.0. Never rewrite them.
+//
+//go:embed all:testdata/0.10.0
+var releasedOutboxes embed.FS
+
+func TestTheNamesInTheDirOutboxesOfRelease0100KeepTheirTransactions(t *testing.T) {
+	t.Parallel()
+	for kind, want := range map[string]struct{ paid, pending string }{
+		"tickets": {
+			paid:    "0d7129052b361a075f2d29bbf14c61c6aec283d17cf2f6a8acd2ee37fed0fa86",
+			pending: "b5c3a56dcee76fbce25bd546458abeee2b490394765ce08fbc3516c6e05d7e00",
+		},
+		"nonces": {
+			paid:    "5dbef0d798f11789532b78d3ef581c21aa68224091de7765969b63e230ad57b2",
+			pending: "c77f017648ce2b996e2b81a52d659e8e08ac839c6efa77e37aea155d0c5fec5b",
+		},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			fixture := "testdata/0.10.0/" + kind
+			dir := t.TempDir()
+			expectError(t, os.CopyFS(dir, must(fs.Sub(releasedOutboxes, fixture+"/outbox"))), nil)
+			o := newOffice(t)
+			o.solo.ForgeStored(must(releasedOutboxes.ReadFile(fixture + "/blocks.txt")))
+
+			repeat := func(name string, amount uint64, memo, id string, height uint64) {
+				t.Helper()
+				payment := client.Payment{To: mill.Public(), Amount: amount, Asset: "POS", Memo: memo}
+				receipt, err := o.net.Pay(t.Context(), o.solo.Faucet, name, payment, client.DirOutbox(dir))
+				if err != nil || receipt.ID.String() != id || receipt.Height != height {
+					t.Errorf("%s: got %+v and %v, want transaction %s in block %d", name, receipt, err, id, height)
+				}
+			}
+			repeat("Invoice 1", 5, "café", want.paid, 2)
+			o.expectPaid(5)
+			repeat("invoice-2", 7, "tea", want.pending, 3)
+			o.expectPaid(12)
+		})
 	}
 }
