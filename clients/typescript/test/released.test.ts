@@ -1,0 +1,43 @@
+import assert from "node:assert/strict";
+import { cpSync } from "node:fs";
+import { test } from "node:test";
+
+import { Key } from "../dist/index.js";
+import { fileOutbox } from "../dist/node/index.js";
+import { type Body, fieldsOf, idOf } from "../dist/transaction.js";
+import { temporaryDirectory } from "./directory.js";
+import { FakeChain } from "./fake-chain.js";
+
+const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
+const paid = { once: "Invoice 1", to: bob.address, amount: 5n, memo: "café", asset: "POS" };
+const pending = { once: "invoice-2", to: bob.address, amount: 7n, memo: "tea", asset: "POS" };
+
+function transfer({ to, amount, memo }: typeof paid, nonce: bigint, validUntil: bigint): Body {
+  const from = acme.address;
+  return { kind: "transfer", from, to, amount, memo: new TextEncoder().encode(memo), fee: 1000n, nonce, validUntil };
+}
+
+// Release 0.10.0 paid one name at a FakeChain, and left the other pending. The directory "tickets" was new, and
+// "nonces" was made to look like one of 0.4.0. Never change them.
+const writtenAt = 1799151165688;
+const outboxes: Record<string, [Body, Body]> = {
+  tickets: [transfer(paid, 8477887186074760n, 1799154892057n), transfer(pending, 7990418967329631n, 1799155762624n)],
+  nonces: [transfer(paid, 1n, 1799155229520n), transfer(pending, 2n, 1799154923019n)],
+};
+
+for (const [kind, [final, waiting]] of Object.entries(outboxes)) {
+  test(`the names in an outbox of release 0.10.0 with ${kind} keep their transactions`, async (t) => {
+    const directory = temporaryDirectory(t);
+    cpSync(`test/testdata/outbox-0.10.0/${kind}`, directory, { recursive: true });
+    const outbox = fileOutbox(directory);
+    const chain = new FakeChain(t);
+    chain.time = writtenAt;
+    chain.final.push(final);
+    const net = await chain.connect();
+
+    assert.deepEqual(JSON.parse((await outbox.get(paid.once))!).tx, fieldsOf(final));
+    assert.equal((await net.pay(acme, paid, outbox)).id, idOf(final));
+    assert.equal((await net.pay(acme, pending, outbox)).id, idOf(waiting));
+    assert.deepEqual(chain.sent.map(fieldsOf), [fieldsOf(waiting)]);
+  });
+}
