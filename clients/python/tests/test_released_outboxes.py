@@ -1,0 +1,69 @@
+"""The outboxes of release 0.10.0 keep their payments. That release wrote them at a TicketNode."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import logging
+import sqlite3
+import unittest
+
+import posnet
+
+from .fixtures import CLIENT, KEY, RECIPIENT, SENDER, directory
+from .ticket_node import TicketNode
+
+PAID, PENDING = "Invoice 1", "invoice-2"
+
+
+def transfer(amount: int, memo: str, nonce: int, valid_until: int) -> posnet.Transaction:
+    return posnet.Transaction("transfer", SENDER, nonce, RECIPIENT, amount, 1000, valid_until, memo.encode())
+
+
+OUTBOXES = {
+    "released-0.10.0-tickets.sql": {
+        PAID: transfer(5, "café", 5261114481537452, 1799155654515),
+        PENDING: transfer(7, "tea", 7560822490419270, 1799155109953),
+    },
+    "released-0.10.0-nonces.sql": {
+        PAID: transfer(5, "café", 3, 1799155791238),
+        PENDING: transfer(7, "tea", 4, 1799155310183),
+    },
+}
+
+
+class ReleasedOutboxes(unittest.TestCase):
+    def setUp(self) -> None:
+        logging.disable(logging.WARNING)  # a TicketNode answers no shared requests
+        self.addCleanup(logging.disable, logging.NOTSET)
+
+    def open(self, dump: str) -> posnet.SQLiteOutbox:
+        path = directory(self) / "posnet.db"
+        with contextlib.closing(sqlite3.connect(path)) as db:
+            db.executescript((CLIENT / "tests" / dump).read_text(encoding="utf-8"))
+        outbox = posnet.SQLiteOutbox(path)
+        self.addCleanup(outbox.close)
+        return outbox
+
+    def test_every_transaction_is_read(self) -> None:
+        for dump, stored in OUTBOXES.items():
+            outbox = self.open(dump)
+            for name, tx in stored.items():
+                with self.subTest(dump=dump, name=name):
+                    self.assertEqual(posnet.Transaction.from_json(json.loads(outbox.get(name))["tx"]), tx)
+                    self.assertEqual(outbox.name_of(tx.id), name)
+
+    def test_a_repeated_payment_keeps_its_transaction(self) -> None:
+        for dump, stored in OUTBOXES.items():
+            with self.subTest(dump):
+                outbox, node = self.open(dump), TicketNode(self)
+                node.use(stored[PAID])
+                net = posnet.connect(node.url)
+                self.addCleanup(net.close)
+
+                for name, tx in stored.items():
+                    receipt = net.pay(KEY, name, to=tx.to, amount=tx.amount, memo=tx.memo, asset="POS", outbox=outbox)
+                    self.assertEqual(receipt.id, tx.id)
+
+                # Only sending it again tells the outcome of a paid name without a ticket.
+                self.assertEqual([tx for tx in node.sent if tx != stored[PAID]], [stored[PENDING]])
