@@ -1,6 +1,7 @@
 package desk_test
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -9,8 +10,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -141,4 +144,81 @@ func TestTheUnusedColumnsOfRelease090Open(t *testing.T) {
 			t.Errorf("%s has the lines %q, want %q", file, got, want)
 		}
 	}
+}
+
+// openRunOfRelease0100 starts a desk on a directory that the desk of release 0.10.0 wrote in an [office], and returns one
+// of its runs. The node failed after the first deal of "april", which is in the stored block. "may" has Alice's approval.
+// Each has a withheld column. Never change these files.
+func openRunOfRelease0100(t *testing.T, id string) (*office, *desk.Entry) {
+	t.Helper()
+	o := newOffice(t)
+	blocks, err := os.ReadFile("testdata/0.10.0-blocks.txt")
+	o.must(err)
+	o.solo.ForgeStored(blocks)
+	o.must(os.CopyFS(o.dir, os.DirFS("testdata/0.10.0")))
+	o.restart()
+	o.SetClockAhead(90 * day) // past every period of the desk, whatever the age of the fixture
+
+	var hash chain.Hash
+	o.must(hash.UnmarshalText([]byte(id)))
+	e := o.entry(o.Get(o.ctx, hash))
+	if e.Damaged {
+		t.Errorf("%s is damaged", e.Name)
+	}
+	return o, e
+}
+
+// hasRows checks the payments of a run to the worker, each as its cents and its memo.
+func (o *office) hasRows(e *desk.Entry, want ...string) {
+	o.t.Helper()
+	var got []string
+	for _, file := range e.Opened.Request().Files() {
+		for _, part := range file.Tx.Payments() {
+			if part.From != o.Acme.Address || part.To != o.Worker.Address || part.Asset != o.EuroID {
+				o.t.Errorf("%+v does not pay Acme's euros to the worker", part)
+			}
+			got = append(got, fmt.Sprintf("%d %s", part.Amount, part.Memo))
+		}
+	}
+	if !slices.Equal(got, want) {
+		o.t.Errorf("%s has the rows %q, want %q", e.Name, got, want)
+	}
+}
+
+func TestAHalfPaidRunOfRelease0100IsFinishedWithItsStoredApprovals(t *testing.T) {
+	t.Parallel()
+	o, e := openRunOfRelease0100(t, "70b407b2764ae9c0e9affec53fe45e1048fc28011c64794097750b62635ce6d3")
+	if e.Name != "april" || e.Status != request.Complete || e.PaidRows != 100 {
+		t.Errorf("got %+v, want april with all approvals and 100 paid rows", e.Item)
+	}
+	var rows []string
+	for row := range 101 {
+		rows = append(rows, fmt.Sprint("1 row ", row+1))
+	}
+	o.hasRows(e, rows...)
+	o.reads(e.Link, "Entered 2027-01-05 12:15 UTC by clerk", "Bank withheld by the author",
+		"Approved by "+o.Alice.Address.String(), "Approved by "+o.Bob.Address.String())
+	o.hasPaid(100)
+
+	o.settle()
+	o.is(e, request.Final)
+	o.hasPaid(101)
+	o.lists("may", "april")
+}
+
+func TestAWaitingRunOfRelease0100KeepsItsColumnsAndIsPaidAfterOneMoreApproval(t *testing.T) {
+	t.Parallel()
+	o, e := openRunOfRelease0100(t, "c6daccc6891f8f56ee4fc9c08ec536d943666053e0a4f84404e57604d262f29e")
+	if e.Name != "may" || e.Status != request.Incomplete || e.PaidRows != 0 {
+		t.Errorf("got %+v, want may without all approvals", e.Item)
+	}
+	o.hasRows(e, "300 invoice 1", "100 invoice 2", "500 invoice 3")
+	o.reads(e.Link, "Entered 2027-01-05 12:15 UTC by clerk", "Approved by "+o.Alice.Address.String(),
+		"Matches: 9.00 in 3 payments", `the column "Status" is not used`, "Go to row 2", "Status withheld by the author",
+		"Note urgent 1 3.00 by Friday 1 1.00 (empty) 1 5.00", "From the file: Note: urgent", "From the file: Note: by Friday")
+
+	o.approve(e, o.Bob)
+	o.settle()
+	o.is(e, request.Final)
+	o.hasPaid(101 + 900) // the desk has also finished april
 }
