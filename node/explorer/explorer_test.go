@@ -316,3 +316,19 @@ func BenchmarkHome(b *testing.B) {
 		}
 	}
 }
+
+func TestAFormThatDeclaresTooGreatALengthIsNotRead(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25)
+	w.Forge()
+	w.gifts = w.Faucet
+	h := w.Serve(t, httpapi.Options{}).Handler()
+
+	for _, path := range []string{"/faucet", "/proofs"} {
+		r := httptest.NewRequest(http.MethodPost, path, http.NoBody)
+		r.ContentLength = 1 << 30
+		if got := ask(h, r); got.Code != http.StatusRequestEntityTooLarge {
+			t.Errorf("%s answers %d, want 413", path, got.Code)
+		}
+	}
+}

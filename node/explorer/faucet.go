@@ -45,7 +45,9 @@ func (f *faucet) serve(c echo.Context) error {
 		return httpapi.Fail(api.CodeBadRequest, "the faucet accepts only requests from its own page")
 	}
 	const longest = 4 << 10
-	c.Request().Body = http.MaxBytesReader(c.Response(), c.Request().Body, longest)
+	if err := httpapi.LimitBody(c, longest); err != nil {
+		return err
+	}
 	to, err := chain.ParseAddress(c.FormValue("to"))
 	if err != nil {
 		return httpapi.Fail(api.CodeBadParameter, err.Error())

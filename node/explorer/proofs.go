@@ -32,12 +32,15 @@ func (e *Explorer) askForProof(c echo.Context) error {
 }
 
 func (e *Explorer) checkProof(c echo.Context) error {
+	if err := httpapi.LimitBody(c, maxProof+4<<10); err != nil {
+		return proofTooLarge()
+	}
+
 	client := clientOf(c)
 	if !e.proofs.TryAcquire(client) { // before the body takes memory
 		return httpapi.Fail(api.CodeUnavailable, "the node is checking proofs of other visitors: try again in a moment")
 	}
 	defer e.proofs.Release(client)
-	c.Request().Body = http.MaxBytesReader(c.Response(), c.Request().Body, maxProof+4<<10)
 	text, err := formFile(c, "proof")
 	if err != nil {
 		return err
@@ -69,11 +72,15 @@ func (e *Explorer) checkProof(c echo.Context) error {
 	return e.show(c, http.StatusOK, "proofs.html", page{Title: "The file existed", Body: out})
 }
 
+func proofTooLarge() error {
+	return httpapi.Fail(api.CodeBodyTooLarge, "the proof is too large for this page: check it with 'posnet verify'")
+}
+
 // formFile reads a file that came with a form.
 func formFile(c echo.Context, name string) ([]byte, error) {
 	f, _, err := c.Request().FormFile(name)
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-		return nil, httpapi.Fail(api.CodeBodyTooLarge, "the proof is too large for this page: check it with 'posnet verify'")
+		return nil, proofTooLarge()
 	}
 	if err != nil {
 		return nil, httpapi.Fail(api.CodeBadParameter, "choose the proof that 'posnet notarise' wrote, FILE.proof.json")

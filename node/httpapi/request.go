@@ -19,12 +19,33 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
+// LimitBody makes reading a request's body fail after so many bytes. If the request declares more, it returns the
+// refusal instead: on a slow link, reading up to the limit would end in a timeout, which asks the client to retry.
+func LimitBody(c echo.Context, most int64) error {
+	r := c.Request()
+	if r.ContentLength > most {
+		// Otherwise net/http reads up to 256 KiB of the body before it answers, to keep the connection.
+		c.Response().Header().Set(echo.HeaderConnection, "close")
+		return bodyTooLarge(most)
+	}
+	r.Body = http.MaxBytesReader(nil, r.Body, most)
+	return nil
+}
+
+func bodyTooLarge(most int64) error {
+	return fail(api.CodeBodyTooLarge, fmt.Sprintf("the request body is larger than %d bytes", most))
+}
+
 // readBody reads a body of at most so many bytes. Any content type is read as JSON, so
 // that a plain `curl -d` works; there are no cookies that could be abused.
 func readBody(c echo.Context, most int64) ([]byte, error) {
-	body, err := io.ReadAll(http.MaxBytesReader(nil, c.Request().Body, most))
-	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return nil, fail(api.CodeBodyTooLarge, fmt.Sprintf("the request body is larger than %d bytes", tooLarge.Limit))
+	if err := LimitBody(c, most); err != nil {
+		return nil, err
+	}
+
+	body, err := io.ReadAll(c.Request().Body)
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+		return nil, bodyTooLarge(most)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return nil, fail(api.CodeTimeout, "the request body did not arrive in time: send it again, or less at once")
