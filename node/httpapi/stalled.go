@@ -34,7 +34,7 @@ func (s *Server) ReportProgress(p Progress) {
 		s.stalls.notify()
 	}
 	if open := s.connections.Load(); open != nil {
-		open.closeBlocked(p == Stuck)
+		open.CloseBlocked(p == Stuck)
 	}
 }
 

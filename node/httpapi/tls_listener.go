@@ -127,6 +127,9 @@ type peekedConn struct {
 	unread []byte
 }
 
+// NetConn returns the underlying connection, for listen.WatchConnection.
+func (c *peekedConn) NetConn() net.Conn { return c.Conn }
+
 // Read implements net.Conn.
 func (c *peekedConn) Read(into []byte) (int, error) {
 	if len(c.unread) == 0 {

@@ -1,7 +1,6 @@
-package httpapi
+package listen
 
 import (
-	"crypto/tls"
 	"net"
 	"net/http"
 	"net/netip"
@@ -10,15 +9,13 @@ import (
 	"time"
 
 	"golang.org/x/net/netutil"
-
-	"github.com/posnet/posnet/node/listen"
 )
 
-// connections limits the open connections, in total and for each client. An idle one stays open for [listen.IdleTimeout], but is closed
-// when a new one needs its place.
-type connections struct {
+// Connections limits the open connections of an HTTP server, in total and for each client. An idle one stays open for
+// [IdleTimeout], but is closed when a new one needs its place. For that, the server must call [WatchConnection].
+type Connections struct {
 	net.Listener // blocks while all places are taken
-	slots        *listen.Slots
+	slots        *Slots
 
 	mu   sync.Mutex
 	open map[*connection]struct{}
@@ -26,7 +23,7 @@ type connections struct {
 
 type connection struct {
 	net.Conn
-	of     *connections
+	of     *Connections
 	client netip.Prefix
 	idle   atomic.Int64 // since when it is idle, in Unix nanoseconds; 0: it has a request
 	once   sync.Once
@@ -34,18 +31,23 @@ type connection struct {
 	stuckReports int // how many reports in a row of a stuck node it has outlasted; guarded by of.mu
 }
 
-func limitConnections(l net.Listener, most int) *connections {
-	return &connections{Listener: netutil.LimitListener(l, most), slots: newSlots(most), open: map[*connection]struct{}{}}
+// Limit keeps at most so many connections of l open, and [MaxPerClient] of them for one client.
+func Limit(l net.Listener, most int) *Connections {
+	return &Connections{
+		Listener: netutil.LimitListener(l, most),
+		slots:    NewSlots(most, MaxPerClient(most)),
+		open:     map[*connection]struct{}{},
+	}
 }
 
 // Accept implements net.Listener.
-func (l *connections) Accept() (net.Conn, error) {
+func (l *Connections) Accept() (net.Conn, error) {
 	for {
 		c, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
-		client := listen.ClientOf(c.RemoteAddr().String())
+		client := ClientOf(c.RemoteAddr().String())
 		if !l.slots.TryAcquire(client) {
 			l.closeIdle(&client)
 			if !l.slots.TryAcquire(client) {
@@ -65,7 +67,7 @@ func (l *connections) Accept() (net.Conn, error) {
 }
 
 // closeIdle closes the connection that has been idle for longest, of one client or of all.
-func (l *connections) closeIdle(client *netip.Prefix) {
+func (l *Connections) closeIdle(client *netip.Prefix) {
 	var oldest *connection
 	l.mu.Lock()
 	for c := range l.open {
@@ -83,8 +85,8 @@ func (l *connections) closeIdle(client *netip.Prefix) {
 // blockedReports is at which report of a stuck node a request counts as blocked. Those that only wait end at the first.
 const blockedReports = 3
 
-// closeBlocked counts a report, and disconnects the clients whose requests hang with the node.
-func (l *connections) closeBlocked(isStuck bool) {
+// CloseBlocked counts a report, and disconnects the clients whose requests hang with the node.
+func (l *Connections) CloseBlocked(isStuck bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for c := range l.open {
@@ -110,13 +112,14 @@ func (c *connection) Close() error {
 	return c.Conn.Close()
 }
 
-// watchConnection is the [http.Server.ConnState] callback.
-func watchConnection(conn net.Conn, state http.ConnState) {
-	if secure, ok := conn.(*tls.Conn); ok {
-		conn = secure.NetConn()
-	}
-	if peeked, ok := conn.(*peekedConn); ok {
-		conn = peeked.Conn
+// WatchConnection is the [http.Server.ConnState] callback.
+func WatchConnection(conn net.Conn, state http.ConnState) {
+	for {
+		wrapper, ok := conn.(interface{ NetConn() net.Conn }) // such as a TLS connection
+		if !ok {
+			break
+		}
+		conn = wrapper.NetConn()
 	}
 
 	c, ok := conn.(*connection)
