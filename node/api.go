@@ -90,6 +90,7 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 			Burst:         settings.Burst,
 			Streams:       settings.Streams,
 			ClientStreams: settings.Streams / 16, // so that one client cannot take them all
+			Connections:   p.files.api,
 		},
 		Logger:   p.log,
 		Metrics:  &p.metrics.HTTP,

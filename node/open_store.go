@@ -22,6 +22,7 @@ func (p *process) openStore(ctx context.Context, genesis chain.Hash) (*store.Sto
 	options := store.Options{
 		Genesis:        genesis,
 		Logger:         p.log,
+		MaxOpenFiles:   p.files.store,
 		MemTableBytes:  memTableBytes(&p.identity.Public.Address),
 		TreeBufferSeed: binary.BigEndian.Uint64(p.identity.Public.Address[:]),
 		OnFatal: func(err error) {

@@ -34,7 +34,8 @@ type Limits struct {
 	// Wait is the longest `wait=final`. Default and maximum 60 s.
 	Wait time.Duration
 	// Waiters is how many requests may wait at once; the next is refused with
-	// Retry-After. Each costs a goroutine and a connection. Default 1024.
+	// Retry-After. Each costs a goroutine and a connection. Default 1024, or half
+	// of Connections if that is less.
 	Waiters int
 	// WaitingTxs is how many transactions all waiting batches may have together; the next batch is refused with
 	// Retry-After. Each takes up to 500 bytes. Default 65,536.
@@ -52,9 +53,12 @@ type Limits struct {
 	Rate  float64
 	Burst int
 	// Connections is how many may be open at once; the next takes the place of
-	// an idle one, or waits in the kernel's queue. Default 4096.
+	// an idle one, or waits in the kernel's queue. Default [MaxConnections].
 	Connections int
 }
+
+// MaxConnections is the default of [Limits].Connections.
+const MaxConnections = 4096
 
 // Page sizes. They are part of the specification.
 const (
@@ -76,14 +80,14 @@ func (l Limits) withDefaults() Limits {
 	l.BatchTime = positiveOr(l.BatchTime, 10*time.Second)
 	l.RawBlocks = positiveOr(l.RawBlocks, 16)
 	l.Wait = min(positiveOr(l.Wait, maxWait), maxWait)
-	l.Waiters = positiveOr(l.Waiters, 1024)
+	l.Connections = positiveOr(l.Connections, MaxConnections)
+	l.Waiters = positiveOr(l.Waiters, min(1024, (l.Connections+1)/2))
 	l.WaitingTxs = positiveOr(l.WaitingTxs, 1<<16)
 	l.Streams = positiveOr(l.Streams, 256)
 	l.ClientStreams = positiveOr(l.ClientStreams, 16)
 	l.Request = positiveOr(l.Request, 15*time.Second)
 	l.Rate = cmp.Or(l.Rate, 2000)
 	l.Burst = positiveOr(l.Burst, 4000)
-	l.Connections = positiveOr(l.Connections, 4096)
 	return l
 }
 

@@ -49,6 +49,10 @@ type Options struct {
 	// On a chain with assets, their holdings may take half as much again, and unused tickets up to 2 MiB.
 	StateCacheBytes int64
 
+	// MaxOpenFiles is about how many files the database keeps open; 0 means 1000. With fewer, a large database opens
+	// files again more often.
+	MaxOpenFiles int
+
 	// Logger takes Pebble's messages and the store's own; nil discards them.
 	Logger *slog.Logger
 
@@ -124,6 +128,7 @@ func (o Options) pebble(s *Store) *pebble.Options {
 	p := &pebble.Options{
 		FormatMajorVersion:          pebble.FormatValueSeparation,
 		MemTableSize:                o.MemTableBytes,
+		MaxOpenFiles:                o.MaxOpenFiles,
 		MemTableStopWritesThreshold: 3,
 		CacheSize:                   o.CacheBytes + usualMemTables*int64(o.MemTableBytes),
 		L0CompactionThreshold:       l0Tables,

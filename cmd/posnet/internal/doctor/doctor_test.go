@@ -52,6 +52,8 @@ func TestOpenFilesAreThoseOfTheNode(t *testing.T) {
 	expect(t, checkOpenFiles, m, cfg, OK, "up to 1048576")
 	m.openFiles = 256
 	expect(t, checkOpenFiles, m, cfg, Warning, "up to 256")
+	m.openFiles = 4096
+	expect(t, checkOpenFiles, m, cfg, Warning, "clients get 1536: a busy node needs 8192")
 	metrics(t, cfg, openFilesMetric+" 99\n"+maxFilesMetric+" 65536\n")
 	expect(t, checkOpenFiles, m, cfg, OK, "99 of 65536")
 }
