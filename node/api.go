@@ -136,9 +136,9 @@ func (p *process) loadFaucetKey() (keys.PrivateKey, error) {
 // useOwnAPITokens gives a node without a token file the one in its data directory, which it creates with one token if
 // it is missing. After a crash the file is complete or missing.
 func (c *Config) useOwnAPITokens() error {
-	own := filepath.Join(c.DataDir, datadir.APITokensFile)
+	own := c.OwnTokenFile()
 	c.API.TokenFile = cmp.Or(c.API.TokenFile, own)
-	if filepath.Clean(c.API.TokenFile) != own { // POSNET_API_TOKEN_FILE, set for commands, may name it too
+	if filepath.Clean(c.API.TokenFile) != own { // --api-token-file may name it too
 		return nil
 	}
 

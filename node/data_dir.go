@@ -17,6 +17,9 @@ func (c *Config) KeyFiles() (account, peer string, validator [2]string) {
 	return account, peer, [2]string{filepath.Join(dir, "consensus.pem"), filepath.Join(dir, "vrf.pem")}
 }
 
+// OwnTokenFile returns the path of the tokens that a private node creates and uses, unless it is given others.
+func (c *Config) OwnTokenFile() string { return filepath.Join(c.DataDir, datadir.APITokensFile) }
+
 // HasJoined reports whether the data directory belongs to a network: missing keys were then lost, and must not be
 // generated again.
 func (c *Config) HasJoined() bool {

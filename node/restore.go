@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"path/filepath"
 	"strconv"
 
 	"github.com/posnet/posnet/internal/recovery"
@@ -95,7 +94,7 @@ func (c *Config) PlanCommand() string {
 		args = append(args, "--node", c.localURL())
 	}
 	if c.IsPrivate() || c.API.TokenFile != "" {
-		tokens := cmp.Or(c.API.TokenFile, filepath.Join(c.DataDir, datadir.APITokensFile))
+		tokens := cmp.Or(c.API.TokenFile, c.OwnTokenFile())
 		args = append(args, "--api-token-file", terminal.Path(tokens))
 	}
 	return terminal.Command(args...)

@@ -2,13 +2,18 @@ package doctor
 
 import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/nodecmd"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
-// checkTokens checks the file of --api-token-file. It only warns, since POSNET_API_TOKEN_FILE may be set for other
-// commands, and not for the node.
+// checkTokens checks the file of --api-token-file. It only warns, since the node may be started in another
+// environment than this command.
 func checkTokens(s *subject) Finding {
+	if err := nodecmd.CheckTokenVariable(&s.cfg, s.getenv); err != nil {
+		return warn("a node does not start in this environment", "%v", err)
+	}
+
 	file := s.cfg.API.TokenFile
 	if file == "" || textfile.IsPipe(file) {
 		return ok("no file to check")

@@ -28,3 +28,10 @@ func TestAnInvalidTokenFileIsReportedByItsLine(t *testing.T) {
 		expect(t, checkTokens, m, cfg, c.want, c.says)
 	}
 }
+
+func TestTheTokenFileOfCommandsIsReportedIfItKeepsANodeFromStarting(t *testing.T) {
+	t.Parallel()
+	m, cfg := newMachine(), newConfig(t)
+	m.env = map[string]string{"POSNET_API_TOKEN_FILE": "partner.token"}
+	expect(t, checkTokens, m, cfg, Warning, "unset it")
+}

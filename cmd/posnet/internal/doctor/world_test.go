@@ -37,6 +37,7 @@ type fakeMachine struct {
 	free      uint64
 	memory    uint64
 	openFiles uint64
+	env       map[string]string
 }
 
 // fakeName is what its DNS answers for a name.
@@ -62,6 +63,7 @@ func (m *fakeMachine) machine() machine {
 		},
 		memory:    m.memory,
 		openFiles: m.openFiles,
+		getenv:    func(name string) string { return m.env[name] },
 	}
 }
 

@@ -58,7 +58,8 @@ genesis: give it the height and the hash of one block that you know to be the ch
 An --invitation has such a block, the genesis and peers; check its fingerprint first, with 'posnet genesis show'.
 
 Every flag is also an environment variable (--data-dir is POSNET_DATA_DIR) and a key of the YAML file given by --config.
-A flag overrides the environment, the environment the file. docs/nodes.md has the details of the flags.`,
+A flag overrides the environment, the environment the file. Only --api-token-file has no variable: POSNET_API_TOKEN_FILE is
+what commands send. docs/nodes.md has the details of the flags.`,
 		Example: `  # join a chain as a validator; the log shows which address needs how many POS
   posnet node --invitation trade.yaml --register
 
@@ -72,6 +73,9 @@ A flag overrides the environment, the environment the file. docs/nodes.md has th
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := s.Load(cmd, cmd.Flags(), &cfg); err != nil {
+				return err
+			}
+			if err := CheckTokenVariable(&cfg, os.Getenv); err != nil {
 				return err
 			}
 
@@ -153,17 +157,8 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	cfg.Log = telemetry.NewLogging(telemetry.LogOptions{Output: s.Log, Level: level, Format: format, Service: "posnet", Host: cfg.PodName})
 	cfg.Log.SetDefault()
 	cfg.Addresses = podAddress(os.Getenv("POD_IP"), cfg.Log.Logger)
-	warnOfEmptyTokenFile(cmd.Flags(), cfg)
+	warnOfEmptyTokenFile(cmd.Flags(), cfg, os.LookupEnv)
 	return nil
-}
-
-// warnOfEmptyTokenFile warns of a setting that is often a shell variable without a value. A private node has its own file.
-func warnOfEmptyTokenFile(flags *pflag.FlagSet, cfg *node.Config) {
-	empty := flags.Changed("api-token-file") && cfg.API.TokenFile == ""
-	if empty && !cfg.IsPrivate() {
-		cfg.Log.Logger.Warn("the API is open to clients without a token, because api-token-file is empty: "+
-			"name a file, or remove the setting", "variable", envName("api-token-file"))
-	}
 }
 
 // applyInvitation takes from the invitation what no other setting gives.

@@ -35,7 +35,7 @@ func fillFlags(flags *pflag.FlagSet, file string, getenv func(string) (string, b
 			return
 		}
 		var values []sourcedValue
-		if v, ok := getenv(envName(f.Name)); ok && !isServiceLink(v) {
+		if v, ok := getenv(envName(f.Name)); ok && !isServiceLink(v) && f.Name != tokenFileFlag {
 			values = append(values, sourcedValue{strings.TrimSpace(v), "environment variable " + envName(f.Name)})
 		}
 		if s, ok := settings[f]; ok {
@@ -66,7 +66,7 @@ type sourcedValue struct{ text, source string }
 
 // protectedFlags may be empty, but not in place of a value from another source: the node would lose a check, a
 // limit or a key that it was configured with.
-var protectedFlags = []string{"genesis", "invitation", "key-file", "ceremony-secret-file", "disk-size", "api-token-file"}
+var protectedFlags = []string{"genesis", "invitation", "key-file", "ceremony-secret-file", "disk-size", tokenFileFlag}
 
 // fillFlag sets a flag to the first of the values, unless it is on the command line.
 func fillFlag(flags *pflag.FlagSet, f *pflag.Flag, values []sourcedValue) error {

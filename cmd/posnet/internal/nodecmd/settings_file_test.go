@@ -26,9 +26,15 @@ func (c configuration) load(t *testing.T) (*pflag.FlagSet, error) {
 	if err := cmd.ParseFlags(strings.Fields(c.flag)); err != nil {
 		return nil, err
 	}
-	variable, value, _ := strings.Cut(c.variable, "=")
-	_, err := fillFlags(cmd.Flags(), path, func(name string) (string, bool) { return value, name == variable })
+	_, err := fillFlags(cmd.Flags(), path, c.getenv)
 	return cmd.Flags(), err
+}
+
+func (c configuration) getenv(name string) (string, bool) {
+	if value, isSet := strings.CutPrefix(c.variable, name+"="); isSet {
+		return value, true
+	}
+	return "", false
 }
 
 func TestASettingHasTheValueThatWasMeant(t *testing.T) {
@@ -73,7 +79,7 @@ func TestASettingThatIsAmbiguousOrLiftsAProtectionIsRefused(t *testing.T) {
 		{file: "log-level: info\n---\nowner: acme"}:     "line 3: a second YAML document",
 		{file: "log-level: info\n---\n[: acme"}:         "write one setting a line",
 
-		{variable: "POSNET_API_TOKEN_FILE=", file: "api-token-file: a"}: "is empty, and would override",
+		{flag: "--api-token-file=", file: "api-token-file: a"}:                   "is empty, and would override",
 		{file: "api-token-file:"}:                                                "a value belongs here",
 		{variable: "POSNET_DISK_SIZE=", file: "disk-size: 5Gi"}:                  "POSNET_DISK_SIZE is empty, and would override",
 		{flag: "--genesis=", variable: "POSNET_GENESIS=genesis.json"}:            "--genesis is empty, and would override",
