@@ -180,7 +180,7 @@ func idleNode(t testing.TB) (*process, []chain.Address) {
 	g.Sort()
 	must(os.MkdirAll(filepath.Join(cfg.DataDir, datadir.DatabaseDir), 0o700))
 	must(os.MkdirAll(filepath.Join(cfg.DataDir, datadir.WALDir), 0o700))
-	c, err := s.openChain(t.Context(), g, 0, nil)
+	c, err := s.openChain(t.Context(), g, 0, nil, true)
 	must(err)
 	t.Cleanup(func() { must(c.close()) })
 	must(s.connect(c))

@@ -68,6 +68,11 @@ func ensureValidatorKeys(c *Config, dir string, log *slog.Logger) error {
 			"restore %s with its sign-state, or start with an empty data directory as a new validator", c.DataDir, dir)
 	}
 
+	// New keys are not registered yet, and refusing now leaves a directory that can still get its own account key.
+	if refusal := c.registrationRefusal(); c.Register && refusal != "" {
+		return errors.New(refusal)
+	}
+
 	if err := createSigner(c.DataDir, dir); err != nil {
 		return err
 	}

@@ -33,8 +33,8 @@ func (s *status) healthy(context.Context) []telemetry.Reason {
 // A node is ready when it is not behind, as package lag defines that, and since its start has heard enough validators to
 // sign again. Validators that stop later do not change that: the nodes of a halted chain stay ready, but a node that
 // starts during the halt does not become ready. A node whose own validator was stopped permanently is ready, too. One
-// that lacks the block of its recovery is not, and neither is one whose loop hangs or whose validator is returning to
-// the set.
+// that lacks the block of its recovery is not, and neither is one whose loop hangs, whose account key is wrong, or whose
+// validator is returning to the set.
 func (s *status) ready(context.Context) []telemetry.Reason {
 	if s.stopping.Load() {
 		return []telemetry.Reason{{Code: "Stopping", Message: "the node is shutting down"}}
@@ -49,6 +49,9 @@ func (s *status) ready(context.Context) []telemetry.Reason {
 	}
 
 	v, progress := c.reader.View(), c.lag.progress()
+	if message := c.account.problem(); message != "" {
+		return withDiskFull(v, telemetry.Reason{Code: api.ReasonWrongAccountKey, Message: message})
+	}
 	if progress.Behind {
 		return withDiskFull(v, telemetry.Reason{Code: api.StateCatchingUp, Message: describeCatchingUp(progress)})
 	}

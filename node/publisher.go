@@ -27,6 +27,7 @@ type publisher struct {
 	recorder     *measure.Recorder
 	warnings     *warnings.Monitor
 	halt         *halt
+	account      *accountCheck
 	net          *gossip.Network
 	peerKey      *peerkey.Watcher
 	blockServer  peers.BlockServer
@@ -100,6 +101,9 @@ func (p *publisher) publish(r *replica.Replica) {
 	p.changed = false
 
 	v := r.View()
+	if last == nil || last.Height != v.Height {
+		_ = p.account.update() // the next block repeats a read that has failed
+	}
 	p.warnings.TrackDue(last, &v)
 	p.reader.Publish(&v)
 	p.recorder.Published(&v)

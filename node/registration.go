@@ -20,6 +20,8 @@ type registrar struct {
 	identity *Identity
 	genesis  chain.Hash
 	register func() bool // whether the settings ask for the registration
+	refusal  string      // why the node must not register even then, or ""
+	account  *accountCheck
 	behind   func() bool
 	loop     *loop
 	reader   *query.Chain
@@ -38,6 +40,10 @@ func (e *registrar) run(ctx context.Context) error {
 }
 
 func (e *registrar) check(ctx context.Context) {
+	if e.account.problem() != "" {
+		return // its keys are taken, so it can neither register nor enter
+	}
+
 	self := e.identity.Public.Address
 	v := e.reader.View()
 	caughtUp := v.HeardQuorum && !e.behind()
@@ -60,7 +66,11 @@ func (e *registrar) check(ctx context.Context) {
 	e.submitNextTx(ctx)
 
 	if need := e.neededToEnter(ctx, &v.Params); need != "" && need != e.loggedNeed {
-		e.log.Info("not in the validator set yet", "address", self.String(), "detail", need)
+		level := slog.LevelInfo
+		if need == e.refusal {
+			level = slog.LevelError
+		}
+		e.log.Log(ctx, level, "not in the validator set yet", "address", self.String(), "detail", need)
 		e.loggedNeed = need
 	}
 }
@@ -73,6 +83,9 @@ func (e *registrar) neededToEnter(ctx context.Context, p *chain.Params) string {
 	self := e.identity.Public.Address
 	if stake, err := e.reader.Stake(ctx, self); err == nil && stake.Own != nil {
 		return stake.Own.Note
+	}
+	if e.refusal != "" {
+		return e.refusal
 	}
 	account, err := e.reader.Account(ctx, self, false)
 	if err != nil || uint64(account.Balance) >= p.MinFee {
@@ -88,7 +101,7 @@ func (e *registrar) submitNextTx(ctx context.Context) {
 	step := "enter the validator set"
 	err := e.loop.call(ctx, func() {
 		raw = e.loop.replica.Enter(e.identity.Account, e.identity.Peer)
-		if raw == nil && e.register() {
+		if raw == nil && e.register() && e.refusal == "" {
 			step = "register"
 			raw = e.loop.replica.Register(e.identity.Account, e.identity.Registration(e.genesis))
 		}

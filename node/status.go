@@ -117,6 +117,9 @@ func (s *status) describeRunning(info *api.Node, c *chainNode) {
 		info.Protocol.Upgrade = 1
 	}
 
+	if wrong := c.account.wrong.Load(); wrong != nil {
+		info.Address = wrong.Registered // an operator would take another address for the successor of a lost validator
+	}
 	info.Validator = v.Validator
 	info.Signed = new(c.recorder.SignedBlocks())
 	if i, member := v.Set.Index(s.self.Address); member {

@@ -90,6 +90,7 @@ type conditions struct {
 	halted       *telemetry.Reason // why the node does not vote until a person acts, or nil
 	stuck        string            // the message of a loop that hangs, or ""
 	diskFull     bool
+	wrongKey     string // the message of a [WrongAccountKey], or ""
 	awaitsChain  bool
 	catchingUp   string // how far a node that is behind has come, or ""
 	missingBlock string // which block no peer has, or ""
@@ -102,6 +103,7 @@ func (c *chainNode) conditions(v *replica.View) conditions {
 		halted:       c.halt.reason(),
 		stuck:        c.loop.stuck(),
 		diskFull:     v.DiskFull,
+		wrongKey:     c.account.problem(),
 		awaitsChain:  v.AwaitsChain,
 		catchingUp:   describeCatchingUp(c.lag.progress()),
 		missingBlock: c.missingBlock.Missing(),
@@ -124,6 +126,10 @@ func (c conditions) state() (state, reason, message string) {
 		return api.StateStopped, c.halted.Code, withUnheard(c.halted.Message)
 	case c.diskFull:
 		return api.StateRunning, diskFull.Code, withUnheard(diskFull.Message)
+	case c.wrongKey != "" && c.catchingUp != "":
+		return api.StateCatchingUp, api.ReasonWrongAccountKey, c.wrongKey
+	case c.wrongKey != "":
+		return api.StateRunning, api.ReasonWrongAccountKey, c.wrongKey
 	case c.catchingUp != "" && c.missingBlock != "":
 		return api.StateCatchingUp, api.ReasonHistoryMissing, c.missingBlock
 	case c.catchingUp != "":

@@ -26,6 +26,10 @@ func TestTheMostImportantConditionDecidesTheState(t *testing.T) {
 			conditions{diskFull: true, catchingUp: "behind"},
 			"Running", "DiskFull", diskFull.Message,
 		},
+		"a wrong account key shows while catching up": {
+			conditions{wrongKey: "wrong", catchingUp: "behind"},
+			"CatchingUp", "WrongAccountKey", "wrong",
+		},
 		"a missing block explains catching up": {
 			conditions{catchingUp: "behind", missingBlock: "missing", unheard: "unheard"},
 			"CatchingUp", "HistoryMissing", "missing",

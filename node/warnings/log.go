@@ -24,6 +24,8 @@ var kinds = map[string]incidentKind{
 		"node stuck: its disk or its log output may hang", "node no longer stuck"},
 	api.WarningTwoCopies: {slog.LevelError, 0, "two copies of a validator run", "second copy of a validator no longer seen"},
 	api.WarningJailed:    {slog.LevelError, 0, "validator slashed and jailed", "validator no longer jailed"},
+	api.ReasonWrongAccountKey: {slog.LevelError, 0,
+		"wrong account key: the validator does not vote", "account key no longer wrong"},
 	api.WarningNotAdmitted: {slog.LevelWarn, warnAfter,
 		"node no longer admitted to the private chain", "node admitted to the private chain again"},
 	api.WarningCannotSign: {slog.LevelError, warnAfter, "validator cannot sign", "validator can sign again"},

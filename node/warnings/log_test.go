@@ -175,7 +175,7 @@ func TestEachWarningIsLoggedOnceWithItsEnd(t *testing.T) {
 		for range 2 {
 			n.warnings = []api.Warning{{Reason: reason}}
 			begins := fmt.Sprint(kind.level, " ", kind.begins, pod)
-			if reason == api.WarningTwoCopies || reason == api.WarningJailed { // at once
+			if reason == api.WarningTwoCopies || reason == api.WarningJailed || reason == api.ReasonWrongAccountKey { // at once
 				n.logsWithin(1, begins)
 				n.logsWithin(119)
 			} else {

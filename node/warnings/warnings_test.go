@@ -57,13 +57,14 @@ func TestPayersAreToldOfAFullDiskAtOnceAlsoWhileTheOthersContinue(t *testing.T) 
 	t.Parallel()
 	for _, behind := range []bool{false, true} {
 		m := NewMonitor(Config{
-			Network: networkWithoutPeers(t),
-			Uptime:  func() time.Duration { return time.Second },
-			Behind:  func() bool { return behind },
-			Stuck:   func() string { return "" },
-			Stopped: func() *telemetry.Reason { return nil },
-			Copies:  new(Copies),
-			View:    func() *replica.View { return &replica.View{Set: validators(t, 4), DiskFull: true} },
+			Network:  networkWithoutPeers(t),
+			Uptime:   func() time.Duration { return time.Second },
+			Behind:   func() bool { return behind },
+			Stuck:    func() string { return "" },
+			Stopped:  func() *telemetry.Reason { return nil },
+			WrongKey: func() string { return "" },
+			Copies:   new(Copies),
+			View:     func() *replica.View { return &replica.View{Set: validators(t, 4), DiskFull: true} },
 		})
 
 		status := api.Status{Warnings: m.check()}

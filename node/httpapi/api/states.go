@@ -54,6 +54,9 @@ const (
 	// ReasonLoopStuck means that the node's event loop hangs, usually on its disk or its log. It is also the reason of a
 	// [Warning].
 	ReasonLoopStuck = "LoopStuck"
+	// ReasonWrongAccountKey means that the node signs nothing, because its consensus key is registered to another account
+	// than that of its account key. [Node].Address is then the registered one. It is also the reason of a [Warning].
+	ReasonWrongAccountKey = "WrongAccountKey"
 	// ReasonHistoryMissing means that no peer has the next block that the node needs.
 	ReasonHistoryMissing = "HistoryMissing"
 	// ReasonJoiningBySnapshot means that the node downloads a snapshot of the state.

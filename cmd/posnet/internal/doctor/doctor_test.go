@@ -126,6 +126,8 @@ func TestTheGenesisFitsTheDataDirectoryAndItsKeys(t *testing.T) {
 	expect(t, checkGenesis, m, third, OK, "not a validator")
 	third.KeyFile, _, _ = second.KeyFiles()
 	expect(t, checkGenesis, m, third, Fault, "another consensus key")
+	second.KeyFile, _, _ = cfg.KeyFiles()
+	expect(t, checkGenesis, m, second, Fault, "its consensus key is registered to")
 }
 
 func TestTheReportSaysBelowEachLineWhatToDo(t *testing.T) {

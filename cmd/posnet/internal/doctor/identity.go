@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/terminal"
@@ -62,6 +63,8 @@ func checkKeys(s *subject) Finding {
 	return ok("readable by this user only")
 }
 
+const wrongAccountKeyAdvice = "give the node its first account key; docs/troubleshooting.md#wrongaccountkey has the steps"
+
 // checkGenesis checks that the genesis, the data directory and its keys belong to the same network.
 func checkGenesis(s *subject) Finding {
 	found := s.genesis()
@@ -87,11 +90,19 @@ func checkGenesis(s *subject) Finding {
 	if own.err != nil {
 		return ok("%s", text)
 	}
+	consensus := loadKey(validator[0])
+	for _, v := range g.Validators {
+		if consensus.err == nil && v.Keys.Consensus == consensus.key.Public() && v.Address != own.key.Public() {
+			wrong := &node.WrongAccountKey{Registered: v.Address, Loaded: own.key.Public(), Source: s.cfg.AccountKeySource()}
+			return fault(wrongAccountKeyAdvice, "%v", wrong)
+		}
+	}
+
 	i := slices.IndexFunc(g.Validators, func(v chain.GenesisValidator) bool { return v.Address == own.key.Public() })
 	if i < 0 {
 		return ok("%s; this node is not a validator of it", text)
 	}
-	if key, _, err := keys.LoadPrivateFile(validator[0]); err == nil && key.Public() != g.Validators[i].Keys.Consensus {
+	if consensus.err == nil && consensus.key.Public() != g.Validators[i].Keys.Consensus {
 		return fault("start with the data directory whose keys are in the genesis: this one cannot sign for the validator", "%s names this account with another consensus key", text)
 	}
 

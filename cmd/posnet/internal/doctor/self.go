@@ -81,6 +81,8 @@ func checkNode(s *subject) Finding {
 		return fault("follow its message; docs/troubleshooting.md#nodestopped has the steps", "it no longer signs: %s: %s", n.Reason, n.Message)
 	case n != nil && n.Reason == api.ReasonDataDamaged:
 		return fault("posnet doctor --repair has the node fetch it again from the others; its keys and sign-state stay", "%s", n.Message)
+	case n != nil && n.Reason == api.ReasonWrongAccountKey:
+		return fault(wrongAccountKeyAdvice, "%s", n.Message)
 	case n != nil && n.Reason == api.ReasonAwaitingChain:
 		return warn("connect it to a node that has the chain, or bring back its original data directory; keep --chain-begun",
 			"it runs: %s: %s", n.Reason, n.Message)

@@ -112,6 +112,7 @@ func (s *Settings) Load(cmd *cobra.Command, flags *pflag.FlagSet, cfg *node.Conf
 // apply checks the settings and completes the configuration with them.
 func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	cfg.NoHistory, cfg.NoExplorer = !s.history, !s.explorer
+	cfg.KeyFileFromVariable = keyIsOnlyInEnvironment(cmd.Flags(), cfg)
 	cfg.PodName = os.Getenv("POSNET_POD_NAME")
 	cfg.AwaitRepair = cfg.PodName != ""
 	level, err := telemetry.ParseLevel(s.logLevel)

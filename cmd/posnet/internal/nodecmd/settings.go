@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -16,6 +17,12 @@ import (
 func envName(flag string) string {
 	return "POSNET_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
+
+const (
+	keyFileFlag = "key-file"
+	// onlyInEnvironment is an annotation of that flag: neither the command line nor the settings file names its file.
+	onlyInEnvironment = "only-in-environment"
+)
 
 // fillFlags sets flags that are not on the command line from the environment, and those that are not there either from a YAML
 // file. Every error names its source. duplicates describe the lines of the file that a later one overrides.
@@ -36,7 +43,11 @@ func fillFlags(flags *pflag.FlagSet, file string, getenv func(string) (string, b
 		}
 		var values []sourcedValue
 		if v, ok := getenv(envName(f.Name)); ok && !isServiceLink(v) && f.Name != tokenFileFlag {
-			values = append(values, sourcedValue{strings.TrimSpace(v), "environment variable " + envName(f.Name)})
+			v = strings.TrimSpace(v)
+			values = append(values, sourcedValue{v, "environment variable " + envName(f.Name)})
+			if f.Name == keyFileFlag && !f.Changed && !isSameFile(v, settings[f].value) {
+				_ = flags.SetAnnotation(f.Name, onlyInEnvironment, []string{v}) // it fails only for an unknown flag
+			}
 		}
 		if s, ok := settings[f]; ok {
 			values = append(values, sourcedValue{s.value, s.place(file)})
@@ -44,6 +55,13 @@ func fillFlags(flags *pflag.FlagSet, file string, getenv func(string) (string, b
 		err = fillFlag(flags, f, values)
 	})
 	return duplicates, err
+}
+
+// keyIsOnlyInEnvironment reports whether the node would have another account key without POSNET_KEY_FILE.
+func keyIsOnlyInEnvironment(flags *pflag.FlagSet, cfg *node.Config) bool {
+	_, byVariable := flags.Lookup(keyFileFlag).Annotations[onlyInEnvironment]
+	own, _, _ := (&node.Config{DataDir: cfg.DataDir}).KeyFiles()
+	return byVariable && cfg.KeyFile != "" && !isSameFile(cfg.KeyFile, own)
 }
 
 // settingsFile returns the path of the settings file: the one that is given, else that of the environment.
@@ -66,7 +84,7 @@ type sourcedValue struct{ text, source string }
 
 // protectedFlags may be empty, but not in place of a value from another source: the node would lose a check, a
 // limit or a key that it was configured with.
-var protectedFlags = []string{"genesis", "invitation", "key-file", "ceremony-secret-file", "disk-size", tokenFileFlag}
+var protectedFlags = []string{"genesis", "invitation", keyFileFlag, "ceremony-secret-file", "disk-size", tokenFileFlag}
 
 // fillFlag sets a flag to the first of the values, unless it is on the command line.
 func fillFlag(flags *pflag.FlagSet, f *pflag.Flag, values []sourcedValue) error {

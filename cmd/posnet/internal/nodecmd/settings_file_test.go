@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/hostile"
+	"github.com/posnet/posnet/node"
 )
 
 // configuration is a command line, a variable as NAME=VALUE, and the text of a settings file.
@@ -87,6 +88,29 @@ func TestASettingThatIsAmbiguousOrLiftsAProtectionIsRefused(t *testing.T) {
 	} {
 		if _, err := c.load(t); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%q: %v, want %q", c, err, says)
+		}
+	}
+}
+
+func TestANodeKnowsWhetherOnlyTheVariableNamesItsKey(t *testing.T) {
+	t.Parallel()
+	for c, want := range map[configuration]bool{
+		{variable: "POSNET_KEY_FILE=a"}:                        true,
+		{variable: "POSNET_KEY_FILE=a", file: "key-file: b"}:   true,
+		{variable: "POSNET_KEY_FILE=a", file: "key-file: ./a"}: false,
+		{variable: "POSNET_KEY_FILE=a", flag: "--key-file=b"}:  false,
+		{variable: "POSNET_KEY_FILE=data/account.pem"}:         false,
+		{variable: "POSNET_KEY_FILE="}:                         false,
+		{file: "key-file: a"}:                                  false,
+	} {
+		flags, err := c.load(t)
+		if err != nil {
+			t.Errorf("%q: %v", c, err)
+			continue
+		}
+		cfg := &node.Config{DataDir: "data", KeyFile: flags.Lookup(keyFileFlag).Value.String()}
+		if got := keyIsOnlyInEnvironment(flags, cfg); got != want {
+			t.Errorf("%q: got %t, want %t", c, got, want)
 		}
 	}
 }
