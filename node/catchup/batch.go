@@ -96,7 +96,7 @@ func (e *Engine) request() {
 
 // ask asks one more peer for b, if there is one that may be asked.
 func (e *Engine) ask(b *batch) bool {
-	b.hedgeAt = e.now + hedgeAfter
+	b.hedgeAt = e.now + e.pace.hedgeAfter()
 	if len(e.tracker.Requests) >= MaxRequests {
 		return false
 	}
@@ -110,7 +110,7 @@ func (e *Engine) ask(b *batch) bool {
 	if !ok {
 		return false
 	}
-	count := int(min(p.Height-b.from+1, uint64(b.count)))
+	count := int(min(p.Height-b.from+1, uint64(b.count), uint64(e.pace.blocks)))
 	if len(others) == 0 {
 		e.split(b, count)
 		e.drop(Window)
@@ -147,9 +147,10 @@ func (e *Engine) abandon(b *batch) []*Request {
 }
 
 var (
-	errNothing = errors.New("it brought nothing")
-	errTimeout = fmt.Errorf("no answer within %v", requestTimeout)
-	errSlower  = errors.New("another peer was faster by far")
+	errNothing   = errors.New("it brought nothing")
+	errTimeout   = fmt.Errorf("no answer within %v", requestTimeout)
+	errAllFailed = errors.New("all other peers have failed too")
+	errSlower    = errors.New("another peer was faster by far")
 )
 
 // answered takes a request off the list, and its answer if that is still wanted.
@@ -158,14 +159,20 @@ func (e *Engine) answered(came time.Duration, id RequestID, blocks []Block, err 
 	switch size := bytesOf(blocks); {
 	case !ok || q.Cancelled:
 	case came >= q.Deadline:
-		e.coolDown(q.Peer, errTimeout)
+		e.timedOut(q)
 	case len(blocks) > q.Count:
 		e.blame(q.Peer, fmt.Errorf("it brought %d blocks, not the %d asked for", len(blocks), q.Count))
 	case size > MaxAnswerBytes:
 		e.blame(q.Peer, fmt.Errorf("it brought %d bytes, above the cap of %d", size, MaxAnswerBytes))
 	default:
+		e.pace.answered(len(blocks), came-q.Asked)
 		e.accept(q, blocks, err)
 	}
+}
+
+func (e *Engine) timedOut(q *Request) {
+	e.pace.timedOut(q.Count)
+	e.coolDown(q.Peer, errTimeout)
 }
 
 // accept puts an answer in its place.

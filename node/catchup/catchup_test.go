@@ -134,9 +134,9 @@ func TestANodeFetchesWhileItApplies(t *testing.T) {
 func TestAnAnswerIsNotLateBecauseABlockTakesLong(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		n := &node{tip: 4 * BatchBlocks, slow: 2 * requestTimeout, broken: 2*BatchBlocks + 2}
-		if err := n.run(t.Context(), t); err == nil || n.height != 2*BatchBlocks+1 {
-			t.Fatalf("want an end at height %d, got %d, %v", 2*BatchBlocks+1, n.height, err)
+		n := &node{tip: 4 * firstBlocks, slow: 2 * requestTimeout, broken: 2*firstBlocks + 2}
+		if err := n.run(t.Context(), t); err == nil || n.height != 2*firstBlocks+1 {
+			t.Fatalf("want an end at height %d, got %d, %v", 2*firstBlocks+1, n.height, err)
 		}
 		if n.most < 3 || n.fetched != 4 {
 			t.Fatalf("want three answers to wait while the first block is applied, and no further request; %d waited, %d were asked", n.most, n.fetched)
@@ -144,7 +144,7 @@ func TestAnAnswerIsNotLateBecauseABlockTakesLong(t *testing.T) {
 	})
 	// But one that was late is late, however long the block took.
 	synctest.Test(t, func(t *testing.T) {
-		n := &node{tip: 4 * BatchBlocks, slow: 2 * requestTimeout, broken: 3, lazy: requestTimeout}
+		n := &node{tip: 4 * firstBlocks, slow: 2 * requestTimeout, broken: 3, lazy: requestTimeout}
 		if err := n.run(t.Context(), t); err == nil || n.height != 2 {
 			t.Fatalf("want an end at height 2, got %d, %v", n.height, err)
 		}
@@ -163,9 +163,9 @@ func TestAHintWakesANode(t *testing.T) {
 		go func() { ended <- n.run(ctx, t) }()
 		time.Sleep(checkInterval / 2)
 		synctest.Wait()
-		n.tip = 10
+		n.tip = firstBlocks
 		for range 10 {
-			n.Hint(10) // never blocks
+			n.Hint(firstBlocks) // never blocks
 		}
 		synctest.Wait()
 		n.mu.Lock()
@@ -216,6 +216,33 @@ func TestANodeThatKeepsPaceLogsOnlyItsFirstCatchUp(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestANodeWhosePeersFailDoesNotLogThatItHasCaughtUp(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		n := &node{tip: 1000}
+		cfg := n.config()
+		cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
+		cfg.Fetch = func(ctx context.Context, peer string, from uint64, count int) ([]Block, error) {
+			if from > firstBlocks {
+				return nil, errors.New("the link is down")
+			}
+			return n.fetch(ctx, peer, from, count)
+		}
+		c, err := New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		_ = c.Run(ctx) // it ends with the context
+		if n.height != firstBlocks || strings.Contains(log.String(), "caught up") {
+			t.Errorf("at height %d it logs:\n%s", n.height, &log)
+		}
+	})
 }
 
 func TestNewWantsEveryPort(t *testing.T) {

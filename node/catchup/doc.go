@@ -8,8 +8,8 @@
 //
 // What a peer claims to have is a hint where to ask, and nothing else. A block counts when its certificate verifies under the validator set
 // that this node has itself reached, so blocks are applied strictly one after the other: each may change the set of those that follow. A peer
-// that brings something wrong is blamed; one that fails, stalls or brings nothing cools down. Peers that delivered before are asked first,
-// whatever others claim.
+// that brings something wrong is blamed; one that fails, stalls or brings nothing cools down, but only briefly if all do. Peers that
+// delivered before are asked first, whatever others claim.
 //
 // # How it is fast
 //
@@ -22,6 +22,8 @@
 // When the batch that is needed next is late, another peer is asked for it too, and the first answer counts (a hedged request). If that one
 // brings only a part, the others still count for what remains, so no peer slows a node down by bringing one block at a time just before
 // another peer would.
+//
+// On a thin link, the batches become smaller until they arrive in time, and hedged requests wait longer: see pace.go.
 //
 // A peer that joined by snapshot has no blocks below some height, and reports that: it is not asked for them. A peer that is a single block
 // ahead is asked only if consensus does not bring that block in a moment.

@@ -53,7 +53,8 @@ type Ports struct {
 	Hostile func(error) bool
 	// Blame is called with the peer that brought something no honest peer brings.
 	Blame func(peer string, err error)
-	// Skipped, if set, is called with a peer that is not asked for a while, whether it is at fault or only slow.
+	// Skipped, if set, is called with a peer that is not asked for a while, whether it is at fault or only slow. It is
+	// called again if that time is shortened.
 	Skipped func(peer string, rest time.Duration, err error)
 }
 
@@ -89,6 +90,7 @@ type Engine struct {
 	next    time.Duration
 	err     error // local: the end
 
+	pace       pace
 	nextCheck  time.Duration // when to look for peers that are ahead
 	single     uint64        // the next block, if peers have that and no more; 0 otherwise
 	graceUntil time.Duration // until when consensus may bring it
@@ -111,7 +113,7 @@ func NewEngine(p Ports) (*Engine, error) {
 		p.Skipped = func(string, time.Duration, error) {}
 	}
 	newScore := func() *fetch.Score { return new(fetch.Score) }
-	return &Engine{ports: p, tracker: fetch.NewTracker[*fetch.Score, *Request](newScore, p.Cancel)}, nil
+	return &Engine{ports: p, tracker: fetch.NewTracker[*fetch.Score, *Request](newScore, p.Cancel), pace: pace{blocks: firstBlocks}}, nil
 }
 
 // Next is when the engine wants a Tick if nothing else comes before; it may be now. An earlier Tick does no harm.
@@ -151,8 +153,9 @@ func (e *Engine) step() error {
 	}
 	e.peers = nil
 	for _, q := range e.tracker.Cancel(func(q *Request) bool { return e.now >= q.Deadline }) {
-		e.coolDown(q.Peer, errTimeout)
+		e.timedOut(q)
 	}
+	e.shortenCommonRest()
 	if !e.active {
 		if !e.behind() {
 			e.next = e.nextCheck
@@ -178,6 +181,29 @@ func (e *Engine) step() error {
 		e.next = e.nextCheck
 	}
 	return nil
+}
+
+// shortenCommonRest limits the cool-downs to the first one's length if every peer that has the next block cools down. The
+// cause is then more likely this node's own link, and no better peer can be asked meanwhile.
+func (e *Engine) shortenCommonRest() {
+	next := e.ports.Height() + 1
+	var resting []*fetch.Score
+	for _, p := range e.listPeers() {
+		if p.Base > next || p.Height < next {
+			continue
+		}
+		s := e.tracker.Peek(p.ID)
+		if !s.Cooling(e.now) {
+			return
+		}
+		resting = append(resting, s)
+	}
+	for _, s := range resting {
+		if end := e.now + firstCoolDown; s.Until > end {
+			s.Until = end
+			e.ports.Skipped(s.Peer, firstCoolDown, errAllFailed)
+		}
+	}
 }
 
 // behind reports whether a peer is far enough ahead to fetch from.

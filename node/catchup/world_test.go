@@ -93,6 +93,7 @@ func newWorld(f failer, peers map[string]*fake) *world {
 	if err != nil {
 		f.Fatalf("make an engine: %v", err)
 	}
+	w.e.pace.blocks = BatchBlocks // as after a first quick answer; pace_test.go has the time before
 	return w
 }
 
