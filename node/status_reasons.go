@@ -95,6 +95,7 @@ type conditions struct {
 	catchingUp   string // how far a node that is behind has come, or ""
 	missingBlock string // which block no peer has, or ""
 	recovering   string // what a pending recovery waits for, or ""
+	cannotSign   string // why the node's validator signs nothing in the open height, or ""
 	unheard      string // which validators the node waits for, or ""
 }
 
@@ -108,6 +109,7 @@ func (c *chainNode) conditions(v *replica.View) conditions {
 		catchingUp:   describeCatchingUp(c.lag.progress()),
 		missingBlock: c.missingBlock.Missing(),
 		recovering:   c.recovering(v),
+		cannotSign:   warnings.CannotSign(v, c.loop.publisher.self),
 		unheard:      c.unheard(v),
 	}
 }
@@ -142,6 +144,8 @@ func (c conditions) state() (state, reason, message string) {
 		return api.StateRunning, awaitingChain.Code, withUnheard(awaitingChain.Message)
 	case c.unheard != "":
 		return api.StateRunning, api.ReasonListening, c.unheard
+	case c.cannotSign != "":
+		return api.StateRunning, api.ReasonCannotSign, c.cannotSign
 	case c.stuck != "": // last, because operators act on the reasons above; the warnings have it in any case
 		return api.StateRunning, api.ReasonLoopStuck, c.stuck
 	}

@@ -42,7 +42,8 @@ func TestTheMostImportantConditionDecidesTheState(t *testing.T) {
 			conditions{missingBlock: "missing", unheard: "unheard"},
 			"Running", "HistoryMissing", "missing; unheard",
 		},
-		"validators are unheard": {conditions{unheard: "unheard"}, "Running", "Listening", "unheard"},
+		"its validator cannot sign": {conditions{cannotSign: "abstains"}, "Running", "CannotSign", "abstains"},
+		"validators are unheard":    {conditions{unheard: "unheard"}, "Running", "Listening", "unheard"},
 	} {
 		state, reason, message := c.conditions.state()
 		if state != c.state || reason != c.reason || message != c.message {

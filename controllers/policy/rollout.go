@@ -20,8 +20,8 @@ type RolloutPod struct {
 	Voting, Absent bool
 	// SignsAgain: it has forged or signed several final blocks since its start, or no block was due.
 	SignsAgain bool
-	// StoppedVoting: it does not vote, and will not by itself: it is stopped, its disk is full, or its account key is
-	// wrong. Others do not wait for it.
+	// StoppedVoting: it does not vote, and will not by itself: it is stopped, cannot sign, or has a full disk.
+	// Others do not wait for it.
 	StoppedVoting bool
 	// Failed is why it cannot run, once that is certain; empty while it may still come up.
 	Failed string

@@ -32,6 +32,9 @@ type View struct {
 	JustOnline uint64 // the part of Online and Trailing that was seen in the last half of PresenceWindow
 	Trails     bool   // this node does, whether or not it is a member
 
+	Obstacle     SigningObstacle // of this node's validator
+	SignedHeight uint64          // the last at which that has signed
+
 	HoldsVotes bool // votes of the next height wait, because others will probably decide it sooner
 
 	AwaitsChain bool // the chain has begun, and this node signs nothing until it has block 1
@@ -84,6 +87,7 @@ func (r *Replica) View() View {
 		Voting: r.core.Voting(), Set: r.voters(), Seed: r.tip.seed, Params: r.tip.params, Protocol: r.tip.version,
 		Due: r.hasWork(), DiskFull: r.diskFull, Trails: r.ownPace.trails,
 	}
+	v.Obstacle, v.SignedHeight = r.signingObstacle(), r.cfg.Signer.State().Height
 	v.HoldsVotes = len(r.held.effects) > 0
 	v.AwaitsChain = r.awaitsChain()
 	v.Voting = v.Voting && !v.AwaitsChain

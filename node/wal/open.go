@@ -33,7 +33,8 @@ func Open(fsys vfs.FS, dir string, maxSize int64) (*Log, []Record, error) {
 	}
 	if errors.Is(err, ErrCorrupt) {
 		return nil, nil, fmt.Errorf("%w: %w; it may hold the lock that keeps this validator from voting against itself: move the file away, "+
-			"and the validator follows the others and votes again once the height it was at is decided", ErrConsensusLog, err)
+			"and the validator follows the others and votes again once they have decided the height it was at. "+
+			"If they have no quorum without it, the chain needs a recovery", ErrConsensusLog, err)
 	}
 	return log, recs, err
 }

@@ -37,8 +37,8 @@ func oldTrust(trusted, now, unbonding uint64) string {
 		(now-trusted)/hour, unbonding/hour)
 }
 
-// cannotSign returns why a validator that has caught up may not or cannot sign, or "" if it can.
-func cannotSign(v *replica.View, self chain.Address, signedHeight uint64) string {
+// CannotSign returns why this node's validator may not or cannot sign in the open height, or "" if it can.
+func CannotSign(v *replica.View, self chain.Address) string {
 	if _, member := v.Set.Index(self); !member {
 		return ""
 	}
@@ -46,12 +46,18 @@ func cannotSign(v *replica.View, self chain.Address, signedHeight uint64) string
 		return fmt.Sprintf("validator %s was registered with other keys than this node has, so the node does not vote; "+
 			"replace a lost validator by one with a new account: posnet init in a new directory", self)
 	}
-	if signedHeight > v.Height+1 {
+	switch v.Obstacle {
+	case replica.LostLog:
+		return fmt.Sprintf("this validator has voted for block %d, and its consensus log lacks those votes: "+
+			"it abstains until the others have decided that block. If they have no quorum without it, "+
+			"the chain needs a recovery, see docs/troubleshooting.md#cannotsign", v.Height+1)
+	case replica.SignedAhead:
 		return fmt.Sprintf("this validator's sign-state is at block %d, the chain at %d: "+
 			"it signs nothing until the chain passes that. "+
-			"For another chain, make new keys with posnet init in a new directory", signedHeight, v.Height)
+			"For another chain, make new keys with posnet init in a new directory", v.SignedHeight, v.Height)
+	default:
+		return ""
 	}
-	return ""
 }
 
 // haltedChain describes since when a chain has been halted, and the likely cause.

@@ -81,15 +81,17 @@ func TestAValidatorThatCannotSignSaysWhy(t *testing.T) {
 	for _, c := range []struct {
 		self      chain.Address
 		validator bool
-		signed    uint64
+		obstacle  replica.SigningObstacle
 		want      string
 	}{
-		{self, true, 13, ""}, // it voted for the next block before it was started
-		{self, true, 14, "sign-state is at block 14, the chain at 12"},
-		{self, false, 0, "registered with other keys"},
-		{nobody, false, 14, ""},
+		{self, true, replica.NoObstacle, ""},
+		{self, true, replica.SignedAhead, "sign-state is at block 14, the chain at 12"},
+		{self, true, replica.LostLog, "voted for block 13, and its consensus log lacks those votes"},
+		{self, true, replica.LostLog, "needs a recovery"},
+		{self, false, replica.NoObstacle, "registered with other keys"},
+		{nobody, false, replica.NoObstacle, ""},
 	} {
-		got := cannotSign(&replica.View{Height: 12, Set: set, Validator: c.validator}, c.self, c.signed)
+		got := CannotSign(&replica.View{Height: 12, Set: set, Validator: c.validator, Obstacle: c.obstacle, SignedHeight: 14}, c.self)
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%+v: %q", c, got)
 		}

@@ -725,7 +725,7 @@ type Node struct {
 	// Protocol Versions of the protocol. Absent from older nodes, which know version 1 only.
 	Protocol *Protocol `json:"protocol,omitempty"`
 
-	// Reason A CamelCase word when the state needs an explanation, such as `DoubleIdentity`, `WrongAccountKey` (then `address` is the account to which its consensus key is registered), `Recovering` while a recovery is pending, or `Listening` as long as it has not heard, since its start, validators with more than two thirds of the stake; else empty.
+	// Reason A CamelCase word when the state needs an explanation, such as `DoubleIdentity`, `CannotSign` (it follows the chain, but signs nothing at the next height), `WrongAccountKey` (then `address` is the account to which its consensus key is registered), `Recovering` while a recovery is pending, or `Listening` as long as it has not heard, since its start, validators with more than two thirds of the stake; else empty.
 	Reason string `json:"reason"`
 
 	// Recovery The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
@@ -1350,7 +1350,7 @@ type Warning struct {
 	// Message The same for a person.
 	Message string `json:"message"`
 
-	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `DiskFull`, `Listening`, `ClocksDiffer`, `NoPeers`, `LoopStuck` (the node hangs, usually on its disk or its log), `WrongAccountKey`, `Stopped` (the node signs no more), `Jailed`, `TwoCopies` (a validator runs twice), `NotAdmitted` (to a private chain), `Restored` (the node was restored from an archive, and the chain's validators are missing), `Recovering`, `SkippingBlocks` (a recovery makes its empty blocks), `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
+	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `DiskFull`, `Listening`, `ClocksDiffer`, `NoPeers`, `LoopStuck` (the node hangs, usually on its disk or its log), `CannotSign`, `WrongAccountKey`, `Stopped` (the node signs no more), `Jailed`, `TwoCopies` (a validator runs twice), `NotAdmitted` (to a private chain), `Restored` (the node was restored from an archive, and the chain's validators are missing), `Recovering`, `SkippingBlocks` (a recovery makes its empty blocks), `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
 	Reason string `json:"reason"`
 }
 

@@ -51,6 +51,9 @@ const (
 	ReasonRecovering = "Recovering"
 	// ReasonDiskFull means that the node signs and commits nothing until its disk has room.
 	ReasonDiskFull = "DiskFull"
+	// ReasonCannotSign means that the node follows the chain, but its validator signs nothing at the next height. Its peers
+	// count it as offline. It is also the reason of a [Warning].
+	ReasonCannotSign = WarningCannotSign
 	// ReasonLoopStuck means that the node's event loop hangs, usually on its disk or its log. It is also the reason of a
 	// [Warning].
 	ReasonLoopStuck = "LoopStuck"

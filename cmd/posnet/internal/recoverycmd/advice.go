@@ -110,7 +110,9 @@ func (p *PlanFlags) describeMissing(
 
 	lines = append(lines,
 		"If a validator can come back with its own data directory or volume, start it instead.",
-		"If it runs but these nodes do not hear it, repair the connection, or add its owner's --report.")
+		"If it runs but these nodes do not hear it, get its report before you drop it: "+
+			"ask its node too, or add its owner's --report.",
+		"It may be cut off, or unable to sign, and it may have blocks that the others lack.")
 
 	flags := "--drop " + strings.Join(addresses, ",")
 	needsHeirs := !anySurvives && len(request.Replace) == 0

@@ -52,6 +52,7 @@ func TestAPlanThatCannotBeMadeSaysWhatToDoAndWritesNothing(t *testing.T) {
 		{"the chain runs", []string{"--node", nodeOf(t, 1, 2, 3)}, []string{"has not lost its quorum", "--bar"}},
 		{"nobody is dropped", []string{"--node", half}, []string{
 			"2 validators cannot", address(3) + " (25 POS, 25.0 % of the stake): none of these nodes hears it", address(4), "--reason",
+			"get its report before you drop it",
 		}},
 		{"one more is missing", []string{"--node", half, "--drop", address(3)}, []string{"--drop " + address(4)}},
 		{"a volume was emptied", []string{"--node", half + "," + serve(t, http.StatusOK, emptied), "--drop", two},
