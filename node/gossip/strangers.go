@@ -1,15 +1,12 @@
 package gossip
 
 import (
-	"context"
 	"errors"
 	"io"
 	"log/slog"
 	"slices"
 
-	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
-	"github.com/libp2p/go-libp2p/core/protocol"
 
 	"github.com/posnet/posnet/node/gossip/internal/address"
 )
@@ -68,32 +65,4 @@ func (w admittedWriter) Write(b []byte) (int, error) {
 		return 0, errStranger
 	}
 	return w.Writer.Write(b)
-}
-
-// meshHost is the host as gossipsub sees it: what it writes to a stranger is discarded. Gossipsub keeps the subscription
-// of a peer that has lost its admission, and flood publishing ignores its own filter of peers.
-type meshHost struct {
-	host.Host
-	roster *roster
-}
-
-func (h meshHost) NewStream(ctx context.Context, id PeerID, protos ...protocol.ID) (network.Stream, error) {
-	s, err := h.Host.NewStream(ctx, id, protos...)
-	if err != nil {
-		return nil, err
-	}
-	return meshStream{s, h.roster}, nil
-}
-
-type meshStream struct {
-	network.Stream
-	roster *roster
-}
-
-// Write gets one whole message from gossipsub, so the stream stays readable without it.
-func (s meshStream) Write(b []byte) (int, error) {
-	if !s.roster.admitsPeer(s.Conn().RemotePeer()) {
-		return len(b), nil
-	}
-	return s.Stream.Write(b)
 }

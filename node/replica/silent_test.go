@@ -48,6 +48,14 @@ func (s *turns) miss(count int) {
 	}
 }
 
+func (s *turns) missWhileHeard(count int) {
+	for range count {
+		s.begin(theForger)
+		s.frameOf(theForger)
+		s.noteMissedTurn()
+	}
+}
+
 func (s *turns) frameOf(key chain.PublicKey) {
 	s.now++
 	s.standings.noteFrame(key, s.now)
@@ -140,6 +148,16 @@ func TestSilentForgersDependOnHowTheyAreReached(t *testing.T) {
 		"it trails, and sends late votes": {func(s *turns) {
 			s.claims(oldBlock - 1)
 			s.frameOf(theForger)
+		}, 0},
+		"it seems to trail, but its block is relayed": {func(s *turns) {
+			s.claims(oldBlock - 1)
+			s.relayBlock()
+			s.missWhileHeard(relayedMisses - 1)
+		}, fullWait},
+		"it then really trails": {func(s *turns) {
+			s.claims(oldBlock - 1)
+			s.relayBlock()
+			s.missWhileHeard(relayedMisses)
 		}, 0},
 		"it trails, and catches up": {func(s *turns) {
 			s.claims(oldBlock - 1)

@@ -77,6 +77,48 @@ func TestAPeerTrailsInAHaltUntilItHasTheLastBlock(t *testing.T) {
 	}
 }
 
+func TestASignatureInACertificateOutweighsALateVoteState(t *testing.T) {
+	t.Parallel()
+	s, height, now := afterAMinute()
+	set, late := setOf(t, theForger, anotherNode), height-120
+	s.noteState(theForger, late, set, now)
+	s.noteState(anotherNode, late, set, now)
+	s.noteCertificate(&chain.Certificate{Height: height, Signers: []byte{1}}, set)
+
+	for key, want := range map[chain.PublicKey]standing{theForger: level, anotherNode: trailing} {
+		s.noteState(key, late, set, now)
+		if got := s.of(key, now); got != want || s.dropsFrames(key, now) != (want == trailing) {
+			t.Errorf("the standing of %v is %d, want %d; it drops frames: %t", key[0], got, want, s.dropsFrames(key, now))
+		}
+	}
+}
+
+func TestOnlyAPeerThatHasTrailedGetsNoFramesWhileItIsNear(t *testing.T) {
+	t.Parallel()
+	s, height, now := afterAMinute()
+	for _, step := range []struct {
+		name         string
+		after, lacks uint64 // both in milliseconds
+		drops        bool
+	}{
+		{"it has never trailed", 0, 3000, false},
+		{"it trails", 1000, 6000, true},
+		{"it comes nearer", 1000, 2000, true},
+		{"it is a round trip behind", 1000, 600, false},
+		{"it falls back", returnTime - 2000, 2000, true},
+		{"it falls back long after its return", returnTime, 2000, false},
+	} {
+		for range step.after / 50 {
+			height, now = height+1, now+50
+			s.noteTip(height, now)
+		}
+		s.noteState(theForger, height-step.lacks/50, setOf(t, theForger), now)
+		if got := s.dropsFrames(theForger, now); got != step.drops {
+			t.Errorf("%s: it drops frames: %t", step.name, got)
+		}
+	}
+}
+
 func TestANodeThatRestartsKnowsAtOnceWhoTrails(t *testing.T) {
 	t.Parallel()
 	s := newStandings(100)

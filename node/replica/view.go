@@ -32,6 +32,8 @@ type View struct {
 	JustOnline uint64 // the part of Online and Trailing that was seen in the last half of PresenceWindow
 	Trails     bool   // this node does, whether or not it is a member
 
+	FarBehind []chain.PublicKey // the peers, members or not, for which [Replica.IsFarBehind] holds; in any order
+
 	Obstacle     SigningObstacle // of this node's validator
 	SignedHeight uint64          // the last at which that has signed
 
@@ -105,6 +107,12 @@ func (r *Replica) View() View {
 func (r *Replica) viewStandings(v *View) {
 	v.OnlineBy, v.TrailingBy = map[chain.Address]bool{}, map[chain.Address]bool{}
 	now := r.cfg.Ports.Uptime()
+	for key := range r.standings.peers {
+		if r.IsFarBehind(key) {
+			v.FarBehind = append(v.FarBehind, key)
+		}
+	}
+
 	for i := range v.Set.Len() {
 		m := v.Set.At(i)
 		standing, isJustSeen := r.standings.of(m.Keys.Peer, now), r.standings.sentStateWithin(m.Keys.Peer, PresenceWindow/2, now)

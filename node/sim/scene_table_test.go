@@ -117,6 +117,10 @@ func TestOutageScenesKeepThePromises(t *testing.T) {
 			t.Errorf("%s: p99 is %d ms against %d, and %d rounds have failed", s.name, got.p99, healthy.p99, got.failed)
 		}
 
+		if s.hasSpare && got.pause > 2*second {
+			t.Errorf("%s: payments paused for %d ms", s.name, got.pause)
+		}
+
 		allOnline := fmt.Sprintf("%d-%d", s.validators, s.validators)
 		if s.keepsPace && (got.tolerant != 100 || got.online != allOnline) {
 			t.Errorf("%s: %s validators were online, and the chain was fault tolerant at %d %%", s.name, got.online, got.tolerant)

@@ -33,6 +33,7 @@ type scene struct {
 	inShort    bool // this form runs with -short: it is near, and has no more validators than it needs
 
 	keepsPace    bool // all validators do, so every node must call them online
+	hasSpare     bool // a validator has returned before another dies, so payments hardly pause
 	isNotAwaited bool // its troubled validators cannot forge, and no first or periodic wait is measured
 }
 
@@ -48,9 +49,13 @@ var scenes = []scene{
 	{name: "one catches up slowly", outage: outage{plan: catchUpSlowly}},
 	{name: "one shuts down", outage: outage{plan: shutDown(0), from: failsAt}, isNotAwaited: true},
 	{name: "all restart in turn", outage: outage{plan: restartInTurn(0), from: failsAt}},
+	{name: "one is heard late by two", outage: outage{plan: heardLate(2)}, keepsPace: true},
+	{name: "one restarts on a thin link", outage: onThinLink(thinLink, 1*minute), keepsPace: true},
+	{name: "one is on a hopeless link", outage: onThinLink(hopelessLink, 2*minute), isNotAwaited: true},
 
 	{name: "one is dead, one is slow", outage: outage{plan: together(slowDisk, die(1))}},
 	{name: "one catches up slowly, one dies", outage: outage{plan: together(catchUpSlowly, later(settled, die(1)))}},
+	{name: "one on a thin link, one dies later", outage: withSecondDeath(onThinLink(thinLink, 2*minute)), hasSpare: true},
 	{name: "two are dead", outage: outage{plan: die(0, 1)}, needsSeven: true, isNotAwaited: true},
 	{name: "two shut down", outage: outage{plan: shutDown(0, 1), from: failsAt}, needsSeven: true, isNotAwaited: true},
 	{name: "two trail", outage: outage{plan: trail(0, 1)}, needsSeven: true, isNotAwaited: true},
@@ -149,6 +154,17 @@ var catchUpSlowly = strike([]int{0}, func(n *sim.Node) {
 		}
 	})
 })
+
+// heardLate makes what the first validator sends take six seconds to so many of its peers.
+func heardLate(peers int) func(*sim.Simulation) {
+	return strike([]int{0}, func(n *sim.Node) {
+		n.OnSend(func(m *sim.Message) {
+			if m.From == n && m.To.Index >= len(n.Nodes)-peers {
+				m.Delay = 6 * second
+			}
+		})
+	})
+}
 
 func slowDisks(ms uint64, validators ...int) func(*sim.Simulation) {
 	return func(s *sim.Simulation) {
