@@ -34,3 +34,23 @@ func TestABodyThatDeclaresTooGreatALengthIsRefusedBeforeItArrives(t *testing.T) 
 		}
 	}
 }
+
+func TestAClientThatSendsItsWholeBodyFirstStillReadsTheRefusal(t *testing.T) {
+	t.Parallel()
+	const length = 4<<20 + 1 // more than the buffers of a connection hold
+	v := visit(t, here, newWorld(t, httpapi.Options{}).listen(t))
+
+	_, err := fmt.Fprintf(v, "POST /api/v1/transaction/batch HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s",
+		length, make([]byte, length))
+	if err != nil {
+		t.Fatal(err)
+	}
+	res, err := http.ReadResponse(v.answers, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = res.Body.Close()
+	if res.StatusCode != http.StatusRequestEntityTooLarge {
+		t.Errorf("status %d, want 413", res.StatusCode)
+	}
+}

@@ -128,7 +128,11 @@ func (s *Server) writeError(err error, c echo.Context) {
 	}
 	switch status := api.StatusOf(e.body.Code); {
 	case s.opts.Site == nil || !wantsPage(c.Request()):
-		err = c.JSON(status, api.Error{Error: e.body})
+		if status == http.StatusRequestEntityTooLarge {
+			err = refuseBody(c, api.Error{Error: e.body})
+		} else {
+			err = c.JSON(status, api.Error{Error: e.body})
+		}
 	case status == http.StatusUnauthorized, status == http.StatusUpgradeRequired: // each asset of a page would be refused too
 		err = c.String(status, e.body.Message)
 	default:

@@ -32,6 +32,31 @@ func LimitBody(c echo.Context, most int64) error {
 	return nil
 }
 
+// refuseBody answers 413 at once, and then discards a part of the body. Many clients read the answer only after they have sent
+// everything. If the connection closed before, they would see a network error, and try again.
+func refuseBody(c echo.Context, answer api.Error) error {
+	const discardedBytes, discardTime = 16 << 20, 10 * time.Second
+
+	raw, err := json.Marshal(answer)
+	if err != nil {
+		return err
+	}
+	control := http.NewResponseController(c.Response())
+	canDiscard := control.EnableFullDuplex() == nil && control.SetReadDeadline(time.Now().Add(discardTime)) == nil
+
+	// With its length, the answer is complete before the handler returns.
+	c.Response().Header().Set(echo.HeaderContentLength, strconv.Itoa(len(raw)))
+	c.Response().Header().Set(echo.HeaderConnection, "close")
+	if err := c.JSONBlob(http.StatusRequestEntityTooLarge, raw); err != nil || !canDiscard {
+		return err
+	}
+	if err := control.Flush(); err != nil {
+		return err
+	}
+	_, _ = io.CopyN(io.Discard, c.Request().Body, discardedBytes) // however that ends, the connection is closed
+	return nil
+}
+
 func bodyTooLarge(most int64) error {
 	return fail(api.CodeBodyTooLarge, fmt.Sprintf("the request body is larger than %d bytes", most))
 }
