@@ -20,18 +20,24 @@ type WrongAccountKey struct {
 	Source     string        // where that key came from; see [Config.AccountKeySource]
 }
 
+const fromVariable = "the variable POSNET_KEY_FILE"
+
 // Error names no path, because the node's status shows it to callers without a token.
 func (w *WrongAccountKey) Error() string {
+	remedy := "start it with the key with which it registered"
+	if w.Source == fromVariable {
+		remedy = "unset that variable, or " + remedy
+	}
 	return fmt.Sprintf("this node cannot vote: its consensus key is registered to %s, but its account key, from %s, is that of %s; "+
-		"start it with the key with which it registered: a node keeps its first account.pem, also after a change of the account's keys",
-		w.Registered, w.Source, w.Loaded)
+		"%s: a node keeps its first account.pem, also after a change of the account's keys",
+		w.Registered, w.Source, w.Loaded, remedy)
 }
 
 // AccountKeySource names the setting or the file from which the node takes its account key.
 func (c *Config) AccountKeySource() string {
 	switch {
 	case c.KeyFileFromVariable:
-		return "the variable POSNET_KEY_FILE"
+		return fromVariable
 	case c.KeyFile != "":
 		return "the setting --key-file"
 	}

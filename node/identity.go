@@ -152,8 +152,12 @@ func loadOrGenerate(c *Config, name string, log *slog.Logger) (keys.PrivateKey, 
 	case !errors.Is(err, os.ErrNotExist):
 		return keys.PrivateKey{}, fmt.Errorf("look for key %s: %w", path, err)
 	case c.HasJoined():
+		hint := ""
+		if name == datadir.AccountFile {
+			hint = ". If the node has run with --key-file or POSNET_KEY_FILE, name that key with --key-file"
+		}
 		return keys.PrivateKey{}, fmt.Errorf("%s belongs to a running network and its key %s is gone: "+
-			"restore it, or start with an empty data directory as a new validator", c.DataDir, path)
+			"restore it, or start with an empty data directory as a new validator%s", c.DataDir, path, hint)
 	}
 	k := newKey()
 	return k, keys.SavePrivateFile(path, k)

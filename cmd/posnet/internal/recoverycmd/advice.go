@@ -108,11 +108,20 @@ func (p *PlanFlags) describeMissing(
 		lines = append(lines, fmt.Sprintf("  %s%s: %s", a, weight, terminal.Line(missing.Causes[i])))
 	}
 
-	lines = append(lines,
-		"If a validator can come back with its own data directory or volume, start it instead.",
-		"If it runs but these nodes do not hear it, get its report before you drop it: "+
-			"ask its node too, or add its owner's --report.",
-		"It may be cut off, or unable to sign, and it may have blocks that the others lack.")
+	lines = append(lines, "If a validator can come back with its own data directory or volume, start it instead.")
+	hasReported := func(a chain.Address) bool {
+		return slices.ContainsFunc(reports, func(r *recovery.Report) bool { return r.Address == a })
+	}
+	if slices.ContainsFunc(missing.Validators, func(a chain.Address) bool { return !hasReported(a) }) {
+		lines = append(lines,
+			"If it runs but these nodes do not hear it, get its report before you drop it: "+
+				"ask its node too, or add its owner's --report.",
+			"It may be cut off, or unable to sign, and it may have blocks that the others lack.")
+	}
+	if slices.ContainsFunc(missing.Validators, hasReported) {
+		lines = append(lines, "One that has permanently lost only its votes must be dropped too. "+
+			"It can be admitted again afterwards: see docs/recovery.md#after-a-recovery")
+	}
 
 	flags := "--drop " + strings.Join(addresses, ",")
 	needsHeirs := !anySurvives && len(request.Replace) == 0

@@ -56,7 +56,7 @@ func TestAPlanThatCannotBeMadeSaysWhatToDoAndWritesNothing(t *testing.T) {
 		}},
 		{"one more is missing", []string{"--node", half, "--drop", address(3)}, []string{"--drop " + address(4)}},
 		{"a volume was emptied", []string{"--node", half + "," + serve(t, http.StatusOK, emptied), "--drop", two},
-			[]string{"its sign-state is empty", "--drop " + address(2)}},
+			[]string{"its sign-state is empty", "can be admitted again", "--drop " + address(2)}},
 		{"a dropped validator is online", []string{"--node", half, "--drop", three}, []string{"is online"}},
 		{"there is no reason", []string{"--node", half, "--drop", two}, []string{"--reason"}},
 		{"the reason has two lines", []string{"--node", half, "--reason", "a\nb"}, []string{"--reason: write one line"}},
