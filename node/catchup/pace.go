@@ -1,6 +1,9 @@
 package catchup
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 // The requests of a node share its link. If that is thin, full batches all miss their deadline, and none of their blocks
 // counts. Hedged requests then only bring the same blocks twice. So both follow the speed of the last answer. Any peer's
@@ -17,6 +20,9 @@ const (
 type pace struct {
 	blocks int           // the most that a new request asks for: 1 to BatchBlocks
 	took   time.Duration // by the last answer with blocks
+
+	// quickest is the least that any answer has taken since the last one with a single block, which cannot be made quicker.
+	quickest time.Duration
 }
 
 // answered takes how many blocks an answer has brought, and how long after its request.
@@ -25,10 +31,16 @@ func (p *pace) answered(blocks int, took time.Duration) {
 		return
 	}
 	p.took = max(took, time.Millisecond)
-	fitting := int(time.Duration(blocks) * usualAnswer / p.took)
+	if p.quickest == 0 || p.took < p.quickest || blocks == 1 {
+		p.quickest = p.took
+	}
+
+	// If even the quickest answer was slow, the cause may be a round trip or a busy peer, and then only larger batches help.
+	target := min(max(usualAnswer, p.quickest*3/2), requestTimeout/2)
+	fitting := int(math.Ceil(float64(blocks) * target.Seconds() / p.took.Seconds()))
 
 	// A few blocks at the tip take a round trip like many, so only a really slow answer shows that the batches are too large.
-	if fitting > p.blocks || took > 2*usualAnswer {
+	if fitting > p.blocks || p.took > target+usualAnswer {
 		p.blocks = min(max(fitting, 1), BatchBlocks)
 	}
 }

@@ -47,6 +47,27 @@ func TestBatchesShrinkWhenALinkBecomesTooThinForThem(t *testing.T) {
 	}
 }
 
+func TestBatchesGrowIfAnswersAreSlowWhateverTheirSize(t *testing.T) {
+	t.Parallel()
+	const tip = 50_000
+	for _, delay := range []time.Duration{2300 * time.Millisecond, 3 * time.Second, 5500 * time.Millisecond} {
+		for name, before := range map[string]pace{
+			"a new node":           {blocks: firstBlocks},
+			"a node that was near": {blocks: BatchBlocks, took: time.Millisecond, quickest: time.Millisecond},
+		} {
+			peers := map[string]*fake{}
+			for _, id := range []string{"a", "b", "c"} {
+				peers[id] = &fake{claims: tip, answer: honest(tip, BatchBlocks, delay)}
+			}
+			w := newWorld(t, peers)
+			w.e.pace = before
+			if took, least := w.play(w.reached(tip)), tip/(Window*BatchBlocks)*delay; took > least*3/2 {
+				t.Errorf("%s, with answers after %v: it took %v, and full batches take %v", name, delay, took, least)
+			}
+		}
+	}
+}
+
 func TestOneQuickAnswerRestoresFullBatches(t *testing.T) {
 	t.Parallel()
 	p := pace{blocks: firstBlocks}
