@@ -41,7 +41,7 @@ func (s *subject) currentParams() *chain.Params {
 
 	own := me.client.TryingOnce() // a copy, so that no other check sends the token
 	rules, err := own.Rules(ctx)
-	if file := s.cfg.API.TokenFile; client.Code(err) == api.CodeUnauthorized && file != "" && !textfile.IsPipe(file) {
+	if file := s.tokenFile(); client.Code(err) == api.CodeUnauthorized && file != "" && !textfile.IsPipe(file) {
 		tokens, _ := textfile.Read(file, tokenfile.MaxBytes) // checkTokens reports an error
 		own.Token = tokenfile.First(tokens)
 		rules, err = own.Rules(ctx)

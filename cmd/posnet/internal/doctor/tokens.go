@@ -1,20 +1,35 @@
 package doctor
 
 import (
+	"errors"
+	"io/fs"
+	"os"
+
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/nodecmd"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
-// checkTokens checks the file of --api-token-file. It only warns, since the node may be started in another
+// tokenFile is the node's list of tokens, or "" if it has none. A private node makes its own at the first start.
+func (s *subject) tokenFile() string {
+	if s.cfg.API.TokenFile != "" || !s.cfg.IsPrivate() {
+		return s.cfg.API.TokenFile
+	}
+	if _, err := os.Stat(s.cfg.OwnTokenFile()); errors.Is(err, fs.ErrNotExist) {
+		return ""
+	}
+	return s.cfg.OwnTokenFile()
+}
+
+// checkTokens checks the node's list of tokens. It only warns, since the node may be started in another
 // environment than this command.
 func checkTokens(s *subject) Finding {
 	if err := nodecmd.CheckTokenVariable(&s.cfg, s.getenv); err != nil {
 		return warn("a node does not start in this environment", "%v", err)
 	}
 
-	file := s.cfg.API.TokenFile
+	file := s.tokenFile()
 	if file == "" || textfile.IsPipe(file) {
 		return ok("no file to check")
 	}

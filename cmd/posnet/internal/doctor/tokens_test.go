@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 func TestAnInvalidTokenFileIsReportedByItsLine(t *testing.T) {
@@ -34,4 +36,15 @@ func TestTheTokenFileOfCommandsIsReportedIfItKeepsANodeFromStarting(t *testing.T
 	m, cfg := newMachine(), newConfig(t)
 	m.env = map[string]string{"POSNET_API_TOKEN_FILE": "partner.token"}
 	expect(t, checkTokens, m, cfg, Warning, "unset it")
+}
+
+func TestAPrivateNodesOwnTokensAreChecked(t *testing.T) {
+	t.Parallel()
+	m, cfg := newMachine(), newConfig(t)
+	cfg.PrivateChain = true
+	expect(t, checkTokens, m, cfg, OK, "no file")
+
+	require.NoError(t, os.MkdirAll(cfg.DataDir, 0o700))
+	require.NoError(t, os.WriteFile(cfg.OwnTokenFile(), []byte("0123456789abcdef"), 0o600))
+	expect(t, checkTokens, m, cfg, OK, "1 token")
 }
