@@ -38,27 +38,35 @@ func TestATicketInTheDirOutboxOfAReleaseIsResent(t *testing.T) {
 	}
 }
 
-// Release 0.10.0 paid one name in each of these, with the block in blocks.txt, and left another pending. The outbox of
-// "tickets" was new, and that of "nonces" was made to look like one of 0.4.0. Never rewrite them.
+// The release paid one name in each of these, with the block in blocks.txt, and left another pending. The outboxes were
+// new, except that "nonces" was made to look like one of 0.4.0. Never rewrite them.
 //
-//go:embed all:testdata/0.10.0
+//go:embed all:testdata/0.4.0 all:testdata/0.10.0
 var releasedOutboxes embed.FS
 
-func TestTheNamesInTheDirOutboxesOfRelease0100KeepTheirTransactions(t *testing.T) {
+func TestTheNamesInTheDirOutboxesOfReleasesKeepTheirTransactions(t *testing.T) {
 	t.Parallel()
-	for kind, want := range map[string]struct{ paid, pending string }{
-		"tickets": {
-			paid:    "0d7129052b361a075f2d29bbf14c61c6aec283d17cf2f6a8acd2ee37fed0fa86",
-			pending: "b5c3a56dcee76fbce25bd546458abeee2b490394765ce08fbc3516c6e05d7e00",
+	for kind, want := range map[string]struct {
+		paid, pending string
+		hasTickets    bool
+	}{
+		"0.4.0": {
+			paid:    "440ab0028dec974c3b4b7d64fbf23c4e8d52bd7707932ff7b3f3266ec876b67b",
+			pending: "7e7b23fe76129abcab7287787c509c89d40de1873a87809fe5082d89674d24e0",
 		},
-		"nonces": {
+		"0.10.0/tickets": {
+			hasTickets: true,
+			paid:       "0d7129052b361a075f2d29bbf14c61c6aec283d17cf2f6a8acd2ee37fed0fa86",
+			pending:    "b5c3a56dcee76fbce25bd546458abeee2b490394765ce08fbc3516c6e05d7e00",
+		},
+		"0.10.0/nonces": {
 			paid:    "5dbef0d798f11789532b78d3ef581c21aa68224091de7765969b63e230ad57b2",
 			pending: "c77f017648ce2b996e2b81a52d659e8e08ac839c6efa77e37aea155d0c5fec5b",
 		},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			fixture := "testdata/0.10.0/" + kind
+			fixture := "testdata/" + kind
 			dir := t.TempDir()
 			expectError(t, os.CopyFS(dir, must(fs.Sub(releasedOutboxes, fixture+"/outbox"))), nil)
 			o := newOffice(t)
@@ -76,6 +84,15 @@ func TestTheNamesInTheDirOutboxesOfRelease0100KeepTheirTransactions(t *testing.T
 			o.expectPaid(5)
 			repeat("invoice-2", 7, "tea", want.pending, 3)
 			o.expectPaid(12)
+
+			receipt := must(o.pay("new", client.DirOutbox(dir)))
+			wantNonce := uint64(3)
+			if want.hasTickets {
+				wantNonce = o.ticket("new")
+			}
+			if nonce := o.solo.TxAt(receipt.Height, 0).Tx.Nonce; nonce != wantNonce {
+				t.Errorf("a new name has the nonce %d, want %d", nonce, wantNonce)
+			}
 		})
 	}
 }

@@ -1,4 +1,4 @@
-"""The outboxes of release 0.10.0 keep their payments. That release wrote them at a TicketNode."""
+"""The outboxes of releases keep their payments. Each release wrote them at a TicketNode."""
 
 from __future__ import annotations
 
@@ -21,6 +21,10 @@ def transfer(amount: int, memo: str, nonce: int, valid_until: int) -> posnet.Tra
 
 
 OUTBOXES = {
+    "released-0.4.0-nonces.sql": {
+        PAID: transfer(5, "café", 3, 1799158430508),
+        PENDING: transfer(7, "tea", 4, 1799157769831),
+    },
     "released-0.10.0-tickets.sql": {
         PAID: transfer(5, "café", 5261114481537452, 1799155654515),
         PENDING: transfer(7, "tea", 7560822490419270, 1799155109953),
@@ -67,3 +71,14 @@ class ReleasedOutboxes(unittest.TestCase):
 
                 # Only sending it again tells the outcome of a paid name without a ticket.
                 self.assertEqual([tx for tx in node.sent if tx != stored[PAID]], [stored[PENDING]])
+
+    def test_an_outbox_of_release_0_4_0_keeps_ordinary_nonces(self) -> None:
+        outbox, node = self.open("released-0.4.0-nonces.sql"), TicketNode(self)
+        read = node.read
+        node.read = lambda path: {**read(path), "nonce": 4, "nextNonce": 5}  # both stored payments are final
+        net = posnet.connect(node.url)
+        self.addCleanup(net.close)
+
+        net.pay(KEY, "invoice-3", to=RECIPIENT, amount=9, asset="POS", outbox=outbox)
+
+        self.assertEqual([tx.nonce for tx in node.sent], [5])

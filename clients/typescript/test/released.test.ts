@@ -4,6 +4,7 @@ import { test } from "node:test";
 
 import { Key } from "../dist/index.js";
 import { fileOutbox } from "../dist/node/index.js";
+import { isTicket } from "../dist/ticket.js";
 import { type Body, fieldsOf, idOf } from "../dist/transaction.js";
 import { temporaryDirectory } from "./directory.js";
 import { FakeChain } from "./fake-chain.js";
@@ -17,18 +18,22 @@ function transfer({ to, amount, memo }: typeof paid, nonce: bigint, validUntil: 
   return { kind: "transfer", from, to, amount, memo: new TextEncoder().encode(memo), fee: 1000n, nonce, validUntil };
 }
 
-// Release 0.10.0 paid one name at a FakeChain, and left the other pending. The directory "tickets" was new, and
-// "nonces" was made to look like one of 0.4.0. Never change them.
+// The release paid one name at a FakeChain, and left the other pending. The directories were new, except that
+// "0.10.0/nonces" was made to look like one of 0.4.0. Never change them.
 const writtenAt = 1799151165688;
 const outboxes: Record<string, [Body, Body]> = {
-  tickets: [transfer(paid, 8477887186074760n, 1799154892057n), transfer(pending, 7990418967329631n, 1799155762624n)],
-  nonces: [transfer(paid, 1n, 1799155229520n), transfer(pending, 2n, 1799154923019n)],
+  "0.4.0-nonces": [transfer(paid, 1n, 1799158835555n), transfer(pending, 2n, 1799158808070n)],
+  "0.10.0/tickets": [
+    transfer(paid, 8477887186074760n, 1799154892057n),
+    transfer(pending, 7990418967329631n, 1799155762624n),
+  ],
+  "0.10.0/nonces": [transfer(paid, 1n, 1799155229520n), transfer(pending, 2n, 1799154923019n)],
 };
 
 for (const [kind, [final, waiting]] of Object.entries(outboxes)) {
-  test(`the names in an outbox of release 0.10.0 with ${kind} keep their transactions`, async (t) => {
+  test(`the names in the released outbox ${kind} keep their transactions`, async (t) => {
     const directory = temporaryDirectory(t);
-    cpSync(`test/testdata/outbox-0.10.0/${kind}`, directory, { recursive: true });
+    cpSync(`test/testdata/outbox-${kind}`, directory, { recursive: true });
     const outbox = fileOutbox(directory);
     const chain = new FakeChain(t);
     chain.time = writtenAt;
@@ -39,5 +44,9 @@ for (const [kind, [final, waiting]] of Object.entries(outboxes)) {
     assert.equal((await net.pay(acme, paid, outbox)).id, idOf(final));
     assert.equal((await net.pay(acme, pending, outbox)).id, idOf(waiting));
     assert.deepEqual(chain.sent.map(fieldsOf), [fieldsOf(waiting)]);
+
+    await net.pay(acme, { ...pending, once: "invoice-3", amount: 9n }, outbox);
+    const { nonce } = chain.sent.at(-1)!;
+    assert.ok(kind.endsWith("nonces") ? nonce === 3n : isTicket(nonce), `a new name has the nonce ${nonce}`);
   });
 }
