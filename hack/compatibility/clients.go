@@ -29,15 +29,11 @@ func readPython(ctx context.Context, tree Tree) (inventory, error) {
 }
 
 func readClient(ctx context.Context, tree Tree, dir, interpreter string, args ...string) (inventory, error) {
-	exports := inventory{}
-	if !tree.has(dir) {
-		return exports, nil
-	}
-
 	printed, err := tree.run(ctx, interpreter, append(args, tree.path(dir))...)
 	if err != nil {
 		return nil, err
 	}
+	exports := inventory{}
 	err = json.Unmarshal(printed, &exports)
 	return exports, err
 }

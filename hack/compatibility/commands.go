@@ -38,7 +38,7 @@ func readCommands(ctx context.Context, tree Tree) (commandLine, error) {
 		}
 	}
 
-	// Early releases have no plugin. If the current tree has lost it, the comparison reports that.
+	// If the current tree has lost the plugin, the comparison reports that.
 	if c.exists(ctx, []string{plugin}) {
 		return c, c.add(ctx, []string{plugin})
 	}

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -19,14 +20,16 @@ func workingTree(t *testing.T) Tree {
 	return Tree{Dir: root, Bin: bin}
 }
 
-// check returns the failures of one surface of a tree.
-func check(t *testing.T, surface Surface, releases []Tree, tree Tree) []string {
+// check returns the breaks of one surface that exceptions.yaml lacks, and the differences that it lists in vain.
+func check(t *testing.T, surface Surface, release, tree Tree) (unlisted, unused []string) {
 	t.Helper()
-	accepted, err := ParseExceptions(ExceptionList)
+	changelog, err := os.ReadFile(tree.path("CHANGELOG.md"))
 	must(t, err)
-	found, err := surface.Breaks(t.Context(), releases, tree)
+	accepted, err := ParseExceptions(ExceptionList, string(changelog), release.Version)
 	must(t, err)
-	return Failures(found, accepted[surface.Name])
+	found, err := surface.Breaks(t.Context(), release, tree)
+	must(t, err)
+	return without(found, accepted[surface.Name]), without(accepted[surface.Name], found)
 }
 
 func must(t *testing.T, err error) {
@@ -36,44 +39,70 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func TestTheWorkingTreeBreaksNoRelease(t *testing.T) {
+func TestEveryBreakOfTheLastReleaseIsListed(t *testing.T) {
 	tree := workingTree(t)
-	releases, err := Releases(t.Context(), tree.Dir)
+	release, err := LastRelease(t.Context(), tree.Dir)
 	must(t, err)
 
 	for _, surface := range Surfaces {
 		t.Run(surface.Name, func(t *testing.T) {
 			t.Parallel()
-			for _, failure := range check(t, surface, releases, tree) {
-				t.Error(failure)
+			unlisted, unused := check(t, surface, release, tree)
+			if len(unlisted) > 0 {
+				t.Errorf("this breaks release %s. If that is meant, give CHANGELOG.md the upgrade step, and add to exceptions.yaml:\n%s",
+					release.Version, Entry(surface.Name, unlisted))
+			}
+			for _, difference := range unused {
+				t.Errorf("remove from exceptions.yaml what does not differ from release %s: %s", release.Version, difference)
 			}
 		})
 	}
 }
 
-func TestAnExceptionCoversOnlyItsReleasesAndMustMatch(t *testing.T) {
+const sampleChangelog = `# Changelog
+
+## 1.2.0
+
+- Pay is gone: use
+  Send.
+- Another change.
+
+## 1.1.0
+
+- An old change.
+`
+
+func TestThePrintedEntryIsAcceptedOnceItHasItsLineOfTheChangelog(t *testing.T) {
 	t.Parallel()
-	accepted, err := ParseExceptions([]byte(`[{surface: go, releases: [0.1.0], differences: [a, b], reason: why}]`))
-	must(t, err)
-
-	got := Failures([]Break{{"go", "0.1.0", "a"}, {"go", "0.2.0", "a"}}, accepted["go"])
-
-	want := []string{"breaks go of 0.2.0: a", "remove from exceptions.yaml what no longer differs: go of 0.1.0: b"}
-	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	differences := []string{"client: Pay: removed", `spec.name: the default changed from "é" to "\\"`}
+	for line, isAccepted := range map[string]bool{
+		"Pay is gone: use Send.": true,
+		"Pay is gone: use":       true,
+		"Another change.":        true,
+		"Pay":                    false,
+		"An old change.":         false,
+		linePlaceholder:          false,
+	} {
+		list := strings.Replace(Entry("go", differences), linePlaceholder, line, 1)
+		accepted, err := ParseExceptions([]byte(list), sampleChangelog, "1.1.0")
+		if slices.Equal(accepted["go"], differences) != isAccepted || (err == nil) != isAccepted {
+			t.Errorf("with the line %q, got %q and %v, want it accepted: %t", line, accepted, err, isAccepted)
+		}
 	}
 }
 
-func TestAnIncompleteExceptionIsRefused(t *testing.T) {
+func TestOnlyACompleteExceptionIsAccepted(t *testing.T) {
 	t.Parallel()
-	for name, list := range map[string]string{
-		"no reason":       `[{surface: go, releases: [0.1.0], differences: [a]}]`,
-		"no release":      `[{surface: go, differences: [a], reason: why}]`,
-		"no difference":   `[{surface: go, releases: [0.1.0], reason: why}]`,
-		"unknown surface": `[{surface: rust, releases: [0.1.0], differences: [a], reason: why}]`,
+	for list, isAccepted := range map[string]bool{
+		`# an empty list`: true,
+		`[{surface: crd, differences: ["spec: review the rules 0a1b2c"], reviewed: It allows more.}]`: true,
+		`[{surface: crd, differences: ["spec: removed"], reviewed: No one needs it.}]`:                false,
+		`[{surface: go, differences: [a]}]`:                                                           false,
+		`[{surface: go, changelog: Another change.}]`:                                                 false,
+		`[{surface: rust, differences: [a], changelog: Another change.}]`:                             false,
 	} {
-		if _, err := ParseExceptions([]byte(list)); err == nil {
-			t.Errorf("%s: the list was accepted", name)
+		if _, err := ParseExceptions([]byte(list), sampleChangelog, "1.1.0"); (err == nil) != isAccepted {
+			t.Errorf("%s: got error %v, want it accepted: %t", list, err, isAccepted)
 		}
 	}
 }

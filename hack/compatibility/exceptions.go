@@ -2,8 +2,11 @@ package compatibility
 
 import (
 	_ "embed"
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"sigs.k8s.io/yaml"
 )
@@ -15,45 +18,74 @@ var ExceptionList []byte
 
 type exception struct {
 	Surface     string   `json:"surface"`
-	Releases    []string `json:"releases"`
 	Differences []string `json:"differences"`
-	Reason      string   `json:"reason"`
+	// Changelog announces the break: an item of the changelog, or its first line, without the dash.
+	Changelog string `json:"changelog"`
+	// Reviewed replaces Changelog for changed validation rules that break nothing, and says why they do not.
+	Reviewed string `json:"reviewed"`
 }
 
-// ParseExceptions returns the breaks that a list accepts, by surface. Every entry must be complete.
-func ParseExceptions(list []byte) (map[string][]Break, error) {
+// ParseExceptions returns the differences that a list accepts, by surface. Each break must be announced in the
+// changelog, above the section of the given release. That part is not always called Unreleased: the commit of a release
+// has renamed it already.
+func ParseExceptions(list []byte, changelog, release string) (map[string][]string, error) {
 	var exceptions []exception
 	if err := yaml.UnmarshalStrict(list, &exceptions); err != nil {
-		return nil, fmt.Errorf("parse the exceptions: %w", err)
+		return nil, fmt.Errorf("parse exceptions.yaml: %w", err)
+	}
+	unreleased, _, found := strings.Cut(changelog, "\n## "+release+"\n")
+	if !found {
+		return nil, fmt.Errorf("CHANGELOG.md has no section %s", release)
 	}
 
-	accepted := map[string][]Break{}
+	accepted := map[string][]string{}
 	for i, e := range exceptions {
-		if !slices.ContainsFunc(Surfaces, func(s Surface) bool { return s.Name == e.Surface }) {
-			return nil, fmt.Errorf("exception %d has the unknown surface %q", i+1, e.Surface)
+		if err := e.check(unreleased); err != nil {
+			return nil, fmt.Errorf("entry %d of exceptions.yaml: %w", i+1, err)
 		}
-		if len(e.Releases) == 0 || len(e.Differences) == 0 || e.Reason == "" {
-			return nil, fmt.Errorf("exception %d needs releases, differences and a reason", i+1)
-		}
-
-		for _, release := range e.Releases {
-			for _, difference := range e.Differences {
-				b := Break{Surface: e.Surface, Release: release, Difference: difference}
-				accepted[e.Surface] = append(accepted[e.Surface], b)
-			}
-		}
+		accepted[e.Surface] = append(accepted[e.Surface], e.Differences...)
 	}
 	return accepted, nil
 }
 
-// Failures returns a message for each break that is not accepted, and for each accepted one that was not found.
-func Failures(found, accepted []Break) []string {
-	var messages []string
-	for _, b := range without(found, accepted) {
-		messages = append(messages, "breaks "+b.String())
+func (e exception) check(unreleased string) error {
+	isBreak := func(difference string) bool { return !strings.Contains(difference, reviewRules) }
+	switch {
+	case !slices.ContainsFunc(Surfaces, func(s Surface) bool { return s.Name == e.Surface }):
+		return fmt.Errorf("there is no surface %q", e.Surface)
+	case len(e.Differences) == 0:
+		return errors.New("it has no differences")
+	case e.Reviewed != "" && slices.ContainsFunc(e.Differences, isBreak):
+		return errors.New("only changed rules can be reviewed: a break needs its line of the changelog")
+	case e.Reviewed == "" && !announces(unreleased, e.Changelog):
+		return fmt.Errorf("the unreleased section of CHANGELOG.md lacks the line %q", e.Changelog)
 	}
-	for _, b := range without(accepted, found) {
-		messages = append(messages, "remove from exceptions.yaml what no longer differs: "+b.String())
-	}
-	return messages
+	return nil
 }
+
+// listItem matches an item of a Markdown list, with its indented further lines.
+var listItem = regexp.MustCompile(`(?m)^- (.+)((?:\n +\S.*)*)`)
+
+// announces reports whether a text has a line as an item, or as the first line of one. White space does not count.
+func announces(text, line string) bool {
+	words := strings.Fields(line)
+	for _, item := range listItem.FindAllStringSubmatch(text, -1) {
+		first, rest := item[1], item[2]
+		if slices.Equal(words, strings.Fields(first)) || slices.Equal(words, strings.Fields(first+rest)) {
+			return true
+		}
+	}
+	return false
+}
+
+// Entry returns the text with which exceptions.yaml accepts differences, once its line of the changelog is filled in.
+func Entry(surface string, differences []string) string {
+	var text strings.Builder
+	fmt.Fprintf(&text, "- surface: %s\n  changelog: >-\n    %s\n  differences:\n", surface, linePlaceholder)
+	for _, difference := range differences {
+		fmt.Fprintf(&text, "    - %q\n", difference)
+	}
+	return text.String()
+}
+
+const linePlaceholder = "THE LINE OF CHANGELOG.md, WITHOUT ITS DASH"

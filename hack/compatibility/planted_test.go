@@ -12,7 +12,7 @@ import (
 
 func TestPlantedBreaksFailTheCheck(t *testing.T) {
 	original := workingTree(t)
-	releases, err := Releases(t.Context(), original.Dir)
+	release, err := LastRelease(t.Context(), original.Dir)
 	must(t, err)
 
 	// One copy has all edits, so that each program is linked once.
@@ -31,7 +31,8 @@ func TestPlantedBreaksFailTheCheck(t *testing.T) {
 				_, err := tree.run(t.Context(), "go", "build", "-ldflags=-s -w", "-o", tree.Bin+"/", "./cmd/...")
 				must(t, err)
 			}
-			expectExactly(t, plants[surface.Name], check(t, surface, releases, tree))
+			unlisted, unused := check(t, surface, release, tree)
+			expectExactly(t, plants[surface.Name], slices.Concat(unlisted, unused))
 		})
 	}
 }

@@ -24,13 +24,16 @@ type rules struct {
 	} `json:"x-kubernetes-validations,omitempty"`
 }
 
+// reviewRules marks a difference that may or may not be a break.
+const reviewRules = "review the rules"
+
 // compareRules reports a field with a new or changed rule. The hash covers all current rules of the field,
-// so that one exception serves several releases, and ends with the next change.
+// so that an exception ends with the next change.
 func (c *schemaComparison) compareRules(path string, before, after rules) {
 	current := after.list()
 	if len(without(current, before.list())) > 0 {
 		hash := sha256.Sum256([]byte(strings.Join(current, "\n")))
-		c.report(path, "review the rules %x", hash[:3])
+		c.report(path, "%s %x", reviewRules, hash[:3])
 	}
 }
 

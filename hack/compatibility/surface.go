@@ -22,19 +22,8 @@ var Surfaces = []Surface{
 // Surface is one kind of public interface.
 type Surface struct {
 	Name string
-	// Breaks returns the incompatible differences between each release and the current tree.
-	Breaks func(ctx context.Context, releases []Tree, current Tree) ([]Break, error)
-}
-
-// Break is one incompatible difference from one release.
-type Break struct {
-	Surface    string
-	Release    string // a version, such as 0.1.0
-	Difference string
-}
-
-func (b Break) String() string {
-	return fmt.Sprintf("%s of %s: %s", b.Surface, b.Release, b.Difference)
+	// Breaks returns the incompatible differences between a release and the current tree, sorted.
+	Breaks func(ctx context.Context, release, current Tree) ([]string, error)
 }
 
 // newSurface combines a reader and a comparison. Readings of releases are cached, so T must survive encoding as JSON.
@@ -43,29 +32,22 @@ func newSurface[T any](
 	read func(context.Context, Tree) (T, error),
 	compare func(ctx context.Context, released, current T) ([]string, error),
 ) Surface {
-	findBreaks := func(ctx context.Context, releases []Tree, tree Tree) ([]Break, error) {
+	findBreaks := func(ctx context.Context, release, tree Tree) ([]string, error) {
 		current, err := read(ctx, tree)
 		if err != nil {
 			return nil, fmt.Errorf("read the working tree: %w", err)
 		}
-
-		var breaks []Break
-		for _, release := range releases {
-			released, err := cached(release, name, func() (T, error) { return read(ctx, release) })
-			if err != nil {
-				return nil, fmt.Errorf("read release %s: %w", release.Version, err)
-			}
-			differences, err := compare(ctx, released, current)
-			if err != nil {
-				return nil, fmt.Errorf("compare with release %s: %w", release.Version, err)
-			}
-
-			slices.Sort(differences)
-			for _, difference := range slices.Compact(differences) {
-				breaks = append(breaks, Break{Surface: name, Release: release.Version, Difference: difference})
-			}
+		released, err := cached(release, name, func() (T, error) { return read(ctx, release) })
+		if err != nil {
+			return nil, fmt.Errorf("read release %s: %w", release.Version, err)
 		}
-		return breaks, nil
+
+		differences, err := compare(ctx, released, current)
+		if err != nil {
+			return nil, fmt.Errorf("compare with release %s: %w", release.Version, err)
+		}
+		slices.Sort(differences)
+		return slices.Compact(differences), nil
 	}
 	return Surface{Name: name, Breaks: findBreaks}
 }

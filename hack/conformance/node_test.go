@@ -4,7 +4,6 @@ package conformance
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -25,7 +24,6 @@ func poll(check func() error) error {
 // node is a `posnet node` process. The suite uses plain HTTP, so that its verdict depends on none of the clients.
 type node struct {
 	name    string
-	program string // empty: posnet
 	dir     string
 	flags   []string
 	foreign bool   // it belongs to another chain than the payments
@@ -38,7 +36,7 @@ type node struct {
 func (n *node) start() (err error) {
 	flags := append([]string{"--log-level", "warn", "--api-rate", "-1", "--private-port", "-1"}, n.flags...)
 	for range 3 {
-		n.running, err = process.NewNode(cmp.Or(n.program, posnet), n.dir, flags...)
+		n.running, err = process.NewNode(posnet, n.dir, flags...)
 		if err != nil {
 			return err
 		}

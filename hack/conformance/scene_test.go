@@ -97,11 +97,7 @@ func (s *scene) use(validator *node) {
 func (s *scene) ownChain() { s.foundChain(nil, "--max-idle", "250ms") }
 
 func (s *scene) foundChain(nodeFlags []string, genesisFlags ...string) {
-	s.foundChainWith(posnet, nodeFlags, genesisFlags...)
-}
-
-func (s *scene) foundChainWith(program string, nodeFlags []string, genesisFlags ...string) {
-	validator, err := foundWith(program, s.dir, "own", nodeFlags, append(funding(s.payer), genesisFlags...)...)
+	validator, err := found(s.dir, "own", nodeFlags, append(funding(s.payer), genesisFlags...)...)
 	if validator != nil {
 		s.t.Cleanup(validator.stop)
 	}

@@ -101,15 +101,10 @@ func dayAhead() []string {
 
 // found starts a chain with one validator.
 func found(dir, name string, nodeFlags []string, genesisFlags ...string) (*node, error) {
-	return foundWith(posnet, dir, name, nodeFlags, genesisFlags...)
-}
-
-// foundWith is found with another program, such as that of a release.
-func foundWith(program, dir, name string, nodeFlags []string, genesisFlags ...string) (*node, error) {
-	n := &node{name: name, program: program, dir: filepath.Join(dir, name)}
+	n := &node{name: name, dir: filepath.Join(dir, name)}
 	n.flags = append([]string{"--genesis", n.genesisFile()}, nodeFlags...)
 	genesisFlags = append([]string{"--chain-id", name, "--account", n.dir + "=10"}, genesisFlags...)
-	if err := process.CreateChain(program, n.genesisFile(), []string{n.dir}, genesisFlags...); err != nil {
+	if err := process.CreateChain(posnet, n.genesisFile(), []string{n.dir}, genesisFlags...); err != nil {
 		return nil, err
 	}
 

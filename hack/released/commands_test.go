@@ -79,16 +79,14 @@ func newFile(t *testing.T) string {
 	return path
 }
 
-// A use is a command line, and whether the releases before 0.4.0 fail at it.
+// A use is a command line.
 type use struct {
 	line string
-	// listedAs is how docs/compatibility.md names the failure. It is empty if the command works.
-	listedAs string
 	// refusal is the right answer of a command that has nothing to do.
 	refusal string
 }
 
-// uses have every command of 0.2.0 and 0.3.0 that reads from a node or sends to it. They run in this order.
+// uses are commands that read from a node or send to it, and then end. They run in this order.
 var uses = []use{
 	{line: "query status"},
 	{line: "query node"},
@@ -103,10 +101,10 @@ var uses = []use{
 	{line: "query tx TRANSFER_ID"},
 	{line: "query block TRANSFER_HEIGHT"},
 	{line: "query draw TRANSFER_HEIGHT"},
-	{line: "query account FAUCET --verify", listedAs: "`query account --verify`"},
-	{line: "query tx DEAL_ID", listedAs: "`query tx`"},
-	{line: "query block DEAL_HEIGHT", listedAs: "`query block`"},
-	{line: "query draw DEAL_HEIGHT", listedAs: "`query draw`"},
+	{line: "query account FAUCET --verify"},
+	{line: "query tx DEAL_ID"},
+	{line: "query block DEAL_HEIGHT"},
+	{line: "query draw DEAL_HEIGHT"},
 
 	{line: "init --data-dir node"},
 	{line: "tx faucet KEY 100 --key-file FAUCET --wait"},
@@ -124,10 +122,7 @@ var uses = []use{
 	{line: "verify NOTARISED PROOF --genesis-hash GENESIS_HASH"},
 	{line: "genesis show GENESIS"},
 	{line: "genesis hash GENESIS"},
-}
 
-// laterUses are the commands that 0.4.0 has added. Those that run without end are tested elsewhere.
-var laterUses = []use{
 	{line: "query balances FAUCET"},
 	{line: "query asset ASSET"},
 	{line: "query statement FAUCET"},
@@ -142,28 +137,10 @@ var laterUses = []use{
 	{line: "tx keys KEY --need 1 --key-file KEY --wait"},
 }
 
-func TestReleasedCommandsWorkOnVersion3OrAreListedInTheManual(t *testing.T) {
-	all := releases(t)
+func TestReleasedCommandsWorkOnVersion3(t *testing.T) {
+	r := lastRelease(t)
 	v := startVersion3(t)
 
-	manual, err := os.ReadFile("../../docs/compatibility.md")
-	must(t, err)
-	_, section, _ := strings.Cut(string(manual), "### Older programs on version 3")
-	section, _, _ = strings.Cut(section, "\n##")
-	for _, u := range uses {
-		if !strings.Contains(section, u.listedAs) {
-			t.Errorf("docs/compatibility.md does not list %s", u.listedAs)
-		}
-	}
-
-	for _, r := range all {
-		if r.version != first {
-			t.Run(r.version, func(t *testing.T) { v.tryCommandsOf(t, r) })
-		}
-	}
-}
-
-func (v *version3) tryCommandsOf(t *testing.T, r release) {
 	dir := t.TempDir()
 	net := filepath.Dir(v.faucet)
 	values := strings.NewReplacer(
@@ -171,16 +148,12 @@ func (v *version3) tryCommandsOf(t *testing.T, r release) {
 		"VALIDATOR_KEY", filepath.Join(net, "n0", "account.pem"), "VALIDATOR", v.validator,
 		"TRANSFER_ID", v.transfer.ID, "TRANSFER_HEIGHT", strconv.FormatUint(v.transfer.Height, 10),
 		"DEAL_ID", v.deal.ID, "DEAL_HEIGHT", strconv.FormatUint(v.deal.Height, 10),
-		"NEW_FEE", "0.001"+strings.ReplaceAll(r.version, ".", ""),
+		"NEW_FEE", "0.0011",
 		"NEW_FILE", newFile(t), "NOTARISED", v.notarised, "PROOF", v.notarised+".proof.json",
 		"GENESIS_HASH", v.genesisHash, "GENESIS", filepath.Join(net, "genesis.json"),
 	)
 
-	tried := uses
-	if r.knowsAssets() {
-		tried = slices.Concat(uses, laterUses)
-	}
-	for _, u := range tried {
+	for _, u := range uses {
 		args := strings.Fields(u.line)
 		for i := range args {
 			args[i] = values.Replace(args[i])
@@ -190,12 +163,8 @@ func (v *version3) tryCommandsOf(t *testing.T, r release) {
 		command.Env = append(os.Environ(), "POSNET_NODE="+v.url, "XDG_STATE_HOME="+dir)
 		out, err := command.CombinedOutput()
 
-		shouldFail := u.listedAs != "" && !r.knowsAssets()
-		if shouldFail && err == nil {
-			t.Errorf("%s works, although the manual lists it", u.line)
-		}
 		isRefused := u.refusal != "" && strings.Contains(string(out), u.refusal)
-		if !shouldFail && !isRefused && err != nil {
+		if !isRefused && err != nil {
 			t.Errorf("%s: %v\n%s", u.line, err, out)
 		}
 	}

@@ -47,7 +47,7 @@ row darwin        full   compute  -                           -
 
 # The operator on a real API server.
 row controllers   both   cluster  cluster                     ./controllers/manager -count=1 -run ^TestCluster
-# End to end, in the full run with upgrades from every release. Six of the long tests at once would starve two cores.
+# End to end, in the full run with an upgrade from the last release. Six of the long tests at once would starve two cores.
 row e2e           both   cluster  cluster,image,e2e_extras    ./hack/e2e/...,./charts \
   -count=1 -timeout 100m -parallel 4 ${SHORT:+-short -parallel 6 -timeout 30m}
 # A release for this machine, installed as its notes describe. It uninstalls the operator of the embedded cluster.
@@ -62,7 +62,7 @@ row machines      full   cluster  linux,four_machines,cluster,image,postgres,min
 # Real processes that are killed, and a real disk that is full.
 row process       both   local    posnet,postgres,minio       ./cmd/posnet         -count=1 -parallel 4 -run ^TestProcess
 # Chains of several owners, in closed network namespaces.
-row namespaces    both   local    posnet,root,releases_if_any ./hack/namespaces    -count=1 -parallel 4
+row namespaces    both   local    posnet,root,last_release_if_any ./hack/namespaces -count=1 -parallel 4
 # The clients in TypeScript and Python: their own tests, and a shop that is killed again and again.
 row clients       both   local    posnet,python,rare_gc       ./cmd/posnet         -count=1 -run ^TestClients
 # All four payment clients, behind a gateway that misbehaves. CLIENTS selects some. The tests mostly wait.
@@ -84,10 +84,10 @@ row race-all      full   local    cgo,posnet,postgres         @concurrent       
 row loss          full   local    posnet,postgres,drivers     ./hack/loss          -count=1 -v
 # Proofs, a restore and closing lists after all keys and volumes were replaced.
 row ageing        full   local    posnet                      ./hack/ageing        -count=1 -v
-# The public interfaces of the working tree, against those of every release.
-row compatibility full   local    releases,interfaces         hack/compatibility:. -count=1
-# The programs of every release, on a network of this version.
-row released      full   local    posnet,releases,python      ./hack/released      -count=1
+# The public interfaces of the working tree, against those of the last release.
+row compatibility full   local    last_release,interfaces     hack/compatibility:. -count=1
+# The programs of the last release, on a network of this version.
+row released      full   local    posnet,last_release,python  ./hack/released      -count=1
 # Transfers and reads behind a load balancer, while nodes are killed and paused.
 row linearizable  full   local    linux,posnet                ./hack/linearizable  -count=1 -v
 # Every kind of transaction, while nodes are killed and paused. Go adds the parts of a duration such as 30m1h.

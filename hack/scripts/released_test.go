@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,5 +59,40 @@ func TestReleasedVersionsNeedTheHistory(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestOnlyTheLastReleaseIsBuiltUnlessAnotherIsNamed(t *testing.T) {
+	t.Parallel()
+	require.Programs(t, "git")
+	cache := t.TempDir()
+	released := func(args ...string) (string, error) {
+		command := exec.CommandContext(t.Context(), "bash", append([]string{"released.sh"}, args...)...)
+		command.Env = append(os.Environ(), "XDG_CACHE_HOME="+cache)
+		out, err := command.Output()
+		return strings.TrimSpace(string(out)), err
+	}
+
+	list, err := released("--list")
+	require.NoError(t, err)
+	words := strings.Fields(list) // a commit and a version for each release
+	for release := range slices.Chunk(words, 2) {
+		write(t, filepath.Join(cache, "posnet", "released", release[0], "image"), "")
+		write(t, filepath.Join(cache, "posnet", "released-programs", release[0], "version"), "")
+	}
+
+	last := words[len(words)-2]
+	for args, dir := range map[string]string{
+		"":                       "released/" + last,
+		"--programs":             "released-programs/" + last,
+		"--programs " + words[1]: "released-programs/" + words[0],
+	} {
+		want := filepath.Join(cache, "posnet", dir)
+		if got, err := released(strings.Fields(args)...); err != nil || got != want {
+			t.Errorf("with %q, got %q and %v, want %s", args, got, err, want)
+		}
+	}
+	if got, err := released("--programs", "0.0.1"); err == nil {
+		t.Errorf("got %q for a version that was never released", got)
 	}
 }

@@ -28,7 +28,7 @@ import (
 )
 
 // releasedData names the data directory that a release has written, without its keys: they are seeds of this test. To make one,
-// take the release's directory from `hack/scripts/released.sh --programs`:
+// take the release's directory from `hack/scripts/released.sh --programs VERSION`:
 //
 //	POSNET_MAKE_RELEASED=DIRECTORY go test -parallel 1 -run Released ./node/integration
 func releasedData(version string) string { return "testdata/data-" + version + ".tar.gz" }

@@ -1,4 +1,4 @@
-// This program uses the package client of 0.2.0. It pays 1.5 POS twice under one name, and prints the receiver's balance.
+// This program uses the package client. It pays 1.5 POS twice under one name, and prints the receiver's balance.
 //
 //	pay NODE KEY-FILE RECEIVER
 package main

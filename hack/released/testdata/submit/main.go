@@ -1,4 +1,4 @@
-// This program uses the packages of 0.1.0. It transfers 1.5 POS, and prints the receiver's balance.
+// This program uses the package node/httpapi/client. It transfers 1.5 POS, and prints the receiver's balance.
 //
 //	submit NODE KEY-FILE RECEIVER
 package main
