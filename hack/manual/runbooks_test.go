@@ -73,7 +73,6 @@ func TestTheProgramsEmitWhatTheManualAndTheMonitorsSearchFor(t *testing.T) {
 				case e.literals[text], notEmitted.MatchString(text):
 				case s.isPart && strings.Contains(e.text, text):
 				case s.what == "tag" && strings.Contains(asTags, "\n"+text+"\n"):
-				case file == "docs/compatibility.md": // it quotes earlier releases
 				default:
 					t.Errorf("%s has the %s %q, which no program emits", file, s.what, text)
 				}
