@@ -43,7 +43,6 @@ type vectors struct {
 	PrintedAmounts  []assetAmount    `json:"printedAmounts"`
 
 	RefusalCodes []chain.RefusalCode `json:"refusalCodes"`
-	FileNames    []fileName          `json:"fileNames"`
 }
 
 type keyVector struct {
@@ -113,7 +112,7 @@ func TestVectorsAreTrue(t *testing.T) {
 func makeVectors(t *testing.T) *vectors {
 	t.Helper()
 	alice, bob := testKey("posnet vector 1"), testKey("posnet vector 2")
-	v := &vectors{About: about, GenesisHash: genesis, RefusalCodes: chain.RefusalCodes(), FileNames: fileNames}
+	v := &vectors{About: about, GenesisHash: genesis, RefusalCodes: chain.RefusalCodes()}
 	for _, text := range []string{"posnet vector 1", "posnet vector 2", "posnet vector 3"} {
 		pub := testKey(text).Public()
 		v.Keys = append(v.Keys, keyVector{text, pub, pub})

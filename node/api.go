@@ -128,7 +128,7 @@ func (p *process) loadFaucetKey() (keys.PrivateKey, error) {
 	}
 	key, err := p.cfg.givenKeys.load(p.cfg.FaucetKeyFile, p.log)
 	if err != nil {
-		return keys.PrivateKey{}, fmt.Errorf("read the faucet's key: %w", err)
+		return keys.PrivateKey{}, fmt.Errorf("--faucet-key-file: %w", err)
 	}
 	return key, nil
 }

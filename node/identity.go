@@ -87,7 +87,11 @@ func ensureValidatorKeys(c *Config, dir string, log *slog.Logger) error {
 
 func loadAccountKey(c *Config, log *slog.Logger) (keys.PrivateKey, error) {
 	if c.KeyFile != "" {
-		return c.givenKeys.load(c.KeyFile, log)
+		key, err := c.givenKeys.load(c.KeyFile, log)
+		if err != nil {
+			return key, fmt.Errorf("%s: %w", c.AccountKeySource(), err)
+		}
+		return key, nil
 	}
 	return loadOrGenerate(c, datadir.AccountFile, log)
 }

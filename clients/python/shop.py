@@ -122,7 +122,10 @@ def main() -> None:
     parser.add_argument("--data", default="shop-data", type=pathlib.Path, help="directory for the shop's book")
     args = parser.parse_args()
 
-    key = posnet.load_key(args.key_file)
+    try:
+        key = posnet.load_key(args.key_file)
+    except OSError as error:
+        sys.exit(f"--key-file: {error}")
     net = posnet.connect(args.nodes.split(",") if args.nodes else None, timeout=None)
     decimals = 6 if args.asset == "POS" else net.asset(args.asset).decimals
     price = posnet.parse_units(args.price, decimals)

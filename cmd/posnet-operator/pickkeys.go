@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // neededKeys are the files of one validator in a Secret of brought keys, each prefixed with "<ordinal>.".
@@ -46,7 +47,9 @@ func pickKeysCommand() *cobra.Command {
 	}
 	command.Flags().StringVar(&from, "from", "", "directory with the keys of all validators")
 	command.Flags().StringVar(&to, "to", "", "directory for the keys of this one; it must exist")
-	command.Flags().StringVar(&pod, "pod", os.Getenv("POSNET_POD_NAME"), "name of the pod, which ends with its ordinal")
+	command.Flags().StringVar(&pod, "pod", os.Getenv("POSNET_POD_NAME"), "name of the pod, which ends with its ordinal (default: POSNET_POD_NAME)")
+	command.Flags().Lookup("pod").DefValue = "" // help never shows a variable's value
+
 	cobra.CheckErr(errors.Join(command.MarkFlagRequired("from"), command.MarkFlagRequired("to"))) // both flags are defined above
 	return command
 }
@@ -57,6 +60,10 @@ func pickKeys(from, to, pod string) (picked int, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("pod %q has no ordinal at the end of its name; give --pod=<network>-<ordinal>", pod)
 	}
+	if _, err := os.Stat(from); err != nil {
+		return 0, fmt.Errorf("--from: %w", terminal.HideSecret(err))
+	}
+
 	for _, name := range append(slices.Clone(neededKeys), signState) {
 		source, limit := fmt.Sprintf("%d.%s", ordinal, name), int64(keys.MaxPEM)
 		if name == signState {

@@ -49,7 +49,7 @@ With '-o json', errors are also written as JSON.
 | 'POSNET_DESK_TOKEN', 'POSNET_DESKS' | the token for a [desk](desk.md), and the desks whose links may get it |
 | 'NO_COLOR' | no colour at a terminal, if it is not empty. On Windows, results have none |
 
-'posnet node' and 'posnet doctor' have [a variable for each flag](files.md#settings).
+'posnet node' and 'posnet doctor' also take [their flags from variables](files.md#settings).
 
 ## The default asset
 
@@ -82,6 +82,24 @@ refuses different values for '--once', '--parts', '--asset', '--bar', '--admit' 
 Text from files, nodes and the chain cannot control the terminal. Line ends, escape sequences and invisible characters, such as those
 that reverse the direction of writing, are shown as escapes: '\n', '\x1b', '\u202e'. JSON output has the exact values.
 Times are in UTC, and may omit the date of today.
+
+## Files with secrets
+
+A secret may be given by mistake in place of its file. So if one of these settings names no file, the error does not repeat the value.
+It has the setting, and the path as far as it exists: '/etc/posnet/…' means that '/etc/posnet' has nothing of the name that follows.
+Help never shows the value of a variable.
+
+| the file holds | settings, also as variables of a node or keys of its settings file |
+|---|---|
+| an account key | '--key-file', '--faucet-key-file', '--faucet-key', 'POSNET_KEY_FILE', 'POSNET_FAUCET_KEY', the argument of 'keys show' and 'keys import' |
+| a key, in place of an address | each such argument, '--for', '--signer', '--fee-from', '--part', '--bar', '--admit', '--account', '--accounts' of 'desk' and 'follow' |
+| the keys, identity or settings of a node | '--from', '--data-dir' of 'tx register', '--validator', '--config', '--ceremony-secret-file' |
+| tokens | '--api-token-file', '--token-file', 'POSNET_API_TOKEN_FILE', 'POSNET_CONNECTION_DIR' |
+| a TLS key or its certificate | '--api-tls-key', '--api-tls-cert', '--tls-key-file', '--tls-cert-file' |
+| the secret or URL of a webhook | '--secret-file', '--webhook-url-file' |
+| access to a backup | '--identity', '--credentials', 'AWS_WEB_IDENTITY_TOKEN_FILE', 'AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE' |
+| access to a database | 'POSNET_EXPORT_TO_FILE', 'PGSSLKEY', 'PGSERVICEFILE', and the files that its address names |
+| access to a cluster | '--kubeconfig', 'KUBECONFIG' |
 `)
 	for _, group := range root.Groups() {
 		fmt.Fprintf(&b, "\n## %s\n\n", strings.TrimSuffix(group.Title, ":"))

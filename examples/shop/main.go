@@ -46,7 +46,7 @@ func run(ctx context.Context) error {
 	}
 	key, _, err := keys.LoadPrivateFile(*keyFlag)
 	if err != nil {
-		return err
+		return fmt.Errorf("--key-file: %w", err)
 	}
 
 	fmt.Fprintln(os.Stderr, "connecting to", *nodesFlag)

@@ -58,7 +58,7 @@ func Load(dir string) (*Settings, error) {
 	}
 	if dir != "" {
 		if err := s.readDir(dir); err != nil {
-			return nil, fmt.Errorf("%s: %w", origin, terminal.HideSecret(err, dir))
+			return nil, fmt.Errorf("%s: %w", origin, err)
 		}
 	}
 
@@ -104,9 +104,9 @@ func (s *Settings) checkDir() error {
 	info, err := os.Stat(s.Dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("%s does not exist: %s", s.Dir, advice)
+		return fmt.Errorf("%w: %s", terminal.HideSecret(err), advice)
 	case err != nil:
-		return err
+		return terminal.HideSecret(err)
 	case !info.IsDir():
 		return fmt.Errorf("%s is not a directory: %s", s.Dir, advice)
 	}

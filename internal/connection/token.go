@@ -20,7 +20,6 @@ var errNoToken = errors.New("it has no token: write one a line, such as openssl 
 // Token is the source of the token that a client sends. It is safe for concurrent use. The zero value has no token.
 type Token struct {
 	origin string // for errors
-	given  string // the name of the file as a variable has it, which may be the token itself
 
 	file   *changingFile // nil: the token is fixed
 	isPipe bool
@@ -43,9 +42,7 @@ func (s *Settings) Token() *Token {
 		return tokenOfVariable(text)
 	}
 	if path := variable("POSNET_API_TOKEN_FILE"); path != "" {
-		t := tokenOfFile("POSNET_API_TOKEN_FILE", absolute(path))
-		t.given = path
-		return t
+		return tokenOfFile("POSNET_API_TOKEN_FILE", absolute(path))
 	}
 	return inDir
 }
@@ -111,7 +108,7 @@ func (t *Token) get(age time.Duration) (string, error) {
 		token, err = t.file.get(age)
 	}
 	if err != nil {
-		return "", fmt.Errorf("%s: %w", t.origin, terminal.HideSecret(err, t.given))
+		return "", fmt.Errorf("%s: %w", t.origin, terminal.HideSecret(err))
 	}
 	return token, nil
 }

@@ -73,8 +73,8 @@ func TestAFileThatIsNoKeyIsRefusedByName(t *testing.T) {
 		"too large": {write("large.pem", strings.Repeat("\n", keys.MaxPEM)+rfc8410Private), keys.ErrTooLarge},
 	} {
 		_, _, err := keys.LoadPrivateFile(c.path)
-		if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.path) {
-			t.Errorf("%s: %v, want %v with the path", name, err, c.want)
+		if !errors.Is(err, c.want) || !strings.Contains(err.Error(), strings.TrimSuffix(c.path, "none.pem")) {
+			t.Errorf("%s: %v, want %v with the path as far as it exists", name, err, c.want)
 		}
 	}
 }

@@ -142,7 +142,7 @@ func trimLines(text []byte) []byte {
 func LoadPrivateFile(path string) (key PrivateKey, warning string, err error) {
 	f, err := os.Open(path)
 	if err != nil {
-		err = terminal.HideSecret(err, path)
+		err = terminal.HideSecret(err)
 		if path == "-" {
 			return PrivateKey{}, "", fmt.Errorf("open key file: %w; for the standard input, write /dev/stdin", err)
 		}

@@ -1,42 +1,40 @@
 package terminal_test
 
 import (
-	"encoding/base64"
-	"encoding/hex"
-	"math/rand/v2"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node/terminal"
 )
 
-// clients/vectors.json has the examples that all languages share.
-
-func TestGeneratedTokensAreHiddenWhateverFollowsThem(t *testing.T) {
+func TestOnlyThePartOfAPathThatExistsIsShown(t *testing.T) {
 	t.Parallel()
-	random := rand.NewChaCha8([32]byte{})
-	raw := make([]byte, 32)
-	for range 2000 {
-		_, _ = random.Read(raw)
-		for _, encode := range []func([]byte) string{hex.EncodeToString, base64.RawURLEncoding.EncodeToString, base64.RawStdEncoding.EncodeToString} {
-			token := strings.TrimLeft(encode(raw), "/") // the root directory exists
-			if !terminal.MayBeSecret(token) || !terminal.MayBeSecret(token+" shop.json") {
-				t.Fatalf("%s is shown", token)
-			}
+	dir := t.TempDir()
+	for _, rest := range []string{"xyzzy", "xyzzy.pem", "xyzzy/xyzzy", "xyzzy\nxyzzy", "xyzzy\x00", strings.Repeat("xyzzy", 1000)} {
+		_, cause := os.Open(filepath.Join(dir, rest))
+		err := terminal.HideSecret(fmt.Errorf("read %s: %w", rest, cause))
+
+		file, ok := errors.AsType[*fs.PathError](err)
+		if !ok || file.Path != filepath.Join(dir, "…") || strings.Contains(err.Error(), "xyzzy") {
+			t.Errorf("%.20q: want only %s, got %v", rest, dir, err)
+		}
+		if !errors.Is(err, errors.Unwrap(cause)) {
+			t.Errorf("%.20q: the cause is lost: %v", rest, err)
 		}
 	}
 }
 
-func TestALongNameOfAPayeeIsNoSecret(t *testing.T) {
+func TestAnErrorWithoutAMissingFileStaysWhole(t *testing.T) {
 	t.Parallel()
-	for name, want := range map[string]bool{
-		"Stadtwerkeduesseldorf":      false,
-		"Stadtwerkeduesseldorf GmbH": false,
-		"qzhvkxwplmtrbnsdfg":         true,
-		"Qzhvk7xwPlmtrBnsdfg":        true,
-	} {
-		if got := terminal.IsRandomSecret(name); got != want {
-			t.Errorf("%s may be a secret: %t", name, got)
+	forbidden := &fs.PathError{Op: "open", Path: t.TempDir(), Err: fs.ErrPermission}
+	for _, err := range []error{nil, errors.New("it is empty"), forbidden} {
+		if got := terminal.HideSecret(err); !errors.Is(got, err) {
+			t.Errorf("want %v, got %v", err, got)
 		}
 	}
 }

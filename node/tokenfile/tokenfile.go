@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -117,7 +118,7 @@ func First(file []byte) string {
 func ReadFirst(path string) (string, error) {
 	text, err := textfile.Read(path, MaxBytes)
 	if err != nil {
-		return "", err
+		return "", terminal.HideSecret(err)
 	}
 
 	token := First(text)

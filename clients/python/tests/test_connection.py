@@ -200,7 +200,7 @@ class Sources(Case):
         os.environ["POSNET_API_TOKEN"] = "secret\x01"
         self.assertRaisesRegex(ValueError, "^POSNET_API_TOKEN: the API token .* characters$", settings, url)
         os.environ["POSNET_CONNECTION_DIR"] = str(directory(self) / "missing")
-        self.assertRaisesRegex(ValueError, "POSNET_CONNECTION_DIR: .*missing is not a directory", posnet.connect)
+        self.assertRaisesRegex(ValueError, "POSNET_CONNECTION_DIR: .*No such file", posnet.connect)
 
     def test_posnet_pay_needs_only_a_directory(self) -> None:
         node = ScriptedNode(self)

@@ -4,7 +4,7 @@
 //   npm ci && npm run build && node examples/shop.js --key-file shop.pem --asset EURB.812.3 --price 12.50
 import { existsSync } from "node:fs";
 import { mkdir, open, readFile, rename, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 
 import { connect, Key, parseUnits } from "@posnet/client";
@@ -30,7 +30,11 @@ const { values: flags } = parseArgs({
 if (!flags.asset || !flags.price) throw new Error("give --asset and --price, such as --asset EURB.812.3 --price 12.50");
 
 // The error of readFile would print a key that was given in place of its file.
-if (!existsSync(flags["key-file"])) throw new Error("--key-file: the name of an existing file was expected");
+if (!existsSync(flags["key-file"])) {
+  let known = resolve(flags["key-file"]);
+  while (!existsSync(known) && known !== dirname(known)) known = dirname(known);
+  throw new Error(`--key-file: ${join(known, "…")}: no such file (the rest of the name is not shown)`);
+}
 const key = Key.fromPEM(await readFile(flags["key-file"], "utf8"));
 const urls = flags.nodes ? flags.nodes.split(",") : []; // none: those of the connection directory
 const net = await connect(urls, { onOutage: (error) => console.error(`node: ${JSON.stringify(error.message)}`) });

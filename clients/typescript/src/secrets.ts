@@ -1,34 +1,26 @@
-// Keeps a secret that was given in place of its file out of errors. clients/vectors.json has examples.
+// Keeps a secret that was given in place of its file out of errors.
 import { builtin, hasBuiltins } from "./runtime.js";
 
-/** The length of the shortest token. */
-const minSecret = 16;
-
-/** Throws, without repeating the name, if no file has it and it may be a secret. */
+/** Throws if no file has the name, which may then be the secret. The error has only the part that exists, and no cause. */
 export function checkFileName(source: string, name: string): void {
-  if (hasBuiltins() && mayBeSecret(String(name).trim())) {
-    throw new TypeError(`${source}: a file name was expected; the value is not shown, as it may be the secret itself`);
+  const code = hasBuiltins() ? whyMissing(name) : undefined;
+  if (code === undefined) return;
+
+  const { dirname, resolve } = builtin("node:path");
+  let known = resolve(String(name));
+  while (whyMissing(known) !== undefined && known !== dirname(known)) known = dirname(known);
+
+  const reason = code === "ENOENT" ? "no such file or directory" : code;
+  const note = "the rest of the name is not shown: it may be the secret itself";
+  throw new TypeError(`${source}: ${resolve(known, "…")}: ${reason} (${note})`);
+}
+
+/** The code of the error, such as ENOENT, or undefined if the file exists. */
+function whyMissing(path: string): string | undefined {
+  try {
+    builtin("node:fs").lstatSync(path);
+    return undefined;
+  } catch (error) {
+    return (error as { code?: string }).code ?? (error as Error).name;
   }
-}
-
-function mayBeSecret(name: string): boolean {
-  const { existsSync } = builtin("node:fs");
-  if (existsSync(name)) return false;
-  if (/-----BEGIN |:\/\/|:\S*@|\n|password *=/i.test(name)) return true;
-
-  const unquoted = name.replace(/^["']+|["']+$/g, "");
-  const [word = ""] = unquoted.split(" "); // a token may be followed by its name
-  if (word.length < minSecret || /\.[a-z][a-z0-9]{0,5}$/i.test(word)) return false;
-  if (/\.(csv|tsv|xlsx?|ods|txt|json|ya?ml|pem)$/i.test(unquoted) && isWritten(word)) return false;
-  if (!/[/\\]/.test(word)) return true;
-
-  const isLikeBase64 = /^[\w+/=-]+$/.test(word) && word.replace(/[^A-Z]/g, "").length >= 4;
-  const isPath = word.startsWith("/") && isWritten(word); // a password may have slashes between its words
-  return isLikeBase64 && !isPath && !existsSync(/^\/*[^/]*/.exec(word)?.[0] ?? "");
-}
-
-/** Reports whether a text has only words and numbers, such as POSNET_KEY. A generated one mixes cases and digits. */
-function isWritten(text: string): boolean {
-  const parts = text.match(/[A-Za-z0-9+=]+/g) ?? [];
-  return parts.every((part) => /^([a-z]*([A-Z][a-z]{2,})*|[A-Z]*)[0-9]{0,8}$/.test(part));
 }

@@ -10,7 +10,7 @@ test("the token comes from the variable, else from a file of limited size", (t) 
   const file = join(temporaryDirectory(t), "tokens");
   process.env.POSNET_API_TOKEN = "";
   process.env.POSNET_API_TOKEN_FILE = file;
-  assert.throws(tokenFromEnvironment, /POSNET_API_TOKEN_FILE: ENOENT/);
+  assert.throws(tokenFromEnvironment, /POSNET_API_TOKEN_FILE: .*no such file/);
 
   writeFileSync(file, "#old\r\nother ann read-only # May\r\n right shop\r\nnext");
   assert.equal(tokenFromEnvironment(), "right");

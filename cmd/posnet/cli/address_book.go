@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"os"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -15,7 +14,7 @@ const addressBookFlag = "address-book"
 // AddAddressBookFlag adds --address-book, and returns the variable with its path. An empty path means no book.
 func AddAddressBookFlag(flags *pflag.FlagSet) *string {
 	path := new(string)
-	PathVar(flags, path, addressBookFlag, os.Getenv("POSNET_ADDRESS_BOOK"),
+	PathVarFromEnv(flags, path, addressBookFlag, "POSNET_ADDRESS_BOOK",
 		"CSV `file` with the columns name and address, for names of accounts; POSNET_ADDRESS_BOOK sets the default")
 	return path
 }

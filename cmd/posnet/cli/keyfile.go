@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -39,13 +40,13 @@ func LoadKey(cmd *cobra.Command, path string) (keys.PrivateKey, error) {
 // LoadPublicKey is [LoadKey] for a file or a pipe with a private key, or with a public key of [keys.ParsePublic]. If no
 // file has that name, it may be the public key itself.
 func LoadPublicKey(cmd *cobra.Command, path string) ([keys.PublicSize]byte, error) {
-	if _, err := os.Stat(path); err != nil {
+	if _, missing := os.Stat(path); missing != nil {
 		public, err := keys.ParsePublic([]byte(path))
 		if err == nil {
 			return public, nil
 		}
-		if !errors.Is(err, keys.ErrNotPEM) { // without the name, which may be a secret
-			return public, fmt.Errorf("no file has that name; %w", err)
+		if !errors.Is(err, keys.ErrNotPEM) {
+			return public, fmt.Errorf("%w; %w", terminal.HideSecret(missing), err)
 		}
 	}
 

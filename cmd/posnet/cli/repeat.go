@@ -26,14 +26,15 @@ func RefuseRepeats(cmd *cobra.Command, names ...string) {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		for _, f := range repeatedFlags(cmd) {
 			if slices.Contains(names, f.Name) {
-				return fmt.Errorf("--%s takes one value, and is given %q: run one command for each", f.Name, flagvalue.Given(f))
+				return fmt.Errorf("--%s takes one value, and is given %d: run one command for each", f.Name, len(flagvalue.Given(f)))
 			}
 		}
 		return run(cmd, args)
 	}
 }
 
-// noticeRepeats makes a command and those below it warn of a value that a later one replaces.
+// noticeRepeats makes a command and those below it warn of a value that a later one replaces. No value is
+// shown, since it may be a secret.
 func noticeRepeats(cmd *cobra.Command) {
 	flagvalue.Record(cmd.Flags())
 	flagvalue.Record(cmd.PersistentFlags())
@@ -51,17 +52,9 @@ func noticeRepeats(cmd *cobra.Command) {
 func warnOfRepeats(cmd *cobra.Command) {
 	refused := strings.Fields(cmd.Annotations[refusedRepeats])
 	for _, f := range repeatedFlags(cmd) {
-		if slices.Contains(refused, f.Name) {
-			continue
+		if !slices.Contains(refused, f.Name) {
+			Warn(cmd, fmt.Sprintf("--%s is given %d different values, and only the last counts", f.Name, len(flagvalue.Given(f))))
 		}
-
-		values := flagvalue.Given(f)
-		last := values[len(values)-1]
-		text := fmt.Sprintf("--%s is given %d different values, and only the last counts", f.Name, len(values))
-		if !mayBeSecret(f.Name, last) {
-			text += fmt.Sprintf(": %q", last)
-		}
-		Warn(cmd, text)
 	}
 }
 
@@ -74,9 +67,4 @@ func repeatedFlags(cmd *cobra.Command) []*pflag.Flag {
 		}
 	})
 	return repeated
-}
-
-// mayBeSecret reports whether a value is a URL, a connection string or a shell command, which can hold a password.
-func mayBeSecret(flag, value string) bool {
-	return strings.Contains(value, "://") || strings.ContainsAny(value, "@=") || strings.HasSuffix(flag, "command")
 }

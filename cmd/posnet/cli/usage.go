@@ -74,29 +74,17 @@ func runGroup(c *cobra.Command, args []string) error {
 	return unknownCommand(c, args[0])
 }
 
-// wrongArguments names the arguments that a command expects.
+// wrongArguments names the arguments that a command expects. It only counts those that it got, which may be secrets.
 func wrongArguments(c *cobra.Command, args []string) error {
-	args = withoutURLs(args)
 	wants, found := strings.CutPrefix(c.Use, c.Name()+" ")
 	switch {
 	case !found:
-		return fmt.Errorf("%q takes flags only, not %q; %s", c.CommandPath(), args[0], seeHelp(c))
+		return fmt.Errorf("%q takes flags only, not %s; %s", c.CommandPath(), Plural(len(args), "argument"), seeHelp(c))
 	case len(args) == 0:
 		return fmt.Errorf("%q needs %s; %s", c.CommandPath(), wants, seeHelp(c))
 	default:
-		return fmt.Errorf("%q takes %s, not %s; %s", c.CommandPath(), wants, strings.Join(args, " "), seeHelp(c))
+		return fmt.Errorf("%q takes %s, not %s; %s", c.CommandPath(), wants, Plural(len(args), "argument"), seeHelp(c))
 	}
-}
-
-// withoutURLs keeps only the scheme of each URL. That of a database or a webhook is a secret, and errors reach logs.
-func withoutURLs(args []string) (shown []string) {
-	for _, arg := range args {
-		if scheme, _, isURL := strings.Cut(arg, "://"); isURL {
-			arg = scheme + "://…"
-		}
-		shown = append(shown, arg)
-	}
-	return shown
 }
 
 func seeHelp(c *cobra.Command) string { return fmt.Sprintf("see '%s --help'", c.CommandPath()) }
@@ -116,6 +104,9 @@ func ExplainFlag(err error) error {
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && strings.Trim(unknown.GetSpecifiedShortnames(), "0123456789.") == "" && unknown.GetSpecifiedShortnames() != "" {
 		return fmt.Errorf("-%s is below 0: give a number above it", unknown.GetSpecifiedShortnames())
 	}
+	if _, ok := errors.AsType[*pflag.InvalidSyntaxError](err); ok { // its text has the whole argument
+		return errors.New("an argument begins with --- or --=, and is no flag: if it is a key in PEM, give the name of its file")
+	}
 	invalid, ok := errors.AsType[*pflag.InvalidValueError](err)
 	if !ok {
 		return err
@@ -124,7 +115,10 @@ func ExplainFlag(err error) error {
 	value := textfile.Quote(invalid.GetValue())
 	good, known := valueHints[f.Value.Type()]
 	_, explains := flagvalue.Unrecorded(f).(*MillisFlag) // its own error is more precise
+	_, isPath := flagvalue.Unrecorded(f).(*path)
 	switch {
+	case isPath || f.Value.Type() == "stringSlice": // the value may stand for a key file
+		return fmt.Errorf("--%s: %w", f.Name, invalid.Unwrap())
 	case errors.Is(err, strconv.ErrRange) || overflows(f.Value.Type(), invalid.GetValue()):
 		return fmt.Errorf("--%s %s is too large a number", f.Name, value)
 	case !known || explains:

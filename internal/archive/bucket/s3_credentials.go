@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"strings"
 	"sync"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 const (
@@ -145,7 +147,7 @@ func (k *keyring) RetrieveWithCredContext(cc *credentials.CredContext) (credenti
 			return key, nil
 		}
 		if !s.optional {
-			return credentials.Value{}, fmt.Errorf("%w from %s: %w", errNoCredentials, s.name, err)
+			return credentials.Value{}, fmt.Errorf("%w from %s: %w", errNoCredentials, s.name, withoutTokenFile(err))
 		}
 		if errors.Is(err, errKeylessProfile) {
 			k.keyless = true
@@ -154,6 +156,17 @@ func (k *keyring) RetrieveWithCredContext(cc *credentials.CredContext) (credenti
 
 	k.searched = time.Now()
 	return credentials.Value{SignerType: credentials.SignatureAnonymous}, nil
+}
+
+// withoutTokenFile replaces an error that repeats the name of a token's missing file. minio-go keeps only its text.
+func withoutTokenFile(err error) error {
+	for _, variable := range []string{"AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"} {
+		file := os.Getenv(variable)
+		if _, missing := os.Stat(file); missing != nil && file != "" && strings.Contains(err.Error(), file) {
+			return fmt.Errorf("%s: %w", variable, terminal.HideSecret(missing))
+		}
+	}
+	return err
 }
 
 func (k *keyring) IsExpired() bool {

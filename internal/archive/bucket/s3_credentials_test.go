@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 )
@@ -97,5 +98,28 @@ func TestAChosenProfileThatFailsIsAnErrorWithoutItsLines(t *testing.T) {
 	wantError(t, err, "check AWS_PROFILE")
 	if strings.Contains(fmt.Sprint(err), testSecret) {
 		t.Errorf("the error has a secret: %v", err)
+	}
+}
+
+func TestATokenInPlaceOfItsFileIsNotRepeated(t *testing.T) { // sets the environment: not in parallel
+	for _, variable := range []string{"AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"} {
+		t.Run(variable, func(t *testing.T) {
+			server := httptest.NewServer(http.NotFoundHandler())
+			defer server.Close()
+			t.Setenv("AWS_ACCESS_KEY_ID", "")
+			t.Setenv("AWS_SECRET_ACCESS_KEY", "")
+			t.Setenv("AWS_ENDPOINT_URL_STS", server.URL)
+			t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", server.URL)
+			t.Setenv(variable, "eyJhbGci.hunter2/c2ln.prod")
+
+			sources, err := environment(os.Getenv).credentialSources(http.DefaultTransport)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = (&keyring{sources: sources[1:]}).Retrieve() // without the AWS files
+			if err == nil || !strings.Contains(err.Error(), variable) || strings.Contains(err.Error(), "hunter2") {
+				t.Errorf("want an error that names %s and not its value, got %v", variable, err)
+			}
+		})
 	}
 }

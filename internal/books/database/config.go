@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
@@ -84,7 +86,7 @@ var parameterName = regexp.MustCompile(
 // withoutSecrets keeps of an error of pgx only the name of a file or of a parameter.
 func withoutSecrets(err error) error {
 	if file, ok := errors.AsType[*fs.PathError](err); ok {
-		return fmt.Errorf("read a file for the connection to the database: %w", terminal.HideSecret(file, file.Path))
+		return fmt.Errorf("read a file for the connection to the database: %s: %w", settingOfFile(file.Path), terminal.HideSecret(file))
 	}
 	failure, ok := errors.AsType[*pgconn.ParseConfigError](err)
 	if !ok {
@@ -92,7 +94,13 @@ func withoutSecrets(err error) error {
 	}
 
 	failure.ConnString = ""
-	switch name := parameterName.FindString(failure.Error()); name {
+	name := parameterName.FindString(failure.Error())
+	if file := os.Getenv("PGSERVICEFILE"); name == "service" && file != "" { // pgx drops the cause
+		if _, err := os.Stat(file); err != nil {
+			return fmt.Errorf("PGSERVICEFILE: %w", terminal.HideSecret(err))
+		}
+	}
+	switch name {
 	case "":
 		return errInvalid
 	case "CA":
@@ -100,6 +108,17 @@ func withoutSecrets(err error) error {
 	default:
 		return fmt.Errorf("the database's parameter %s is invalid", name)
 	}
+}
+
+// settingOfFile names the setting that has a path: a variable, or else the parameters that can have one.
+func settingOfFile(path string) string {
+	for _, variable := range []string{"PGSSLKEY", "PGSSLCERT", "PGSSLROOTCERT"} {
+		value := os.Getenv(variable)
+		if absolute, _ := filepath.Abs(value); value == path || absolute == path { // pgx makes some paths absolute
+			return variable
+		}
+	}
+	return "sslkey, sslcert or sslrootcert"
 }
 
 // isMisread reports whether a part of a password may have been taken for a host, a user, a database or a setting, which

@@ -102,7 +102,7 @@ func (t Target) hasFixedPassword() bool {
 func readConnection(path string) (string, error) {
 	content, err := readAtMost(path, maxConnectionBytes+1)
 	if err != nil {
-		return "", fmt.Errorf("read the file with the address of the database: %w", terminal.HideSecret(err, path))
+		return "", fmt.Errorf("read the file with the address of the database: %w", terminal.HideSecret(err))
 	}
 	if len(content) > maxConnectionBytes {
 		return "", fmt.Errorf("the file with the address of the database has more than %d bytes", maxConnectionBytes)

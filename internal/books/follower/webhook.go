@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 const (
@@ -75,7 +76,7 @@ func newWebhook(target, secretFile string, timeout time.Duration, warn func(stri
 	}
 	keys, err := loadSecrets(secretFile)
 	if err != nil {
-		return nil, fmt.Errorf("--secret-file: %w", err)
+		return nil, fmt.Errorf("--secret-file: %w", terminal.HideSecret(err))
 	}
 
 	h := &http.Client{

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/service/certchain"
 	"github.com/posnet/posnet/internal/service/livefile"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // Certificate is the TLS certificate of the API, which follows its two files.
@@ -71,7 +72,7 @@ func (c *Certificate) reload(log *slog.Logger) {
 func withCertificateFlags(err error) error {
 	if unread, ok := errors.AsType[*livefile.ReadError](err); ok {
 		flags := []string{"--api-tls-cert", "--api-tls-key"}
-		return fmt.Errorf("%s: %w", flags[unread.Index], err)
+		return fmt.Errorf("%s: %w", flags[unread.Index], terminal.HideSecret(err))
 	}
 	return fmt.Errorf("--api-tls-cert and --api-tls-key are not a certificate and its key in PEM: %w", err)
 }

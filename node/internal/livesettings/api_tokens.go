@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/tokenfile"
 )
@@ -37,7 +38,7 @@ func (s *Settings) AddTokenFile(path string) (err error) {
 	case invalidLine, s.memory.Restarted:
 		s.warnOfAccess(tokens, err)
 	default:
-		return fmt.Errorf("--api-token-file: %w", err)
+		return fmt.Errorf("--api-token-file: %w", terminal.HideSecret(err))
 	}
 
 	s.loggedClients = s.apiTokens.Clients()

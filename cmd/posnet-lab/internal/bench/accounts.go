@@ -50,9 +50,12 @@ func (p *payer) loadKey(cmd *cobra.Command) (err error) {
 	}
 	p.key, err = cli.LoadKey(cmd, p.keyFile)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("--key-file %s: %w. %s", p.keyFile, err, whereFaucets)
+		err = fmt.Errorf("%w. %s", err, whereFaucets)
 	}
-	return err
+	if err != nil {
+		return fmt.Errorf("%s: %w", cli.FlagOrVariable(cmd.Flags(), "key-file", "POSNET_KEY_FILE"), err)
+	}
+	return nil
 }
 
 // lookUp asks the first target for the account and the parameters.

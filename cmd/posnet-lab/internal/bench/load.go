@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"time"
 
@@ -75,7 +74,7 @@ The accounts are derived from the key and its nonce, and funded by it first for 
 // addFlags adds the flags that load and overload share.
 func (l *load) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	cli.PathVar(f, &l.set.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that funds the accounts, such as a faucet's (PKCS#8 PEM)")
+	cli.PathVarFromEnv(f, &l.set.keyFile, "key-file", "POSNET_KEY_FILE", "account key `file` that funds the accounts, such as a faucet's (PKCS#8 PEM)")
 	f.IntVar(&l.accounts, "accounts", 10_000, "between how many accounts to transfer")
 	f.IntVar(&l.batch, "batch", 250, "transfers in one request")
 }

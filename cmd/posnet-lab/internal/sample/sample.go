@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -45,7 +44,7 @@ given with --node are checked. On any other network all seven become final.`,
 		Args: cobra.NoArgs,
 	}
 	s := &sample{Remote: cli.AddRemoteFlags(cmd)}
-	cli.PathVar(cmd.Flags(), &s.faucetFile, "faucet-key", os.Getenv("POSNET_FAUCET_KEY"), "key `file` of the account that pays for it (or POSNET_FAUCET_KEY)")
+	cli.PathVarFromEnv(cmd.Flags(), &s.faucetFile, "faucet-key", "POSNET_FAUCET_KEY", "key `file` of the account that pays for it (or POSNET_FAUCET_KEY)")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if s.faucetFile == "" {
 			return errors.New("no faucet key: give --faucet-key FILE (a devnet prints where it is)")
@@ -55,7 +54,7 @@ given with --node are checked. On any other network all seven become final.`,
 		}
 		faucet, err := cli.LoadKey(cmd, s.faucetFile)
 		if err != nil {
-			return err
+			return fmt.Errorf("%s: %w", cli.FlagOrVariable(cmd.Flags(), "faucet-key", "POSNET_FAUCET_KEY"), err)
 		}
 		ctx, cancel := context.WithTimeoutCause(cmd.Context(), s.Timeout, fmt.Errorf("not done within --timeout %s", s.Timeout))
 		defer cancel()

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -62,20 +63,20 @@ func oneKeyPerLine(text string) string {
 }
 
 func addIdentityFlag(cmd *cobra.Command, into *[]string) {
-	cli.PathsVar(cmd.Flags(), into, "identity",
+	cmd.Flags().StringArrayVar(into, "identity", nil,
 		"`file` with private keys of age that decrypt the archive; repeat for several")
 }
 
 func readIdentities(paths []string) ([]age.Identity, error) {
 	var all []age.Identity
-	for _, arg := range paths {
+	for i, arg := range paths {
 		path, err := cli.ExpandHome(arg)
 		if err != nil {
 			return nil, err
 		}
 		text, err := textfile.Read(path, maxIdentityBytes)
 		if err != nil {
-			return nil, fmt.Errorf("--identity: %w", err)
+			return nil, fmt.Errorf("%s: %w", cli.NthValue("--identity", i, len(paths)), terminal.HideSecret(err))
 		}
 		identities, err := age.ParseIdentities(strings.NewReader(oneKeyPerLine(string(text))))
 		if err != nil { // its text may quote a key

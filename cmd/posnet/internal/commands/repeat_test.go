@@ -11,7 +11,7 @@ import (
 func TestTheLastValueOfARepeatedFlagCountsWithAWarning(t *testing.T) {
 	t.Parallel()
 	out := clitest.Must(t, commands.New(), "version", "-o", "table", "--output", "json")
-	clitest.Shows(t, out, `"version":`, `--output is given 2 different values, and only the last counts: "json"`)
+	clitest.Shows(t, out, `"version":`, `--output is given 2 different values, and only the last counts`)
 }
 
 func TestAListAndAnEqualValueAreRepeatedWithoutAWarning(t *testing.T) {

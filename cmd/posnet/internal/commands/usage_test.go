@@ -17,9 +17,9 @@ func TestAWrongCallIsToldWhatTheCommandTakes(t *testing.T) {
 		name, says string
 		args       []string
 	}{
-		{"too few arguments", "takes ADDRESS|KEYFILE AMOUNT|all, not pos1x; see 'posnet tx transfer --help'", []string{"tx", "transfer", "pos1x"}},
+		{"too few arguments", "takes ADDRESS|KEYFILE AMOUNT|all, not 1 argument; see 'posnet tx transfer --help'", []string{"tx", "transfer", "pos1x"}},
 		{"no argument", "needs HEIGHT; see 'posnet query draw --help'", []string{"query", "draw"}},
-		{"an argument where there are only flags", `takes flags only, not "extra"`, []string{"node", "extra"}},
+		{"an argument where there are only flags", `takes flags only, not 1 argument`, []string{"node", "extra"}},
 		{"an unknown flag", "unknown flag: --api-prot; see 'posnet node --help'", []string{"node", "--api-prot", "1"}},
 		{"what is no amount", `--stake "much": `, []string{"devnet", "--stake", "much"}},
 		{"a rule that is no time", `--max-idle "much": write a time such as 500ms`, []string{"devnet", "--max-idle", "much"}},

@@ -137,13 +137,13 @@ func (o *options) readAccounts(cmd *cobra.Command) (accounts []chain.Address, _ 
 		return nil, fmt.Errorf("--accounts takes at most %d accounts", api.MaxAccounts)
 	}
 
-	for _, written := range o.accounts {
+	for i, written := range o.accounts {
 		account, err := chain.ParseAddress(written)
 		if err != nil {
 			account, err = keyfile.ReadAddress(cmd, written)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("--accounts: %w", err)
+			return nil, fmt.Errorf("%s: %w", cli.NthValue("--accounts", i, len(o.accounts)), err)
 		}
 		if !slices.Contains(accounts, account) {
 			accounts = append(accounts, account)

@@ -227,7 +227,7 @@ func TestWrongFlagsEndTheCommandAtOnce(t *testing.T) {
 		"--token-file is required": {"--listen", ":0"},
 		"--listen: write it like":  {"--listen", "8060"},
 		"--listen: listen tcp":     {"--listen", strings.TrimPrefix(node, "http://")},
-		"--accounts: ":             {"--accounts", "acme"},
+		"--accounts (2 of 2): ":    {"--accounts", "acme"},
 		"--token-file: line 1":     {"--token-file", junk},
 		"--address-book: ":         {"--address-book", junk},
 		"--genesis-hash: ":         {"--genesis-hash", "abc"},

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/service/livefile"
 	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
@@ -45,7 +46,7 @@ func loadTokens(path string, log *slog.Logger) (func() server.Tokens, error) {
 	}
 	file, err := livefile.Load(parse, livefile.Bytes(path, 2*tokenfile.MaxBytes)) // UTF-16 doubles it
 	if err != nil {
-		return nil, fmt.Errorf("--token-file: %w", err)
+		return nil, fmt.Errorf("--token-file: %w", terminal.HideSecret(err))
 	}
 
 	return func() server.Tokens {
@@ -73,6 +74,10 @@ func loadBook(path string, log *slog.Logger) (func() (*addressbook.Book, error),
 // loadCertificate follows a certificate. While its files are not a pair, as during a renewal, the previous one stays.
 func loadCertificate(certFile, keyFile string, log *slog.Logger) (*tls.Config, error) {
 	files, err := livefile.LoadCertificate(certFile, keyFile)
+	if unread, ok := errors.AsType[*livefile.ReadError](err); ok {
+		flags := []string{"--tls-cert-file", "--tls-key-file"}
+		return nil, fmt.Errorf("%s: %w", flags[unread.Index], terminal.HideSecret(err))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("--tls-cert-file and --tls-key-file: %w", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/notify"
 	"github.com/posnet/posnet/internal/service/livefile"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // maxURLBytes limits the file with the URL of the webhook.
@@ -30,13 +31,13 @@ func (o *options) loadWebhook(log *slog.Logger) (_ *notify.Config, err error) {
 	switch {
 	case o.webhookURLFile == "":
 		return nil, nil
-	case deskapi.IsLink(o.webhookURLFile): // the error of a missing file would repeat it
+	case deskapi.IsLink(o.webhookURLFile):
 		return nil, errors.New("--webhook-url-file takes a file, because the URL is a secret: write it into one")
 	}
 	parse := func(contents [][]byte) (string, error) { return notify.ParseURL(contents[0]) }
 	file, err := livefile.Load(parse, livefile.Text(o.webhookURLFile, maxURLBytes))
 	if err != nil {
-		return nil, fmt.Errorf("--webhook-url-file: %w", err)
+		return nil, fmt.Errorf("--webhook-url-file: %w", terminal.HideSecret(err))
 	}
 
 	config.URL = func() string {

@@ -37,6 +37,9 @@ func checkKeys(s *subject) Finding {
 			loaded = loadKey(file)
 		}
 		warning, err := loaded.warning, loaded.err
+		if err != nil && file == s.cfg.KeyFile {
+			err = fmt.Errorf("%s: %w", s.cfg.AccountKeySource(), err)
+		}
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && (file != account || s.cfg.KeyFile == ""):
 			missing++

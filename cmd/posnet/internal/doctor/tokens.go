@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/nodecmd"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/tokenfile"
 )
@@ -36,7 +37,7 @@ func checkTokens(s *subject) Finding {
 
 	text, err := textfile.Read(file, tokenfile.MaxBytes)
 	if err != nil {
-		return warn("correct --api-token-file: a node does not start without that file", "%v", err)
+		return warn("correct --api-token-file: a node does not start without that file", "%v", terminal.HideSecret(err))
 	}
 	tokens, err := tokenfile.Parse(text)
 	if err != nil {

@@ -150,7 +150,11 @@ func (o *options) target() (database.Target, error) {
 	case connection != "":
 		return database.NewTarget(connection, o.schema)
 	case file != "":
-		return database.NewFileTarget(file, o.schema)
+		target, err := database.NewFileTarget(file, o.schema)
+		if err != nil {
+			return target, fmt.Errorf("%s: %w", targetFileVariable, err)
+		}
+		return target, nil
 	}
 	return database.Target{}, fmt.Errorf("set %s to the database, like postgres://user:password@host/database, or %s to a file with that",
 		targetVariable, targetFileVariable)

@@ -226,10 +226,10 @@ func (o *options) addresses(cmd *cobra.Command) ([]chain.Address, error) {
 	}
 
 	var addresses []chain.Address
-	for _, account := range o.accounts {
+	for i, account := range o.accounts {
 		address, err := keyfile.ReadAddress(cmd, account)
 		if err != nil {
-			return nil, fmt.Errorf("--accounts: %w", err)
+			return nil, fmt.Errorf("%s: %w", cli.NthValue("--accounts", i, len(o.accounts)), err)
 		}
 		addresses = append(addresses, address)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -104,7 +105,7 @@ func readIdentities(path string) ([]invitation.Identity, error) {
 	}
 	b, err := textfile.Read(path, invitation.MaxBytes)
 	if err != nil {
-		return nil, fmt.Errorf("read the identity (posnet init makes one): %w", err)
+		return nil, fmt.Errorf("read the identity (posnet init makes one): %w", terminal.HideSecret(err))
 	}
 	list, err := invitation.ParseIdentities(b)
 	if err != nil {
@@ -125,6 +126,11 @@ func cutAmount(arg string) (path string, units uint64, given bool, err error) {
 	if err != nil {
 		if _, statErr := os.Stat(whole); statErr == nil {
 			return whole, 0, false, nil
+		}
+		_, notFile := os.Stat(arg[:last])
+		_, notAddress := chain.ParseAddress(arg[:last])
+		if notFile != nil && notAddress != nil { // err quotes the end of what may be a secret
+			return "", 0, true, errors.New("what follows the last = is not an amount in POS, such as 100 or 0.5")
 		}
 		return "", 0, true, err
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/volume"
 )
@@ -126,7 +127,7 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	if s.secretFile != "" {
 		secret, err := textfile.Read(s.secretFile, maxSettings)
 		if err != nil {
-			return fmt.Errorf("read the ceremony secret: %w", err)
+			return fmt.Errorf("--ceremony-secret-file: %w", terminal.HideSecret(err))
 		}
 		cfg.CeremonySecret, err = base64.StdEncoding.DecodeString(textfile.StripWhitespace(string(secret)))
 		if err != nil || len(cfg.CeremonySecret) < minSecretBytes {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/yamlfile"
 )
@@ -68,7 +69,7 @@ func readSettings(flags *pflag.FlagSet, file string) (settings map[*pflag.Flag]g
 func readEntries(file string) ([]*yaml.Node, error) {
 	text, err := textfile.Read(file, maxSettings)
 	if err != nil {
-		return nil, fmt.Errorf("read the settings: %w", err)
+		return nil, fmt.Errorf("--config: read the settings: %w", terminal.HideSecret(err))
 	}
 
 	const advice = "write one setting a line, as in api-port: 8050"

@@ -140,7 +140,7 @@ func TestANodeWithoutGenesisOrWithABadConfigurationSaysSoInOneLine(t *testing.T)
 		t.Fatal(err)
 	}
 	clitest.Refused(t, NewCommand(), "bad.json", append(common, "--genesis", bad)...)
-	clitest.Refused(t, NewCommand(), "nowhere.yaml", append(common, "--config", filepath.Join(dir, "nowhere.yaml"))...)
+	clitest.Refused(t, NewCommand(), filepath.Join(dir, "…"), append(common, "--config", filepath.Join(dir, "nowhere.yaml"))...)
 	clitest.Refused(t, NewCommand(), "log level", append(common, "--log-level", "loud")...)
 }
 

@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -55,7 +57,25 @@ func feedKubectl(ctx context.Context, stdin io.Reader, stdout io.Writer, args []
 	text := strings.TrimPrefix(messages.String(), "posnet: ")
 	text, _, _ = strings.Cut(text, "\ncommand terminated with exit code")
 	text = cmp.Or(strings.TrimSpace(text), "kubectl: "+err.Error())
-	return &cli.ExitError{Code: max(exit.ExitCode(), 1), Err: errors.New(text)}
+	return &cli.ExitError{Code: max(exit.ExitCode(), 1), Err: kubectlError(text, args)}
+}
+
+// kubectlError returns the message of kubectl, unless that repeats the name of a missing kubeconfig, which has credentials.
+func kubectlError(message string, args []string) error {
+	setting, files := "KUBECONFIG", filepath.SplitList(os.Getenv("KUBECONFIG"))
+	for _, arg := range args {
+		if file, ok := strings.CutPrefix(arg, "--kubeconfig="); ok {
+			setting, files = "--kubeconfig", []string{file}
+		}
+	}
+
+	for _, file := range files {
+		name := strings.TrimSpace(file)
+		if _, err := os.Stat(file); err != nil && name != "" && strings.Contains(message, name) {
+			return fmt.Errorf("%s: %w", setting, terminal.HideSecret(err))
+		}
+	}
+	return errors.New(message)
 }
 
 func (c *cluster) runBounded(ctx context.Context, stdout io.Writer, args []string) error {

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/archivecmd"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/internal/saved"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -74,7 +75,7 @@ It refuses before any change if a network lives there, and is safe to repeat. Se
 
 func addRestoreFlags(cmd *cobra.Command) *restoreFlags {
 	o, f := new(restoreFlags), cmd.Flags()
-	cli.PathsVar(f, &o.identityFiles, "identity",
+	f.StringArrayVar(&o.identityFiles, "identity", nil,
 		"`file` with private keys of age that decrypt FILE and the backup; repeat for several")
 	cli.PathVar(f, &o.credentialsFile, "credentials", "",
 		"`file` with lines such as AWS_ACCESS_KEY_ID=..., or \"saved\" (default: the variables AWS_*, else the saved ones)")
@@ -149,7 +150,7 @@ func readCredentials(path string) (saved.Credentials, error) {
 
 	text, err := textfile.Read(path, maxCredentialsBytes)
 	if err != nil {
-		return saved.Credentials{}, fmt.Errorf("--credentials: %w", err)
+		return saved.Credentials{}, fmt.Errorf("--credentials: %w", terminal.HideSecret(err))
 	}
 	for line := range strings.Lines(string(text)) {
 		name, value, _ := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "export "), "=")

@@ -31,7 +31,7 @@ The file has the treasury's key, so it is always encrypted with age, and only fo
 	var identityFiles, publicKeys []string
 	f := cmd.Flags()
 	cli.PathVar(f, &path, "out", "", "`file` to write, or an earlier one of this network to replace (default: NETWORK.age)")
-	cli.PathsVar(f, &identityFiles, "identity", "`file` with a private key of age, which is to decrypt it; repeat for several")
+	f.StringArrayVar(&identityFiles, "identity", nil, "`file` with a private key of age, which is to decrypt it; repeat for several")
 	f.StringArrayVar(&publicKeys, "recipient", nil, "public `key` of age whose owner may decrypt it; repeat for several")
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -52,7 +52,7 @@ func AddPlanFlags(cmd *cobra.Command, heirs string) *PlanFlags {
 	f := cmd.Flags()
 	f.StringSliceVar(&p.drop, "drop", nil, "`address` of a validator that is permanently lost, or several with commas")
 	f.StringVar(&p.reason, "reason", "", "one line of `text` that says what happened; it stays in the chain")
-	cli.PathsVar(f, &p.reportFiles, "report", "`file` of 'posnet recovery report' from another owner; repeat")
+	f.StringArrayVar(&p.reportFiles, "report", nil, "`file` of 'posnet recovery report' from another owner; repeat")
 	cli.PathVar(f, &p.out, "out", "recovery.json", "`file` to write; if the default is taken, the fingerprint is added to it")
 	f.BoolVar(&p.acceptLoss, "accept-loss", false,
 		"continue with less than a third of the stake, although final blocks may be lost")

@@ -26,7 +26,7 @@ func TestANameInTheBookIsPaidLikeItsAddress(t *testing.T) {
 	o.tx(0, "deal --part @bank,Acme,1,EURB.3.0 --key-file @bank --wait -o json"+withBook, fmt.Sprintf(`"%s": "Acme"`, o.Acme.Address))
 	o.hasEuros(o.Acme.Address, "830.50")
 
-	o.tx(1, "transfer MILL 1 --key-file @bank"+withBook, `"MILL" is spelt "Mill"`)
+	o.tx(1, "transfer MILL 1 --key-file @bank"+withBook, `it is spelt "Mill"`)
 	o.tx(1, "transfer Mill 1 --key-file @bank", "is not an address")
 }
 

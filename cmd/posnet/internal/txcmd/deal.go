@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
 )
 
 func dealCommand(s *txFlags) *cobra.Command {
@@ -77,7 +76,7 @@ func dealOf(cmd *cobra.Command, s *txFlags, texts []string) error {
 	for i, text := range texts {
 		var err error
 		if parts[i], err = parsePart(cmd, text); err != nil {
-			return fmt.Errorf("--part %s: %w", textfile.Quote(text), err)
+			return fmt.Errorf("%s: %w", cli.NthValue("--part", i, len(texts)), err)
 		}
 	}
 
@@ -98,10 +97,10 @@ func parsePart(cmd *cobra.Command, text string) (part amounts.WrittenPart, err e
 	}
 
 	if part.From, err = keyfile.ReadAddress(cmd, fields[0]); err != nil {
-		return part, err
+		return part, fmt.Errorf("FROM: %w", err)
 	}
 	if part.To, err = keyfile.ReadAddress(cmd, fields[1]); err != nil {
-		return part, err
+		return part, fmt.Errorf("TO: %w", err)
 	}
 	part.Amount = fields[2]
 	part.Asset = strings.TrimSpace(fields[3])

@@ -58,7 +58,7 @@ with --vote.`,
 			}
 			if who := bar + admit; who != "" {
 				if r.tx.To, err = keyfile.ReadAddress(cmd, who); err != nil {
-					return err
+					return fmt.Errorf("--bar or --admit: %w", err)
 				}
 				r.tx.Payload = chain.BarredPayload(bar != "")
 				r.summary = "admit " + r.tx.To.String()

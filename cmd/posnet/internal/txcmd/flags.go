@@ -23,6 +23,7 @@ import (
 type txFlags struct {
 	*cli.Remote
 	keyFile       string
+	keySource     string // what names the key without --key-file, if not POSNET_KEY_FILE
 	signerAddress string
 	signerCommand string
 	memoHex       string
@@ -54,7 +55,7 @@ func (s *txFlags) define(f *pflag.FlagSet) {
 }
 
 func (s *txFlags) addPaymentFlags(f *pflag.FlagSet) {
-	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays and signs (PKCS#8 PEM)")
+	cli.PathVarFromEnv(f, &s.keyFile, "key-file", "POSNET_KEY_FILE", "account key `file` that pays and signs (PKCS#8 PEM)")
 	f.StringVar(&s.fee, "fee", "", "fee in `POS` (default: the least the network takes)")
 	f.StringVar(&s.memo, "memo", "", "a public note on the chain, at most 128 bytes")
 	f.StringVar(&s.memoHex, "memo-hex", "", "a memo that is not text, in hexadecimal `digits`")

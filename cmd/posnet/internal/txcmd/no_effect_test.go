@@ -21,7 +21,7 @@ func TestARepeatedFlagThatDefinesTheOrderIsRefused(t *testing.T) {
 	if o.puts.Load() != 0 {
 		t.Error("a transaction was sent")
 	}
-	o.tx(0, "transfer @worker 1 --once a --once a --memo x --memo y --key-file @bank --outbox @box", `last counts: "y"`)
+	o.tx(0, "transfer @worker 1 --once a --once a --memo x --memo y --key-file @bank --outbox @box", "last counts")
 }
 
 func TestARepeatedFlagIsNoRefusalIfANameMayHaveBeenPaid(t *testing.T) {

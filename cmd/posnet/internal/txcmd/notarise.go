@@ -48,7 +48,7 @@ Exit codes:
 	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd), wait: true}
 	f := cmd.Flags()
 	var proofFile string
-	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays the fee (PKCS#8 PEM); else POSNET_FAUCET_KEY")
+	cli.PathVarFromEnv(f, &s.keyFile, "key-file", "POSNET_KEY_FILE", "account key `file` that pays the fee (PKCS#8 PEM); else POSNET_FAUCET_KEY")
 	cli.PathVar(f, &proofFile, "out", "", "`file` for the proof, which must not exist (default: FILE.proof.json)")
 	s.addOutboxFlag(f, "`directory` for what is signed, as of 'posnet tx'")
 	s.addSignerFlags(f)
@@ -236,6 +236,7 @@ func notaryName(file chain.Hash, by chain.Address) string {
 func feePayer(cmd *cobra.Command, s *txFlags) (*signer, error) {
 	file := s.keyFile
 	if file == "" {
+		s.keySource = "POSNET_FAUCET_KEY"
 		var err error
 		if file, err = cli.ExpandHome(os.Getenv("POSNET_FAUCET_KEY")); err != nil {
 			return nil, fmt.Errorf("POSNET_FAUCET_KEY: %w", err)

@@ -3,6 +3,7 @@ package txcmd
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -31,10 +32,13 @@ running node joins the validator set automatically.`,
 			var k [3]keys.PrivateKey
 			for i, file := range []string{validator[0], validator[1], peerFile} {
 				if k[i], err = cli.LoadKey(cmd, file); err != nil {
-					return err
+					return fmt.Errorf("--data-dir, %s: %w", filepath.Base(file), err)
 				}
 			}
 			consensus, vrf, peer := k[0], k[1], k[2]
+			if s.keyFile == "" {
+				s.keySource = "--data-dir, " + filepath.Base(accountFile)
+			}
 			account, err := s.signerOr(cmd, accountFile)
 			if err != nil {
 				return err

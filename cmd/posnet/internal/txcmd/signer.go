@@ -85,7 +85,7 @@ func (s *txFlags) keyOr(cmd *cobra.Command, keyFile string) (*signer, error) {
 
 	key, err := cli.LoadKey(cmd, keyFile)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", cli.FlagOrVariable(flags, "key-file", cmp.Or(s.keySource, "POSNET_KEY_FILE")), err)
 	}
 	return &signer{address: key.Public(), key: key}, nil
 }

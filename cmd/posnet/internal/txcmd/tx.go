@@ -77,6 +77,7 @@ The amount all is the balance of POS, less the fee and the cost of the account's
 	}
 	cmd.Flags().StringVar(&asset, "asset", cmp.Or(defaultAsset(), api.AssetPOS),
 		"full `name` of the asset, such as EURB.812.3; "+assetVariable+" sets the default")
+	cmd.Flags().Lookup("asset").DefValue = api.AssetPOS // help never shows a variable's value
 	s.completeAssets(cmd)
 	return cmd
 }
@@ -108,6 +109,7 @@ where its faucet key is; a PoSNetwork NAME with spec.faucet keeps it in the Secr
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if v := os.Getenv("POSNET_FAUCET_KEY"); v != "" && !cmd.Flags().Changed("key-file") {
+				s.keySource = "POSNET_FAUCET_KEY"
 				var err error
 				if s.keyFile, err = cli.ExpandHome(v); err != nil {
 					return fmt.Errorf("POSNET_FAUCET_KEY: %w", err)
