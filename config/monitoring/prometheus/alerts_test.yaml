@@ -1031,18 +1031,6 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetNetworkHeld",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
 
-- name: a writer of 0.5.0 stores blocks, and its snapshots fail
-  interval: 1m
-  input_series:
-  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '3x50'}
-  - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '172500+60x50'}
-  promql_expr_test:
-  - {eval_time: 30m, expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', exp_samples: []}
-  - eval_time: 40m
-    expr: ALERTS{alertstate="firing"}
-    exp_samples:
-    - {labels: 'ALERTS{alertname="PosnetBackupSnapshotOld",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
-
 - name: a verification fails, and the next one passes
   interval: 1m
   input_series:
@@ -1140,16 +1128,6 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetClientsRefused",alertstate="firing",severity="warning",namespace="shop",network="web",code="401"}', value: 1}
   - {eval_time: 27m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
-
-- name: a node of an earlier release refuses every client
-  interval: 1m
-  input_series:
-  - {series: 'posnet_http_requests_total{job="posnet-node",namespace="shop",network="web",pod="web-0",code="401",method="GET",route="/api/v1/status"}', values: '_x4 60+60x35'}
-  promql_expr_test:
-  - eval_time: 17m
-    expr: ALERTS{alertstate="firing"}
-    exp_samples:
-    - {labels: 'ALERTS{alertname="PosnetClientsRefused",alertstate="firing",severity="warning",namespace="shop",network="web",code="401"}', value: 1}
 
 - name: a client does not trust the authority of the renewed certificate
   interval: 1m

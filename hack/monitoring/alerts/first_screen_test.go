@@ -57,7 +57,6 @@ func TestTheStateIsNotHealthyWhileClientsAreRefused(t *testing.T) {
 		{"one 401 before a reread", "Chain status", history{unauthorized: "0x9 1"}, idle},
 		{"the refusals have ended", "Chain status", history{unauthorized: "0+20x7 140x2"}, idle},
 		{"only the operator and browsers", "Chain status", history{unauthorized: "0x10", requests: "0+20x10"}, idle},
-		{"a node of an earlier release", "Chain status", history{requests: "0+20x10"}, refused},
 		{"no client trusts the certificate", "Chain status", history{"posnet_http_tls_failures_total{NODE}": "0+20x10"}, refused},
 		{"every fee is too low", "Chain status", history{rejected + `"fee_too_low"}`: "0+20x10"}, idle},
 		{"the only payer lacks funds", "Chain status", history{rejected + `"insufficient_balance"}`: "0x9 3"}, idle},

@@ -6,7 +6,7 @@ const (
 	maxSnapshotDelay = 24 * 60 * 60
 )
 
-// snapshotOverdue comes from the operator, which also knows it for a writer of 0.5.0.
+// snapshotOverdue comes from the operator: the writer's Datadog check does not send it.
 const snapshotOverdue = "min:operator_network_backup_snapshot_overdue_seconds"
 
 // running is 1, and 0 for a stopped network. Only the operator's metrics need it: a stopped network has no writer.

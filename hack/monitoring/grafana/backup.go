@@ -11,9 +11,8 @@ const (
 	backedUp  = ofNetwork + `, type="BackedUp"`
 )
 
-// snapshotOverdue is for how long a snapshot has been due. A writer of 0.5.0 reports only the age, and one is due after a day.
-const snapshotOverdue = `(min(posnet_backup_snapshot_overdue_seconds{$S})
-  or clamp_min(min(posnet_backup_snapshot_age_seconds{$S}) - 86400, 0))`
+// snapshotOverdue is for how long a snapshot has been due.
+const snapshotOverdue = `min(posnet_backup_snapshot_overdue_seconds{$S})`
 
 // backupState gives one number for how the backup is. The first line that is true counts.
 // Without the writer's metrics, the operator tells a backup that is not wanted from one whose writer is missing.

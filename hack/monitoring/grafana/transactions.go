@@ -6,10 +6,9 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 )
 
-// Counts of what the nodes have refused within $W. Nodes of 0.4.0 and earlier count requests only by route.
+// Counts of what the nodes have refused within $W.
 const (
-	refusedRequests = `(increase(posnet_http_refusals_total{$S}[$W])
-  or on (pod) increase(posnet_http_requests_total{$S, code=~"401|403|429"}[$W]))`
+	refusedRequests     = `increase(posnet_http_refusals_total{$S}[$W])`
 	failedHandshakes    = `increase(posnet_http_tls_failures_total{$S}[$W])`
 	refusedTransactions = `increase(posnet_mempool_rejected_total{$S, reason!="duplicate"}[$W])`
 )

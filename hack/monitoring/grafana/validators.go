@@ -29,7 +29,7 @@ const slow = `(sum by (pod) (rate(posnet_fsync_seconds_sum{$S, file!="store"}[5m
 
 // missingPods should run and are no targets, such as a Pending one. The operator names them, and the rules remember
 // them while it is down. Without either, they are the pods that ran in the time range, while a validator is missing.
-// An operator of 0.7.0 names none. One that is scraped without honor_labels seems to name its own pod.
+// An operator that is scraped without honor_labels seems to name its own pod.
 func missingPods(selector string) string {
 	pods := ""
 	if selector == someNodes {

@@ -278,13 +278,9 @@ groups:
 - name: posnet-clients
   rules:
   # Refusals must continue for four minutes, which is longer than a client needs to get a new token. They may be five minutes apart,
-  # like the starts of a pod that crashes. Nodes of 0.4.0 and earlier count requests only by route.
+  # like the starts of a pod that crashes.
   - alert: PosnetClientsRefused
-    expr: |
-      max by (cluster, namespace, network, code) (
-        increase(posnet_http_refusals_total[6m])
-        or on (cluster, namespace, network, pod) increase(posnet_http_requests_total{code=~"401|403|429"}[6m])
-      ) > 0
+    expr: max by (cluster, namespace, network, code) (increase(posnet_http_refusals_total[6m])) > 0
     for: 10m
     labels:
       severity: warning
@@ -490,7 +486,7 @@ groups:
       description: It neither votes nor proposes blocks, so its stakers earn nothing. The others continue without it.
       runbook: docs/troubleshooting.md#posnetvalidatoroutside
 
-  # Nodes of the first release do not have the metric. One that fetches old blocks wants what the others have already.
+  # A node that fetches old blocks wants what the others have already.
   - alert: PosnetUpgradeNotWanted
     expr: |
       max by (cluster, namespace, network, pod) (up{job="posnet-node"}) == 1
@@ -811,14 +807,10 @@ groups:
       description: A restore cannot pass them. Unless the writer gets them from a node, put deleted objects back, copy them from another owner's backup, or begin a new backup at another URL.
       runbook: docs/troubleshooting.md#posnetbackupgap
 
-  # Snapshots may be months apart. A writer of 0.5.0 reports only their age, and one is due after a day.
+  # Snapshots may be months apart, so their age says nothing.
   - alert: PosnetBackupSnapshotOld
     expr: |
-      (
-        min by (cluster, namespace, network) (posnet_backup_snapshot_overdue_seconds)
-        or
-        min by (cluster, namespace, network) (posnet_backup_snapshot_age_seconds) - 86400
-      ) > 86400
+      min by (cluster, namespace, network) (posnet_backup_snapshot_overdue_seconds) > 86400
       unless on (cluster, namespace, network) posnet_backup_lag_seconds > 600
       unless on (cluster, namespace, network) label_replace(
         posnet_operator_network_condition{type="Available", reason="Stopped"}, "network", "$1", "name", "(.+)")
