@@ -66,6 +66,7 @@ type fakeCluster struct {
 	// ordinals that no machine takes, and full disks.
 	noImage  map[string]bool
 	refused  string // the image of pods that the API server refuses
+	tooOld   string // the image of nodes that send no X-Losses
 	needs    map[int32]string
 	quota    int32
 	unplaced map[int32]bool

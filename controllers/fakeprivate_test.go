@@ -81,6 +81,11 @@ func (p *privateNodes) Status(ctx context.Context, host, token string) (chaincli
 	return p.fakeCluster.Status(ctx, host, token)
 }
 
+func (p *privateNodes) TooOld(ctx context.Context, host, token string) (bool, error) {
+	p.checkToken(host, token)
+	return p.fakeCluster.TooOld(ctx, host, token)
+}
+
 func (p *privateNodes) Validators(ctx context.Context, host, token string) (chainclient.Validators, error) {
 	p.checkToken(host, token)
 	return p.fakeCluster.Validators(ctx, host, token)

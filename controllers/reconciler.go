@@ -66,6 +66,7 @@ const FieldOwner = kube.FieldOwner
 type Nodes interface {
 	Node(ctx context.Context, host string) (chainclient.Node, error)
 	Status(ctx context.Context, host, token string) (chainclient.Status, error)
+	TooOld(ctx context.Context, host, token string) (bool, error)
 	Validators(ctx context.Context, host, token string) (chainclient.Validators, error)
 	Peers(ctx context.Context, host, token string) (chainclient.Peers, error)
 	BlockHash(ctx context.Context, host, token string, height uint64) (chain.Hash, error)

@@ -162,7 +162,6 @@ func TestAPodThatCannotFollowTheRecordIsNamed(t *testing.T) {
 		reason, text string
 	}{
 		{func(n *chainclient.Node) { n.Recovery = nil }, v1alpha1.ReasonRecovering, "has not reached demo-1"},
-		{func(n *chainclient.Node) { n.Recovery, n.Version = nil, "v0.4.0" }, v1alpha1.ReasonRecoveryRefused, "pod demo-1 runs version v0.4.0"},
 		{func(n *chainclient.Node) { n.Recovery.Problem = "it has lost its votes" }, v1alpha1.ReasonRecoveryRefused, "it has lost its votes"},
 	} {
 		w.reports[1] = func(n *chainclient.Node) {

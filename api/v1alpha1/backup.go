@@ -147,8 +147,7 @@ type RestoreSpec struct {
 	Since string `json:"since,omitempty"`
 
 	// before makes the pods end with the last block before a date (2026-12-24, in UTC), a time (2026-12-24T18:00:00Z) or a
-	// height. The recovery then gives up all later blocks. It needs an image newer than 0.5.0. Default: they end with the
-	// last block of the archive.
+	// height. The recovery then gives up all later blocks. Default: they end with the last block of the archive.
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:Pattern=`^([1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$`
 	Before string `json:"before,omitempty"`

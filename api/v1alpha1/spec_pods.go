@@ -88,8 +88,7 @@ type SchedulingSpec struct {
 	// +kubebuilder:validation:Type=object
 	Affinity *runtime.RawExtension `json:"affinity,omitempty"`
 
-	// topologySpread spreads the pods over the values of a machine label. Default: over zones, where the scheduler can; none
-	// in a network that release 0.3.0 or an earlier one created.
+	// topologySpread spreads the pods over the values of a machine label. Default: over zones, where the scheduler can.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=atomic
 	TopologySpread []TopologySpread `json:"topologySpread,omitempty"`
@@ -272,8 +271,7 @@ type PodTemplateSpec struct {
 	ServiceAccountName ObjectName `json:"serviceAccountName,omitempty"`
 
 	// shutdownDelaySeconds is how long a deleted pod continues to answer, so that load balancers can stop sending requests to it.
-	// The grace period grows by the same time. Default 5, but 0 for networks created by version 0.3.0 or earlier.
-	// A network keeps its default as long as its StatefulSet or its genesis ConfigMap exists.
+	// The grace period grows by the same time. Default 5.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=300
 	ShutdownDelaySeconds *int32 `json:"shutdownDelaySeconds,omitempty"`

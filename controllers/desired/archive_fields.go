@@ -8,7 +8,7 @@ func WithArchiveFields(message, location, reader string) string {
 	meanings := []struct{ term, meaning string }{
 		{"--identity", "--identity is the Secret of " + reader + ".identitySecret"},
 		{"--since", "--since is " + reader + ".since"},
-		{"--before", "--before is spec.restore.before, which needs an image newer than 0.5.0"},
+		{"--before", "--before is spec.restore.before"},
 		{"a volume with", "the volume's size is spec.storage.size"},
 		{"--recovery", "--recovery is spec.recovery"},
 		{"--recipient", "--recipient is spec.backup.recipients"},

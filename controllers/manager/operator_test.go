@@ -65,6 +65,8 @@ func (silent) Status(context.Context, string, string) (chainclient.Status, error
 	return chainclient.Status{}, errSilent
 }
 
+func (silent) TooOld(context.Context, string, string) (bool, error) { return false, errSilent }
+
 func (silent) Validators(context.Context, string, string) (chainclient.Validators, error) {
 	return chainclient.Validators{}, errSilent
 }

@@ -1849,8 +1849,7 @@ spec:
                   shutdownDelaySeconds:
                     description: |-
                       shutdownDelaySeconds is how long a deleted pod continues to answer, so that load balancers can stop sending requests to it.
-                      The grace period grows by the same time. Default 5, but 0 for networks created by version 0.3.0 or earlier.
-                      A network keeps its default as long as its StatefulSet or its genesis ConfigMap exists.
+                      The grace period grows by the same time. Default 5.
                     format: int32
                     maximum: 300
                     minimum: 0
@@ -1921,8 +1920,7 @@ spec:
                   before:
                     description: |-
                       before makes the pods end with the last block before a date (2026-12-24, in UTC), a time (2026-12-24T18:00:00Z) or a
-                      height. The recovery then gives up all later blocks. It needs an image newer than 0.5.0. Default: they end with the
-                      last block of the archive.
+                      height. The recovery then gives up all later blocks. Default: they end with the last block of the archive.
                     maxLength: 40
                     pattern: ^([1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$
                     type: string
@@ -2155,9 +2153,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   topologySpread:
-                    description: |-
-                      topologySpread spreads the pods over the values of a machine label. Default: over zones, where the scheduler can; none
-                      in a network that release 0.3.0 or an earlier one created.
+                    description: 'topologySpread spreads the pods over the values
+                      of a machine label. Default: over zones, where the scheduler
+                      can.'
                     items:
                       description: TopologySpread keeps the number of pods per value
                         of a machine label even.

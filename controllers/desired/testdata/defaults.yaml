@@ -346,6 +346,10 @@ spec:
               fieldPath: status.hostIP
         image: registry.example/posnet:v1.2.3
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            sleep:
+              seconds: 5
         livenessProbe:
           failureThreshold: 6
           httpGet:
@@ -427,7 +431,16 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: demo
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 35
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: validator
+            app.kubernetes.io/instance: demo
+            app.kubernetes.io/name: posnet
+        maxSkew: 1
+        topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
           defaultMode: 292

@@ -399,6 +399,10 @@ spec:
               fieldPath: status.hostIP
         image: registry.example/posnet:v1.2.3
         imagePullPolicy: Always
+        lifecycle:
+          preStop:
+            sleep:
+              seconds: 5
         livenessProbe:
           failureThreshold: 6
           httpGet:
@@ -487,7 +491,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: demo
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 35
       tolerations:
       - effect: NoSchedule
         key: dedicated

@@ -57,7 +57,6 @@ type node struct {
 	pod       *corev1.Pod
 	down      bool
 	silent    bool // it is ready, and does not answer the operator
-	old       bool // its release has no clients
 	accepts   []tokenfile.Client
 	refreshed string // the annotation at the last refresh
 }
@@ -130,7 +129,7 @@ func (w *world) sync() {
 	in := w.in
 	for _, n := range w.nodes {
 		pod := Pod{Pod: n.pod, Ready: !n.down, Answers: !n.down && !n.silent}
-		if pod.Answers && !n.old {
+		if pod.Answers {
 			pod.ClientsHash = tokenfile.ClientsHash(n.accepts)
 		}
 		in.Pods = append(in.Pods, pod)

@@ -86,7 +86,6 @@ func follower(in *Input, d *target, from int64, knownLosses string) companion.Sp
 	companion.AddFlag(&spec, "--asset", w.Assets...)
 	companion.AddFlag(&spec, "--skip", w.Skip...)
 
-	// Images up to release 0.5.0 lack these flags.
 	if w.OnLoss == v1alpha1.OnLossNotify {
 		companion.AddFlag(&spec, "--on-loss", "notify")
 	}

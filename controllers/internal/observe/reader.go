@@ -18,6 +18,7 @@ import (
 type Nodes interface {
 	Node(ctx context.Context, host string) (chainclient.Node, error)
 	Status(ctx context.Context, host, token string) (chainclient.Status, error)
+	TooOld(ctx context.Context, host, token string) (bool, error)
 	Validators(ctx context.Context, host, token string) (chainclient.Validators, error)
 	Peers(ctx context.Context, host, token string) (chainclient.Peers, error)
 	BlockHash(ctx context.Context, host, token string, height uint64) (chain.Hash, error)
@@ -43,6 +44,8 @@ type Memory struct {
 	missingSince time.Time
 	// pods are those last seen, by ordinal.
 	pods map[int32]podHistory
+	// tooOld has the result of observeImages for each run of a node that has answered.
+	tooOld map[string]bool
 	// pins are the pods that serve TLS. They are in the context of each reconcile, and observeTLS fills them.
 	pins chainclient.Pins
 	// volumes are the PersistentVolumes of the claims, by name.

@@ -132,7 +132,7 @@ func tokenFault(file []byte) string {
 	case err == nil:
 		return ""
 	case len(valid) > 0:
-		return fmt.Sprintf("has an invalid line, which grants no access and stops images up to 0.4.0 at their start: %v", err)
+		return fmt.Sprintf("has an invalid line, which grants no access: %v", err)
 	}
 	return fmt.Sprintf("has no valid token, so a pod cannot start or serves no client: %v", err)
 }

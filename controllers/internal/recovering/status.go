@@ -80,7 +80,7 @@ func (s State) Problems(describe func(chain.Address) Validator) []policy.Problem
 		progress = policy.FirstOf(names, maxNamed, ", ", "waits for %s: each must run, and have adopted the same record")
 	}
 	progress += policy.FirstOf(s.unaware, maxNamed, ", ",
-		"; it has not reached %s, which takes up to two minutes (and needs an image newer than 0.4.0)")
+		"; it has not reached %s, which takes up to two minutes")
 	if s.differs != "" && len(names) > 0 {
 		progress += "; " + s.differs
 	}

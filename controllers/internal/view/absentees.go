@@ -40,7 +40,7 @@ func (vs *Validators) Absentee(ordinal int32) (chainclient.Validator, bool) {
 }
 
 // Enters reports whether a pod runs well, and only waits for its validator to count in the set. It is not ready
-// meanwhile, unless its node is of 0.7.0 or earlier.
+// meanwhile.
 func (vs *Validators) Enters(v *Pod) bool {
 	_, isAbsentee := vs.Absentee(v.Ordinal)
 	return isAbsentee && v.Participates() && v.Previous == ""

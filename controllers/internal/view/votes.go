@@ -83,7 +83,7 @@ func (vs *Validators) KeptOut(ordinal int32) string {
 		return "it waits for its stake"
 	}
 
-	// The notes of nodes up to 0.8.0 promise that it joins by itself.
+	// Its note may promise that it joins by itself.
 	quorumVotes := policy.Quorum(policy.VotingStake(vs.Online()), vs.Chain.Validators.TotalStake)
 	if vs.canEnter(&one) && !quorumVotes {
 		return "it cannot enter the validator set while the chain is halted"
