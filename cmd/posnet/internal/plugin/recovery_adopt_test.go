@@ -27,12 +27,12 @@ import (
 // afterRestore is the network "web", whose three pods were restored up to block 41 an hour ago, and have new keys.
 type afterRestore struct {
 	*halted
-	restore   string          // more fields of spec.restore, each with a comma before it
-	shared    bool            // the spec has peering
-	rehearsal bool            // the status says so
-	foreign   int             // how many of the lost validators, from the first on, are another owner's
-	stored    progress.Branch // of the archive
-	oldWriter bool            // the writer cannot list the archive
+	restore     string          // more fields of spec.restore, each with a comma before it
+	shared      bool            // the spec has peering
+	rehearsal   bool            // the status says so
+	foreign     int             // how many of the lost validators, from the first on, are another owner's
+	stored      progress.Branch // of the archive
+	writerFails bool            // the writer cannot list the archive
 
 	adopted string   // spec.recovery, once it is patched
 	stages  []string // the reasons of Ready at each look after that; the last one stays
@@ -70,8 +70,8 @@ func (r *afterRestore) kubectl(ctx context.Context, w io.Writer, args []string) 
 		_, err = io.WriteString(w, `["archive","write","s3://books/web"]`)
 	case strings.HasPrefix(line, "get pod web-0"):
 		_, err = io.WriteString(w, time.Now().Add(-time.Hour).Format(time.RFC3339))
-	case strings.HasPrefix(line, "exec deployment/web-backup") && r.oldWriter:
-		err = errors.New("unknown flag: --genesis-hash")
+	case strings.HasPrefix(line, "exec deployment/web-backup") && r.writerFails:
+		err = errors.New("the bucket does not answer")
 	case strings.HasPrefix(line, "exec deployment/web-backup"):
 		chains := []progress.Chain{{GenesisHash: r.genesis, Branches: []progress.Branch{r.stored}}}
 		err = json.NewEncoder(w).Encode(progress.Survey{Chains: chains})
@@ -128,10 +128,10 @@ func (r *afterRestore) network() string {
 	if reason == "Stable" {
 		ready = "True"
 	}
-	return fmt.Sprintf(`{"metadata":{"name":"web"},"spec":{%s},"status":{"genesisHash":"%s",
+	return fmt.Sprintf(`{"metadata":{"name":"web"},"spec":{%s},"status":{"genesisHash":"%s","treasury":"%s",
 		"validators":[{"ordinal":0},{"ordinal":1},{"ordinal":2}],"restore":{"rehearsal":%t},"backup":{"height":%d},
 		"recovery":%s,"conditions":[{"type":"Ready","status":%q,"reason":%q,"message":"as it is"}]}}`,
-		spec, r.genesis, r.rehearsal, r.stored.Height, adopted, ready, reason)
+		spec, r.genesis, treasuryAddress(), r.rehearsal, r.stored.Height, adopted, ready, reason)
 }
 
 // refusesToAdopt fails unless --adopt ends with an error, and leaves nothing behind.
@@ -182,9 +182,9 @@ func TestAdoptEndsIfThePodsRefuseTheRecord(t *testing.T) {
 
 func TestAdoptGivesUpStoredBlocksOnlyIfItIsToldTo(t *testing.T) {
 	t.Parallel()
-	for _, oldWriter := range []bool{false, true} {
+	for _, writerFails := range []bool{false, true} {
 		inBubble(t, func(t *testing.T, r *afterRestore) {
-			r.stored.Height, r.oldWriter = 60, oldWriter
+			r.stored.Height, r.writerFails = 60, writerFails
 			r.refusesToAdopt("seems to be alive")
 			r.refusesToAdopt("add --give-up-to 60", "--give-up-to", "59")
 			r.refusesToAdopt("Add --skip 18", "--give-up-to", "60", "--skip", "17")

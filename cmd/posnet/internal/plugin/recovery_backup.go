@@ -71,9 +71,6 @@ func (p *planner) survey(ctx context.Context) (*progress.Survey, error) {
 	var survey progress.Survey
 	err = p.cluster.kubectlJSON(ctx, &survey, "exec", writer, "--container=backup", "--",
 		"posnet", "archive", "status", args[2], "--genesis-hash="+p.network.Status.GenesisHash, "--output=json")
-	if err != nil && strings.HasPrefix(err.Error(), "unknown ") { // command or flag: the exit code does not tell
-		return nil, errors.New("the image of its writer is too old to list it")
-	}
 	if err != nil {
 		return nil, err
 	}

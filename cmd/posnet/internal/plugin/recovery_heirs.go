@@ -2,8 +2,6 @@ package plugin
 
 import (
 	"cmp"
-	"context"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -80,39 +78,23 @@ func (n *network) isShared() bool { return n.Spec.Join != nil || n.Spec.Peering 
 
 // ownValidators lists the validators that are known to be this network's, besides those that its pods run now: those
 // that the pods have lost, and those to which its treasury has staked.
-func (c *cluster) ownValidators(ctx context.Context, n *network, reports []*recovery.Report) (own []chain.Address) {
+func ownValidators(n *network, reports []*recovery.Report) (own []chain.Address) {
 	for _, v := range n.Status.Validators {
 		if !v.Lost.IsZero() {
 			own = append(own, v.Lost)
 		}
 	}
 
-	treasury, known := c.treasuryOf(ctx, n)
+	treasury, err := chain.ParseAddress(n.Status.Treasury)
+	if err != nil { // a restore may lack the treasury
+		return own
+	}
 	for _, report := range reports {
 		for _, entry := range report.Stakers {
-			if known && slices.Contains(entry.Stakers, treasury) {
+			if slices.Contains(entry.Stakers, treasury) {
 				own = append(own, entry.Validator)
 			}
 		}
 	}
 	return own
-}
-
-// treasuryOf returns the address of a network's treasury, without reading its key. A restore may lack that Secret.
-func (c *cluster) treasuryOf(ctx context.Context, n *network) (_ chain.Address, known bool) {
-	if address, err := chain.ParseAddress(n.Status.Treasury); err == nil {
-		return address, true
-	}
-
-	// The status of an older operator lacks it.
-	out, err := c.kubectl(ctx, "get", "secret", n.Metadata.Name+"-treasury", "--output=jsonpath={.data.address}")
-	if err != nil {
-		return chain.Address{}, false
-	}
-	text, err := base64.StdEncoding.DecodeString(string(out))
-	if err != nil {
-		return chain.Address{}, false
-	}
-	address, err := chain.ParseAddress(strings.TrimSpace(string(text)))
-	return address, err == nil
 }

@@ -120,7 +120,7 @@ func (p *planner) observe(cmd *cobra.Command, args []string) (err error) {
 	}
 
 	if p.adopt || p.flags.ReplacesAll() {
-		p.own = p.cluster.ownValidators(cmd.Context(), p.network, p.reports)
+		p.own = ownValidators(p.network, p.reports)
 	}
 	return nil
 }
