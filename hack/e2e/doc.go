@@ -7,7 +7,7 @@
 //	POSNET_E2E_HELM         helm, version 4
 //	POSNET_E2E_IMAGE        repository:tag of the image, which the cluster has or can pull
 //	POSNET_E2E_POSNET       the posnet program, of the same build
-//	POSNET_E2E_RELEASED     directories that hack/scripts/released.sh prints, separated like PATH; not with -short
+//	POSNET_E2E_RELEASED     directory that hack/scripts/released.sh prints, of the last release; not with -short
 //	POSNET_E2E_PROMETHEUS   a Prometheus that finds pods in Kubernetes; not with -short
 //	POSNET_E2E_MONITORING_CRDS  directory with the kinds of the Prometheus operator
 //	POSNET_E2E_LOCALKUBE    localkube, if that runs the cluster: only there nodes are paused, disks filled and machines connected
@@ -17,7 +17,7 @@
 //	POSNET_E2E_RELEASE_TOOLS  directory that hack/scripts/release-tools.sh prints; enables TestRelease, which must run alone
 //	POSNET_TEST_KUBECTL     kubectl, for kustomizations and the manual's scripts (default: kubectl on PATH)
 //
-// With -short, as in `make test`, they show that what a user does on the first day works. Upgrades from released versions, monitoring, and
+// With -short, as in `make test`, they show that what a user does on the first day works. The upgrade from the last release, monitoring, and
 // rarer changes of a network are in the full run, `make test-all`, and say so when they are skipped.
 //
 // The tests of backups and books start MinIO and PostgreSQL on this machine. They, and the tests that send tokens, need a
