@@ -19,6 +19,7 @@ var concurrentCalls = map[string]func(*testing.T){
 	"internal/deliveries/deliveries.go": TestBooksFollowAPaymentThatTheStatusPassesForAnotherReason,
 	"internal/deliveries/removed.go":    TestRemovingAnExportAndAWebhookDeletesOnlyWhatHoldsNoData,
 	"internal/observe/continuity.go":    TestASecondChainIsReportedUntilAPersonAcceptsIt,
+	"internal/observe/images.go":        TestAnImageThatIsTooOldIsReportedReadAndReplaced,
 	"internal/observe/isolation.go":     TestAWrongClusterDomainIsNamedAndItsCorrectionHealsTheNetwork,
 	"internal/observe/nodes.go":         TestARolloutWaitsUntilOnePodAcceptsItsToken,
 	"internal/observe/privacy.go":       TestOnlyAttestedPodsAndDeclaredGuestsAreListed,

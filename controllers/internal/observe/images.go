@@ -9,15 +9,15 @@ import (
 
 // observeImages finds the nodes that are too old. Only an answer about the chain shows that, and it holds until the node
 // restarts. A request that fails shows nothing, and the next reconcile repeats it.
-func (r *Reader) observeImages(ctx context.Context, o *view.Observation) error {
+func (r *Reader) observeImages(ctx context.Context, cl *view.Cluster) {
 	known := map[string]bool{}
 	var unknown []*view.Pod
-	for _, v := range o.Pods {
+	for _, v := range cl.Pods {
 		tooOld, hasAnswered := r.Memory.tooOld[v.Process()]
 		switch {
 		case hasAnswered:
 			v.TooOld, known[v.Process()] = tooOld, tooOld
-		case v.HasChain() && !o.Cluster().MayBeStranger(v):
+		case v.HasChain() && !cl.MayBeStranger(v):
 			unknown = append(unknown, v)
 		}
 	}
@@ -37,5 +37,4 @@ func (r *Reader) observeImages(ctx context.Context, o *view.Observation) error {
 	}
 
 	r.Memory.tooOld = known
-	return nil
 }

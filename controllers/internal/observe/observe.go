@@ -37,7 +37,6 @@ func (r *Reader) Observe(ctx context.Context) (*view.Observation, error) {
 		r.observePrivacy,
 		r.observeTokens,
 		r.queryChain,
-		r.observeImages,
 		r.observeHistory, // again, since the chain may show that a pod has reported a wrong address
 		r.abbreviateMessages,
 		r.queryTreasury,
