@@ -2,7 +2,6 @@ package database
 
 import (
 	"cmp"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -58,25 +57,7 @@ func parse(connection string) (*pgx.ConnConfig, error) {
 	if isMisread(config, connection) {
 		return nil, errInvalid
 	}
-	requireNamesOfPublicCAs(config)
 	return config, nil
-}
-
-// requireNamesOfPublicCAs makes sslmode=verify-ca without sslrootcert check the server's name. pgx then trusts the
-// system's authorities, which sign for anyone. libpq refuses to connect, but a correctly named server must keep working.
-func requireNamesOfPublicCAs(config *pgx.ConnConfig) {
-	for _, attempt := range attemptsOf(config) {
-		settings, host := attempt.TLSConfig, attempt.Host
-		if settings == nil || settings.VerifyPeerCertificate == nil || settings.RootCAs != nil {
-			continue
-		}
-		settings.VerifyConnection = func(state tls.ConnectionState) error {
-			if err := state.PeerCertificates[0].VerifyHostname(host); err != nil {
-				return fmt.Errorf("sslmode=verify-ca accepts another name only from the authority in sslrootcert: %w", err)
-			}
-			return nil
-		}
-	}
 }
 
 // parameterName matches the parameters whose values pgx checks.

@@ -1,9 +1,9 @@
 package database
 
 import (
-	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -32,8 +32,10 @@ func TestVerifyCAAcceptsAnotherNameOnlyFromItsOwnAuthority(t *testing.T) { // se
 		config, err := configure(connection)
 		require.NoError(t, err)
 		attempts := attemptsOf(config)
-		verify := attempts[len(attempts)-1].TLSConfig.VerifyConnection
-		accepts := verify == nil || verify(tls.ConnectionState{PeerCertificates: []*x509.Certificate{certificate}}) == nil
+		verify := attempts[len(attempts)-1].TLSConfig.VerifyPeerCertificate
+
+		// The system's authorities have not signed the certificate, but its name is checked first.
+		accepts := verify == nil || !errors.As(verify([][]byte{certificate.Raw}, nil), new(x509.HostnameError))
 		if accepts != want {
 			t.Errorf("%s accepts the name db: %t, want %t", connection, accepts, want)
 		}

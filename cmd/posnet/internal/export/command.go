@@ -53,7 +53,7 @@ It creates its schema, resumes after any interruption, and compares the books wi
 and every day.
 
 POSNET_EXPORT_TO names the database, as in postgres://user:password@host/database. Or POSNET_EXPORT_TO_FILE names a file
-with that URL, which is read again at each connection. It needs PostgreSQL 14 or newer, directly or through a pooler.
+with that URL, which is read again at each connection. It needs PostgreSQL 15 or newer, directly or through a pooler.
 The exporter trusts its node, so use your own. A read-only token in POSNET_API_TOKEN suffices.`,
 		Example: `  export POSNET_EXPORT_TO=postgres://user:password@db/books
   posnet export --genesis-hash "$(posnet query status -o json | jq -r .genesisHash)"
