@@ -13,7 +13,7 @@ import (
 //
 // To find out, each node tells its peers a fingerprint of itself and all its peers, provided that it hears them all.
 // A node to which every peer has told its own fingerprint is in a clique: none of them has a further peer, or lacks one.
-// A peer of an earlier release tells none, and a missing or silent link changes one. Nodes then relay.
+// A missing or silent link changes a fingerprint, and nodes then relay.
 
 const (
 	// maxSilence is how long a peer counts as heard after its last message. An idle node sends its vote state every second.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	ma "github.com/multiformats/go-multiaddr"
 
@@ -23,14 +22,13 @@ const nextDialDelay = 500 * time.Millisecond
 
 // dialer connects to the peers that discovery has found, directly or through a relay.
 type dialer struct {
-	self          PeerID
-	peers         *peerTable
-	gate          *admission.Gate
-	roster        *roster
-	seedPeers     *seedPeers
-	relayProtocol protocol.ID
-	circuits      *relay.Client // nil before Start
-	log           *slog.Logger
+	self      PeerID
+	peers     *peerTable
+	gate      *admission.Gate
+	roster    *roster
+	seedPeers *seedPeers
+	circuits  *relay.Client // nil before Start
+	log       *slog.Logger
 }
 
 // dial connects to a peer directly, unless it is connected so or is this node.

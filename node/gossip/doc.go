@@ -14,7 +14,7 @@
 //
 // # Protocols
 //
-//	consensus frames   one long-lived stream each way between every two nodes; queued, never blocking    /consensus/3, /2 or /1
+//	consensus frames   one long-lived stream each way between every two nodes; queued, never blocking    /consensus/3
 //	transactions       gossipsub, several to a message; lost ones are found by comparing pools           /mesh/1, /pool/1
 //	blocks             request and response, for lagging nodes                                           /blocks/1
 //	peers              request and response: the addresses of other peers                                /peers/1

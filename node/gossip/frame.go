@@ -19,10 +19,9 @@ const (
 	FrameVote      FrameKind = 2 // chain.SignedVote, at most MaxVoteBytes
 	FrameVoteState FrameKind = 3 // chain.VoteState
 	FrameEvidence  FrameKind = 4 // chain.Evidence
-	FrameDraft     FrameKind = 5 // chain.Draft; peers with only /consensus/1 are not sent it
+	FrameDraft     FrameKind = 5 // chain.Draft
 	FrameSeal      FrameKind = 6 // chain.Seal; see [Network.BroadcastSeal]
 
-	// Only /consensus/3 carries these.
 	FrameShortDraft FrameKind = 7  // chain.ShortDraft; see [Network.BroadcastDraft]
 	FrameTxRequest  FrameKind = 8  // chain.TxRequest
 	FrameTxAnswer   FrameKind = 9  // chain.TxAnswer

@@ -108,22 +108,14 @@ func TestAnInvalidListIsRefused(t *testing.T) {
 
 func TestAnAdmittedPeerThatIsNotPrivateIsReported(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"this release", "a release without private chains"} {
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			n, open := startPrivate(t), start(t, nil)
-			if release != "this release" {
-				open.host.RemoveStreamHandler(open.protos.guests)
-			}
-			n.list(open.ID())
-			n.addSeed(open.seed())
-			eventually(t, "the peer is reported as open", func() bool { return n.peer(open.ID()).Open })
+	n, open := startPrivate(t), start(t, nil)
+	n.list(open.ID())
+	n.addSeed(open.seed())
+	eventually(t, "the peer is reported as open", func() bool { return n.peer(open.ID()).Open })
 
-			n.list()
-			if n.peer(open.ID()).Open {
-				t.Error("a stranger is reported as open, although it has nothing to pass on")
-			}
-		})
+	n.list()
+	if n.peer(open.ID()).Open {
+		t.Error("a stranger is reported as open, although it has nothing to pass on")
 	}
 }
 

@@ -75,7 +75,7 @@ const (
 	PartOffer Part = iota + 1
 	PartManifest
 	PartChunk
-	PartProof // releases up to 0.5.0 answer that they have none
+	PartProof
 )
 
 type blocksAsk struct {

@@ -23,7 +23,7 @@ type knownPeer struct {
 	attempts
 	Addresses []netip.AddrPort `json:"addresses,omitempty"` // for TCP: a dial of QUIC does not fail before its timeout
 	Owner     string           `json:"owner,omitempty"`
-	Name      string           `json:"name,omitempty"` // host:port, for when the addresses have changed; 0.3.0 ignores it
+	Name      string           `json:"name,omitempty"` // host:port, for when the addresses have changed
 
 	lookup nameLookup
 }

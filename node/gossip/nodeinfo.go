@@ -32,7 +32,7 @@ type identity struct {
 	id         PeerID
 	port       int          // for peers
 	listenPort int          // where that is not the port that it announces; else 0
-	ips        []netip.Addr // none from nodes of older versions
+	ips        []netip.Addr // may be empty
 	starting   bool         // it may not listen yet
 	private    bool         // it accepts only members and guests
 	recovery   chain.Hash   // the fingerprint of the one that it has adopted, or zero

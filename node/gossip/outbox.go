@@ -14,7 +14,7 @@ const (
 type frame struct {
 	kind    FrameKind
 	payload []byte
-	whole   []byte // for a peer that cannot use the payload: the proposal of a seal, or the draft of a short draft
+	whole   []byte // the proposal of a seal, for a peer that was not sent its draft
 }
 
 func (f *frame) size() int { return len(f.payload) + len(f.whole) }

@@ -133,11 +133,13 @@ func (d *discovery) reportRecovery(id PeerID, other *OtherRecovery) error {
 	return wrongNode(other.reason())
 }
 
-// checkRecovery returns an error if a peer that this node has dialled has another recovery, so that the dials back off.
-// Any peer can become a known one, so only validators cause a warning on a node that has peers.
-func (d *discovery) checkRecovery(id PeerID) error {
+// checkDialled returns an error if a peer that this node has dialled is too old or has another recovery, so that the dials
+// back off. Any peer can become a known one, so only validators cause a warning of a recovery on a node that has peers.
+func (d *discovery) checkDialled(id PeerID) error {
 	other := d.otherRecoveryOf(id)
 	switch {
+	case d.isTooOld(id):
+		return errTooOld
 	case other == nil:
 		return nil
 	case d.gate.Prefers(id) || d.isAlone():
@@ -149,14 +151,16 @@ func (d *discovery) checkRecovery(id PeerID) error {
 // dropUnsupported ends the connection to a peer that has no consensus protocol of this node.
 func (n *Network) dropUnsupported(l *link) {
 	other := n.discovery.otherRecoveryOf(l.id)
-	if other == nil {
+	switch {
+	case n.discovery.isTooOld(l.id):
+		n.tooOld.add(l.id)
+	case other == nil:
 		n.Misbehaved(l.id, OffenceWrongGenesis)
 		return
-	}
-
-	if n.gate.Prefers(l.id) {
+	case n.gate.Prefers(l.id):
 		n.discovery.dissenters.note(time.Now(), l.id, *other)
 	}
+
 	if pauseAbout(l.ctx, identifyDelay) {
 		_ = n.host.Network().ClosePeer(l.id)
 	}

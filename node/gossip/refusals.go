@@ -1,20 +1,19 @@
 package gossip
 
 import (
-	"log/slog"
 	"sync"
 	"time"
 )
 
-// A private node logs each refused peer once in this interval, and at most this many: anyone can make new peer ids.
+// A node logs each refused peer once in this interval, and at most this many: anyone can make new peer ids.
 const (
 	refusalInterval = 10 * time.Minute
 	maxRefusals     = 16
 )
 
-// refusalLog tells the owner of a private node which strangers try to connect, such as a follower that no list names.
+// refusalLog tells the owner of a node which peers it refuses for one reason, such as a follower that no list names.
 type refusalLog struct {
-	log *slog.Logger
+	log func(PeerID)
 	now func() time.Time
 
 	mu     sync.Mutex
@@ -22,7 +21,7 @@ type refusalLog struct {
 	logged map[PeerID]bool
 }
 
-func newRefusalLog(log *slog.Logger) *refusalLog {
+func newRefusalLog(log func(PeerID)) *refusalLog {
 	return &refusalLog{log: log, now: time.Now, logged: map[PeerID]bool{}}
 }
 
@@ -39,5 +38,5 @@ func (r *refusalLog) add(id PeerID) {
 	}
 
 	r.logged[id] = true
-	r.log.Info("peer refused: neither member nor guest", slog.String("peer", id.String()))
+	r.log(id)
 }

@@ -2,21 +2,19 @@ package gossip
 
 import (
 	"fmt"
-	"log/slog"
-	"strings"
 	"testing"
 	"time"
 )
 
 func TestRefusedStrangersAreLoggedButCannotFillTheLog(t *testing.T) {
 	t.Parallel()
-	var out strings.Builder
+	got := 0
 	now := time.Now()
-	refusals := newRefusalLog(slog.New(slog.NewTextHandler(&out, nil)))
+	refusals := newRefusalLog(func(PeerID) { got++ })
 	refusals.now = func() time.Time { return now }
 	expect := func(when string, lines int) {
 		t.Helper()
-		if got := strings.Count(out.String(), "peer refused"); got != lines {
+		if got != lines {
 			t.Errorf("%s the log has %d lines, want %d", when, got, lines)
 		}
 	}

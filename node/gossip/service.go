@@ -64,7 +64,7 @@ func (d *discovery) dialService(ctx context.Context) error {
 	}
 	info := peer.AddrInfo{ID: node.id, Addrs: node.addrs(isLoopbackHost(d.service))}
 	if len(info.Addrs) == 0 {
-		return nil // a node of an older version reports none
+		return nil // it reports none that can be dialled from here
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, discoveryTimeout)

@@ -43,7 +43,7 @@ func (b *balancer) add(n *node) {
 	b.nodes = append(b.nodes, n)
 }
 
-// ServeHTTP answers for one node after the other, and every second time with an error or as an older version does.
+// ServeHTTP answers for one node after the other, and every second time with an error or without addresses.
 func (b *balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -31,7 +31,7 @@ func (p Position) Behind(block chain.Hash) Cursor {
 	return Cursor{Position: p, block: hex.EncodeToString(block[:blockDigits/2])}
 }
 
-// NamesBlock reports whether a cursor has the hash of a block. Those of release 0.4.0 and before do not.
+// NamesBlock reports whether a cursor has the hash of a block. A bare position does not, and clients may have stored one.
 func (c Cursor) NamesBlock() bool { return c.block != "" }
 
 // Text is the position, and the block if the cursor names one: 812.3.c1571854-7d5e1f20.

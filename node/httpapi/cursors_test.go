@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -98,7 +99,7 @@ func TestANodeWaitsUntilItReachesACursor(t *testing.T) {
 
 	var page api.EventPage
 	w.get("/events?accounts=*&cursor="+w.position(2, 1)).is(http.StatusOK, &page)
-	if len(page.Events) != 1 || page.Events[0].Id != w.position(3, 1) {
+	if len(page.Events) != 1 || !strings.HasPrefix(page.Events[0].Id, w.position(3, 1)+"-") {
 		t.Errorf("got %+v, want the payment of block 3", page)
 	}
 }

@@ -178,7 +178,7 @@ func (s *Server) describeOutcome(ctx context.Context, id chain.Hash, tx *chain.S
 	switch {
 	case o.UsedBy != nil:
 		err = s.addTicketUser(ctx, out, o.UsedBy)
-	case o.By != nil && !chain.IsTicket(tx.Tx.Nonce): // clients of earlier releases pay again when they see `by`
+	case o.By != nil && !chain.IsTicket(tx.Tx.Nonce): // `by` is about nonces, and a client may pay again when it sees one
 		err = s.addNonceUser(ctx, out, &tx.Tx, o.By)
 	}
 	if err != nil {

@@ -88,7 +88,7 @@ func (s *proofSearch) fetchProof(ctx context.Context, peer gossip.Peer) (*notary
 }
 
 // searchHeaders is a [proofSource] that makes the path from the peer's older blocks and the node's own records before them.
-// Releases up to 0.5.0 serve no proofs, but headers.
+// It finds a path that neither of them has alone.
 func (s *proofSearch) searchHeaders(ctx context.Context, peer gossip.Peer) (*notary.Path, error) {
 	joint := *s.own
 	joint.First = max(peer.Base, 1)

@@ -58,7 +58,7 @@ func (s slot) compare(other slot) int {
 	return cmp.Or(s.account.Compare(other.account), cmp.Compare(s.asset, other.asset))
 }
 
-// cursor is the text of a slot. For POS it is the address alone, as in earlier releases.
+// cursor is the text of a slot. For POS it is the address alone.
 func (s slot) cursor() string {
 	if s.asset == chain.POS {
 		return s.account.String()

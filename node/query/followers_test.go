@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/history"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/store"
 )
 
 // oneTxBlocks are blocks with a transaction each, from height 1 on.
@@ -33,13 +34,25 @@ func (b *oneTxBlocks) find(accounts []chain.Address, from uint64) (found []uint6
 	return found, tip
 }
 
+// sameHash is that of the genesis and of all blocks in [withHeads].
+var sameHash = chain.Hash{7}
+
+// withHeads returns a chain with an empty store, whose cache has the heads of some blocks: cursors need their hashes.
+func withHeads(blocks uint64) *Chain {
+	c := New(Sources{Hash: sameHash, Store: &store.Store{}})
+	for height := uint64(1); height <= blocks; height++ {
+		_, _ = c.heads.get(height, func() (*httpapi.BlockHead, int, error) { return &httpapi.BlockHead{Hash: sameHash}, headBytes, nil })
+	}
+	return c
+}
+
 // Followers read on from their last position, whenever blocks come and whenever they look, and find each transaction of their accounts once.
 func TestAFollowerThatSleepsMissesNothing(t *testing.T) {
 	t.Parallel()
 	const blocks = 400
 	for seed := range uint64(20) {
 		synctest.Test(t, func(t *testing.T) {
-			c := New(Sources{Hash: chain.Hash{7}})
+			c := withHeads(blocks)
 			var b oneTxBlocks
 			var all sync.WaitGroup
 			for i := range byte(6) {
@@ -59,8 +72,8 @@ func TestAFollowerThatSleepsMissesNothing(t *testing.T) {
 							woken++
 						}
 						cancel()
-						at, err := history.ParsePosition(page.Next, c.from.Hash)
-						if err != nil || at != history.At(page.Height+1, 0) || page.Height < tip {
+						at, err := history.ParseCursor(page.Next, c.from.Hash)
+						if err != nil || at != history.At(page.Height+1, 0).Behind(sameHash) || page.Height < tip {
 							t.Errorf("from height %d it comes to %d, with the position %s, %v", tip, page.Height, page.Next, err)
 						}
 						next = at.Height
@@ -93,8 +106,8 @@ func TestAFollowerThatSleepsMissesNothing(t *testing.T) {
 func TestAPositionNeverGoesBack(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c := New(Sources{Hash: chain.Hash{7}})
-		ahead := history.At(9, 3).Text(c.from.Hash)
+		c := withHeads(9)
+		ahead := history.At(9, 3).Behind(sameHash).Text(c.from.Hash)
 		page := &httpapi.EventPage{Height: 5, Next: ahead}
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error)

@@ -33,7 +33,7 @@ func (c *Chain) transactionEntry(q *httpapi.HistoryQuery, b *chain.Block, at sto
 
 	tx := &signed.Tx
 	sent, received := rolesOf(q.Account, tx)
-	isListed := q.AllKinds || tx.Kind.Version() < chain.Version3 // clients of earlier releases fail on other kinds
+	isListed := q.AllKinds || tx.Kind.Version() < chain.Version3 // the API lists newer kinds only on request
 	if isListed && (q.Sent && sent || q.Received && received) {
 		entry.Tx = c.historyTx(b, at)
 	}

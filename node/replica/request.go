@@ -9,7 +9,7 @@ import (
 
 // Every peer answers a vote state that lacks a proposal by sending the proposal. A node that is only slow would get each
 // block from all of them, and become slower. So its vote state declines the proposal, by claiming to hold it, and the
-// node requests it from one peer at a time, by sending that peer the true state. Peers of every release understand both.
+// node requests it from one peer at a time, by sending that peer the true state.
 
 // requestedRounds is how many rounds of a height have requests. A node in a later round tells all peers what it lacks,
 // so liveness does not depend on requests.

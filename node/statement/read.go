@@ -108,7 +108,7 @@ func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, 
 }
 
 // BalanceAfter returns the balance of a query at a block soon after a period that has ended. It returns nil if the node
-// does not tell, as those of release 0.4.0: the current balance then serves too, with more entries to subtract.
+// does not tell: the current balance then serves too, with more entries to subtract.
 func BalanceAfter(ctx context.Context, node Node, q api.BalanceQuery, period Period) *api.BalancePage {
 	q.NotBefore = period.Until
 	page, err := node.Balances(ctx, q)

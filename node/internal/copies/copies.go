@@ -24,8 +24,8 @@ const (
 // Process is the ID of a running node.
 type Process [8]byte
 
-// signerPrefix begins the ID of a process that may sign. One that has stopped signing must never displace the other, and
-// those up to release 0.8.0 do not tell. Copies of those are only reported.
+// signerPrefix begins the ID of a process that may sign. One that has stopped signing must never displace the other, so
+// copies without the prefix are only reported.
 const signerPrefix = "sig"
 
 // MarkAsSigner turns a random ID into that of a process that may sign.
