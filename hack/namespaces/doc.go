@@ -4,7 +4,7 @@
 // `make namespaces-test` runs them, and `make owners-test` the large one, which also needs iptables. By hand:
 //
 //	POSNET              absolute path of the posnet program
-//	POSNET_RELEASED     the directories that `hack/scripts/released.sh --programs` prints, separated like PATH;
+//	POSNET_RELEASED     the directory that `hack/scripts/released.sh --programs` prints;
 //	                    enables the test with an owner on the last release
 //	POSNET_TEST_OWNERS  1 enables the test of 16 validators
 //

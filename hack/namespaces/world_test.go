@@ -17,8 +17,6 @@ type machine = machines.Machine
 
 // world is the machines of one test. Its public addresses exist only here.
 type world struct {
-	genesisFlags map[*machine][]string // that only some owners give in beginTogether
-
 	t        *testing.T
 	internet *machines.Switch
 }
@@ -47,7 +45,6 @@ func (w *world) beginTogether(all []*machine, flags ...string) {
 	var fingerprints []string
 	for i, m := range all {
 		args := append([]string{"genesis", "create", "--time", "2026-01-05T09:00:00Z", "--invitation", "trade.yaml"}, flags...)
-		args = append(args, w.genesisFlags[m]...)
 		for _, other := range slices.Concat(all[i:], all[:i]) {
 			file := other.Name + ".json"
 			m.Write(file, other.Read(machines.IdentityFile))
