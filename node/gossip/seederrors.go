@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -122,8 +123,9 @@ func (d *discovery) errorOf(seed string, alone bool) (reason string, known bool)
 
 	self := false
 	for _, t := range found.targets {
+		id := cmp.Or(t.id, d.seedPeers.of(t))
 		switch state := d.targets[t]; {
-		case t.id != "" && d.isDirectPeer(t.id): // it may have dialled this node since the last attempt failed
+		case id != "" && d.isDirectPeer(id): // it may have dialled this node since the last attempt failed
 			return "", true
 		case state == nil || state.err == nil && state.id == "": // no dial has ended yet
 		case state.err != nil:

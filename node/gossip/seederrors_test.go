@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -94,6 +95,30 @@ func TestTheReasonOfAFailingSeedIsLoggedOnce(t *testing.T) {
 	if got := n.SeedErrors(); len(got) > 0 {
 		t.Errorf("with a peer, no seed is missed: %q", got)
 	}
+}
+
+func TestASeedIsNoErrorOnceItsNodeHasDialledThisOne(t *testing.T) {
+	t.Parallel()
+	other := start(t, nil)
+	answer := fmt.Sprintf(`{"genesisHash":%q,"peerID":%q,"p2pPort":%d,"state":"Starting"}`, testGenesis, other.ID(), refusingPort(t))
+	var isSilent atomic.Bool
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if !isSilent.Load() {
+			_, _ = fmt.Fprint(w, answer)
+		}
+	}))
+	t.Cleanup(s.Close)
+	seed := s.Listener.Addr().String()
+	n := start(t, func(c *Config) { c.Seeds = []string{seed} })
+	reason := func() string {
+		text, _ := n.discovery.errorOf(seed, false)
+		return text
+	}
+	eventually(t, "the dial has failed", func() bool { return reason() == "is still starting" })
+
+	isSilent.Store(true) // so that no later attempt succeeds
+	eventually(t, "the seed's node has dialled", func() bool { return other.dial(t.Context(), n.host.Peerstore().PeerInfo(n.ID())) == nil })
+	eventually(t, "the seed is no error", func() bool { return reason() == "" })
 }
 
 func TestASeedMayTakeAMomentAndFailAgain(t *testing.T) {

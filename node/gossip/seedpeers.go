@@ -15,6 +15,13 @@ func (s *seedPeers) set(t target, id PeerID) {
 	s.at[t] = id
 }
 
+// of returns the peer that was last found at an address, or "".
+func (s *seedPeers) of(t target) PeerID {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.at[t]
+}
+
 // keepOnly deletes the addresses that no seed has any longer.
 func (s *seedPeers) keepOnly(targets map[target]*seedState) {
 	s.mu.Lock()
