@@ -22,9 +22,9 @@ func TestTheConditionNamesTheMostUrgentFault(t *testing.T) {
 		"no genesis":      {func(in *Input, _ *facts) { in.Genesis = "" }, "NotYetKnown", "genesis"},
 		"no listing":      {func(_ *Input, f *facts) { f.report.Listed = false }, "NotYetKnown", "comparing"},
 		"a lag":           {func(in *Input, _ *facts) { in.Now = now.Add(11 * time.Minute) }, "Behind", "10 minutes"},
-		"an old snapshot": {func(_ *Input, f *facts) { f.report.SnapshotTime = now.Add(-49 * time.Hour) }, "Behind", "more than a day"},
+		"an old snapshot": {func(_ *Input, f *facts) { f.report.SnapshotDueAt = now.Add(-25 * time.Hour) }, "Behind", "more than a day"},
 		"a snapshot that is old by design": {func(_ *Input, f *facts) {
-			f.report.WeighsSnapshots, f.report.SnapshotTime = true, now.AddDate(-1, 0, 0)
+			f.report.SnapshotTime = now.AddDate(-1, 0, 0)
 		}, "BackedUp", "blocks 1 to 9"},
 		"a gap being filled": {func(_ *Input, f *facts) { f.report.Gap, f.report.Filling = gap, true }, "Gap", "is storing"},
 		"cold storage":       {func(_ *Input, f *facts) { f.report.ColdObject = "segment" }, "Gap", "cannot be read"},

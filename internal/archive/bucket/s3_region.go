@@ -80,7 +80,7 @@ func (s *s3) isOrdinaryAmazon() bool {
 }
 
 // attemptAtEitherHost makes an attempt. If Amazon's plain host has never been reached, it tries the dual-stack one, and
-// keeps it if it answers. Release 0.5.0 used only that host, so an allow-list or a network without IPv4 may reach no other.
+// keeps it if it answers. An allow-list or a network without IPv4 may reach no other.
 func (s *s3) attemptAtEitherHost(ctx context.Context, limit int, send request) (*exchange, error) {
 	record, err := s.attempt(ctx, limit, send)
 	plain := s.client.Load()

@@ -56,7 +56,7 @@ func TestTheLagCountsFromTheStartUntilTheArchiveWasComplete(t *testing.T) {
 	}
 }
 
-func TestAnOldSnapshotIsOverdueOnlyIfItsWriterStoresOneEveryDay(t *testing.T) {
+func TestASnapshotIsOverdueOnlyIfOneIsDueOrThereIsNone(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1_000_000, 0)
 	s := Status{StartedAt: now.Add(-time.Minute), Height: 9, Time: now, SnapshotHeight: 5, SnapshotTime: now.Add(-50 * time.Hour)}
@@ -67,8 +67,6 @@ func TestAnOldSnapshotIsOverdueOnlyIfItsWriterStoresOneEveryDay(t *testing.T) {
 		}
 	}
 
-	check("release 0.5.0", 26*time.Hour)
-	s.WeighsSnapshots = true
 	check("none is due", 0)
 	s.SnapshotDueAt = now.Add(-time.Second)
 	check("one is due", time.Second)

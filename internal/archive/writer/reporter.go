@@ -33,7 +33,7 @@ func newReporter(cfg *Config) *reporter {
 		monitor:    cfg.Monitor,
 		log:        cfg.Log,
 		status: progress.Status{
-			URL: cfg.URL, GenesisHash: cfg.Archive.GenesisHash(), StartedAt: time.Now(), WeighsSnapshots: true,
+			URL: cfg.URL, GenesisHash: cfg.Archive.GenesisHash(), StartedAt: time.Now(),
 		},
 	}
 }

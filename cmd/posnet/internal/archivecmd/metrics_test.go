@@ -53,10 +53,10 @@ func TestTheMetricsDescribeTheStatus(t *testing.T) {
 		},
 		"the first snapshot fails": {
 			progress.Status{StartedAt: ago(70), CompleteAt: now, FirstHeight: 1, Height: 9, SnapshotProblem: "no node answers"},
-			map[string]float64{"first_height": 1, "height": 9, "snapshot_age_seconds": 70, "failing": 1},
+			map[string]float64{"first_height": 1, "height": 9, "snapshot_age_seconds": 70, "snapshot_overdue_seconds": 70, "failing": 1},
 		},
 		"a snapshot is due": {
-			progress.Status{CompleteAt: now, Height: 9, SnapshotHeight: 5, WeighsSnapshots: true, SnapshotDueAt: ago(40)},
+			progress.Status{CompleteAt: now, Height: 9, SnapshotHeight: 5, SnapshotDueAt: ago(40)},
 			map[string]float64{"height": 9, "snapshot_overdue_seconds": 40},
 		},
 		"the chain has been idle for long": {
