@@ -26,7 +26,7 @@ func TestADeskRefusesWhatItShouldNotKeep(t *testing.T) {
 		code, says string
 	}{
 		{[]byte("to,amount\n"), desk.CodeInvalid, "not an approval file"},
-		{bytes.Repeat([]byte(" "), request.MaxBytes+1), desk.CodeTooLarge, "4 MiB"},
+		{bytes.Repeat([]byte(" "), request.MaxBytes+1), desk.CodeTooLarge, "4.0 MiB"},
 		{foreign.Marshal(), desk.CodeInvalid, "for chain 01000000"},
 		{o.made("theirs", payer.Expiry{}, o.Bank.Gives(o.Acme, 1, chain.POS, "")).Marshal(), desk.CodeNotOurs, "none of this desk's"},
 		{o.made("long", payer.Expiry{Given: true, After: 32 * day}, wage).Marshal(), desk.CodeLongExpiry, "31 days"},

@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -39,7 +41,7 @@ var errDamaged = refuse(http.StatusInternalServerError, CodeInternal,
 
 // ErrTooLarge refuses an upload.
 var ErrTooLarge = refuse(http.StatusRequestEntityTooLarge, CodeTooLarge,
-	"a desk takes files of up to %d MiB: divide the run, and give each part a name of its own", request.MaxBytes>>20)
+	"a desk takes files of up to %s: divide the run, and give each part a name of its own", humanize.IBytes(request.MaxBytes))
 
 func refuse(status int, code, format string, args ...any) *deskapi.Error {
 	return &deskapi.Error{Status: status, Code: code, Message: fmt.Sprintf(format, args...)}

@@ -10,6 +10,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -126,15 +128,7 @@ func finality(ms *int64) string {
 	return count(*ms) + " ms"
 }
 
-func size(n int) string {
-	switch {
-	case n < 10_000:
-		return count(n) + " bytes"
-	case n < 1_000_000:
-		return fmt.Sprintf("%.1f kB", float64(n)/1e3)
-	}
-	return fmt.Sprintf("%.2f MB", float64(n)/1e6)
-}
+func size(n int) string { return humanize.IBytes(uint64(n)) }
 
 // memo writes a memo as text, or in hexadecimal if it is not UTF-8. Invisible characters, and those that change the direction of text, are
 // escaped: a memo must not look like another.

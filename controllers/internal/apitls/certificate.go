@@ -12,6 +12,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/internal/service/certchain"
 )
@@ -54,9 +56,9 @@ func parse(p *Pair) (*certificate, error) {
 	case p == nil:
 		return nil, errMissing
 	case max(len(p.Chain), len(p.Key)) > maxPairBytes:
-		return nil, fmt.Errorf("tls.crt and tls.key may each have at most %d KiB", maxPairBytes>>10)
+		return nil, fmt.Errorf("tls.crt and tls.key may each have at most %s", humanize.IBytes(maxPairBytes))
 	case len(p.CA) > maxCABytes:
-		return nil, fmt.Errorf("ca.crt may have at most %d KiB", maxCABytes>>10)
+		return nil, fmt.Errorf("ca.crt may have at most %s", humanize.IBytes(maxCABytes))
 	}
 
 	loaded, err := tls.X509KeyPair(p.Chain, p.Key)

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/dustin/go-humanize"
 
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/node/store"
@@ -30,14 +31,7 @@ type SpaceError struct {
 
 func (e *SpaceError) Error() string {
 	return fmt.Sprintf("the restore needs at least %s, and %s are free: use a volume with %s free",
-		formatBytes(e.Least), formatBytes(e.Free), formatBytes(e.Ample))
-}
-
-func formatBytes(n uint64) string {
-	if n < 1<<30 {
-		return fmt.Sprintf("%d MiB", n>>20)
-	}
-	return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30))
+		humanize.IBytes(e.Least), humanize.IBytes(e.Free), humanize.IBytes(e.Ample))
 }
 
 // FreeBytes asks the file system. Some report no sizes.

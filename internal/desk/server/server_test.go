@@ -138,7 +138,7 @@ func TestAnUploadHasALimitWhetherOrNotItsLengthIsAnnounced(t *testing.T) {
 	}
 
 	expect(t, h, upload(4<<20, 4<<20), 200, "<nil>")
-	expect(t, h, upload(5<<20, 5<<20), 413, "4 MiB")
+	expect(t, h, upload(5<<20, 5<<20), 413, "4.0 MiB")
 	expect(t, h, upload(5<<20, -1), 200, "too large")
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize"
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/net/html/charset"
 )
@@ -30,8 +31,8 @@ var cellElements = map[string]bool{"c": true, "v": true, "f": true, "is": true, 
 // maxByElement has the elements of which the library searches a list again and again.
 var maxByElement = map[string]int{"sheet": 100, "row": 60_000, "col": 5_000, "mergeCell": 5_000}
 
-var errTooLarge = fmt.Errorf("the workbook has more than %d MiB when unpacked, or too many cells: "+
-	"copy the table into a new one, or save it as CSV UTF-8", maxUnpackedBytes>>20)
+var errTooLarge = fmt.Errorf("the workbook has more than %s when unpacked, or too many cells: "+
+	"copy the table into a new one, or save it as CSV UTF-8", humanize.IBytes(maxUnpackedBytes))
 
 // checkPackage refuses a zip file that is no workbook, or exceeds a limit. It passes all elements on to strikes.
 func checkPackage(content []byte, strikes *strikes, sizes map[string]*zeroSizes) error {

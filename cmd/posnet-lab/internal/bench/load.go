@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -167,7 +168,7 @@ func (l *load) run(cmd *cobra.Command) error {
 	return l.withAccounts(cmd.Context(), func(ctx context.Context) error {
 		ahead := cmp.Or(l.ahead, int(min(float64(defaultAhead/l.set.payments()), l.expected())))
 		if ahead >= reportedAhead {
-			l.progress.Note(fmt.Sprintf("signing %d transfers before the first is sent, %.1f GB in memory", ahead, float64(ahead)*aheadBytes/1e9))
+			l.progress.Note(fmt.Sprintf("signing %d transfers before the first is sent, %s in memory", ahead, humanize.IBytes(uint64(ahead)*aheadBytes)))
 		}
 		l.queue.signAhead(ctx, ahead, l.progress)
 		l.chain.limit = l.inFlight

@@ -9,6 +9,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -170,8 +171,8 @@ func showOverload(w io.Writer, r *overloadResult) {
 			p.TakenPerSecond, p.FinalPerSecond, p.Finality.P50, p.Finality.P99, p.Finality.Max, p.Refused, byCode(p.RefusedCodes))
 	}
 	cli.Row(w)
-	cli.Row(w, "memory of all nodes", fmt.Sprintf("before %s, most %s, at the end of the overload %s, after %s", mebibytes(r.Memory.Before),
-		mebibytes(r.Memory.Most), mebibytes(r.Memory.End), mebibytes(r.Memory.After)))
+	cli.Row(w, "memory of all nodes", fmt.Sprintf("before %s, most %s, at the end of the overload %s, after %s", memoryText(r.Memory.Before),
+		memoryText(r.Memory.Most), memoryText(r.Memory.End), memoryText(r.Memory.After)))
 	back := "not before the load ended"
 	if r.RecoverySeconds != nil {
 		back = fmt.Sprintf("%.2f s after the overload", *r.RecoverySeconds)
@@ -217,9 +218,9 @@ func (r *overloadResult) notes() (all []string) {
 	return all
 }
 
-func mebibytes(b *float64) string {
+func memoryText(b *float64) string {
 	if b == nil {
 		return "-"
 	}
-	return fmt.Sprintf("%.0f MiB", *b/(1<<20))
+	return humanize.IBytes(uint64(*b))
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/dustin/go-humanize"
 
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/wal"
@@ -57,10 +58,10 @@ func checkRoom(s *subject) Finding {
 }
 
 func judgeRoom(used, free, size uint64) Finding {
-	text := fmt.Sprintf("%s used of %s, %s free", bytesText(used), bytesText(size), bytesText(free))
+	text := fmt.Sprintf("%s used of %s, %s free", humanize.IBytes(used), humanize.IBytes(size), humanize.IBytes(free))
 	switch {
 	case free < store.MinFree:
-		return fault(doRoom, "%s: a node signs nothing with less than %s", text, bytesText(store.MinFree))
+		return fault(doRoom, "%s: a node signs nothing with less than %s", text, humanize.IBytes(store.MinFree))
 	case used > size/100*fullPercent:
 		return warn(doRoom, "%s", text)
 	}
@@ -146,17 +147,4 @@ func checkFileSystem(s *subject) Finding {
 		}
 		return ok("locks, renames, hard links")
 	})
-}
-
-// bytesText writes 1610612736 as 1.5 GiB.
-func bytesText(n uint64) string {
-	units := []string{"bytes", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"}
-	value, unit := float64(n), 0
-	for ; value >= 1024; unit++ {
-		value /= 1024
-	}
-	if value >= 10 || value == float64(uint64(value)) {
-		return fmt.Sprintf("%.0f %s", value, units[unit])
-	}
-	return fmt.Sprintf("%.1f %s", value, units[unit])
 }

@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"slices"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
@@ -36,7 +38,7 @@ func WriteReports(path string, reports []*recovery.Report) error {
 		return fmt.Errorf("encode the reports: %w", err)
 	}
 	if len(text) >= maxReportBytes {
-		return fmt.Errorf("the reports need more than %d MiB: write a file for fewer nodes", maxReportBytes>>20)
+		return fmt.Errorf("the reports need more than %s: write a file for fewer nodes", humanize.IBytes(maxReportBytes))
 	}
 	return writeOnce(path, append(text, '\n'))
 }
@@ -61,7 +63,7 @@ func readReports(path string) ([]*recovery.Report, error) {
 // ParseReports reads what [PrintReports] has written.
 func ParseReports(text []byte) ([]*recovery.Report, error) {
 	if len(text) > maxReportBytes {
-		return nil, fmt.Errorf("the report has more than %d MiB", maxReportBytes>>20)
+		return nil, fmt.Errorf("the report has more than %s", humanize.IBytes(maxReportBytes))
 	}
 	return parseReports(text)
 }

@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -172,7 +173,7 @@ func HashFile(cmd *cobra.Command, path string) (sum chain.Hash, err error) {
 		if err != nil {
 			return sum, fmt.Errorf("read %s: %w", path, err)
 		}
-		progress.Show(fmt.Sprintf("reading %s: %d of %d MiB", path, done>>20, info.Size()>>20))
+		progress.Show(fmt.Sprintf("reading %s: %s of %s", path, humanize.IBytes(uint64(done)), humanize.IBytes(uint64(info.Size()))))
 	}
 }
 

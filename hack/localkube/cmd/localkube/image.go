@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/hack/localkube/internal/image"
@@ -39,7 +40,7 @@ func buildImage() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%s  %s  %s  %.1f MB\n", output, spec.Tag, made.ID[:19], float64(made.Size)/1e6)
+			fmt.Fprintf(cmd.OutOrStdout(), "%s  %s  %s  %s\n", output, spec.Tag, made.ID[:19], humanize.IBytes(uint64(made.Size)))
 			return nil
 		},
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/posnet/posnet/hack/localkube/internal/layout"
 	"github.com/posnet/posnet/hack/localkube/internal/proc"
 	"github.com/posnet/posnet/hack/localkube/internal/supervise"
@@ -127,9 +129,9 @@ func (s Status) String() string {
 		if server.PID == 0 {
 			state = "not running"
 		}
-		fmt.Fprintf(&out, "%-26s %-14s %5d MB  %d restarts\n", server.Name, state, server.Memory>>20, server.Restarts)
+		fmt.Fprintf(&out, "%-26s %-14s %8s  %d restarts\n", server.Name, state, humanize.IBytes(uint64(server.Memory)), server.Restarts)
 	}
-	fmt.Fprintf(&out, "%-26s %-14s %5d MB\n", "all", "", s.Memory>>20)
+	fmt.Fprintf(&out, "%-26s %-14s %8s\n", "all", "", humanize.IBytes(uint64(s.Memory)))
 	fmt.Fprintf(&out, "API server  %s\nKubernetes  %s\n", s.Address, s.Version)
 	if t := s.Trouble(); t != "" {
 		fmt.Fprintf(&out, "not healthy: %s\n", t)

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"strings"
 
+	"github.com/dustin/go-humanize"
 	"golang.org/x/sys/unix"
 
 	"github.com/posnet/posnet/hack/localkube/internal/netplan"
@@ -41,9 +42,11 @@ func Judge(f Facts) error {
 	case f.CgroupErr != nil:
 		return f.CgroupErr
 	case f.StateFree < StateSpace:
-		return fmt.Errorf("the cluster needs %d GiB below /var/lib and its disk has %.1f GiB free: make room", StateSpace/gib, float64(f.StateFree)/gib)
+		return fmt.Errorf("the cluster needs %s below /var/lib and its disk has %s free: make room",
+			humanize.IBytes(StateSpace), humanize.IBytes(uint64(f.StateFree)))
 	case f.Memory < Memory:
-		return fmt.Errorf("the cluster needs %.1f GiB of memory and %.1f GiB are available: end something else", float64(Memory)/gib, float64(f.Memory)/gib)
+		return fmt.Errorf("the cluster needs %s of memory and %s are available: end something else",
+			humanize.IBytes(Memory), humanize.IBytes(uint64(f.Memory)))
 	}
 	if _, err := netplan.Choose(f.Taken); err != nil {
 		return fmt.Errorf("%w: free one of %s", err, blocks())
@@ -65,7 +68,8 @@ func judgeCompiler(compiler string, space int64) error {
 	case compiler == "":
 		return errors.New("there is no go to compile Kubernetes with: install micromamba (https://mamba.readthedocs.io), or Go 1.26 or later from https://go.dev/dl, and put it in root's PATH")
 	case space < BuildSpace:
-		return fmt.Errorf("compiling Kubernetes needs %d GiB and the cache's disk has %.1f GiB free: install micromamba (https://mamba.readthedocs.io), make room, or point XDG_CACHE_HOME and GOCACHE elsewhere", BuildSpace/gib, float64(space)/gib)
+		return fmt.Errorf("compiling Kubernetes needs %s and the cache's disk has %s free: install micromamba (https://mamba.readthedocs.io), make room, or point XDG_CACHE_HOME and GOCACHE elsewhere",
+			humanize.IBytes(BuildSpace), humanize.IBytes(uint64(space)))
 	}
 	return nil
 }

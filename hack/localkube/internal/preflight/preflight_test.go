@@ -25,7 +25,7 @@ func TestJudge(t *testing.T) {
 		"an ordinary user is sent to sudo":            {func(f *Facts) { f.UID = 1000 }, "sudo"},
 		"root without its capabilities is told which": {func(f *Facts) { f.Caps = 1 << 12 }, "CAP_SYS_ADMIN"},
 		"a machine without cgroups is told":           {func(f *Facts) { f.CgroupErr = cgroup.ErrNone }, "/sys/fs/cgroup"},
-		"a full state disk is told how much it lacks": {func(f *Facts) { f.StateFree = gib }, "2 GiB below /var/lib"},
+		"a full state disk is told how much it lacks": {func(f *Facts) { f.StateFree = gib }, "2.0 GiB below /var/lib"},
 		"little memory is told":                       {func(f *Facts) { f.Memory = gib }, "1.5 GiB of memory"},
 		"a network that takes all blocks is told them": {func(f *Facts) {
 			f.Taken = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("172.16.0.0/12")}
@@ -55,7 +55,7 @@ func TestKubernetesIsCompiledOnlyWhereThereAreACompilerAndRoom(t *testing.T) {
 	if err := judgeCompiler("", 100*gib); err == nil || !strings.Contains(err.Error(), "https://go.dev/dl") {
 		t.Errorf("no compiler: error %v, want one that says where to get it", err)
 	}
-	if err := judgeCompiler("/usr/local/go/bin/go", gib); err == nil || !strings.Contains(err.Error(), "8 GiB") {
+	if err := judgeCompiler("/usr/local/go/bin/go", gib); err == nil || !strings.Contains(err.Error(), "8.0 GiB") {
 		t.Errorf("a full disk: error %v, want one that says how much is needed", err)
 	}
 }

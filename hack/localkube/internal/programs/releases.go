@@ -18,6 +18,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/posnet/posnet/hack/localkube/internal/progress"
 )
 
@@ -119,7 +121,7 @@ func (r release) fetch(ctx context.Context, client *http.Client, dir string, ste
 	hash := sha256.New()
 	counter := &counter{step: step, total: answer.ContentLength}
 	if _, err := io.Copy(io.MultiWriter(file, hash, counter), answer.Body); err != nil {
-		return fmt.Errorf("the download of %s broke off after %d MB (%w): try again", r.url, counter.done>>20, err)
+		return fmt.Errorf("the download of %s broke off after %s (%w): try again", r.url, humanize.IBytes(uint64(counter.done)), err)
 	}
 	if got := hex.EncodeToString(hash.Sum(nil)); got != want {
 		return fmt.Errorf("%s is not what its maker published: its SHA-256 sum is %s, and %s says %s", r.url, got, r.sums, want)
@@ -204,9 +206,9 @@ type counter struct {
 func (c *counter) Write(data []byte) (int, error) {
 	c.done += int64(len(data))
 	if c.total > 0 {
-		c.step.Detail("%d of %d MB", c.done>>20, c.total>>20)
+		c.step.Detail("%s of %s", humanize.IBytes(uint64(c.done)), humanize.IBytes(uint64(c.total)))
 	} else {
-		c.step.Detail("%d MB", c.done>>20)
+		c.step.Detail("%s", humanize.IBytes(uint64(c.done)))
 	}
 	return len(data), nil
 }
