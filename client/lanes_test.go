@@ -44,7 +44,7 @@ func (n *halfHanging) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 
 	body, err := json.Marshal(answer)
-	header := http.Header{api.HeaderGenesisHash: {chain.Hash{1}.String()}}
+	header := http.Header{api.HeaderGenesisHash: {chain.Hash{1}.String()}, api.HeaderLosses: {"0"}}
 	return &http.Response{StatusCode: http.StatusOK, Header: header, Body: io.NopCloser(strings.NewReader(string(body)))}, err
 }
 

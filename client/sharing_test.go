@@ -32,7 +32,7 @@ func (n *assetNode) RoundTrip(r *http.Request) (*http.Response, error) {
 	if strings.Contains(r.URL.Path, "/assets/") {
 		status, body = http.StatusOK, fmt.Sprintf(`{"asset":%q}`, path.Base(r.URL.Path))
 	}
-	header := http.Header{api.HeaderGenesisHash: {chain.Hash{1}.String()}}
+	header := http.Header{api.HeaderGenesisHash: {chain.Hash{1}.String()}, api.HeaderLosses: {"0"}}
 	return &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(strings.NewReader(body))}, nil
 }
 

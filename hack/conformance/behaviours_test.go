@@ -182,23 +182,33 @@ func (n *node) forgetful(r *request) *answer {
 	return a
 }
 
-// released makes a node answer as those of release 5c456ac8 do: without the four headers, minHeight and shared requests.
-func released(b behaviour) behaviour {
-	b = on(sharedRequests, unknownPath, b)
+// withoutHeaders is a proxy that removes headers from answers, or a node that is too old to send them.
+func withoutHeaders(b behaviour, names ...string) behaviour {
 	return func(r *request) *answer {
-		if r.query.Has("minHeight") && listings(r) {
-			body := `{"error":{"code":"bad_parameter","message":"minHeight: unknown parameter; this path has cursor"}}`
-			header := http.Header{"Content-Type": {"application/json"}}
-			return &answer{status: http.StatusBadRequest, header: header, body: []byte(body)}
-		}
-		r.query.Del("minHeight")
-
 		a := b(r)
 		if a != nil {
-			a.header.Del(genesisHeader)
-			a.header.Del(heightHeader)
-			a.header.Del(syncedHeader)
-			a.header.Del(lossesHeader)
+			for _, name := range names {
+				a.header.Del(name)
+			}
+		}
+		return a
+	}
+}
+
+// withoutLosses removes only X-Losses.
+func withoutLosses(b behaviour) behaviour { return withoutHeaders(b, lossesHeader) }
+
+// undescribed removes all headers with which a node describes itself.
+func undescribed(b behaviour) behaviour {
+	return withoutHeaders(b, genesisHeader, heightHeader, syncedHeader, lossesHeader)
+}
+
+// seemingSynced is a node that does not know that it lacks blocks, as if it were one block behind.
+func seemingSynced(b behaviour) behaviour {
+	return func(r *request) *answer {
+		a := b(r)
+		if a != nil {
+			a.header.Set(syncedHeader, "true")
 		}
 		return a
 	}

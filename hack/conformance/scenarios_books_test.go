@@ -120,9 +120,9 @@ var bookScenarios = []scenario{
 		s.expectRows(c.read("balances", query), row{Account: entry.Account, Asset: asset, Amount: amount})
 	}},
 
-	{"a node of a release has no entries, and another one answers", libraries, func(s *scene) {
+	{"a node has no route for entries, and another one answers", libraries, func(s *scene) {
 		s.byHand(s.transfer(1, s.order("order-1")))
-		old := s.gateway(released(on(bookReads, s.chain.refusing(api.CodeNotFound), s.honest)))
+		old := s.gateway(on(bookReads, s.chain.refusing(api.CodeNotFound), s.honest))
 		query := operation{Accounts: s.parties()}
 		for _, name := range []string{"entries", "followEntries", "balances"} {
 			told := s.expectCode(s.caller(via(old)).read(name, query), api.CodeNotFound)

@@ -11,24 +11,9 @@ import (
 
 var chainScenarios = []scenario{
 	{"another chain reports the payment as replaced", allClients, foreignReplacement(unchanged)},
-	{"another chain of a release reports the payment as replaced", allClients, foreignReplacement(released)},
+	{"another chain without headers reports the payment as replaced", allClients, foreignReplacement(undescribed)},
 	{"another chain reports the payment as final", allClients, foreignFinal(unchanged)},
-	{"another chain of a release reports the payment as final", allClients, foreignFinal(released)},
-
-	{"a node of a release changes its chain", allClients, func(s *scene) {
-		s.useForeignNonce()
-		taken, misinformed := newEvent(), newEvent()
-		take := func(r *request) {
-			s.byHand(r.tx.Tx)
-			taken.fire()
-		}
-		own := on(submissions, thenDoing(lost(s.honest, reset), take), s.honest)
-		foreign := on(submissions, firing(misinformed, shared.foreign.serve), shared.foreign.serve)
-		s.front.become(released(on(before(taken), own, foreign)))
-		second := s.gateway(released(on(before(misinformed), reset, s.honest)))
-
-		s.expect(s.caller(via(s.front, second)).pay(s.order("order-1")), paid)
-	}},
+	{"another chain without headers reports the payment as final", allClients, foreignFinal(undescribed)},
 
 	{"the genesis hash selects the chain", allClients, func(s *scene) {
 		foreign := s.gateway(shared.foreign.serve)
@@ -72,17 +57,17 @@ func (s *scene) useForeignNonce() {
 }
 
 // foreignReplacement loses the answers about a final payment, while the second node says that it was replaced.
-func foreignReplacement(version func(behaviour) behaviour) func(*scene) {
+func foreignReplacement(proxy func(behaviour) behaviour) func(*scene) {
 	return func(s *scene) {
 		s.useForeignNonce()
 		faulty := thenDoing(lost(s.honest, proxyError(http.StatusBadGateway)), s.finalise)
-		s.front.become(version(on(first(2, submissions), faulty, s.honest)))
-		s.payBeside(version(shared.foreign.serve))
+		s.front.become(on(first(2, submissions), faulty, s.honest))
+		s.payBeside(proxy(shared.foreign.serve))
 	}
 }
 
 // foreignFinal makes the payment final on the other chain only. An ID does not depend on the chain.
-func foreignFinal(version func(behaviour) behaviour) func(*scene) {
+func foreignFinal(proxy func(behaviour) behaviour) func(*scene) {
 	return func(s *scene) {
 		genesis := s.status(shared.foreign).GenesisHash
 		copyOver := func(r *request) {
@@ -91,8 +76,8 @@ func foreignFinal(version func(behaviour) behaviour) func(*scene) {
 			}
 		}
 		faulty := thenDoing(proxyError(http.StatusBadGateway), copyOver)
-		s.front.become(version(on(first(2, submissions), faulty, s.honest)))
-		s.payBeside(version(shared.foreign.serve))
+		s.front.become(on(first(2, submissions), faulty, s.honest))
+		s.payBeside(proxy(shared.foreign.serve))
 	}
 }
 

@@ -53,8 +53,8 @@ var failoverScenarios = []scenario{
 		s.payAndRead(s.gateway(shared.cutOff.serve), s.front)
 	}},
 
-	{"the first node is cut off and of a release", allClients, func(s *scene) {
-		s.payAndRead(s.gateway(released(shared.cutOff.serve)), s.gateway(released(s.honest)))
+	{"the first node is cut off and sends no headers", allClients, func(s *scene) {
+		s.payAndRead(s.gateway(undescribed(shared.cutOff.serve)), s.front)
 	}},
 
 	{"the first node keeps the payment pending", allClients, func(s *scene) {

@@ -22,7 +22,7 @@ var loadScenarios = []scenario{
 
 	{"paid names are found at a node that sends no records", libraries, onVersion3(func(s *scene) {
 		s.front.become(func(r *request) *answer {
-			r.query.Del("records") // as a node of release 0.5.0 ignores it
+			r.query.Del("records")
 			return s.honest(r)
 		})
 		c := s.machine()

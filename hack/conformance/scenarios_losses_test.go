@@ -109,7 +109,7 @@ var lossScenarios = []scenario{
 		}
 	}},
 
-	{"the height of an old validator of release 0.5.0 attracts no payment", allClients, func(s *scene) {
+	{"the height of an old validator without X-Losses attracts no payment", allClients, func(s *scene) {
 		lose := s.losingChain(nil)
 		s.outgrowRecovery()
 		old := s.gateway(withoutLosses(lose().returned.serve))
@@ -237,17 +237,6 @@ func unsynced(b behaviour) behaviour {
 		a := b(r)
 		if a != nil {
 			a.header.Set(syncedHeader, "false")
-		}
-		return a
-	}
-}
-
-// withoutLosses makes a node omit its losses, as those up to release 0.5.0 do.
-func withoutLosses(b behaviour) behaviour {
-	return func(r *request) *answer {
-		a := b(r)
-		if a != nil {
-			a.header.Del(api.HeaderLosses)
 		}
 		return a
 	}

@@ -16,7 +16,6 @@ import (
 var readScenarios = []scenario{
 	{"a read has the own payment behind a load balancer", allClients, readOwnWrite(unchanged)},
 	{"a read has the own payment if a proxy drops minHeight", allClients, readOwnWrite(ignoringMinHeight)},
-	{"a read has the own payment at nodes of a release", allClients, readOwnWrite(released)},
 
 	{"a read beside a frozen node does not miss the own payment silently", allClients, func(s *scene) {
 		o := s.order("order-1")
@@ -29,7 +28,7 @@ var readScenarios = []scenario{
 			return nil
 		}))
 
-		s.front.become(released(shared.cutOff.serve))
+		s.front.become(ignoringMinHeight(seemingSynced(shared.cutOff.serve)))
 		second.become(frozen)
 		s.expectNoStaleBalance(c, o)
 	}},
@@ -75,16 +74,6 @@ var readScenarios = []scenario{
 		s.expectEvents(c.follow(s.payee, following.Events[1].Cursor, 1), later)
 	}},
 
-	{"following works at a node that refuses minHeight", allClients, func(s *scene) {
-		cursor := s.cursor()
-		s.front.become(released(s.honest))
-		c := s.caller()
-		s.expect(c.pay(s.order("order-1")), paid)
-
-		tx := s.lastSent()
-		s.expectEvents(c.follow(s.payee, cursor, 1), tx.ID())
-	}},
-
 	{"a cursor ahead of the chain is an error", allClients, func(s *scene) {
 		ahead := "1000000" + s.cursor()
 		s.expectFollowError(ahead, "cursor_ahead")
@@ -105,14 +94,7 @@ func readOwnWrite(version func(behaviour) behaviour) func(*scene) {
 		c := s.caller()
 		s.expect(c.pay(o), paid)
 
-		// A node that is one block behind is synced.
-		behind := func(r *request) *answer {
-			a := shared.cutOff.serve(r)
-			if a != nil {
-				a.header.Set(syncedHeader, "true")
-			}
-			return a
-		}
+		behind := seemingSynced(shared.cutOff.serve)
 
 		// The command line waits only some seconds for its last payment, and then warns. A slow machine may need several calls.
 		var read *call

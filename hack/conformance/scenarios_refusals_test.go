@@ -26,7 +26,7 @@ var refusalScenarios = []scenario{
 
 	{"a lagging node that shows no funds does not decide", allClients, func(s *scene) {
 		s.newPayer()()
-		lagging := s.gateway(released(shared.cutOff.serve))
+		lagging := s.gateway(ignoringMinHeight(seemingSynced(shared.cutOff.serve)))
 		s.expect(s.caller(via(lagging, s.front)).pay(s.order("order-1")), paid)
 	}},
 
@@ -64,7 +64,7 @@ var refusalScenarios = []scenario{
 		s.interrupted(o, s.honest)
 
 		refusal := newEvent()
-		lagging := released(shared.cutOff.serve)
+		lagging := ignoringMinHeight(seemingSynced(shared.cutOff.serve))
 		s.front.become(on(submissions, firing(refusal, lagging), lagging))
 		s.expect(s.payShortly(refusal, o), unknown)
 
@@ -150,7 +150,7 @@ func refusedAfter(fault behaviour, options ...option) func(*scene) {
 	return func(s *scene) {
 		s.newPayer()()
 		refusal := newEvent()
-		lagging := released(shared.cutOff.serve)
+		lagging := ignoringMinHeight(seemingSynced(shared.cutOff.serve))
 		second := s.gateway(on(submissions, firing(refusal, lagging), lagging))
 		s.front.become(on(submissions, on(before(refusal), lost(s.honest, fault), s.honest), s.honest))
 

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 var batchFaultScenarios = []scenario{
@@ -157,7 +159,7 @@ var unsharedScenarios = []scenario{
 	{"a proxy's 413 stops sharing", libraries, blockedBy(batches, http.StatusRequestEntityTooLarge)},
 
 	{"a refusal after a node has not known batches is a refusal", libraries, onVersion3(func(s *scene) {
-		s.expectOneRefused(on(batches, unknownPath, s.honest), s.wasBatched)
+		s.expectOneRefused(on(batches, s.chain.refusing(api.CodeNotFound), s.honest), s.wasBatched)
 	})},
 }
 

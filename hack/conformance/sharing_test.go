@@ -31,12 +31,6 @@ func (r *request) tickets() (tickets []uint64) {
 	return tickets
 }
 
-// unknownPath is the answer of a node that lacks a route.
-func unknownPath(*request) *answer {
-	body := `{"error":{"code":"not_found","message":"no such path"}}`
-	return &answer{status: http.StatusNotFound, header: http.Header{"Content-Type": {"application/json"}}, body: []byte(body)}
-}
-
 // outcomesOf gives each transaction of a batch a status, with the height of its block unless that is 0.
 func outcomesOf(r *request, status string, height uint64) (outcomes []object) {
 	for _, tx := range r.batch {

@@ -304,20 +304,16 @@ func TestANodeThatHasMissedTheLossChangesNothing(t *testing.T) {
 	o.listsLost("invoice")
 }
 
-func TestLostRequestsAreFoundAlthoughTheNodesPublishNoLosses(t *testing.T) {
+func TestADeskSaysThatItsNodeIsTooOld(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
+	r := o.wage("may")
 	o.isOld.Store(true)
-	o.connect()
-	o.restart()
-	kept := o.pay(o.propose("kept"))
-	o.pay(o.propose("a"))
-	o.pay(o.propose("b"))
-	o.lose(kept.Opened.Request().Files()[0].Signed())
 
-	o.settle()
-	o.listsLost("a b")
-	o.hasPaid(100)
+	o.refused(failure(o.Submit(o.ctx, r.Marshal())), desk.CodeUnavailable, "tell its administrator")
+	if err := o.Settle(o.ctx).Err; err == nil || !strings.Contains(err.Error(), "too old") {
+		t.Errorf("its administrator is told %v", err)
+	}
 }
 
 // recoverAll publishes a loss that keeps all blocks so far.

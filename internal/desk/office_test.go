@@ -39,7 +39,7 @@ type office struct {
 	engine *payer.Engine
 	dir    string
 	isDown atomic.Bool
-	isOld  atomic.Bool // the node publishes no losses, as up to release 0.5.0
+	isOld  atomic.Bool // the node sends no X-Losses
 
 	url    string
 	node   atomic.Pointer[http.HandlerFunc]

@@ -24,7 +24,7 @@ func POS() Unit { return Unit{Asset: api.AssetPOS, Decimals: chain.POSDecimals} 
 // UnitOf returns the unit of an asset.
 func UnitOf(asset *api.Asset) Unit { return Unit{Asset: asset.Asset, Decimals: asset.Decimals} }
 
-// UnitOfBalance returns the unit of a balance. Nodes of earlier releases have only POS, and send no decimals.
+// UnitOfBalance returns the unit of a balance.
 func UnitOfBalance(balance *api.Balance) Unit {
 	if balance.Asset == api.AssetPOS {
 		return POS()

@@ -3,6 +3,7 @@ package withnode_test
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -41,7 +42,8 @@ func (o *office) stall(delay string, missing ...uint64) context.Context {
 		case 3:
 			cancel()
 		}
-		w.Header().Set("Content-Type", "application/json")
+		maps.Copy(w.Header(), answer.Header())
+		w.Header().Del("Content-Length")
 		_ = json.NewEncoder(w).Encode(outcome)
 	}))
 	return ctx

@@ -116,6 +116,7 @@ func TestAPlainPaymentThatCannotReadItsAccountIsRefusedUnlessItMayBeSent(t *test
 		}
 		(*meanwhile)()
 		w.Header().Set(api.HeaderGenesisHash, o.net.Genesis().String())
+		w.Header().Set(api.HeaderLosses, "0")
 		w.WriteHeader(http.StatusUnauthorized)
 		_, _ = w.Write([]byte(`{"error":{"code":"unauthorized","message":"the token is revoked"}}`))
 	}))

@@ -89,7 +89,9 @@ class Failure(Exception):
 
         code, message, _ = response.error()
         temporary = response.reports_outage or code == "no_genesis"
-        proof = code in _REFUSALS or code in _REJECTIONS or code == "http_401" or is_behind(response)
+        # A node that is too old may accept a transaction, and still refuse it after a wait.
+        is_refused = code in _REFUSALS and response.loss_mark is not None
+        proof = is_refused or code in _REJECTIONS or code == "http_401" or is_behind(response)
 
         kind = Kind.TEMPORARY if temporary else Kind.DEFINITE
         was_redirected = response.url and not response.url.startswith(f"{url}/api/v1")
@@ -111,6 +113,19 @@ class Failure(Exception):
         """The failure of a node that lacks a loss which another has shown."""
         message = f"{url} lacks a recovery, and may still have blocks that it has undone"
         return cls(Kind.TEMPORARY, "missed_loss", message, may_have_accepted=may_have_accepted)
+
+    @classmethod
+    def of_proxy(cls, url: str, response: Response) -> Failure:
+        """The failure of a refusal that names no chain, and so does not count."""
+        message = f"{url} answered {response.status}: is it a posnet node? ({response.error()[1]})"
+        return cls(Kind.TEMPORARY, "unreachable", message, response=response, stray=response.stray)
+
+    @classmethod
+    def too_old(cls, url: str) -> Failure:
+        """The failure of a successful answer that does not say which chain and losses it is about."""
+        fact = f"{url} answers without the header X-Losses or X-Genesis-Hash"
+        advice = "the node is too old, or a proxy removes headers; update the node, or let the proxy pass them"
+        return cls(Kind.DOUBTFUL, "node_too_old", f"{fact}: {advice}", stray=True)
 
     @property
     def is_stale(self) -> bool:

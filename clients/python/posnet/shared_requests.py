@@ -85,7 +85,7 @@ class SharedRequests:
 
         self._nodes.prefer(answer.node)
         shown = answer.value
-        can_sign = has_tickets(shown.account) and "minFee" in shown.account.json
+        can_sign = has_tickets(shown.account)
         is_outdated = shown.any_used(shown.records) and outdates(self._nodes, seen, deadline)
         return [shown if can_sign and not is_outdated else None for _ in asked]
 

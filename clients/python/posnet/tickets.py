@@ -38,7 +38,7 @@ class Ticket:
 
 @dataclass(frozen=True)
 class Shown:
-    """What a shared read has shown. Any ticket may be missing: nodes up to release 0.5.0 show only unused ones."""
+    """What a shared read has shown. Any ticket may be missing."""
 
     account: Account
     unused: set[int]

@@ -44,7 +44,7 @@ class Exchange(http.server.BaseHTTPRequestHandler):
         """Answers as a node, or as a proxy if the document is bytes."""
         is_page = isinstance(document, bytes)
         body = document if is_page else json.dumps(document).encode()
-        own = {} if is_page else {"X-Genesis-Hash": GENESIS}
+        own = {} if is_page else {"X-Genesis-Hash": GENESIS, "X-Losses": "0"}
 
         self.close_connection = False
         self.send_response(status)

@@ -39,6 +39,7 @@ def answer(status: int, body: object, *, from_node: bool = True) -> Fault:
         handler.send_response(status)
         if from_node:
             handler.send_header("X-Genesis-Hash", GENESIS)
+            handler.send_header("X-Losses", "0")
         handler.end_headers()
         handler.wfile.write(json.dumps(body).encode())
 

@@ -37,13 +37,9 @@ class Losses(test_sharing.Scene):
     def test_an_answer_that_is_not_synced_is_dropped_when_a_later_node_shows_a_loss(self) -> None:
         read = self.old.read
         self.old.read = lambda path: read(path) | {"balance": "7", "height": 50}
-        for mark in [{"X-Losses": "0"}, {}]:
-            with self.subTest(mark):
-                self.old.headers = self.node.headers = {}
-                self.connect(self.old, self.node)
-                self.old.headers = mark | UNSYNCED
-                self.node.headers = RECOVERED | UNSYNCED
-                self.assertEqual(self.net.account(SENDER).height, 6)
+        self.old.headers = UNSYNCED
+        self.node.headers = RECOVERED | UNSYNCED
+        self.assertEqual(self.net.account(SENDER).height, 6)
 
     def test_a_refusal_does_not_wait_for_a_stale_node_that_is_behind(self) -> None:
         self.node.headers = RECOVERED

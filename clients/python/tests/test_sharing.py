@@ -109,7 +109,6 @@ class Requests(Scene):
     def test_a_later_lone_payment_takes_two_requests(self) -> None:
         outbox = posnet.SQLiteOutbox(":memory:")
         self.addCleanup(outbox.close)
-        self.node.headers = {"X-Losses": "0"}
         self.payment("a")()
 
         for name, options in {"b": {}, "c": {"ticket": False, "outbox": outbox}}.items():
@@ -118,17 +117,12 @@ class Requests(Scene):
             self.assertEqual((len(self.node.server.exchanges), self.counts("shared read", "put")), (2, [1, 1]))
             self.assertIn("wait", query(self.node.paths("put")[0]))
 
-    def test_only_a_current_nodes_refusal_of_a_first_request_that_waits_is_a_proof(self) -> None:
-        self.node.headers = {"X-Losses": "0"}
+    def test_only_a_refusal_with_x_losses_is_a_proof(self) -> None:
         self.node.on_put = lambda _: REFUSAL
         self.assertRaises(posnet.Refused, self.payment("a"))
 
-        self.node.behaviours["put"] = error(422, "frozen")
+        self.node.behaviours["put"] = lambda exchange: exchange.answer(*REFUSAL, {"X-Losses": ""})
         self.assertRaises(posnet.OutcomeUnknown, self.payment("b"))
-
-    def test_a_lone_payment_that_a_released_node_accepts_and_drops_during_a_wait_is_not_refused(self) -> None:
-        self.node.on_put = lambda tx: REFUSAL if "wait" in query(self.node.paths("put")[-1]) else pending(tx)
-        self.assertRaises(posnet.OutcomeUnknown, self.payment("a"))
 
     def test_a_lone_payment_uses_the_shared_submission_only_shortly_after_a_group(self) -> None:
         with mock.patch.object(shared_requests, "_BUSY", PATIENCE):

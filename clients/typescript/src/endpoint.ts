@@ -23,7 +23,7 @@ export interface Failure {
   /**
    * - `refusal`: the node said no, and would say so again.
    * - `outage`: the node could not answer now.
-   * - `foreign`: the node belongs to another chain.
+   * - `foreign`: the node belongs to another chain, or is too old to show that it does not.
    * - `stale`: the node lacks a loss that another has shown. It may catch up, but is not waited for.
    */
   kind: "refusal" | "outage" | "foreign" | "stale";
@@ -43,12 +43,11 @@ export interface Failure {
   retryAfter?: number;
 }
 
-/** What a response says about the node. Nodes of earlier releases say nothing. */
+/** What a response says about the node. A proxy, or a node without a chain, says nothing. */
 export interface NodeState {
   genesisHash?: string | undefined;
   finalHeight: number;
   synced: boolean;
-  /** Nodes up to release 0.5.0 send none. */
   lossMark?: string | undefined;
 }
 
@@ -130,7 +129,7 @@ export class Endpoint {
     const state = stateOf(response);
     if (status < 300) return { ...state, kind: "answer", body: json };
 
-    const failure = { ...state, ...failureOf(place, status, json), status };
+    const failure = { ...state, ...failureOf(place, status, json, state), status };
     if (status !== 429 && status !== 503) return failure;
 
     // A node's own 503 concerns one request, or one node of several behind the address.
@@ -160,7 +159,7 @@ function unusableRedirect(url: string, target: URL): Failure {
   return { kind: "refusal", error: new PosnetError("redirected", message), mayHaveAccepted: true };
 }
 
-function failureOf(place: string, status: number, json: unknown): Failure {
+function failureOf(place: string, status: number, json: unknown, state: NodeState): Failure {
   const body = (json as Partial<api.Error> | null | undefined)?.error;
   if (status === 401) {
     const sources = "the option `token`, POSNET_API_TOKEN, POSNET_API_TOKEN_FILE or the connection directory";
@@ -172,7 +171,7 @@ function failureOf(place: string, status: number, json: unknown): Failure {
   const temporary = status === 408 || status === 429 || status >= 500 || body?.code === "no_genesis";
   if (typeof body?.code === "string") {
     const kind = temporary ? "outage" : "refusal";
-    return { kind, error: errorOf(body), mayHaveAccepted: !provesRejection(body), behind: isBehind(body) };
+    return { kind, error: errorOf(body), mayHaveAccepted: !provesRejection(body, state), behind: isBehind(body) };
   }
 
   if (status === 413) {
@@ -193,8 +192,10 @@ function isBehind({ code, details }: api.Error["error"]): boolean {
   return code === "unavailable" && details?.minHeight !== undefined;
 }
 
-function provesRejection(error: api.Error["error"]): boolean {
-  return isBehind(error) || transactionRefusals.includes(error.code) || requestRefusals.includes(error.code);
+function provesRejection(error: api.Error["error"], { lossMark }: NodeState): boolean {
+  // A node that is too old may accept a transaction, and still refuse it after a wait.
+  const isRefused = transactionRefusals.includes(error.code) && lossMark !== undefined;
+  return isBehind(error) || isRefused || requestRefusals.includes(error.code);
 }
 
 /** Whether no connection was made. Browsers do not tell, so it is always false there. */

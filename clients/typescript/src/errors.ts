@@ -10,6 +10,7 @@ export class PosnetError extends Error {
     /**
      * A code of the API, or
      * - `unreachable`: no node answered in time.
+     * - `node_too_old`: the node answers without a header that clients need, or a proxy removes it.
      * - `redirected`: the URL answers with a redirect that the request cannot follow. The message has its target.
      * - `not_known`: the payment may be final, or may still become final. Call `pay` again with the same name.
      * - `cancelled`: a cancellation used the payment's nonce. The name never pays again.
@@ -24,6 +25,7 @@ export class PosnetError extends Error {
     readonly code:
       | ErrorCode
       | "unreachable"
+      | "node_too_old"
       | "redirected"
       | "not_known"
       | "cancelled"

@@ -13,7 +13,7 @@ interface Read extends Member {
   tickets: bigint[];
 }
 
-/** What a shared read has shown. Any ticket may be missing: nodes up to release 0.5.0 show only unused ones. */
+/** What a shared read has shown. Any ticket may be missing. */
 export interface Shown {
   account: Account;
   tickets: Map<bigint, Ticket>;

@@ -131,7 +131,7 @@ class StrictChain extends FakeChain {
   protected override async respond(url: URL, init: RequestInit): Promise<Response> {
     if (!/(events|entries|balances|transactions)$/.test(url.pathname)) return super.respond(url, init);
 
-    const headers = { "X-Genesis-Hash": genesisHash };
+    const headers = { "X-Genesis-Hash": genesisHash, "X-Losses": "0" };
     const [message] = [...url.searchParams].find(([, text]) => Object.values(values).map(String).includes(text)) ?? [];
     if (message) return Response.json({ error: { code: "bad_parameter", message } }, { status: 400, headers });
 

@@ -8,7 +8,7 @@ const emptyPage = { entries: [], next: "4.0.abababab", more: false, firstHeight:
 
 /** Connects to a node that replaces `fetch`, and records the queries for entries. */
 async function connectTo(t: TestContext, queries: object[]): Promise<Network> {
-  const headers = { "X-Genesis-Hash": "ab".repeat(32) };
+  const headers = { "X-Genesis-Hash": "ab".repeat(32), "X-Losses": "0" };
   t.mock.method(globalThis, "fetch", async (target: string) => {
     const { pathname, searchParams } = new URL(target);
     if (pathname.endsWith("/genesis")) return Response.json({ params: { minFee: 1000 } }, { headers });

@@ -49,7 +49,7 @@ export class FakeChain {
 
   protected async respond(url: URL, init: RequestInit): Promise<Response> {
     const path = url.pathname.replace("/api/v1", "");
-    const headers = { "X-Genesis-Hash": genesisHash };
+    const headers = { "X-Genesis-Hash": genesisHash, "X-Losses": "0" };
     this.requests.push(path);
     try {
       this.before(path);

@@ -9,7 +9,7 @@ const address = Key.fromSeed(new Uint8Array(32)).address;
 type Node = (query: URLSearchParams) => Response;
 
 function answer(body: object, height = 3, status = 200): Response {
-  const headers = { "X-Genesis-Hash": "ab".repeat(32), "X-Final-Height": String(height), "X-Node-Synced": "true" };
+  const headers = { "X-Genesis-Hash": "ab".repeat(32), "X-Losses": "0", "X-Final-Height": String(height), "X-Node-Synced": "true" };
   return new Response(JSON.stringify(body), { status, headers });
 }
 

@@ -48,13 +48,11 @@ test("losses come from the node that has the most", async (t) => {
   assert.deepEqual(await net.losses(), [loss]);
 });
 
-for (const [which, old] of Object.entries({ "a node": { "X-Losses": "0" }, "a node of release 0.5.0": {} })) {
-  test(`the answer of ${which} that is not synced is dropped when a later node shows a loss`, async (t) => {
-    const { chain, net } = await start(t);
-    chain.headers = { old: { ...old, ...unsynced }, new: { ...recovered, ...unsynced } };
-    assert.equal((await net.account(acme.address)).balance, 9_000_000n);
-  });
-}
+test("the answer of a node that is not synced is dropped when a later node shows a loss", async (t) => {
+  const { chain, net } = await start(t);
+  chain.headers = { old: unsynced, new: { ...recovered, ...unsynced } };
+  assert.equal((await net.account(acme.address)).balance, 9_000_000n);
+});
 
 test("a refusal does not wait for a stale node that is behind", async (t) => {
   const clock = new FakeClock(t);

@@ -33,7 +33,7 @@ export type Behaviour = (honest: () => Promise<Response>, request: Seen) => Prom
 type Json = Record<string, any>;
 
 export function answer(json: object, status = 200): Response {
-  return Response.json(json, { status, headers: { "X-Genesis-Hash": genesisHash } });
+  return Response.json(json, { status, headers: { "X-Genesis-Hash": genesisHash, "X-Losses": "0" } });
 }
 
 /** An error of the API. */

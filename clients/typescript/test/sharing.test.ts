@@ -59,18 +59,10 @@ test("100 payments of an asset take three requests and wait for no timer", async
   assert.deepEqual([clock.elapsed, clock.timers.size], [0, 0]);
 });
 
-/** The answer of a node that is newer than release 0.5.0. */
-const current: Behaviour = async (honest) => {
-  const response = await honest();
-  response.headers.set("X-Losses", "0");
-  return response;
-};
-
 for (const [kind, fields] of Object.entries({ "a ticket": {}, "an outbox that implies one": { ticket: false } })) {
   test(`after the first, a lone payment with ${kind} takes two requests and no timer`, async (t) => {
     const { clock, chain, payAll } = await start(t);
     const outbox = table(true);
-    chain.behaviours.sharedRead = current;
     await payAll("a", fields, outbox);
     chain.seen.length = 0;
 
@@ -79,27 +71,23 @@ for (const [kind, fields] of Object.entries({ "a ticket": {}, "an outbox that im
   });
 }
 
-test("only a current node's refusal of a first request that waits proves that nothing was accepted", async (t) => {
+test("only a refusal with X-Losses proves that nothing was accepted", async (t) => {
   const { chain, payAll } = await start(t);
-  chain.behaviours.sharedRead = current;
-  await payAll("a");
-
   chain.behaviours.submission = noFunds;
+  assert.deepEqual(await payAll("a"), ["insufficient_balance"]);
+
+  chain.behaviours.submission = async (honest, request) => {
+    const response = await noFunds(honest, request);
+    response.headers.delete("X-Losses");
+    return response;
+  };
   assert.deepEqual(await payAll("b"), ["not_known"]);
-  chain.behaviours.submission = (honest, request) => current(() => noFunds(honest, request), request);
-  assert.deepEqual(await payAll("c"), ["insufficient_balance"]);
 });
 
 test("the first lone payment makes its own requests without delay", async (t) => {
   const { clock, chain, payAll } = await start(t);
   assert.deepEqual(await payAll("a"), ["paid"]);
-  assert.deepEqual([chain.counts(), clock.elapsed], [{ account: 1, ticket: 2, submission: 2 }, 0]);
-});
-
-test("a lone payment that a released node accepts and drops during a wait is not refused", async (t) => {
-  const { chain, payAll } = await start(t);
-  chain.behaviours.submission = (honest, request) => (request.query.has("wait") ? noFunds(honest, request) : honest());
-  assert.deepEqual(await payAll("a"), ["not_known"]);
+  assert.deepEqual([chain.counts(), clock.elapsed], [{ account: 1, ticket: 2, submission: 1 }, 0]);
 });
 
 test("payments of POS find out together that their outbox implies tickets", async (t) => {
@@ -282,7 +270,7 @@ test("a refusal proves nothing after a shared answer was pending", async (t) => 
 });
 
 for (const [lack, behaviour] of Object.entries({
-  "a released node": refusing(404, "not_found"),
+  "a node without the route": refusing(404, "not_found"),
   "a refused parameter": refusing(400, "bad_parameter"),
   ...Object.fromEntries(pages.map((status) => [`a proxy's ${status}`, page(status)])),
 })) {
@@ -396,7 +384,7 @@ test("a transaction that stays pending delays the others by 10 ms, and does not 
   assert.deepEqual([await payAll("ab"), clock.elapsed], [["paid", "paid"], 11]);
   await clock.advance(2_000);
   await payAll("cd");
-  assert.deepEqual(chain.to("submission").map(({ node }) => node), ["one", "one", "two"]);
+  assert.deepEqual(chain.to("submission").map(({ node }) => node), ["one", "two"]);
   assert.deepEqual(chain.to("sharedSubmission").map(({ node }) => node), ["one", "one"]);
 });
 
@@ -429,7 +417,7 @@ test("a deadline shortens the wait of a shared request, but ends only its own ca
 test("a call with hardly any time left makes its own requests", async (t) => {
   const { chain, payAll } = await start(t, { timeout: 200 });
   await payAll("ab");
-  assert.deepEqual(chain.counts(), { account: 2, ticket: 4, submission: 4 });
+  assert.deepEqual(chain.counts(), { account: 2, ticket: 4, submission: 2 });
 });
 
 test("an abort ends only its own call", async (t) => {

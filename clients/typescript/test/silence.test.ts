@@ -18,7 +18,7 @@ class DelayedChain extends FakeChain {
   protected override async respond(url: URL, init: RequestInit): Promise<Response> {
     if (url.hostname === "down") throw new TypeError("fetch failed");
     if (url.hostname === "pruning" && !url.pathname.endsWith("/status")) {
-      const headers = { "X-Genesis-Hash": genesisHash };
+      const headers = { "X-Genesis-Hash": genesisHash, "X-Losses": "0" };
       return Response.json({ error: { code: "pruned", message: "no" } }, { status: 410, headers });
     }
     const delay = delays[url.hostname];

@@ -65,7 +65,7 @@ var sharingGuards = []guard{
 	}},
 	{"a node without batches has accepted none", "a refusal after a node has not known batches is a refusal", []removal{
 		inGo(goBatches, ` && !lacksRoute(err)`, ``),
-		inTypeScript("shared-requests.ts", ` && !isOfReleasedNode(reply)`, ``),
+		inTypeScript("shared-requests.ts", ` && !isUnknownRequest(reply)`, ``),
 		inPython("shared_requests.py", ` and not failure.is_unknown_request`, ``),
 	}},
 	{"a blocked batch is not repeated", "a proxy's 413 stops sharing", []removal{

@@ -90,7 +90,7 @@ var table = []guard{
 
 	// Refusals and fees.
 	{"a lost answer is no refusal", "a lagging node refuses after a lost answer", []removal{
-		inGo(goNodes+"search.go", `s.submits && !notDelivered(err)`, `false`),
+		inGo(goNodes+"search.go", `s.submits && (isUnproven || !notDelivered(err))`, `false`),
 		inTypeScript("delivery.ts", ` || reply.mayHaveAccepted`, ``),
 		inPython("delivery.py", `self.may_have_accepted |= failure.may_have_accepted`, `pass`),
 	}},
@@ -132,6 +132,16 @@ var table = []guard{
 		inGo(goNodes+"failover.go", `genesis != own`, `false`),
 		inTypeScript("chain.ts", `return genesisHash === this.genesisHash`, `return true`),
 		inPython("nodes.py", `genesis_hash != self.genesis_hash`, `False`),
+	}},
+	{"answers have X-Losses", "a node without X-Losses is too old", []removal{
+		inGo(goNodes+"visit.go", `succeeded && !withoutHeight[path]`, `false && !withoutHeight[path]`),
+		inTypeScript("chain.ts", `genesisHash && lossMark)`, `genesisHash || lossMark)`),
+		inPython("nodes.py", `raise Failure.too_old(node.url)`, `pass`),
+	}},
+	{"only a refusal with X-Losses is a proof", "a refusal without X-Losses is unknown", []removal{
+		inGo(goNodes+"search.go", `node.visit.lossMark == nil && `, `false && `),
+		inTypeScript("endpoint.ts", `lossMark !== undefined;`, `lossMark !== "";`),
+		inPython("failures.py", ` and response.loss_mark is not None`, ``),
 	}},
 	{"an outcome has the transaction's ID", "the expiry of another transaction is ignored", []removal{
 		inGo(goNodes+"outcome.go", `o.Id != id`, `false`),

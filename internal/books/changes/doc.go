@@ -4,5 +4,5 @@
 //
 // The amounts are sums of the node's entries. The account's history adds what entries lack: the kind of a transaction,
 // and transactions that changed no balance. It also supplies the amounts where a node has no entries: before its first
-// block with payouts, and in releases up to 0.3.0.
+// block with payouts.
 package changes

@@ -37,15 +37,6 @@ type Request struct {
 // ErrTooLong means that there are more changes than [Request.MaxChanges].
 var ErrTooLong = errors.New("the account has a long history")
 
-// Read makes a list. It reads backwards from the first balance that the node knows after the period.
-func Read(ctx context.Context, c *client.Client, request Request) (*List, error) {
-	list, err := read(ctx, c, request, true)
-	if errors.Is(err, client.ErrNoEntries) {
-		return read(ctx, c, request, false)
-	}
-	return list, err
-}
-
 // BlockTime reads the times of blocks from a node.
 func BlockTime(c *client.Client) statement.BlockTime {
 	return func(ctx context.Context, height uint64) (time.Time, error) {
@@ -69,7 +60,8 @@ type walk struct {
 	list    List            // with its lines newest first
 }
 
-func read(ctx context.Context, c *client.Client, request Request, hasEntries bool) (*List, error) {
+// Read makes a list. It reads backwards from the first balance that the node knows after the period.
+func Read(ctx context.Context, c *client.Client, request Request) (*List, error) {
 	account, err := c.Account(ctx, request.Account, false)
 	if err != nil {
 		return nil, err
@@ -83,7 +75,7 @@ func read(ctx context.Context, c *client.Client, request Request, hasEntries boo
 		list:    List{Period: request.Period},
 	}
 
-	s := newSteps(c, request, account.Protocol, hasEntries)
+	s := newSteps(c, request, account.Protocol)
 	if earlier := earlierBalance(ctx, c, request, account); earlier != nil {
 		w.height = earlier.Height
 		w.oldest = earlier.Height + 1 // the node must know the changes up to that balance

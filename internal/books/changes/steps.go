@@ -39,9 +39,8 @@ type step struct {
 
 // steps merges the history and the entries of an account, newest first.
 type steps struct {
-	client     *client.Client
-	account    chain.Address
-	hasEntries bool
+	client  *client.Client
+	account chain.Address
 
 	history      []step     // read and not returned yet
 	historyQuery url.Values // for the next page; nil after the last one
@@ -53,11 +52,11 @@ type steps struct {
 	completeFrom uint64 // the first block of which the node knows all changes; it only grows
 }
 
-func newSteps(c *client.Client, request Request, protocol uint64, hasEntries bool) *steps {
-	s := &steps{client: c, account: request.Account, hasEntries: hasEntries}
+func newSteps(c *client.Client, request Request, protocol uint64) *steps {
+	s := &steps{client: c, account: request.Account}
 
 	since := request.Period.Since
-	s.historyQuery = url.Values{"payouts": {"all"}, "limit": {"100"}}
+	s.historyQuery = url.Values{"payouts": {"stake"}, "limit": {"100"}} // forged blocks are far more, and entries have larger pages
 	if !since.IsZero() {
 		s.historyQuery.Set("since", since.Format(time.RFC3339Nano))
 	}
@@ -65,11 +64,8 @@ func newSteps(c *client.Client, request Request, protocol uint64, hasEntries boo
 	if protocol >= chain.Version3 {
 		s.historyQuery.Set("kinds", "all")
 	}
-	if hasEntries {
-		s.historyQuery.Set("payouts", "stake") // forged blocks are far more, and entries have larger pages
-		s.entryQuery = &api.EntryQuery{
-			Accounts: []chain.Address{request.Account}, Since: since, Descending: true, Limit: statement.PageSize,
-		}
+	s.entryQuery = &api.EntryQuery{
+		Accounts: []chain.Address{request.Account}, Since: since, Descending: true, Limit: statement.PageSize,
 	}
 	return s
 }
@@ -78,9 +74,7 @@ func newSteps(c *client.Client, request Request, protocol uint64, hasEntries boo
 func (s *steps) endWith(last time.Time) {
 	until := last.Add(time.Millisecond)
 	s.historyQuery.Set("until", until.UTC().Format(time.RFC3339Nano))
-	if s.entryQuery != nil {
-		s.entryQuery.Until = until
-	}
+	s.entryQuery.Until = until
 }
 
 // next returns the next older step, or nil after the oldest.
@@ -115,7 +109,7 @@ func (s *steps) next(ctx context.Context) (*step, error) {
 	}
 
 	at := cmp.Or(fromHistory.position, fromEntries.position)
-	if !s.hasEntries || at.height < s.completeFrom {
+	if at.height < s.completeFrom {
 		return &step{position: at, tx: fromHistory.tx, entries: fromHistory.entries}, nil
 	}
 	return &step{position: at, tx: fromHistory.tx, entries: fromEntries.entries}, nil

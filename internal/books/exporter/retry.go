@@ -112,8 +112,8 @@ func nodeFailure(err error) error {
 			"%s; or begin a new export in another --schema", err, advice.AskForOldBlocks)
 	case api.CodeCursorAhead:
 		err = fmt.Errorf("the chain does not have the blocks that were exported: %w; "+
-			"the nodes list no loss that explains it: if a recovery has accepted one, update them, and start the exporter again; "+
-			"or else keep this schema for comparison, and begin a new export in another --schema", err)
+			"the nodes list no loss that explains it: "+
+			"keep this schema for comparison, and begin a new export in another --schema", err)
 	}
 	return stopError{err}
 }

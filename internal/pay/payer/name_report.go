@@ -33,7 +33,7 @@ type Report struct {
 type LossReport struct {
 	Cancellation bool   `json:"cancellation,omitempty"` // the cancellation is lost, so the payment can happen again
 	Height       uint64 `json:"height,omitempty"`       // of its lost block, if the outbox knows it
-	// FirstLostHeight is 0 if the nodes publish no loss, as those of release 0.5.0.
+	// FirstLostHeight is 0 if the nodes publish no loss.
 	FirstLostHeight uint64 `json:"firstLostHeight,omitempty"`
 }
 

@@ -13,15 +13,14 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-func TestAValidatorThatIsAboutToJoinCountsWithNodesOfAnyRelease(t *testing.T) {
+func TestAValidatorThatIsAboutToJoinCounts(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		offline api.Validator
 		halts   bool
 	}{
-		"it joins":             {api.Validator{NoteCode: api.NoteJoins, Note: "soon"}, true},
-		"it joins, says 0.8.0": {api.Validator{Note: "it joins the set with block 9"}, true},
-		"it stays outside":     {api.Validator{NoteCode: api.NoteExcluded, Note: "it is barred"}, false},
+		"it joins":         {api.Validator{NoteCode: api.NoteJoins, Note: "soon"}, true},
+		"it stays outside": {api.Validator{NoteCode: api.NoteExcluded, Note: "it is barred"}, false},
 	} {
 		c.offline.Bonded = 25
 		all := api.Validators{Validators: []api.Validator{c.offline}}

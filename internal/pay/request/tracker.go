@@ -77,7 +77,7 @@ func (t *Tracker) cachedDeal(id chain.Hash) (Deal, bool) {
 }
 
 func (t *Tracker) lossMark() api.LossMark {
-	mark, _ := t.engine.Nodes().LossMark() // nodes up to release 0.5.0 send none
+	mark, _ := t.engine.Nodes().LossMark()
 	return mark
 }
 

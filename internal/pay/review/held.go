@@ -25,7 +25,7 @@ type Held struct {
 }
 
 // ReadHeld returns the oldest assets of an account, for advice that a command can do without. There are none if the nodes
-// do not tell at once: older ones cannot list balances.
+// do not tell at once.
 func ReadHeld(ctx context.Context, nodes *client.Client, account chain.Address) Held {
 	ctx, cancel := withLookupLimit(ctx)
 	defer cancel()

@@ -55,7 +55,7 @@ type Account struct {
 	// KeysProof With `proof`, if the serial is above 0: that of the keys, at the same height.
 	KeysProof *AccountProof `json:"keysProof,omitempty"`
 
-	// MinFee The least that the next transaction pays. Decisions change it. Absent from older nodes, as are the next two.
+	// MinFee The least that the next transaction pays. Decisions change it.
 	MinFee *Amount `json:"minFee,omitempty"`
 
 	// NextNonce For the next transaction, counting those that wait.
@@ -108,10 +108,10 @@ type AccountStake struct {
 	// Bonded What the account has bonded to validators, as it is worth now.
 	Bonded Amount `json:"bonded"`
 
-	// Earned What that has earned and the account has not collected; absent if it is 0, and from older nodes.
+	// Earned What that has earned and the account has not collected; absent if it is 0.
 	Earned Amount `json:"earned,omitempty"`
 
-	// Leaving What is on its way back to the balance; absent if it is 0, and from older nodes.
+	// Leaving What is on its way back to the balance; absent if it is 0.
 	Leaving Amount `json:"leaving,omitempty"`
 }
 
@@ -196,10 +196,10 @@ type Balance struct {
 	Amount  SignedAmount `json:"amount"`
 	Asset   string       `json:"asset"`
 
-	// Decimals Of the asset. Absent from older nodes, which have only POS, with 6.
+	// Decimals Of the asset.
 	Decimals int `json:"decimals"`
 
-	// Frozen The account can neither give nor receive the asset. Absent from older nodes.
+	// Frozen The account can neither give nor receive the asset.
 	Frozen bool `json:"frozen"`
 }
 
@@ -390,7 +390,7 @@ type Disk struct {
 	WaitsForBackup *bool `json:"waitsForBackup,omitempty"`
 }
 
-// Download How far a node is that joins by snapshot. Absent at other times, and from nodes up to 0.8.0.
+// Download How far a node is that joins by snapshot. Absent at other times.
 type Download struct {
 	// Problem What holds it up, for a person. Absent if nothing does.
 	Problem string `json:"problem,omitempty"`
@@ -666,14 +666,14 @@ type MissingApprovals struct {
 	New bool `json:"new,omitempty"`
 }
 
-// MissingNonces Of a pending transaction: the nonces of its sender that come before it and of which this node has no transaction. It waits for them. Absent if there are none, and from older nodes.
+// MissingNonces Of a pending transaction: the nonces of its sender that come before it and of which this node has no transaction. It waits for them. Absent if there are none.
 type MissingNonces = []uint64
 
 // Node defines model for Node.
 type Node struct {
 	Address Address `json:"address"`
 
-	// Addresses The IP addresses, of version 4 or 6, under which other nodes reach this one, on `p2pPort`. Absent before it listens for them, and from older nodes.
+	// Addresses The IP addresses, of version 4 or 6, under which other nodes reach this one, on `p2pPort`. Absent before it listens for them.
 	Addresses []string `json:"addresses,omitempty"`
 
 	// Announced The `HOST:PORT` at which peers outside its network reach it (`--announce`). Absent if it announces none.
@@ -682,14 +682,14 @@ type Node struct {
 	// ChainID Empty before genesis.
 	ChainID string `json:"chainID"`
 
-	// ClientsHash Identifies the live setting `clients` that is in effect. Absent without `--live-dir`, and from older nodes.
+	// ClientsHash Identifies the live setting `clients` that is in effect. Absent without `--live-dir`.
 	ClientsHash  string    `json:"clientsHash,omitempty"`
 	ConsensusKey PublicKey `json:"consensusKey"`
 
 	// Disk What the data directory of a node takes, and may take.
 	Disk *Disk `json:"disk,omitempty"`
 
-	// Download How far a node is that joins by snapshot. Absent at other times, and from nodes up to 0.8.0.
+	// Download How far a node is that joins by snapshot. Absent at other times.
 	Download *Download `json:"download,omitempty"`
 
 	// FirstHeight The first height whose block this node has: 1, or that of the snapshot it joined by, or more where old blocks made room (`--keep-blocks`). 0 while it has no state yet. What is asked of lower heights is answered with `pruned`.
@@ -699,7 +699,7 @@ type Node struct {
 	GenesisHash string `json:"genesisHash"`
 	Height      uint64 `json:"height"`
 
-	// ListenPort The port on which it listens for peers. Absent from older nodes.
+	// ListenPort The port on which it listens for peers.
 	ListenPort int `json:"listenPort,omitempty"`
 
 	// Message The same for a person.
@@ -722,7 +722,7 @@ type Node struct {
 	// Private It serves only the members of the chain and their guests (`--private-chain`). Absent if it serves any peer.
 	Private bool `json:"private,omitempty"`
 
-	// Protocol Versions of the protocol. Absent from older nodes, which know version 1 only.
+	// Protocol Versions of the protocol.
 	Protocol *Protocol `json:"protocol,omitempty"`
 
 	// Reason A CamelCase word when the state needs an explanation, such as `DoubleIdentity`, `CannotSign` (it follows the chain, but signs nothing at the next height), `WrongAccountKey` (then `address` is the account to which its consensus key is registered), `Recovering` while a recovery is pending, or `Listening` as long as it has not heard, since its start, validators with more than two thirds of the stake; else empty.
@@ -734,7 +734,7 @@ type Node struct {
 	// RefusedRecovery Why the node has not adopted the recovery in its live settings.
 	RefusedRecovery *RefusedRecovery `json:"refusedRecovery,omitempty"`
 
-	// Signed How many final blocks this node has forged, or signed the certificate of, since its start: 0 says that it has not yet helped to decide a block. Absent from older nodes.
+	// Signed How many final blocks this node has forged, or signed the certificate of, since its start: 0 says that it has not yet helped to decide a block.
 	Signed *uint64 `json:"signed,omitempty"`
 	Stake  Amount  `json:"stake"`
 
@@ -747,7 +747,7 @@ type Node struct {
 	Version   string    `json:"version"`
 	VrfKey    PublicKey `json:"vrfKey"`
 
-	// Warnings What a person should know or do. Absent if there is nothing, and from older nodes.
+	// Warnings What a person should know or do. Absent if there is nothing.
 	Warnings Warnings `json:"warnings,omitempty"`
 }
 
@@ -767,7 +767,7 @@ type Outcome struct {
 	Height uint64 `json:"height"`
 	Id     Hash   `json:"id"`
 
-	// MissingNonces Of a pending transaction: the nonces of its sender that come before it and of which this node has no transaction. It waits for them. Absent if there are none, and from older nodes.
+	// MissingNonces Of a pending transaction: the nonces of its sender that come before it and of which this node has no transaction. It waits for them. Absent if there are none.
 	MissingNonces MissingNonces `json:"missingNonces,omitempty"`
 
 	// PayAgain It is safe to pay again with a new transaction.
@@ -922,7 +922,7 @@ type Proof = notary.Proof
 // ProofBlock A final block without its body. Bytes are base64 here, of the protocol's canonical encodings.
 type ProofBlock = notary.Block
 
-// Protocol Versions of the protocol. Absent from older nodes, which know version 1 only.
+// Protocol Versions of the protocol.
 type Protocol struct {
 	// Known The newest that this node knows.
 	Known uint64 `json:"known"`
@@ -1006,7 +1006,7 @@ type Rules struct {
 	// Protocol The version of the protocol.
 	Protocol uint64 `json:"protocol"`
 
-	// Supply All there is, at stake too. Absent from older nodes.
+	// Supply All there is, at stake too.
 	Supply *Amount `json:"supply,omitempty"`
 
 	// TotalStake Of the validator set. A decision needs more than two thirds of it, or the authority.
@@ -1092,14 +1092,14 @@ type Status struct {
 	SyncTarget uint64 `json:"syncTarget"`
 	TotalStake Amount `json:"totalStake"`
 
-	// TrailingStake The stake of the members that this node hears, but that are too far behind to vote. It is not part of `onlineStake`. Absent if it is 0, and from nodes up to 0.9.0.
+	// TrailingStake The stake of the members that this node hears, but that are too far behind to vote. It is not part of `onlineStake`. Absent if it is 0.
 	TrailingStake Amount `json:"trailingStake,omitempty"`
 	Validators    int    `json:"validators"`
 
-	// Version Of the node's program. Absent from older nodes.
+	// Version Of the node's program.
 	Version string `json:"version,omitempty"`
 
-	// Warnings What a person should know or do. Absent if there is nothing, and from older nodes.
+	// Warnings What a person should know or do. Absent if there is nothing.
 	Warnings Warnings `json:"warnings,omitempty"`
 }
 
@@ -1153,7 +1153,7 @@ type Transaction struct {
 	// Index Its position in the block; absent while pending.
 	Index *int `json:"index,omitempty"`
 
-	// MissingNonces Of a pending transaction: the nonces of its sender that come before it and of which this node has no transaction. It waits for them. Absent if there are none, and from older nodes.
+	// MissingNonces Of a pending transaction: the nonces of its sender that come before it and of which this node has no transaction. It waits for them. Absent if there are none.
 	MissingNonces MissingNonces `json:"missingNonces,omitempty"`
 
 	// Proof Shows that `transaction` is item `index` of `count` under `txRoot` (RFC 9162, section 2.1.3).
@@ -1288,7 +1288,7 @@ type Validator struct {
 	// Note Why it is not in the set of the next height, or soon will not be, and what to do. Absent if it is there to stay, and for earlier heights.
 	Note string `json:"note,omitempty"`
 
-	// NoteCode The note for a program. `leaves`, `joins`: a change of the set is scheduled. `may_enter`: nothing keeps it out. `set_full`: only a full set does, for which it has too little stake. `excluded`: something else does. Later releases may add values. Absent without a note, and from nodes up to 0.8.0.
+	// NoteCode The note for a program. `leaves`, `joins`: a change of the set is scheduled. `may_enter`: nothing keeps it out. `set_full`: only a full set does, for which it has too little stake. `excluded`: something else does. Later releases may add values. Absent without a note.
 	//
 	// Example: set_full
 	NoteCode string `json:"noteCode,omitempty"`
@@ -1312,7 +1312,7 @@ type Validator struct {
 	// Stake In the set of this height; 0 if it is not a member.
 	Stake Amount `json:"stake"`
 
-	// Trailing It is a member whose node is heard, but is too far behind to vote. Never true together with `online`. Absent if false, and from nodes up to 0.9.0, which report such a member as online.
+	// Trailing It is a member whose node is heard, but is too far behind to vote. Never true together with `online`. Absent if false.
 	Trailing bool      `json:"trailing,omitempty"`
 	VrfKey   PublicKey `json:"vrfKey"`
 }
@@ -1322,7 +1322,7 @@ type ValidatorKeys = chain.ValidatorKeys
 
 // Validators defines model for Validators.
 type Validators struct {
-	// CommissionPermille What a forger keeps of the income of its block, the same for all; the rest is for those who staked to it. Absent from older nodes.
+	// CommissionPermille What a forger keeps of the income of its block, the same for all; the rest is for those who staked to it.
 	CommissionPermille *uint64 `json:"commissionPermille,omitempty"`
 	Height             uint64  `json:"height"`
 
@@ -1354,7 +1354,7 @@ type Warning struct {
 	Reason string `json:"reason"`
 }
 
-// Warnings What a person should know or do. Absent if there is nothing, and from older nodes.
+// Warnings What a person should know or do. Absent if there is nothing.
 type Warnings = []Warning
 
 // Accounts defines model for Accounts.
@@ -1416,7 +1416,7 @@ type GetAccountParams struct {
 	// Proof Add a proof against the state root of a final block.
 	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
 
-	// Asset Add `holding`, the balance of the asset with this full name. POS adds nothing. Older nodes ignore it.
+	// Asset Add `holding`, the balance of the asset with this full name. POS adds nothing.
 	Asset *string `form:"asset,omitempty" json:"asset,omitempty"`
 }
 
@@ -1425,7 +1425,7 @@ type GetTicketsParams struct {
 	// Tickets From 1 to 256 tickets in decimal, with commas between them. Required.
 	Tickets *string `form:"tickets,omitempty" json:"tickets,omitempty"`
 
-	// Records Add the state of each ticket that is used or pending. Nodes up to release 0.5.0 ignore it.
+	// Records Add the state of each ticket that is used or pending.
 	Records *bool `form:"records,omitempty" json:"records,omitempty"`
 }
 
@@ -1574,7 +1574,7 @@ type ListEventsParams struct {
 
 // GetGenesisParams defines parameters for GetGenesis.
 type GetGenesisParams struct {
-	// Amounts `string`: for JavaScript and jq 1.6, which round numbers above 2^53. Nodes up to 0.1.0 refuse such a file.
+	// Amounts `string`: for JavaScript and jq 1.6, which round numbers above 2^53.
 	Amounts *string `form:"amounts,omitempty" json:"amounts,omitempty"`
 }
 
@@ -1619,7 +1619,7 @@ type CreateTransactionParams struct {
 
 // ListPoolParams defines parameters for ListPool.
 type ListPoolParams struct {
-	// From Only those that this address sends; `total` and `bytes` stay those of the pool. Release 0.4.0 ignores it.
+	// From Only those that this address sends; `total` and `bytes` stay those of the pool.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// Cursor Where to continue; `next` of the page before. Without it, from the beginning.

@@ -75,7 +75,7 @@ type BalanceQuery struct {
 	Limit    int             // 0 is [DefaultEntries]
 
 	// NotBefore asks for an earlier balance of one account and one asset: the first that the node has stored for a block
-	// of this time or later. Without one, the page has the current balance. Nodes of release 0.4.0 refuse the query.
+	// of this time or later. Without one, the page has the current balance.
 	NotBefore time.Time
 }
 

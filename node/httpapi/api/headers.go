@@ -1,6 +1,6 @@
 package api
 
-// The headers in which a node that has a chain describes itself, on every response. Older releases send none.
+// The headers in which a node that has a chain describes itself, on every response.
 const (
 	// HeaderGenesisHash is the hash of the genesis of the node's chain, in hexadecimal.
 	HeaderGenesisHash = "X-Genesis-Hash"
@@ -9,7 +9,7 @@ const (
 	// HeaderSynced is "false" while the node is catching up, hears validators with at most two thirds of the stake,
 	// or lacks a recovery that a seed or a validator reports. Otherwise it is "true".
 	HeaderSynced = "X-Node-Synced"
-	// HeaderLosses is the [LossMark] of the node's chain. Nodes up to release 0.5.0 do not send it.
+	// HeaderLosses is the [LossMark] of the node's chain. Clients refuse a node that answers without it.
 	HeaderLosses = "X-Losses"
 )
 

@@ -23,6 +23,10 @@ func (q question[T]) showsAbsence(err error, from *visit) bool {
 		return q.acceptsPruned && errors.Is(err, errNoHistory)
 	}
 
+	if from.lossMark == nil { // it may be about another chain, or about lost blocks
+		return false
+	}
+
 	hasOldest, hasNewest := fmt.Sprint(e.Details["firstHeight"]) == "1", !from.unsynced
 	switch e.Code {
 	case api.CodePruned:

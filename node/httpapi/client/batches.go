@@ -18,8 +18,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// ErrNoBatches means that [Client.Tickets] or [Client.PutBatch] has failed at a node of release 0.4.0 or older, or at a
-// proxy that does not pass the request on.
+// ErrNoBatches means that [Client.Tickets] or [Client.PutBatch] has failed because the request is not available, as behind a
+// proxy that does not pass it on.
 var ErrNoBatches = errors.New("the request for a batch is not available")
 
 // Tickets checks 1 to 256 tickets of an account in one request. A ticket is a nonce that is derived from a payment's
@@ -30,8 +30,7 @@ func (c *Client) Tickets(ctx context.Context, account chain.Address, tickets []u
 }
 
 // TicketRecords is like [Client.Tickets], and also returns the records of the tickets that are used or pending. Any
-// record may be missing, and nodes up to release 0.5.0 send none, so a missing record does not mean that a ticket is
-// unused.
+// record may be missing, so a missing record does not mean that a ticket is unused.
 func (c *Client) TicketRecords(ctx context.Context, account chain.Address, tickets []uint64) (*api.TicketBatch, error) {
 	return c.tickets(ctx, account, tickets, url.Values{"records": {"true"}})
 }

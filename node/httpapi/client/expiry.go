@@ -46,7 +46,7 @@ func Expired(a *api.Account, validUntil uint64) bool {
 	return rules.Expired(validUntil, a.Height+1, now+1)
 }
 
-// Fee returns the minimum fee that the node has reported with an account. Older nodes report none: then it returns
+// Fee returns the minimum fee that the node has reported with an account. If the account has none, it returns
 // genesis, the minimum fee of the genesis file.
 func Fee(a *api.Account, genesis uint64) uint64 {
 	if a.MinFee == nil {

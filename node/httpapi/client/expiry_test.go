@@ -11,7 +11,7 @@ import (
 
 func TestATransactionIsValidForAnHourWhereTheChainKnowsTimes(t *testing.T) {
 	t.Parallel()
-	if got := client.Expiry(&api.Account{Height: 100}); got < 20_100 || got > 60_000 { // an older node, or an older chain
+	if got := client.Expiry(&api.Account{Height: 100}); got < 20_100 || got > 60_000 { // a chain of version 1
 		t.Errorf("without times it is valid until %d", got)
 	}
 	for _, year := range []int{2020, 2099} { // an idle chain made its last block long ago; a clock may be behind

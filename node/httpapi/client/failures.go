@@ -23,6 +23,11 @@ var (
 	errMissedLoss = errors.New("the node may still have blocks that a recovery has undone")
 )
 
+// ErrTooOld means that a client of [NewFailover] has received a successful answer that does not say which chain and
+// losses it is about. The error that wraps it begins with the node's address. It is no refusal of a transaction.
+var ErrTooOld = errors.New("answers without the header " + api.HeaderLosses + " or " + api.HeaderGenesisHash +
+	": the node is too old, or a proxy removes headers; update the node, or let the proxy pass them")
+
 // otherChainError is an answer of a node that belongs to another chain.
 type otherChainError struct {
 	address   string
@@ -99,6 +104,11 @@ func isRejection(code string) bool {
 	case string(chain.RefusedDuplicate), string(chain.RefusedNonceUsed), string(chain.RefusedExpired):
 		return false // a transaction that is pending or final gets these too
 	}
+	return refusesTransaction(code)
+}
+
+// refusesTransaction reports whether a code is about the transaction, and not about the request that has brought it.
+func refusesTransaction(code string) bool {
 	return slices.Contains(chain.RefusalCodes(), chain.RefusalCode(code))
 }
 
@@ -128,7 +138,7 @@ func onlyThisNode(err error) bool {
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
 		return !strange.passes()
 	}
-	if lacksRequest(err) || connection.IsCertificateError(err) {
+	if lacksRequest(err) || errors.Is(err, ErrTooOld) || connection.IsCertificateError(err) {
 		return true
 	}
 	return errors.Is(err, errNoHistory) || errors.Is(err, errMayBeSent) || isOtherChain(err) || errors.Is(err, errMissedLoss)

@@ -56,6 +56,7 @@ func node(status int, body string) behaviour {
 	return func(r *http.Request) (*http.Response, error) {
 		res, err := proxy(status, body)(r)
 		res.Header.Set(api.HeaderGenesisHash, ownChain.String())
+		res.Header.Set(api.HeaderLosses, "0")
 		return res, err
 	}
 }
@@ -105,7 +106,7 @@ var outages = map[string]behaviour{
 	"a page for people":          proxy(http.StatusOK, "<html>"),
 	"an unknown authority":       untrusted,
 	"a refused token":            refusing(api.CodeUnauthorized),
-	"an older node":              refusing(api.CodeNotFound),
+	"a missing route":            refusing(api.CodeNotFound),
 }
 
 // scene is a client whose token comes from a file.
@@ -376,7 +377,7 @@ func payment(s *scene) (raw []byte, reporting func(status string) behaviour) {
 func TestAPaymentThatWaitsOutlastsAnOutage(t *testing.T) {
 	t.Parallel()
 	for name, outage := range outages {
-		if name == "an older node" { // it gets a POST instead
+		if name == "a missing route" { // it gets a POST instead
 			continue
 		}
 		for _, names := range [][]string{single, one} {

@@ -108,7 +108,7 @@ func (c *Client) put(ctx context.Context, raw []byte, tx *chain.Tx, query url.Va
 	return out, nil
 }
 
-// lacksPut reports whether the node is of an older release, which has no such request, or behind a proxy that blocks it.
+// lacksPut reports whether a proxy blocks the method PUT, or the node has no such request.
 func lacksPut(err error) bool {
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
 		return strange.code/100 == 4 && !strange.passes() || strange.code == http.StatusNotImplemented
@@ -208,7 +208,7 @@ func (c *Client) Settle(ctx context.Context, raw []byte) (*api.Outcome, error) {
 	mayBeSent := false
 	for {
 		out, err := c.Poll(ctx, raw)
-		isFinal := Refused(err) && !c.outlasts("", err) || errors.Is(err, connection.ErrInvalidToken)
+		isFinal := (Refused(err) && !c.outlasts("", err)) || errors.Is(err, connection.ErrInvalidToken) || errors.Is(err, ErrTooOld)
 		if Refused(err) && mayBeSent {
 			err = fmt.Errorf("%w; a node now answers: %v", errMayBeSent, err)
 		}

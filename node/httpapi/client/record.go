@@ -83,6 +83,9 @@ func (c *Client) outlasts(path string, err error) bool {
 	if err == nil || !c.record.hasWorked() {
 		return false
 	}
+	if errors.Is(err, ErrTooOld) { // the genesis needs no headers, so only a mark shows that the settings have worked
+		return c.visit != nil && c.visit.failover.lossMark.Load() != nil
+	}
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
 		return !strange.ofNode && !strange.concernsRequest()
 	}
@@ -92,7 +95,7 @@ func (c *Client) outlasts(path string, err error) bool {
 		return connection.IsCertificateError(err)
 	case api.CodeUnauthorized: // when a token is rotated, the nodes and the client's token file change at different times
 		return c.tokenMayChange() && c.record.tokenHasWorked()
-	case api.CodeNotFound: // the path has worked before, so a node of an older release may be behind the same address
+	case api.CodeNotFound: // the path has worked before, so the address may lead to several releases during an upgrade
 		return c.record.hasServed(path)
 	default:
 		isDescribed := c.visit != nil && c.visit.described

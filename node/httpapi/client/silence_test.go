@@ -70,7 +70,7 @@ func TestASilentNodeIsAwaitedOnlyIfItMayHaveBlocksThatTheOtherHasPruned(t *testi
 		{api.CodeBlockNotFound, `{"firstHeight":1}`, false},
 		{api.CodeBlockNotFound, `{"height":6}`, false},
 		{api.CodeTxNotFound, `{"firstHeight":9}`, true},
-		{api.CodeTxNotFound, `{}`, true}, // up to release 0.8.0
+		{api.CodeTxNotFound, `{}`, true},
 		{api.CodeBlockNotFound, `{"firstHeight":9}`, true},
 		{api.CodePruned, `{"firstHeight":9}`, true},
 	} {

@@ -83,12 +83,6 @@ func (c *Client) reportHeight(ctx context.Context) (answered bool) {
 	v := c.visit
 	status, err := c.Status(ctx)
 	v.node.silence.noteTimeout(ctx, began, err)
-	answered = err == nil || v.described
-	if known := v.failover.lossMark.Load(); known != nil && known.Count > 0 && v.lossMark == nil {
-		// The chain has had a loss, but this node runs a release that does not report losses. Its height may be that of
-		// blocks that the recovery has undone, so it is not recorded.
-		return answered
-	}
-	_ = v.verify(ctx, c, status, err) // called for its effect: it raises the highest height seen
-	return answered
+	_ = v.verify("/status", status, err) // called for its effect: it raises the highest height seen
+	return err == nil || v.described
 }

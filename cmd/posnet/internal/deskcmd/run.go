@@ -212,6 +212,9 @@ func (s *service) work(ctx context.Context, address net.Addr, out io.Writer) (er
 
 	return d.Run(ctx, func(round desk.Round) {
 		s.metrics.record(round, d.Faults())
+		if errors.Is(round.Err, client.ErrTooOld) { // the client has not retried it, but the next round will
+			s.nodes.Retrying(round.Err)
+		}
 		if round.Err == nil && s.hasLoggedOutage.Swap(false) {
 			s.log.Info("a node is reachable again")
 		}

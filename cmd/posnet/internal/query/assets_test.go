@@ -91,6 +91,6 @@ func TestTheBalanceOfAnAssetIsProven(t *testing.T) {
 	clitest.Shows(t, liar.query(verify(m.Acme)...), "829.50 EURB.3.0", "2026-01-01 00:00:11 UTC")
 	clitest.Shows(t, liar.query(append(verify(m.Acme), "-o", "json")...), `"blockTime": "2026`)
 
-	older := b.behind(func(r *http.Request) { r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "asset=", "unknown=", 1) })
-	older.refused("a release after 0.5.0", verify(m.Acme)...)
+	withoutAsset := b.behind(func(r *http.Request) { r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "asset=", "unknown=", 1) })
+	withoutAsset.refused("another asset", verify(m.Acme)...)
 }

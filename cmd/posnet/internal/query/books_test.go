@@ -108,7 +108,7 @@ func (b *books) behind(change func(*http.Request)) *books {
 	return &proxied
 }
 
-// withoutEntries makes a node answer as a release up to 0.3.0 does.
+// withoutEntries makes a node answer as if it lacked the routes of entries and balances.
 func withoutEntries(r *http.Request) {
 	if strings.HasSuffix(r.URL.Path, "/entries") || strings.HasSuffix(r.URL.Path, "/balances") {
 		r.URL.Path += "-unknown"

@@ -8,18 +8,15 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
-// The golden files are also what release 0.3.0 writes for this chain.
-func TestTheHistoryKeepsItsOutputWithAndWithoutEntries(t *testing.T) {
+func TestTheHistoryKeepsItsOutput(t *testing.T) {
 	t.Parallel()
 	b := newBooks(t)
 
-	for _, node := range append(b.pageSizes(), b.behind(withoutEntries)) {
+	for _, node := range b.pageSizes() {
 		checkGolden(t, "history-customer.csv", node.query("history", b.customer, "-o", "csv"))
 		checkGolden(t, "history-validator.csv", node.query("history", b.validator, "-o", "csv"))
 	}
-	for _, node := range []*books{b, b.behind(withoutEntries)} {
-		checkGolden(t, "history-validator.json", node.query("history", b.validator, "-o", "json"))
-	}
+	checkGolden(t, "history-validator.json", b.query("history", b.validator, "-o", "json"))
 }
 
 func TestTheHistoryListsEntriesOfAnUnlistedTransactionAsADeal(t *testing.T) {

@@ -175,7 +175,7 @@ func (s *session) cancelAtDesk(ctx context.Context, flags *txFlags, target payer
 	}
 
 	outcome := r.settle(terms, terms.Wait)
-	r.others = s.depositOthers(flags, result.Others, desk, terms) // last, because a desk of release 0.5.0 takes only one
+	r.others = s.depositOthers(flags, result.Others, desk, terms)
 	return r.report(outcome, cosign.ShowRequest)
 }
 

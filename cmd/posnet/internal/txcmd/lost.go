@@ -102,8 +102,7 @@ func (f *lostFlags) find(ctx context.Context, out *session, search payer.LostSea
 		return nil, nil, err
 	}
 	out.engine.NoteListed(search.Losses)
-	_, publishesLosses := out.client.LossMark()
-	view := newLostView(search.Losses, publishesLosses)
+	view := newLostView(search.Losses)
 	if len(search.Losses) == 0 {
 		return view, nil, nil
 	}

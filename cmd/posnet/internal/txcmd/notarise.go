@@ -185,7 +185,7 @@ func (s *notariser) makeProof(ctx context.Context, file chain.Hash, to string, s
 		case code == api.CodeTxNotFound && s.blockRemoved(ctx, sent.Height):
 			result.ReleaseName()
 			return nil, fmt.Errorf("the hash is on the chain, in transaction %s, and no node has a proof any more: %w; run this again to notarise the file once more, without --ticket", id, err)
-		case code == api.CodePruned || code == api.CodeNotFound: // older releases serve no proofs
+		case code == api.CodePruned:
 			return nil, payer.AsUnknown(fmt.Errorf("the hash is on the chain, and this node cannot prove it: %w; run this again with another --node, which costs nothing more", err))
 		case err != nil:
 			return nil, payer.AsUnknown(fmt.Errorf("the hash is on the chain, and its proof was not received: %w; run this again", err))

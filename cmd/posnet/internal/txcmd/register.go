@@ -60,7 +60,7 @@ running node joins the validator set automatically.`,
 // afterRegister shows the next steps.
 func afterRegister(ctx context.Context, s *session, who chain.Address) string {
 	rules, err := s.client.Rules(ctx)
-	if err != nil { // an older node
+	if err != nil { // the advice can do without them
 		rules = &api.Rules{Params: chain.ParamsV1()}
 	}
 	least := max(rules.Params.Staking.MinStake, 1)

@@ -67,7 +67,7 @@ func warnOfStake(ctx context.Context, s *session, a *api.Account, tx *chain.Tx) 
 			chain.FormatPOS(balance-cost), chain.FormatPOS(tx.Fee))
 	}
 	to, err := s.client.StakeOf(ctx, tx.To)
-	if err != nil || to.Own == nil { // nodes of 0.1.0 do not report it; an unregistered validator is refused by the chain
+	if err != nil || to.Own == nil { // an unregistered validator is refused by the chain
 		return nil //nolint:nilerr // without an answer there is nothing to warn of
 	}
 	if rules, err := s.client.Rules(ctx); err == nil {

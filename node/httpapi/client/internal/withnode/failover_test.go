@@ -26,13 +26,15 @@ func silent(t *testing.T) string {
 func answering(t *testing.T, status int, body string) (url string, asked *atomic.Int32) {
 	t.Helper()
 	asked = &atomic.Int32{}
-	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	url = serve(t, func(_ int, w http.ResponseWriter, _ *http.Request) {
 		asked.Add(1)
+		if !strings.HasPrefix(body, "{") { // the page of a proxy
+			clear(w.Header())
+		}
 		w.WriteHeader(status)
 		_, _ = w.Write([]byte(body))
-	}))
-	t.Cleanup(web.Close)
-	return web.URL, asked
+	})
+	return url, asked
 }
 
 func failover(t *testing.T, nodes ...string) *client.Client {

@@ -14,10 +14,14 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
+// serve is a node of the chain of [open], whose answers a test writes.
 func serve(t *testing.T, handle func(request int, w http.ResponseWriter, r *http.Request)) string {
 	t.Helper()
+	solo, _ := open(t)
 	var requests atomic.Int64
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(api.HeaderGenesisHash, solo.GenesisHash().String())
+		w.Header().Set(api.HeaderLosses, "0")
 		handle(int(requests.Add(1)), w, r)
 	}))
 	t.Cleanup(web.Close)
@@ -59,7 +63,7 @@ func TestWaitFinalWaitsForATransactionThatTheNodeHasNotSeen(t *testing.T) {
 		"one node":           func(url string) *client.Client { return single(t, url) },
 		"beside a dead node": func(url string) *client.Client { return failover(t, url, silent(t)) },
 	} {
-		released := serve(t, func(request int, w http.ResponseWriter, _ *http.Request) {
+		slow := serve(t, func(request int, w http.ResponseWriter, _ *http.Request) {
 			if request == 1 {
 				w.WriteHeader(http.StatusNotFound)
 				fmt.Fprint(w, `{"error":{"code":"tx_not_found","message":"not here"}}`)
@@ -67,7 +71,7 @@ func TestWaitFinalWaitsForATransactionThatTheNodeHasNotSeen(t *testing.T) {
 			}
 			fmt.Fprint(w, `{"status":"final","height":2}`)
 		})
-		if tx, err := connect(released).WaitFinal(t.Context(), chain.Hash{1}); err != nil || tx.Status != api.Final {
+		if tx, err := connect(slow).WaitFinal(t.Context(), chain.Hash{1}); err != nil || tx.Status != api.Final {
 			t.Errorf("%s: %+v, %v", name, tx, err)
 		}
 	}

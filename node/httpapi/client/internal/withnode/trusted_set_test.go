@@ -43,7 +43,6 @@ func TestSetsAreFollowedFromGenesis(t *testing.T) {
 		"the last block":            {height: tip, requests: 1},
 		"the height being decided":  {height: tip + 1, requests: 3},
 		"a block that was pruned":   {height: 9, requests: 2},
-		"a node of 0.5.0":           {height: tip, rewrite: []string{"/proof", "/unknown"}, requests: 4},
 		"a height without a set":    {height: tip + 2},
 		"the proof of other blocks": {height: tip, rewrite: []string{"/20/", "/19/"}},
 	} {
