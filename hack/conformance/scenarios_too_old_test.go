@@ -50,7 +50,7 @@ func refusedAsTooOld(proxy func(behaviour) behaviour) func(*scene) {
 	return func(s *scene) {
 		s.front.become(proxy(s.honest))
 		read := s.expect(s.caller().balance(s.payee), errored)
-		payment := s.expect(s.caller().pay(s.order("order-1")), refused)
+		payment := s.expect(s.caller().pay(s.order("order-1")), refused, unknown) // a driver that cannot connect says unknown
 		s.expectNothingSent()
 
 		for _, told := range []*call{read, payment} {

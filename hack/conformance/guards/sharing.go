@@ -36,7 +36,7 @@ var sharingGuards = []guard{
 	{"a shared read needs version 3", "a shared read from before version 3 is ignored", []removal{
 		inGo(goTicketShared, ` || shown.account.Protocol < chain.Version3`, ``),
 		inTypeScript("shared-reads.ts", ` || !hasTickets(reply.answer.account)`, ``),
-		inPython("shared_requests.py", `has_tickets(shown.account) and `, ``),
+		inPython("shared_requests.py", `has_tickets(shown.account)`, `True`),
 	}},
 	{"a lost batch may be accepted", "a refusal after the lost answer to a batch is unknown", []removal{
 		inGo(goTicketShared, `if shared.MayBeAccepted {`, `if false {`),

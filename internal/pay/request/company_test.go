@@ -2,6 +2,7 @@ package request_test
 
 import (
 	"context"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
@@ -86,7 +87,7 @@ func (c *company) serve(node http.Handler, w http.ResponseWriter, r *http.Reques
 			c.afterPut(count)
 		}
 	}
-	w.Header().Set("Content-Type", "application/json")
+	maps.Copy(w.Header(), answer.Header())
 	w.WriteHeader(answer.Code)
 	w.Write(answer.Body.Bytes())
 }

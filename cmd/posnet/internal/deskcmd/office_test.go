@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"net/http"
 	"net/http/httptest"
@@ -127,7 +128,7 @@ func (o *office) serveNode() {
 		if strings.Contains(answer.Body.String(), `"pending"`) && o.blocksLeft.Add(-1) >= 0 {
 			o.solo.Forge()
 		}
-		w.Header().Set("Content-Type", "application/json")
+		maps.Copy(w.Header(), answer.Header())
 		w.WriteHeader(answer.Code)
 		w.Write(answer.Body.Bytes())
 	}))

@@ -114,6 +114,13 @@ func TestAnEntryIsNotBlamedWithoutAnAnswer(t *testing.T) {
 	}
 }
 
+// writeStatus answers as a node that has this status.
+func writeStatus(w http.ResponseWriter, status api.Status) {
+	w.Header().Set(api.HeaderGenesisHash, status.GenesisHash.String())
+	w.Header().Set(api.HeaderLosses, status.Losses.Mark().String())
+	json.NewEncoder(w).Encode(status)
+}
+
 func TestTheLagGrowsOnlyWhileTheNodeIsCutOff(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
@@ -129,7 +136,7 @@ func TestTheLagGrowsOnlyWhileTheNodeIsCutOff(t *testing.T) {
 		status := s.chain.Status()
 		status.OnlineStake = status.TotalStake / 2
 		doubts.Add(1)
-		json.NewEncoder(w).Encode(status)
+		writeStatus(w, status)
 	}))
 
 	run := observe(t, s.printing())
@@ -171,7 +178,7 @@ func TestFromWaitsForANodeThatCatchesUp(t *testing.T) {
 			s := newScene(t)
 			s.chain.block(t, 1)
 			status.GenesisHash = s.chain.GenesisHash()
-			s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(status) }))
+			s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { writeStatus(w, status) }))
 
 			run := start(t, s.printing("--from", "2"))
 			run.await(run.stderr, "waiting for block 1")

@@ -30,7 +30,7 @@ func restoredNode(t *testing.T) string {
 		if strings.HasSuffix(r.URL.Path, "/node") {
 			answer = node
 		}
-		w.Header().Set("Content-Type", "application/json")
+		setHeaders(w)
 		_ = json.NewEncoder(w).Encode(answer)
 	}))
 	t.Cleanup(server.Close)

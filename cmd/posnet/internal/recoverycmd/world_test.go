@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -61,11 +62,18 @@ func reportOf(self byte, hears ...byte) *recovery.Report {
 	return r
 }
 
+// setHeaders gives an answer the headers of a node.
+func setHeaders(w http.ResponseWriter) {
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set(api.HeaderGenesisHash, chain.Hash{1}.String())
+	w.Header().Set(api.HeaderLosses, "0")
+}
+
 // serve returns the URL of a node that gives one answer to every request.
 func serve(t *testing.T, status int, answer any) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
+		setHeaders(w)
 		w.WriteHeader(status)
 		_ = json.NewEncoder(w).Encode(answer)
 	}))
