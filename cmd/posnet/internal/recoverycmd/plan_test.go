@@ -73,7 +73,7 @@ func TestAPlanThatCannotBeMadeSaysWhatToDoAndWritesNothing(t *testing.T) {
 		{"a replacement is ambiguous", []string{"--node", stranger, replace(1, identityFile(t, 8, 9))}, []string{"2 identities"}},
 		{"a validator is dropped and replaced", []string{"--node", stranger, "--drop", address(1), replace(1, identityFile(t, 9))},
 			[]string{"named twice"}},
-		{"a node is too old", []string{"--node", half + "," + old}, []string{old, "too old"}},
+		{"a node lacks the route", []string{"--node", half + "," + old}, []string{old + " has not reported"}},
 		{"a node does not answer", []string{"--node", unavailable + "," + half, "--timeout", "50ms"},
 			[]string{"the node " + unavailable + " has not reported"}},
 	} {
