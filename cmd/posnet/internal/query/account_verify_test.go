@@ -28,6 +28,8 @@ func TestAGenesisHashDoesNotVouchForTheRecoveryOfANode(t *testing.T) {
 			answer = api.RecoveryReport{Records: []chain.Recovery{record}}
 		}
 		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set(api.HeaderGenesisHash, record.Genesis.String())
+		w.Header().Set(api.HeaderLosses, "0")
 		_ = json.NewEncoder(w).Encode(answer)
 	}))
 	defer node.Close()

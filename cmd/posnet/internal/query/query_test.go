@@ -3,6 +3,7 @@ package query_test
 import (
 	"encoding/json"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -131,6 +132,8 @@ func lying(t *testing.T, url, path string, change func(string) string) string {
 				t.Errorf("nothing was changed in %s", b)
 			}
 		}
+		maps.Copy(w.Header(), res.Header)
+		w.Header().Del("Content-Length")
 		w.WriteHeader(res.StatusCode)
 		_, _ = io.WriteString(w, text)
 	}))

@@ -18,6 +18,8 @@ import (
 func statusWith(t *testing.T, answers map[string]any) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(api.HeaderGenesisHash, chain.Hash{1}.String())
+		w.Header().Set(api.HeaderLosses, "0")
 		answer, known := answers[path.Base(r.URL.Path)]
 		if !known {
 			w.WriteHeader(http.StatusServiceUnavailable)
