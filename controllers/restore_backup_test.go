@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,8 +16,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/clients"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/tokenfile"
 )
 
 // restorable is a cluster with the backup of a lost chain. Its init containers run until the test ends them.
@@ -95,7 +98,9 @@ func (w *restorable) Node(ctx context.Context, host string) (chainclient.Node, e
 		n.Reason = api.ReasonListening
 	}
 	n.Private = w.private && w.filled[n.Address]
-	return n, err
+	list, parseErr := tokenfile.ParseClients(w.setting(clients.SettingKey))
+	n.ClientsHash = tokenfile.ClientsHash(list)
+	return n, errors.Join(err, parseErr)
 }
 
 // initContainers gives every init container a state. One that has succeeded has filled its volume.

@@ -174,6 +174,7 @@ func TestANetworkWithoutALastStepOpensByItself(t *testing.T) {
 	}
 
 	w.replaceAll()
+	w.run(2, time.Second) // the nodes read its token first
 	if !w.get("demo-client-shop", &corev1.Secret{}) {
 		t.Errorf("the client has no Secret: %+v", w.condition(v1alpha1.ConditionClientsReady))
 	}
