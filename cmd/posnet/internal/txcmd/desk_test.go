@@ -98,6 +98,10 @@ func (d *naiveDesk) submit(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	text, _ := io.ReadAll(r.Body)
+	var proposal deskapi.Proposal
+	if r.URL.Query().Has(deskapi.ProposalParameter) && json.Unmarshal(text, &proposal) == nil {
+		text = proposal.Request
+	}
 	submitted, err := request.Parse(text)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusUnprocessableEntity)

@@ -18,9 +18,17 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-func refuseAsALaggingNode(w http.ResponseWriter) {
+// setNodeHeaders makes an answer that of a node of this chain.
+func setNodeHeaders(w http.ResponseWriter, genesis chain.Hash) {
+	w.Header().Set(api.HeaderGenesisHash, genesis.String())
+	w.Header().Set(api.HeaderLosses, "0")
+}
+
+func refuseAsALaggingNode(w http.ResponseWriter, genesis chain.Hash) {
+	setNodeHeaders(w, genesis)
 	w.WriteHeader(http.StatusUnprocessableEntity)
 	fmt.Fprint(w, `{"error":{"code":"insufficient_balance","message":"it has 0 POS"}}`)
 }
@@ -60,7 +68,7 @@ func TestARefusalIsNotStoredForAPaymentThatAnotherCommandHasSent(t *testing.T) {
 		case <-accepted:
 		case <-time.After(300 * time.Millisecond):
 		}
-		refuseAsALaggingNode(w)
+		refuseAsALaggingNode(w, solo.GenesisHash())
 	})
 
 	_, _ = clitest.Run(t, commands.New(), slices.Concat(pay, []string{lagging})...)
@@ -81,7 +89,7 @@ func TestARefusalAfterAProxysErrorProvesNothing(t *testing.T) {
 			forwarded.Store(true)
 			http.Error(w, "<html>", http.StatusBadRequest)
 		case forwarded.Load() && strings.Contains(r.URL.Path, "/transaction"):
-			refuseAsALaggingNode(w)
+			refuseAsALaggingNode(w, solo.GenesisHash())
 		default:
 			pass.ServeHTTP(w, r)
 		}
@@ -129,6 +137,7 @@ func TestCancellingSparesAnOrderThatOnlyAnotherNodeHas(t *testing.T) {
 			pass.ServeHTTP(w, r)
 			return
 		}
+		setNodeHeaders(w, solo.GenesisHash())
 		_ = json.NewEncoder(w).Encode(map[string]string{"id": path.Base(r.URL.Path), "status": "pending"})
 	})
 

@@ -75,7 +75,7 @@ func TestARefusedTransferOfAllIsRepeatedWithTheBalanceOfThen(t *testing.T) {
 	var refuses atomic.Bool
 	transfer := transferrer(t, solo, proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		if r.Method == http.MethodPut && refuses.Load() {
-			refuseAsALaggingNode(w)
+			refuseAsALaggingNode(w, solo.GenesisHash())
 			return
 		}
 		pass.ServeHTTP(w, r)
