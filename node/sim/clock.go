@@ -78,7 +78,7 @@ func (n *Node) clock() uint64 {
 
 // uptime is the node's monotonic clock. It advances within an event, while the node waits for its disk.
 func (n *Node) uptime() uint64 {
-	if n.OfPreviousRelease {
+	if n.Unoptimized {
 		return n.Now // a replica whose syncs seem to take no time holds no votes back
 	}
 	n.lastUptime = max(n.lastUptime, n.Now+n.lag)

@@ -25,10 +25,10 @@ func allDisksTake(ms uint64) func(*sim.Simulation) {
 	}
 }
 
-func ofPreviousRelease(nodes ...int) func(*sim.Simulation) {
+func unoptimized(nodes ...int) func(*sim.Simulation) {
 	return func(s *sim.Simulation) {
 		for _, i := range nodes {
-			s.Nodes[i].OfPreviousRelease = true
+			s.Nodes[i].Unoptimized = true
 		}
 	}
 }
@@ -68,8 +68,8 @@ func TestHeldVotesLetPaymentsPassASlowDisk(t *testing.T) {
 	o := outage{from: afterFirstWait, to: 20 * second}
 	healthy := o.run(t)
 
-	// Only the slow validator needs this release.
-	for _, o.plan = range []func(*sim.Simulation){slowDisk, together(slowDisk, ofPreviousRelease(1, 2, 3))} {
+	// Only the slow validator needs to hold votes back.
+	for _, o.plan = range []func(*sim.Simulation){slowDisk, together(slowDisk, unoptimized(1, 2, 3))} {
 		got := o.run(t)
 		atMost(t, 50, got, 200, healthy)
 		if got.forged != got.turns || got.leftSet {
@@ -80,7 +80,7 @@ func TestHeldVotesLetPaymentsPassASlowDisk(t *testing.T) {
 
 func TestHeldVotesDoNotSlowAChainOfEqualDisks(t *testing.T) {
 	t.Parallel()
-	o := outage{from: loadBegins, to: 15 * second, plan: together(allDisksTake(5), ofPreviousRelease(0, 1, 2, 3))}
+	o := outage{from: loadBegins, to: 15 * second, plan: together(allDisksTake(5), unoptimized(0, 1, 2, 3))}
 	before := o.run(t)
 	o.plan = allDisksTake(5)
 	atMost(t, 50, o.run(t), 105, before)
@@ -90,7 +90,7 @@ func TestHeldVotesCountWhenAnotherValidatorFails(t *testing.T) {
 	t.Parallel()
 	stopSecond := func(s *sim.Simulation) { s.Nodes[1].Stop(forever) }
 	o := outage{from: failsAt + 5*second, to: 20 * second}
-	o.plan = together(slowDisk, ofPreviousRelease(0), func(s *sim.Simulation) { s.After(failsAt+second, func() { stopSecond(s) }) })
+	o.plan = together(slowDisk, unoptimized(0), func(s *sim.Simulation) { s.After(failsAt+second, func() { stopSecond(s) }) })
 	before := o.run(t)
 
 	o.plan = together(slowDisk, whenHolding(t, failsAt+second, stopSecond))

@@ -31,7 +31,7 @@ type outage struct {
 	every      uint64 // the mean time between two payments; 0: 50 ms
 	idleUntil  uint64 // the time of the first payment; 0: loadBegins
 	from, to   uint64 // the time that is measured, and the end of the run
-	waiting    []int  // the nodes that wait for every forger, as those of 0.7.0 do
+	waiting    []int  // the nodes that wait for every forger
 	firstStake uint64 // of the first validator; 0: equalStake
 	params     *chain.Params
 	plan       func(*sim.Simulation)                        // what goes wrong; it may be nil

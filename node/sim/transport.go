@@ -81,7 +81,7 @@ func (s *Simulation) Deliver(from, to *Node, kind byte, payload []byte, delay ui
 // NoticeClose tells a node that its connection to a peer has closed, after the frames that are on their way. The caller
 // decides whether later frames are lost.
 func (n *Node) NoticeClose(peer *Node) {
-	if n.OfPreviousRelease {
+	if n.Unoptimized {
 		return
 	}
 	arrives := max(peer.lastArrival, n.Now+max(n.cfg.Link, minDelay))

@@ -10,13 +10,6 @@ import (
 	"github.com/posnet/posnet/node/sim"
 )
 
-// Seeds decide which releases the four nodes of a run have.
-const (
-	halfWithoutDrafts = 3
-	oneWithoutShort   = 1
-	allWithShort      = 2
-)
-
 // traffic follows the transfers that clients send while the faults last.
 type traffic struct {
 	waiting map[chain.Hash]bool // by id
@@ -82,21 +75,18 @@ func TestAPaymentCrossesEachLinkAboutOnce(t *testing.T) {
 		s.OnGossip(func(g *sim.Gossip) { g.Delay += 150 })
 	}}
 	for name, c := range map[string]struct {
-		seed        uint64
-		faults      []sim.Fault
-		least, most float64 // copies of a transaction in consensus frames; gossip sends three more
+		faults []sim.Fault
+		most   float64 // copies of a transaction in consensus frames; gossip sends three more
 	}{
-		"no frame repeats what gossip has brought": {seed: allWithShort},
-		"or what it is about to bring":             {seed: allWithShort, faults: []sim.Fault{queued}, most: 0.3},
-		"a released node gets whole drafts":        {seed: oneWithoutShort, least: 1, most: 2.5},
-		"or whole proposals":                       {seed: halfWithoutDrafts, least: 2, most: 3},
+		"no frame repeats what gossip has brought": {},
+		"or what it is about to bring":             {faults: []sim.Fault{queued}, most: 0.3},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tr, res := deliverAll(t, sim.Config{Seed: c.seed, TxEvery: 8, CalmHeights: 5, Faults: c.faults})
+			tr, res := deliverAll(t, sim.Config{Seed: 2, TxEvery: 8, CalmHeights: 5, Faults: c.faults})
 			copies := float64(tr.copies) / float64(tr.final)
-			if copies < c.least || copies > c.most || res.Rounds > 0 || tr.frames[replica.FrameShortDraft] == 0 {
-				t.Errorf("%.2f copies, want %v to %v; %d rounds failed; frames by kind: %v", copies, c.least, c.most, res.Rounds, tr.frames)
+			if copies > c.most || res.Rounds > 0 || tr.frames[replica.FrameShortDraft] == 0 {
+				t.Errorf("%.2f copies, want at most %v; %d rounds failed; frames by kind: %v", copies, c.most, res.Rounds, tr.frames)
 			}
 		})
 	}
@@ -104,7 +94,7 @@ func TestAPaymentCrossesEachLinkAboutOnce(t *testing.T) {
 
 func TestEveryTransferBecomesFinalWhenPoolsDiffer(t *testing.T) {
 	t.Parallel()
-	seeds := []uint64{oneWithoutShort, allWithShort, halfWithoutDrafts}
+	seeds := []uint64{1, 2, 3}
 	if testing.Short() {
 		seeds = seeds[:1]
 	}
@@ -120,7 +110,7 @@ func TestEveryTransferBecomesFinalWhenPoolsDiffer(t *testing.T) {
 				if res.Fired[name] == 0 {
 					t.Error("the fault was never injected")
 				}
-				if name != "dead-link" && seed != halfWithoutDrafts && tr.frames[replica.FrameTxAnswer] == 0 {
+				if name != "dead-link" && tr.frames[replica.FrameTxAnswer] == 0 {
 					t.Error("no node had to ask for a transaction")
 				}
 				if name == "transaction-variants" && res.Rounds > 0 {

@@ -44,8 +44,8 @@ var conditions = group(pairsGroup,
 		f.soon(func() { n.Stop(f.between(4000, 8000)) })
 	}),
 
-	condition("previous-release", "a validator acts like one of the previous release", func(f *injector, n *sim.Node) {
-		n.OfPreviousRelease = true
+	condition("unoptimized", "a validator holds no votes back, and notices late that a peer is gone or ahead", func(f *injector, n *sim.Node) {
+		n.Unoptimized = true
 		f.injected()
 	}),
 )

@@ -31,7 +31,7 @@ var Profiles = []Profile{
 	{assetsGroup, "thieves attack assets, approvals and tickets while other things go wrong", 3},
 	{"chaos", "all of the above", 7},
 	{recoveryGroup, "a third of the stake or more is permanently lost, and careless owners recover the chain", 0},
-	{pairsGroup, "on a busy chain, two conditions at once: dead, frozen, slow, distant, returning, of the previous release", 0},
+	{pairsGroup, "on a busy chain, two conditions at once: dead, frozen, slow, distant, returning, unoptimized", 0},
 	{heldGroup, "crashes and full disks while a slow validator holds its votes back, and other things go wrong", 3},
 	{sparesGroup, "validators die, return, trail and slow down; when a node says that one more may stop, one does", 0},
 }
