@@ -84,7 +84,7 @@ func pickKeys(from, to, pod string) (picked int, err error) {
 			if err != nil {
 				return picked, fmt.Errorf("%s: %w", source, err)
 			}
-			content = keys.MarshalPrivatePEM(key) // an older node does not read every form in which editors save it
+			content = keys.MarshalPrivatePEM(key)
 		}
 		if err := writePrivate(filepath.Join(to, name), content); err != nil {
 			return picked, err

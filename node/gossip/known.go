@@ -59,8 +59,8 @@ func (d *discovery) remember(l *link) {
 	k.Name = cmp.Or(d.nameOf(l, dialled), k.Name)
 }
 
-// endpointsOf returns where a connected peer may be dialled later, the best first. claimed is nil for a node of an older
-// version, and for one that has just connected.
+// endpointsOf returns where a connected peer may be dialled later, the best first. claimed is nil for a node that has
+// just connected.
 func (d *discovery) endpointsOf(id PeerID, claimed *claims) []netip.AddrPort {
 	var addrs []ma.Multiaddr
 	if claimed != nil {

@@ -417,25 +417,6 @@ func TestBalancesComeInPagesEachWithItsHeight(t *testing.T) {
 	}
 }
 
-func TestAClientSaysThatAReleasedNodeHasNoEntries(t *testing.T) {
-	t.Parallel()
-	released := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, `{"error":{"code":"not_found","message":"no such path"}}`, http.StatusNotFound)
-	}))
-	t.Cleanup(released.Close)
-	c, err := client.New(released.URL, released.Client())
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	if _, err := c.Entries(t.Context(), api.EntryQuery{}); !errors.Is(err, client.ErrNoEntries) {
-		t.Errorf("entries: got %v, want %v", err, client.ErrNoEntries)
-	}
-	if _, err := c.Balances(t.Context(), api.BalanceQuery{}); !errors.Is(err, client.ErrNoEntries) {
-		t.Errorf("balances: got %v, want %v", err, client.ErrNoEntries)
-	}
-}
-
 // BenchmarkEntries reads the largest page of transfers: from the store, as JSON, and through the client.
 func BenchmarkEntries(b *testing.B) {
 	w := newWorld(b, httpapi.Options{Limits: httpapi.Limits{Rate: -1}})

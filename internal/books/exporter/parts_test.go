@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -212,7 +211,7 @@ func TestANewSessionKeepsTheTokenAndAcceptsAShorterChain(t *testing.T) {
 	must(t, err)
 }
 
-func TestANodeOfAnEarlierReleaseNeedsAnUpdate(t *testing.T) {
+func TestAServerWithoutEntriesStopsTheExport(t *testing.T) {
 	t.Parallel()
 	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, `{"error":{"code":"not_found","message":"no such path"}}`, http.StatusNotFound)
@@ -220,8 +219,8 @@ func TestANodeOfAnEarlierReleaseNeedsAnUpdate(t *testing.T) {
 	defer old.Close()
 
 	_, err := sessionAt(t, old.URL).fetch(t.Context(), api.EntryQuery{})
-	if !errors.Is(err, client.ErrNoEntries) || !isPermanent(err) {
-		t.Errorf("got %v, want a permanent ErrNoEntries", err)
+	if client.Code(err) != api.CodeNotFound || !isPermanent(err) {
+		t.Errorf("got %v, want a permanent not_found", err)
 	}
 }
 

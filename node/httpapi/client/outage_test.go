@@ -253,7 +253,7 @@ func TestAClientThatFallsBackDoesNotWaitForANodeThatMayBeNewer(t *testing.T) {
 	inScene(t, two, func(s *scene) {
 		s.FallsBack = true
 		s.hosts["a"], s.hosts["b"] = down, refusing(api.CodeNotFound)
-		if took, err := s.read(); !errors.Is(err, client.ErrNoEntries) || took > 0 {
+		if took, err := s.read(); client.Code(err) != api.CodeNotFound || took > 0 {
 			t.Errorf("got %v after %s", err, took)
 		}
 

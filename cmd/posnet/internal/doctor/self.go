@@ -227,7 +227,7 @@ func checkAddresses(s *subject) Finding {
 	return f
 }
 
-const doOpen = "allow the ports of the node in the firewall of this machine; if an older version runs, which listens for peers on IPv4 only, update it"
+const doOpen = "allow the ports of the node in the firewall of this machine"
 
 // reaches tries the ports of a running node under one address of the machine.
 func (s *subject) reaches(a netip.Addr) Finding {
