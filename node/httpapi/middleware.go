@@ -139,15 +139,18 @@ func (s *Server) isAboutChain(c echo.Context) bool {
 	return !routesBeforeGenesis[c.Path()] && s.routes[route{c.Request().Method, c.Path()}]
 }
 
-// requireChain refuses requests for a chain that does not exist yet. Once it exists it is not checked again.
+// requireChain refuses requests for a chain that does not exist yet. If it has opened since describeNode looked, the headers
+// are added now: a client takes a node that answers without them for too old.
 func (s *Server) requireChain(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
-		if !s.open.Load() && s.isAboutChain(c) {
-			if err := s.needChain(); err != nil {
-				return err
-			}
+		isDescribed := len(c.Response().Header()[api.HeaderLosses]) > 0
+		if isDescribed || !s.isAboutChain(c) {
+			return next(c)
 		}
-		return next(c)
+		if err := s.needChain(); err != nil {
+			return err
+		}
+		return s.describeNode(next)(c)
 	}
 }
 
