@@ -1,9 +1,9 @@
 package clitest
 
 import (
-	"os"
 	"encoding/base64"
 	"encoding/pem"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
