@@ -18,7 +18,7 @@ var silentForgers = slices.Concat(
 		Bug{"silent-after-a-relayed-block", "node/replica silentForgers.noteBlockVote", `!hasProposal`, no,
 			"A validator whose connection has closed is skipped, although its blocks arrive."},
 		Bug{"silent-goes-ahead-alone", "node/replica silentForgers.startTimer", `a < b.halfway`, yes,
-			"Beside older nodes, a node proposes too soon, and payments take longer than before."},
+			"Beside nodes that wait, a node proposes too soon, and payments take longer than before."},
 		Bug{"silent-hurries-next-forger", "node/replica silentForgers.startTimer", `a.After + b`, `a.After`,
 			"A round ends before a forger that has waited can propose."},
 	)),
