@@ -1,12 +1,12 @@
 package controllers
 
 import (
-	"encoding/json"
 	"os"
 	"regexp"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -25,8 +25,8 @@ func TestOwnersWhoBeginTogetherAsTheManualSaysAskForVersion3(t *testing.T) {
 
 	page, err := os.ReadFile("../docs/membership.md")
 	w.must(err)
-	patch := regexp.MustCompile(`\{"spec":\{"upgrade".*\}`).Find(page)
-	w.edit(func(n *v1alpha1.PoSNetwork) { w.must(json.Unmarshal(patch, n)) })
+	patch := regexp.MustCompile(`upgrade: \{version.*?\}`).Find(page)
+	w.edit(func(n *v1alpha1.PoSNetwork) { w.must(yaml.Unmarshal(patch, &n.Spec)) })
 	w.rounds(r, 1)
 	w.invite(w.chainOfOthers(identities...), "", seed)
 

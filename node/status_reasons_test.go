@@ -69,7 +69,7 @@ func TestANodeThatJoinsBySnapshotReportsItsDownload(t *testing.T) {
 	t.Parallel()
 	const (
 		seeks = "looking for peers that offer a snapshot, trusting block 7"
-		loads = "downloading the snapshot of height 9: 25% of 3 MiB"
+		loads = "downloading the snapshot of height 9: 25% of 3.0 MiB"
 	)
 	loading := snapshot.Stats{Phase: snapshot.FetchingChunks, Height: 9, Imported: 1, Chunks: 4, Bytes: 3 << 20}
 	advice := admissionAdvice("ID")

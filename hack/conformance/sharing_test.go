@@ -19,8 +19,6 @@ func batches(r *request) bool { return r.batch != nil }
 // sharedReads are the requests for an account with some of its tickets.
 func sharedReads(r *request) bool { return strings.HasSuffix(r.path, "/tickets") }
 
-func sharedRequests(r *request) bool { return batches(r) || sharedReads(r) }
-
 // tickets are those that a shared read asks for.
 func (r *request) tickets() (tickets []uint64) {
 	for number := range strings.SplitSeq(r.query.Get("tickets"), ",") {

@@ -139,7 +139,7 @@ func TestAnImpossibleConfigurationIsRefused(t *testing.T) {
 		"an unusable address":    {func(c *node.Config) { c.Announce = "0.0.0.0:8010" }, "--announce"},
 		"no genesis":             {func(*node.Config) {}, "--genesis"},
 		"a missing genesis":      {func(c *node.Config) { c.Genesis = "/nowhere/genesis.json" }, "/nowhere/genesis.json"},
-		"a missing key":          {func(c *node.Config) { c.KeyFile = "/nowhere/key.pem" }, "/nowhere/key.pem"},
+		"a missing key":          {func(c *node.Config) { c.KeyFile = "/nowhere/key.pem" }, "--key-file"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

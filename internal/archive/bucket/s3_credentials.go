@@ -162,6 +162,7 @@ func (k *keyring) RetrieveWithCredContext(cc *credentials.CredContext) (credenti
 func withoutTokenFile(err error) error {
 	for _, variable := range []string{"AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"} {
 		file := os.Getenv(variable)
+		//nolint:gosec // users name their own files
 		if _, missing := os.Stat(file); missing != nil && file != "" && strings.Contains(err.Error(), file) {
 			return fmt.Errorf("%s: %w", variable, terminal.HideSecret(missing))
 		}

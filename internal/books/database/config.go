@@ -77,6 +77,7 @@ func withoutSecrets(err error) error {
 	failure.ConnString = ""
 	name := parameterName.FindString(failure.Error())
 	if file := os.Getenv("PGSERVICEFILE"); name == "service" && file != "" { // pgx drops the cause
+		//nolint:gosec // users name their own files
 		if _, err := os.Stat(file); err != nil {
 			return fmt.Errorf("PGSERVICEFILE: %w", terminal.HideSecret(err))
 		}

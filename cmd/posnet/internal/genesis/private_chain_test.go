@@ -2,7 +2,9 @@ package genesis_test
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path"
 	"path/filepath"
@@ -55,7 +57,10 @@ func TestAPrivateNodeInvitesToAPrivateChainAndNamesNoStranger(t *testing.T) {
 			forward.ServeHTTP(w, r)
 			return
 		}
-		w.Header().Set("Content-Type", "application/json")
+		original := httptest.NewRecorder()
+		forward.ServeHTTP(original, r)
+		maps.Copy(w.Header(), original.Header()) // clients need the node's own headers
+		w.Header().Del("Content-Length")
 		json.NewEncoder(w).Encode(answer)
 	})
 

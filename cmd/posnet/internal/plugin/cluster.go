@@ -71,6 +71,7 @@ func kubectlError(message string, args []string) error {
 
 	for _, file := range files {
 		name := strings.TrimSpace(file)
+		//nolint:gosec // users name their own files
 		if _, err := os.Stat(file); err != nil && name != "" && strings.Contains(message, name) {
 			return fmt.Errorf("%s: %w", setting, terminal.HideSecret(err))
 		}

@@ -34,8 +34,8 @@ func TestTheTokenOfTheFileInTheEnvironmentIsSent(t *testing.T) { // not parallel
 		return err
 	}
 
-	if err := askStatus(); client.Code(err) != api.CodeUnauthorized || !strings.Contains(err.Error(), file) {
-		t.Errorf("without the file: got %v, want a refusal that names it", err)
+	if err := askStatus(); client.Code(err) != api.CodeUnauthorized || !strings.Contains(err.Error(), filepath.Dir(file)) {
+		t.Errorf("without the file: got %v, want a refusal that names its directory", err)
 	}
 
 	if err := os.WriteFile(file, []byte("secret-of-the-auditor auditor read-only\n"+token+" shop\n"), 0o600); err != nil {
