@@ -109,6 +109,81 @@ func TestALateAnswerStillRevealsALoss(t *testing.T) {
 	})
 }
 
+// atFirst is one behaviour for a number of requests, and then another.
+func atFirst(requests int32, first, then behaviour) behaviour {
+	var seen atomic.Int32
+	return func(r *http.Request) (*http.Response, error) {
+		if seen.Add(1) <= requests {
+			return first(r)
+		}
+		return then(r)
+	}
+}
+
+func (p *nodePair) knowsOfLoss(want bool) {
+	p.t.Helper()
+	if mark, _ := p.LossMark(); (mark == oneLoss.Mark()) != want {
+		p.t.Errorf("got the mark %v, want the loss in it: %t", mark, want)
+	}
+}
+
+func TestOneFailedRequestHidesNoLoss(t *testing.T) {
+	t.Parallel()
+	failures := map[string]behaviour{
+		"a proxy's error": proxy(http.StatusBadGateway, "<html>"), "a refused connection": down, "no headers": proxy(http.StatusOK, "{}"),
+	}
+	for name, failure := range failures {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			recovered := &branch{losses: oneLoss}
+			withNodePair(t, healthy, atFirst(1, failure, recovered.answer), func(p *nodePair) {
+				p.surveyTakes(0)
+				p.knowsOfLoss(true)
+			})
+		})
+	}
+}
+
+func TestANodeWhoseStatusHasFailedIsAskedAgainUntilItAnswers(t *testing.T) {
+	t.Parallel()
+	recovered := &branch{losses: oneLoss}
+	unwanted := func(r *http.Request) (*http.Response, error) {
+		t.Error("a node that has answered is asked again")
+		return down(r)
+	}
+	withNodePair(t, atFirst(1, healthy, unwanted), atFirst(3, down, atFirst(1, recovered.answer, unwanted)), func(p *nodePair) {
+		p.surveyTakes(0)
+		p.AskFailedNodes(p.t.Context())
+		p.knowsOfLoss(false)
+		p.AskFailedNodes(p.t.Context())
+		p.knowsOfLoss(true)
+		p.AskFailedNodes(p.t.Context())
+	})
+}
+
+func TestAFailedNodeThatFallsSilentIsAwaitedBrieflyAndOnce(t *testing.T) {
+	t.Parallel()
+	withNodePair(t, healthy, atFirst(2, down, switchedOff), func(p *nodePair) {
+		p.surveyTakes(0)
+		began := time.Now()
+		p.AskFailedNodes(p.t.Context())
+		p.AskFailedNodes(p.t.Context())
+		if got := time.Since(began); got != spareWait {
+			p.t.Errorf("asking again took %s, want %s", got, spareWait)
+		}
+	})
+}
+
+func TestOneAnswerWithoutHeadersDoesNotMakeANodeTooOld(t *testing.T) {
+	t.Parallel()
+	inScene(t, []string{"a"}, func(s *scene) {
+		s.hosts["a"] = atFirst(1, down, atFirst(1, proxy(http.StatusOK, "{}"), healthy))
+		if _, err := s.Status(s.t.Context()); err != nil {
+			s.t.Errorf("got %v, want the next answer", err)
+		}
+	})
+}
+
 func TestARefusalDoesNotSendOtherCallsToASilentSpare(t *testing.T) {
 	t.Parallel()
 	withNodePair(t, refusing(api.CodeTxNotFound), switchedOff, func(p *nodePair) {
