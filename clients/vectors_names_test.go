@@ -1,6 +1,8 @@
 package clients_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node/approval"
@@ -14,20 +16,34 @@ type aliasVector struct {
 }
 
 type namedFileVector struct {
-	Name string `json:"name"`
-	Text string `json:"text"`
+	Name     string `json:"name"`
+	Text     string `json:"text"`
+	Version1 string `json:"version1"`
 }
 
-func aliases() (all []aliasVector) {
+func aliases(of func(string) []string) (all []aliasVector) {
 	for _, name := range []string{
 		"wages", "wages#1", "wages#2", "wages#01", "#1", "wages\r", "wages\r#1", "wages #1", "\ufeffwages", "march  wages",
 		"\u00a0wages\u3000", "wa\u0085ges\u001f", "\u0001", "wages#1\r",
 	} {
-		all = append(all, aliasVector{name, settlement.Aliases(name)})
+		all = append(all, aliasVector{name, of(name)})
 	}
 	return all
 }
 
+type newNameVector struct {
+	Name    string `json:"name"`
+	Allowed bool   `json:"allowed"`
+}
+
+func newNames() (all []newNameVector) {
+	for _, v := range aliases(settlement.Aliases) {
+		all = append(all, newNameVector{v.Name, settlement.CheckNewName(v.Name) == nil})
+	}
+	return all
+}
+
+// namedApprovalFiles has each file as it is written, and in version 1, which is only read.
 func namedApprovalFiles(t *testing.T) (all []namedFileVector) {
 	t.Helper()
 	for _, name := range []string{"invoice-17", "Löhne#1"} {
@@ -42,8 +58,13 @@ func namedApprovalFiles(t *testing.T) (all []namedFileVector) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		var bits strings.Builder
+		for _, b := range []byte(name) {
+			bits.WriteString(strings.NewReplacer("0", " ", "1", "\t").Replace(fmt.Sprintf("%08b", b)))
+		}
+		version1 := "{" + bits.String() + string(file.Marshal()[1:])
 		file.Name = name
-		all = append(all, namedFileVector{name, string(file.Marshal())})
+		all = append(all, namedFileVector{name, string(file.Marshal()), version1})
 	}
 	return all
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 const about = "Test vectors for clients, written by 'go test ./clients -update'. The keys are test keys, for nothing else: " +
@@ -36,6 +37,8 @@ type vectors struct {
 	BadApprovalFiles []badText        `json:"badApprovalFiles"`
 
 	Aliases            []aliasVector     `json:"aliases"`
+	FileAliases        []aliasVector     `json:"fileAliases"`
+	NewNames           []newNameVector   `json:"newNames"`
 	NamedApprovalFiles []namedFileVector `json:"namedApprovalFiles"`
 
 	AssetAmounts    []assetAmount    `json:"assetAmounts"`
@@ -140,7 +143,9 @@ func makeVectors(t *testing.T) *vectors {
 	v.Assets, v.BadAssets = assets(t)
 	v.Approved = approvedTransactions(t)
 	v.BadApprovalFiles = badApprovalFiles(t, v.Approved)
-	v.Aliases = aliases()
+	v.Aliases = aliases(settlement.Aliases)
+	v.FileAliases = aliases(settlement.FileAliases)
+	v.NewNames = newNames()
 	v.NamedApprovalFiles = namedApprovalFiles(t)
 	v.AssetAmounts = assetAmounts(t)
 	v.BadAssetAmounts = badAssetAmounts(t)

@@ -174,7 +174,9 @@ func badApprovalFiles(t *testing.T, good []approvedVector) []badText {
 
 	bad := []badText{
 		{"[]", "no object"},
-		{strings.Replace(unsigned.File, `"version": 1`, `"version": 2`, 1), "a later version"},
+		{strings.Replace(unsigned.File, `"version": 1`, `"version": 4`, 1), "a later version"},
+		{strings.Replace(unsigned.File, `"version": 1`, `"version": 2`, 1), "the version of a request"},
+		{strings.Replace(unsigned.File, `"version": 1`, `"version": 3, "name": "other"`, 1), "a name whose ticket it lacks"},
 		{strings.Replace(unsigned.File, `"version": 1`, `"version": 1, "note": "5 POS"`, 1), "an unknown field"},
 		{strings.Replace(unsigned.File, body, body+"00", 1), "a byte behind the transaction"},
 		{strings.Replace(unsigned.File, body, "891807"+body[4:], 1), "a number that is not in its shortest form"},

@@ -6,6 +6,7 @@
 package approval
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -20,7 +21,9 @@ const (
 	// MaxFileBytes caps a file.
 	MaxFileBytes = 64 << 10
 
-	version = 1
+	// A file without a name has version 1, and one with a name version 3. Version 2 is a request, which holds several files.
+	namelessVersion = 1
+	namedVersion    = 3
 )
 
 // File is a transaction with a ticket, and the approvals that it has so far.
@@ -36,6 +39,7 @@ type File struct {
 // stored is the JSON of a [File].
 type stored struct {
 	Version   uint64           `json:"version"`
+	Name      string           `json:"name,omitzero"`
 	Genesis   chain.Hash       `json:"genesisHash"`
 	Tx        string           `json:"tx"` // the unsigned encoding, in hexadecimal
 	Approvals []chain.Approval `json:"approvals"`
@@ -71,25 +75,27 @@ func decode(data []byte) (*File, error) {
 	text := textfile.Clean(data)
 	doubts, err := textfile.JSON(text, &s)
 	switch {
-	case s.Version > version:
-		return nil, fmt.Errorf("it has version %d, and this program reads version %d: update the program", s.Version, version)
+	case s.Version > namedVersion:
+		return nil, fmt.Errorf("it has version %d, and this program reads up to version %d: update the program", s.Version, namedVersion)
 	case err != nil:
 		return nil, err
 	case len(doubts) > 0:
 		return nil, errors.New(doubts[0])
-	case s.Version != version:
-		return nil, fmt.Errorf("version must be %d", version)
+	case s.Version != namelessVersion && s.Version != namedVersion:
+		return nil, fmt.Errorf("version must be %d or %d", namelessVersion, namedVersion)
 	}
 
 	body, err := hex.DecodeString(s.Tx)
 	if err != nil {
 		return nil, errors.New("tx is not hexadecimal")
 	}
-	f := &File{Genesis: s.Genesis, Approvals: s.Approvals, Name: nameIn(text)}
+	f := &File{Genesis: s.Genesis, Approvals: s.Approvals, Name: cmp.Or(s.Name, nameInWhiteSpace(text))}
 	if err := chain.Decode(body, &f.Tx, chain.MaxTxBytesV3); err != nil {
 		return nil, fmt.Errorf("tx: %w", err)
 	}
-	f.Name = f.VerifiedName()
+	if f.Name = f.VerifiedName(); s.Name != "" && f.Name == "" {
+		return nil, fmt.Errorf("its transaction does not belong to the name %q", s.Name)
+	}
 	return f, nil
 }
 
@@ -119,13 +125,16 @@ func (f *File) check() error {
 // Marshal returns the text of the file.
 func (f *File) Marshal() []byte {
 	s := stored{
-		Version:   version,
+		Version:   namelessVersion,
 		Genesis:   f.Genesis,
 		Tx:        hex.EncodeToString(chain.Encode(&f.Tx)),
 		Approvals: append([]chain.Approval{}, f.Approvals...), // never null
 	}
+	if name := f.VerifiedName(); name != "" && len(name) <= MaxNameBytes {
+		s.Version, s.Name = namedVersion, name
+	}
 	text, _ := json.MarshalIndent(s, "", "  ") //nolint:errchkjson // none of these types can fail
-	return append(withName(text, f.VerifiedName()), '\n')
+	return append(text, '\n')
 }
 
 // Signed returns the encoding that nodes accept once no approval is missing.

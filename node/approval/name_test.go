@@ -34,17 +34,24 @@ func TestAFileKeepsOnlyANameThatItsTicketConfirms(t *testing.T) {
 	}
 	renamed := named(t, "inv-19")
 	renamed.Name = "invoice-19"
+	inWhiteSpace := func(bits string) []byte {
+		file := named(t, "a")
+		file.Name = ""
+		return append([]byte("{"+bits), file.Marshal()[1:]...)
+	}
 
 	for what, c := range map[string]struct {
 		text []byte
 		want string
 	}{
-		"as written":       {text, "Löhne#1"},
-		"saved on Windows": {[]byte("\ufeff" + strings.ReplaceAll(string(text), "\n", "\r\n")), "Löhne#1"},
-		"reformatted":      {indented.Bytes(), ""},
-		"with another bit": {bytes.Replace(text, []byte(" \t"), []byte("\t\t"), 1), ""},
-		"another name":     {renamed.Marshal(), ""},
-		"too long a name":  {named(t, strings.Repeat("n", approval.MaxNameBytes+1)).Marshal(), ""},
+		"as written":        {text, "Löhne#1"},
+		"saved on Windows":  {[]byte("\ufeff" + strings.ReplaceAll(string(text), "\n", "\r\n")), "Löhne#1"},
+		"reformatted":       {indented.Bytes(), "Löhne#1"},
+		"without the field": {bytes.Replace(text, []byte(`"name": "Löhne#1",`), nil, 1), ""},
+		"in white space":    {inWhiteSpace(" \t\t    \t"), "a"},
+		"with another bit":  {inWhiteSpace(" \t\t   \t\t"), ""},
+		"another name":      {renamed.Marshal(), ""},
+		"too long a name":   {named(t, strings.Repeat("n", approval.MaxNameBytes+1)).Marshal(), ""},
 	} {
 		file, err := approval.Parse(c.text)
 		if err != nil || file.Name != c.want {
@@ -53,15 +60,11 @@ func TestAFileKeepsOnlyANameThatItsTicketConfirms(t *testing.T) {
 	}
 }
 
-func TestTheNameDoesNotChangeTheJSON(t *testing.T) {
+func TestAFileWhoseNameWasEditedIsRefused(t *testing.T) {
 	t.Parallel()
-	file := named(t, "invoice-17")
-	with := file.Marshal()
-	file.Name = ""
-	without := file.Marshal()
-
-	if bytes.Equal(with, without) || !slices.Equal(strings.Fields(string(with)), strings.Fields(string(without))) {
-		t.Errorf("got %q and %q, want a difference in white space alone", with, without)
+	text := bytes.Replace(named(t, "invoice-17").Marshal(), []byte("invoice-17"), []byte("invoice-18"), 1)
+	if _, err := approval.Parse(text); err == nil || !strings.Contains(err.Error(), `the name "invoice-18"`) {
+		t.Errorf("got %v, want a refusal of the name", err)
 	}
 }
 

@@ -43,26 +43,40 @@ func VisibleName(name string) string {
 	return strings.TrimSpace(printable)
 }
 
-// Aliases returns the other names that mean the same payment as a name, although their tickets differ: the first deal
-// of a payroll and the payroll itself, and the same for the [VisibleName]. The order is that in which to read them.
+// CheckNewName returns an error if a name must not be given to a new payment or run, because people would take it for
+// another one. Look the name up first: a payment that already has such a name keeps it.
+func CheckNewName(name string) error {
+	if VisibleName(name) != name {
+		return fmt.Errorf("the name %q has outer white space, a control character or a byte order mark: remove that", name)
+	}
+	if run, index, ok := PayrollOf(name); ok && index == 0 && VisibleName(run) == run {
+		return fmt.Errorf("the name %q is reserved for the first deal of the run %q: end it otherwise, such as in -1", name, run)
+	}
+	return nil
+}
+
+// Aliases returns the other names whose tickets can have paid a name: the first deal of a run of that name, the
+// [VisibleName], and its first deal. The order is that in which to read them.
 func Aliases(name string) []string {
-	spellings := []string{name}
-	if payroll, index, ok := PayrollOf(name); ok && index == 0 {
-		spellings = append(spellings, payroll)
+	aliases := []string{DealName(name, 0)}
+	if visible := VisibleName(name); visible != name && visible != "" {
+		aliases = append(aliases, visible, DealName(visible, 0))
 	}
-	for _, spelling := range slices.Clone(spellings) {
-		spellings = append(spellings, VisibleName(spelling))
-	}
-	if payroll, index, ok := PayrollOf(VisibleName(name)); ok && index == 0 {
-		spellings = append(spellings, VisibleName(payroll))
+	return aliases
+}
+
+// FileAliases is [Aliases] for a transaction that is signed already or belongs to a run. If it can be the first deal of a
+// run, the run's name and its aliases count too.
+func FileAliases(name string) []string {
+	aliases := Aliases(name)
+	run, index, ok := PayrollOf(name)
+	if !ok || index != 0 || CheckNewName(name) == nil {
+		return aliases
 	}
 
-	var aliases []string
-	for _, spelling := range spellings {
-		for _, alias := range []string{spelling, DealName(spelling, 0)} {
-			if spelling != "" && alias != name && !slices.Contains(aliases, alias) {
-				aliases = append(aliases, alias)
-			}
+	for _, alias := range append([]string{run}, Aliases(run)...) {
+		if alias != name && !slices.Contains(aliases, alias) {
+			aliases = append(aliases, alias)
 		}
 	}
 	return aliases

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/textfile"
@@ -20,9 +21,12 @@ type stored[Files any] struct {
 }
 
 // IsVersion2 tells the text of a request from that of a single approval file, also if it is damaged.
-func IsVersion2(text []byte) bool { return bytes.Contains(text, []byte(`"files"`)) }
+func IsVersion2(text []byte) bool { return filesField.Match(text) }
 
-// Parse reads a request, or an approval file of version 1 as a request of one. It verifies the signatures.
+// filesField does not match within a name, whose quotes are escaped.
+var filesField = regexp.MustCompile(`[{,]\s*"files"`)
+
+// Parse reads a request, or an approval file as a request of one. It verifies the signatures.
 func Parse(data []byte) (*Request, error) {
 	if len(data) > MaxBytes {
 		return nil, fmt.Errorf("not a request: it has more than %d bytes", MaxBytes)
@@ -80,8 +84,8 @@ func decode(text []byte) (name string, files []*approval.File, err error) {
 	return s.Name, files, nil
 }
 
-// Marshal returns the text of the request. A single file with the request's own name is written in version 1, which
-// release 0.4.0 and the client libraries read.
+// Marshal returns the text of the request. A single file with the request's own name is written as an approval file,
+// which the client libraries read too.
 func (r *Request) Marshal() []byte {
 	if len(r.files) == 1 && r.files[0].Name == r.name && !r.version2 {
 		return r.files[0].Marshal()
@@ -89,7 +93,9 @@ func (r *Request) Marshal() []byte {
 
 	s := stored[[]json.RawMessage]{Version: version, Name: r.name}
 	for _, file := range r.files {
-		s.Files = append(s.Files, file.Marshal())
+		nameless := *file
+		nameless.Name = "" // it follows from the request's
+		s.Files = append(s.Files, nameless.Marshal())
 	}
 	text, _ := json.MarshalIndent(s, "", "  ") // none of these types can fail
 	return append(text, '\n')
