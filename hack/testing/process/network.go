@@ -26,6 +26,22 @@ func CreateChain(program, genesisFile string, dataDirs []string, flags ...string
 	return Run(program, append(create, flags...)...)
 }
 
+// BeginWithVersion2 turns the genesis file of a new chain into that of a chain which has not been upgraded to protocol version 3.
+func BeginWithVersion2(genesisFile string) error {
+	file, err := os.ReadFile(genesisFile)
+	if err != nil {
+		return err
+	}
+	g, err := chain.ParseGenesis(file)
+	if err != nil {
+		return err
+	}
+	if file, err = g.MarshalFile(); err != nil { // it leaves the protocol out
+		return err
+	}
+	return os.WriteFile(genesisFile, file, 0o600)
+}
+
 // Config describes a new chain.
 type Config struct {
 	Program      string   // the path of posnet
@@ -33,6 +49,7 @@ type Config struct {
 	Validators   int      // they are named n0, n1 and so on
 	GenesisFlags []string // of `posnet genesis create`
 	NodeFlags    []string // of each validator
+	Version2     bool     // see [BeginWithVersion2]
 }
 
 // Network is the nodes of one chain. Its methods can fail the test, so only the test's goroutine may call them.
@@ -64,6 +81,9 @@ func NewNetwork(t testing.TB, config Config) *Network {
 	}
 
 	must(t, CreateChain(w.Program, w.genesisFile(), dataDirs, w.GenesisFlags...))
+	if w.Version2 {
+		must(t, BeginWithVersion2(w.genesisFile()))
+	}
 	file, err := os.ReadFile(w.genesisFile())
 	must(t, err)
 	w.Genesis, err = chain.ParseGenesis(file)

@@ -27,21 +27,25 @@ func (d *devnet) check() error {
 	if d.ip != "127.0.0.1" && d.ip != "0.0.0.0" {
 		return fmt.Errorf("--ip %s: must be 127.0.0.1 or 0.0.0.0, because the nodes connect to each other on loopback", d.ip)
 	}
-	if _, err := node.ParseUpgrade(d.upgrade); err != nil {
+	upgrade, err := node.ParseUpgrade(d.upgrade)
+	if err != nil {
 		return fmt.Errorf("--upgrade: %w", err)
 	}
 	if _, err := os.Stat(filepath.Join(d.data, "genesis.json")); d.data != "" && err == nil {
 		return errors.Join(d.checkExisting(), d.checkPorts(max(1, countNodes(d.data))))
+	}
+	if upgrade.Height > 1 {
+		return fmt.Errorf("--upgrade %s: a new network has protocol version 3 from its first block: leave the flag out", d.upgrade)
 	}
 	most := (chain.MaxSupply - 2*devnetBalance) / uint64(d.nodes)
 	if d.stake == 0 || d.stake > most {
 		return fmt.Errorf("--stake %s: from %s to %s POS for each of %s; without stake no node could forge a block",
 			chain.FormatPOS(d.stake), chain.FormatPOS(1), chain.FormatPOS(most), cli.Plural(d.nodes, "node"))
 	}
-	if err := genesis.CheckParamFlags(d.flags, &d.rules.Params); err != nil {
+	if err := genesis.CheckParamFlags(d.flags, &d.rules); err != nil {
 		return err
 	}
-	if err := d.checkDemo(&d.rules.Params, d.rules.Protocol != 0); err != nil {
+	if err := d.checkDemo(&d.rules, true); err != nil {
 		return err
 	}
 	return d.checkPorts(d.nodes)
@@ -59,10 +63,10 @@ func (d *devnet) checkExisting() error {
 		is["stake"] = chain.FormatPOS(g.Bonds[0].Amount)
 	}
 	rules := pflag.NewFlagSet("", pflag.ContinueOnError)
-	genesis.AddParamFlags(rules, g)
+	genesis.AddParamFlags(rules, &g.Params)
 	rules.VisitAll(func(f *pflag.Flag) { is[f.Name] = f.Value.String() })
-	if beganWithVersion3(d.data) {
-		is["protocol"] = "3"
+	if !beganWithVersion3(d.data) {
+		is["protocol"] = strconv.FormatUint(g.Params.Version(), 10)
 	}
 	all := []error{d.checkDemo(&g.Params, beganWithVersion3(d.data))}
 	d.flags.Visit(func(f *pflag.Flag) {

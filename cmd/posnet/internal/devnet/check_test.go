@@ -23,8 +23,12 @@ func TestDevnetRefusesWhatCannotWorkBeforeItWritesAnything(t *testing.T) {
 		{"--nodes 0", "--nodes 0"},
 		{"--min-txs 0: it must be from 1", "--min-txs 0"},
 		{"--set-delay 1: it must be from 2", "--set-delay 1"},
-		{"--demo needs a network with --protocol 3", "--demo --seed-roles"},
-		{"--demo needs a network with --protocol 3", "--demo --min-txs 2"},
+		{"--demo needs a network with protocol version 3", "--demo --seed-roles"},
+		{"--demo needs a network with protocol version 3", "--demo --min-txs 2"},
+		{"--protocol 1: every new chain has protocol version 3", "--seed-roles --protocol 1"},
+		{"--protocol 2: every new chain has protocol version 3", "--protocol 2"},
+		{"--upgrade 3@1000: a new network has protocol version 3", "--upgrade 3@1000"},
+		{"--api-port 0", "--protocol 3 --upgrade 3@1 --api-port 0"}, // only the port is refused
 		{"--desk-port 8060: give one", "--demo --nodes 11"},
 		{"--api-port 0", "--api-port 0"},
 		{"--node-port 65533: each of 4 nodes", "--node-port 65533"},
@@ -45,7 +49,7 @@ func TestDevnetRefusesWhatCannotWorkBeforeItWritesAnything(t *testing.T) {
 func TestDevnetRefusesFlagsThatAKeptNetworkContradicts(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "net")
-	made := &devnet{data: dir, nodes: 2, stake: 25 * chain.UnitsPerPOS, rules: chain.Genesis{Params: chain.DefaultParams()}, out: io.Discard, flags: NewCommand().Flags()}
+	made := &devnet{data: dir, nodes: 2, stake: 25 * chain.UnitsPerPOS, rules: chain.DefaultParams(), out: io.Discard, flags: NewCommand().Flags()}
 	if err := made.open(); err != nil {
 		t.Fatal(err)
 	}
@@ -55,11 +59,10 @@ func TestDevnetRefusesFlagsThatAKeptNetworkContradicts(t *testing.T) {
 		{"--max-idle 7s: the network that is kept", "--max-idle 7s"},
 		{"--min-txs 9: the network that is kept", "--max-idle 7s --min-txs 9"}, // each is reported
 		{"--seed-roles true: the network that is kept", "--seed-roles"},
-		{"--demo needs a network with --protocol 3", "--demo"},
 	} {
 		clitest.Refused(t, NewCommand(), c.says, append([]string{"--data", dir}, strings.Fields(c.args)...)...)
 	}
-	same := []string{"--data", dir, "--nodes", "2", "--stake", "25", "--max-idle", (time.Duration(made.rules.Params.MaxIdle) * time.Millisecond).String(), "--api-port", "0"}
+	same := []string{"--data", dir, "--nodes", "2", "--stake", "25", "--max-idle", (time.Duration(made.rules.MaxIdle) * time.Millisecond).String(), "--api-port", "0"}
 	if _, err := clitest.Run(t, NewCommand(), same...); err == nil || strings.Contains(err.Error(), "kept") || !strings.Contains(err.Error(), "--api-port") {
 		t.Errorf("what the network has, and a port that is none: %v", err)
 	}

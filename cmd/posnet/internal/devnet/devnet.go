@@ -38,7 +38,7 @@ type devnet struct {
 	data, ip                                  string
 	stake                                     uint64
 	upgrade                                   string
-	rules                                     chain.Genesis // only its parameters and its protocol
+	rules                                     chain.Params
 	seedRoles, logs                           bool
 	apiPort, peerPort, privatePort, debugPort int
 	demo                                      bool
@@ -61,8 +61,8 @@ const (
 
 // NewCommand returns posnet devnet.
 func NewCommand() *cobra.Command {
-	d := &devnet{rules: chain.Genesis{Params: chain.DefaultParams(), Protocol: chain.Version3}, stake: 25 * chain.UnitsPerPOS}
-	d.rules.Params.EvidenceMaxAge, d.rules.Params.Staking.Unbonding = 10, 60_000 // so that one can see stake leave within minutes
+	d := &devnet{rules: chain.DefaultParams(), stake: 25 * chain.UnitsPerPOS}
+	d.rules.EvidenceMaxAge, d.rules.Staking.Unbonding = 10, 60_000 // so that one can see stake leave within minutes
 	cmd := &cobra.Command{
 		Use:   "devnet",
 		Short: "Run a whole network on this machine",
@@ -95,12 +95,6 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 					return err
 				}
 			}
-			if d.upgrade != "" && !d.flags.Changed("protocol") {
-				d.rules.Protocol = 0 // the chain gets it at the given height
-			}
-			if d.rules.Protocol == 0 {
-				cli.Warn(cmd, d.rules.Params.Warning())
-			}
 			return d.run(cmd.Context())
 		},
 	}
@@ -129,7 +123,6 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 func (d *devnet) setSeedRoles() {
 	for name, value := range map[string]string{
 		"nodes": "3", "min-txs": "2", "max-txs": "2", "max-idle": "0s", "set-delay": "2",
-		"protocol": "1", // in which every account with stake is a validator at once
 	} {
 		if f := d.flags.Lookup(name); !f.Changed {
 			_ = f.Value.Set(value) // these values are valid
@@ -253,7 +246,7 @@ func (d *devnet) open() error {
 		return err
 	}
 	if err := d.recordProtocol(); err != nil {
-		return err
+		return fmt.Errorf("record the protocol version: %w", err)
 	}
 	return d.makeGenesis(ids)
 }
@@ -272,7 +265,7 @@ func (d *devnet) makeDir() (err error) {
 }
 
 func (d *devnet) makeGenesis(ids []*chain.Identity) error {
-	g := &chain.Genesis{ChainID: "devnet", Time: uint64(time.Now().UnixMilli()), Params: d.rules.Params}
+	g := &chain.Genesis{ChainID: "devnet", Time: uint64(time.Now().UnixMilli()), Params: d.rules}
 	for i, id := range ids {
 		if !d.seedRoles || i < 2 { // the third node's key is not in the genesis
 			g.Validators = append(g.Validators, chain.GenesisValidator{Address: id.Address, Keys: id.Keys})
@@ -355,7 +348,7 @@ func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
 	}
 	at := d.nodeFlag()
 	add(at, "query", "status")
-	inPairs := d.rules.Params.MinTxs == 2 && d.rules.Params.MaxTxs == 2 && d.rules.Params.MaxIdle == 0
+	inPairs := d.rules.MinTxs == 2 && d.rules.MaxTxs == 2 && d.rules.MaxIdle == 0
 	if inPairs {
 		add(nil, "sample", "--faucet-key", d.faucet(), "--node", strings.Join(urls, ","))
 	} else {

@@ -1,9 +1,6 @@
 package devnet
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 )
@@ -12,18 +9,9 @@ import (
 // a network is one of version 2, which every release reads, and its nodes upgrade at height 1.
 const version3File = "protocol-3"
 
-// recordProtocol must precede the genesis. Without a genesis, the file is left from a start that failed.
+// recordProtocol must precede the genesis, so that a crash between them leaves no network of version 2.
 func (d *devnet) recordProtocol() error {
-	file := filepath.Join(d.dir, version3File)
-	if d.rules.Protocol != 0 {
-		return os.WriteFile(file, nil, 0o600)
-	}
-
-	err := os.Remove(file)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("record the protocol version: %w", err)
-	}
-	return nil
+	return os.WriteFile(filepath.Join(d.dir, version3File), nil, 0o600)
 }
 
 func beganWithVersion3(dir string) bool {

@@ -2,30 +2,40 @@ package devnet
 
 import (
 	"io"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 )
 
 func TestADevnetKeepsTheProtocolThatItBeganWith(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ first, later, upgrade string }{{"2", "3", ""}, {"3", "2", "3@1"}} {
-		dir := t.TempDir()
-		for _, version := range []string{c.first, c.later} {
-			d := &devnet{data: dir, nodes: 1, stake: 1, rules: chain.Genesis{Params: chain.DefaultParams()}, out: io.Discard}
-			d.flags = NewCommand().Flags()
-			if version == "3" {
-				d.rules.Protocol = chain.Version3
-			}
-			if err := d.open(); err != nil {
-				t.Fatal(err)
-			}
-			if got := d.nodeUpgrade(); got != c.upgrade {
-				t.Errorf("the nodes of a version %s network get the upgrade %q, want %q", c.first, got, c.upgrade)
-			}
+	dir := t.TempDir()
+	open := func(wantUpgrade string) {
+		t.Helper()
+		d := &devnet{data: dir, nodes: 1, stake: 1, rules: chain.DefaultParams(), out: io.Discard, flags: NewCommand().Flags()}
+		require.NoError(t, d.open())
+		if got := d.nodeUpgrade(); got != wantUpgrade {
+			t.Errorf("the nodes get the upgrade %q, want %q", got, wantUpgrade)
 		}
-		clitest.Refused(t, NewCommand(), "has "+c.first+", which stays", "--data", dir, "--protocol", c.later)
+	}
+
+	open("3@1")
+	clitest.Refused(t, NewCommand(), "has 3, which stays", "--data", dir, "--protocol", "2")
+
+	// A stored network of version 2 differs only in this file.
+	require.NoError(t, os.Remove(filepath.Join(dir, version3File)))
+	open("")
+	clitest.Refused(t, NewCommand(), "has 2, which stays", "--data", dir, "--protocol", "3")
+	clitest.Refused(t, NewCommand(), "--demo needs a network with protocol version 3", "--data", dir, "--demo")
+
+	_, err := clitest.Run(t, NewCommand(), "--data", dir, "--protocol", "2", "--upgrade", "3@1000", "--api-port", "0")
+	if err == nil || !strings.HasPrefix(err.Error(), "--api-port 0") {
+		t.Errorf("got %v, want only the port to be refused", err)
 	}
 }
 

@@ -21,7 +21,7 @@ func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "genesis",
 		Short: "Create and inspect a network's genesis file",
-		Example: `  posnet genesis create --protocol 3 --validator n0=25 --account faucet.pem=1000
+		Example: `  posnet genesis create --validator n0=25 --account faucet.pem=1000
   posnet genesis show genesis.json`,
 	}
 	cmd.AddCommand(newGenesisCreate(), newGenesisShow(), newGenesisHash())

@@ -39,9 +39,14 @@ func TestNetworkIsSetUpByHand(t *testing.T) {
 		t.Errorf("genesis %+v", g)
 	}
 	hash := strings.TrimSpace(clitest.Must(t, commands.New(), "genesis", "hash", at("genesis.json")))
-	clitest.Shows(t, out, hash, "version 2, without assets", "--protocol 3")
+	clitest.Shows(t, out, hash, "after the first block, which needs 2 transfers")
 	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", at("genesis.json")), hash, "1000.5 POS", "25 POS", "0.002 POS", "protocol version", "unbonding", "7d")
-	clitest.Refused(t, commands.New(), "--unbonding: protocol version 1 does not have", "genesis", "create", "--protocol", "1", "--unbonding", "1m")
+	if g.Protocol != chain.Version3 {
+		t.Errorf("nodes read the protocol %d", g.Protocol)
+	}
+	for _, older := range []string{"1", "2"} {
+		clitest.Refused(t, commands.New(), "every new chain has protocol version 3", "genesis", "create", "--protocol", older)
+	}
 	clitest.Refused(t, commands.New(), "--min-txs 0: it must be from 1", "genesis", "create", "--min-txs", "0")
 	clitest.Refused(t, commands.New(), "--unbonding 0s: it must be from 1ms to 90d", "genesis", "create", "--unbonding", "0")
 	clitest.Refused(t, commands.New(), "exists", append(create, "--out", at("genesis.json"))...)

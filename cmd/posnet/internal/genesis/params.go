@@ -3,7 +3,6 @@ package genesis
 import (
 	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/spf13/pflag"
 
@@ -11,30 +10,27 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// AddParamFlags adds flags for the parameters and the protocol version that a user may want to choose.
-func AddParamFlags(f *pflag.FlagSet, g *chain.Genesis) {
-	p := &g.Params
+// AddParamFlags adds flags for the parameters that a user may want to choose.
+func AddParamFlags(f *pflag.FlagSet, p *chain.Params) {
 	f.Uint64Var(&p.MinTxs, "min-txs", p.MinTxs, "transactions that make a block due")
 	f.Uint64Var(&p.MaxTxs, "max-txs", p.MaxTxs, "most transactions in a block")
 	f.Var((*cli.MillisFlag)(&p.MaxIdle), "max-idle", "a block is due this long after the last, empty if need be; 0: never")
 	f.Var((*cli.AmountFlag)(&p.MinFee), "min-fee", "least fee of a transaction, in `POS`")
-	f.Var((*cli.AmountFlag)(&p.BlockReward), "block-reward", "`POS` minted for forgers and stakers: every ten seconds, or per block before protocol version 3")
+	f.Var((*cli.AmountFlag)(&p.BlockReward), "block-reward", "`POS` minted for forgers and stakers every ten seconds")
 	f.Uint64Var(&p.SetDelay, "set-delay", p.SetDelay, "`blocks` after which a change of stake counts")
 	f.Var((*cli.MillisFlag)(&p.Staking.Unbonding), "unbonding",
 		"stake that leaves can be punished for this long, and comes back after it, at the latest after twice as long")
 	f.Var((*cli.AmountFlag)(&p.Staking.MinStake), "min-stake", "`POS` that a validator needs to be in the set")
 	f.Uint64Var(&p.Staking.AbsentLimit, "absent-limit", p.Staking.AbsentLimit,
 		"missed `turns` in a row after which a validator leaves the set; 0: never")
-	f.Var(&protocol{g: g}, "protocol", "`version` of the protocol that a new chain begins with: 1, 2 or 3, which has assets")
+	f.Uint64("protocol", chain.Version3, "`version` of the protocol that the chain begins with")
+	f.Lookup("protocol").Hidden = true // a new chain has no choice
 }
 
-// CheckParamFlags refuses impossible rules, and names their flags.
+// CheckParamFlags refuses rules that a new chain cannot have, and names their flags.
 func CheckParamFlags(f *pflag.FlagSet, p *chain.Params) error {
-	first := f.Lookup("protocol").Value.String() == "1"
-	for _, name := range []string{"unbonding", "min-stake", "absent-limit"} {
-		if first && f.Changed("protocol") && f.Changed(name) {
-			return fmt.Errorf("--%s: protocol version 1 does not have this rule: leave it out, or leave out --protocol 1", name)
-		}
+	if version, _ := f.GetUint64("protocol"); version != chain.Version3 {
+		return fmt.Errorf("--protocol %d: every new chain has protocol version 3: leave the flag out", version)
 	}
 
 	err := p.CheckSettings()
@@ -55,32 +51,4 @@ var paramFlags = map[string]string{
 	"unbonding":   "unbonding",
 	"minStake":    "min-stake",
 	"absentLimit": "absent-limit",
-}
-
-// protocol is a flag with the version of the rules.
-type protocol struct {
-	g     *chain.Genesis
-	first bool // version 1 was asked for
-}
-
-func (v *protocol) String() string {
-	if v.first {
-		return "1"
-	}
-	return strconv.FormatUint(max(v.g.Protocol, v.g.Params.Version()), 10)
-}
-
-func (v *protocol) Type() string { return "version" }
-func (v *protocol) Set(s string) error {
-	v.first, v.g.Protocol = s == "1", 0
-	switch first := chain.ParamsV1(); s {
-	case "1":
-		v.g.Params.Staking, v.g.Params.EvidenceMaxAge = first.Staking, first.EvidenceMaxAge
-	case "2":
-	case "3":
-		v.g.Protocol = chain.Version3
-	default:
-		return errors.New("the versions are 1, 2 and 3")
-	}
-	return nil
 }

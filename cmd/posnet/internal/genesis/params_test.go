@@ -11,12 +11,12 @@ import (
 
 func TestEveryFlagOfARuleIsFoundByTheNameOfThatRule(t *testing.T) {
 	t.Parallel()
-	g := chain.Genesis{Params: chain.DefaultParams()}
+	params := chain.DefaultParams()
 	flags := new(pflag.FlagSet)
-	AddParamFlags(flags, &g)
+	AddParamFlags(flags, &params)
 
 	found := []string{"protocol"} // it is no rule
-	for _, s := range g.Params.Settings() {
+	for _, s := range params.Settings() {
 		found = append(found, paramFlags[s.Name])
 	}
 	flags.VisitAll(func(f *pflag.Flag) {

@@ -40,6 +40,5 @@ func TestReleasedIdentitiesGiveTheGenesisThatTheReleaseComputed(t *testing.T) {
 		"--absent-limit", "1000", "--validator", one+"=2000", "--account", one+"=10",
 		"--validator", list+"=1000", "--account", list+"=10")
 
-	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", invitation),
-		releasedGenesisHash, "4e6d-3467-8317-ead6-0ab0", "/dns/c.acme.example/tcp/8010/")
+	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", invitation), releasedGenesisHash, "/dns/c.acme.example/tcp/8010/")
 }
