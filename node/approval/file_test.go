@@ -84,7 +84,7 @@ func TestADamagedFileIsRefused(t *testing.T) {
 		"truncated":          {fixture[:200], "not an approval file"},
 		"two files":          {fixture + fixture, "not an approval file"},
 		"too long":           {fixture + strings.Repeat(" ", approval.MaxFileBytes), "more than"},
-		"a later version":    {edited(`"version": 1`, `"version": 2, "new": 0`), "update the program"},
+		"a later version":    {edited(`"version": 1`, `"version": 4, "new": 0`), "update the program"},
 		"version 0":          {edited(`"version": 1`, `"version": 0`), "version must be 1"},
 		"a description":      {edited(`{`, `{"amount": "1",`), "amount"},
 		"a repeated field":   {edited(`{`, `{"tx": "00",`), "tx"},
