@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 import pathlib
@@ -77,7 +78,7 @@ class Driver:
 
     def _send(self, net: posnet.Network, request: dict[str, Any], timeout: float) -> posnet.Receipt | None:
         if request["op"] == "send":
-            return net.send(posnet.ApprovalFile.parse(request["file"]), timeout=timeout)
+            return net.send(_given_file(request), timeout=timeout)
 
         name = request.get("name", "")
         options: dict[str, Any] = {"outbox": self._outbox, "account": request.get("for") or None, "timeout": timeout}
@@ -109,7 +110,7 @@ class Driver:
         return {"result": "ok", "files": [str(file) for file in files]}
 
     def _approve(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
-        file = posnet.ApprovalFile.parse(request["file"])
+        file = _given_file(request)
         file = net.approve(self._key(), file, account=request.get("for") or None, timeout=end - time.monotonic())
         return _file(net, file, end)
 
@@ -168,6 +169,7 @@ class Driver:
     def _entries(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         options = {**_selection(request, end), "cursor": request.get("cursor"), "block_hash": request.get("blockHash")}
         follows = request["op"] == "followEntries"
+        options.setdefault("assets", "POS")
         pages = net.follow_entries(**options) if follows else net.entries(order=request.get("order", "asc"), **options)
 
         rows: list[dict[str, str]] = []
@@ -182,6 +184,11 @@ class Driver:
     def _balances(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         pages = net.balances(**_selection(request, end))
         return {"result": "ok", "rows": [_row(balance) for page in pages for balance in page.balances]}
+
+
+def _given_file(request: dict[str, Any]) -> posnet.ApprovalFile:
+    file = posnet.ApprovalFile.parse(request["file"])
+    return dataclasses.replace(file, name=file.name or request.get("name"))
 
 
 def _file(net: posnet.Network, file: posnet.ApprovalFile, end: float) -> dict[str, Any]:

@@ -98,9 +98,7 @@ class Shop:
         due = self._db.execute("SELECT name, recipient, asset, amount FROM refunds ORDER BY rowid").fetchall()
         for name, to, asset, amount in due:
             try:
-                self._net.pay(
-                    self._key, name, ticket=True, to=to, asset=asset, amount=amount, memo=name, timeout=REFUND_TIMEOUT
-                )
+                self._net.pay(self._key, name, to=to, asset=asset, amount=amount, memo=name, timeout=REFUND_TIMEOUT)
                 print(f"{name} is paid to {to}", flush=True)
             except posnet.Cancelled:
                 print(f"{name} is cancelled", flush=True)
@@ -127,8 +125,7 @@ def main() -> None:
     except OSError as error:
         sys.exit(f"--key-file: {error}")
     net = posnet.connect(args.nodes.split(",") if args.nodes else None, timeout=None)
-    decimals = 6 if args.asset == "POS" else net.asset(args.asset).decimals
-    price = posnet.parse_units(args.price, decimals)
+    price = posnet.parse_units(args.price, net.asset(args.asset).decimals)
 
     args.data.mkdir(parents=True, exist_ok=True)
     db = sqlite3.connect(args.data / "book.db")

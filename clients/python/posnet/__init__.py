@@ -2,7 +2,7 @@
 
     net = posnet.connect(["http://127.0.0.1:8050"])
     key = posnet.load_key("customer.pem")
-    net.pay(key, "order-4711", to=shop, amount=1_500_000, asset="POS", outbox=posnet.SQLiteOutbox("posnet.db"))
+    net.pay(key, "order-4711", to=shop, asset="POS", amount=1_500_000, memo="order-4711")
 
 A payment happens once for its name, however often it is repeated. Amounts are integers of base units.
 The section "Pay once" of docs/client-rules.md has the rules.

@@ -1,7 +1,7 @@
 """Lets asyncio await and cancel the calls of this package.
 
     net = await aio.call(posnet.connect, ["http://127.0.0.1:8050"])
-    receipt = await aio.call(net.pay, key, "order-4711", to=shop, amount=1_500_000, asset="POS", ticket=True)
+    receipt = await aio.call(net.pay, key, "order-4711", to=shop, asset="POS", amount=1_500_000, memo="order-4711")
     async for page in aio.iterate(net.follow_entries(shop)):
         ...
 

@@ -8,6 +8,7 @@ from decimal import Decimal
 from . import arguments
 
 UNITS_PER_POS = 1_000_000
+POS_DECIMALS = 6
 MAX_SUPPLY = 1 << 60
 _MAX_DECIMALS = 12
 _MAX_EXPONENT = 1000  # of a Decimal that is written out in digits
@@ -16,12 +17,12 @@ _THOUSANDS = re.compile(r"[1-9][0-9]{0,2}\.[0-9]{3}")
 
 def parse_amount(pos: str | Decimal) -> int:
     """Returns the base units of an amount in POS, such as "1.5". Raises ValueError."""
-    return parse_units(pos, decimals=6)
+    return parse_units(pos, POS_DECIMALS)
 
 
 def format_amount(units: int) -> str:
     """Returns signed base units as POS, without trailing zeros. Raises ValueError."""
-    return format_units(units, decimals=6)
+    return format_units(units, POS_DECIMALS)
 
 
 def parse_units(text: str | Decimal, decimals: int) -> int:
@@ -53,6 +54,11 @@ def format_units(units: int, decimals: int) -> str:
     whole, fraction = divmod(abs(units), 10**decimals)
     sign = "-" if units < 0 else ""
     return f"{sign}{whole}.{str(fraction).zfill(decimals)}".rstrip("0").rstrip(".")
+
+
+def with_decimals(units: int, decimals: int = POS_DECIMALS) -> str:
+    """Returns an amount for a message. Without its trailing zeros, a round one would look like base units."""
+    return f"{Decimal(f'{units}e-{decimals}'):f}"
 
 
 def _digits(amount: object) -> str:

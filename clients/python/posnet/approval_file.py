@@ -7,20 +7,23 @@ import re
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from . import arguments
 from .fields import MALFORMED
 from .keys import approves
-from .parts import check_form
-from .tickets import is_ticket, ticket_for
+from .parts import check_form, payments_of
+from .tickets import cancels_ticket, is_ticket, ticket_for
 from .transactions import Approval, Transaction
 
 MAX_APPROVALS = 16
+MAX_NAME_BYTES = 1024
 _MAX_BYTES = 64 << 10
-_VERSION = 1
 
-# Release 0.4.0 refuses a file with another field. The bits of the name therefore follow the opening brace as white
-# space, which JSON ignores: a space is 0, and a tab is 1.
+# Version 2 is a request, which holds several files.
+_NAMELESS_VERSION = 1
+_NAMED_VERSION = 3
+
+# A file of version 1 may have the bits of its name as white space after the opening brace: a space is 0, a tab is 1.
 _NAME_BITS = re.compile(rb"[^{]*\{((?:[ \t]{8})*)")
-_MAX_NAME_BYTES = 1024
 
 
 @dataclass(frozen=True)
@@ -62,31 +65,34 @@ class ApprovalFile:
             stored = _load(data)
             approvals = tuple(Approval(**row) for row in stored["approvals"])
             tx = Transaction.decode(bytes.fromhex(stored["tx"]))
-            return cls(stored["genesisHash"].lower(), tx, approvals, _decode_name(data))
+            name = arguments.text("name", stored.get("name", ""))
+            file = cls(stored["genesisHash"].lower(), tx, approvals, name or _decode_name(data))
+            if name and not file.name:
+                raise ValueError(f"its transaction does not belong to the name {name!r}")
+            return file
         except MALFORMED as error:
             raise ValueError(f"this is not a valid approval file: {error}") from error
 
     def __str__(self) -> str:
+        is_named = self.name and len(self.name.encode()) <= MAX_NAME_BYTES
         stored = {
-            "version": _VERSION,
+            **({"version": _NAMED_VERSION, "name": self.name} if is_named else {"version": _NAMELESS_VERSION}),
             "genesisHash": self.genesis_hash,
             "tx": self.tx.encode().hex(),
             "approvals": [asdict(approval) for approval in self.approvals],
         }
-        return "{" + _encode_name(self.name or "") + json.dumps(stored, indent=2)[1:] + "\n"
+        return json.dumps(stored, indent=2) + "\n"  # in ASCII, which survives any encoding of a text file
+
+
+def lacks_name(file: ApprovalFile) -> bool:
+    """Reports whether a file makes payments, and has no name by which to check its aliases."""
+    return not file.name and bool(payments_of(file.tx)) and not cancels_ticket(file.tx)
 
 
 def _is_name_of(name: str | None, genesis_hash: str, tx: Transaction) -> bool:
     if not name or re.search(r"[\ud800-\udfff]", name):  # surrogates stand for bytes that are not UTF-8
         return False
     return ticket_for(genesis_hash, name) == tx.nonce
-
-
-def _encode_name(name: str) -> str:
-    encoded = name.encode()
-    if len(encoded) > _MAX_NAME_BYTES:
-        return ""
-    return "".join(f"{byte:08b}" for byte in encoded).replace("0", " ").replace("1", "\t")
 
 
 def _decode_name(data: bytes) -> str:
@@ -98,15 +104,15 @@ def _decode_name(data: bytes) -> str:
 
 def _load(data: bytes) -> Any:
     if len(data) > _MAX_BYTES:
-        raise ValueError(f"it has more than {_MAX_BYTES} bytes")
+        raise ValueError(f"it has more than {arguments.format_size(_MAX_BYTES)}")
 
     stored = json.loads(data, object_pairs_hook=_without_repeats)
     version = stored.get("version")
-    if type(version) is not int or version < _VERSION:
-        raise ValueError(f"version must be {_VERSION}")
-    if version > _VERSION:
+    if type(version) is int and version > _NAMED_VERSION:
         raise ValueError("it is of a later version: update this client")
-    if set(stored) != {"version", "genesisHash", "tx", "approvals"}:
+    if type(version) is not int or version not in (_NAMELESS_VERSION, _NAMED_VERSION):
+        raise ValueError(f"version must be {_NAMELESS_VERSION} or {_NAMED_VERSION}; 'posnet tx' reads whole requests")
+    if set(stored) - {"name"} != {"version", "genesisHash", "tx", "approvals"}:
         raise ValueError("a field is missing or unknown")
     return stored
 

@@ -9,21 +9,21 @@ from dataclasses import replace
 
 from . import arguments, keys, reads
 from .agreement import Missing, counts, read_agreement, read_assets, still_missing
-from .approval_file import MAX_APPROVALS, ApprovalFile
+from .approval_file import MAX_APPROVALS, MAX_NAME_BYTES, ApprovalFile, lacks_name
 from .assets import read_asset
 from .cancellations import without_pos
+from .conflicts import other_payment
 from .deadline import Deadline
 from .deals import Intent, Part
 from .errors import Cancelled, InvalidPayment, Refused
 from .lookups import NamedTicket, first_taken, read_tickets, transaction_of
-from .names import aliases_of, visible_alias
+from .names import aliases_of, check_new_name, file_aliases_of, visible_alias
 from .nodes import Nodes
-from .notices import warn_if_nameless
 from .parts import payments_of, same_payments, weight_of
 from .payer import Payer
 from .records import Account, Receipt, parse_time
 from .ticket_call import Held, TicketCall
-from .tickets import Ticket, cancels_ticket, has_tickets, no_tickets, ticket_for
+from .tickets import cancels_ticket, has_tickets, no_tickets, ticket_for
 from .transactions import FIRST_TIME, Approval, Signed, Transaction
 
 _HOUR = 3600
@@ -50,17 +50,21 @@ def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Dead
         read_asset(nodes, asset, deadline)
 
     name = str(order.name)
-    ticket = reads.ticket(nodes, want, deadline)
-    alias = _taken_alias(nodes, name, want, ticket, deadline)
+    own = NamedTicket(name, want, reads.ticket(nodes, want, deadline))
+    taken = _taken(nodes, own, aliases_of(name), deadline)
     visible = visible_alias(name)
-    if alias and alias.ticket.pending and order.cancels:
-        name, want, ticket = alias.name, alias.want, alias.ticket  # that is the payment to cancel
-    elif alias:
-        raise _refusal(nodes, name, alias, deadline)
-    elif visible and order.cancels and not (ticket.used_by or ticket.pending):
-        name = visible  # its ticket stops both spellings
-        want = replace(want, nonce=ticket_for(genesis_hash, name))
-    return _new_file(nodes, order, NamedTicket(name, want, ticket), account, valid_for, deadline)
+    if taken and taken.ticket.pending and (order.cancels or taken is own):
+        own = taken  # the file competes for the ticket of that transaction
+    elif taken and not (taken is own and own.leaves_open()):
+        raise _refusal(nodes, name, taken, deadline)
+    elif not order.cancels:
+        check_new_name(name)
+    elif visible and not taken:  # its ticket stops both spellings
+        own = NamedTicket(visible, replace(want, nonce=ticket_for(genesis_hash, visible)), own.ticket)
+
+    if not order.cancels and len(name.encode(errors="replace")) > MAX_NAME_BYTES:
+        raise InvalidPayment(f"the name of an approval file has at most {arguments.format_size(MAX_NAME_BYTES)}")
+    return _new_file(nodes, order, own, account, valid_for, deadline)
 
 
 def propose_every_ticket(nodes: Nodes, order: Intent, deadline: Deadline) -> list[ApprovalFile]:
@@ -80,9 +84,9 @@ def propose_every_ticket(nodes: Nodes, order: Intent, deadline: Deadline) -> lis
 
 
 def _sender(nodes: Nodes, want: Transaction, deadline: Deadline) -> Account:
-    account = reads.account(nodes, want.sender, deadline)
+    account = reads.sender(nodes, want.sender, deadline)
     if not has_tickets(account):
-        raise no_tickets()
+        raise no_tickets(account)
     return account
 
 
@@ -129,14 +133,15 @@ def approve(
     signer = keys.address_of(key)
     agreement = read_agreement(nodes, file.tx, deadline)
     if not counts(agreement, account, signer):
-        raise Refused(f"{account} need not agree, or {signer} is not one of its keys", code="not_asked")
+        raise _not_asked(agreement, account, signer)
 
-    if file.name:
-        alias = _taken_alias(nodes, file.name, file.tx, reads.ticket(nodes, file.tx, deadline), deadline)
-        if alias and not alias.leaves_open():
-            raise _refusal(nodes, file.name, alias, deadline)
-    if account == file.tx.sender:
-        warn_if_nameless(file)
+    own = NamedTicket(file.name or file.tx.id, file.tx, reads.ticket(nodes, file.tx, deadline))
+    taken = _taken(nodes, own, file_aliases_of(file.name) if file.name else [], deadline)
+    competes = taken is own and own.ticket.pending  # the chain itself keeps the file from paying a second time
+    if taken and not competes and not taken.leaves_open():
+        raise _refusal(nodes, own.name, taken, deadline)
+    if account == file.tx.sender and lacks_name(file):
+        _refuse_nameless()
 
     # A spare approval would raise the transaction's weight above its fee.
     approvals = _counting(agreement, file)
@@ -166,13 +171,14 @@ def merge(nodes: Nodes, file: ApprovalFile, copies: Sequence[ApprovalFile], dead
 
 def send(payer: Payer, file: ApprovalFile, deadline: Deadline) -> Receipt:
     _check_chain(payer.nodes, file)
-    warn_if_nameless(file)
     reads.find_stale_nodes(payer.nodes, deadline)
     held = Held(Signed.approved(file.tx, file.approvals), may_happen=False)
     order = Intent(file.name or file.tx.id, file.tx)
-    aliases = aliases_of(file.name) if file.name else []
+    aliases = file_aliases_of(file.name) if file.name else []
     call = TicketCall(payer.nodes, payer.in_flight, payer.sharing, order, deadline, held=held, aliases=aliases)
-    return payer.settle(call, asked_for_ticket=True)
+    if lacks_name(file) and not order.others_give():  # another payer cannot know the sender's name
+        call.check_unused = _refuse_nameless
+    return payer.settle(call)
 
 
 def check_expiry(tx: Transaction, account: str, accepted: datetime.datetime | None) -> None:
@@ -193,28 +199,41 @@ def _counting(agreement: Sequence[Missing], file: ApprovalFile) -> list[Approval
     return [approval for approval in file.approvals if counts(agreement, approval.account, approval.key)]
 
 
-def _taken_alias(nodes: Nodes, name: str, tx: Transaction, own: Ticket, deadline: Deadline) -> NamedTicket | None:
-    if own.used_by or own.pending:
-        return None  # the chain itself keeps the file from paying a second time
-    return first_taken(nodes, tx, aliases_of(name), deadline)
+def _not_asked(agreement: Sequence[Missing], account: str, signer: str) -> Refused:
+    accounts = dict.fromkeys(quorum.account for quorum in agreement if signer in quorum.keys)
+    if accounts:
+        remedy = f"give account= with the account for which it signs, {' or '.join(accounts)}"
+    else:
+        remedy = f"use a key of {' or '.join(dict.fromkeys(quorum.account for quorum in agreement))}, with account="
+    return Refused(f"the file needs no approval of the key {signer} for {account}: {remedy}", code="not_asked")
 
 
-def _refusal(nodes: Nodes, name: str, alias: NamedTicket, deadline: Deadline) -> Refused:
-    """Says why a file must not collect approvals: the chain would accept it beside the transaction of the alias."""
-    fact = f"{name!r} is the same payment as {alias.name!r}"
-    used_by = alias.ticket.used_by
+def _refuse_nameless() -> None:
+    fact = "the file lacks the name of its payment, which may have been made in another way"
+    remedy = "ask its author for the exact name, and add it with dataclasses.replace(file, name=...)"
+    raise Refused(f"{fact}: {remedy}", code="no_name")
+
+
+def _taken(nodes: Nodes, own: NamedTicket, aliases: list[str], deadline: Deadline) -> NamedTicket | None:
+    """Returns the own ticket if it is used or pending, and otherwise the alias that is."""
+    return own if own.ticket.used_by or own.ticket.pending else first_taken(nodes, own.want, aliases, deadline)
+
+
+def _refusal(nodes: Nodes, name: str, taken: NamedTicket, deadline: Deadline) -> Refused:
+    """Says why a file must not collect approvals. Beside the transaction of an alias, the chain would accept it."""
+    used_by = taken.ticket.used_by
     if used_by is None:
-        return Refused(f"{fact}, which is pending", code="name_in_use")
+        return Refused(f"{name!r} is in use: another transaction is pending under that name", code="name_in_use")
 
-    by = transaction_of(nodes, alias.want, used_by, deadline)
+    fact = f"transaction {used_by.id} in block {used_by.height}"
+    by = taken.want if taken.want.id == used_by.id else transaction_of(nodes, taken.want, used_by, deadline)
     if by is None:
-        return Refused(f"{fact}, whose ticket transaction {used_by.id} has used", code="name_in_use")
+        return Refused(f"{name!r} is in use: {fact} has used its ticket", code="name_in_use")
     if cancels_ticket(by):
-        remedy = "Its own ticket is still open: cancel this name too"
-        return Cancelled(f"{fact}, which was cancelled by transaction {used_by.id}. {remedy}")
-    if same_payments(alias.want, by) or cancels_ticket(alias.want):
-        return Refused(f"{fact}, which was paid by transaction {used_by.id}", code="already_paid")
-    return Refused(f"{fact}, which was given to another payment, {used_by.id}", code="other_payment")
+        return Cancelled(f"{name!r} was cancelled by {fact}")
+    if same_payments(taken.want, by) or cancels_ticket(taken.want):
+        return Refused(f"{name!r} is already {'paid' if payments_of(by) else 'final'}, by {fact}", code="already_paid")
+    return other_payment(nodes, name, by, taken.want, deadline)
 
 
 def _check_type(file: object) -> None:

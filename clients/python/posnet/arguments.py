@@ -27,6 +27,11 @@ def wrong_type(argument: str, value: object, expected: str) -> ValueError:
     return ValueError(f"{argument} is {found}: give {expected}")
 
 
+def format_size(size: int) -> str:
+    """Returns a number of bytes for a message. It never rounds."""
+    return f"{size >> 10} KiB" if size > 1024 and size % 1024 == 0 else f"{size} bytes"
+
+
 def address(argument: str, value: str) -> bytes:
     """Returns the public key of an address."""
     try:
@@ -82,12 +87,6 @@ def seconds(argument: str, value: object) -> float:
     if isinstance(value, bool) or float(value) <= 0:
         warn(f"{argument} is {value!r}: give a number of seconds above 0")
     return float(value)
-
-
-def flag(argument: str, value: object) -> bool:
-    if value not in (None, False, True):
-        warn(f"{argument} is {value!r}, which counts as {bool(value)}: give True or False")
-    return bool(value)
 
 
 def moment(argument: str, value: object) -> datetime.datetime:

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from .amounts import POS_DECIMALS
 from .deadline import Deadline
 from .failover import read
 from .fields import number, text
@@ -15,19 +16,12 @@ from .nodes import Nodes, Request
 _FULL_NAME = re.compile(r"([A-Za-z0-9]{1,12})\.([1-9][0-9]{0,14})\.(0|[1-9][0-9]{0,4})")
 
 
-class ImpliedPOS(str):
-    """The type of a default that equals "POS", but shows that the caller has named no asset."""
-
-
-IMPLIED_POS = ImpliedPOS("POS")
-
-
 @dataclass(frozen=True)
 class Asset:
     """The record of an asset at `height`. Amounts are in its base units."""
 
     asset: str  # the full name, such as EURB.812.3
-    issuer: str
+    issuer: str  # "" for POS
     decimals: int
     limit: int
     control: str  # none, freeze or allowlist
@@ -64,6 +58,8 @@ def asset_number(asset: str) -> int:
 
 def read_asset(nodes: Nodes, asset: str | int, deadline: Deadline) -> Asset:
     """Reads an asset by its full name or its number."""
+    if asset == "POS":
+        return read(nodes, Request("/params", _pos, height=lambda record: record.height), deadline).value
     if not isinstance(asset, int):
         asset_number(asset)
 
@@ -74,3 +70,10 @@ def read_asset(nodes: Nodes, asset: str | int, deadline: Deadline) -> Asset:
         return record
 
     return read(nodes, Request(f"/assets/{asset}", parse, height=lambda record: record.height), deadline).value
+
+
+def _pos(rules: Any) -> Asset:
+    """POS has no record on the chain."""
+    return Asset(
+        "POS", "", POS_DECIMALS, 0, "none", b"", number(rules.get("supply", 0)), number(rules["height"]), rules
+    )

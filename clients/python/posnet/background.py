@@ -13,7 +13,7 @@ from . import forks
 T = TypeVar("T")
 
 
-def start(work: Callable[..., None], *args: object) -> threading.Thread:
+def start(work: Callable[..., object], *args: object) -> threading.Thread:
     """Unlike a thread of an executor, this one does not delay the exit of the program."""
 
     def run() -> None:

@@ -1,4 +1,4 @@
-"""The SQLite database of the outbox and of received payments. Earlier releases read and write the same tables."""
+"""The SQLite database of the outbox and of received payments."""
 
 from __future__ import annotations
 
@@ -15,7 +15,6 @@ _TABLES = (
     "received (id TEXT PRIMARY KEY, memo TEXT, amount TEXT)",
     "position (account TEXT PRIMARY KEY, cursor TEXT)",
 )
-_TICKETS = "outbox_tickets"  # an empty table, which marks an outbox whose new names get tickets
 _SMALLEST_DATABASE = 512  # bytes
 _BUSY_TIMEOUT = 15  # seconds to wait for another writer
 
@@ -53,11 +52,6 @@ def transaction(db: sqlite3.Connection) -> Iterator[None]:
         raise
 
 
-def implies_tickets(db: sqlite3.Connection) -> bool:
-    """Reports whether the outbox was created with tickets as its default."""
-    return _has_table(db, _TICKETS)
-
-
 def _connect(path: str | os.PathLike[str]) -> sqlite3.Connection:
     db = sqlite3.connect(path, timeout=_BUSY_TIMEOUT, isolation_level=None, check_same_thread=False)
     try:
@@ -71,10 +65,8 @@ def _connect(path: str | os.PathLike[str]) -> sqlite3.Connection:
 
 
 def _create_tables(db: sqlite3.Connection) -> None:
-    """A crash leaves all new tables or none, so a new outbox never lacks its mark."""
+    """A crash leaves all new tables or none."""
     with transaction(db):
-        if not _has_table(db, "outbox"):
-            db.execute(f"CREATE TABLE IF NOT EXISTS {_TICKETS} (unused)")
         for table in _TABLES:
             db.execute(f"CREATE TABLE IF NOT EXISTS {table}")
 

@@ -56,9 +56,6 @@ class Deadline:
         wait = self._cancelled.wait if self._cancelled else time.sleep
         wait(min(seconds, self.remaining()))
 
-    def acquire(self, lock: threading.Lock) -> bool:
-        return lock.acquire(timeout=min(self.remaining(), threading.TIMEOUT_MAX))
-
     def wait(self, is_ready: Callable[[float], bool]) -> None:
         """Calls `is_ready` with the seconds for which it may block, until it holds. Raises TimeoutError at the end."""
         while True:

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, fields, replace
 
 from . import arguments
-from .assets import IMPLIED_POS, ImpliedPOS, asset_number
+from .assets import asset_number
 from .drafts import Order, raised_fee
 from .errors import InvalidPayment
 from .name_values import check_name
@@ -21,7 +21,7 @@ class Part:
 
     to: str
     amount: int  # in the asset's base units
-    asset: str = IMPLIED_POS  # "POS", or a full name, such as EURB.812.3
+    asset: str  # "POS", or a full name, such as EURB.812.3
     memo: str | bytes = b""  # at most 40 bytes; empty: the deal's memo
     sender: str | None = None  # the account that gives; None: the deal's sender
 
@@ -34,11 +34,10 @@ class Intent:
     want: Transaction
     assets: tuple[str, ...] = ()  # the full names other than POS, which only a node can confirm
     cancels: bool = False
-    implies_pos: bool = False  # a payment is in POS only because the caller has named no asset
 
     @classmethod
-    def transfer(cls, order: Order, *, implies_pos: bool = False) -> Intent:
-        return cls(order.name, order.draft(nonce=0, fee=0, valid_until=0), implies_pos=implies_pos)
+    def transfer(cls, order: Order) -> Intent:
+        return cls(order.name, Transaction("transfer", order.sender, 0, order.to, order.amount, fee=0, memo=order.memo))
 
     @classmethod
     def cancellation(cls, name: str, sender: str) -> Intent:
@@ -58,11 +57,10 @@ class Intent:
         except (ValueError, TypeError) as error:
             raise InvalidPayment(str(error)) from None
 
-        implies_pos = any(isinstance(part.asset, ImpliedPOS) for part in parts)
         first = payments_of(want)[0]
         if len(parts) == 1 and first.asset == 0 and first.sender == sender:
-            return cls.transfer(Order(name, sender, first.to, first.amount, first.memo), implies_pos=implies_pos)
-        return cls(name, want, tuple(sorted({part.asset for part in parts} - {"POS"})), implies_pos=implies_pos)
+            return cls.transfer(Order(name, sender, first.to, first.amount, first.memo))
+        return cls(name, want, tuple(sorted({part.asset for part in parts} - {"POS"})))
 
     def on_chain(self, genesis_hash: str) -> Intent:
         return replace(self, want=replace(self.want, nonce=ticket_for(genesis_hash, self.name)))

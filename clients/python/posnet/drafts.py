@@ -1,4 +1,4 @@
-"""What a caller wants to pay, and the transaction that does so."""
+"""What a caller wants to pay, and the fee and expiry of its transaction."""
 
 from __future__ import annotations
 
@@ -11,13 +11,11 @@ from typing import Any
 from . import arguments
 from .amounts import MAX_SUPPLY
 from .errors import InvalidPayment
-from .memos import MAX_MEMO_BYTES
 from .name_values import check_name
+from .parts import check_memo
 from .records import parse_time
-from .transactions import Transaction
 
 EXPIRY = 3_600_000  # milliseconds for which a transaction is valid
-EXPIRY_BLOCKS = 20_000  # the same in blocks, for chains of protocol 1, which have no expiry by time
 
 
 @dataclass(frozen=True)
@@ -38,6 +36,7 @@ class Order:
             arguments.address("account", sender)
             recipient = arguments.address("to", to)
             memo = arguments.memo(memo)
+            check_memo(memo)
         except ValueError as error:
             raise InvalidPayment(str(error)) from None
 
@@ -46,24 +45,13 @@ class Order:
         if isinstance(amount, bool) or not isinstance(amount, int) or not 0 < amount <= MAX_SUPPLY:
             remedy = "give an integer of base units from 1 to 2^60, as parse_units(amount, decimals) returns"
             raise InvalidPayment(f"{amount!r} is not an amount: {remedy}")
-        if len(memo) > MAX_MEMO_BYTES:
-            raise InvalidPayment(f"the memo has {len(memo)} bytes, but at most {MAX_MEMO_BYTES} are allowed")
         return cls(name, sender, to, amount, memo)
 
-    def matches(self, tx: Transaction) -> bool:
-        return (tx.sender, tx.to, tx.amount, tx.memo) == (self.sender, self.to, self.amount, self.memo)
 
-    def draft(self, nonce: int, fee: int, valid_until: int) -> Transaction:
-        return Transaction("transfer", self.sender, nonce, self.to, self.amount, fee, valid_until, self.memo)
-
-
-def valid_until(account: Mapping[str, Any], milliseconds: int = EXPIRY, blocks: int = EXPIRY_BLOCKS) -> int:
+def valid_until(account: Mapping[str, Any]) -> int:
     """Returns the expiry of a new transaction. A random part gives equal payments different IDs."""
-    if account.get("protocol", 1) < 2:
-        return int(account["height"]) + blocks + secrets.randbelow(1 << 15)
-
     now = max(parse_time(account["blockTime"]).timestamp(), time.time())
-    return int(1000 * now) + milliseconds + secrets.randbelow(1 << 20)
+    return int(1000 * now) + EXPIRY + secrets.randbelow(1 << 20)
 
 
 def raised_fee(fee: int, min_fee: int) -> int:

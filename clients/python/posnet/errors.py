@@ -27,7 +27,7 @@ class InvalidPayment(Refused, ValueError):
 
 
 class Cancelled(Refused):
-    """A cancellation used the payment's nonce. The name never pays again."""
+    """A cancellation has ended the payment. The name never pays again."""
 
     code = "cancelled"
 
@@ -47,7 +47,7 @@ class LossError(Refused):
 
 
 class OutcomeUnknown(PosnetError):
-    """The payment may be final, or may become final. Repeat the call with the same name and outbox."""
+    """The payment may be final, or may become final. Repeat the call with the same name."""
 
     code = "not_known"
 
@@ -56,10 +56,6 @@ class Unreachable(PosnetError):
     """No node gave a usable answer before the deadline. A payment never ends with this error."""
 
     code = "unreachable"
-
-
-class OtherNonce(OutcomeUnknown):
-    """The outbox holds a name with a ticket where an ordinary nonce was asked for, or the reverse."""
 
 
 class StoredAlias(OutcomeUnknown):

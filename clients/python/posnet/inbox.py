@@ -12,12 +12,18 @@ from .network import Network
 from .records import Entry, Event
 
 
-def receive(network: Network, db: sqlite3.Connection, account: str, *, timeout: float | None = None) -> Iterator[Entry]:
+def receive(
+    network: Network, db: sqlite3.Connection, account: str, *, asset: str, timeout: float | None = None
+) -> Iterator[Entry]:
     """Yields each transfer to an account after it has committed it to the table `received`, with the cursor.
 
     The first call for an account begins at the current block, and says so on standard error. If several followers
     share the database, each payment is yielded by one of them. Errors are those of `Network.follow`.
+
+    `asset` must be "POS": transfers move no other asset.
     """
+    if asset != "POS":
+        raise ValueError(f"asset is {asset!r}, but receive yields only transfers of POS: use follow_entries")
     arguments.address("account", account)
     if not hasattr(network, "follow"):
         raise arguments.wrong_type("network", network, "the result of connect")

@@ -52,7 +52,7 @@ def load_key(path: str | os.PathLike[str]) -> Ed25519PrivateKey:
     with open(path, "rb") as file:
         pem = file.read(_MAX_KEY_BYTES + 1)
     if len(pem) > _MAX_KEY_BYTES:
-        raise ValueError(f"{path} is not a key file: it has more than {_MAX_KEY_BYTES} bytes")
+        raise ValueError(f"{path} is not a key file: it has more than {arguments.format_size(_MAX_KEY_BYTES)}")
 
     try:
         key = serialization.load_pem_private_key(pem, password=None)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Literal
@@ -11,22 +12,23 @@ from .deadline import Deadline
 from .deals import Intent
 from .errors import PosnetError
 from .in_flight import InFlight
-from .names import aliases_of
+from .names import FIRST_DEAL, aliases_of, visible_name
 from .nodes import Nodes
-from .notices import warn_of_uncancelled_ticket
+from .parts import MAX_PARTS, payments_of
+from .records import Account
 from .tickets import Shown, Ticket, UsedBy, cancels_ticket, has_tickets, no_tickets, ticket_for
 from .transactions import Transaction
 
-# Earlier releases can use several tickets of one name. A cancellation of one then says nothing about the others.
+# The chain allows several tickets of one name to be used. A cancellation of one says nothing about the others.
 _PRECEDENCE = ("paid", "unknown", "pending", "cancelled", "unused")
 
 
 @dataclass(frozen=True)
 class PaymentStatus:
-    """What has become of a name on the chain, which knows only payments with a ticket."""
+    """What has become of a name on the chain."""
 
-    status: Literal["unused", "pending", "paid", "cancelled", "unknown"]
-    name: str  # whose ticket decides: the name itself, or an alias such as the first deal of a payroll
+    status: Literal["unused", "pending", "partly paid", "paid", "cancelled", "unknown"]
+    name: str  # under which it was paid or is pending: the given one, its clean spelling, or the first deal of a run
     id: str | None = None  # of the transaction that has the ticket
     height: int | None = None  # of its block, once it is final
     reason: str = field(default="", compare=False)  # why the status is unknown
@@ -41,7 +43,7 @@ class NamedTicket:
     ticket: Ticket
 
     def leaves_open(self) -> bool:
-        """Reports whether this alias is only cancelled, which is no reason to refuse the file of another cancellation.
+        """Reports whether this ticket is only cancelled, which is no reason to refuse the file of another cancellation.
 
         The chain would still accept a payment with that file's ticket.
         """
@@ -55,19 +57,13 @@ def lookup(nodes: Nodes, in_flight: InFlight, account: str, name: str, deadline:
     try:
         sender = reads.account(nodes, account, deadline)
         if not has_tickets(sender):
-            raise no_tickets()
+            raise no_tickets(sender)
 
         states = []
         for each in [name, *aliases_of(name)]:
-            ticket = ticket_for(reads.genesis_hash(nodes, deadline), each)
-            open_before = in_flight.open_id(sender, ticket)  # another call may conclude it during the read
-            (named,) = read_tickets(nodes, want, [each], deadline)
-            state = _status(nodes, named, deadline)
-
-            # A gateway or another node may hold a transaction that this node has not seen.
-            open_id = in_flight.open_id(sender, ticket) or open_before
-            if state.status == "unused" and open_id:
-                state = PaymentStatus("pending", each, open_id)
+            state, is_full = _status(nodes, in_flight, sender, want, each, deadline)
+            if is_full and each in (str(name) + FIRST_DEAL, visible_name(name) + FIRST_DEAL):
+                return _status_of_run(nodes, in_flight, sender, want, state, deadline)
             states.append(state)
             if state.status == "paid":
                 break
@@ -75,26 +71,22 @@ def lookup(nodes: Nodes, in_flight: InFlight, account: str, name: str, deadline:
         return PaymentStatus("unknown", name, reason=str(error))
 
     best = min(states, key=lambda state: _PRECEDENCE.index(state.status))
-    if best.status == "cancelled":
-        _warn_of_uncancelled(name, states)
-    return best
+    return replace(best, name=name) if best.status == "cancelled" else best
 
 
-def warn_if_partly_cancelled(
-    nodes: Nodes, order: Intent, others: list[str], deadline: Deadline, shown: Shown | None
-) -> None:
-    """Reads the tickets of the `others` among the names of an order, of which one is cancelled."""
-    try:
-        states = [_status(nodes, named, deadline) for named in read_tickets(nodes, order.want, others, deadline, shown)]
-    except PosnetError:
-        states = [PaymentStatus("unknown", name) for name in others]
-    _warn_of_uncancelled(order.name, states)
+def _status_of_run(
+    nodes: Nodes, in_flight: InFlight, sender: Account, want: Transaction, first: PaymentStatus, deadline: Deadline
+) -> PaymentStatus:
+    """Reads the deals after a full first one. The chain shows that a run has ended only by a deal that is not full."""
+    run = first.name.removesuffix(FIRST_DEAL)
+    numbers = itertools.count(2)
+    last, is_full = first, True
+    while is_full:
+        last, is_full = _status(nodes, in_flight, sender, want, f"{run}#{next(numbers)}", deadline)
 
-
-def _warn_of_uncancelled(name: str, states: Iterable[PaymentStatus]) -> None:
-    for state in states:
-        if state.status != "cancelled":
-            warn_of_uncancelled_ticket(name, state.name, state.status)
+    if last.status == "unknown":
+        return last
+    return first if last.status == "paid" else replace(first, status="partly paid")
 
 
 def first_taken(
@@ -137,15 +129,25 @@ def read_tickets(
         yield NamedTicket(name, with_ticket, read_ticket(nodes, with_ticket, deadline, shown))
 
 
-def _status(nodes: Nodes, named: NamedTicket, deadline: Deadline) -> PaymentStatus:
+def _status(
+    nodes: Nodes, in_flight: InFlight, sender: Account, want: Transaction, name: str, deadline: Deadline
+) -> tuple[PaymentStatus, bool]:
+    """Returns the status of one name's own ticket, and whether that has paid a deal with the most parts."""
+    ticket = ticket_for(reads.genesis_hash(nodes, deadline), name)
+    open_before = in_flight.open_id(sender, ticket)  # another call may conclude it during the read
+    (named,) = read_tickets(nodes, want, [name], deadline)
+
     if named.ticket.pending:
-        return PaymentStatus("pending", named.name, named.ticket.pending.id)
+        return PaymentStatus("pending", name, named.ticket.pending.id), False
     used_by = named.ticket.used_by
     if used_by is None:
-        return PaymentStatus("unused", named.name)
+        # A gateway or another node may hold a transaction that this node has not seen.
+        open_id = in_flight.open_id(sender, ticket) or open_before
+        return PaymentStatus("pending" if open_id else "unused", name, open_id), False
 
     by = transaction_of(nodes, named.want, used_by, deadline)
     if by is None:
         reason = "no node that was asked shows what the transaction paid"
-        return PaymentStatus("unknown", named.name, used_by.id, used_by.height, reason)
-    return PaymentStatus("cancelled" if cancels_ticket(by) else "paid", named.name, used_by.id, used_by.height)
+        return PaymentStatus("unknown", name, used_by.id, used_by.height, reason), False
+    state = PaymentStatus("cancelled" if cancels_ticket(by) else "paid", name, used_by.id, used_by.height)
+    return state, len(payments_of(by)) == MAX_PARTS

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import re
 
-_FIRST_DEAL = "#1"  # follows the name of a payroll
+from .errors import InvalidPayment
+
+FIRST_DEAL = "#1"  # follows the name of a run
 _INVISIBLE = re.compile(r"[\x00-\x1f\x7f-\x9f\ufeff]")  # control characters and the byte order mark
 _NOT_UTF8 = re.compile(r"[\ud800-\udfff]")
 
@@ -18,17 +20,40 @@ def visible_name(name: str) -> str:
     return _INVISIBLE.sub("", valid).strip(_SPACES)
 
 
-def aliases_of(name: str) -> list[str]:
-    """Returns the other names of a payment, in the order in which to read their tickets."""
+def check_new_name(name: str) -> None:
+    """Raises InvalidPayment for a name that people would take for another. A payment that has it already keeps it."""
     name = str(name)
-    spellings = [name, name.removesuffix(_FIRST_DEAL)]
-    spellings += [visible_name(spelling) for spelling in (*spellings, visible_name(name).removesuffix(_FIRST_DEAL))]
+    if visible_name(name) != name:
+        fault = "outer white space, a control character, a byte order mark or invalid UTF-8"
+        raise InvalidPayment(f"the name {name!r} has {fault}: write {visible_name(name)!r}")
 
-    names = [alias for spelling in spellings if spelling for alias in (spelling, spelling + _FIRST_DEAL)]
-    return [alias for alias in dict.fromkeys(names) if alias != name]
+    run = _run_of(name)
+    if run and visible_name(run) == run:
+        fact = f"the name {name!r} is reserved for the first deal of the run {run!r}"
+        raise InvalidPayment(f"{fact}: end it otherwise, such as in -1")
+
+
+def aliases_of(name: str) -> list[str]:
+    """Returns the other names whose tickets can have paid a name, in the order in which to read them."""
+    visible = visible_alias(name)
+    return [str(name) + FIRST_DEAL, *([visible, visible + FIRST_DEAL] if visible else [])]
+
+
+def file_aliases_of(name: str) -> list[str]:
+    """`aliases_of` for a transaction that is signed already. If it can be the first deal of a run, that run counts."""
+    name = str(name)
+    run = _run_of(name)
+    is_ordinary = visible_name(name) == name and visible_name(run) != run  # such as "Order #1"
+    of_run = [run, *aliases_of(run)] if run and not is_ordinary else []
+    return [alias for alias in dict.fromkeys([*aliases_of(name), *of_run]) if alias != name]
 
 
 def visible_alias(name: str) -> str | None:
     """Returns the visible form of a name, if that is another name."""
     visible = visible_name(name)
     return None if visible in ("", str(name)) else visible
+
+
+def _run_of(name: str) -> str:
+    """Returns the run whose first deal would have the name, or ""."""
+    return name.removesuffix(FIRST_DEAL) if name.endswith(FIRST_DEAL) else ""

@@ -1,64 +1,143 @@
-"""Gives the concurrent payments of one process different nonces."""
+"""Follows a transaction that an outbox holds with an ordinary nonce: the table "Outcomes" of docs/client-rules.md.
+
+Releases up to 0.10.0 stored such transactions. The chain does not know their names, so a name must not get its ticket
+while that transaction can become final.
+"""
 
 from __future__ import annotations
 
-import threading
-from dataclasses import dataclass, field
+import contextlib
+import enum
+import itertools
+from dataclasses import dataclass
 
+from . import reads
 from .deadline import Deadline
-from .errors import Refused
-from .records import Account
-from .transactions import Transaction
+from .delays import Delay
+from .delivery import Delivery
+from .errors import Cancelled, OutcomeUnknown, PosnetError, unknown_outcome
+from .failover import outdates, pause
+from .failures import Failure
+from .in_flight import has_expired
+from .nodes import Nodes
+from .outbox import Outbox, stored_under
+from .outcomes import Outcome
+from .parts import share_payment
+from .records import Receipt
+from .transactions import Signed, Transaction
+
+
+class OtherNonce(OutcomeUnknown):
+    """The outbox holds a name with an ordinary nonce. `stored` is verified."""
+
+    def __init__(self, stored: Signed) -> None:
+        super().__init__(f"the outbox holds the payment without a ticket, as {stored.tx.id}")
+        self.stored = stored
+
+
+class Verdict(enum.Enum):
+    PAID = enum.auto()
+    CANCELLED = enum.auto()
+    FAILED = enum.auto()  # the transaction can never become final
+    AMBIGUOUS = enum.auto()  # an equal payment may have been sent in place of this one
 
 
 @dataclass
-class Sequence:
-    """What the running payments of one account share."""
+class StoredNonce:
+    """One call's view of the transaction, which it never signs again."""
 
-    turn: threading.Lock = field(default_factory=threading.Lock)
-    pending: dict[Claim, Transaction] = field(default_factory=dict)  # accepted by a node, but maybe not yet by all
+    nodes: Nodes
+    outbox: Outbox
+    name: str
+    stored: Signed
+    deadline: Deadline
+
+    def is_open(self) -> bool:
+        """Reports whether `follow` could still make the payment. Raises OutcomeUnknown."""
+        tx = self.stored.tx
+        try:
+            account = reads.account(self.nodes, tx.sender, self.deadline)
+        except PosnetError as error:
+            raise unknown_outcome(self.name, str(error)) from error
+        return account.nonce < tx.nonce and not (tx.valid_until and has_expired(account, tx.valid_until))
+
+    def follow(self) -> Receipt | None:
+        """Sends the transaction until it ends. Raises Cancelled or OutcomeUnknown.
+
+        Returns None if it no longer stands for the name: it has failed, or the outbox has another in its place.
+        """
+        delay = Delay()
+        with delay.explaining():
+            outcome, earlier = self._outcome(delay)
+
+        by = outcome.by
+        verdict = judge(self.stored.tx, outcome)
+        if by is None or verdict is Verdict.FAILED:
+            return None
+        if verdict is Verdict.PAID:
+            return Receipt(by.id, by.height, earlier)
+        if verdict is Verdict.CANCELLED:
+            raise Cancelled(f"payment {self.name!r} was cancelled by transaction {by.id}")
+
+        if self._is_of_other_name(by.id) or stored_under(self.outbox, self.name) != self.stored.text:
+            return None
+        fact = f"the equal transaction {by.id} used its nonce, and may have been sent in its place"
+        raise OutcomeUnknown(f"the outcome of payment {self.name!r} is not known: {fact}. Ask the payee what it paid")
+
+    def _outcome(self, delay: Delay) -> tuple[Outcome, bool]:
+        """Returns the outcome, and whether it was settled before this call."""
+        tx = self.stored.tx
+        earlier = True
+        for round_number in itertools.count():
+            seen = self.nodes.loss_mark
+            delivery = Delivery(self.nodes, self.stored, self.deadline, may_have_accepted=True, delay=delay)
+            try:
+                outcome = delivery.run()
+                # An equal payment may have taken the nonce just after the expiry. The next answer then names it.
+                expired = outcome.status == "expired"
+                is_overtaken = expired and reads.account(self.nodes, tx.sender, self.deadline).nonce >= tx.nonce
+            except PosnetError as error:
+                reason = str(error)
+                if isinstance(error.__cause__, Failure) and error.__cause__.is_refusal:
+                    reason += f". Its transaction {tx.id} has no ticket, so it is signed again only after it expires"
+                raise unknown_outcome(self.name, reason) from error
+
+            earlier = earlier and not delivery.was_open
+            if not is_overtaken and not outdates(self.nodes, seen, self.deadline):
+                break
+            pause(round_number, [], self.deadline)
+        return outcome, earlier
+
+    def _is_of_other_name(self, tx_id: str) -> bool:
+        """An outbox that was used with ordinary nonces has `name_of`. Without its answer, the outcome stays unknown."""
+        with contextlib.suppress(Exception):
+            return self.outbox.name_of(tx_id) not in (None, self.name, str(self.name))  # type: ignore[attr-defined]
+        return False
 
 
-class Claim:
-    """The part of one call in a Sequence.
+def judge(tx: Transaction, outcome: Outcome) -> Verdict:
+    """Applies the first matching row of the table to an outcome that a Delivery returns."""
+    if outcome.status == "final":
+        return Verdict.PAID
+    if outcome.status == "expired":
+        return Verdict.FAILED
 
-    The call has the turn from before it reads the account until a node has answered. It holds a nonce only while its
-    transaction is pending, so a refused or abandoned transaction leaves no gap.
-    """
+    assert outcome.by is not None
+    by = outcome.by.tx
+    same_expiry = tx.valid_until != 0 and by.valid_until == tx.valid_until
+    if _equal(tx, by) and same_expiry:
+        return Verdict.PAID
+    if _is_cancellation(by) and same_expiry:
+        return Verdict.CANCELLED
 
-    def __init__(self, sequence: Sequence) -> None:
-        self._sequence = sequence
-        self._has_turn = False
+    in_deal = by.kind == "deal" and share_payment(tx, by)
+    return Verdict.FAILED if not _equal(tx, by) and not in_deal else Verdict.AMBIGUOUS
 
-    def take_turn(self, deadline: Deadline) -> None:
-        self._has_turn = deadline.acquire(self._sequence.turn)
-        if not self._has_turn:
-            raise Refused("other payments of the account took all the time", code="timeout")
 
-    def end_turn(self) -> None:
-        if self._has_turn:
-            self._has_turn = False
-            self._sequence.turn.release()
+def _equal(a: Transaction, b: Transaction) -> bool:
+    """Reports whether two transactions are the same payment for the recipient."""
+    return (a.kind, a.to, a.amount, a.memo, a.payload) == (b.kind, b.to, b.amount, b.memo, b.payload)
 
-    def hold(self, tx: Transaction) -> None:
-        self._sequence.pending[self] = tx
-        self.end_turn()
 
-    def release(self) -> None:
-        self._sequence.pending.pop(self, None)
-        self.end_turn()
-
-    def next_nonce(self, account: Account) -> int:
-        taken = self._costs(account)
-        nonce = max(account.next_nonce, account.nonce + 1)
-        while nonce in taken:
-            nonce += 1
-        return nonce
-
-    def spendable(self, account: Account) -> int:
-        """Returns the balance that the pending payments leave."""
-        return account.balance - sum(self._costs(account).values())
-
-    def _costs(self, account: Account) -> dict[int, int]:
-        pending = self._sequence.pending.copy().values()
-        return {tx.nonce: tx.amount + tx.fee for tx in pending if tx.nonce > account.nonce}
+def _is_cancellation(tx: Transaction) -> bool:
+    return tx.kind == "transfer" and tx.to == tx.sender and tx.amount == 1 and not tx.memo

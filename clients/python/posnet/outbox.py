@@ -6,23 +6,20 @@ import contextlib
 import os
 import sqlite3
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Protocol
 
 from . import arguments
 from .commits import commit
-from .database import implies_tickets, open_database
+from .database import open_database
 from .errors import InvalidPayment, StoredAlias, unknown_outcome
 from .fields import MALFORMED
-from .names import visible_alias, visible_name
+from .names import visible_alias
 from .transactions import Signed
 
 
 class Outbox(Protocol):
-    """Storage that all payers of an account share. The methods run in the thread that calls `pay`.
-
-    With the optional attribute or method `implies_tickets`, new names get tickets on protocol version 3.
-    """
+    """Storage that payers can share. The methods run in the thread that calls `pay`."""
 
     def get(self, name: str) -> str | None:
         """Returns what is stored for a name, or None if nothing ever was. Raises an exception if it cannot tell."""
@@ -32,12 +29,6 @@ class Outbox(Protocol):
 
         If the name has anything else, it changes nothing and raises nothing.
         """
-
-    def remember(self, tx_id: str, name: str) -> None:
-        """Records that a transaction belongs to a name. It may be called again for the same transaction."""
-
-    def name_of(self, tx_id: str) -> str | None:
-        """Returns the name that `remember` has recorded for a transaction, or None."""
 
 
 class SQLiteOutbox:
@@ -76,23 +67,17 @@ class SQLiteOutbox:
                     "UPDATE outbox SET signed = ? WHERE name = ? AND signed = ?", [signed, self._key(db, name), old]
                 )
 
-        self._write(apply)
-
-    def remember(self, tx_id: str, name: str) -> None:
-        def apply(db: sqlite3.Connection) -> None:
-            db.execute("CREATE TABLE IF NOT EXISTS outbox_index (id TEXT PRIMARY KEY, name TEXT NOT NULL)")
-            db.execute("INSERT OR IGNORE INTO outbox_index VALUES (?, ?)", [tx_id, self._key(db, name)])
-
-        self._write(apply)
+        database = self._database if isinstance(self._database, sqlite3.Connection) else self
+        commit(database, self._connection(), apply)
 
     def name_of(self, tx_id: str) -> str | None:
+        """Returns the name under which a transaction is or was stored, or None."""
         with self._connection() as db:
-            with contextlib.suppress(sqlite3.OperationalError):  # the table may not exist yet
+            with contextlib.suppress(sqlite3.OperationalError):  # only releases up to 0.10.0 wrote this table
                 row = db.execute("SELECT name FROM outbox_index WHERE id = ?", [tx_id]).fetchone()
                 if row and row[0]:
                     return str(row[0])
 
-            # Earlier releases wrote no index.
             rows = db.execute("SELECT name, signed FROM outbox ORDER BY rowid DESC").fetchall()
 
         for name, signed in rows:
@@ -100,11 +85,6 @@ class SQLiteOutbox:
                 if Signed.parse(signed).tx.id == tx_id:
                     return str(name)
         return None
-
-    def implies_tickets(self) -> bool:
-        """Reports whether new names get tickets. They do unless release 0.4.0 or an older one created the outbox."""
-        with self._connection() as db:
-            return implies_tickets(db)
 
     def close(self) -> None:
         """Closes the connection, if this outbox has opened it."""
@@ -121,10 +101,6 @@ class SQLiteOutbox:
             except (sqlite3.InterfaceError, sqlite3.ProgrammingError, OverflowError):
                 return str(name)
         return name
-
-    def _write(self, apply: Callable[[sqlite3.Connection], None]) -> None:
-        database = self._database if isinstance(self._database, sqlite3.Connection) else self
-        commit(database, self._connection(), apply)
 
     @contextlib.contextmanager
     def _connection(self) -> Iterator[sqlite3.Connection]:
@@ -143,38 +119,16 @@ def check_outbox(outbox: Outbox | None) -> None:
         raise InvalidPayment(f"outbox is of type {type(outbox).__name__}: give one such as SQLiteOutbox(path)")
 
 
-def wants_ticket(outbox: Outbox, name: str) -> bool:
-    """Reports whether an outbox gives a new name its ticket. Raises OutcomeUnknown."""
-    try:
-        implies = getattr(outbox, "implies_tickets", False)
-        return bool(implies() if callable(implies) else implies)
-    except Exception as error:
-        raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error
-
-
-def implies_new_ticket(outbox: Outbox, name: str) -> bool:
-    """Reports whether an outbox is known to lack a name, and to give it its ticket."""
-    try:
-        return wants_ticket(outbox, name) and outbox.get(name) is None
-    except Exception:
-        return False  # the payment reads the outbox again, and reports the error
-
-
-def holds_alias(outbox: Outbox | None, name: str) -> bool:
-    """Reports whether a name has another visible form, which the outbox holds. Raises OutcomeUnknown."""
-    visible = visible_alias(name)
-    return visible is not None and holds(outbox, visible)
-
-
-def holds(outbox: Outbox | None, name: str) -> bool:
+def stored_under(outbox: Outbox | None, name: str) -> str | None:
     """Raises OutcomeUnknown."""
     try:
-        return outbox is not None and outbox.get(name) is not None
+        return None if outbox is None else outbox.get(name)
     except Exception as error:
         raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error
 
 
 def check_no_alias(outbox: Outbox | None, name: str) -> None:
     """Raises StoredAlias if a new transaction for a name would repeat a payment of the outbox."""
-    if holds_alias(outbox, name):
-        raise StoredAlias(f"the outbox holds payment {name!r} as {visible_name(name)!r}: repeat it with that name")
+    visible = visible_alias(name)
+    if visible and stored_under(outbox, visible) is not None:
+        raise StoredAlias(f"the outbox holds payment {name!r} as {visible!r}: repeat it with that name")

@@ -1,26 +1,15 @@
-"""The table "Outcomes" of docs/client-rules.md: what a node's answer means for a payment, as pure functions."""
+"""What a node answers to a transaction."""
 
 from __future__ import annotations
 
-import enum
 from dataclasses import dataclass
 from typing import Any
 
 from .delays import delay_in_outcome
 from .fields import number, text
-from .parts import payments_of, share_payment
+from .parts import payments_of
 from .tickets import UsedBy, is_ticket, parse_used_by
 from .transactions import KINDS, Transaction
-
-
-class Verdict(enum.Enum):
-    PENDING = enum.auto()
-    PAID = enum.auto()
-    CANCELLED = enum.auto()
-    FAILED = enum.auto()  # the transaction can never become final, so the payment may be signed again
-    TICKET_USED = enum.auto()  # by another transaction
-    NO_HISTORY = enum.auto()  # this node cannot tell, but another may
-    AMBIGUOUS = enum.auto()  # an equal payment may have been sent in place of this one
 
 
 @dataclass(frozen=True)
@@ -64,47 +53,6 @@ def parse_outcome(tx: Transaction, json: Any) -> Outcome:
     if is_itself != (status == "final"):
         raise ValueError("its status contradicts the transaction that it names")
     return Outcome(status, number(json["height"]), by, delay=delay)
-
-
-def judge(tx: Transaction, outcome: Outcome, *, of_other_name: bool = False, first_by: str | None = None) -> Verdict:
-    """Applies the first matching row of the table.
-
-    `of_other_name` says that the outbox has `outcome.by` for another name. `first_by` is the ID of `by` in the answer
-    to the very first request, if this call chose the nonce.
-    """
-    if outcome.status == "pending":
-        return Verdict.PENDING
-    if outcome.status == "final":
-        return Verdict.PAID
-    if outcome.status == "expired":
-        return Verdict.FAILED
-    if outcome.used_by:
-        return Verdict.TICKET_USED
-    if outcome.by is None:
-        return Verdict.NO_HISTORY
-
-    by = outcome.by.tx
-    same_expiry = tx.valid_until != 0 and by.valid_until == tx.valid_until
-    if equal(tx, by) and same_expiry:
-        return Verdict.PAID
-    if _is_cancellation(by) and same_expiry:
-        return Verdict.CANCELLED
-
-    in_deal = by.kind == "deal" and share_payment(tx, by)
-    if not equal(tx, by) and not in_deal:
-        return Verdict.FAILED
-
-    came_first = outcome.by.id == first_by and by.fee <= tx.fee
-    return Verdict.FAILED if of_other_name or came_first else Verdict.AMBIGUOUS
-
-
-def equal(a: Transaction, b: Transaction) -> bool:
-    """Reports whether two transactions are the same payment for the recipient."""
-    return (a.kind, a.to, a.amount, a.memo, a.payload) == (b.kind, b.to, b.amount, b.memo, b.payload)
-
-
-def _is_cancellation(tx: Transaction) -> bool:
-    return tx.kind == "transfer" and tx.to == tx.sender and tx.amount == 1 and not tx.memo
 
 
 def _parse_record(tx: Transaction, json: Any) -> UsedBy | None:

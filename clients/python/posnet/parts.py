@@ -10,11 +10,12 @@ from typing import NamedTuple
 from . import cbor
 from .addresses import parse_address
 from .amounts import MAX_SUPPLY
+from .arguments import format_size
 from .cancellations import is_ticket_cancellation
 from .memos import MAX_MEMO_BYTES
 from .transactions import NO_ADDRESS, Transaction
 
-_MAX_PARTS = 100
+MAX_PARTS = 100
 _MAX_PART_MEMO_BYTES = 40
 
 
@@ -62,10 +63,14 @@ def share_payment(a: Transaction, b: Transaction) -> bool:
     return not set(payments_of(a)).isdisjoint(payments_of(b))
 
 
+def check_memo(memo: bytes) -> None:
+    if len(memo) > MAX_MEMO_BYTES:
+        raise ValueError(f"the memo has {format_size(len(memo))}, but at most {MAX_MEMO_BYTES} are allowed")
+
+
 def check_form(tx: Transaction) -> None:
     """Raises ValueError for fields that no chain accepts. Of the payloads, it decodes only that of a deal."""
-    if len(tx.memo) > MAX_MEMO_BYTES:
-        raise ValueError(f"the memo has {len(tx.memo)} bytes, but at most {MAX_MEMO_BYTES} are allowed")
+    check_memo(tx.memo)
     if max(tx.amount, tx.fee) > MAX_SUPPLY:
         raise ValueError("the amount or the fee is above 2^60 base units")
     if tx.sender == NO_ADDRESS:
@@ -93,8 +98,8 @@ def _decode_part(item: cbor.Item) -> EncodedPart:
 
 
 def _check_parts(parts: list[EncodedPart]) -> None:
-    if not 1 <= len(parts) <= _MAX_PARTS:
-        raise ValueError(f"a deal has 1 to {_MAX_PARTS} parts, and this one has {len(parts)}")
+    if not 1 <= len(parts) <= MAX_PARTS:
+        raise ValueError(f"a deal has 1 to {MAX_PARTS} parts, and this one has {len(parts)}")
 
     given: collections.Counter[tuple[str, int]] = collections.Counter()
     for place, part in enumerate(parts, 1):
@@ -105,7 +110,7 @@ def _check_parts(parts: list[EncodedPart]) -> None:
         if not part.amount:
             raise ValueError(f"part {place}: the amount must be at least one base unit")
         if len(part.memo) > _MAX_PART_MEMO_BYTES:
-            raise ValueError(f"part {place}: the memo has more than {_MAX_PART_MEMO_BYTES} bytes")
+            raise ValueError(f"part {place}: the memo has more than {format_size(_MAX_PART_MEMO_BYTES)}")
 
         given[part.sender, part.asset] += part.amount
         if given[part.sender, part.asset] > MAX_SUPPLY:

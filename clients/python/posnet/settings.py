@@ -11,6 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from time import monotonic
 
+from .arguments import format_size
+
 _MAX_AGE = 5.0  # seconds after which a file is read again
 
 
@@ -27,7 +29,7 @@ class SettingFile:
         with self.path.open("rb") as file:
             data = file.read(self.max_bytes + 1)
         if len(data) > self.max_bytes:
-            raise ValueError(f"{self.path} is larger than {self.max_bytes >> 10} KiB")
+            raise ValueError(f"{self.path} is larger than {format_size(self.max_bytes)}")
 
         encoding = "utf-16" if data.startswith(codecs.BOM_UTF16_LE) else "utf-8-sig"  # PowerShell writes UTF-16
         return data.decode(encoding, errors="replace").strip()

@@ -75,9 +75,20 @@ def has_tickets(account: Account) -> bool:
     return number(account.json.get("protocol", 1)) >= 3
 
 
-def no_tickets() -> Refused:
-    message = "tickets, assets and deals need protocol version 3, which this chain has not reached"
-    return Refused(message, code="unknown_kind")
+def lacks_first_block(account: Account) -> bool:
+    """A new chain has protocol version 2 until block 1, which normally brings version 3."""
+    return account.height == 0 and number(account.json.get("protocol", 1)) == 2
+
+
+def no_tickets(account: Account) -> Refused:
+    fact = "named payments need protocol version 3, which this chain has not reached"
+    remedy = (
+        "start its nodes with 'posnet node --upgrade 3@HEIGHT', or on Kubernetes run: "
+        """kubectl patch posnet NAME --type merge -p '{"spec":{"upgrade":{"version":3}}}'"""
+    )
+    if lacks_first_block(account):
+        remedy = "it has no block yet. If it makes no empty blocks, send any 'posnet tx transfer' without --once first"
+    return Refused(f"{fact}: {remedy}", code="unknown_kind")
 
 
 def parse_ticket(tx: Transaction, json: Any) -> Ticket:

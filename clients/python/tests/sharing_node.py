@@ -80,7 +80,8 @@ class SharingNode(TicketNode):
         elif kind == "put":
             status, document = self.on_put(Transaction.from_json(json.loads(exchange.body)["tx"]))
         elif kind == "assets":
-            document = {**_RECORD, "asset": exchange.path.partition("?")[0].split("/")[4]}
+            asked = exchange.path.partition("?")[0].split("/")[4]
+            document = {**_RECORD, "asset": ASSET if asked.isdigit() else asked}
         else:
             document = self.read(exchange.path)
 

@@ -21,7 +21,7 @@ class Tasks(unittest.IsolatedAsyncioTestCase):
         self.net = await aio.call(posnet.connect, self.node.url, timeout=None)
 
     def pay(self, name: str, amount: int = 5) -> Any:
-        return aio.call(self.net.pay, KEY, name, to=RECIPIENT, amount=amount, ticket=True)
+        return aio.call(self.net.pay, KEY, name, to=RECIPIENT, amount=amount, asset="POS")
 
     async def cancel_at(self, kind: str, work: Any) -> None:
         """Cancels a task while the node holds its request, and requires that its thread ends without another one."""
@@ -62,7 +62,7 @@ class Tasks(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_cancelled_follower_stops(self) -> None:
         async def follow() -> None:
-            async for _ in aio.iterate(self.net.follow_entries()):
+            async for _ in aio.iterate(self.net.follow_entries(assets="POS")):
                 pass
 
         await self.cancel_at("entries", follow())

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import logging
 import math
 import os
@@ -49,7 +50,7 @@ class Arguments(unittest.TestCase):
             return posnet.connect(node.url)
 
         def pay(key=KEY, name="a", **options):
-            net().pay(key, name, **{"to": RECIPIENT, "amount": 5, "asset": "POS", "ticket": True, **options})
+            net().pay(key, name, **{"to": RECIPIENT, "amount": 5, "asset": "POS", **options})
 
         def deal(**fields):
             net().pay_deal(KEY, "a", [Part(**{"to": RECIPIENT, "amount": 5, "asset": "POS", **fields})])
@@ -66,7 +67,6 @@ class Arguments(unittest.TestCase):
             ("asset", "", lambda v: pay(asset=v)),
             ("memo", "empty bytes column", lambda v: pay(memo=v)),
             ("outbox", "none", lambda v: pay(outbox=v)),
-            ("ticket", "", lambda v: pay(ticket=v)),
             ("account", "none", lambda v: pay(account=v)),
             ("timeout", "none decimal float", lambda v: pay(timeout=v)),
             ("to", "", lambda v: deal(to=v)),
@@ -126,6 +126,7 @@ class Arguments(unittest.TestCase):
     def test_reads(self) -> None:
         """A node checks most of these."""
         net = posnet.connect(start_devnet(self)[0])
+        follow_entries = functools.partial(net.follow_entries, assets="POS")
         rows = [
             ("asset", "", net.asset),
             ("address", "", net.account),
@@ -139,18 +140,19 @@ class Arguments(unittest.TestCase):
             ("since", "none", lambda v: next(net.entries(since=v))),
             ("until", "none", lambda v: next(net.entries(until=v))),
             ("order", "none empty bool", lambda v: next(net.entries(order=v))),
-            ("network", "", lambda v: next(posnet.receive(v, None, SENDER))),
-            ("db", "", lambda v: next(posnet.receive(net, v, SENDER))),
-            ("account", "", lambda v: next(posnet.receive(net, None, v))),
+            ("network", "", lambda v: next(posnet.receive(v, None, SENDER, asset="POS"))),
+            ("db", "", lambda v: next(posnet.receive(net, v, SENDER, asset="POS"))),
+            ("account", "", lambda v: next(posnet.receive(net, None, v, asset="POS"))),
+            ("asset", "", lambda v: next(posnet.receive(net, None, SENDER, asset=v))),
         ]
-        for pages in (net.entries, net.follow_entries, net.balances):
+        for pages in (net.entries, follow_entries, net.balances):
             rows += [
                 ("accounts", "", lambda v, pages=pages: next(pages(v))),
                 ("assets?", "", lambda v, pages=pages: next(pages(assets=v))),
                 ("assets?", "", lambda v, pages=pages: next(pages(assets=[v]))),
                 ("limit", "none", lambda v, pages=pages: next(pages(limit=v))),
             ]
-        for pages in (net.entries, net.follow_entries):
+        for pages in (net.entries, follow_entries):
             rows += [
                 ("from_height", "none", lambda v, pages=pages: next(pages(from_height=v))),
                 ("cursor", "none", lambda v, pages=pages: next(pages(cursor=v))),

@@ -46,7 +46,7 @@ class Entries(unittest.TestCase):
         next(self.net.entries(cursor="9.2.2ae84dd0", from_height=7))
         self.assertEqual(self.query["cursor"], "9.2.2ae84dd0")
 
-        next(self.net.follow_entries(from_height=7))
+        next(self.net.follow_entries(assets="POS", from_height=7))
         self.assertEqual(self.query["cursor"], f"7.0.{GENESIS[:8]}")
 
         berlin = datetime.timezone(datetime.timedelta(hours=1))
@@ -58,4 +58,4 @@ class Entries(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "at least one account", self.net.entries, [])
         self.assertRaisesRegex(ValueError, "at least one account", self.net.balances, assets="")
         self.assertRaisesRegex(ValueError, "no time zone", self.net.entries, until=datetime.datetime(2026, 3, 1))
-        self.assertRaisesRegex(ValueError, "cursor is empty", next, self.net.follow_entries(cursor=""))
+        self.assertRaisesRegex(ValueError, "cursor is empty", next, self.net.follow_entries(assets="POS", cursor=""))

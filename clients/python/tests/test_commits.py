@@ -72,10 +72,9 @@ class Commits(unittest.TestCase):
         self.db.statements.clear()
 
         writes = [self.put("a", old="old"), self.put("b", old="other"), self.put("b"), self.put("c")]
-        results = self.together(*writes, lambda: posnet.SQLiteOutbox(self.db).remember("id", "c"))
-        self.assertEqual((results, self.db.statements.count("COMMIT")), (["NoneType"] * 5, 1))
+        results = self.together(*writes)
+        self.assertEqual((results, self.db.statements.count("COMMIT")), (["NoneType"] * 4, 1))
         self.assertEqual(self.stored(), {"a": "new", "b": "old", "c": "new"})
-        self.assertEqual(posnet.SQLiteOutbox(self.db).name_of("id"), "c")
 
     def test_an_outbox_with_a_path_shares_commits_and_keeps_the_journal_of_earlier_releases(self) -> None:
         outbox = posnet.SQLiteOutbox(self.path)

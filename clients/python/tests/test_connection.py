@@ -26,7 +26,8 @@ import posnet.cli
 from posnet.config import configure
 from posnet.deadline import Deadline
 
-from .fixtures import GENESIS, KEY, RECIPIENT, SENDER, ScriptedNode, directory
+from .fixtures import GENESIS, KEY, RECIPIENT, SENDER, directory
+from .ticket_node import TicketNode
 
 OTHER_CHAIN = "cd" * 32
 ACCOUNT = {"address": SENDER, "balance": "5", "nonce": 2, "nextNonce": 3, "minFee": "1000", "height": 6}
@@ -204,7 +205,7 @@ class Sources(Case):
         self.assertRaisesRegex(ValueError, "POSNET_CONNECTION_DIR: .*No such file", posnet.connect)
 
     def test_posnet_pay_needs_only_a_directory(self) -> None:
-        node = ScriptedNode(self)
+        node = TicketNode(self)
         key = KEY.private_bytes(
             serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
         )

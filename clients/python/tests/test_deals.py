@@ -11,16 +11,18 @@ from posnet.assets import asset_number
 from posnet.cancellations import without_pos
 from posnet.deadline import Deadline
 from posnet.deals import Intent
-from posnet.outcomes import Holder, Outcome, Verdict, judge
+from posnet.nonces import Verdict, judge
+from posnet.outcomes import Holder, Outcome
 from posnet.parts import same_payments, weight_of
 from posnet.tickets import cancels_ticket, parse_used_by, ticket_for
 from posnet.transactions import Signed
 
-from .fixtures import CLIENT, GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS, ScriptedNode, key_of, row
+from .fixtures import CLIENT, GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS, key_of, row
+from .ticket_node import TicketNode
 
 APPROVED = VECTORS["approvedTransactions"]
 KEYS = {v["address"]: key_of(v["seedOf"]) for v in VECTORS["testKeys"]}
-WAGE = Part(RECIPIENT, 5)
+WAGE = Part(RECIPIENT, 5, "POS")
 EUROS = Part(RECIPIENT, 10_000, "EURB.812.3")
 BOLTS = Part(SENDER, 5, "BOLT.815.0", "bolts", RECIPIENT)
 
@@ -101,7 +103,7 @@ class Deals(unittest.TestCase):
         self.assertIsNone(parse_used_by(tx, {**record, "transaction": row(replace(tx, memo=b""))}).tx)
 
     def test_a_change_of_keys_needs_the_old_and_the_new_keys_and_has_no_parts(self) -> None:
-        net = posnet.connect(ScriptedNode(self).url)
+        net = posnet.connect(TicketNode(self).url)
         payload = cbor.encode([1, [1, 1, sorted(map(posnet.parse_address, (RECIPIENT, OTHER)))]])
         tx = replace(deal(EUROS), kind="keys", to=SENDER, valid_until=9, payload=payload)
         file = net.approve(KEY, ApprovalFile(GENESIS, tx))

@@ -60,5 +60,5 @@ class Delays(test_names.Scene):
             "": {**private, "trailingStake": "1"},
         }.items():
             with self.subTest(reason), mock.patch.object(self.node, "read", functools.partial(read_with, status)):
-                self.assert_reason(reason, self.pay, ticket=True)
+                self.assert_reason(reason, self.pay)
         self.assertEqual(self.node.sent, [])

@@ -52,4 +52,4 @@ class Examples(unittest.TestCase):
         outbox = Unflushed(":memory:")
         self.addCleanup(outbox.close)
         with self.assertRaisesRegex(posnet.OutcomeUnknown, "no space"):
-            net.pay(customer, "order", to=OTHER, amount=5, outbox=outbox)
+            net.pay(customer, "order", to=OTHER, asset="POS", amount=5, outbox=outbox)

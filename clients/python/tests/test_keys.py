@@ -14,5 +14,5 @@ class KeyFileTest(unittest.TestCase):
         with tempfile.TemporaryDirectory() as directory:
             path = Path(directory, "key.pem")
             path.write_bytes(b"#" * 20_000)
-            with self.assertRaisesRegex(ValueError, "more than 16384 bytes"):
+            with self.assertRaisesRegex(ValueError, "more than 16 KiB"):
                 load_key(path)

@@ -12,7 +12,9 @@ from posnet.shared_requests import Submission
 
 from . import test_sharing
 from .fixtures import SENDER
-from .sharing_node import ASSET, SharingNode
+from .sharing_node import ASSET, SharingNode, page, reset
+from .test_names import PAYMENT
+from .ticket_node import named
 
 LOSS = {"recovery": "cd" * 32, "firstHeight": 4, "emptyUntil": 9}
 RECOVERED = {"X-Losses": "1:" + "cd" * 32}
@@ -51,7 +53,7 @@ class Losses(test_sharing.Scene):
         self.node.behaviours["entries"] = lambda exchange: exchange.answer(410, pruned, RECOVERED)
 
         with self.assertRaises(posnet.Refused) as caught:
-            next(self.net.follow_entries(cursor="7.0.2ae84dd0"))
+            next(self.net.follow_entries(assets="POS", cursor="7.0.2ae84dd0"))
         self.assertEqual(caught.exception.code, "pruned")
         self.assertEqual(len(self.old.paths("entries")), 1)
 
@@ -60,6 +62,27 @@ class Losses(test_sharing.Scene):
         for surveys in [1, 2, 2]:
             self.payment("wages")()
             self.assertEqual(len(self.node.paths("status")), surveys)
+
+    def fail_status(self, times: int) -> None:
+        """The old node shows "wages" as paid. The other has lost that, and its proxy fails the next requests."""
+        self.old.use(named("wages", PAYMENT))
+        self.node.headers = RECOVERED
+        failures = [page(502)] * times
+        self.node.behaviours["status"] = lambda exchange: (failures.pop() if failures else self.node.serve)(exchange)
+
+    def test_a_failed_status_is_repeated_before_a_payment(self) -> None:
+        self.fail_status(1)
+        find_stale_nodes(self.net._nodes, Deadline(None))
+        self.assertEqual(self.net._nodes.loss_mark.count, 1)
+
+    def test_a_node_whose_status_has_failed_is_asked_again_before_an_earlier_payment_is_reported(self) -> None:
+        self.fail_status(2)
+        self.assertEqual(self.net.lookup(SENDER, "wages").status, "paid")
+        self.assertEqual(self.net.lookup(SENDER, "wages").status, "unused")
+
+    def test_a_node_that_is_down_stops_no_payment(self) -> None:
+        self.node.behaviours["status"] = reset
+        self.assertEqual([self.payment("wages")().earlier for _ in range(3)], [False, True, True])
 
     def test_a_call_without_time_does_not_hide_a_loss_from_later_calls(self) -> None:
         has_left = threading.Event()
@@ -103,8 +126,8 @@ class Losses(test_sharing.Scene):
 
         for follower in [
             self.net.follow(SENDER, cursor),
-            self.net.follow_entries(cursor=cursor),
-            posnet.receive(self.net, db, SENDER),
+            self.net.follow_entries(assets="POS", cursor=cursor),
+            posnet.receive(self.net, db, SENDER, asset="POS"),
         ]:
             with self.assertRaises(posnet.LossError) as caught:
                 next(follower)

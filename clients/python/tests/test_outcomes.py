@@ -6,7 +6,8 @@ from dataclasses import replace
 from posnet import Transaction
 from posnet.drafts import raised_fee
 from posnet.fields import MALFORMED
-from posnet.outcomes import Holder, Outcome, Verdict, judge, parse_outcome
+from posnet.nonces import Verdict, judge
+from posnet.outcomes import Holder, Outcome, parse_outcome
 
 from .fixtures import OTHER, RECIPIENT, SENDER, row
 
@@ -21,34 +22,26 @@ def replaced_by(by: Transaction) -> Outcome:
 
 class Outcomes(unittest.TestCase):
     def test_the_status_decides_unless_another_transaction_used_the_nonce(self) -> None:
-        self.assertIs(judge(TX, Outcome("pending", by=Holder(CANCELLATION.id, CANCELLATION))), Verdict.PENDING)
         self.assertIs(judge(TX, Outcome("final")), Verdict.PAID)
         self.assertIs(judge(TX, Outcome("expired")), Verdict.FAILED)
-        self.assertIs(judge(TX, Outcome("replaced")), Verdict.NO_HISTORY)
 
     def test_the_transaction_that_used_the_nonce_decides(self) -> None:
-        dearer = replace(EQUAL, fee=1001)
-        for name, by, evidence, verdict in [
-            ("only the fee differs", replace(TX, fee=2000), {}, Verdict.PAID),
-            ("the first row wins", replace(TX, fee=2000), {"of_other_name": True}, Verdict.PAID),
-            ("a cancellation", CANCELLATION, {}, Verdict.CANCELLED),
-            ("the cancellation of another payment", replace(CANCELLATION, valid_until=100), {}, Verdict.FAILED),
-            ("a transfer to itself with a memo", replace(CANCELLATION, memo=b"x"), {}, Verdict.FAILED),
-            ("a larger transfer to itself", replace(CANCELLATION, amount=2), {}, Verdict.FAILED),
-            ("a stake on itself", replace(CANCELLATION, kind="stake"), {}, Verdict.FAILED),
-            ("an equal payment", EQUAL, {}, Verdict.AMBIGUOUS),
-            ("an equal payment of another name", EQUAL, {"of_other_name": True}, Verdict.FAILED),
-            ("an equal payment that came first", EQUAL, {"first_by": EQUAL.id}, Verdict.FAILED),
-            ("the same with a higher fee", dearer, {"first_by": dearer.id}, Verdict.AMBIGUOUS),
-            ("another transaction came first", EQUAL, {"first_by": dearer.id}, Verdict.AMBIGUOUS),
-            ("another kind", replace(TX, kind="stake"), {}, Verdict.FAILED),
-            ("another recipient", replace(TX, to=OTHER), {}, Verdict.FAILED),
-            ("another amount", replace(TX, amount=6), {}, Verdict.FAILED),
-            ("another memo", replace(TX, memo=b""), {}, Verdict.FAILED),
-            ("another payload", replace(TX, payload=b"x"), {}, Verdict.FAILED),
+        for name, by, verdict in [
+            ("only the fee differs", replace(TX, fee=2000), Verdict.PAID),
+            ("a cancellation", CANCELLATION, Verdict.CANCELLED),
+            ("the cancellation of another payment", replace(CANCELLATION, valid_until=100), Verdict.FAILED),
+            ("a transfer to itself with a memo", replace(CANCELLATION, memo=b"x"), Verdict.FAILED),
+            ("a larger transfer to itself", replace(CANCELLATION, amount=2), Verdict.FAILED),
+            ("a stake on itself", replace(CANCELLATION, kind="stake"), Verdict.FAILED),
+            ("an equal payment", EQUAL, Verdict.AMBIGUOUS),
+            ("another kind", replace(TX, kind="stake"), Verdict.FAILED),
+            ("another recipient", replace(TX, to=OTHER), Verdict.FAILED),
+            ("another amount", replace(TX, amount=6), Verdict.FAILED),
+            ("another memo", replace(TX, memo=b""), Verdict.FAILED),
+            ("another payload", replace(TX, payload=b"x"), Verdict.FAILED),
         ]:
             with self.subTest(name):
-                self.assertIs(judge(TX, replaced_by(by), **evidence), verdict)
+                self.assertIs(judge(TX, replaced_by(by)), verdict)
 
     def test_no_expiry_is_never_the_same_expiry(self) -> None:
         tx = replace(TX, valid_until=0)

@@ -14,16 +14,18 @@ from typing import Any
 from cryptography.hazmat.primitives import serialization
 
 import posnet
+from posnet.tickets import ticket_for
 from posnet.transactions import Signed
 
-from .fixtures import CLIENT, GENESIS, KEY, RECIPIENT, SENDER, ScriptedNode, directory, final, row
+from .fixtures import CLIENT, GENESIS, KEY, RECIPIENT, SENDER, directory, final, row
+from .ticket_node import TicketNode
 
 REFUSAL = 422, {"error": {"code": "insufficient_balance", "message": "too little"}}
 
 
 class Released(unittest.TestCase):
     def setUp(self) -> None:
-        self.node = ScriptedNode(self)
+        self.node = TicketNode(self)
         self.directory = directory(self)
         self.path = self.directory / "posnet.db"
         with contextlib.closing(sqlite3.connect(self.path)) as db:
@@ -64,7 +66,7 @@ class Released(unittest.TestCase):
         self.assertEqual(self.pay("order-1"), self.stored("order-1").id)
 
         self.assertEqual(self.node.sent, [self.stored("order-1")])
-        self.assertEqual({line for line in self.db.iterdump() if "outbox_index" not in line}, before)
+        self.assertEqual(set(self.db.iterdump()), before)
 
     def test_a_stored_ticket_and_the_index_are_read(self) -> None:
         path = self.directory / "tickets.db"
@@ -93,7 +95,7 @@ class Released(unittest.TestCase):
         )
 
         self.assertEqual(self.pay("order-3"), self.stored("order-3").id)
-        self.assertEqual([tx.nonce for tx in self.node.sent], [1, 3])
+        self.assertEqual([tx.nonce for tx in self.node.sent], [1, ticket_for(GENESIS, "order-3")])
 
     def test_a_damaged_row_makes_the_outcome_unknown(self) -> None:
         signed = posnet.SQLiteOutbox(self.db).get("order-1")
@@ -134,7 +136,7 @@ class Released(unittest.TestCase):
             return {"events": [{"event": "tx", "id": cursor, "data": data}], "next": cursor}
 
         self.node.events = page
-        first, second = (posnet.receive(self.connect(), self.open(), RECIPIENT) for _ in range(2))
+        first, second = (posnet.receive(self.connect(), self.open(), RECIPIENT, asset="POS") for _ in range(2))
 
         self.assertEqual([next(follower).id for follower in (first, second, first)], [tx.id for tx in payments])
         self.assertEqual(self.db.execute("SELECT count(*) FROM received").fetchone(), (4,))

@@ -9,8 +9,9 @@ import sqlite3
 import unittest
 
 import posnet
+from posnet.tickets import ticket_for
 
-from .fixtures import CLIENT, KEY, RECIPIENT, SENDER, directory
+from .fixtures import CLIENT, GENESIS, KEY, RECIPIENT, SENDER, directory
 from .ticket_node import TicketNode
 
 PAID, PENDING = "Invoice 1", "invoice-2"
@@ -72,13 +73,9 @@ class ReleasedOutboxes(unittest.TestCase):
                 # Only sending it again tells the outcome of a paid name without a ticket.
                 self.assertEqual([tx for tx in node.sent if tx != stored[PAID]], [stored[PENDING]])
 
-    def test_an_outbox_of_release_0_4_0_keeps_ordinary_nonces(self) -> None:
-        outbox, node = self.open("released-0.4.0-nonces.sql"), TicketNode(self)
-        read = node.read
-        node.read = lambda path: {**read(path), "nonce": 4, "nextNonce": 5}  # both stored payments are final
-        net = posnet.connect(node.url)
-        self.addCleanup(net.close)
-
-        net.pay(KEY, "invoice-3", to=RECIPIENT, amount=9, asset="POS", outbox=outbox)
-
-        self.assertEqual([tx.nonce for tx in node.sent], [5])
+    def test_a_new_name_gets_its_ticket_in_every_outbox(self) -> None:
+        for dump in OUTBOXES:
+            node = TicketNode(self)
+            with self.subTest(dump), posnet.connect(node.url) as net:
+                net.pay(KEY, "invoice-3", to=RECIPIENT, amount=9, asset="POS", outbox=self.open(dump))
+                self.assertEqual([tx.nonce for tx in node.sent], [ticket_for(GENESIS, "invoice-3")])

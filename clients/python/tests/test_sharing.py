@@ -63,7 +63,7 @@ class Scene(unittest.TestCase):
             node.tickets.clear()
 
     def payment(self, name: str, **options: Any) -> Callable[[], Any]:
-        return functools.partial(self.net.pay, KEY, name, **{"to": RECIPIENT, "amount": 5, "ticket": True, **options})
+        return functools.partial(self.net.pay, KEY, name, **{"to": RECIPIENT, "amount": 5, "asset": "POS", **options})
 
     @contextlib.contextmanager
     def reading(self, count: int) -> Iterator[None]:
@@ -111,7 +111,7 @@ class Requests(Scene):
         self.addCleanup(outbox.close)
         self.payment("a")()
 
-        for name, options in {"b": {}, "c": {"ticket": False, "outbox": outbox}}.items():
+        for name, options in {"b": {}, "c": {"outbox": outbox}}.items():
             self.node.server.exchanges.clear()
             self.payment(name, **options)()
             self.assertEqual((len(self.node.server.exchanges), self.counts("shared read", "put")), (2, [1, 1]))
@@ -152,7 +152,7 @@ class Requests(Scene):
         self.assertEqual(waves_of("alone"), 0)
 
     def test_payments_deals_and_cancellations_share_one_read_and_one_submission(self) -> None:
-        deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(RECIPIENT, 1), posnet.Part(OTHER, 2)])
+        deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(to, 1, "POS") for to in (RECIPIENT, OTHER)])
         cancel = functools.partial(self.net.cancel, KEY, "c")
         with mock.patch.object(shared_requests, "_BUSY", PATIENCE):
             self.assertEqual(self.together(self.payment("a"), deal, cancel), ["paid", "paid", "None"])
@@ -165,23 +165,13 @@ class Requests(Scene):
         used = self.node.tickets[ticket_for(GENESIS, "a")]["usedBy"]
         self.assertEqual((self.endings[0], self.endings[0].earlier), (posnet.Receipt(used["id"], 6), False))
 
-    def test_plain_payments_with_a_new_outbox_share_too_and_are_stored_before_they_are_sent(self) -> None:
+    def test_payments_with_an_outbox_share_too_and_are_stored_before_they_are_sent(self) -> None:
         outbox = posnet.SQLiteOutbox(directory(self) / "posnet.db")
         self.addCleanup(outbox.close)
         self.node.on_put = lambda tx: self.node.finalize(tx) if outbox.get(tx.memo.decode()) else REFUSAL
 
-        calls = [self.payment(name, memo=name, ticket=False, outbox=outbox) for name in "abc"]
+        calls = [self.payment(name, memo=name, outbox=outbox) for name in "abc"]
         self.assertEqual((self.together(*calls), len(self.node.server.exchanges)), (["paid"] * 3, 2))
-
-    def test_ordinary_nonces_wait_for_no_group(self) -> None:
-        outbox = posnet.SQLiteOutbox(":memory:")
-        self.addCleanup(outbox.close)
-        self.node.protocol = 2
-        self.payment("a", ticket=False, outbox=outbox)()
-
-        with self.submitting(0), self.reading(0):
-            self.assertIsInstance(ending(start(self.payment("b", ticket=False, outbox=outbox))), posnet.Receipt)
-        self.assertNotIn("wait", query(self.node.paths("put")[1]))
 
     def test_a_request_has_at_most_256_tickets_and_500_transactions_or_512_kib(self) -> None:
         with self.sharing.read(SENDER, [1], Deadline(None)):
@@ -209,7 +199,7 @@ class Requests(Scene):
         self.addCleanup(done.set)
         signer = posnet.Signer(SENDER, lambda message: done.wait(PATIENCE) and KEY.sign(message))
         with self.reading(2):
-            slow = start(self.net.pay, signer, "slow", to=RECIPIENT, amount=5, ticket=True)
+            slow = start(self.net.pay, signer, "slow", to=RECIPIENT, amount=5, asset="POS")
             fast = start(self.payment("fast"))
 
         self.assertEqual((type(ending(fast)), slow.done()), (posnet.Receipt, False))

@@ -25,6 +25,8 @@ class TicketNode(ScriptedNode):
     def __init__(self, test: unittest.TestCase) -> None:
         super().__init__(test)
         self.protocol = 3
+        self.account: dict[str, Any] = {}  # replaces fields of every account
+        self.max_idle = 10_000
         self.keys: dict[str, Any] | None = None
         self.tickets: dict[int, dict[str, Any]] = {}
         self.ticket_reads: list[int] = []
@@ -48,6 +50,8 @@ class TicketNode(ScriptedNode):
         return final(tx)
 
     def read(self, path: str) -> Any:
+        if "/params" in path:
+            return {"height": 6, "supply": "70", "params": {"maxIdleMs": self.max_idle}}
         if "/accounts/" not in path:
             return super().read(path)
 
@@ -60,6 +64,7 @@ class TicketNode(ScriptedNode):
                 "address": account,
                 "protocol": self.protocol,
                 "blockTime": BLOCK_TIME,
+                **self.account,
             }
 
         state = self.tickets.get(int(ticket), {"status": "unused"})

@@ -1,0 +1,116 @@
+"""A name that an outbox holds with an ordinary nonce gets its ticket only after that transaction has failed."""
+
+from __future__ import annotations
+
+import types
+from dataclasses import replace
+from typing import Any
+from unittest import mock
+
+import posnet
+from posnet import Transaction
+from posnet.deadline import Deadline
+from posnet.tickets import ticket_for
+from posnet.transactions import Signed
+
+from .fixtures import GENESIS, KEY, final, row
+from .test_names import CANCELLATION, PARTS, PAYMENT, Scene
+from .ticket_node import named
+
+STORED = replace(PAYMENT, nonce=3)
+EQUAL = replace(STORED, valid_until=STORED.valid_until + 1)
+TICKET = ticket_for(GENESIS, "a")
+EXPIRED = 200, {"id": STORED.id, "status": "expired", "height": 6}
+
+
+def replaced(by: Transaction) -> tuple[int, Any]:
+    return 200, {"id": STORED.id, "status": "replaced", "height": 6, "by": row(by)}
+
+
+class StoredNonces(Scene):
+    def setUp(self) -> None:
+        super().setUp()
+        patch = mock.patch.object(Deadline, "sleep")
+        patch.start()
+        self.addCleanup(patch.stop)
+
+    def answer(self, *answers: tuple[int, Any], name: str = "a") -> None:
+        """Begins with a new outbox. The node gives these answers to its transaction, and repeats the last."""
+        self.outbox = self.storing(self.new_outbox(), name, STORED)
+        self.node.sent.clear()
+        self.node.tickets.clear()
+
+        def on_put(tx: Transaction) -> tuple[int, Any]:
+            return answers[min(len(self.node.sent), len(answers)) - 1] if tx == STORED else self.node.finalize(tx)
+
+        self.node.on_put = on_put
+
+    def nonces(self) -> list[int]:
+        return [tx.nonce for tx in self.node.sent]
+
+    def test_a_paid_one_is_reported_on_every_path_and_protocol(self) -> None:
+        self.answer(final(STORED))
+        for self.node.protocol in (2, 3):
+            for paid in (self.pay("a", outbox=self.outbox), self.net.pay_deal(KEY, "a", PARTS, outbox=self.outbox)):
+                self.assertEqual((paid.id, paid.earlier), (STORED.id, True))
+            self.assert_code("other_payment", self.net.pay_deal, KEY, "a", PARTS * 2, outbox=self.outbox)
+        self.assertEqual(set(self.nonces()), {3})
+
+    def test_a_failed_one_is_replaced_by_the_ticket(self) -> None:
+        for name, answer in [("a", EXPIRED), ("a", replaced(replace(STORED, amount=6))), ("a\r", EXPIRED)]:
+            self.answer(answer, name=name)
+            paid = self.pay(name, outbox=self.outbox)
+            self.assertEqual(self.nonces(), [3, ticket_for(GENESIS, name)])
+            self.assertEqual(Signed.parse(self.outbox.get(name)).tx.id, paid.id)
+
+    def test_any_other_answer_leaves_the_ticket_unused(self) -> None:
+        for code, answer in [
+            ("cancelled", replaced(replace(CANCELLATION, nonce=3))),
+            ("not_known", replaced(EQUAL)),
+            ("not_known", (200, {"id": STORED.id, "status": "replaced", "height": 6})),
+        ]:
+            self.answer(answer)
+            self.assert_code(code, self.pay, "a", outbox=self.outbox)
+            self.assertEqual(self.nonces(), [3])
+
+    def test_a_refused_one_is_not_signed_again(self) -> None:
+        self.answer((422, {"error": {"code": "fee_too_low", "message": "no"}}))
+        self.node.account = {"minFee": "5000"}
+        with self.assertRaisesRegex(posnet.OutcomeUnknown, "fee_too_low.*only after it expires"):
+            self.pay("a", outbox=self.outbox)
+        self.assertEqual(self.node.sent, [STORED])
+
+    def test_an_expiry_is_checked_again_if_the_nonce_was_used_meanwhile(self) -> None:
+        self.answer(EXPIRED, replaced(EQUAL))
+        self.node.account = {"nonce": 3}
+        self.assert_code("not_known", self.pay, "a", outbox=self.outbox)
+        self.assertEqual(self.nonces(), [3, 3])
+
+    def test_a_failure_is_checked_again_after_a_loss(self) -> None:
+        self.answer(replaced(replace(STORED, amount=6)), final(STORED))
+        with mock.patch("posnet.nonces.outdates", side_effect=[True, False]):
+            self.assertEqual(self.pay("a", outbox=self.outbox).id, STORED.id)
+
+    def test_a_failed_one_gives_way_to_a_ticket_that_another_machine_has_used(self) -> None:
+        self.answer(EXPIRED)
+        paid = self.node.use(named("a", PAYMENT))
+        self.assertEqual((self.pay("a", outbox=self.outbox).id, self.nonces()), (paid.id, [3]))
+
+    def test_nothing_is_sent_if_the_outbox_keeps_the_failed_one(self) -> None:
+        self.answer(EXPIRED)
+        forgetful = types.SimpleNamespace(get=self.outbox.get, put=lambda *_: None)
+        self.assert_code("outbox_failed", self.pay, "a", outbox=forgetful)
+        self.assertEqual(self.nonces(), [3])
+
+    def test_a_cancellation_neither_sends_an_open_one_nor_passes_it_by(self) -> None:
+        self.answer(final(STORED))
+        self.assert_code("no_ticket", self.net.cancel, KEY, "a", outbox=self.outbox)
+        self.assertEqual(self.nonces(), [])
+
+        self.node.account = {"nonce": 3}
+        self.assert_code("already_paid", self.net.cancel, KEY, "a", outbox=self.outbox)
+
+        self.answer(replaced(replace(STORED, amount=6)))
+        self.net.cancel(KEY, "a", outbox=self.outbox)
+        self.assertEqual(self.nonces()[:2], [3, TICKET])
+        self.assert_code("cancelled", self.pay, "a", outbox=self.outbox)
