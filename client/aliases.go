@@ -34,7 +34,7 @@ func (n *Network) readTicket(ctx context.Context, account chain.Address, name st
 
 	ticket, err := n.ticketRecord(ctx, account, number, shown)
 	if err != nil {
-		return nil, fmt.Errorf("read the ticket of %q: %w", name, err)
+		return nil, fmt.Errorf("read its ticket: %w", err)
 	}
 	return &namedTicket{name, ticket}, nil
 }
@@ -58,12 +58,24 @@ func (n *Network) ticketRecord(ctx context.Context, account chain.Address, numbe
 	}
 }
 
+// aliases returns the other names whose tickets the call checks. A transaction that another call has signed can be the
+// first deal of a run, which has more.
+func (c *ticketCall) aliases() []string {
+	switch {
+	case c.alone || c.name == "":
+		return nil
+	case !c.cancels && (c.held != nil || c.failed != nil):
+		return settlement.FileAliases(c.name)
+	}
+	return settlement.Aliases(c.name)
+}
+
 // decidingAlias returns the alias whose ticket determines the result for a name: the first that is used, else the first
 // that is pending, else nil. Call it only if the name's own ticket is neither used nor pending, because that ticket
 // takes precedence.
-func (n *Network) decidingAlias(ctx context.Context, account chain.Address, name string, shown shownTickets) (*namedTicket, error) {
+func (n *Network) decidingAlias(ctx context.Context, account chain.Address, aliases []string, shown shownTickets) (*namedTicket, error) {
 	var pending *namedTicket
-	for _, alias := range settlement.Aliases(name) {
+	for _, alias := range aliases {
 		ticket, err := n.readTicket(ctx, account, alias, shown)
 		switch {
 		case err != nil:
@@ -77,13 +89,16 @@ func (n *Network) decidingAlias(ctx context.Context, account chain.Address, name
 	return pending, nil
 }
 
-// decidingTicket returns the name's own ticket if it is taken, and otherwise the result of [Network.decidingAlias].
-func (n *Network) decidingTicket(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
-	own, err := n.readTicket(ctx, account, name, shownTickets{})
-	if err != nil || isTaken(own.Ticket) {
-		return own, err
+// decidingTicket returns the order's own ticket if it is taken, and otherwise the result of [Network.decidingAlias].
+func (n *Network) decidingTicket(ctx context.Context, o *order, aliases []string) (*namedTicket, error) {
+	own, err := n.ticketRecord(ctx, o.want.From, o.want.Nonce, shownTickets{})
+	if err != nil {
+		return nil, fmt.Errorf("read its ticket: %w", err)
 	}
-	return n.decidingAlias(ctx, account, name, shownTickets{})
+	if isTaken(own) {
+		return &namedTicket{o.name, own}, nil
+	}
+	return n.decidingAlias(ctx, o.want.From, aliases, shownTickets{})
 }
 
 // leavesOpen reports whether an approval file with the transaction want may proceed although t, the ticket of an alias,
@@ -93,14 +108,18 @@ func (t *namedTicket) leavesOpen(want *chain.Tx) bool {
 	return settlement.CancelsTicket(want) && t.state().Status == StatusCancelled
 }
 
-// explain adds the alias to an error that its ticket has caused.
+// explain adds the alias to an error that its ticket has caused. A cancellation uses up every ticket of a name, so it
+// does not matter which one has shown it.
 func (t *namedTicket) explain(err error) error {
+	if errors.Is(err, ErrCancelled) || t.Pending != nil && settlement.CancelsTicket(settlement.TxOf(&t.Pending.Tx)) {
+		return err
+	}
 	return fmt.Errorf("it is the same payment as %q: %w", t.name, err)
 }
 
 // pendingError is the error of a call that must not act while an alias is pending.
 func (t *namedTicket) pendingError() error {
-	return unknown(t.explain(fmt.Errorf("transaction %s is pending with that ticket", t.Pending.Id)))
+	return unknown(t.explain(fmt.Errorf("transaction %s is pending with that name", t.Pending.Id)))
 }
 
 // followAlias handles a call whose own ticket is free, while the ticket of an alias is used or pending. The alias is the
@@ -114,7 +133,7 @@ func (c *ticketCall) followAlias(ctx context.Context, alias *namedTicket) (*Rece
 		c.alone = true
 		return nil, nil
 	case alias.UsedBy != nil:
-		return c.judgeAlias(alias)
+		return c.judgeAlias(ctx, alias)
 	case c.cancels: // the alias is pending, so its ticket is the one to cancel first
 		c.hold(nil)
 		c.visible = false
@@ -148,8 +167,8 @@ func hasVisibleAlias(name string) bool {
 // If the alias was cancelled or used for another payment, the call would normally report that. But the chain does not
 // know aliases, and would still accept a transaction with the call's own ticket. While such a transaction may become
 // final, a call that pays or sends reports an unknown outcome instead.
-func (c *ticketCall) judgeAlias(alias *namedTicket) (*Receipt, error) {
-	receipt, err := judgeUse(&c.want, alias.UsedBy)
+func (c *ticketCall) judgeAlias(ctx context.Context, alias *namedTicket) (*Receipt, error) {
+	receipt, err := c.net.judgeUse(ctx, &c.want, alias.UsedBy)
 	if err == nil {
 		return receipt, nil
 	}
@@ -162,7 +181,7 @@ func (c *ticketCall) judgeAlias(alias *namedTicket) (*Receipt, error) {
 	return nil, err
 }
 
-var errStillValid = errors.New("a transaction with its own ticket can become final until it expires")
+var errStillValid = errors.New("a transaction that was signed for it can become final until it expires")
 
 // errVisibleName means that the outbox, the caller's store of signed transactions, holds the payment under the visible
 // form of its name. Network.pay then starts over with that name, so that the payment does not get a second nonce.

@@ -1,10 +1,12 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/approval"
@@ -25,16 +27,15 @@ var ErrExpired = errors.New("it has expired")
 // the name, and its transaction has the name's ticket as its nonce. So of all files and payments with the ticket of one
 // sender and name, at most one becomes final.
 //
-// An alias is another name for the same payment. If a final transaction has used the ticket of an alias, the error is
-// [ErrPaid], [ErrCancelled] or [ErrOtherPayment]. While a transaction with such a ticket is pending, it is
-// [ErrOutcomeUnknown].
+// If a final transaction has used the name, the error is [ErrPaid], [ErrCancelled] or [ErrOtherPayment]. While a run of
+// that name is pending, it is [ErrOutcomeUnknown]. A new name must pass [settlement.CheckNewName], and has at most
+// [approval.MaxNameBytes].
 func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor time.Duration) (*approval.File, error) {
 	o, err := n.dealOrder(d.For, name, d)
 	if err != nil {
 		return nil, err
 	}
 
-	n.warnIfPOSIsImplied(ctx, name, d.Parts...)
 	file, err := n.propose(ctx, o, validFor)
 	if err != nil {
 		return nil, fmt.Errorf("propose %s: %w", name, withoutForeignCause(ctx, err))
@@ -45,10 +46,8 @@ func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor tim
 // ProposeCancellation returns an approval file that cancels a name. The name is cancelled when [Network.Send] returns a
 // receipt or [ErrCancelled] for the file.
 //
-// A name and each of its aliases have a ticket of their own, and the file cancels only one of them. The call therefore
-// logs a warning that [Network.ProposeCancellations] is safer. It chooses the name's own ticket if that is used or
-// pending, or else that of an alias with a pending transaction. If none of the tickets is used or pending, it chooses
-// that of the [settlement.VisibleName].
+// A name has several tickets, such as one for a payment and one for a run, and the file uses up only one of them: one
+// that is pending, if there is any. Prefer [Network.ProposeCancellations], after which the chain itself refuses them all.
 func (n *Network) ProposeCancellation(ctx context.Context, name string, account chain.Address) (*approval.File, error) {
 	o, err := n.cancellationOrder(account, name)
 	if err != nil {
@@ -59,16 +58,12 @@ func (n *Network) ProposeCancellation(ctx context.Context, name string, account 
 	if err != nil {
 		return nil, fmt.Errorf("propose to cancel %s: %w", name, withoutForeignCause(ctx, err))
 	}
-	warnOfOneTicket(ctx, name)
 	return file, nil
 }
 
 // ProposeCancellations is [Network.Cancel] for an account that needs several signatures. It returns a file for each
-// ticket of the name and its [settlement.Aliases] that is not cancelled yet. Approve and send them in order. The error
-// is [ErrPaid] if a payment has already used one of the tickets.
-//
-// All tickets are cancelled because reformatting an approval file drops the name from it, and a client cannot check the
-// aliases of such a file. Once its own ticket is cancelled, the chain itself refuses it.
+// ticket of the name that is not cancelled yet. Approve and send them in order. The error is [ErrPaid] if a payment has
+// already used one of the tickets.
 func (n *Network) ProposeCancellations(ctx context.Context, name string, account chain.Address) ([]*approval.File, error) {
 	o, err := n.cancellationOrder(account, name)
 	if err != nil {
@@ -99,7 +94,7 @@ func (n *Network) proposeEveryTicket(ctx context.Context, o *order) ([]*approval
 		case ticket.leavesOpen(&o.want):
 			continue
 		case ticket.UsedBy != nil:
-			return nil, ticket.refusal(&o.want)
+			return nil, n.refusal(ctx, o, ticket)
 		}
 
 		file, err := n.newFile(ctx, o.renamed(name, ticket.Ticket.Ticket), account, approval.Validity(&o.want))
@@ -149,11 +144,14 @@ func (n *Network) senderOfFile(ctx context.Context, o *order) (*api.Account, err
 	}
 
 	account, err := n.RetryingNode().Account(ctx, o.want.From, false)
+	if err == nil && awaitsFirstBlock(account) {
+		account, err = n.awaitFirstBlock(ctx, o.want.From)
+	}
 	if err != nil {
 		return nil, err
 	}
 	if account.Protocol < chain.Version3 {
-		return nil, errNoTickets
+		return nil, lacksTickets(account)
 	}
 	return account, nil
 }
@@ -216,8 +214,9 @@ type ApproveOptions struct {
 
 // Approve adds a key's approval to a file if it is still missing, drops approvals that are no longer valid, such as
 // those of replaced keys, and returns who has yet to approve. It sends nothing. The error is [approval.ErrNotAsked] if
-// the key is not one of those that can approve the transaction. If the ticket of an alias of the file's name is used or
-// pending, the file is refused with the same errors as in [Network.Propose].
+// the key is not one of those that can approve the transaction. If the file's name is already used, it is refused with
+// the same errors as in [Network.Propose]. To approve a payment for its sender, the file needs its name: if it has lost
+// that, set file.Name.
 //
 // It signs whatever the file says, so check file.Tx and its Payments first.
 func (n *Network) Approve(
@@ -244,13 +243,15 @@ func (n *Network) approve(
 	if err := approval.CheckExpiry(&file.Tx, account, time.Now(), accepted); err != nil {
 		return nil, err
 	}
-	if err := n.checkAliases(ctx, file); err != nil {
-		return nil, err
+	if err := n.checkApproval(ctx, file, account); err != nil {
+		return nil, fmt.Errorf("approve %s: %w", cmp.Or(file.VerifiedName(), file.Tx.ID().String()), err)
 	}
-	if account == file.Tx.From {
-		warnIfNameless(ctx, file)
+
+	_, err = file.Approve(ctx, agreement, account, key.address, key.sign)
+	if errors.Is(err, approval.ErrNotAsked) && options.For.IsZero() {
+		return nil, fmt.Errorf("%w; to approve for another account, such as the sender %s, set ApproveOptions.For", err, file.Tx.From)
 	}
-	if _, err := file.Approve(ctx, agreement, account, key.address, key.sign); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	return file.Missing(agreement), nil
@@ -304,8 +305,8 @@ func (n *Network) checkChain(file *approval.File) error {
 
 // Send sends a complete file and returns when its payments are final, with the results of [Network.Pay]. Anyone may
 // call it, any number of times. An incomplete file is refused with the code not_agreed, and an expired one with
-// [ErrExpired]. Like Pay, it first checks the aliases of the file's name, so that a payment that was made under an
-// alias is not made again.
+// [ErrExpired]. A file in which only the sender pays needs its name, unless its ticket is already used: if it has lost
+// the name, set file.Name.
 //
 // Anyone who holds a refused file can still make it final until it expires. Only [Network.Cancel] prevents that.
 func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, error) {
@@ -316,11 +317,11 @@ func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, erro
 		return nil, err
 	}
 
-	warnIfNameless(ctx, file)
 	n.findStaleNodes(ctx)
 	held := &stored{raw: file.Signed(), tx: &file.Tx, unaccepted: true}
 	o := &order{name: file.VerifiedName(), want: file.Tx}
-	call := &ticketCall{order: o, held: held, net: n, node: n.RetryingNode()}
+	othersPay := slices.ContainsFunc(file.Tx.Payments(), func(p chain.Part) bool { return p.From != file.Tx.From })
+	call := &ticketCall{order: o, held: held, nameless: file.LacksName() && !othersPay, net: n, node: n.RetryingNode()}
 	receipt, err := call.run(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("transaction %s: %w", file.Tx.ID(), err)

@@ -12,8 +12,7 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// ErrPaid means that a name cannot be cancelled, proposed or approved, because a payment has used its ticket or that of
-// an alias.
+// ErrPaid means that a name cannot be cancelled, proposed or approved, because a payment has used it.
 var ErrPaid = errors.New("it is already paid")
 
 // Cancel stops the payment with a name (its idempotency key). It sends a cancellation that uses the name's ticket, the
@@ -21,14 +20,12 @@ var ErrPaid = errors.New("it is already paid")
 // once a cancellation is final, [ErrPaid] if a payment was first, and [ErrOutcomeUnknown] if the call should be
 // retried. After any other error, the name is not cancelled.
 //
-// A name has [settlement.Aliases]: other names that mean the same payment, but have other tickets. If an alias is
-// pending, Cancel uses up that ticket first. In the end it uses up all remaining tickets of the name and its aliases,
-// each for a fee. The reason is that reformatting an approval file drops the name in it, and then no client can check
-// its aliases: only the chain can still refuse it. If the account cannot pay such a fee, or the key alone may not sign
-// for the account, Cancel logs a warning and leaves that ticket unused.
+// A name has several tickets, such as one for a payment and one for a run. Cancel uses up all of them, each for a fee, and
+// first one that is pending. Once one is cancelled, clients refuse the name. So if the account cannot pay a further fee,
+// or the key alone may not sign for it, the others stay unused.
 //
 // account is zero for that of the signer's key. box may be nil, and is only read: Cancel refuses a name that it holds
-// with an ordinary nonce, which no ticket can stop.
+// without a ticket.
 func (n *Network) Cancel(ctx context.Context, signer crypto.Signer, name string, account chain.Address, box Outbox) error {
 	key, err := keyOf(signer)
 	if err != nil {
@@ -64,13 +61,11 @@ func (n *Network) cancelEveryTicket(ctx context.Context, key signingKey, o *orde
 		used, isPaid := errors.AsType[*TicketUsedError](err)
 		cannotBeMade := !errors.Is(err, ErrOutcomeUnknown) && slices.Contains(lastingRefusals, chain.RefusalCode(client.Code(err)))
 		switch {
-		case err == nil || errors.Is(err, ErrCancelled):
+		case err == nil || errors.Is(err, ErrCancelled) || cannotBeMade:
 		case isPaid:
 			return tooLate(used)
-		case cannotBeMade:
-			warnOfUnusedTicket(ctx, name, err)
 		default:
-			return unknown(fmt.Errorf("the ticket of %q must be used up too: %v", name, err))
+			return unknown(fmt.Errorf("the cancellation is not complete: %v", err))
 		}
 	}
 	return nil
@@ -84,7 +79,7 @@ func (n *Network) cancel(ctx context.Context, key signingKey, o *order, box Outb
 	lookup := &ticketCall{order: o, box: box, net: n}
 	err := lookup.load(ctx)
 	if errors.Is(err, errOtherNonce) {
-		return errors.New("the outbox holds it without a ticket: use 'posnet tx cancel' with its transaction's ID")
+		return n.refuseCancellation(ctx, lookup.withNonce)
 	}
 	if err != nil {
 		return err
@@ -107,7 +102,7 @@ func (n *Network) cancel(ctx context.Context, key signingKey, o *order, box Outb
 	case !cancelled:
 		return err
 	case call.byAlias && lookup.mayBecomeFinal(call.account):
-		return unknown(fmt.Errorf("an alias is cancelled, but %w", errStillValid))
+		return unknown(fmt.Errorf("a cancellation is final, but %w", errStillValid))
 	}
 	return nil
 }
@@ -123,5 +118,5 @@ func (n *Network) cancelVisibleName(ctx context.Context, key signingKey, o *orde
 }
 
 func tooLate(used *TicketUsedError) error {
-	return fmt.Errorf("it is too late to cancel it: %w: %w", ErrPaid, used)
+	return fmt.Errorf("it is too late to cancel it: %w", alreadyPaid(used))
 }

@@ -1,15 +1,14 @@
 // Package client pays and follows accounts of a posnet network from Go programs. It needs neither a node nor Kubernetes.
 //
 //	net, err := client.Connect(ctx, "https://a.example", "https://b.example")
-//	receipt, err := net.Pay(ctx, key, "order-4711", client.Payment{To: shop, Asset: "POS", Amount: 1_500_000}, outbox)
+//	receipt, err := net.Pay(ctx, key, "order-4711", client.Payment{To: shop, Asset: "POS", Amount: 1_500_000}, nil)
 //	err = net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error { … })
 //
-// A payment has a name, which is its idempotency key: it happens once, however often it is retried. [Network.Pay]
-// stores the signed transaction under that name in an [Outbox], and sends the same bytes until their outcome is known.
+// A payment has a name, which is its idempotency key: [Network.Pay] makes it once, however often and from whichever
+// machine it is retried. That needs a chain with protocol version 3.
 // [Network.Follow] gives each event a position. A program that stores the position together with its own work for that
 // event misses no event and counts none twice, even after a restart.
 //
-// From protocol version 3 on, [Payment.Ticket] lets the chain itself pay a name once, without a shared outbox.
 // [Network.PayDeal] makes several payments at once, in POS or other assets. [Network.Propose], [Network.Approve] and
 // [Network.Send] collect the signatures of several people or accounts. [Network.Cancel] prevents any payment under a
 // name, and [Network.Lookup] says what has become of one.
@@ -28,14 +27,11 @@
 //
 // # Terms
 //
-//   - The outbox is durable storage that holds one signed transaction for each name.
-//   - An ordinary nonce is the next sequence number of an account. The chain executes at most one transaction for each
-//     nonce, but only the outbox knows which name an ordinary nonce belongs to.
+//   - The outbox is optional, durable storage that holds one signed transaction for each name.
 //   - A ticket is a nonce that is derived from the name, so every machine computes the same one. It is used once a
 //     final transaction has it, pending while a transaction with it waits at a node, and taken in both cases.
-//   - An alias is another name for the same payment, with another ticket: the name without surrounding white space, or
-//     NAME#1 for NAME. The chain does not know aliases, so the client checks their tickets itself.
 //   - A deal is a transaction with several payments, of which all happen or none.
+//   - A run is a bulk payment of the command line. It pays its rows in the deals NAME#1, NAME#2 and so on.
 //   - An approval file holds a transaction with a ticket while its signatures, the approvals, are collected.
 //   - A loss is a range of final blocks that were undone by a recovery, which restarts a halted chain. A node that has
 //     missed the recovery still shows the payments of those blocks.
@@ -44,15 +40,14 @@ package client
 import (
 	"context"
 	"net/http"
-	"sync"
 	"sync/atomic"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// Network is a client of one or more nodes of a network. It is safe for concurrent use, and concurrent payments with
-// tickets share their requests: use one Network for all of them.
+// Network is a client of one or more nodes of a network. It is safe for concurrent use, and concurrent payments
+// share their requests: use one Network for all of them.
 type Network struct {
 	node    *client.Client // tries each node once; its fields are the settings of all calls
 	genesis chain.Hash
@@ -63,7 +58,8 @@ type Network struct {
 	// validator instead: see settlement.WithoutPOS.
 	validator chain.Address
 
-	accounts sync.Map // of chain.Address to *nonces
+	makesEmptyBlocks bool // by the genesis, so that block 1 comes without a transaction
+
 	inFlight inFlight
 	dates    dates
 
@@ -72,8 +68,6 @@ type Network struct {
 	// paymentSurvey does the same before a call pays, cancels or sends a file. The two do not share their cached
 	// answers: those from before a payment cannot show a loss that has undone that payment since.
 	paymentSurvey *survey
-
-	warnedOfPOS atomic.Bool // the warning about a payment that names no asset has been logged
 
 	sharing    *sharing
 	assetNames *assetNames
@@ -135,6 +129,7 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 	}
 
 	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee, validator: g.Validators[0].Address}
+	n.makesEmptyBlocks = g.Params.MaxIdle > 0
 	n.survey = &survey{node: n.node}
 	n.paymentSurvey = &survey{node: n.node}
 	n.sharing = newSharing(n.RetryingNode)

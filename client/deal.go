@@ -9,9 +9,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Deal is 1 to 100 payments, of which all happen or none. It needs protocol version 3, and always uses a ticket: a nonce
-// that is derived from the deal's name (its idempotency key), so that the chain executes the sender's deal of that name
-// at most once.
+// Deal is 1 to 100 payments, of which all happen or none. The chain executes the sender's deal of one name (its
+// idempotency key) at most once.
 type Deal struct {
 	Parts []Part
 	Memo  string        // at most 128 bytes; also the memo of each part that has none
@@ -23,7 +22,7 @@ type Deal struct {
 type Part struct {
 	From   chain.Address // zero: the deal's sender
 	To     chain.Address
-	Asset  string // POS, or a full name such as EURB.812.3; "" is POS with a warning
+	Asset  string // POS, or a full name such as EURB.812.3; required
 	Amount uint64 // in the asset's base units
 	Memo   string // at most 40 bytes
 }
@@ -47,16 +46,20 @@ func (n *Network) PayDeal(ctx context.Context, signer crypto.Signer, name string
 	if err != nil {
 		return nil, err
 	}
-	n.warnIfPOSIsImplied(ctx, name, d.Parts...)
-	return n.pay(ctx, key, o, true, box)
+	return n.pay(ctx, key, o, box)
 }
 
 // Asset returns the record of the asset with a full name, such as EURB.812.3: its issuer, its decimals, and what the
 // issuer can do to holdings. The error has the code asset_not_found if there is none. [Network.Balances] reads holdings.
+//
+// The record of POS has only its name, its decimals and its control, and needs no request.
 func (n *Network) Asset(ctx context.Context, name string) (*api.Asset, error) {
 	full, err := chain.ParseAssetName(name)
 	if err != nil {
 		return nil, err
+	}
+	if full.ID == chain.POS {
+		return &api.Asset{Asset: api.AssetPOS, Name: api.AssetPOS, Decimals: chain.POSDecimals, Control: api.ControlNone}, nil
 	}
 	return n.RetryingNode().Asset(ctx, full.String(), false)
 }

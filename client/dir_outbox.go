@@ -19,8 +19,6 @@ import (
 // The keys are the names of payments (their idempotency keys), and the values are signed transactions. A file is never
 // changed. The first value of a name is in the file NAME, and each later one in NAME.HASH, with the hash of the value
 // that it replaces. Only one writer can create a file, which makes Put a compare-and-swap without a lock.
-//
-// With a new directory, payments use tickets by default: see [DirOutbox.ImpliesTickets] and [Payment.Ticket].
 type DirOutbox string
 
 // maxOutboxValue is the size limit of a value in a [DirOutbox], in bytes.

@@ -43,9 +43,6 @@ func (d DirOutbox) publish(ctx context.Context, file newFile) error {
 // remain.
 func (d DirOutbox) publishAll(files []newFile) []error {
 	err := os.MkdirAll(string(d), 0o777) //nolint:gosec // the umask decides who shares it
-	if err == nil {
-		err = d.markIfNew()
-	}
 	if err != nil {
 		return slices.Repeat([]error{err}, len(files))
 	}

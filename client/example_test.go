@@ -26,8 +26,8 @@ func ExampleNetwork_Pay() {
 	customer := loadKey("customer.pem") // the key of an account that has POS
 	shop := must(chain.ParseAddress("pos13r8pf7ssfvgsljpl62s2hg3fw2afhtq8e4eenc9r5h0h6fvz4zjqm3pr89"))
 
-	// With Ticket, the chain itself remembers the name, so the last argument needs no outbox.
-	payment := client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Ticket: true}
+	// The chain itself remembers the name, so the last argument needs no outbox.
+	payment := client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Memo: "order-4711"}
 	for range 2 {
 		receipt, err := net.Pay(ctx, customer, "order-4711", payment, nil)
 		switch {
@@ -54,7 +54,8 @@ func ExampleNetwork_Lookup() {
 	defer net.Close()
 	customer := loadKey("customer.pem")
 	shop := must(chain.ParseAddress("pos13r8pf7ssfvgsljpl62s2hg3fw2afhtq8e4eenc9r5h0h6fvz4zjqm3pr89"))
-	must(net.Pay(ctx, customer, "order-4711", client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Ticket: true}, nil))
+	payment := client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Memo: "order-4711"}
+	must(net.Pay(ctx, customer, "order-4711", payment, nil))
 
 	// "unused" does not prove that a name will stay unpaid: another process may have sent its payment.
 	// To make sure that it is never paid, cancel it.
@@ -89,7 +90,7 @@ func ExampleNetwork_Cancel() {
 		fmt.Println("not cancelled:", err)
 	}
 
-	payment := client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Ticket: true}
+	payment := client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Memo: "order-4711"}
 	if _, err := net.Pay(ctx, customer, "order-4711", payment, nil); errors.Is(err, client.ErrCancelled) {
 		fmt.Println("a later call pays nothing")
 	}
@@ -98,7 +99,7 @@ func ExampleNetwork_Cancel() {
 	// a later call pays nothing
 }
 
-// Follow the transactions of a shop's account. For assets other than POS, use FollowEntries.
+// Follow the transactions of a shop's account. To wait for payments of an asset, use FollowEntries.
 func ExampleNetwork_Follow() {
 	ctx := context.Background()
 	net := must(client.Connect(ctx)) // without URLs, it takes those of POSNET_NODE
@@ -108,7 +109,7 @@ func ExampleNetwork_Follow() {
 
 	// A customer pays meanwhile.
 	payment := client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Memo: "order-4711"}
-	must(net.Pay(ctx, loadKey("customer.pem"), "order-4711", payment, client.DirOutbox("outbox")))
+	must(net.Pay(ctx, loadKey("customer.pem"), "order-4711", payment, nil))
 
 	stop := errors.New("stop after one event")
 	err := net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error {

@@ -10,75 +10,83 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// takenAlias returns the ticket of an alias of name that is taken (used or pending), or nil. An alias is another name
-// for the same payment, such as NAME#1 for NAME. It has another ticket, so the chain would execute both.
-//
-// It also returns nil if the name's own ticket is taken. An approval file with that ticket cannot add a payment,
-// because the chain lets only one transaction use a ticket.
-func (n *Network) takenAlias(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
-	ticket, err := n.decidingTicket(ctx, account, name)
-	if err != nil || ticket == nil || ticket.name == name {
-		return nil, err
-	}
-	return ticket, nil
-}
-
-// orderToPropose returns the order for which to write an approval file. If an alias of its name is used or pending, it
-// fails, because the file could pay a second time.
+// orderToPropose returns the order for which to write an approval file. It fails if the name is already used, or if an
+// alias is pending, because the file could pay a second time.
 //
 // A cancellation moves to another name in two cases. If an alias is pending, it gets that alias's ticket, which is the
 // one that is about to pay. If no ticket is taken and the name has outer white space or control characters, it gets the
 // ticket of the name without them.
 func (n *Network) orderToPropose(ctx context.Context, o *order) (*order, error) {
 	cancels := settlement.CancelsTicket(&o.want)
-	taken, err := n.decidingTicket(ctx, o.want.From, o.name)
+	taken, err := n.decidingTicket(ctx, o, settlement.Aliases(o.name))
 	switch {
 	case err != nil:
 		return nil, err
 	case taken == nil && cancels && hasVisibleAlias(o.name):
 		return n.visibleOrder(o), nil
-	case taken == nil || taken.name == o.name:
+	case taken == nil && !cancels:
+		return o, checkNameOfFile(o.name)
+	case taken == nil || taken.name == o.name && (taken.UsedBy == nil || taken.leavesOpen(&o.want)):
 		return o, nil
 	case cancels && taken.UsedBy == nil:
 		return o.renamed(taken.name, taken.Ticket.Ticket), nil
 	}
-	return nil, taken.refusal(&o.want)
+	return nil, n.refusal(ctx, o, taken)
 }
 
-// checkAliases refuses a file whose name has an alias that is used or pending.
-func (n *Network) checkAliases(ctx context.Context, file *approval.File) error {
-	name := file.VerifiedName()
-	if name == "" {
-		return nil
+// checkNameOfFile refuses a name that the file of a new payment cannot have.
+func checkNameOfFile(name string) error {
+	if len(name) > approval.MaxNameBytes {
+		return fmt.Errorf("its name has %d bytes, and that of a file has at most %d", len(name), approval.MaxNameBytes)
+	}
+	return settlement.CheckNewName(name)
+}
+
+// errNameless refuses a payment's file without its name: nobody can check whether that name was paid as a run.
+var errNameless = errors.New("the file lacks the name of its payment: set its field Name to the name under which it was proposed")
+
+// checkApproval refuses to approve a file for an account if its name is already used, if an alias is pending, or if the
+// sender would approve a payment without its name.
+func (n *Network) checkApproval(ctx context.Context, file *approval.File, account chain.Address) error {
+	o := &order{name: file.VerifiedName(), want: file.Tx}
+	var aliases []string
+	if o.name != "" {
+		aliases = settlement.FileAliases(o.name)
 	}
 
-	alias, err := n.takenAlias(ctx, file.Tx.From, name)
-	if err != nil || alias == nil || alias.leavesOpen(&file.Tx) {
+	taken, err := n.decidingTicket(ctx, o, aliases)
+	isOpen := taken == nil || taken.leavesOpen(&o.want) || taken.name == o.name && taken.UsedBy == nil
+	switch {
+	case err != nil:
 		return err
+	case !isOpen:
+		return n.refusal(ctx, o, taken)
+	case account == file.Tx.From && file.LacksName():
+		return errNameless
 	}
-	return fmt.Errorf("approve %s: %w", name, alias.refusal(&file.Tx))
+	return nil
 }
 
-// refusal returns the error of proposing or approving a file with the transaction want, although t, the ticket of an
-// alias of its name, is used or pending.
-func (t *namedTicket) refusal(want *chain.Tx) error {
+// refusal returns the error of proposing or approving a file for an order, although t, the ticket of its name or of an
+// alias, is taken.
+func (n *Network) refusal(ctx context.Context, o *order, t *namedTicket) error {
 	if t.UsedBy == nil {
 		return t.pendingError()
 	}
 
-	cancels := settlement.CancelsTicket(want)
-	receipt, err := judgeUse(want, t.UsedBy)
+	cancels := settlement.CancelsTicket(&o.want)
+	receipt, err := n.judgeUse(ctx, &o.want, t.UsedBy)
 	used, byOther := errors.AsType[*TicketUsedError](err)
 	switch {
 	case cancels && byOther:
-		err = tooLate(used)
+		return tooLate(used)
 	case cancels && err == nil:
-		err = ErrCancelled
+		return ErrCancelled
 	case err == nil:
-		err = fmt.Errorf("%w, by transaction %s in block %d", ErrPaid, receipt.ID, receipt.Height)
+		err = alreadyPaid(&TicketUsedError{ID: receipt.ID, Height: receipt.Height})
 	}
-	if errors.Is(err, ErrCancelled) {
-		err = fmt.Errorf("%w, but its own ticket is still open: cancel this name too", err)
+	if t.name == o.name {
+		return err
 	}
 	return t.explain(err)
 }

@@ -35,7 +35,8 @@ func (n *Network) Position(ctx context.Context) (string, error) {
 
 // Follow calls do with every final transaction that one of the accounts sends, or that pays one of them, in the order
 // of the chain. It starts at position; "" means now. To process each event exactly once, store its position in the same
-// database transaction as the effects of do.
+// database transaction as the effects of do. Deals are omitted, and with them all assets other than POS: to wait for
+// payments, use [Network.FollowEntries].
 //
 // Follow ends when do returns an error, when ctx ends, or when no node has the position. In that last case, the error
 // has the code pruned, other_chain or cursor_ahead. It is a [LossError] if the position is in blocks that a recovery of
@@ -44,7 +45,7 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 	if len(accounts) == 0 {
 		return errors.New("no account is named to follow")
 	}
-	warnOfOddSelection(ctx, accounts, nil, 0)
+	warnOfOddSelection(ctx, accounts, 0)
 
 	names := make([]string, 0, len(accounts))
 	for _, a := range accounts {

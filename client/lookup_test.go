@@ -16,7 +16,7 @@ func TestATransactionInFlightIsPendingUntilItExpires(t *testing.T) {
 	unused := shownTickets{tickets: map[uint64]*api.Ticket{ticket: {Status: api.TicketUnused}}}
 
 	for height, want := range map[uint64]Status{lastHeight - 1: StatusPending, lastHeight: StatusUnused} {
-		state, err := net.readState(t.Context(), &api.Account{Height: height}, name, unused)
+		state, _, err := net.readState(t.Context(), &api.Account{Height: height}, name, unused)
 		if err != nil || state.Status != want {
 			t.Errorf("after block %d: got %+v and error %v, want %s", height, state, err, want)
 		}

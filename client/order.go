@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // order is the transaction that a caller asks for, before it is signed. Its name is the caller's idempotency key. Its
@@ -54,7 +55,10 @@ func (o *order) renamed(name string, ticket uint64) *order {
 
 // paymentOrder is the order of one payment.
 func (n *Network) paymentOrder(from chain.Address, name string, p Payment) (*order, error) {
-	if !isPOS(p.Asset) {
+	if p.Asset == "" {
+		return nil, fmt.Errorf("payment %s: %w", name, errNoAsset)
+	}
+	if p.Asset != chain.POS.String() {
 		part := Part{To: p.To, Asset: p.Asset, Amount: p.Amount}
 		return n.dealOrder(from, name, Deal{Parts: []Part{part}, Memo: p.Memo, Fee: p.Fee})
 	}
@@ -85,12 +89,12 @@ func (n *Network) dealOrder(from chain.Address, name string, d Deal) (*order, er
 // encodeParts returns the parts as the chain has them, and the names of their assets other than POS.
 func encodeParts(sender chain.Address, parts []Part) (encoded []chain.Part, assets []string, err error) {
 	for i, p := range parts {
-		var asset chain.AssetName
-		if !isPOS(p.Asset) {
-			asset, err = chain.ParseAssetName(p.Asset)
-			if err != nil {
-				return nil, nil, fmt.Errorf("part %d: %w", i+1, err)
-			}
+		if p.Asset == "" {
+			return nil, nil, fmt.Errorf("part %d: %w", i+1, errNoAsset)
+		}
+		asset, err := chain.ParseAssetName(p.Asset)
+		if err != nil {
+			return nil, nil, fmt.Errorf("part %d: %w", i+1, err)
 		}
 		if asset.ID != chain.POS && !slices.Contains(assets, asset.String()) {
 			assets = append(assets, asset.String())
@@ -102,7 +106,7 @@ func encodeParts(sender chain.Address, parts []Part) (encoded []chain.Part, asse
 	return encoded, assets, nil
 }
 
-func isPOS(asset string) bool { return asset == "" || asset == chain.POS.String() }
+var errNoAsset = errors.New("it names no asset: set Asset to POS, or to a full name such as EURB.812.3")
 
 // orElse returns an address, or its default if it is zero.
 func orElse(address, fallback chain.Address) chain.Address {
@@ -139,4 +143,9 @@ func (o *order) spends() (amount uint64) {
 		}
 	}
 	return amount
+}
+
+func affords(account *api.Account, amount, fee uint64) bool {
+	balance := uint64(account.Balance)
+	return amount <= balance && fee <= balance-amount
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/settlement"
 )
@@ -18,16 +19,12 @@ type Payment struct {
 	Memo   string // at most 128 bytes, public; it need not be text
 	Fee    uint64 // 0: the lowest that the network accepts
 
-	// Ticket makes the payment use the ticket of its name, a nonce that is derived from the name. The chain accepts
-	// each ticket once per account, so the name is paid once even from several machines, and the outbox may be nil. It
-	// needs protocol version 3. The chain does not know names that were paid without a ticket. Where the chain has
-	// tickets, a [TicketOutbox], such as a new [DirOutbox], can make them the default.
+	// Ticket has no effect: every payment uses the ticket of its name.
 	Ticket bool
-	// Asset is POS or a full name such as EURB.812.3, and Amount is in its base units. "" is POS too, with one warning for
-	// each Network. Any other asset implies Ticket.
+	// Asset is POS or a full name such as EURB.812.3, and Amount is in its base units. It is required.
 	Asset string
-	// For is the account that pays, if it is not the key's own. That implies Ticket. The account must accept the
-	// signature of this key alone; if it needs several, see [Network.Propose].
+	// For is the account that pays, if it is not the key's own. The account must accept the signature of this key alone;
+	// if it needs several, see [Network.Propose].
 	For chain.Address
 }
 
@@ -48,13 +45,13 @@ var (
 	ErrOutcomeUnknown = errors.New("its outcome is unknown")
 	// ErrCancelled means that the payment was cancelled, as by 'posnet tx cancel'. Its name never pays again.
 	ErrCancelled = errors.New("it was cancelled")
-	// ErrOtherPayment means that the name was used for another payment before.
+	// ErrOtherPayment means that the name was used for another payment before. The error says what differs.
 	ErrOtherPayment = errors.New("the name was given to another payment")
 )
 
-// EqualPaymentError comes with [ErrOutcomeUnknown] when the payment's nonce was used by an equal payment that is not in
-// the outbox. That may be this payment, resent by hand, or a separate one. The client cannot tell, so a retry does not
-// help. If it was sent in place of this payment, the payment is made. Otherwise pay under a new name.
+// EqualPaymentError comes with [ErrOutcomeUnknown] when an [Outbox] holds the payment without a ticket, and its nonce was
+// used by an equal payment that is not in the outbox. That may be this payment, resent by hand, or a separate one. The
+// client cannot tell, so a retry does not help: find out who has sent that transaction.
 type EqualPaymentError = settlement.EqualPaymentError
 
 // TicketUsedError comes with [ErrOtherPayment] and [ErrPaid], and names the transaction that used the name's ticket.
@@ -65,14 +62,12 @@ type TicketUsedError = settlement.TicketUsedError
 type UnreadableTicketError = settlement.UnreadableTicketError
 
 // Pay makes a payment once, and returns when it is final. name is its idempotency key: after any error or timeout,
-// retry with the same name, also in another process, and the call continues the same payment. box stores the signed
-// transaction before it is sent. Concurrent calls with one name also pay once, if they share the outbox or use a ticket
-// (see [Payment.Ticket]). If the outbox already holds the payment, it keeps its ticket or its ordinary nonce, whatever
-// p.Ticket says.
+// retry with the same name, also in another process, and the call continues the same payment. Concurrent calls with one
+// name pay once too. The receipt may be that of an earlier call; [OnEarlier] reports that. box may be nil, and otherwise
+// stores the signed transaction before it is sent.
 //
-// A name and its [settlement.Aliases] are one payment. The receipt may be that of an earlier call; [OnEarlier] reports
-// that. Pay logs a warning with [log/slog] in two cases in which the caller may have meant a new payment: the payment
-// was made under an alias, or it was made with another outbox and p does not ask for a ticket.
+// Pay refuses a new payment to the paying account itself, on a chain before protocol version 3, or with a name that
+// [settlement.CheckNewName] refuses. Before the chain's first block, it waits for that block.
 func (n *Network) Pay(ctx context.Context, key keys.PrivateKey, name string, p Payment, box Outbox) (*Receipt, error) {
 	return n.PayWith(ctx, KeySigner(key), name, p, box)
 }
@@ -93,10 +88,52 @@ func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string
 		return nil, err
 	}
 
-	n.warnIfPOSIsImplied(ctx, name, Part{Asset: p.Asset})
-	withTicket := p.Ticket || !isPOS(p.Asset) || from != key.address
-	if !withTicket && box == nil {
-		return nil, fmt.Errorf("payment %s: a payment of POS needs an outbox or a ticket", name)
+	return n.pay(ctx, key, o, box)
+}
+
+// maxAttempts limits how often a call starts over. Only an outbox that keeps changing reaches it.
+const maxAttempts = 6
+
+// pay pays an order with the ticket of its name. It starts over if the outbox holds the payment under the visible form of
+// the name, or with an ordinary nonce that turns out to have failed.
+func (n *Network) pay(ctx context.Context, key signingKey, o *order, box Outbox) (*Receipt, error) {
+	if err := o.check(); err != nil {
+		return nil, fmt.Errorf("payment %s: %w", o.name, err)
 	}
-	return n.pay(ctx, key, o, withTicket, box)
+	n.findStaleNodes(ctx)
+
+	name := o.name
+	var failed []byte
+	for range maxAttempts {
+		call := &ticketCall{order: o, key: &key, box: box, failed: failed, net: n, node: n.RetryingNode()}
+		receipt, err := call.run(ctx)
+		if call.withNonce != nil {
+			receipt, err = n.followNonce(ctx, o, box, call.withNonce)
+		}
+
+		switch {
+		case errors.Is(err, errVisibleName):
+			o, failed = n.visibleOrder(o), nil
+		case err != nil:
+			return nil, fmt.Errorf("payment %s: %w", name, err)
+		case receipt == nil:
+			failed = call.withNonce.raw
+		case o.name != name:
+			n.warnOfAlias(ctx, name, o.name, receipt)
+			return receipt, nil
+		default:
+			return receipt, nil
+		}
+	}
+	return nil, fmt.Errorf("payment %s: %w", name, unknown(errors.New("the outbox keeps changing")))
+}
+
+// unknown wraps err in [ErrOutcomeUnknown]: the payment may have happened. Two kinds of error are kept only as text,
+// because a caller would mistake them for this payment's outcome: a node's refusal, and a result such as [ErrCancelled],
+// which another payment may have left as the cause of a shared context.
+func unknown(err error) error {
+	if client.Refused(err) || isVerdict(err) {
+		return fmt.Errorf("%w: %v", ErrOutcomeUnknown, err)
+	}
+	return fmt.Errorf("%w: %w", ErrOutcomeUnknown, err)
 }

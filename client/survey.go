@@ -34,10 +34,14 @@ func (s *survey) mark() api.LossMark {
 // outdates reports whether a request must be repeated. seen is the result of [survey.mark] from before the request. If
 // the client has learned of a loss since then, the answer may come from the old chain.
 //
-// To find out, outdates first asks all nodes, unless that was done within surveyInterval. It also returns true if ctx
-// ends while it waits for them, because the answer is then unchecked.
+// To find out, outdates first asks all nodes, unless that was done within surveyInterval, and then again those whose
+// request has failed. It also returns true if ctx ends while it waits for them, because the answer is then unchecked.
 func (s *survey) outdates(ctx context.Context, seen api.LossMark) bool {
 	interrupted := s.await(ctx, surveyInterval, timeLeft(ctx)/2)
+
+	limited, cancel := context.WithTimeout(ctx, timeLeft(ctx)/2)
+	defer cancel()
+	s.node.AskFailedNodes(limited)
 	return interrupted || s.mark() != seen
 }
 

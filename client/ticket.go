@@ -25,7 +25,8 @@ type ticketCall struct {
 	cancels bool        // the order is a cancellation, which must outbid a pending payment
 	visible bool        // a cancellation switches to [settlement.VisibleName] if no ticket of the name is taken
 	failed  []byte      // a transaction with an ordinary nonce that box holds, and that can never become final
-	implied bool        // the ticket is the default of box, and the payment has not read its account before this call
+	// nameless means that the call sends a file in which only the sender pays, and which lacks its name.
+	nameless bool
 
 	net  *Network
 	node *client.Client
@@ -34,6 +35,8 @@ type ticketCall struct {
 	signed  bool    // this call has asked the signer
 	expired bool    // a node has reported held as expired
 	refusal error   // the last answer to held, if no node has accepted it
+
+	withNonce *stored // the transaction with an ordinary nonce that box holds, if that has ended the call
 
 	account *api.Account // the sender, as last read
 	shown   shownTickets // the tickets that a batch read returned together with account
@@ -71,7 +74,7 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 		c.net.warnOfAlias(ctx, c.name, c.aliasName, receipt)
 	}
 	if errors.Is(err, ErrCancelled) && c.account != nil && c.name != "" && !settlement.CancelsTicket(&c.want) {
-		c.net.warnIfPartlyCancelled(ctx, c.account, c.name, c.shown)
+		c.net.warnIfPaidToo(ctx, c.account, c.name, c.shown)
 	}
 	return receipt, c.delay.explain(withoutForeignCause(ctx, err))
 }
@@ -86,14 +89,14 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 		}
 		state, err := c.read(ctx)
 		if err != nil {
-			return nil, c.readFailure(ctx, err)
+			return nil, c.readFailure(err)
 		}
 		c.account = state.account
-		c.net.noteProtocol(state.account)
+		c.net.hasTickets.Store(state.account.Protocol >= chain.Version3)
 
 		c.aliasName = ""
 		if state.UsedBy != nil {
-			return c.judge(state.UsedBy)
+			return c.judge(ctx, state.UsedBy)
 		}
 		if state.alias != nil {
 			receipt, err := c.followAlias(ctx, state.alias)
@@ -108,6 +111,13 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 		}
 
 		c.wasOpen = true
+		mustReread, err := c.admit(ctx, state)
+		if err != nil {
+			return nil, err
+		}
+		if mustReread {
+			continue
+		}
 		if err := c.prepare(ctx, state); err != nil {
 			return nil, err
 		}
@@ -116,32 +126,20 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 			return nil, unknown(err)
 		}
 		if used != nil {
-			return c.judge(used)
+			return c.judge(ctx, used)
 		}
 	}
 }
 
-// readFailure returns the error of a call that could not read the account or the tickets.
-//
-// The outcome is normally unknown, because another machine may have used the ticket. The exception is a call that has a
-// ticket only by the default of its outbox, and has never read the account. Its caller gets the same result as with an
-// ordinary nonce: the payment was not sent, unless the outbox or inFlight has a transaction for it.
-func (c *ticketCall) readFailure(ctx context.Context, cause error) error {
+// readFailure returns the error of a call that could not read the account or the tickets. The outcome is unknown,
+// because another machine may have used the ticket.
+func (c *ticketCall) readFailure(cause error) error {
 	// The held transaction may come from the outbox. Lookup does not read the outbox, so it learns from inFlight that
 	// the name is pending.
 	if c.holdsOrder() && c.heldMayHappen() {
 		c.net.inFlight.add(c.ticket(), c.held.tx)
 	}
-	if !c.implied || c.account != nil {
-		return unknown(cause)
-	}
-
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastLookup)
-	defer cancel()
-	if err := checkVisibleName(last, c.box, c.name); err != nil { // that payment may have been sent
-		return err
-	}
-	return c.abandon(ctx, cause)
+	return unknown(cause)
 }
 
 // readAlone reads the account and the tickets with requests of its own, when the batch read that concurrent calls share
@@ -159,8 +157,8 @@ func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 	return c.readTickets(ctx, shownTickets{account: account})
 }
 
-// readTickets returns the state of the call's ticket. If that is free, it also checks the aliases, unless c.alone is
-// set. It asks a node only for the tickets that are not in shown.
+// readTickets returns the state of the call's ticket. If that is free, it also checks the aliases.
+// It asks a node only for the tickets that are not in shown.
 func (c *ticketCall) readTickets(ctx context.Context, shown shownTickets) (ticketState, error) {
 	account := shown.account
 	c.account = account
@@ -181,8 +179,8 @@ func (c *ticketCall) readTickets(ctx context.Context, shown shownTickets) (ticke
 	}
 
 	state := ticketState{account: account, Ticket: ticket}
-	if !isTaken(ticket) && !c.alone {
-		state.alias, err = c.net.decidingAlias(ctx, c.want.From, c.name, shown)
+	if !isTaken(ticket) {
+		state.alias, err = c.net.decidingAlias(ctx, c.want.From, c.aliases(), shown)
 	}
 	return state, err
 }
@@ -190,24 +188,27 @@ func (c *ticketCall) readTickets(ctx context.Context, shown shownTickets) (ticke
 func (c *ticketCall) ticket() ticketOf { return ticketOf{c.want.From, c.want.Nonce} }
 
 // judge reports the result of a used ticket.
-func (c *ticketCall) judge(used *api.UsedBy) (*Receipt, error) {
+func (c *ticketCall) judge(ctx context.Context, used *api.UsedBy) (*Receipt, error) {
 	c.net.inFlight.drop(c.ticket(), math.MaxUint64)
 
 	want := &c.want
 	if c.holdsOrder() {
 		want = c.held.tx // if the nodes have pruned the block, the ID of this transaction can still prove the payment
 	}
-	return judgeUse(want, used)
+	return c.net.judgeUse(ctx, want, used)
 }
 
 // judgeUse reports what the transaction that used a ticket means for the payment want.
-func judgeUse(want *chain.Tx, used *api.UsedBy) (*Receipt, error) {
+func (n *Network) judgeUse(ctx context.Context, want *chain.Tx, used *api.UsedBy) (*Receipt, error) {
 	state, err := settlement.JudgeTicket(want, used)
+	other, _ := errors.AsType[*TicketUsedError](err)
 	switch {
 	case errors.Is(err, settlement.ErrNoHistory):
 		return nil, unknown(err)
+	case err != nil && settlement.IsCancellation(want):
+		return nil, &usedTicketError{fmt.Errorf("%w: %v", ErrOtherPayment, tooLate(other)), other}
 	case err != nil:
-		return nil, fmt.Errorf("%w: %w", ErrOtherPayment, err)
+		return nil, &usedTicketError{n.otherPayment(ctx, want, settlement.TxOf(&used.Transaction.Tx)), other}
 	case state == settlement.Cancelled:
 		return nil, ErrCancelled
 	}

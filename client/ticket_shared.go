@@ -8,10 +8,9 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
-	"github.com/posnet/posnet/node/settlement"
 )
 
-// Concurrent calls with tickets batch their reads and their submissions into shared requests (sharing.go). A call takes
+// Concurrent calls batch their reads and their submissions into shared requests (sharing.go). A call takes
 // only two results from a shared submission: that its transaction is pending, or that it is final. In every other case,
 // such as a refusal or an expiry, it submits the transaction again in a request of its own, and uses that answer.
 
@@ -45,15 +44,10 @@ func (c *ticketCall) counts(ctx context.Context, shown shownTickets, seen api.Lo
 	return c.key == nil || c.isAffordable(shown.account) // without a key, it sends an approval file and signs nothing
 }
 
-// tickets returns the tickets that must be unused before the call signs: that of its name, and those of the name's
-// aliases, which are other names for the same payment. If c.alone is set, the aliases are not checked.
+// tickets returns the tickets that must be unused before the call signs: that of its name, and those of its aliases.
 func (c *ticketCall) tickets() []uint64 {
 	tickets := []uint64{c.want.Nonce}
-	if c.alone {
-		return tickets
-	}
-
-	for _, alias := range settlement.Aliases(c.name) {
+	for _, alias := range c.aliases() {
 		ticket, _ := chain.TicketFor(c.net.genesis, alias) // an alias is not empty
 		tickets = append(tickets, ticket)
 	}

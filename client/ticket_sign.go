@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -12,21 +14,49 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
+// admit returns an error if the call must not sign or send. It is called while no block has used a ticket of the name, so
+// that it never refuses the retry of a payment that is made. mustReread means that it has waited for the first block.
+func (c *ticketCall) admit(ctx context.Context, state ticketState) (mustReread bool, err error) {
+	beginsAnew := (c.held == nil || c.expired) && !c.mayBecomeFinal(state.account)
+	if beginsAnew {
+		if err := checkVisibleName(ctx, c.box, c.name); err != nil {
+			return false, err
+		}
+	}
+
+	isUnsigned := c.held == nil && !c.cancels
+	switch {
+	case c.nameless && !c.isMadeBy(state.Pending):
+		err = errNameless
+	case isUnsigned && settlement.CancelsTicket(&c.want) && !c.isMadeBy(state.Pending):
+		err = errToItself
+	case isUnsigned && beginsAnew && c.failed == nil:
+		err = settlement.CheckNewName(c.name)
+	}
+
+	switch {
+	case err != nil:
+	case awaitsFirstBlock(state.account):
+		_, err = c.net.awaitFirstBlock(ctx, c.want.From)
+		mustReread = true
+	case state.account.Protocol < chain.Version3:
+		err = lacksTickets(state.account)
+	}
+	if err != nil {
+		return false, c.abandon(ctx, err)
+	}
+	return mustReread, nil
+}
+
+var errToItself = errors.New("a transfer with a name to the paying account itself would be a cancellation: " +
+	"check To, or send it with 'posnet tx transfer' without --once")
+
 // prepare chooses the transaction that the call sends next, c.held. It is called while no block has used the ticket, the
 // nonce that is derived from the payment's name. It keeps the transaction that the call has, or signs and stores a new
 // one if [ticketCall.next] returns one. All of them have the same ticket, so at most one becomes final.
 func (c *ticketCall) prepare(ctx context.Context, state ticketState) error {
-	beginsAnew := (c.held == nil || c.expired) && !c.mayBecomeFinal(state.account)
-	if beginsAnew {
-		if err := checkVisibleName(ctx, c.box, c.name); err != nil {
-			return err
-		}
-	}
-	if state.account.Protocol < chain.Version3 {
-		return c.failure(errNoTickets)
-	}
 	if c.held != nil && !c.holdsOrder() {
-		return c.otherPayment(state.Pending)
+		return c.otherPayment(ctx, state.Pending)
 	}
 
 	tx, err := c.next(ctx, state)
@@ -46,7 +76,7 @@ func (c *ticketCall) prepare(ctx context.Context, state ticketState) error {
 		return err
 	}
 	if !c.holdsOrder() {
-		return c.otherPayment(state.Pending)
+		return c.otherPayment(ctx, state.Pending)
 	}
 	return nil
 }
@@ -78,15 +108,13 @@ func (o *order) isMadeBy(pending *api.Transaction) bool {
 	return pending != nil && settlement.SamePayments(settlement.TxOf(&pending.Tx), &o.want)
 }
 
-var errNoTickets = errors.New("tickets, assets and deals need protocol version 3, which this chain has not reached")
-
 // otherPayment returns the error for a name under which the outbox has stored a different payment than the order. If the
 // order's payments are pending all the same, they may still happen, so the outcome is unknown.
-func (c *ticketCall) otherPayment(pending *api.Transaction) error {
+func (c *ticketCall) otherPayment(ctx context.Context, pending *api.Transaction) error {
 	if c.isMadeBy(pending) {
 		return unknown(errors.New("it is pending, but the outbox holds its name for another payment"))
 	}
-	return ErrOtherPayment
+	return c.net.otherPayment(ctx, &c.want, c.held.tx)
 }
 
 // next returns the transaction to sign, or nil if signing would not help.
@@ -110,9 +138,20 @@ func (c *ticketCall) next(ctx context.Context, state ticketState) (*chain.Tx, er
 		return settlement.WithoutPOS(&tx, balance, c.net.validator), nil
 	}
 	if !affords(state.account, c.spends(), tx.Fee) {
-		return nil, lackOfFunds(state.account, c.spends(), tx.Fee)
+		return nil, c.lackOfFunds(state.account, tx.Fee)
 	}
 	return &tx, nil
+}
+
+// lackOfFunds returns the refusal that a node would give. Nothing is stored for such a payment, so that a later call knows
+// that no node has accepted it.
+func (c *ticketCall) lackOfFunds(account *api.Account, fee uint64) error {
+	text := fmt.Sprintf("the amount is %s POS and the fee %s POS, but the account %s has %s POS",
+		chain.FormatPOS(c.spends()), chain.FormatPOS(fee), account.Address, chain.FormatPOS(uint64(account.Balance)))
+	if account.Balance == 0 && c.want.From == c.key.address && !c.cancels {
+		text += "; if the key is to pay for another account, set For"
+	}
+	return &client.Error{Status: http.StatusUnprocessableEntity, Code: string(chain.RefusedBalance), Message: text}
 }
 
 // improved returns a replacement for the held transaction, to be signed, or nil if none is needed or the account cannot
@@ -214,6 +253,7 @@ func (c *ticketCall) load(ctx context.Context) error {
 	case err != nil:
 		return unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))
 	case !chain.IsTicket(tx.Nonce):
+		c.withNonce = &stored{raw: raw, tx: tx}
 		return errOtherNonce
 	case tx.Nonce != c.want.Nonce:
 		return unknown(errors.New("the outbox has a transaction with the ticket of another name for it"))
@@ -221,6 +261,9 @@ func (c *ticketCall) load(ctx context.Context) error {
 	c.hold(&stored{raw: raw, tx: tx})
 	return nil
 }
+
+// lastLookup is how long the outbox may take for the lookup that precedes an error, also after the caller's deadline.
+const lastLookup = 5 * time.Second
 
 // abandon returns the error of a call that cannot continue because of cause, such as a failure to sign or to store. It
 // reads the outbox once more, even if ctx has ended. If a transaction was stored there meanwhile, another call may send

@@ -58,7 +58,7 @@ func takesOnlyItsAssetAndRefundsOnce(t *testing.T, shop exampleShop, d *testDevn
 	}
 
 	// It catches up, also on each part of a deal.
-	c.pay(posnetclient.Part{Amount: chain.UnitsPerPOS}, price("POS", "order-8"), price(lookalike, "order-1"))
+	c.pay(posnetclient.Part{Asset: "POS", Amount: chain.UnitsPerPOS}, price("POS", "order-8"), price(lookalike, "order-1"))
 	c.pay(price(euros, "order-1"), price(euros, "order-2"), price(euros, "order-2"), price(euros, "refund-of-another-shop"))
 	c.pay(price(euros, "order-7\n"), price(euros, "\x1b[2J\x00"), price(euros, "order-7\xff"))
 	wantRefunds := []int64{1, shopPriceUnits, shopPriceUnits, shopPriceUnits, shopPriceUnits}

@@ -142,7 +142,7 @@ func (s *shop) pay(ctx context.Context, r refund) bool {
 	ctx, cancel := context.WithTimeout(ctx, refundTimeout)
 	defer cancel()
 
-	payment := client.Payment{To: r.To, Asset: r.Asset, Amount: r.Amount, Memo: r.Name, Ticket: true}
+	payment := client.Payment{To: r.To, Asset: r.Asset, Amount: r.Amount, Memo: r.Name}
 	_, err := s.net.Pay(ctx, s.key, r.Name, payment, nil)
 	switch {
 	case err == nil:

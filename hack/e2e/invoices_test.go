@@ -68,7 +68,7 @@ func (in *invoices) work(ctx context.Context, clerk int) {
 func (in *invoices) pay(ctx context.Context, name string) (*payments.Receipt, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	return in.chain.Pay(ctx, in.payer, name, payments.Payment{To: in.payee, Amount: 1, Memo: name}, in.outbox)
+	return in.chain.Pay(ctx, in.payer, name, payments.Payment{To: in.payee, Asset: "POS", Amount: 1, Memo: name}, in.outbox)
 }
 
 func (in *invoices) count() int {

@@ -68,7 +68,7 @@ func (n *network) startPayers(token string, trust *tls.Config) *payers {
 	for i := range 3 {
 		key, err := keys.Generate(nil)
 		must(t, err)
-		funds := payments.Payment{To: key.Public(), Amount: pos(t, "100"), Ticket: true}
+		funds := payments.Payment{To: key.Public(), Asset: api.AssetPOS, Amount: pos(t, "100")}
 		_, err = books.Pay(t.Context(), faucet, fmt.Sprint("funds-", i), funds, nil)
 		must(t, err)
 		p.each = append(p.each, &payer{key: key, asset: api.AssetPOS, outbox: payments.DirOutbox(t.TempDir())})

@@ -91,7 +91,7 @@ func (h *host) payAllTheTime() (stop func()) {
 		_, err := chain.Pay(ctx, from, name, p, outbox)
 		return err
 	}
-	must(h.t, transfer(faucet, "funds", payments.Payment{To: key.Public(), Amount: pos(h.t, "1000")}))
+	must(h.t, transfer(faucet, "funds", payments.Payment{To: key.Public(), Asset: "POS", Amount: pos(h.t, "1000")}))
 
 	paying, cancel := context.WithCancel(h.t.Context())
 	done := make(chan struct{})
@@ -101,7 +101,7 @@ func (h *host) payAllTheTime() (stop func()) {
 		defer close(done)
 		for failure == nil && pause.For(paying, paymentGap) {
 			paid++
-			failure = transfer(key, fmt.Sprint("invoice-", paid), payments.Payment{To: faucet.Public(), Amount: 1})
+			failure = transfer(key, fmt.Sprint("invoice-", paid), payments.Payment{To: faucet.Public(), Asset: "POS", Amount: 1})
 		}
 	}()
 	h.t.Cleanup(func() { <-done }) // before the outbox is removed

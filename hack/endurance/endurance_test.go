@@ -39,7 +39,7 @@ func TestTheChainEnduresAllFeaturesAndFaultsAtOnce(t *testing.T) {
 		appointAuthority(a)
 		w.euro = issue(a, chain.ControlFreeze, append(traders, customer, shop)...)
 
-		w.repeat("nonces", 10, payWithNonces)
+		w.repeat("outbox", 10, payWithOutbox)
 		w.repeat("tickets", 10, payWithTicket)
 		w.repeat("swaps", 3, swap)
 		w.repeat("sent once", 10, sendOnce)

@@ -30,11 +30,11 @@ func pay(a *actor, name string, call func(context.Context) (*client.Receipt, err
 	})
 }
 
-// payWithNonces makes several payments of one account at once, at the minimum fee.
-func payWithNonces(a *actor) {
+// payWithOutbox makes several payments of one account at once, at the minimum fee.
+func payWithOutbox(a *actor) {
 	payOne := func(a *actor) {
 		name := a.newName()
-		payment := client.Payment{To: pick(a, traders...).address, Amount: 1 + a.rand.Uint64N(1000), Memo: name}
+		payment := client.Payment{To: pick(a, traders...).address, Asset: api.AssetPOS, Amount: 1 + a.rand.Uint64N(1000), Memo: name}
 		pay(a, name, func(ctx context.Context) (*client.Receipt, error) {
 			return a.client.Pay(ctx, shop.PrivateKey, name, payment, a.outbox)
 		})
@@ -60,7 +60,7 @@ func swap(a *actor) {
 	name := a.newName()
 	buyer := pick(a, traders...)
 	terms := client.Deal{For: buyer.address, Memo: name, Fee: 4 * usualFee, Parts: []client.Part{
-		{From: buyer.address, To: shop.address, Amount: 1 + a.rand.Uint64N(1000)},
+		{From: buyer.address, To: shop.address, Amount: 1 + a.rand.Uint64N(1000), Asset: api.AssetPOS},
 		{From: shop.address, To: buyer.address, Amount: 1 + a.rand.Uint64N(1000), Asset: a.euro.String()},
 	}}
 

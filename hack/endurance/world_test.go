@@ -60,13 +60,10 @@ type world struct {
 	stopping   atomic.Bool
 }
 
-// nonceOutbox hides the method ImpliesTickets of an outbox, so that its payments get ordinary nonces.
-type nonceOutbox struct{ client.Outbox }
-
 func newWorld(t *testing.T, program string, seed uint64) *world {
 	t.Helper()
 	w := &world{cluster: newCluster(t, program), t: t, seed: seed}
-	w.outbox = nonceOutbox{client.DirOutbox(t.TempDir())}
+	w.outbox = client.DirOutbox(t.TempDir())
 	w.journal = newJournal()
 	w.ctx, w.fail = context.WithCancelCause(t.Context())
 

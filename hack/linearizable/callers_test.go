@@ -57,7 +57,7 @@ type payer struct {
 
 func (p *payer) pay(ctx context.Context, t transfer) (uint64, error) {
 	name := fmt.Sprintf("%s-%d", chain.Address(t.key.Public()), t.nonce)
-	receipt, err := p.net.Pay(ctx, t.key, name, client.Payment{To: t.to, Amount: t.amount}, p.outbox)
+	receipt, err := p.net.Pay(ctx, t.key, name, client.Payment{To: t.to, Asset: "POS", Amount: t.amount}, p.outbox)
 	if err != nil {
 		return 0, err
 	}

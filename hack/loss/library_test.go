@@ -52,7 +52,7 @@ func (l *library) start() {
 
 func (l *library) call(op string, o *order) (answer driverAnswer) {
 	defer l.w.noteIfSlow(op+" "+o.name, time.Now())
-	request := map[string]any{"id": 1, "op": op, "name": o.name, "to": l.w.payee, "amount": "1000000", "memo": o.name}
+	request := map[string]any{"id": 1, "op": op, "name": o.name, "to": l.w.payee, "asset": "POS", "amount": "1000000", "memo": o.name}
 	must(l.w.t, json.NewEncoder(l.requests).Encode(request))
 	must(l.w.t, l.answers.Decode(&answer))
 	return answer

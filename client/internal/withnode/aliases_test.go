@@ -1,6 +1,8 @@
 package withnode_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/client"
@@ -12,14 +14,11 @@ import (
 type path func(o *office, name string) (*client.Receipt, error)
 
 var paths = map[string]path{
-	"Pay with a ticket": func(o *office, name string) (*client.Receipt, error) {
-		return o.net.Pay(o.t.Context(), o.solo.Faucet, name, byTicket, nil)
+	"Pay without an outbox": func(o *office, name string) (*client.Receipt, error) {
+		return o.net.Pay(o.t.Context(), o.solo.Faucet, name, wage, nil)
 	},
 	"Pay with a new outbox": func(o *office, name string) (*client.Receipt, error) {
 		return o.pay(name, o.newOutbox())
-	},
-	"Pay with an existing outbox": func(o *office, name string) (*client.Receipt, error) {
-		return o.pay(name, o.oldOutbox())
 	},
 	"PayWith with a custom outbox": func(o *office, name string) (*client.Receipt, error) {
 		return o.net.PayWith(o.t.Context(), client.KeySigner(o.solo.Faucet), name, wage, &table{rows: map[string][]byte{}})
@@ -44,15 +43,18 @@ func onEveryPath(t *testing.T, test func(t *testing.T, o *office, pay path)) {
 func TestAUsedTicketOfTheNameOrAnAliasDecides(t *testing.T) {
 	t.Parallel()
 	onEveryPath(t, func(t *testing.T, o *office, pay path) {
-		for name, used := range map[string]string{"a": "a", "b": "b#1", "c#1": "c", "d\r": "d", " e": "e#1"} {
+		for name, used := range map[string]string{"a": "a", "b": "b#1", "d\r": "d", " e": "e#1"} {
 			id := o.commit(o.payment(used, wage.Amount))
 			receipt, err := pay(o, name)
 			expectReceipt(t, receipt, err, id)
 		}
 
-		o.commit(o.cancellation("cancelled"))
-		_, err := pay(o, "cancelled#1")
+		o.commit(o.cancellation("cancelled#1"))
+		_, err := pay(o, "cancelled")
 		expectOnly(t, err, client.ErrCancelled)
+		if strings.Contains(fmt.Sprint(err), "#1") {
+			t.Errorf("the error %q names a deal", err)
+		}
 
 		o.commit(o.payment("other#1", 6))
 		_, err = pay(o, "other")
@@ -200,18 +202,22 @@ func TestACancellationTakesTheTicketOfAPendingAlias(t *testing.T) {
 	o.expectPaid(0)
 }
 
-func TestProposeAndApproveRefuseANameWhoseAliasIsTaken(t *testing.T) {
+func TestProposeAndApproveRefuseANameThatIsTaken(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.commit(o.payment("paid#1", wage.Amount))
 	o.commit(o.payment("other#1", 6))
 	o.commit(o.cancellation("cancelled#1"))
 	o.commit(o.payment("own", wage.Amount))
+	o.commit(o.payment("own other", 6))
+	o.commit(o.cancellation("own cancelled"))
 	o.submit(o.payment("pending#1", wage.Amount))
+	o.submit(o.payment("own pending", wage.Amount))
 
 	for name, want := range map[string]error{
 		"paid": client.ErrPaid, "other": client.ErrOtherPayment, "cancelled": client.ErrCancelled,
-		"pending": client.ErrOutcomeUnknown, "own": nil,
+		"own": client.ErrPaid, "own other": client.ErrOtherPayment, "own cancelled": client.ErrCancelled,
+		"pending": client.ErrOutcomeUnknown, "own pending": nil,
 	} {
 		_, err := o.net.Propose(t.Context(), name, o.deal(), 0)
 		expectOnly(t, err, want)
@@ -227,21 +233,17 @@ func TestProposeAndApproveRefuseANameWhoseAliasIsTaken(t *testing.T) {
 
 func TestANameWithWhiteSpaceContinuesThePaymentInTheOutbox(t *testing.T) {
 	t.Parallel()
-	for _, o := range []*office{newOffice(t), officeOn(t, httpapitest.New(t))} {
-		box := o.oldOutbox()
-		first := must(o.pay("invoice", box))
+	old, current := officeOn(t, httpapitest.New(t)), newOffice(t)
+	for o, tx := range map[*office]*chain.Tx{old: old.withNonce(1), current: current.payment("invoice", wage.Amount)} {
+		box := o.holding("invoice", tx)
+		receipt, err := o.pay("invoice\r", box)
+		expectReceipt(t, receipt, err, tx.ID())
 
-		for _, p := range []client.Payment{wage, byTicket} {
-			receipt, err := o.net.Pay(t.Context(), o.solo.Faucet, "invoice\r", p, box)
-			expectReceipt(t, receipt, err, first.ID)
-
-			p.Amount++
-			_, err = o.net.Pay(t.Context(), o.solo.Faucet, " invoice", p, box)
-			expectOnly(t, err, client.ErrOtherPayment)
-		}
-		if err := o.cancel("invoice ", box); err == nil {
-			t.Error("a name that is paid with an ordinary nonce is cancelled")
-		}
+		other := wage
+		other.Amount++
+		_, err = o.net.Pay(t.Context(), o.solo.Faucet, " invoice", other, box)
+		expectOnly(t, err, client.ErrOtherPayment)
+		expectOnly(t, o.cancel("invoice ", box), client.ErrPaid)
 		o.expectPaid(wage.Amount)
 	}
 }
@@ -289,27 +291,15 @@ func TestANameThatIsStoredOrPendingIsCancelledAsWritten(t *testing.T) {
 	}
 }
 
-func TestANameIsNeverTrimmed(t *testing.T) {
+func TestAFileOrAStoredTransactionOfAFirstDealIsNotPaidAfterItsName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	if got := o.nonceOf(must(o.pay("invoice ", o.newOutbox()))); got != o.ticket("invoice ") {
-		t.Errorf("the nonce is %d, want the ticket of the name as it was given", got)
-	}
-}
+	id := o.commit(o.payment("wages", wage.Amount))
 
-func TestAFailedPaymentLooksForTicketsBeforeItIsSignedAgain(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	expired := o.payment("paid", wage.Amount)
-	expired.Nonce = 1
-	expired.ValidUntil = o.solo.Tip()
-	id := o.commit(o.payment("paid#1", wage.Amount))
-
-	receipt, err := o.pay("paid", o.holding("paid", expired))
+	receipt, err := o.net.Send(t.Context(), o.file("wages#1"))
 	expectReceipt(t, receipt, err, id)
-
-	if nonce := o.nonceOf(must(o.pay("unpaid", optedIn{o.holding("unpaid", expired)}))); chain.IsTicket(nonce) {
-		t.Error("a name that the outbox holds has changed its kind of nonce")
-	}
-	o.expectPaid(2 * wage.Amount)
+	receipt, err = o.pay("wages#1", o.holding("wages#1", o.payment("wages#1", wage.Amount)))
+	expectReceipt(t, receipt, err, id)
+	expectOnly(t, o.approve(o.file("wages#1")), client.ErrPaid)
+	o.expectNothingSent()
 }

@@ -13,10 +13,10 @@ import (
 func TestAFileKeepsItsNameThroughApproval(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	payment := must(o.net.Propose(t.Context(), "März ", o.deal(), 0))
+	payment := must(o.net.Propose(t.Context(), "Mai", o.deal(), 0))
 	cancellation := must(o.net.ProposeCancellation(t.Context(), "März ", o.from))
 
-	for name, proposed := range map[string]*approval.File{"März ": payment, "März": cancellation} {
+	for name, proposed := range map[string]*approval.File{"Mai": payment, "März": cancellation} {
 		file := must(approval.Parse(proposed.Marshal()))
 		expectError(t, o.approve(file), nil)
 		if got := must(approval.Parse(file.Marshal())).Name; got != name {
@@ -25,16 +25,38 @@ func TestAFileKeepsItsNameThroughApproval(t *testing.T) {
 	}
 }
 
-func TestANameWithoutItsTicketDoesNotCount(t *testing.T) {
+func TestThePaymentOfAFileThatHasLostItsNameNeedsIt(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.commit(o.cancellation("cancelled#1"))
 	file := o.file("wages")
-	file.Name = "cancelled"
+	for _, file.Name = range []string{"", "another name"} {
+		expectRefusal(t, o.approve(file), "Name")
+		expectRefusal(t, errorOf(o.net.Send(t.Context(), file)), "Name")
+	}
+	o.expectNothingSent()
 
+	file.Name = "wages"
 	expectError(t, o.approve(file), nil)
 	must(o.net.Send(t.Context(), file))
-	o.expectPaid(wage.Amount)
+
+	file.Name = ""
+	receipt, err := o.net.Send(t.Context(), file)
+	expectReceipt(t, receipt, err, file.Tx.ID())
+	expectOnly(t, o.approve(file), client.ErrPaid)
+}
+
+func TestAnotherPartyNeedsNoNameToApproveAndSend(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	must(o.pay("funds", nil))
+	deal := client.Deal{For: o.from, Parts: []client.Part{{From: wage.To, To: o.from, Asset: "POS", Amount: 2}}}
+	file := must(o.net.Propose(t.Context(), "trade", deal, 0))
+	expectError(t, o.approve(file), nil)
+
+	file.Name = ""
+	must(o.net.Approve(t.Context(), client.KeySigner(mill), file, client.ApproveOptions{}))
+	must(o.net.Send(t.Context(), file))
+	o.expectPaid(3)
 }
 
 func TestCopiesThatWereApprovedInParallelAreMerged(t *testing.T) {

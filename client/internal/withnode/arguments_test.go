@@ -64,6 +64,7 @@ func TestAWrongFieldOfAPaymentIsNamed(t *testing.T) {
 		{"amount", func(p *client.Payment) { p.Amount = negative }},
 		{"fee", func(p *client.Payment) { p.Fee = negative }},
 		{"memo", func(p *client.Payment) { p.Memo = strings.Repeat("m", 129) }},
+		{"set Asset", func(p *client.Payment) { p.Asset = "" }},
 		{"asset", func(p *client.Payment) { p.Asset = "EUR" }},
 		{"asset", func(p *client.Payment) { p.Asset = " " }},
 	} {
@@ -71,7 +72,7 @@ func TestAWrongFieldOfAPaymentIsNamed(t *testing.T) {
 		row.change(&p)
 		deal := client.Deal{For: o.from, Fee: p.Fee, Parts: []client.Part{{To: p.To, Asset: p.Asset, Amount: p.Amount, Memo: p.Memo}}}
 
-		c.expect(row.text, errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "a", p, o.oldOutbox())))
+		c.expect(row.text, errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "a", p, o.newOutbox())))
 		c.expect(row.text, errorOf(o.net.PayDeal(t.Context(), client.KeySigner(o.solo.Faucet), "a", deal, nil)))
 		c.expect(row.text, errorOf(o.net.Propose(t.Context(), "a", deal, 0)))
 	}
@@ -84,7 +85,6 @@ func TestAnUnsetOrNegativeArgumentIsNamed(t *testing.T) {
 	var unset chain.Address
 
 	c.expect("has no name", errorOf(o.pay("", nil)))
-	c.expect("outbox", errorOf(o.pay("a", nil)))
 	c.expect("DirOutbox", errorOf(o.pay("a", client.DirOutbox(""))))
 	c.expect("key", errorOf(net.Pay(ctx, keys.PrivateKey{}, "a", wage, nil)))
 	c.expect("signer", errorOf(net.PayWith(ctx, ed25519.PrivateKey{}, "a", wage, nil)))
@@ -106,44 +106,39 @@ func TestAnUnsetOrNegativeArgumentIsNamed(t *testing.T) {
 	c.expect("function do", net.Follow(ctx, []chain.Address{o.from}, api.CursorAt(net.Genesis(), 1), nil))
 	c.expect("accounts", errorOfFirst(net.Entries(ctx, api.EntryQuery{Accounts: []chain.Address{unset}})))
 	c.expect("cursor", errorOfFirst(net.Entries(ctx, api.EntryQuery{Cursor: "17"})))
-	c.expect("Assets", errorOfFirst(net.FollowEntries(ctx, api.EntryQuery{Assets: []string{""}})))
+	expectText(t, errorOfFirst(net.FollowEntries(ctx, api.EntryQuery{})), "Assets")
+	expectText(t, errorOfFirst(net.FollowEntries(ctx, api.EntryQuery{Assets: []string{""}})), "Assets")
+	expectText(t, errorOfFirst(net.Entries(ctx, api.EntryQuery{Assets: []string{""}})), "Assets")
+	expectText(t, errorOfFirst(net.Balances(ctx, api.BalanceQuery{Assets: []string{""}})), "Assets")
 	c.expect("limit", errorOfFirst(net.Balances(ctx, api.BalanceQuery{Limit: -1})))
 	o.expectNothingSent()
 }
 
-func TestImpliedPOSGetsOneWarningForEachConnection(t *testing.T) {
-	c := newComplaints(t)
-	for _, call := range []func(o *office, name string) error{
-		func(o *office, name string) error { return errorOf(o.pay(name, o.newOutbox())) },
-		func(o *office, name string) error { return errorOf(o.net.Propose(t.Context(), name, o.deal(), 0)) },
-		func(o *office, name string) error {
-			return errorOf(o.net.PayDeal(t.Context(), client.KeySigner(o.solo.Faucet), name, o.deal(), nil))
-		},
-	} {
-		o := newOffice(t)
-		named := client.Payment{To: wage.To, Asset: "POS", Amount: 5, Ticket: true}
-		c.expect("", errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "a", named, nil)))
-		c.expect("names no asset", call(o, "b"))
-		c.expect("", call(o, "c"))
-	}
-}
-
-func TestANameWithoutATicketGetsAWarningOnlyBeforeTheFirstBlock(t *testing.T) {
-	o, c := officeOn(t, httpapitest.New(t)), newComplaints(t)
-	c.expect("only this outbox knows", errorOf(o.pay("a", o.newOutbox())))
-	c.expect("", errorOf(o.pay("b", o.newOutbox())))
-}
-
-func TestAPartlyCancelledNameGetsAWarning(t *testing.T) {
+func TestACancelledNameGetsAWarningOnlyIfItIsPaidToo(t *testing.T) {
 	o, c := newOffice(t), newComplaints(t)
 	o.commit(o.cancellation("a"))
-	c.expect("ticket=a#1 status=unused", errorOf(o.net.Lookup(t.Context(), o.from, "a")))
-	c.expect("ticket=a#1 status=unused", errorOf(o.pay("a", o.newOutbox())))
-	c.expect("still open", o.approve(o.file("a#1")))
+	c.expect("", errorOf(o.net.Lookup(t.Context(), o.from, "a")))
+	expectOnly(t, errorOf(o.pay("a", nil)), client.ErrCancelled)
+	c.expect("", nil)
 
 	o.commit(o.payment("a#1", 1))
-	c.expect("ticket=a#1 status=paid", errorOf(o.pay("a", o.newOutbox())))
+	c.expect("status=paid", errorOf(o.pay("a", nil)))
+}
 
-	c.expect("", o.cancel("b", nil))
-	c.expect("", errorOf(o.net.Lookup(t.Context(), o.from, "b")))
+func TestAKeyThatLacksItsAccountIsToldTheArgument(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	approver := httpapitest.Key(31)
+
+	_, err := o.net.Pay(t.Context(), approver, "a", wage, nil)
+	expectRefusal(t, err, "the account "+chain.Address(approver.Public()).String(), "set For")
+	_, err = o.net.Approve(t.Context(), client.KeySigner(approver), o.file("a"), client.ApproveOptions{})
+	expectRefusal(t, err, o.from.String(), "ApproveOptions.For")
+}
+
+func TestPOSIsAnAsset(t *testing.T) {
+	t.Parallel()
+	if got := must(newOffice(t).net.Asset(t.Context(), "POS")); got.Asset != "POS" || got.Decimals != 6 {
+		t.Errorf("got %+v, want POS with 6 decimals", got)
+	}
 }

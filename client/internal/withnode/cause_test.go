@@ -31,7 +31,7 @@ func TestTheErrorOfAnotherCallIsNotTheResultOfACallThatWaits(t *testing.T) {
 	inAsset := client.Payment{To: wage.To, Amount: 1, Asset: "EURB.1.0"}
 	calls := map[string]func(context.Context, *office, crypto.Signer) error{
 		"a payment waits for its signer": func(ctx context.Context, o *office, signer crypto.Signer) error {
-			_, err := o.net.PayWith(ctx, signer, "wage", wage, o.oldOutbox())
+			_, err := o.net.PayWith(ctx, signer, "wage", wage, o.newOutbox())
 			return err
 		},
 		"a cancellation waits for its signer": func(ctx context.Context, o *office, signer crypto.Signer) error {
@@ -78,20 +78,4 @@ func TestTheErrorOfAnotherCallIsNotTheResultOfACallThatWaits(t *testing.T) {
 			}
 		}
 	}
-}
-
-func TestTheErrorOfAnotherCallIsNotTheResultOfAPaymentThatWaitsForANonce(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	ctx, cancel := context.WithCancelCause(t.Context())
-	cancel(fmt.Errorf("payment other: %w", client.ErrCancelled))
-
-	var err error
-	holdsTheTurn := stuckSigner{client.KeySigner(o.solo.Faucet), func() {
-		_, err = o.net.Pay(ctx, o.solo.Faucet, "second", wage, o.oldOutbox())
-	}}
-	_, _ = o.net.PayWith(t.Context(), holdsTheTurn, "first", wage, o.oldOutbox())
-
-	expectOnly(t, err, context.Canceled)
-	o.expectNothingSent()
 }

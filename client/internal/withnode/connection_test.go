@@ -27,7 +27,7 @@ type mounted struct {
 }
 
 func mount(t *testing.T) *mounted {
-	m := &mounted{t: t, solo: httpapitest.New(t), tokens: httpapitest.Tokens("first"), dir: t.TempDir()}
+	m := &mounted{t: t, solo: httpapitest.NewVersion3(t), tokens: httpapitest.Tokens("first"), dir: t.TempDir()}
 	server, err := httpapi.New(eager{m.solo}, httpapi.Options{PrivateChain: true, Tokens: m.tokens})
 	expectError(t, err, nil)
 	web := httptest.NewTLSServer(server.Handler())
@@ -56,7 +56,7 @@ func TestAProgramWithOnlyAConnectionDirectoryPaysThroughARotation(t *testing.T) 
 	for _, token := range []string{"second", "third"} {
 		m.tokens.Set(tokenfile.Token{Secret: token})
 		m.write("token", token)
-		_, err := net.Pay(t.Context(), m.solo.Faucet, token, client.Payment{To: m.solo.Spare, Amount: 5}, box)
+		_, err := net.Pay(t.Context(), m.solo.Faucet, token, client.Payment{To: m.solo.Spare, Asset: "POS", Amount: 5}, box)
 		expectError(t, err, nil)
 	}
 	if got := balance(t, m.solo, m.solo.Spare); got != 10 {

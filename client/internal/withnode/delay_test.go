@@ -53,17 +53,17 @@ func TestAnUnknownOutcomeHasTheLastReasonOfANode(t *testing.T) {
 	t.Parallel()
 	for name, pay := range map[string]func(context.Context, *office) (*client.Receipt, error){
 		"an ordinary nonce": func(ctx context.Context, o *office) (*client.Receipt, error) {
-			return o.net.Pay(ctx, o.solo.Faucet, "wages", wage, o.oldOutbox())
+			return o.net.Pay(ctx, o.solo.Faucet, "wages", wage, o.holding("wages", o.withNonce(1)))
 		},
 		"a ticket": func(ctx context.Context, o *office) (*client.Receipt, error) {
-			return o.net.Pay(ctx, o.solo.Faucet, "wages", byTicket, nil)
+			return o.net.Pay(ctx, o.solo.Faucet, "wages", wage, nil)
 		},
 		"a file": func(ctx context.Context, o *office) (*client.Receipt, error) {
 			return o.net.Send(ctx, o.file("wages"))
 		},
 		"an alias": func(ctx context.Context, o *office) (*client.Receipt, error) {
 			o.submit(o.payment("wages#1", wage.Amount))
-			return o.net.Pay(ctx, o.solo.Faucet, "wages", byTicket, nil)
+			return o.net.Pay(ctx, o.solo.Faucet, "wages", wage, nil)
 		},
 		"a cancellation": func(ctx context.Context, o *office) (*client.Receipt, error) {
 			return nil, o.net.Cancel(ctx, client.KeySigner(o.solo.Faucet), "wages", o.from, nil)

@@ -25,7 +25,7 @@ func TestOnlyARepeatedCallReportsAnEarlierPayment(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	key := o.solo.Faucet
-	oldBox, newBox, file := o.oldOutbox(), o.newOutbox(), o.file("file")
+	oldBox, newBox, file := o.holding("nonce", o.withNonce(1)), o.newOutbox(), o.file("file")
 
 	for _, call := range []func(context.Context) (*client.Receipt, error){
 		func(ctx context.Context) (*client.Receipt, error) { return o.net.Pay(ctx, key, "nonce", wage, oldBox) },
@@ -49,7 +49,7 @@ func TestAnAliasIsEarlierOnlyIfItWasFinal(t *testing.T) {
 
 	for name, want := range map[string]bool{"final": true, "pending": false} {
 		expectEarlier(t, want, func(ctx context.Context) (*client.Receipt, error) {
-			return o.net.Pay(ctx, o.solo.Faucet, name, wage, o.oldOutbox())
+			return o.net.Pay(ctx, o.solo.Faucet, name, wage, o.newOutbox())
 		})
 	}
 }

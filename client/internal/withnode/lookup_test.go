@@ -1,6 +1,7 @@
 package withnode_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -76,5 +77,34 @@ func TestLookupNeverCallsANameUnusedThatItCannotRead(t *testing.T) {
 	o.hideTickets.Store(true)
 	if state, err := o.net.Lookup(t.Context(), o.from, "invoice"); err == nil {
 		t.Errorf("without tickets, got %+v", state)
+	}
+}
+
+// commitDeal makes a deal with a number of payments final.
+func (o *office) commitDeal(name string, payments int) {
+	parts := slices.Repeat([]chain.Part{{From: o.from, To: wage.To, Amount: 1}}, payments)
+	tx := chain.Tx{Kind: chain.TxDeal, From: o.from, Nonce: o.ticket(name), Payload: chain.DealPayload(parts)}
+	o.solo.Commit(o.solo.Approve(tx, httpapitest.Signer{Key: o.solo.Faucet}))
+}
+
+func TestLookupCallsARunPaidOnlyIfItsLastDealIs(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	for _, name := range []string{"one deal", "half#1", "whole#1", "whole#2", "stopped#1", "running#1"} {
+		o.commitDeal(name, chain.MaxParts)
+	}
+	o.commitDeal("whole#3", 30)
+	o.commitDeal("short#1", 30)
+	o.commit(o.cancellation("stopped#2"))
+	o.submit(o.payment("running#2", 1))
+
+	for name, want := range map[string]client.Status{
+		"one deal": client.StatusPaid, "whole": client.StatusPaid, "short": client.StatusPaid, "half#1": client.StatusPaid,
+		"half": client.StatusPartlyPaid, "half\r": client.StatusPartlyPaid,
+		"stopped": client.StatusPartlyPaid, "running": client.StatusPartlyPaid, "one deal#1": client.StatusUnused,
+	} {
+		if got := o.lookup(name); got.Status != want {
+			t.Errorf("%q is %+v, want %s", name, got, want)
+		}
 	}
 }

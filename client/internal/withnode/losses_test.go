@@ -55,35 +55,88 @@ func TestAllNodesAreAskedOnceBeforePayingAndOnceAboutEarlierPayments(t *testing.
 	t.Parallel()
 	var surveys atomic.Int64
 	solo := httpapitest.NewVersion3(t)
-	net := twoNodes(t, solo, func(w http.ResponseWriter, _ *http.Request) {
+	net := twoNodes(t, solo, func(w http.ResponseWriter, r *http.Request) {
 		surveys.Add(1)
-		w.WriteHeader(http.StatusBadGateway)
+		must(httpapi.New(solo, httpapi.Options{})).Handler().ServeHTTP(w, r)
 	})
 
 	for call, want := range []int64{1, 2, 2} {
-		must(net.Pay(t.Context(), solo.Faucet, "wages", byTicket, nil))
+		must(net.Pay(t.Context(), solo.Faucet, "wages", wage, nil))
 		if got := surveys.Load(); got != want {
 			t.Errorf("after call %d, the second node was asked %d times, want %d", call+1, got, want)
 		}
 	}
 }
 
+// withRecovery connects to the office's chain, and to a branch of it whose recovery has undone all transactions. That
+// node's proxy fails until the returned flag is set.
+func (o *office) withRecovery() (recovered *httpapitest.Solo, isUp *atomic.Bool) {
+	recovered, isUp = httpapitest.NewVersion3(o.t), new(atomic.Bool)
+	recovered.Losses = api.Losses{{Recovery: chain.Sum([]byte("a recovery")), FirstHeight: 2, EmptyUntil: 2}}
+	node := must(httpapi.New(eager{recovered}, httpapi.Options{})).Handler()
+
+	first := httptest.NewServer(must(httpapi.New(eager{o.solo}, httpapi.Options{})).Handler())
+	second := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !isUp.Load() {
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		}
+		node.ServeHTTP(w, r)
+	}))
+	o.t.Cleanup(first.Close)
+	o.t.Cleanup(second.Close)
+	o.net = must(client.Connect(o.t.Context(), first.URL, second.URL))
+	o.t.Cleanup(o.net.Close)
+	return recovered, isUp
+}
+
+func TestANodeThatWasDownStopsNoPaymentAndRevealsItsLossAtOnce(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	recovered, isUp := o.withRecovery()
+	box := o.holding("nonce", o.withNonce(1))
+	payBoth := func() {
+		must(o.pay("nonce", box))
+		must(o.pay("ticket", box))
+	}
+	payBoth()
+	payBoth()
+	o.expectPaid(2 * wage.Amount)
+
+	isUp.Store(true)
+	payBoth()
+	if got := balance(t, recovered, wage.To); got != 2*wage.Amount {
+		t.Errorf("the mill has %d after the recovery, want both payments", got)
+	}
+}
+
+func TestALossRevivesAStoredNonceThatWasReplaced(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	_, isUp := o.withRecovery()
+	o.solo.Commit(o.solo.Transfer(1, 9))
+	must(o.pay("earlier", nil))
+
+	isUp.Store(true)
+	tx := o.withNonce(1)
+	receipt, err := o.pay("wages", o.holding("wages", tx))
+	expectReceipt(t, receipt, err, tx.ID())
+}
+
 func TestACancelledCallDoesNotHideALossFromLaterCalls(t *testing.T) {
 	t.Parallel()
 	solo := httpapitest.NewVersion3(t)
-	asked := make(chan struct{})
-	net := twoNodes(t, solo, func(http.ResponseWriter, *http.Request) { close(asked) })
+	var asked atomic.Bool
+	net := twoNodes(t, solo, func(http.ResponseWriter, *http.Request) { asked.Store(true) })
 
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := net.Pay(ended, solo.Faucet, "wages", byTicket, nil); err == nil {
+	if _, err := net.Pay(ended, solo.Faucet, "wages", wage, nil); err == nil {
 		t.Fatal("a cancelled call has paid")
 	}
 
-	must(net.Pay(t.Context(), solo.Faucet, "wages", byTicket, nil))
-	select {
-	case <-asked:
-	default:
+	must(net.Pay(t.Context(), solo.Faucet, "wages", wage, nil))
+	if !asked.Load() {
 		t.Error("the second node was not asked")
 	}
 }
@@ -101,7 +154,7 @@ func TestFollowersEndWithTheFirstLostHeightAndTheCursorAtWhichToResume(t *testin
 	}))
 
 	ends := []error{net.Follow(t.Context(), []chain.Address{wage.To}, "7.0", nil)}
-	for _, err := range net.FollowEntries(t.Context(), api.EntryQuery{Cursor: "7.0"}) {
+	for _, err := range net.FollowEntries(t.Context(), api.EntryQuery{Assets: []string{"POS"}, Cursor: "7.0"}) {
 		ends = append(ends, err)
 	}
 

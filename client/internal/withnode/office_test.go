@@ -3,7 +3,6 @@ package withnode_test
 import (
 	"errors"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -17,8 +16,8 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// wage is the payment of an office. It does not ask for a ticket.
-var wage = client.Payment{To: mill.Public(), Amount: 5}
+// wage is the payment of an office.
+var wage = client.Payment{To: mill.Public(), Asset: "POS", Amount: 5}
 
 // office pays from the faucet of a chain that makes a block for every transaction that the office sends.
 type office struct {
@@ -28,7 +27,6 @@ type office struct {
 	from chain.Address
 
 	submissions atomic.Int64
-	ticketReads atomic.Int64
 	forgeFirst  atomic.Bool // a block precedes each submission
 	hideTickets atomic.Bool
 }
@@ -46,7 +44,6 @@ func officeOn(t *testing.T, solo *httpapitest.Solo) *office {
 				solo.Forge()
 			}
 		case strings.Contains(r.URL.Path, "/tickets"):
-			o.ticketReads.Add(1)
 			if o.hideTickets.Load() {
 				w.WriteHeader(http.StatusBadRequest)
 				_, _ = w.Write([]byte(`{"error":{"code":"bad_parameter","message":"not here"}}`))
@@ -96,7 +93,7 @@ func (o *office) file(name string) *approval.File {
 }
 
 func (o *office) deal() client.Deal {
-	return client.Deal{For: o.from, Parts: []client.Part{{To: wage.To, Amount: wage.Amount}}}
+	return client.Deal{For: o.from, Parts: []client.Part{{To: wage.To, Asset: "POS", Amount: wage.Amount}}}
 }
 
 func (o *office) pay(name string, box client.Outbox) (*client.Receipt, error) {
@@ -120,11 +117,11 @@ func (o *office) newOutbox() client.DirOutbox {
 	return client.DirOutbox(filepath.Join(o.t.TempDir(), "outbox"))
 }
 
-// oldOutbox is a directory that an earlier release began.
-func (o *office) oldOutbox() client.DirOutbox {
-	dir := o.t.TempDir()
-	expectError(o.t, os.WriteFile(filepath.Join(dir, "earlier"), o.solo.Transfer(1, 1), 0o600), nil)
-	return client.DirOutbox(dir)
+// withNonce is the wage with an ordinary nonce, as an outbox of release 0.10.0 can hold it.
+func (o *office) withNonce(nonce uint64) *chain.Tx {
+	tx := o.payment("any", wage.Amount)
+	tx.Nonce = nonce
+	return tx
 }
 
 // holding is an outbox that has a transaction, which may have been sent.
@@ -166,4 +163,21 @@ func expectOnly(t *testing.T, got, want error) {
 			t.Errorf("the error %q is also %q", got, kind)
 		}
 	}
+}
+
+// expectText fails unless there is an error, and it has all of the texts.
+func expectText(t *testing.T, got error, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if got == nil || !strings.Contains(got.Error(), text) {
+			t.Errorf("got the error %v, want one with %q", got, text)
+		}
+	}
+}
+
+// expectRefusal is expectText for an error that is no other kind of result.
+func expectRefusal(t *testing.T, got error, texts ...string) {
+	t.Helper()
+	expectText(t, got, texts...)
+	expectOnly(t, got, got)
 }

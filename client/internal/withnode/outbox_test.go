@@ -83,7 +83,7 @@ func TestADirOutboxKeepsAllNamesApartAndInside(t *testing.T) {
 	}
 }
 
-// oneSlot is the outbox of one order, as a program of an earlier release may have it.
+// oneSlot is the outbox of one order.
 type oneSlot struct {
 	signed []byte
 	strict bool // it refuses names that it does not know
@@ -104,13 +104,14 @@ func (o *oneSlot) Put(_ context.Context, name string, signed, _ []byte) error {
 	return nil
 }
 
-func TestAnOutboxWithoutRoomForTheIndexPaysOnce(t *testing.T) {
+func TestAnOutboxWithRoomForOneNamePaysOnce(t *testing.T) {
 	t.Parallel()
 	for _, strict := range []bool{false, true} {
 		solo, net := connect(t)
 		box := &oneSlot{strict: strict}
 		for range 2 {
-			if _, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: solo.Spare, Amount: 1000}, box); err != nil {
+			payment := client.Payment{To: solo.Spare, Asset: "POS", Amount: 1000}
+			if _, err := net.Pay(t.Context(), solo.Faucet, "order", payment, box); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -129,7 +130,7 @@ func TestAPaymentThatAnEarlierReleaseStoredIsResent(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	payment := client.Payment{To: solo.Spare, Amount: 5, Memo: "for you"}
+	payment := client.Payment{To: solo.Spare, Asset: "POS", Amount: 5, Memo: "for you"}
 	receipt, err := net.Pay(t.Context(), solo.Faucet, "0a1b", payment, client.DirOutbox(dir))
 	if err != nil {
 		t.Fatal(err)
@@ -142,7 +143,7 @@ func TestAPaymentThatAnEarlierReleaseStoredIsResent(t *testing.T) {
 func TestPayWithTakesEd25519SignersOnly(t *testing.T) {
 	t.Parallel()
 	solo, net := connect(t)
-	box, payment := client.DirOutbox(t.TempDir()), client.Payment{To: solo.Spare, Amount: 1000}
+	box, payment := client.DirOutbox(t.TempDir()), client.Payment{To: solo.Spare, Asset: "POS", Amount: 1000}
 
 	other, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if _, err := net.PayWith(t.Context(), other, "order", payment, box); err == nil || !strings.Contains(err.Error(), "not an Ed25519 key") {
@@ -165,7 +166,7 @@ func (u *unflushed) Put(ctx context.Context, name string, signed, old []byte) er
 func TestATransactionWhoseWriteFailedIsNotSent(t *testing.T) {
 	t.Parallel()
 	solo, net := connect(t)
-	_, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: solo.Spare, Amount: 1000}, &unflushed{})
+	_, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: solo.Spare, Asset: "POS", Amount: 1000}, &unflushed{})
 	if !errors.Is(err, client.ErrOutcomeUnknown) || !strings.Contains(err.Error(), "no space") {
 		t.Errorf("got %v", err)
 	}

@@ -43,7 +43,7 @@ func (t *table) Put(_ context.Context, name string, signed, old []byte) error {
 // connect is to a chain that forges all the time.
 func connect(t *testing.T) (*httpapitest.Solo, *client.Network) {
 	t.Helper()
-	solo := httpapitest.New(t)
+	solo := httpapitest.NewVersion3(t)
 	solo.Pace = 2 // ms, as fast as blocks are forged below: no payment expires while the machine is busy
 	s, err := httpapi.New(solo, httpapi.Options{})
 	if err != nil {
@@ -89,7 +89,7 @@ func TestCallsWithOneNameAtTheSameTimeAreOnePayment(t *testing.T) {
 	var calls errgroup.Group
 	for range 8 {
 		calls.Go(func() error {
-			_, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: to, Amount: 1000}, box)
+			_, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: to, Asset: "POS", Amount: 1000}, box)
 			return err
 		})
 	}
@@ -105,7 +105,8 @@ func TestAMemoNeedNotBeText(t *testing.T) {
 	t.Parallel()
 	solo, net := connect(t)
 	const memo = "\xff\x01\x9c"
-	receipt, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: solo.Spare, Amount: 1000, Memo: memo}, client.DirOutbox(t.TempDir()))
+	payment := client.Payment{To: solo.Spare, Asset: "POS", Amount: 1000, Memo: memo}
+	receipt, err := net.Pay(t.Context(), solo.Faucet, "order", payment, client.DirOutbox(t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,14 +116,13 @@ func TestAMemoNeedNotBeText(t *testing.T) {
 	}
 }
 
-// Equal payments of two names took each other's place: what one was refused for, the other had.
 func TestEqualPaymentsWithTwoNamesAreTwo(t *testing.T) {
 	t.Parallel()
 	solo, net := connect(t)
 	box, to := &table{rows: map[string][]byte{}}, httpapitest.Key(20).Public()
 	poor := httpapitest.Key(21)
 	pay := func(key keys.PrivateKey, name string, to chain.Address, amount uint64) (*client.Receipt, error) {
-		return net.Pay(t.Context(), key, name, client.Payment{To: to, Amount: amount}, box)
+		return net.Pay(t.Context(), key, name, client.Payment{To: to, Asset: "POS", Amount: amount}, box)
 	}
 	if _, err := pay(poor, "january", to, 1000); err == nil {
 		t.Fatal("who has nothing has paid")
@@ -156,6 +156,7 @@ func TestANodeThatLacksBlocksIsPassedOver(t *testing.T) {
 		_, _ = w.Write([]byte(`{"error":{"code":"pruned","message":"it joined later"}}`))
 	})
 	box, to := &table{rows: map[string][]byte{}}, httpapitest.Key(20).Public()
+	payment := client.Payment{To: to, Asset: "POS", Amount: 1000}
 	for _, c := range []struct {
 		urls []string
 		paid bool
@@ -165,7 +166,7 @@ func TestANodeThatLacksBlocksIsPassedOver(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(net.Close)
-		if _, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: to, Amount: 1000}, box); (err == nil) != c.paid {
+		if _, err := net.Pay(t.Context(), solo.Faucet, "order", payment, box); (err == nil) != c.paid {
 			t.Errorf("by %d nodes: %v", len(c.urls), err)
 		}
 	}
@@ -189,23 +190,34 @@ func (l *late) Get(context.Context, string) ([]byte, error) {
 
 func (l *late) Put(context.Context, string, []byte, []byte) error { l.seen = true; return nil }
 
-func TestAPaymentThatAnotherProcessKeptFirstLeavesNoNonceUnused(t *testing.T) {
+func TestThePaymentThatAnotherProcessHasKeptFirstIsSent(t *testing.T) {
 	t.Parallel()
-	solo, net := connect(t)
-	box, to := &table{rows: map[string][]byte{}}, httpapitest.Key(20).Public()
-	payment := client.Payment{To: to, Amount: 1000}
-	if _, err := net.Pay(t.Context(), solo.Faucet, "order", payment, box); err != nil {
-		t.Fatal(err)
+	o := newOffice(t)
+	for name, tx := range map[string]*chain.Tx{"ticket": o.payment("ticket", wage.Amount), "nonce": o.withNonce(1)} {
+		receipt, err := o.pay(name, &late{kept: o.sign(tx)})
+		expectReceipt(t, receipt, err, tx.ID())
 	}
-	if _, err := net.Pay(t.Context(), solo.Faucet, "order", payment, &late{kept: box.rows["order"]}); err != nil {
-		t.Fatal(err)
+	o.expectPaid(2 * wage.Amount)
+}
+
+func TestEveryOutboxGivesANameItsTicket(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	boxes := func() map[string]client.Outbox {
+		return map[string]client.Outbox{"none": nil, "directory": o.newOutbox(), "own": o.holding("earlier", o.withNonce(1))}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second) // only a payment that waits for a missing nonce takes so long
-	defer cancel()
-	if _, err := net.Pay(ctx, solo.Faucet, "next order", payment, box); err != nil {
-		t.Fatalf("the next payment waits for a nonce that nothing has: %v", err)
+
+	for name, box := range boxes() {
+		first := must(o.pay(name, box))
+		if nonce := o.nonceOf(first); nonce != o.ticket(name) {
+			t.Errorf("%s: the nonce is %d, want the ticket", name, nonce)
+		}
+		for _, other := range boxes() {
+			withOption := wage
+			withOption.Ticket = true
+			receipt, err := o.net.Pay(t.Context(), o.solo.Faucet, name, withOption, other)
+			expectReceipt(t, receipt, err, first.ID)
+		}
 	}
-	if got := balance(t, solo, to); got != 2000 {
-		t.Errorf("%d were paid, not 1000 twice", got)
-	}
+	o.expectPaid(3 * wage.Amount)
 }

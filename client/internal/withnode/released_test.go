@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// Release 0.4.0 wrote these files of a DirOutbox. It signed byTicket twice under one name: the second transaction, which
+// Release 0.4.0 wrote these files of a DirOutbox. It signed the wage twice under one name: the second transaction, which
 // has a higher fee, replaces the first. Never rewrite them.
 //
 //go:embed testdata/outbox-0.4.0.json
@@ -32,7 +32,7 @@ func TestATicketInTheDirOutboxOfAReleaseIsResent(t *testing.T) {
 	}
 
 	solo, net := connectVersion3(t)
-	receipt, err := net.Pay(t.Context(), solo.Faucet, released.Name, byTicket, client.DirOutbox(dir))
+	receipt, err := net.Pay(t.Context(), solo.Faucet, released.Name, wage, client.DirOutbox(dir))
 	if err != nil || receipt.ID != released.ID {
 		t.Errorf("got %+v and %v, want transaction %s", receipt, err, released.ID)
 	}
@@ -46,18 +46,14 @@ var releasedOutboxes embed.FS
 
 func TestTheNamesInTheDirOutboxesOfReleasesKeepTheirTransactions(t *testing.T) {
 	t.Parallel()
-	for kind, want := range map[string]struct {
-		paid, pending string
-		hasTickets    bool
-	}{
+	for kind, want := range map[string]struct{ paid, pending string }{
 		"0.4.0": {
 			paid:    "440ab0028dec974c3b4b7d64fbf23c4e8d52bd7707932ff7b3f3266ec876b67b",
 			pending: "7e7b23fe76129abcab7287787c509c89d40de1873a87809fe5082d89674d24e0",
 		},
 		"0.10.0/tickets": {
-			hasTickets: true,
-			paid:       "0d7129052b361a075f2d29bbf14c61c6aec283d17cf2f6a8acd2ee37fed0fa86",
-			pending:    "b5c3a56dcee76fbce25bd546458abeee2b490394765ce08fbc3516c6e05d7e00",
+			paid:    "0d7129052b361a075f2d29bbf14c61c6aec283d17cf2f6a8acd2ee37fed0fa86",
+			pending: "b5c3a56dcee76fbce25bd546458abeee2b490394765ce08fbc3516c6e05d7e00",
 		},
 		"0.10.0/nonces": {
 			paid:    "5dbef0d798f11789532b78d3ef581c21aa68224091de7765969b63e230ad57b2",
@@ -86,12 +82,8 @@ func TestTheNamesInTheDirOutboxesOfReleasesKeepTheirTransactions(t *testing.T) {
 			o.expectPaid(12)
 
 			receipt := must(o.pay("new", client.DirOutbox(dir)))
-			wantNonce := uint64(3)
-			if want.hasTickets {
-				wantNonce = o.ticket("new")
-			}
-			if nonce := o.solo.TxAt(receipt.Height, 0).Tx.Nonce; nonce != wantNonce {
-				t.Errorf("a new name has the nonce %d, want %d", nonce, wantNonce)
+			if nonce := o.nonceOf(receipt); nonce != o.ticket("new") {
+				t.Errorf("a new name has the nonce %d, want its ticket", nonce)
 			}
 		})
 	}

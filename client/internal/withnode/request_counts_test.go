@@ -53,7 +53,7 @@ func TestManyPaymentsTakeFewRequestsAndRepeatingThemTakesNoMore(t *testing.T) {
 			var calls sync.WaitGroup
 			for i := range names {
 				calls.Go(func() {
-					_, err := net.Pay(t.Context(), solo.Faucet, fmt.Sprint("order-", i), byTicket, nil)
+					_, err := net.Pay(t.Context(), solo.Faucet, fmt.Sprint("order-", i), wage, nil)
 					expectError(t, err, nil)
 				})
 			}

@@ -2,7 +2,6 @@ package withnode_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,11 +10,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/httpapi/api"
 	nodes "github.com/posnet/posnet/node/httpapi/client"
 )
 
@@ -103,68 +100,14 @@ func TestALonePaymentTakesTwoRequestsAfterTheFirst(t *testing.T) {
 	}
 }
 
-func TestAPlainPaymentThatCannotReadItsAccountIsRefusedUnlessItMayBeSent(t *testing.T) {
+func TestAPaymentThatCannotReadItsTicketIsUnknown(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	node := must(httpapi.New(eager{o.solo}, httpapi.Options{})).Handler()
-	var beforeRefusal atomic.Pointer[func()] // nil: the token is valid
-	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		meanwhile := beforeRefusal.Load()
-		if meanwhile == nil {
-			node.ServeHTTP(w, r)
-			return
-		}
-		(*meanwhile)()
-		w.Header().Set(api.HeaderGenesisHash, o.net.Genesis().String())
-		w.Header().Set(api.HeaderLosses, "0")
-		w.WriteHeader(http.StatusUnauthorized)
-		_, _ = w.Write([]byte(`{"error":{"code":"unauthorized","message":"the token is revoked"}}`))
-	}))
-	box := o.newOutbox()
-	must(o.pay("first", box))
-
-	beforeRefusal.Store(new(func() {}))
-	_, err := o.pay("second", box)
-	if nodes.Code(err) != api.CodeUnauthorized || errors.Is(err, client.ErrOutcomeUnknown) {
-		t.Errorf("with a revoked token: got %v, want the refusal", err)
-	}
-	for _, name := range []string{"first", "first "} {
-		_, err = o.pay(name, box)
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, box := range []client.Outbox{nil, o.newOutbox()} {
+		_, err := o.net.Pay(ended, o.solo.Faucet, "wage", wage, box)
 		expectOnly(t, err, client.ErrOutcomeUnknown)
-	}
-
-	ofOtherProcess := o.sign(o.payment("third", wage.Amount))
-	beforeRefusal.Store(new(func() { expectError(t, box.Put(t.Context(), "third", ofOtherProcess, nil), nil) }))
-	_, err = o.pay("third", box)
-	expectOnly(t, err, client.ErrOutcomeUnknown)
-
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	beforeRefusal.Store(new(func() { cancel() }))
-	_, err = o.net.Pay(ctx, o.solo.Faucet, "fourth", wage, box)
-	if err == nil || errors.Is(err, client.ErrOutcomeUnknown) {
-		t.Errorf("without an answer: got %v, want a refusal", err)
-	}
-}
-
-func TestAPlainPaymentTakesANonceOnAChainThatIsRestoredFromBeforeVersion3(t *testing.T) {
-	t.Parallel()
-	var chains []http.Handler
-	for _, solo := range []*httpapitest.Solo{httpapitest.NewVersion3(t), httpapitest.New(t)} {
-		chains = append(chains, must(httpapi.New(eager{solo}, httpapi.Options{})).Handler())
-	}
-	var current atomic.Int64
-	o := newOffice(t)
-	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		chains[current.Load()].ServeHTTP(w, r)
-	}))
-	box := o.newOutbox()
-	must(o.pay("before", box))
-
-	current.Store(1)
-	o.net.Node().ForgetHeight()
-	if nonce := o.nonceOf(must(o.pay("after", box))); chain.IsTicket(nonce) {
-		t.Errorf("the payment has the ticket %d, want an ordinary nonce", nonce)
 	}
 }
 
@@ -173,7 +116,7 @@ func TestTheErrorOfAnotherCallIsNotTheResultOfAPaymentThatItInterrupts(t *testin
 	t.Parallel()
 	refusal := &nodes.Error{Status: http.StatusUnprocessableEntity, Code: string(chain.RefusedBalance)}
 	for _, cause := range []error{refusal, client.ErrCancelled, client.ErrOtherPayment} {
-		for _, withTicket := range []bool{false, true} {
+		for _, name := range []string{"without a ticket", "with a ticket"} {
 			o := newOffice(t)
 			ctx, cancel := context.WithCancelCause(t.Context())
 			node := must(httpapi.New(eager{o.solo}, httpapi.Options{})).Handler()
@@ -187,9 +130,8 @@ func TestTheErrorOfAnotherCallIsNotTheResultOfAPaymentThatItInterrupts(t *testin
 				<-r.Context().Done()
 			}))
 
-			payment := wage
-			payment.Ticket = withTicket
-			_, err := o.net.Pay(ctx, o.solo.Faucet, "wage", payment, o.oldOutbox())
+			box := o.holding("without a ticket", o.withNonce(1))
+			_, err := o.net.Pay(ctx, o.solo.Faucet, name, wage, box)
 			cancel(nil)
 
 			expectOnly(t, err, client.ErrOutcomeUnknown)

@@ -18,10 +18,7 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-var (
-	mill     = keys.FromSeed([32]byte{71})
-	byTicket = client.Payment{To: mill.Public(), Amount: 5, Ticket: true}
-)
+var mill = keys.FromSeed([32]byte{71})
 
 func connectTo(t *testing.T, node http.Handler) *client.Network {
 	web := httptest.NewServer(node)
@@ -47,15 +44,16 @@ func expectError(t *testing.T, got, want error) {
 func TestTheErrorsOfAUsedTicketNameItsTransaction(t *testing.T) {
 	t.Parallel()
 	solo, net := connectVersion3(t)
-	receipt := must(net.Pay(t.Context(), solo.Faucet, "order", byTicket, nil))
+	receipt := must(net.Pay(t.Context(), solo.Faucet, "order", wage, nil))
 
-	corrected := byTicket
+	corrected := wage
 	corrected.Amount++
 	_, payErr := net.Pay(t.Context(), solo.Faucet, "order", corrected, nil)
 	cancelErr := net.Cancel(t.Context(), client.KeySigner(solo.Faucet), "order", chain.Address{}, nil)
 
 	expectError(t, payErr, client.ErrOtherPayment)
 	expectError(t, cancelErr, client.ErrPaid)
+	expectText(t, cancelErr, "it is already paid, by transaction "+receipt.ID.String())
 	for _, err := range []error{payErr, cancelErr} {
 		used, ok := errors.AsType[*client.TicketUsedError](err)
 		if !ok || used.ID != receipt.ID || used.Height != receipt.Height {
@@ -64,7 +62,7 @@ func TestTheErrorsOfAUsedTicketNameItsTransaction(t *testing.T) {
 	}
 }
 
-// withPending connects to a chain whose pool has the payment byTicket. A block precedes the second submission.
+// withPending connects to a chain whose pool has the payment wage. A block precedes the second submission.
 func withPending(t *testing.T, name string) (*httpapitest.Solo, *client.Network, chain.Hash) {
 	solo := httpapitest.NewVersion3(t)
 	node := must(httpapi.New(solo, httpapi.Options{})).Handler()
@@ -80,7 +78,7 @@ func withPending(t *testing.T, name string) (*httpapitest.Solo, *client.Network,
 		node.ServeHTTP(w, r)
 	}))
 
-	deal := client.Deal{For: solo.Faucet.Public(), Fee: 50_000, Parts: []client.Part{{To: byTicket.To, Amount: byTicket.Amount}}}
+	deal := client.Deal{For: solo.Faucet.Public(), Fee: 50_000, Parts: []client.Part{{To: wage.To, Asset: "POS", Amount: wage.Amount}}}
 	file := must(net.Propose(t.Context(), name, deal, 0))
 	must(net.Approve(t.Context(), client.KeySigner(solo.Faucet), file, client.ApproveOptions{}))
 	return solo, net, must(solo.Submit(t.Context(), file.Signed()))
@@ -90,7 +88,7 @@ func TestPayWaitsForThePendingTransactionOfAnotherMachine(t *testing.T) {
 	t.Parallel()
 	solo, net, pending := withPending(t, "order")
 
-	receipt, err := net.Pay(t.Context(), solo.Faucet, "order", byTicket, nil)
+	receipt, err := net.Pay(t.Context(), solo.Faucet, "order", wage, nil)
 	if err != nil || receipt.ID != pending {
 		t.Errorf("got %+v and %v, want transaction %s", receipt, err, pending)
 	}
@@ -101,7 +99,7 @@ func TestACancellationOutbidsAPendingPayment(t *testing.T) {
 	solo, net, _ := withPending(t, "order")
 
 	expectError(t, net.Cancel(t.Context(), client.KeySigner(solo.Faucet), "order", chain.Address{}, nil), nil)
-	_, err := net.Pay(t.Context(), solo.Faucet, "order", byTicket, nil)
+	_, err := net.Pay(t.Context(), solo.Faucet, "order", wage, nil)
 	expectError(t, err, client.ErrCancelled)
 }
 
@@ -113,7 +111,7 @@ func TestAProposedCancellationOutbidsAPendingPayment(t *testing.T) {
 	must(net.Approve(t.Context(), client.KeySigner(solo.Faucet), file, client.ApproveOptions{}))
 	must(net.Send(t.Context(), file))
 
-	_, err := net.Pay(t.Context(), solo.Faucet, "order", byTicket, nil)
+	_, err := net.Pay(t.Context(), solo.Faucet, "order", wage, nil)
 	expectError(t, err, client.ErrCancelled)
 }
 
@@ -121,9 +119,9 @@ func TestALongExchangeNeedsConsentToItsExpiry(t *testing.T) {
 	t.Parallel()
 	solo, net := connectVersion3(t)
 	ctx := t.Context()
-	must(net.Pay(ctx, solo.Faucet, "funds", byTicket, nil))
+	must(net.Pay(ctx, solo.Faucet, "funds", wage, nil))
 	sender := solo.Faucet.Public()
-	deal := client.Deal{For: sender, Parts: []client.Part{{From: mill.Public(), To: sender, Amount: 2}}}
+	deal := client.Deal{For: sender, Parts: []client.Part{{From: mill.Public(), To: sender, Asset: "POS", Amount: 2}}}
 	file := must(net.Propose(ctx, "trade", deal, 24*time.Hour))
 	must(net.Approve(ctx, client.KeySigner(solo.Faucet), file, client.ApproveOptions{}))
 
@@ -147,15 +145,15 @@ func TestALongExchangeNeedsConsentToItsExpiry(t *testing.T) {
 func TestAMalformedDealIsRefusedAndNotStored(t *testing.T) {
 	t.Parallel()
 	solo, net := connectVersion3(t)
-	good := client.Part{To: mill.Public(), Amount: 1}
+	good := client.Part{To: mill.Public(), Asset: "POS", Amount: 1}
 	for name, parts := range map[string][]client.Part{
 		"no parts":             nil,
-		"no amount":            {good, {To: good.To}},
-		"no recipient":         {good, {Amount: 1}},
+		"no amount":            {good, {To: good.To, Asset: "POS"}},
+		"no recipient":         {good, {Asset: "POS", Amount: 1}},
 		"a short asset name":   {{To: good.To, Amount: 1, Asset: "EURB"}},
-		"a long memo":          {good, {To: good.To, Amount: 1, Memo: strings.Repeat("x", 41)}},
-		"a sum that overflows": {good, {To: good.To, Amount: 1<<64 - 1}},
-		"only to the sender":   {{To: solo.Faucet.Public(), Amount: 1}},
+		"a long memo":          {good, {To: good.To, Asset: "POS", Amount: 1, Memo: strings.Repeat("x", 41)}},
+		"a sum that overflows": {good, {To: good.To, Asset: "POS", Amount: 1<<64 - 1}},
+		"only to the sender":   {{To: solo.Faucet.Public(), Asset: "POS", Amount: 1}},
 	} {
 		box := &table{rows: map[string][]byte{}}
 		_, err := net.PayDeal(t.Context(), client.KeySigner(solo.Faucet), name, client.Deal{Parts: parts}, box)

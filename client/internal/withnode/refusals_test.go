@@ -1,0 +1,137 @@
+package withnode_test
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+)
+
+func TestANameThatCanBeMistakenIsRefusedOnlyIfItIsNew(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.commit(o.payment("INV-7", wage.Amount))
+
+	for _, name := range []string{"INV-7#1", "INV-8\r", " INV-9", "\ufeffINV-10"} {
+		box := &table{rows: map[string][]byte{}}
+		expectRefusal(t, errorOf(o.pay(name, box)), "the name")
+		expectRefusal(t, errorOf(o.net.Propose(t.Context(), name, o.deal(), 0)), "the name")
+		if len(box.rows) > 0 {
+			t.Errorf("%q is stored", name)
+		}
+
+		id := o.commit(o.payment(name, wage.Amount))
+		receipt, err := o.pay(name, box)
+		expectReceipt(t, receipt, err, id)
+	}
+	expectRefusal(t, errorOf(o.net.Propose(t.Context(), strings.Repeat("n", approval.MaxNameBytes+1), o.deal(), 0)), "1024")
+	o.expectNothingSent()
+
+	for _, name := range []string{"Order #1", "#1", "INV-7#2"} {
+		must(o.pay(name, nil))
+	}
+	o.expectPaid(8 * wage.Amount)
+}
+
+func TestATransferToItselfIsRefusedUnlessItIsStored(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	ping := client.Payment{To: o.from, Asset: "POS", Amount: wage.Amount}
+	expectRefusal(t, errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "ping", ping, nil)), "without --once")
+	o.expectNothingSent()
+
+	tx := o.withNonce(1)
+	tx.To = o.from
+	receipt, err := o.net.Pay(t.Context(), o.solo.Faucet, "ping", ping, o.holding("ping", tx))
+	expectReceipt(t, receipt, err, tx.ID())
+
+	tx.Nonce, tx.ValidUntil = 2, o.solo.Tip()
+	expectRefusal(t, errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "ping", ping, o.holding("ping", tx))), "without --once")
+}
+
+func TestAChainWithoutTicketsRefusesANewNameWithTheRemedy(t *testing.T) {
+	t.Parallel()
+	old := officeOn(t, httpapitest.New(t))
+	old.solo.Forge()
+	quiet := officeOn(t, httpapitest.New(t, func(g *chain.Genesis) { g.Params.MaxIdle = 0 }))
+
+	for o, remedy := range map[*office]string{old: "--upgrade 3@HEIGHT", quiet: "no empty blocks"} {
+		expectRefusal(t, errorOf(o.pay("wages", o.newOutbox())), remedy)
+		expectRefusal(t, errorOf(o.net.Propose(t.Context(), "wages", o.deal(), 0)), remedy)
+		o.expectNothingSent()
+
+		tx := o.withNonce(1)
+		receipt, err := o.pay("stored", o.holding("stored", tx))
+		expectReceipt(t, receipt, err, tx.ID())
+	}
+}
+
+// direct reaches a node without a socket, so that a fake clock works.
+type direct struct{ http.Handler }
+
+func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
+	answer := httptest.NewRecorder()
+	d.ServeHTTP(answer, r)
+	return answer.Result(), nil
+}
+
+func TestAPaymentWaitsForTheFirstBlock(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		solo := httpapitest.New(t)
+		link := direct{must(httpapi.New(eager{solo}, httpapi.Options{})).Handler()}
+		net := must(client.ConnectWith(t.Context(), client.Options{Nodes: []string{"http://127.0.0.1"}, HTTP: &http.Client{Transport: link}}))
+		defer net.Close()
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		expectRefusal(t, errorOf(net.Pay(ctx, solo.Faucet, "wages", wage, nil)), "no first block yet")
+
+		time.AfterFunc(3100*time.Millisecond, solo.Upgrade)
+		receipt := must(net.Pay(t.Context(), solo.Faucet, "wages", wage, nil))
+		if nonce := solo.TxAt(receipt.Height, 0).Tx.Nonce; !chain.IsTicket(nonce) {
+			t.Errorf("the nonce is %d, want a ticket", nonce)
+		}
+	})
+}
+
+func TestAConflictSaysWhatDiffers(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	_, euros := o.solo.Issue(o.solo.Faucet, "EURB", 2, chain.ControlNone)
+	invoice := client.Payment{To: wage.To, Asset: euros, Amount: 1250, Memo: "invoice 17"}
+	must(o.net.Pay(t.Context(), o.solo.Faucet, "paid", invoice, nil))
+
+	for want, change := range map[string]func(*client.Payment){
+		`its memo is "invoice 17", not ""`:                                                        func(p *client.Payment) { p.Memo = "" },
+		"its amount is 12.50 " + euros + ", not 12.00 " + euros:                                   func(p *client.Payment) { p.Amount = 1200 },
+		"its payee is " + wage.To.String() + ", not " + o.solo.Spare.String():                     func(p *client.Payment) { p.To = o.solo.Spare },
+		"its asset is " + euros + ", not POS; its amount is 12.50 " + euros + ", not 0.00125 POS": func(p *client.Payment) { p.Asset = "POS" },
+	} {
+		changed := invoice
+		change(&changed)
+		_, err := o.net.Pay(t.Context(), o.solo.Faucet, "paid", changed, nil)
+		expectOnly(t, err, client.ErrOtherPayment)
+		if err == nil || !strings.HasSuffix(err.Error(), ": "+want) {
+			t.Errorf("got %v, want an error that ends with %s", err, want)
+		}
+	}
+
+	_, err := o.pay("stored", o.holding("stored", o.payment("stored", 6)))
+	expectText(t, err, "its amount is 0.000006 POS, not 0.000005 POS")
+
+	o.commitDeal("deal", 2)
+	expectText(t, errorOf(o.pay("deal", nil)), "its number of payments is 2, not 1")
+	deal := client.Deal{Parts: []client.Part{{To: wage.To, Asset: "POS", Amount: 1}, {To: wage.To, Asset: "POS", Amount: 1, Memo: "m"}}}
+	_, err = o.net.PayDeal(t.Context(), client.KeySigner(o.solo.Faucet), "deal", deal, nil)
+	expectText(t, err, `in place of part 2, its memo is "", not "m"`)
+}
