@@ -111,18 +111,21 @@ func TestAConflictSaysWhatDiffers(t *testing.T) {
 	invoice := client.Payment{To: wage.To, Asset: euros, Amount: 1250, Memo: "invoice 17"}
 	must(o.net.Pay(t.Context(), o.solo.Faucet, "paid", invoice, nil))
 
-	for want, change := range map[string]func(*client.Payment){
-		`its memo is "invoice 17", not ""`:                                                        func(p *client.Payment) { p.Memo = "" },
-		"its amount is 12.50 " + euros + ", not 12.00 " + euros:                                   func(p *client.Payment) { p.Amount = 1200 },
-		"its payee is " + wage.To.String() + ", not " + o.solo.Spare.String():                     func(p *client.Payment) { p.To = o.solo.Spare },
-		"its asset is " + euros + ", not POS; its amount is 12.50 " + euros + ", not 0.00125 POS": func(p *client.Payment) { p.Asset = "POS" },
+	for _, c := range []struct {
+		change func(*client.Payment)
+		want   string
+	}{
+		{func(p *client.Payment) { p.Memo = "" }, `its memo is "invoice 17", not ""`},
+		{func(p *client.Payment) { p.Amount = 1200 }, "its amount is 12.50 " + euros + ", not 12.00 " + euros},
+		{func(p *client.Payment) { p.To = o.solo.Spare }, "its payee is " + wage.To.String() + ", not " + o.solo.Spare.String()},
+		{func(p *client.Payment) { p.Asset = "POS" }, "its asset is " + euros + ", not POS; its amount is 12.50 " + euros + ", not 0.00125 POS"},
 	} {
 		changed := invoice
-		change(&changed)
+		c.change(&changed)
 		_, err := o.net.Pay(t.Context(), o.solo.Faucet, "paid", changed, nil)
 		expectOnly(t, err, client.ErrOtherPayment)
-		if err == nil || !strings.HasSuffix(err.Error(), ": "+want) {
-			t.Errorf("got %v, want an error that ends with %s", err, want)
+		if err == nil || !strings.HasSuffix(err.Error(), ": "+c.want) {
+			t.Errorf("got %v, want an error that ends with %s", err, c.want)
 		}
 	}
 
