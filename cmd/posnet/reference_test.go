@@ -42,7 +42,7 @@ With '-o json', errors are also written as JSON.
 | 'POSNET_API_TOKEN' | the [token](api.md#tokens) for the nodes |
 | 'POSNET_CONNECTION_DIR' | a [directory](connections.md#the-connection-directory) with nodes, token, genesis hash and CAs |
 | 'POSNET_KEY_FILE' | the default of '--key-file' |
-| 'POSNET_ASSET' | the [default asset](#the-default-asset) of payments |
+| 'POSNET_ASSET' | the [default asset](#the-default-asset) of payments and statements |
 | 'POSNET_FAUCET_KEY' | the key file of the faucet |
 | 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key in a KMS or HSM](signers.md) |
 | 'POSNET_ADDRESS_BOOK' | the default of '--address-book', an [address book](files.md#address-book) |
@@ -54,9 +54,11 @@ With '-o json', errors are also written as JSON.
 ## The default asset
 
 'POSNET_ASSET' is an asset ID, or 'POS'. It is the asset of 'tx transfer' without '--asset', of a '--part FROM,TO,AMOUNT', and of a
-'--parts' file that has no column for the asset. It does not change fees, stake, 'tx faucet', the commands of an issuer, or queries.
+'--parts' file that has no column for the asset. 'query statement' follows it too. It does not change fees, stake, 'tx faucet', the
+commands of an issuer, or other queries.
 
-Without the variable and the flag, 'tx transfer' pays POS. It warns if the account has an asset, so a script should write '--asset POS'.
+Without the variable and the flag, 'tx transfer' pays POS, but only if it sees that the account has no other asset. Anyone can send you
+an asset, so a script should write '--asset POS'.
 
 ## Completion
 

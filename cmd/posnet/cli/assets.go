@@ -3,6 +3,8 @@ package cli
 import (
 	"context"
 	"fmt"
+	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +13,13 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
+
+// AssetVariable names the asset of payments and statements for which neither a flag nor a file names one. Fees, stake,
+// the faucet and an issuer's commands never use it.
+const AssetVariable = "POSNET_ASSET"
+
+// DefaultAsset is the value of [AssetVariable], or "".
+func DefaultAsset() string { return strings.TrimSpace(os.Getenv(AssetVariable)) }
 
 // FindAssetNames is the advice for a wrong name of an asset, if no account's assets are known.
 const FindAssetNames = "'posnet query balances ACCOUNT' lists the full names of an account's assets"

@@ -1,8 +1,6 @@
 package outbox
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -14,8 +12,8 @@ func TestStoredFilesAndPayrollsOpen(t *testing.T) {
 	t.Parallel()
 	box := &Box{"testdata/names"}
 	all, err := box.Payrolls()
-	if err != nil || len(all) != 1 || all[0].Name != "wages" || all[0].Rows != 2 || !box.DefaultsToTickets() {
-		t.Fatalf("got %+v, %v; want the payroll of 2 rows in an outbox that implies tickets", all, err)
+	if err != nil || len(all) != 1 || all[0].Name != "wages" || all[0].Rows != 2 {
+		t.Fatalf("got %+v, %v; want the payroll of 2 rows", all, err)
 	}
 	wages := all[0]
 
@@ -26,22 +24,5 @@ func TestStoredFilesAndPayrollsOpen(t *testing.T) {
 	holder, err := box.FindTicket(wages.Genesis, chain.Address{}, "rent")
 	if err != nil || holder == nil || holder.From != wages.Account {
 		t.Errorf("got %+v, %v; want a record that points to %s", holder, err, wages.Account)
-	}
-}
-
-func TestOnlyAnOutboxThatThisReleaseCreatesImpliesTickets(t *testing.T) {
-	t.Parallel()
-	released := t.TempDir()
-	if err := os.Mkdir(filepath.Join(released, done), 0o700); err != nil {
-		t.Fatal(err)
-	}
-
-	for dir, want := range map[string]bool{released: false, t.TempDir(): true, filepath.Join(t.TempDir(), "absent"): true} {
-		box := &Box{dir}
-		for range 2 {
-			if err := box.Create(); err != nil || box.DefaultsToTickets() != want {
-				t.Errorf("%s: got %t and %v, want %t", dir, box.DefaultsToTickets(), err, want)
-			}
-		}
 	}
 }

@@ -29,9 +29,8 @@ import (
 type Box struct{ dir string }
 
 const (
-	done             = "done"
-	ticketMarkerFile = "names-imply-tickets"
-	suffix           = ".json"
+	done   = "done"
+	suffix = ".json"
 )
 
 // At is the outbox in a directory, which need not exist. "" is that of this user, in [statedir.Path].
@@ -46,40 +45,19 @@ func At(dir string) (*Box, error) {
 	return &Box{filepath.Join(state, "outbox")}, nil
 }
 
-// Create makes the directories if they are not there. A new outbox gets its marker file first, so a crash leaves one
-// that is still new. See [Box.DefaultsToTickets].
+// Create makes the directories if they are not there.
 func (b *Box) Create() error {
 	if err := os.MkdirAll(b.dir, 0o700); err != nil {
 		return err
 	}
 
 	path := filepath.Join(b.dir, done)
-	if _, err := os.Lstat(path); isNotExist(err) {
-		if err := b.writeTicketMarker(); err != nil {
-			return err
-		}
-	}
 	err := os.Mkdir(path, 0o700)
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	b.share(path)
 	return nil
-}
-
-func (b *Box) writeTicketMarker() error {
-	err := durable.Create(filepath.Join(b.dir, ticketMarkerFile), nil, 0o600)
-	if err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	return durable.SyncDir(b.dir)
-}
-
-// DefaultsToTickets reports whether a new name gets its ticket even if the order does not ask for one. That holds for
-// every outbox except those that release 0.4.0 or an earlier one has created, whose users may rely on ordinary nonces.
-func (b *Box) DefaultsToTickets() bool {
-	_, err := os.Lstat(filepath.Join(b.dir, ticketMarkerFile))
-	return err == nil
 }
 
 // Find returns the entry of a name on a chain, or nil.

@@ -11,13 +11,8 @@ import (
 )
 
 // spellings is the directory of the names that differ from their [settlement.VisibleName]. The name of each file begins
-// with the hash of the visible name.
+// with the hash of the visible name. Releases 0.5.0 to 0.10.0 wrote it; a new name cannot differ.
 const spellings = "spellings"
-
-// PutSpelling records a name with invisible characters, so that [Box.Spellings] finds it.
-func (b *Box) PutSpelling(genesis chain.Hash, name string) error {
-	return b.writeBelow(spellings, spellingPrefix(genesis, name)+fileOfName(genesis, name), name)
-}
 
 // Spellings returns the recorded names that look like a name. It skips files that cannot be read.
 func (b *Box) Spellings(genesis chain.Hash, name string) []string {

@@ -48,7 +48,7 @@ type Ticket struct {
 	Expired bool `json:"expired,omitempty"`
 
 	// KeyOnly means that the record only points to that of From, which describes the payment. Account is the key that
-	// signed for From, or zero if the name belongs to From alone in this outbox.
+	// signed for From. Releases up to 0.10.0 also stored such records with a zero Account, which nothing needs.
 	KeyOnly bool `json:"keyOnly,omitempty"`
 }
 
@@ -123,7 +123,7 @@ func (b *Box) loadTicket(file string, parse func(file string, text []byte) (*Tic
 
 	t, err := parse(file, text)
 	if err != nil {
-		return nil, fmt.Errorf("%s is damaged (%w): move it away, and repeat the payment's command with --ticket", path, err)
+		return nil, fmt.Errorf("%s is damaged (%w): move it away, and repeat the payment's command", path, err)
 	}
 	return t, nil
 }

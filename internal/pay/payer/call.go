@@ -36,10 +36,6 @@ type call struct {
 	prepared bool
 	// hasVersion3 is set when a node has reported protocol version 3 or later. It becomes [Result.HasVersion3].
 	hasVersion3 bool
-	// ticketByDefault is set by refuseTicketed if the order did not ask for a ticket, and gets one because that is the
-	// default of its outbox. A ticket protects a name only within one account, so ticket.store then also reserves the
-	// name for the sender. The outbox refuses it for other accounts, as it does a name with an ordinary nonce.
-	ticketByDefault bool
 	// ticketRead is set when a node has reported the state of a ticket. [Engine.Cancel] then no longer has to assume
 	// that another machine may have paid the name.
 	ticketRead bool
@@ -115,10 +111,14 @@ func (c *call) completeForOneKey(ctx context.Context, account *api.Account, tx *
 	return c.review(ctx, account, tx)
 }
 
-// fillIn adds to tx what the order takes from the state of the chain. It fails if an alias of the name waits for
-// approval, or if tx changes the validator set and does not pass [Terms.KeepsQuorum]. inFlight are the payments of the
-// outbox whose outcome is unknown.
+// fillIn adds to tx what the order takes from the state of the chain. It fails if tx would be taken for the cancellation
+// of its name, if an alias of the name waits for approval, or if tx changes the validator set and does not pass
+// [Terms.KeepsQuorum]. inFlight are the payments of the outbox whose outcome is unknown.
 func (c *call) fillIn(ctx context.Context, account *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
+	if chain.IsTicket(tx.Nonce) && settlement.CancelsTicket(tx) && !c.order.Reusable {
+		return fmt.Errorf("nothing was signed: a transfer of POS from %s to itself would cancel its name: "+
+			"check the payee, or leave --once out", tx.From)
+	}
 	if err := refuseWaitingAlias(c.journal, account, c.order.Name); err != nil {
 		return err
 	}

@@ -30,7 +30,8 @@
 // account has the same one, on any machine, so signing again is always safe. When the ticket is used,
 // [settlement.JudgeUse] compares the transaction that used it with the order. The Go client applies the same rule.
 //
-// An ordinary nonce is the account's next number, and only the outbox ties it to a name (nonce*.go):
+// An ordinary nonce is the account's next number (nonce*.go). It is for orders without a name, and for notarisations,
+// whose names are reusable. Only the outbox ties it to a name:
 //
 //  1. A transaction is durable in the outbox before it is sent. The name is looked up again under the lock that covers
 //     this write, so only one of several calls stores a transaction (newPayment.storeAndSend).
@@ -39,21 +40,19 @@
 //     expired or that another payment has used its nonce, or no node has ever accepted it (tracked.retryRefused).
 //     A name that is paid or cancelled stays in the outbox (tracked.advance).
 //
-// A name keeps its kind of nonce. A new name gets its ticket, unless the outbox is from release 0.4.0 or earlier, or a
-// ticket cannot express the order (refuseTicketed). Before a call chooses an ordinary nonce, it asks the chain whether
-// the name's ticket is taken, and if so continues with the ticket. name_rules.go has the checks that keep a name from
+// Any other new name gets its ticket, or is refused. An outbox of a release up to 0.10.0 can have such a name with an
+// ordinary nonce, which is then followed to its end (name_entry.go). name_rules.go has the checks that keep a name from
 // getting a second nonce. Those that read the outbox are repeated under the lock that covers each write, because
 // another call may have stored the name meanwhile.
 //
 // The chain does not know that a name and its aliases are one payment. So while a name's own ticket is unused, a call
 // also reads the tickets of its aliases, and continues with one that is taken (name_alias.go). An approval file carries
 // its name, so the same holds when it is approved or sent. A later deal of a payroll is sent only after the one before
-// it is final (packages payroll and request), so checking the first is enough. Reformatting a file drops its name, and
-// then no call can find its aliases. The cancellation of a name therefore also uses up the tickets of its aliases, so
-// that the chain itself refuses such a file (cancel_aliases.go).
+// it is final (packages payroll and request), so checking the first is enough. The cancellation of a name also uses up the
+// tickets of its aliases, so that the chain itself refuses a file that has lost its name.
 //
 // [NameStatus.State] is the one function that says what has become of a name. Paying, approving, cancelling and resuming
-// ask it through call.openOwnTicket or refuseTicketed, and [Engine.Lookup] returns it.
+// ask it through call.openOwnTicket, and [Engine.Lookup] returns it.
 //
 // Finally, a caller must not be misled into paying again. An error without a proven outcome is [Unknown] if any
 // transaction of the payment may have been accepted, in this call or an earlier one (classify.go, ticket.classify).
@@ -70,10 +69,10 @@
 //
 //   - An order without a name is a new payment each time.
 //   - A name with an ordinary nonce is protected only among the calls that share its outbox.
-//   - A ticket belongs to one account. Only the outbox keeps a key from paying a name from two accounts.
+//   - A ticket belongs to one account. Only the outbox keeps a key from paying a name with and without --for.
 //   - The chain does not know aliases. Two calls under different aliases both pay if neither sees the other's
-//     transaction. A file that has lost its name, or is sent by release 0.4.0, pays although an alias is paid.
-//   - If a name was paid with white space around it, a call without that white space notices only if its outbox has
-//     that spelling.
+//     transaction.
+//   - A new name cannot have white space around it. If a stored one has, a call without that white space notices
+//     only if its outbox has that spelling.
 //   - [Result.ReleaseName] frees a name on purpose.
 package payer

@@ -38,6 +38,8 @@ type Engine struct {
 	boxErr     error       // why box is nil
 	boxIsNew   bool        // Connect has created the outbox, so it has no payment that an earlier recovery has undone
 
+	makesEmptyBlocks bool // according to the genesis
+
 	// validator is the first validator of the genesis, which always stays registered. An account whose balance is only
 	// the fee cannot cancel by a transfer to itself, and needs a validator's address for [settlement.WithoutPOS].
 	validator chain.Address
@@ -64,6 +66,7 @@ func Connect(ctx context.Context, config Config, subject Subject) (*Engine, erro
 	}
 	e.genesis = g.Hash()
 	e.genesisFee = g.Params.MinFee
+	e.makesEmptyBlocks = g.Params.MaxIdle > 0
 	e.validator = g.Validators[0].Address
 	return e, nil
 }

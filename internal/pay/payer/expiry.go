@@ -31,13 +31,11 @@ func (x Expiry) resolve(a *api.Account) (uint64, error) {
 	return x.At, nil
 }
 
-func (x Expiry) isUnlimited() bool { return x.Given && x.At == 0 && x.After == 0 }
-
 // resolveFinite is [Expiry.resolve] for a transaction that must expire.
 func (x Expiry) resolveFinite(a *api.Account) (uint64, error) {
 	validUntil, err := x.resolve(a)
 	if err == nil && validUntil == 0 {
-		return 0, errors.New("--valid-until 0: this transaction must expire: give a time such as 2h")
+		return 0, errors.New("--valid-until 0: this transaction must expire, like all that have a name: give a time such as 2h")
 	}
 	return validUntil, err
 }

@@ -19,7 +19,7 @@ type Outbox struct {
 	Required bool
 	// ReadOnly means that the outbox is not created, and need not exist. It is for calls that sign and send nothing.
 	ReadOnly bool
-	// None means that there is no outbox, so that a name can be paid only with its ticket.
+	// None means that there is no outbox, so that only the chain remembers names.
 	None bool
 }
 

@@ -66,6 +66,7 @@ func (c *call) learnsOfLoss(ctx context.Context) bool {
 	nodes, listed := c.engine.config.Nodes, c.losses.Mark()
 	shown, _ := nodes.LossMark()
 	c.engine.AskAllNodes(ctx)
+	nodes.AskFailedNodes(ctx)
 	c.readLosses(ctx)
 
 	// The request for the list can fail. The header of a node's answer is then the only sign of the loss.

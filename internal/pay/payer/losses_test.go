@@ -53,7 +53,7 @@ func changingBranches(node *httputil.ReverseProxy) http.HandlerFunc {
 }
 
 func TestALookupEndsAtAGatewayThatAlternatesBetweenBranches(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		s.lose()
 		s.pay(s.named("rent", route), payer.Paid)
 
@@ -64,7 +64,7 @@ func TestALookupEndsAtAGatewayThatAlternatesBetweenBranches(t *testing.T) {
 }
 
 func TestAStaleNodeIsNotBelievedWhenTheListOfLossesCannotBeRead(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		s.pay(s.named("rent", route), payer.Paid)
 		stale := s.node
 		s.lose()

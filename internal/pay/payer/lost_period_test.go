@@ -31,7 +31,7 @@ func (s *survivor) publishLoss(height uint64) {
 }
 
 func TestWhatHadExpiredByTheLastKeptBlockIsNotLost(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		s.forgeAt(s.sendInVain(s.named("rent", route)).ValidUntil)
 		before, err := s.Lookup(s.t.Context(), s.terms.Signer.Account, "rent")
 		s.must(err)
@@ -43,7 +43,7 @@ func TestWhatHadExpiredByTheLastKeptBlockIsNotLost(t *testing.T) {
 }
 
 func TestWhatExpiredJustAfterTheLastKeptBlockIsLost(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		s.forgeAt(s.sendInVain(s.named("rent", route)).ValidUntil - 1)
 		s.publishLoss(s.solo.Forge())
 
@@ -62,7 +62,7 @@ func TestAnExpiryByHeightIsComparedWithTheFirstLostHeight(t *testing.T) {
 }
 
 func TestAnExpiredPaymentIsNotRepeatedWithoutTheLastKeptBlock(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		s.sendInVain(s.named("rent", route))
 		s.expire()
 		s.publishLoss(s.solo.Forge())
@@ -76,7 +76,7 @@ func TestAnExpiredPaymentIsNotRepeatedWithoutTheLastKeptBlock(t *testing.T) {
 func TestAnExpiredRecordDoesNotHideALostPaymentOfTheArchive(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
-	again := *s.sendInVain(s.named("rent", payer.PreferTicket))
+	again := *s.sendInVain(s.named("rent", byTicket))
 	s.forgeAt(again.ValidUntil)
 	height := s.solo.Forge()
 	s.publishLoss(height)
@@ -88,7 +88,7 @@ func TestAnExpiredRecordDoesNotHideALostPaymentOfTheArchive(t *testing.T) {
 }
 
 func TestWhatWasSentAfterAnUnpublishedLossIsRepeatedOnlyIfTheArchiveHasIt(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		tx := s.sendInVain(s.named("rent", route))
 		s.publishLoss(s.solo.Forge()) // the time of that block is long past
 		s.expire()
@@ -104,9 +104,9 @@ func TestWhatWasSentAfterAnUnpublishedLossIsRepeatedOnlyIfTheArchiveHasIt(t *tes
 func TestWhatWasPaidUnderAnotherNameAfterAnUnpublishedLossIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
-	rent := s.named("rent", payer.PreferTicket)
+	rent := s.named("rent", byTicket)
 	s.pay(rent, payer.Paid)
-	s.pay(s.named("wages", payer.PreferTicket), payer.Paid)
+	s.pay(s.named("wages", byTicket), payer.Paid)
 	s.start()
 	recovery := s.solo.Forge()
 	rent.Name = "rent-again"
@@ -124,8 +124,8 @@ func TestWhatWasPaidUnderAnotherNameAfterAnUnpublishedLossIsNotRepeated(t *testi
 func TestEqualLostNamesAreAllRepeatedAfterAnInterruption(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
-	s.pay(s.order("may", payer.PreferTicket), payer.Paid)
-	s.pay(s.order("june", payer.PreferTicket), payer.Paid)
+	s.pay(s.order("may", byTicket), payer.Paid)
+	s.pay(s.order("june", byTicket), payer.Paid)
 	s.lose()
 
 	s.repeat(s.lostAre(nil, "may lost", "june lost")[:1], s.terms, payer.Paid)

@@ -91,19 +91,14 @@ func (s *survivor) expire() {
 	s.solo.Pace = 1000
 }
 
-// named is an order with a memo, and with an ordinary nonce unless the route asks for a ticket.
-func (s *survivor) named(name string, route payer.Route) payer.Order {
+// named is an order with a memo.
+func (s *survivor) named(name string, route nonceKind) payer.Order {
 	order := s.order(name, route)
 	order.Tx.Memo = []byte(name)
-	if route == payer.PreferNonce {
-		account, err := s.Nodes().Account(s.t.Context(), s.terms.Signer.Account, false)
-		s.must(err)
-		order.Nonce = account.NextNonce
-	}
 	return order
 }
 
-func (s *survivor) payAndCancel(name string, route payer.Route) payer.Order {
+func (s *survivor) payAndCancel(name string, route nonceKind) payer.Order {
 	order := s.named(name, route)
 	order.Wait = false
 	s.pay(order, payer.Pending)
@@ -162,9 +157,9 @@ func (s *survivor) payeeHas(payments api.Units) {
 	}
 }
 
-func eachRoute(t *testing.T, test func(*survivor, payer.Route)) {
+func eachRoute(t *testing.T, test func(*survivor, nonceKind)) {
 	t.Parallel()
-	for name, route := range map[string]payer.Route{"nonce": payer.PreferNonce, "ticket": payer.PreferTicket} {
+	for name, route := range map[string]nonceKind{"nonce": byNonce, "ticket": byTicket} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(newSurvivor(t), route)
@@ -173,7 +168,7 @@ func eachRoute(t *testing.T, test func(*survivor, payer.Route)) {
 }
 
 func TestLostPaymentsAreRepeatedOnceAndNeverACancelledOne(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		s.pay(s.named("rent", route), payer.Paid)
 		s.payAndCancel("wrong", route)
 		s.pay(s.named("wages", route), payer.Paid)
@@ -183,7 +178,7 @@ func TestLostPaymentsAreRepeatedOnceAndNeverACancelledOne(t *testing.T) {
 			s.lose()
 			s.nameIs("rent", payer.NameLost)
 			s.nameIs("wrong", payer.NameLost)
-			if route == payer.PreferNonce {
+			if route == byNonce {
 				lost := s.lostAre(s.archived, "rent lost", "wrong lost", "wages lost")
 				s.repeat(lost, payer.Terms{Wait: true}, payer.Paid, payer.Cancelled, payer.Paid)
 			} else {
@@ -200,7 +195,7 @@ func TestLostPaymentsAreRepeatedOnceAndNeverACancelledOne(t *testing.T) {
 }
 
 func TestANameWhoseCancellationIsLostDoesNotPay(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		order := s.payAndCancel("wrong", route)
 		s.lose()
 
@@ -221,17 +216,17 @@ func TestANameWhoseCancellationIsLostDoesNotPay(t *testing.T) {
 func TestALostCancellationStopsAPayrollOfItsName(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
-	s.payAndCancel("wages", payer.PreferTicket)
+	s.payAndCancel("wages", byTicket)
 	s.lose()
-	s.pay(s.order(settlement.DealName("wages", 0), payer.PayrollDeal), payer.Refused)
+	s.pay(s.order(settlement.DealName("wages", 0), asDeal), payer.Refused)
 }
 
 func TestWhatHasExpiredNeedsTheKeyAndKeepsItsNonce(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		s.payAndCancel("wrong", route)
 		rent := s.named("rent", route)
 		first := s.pay(rent, payer.Paid).Sent
-		unnamed := s.order("", payer.PreferNonce)
+		unnamed := s.order("", byNonce)
 		unnamed.Tx.Memo = []byte("tip")
 		s.pay(unnamed, payer.Paid)
 		s.lose()
@@ -240,7 +235,7 @@ func TestWhatHasExpiredNeedsTheKeyAndKeepsItsNonce(t *testing.T) {
 		s.lostAre(nil, "wrong needs signature", "rent needs signature")
 		all := []string{"wrong needs signature", "rent needs signature", "(tip) needs signature"}
 		signed := []payer.Outcome{payer.Cancelled, payer.Paid, payer.Paid}
-		if route == payer.PreferTicket { // the archive also has the cancellation of wrong#1
+		if route == byTicket { // the archive also has the cancellation of wrong#1
 			all = slices.Insert(all, 1, "() needs signature")
 			signed = slices.Insert(signed, 1, payer.Cancelled)
 		}
@@ -259,11 +254,11 @@ func TestWhatHasExpiredNeedsTheKeyAndKeepsItsNonce(t *testing.T) {
 func TestALostPaymentIsNotMovedFromANonceThatIsTaken(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
-	rent := s.named("rent", payer.PreferNonce)
+	rent := s.named("rent", byNonce)
 	s.pay(rent, payer.Paid)
-	s.pay(s.named("wages", payer.PreferNonce), payer.Paid)
+	s.pay(s.named("wages", byNonce), payer.Paid)
 	s.lose()
-	s.pay(s.named("new", payer.PreferNonce), payer.Paid)
+	s.pay(s.named("new", byNonce), payer.Paid)
 
 	s.nameIs("rent", payer.NameLost)
 	s.repeat(s.lostAre(s.archived, "rent taken", "wages lost"), s.terms, payer.Refused, payer.Paid)
@@ -272,7 +267,7 @@ func TestALostPaymentIsNotMovedFromANonceThatIsTaken(t *testing.T) {
 }
 
 func TestAPaymentWhoseBlockTheOutboxNeverSawIsLostToo(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		order := s.named("rent", route)
 		order.Wait = false
 		s.pay(order, payer.Pending)
@@ -288,7 +283,7 @@ func TestAPaymentWhoseBlockTheOutboxNeverSawIsLostToo(t *testing.T) {
 }
 
 func TestAStaleNodeThatIsListedFirstDoesNotDecide(t *testing.T) {
-	eachRoute(t, func(s *survivor, route payer.Route) {
+	eachRoute(t, func(s *survivor, route nonceKind) {
 		order := s.named("rent", route)
 		s.pay(order, payer.Paid)
 		stale := s.node
@@ -316,7 +311,7 @@ func TestAPaymentInALostAssetIsNotRepeated(t *testing.T) {
 	s := newSurvivor(t)
 	s.solo.Forge()
 	asset, _ := s.solo.Issue(s.solo.Faucet, "EURB", 2, 0)
-	order := payer.Order{Name: "rent", Route: payer.PreferTicket, Terms: s.terms}
+	order := payer.Order{Name: "rent", Terms: s.terms}
 	payer.SetPayments(&order.Tx, []chain.Part{{From: s.terms.Signer.Account, To: s.solo.Spare, Asset: asset, Amount: 5}})
 	s.pay(order, payer.Paid)
 	s.lose()
@@ -354,14 +349,14 @@ func TestAnArchivedPaymentThatWasMadeAgainIsNotSignedAgain(t *testing.T) {
 		t.Run(knownFrom, func(t *testing.T) {
 			t.Parallel()
 			s := newSurvivor(t)
-			s.pay(s.named("rent", payer.PreferNonce), payer.Paid)
-			wages := s.named("wages", payer.PreferNonce)
+			s.pay(s.named("rent", byNonce), payer.Paid)
+			wages := s.named("wages", byNonce)
 			s.pay(wages, payer.Paid)
 			s.lose()
 			s.expire()
 
 			s.pay(wages, payer.Failed)
-			wages = s.named("wages", payer.PreferNonce)
+			wages = s.named("wages", byNonce)
 			if knownFrom == "the outbox" {
 				wages.Wait = false
 				s.pay(wages, payer.Pending)
@@ -380,7 +375,7 @@ func TestEqualLostPaymentsAreAllRepeatedAfterAnInterruption(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
 	for range 2 {
-		s.pay(s.order("", payer.PreferNonce), payer.Paid)
+		s.pay(s.order("", byNonce), payer.Paid)
 	}
 	s.lose()
 	s.expire()
@@ -393,7 +388,7 @@ func TestEqualLostPaymentsAreAllRepeatedAfterAnInterruption(t *testing.T) {
 func TestACancellationStopsTheArchivedVersionOfAPaymentThatWasSignedAgain(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
-	s.pay(s.named("wrong", payer.PreferNonce), payer.Paid)
+	s.pay(s.named("wrong", byNonce), payer.Paid)
 	s.lose()
 	s.expire()
 	s.repeat(s.lostAre(nil, "wrong needs signature"), payer.Terms{Signer: s.terms.Signer}, payer.Pending)
@@ -407,7 +402,7 @@ func TestACancellationStopsTheArchivedVersionOfAPaymentThatWasSignedAgain(t *tes
 func TestAPrunedPaymentCostsNoSearchOfTheWholeHistory(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
-	s.pay(s.named("rent", payer.PreferNonce), payer.Paid)
+	s.pay(s.named("rent", byNonce), payer.Paid)
 	var later [][]byte
 	for nonce := range uint64(101) {
 		later = append(later, s.solo.Transfer(nonce+2, 5))
@@ -429,7 +424,7 @@ func TestALostChangeOfKeysIsRepeatedBeforeWhatTheNewKeyHasSigned(t *testing.T) {
 	signers := []httpapitest.Signer{{Account: account, Key: s.solo.Faucet}, {Account: account, Key: newKey}}
 	s.solo.Commit(s.solo.Approve(change, signers...))
 	s.terms.Signer = payer.KeySigner(newKey, account)
-	s.pay(s.named("rent", payer.PreferTicket), payer.Paid)
+	s.pay(s.named("rent", byTicket), payer.Paid)
 	s.lose()
 
 	s.repeat(s.lostAre(s.archived, "() lost", "rent needs signature"), payer.Terms{Wait: true}, payer.Paid, payer.Paid)

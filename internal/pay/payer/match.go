@@ -8,30 +8,32 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// samePayment returns an error unless the order o asks for the same payment as e, which the outbox has stored. It keeps
-// a name, the idempotency key, from being reused with other parameters.
-func samePayment(e *outbox.Entry, o *Order) error {
+// samePayment reports whether the order o asks for the same payment as e, which the outbox has stored.
+func samePayment(e *outbox.Entry, o *Order) bool {
 	tx, old := &o.Tx, e.Tx()
-	if o.Summary != "" && e.Request == o.Summary && old.From == tx.From {
-		return nil
-	}
-	if e.Request != "" {
-		return fmt.Errorf("--once %s: this name was given to something else, %q by %s", e.Name, e.Request, old.From)
+	if o.Summary != "" || e.Request != "" {
+		return e.Request == o.Summary && old.From == tx.From
 	}
 	sameParties := old.From == tx.From && old.To == tx.To
-	sameContent := old.Kind == tx.Kind && old.Amount == tx.Amount && string(old.Memo) == string(tx.Memo)
 	if old.Kind.Version() >= chain.Version3 {
-		sameContent = sameEffect(old, tx)
+		return sameParties && sameEffect(old, tx)
 	}
-	if o.Summary != "" || !sameParties || !sameContent {
-		return fmt.Errorf("--once %s: this name was given to another payment, of %s POS from %s to %s with the memo %q",
-			e.Name, chain.FormatPOS(old.Amount), old.From, old.To, old.Memo)
+	return sameParties && old.Kind == tx.Kind && old.Amount == tx.Amount && string(old.Memo) == string(tx.Memo)
+}
+
+// refuseOtherPayment fails unless the call's order asks for the payment that the outbox has stored under its name. It
+// keeps a name, the idempotency key, from being reused with other parameters.
+func (c *call) refuseOtherPayment(e *outbox.Entry) error {
+	if samePayment(e, &c.order) {
+		return nil
 	}
-	return nil
+	return AsRefused(fmt.Errorf("the name %s was given to another payment, whose status is %q%s. To continue it, "+
+		"repeat its command unchanged; use a new name only for a new payment",
+		e.Name, e.State, c.differences(e.Tx(), e.Request, nil)))
 }
 
 func sameRequest(a, b *outbox.Entry) bool {
-	return samePayment(a, &Order{Tx: *b.Tx(), Summary: b.Request}) == nil
+	return samePayment(a, &Order{Tx: *b.Tx(), Summary: b.Request})
 }
 
 // sameEffect reports whether two transactions of one account do the same, whatever their fees and expiries.

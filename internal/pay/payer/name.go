@@ -32,8 +32,8 @@ func (s NameState) Taken() bool { return s != NameUnused && s != NameAwaitsAppro
 // which stores what this machine has signed. call.askChain then adds what the nodes show. Code that holds the outbox's
 // lock uses only the outbox's part.
 //
-// A name is paid either with an ordinary nonce, the account's next sequence number, or with its ticket, the nonce that
-// is derived from the name. The outbox stores the first as an entry, and the second as a record.
+// A name is paid with its ticket, the nonce that is derived from it, which the outbox stores as a record. The outbox may
+// also have it as an entry, with an ordinary nonce, the account's sequence number: see followEntry.
 type NameStatus struct {
 	account chain.Address
 	name    string

@@ -18,18 +18,20 @@ import (
 // Every call therefore reads the tickets of the aliases before it uses a name's own. If one is taken, which means that a
 // transaction with it is final or may become final, the call continues with that ticket instead.
 
-// aliases returns the aliases of a name: those that [settlement.Aliases] derives from the name itself, and those that
-// come from its other spellings (see [journal.spellings]) if the outbox has a record of their ticket.
+// aliases returns the aliases of a name that a user has given: those that [settlement.Aliases] derives from the name
+// itself, and those that come from its other spellings (see [journal.spellings]) if the outbox has a record of their ticket.
 func (j *journal) aliases(account chain.Address, name string) []string {
 	var stored []string
 	for _, spelling := range j.spellings(name) {
-		stored = append(stored, spelling, firstDeal(spelling))
+		stored = append(stored, spelling)
+		if j.mayBePayroll(account, spelling) {
+			stored = append(stored, firstDeal(spelling))
+		}
 	}
-	if payroll, index, isDeal := settlement.PayrollOf(name); isDeal {
+	if payroll, index, _ := settlement.PayrollOf(name); index > 0 && payroll == settlement.VisibleName(payroll) {
 		for _, spelling := range j.spellings(payroll) {
-			stored = append(stored, settlement.DealName(spelling, index))
-			if index == 0 {
-				stored = append(stored, spelling)
+			if j.mayBePayroll(account, spelling) {
+				stored = append(stored, settlement.DealName(spelling, index))
 			}
 		}
 	}
@@ -43,17 +45,42 @@ func (j *journal) aliases(account chain.Address, name string) []string {
 	return all
 }
 
-// askAliases reads the tickets of a name's aliases into s. It skips that if a block or the node's pool has the name's own
-// ticket, because that transaction then determines the outcome.
+// mayBePayroll tells the first deal of the payroll "Order " from a single payment with the ordinary name "Order #1".
+// Release 0.4.0 stored nothing about a payroll but its deals.
+func (j *journal) mayBePayroll(account chain.Address, name string) bool {
+	if settlement.CheckNewName(firstDeal(name)) != nil || j.payroll(account, name) != nil {
+		return true
+	}
+	hasRows := func(tx *chain.Tx) bool { return tx != nil && len(tx.Payments()) > 1 }
+	return slices.ContainsFunc(transactionsOf(j.nameStatus(account, firstDeal(name)).record), hasRows)
+}
+
+// fileAliases is [journal.aliases] for a transaction that is signed already or belongs to a payroll: see
+// [settlement.FileAliases].
+func (j *journal) fileAliases(account chain.Address, name string) []string {
+	all, more := j.aliases(account, name), settlement.FileAliases(name)
+	if payroll, _, _ := settlement.PayrollOf(name); slices.Contains(more, payroll) {
+		more = append(more, j.aliases(account, payroll)...)
+	}
+	for _, alias := range more {
+		if alias != name && !slices.Contains(all, alias) {
+			all = append(all, alias)
+		}
+	}
+	return all
+}
+
+// askAliases reads the tickets of [journal.fileAliases] into s. It skips that if a block or the node's pool has the
+// name's own ticket, because that transaction then determines the outcome.
 func (c *call) askAliases(ctx context.Context, s *NameStatus, name string) error {
 	if name == "" || s.isOnChain() {
 		return nil
 	}
-	return c.readAliases(ctx, s, name)
+	return c.readAliases(ctx, s, c.journal.fileAliases(s.sender.Address, name))
 }
 
-func (c *call) readAliases(ctx context.Context, s *NameStatus, name string) error {
-	for _, other := range c.journal.aliases(s.sender.Address, name) {
+func (c *call) readAliases(ctx context.Context, s *NameStatus, aliases []string) error {
+	for _, other := range aliases {
 		alias, err := c.ticketStatus(ctx, s.sender, other)
 		if err != nil {
 			return err
@@ -92,9 +119,9 @@ func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
 		return t, nil
 	}
 	if own := t.stored(); own != nil && !alias.isTakenFor(&own.Tx) {
-		return nil, AsUnknown(fmt.Errorf("payment %s is %s under the name %q, but transaction %s was sent for it too, "+
+		return nil, AsUnknown(fmt.Errorf("payment %s is %s in another form, but transaction %s was sent for it too, "+
 			"and may become final until %s; it is not sent again",
-			t.label, alias.ticketState(), alias.name, own.Tx.ID(), chain.FormatUntil(own.Tx.ValidUntil)))
+			t.label, alias.ticketState(), own.Tx.ID(), chain.FormatUntil(own.Tx.ValidUntil)))
 	}
 
 	if alias.onChain.UsedBy != nil {

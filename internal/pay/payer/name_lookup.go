@@ -41,9 +41,9 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 		return s, c.askDeals(ctx, s)
 	}
 
-	// The name's own ticket is unused or cancelled. Read the aliases in both cases: release 0.4.0 does not know
-	// aliases, so it can have paid one of a cancelled name.
-	if err := c.readAliases(ctx, s, s.name); err != nil {
+	// The name's own ticket is unused or cancelled. Read the aliases in both cases: one may have been paid before the
+	// cancellation reached it.
+	if err := c.readAliases(ctx, s, c.journal.aliases(account, s.name)); err != nil {
 		return nil, err
 	}
 	// The outbox has a transaction that the node does not show, and that may still become final. A cancelled alias does

@@ -52,7 +52,6 @@ func (s *NameStatus) paidRows() (rows int) {
 
 // refuseWaitingAlias fails if the outbox shows that an alias of the name waits for approval: the payroll with this
 // name, or another spelling. The alias's approval file has another ticket, so the chain would accept both transactions.
-// A program that does not read the name in the file, such as release 0.4.0, would send it even after this name is paid.
 func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 	if name == "" {
 		return nil
@@ -63,7 +62,7 @@ func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 		return s
 	}
 
-	for _, alias := range j.aliases(sender.Address, name) {
+	for _, alias := range j.fileAliases(sender.Address, name) {
 		if firstDeal(alias) == name {
 			continue // name is the first deal of a payroll, which may replace a single payment that waits
 		}
@@ -86,10 +85,10 @@ func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 // spelling, it must continue under that one, because the tickets of its deals are derived from it.
 //
 // It fails if the outbox has the name with an ordinary nonce. It also fails if the tickets of both NAME and NAME#1 are
-// taken, unless both by cancellations: the name was then used for something besides this payroll.
+// taken, unless both by cancellations: the name was then used for something besides this payroll. A name that
+// is not in use must pass [settlement.CheckNewName].
 func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name string, terms Terms) (string, error) {
 	c := e.newCall(Order{Terms: terms})
-	c.noteSpelling(name)
 	t, err := c.readOwnTicket(ctx, account, c.journal.storedSpelling(account, name))
 	if err != nil {
 		return "", err
@@ -114,6 +113,9 @@ func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name st
 	alias := t.status.takenAlias()
 	if alias != nil && settlement.VisibleName(alias.name) == settlement.VisibleName(name) {
 		return alias.name, nil
+	}
+	if err := settlement.CheckNewName(name); err != nil && t.status.State() == NameUnused {
+		return "", AsRefused(fmt.Errorf("nothing was signed: %w", err))
 	}
 	return name, nil
 }
@@ -154,9 +156,6 @@ func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
 		return Comparison{State: NameUnknown}, err
 	}
 	found := Comparison{State: t.initialState, Name: t.paymentName}
-	if _, deal, _ := settlement.PayrollOf(order.Name); deal == 0 && found.State == NameCancelled {
-		c.warnOfOpenTickets(ctx, t.From, t.paymentName)
-	}
 
 	if used := t.onChain.UsedBy; used != nil {
 		if by, state, _ := t.compareUse(used, c.order.isFulfilledBy); by != nil && state != settlement.Final {

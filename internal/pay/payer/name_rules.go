@@ -3,12 +3,9 @@ package payer
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/posnet/posnet/internal/pay/outbox"
-	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -17,104 +14,26 @@ import (
 // or the ticket that is derived from the name. The outbox stores a payment with an ordinary nonce as an entry, and one
 // with a ticket as a record.
 
-// errHasTicket means that a name must not get an ordinary nonce. [Engine.Pay] then continues with its ticket.
-var errHasTicket = errors.New("this name is paid with a ticket: add --ticket")
-
-// takesTicket reports whether an order is paid with its ticket from the start. A deal of a payroll always is. An order
-// that prefers a ticket is, unless the outbox shows that its name has, or may have, an ordinary nonce already.
-func takesTicket(c *call) bool {
-	if c.order.Route != PreferTicket {
-		return c.order.Route == PayrollDeal
-	}
-	s := c.journal.nameStatus(c.order.Tx.From, c.order.Name)
-	return !s.hasOwnEntry() && s.nonceState() == NameUnused
-}
-
-// entryToContinue looks up the name of an order that is about to get an ordinary nonce. If the outbox has an entry for
-// the same payment, the order is a retry, and must continue that entry. It returns nil if the outbox does not have the
-// name, and errHasTicket if the name must be paid with its ticket.
-func entryToContinue(s *NameStatus, order *Order) (*outbox.Entry, error) {
-	if s.entryErr != nil {
-		return nil, s.entryErr
-	}
-	mayTakeTicket := !order.Reusable && (s.entry == nil || !s.entry.State.MayHaveHappened())
+// refuseNewName fails if the order's name is not in use, and must not begin as it is ordered. A name that is in use
+// passes, so that a retry finds its payment.
+func refuseNewName(ctx context.Context, c *call) error {
+	var fault error
 	switch {
-	case mayTakeTicket && s.recordErr != nil:
-		return nil, AsUnknown(s.recordErr)
-	case mayTakeTicket && s.record != nil:
-		return nil, errHasTicket
-	case s.entry == nil:
-		return nil, refuseLibrary(s)
+	case c.order.Name == "" || c.order.InPayroll: // [Engine.PayrollName] has checked the name of a payroll
+	case c.order.Nonce != 0:
+		fault = ErrNonceWithName
+	default:
+		fault = settlement.CheckNewName(c.order.Name)
 	}
-
-	if err := samePayment(s.entry, order); err != nil {
-		return nil, AsRefused(fmt.Errorf("%w; its status is %q. To continue it, repeat its command unchanged; "+
-			"use a new name only for a new payment", err, s.entry.State))
-	}
-	return s.entry, nil
-}
-
-// refuseTicketed is called before a name gets a new ordinary nonce. It returns errHasTicket if the name must use its
-// ticket instead: either the outbox gives new names a ticket by default, or the nodes show the ticket of the name or of
-// an alias as used or pending, so that an ordinary nonce could pay a second time.
-func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
-	if c.order.Name == "" || c.order.Reusable || account.Protocol < chain.Version3 {
-		return nil
-	}
-	if c.order.fitsTicket() && c.journal.box.DefaultsToTickets() {
-		c.ticketByDefault = true
-		return errHasTicket
-	}
-
-	s, err := c.chainStatus(ctx, account, c.order.Name)
-	if err != nil {
-		return Undecided(fmt.Errorf("check whether %s was paid: %w", c.order.Name, err))
-	}
-	if s.State().Taken() {
-		return errHasTicket
-	}
-	return nil
-}
-
-// refuseOtherAccount fails if the outbox has reserved the name for a payment from another account, unless that payment
-// was refused or has failed.
-//
-// With an ordinary nonce, a name is unique in the outbox across all accounts, so repeating a command with another key
-// cannot pay again. A ticket is unique only for one account. To keep that protection for a name that gets its ticket by
-// default, [ticket.reserveName] reserves the name.
-func refuseOtherAccount(j *journal, account chain.Address, name string) error {
-	holder := j.nameStatus(chain.Address{}, name)
-	if holder.recordErr != nil {
-		return AsUnknown(holder.recordErr)
-	}
-	if holder.record == nil || holder.record.From == account {
+	if fault == nil {
 		return nil
 	}
 
-	other := j.nameStatus(holder.record.From, name).record
-	if other == nil || other.State == settlement.Refused || other.State == settlement.Failed {
-		return nil
-	}
-	return AsRefused(fmt.Errorf("--once %s: this name was given to a payment from %s; its status is %q. To continue it, "+
-		"repeat its command unchanged; use a new name only for a new payment", name, other.From, other.State))
-}
-
-// reserveName stores that t's name belongs to t's sender, as a record under the zero account, which refuseOtherAccount
-// reads. The caller holds the outbox's lock.
-func (t *ticket) reserveName() error {
-	journal := t.call.journal
-	if holder := journal.nameStatus(chain.Address{}, t.Name).record; holder != nil && holder.From == t.From {
-		return nil
-	}
-	if err := refuseOtherAccount(journal, t.From, t.Name); err != nil {
+	t, err := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
+	if err != nil || t.initialState != NameUnused {
 		return err
 	}
-
-	holder := outbox.Ticket{Name: t.Name, Genesis: t.Genesis, From: t.From, Nonce: t.Nonce, KeyOnly: true}
-	if err := journal.box.PutTicket(&holder); err != nil {
-		return journal.unavailable(err)
-	}
-	return nil
+	return AsRefused(fmt.Errorf("nothing was signed: %w", fault))
 }
 
 // refuseOtherNonce fails if the outbox has given a name to anything but this ticket.

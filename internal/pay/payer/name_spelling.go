@@ -9,7 +9,7 @@ import (
 )
 
 // spellings returns the other spellings under which the outbox may have a name. Spellings of a name differ only in
-// characters that people do not see: see [settlement.VisibleName]. The result has those that [call.noteSpelling] has
+// characters that people do not see: see [settlement.VisibleName]. The result has those that releases 0.5.0 to 0.10.0
 // recorded, and the visible name. Release 0.4.0 recorded none, so it also has the forms that a name commonly gets from a
 // text file: with a carriage return or a space after it, or a byte order mark before it.
 func (j *journal) spellings(name string) []string {
@@ -34,24 +34,6 @@ func (j *journal) storedSpelling(account chain.Address, name string) string {
 		}
 	}
 	return name
-}
-
-// noteSpelling warns if a name has characters that people do not see, and records that spelling in the outbox. A later
-// call with another spelling of the name can then find this payment, instead of paying again.
-func (c *call) noteSpelling(name string) {
-	visible := settlement.VisibleName(name)
-	if visible == name {
-		return
-	}
-	c.warn("the name %q has outer white space or control characters. It is not paid if %q is used, but on another machine "+
-		"%q does not find it: repeat this payment with the same spelling, and remove them from new names", name, visible, visible)
-
-	if c.journal.box == nil {
-		return
-	}
-	if err := c.journal.box.PutSpelling(c.genesis, name); err != nil {
-		c.warn("the spelling of the name cannot be kept: %v", err)
-	}
 }
 
 // warnOfLetterCase warns if a name is unused in the outbox, but its lower-case or upper-case form is taken. Names are

@@ -2,12 +2,15 @@ package payer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -78,8 +81,44 @@ func needVersion3(a *api.Account) error {
 	if a.Protocol >= chain.Version3 {
 		return nil
 	}
-	return fmt.Errorf("this network has protocol version %d; assets, deals, several keys, --ticket, --for and --out need "+
-		"version 3: see \"Upgrade the protocol\" in docs/upgrading.md", max(a.Protocol, 1))
+	return fmt.Errorf("this network has protocol version %d; --once, --for, --out, assets, deals and several keys need version 3. "+
+		"Upgrade it with: kubectl patch posnet NAME --type merge -p '{\"spec\":{\"upgrade\":{\"version\":3}}}', or start its "+
+		"nodes with --upgrade 3@HEIGHT. Read \"Upgrade the protocol\" in docs/upgrading.md first", max(a.Protocol, 1))
+}
+
+// firstBlockPoll is how often a call that waits for block 1 asks for it.
+const firstBlockPoll = 200 * time.Millisecond
+
+// accountWithTickets reads an account, and fails unless its chain has tickets. A new chain gets them with block 1, for
+// which it waits. An error carries an outcome.
+func (c *call) accountWithTickets(ctx context.Context, address chain.Address) (*api.Account, error) {
+	for {
+		account, err := c.nodes.Account(ctx, address, false)
+		if err != nil {
+			return nil, Undecided(err)
+		}
+		tooOld := needVersion3(account)
+		if tooOld == nil {
+			return account, nil
+		}
+		if account.Height > 0 {
+			return nil, AsRefused(tooOld)
+		}
+
+		switch node, err := c.nodes.Node(ctx); {
+		case err != nil:
+			return nil, Undecided(err)
+		case node.Height > 0: // block 1 has just come
+		case node.Protocol == nil || node.Protocol.Upgrade != 1:
+			return nil, AsRefused(tooOld)
+		case !c.engine.makesEmptyBlocks:
+			return nil, AsRefused(errors.New("nothing was signed: the chain records names from block 1 on, and makes no empty " +
+				"blocks. Make that block with a transfer of POS that has --wait and no --once, and repeat this command"))
+		}
+		if !pause.For(ctx, firstBlockPoll) {
+			return nil, Undecided(fmt.Errorf("the node has no block yet: %w", context.Cause(ctx)))
+		}
+	}
 }
 
 // tryingOnce returns a client for requests that a call can do without. It fails over to each node once, instead of

@@ -19,8 +19,8 @@ var (
 	errNonceTaken    = errors.New("another command took the nonce while the transaction was signed")
 )
 
-// newPayment is an order that is about to get an ordinary nonce: the account's next number, which only the outbox ties
-// to the order's name. Once its transaction is stored there, the payment is a [tracked].
+// newPayment is an order that is about to get an ordinary nonce, the account's next number. It has no name, or a reusable
+// one, which only the outbox ties to that nonce. Once its transaction is stored there, the payment is a [tracked].
 type newPayment struct{ *call }
 
 func (d newPayment) prepareAndBegin(ctx context.Context) (*tracked, error) {
@@ -57,14 +57,17 @@ func (d newPayment) begin(ctx context.Context) (*tracked, error) {
 
 // findExisting returns the stored payment of the order's name, or nil.
 func (d newPayment) findExisting() (*tracked, error) {
-	e, err := entryToContinue(d.journal.nameStatus(d.order.Tx.From, d.order.Name), &d.order)
-	if err != nil {
+	s := d.journal.nameStatus(d.order.Tx.From, d.order.Name)
+	switch {
+	case s.entryErr != nil:
+		return nil, s.entryErr
+	case s.entry == nil:
+		return nil, refuseLibrary(s)
+	}
+	if err := d.refuseOtherPayment(s.entry); err != nil {
 		return nil, err
 	}
-	if e == nil {
-		return nil, refuseOtherAccount(d.journal, d.order.Tx.From, d.order.Name)
-	}
-	return &tracked{call: d.call, Entry: e, signer: d.order.Signer}, nil
+	return &tracked{call: d.call, Entry: s.entry, signer: d.order.Signer}, nil
 }
 
 // create signs under the lock of the account, so that a slow signer holds up no other account.
@@ -110,8 +113,7 @@ func (d newPayment) storeAndSend(ctx context.Context, e *outbox.Entry, inFlight 
 	}
 	defer release()
 
-	// Look the name up once more. Commands of earlier releases do not take the account's lock, so one of them may have
-	// stored the name while this call was signing.
+	// Look the name up once more, under the lock that covers the write.
 	if p, err := d.findExisting(); p != nil || err != nil {
 		return p, err
 	}

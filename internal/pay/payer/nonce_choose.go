@@ -11,8 +11,7 @@ import (
 )
 
 // complete returns the order's transaction with the fields that depend on the chain: an ordinary nonce, the fee and the
-// expiry. inFlight are the outbox's payments whose outcome is unknown. It fails with errHasTicket if the name must be
-// paid with a ticket instead.
+// expiry. inFlight are the outbox's payments whose outcome is unknown.
 func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*chain.Tx, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, lockedRequestTimeout, errLockedTimeout)
 	defer cancel()
@@ -23,9 +22,6 @@ func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*ch
 		return nil, err
 	}
 	d.readLosses(ctx)
-	if err := refuseTicketed(ctx, d.call, account); err != nil {
-		return nil, err
-	}
 	if err := d.completeForOneKey(ctx, account, &tx); err != nil {
 		return nil, err
 	}
@@ -39,7 +35,6 @@ func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*ch
 
 	switch {
 	case d.order.Name != "":
-		d.warnBeforeFirstBlock(account)
 	case d.order.Nonce != 0:
 		return &tx, d.inheritExpiry(ctx, account, inFlight, &tx)
 	case d.order.Summary == "":
@@ -48,19 +43,9 @@ func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*ch
 	return &tx, nil
 }
 
-// warnBeforeFirstBlock warns that a name gets an ordinary nonce, which only this outbox ties to it, although it might
-// get a ticket a moment later. Tickets need protocol version 3, and a new chain that is set up for it still has version
-// 2 until block 1.
-func (d newPayment) warnBeforeFirstBlock(account *api.Account) {
-	if account.Height == 0 && !d.order.Reusable && d.order.fitsTicket() {
-		d.warn("the node has no block yet, so the chain will not record the name %q. Repeat this payment only with this "+
-			"outbox: another machine would pay it again", d.order.Name)
-	}
-}
-
 func (d newPayment) warnOfEqual(account *api.Account, inFlight []*outbox.Entry) {
 	for _, e := range inFlight {
-		if !isRefused(e) && MayStillHappen(account, e.Tx()) && samePayment(e, &d.order) == nil {
+		if !isRefused(e) && MayStillHappen(account, e.Tx()) && samePayment(e, &d.order) {
 			d.warn("an equal payment may still happen, and this is one more; --once NAME pays once however often it is run. "+
 				"The outcome of the other: %s", d.engine.ResumeCommand(e.Label()))
 			return

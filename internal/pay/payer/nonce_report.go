@@ -25,8 +25,8 @@ func (p *tracked) report(state settlement.State, err error) (*Sent, error) {
 		return sent, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+
 			"to make it after all, give it another name", p.Label()))
 	case state == settlement.Superseded:
-		return sent, AsUnknown(fmt.Errorf("payment %s: %w. If so, the payment is made; if not, make it under another name",
-			p.Label(), err))
+		return sent, AsUnknown(fmt.Errorf("payment %s: %w. Count the payment as made, "+
+			"unless you know that this transaction was meant for another one", p.Label(), err))
 	case p.Foreign:
 		return sent, AsRefused(fmt.Errorf("transaction %s has failed without a cancellation, "+
 			"so the program that sent it may sign the payment again", p.ID))

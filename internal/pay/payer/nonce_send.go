@@ -81,14 +81,14 @@ func (p *tracked) retryRefused(ctx context.Context) error {
 }
 
 // isOutdated reports whether a payment that no node has ever accepted must be signed again rather than resent. There are
-// three reasons: it transfers the whole balance, which may have changed; its fee differs from the one that this call
-// would pay; or another payment has been given its nonce since, and resending could displace that one.
+// two reasons: its fee differs from the one that this call would pay; or another payment has been given its nonce since,
+// and resending could displace that one.
+//
+// Only an order that would get an ordinary nonce again qualifies. A ticket could pay beside the refused transaction,
+// which stays valid.
 func (p *tracked) isOutdated(ctx context.Context) (bool, error) {
-	if !p.NeverAccepted() {
+	if !p.NeverAccepted() || !p.call.order.NeedsOutbox() {
 		return false, nil
-	}
-	if p.signer != nil && transfersAll(p.Entry) {
-		return true, nil
 	}
 	account, err := p.call.nodes.Account(ctx, p.Tx().From, false)
 	if err != nil {

@@ -3,13 +3,11 @@ package payer
 import (
 	"context"
 	"errors"
-	"strings"
 
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/settlement"
 )
 
 // Order is what a caller wants to happen once.
@@ -23,12 +21,13 @@ type Order struct {
 	// is recognised by it.
 	Summary string
 
-	Route Route
-	// Nonce is an ordinary nonce that the caller has chosen; 0 means the account's next.
+	// InPayroll means that Name is a [settlement.DealName], and that the order is that deal of its payroll.
+	InPayroll bool
+	// Nonce is an ordinary nonce that the caller has chosen; 0 means the account's next. A new name cannot have one.
 	Nonce uint64
-	// Reusable is for a name that may pay again after [Result.ReleaseName]. A ticket can be used only once, so with
-	// [PreferNonce] the name gets an ordinary nonce even if its ticket is used or the outbox defaults to tickets.
-	Reusable bool
+	// Reusable is for a notarisation, whose name may pay again after [Result.ReleaseName]. A ticket can be used only
+	// once, so such a name gets an ordinary nonce, unless UseTicket is set too.
+	Reusable, UseTicket bool
 	// ChangesSet means that the transaction can change the validator set, and must pass [Terms.KeepsQuorum].
 	ChangesSet bool
 
@@ -70,37 +69,25 @@ type Terms struct {
 	Audience audience.Audience
 }
 
-// Route is the kind of nonce that an unused name gets.
-type Route int
-
-const (
-	// PreferNonce takes an ordinary nonce, unless the name has a ticket already or the outbox defaults to one.
-	PreferNonce Route = iota
-	// PreferTicket takes the name's ticket, unless the name has an ordinary nonce already.
-	PreferTicket
-	// PayrollDeal takes the ticket of a [settlement.DealName], and refuses one that has an ordinary nonce.
-	PayrollDeal
-)
-
 // Check refuses an order that contradicts itself.
 func (o *Order) Check() error {
 	switch {
-	case o.wantsTicket() && o.Nonce != 0:
-		return errors.New("the chain records the name of this transaction in place of a nonce: leave --nonce out")
+	case o.ProposeAs != "" && o.Nonce != 0:
+		return ErrNonceWithName
 	case o.Nonce >= chain.FirstTicket:
-		return errors.New("--nonce is in the range that stands for names: give --once NAME --ticket instead. " +
+		return errors.New("--nonce is in the range that stands for names: give --once NAME instead. " +
 			"To raise the fee of such a payment, repeat its command with --fee")
 	}
 	return nil
 }
 
-func (o *Order) wantsTicket() bool { return o.Route != PreferNonce || o.ProposeAs != "" }
+// ErrNonceWithName is the error of a new name with [Order.Nonce].
+var ErrNonceWithName = errors.New("the chain records the name of this transaction in place of a nonce: leave --nonce out, " +
+	"and use --wait if the order of payments matters")
 
-// fitsTicket reports whether the order can be sent with a ticket. It cannot if it chooses its own nonce, if it never
-// expires (a transaction with a ticket must), or if it would be taken for the ticket's cancellation, as a transfer to
-// its own sender would.
-func (o *Order) fitsTicket() bool {
-	return o.Nonce == 0 && !o.Expiry.isUnlimited() && !settlement.CancelsTicket(&o.Tx)
+// wantsTicket reports whether a new transaction of the order gets a ticket, and not an ordinary nonce.
+func (o *Order) wantsTicket() bool {
+	return o.ProposeAs != "" || o.Name != "" && (!o.Reusable || o.UseTicket)
 }
 
 // NeedsOutbox reports whether only an outbox can keep the order from being paid twice.
@@ -131,10 +118,3 @@ func SetPayments(tx *chain.Tx, parts []chain.Part) {
 		tx.Memo = first.Memo
 	}
 }
-
-// TransferAllSummary is the prefix of the [Order.Summary] of an order that empties its account. Its amount depends on
-// the balance, so if the nodes have refused it, a retry signs a new transaction instead of resending the stored one.
-const TransferAllSummary = "transfer all to "
-
-// transfersAll reports whether a payment was meant to empty its account.
-func transfersAll(e *outbox.Entry) bool { return strings.HasPrefix(e.Request, TransferAllSummary) }

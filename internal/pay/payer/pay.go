@@ -2,7 +2,6 @@ package payer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/posnet/posnet/node/settlement"
@@ -11,12 +10,10 @@ import (
 // Pay makes an order happen once, or finds that it has happened. The order's name is its idempotency key: a retry with
 // the same name continues the same payment.
 //
-// A payment uses either an ordinary nonce, which the outbox ties to the name, or a ticket, which is derived from the
-// name. A name that is in use keeps its kind of nonce, whatever the order prefers, because two nonces could both pay.
+// A new name gets its ticket, the nonce that is derived from it. An order without a name gets an ordinary nonce.
 func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	c := e.newCall(order)
-	if order.Route != PayrollDeal {
-		c.noteSpelling(order.Name)
+	if !order.InPayroll {
 		c.warnOfLetterCase(c.order.Tx.From, order.Name)
 		c.order.Name = c.journal.storedSpelling(c.order.Tx.From, order.Name)
 	}
@@ -29,34 +26,21 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 		return c.result(subject, nil, ErrNoSigner)
 	case order.NeedsOutbox() && e.box == nil:
 		return c.result(subject, nil, outboxError(e.boxErr))
-	case order.ProposeAs != "":
-		return propose(ctx, c)
+	case !order.wantsTicket():
+		return payByNonce(ctx, c)
 	}
 
-	for try := 1; !takesTicket(c); try++ {
-		p, err := newPayment{c}.prepareAndBegin(ctx)
-		if errors.Is(err, errHasTicket) {
-			break
-		}
-		if err != nil {
-			return c.result(subject, nil, err)
-		}
-
-		sent, err := p.settle(ctx, order.Wait)
-		if p.lostNonce() && try < maxNonceAttempts {
-			continue
-		}
-		if err == nil && p.State == settlement.Cancelling {
-			err = AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", p.Label(), p.nextStep()))
-		}
-		if err == nil && c.order.Name != order.Name {
-			c.warnOfAlias(ctx, order.Name, c.order.Name, sent)
-		}
-		result := c.result(subject, sent, err)
-		if order.Reusable {
-			result.reusable = p
+	if result, decided := followEntry(ctx, c); decided {
+		if result.Err == nil && c.order.Name != order.Name {
+			c.warnOfAlias(ctx, order.Name, c.order.Name, result.Sent)
 		}
 		return result
+	}
+	if err := refuseNewName(ctx, c); err != nil {
+		return c.result(subject, nil, err)
+	}
+	if order.ProposeAs != "" {
+		return propose(ctx, c)
 	}
 
 	if order.Nonce != 0 {
@@ -64,11 +48,37 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	}
 	sent, err := payByTicket(ctx, c)
 	c.warnIfByAlias(ctx, sent, err)
-	c.addOpenTickets(ctx, sent, c.order.Name)
-	c.warnIfPaidElsewhere(ctx, sent, err)
 	return c.result(subject, sent, err)
 }
 
-// maxNonceAttempts limits how often Pay signs a payment whose ordinary nonce turns out to be used by another
+// maxNonceAttempts limits how often payByNonce signs a payment whose ordinary nonce turns out to be used by another
 // transaction. Retries are needed because a node that has just started may be behind, and suggest a nonce that is used.
 const maxNonceAttempts = 5
+
+// payByNonce pays an order that has no name, or a reusable one, with an ordinary nonce.
+func payByNonce(ctx context.Context, c *call) Result {
+	for try := 1; ; try++ {
+		p, err := newPayment{c}.prepareAndBegin(ctx)
+		if err != nil {
+			return c.result(Named(c.order.Name), nil, err)
+		}
+		if result := p.pursue(ctx); !p.lostNonce() || try == maxNonceAttempts {
+			return result
+		}
+	}
+}
+
+// pursue is [tracked.settle] for the call's order, whose caller wants the payment to happen.
+func (p *tracked) pursue(ctx context.Context) Result {
+	order := &p.call.order
+	sent, err := p.settle(ctx, order.Wait)
+	if err == nil && p.State == settlement.Cancelling {
+		err = AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", p.Label(), p.nextStep()))
+	}
+
+	result := p.call.result(Named(order.Name), sent, err)
+	if order.Reusable {
+		result.reusable = p
+	}
+	return result
+}

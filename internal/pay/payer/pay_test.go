@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -28,11 +27,8 @@ type desk struct {
 
 func newDesk(t *testing.T) *desk {
 	t.Helper()
-	d := &desk{t: t}
-	d.solo, d.node, _ = clitest.Served(t)
+	d := newDeskWithoutBlocks(t)
 	d.solo.Upgrade()
-	d.terms.Signer = payer.KeySigner(d.solo.Faucet, d.solo.Faucet.Public())
-	d.connect(payer.Outbox{Dir: t.TempDir()})
 	return d
 }
 
@@ -52,9 +48,19 @@ func (d *desk) connect(box payer.Outbox) {
 	d.must(err)
 }
 
-func (d *desk) order(name string, route payer.Route) payer.Order {
+// nonceKind is the kind of nonce that an order gets.
+type nonceKind int
+
+const (
+	// byNonce stores a name with an ordinary nonce, as in the outboxes of releases up to 0.10.0.
+	byNonce nonceKind = iota
+	byTicket
+	asDeal
+)
+
+func (d *desk) order(name string, by nonceKind) payer.Order {
 	tx := chain.Tx{Kind: chain.TxTransfer, To: d.solo.Spare, Amount: 5}
-	return payer.Order{Name: name, Tx: tx, Route: route, Terms: d.terms}
+	return payer.Order{Name: name, Tx: tx, Reusable: by == byNonce, InPayroll: by == asDeal, Terms: d.terms}
 }
 
 func (d *desk) pay(order payer.Order, want payer.Outcome) payer.Result {
@@ -75,7 +81,7 @@ func (d *desk) nameIs(name string, want payer.NameState) {
 	}
 }
 
-var routes = []payer.Route{payer.PreferNonce, payer.PreferTicket}
+var routes = []nonceKind{byNonce, byTicket}
 
 // patient keeps a busy machine from making a node late.
 func patient(ctx context.Context) context.Context {
@@ -88,16 +94,16 @@ func TestConcurrentOrdersPayEachNameOnce(t *testing.T) {
 	names := []string{"a", "b", "c", "d"}
 
 	var calls sync.WaitGroup
-	for _, name := range names {
-		for _, route := range slices.Repeat(routes, 2) {
-			calls.Go(func() { d.Pay(t.Context(), d.order(name, route)) })
+	for i, name := range names {
+		for range 4 {
+			calls.Go(func() { d.Pay(t.Context(), d.order(name, routes[i%2])) })
 		}
 	}
 	calls.Wait()
 	d.solo.Forge()
 
 	for _, name := range names {
-		d.pay(d.order(name, payer.PreferNonce), payer.Paid)
+		d.pay(d.order(name, byTicket), payer.Paid)
 	}
 	d.solo.Forge()
 	recipient, err := d.Nodes().Account(t.Context(), d.solo.Spare, false)
@@ -135,7 +141,7 @@ func TestANameHasTheSameStatesWithEitherNonce(t *testing.T) {
 func TestAProposalWaitsUntilItIsSent(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	order := d.order("rent", payer.PreferTicket)
+	order := d.order("rent", byTicket)
 	order.ProposeAs = "the rent"
 	proposal := d.pay(order, payer.Proposed).Proposal
 	d.must(proposal.SignAsAuthor(t.Context()))
@@ -152,7 +158,7 @@ func TestAPayrollIsPartlyPaidUntilItsLastDeal(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
 	payDeal := func(index, rows int) {
-		order := payer.Order{Name: settlement.DealName("wages", index), Route: payer.PayrollDeal, Terms: d.terms}
+		order := payer.Order{Name: settlement.DealName("wages", index), InPayroll: true, Terms: d.terms}
 		row := chain.Part{From: d.terms.Signer.Account, To: d.solo.Spare, Amount: 5}
 		payer.SetPayments(&order.Tx, slices.Repeat([]chain.Part{row}, rows))
 		d.pay(order, payer.Pending)
@@ -172,6 +178,6 @@ func TestOnlyATicketPaysANameWithoutAnOutbox(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
 	d.connect(payer.Outbox{None: true})
-	d.pay(d.order("rent", payer.PreferNonce), payer.Refused)
-	d.pay(d.order("rent", payer.PreferTicket), payer.Pending)
+	d.pay(d.order("rent", byNonce), payer.Refused)
+	d.pay(d.order("rent", byTicket), payer.Pending)
 }

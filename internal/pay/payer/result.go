@@ -95,11 +95,11 @@ type Sent struct {
 	// Time is that of the block of an earlier transaction, if the caller has asked [Engine.BlockTime] for it.
 	Time *api.Time `json:"time,omitempty"`
 	// Alias is the name whose ticket the transaction has, if that is not Name.
-	Alias string `json:"alias,omitempty"`
+	Alias string `json:"-"`
 	// AlsoCancelled are the other names of the payment whose tickets a cancellation uses up.
-	AlsoCancelled []string `json:"alsoCancelled,omitempty"`
+	AlsoCancelled []string `json:"-"`
 	// OpenTickets are the names of a cancelled payment whose tickets can still be used.
-	OpenTickets []string `json:"openTickets,omitempty"`
+	OpenTickets []string `json:"-"`
 	// File is where the transaction waits for approvals.
 	File string `json:"file,omitempty"`
 

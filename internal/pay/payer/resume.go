@@ -44,9 +44,6 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 
 	allPaid := errs == nil
 	for _, result := range each {
-		if result.Sent != nil {
-			c.addOpenTickets(ctx, result.Sent, result.Sent.Name)
-		}
 		allPaid = allPaid && result.Outcome == Paid
 		// The first error of the list decides the outcome of the whole call, so put an unknown outcome first.
 		if result.Outcome == Unknown {

@@ -30,11 +30,11 @@ func TestASweepLeavesOnlyWhatIsNotKnownToBeDone(t *testing.T) {
 func TestASweepLeavesACancelledTicketToBeReportedOnce(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	d.pay(d.order("mistake", payer.PreferTicket), payer.Pending)
+	d.pay(d.order("mistake", byTicket), payer.Pending)
 	d.must(d.Cancel(t.Context(), payer.Target{Label: "mistake"}, d.terms).Err)
 	d.solo.Forge()
 
-	d.Sweep(t.Context(), d.order("next", payer.PreferTicket))
+	d.Sweep(t.Context(), d.order("next", byTicket))
 	if each, whole := d.Resume(t.Context(), nil, d.terms); whole.Err == nil || len(each) != 1 || each[0].Outcome != payer.Cancelled {
 		t.Errorf("got %+v, %v; want the cancelled payment, and an error", each, whole.Err)
 	}

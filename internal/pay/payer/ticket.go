@@ -68,7 +68,14 @@ func (c *call) readOwnTicket(ctx context.Context, from chain.Address, name strin
 	if err != nil {
 		return nil, err
 	}
-	return t, t.askAliases(ctx)
+	if c.order.InPayroll || t.initialState != NameUnused {
+		return t, t.askAliases(ctx)
+	}
+	// Nothing is signed for the name. So if it ends in #1, it does not stand for the payroll whose first deal that would be.
+	if err := c.readAliases(ctx, t.status, c.journal.aliases(from, name)); err != nil {
+		return nil, Undecided(err)
+	}
+	return t, nil
 }
 
 // openTicket is [call.readTicket] for a caller that has a record instead of a name. The ticket is taken from the record,
@@ -110,11 +117,8 @@ func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label st
 	}
 
 	var err error
-	if t.sender, err = c.nodes.Account(ctx, t.From, false); err != nil {
-		return nil, Undecided(err)
-	}
-	if err := needVersion3(t.sender); err != nil {
-		return nil, AsRefused(err)
+	if t.sender, err = c.accountWithTickets(ctx, t.From); err != nil {
+		return nil, err
 	}
 	if t.Transaction != "" {
 		name.record = &t.Ticket // the outbox may lack this record, if its transaction was fetched from a node
@@ -200,11 +204,6 @@ func (t *ticket) store() error {
 	// Another call may have given the name another nonce meanwhile.
 	if err := refuseOtherNonce(t.call.journal.nameStatus(t.Account, t.Name), t); err != nil {
 		return err
-	}
-	if t.call.ticketByDefault {
-		if err := t.reserveName(); err != nil {
-			return err
-		}
 	}
 	if err := t.call.journal.box.PutTicket(&t.Ticket); err != nil {
 		return t.call.journal.unavailable(err)

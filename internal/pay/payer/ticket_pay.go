@@ -91,12 +91,13 @@ func otherIsPending(t *ticket, other *chain.Tx) error {
 	if settlement.CancelsTicket(other) {
 		return AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", t.label, repeatSafely))
 	}
+	err := fmt.Errorf("%s was given to %s, transaction %s, which may still become final%s. "+
+		"To continue it, repeat its command unchanged; use a new name only for a new payment",
+		t.nameInWords(), t.otherPurpose(), other.ID(), t.differences(other))
 	if t.requestedName != "" {
-		return AsUnknown(fmt.Errorf("the name %q is in use as %q by transaction %s, which does something else and may still "+
-			"become final. Use a new name only for a new payment", t.requestedName, t.paymentName, other.ID()))
+		return AsUnknown(err) // it may be a payroll, of which this payment is a row
 	}
-	return AsRefused(fmt.Errorf("the name %s was given to another payment, transaction %s, which may still become final. "+
-		"To continue it, repeat its command unchanged; use a new name only for a new payment", t.label, other.ID()))
+	return AsRefused(err)
 }
 
 // signOrder completes an order and signs it, if the signer suffices.

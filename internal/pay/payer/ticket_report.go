@@ -53,26 +53,33 @@ func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 	if stored := t.Signed(); stored != nil && !sameEffect(&stored.Tx, by) {
 		t.finish(settlement.Superseded, used.Height)
 	}
-	return nil, AsRefused(t.usedForAnother(used))
+	return nil, AsRefused(t.usedForAnother(used, by))
 }
 
-// usedForAnother is the error of a payment whose ticket another one has used.
-func (t *ticket) usedForAnother(used *api.UsedBy) error {
+// usedForAnother is the error of a payment whose ticket another one, by, has used.
+func (t *ticket) usedForAnother(used *api.UsedBy, by *chain.Tx) error {
 	reader := t.call.order.Audience
-	remedy := reader.LookUp(used.Id) + ", and use a new name only for a new payment"
-	if t.requestedName != "" {
-		purpose := "another payment"
-		if t.paymentName == firstDeal(t.requestedName) {
-			purpose = "a payroll or " + purpose
-		}
-		return fmt.Errorf("the name %q was used for %s, as %q in block %d: %s",
-			t.requestedName, purpose, t.paymentName, used.Height, remedy)
-	}
-
 	fact := reader.Choose(
-		fmt.Sprintf("%s was used for another payment, transaction %s in block %d", t.nameInWords(), used.Id, used.Height),
+		fmt.Sprintf("%s was used for %s, transaction %s in block %d", t.nameInWords(), t.otherPurpose(), used.Id, used.Height),
 		fmt.Sprintf("the name %s was used before", t.label))
-	return fmt.Errorf("%s: %s", fact, remedy)
+	return fmt.Errorf("%s%s: %s, and use a new name only for a new payment", fact, t.differences(by), reader.LookUp(used.Id))
+}
+
+// otherPurpose is what messages call a transaction that has the ticket, and is not the call's payment.
+func (t *ticket) otherPurpose() string {
+	if t.requestedName != "" && t.paymentName == firstDeal(t.requestedName) {
+		return "a payroll or another payment"
+	}
+	return "another payment"
+}
+
+// differences is [call.differences] for a transaction that has the ticket.
+func (t *ticket) differences(other *chain.Tx) string {
+	request := ""
+	if stored := t.Signed(); stored != nil && sameEffect(&stored.Tx, other) {
+		request = t.Request
+	}
+	return t.call.differences(other, request, t.inFile)
 }
 
 // nameInWords is what messages call the ticket: "the name invoice-17", or "the name of 17.json".

@@ -98,7 +98,6 @@ func (t *ticket) resumeAliases(ctx context.Context, wait bool) (*Sent, error) {
 	case all.Outcome == Cancelled:
 		return all.Sent, outcome
 	case all.Outcome == Pending && !t.call.order.Wait:
-		first.AlsoCancelled = all.Sent.AlsoCancelled
 		return first, outcome
 	}
 	return all.Sent, all.Err

@@ -44,7 +44,7 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 	case err != nil:
 		return err
 	case found.Other != nil && found.Name != deal.Name:
-		return usedOutsidePayroll(found)
+		return usedOutsidePayroll(p.job.Name, found)
 	case found.Other != nil && deal.pending:
 		return p.differsFrom(ctx, deal, found.Other, "may still become final")
 	case found.Other != nil:
@@ -56,10 +56,10 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 }
 
 // usedOutsidePayroll is the error of a payroll whose name was used for a single payment, or cancelled.
-func usedOutsidePayroll(found payer.Comparison) error {
+func usedOutsidePayroll(name string, found payer.Comparison) error {
 	if found.State == payer.NameCancelled {
-		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was cancelled, and never pays; use a new one", found.Name))
+		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was cancelled, and never pays; use a new one", name))
 	}
 	return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was used for a single payment, transaction %s, which is %s; "+
-		"use a new name only for rows that are not paid", found.Name, found.Other.ID(), found.State))
+		"use a new name only for rows that are not paid", name, found.Other.ID(), found.State))
 }

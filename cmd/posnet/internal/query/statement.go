@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,12 +50,14 @@ Without a period, the statement begins at the node's first block. --output csv w
 	}
 
 	f := cmd.Flags()
-	f.StringVar(&flags.asset, "asset", api.AssetPOS, "full `name` of the asset")
+	f.StringVar(&flags.asset, "asset", cmp.Or(cli.DefaultAsset(), api.AssetPOS),
+		"full `name` of the asset; "+cli.AssetVariable+" sets the default")
+	f.Lookup("asset").DefValue = api.AssetPOS // help never shows a variable's value
 	f.StringVar(&flags.month, "month", "", "the period is this `month`, such as 2026-03")
 	f.StringVar(&flags.since, "since", "", "the period begins at this `time`, such as 2026-12-24 or 2026-12-24T18:00:00Z")
 	f.StringVar(&flags.until, "until", "", "the period ends before this `time`")
 	addZoneFlag(cmd, &flags.zone)
-	flagvalue.RefuseEmpty(f.Lookup("asset"), "get the statement of POS")
+	flagvalue.RefuseEmpty(f.Lookup("asset"), "get the statement of the default asset")
 	flagvalue.RefuseEmpty(f.Lookup("month"), "get all months")
 	flagvalue.RefuseEmpty(f.Lookup("since"), "begin at the node's first block")
 	flagvalue.RefuseEmpty(f.Lookup("until"), "end at the last block")
@@ -77,7 +80,7 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	}
 
 	if _, err := amounts.ParseName(f.asset); err != nil {
-		return fmt.Errorf("--asset: a statement is of one asset: %w", f.OfferAssets(cmd, account, err))
+		return fmt.Errorf("--asset or %s: a statement is of one asset: %w", cli.AssetVariable, f.OfferAssets(cmd, account, err))
 	}
 
 	c, ctx, done, err := f.Connect(cmd)
@@ -101,7 +104,7 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	}
 
 	mayHaveOthers := len(s.OtherAssets) > 0 || f.Output == cli.FormatCSV
-	if !cmd.Flags().Changed("asset") && mayHaveOthers {
+	if !cmd.Flags().Changed("asset") && cli.DefaultAsset() == "" && mayHaveOthers {
 		readAssetHint(ctx, c, f.Output, account).write(cmd.ErrOrStderr(), periodFlags(cmd)...)
 	}
 	return nil

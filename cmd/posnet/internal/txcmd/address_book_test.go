@@ -85,7 +85,7 @@ func TestNothingIsSignedWithAnInvalidBook(t *testing.T) {
 	o.tx(0, invoice+" --out @a")
 	o.listParties("Mill," + o.Worker.Address.String())
 
-	o.tx(1, "transfer @worker 1 --key-file @bank"+withBook, "book.csv: line 6")
+	o.tx(1, "transfer @worker 1 --asset POS --key-file @bank"+withBook, "book.csv: line 6")
 	o.tx(1, "approve @a --for @acme --key-file @bob"+withBook, "book.csv: line 6")
 	o.tx(1, "show @a"+withBook, "book.csv: line 6")
 	o.tx(0, "show @a", "incomplete")

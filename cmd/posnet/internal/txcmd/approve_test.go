@@ -40,7 +40,7 @@ func TestShowPrintsWhatIsSignedAndEscapesMemos(t *testing.T) {
 		"freeze @worker --asset EURB.3.0 --key-file @bank",
 		"unfreeze @mill --asset EURB.3.0 --key-file @bank",
 		"take @mill 1.5 --asset EURB.3.0 --key-file @bank",
-		"transfer @mill 1 --for @acme --key-file @alice",
+		"transfer @mill 1 --asset POS --for @acme --key-file @alice",
 	} {
 		name := string(rune('a' + i))
 		o.tx(0, line+" --valid-until 500 --once "+name+" --out @"+name)

@@ -89,8 +89,8 @@ func dealOf(cmd *cobra.Command, s *txFlags, texts []string) error {
 
 func parsePart(cmd *cobra.Command, text string) (part amounts.WrittenPart, err error) {
 	fields := strings.SplitN(text, ",", 5)
-	if len(fields) == 3 && defaultAsset() != "" {
-		fields = append(fields, defaultAsset())
+	if len(fields) == 3 && cli.DefaultAsset() != "" {
+		fields = append(fields, cli.DefaultAsset())
 	}
 	if len(fields) < 4 {
 		return part, errors.New("write FROM,TO,AMOUNT,ASSET or FROM,TO,AMOUNT,ASSET,MEMO")

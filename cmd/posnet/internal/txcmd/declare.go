@@ -21,7 +21,7 @@ import (
 var (
 	signerFlags = []string{"key-file", "signer", "signer-command", "for"}
 	sendFlags   = []string{"outbox", "wait"}
-	orderFlags  = []string{"once", "memo", "memo-hex", "nonce", "valid-until", "ticket", "out", "desk"}
+	orderFlags  = []string{"once", "memo", "memo-hex", "nonce", "valid-until", "out", "desk"}
 )
 
 // orderDefining are the flags that say what is paid or decided, or under which name. With the last of several values, a
@@ -54,7 +54,8 @@ func (s *txFlags) declare(cmd *cobra.Command, use flagUse) *cobra.Command {
 			}
 		}
 		s.shared.VisitAll(func(f *pflag.Flag) {
-			if !slices.Contains(use.uses, f.Name) {
+			isImplied := f.Name == "ticket" && slices.Contains(use.uses, "once") // every name gets its ticket
+			if !slices.Contains(use.uses, f.Name) && !isImplied {
 				warnNoEffect(cmd, f.Name, fmt.Sprintf("on %q", cmd.CommandPath()))
 			}
 		})

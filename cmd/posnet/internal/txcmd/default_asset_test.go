@@ -2,6 +2,7 @@ package txcmd_test
 
 import (
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,26 +12,36 @@ import (
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 )
 
-const impliedPOS = "warning: this pays POS, although the account has "
+const impliedPOS = "no asset is named"
 
-func TestPayingPOSWithoutNamingItGetsAWarningIfTheAccountHasAnAsset(t *testing.T) {
+func TestPayingPOSWithoutNamingItIsRefusedIfTheAccountHasAnAsset(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	for _, c := range []struct {
-		line     string
-		warnings int
-	}{
-		{"transfer @alice 5 --key-file @bank --once a --outbox @box --wait", 1},
-		{"transfer @alice 5 --key-file @bank --once a --outbox @box --wait", 0}, // it pays nothing
-		{"transfer @bank 1 --for @acme --key-file @alice --once b --out @b", 1},
-		{"transfer @alice 1 --asset POS --key-file @bank --wait", 0},
-		{"faucet @alice 1 --key-file @bank --wait", 0},
-		{"transfer @bank 1 --key-file @alice --wait", 0}, // she has only POS
-		{"transfer @bank all --key-file @mill --wait", 1},
+	for _, line := range []string{
+		"transfer @alice 5 --key-file @bank --once a",
+		"transfer @alice 5 --key-file @bank",
+		"transfer @bank 1 --for @acme --key-file @alice --once b --out @b",
+		"transfer @bank all --key-file @mill",
 	} {
-		o.saysTimes(c.line, impliedPOS, c.warnings)
+		o.tx(1, line, impliedPOS, httpapitest.Euro, "--asset POS")
 	}
-	o.tx(1, "transfer @bank 70 --key-file @worker", impliedPOS+httpapitest.Euro) // it has no POS
+	if o.puts.Load() != 0 {
+		t.Error("a transaction was sent")
+	}
+
+	o.tx(0, "transfer @alice 5 --asset POS --key-file @bank --once a --wait")
+	o.tx(0, "transfer @alice 5 --key-file @bank --once a", "already paid")
+	o.tx(0, "faucet @alice 1 --key-file @bank --wait")
+	o.tx(0, "transfer @bank 1 --key-file @alice --wait") // she has only POS
+
+	o.node = between(t, o.node, func(r *http.Response) error {
+		if strings.HasSuffix(r.Request.URL.Path, "/balances") {
+			answerWith(r, http.StatusBadRequest, `{"error":{"code":"bad_request","message":"not now"}}`)
+		}
+		return nil
+	})
+	o.tx(1, "transfer @bank 1 --key-file @alice", impliedPOS, "cannot be read")
+	o.tx(0, "transfer @bank 1 --asset POS --key-file @alice")
 }
 
 func TestTheDefaultAssetIsPaidOnlyWhereNoneIsNamed(t *testing.T) {
@@ -53,9 +64,10 @@ func TestTheDefaultAssetIsPaidOnlyWhereNoneIsNamed(t *testing.T) {
 	o.tx(1, "transfer @worker all"+bank, "only for --asset POS")
 	o.tx(1, "take @worker 1"+bank, "name the asset")
 	o.hasEuros(o.Worker.Address, "77.00")
+	clitest.Shows(t, exits(t, 0, "query", "statement", o.Worker.Address.String(), "--node", o.node), "77.00")
 
 	t.Setenv("POSNET_ASSET", "POS")
-	o.saysTimes("transfer @worker 1"+bank, impliedPOS, 0)
+	o.tx(0, "transfer @worker 1"+bank, "1 POS")
 	t.Setenv("POSNET_ASSET", "EURB")
 	o.tx(1, "transfer @worker 1"+bank, `POSNET_ASSET: "EURB" is not an asset`)
 }

@@ -163,7 +163,7 @@ func TestAnotherVersionOfAWaitingNameIsRefusedBeforeItIsSigned(t *testing.T) {
 	link := o.link(wholeRun + desk + " --fee 0.5")
 	o.tx(1, wholeRun+desk+" --key-file @bob", "with a higher fee", link)
 	o.wages(102, "")
-	for _, other := range []string{wholeRun, "transfer @worker 1 --once may" + asBob, "transfer @worker 1 --once may#2" + asBob} {
+	for _, other := range []string{wholeRun, "transfer @worker 1 --asset POS --once may" + asBob, "transfer @worker 1 --once may#2" + asBob} {
 		o.tx(1, other+desk, "nothing was signed", link)
 	}
 	d.with(func() {
@@ -252,7 +252,7 @@ func TestADeskCannotPutAnotherRequestBehindALink(t *testing.T) {
 	o := newOffice(t)
 	d := o.newNaiveDesk()
 	link := o.link(invoice + " --desk " + d.url)
-	theft := o.link("transfer @mill 5 --once theft --for @acme --key-file @alice --desk " + d.url)
+	theft := o.link("transfer @mill 5 --asset POS --once theft --for @acme --key-file @alice --desk " + d.url)
 
 	d.with(func() {
 		d.override = func(w http.ResponseWriter, r *http.Request) {
@@ -286,8 +286,8 @@ func TestFlagsThatContradictADeskAreRefused(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	const desk = " --desk http://127.0.0.1:1"
-	o.tx(1, "transfer @worker 1 --key-file @bank"+desk, "--desk needs --once")
-	o.tx(1, "transfer @worker 1 --once a"+desk, "give --for ACCOUNT")
+	o.tx(1, "transfer @worker 1 --asset POS --key-file @bank"+desk, "--desk needs --once")
+	o.tx(1, "transfer @worker 1 --asset POS --once a"+desk, "give --for ACCOUNT")
 	o.tx(1, invoice+" --out @a"+desk, "not both")
 	o.tx(1, invoice+" --desk desk.example", "write the URL of a desk")
 	o.tx(1, "approve @a"+desk, "goes with a link")
@@ -296,7 +296,7 @@ func TestFlagsThatContradictADeskAreRefused(t *testing.T) {
 func TestAnAuthorSignsNoWaitingRequestWithALaterExpiryOrAnotherTicket(t *testing.T) {
 	o := newOffice(t)
 	d := o.newNaiveDesk()
-	const pay = "transfer @worker 1 --for @acme --once "
+	const pay = "transfer @worker 1 --asset POS --for @acme --once "
 	for _, c := range []struct{ waiting, own, says string }{
 		{"a --valid-until 720h", "a", "another expiry"},
 		{"b", "b --valid-until 1h", "another expiry"},
@@ -341,7 +341,7 @@ func TestADeskThatTakesTheLastApprovalCannotCallItARefusal(t *testing.T) {
 
 	o.tx(3, "approve "+link+asBob, "409 Conflict", "the desk may send it")
 	o.tx(3, invoice+" --key-file @bob --desk "+d.url, "409 Conflict", "the desk may send it")
-	o.tx(1, "transfer @worker 1 --once other"+asBob+" --desk "+d.url, "409 Conflict")
+	o.tx(1, "transfer @worker 1 --asset POS --once other"+asBob+" --desk "+d.url, "409 Conflict")
 }
 
 func TestALinkThatTheDeskHasDeletedMayBePaid(t *testing.T) {

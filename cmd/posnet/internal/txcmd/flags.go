@@ -59,8 +59,9 @@ func (s *txFlags) addPaymentFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.fee, "fee", "", "fee in `POS` (default: the least the network takes)")
 	f.StringVar(&s.memo, "memo", "", "a public note on the chain, at most 128 bytes")
 	f.StringVar(&s.memoHex, "memo-hex", "", "a memo that is not text, in hexadecimal `digits`")
-	f.Uint64Var(&s.nonce, "nonce", 0, "nonce to use (default: the account's next)")
-	f.Func("valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited (default: an hour, or 20000 to 53000 blocks where the chain knows no times)",
+	f.Uint64Var(&s.nonce, "nonce", 0, "nonce to use, without --once (default: the account's next)")
+	f.Func("valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited, without --once "+
+		"(default: an hour, or 20000 to 53000 blocks where the chain knows no times)",
 		func(text string) error { return setExpiry(&s.validUntil, text) })
 	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice; letter case counts")
 	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final")
@@ -83,8 +84,7 @@ func (s *txFlags) addSignerFlags(f *pflag.FlagSet) {
 
 // addApprovalFlags adds the flags for tickets and for accounts with several keys.
 func (s *txFlags) addApprovalFlags(f *pflag.FlagSet) {
-	f.BoolVar(&s.ticket, "ticket", false,
-		"require that the chain records the name of --once, and refuse to pay where it cannot; this is rarely needed")
+	f.BoolVar(&s.ticket, "ticket", false, "") // only 'posnet tx cancel' uses it
 	f.StringVar(&s.account, "for", "", "`address` or key file of the account for which the key signs (default: the key's own)")
 	cli.PathVar(f, &s.out, "out", "", "send nothing, and write the signed transaction to this new `file` for 'posnet tx approve'")
 	f.Func("desk", "send nothing, and let it wait for approvals at the desk with this `URL`; needs POSNET_DESK_TOKEN, but no key",

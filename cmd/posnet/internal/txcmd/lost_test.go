@@ -33,7 +33,7 @@ func TestLostPaymentsAreListedAndRepeatedOnlyWhenAsked(t *testing.T) {
 	o.saysNot(o.tx(0, "resume --outbox @box", "wrong, rent"), "Before you pay more")
 	o.tx(0, "lost --outbox @box", "cancellation", "5.00 EURB.3.0", `"May"`, "without a name")
 	o.tx(0, "lost @worker --outbox @box -o json", `"lost": []`)
-	o.tx(1, "transfer @worker 5 --once wrong --key-file @bank --outbox @box", "the cancellation is lost")
+	o.tx(1, "transfer @worker 5 --asset POS --once wrong --key-file @bank --outbox @box", "the cancellation is lost")
 	if puts := o.puts.Load(); puts != 0 {
 		t.Fatalf("%d transactions were sent", puts)
 	}
@@ -71,7 +71,7 @@ func TestALostPayrollIsRepeatedInOrder(t *testing.T) {
 func TestALostFreezeIsRepeatedBeforeEarlierPayments(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @mill 1 --once rent --key-file @bank --outbox @box --wait")
+	o.tx(0, "transfer @mill 1 --asset POS --once rent --key-file @bank --outbox @box --wait")
 	o.tx(0, "freeze @worker --asset EURB.3.0 --once hold --key-file @bank --outbox @box --wait")
 
 	o = o.afterLoss()
@@ -84,9 +84,9 @@ func TestALostFreezeIsRepeatedBeforeEarlierPayments(t *testing.T) {
 func TestShowSaysWhatARecoveryHasUndone(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @mill 1 --once rent --key-file @bank --outbox @box --out @rent.json")
+	o.tx(0, "transfer @mill 1 --asset POS --once rent --key-file @bank --outbox @box --out @rent.json")
 	o.tx(0, "approve @rent.json --outbox @box --wait")
-	o.tx(0, "transfer @mill 2 --once wrong --key-file @bank --outbox @box --out @wrong.json")
+	o.tx(0, "transfer @mill 2 --asset POS --once wrong --key-file @bank --outbox @box --out @wrong.json")
 	o.tx(0, "cancel wrong --ticket --key-file @bank --outbox @box --wait")
 
 	o = o.afterLoss()

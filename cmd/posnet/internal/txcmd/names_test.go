@@ -2,7 +2,6 @@ package txcmd_test
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -28,12 +27,6 @@ func (o *office) nameIs(account, name, box string, says ...string) {
 	clitest.Shows(o.t, out, says...)
 }
 
-// releasedOutbox makes an outbox as release 0.4.0 leaves it.
-func (o *office) releasedOutbox(name string) {
-	o.t.Helper()
-	o.must(os.MkdirAll(filepath.Join(o.dir, name, "done"), 0o700))
-}
-
 // dropName rewrites a file as release 0.4.0 does.
 func (o *office) dropName(path string) {
 	o.t.Helper()
@@ -51,7 +44,7 @@ func (o *office) saysNot(out, text string) {
 
 func TestAPayrollAndADealOfItsNameArePaidOnce(t *testing.T) {
 	t.Parallel()
-	paths := []string{payWages, twoRows + " --once may", twoRows + " --once may#1"}
+	paths := []string{payWages, twoRows + " --once may"}
 	for _, first := range paths {
 		o := newOffice(t)
 		o.wages(2, "")
@@ -61,8 +54,7 @@ func TestAPayrollAndADealOfItsNameArePaidOnce(t *testing.T) {
 			o.tx(0, again+" -o json", `"earlier": true`, `"time": "`)
 		}
 
-		o.releasedOutbox("old")
-		o.tx(1, "transfer @worker 2 --once may --key-file @bank --outbox @old", "another payment")
+		o.tx(1, "transfer @worker 2 --asset POS --once may --key-file @bank", "another payment", "its number of payments is 2, not 1")
 		o.tx(1, "cancel may --key-file @bank", "cannot be cancelled")
 		o.nameIs("bank", "may", "none", `"status": "paid"`)
 		o.hasEuros(o.Worker.Address, "72.00")
@@ -110,11 +102,13 @@ func TestAFileIsNotSentWhileAnAliasOfItsNameIsTaken(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.tx(0, "transfer @worker 5 --asset EURB.3.0 --once may --key-file @bank --out @may.json")
-	o.tx(0, "transfer @worker 2 --asset EURB.3.0 --once may#1 --key-file @bank")
+	o.wages(2, "")
+	o.crashAt.Store(1)
+	o.tx(3, payWages)
 
-	o.tx(3, "approve @may.json", `in use as "may#1"`)
+	o.saysNot(o.tx(3, "approve @may.json", "a payroll or another payment"), "may#1")
 	o.solo.Forge()
-	o.tx(1, "approve @may.json", "another payment")
+	o.saysNot(o.tx(1, "approve @may.json", "a payroll or another payment"), "may#1")
 	o.hasEuros(o.Worker.Address, "72.00")
 }
 
@@ -179,7 +173,7 @@ func TestAnOvertakenChangeOfKeysCollectsNoApprovals(t *testing.T) {
 func TestResumeAsksTheChainForANameThatWasPaidElsewhere(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @worker 5 --once rent --key-file @bank --outbox @elsewhere")
+	o.tx(0, "transfer @worker 5 --asset POS --once rent --key-file @bank --outbox @elsewhere")
 
 	o.tx(3, "resume rent", "add --for ACCOUNT")
 	o.saysNot(o.tx(0, "resume rent --for @bank --wait", "final"), "already paid")
@@ -205,26 +199,23 @@ func TestResumeKnowsAPayrollThatIsPartlyPaid(t *testing.T) {
 	o.nameIs("bank", "may", "box", `"status": "paid"`, `"rows": 200`)
 }
 
-func TestANameWithInvisibleCharactersIsNotPaidAgain(t *testing.T) {
+func TestANameWithInvisibleCharactersIsRefusedOrFindsTheVisibleOne(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ first, second, box string }{
-		{"rent", "rent\r", ""}, {"rent", " rent ", ""}, {"rent", "\ufeffrent", ""},
-		{"\trent", "rent", "new"}, {"rent", "rent\r", "old"}, {"rent\r", "rent ", "old"},
-	} {
-		o := newOffice(t)
-		o.releasedOutbox("old")
-		pay := func(name string) string {
-			box := t.TempDir()
-			if c.box != "" {
-				box = filepath.Join(o.dir, c.box)
-			}
-			return clitest.Must(t, commands.New(), "tx", "transfer", o.Worker.Address.String(), "5", "--once", name, "--wait",
-				"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node, "--outbox", box)
-		}
-
-		pay(c.first)
-		clitest.Shows(t, pay(c.second), "this run paid nothing")
+	o := newOffice(t)
+	pay := func(name string) []string {
+		return []string{"tx", "transfer", o.Worker.Address.String(), "5", "--asset", "POS", "--once", name, "--wait",
+			"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node, "--outbox", t.TempDir()}
 	}
+	spellings := []string{"rent\r", " rent ", "\ufeffrent", "\trent"}
+	for _, name := range spellings {
+		fails(t, "outer white space", pay(name)...)
+	}
+
+	exits(t, 0, pay("rent")...)
+	for _, name := range spellings {
+		clitest.Shows(t, exits(t, 0, pay(name)...), "this run paid nothing")
+	}
+	o.workerHasPOS(5)
 }
 
 func TestAPayrollContinuesUnderTheSpellingThatItBeganWith(t *testing.T) {
@@ -239,49 +230,47 @@ func TestAPayrollContinuesUnderTheSpellingThatItBeganWith(t *testing.T) {
 	o.hasEuros(o.Worker.Address, "171.00")
 }
 
-func TestOnlyANewOutboxImpliesATicket(t *testing.T) {
+func TestEveryNameGetsItsTicketWhateverTheOutboxAndTheFlag(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t)
-	o.releasedOutbox("old")
-	const pay = "transfer @worker 5 --key-file @bank --wait "
+	o := newReleasedOffice(t)
+	const pay = "transfer @worker 5 --asset POS --key-file @bank --wait "
 
-	for flags, wantsTicket := range map[string]bool{
-		"--once a --outbox @new":                 true,
-		"--once b --outbox @old":                 false,
-		"--once c --outbox @new --valid-until 0": false,
-		"":                                       false,
+	for line, wantsTicket := range map[string]bool{
+		pay + "--once a --outbox @new":                      true,
+		pay + "--once b --outbox @nonces --ticket=false":    true,
+		"faucet @worker 5 --key-file @bank --wait --once c": true,
+		pay + "--ticket": false,
 	} {
 		var sent cli.Sent
-		out := o.tx(0, pay+flags+" -o json")
-		o.must(json.Unmarshal([]byte(out[strings.Index(out, "{"):]), &sent)) // warnings come first
+		out := o.tx(0, line+" -o json")
+		o.must(json.NewDecoder(strings.NewReader(out[strings.Index(out, "{"):])).Decode(&sent)) // warnings come first
 		if chain.IsTicket(sent.Nonce) != wantsTicket || sent.Fee != 1000 {
-			t.Errorf("with %q, want a ticket: %t, and the least fee:\n%s", flags, wantsTicket, out)
+			t.Errorf("with %q, want a ticket: %t, and the least fee:\n%s", line, wantsTicket, out)
 		}
 	}
-	o.tx(0, pay+"--once a --outbox @other", "already paid")
-	o.tx(0, pay+"--once a --outbox @old", "already paid")
-	o.tx(0, pay+"--once a --outbox @third --nonce 99", "already paid", "--nonce has no effect")
-	o.tx(0, pay+"--once b --outbox @old", "already paid")
-	o.nameIs("bank", "b", "old", `"status": "paid"`)
+	o.saysNot(o.tx(0, pay+"--once b --ticket", "already paid"), "warning")
+	o.tx(0, pay+"--once a --nonce 99", "already paid", "--nonce has no effect")
+	o.tx(0, pay+"--once A --outbox @new", "letter case counts")
 }
 
-func TestAnImpliedTicketKeepsANameToOneAccount(t *testing.T) {
+func TestANameWithAStoredNonceGetsNoTicketOnAnyPath(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t)
-	const pay = "transfer @worker 1 --once rent --outbox @box --wait --key-file "
-	o.tx(1, pay+"@carol", "insufficient_balance") // it has no funds, so the name stays free
-	o.tx(0, pay+"@bank")
-	o.tx(1, pay+"@mill", "this name was given to a payment from")
-	o.tx(1, pay+"@mill --valid-until 0", "this name was given to a payment from")
-	o.tx(1, "resume rent --for @mill --outbox @box", "has not paid")
-	o.tx(0, strings.Replace(pay, "rent", "RENT", 1)+"@bank", "letter case counts")
+	o := newReleasedOffice(t)
+	o.wages(1, "")
+	const rest = " --once n-pending --key-file @bank --outbox @nonces"
+
+	o.tx(1, "transfer @worker 4 --asset POS --memo invoice-3 --out @file.json"+rest, "only this machine records")
+	o.tx(1, "deal --parts @wages.csv"+rest, "only this machine records")
+	o.tx(1, "transfer @worker 4 --asset EURB.3.0 --memo invoice-3"+rest, "it pays 4 POS, not 4.00 EURB.3.0")
+	o.tx(0, "deal --part @bank,@worker,4,POS,invoice-3 --ticket --wait"+rest, "c46ea945ba0f1a07653fd8ad17011e9462e3445f")
+	o.workerHasPOS(14)
 }
 
 func TestTransferAllLeavesWhatAPendingTicketNeeds(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @worker 1 --once first --key-file @mill --outbox @box")
-	o.tx(0, "transfer @bank all --once rest --key-file @mill --outbox @box --wait")
+	o.tx(0, "transfer @worker 1 --asset POS --once first --key-file @mill --outbox @box")
+	o.tx(0, "transfer @bank all --asset POS --once rest --key-file @mill --outbox @box --wait")
 	o.tx(0, "resume first --for @mill", "final")
 }
 
@@ -289,21 +278,21 @@ func TestTransferAllIsNotTakenForAnotherTransferOfItsName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	const rest = " --once rent --key-file @bank --outbox "
-	o.tx(0, "transfer @worker 2"+rest+"@box")
+	o.tx(0, "transfer @worker 2 --asset POS"+rest+"@box")
 
-	o.tx(1, "transfer @worker all --fee 0.5"+rest+"@box", "another payment")
-	o.tx(0, "transfer @worker all --fee 0.5"+rest+"@elsewhere", "used elsewhere", " 2 POS")
-	o.tx(0, "transfer @worker 2 --wait"+rest+"@box", " 2 POS")
-	o.tx(1, "transfer @worker all"+rest+"@box", "another payment")
+	o.tx(1, "transfer @worker all --asset POS --fee 0.5"+rest+"@box", "another payment")
+	o.tx(0, "transfer @worker all --asset POS --fee 0.5"+rest+"@elsewhere", "used elsewhere", " 2 POS")
+	o.tx(0, "transfer @worker 2 --asset POS --wait"+rest+"@box", " 2 POS")
+	o.tx(1, "transfer @worker all --asset POS"+rest+"@box", "another payment")
 
 	o.tx(0, "cancel gone --ticket --key-file @bank --wait")
-	o.tx(1, "transfer @bank all --once gone --key-file @bank --outbox @box", "was cancelled")
+	o.tx(1, "transfer @bank all --asset POS --once gone --key-file @bank --outbox @box", "was cancelled")
 }
 
 func TestCancellingByIDIsRecordedUnderTheName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	_, rest, _ := strings.Cut(o.tx(0, "transfer @worker 2 --once rent --key-file @bank --outbox @box"), "transaction")
+	_, rest, _ := strings.Cut(o.tx(0, "transfer @worker 2 --asset POS --once rent --key-file @bank --outbox @box"), "transaction")
 
 	o.tx(0, "cancel "+strings.Fields(rest)[0]+" --key-file @bank --outbox @box")
 	o.tx(1, "resume rent --wait --outbox @box", "was cancelled")
@@ -312,7 +301,7 @@ func TestCancellingByIDIsRecordedUnderTheName(t *testing.T) {
 func TestCancellingANameFromAListStopsTheVisibleName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @worker 2 --once rent --key-file @bank --out @rent.json")
+	o.tx(0, "transfer @worker 2 --asset POS --once rent --key-file @bank --out @rent.json")
 
 	clitest.Must(t, commands.New(), "tx", "cancel", "rent\r", "--ticket", "--wait",
 		"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node)

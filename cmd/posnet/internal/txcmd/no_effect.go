@@ -32,10 +32,6 @@ func (s *txFlags) warnOfCombinations(cmd *cobra.Command) {
 	if cmd.Flags().Changed("parts") && !s.wait && !s.proposes() {
 		warnNoEffect(cmd, "wait", "with --parts, which waits for each deal")
 	}
-	impliesTicket := s.once != "" && (s.account != "" || s.proposes())
-	if impliesTicket && !s.ticket {
-		warnNoEffect(cmd, "ticket", "when it is false: --for and --out imply it")
-	}
 }
 
 // warnOfApproveFlags warns of flags that do nothing for this transaction and signer, which may be nil.

@@ -64,10 +64,7 @@ Exit codes:
 
 		// A proof that exists is shown without a key.
 		key := sync.OnceValues(func() (*signer, error) { return feePayer(cmd, s) })
-		order := payer.Order{Reusable: true}
-		if s.ticket {
-			order.Route = payer.PreferTicket
-		}
+		order := payer.Order{Reusable: true, UseTicket: s.ticket}
 		if _, err := os.Stat(proofFile); err != nil {
 			if signer, err := key(); err == nil {
 				order.Name = notaryName(hash, signer.address)

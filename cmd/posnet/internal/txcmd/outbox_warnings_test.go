@@ -4,7 +4,7 @@ import "testing"
 
 func TestANodeThatLacksALossWhichTheOutboxHasSeenGetsAWarning(t *testing.T) {
 	t.Parallel()
-	const pay = "transfer @mill 1 --once rent --key-file @bank --outbox @box --wait"
+	const pay = "transfer @mill 1 --asset POS --once rent --key-file @bank --outbox @box --wait"
 	const warning = "a recovery that the nodes do not show"
 	for _, learns := range []string{"lost", "resume"} {
 		stale := newOffice(t)

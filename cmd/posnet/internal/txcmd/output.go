@@ -66,13 +66,6 @@ func showSent(w io.Writer, o shown) {
 	if o.Earlier {
 		cli.Row(w, "note", review.PaidEarlier(o.Time))
 	}
-	if o.Alias != "" {
-		cli.Row(w, "under the name", o.Alias)
-	}
-	for _, name := range o.AlsoCancelled {
-		cli.Row(w, "also cancels", name)
-	}
-	cli.Rows(w, "still open", o.OpenTickets...)
 	for _, other := range o.Others {
 		if place := cmp.Or(other.File, other.Link); place != "" {
 			cli.Row(w, "needs approval", place)

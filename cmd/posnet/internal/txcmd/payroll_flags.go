@@ -116,18 +116,18 @@ func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, er
 // parseWithDefaultAsset applies the default asset only to a file that has no column for it.
 func parseWithDefaultAsset(content []byte, options payroll.Options) (*payroll.File, error) {
 	file, err := payroll.Parse(content, options)
-	asset := defaultAsset()
+	asset := cli.DefaultAsset()
 	if !errors.Is(err, payroll.ErrNoAsset) || asset == "" {
 		return file, err
 	}
 
 	if err := options.SetAsset(asset); err != nil {
-		return nil, fmt.Errorf("%s: %w", assetVariable, err)
+		return nil, fmt.Errorf("%s: %w", cli.AssetVariable, err)
 	}
 	if file, err = payroll.Parse(content, options); err != nil {
 		return nil, err
 	}
-	file.Notes = append(file.Notes, fmt.Sprintf("the file names no asset: its rows pay %s, from %s", asset, assetVariable))
+	file.Notes = append(file.Notes, fmt.Sprintf("the file names no asset: its rows pay %s, from %s", asset, cli.AssetVariable))
 	return file, nil
 }
 

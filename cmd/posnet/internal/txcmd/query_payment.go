@@ -26,8 +26,8 @@ func NewQueryCommand(remote *cli.Remote) *cobra.Command {
 It signs nothing, so it needs no private key.
 
 The status is unused, waiting for approval, pending, partly paid, paid, cancelled, lost or unknown. The chain knows the paid names. Only the
-paying machine knows files that wait for approval, the length of a payroll, what a recovery has lost, and names that were paid
-with --nonce or --valid-until 0, by release 0.4.0 or older, or on a chain without assets.
+paying machine knows files that wait for approval, the length of a payroll, what a recovery has lost, and names that an older
+release has paid without a ticket.
 
 The exit code is 0 whatever the status is.`,
 		Example: `  posnet query payment pos1… invoice-17
@@ -56,7 +56,6 @@ The exit code is 0 whatever the status is.`,
 // nameView is the answer of 'posnet query payment'.
 type nameView struct {
 	payer.Report
-	cosign.Remainder
 	Time *api.Time `json:"time,omitempty"` // of the block
 	// Transaction is what a single payment does.
 	Transaction *review.Transaction `json:"transaction,omitempty"`
@@ -72,9 +71,6 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 
 	view := nameView{Report: status.Report()}
 	view.Time = s.engine.BlockTime(ctx, view.Height)
-	if view.Status == payer.NameCancelled {
-		view.OpenTickets = s.engine.OpenTickets(ctx, account, name, s.warnText)
-	}
 	if view.Tx != nil && view.Payroll == nil {
 		view.Transaction, err = review.Of(ctx, s.client, s.assets, s.book, view.Tx)
 		if err != nil && view.Lost == nil { // the asset of a lost payment may be lost too
@@ -93,7 +89,6 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 func showName(w io.Writer, v nameView) {
 	cli.Row(w, "name", v.Name)
 	cli.Row(w, "status", v.Status)
-	cli.Rows(w, "still open", v.OpenTickets...)
 	if v.Time != nil {
 		cli.Row(w, "time", v.Time)
 	}

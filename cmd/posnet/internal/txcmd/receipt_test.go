@@ -38,9 +38,9 @@ func TestAKeyFileLabelsItsAddressOnlyForPeople(t *testing.T) {
 	o.listParties("")
 	worker := o.Worker.Address.String()
 
-	o.tx(0, "transfer @worker 1 --key-file @mill --wait"+withBook,
+	o.tx(0, "transfer @worker 1 --asset POS --key-file @mill --wait"+withBook,
 		o.Mill.Address.String()+" (Mill)\n", worker+" (worker) "+addressbook.UnknownMark)
-	if out := o.tx(0, "transfer @worker 1 --key-file @mill --wait -o json"); strings.Contains(out, "worker") {
+	if out := o.tx(0, "transfer @worker 1 --asset POS --key-file @mill --wait -o json"); strings.Contains(out, "worker") {
 		t.Errorf("the JSON has the name of a key file:\n%s", out)
 	}
 

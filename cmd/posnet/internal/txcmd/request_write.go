@@ -19,7 +19,11 @@ func (s *session) proposeAtDesk(ctx context.Context, flags *txFlags, order payer
 	if err != nil {
 		return s.classifyProposal(flags, order.Tx.From, order.Name, err)
 	}
-	s.warnOfImpliedPOS(ctx, order.Tx.From)
+	if err := s.refuseImpliedPOS(ctx, order.Tx.From); err != nil {
+		if state, _ := s.engine.TicketState(ctx, order.Tx.From, order.Name); state != payer.NamePaid && state != payer.NamePending {
+			return s.classifyProposal(flags, order.Tx.From, order.Name, err)
+		}
+	}
 	return s.publish(flags, r, nil, order.Terms)
 }
 

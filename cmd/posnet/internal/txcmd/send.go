@@ -81,17 +81,10 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 	})
 }
 
-// order decides from the flags whether a transaction gets a ticket, and refuses flags that contradict each other.
+// order makes an order of a transaction and the flags, and refuses flags that contradict each other.
 func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
 	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, Terms: payer.Terms{ProposeAs: s.proposeAs()}}
-	prefersTicket := s.account != "" || tx.Kind.Version() >= chain.Version3
-	if s.ticket || prefersTicket && s.once != "" {
-		order.Route = payer.PreferTicket
-	}
-
 	switch {
-	case s.ticket && s.once == "":
-		return order, errors.New("--ticket needs --once NAME, which is the name that the chain records")
 	case s.desk != "" && s.once == "":
 		return order, errors.New("--desk needs --once NAME, such as --once invoice-17: the chain then pays that name once")
 	case s.out != "" && s.once == "" && tx.Kind != chain.TxKeys:

@@ -37,7 +37,7 @@ type session struct {
 	fileReport payroll.Report
 	// expectsNewPayees is set by a command whose purpose is to fund new addresses.
 	expectsNewPayees bool
-	// impliesPOS is set by a command that pays POS because no asset was named, until it has checked that.
+	// impliesPOS is set by a command that pays POS because no asset was named.
 	impliesPOS bool
 
 	// signsRun is set when the command has opened a request with several deals. The deals that a signer command signs

@@ -73,7 +73,6 @@ func TestAKeyDoesNotPayANameWithAndWithoutFor(t *testing.T) {
 
 	c.pay(0, "7", "company", "--for", c.faucet)
 	c.pay(3, "7", "company")
-	c.pay(3, "7", "company", "--ticket")
 	c.fails("only the sender", "cancel", "company", "--ticket")
 	c.tx(0, "resume", "company")
 
@@ -88,9 +87,9 @@ func TestAKeyDoesNotPayANameWithAndWithoutFor(t *testing.T) {
 func TestResumeDoesNotSendAPaymentThatWasCorrected(t *testing.T) {
 	t.Parallel()
 	c := newClerk(t)
-	c.failsToPay("insufficient_balance", "90", "sent", "--ticket")
-	c.failsToPay("insufficient_balance", "9", "sent", "--ticket")
-	c.failsToPay("insufficient_balance", "80", "filed", "--ticket")
+	c.failsToPay("insufficient_balance", "90", "sent")
+	c.failsToPay("insufficient_balance", "9", "sent")
+	c.failsToPay("insufficient_balance", "80", "filed")
 	c.pay(0, "8", "filed", "--out", filepath.Join(t.TempDir(), "filed.json"))
 	c.asOwner("transfer", c.key, "200")
 

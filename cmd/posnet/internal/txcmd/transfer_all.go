@@ -29,7 +29,7 @@ func transferAll(cmd *cobra.Command, s *txFlags, recipient string, r request) (e
 		return err
 	}
 
-	r.summary = payer.TransferAllSummary + r.tx.To.String()
+	r.summary = "transfer all to " + r.tx.To.String() // stored, and compared with that of a retry
 	if len(memo) > 0 {
 		r.summary += fmt.Sprintf(" with the memo %+q", memo)
 	}

@@ -46,15 +46,16 @@ func transferCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "transfer ADDRESS|KEYFILE AMOUNT|all",
 		Short: "Pay an asset or POS to an account",
-		Long: `Pay the asset of --asset, or else that of POSNET_ASSET. Without either, it pays POS, with a warning if the account has
-an asset. What an asset's issuer pays is minted, and what it receives is burnt.
+		Long: `Pay the asset of --asset, or else that of POSNET_ASSET. Without either, it pays POS if the account has no other
+asset, and otherwise refuses. What an asset's issuer pays is minted, and what it receives is burnt.
 The amount has at most as many decimals as the asset, and POS has six. The fee is always in POS.
 
 The amount all is the balance of POS, less the fee and the cost of the account's pending transactions. It does not include stake.`,
-		Example: `  posnet tx transfer mill.pem 420.50 --asset EURB.812.3 --once invoice-15 --key-file acme.pem --wait
-  posnet tx transfer 'The mill' 420.50 --asset EURB.812.3 --once invoice-16 --address-book book.csv --key-file acme.pem --wait
-  posnet tx transfer pos1… 70 --asset EURB.812.3 --once invoice-17 --for acme.pem --key-file alice.pem --out 17.json
-  posnet tx transfer pos1… 1.5 --asset POS --once order-4711 --key-file alice.pem --wait
+		Example: `  posnet tx transfer mill.pem 420.50 --asset EURB.812.3 --once invoice-15 --memo invoice-15 --key-file acme.pem --wait
+  posnet tx transfer 'The mill' 420.50 --asset EURB.812.3 --once invoice-16 --memo invoice-16 --address-book book.csv \
+    --key-file acme.pem --wait
+  posnet tx transfer pos1… 70 --asset EURB.812.3 --once invoice-17 --memo invoice-17 --for acme.pem --key-file alice.pem --out 17.json
+  posnet tx transfer pos1… 1.5 --asset POS --once order-4711 --memo order-4711 --key-file alice.pem --wait
   posnet tx transfer pos1… all --asset POS --key-file alice.pem --wait`,
 		Args:              cobra.ExactArgs(2),
 		ValidArgsFunction: keyfile.CompleteFirstAccount,
@@ -63,20 +64,20 @@ The amount all is the balance of POS, less the fee and the cost of the account's
 			if asset != api.AssetPOS {
 				err := transferAsset(cmd, s, args[0], args[1], asset)
 				if !isGiven && amounts.IsWrongName(err) {
-					return fmt.Errorf("%s: %w", assetVariable, err)
+					return fmt.Errorf("%s: %w", cli.AssetVariable, err)
 				}
 				return err
 			}
 
-			r := request{tx: chain.Tx{Kind: chain.TxTransfer}, impliesPOS: !isGiven && defaultAsset() == ""}
+			r := request{tx: chain.Tx{Kind: chain.TxTransfer}, impliesPOS: !isGiven && cli.DefaultAsset() == ""}
 			if args[1] == "all" {
 				return transferAll(cmd, s, args[0], r)
 			}
 			return s.payment(r)(cmd, args)
 		},
 	}
-	cmd.Flags().StringVar(&asset, "asset", cmp.Or(defaultAsset(), api.AssetPOS),
-		"full `name` of the asset, such as EURB.812.3; "+assetVariable+" sets the default")
+	cmd.Flags().StringVar(&asset, "asset", cmp.Or(cli.DefaultAsset(), api.AssetPOS),
+		"full `name` of the asset, such as EURB.812.3; "+cli.AssetVariable+" sets the default")
 	cmd.Flags().Lookup("asset").DefValue = api.AssetPOS // help never shows a variable's value
 	s.completeAssets(cmd)
 	return cmd

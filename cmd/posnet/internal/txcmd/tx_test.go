@@ -91,6 +91,7 @@ func lossy(t *testing.T, to string, on *bool) string {
 func TestAPaymentWithANameHappensOnceWhateverIsLost(t *testing.T) {
 	t.Parallel()
 	solo, direct, faucet := clitest.Served(t)
+	solo.Upgrade()
 	lost := true
 	node := lossy(t, direct, &lost)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir(), "--once", "order-4711"}
@@ -105,7 +106,7 @@ func TestAPaymentWithANameHappensOnceWhateverIsLost(t *testing.T) {
 		t.Errorf("%d POS were paid, not 5", got)
 	}
 	pay[3] = "6"
-	clitest.Refused(t, commands.New(), "given to another payment, of 5 POS", pay...)
+	clitest.Refused(t, commands.New(), "its amount is 5 POS, not 6 POS", pay...)
 }
 
 func TestAPaymentGoesOnAtAnotherNode(t *testing.T) {
@@ -125,16 +126,17 @@ func unanswered(t *testing.T) string {
 	return s.URL
 }
 
-func TestOnlyAPaymentThatWasBegunMayHaveHappened(t *testing.T) {
+func TestWithoutANodeOnlyANamedPaymentOrOneThatWasBegunMayHaveHappened(t *testing.T) {
 	t.Parallel()
 	solo, url, faucet := clitest.Served(t)
+	solo.Upgrade()
 	box, dead := t.TempDir(), unanswered(t)
-	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", box, "--once", "order-4711", "--timeout", "10ms", "--node"}
+	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", box, "--timeout", "10ms", "--node"}
 	fails(t, "no answer within --timeout", append(pay, dead)...)
 	fails(t, "no answer within --timeout", "tx", "resume", "--outbox", box, "--timeout", "10ms", "--node", dead)
 	pay[len(pay)-2] = "1m"
-	exits(t, 0, append(pay, url)...)
-	exits(t, cli.ExitUnknown, append(pay, dead)...)
+	exits(t, cli.ExitUnknown, append(pay, dead, "--once", "order-4711")...) // another machine may have paid it
+	exits(t, 0, append(pay, url, "--once", "order-4711")...)
 	exits(t, cli.ExitUnknown, "tx", "resume", "order-4711", "--outbox", box, "--node", dead)
 }
 
@@ -163,10 +165,11 @@ func TestAnExpiredPaymentSaysSoByItsExitCode(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
 	args := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir(), "--once", "a", "-o", "json"}
-	exits(t, 0, append(args, "--nonce", "2", "--valid-until", "1")...) // nonce 1 never comes
+	solo.Upgrade()
 	solo.Forge()
 	var sent cli.Sent
-	if err := json.Unmarshal([]byte(exits(t, cli.ExitPayAgain, args...)), &sent); err != nil || !sent.PayAgain || sent.Status != "expired" {
+	out := exits(t, cli.ExitPayAgain, append(args, "--valid-until", "1")...)
+	if err := json.Unmarshal(beforeNote(out), &sent); err != nil || !sent.PayAgain || sent.Status != "expired" {
 		t.Errorf("%+v, %v", sent, err)
 	}
 	exits(t, 0, args...)
@@ -179,6 +182,7 @@ func TestAnExpiredPaymentSaysSoByItsExitCode(t *testing.T) {
 func TestAPaymentThatWaitsIsCancelled(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
+	solo.Upgrade()
 	remote := []string{"--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
 	exits(t, 0, append([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote...)...)
 	exits(t, 0, append([]string{"tx", "cancel", "a"}, remote...)...)
@@ -197,6 +201,7 @@ func TestAPaymentThatWaitsIsCancelled(t *testing.T) {
 func TestACancelledPaymentIsNotMadeByWhoWaitedForIt(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
+	solo.Upgrade()
 	remote := []string{"--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
 	pay := append([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a", "--wait"}, remote...)
 	waited := make(chan error, 1)
@@ -221,6 +226,7 @@ func TestACancelledPaymentIsNotMadeByWhoWaitedForIt(t *testing.T) {
 func TestAPaymentThatHappenedCannotBeCancelled(t *testing.T) {
 	t.Parallel()
 	solo, direct, faucet := clitest.Served(t)
+	solo.Upgrade()
 	lost := true
 	node := lossy(t, direct, &lost)
 	remote := []string{"--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
@@ -228,7 +234,7 @@ func TestAPaymentThatHappenedCannotBeCancelled(t *testing.T) {
 	solo.Forge()
 	lost = false
 	for range 2 {
-		clitest.Refused(t, commands.New(), "payment a is final since block 1, and cannot be cancelled", append([]string{"tx", "cancel", "a"}, remote...)...)
+		clitest.Refused(t, commands.New(), "payment a is final since block 2, and cannot be cancelled", append([]string{"tx", "cancel", "a"}, remote...)...)
 	}
 	if got := paidTo(t, solo); got != 5 {
 		t.Errorf("%d POS were paid, not 5", got)
@@ -242,6 +248,7 @@ func TestAPaymentThatWasSentIsKeptWhateverIsAnsweredLater(t *testing.T) {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			t.Parallel()
 			solo, direct, faucet := clitest.Served(t)
+			solo.Upgrade()
 			var answer atomic.Int64 // -1: that of the node; 0: none
 			answer.Store(-1)
 			node := proxytest.Start(t, direct, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
@@ -288,6 +295,7 @@ func answerWith(r *http.Response, status int, body string) {
 func TestARefusalThatWasNotTheNodesIsNoReasonToPayTwice(t *testing.T) {
 	t.Parallel()
 	solo, direct, faucet := clitest.Served(t)
+	solo.Upgrade()
 	refusals := atomic.Int64{}
 	node := between(t, direct, func(r *http.Response) error {
 		if r.Request.Method == http.MethodPut && refusals.Add(1) <= 2 {

@@ -11,10 +11,12 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// warnBeforeSigning prints the warnings about a transaction that is about to be signed.
+// warnBeforeSigning prints the warnings about a transaction that is about to be signed, or refuses it.
 func (s *session) warnBeforeSigning(ctx context.Context, from *api.Account, tx *chain.Tx) error {
 	if from.Protocol >= chain.Version3 {
-		s.warnOfImpliedPOS(ctx, tx.From)
+		if err := s.refuseImpliedPOS(ctx, tx.From); err != nil {
+			return err
+		}
 	}
 	warnings, err := s.reviewer.Warnings(ctx, tx)
 	for _, warning := range warnings {

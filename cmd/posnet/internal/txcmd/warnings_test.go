@@ -30,18 +30,18 @@ func TestAPayerIsWarnedWhileItsPOSStillCoverFees(t *testing.T) {
 	const euro = "transfer @bank 1 --asset " + httpapitest.Euro + " --key-file @worker"
 	o.tx(0, euro+" --once a --out @a", "has only 0 POS for the fee of 0.002 POS")
 
-	o.tx(0, "transfer @worker 2.002 --key-file @bank --wait")
+	o.tx(0, "transfer @worker 2.002 --asset POS --key-file @bank --wait")
 	o.saysTimes(euro+" --wait", lowFees, 0)
 	o.tx(0, euro+" --wait", "has 1.998 POS, "+lowFees+" 999 more payments")
 	o.saysTimes("show @a", lowFees, 1)
-	o.tx(0, "transfer @bank 1.5 --key-file @worker --wait", lowFees+" 497 more payments")
+	o.tx(0, "transfer @bank 1.5 --asset POS --key-file @worker --wait", lowFees+" 497 more payments")
 
 	o.write("run.csv", strings.Repeat(fmt.Sprintf("%s,%s,0.01,%s\n", o.Worker.Address, o.Bank.Address, httpapitest.Euro), 101))
 	const run = "deal --parts @run.csv --once may --key-file @worker"
 	for _, line := range []string{run + " --dry-run", run + " --out @run --whole", "show @run", run} {
 		o.saysTimes(line, lowFees, 1)
 	}
-	o.saysTimes("transfer @bank all --key-file @worker --wait", lowFees, 0)
+	o.saysTimes("transfer @bank all --asset POS --key-file @worker --wait", lowFees, 0)
 }
 
 func TestAPayeeThatTheChainHasNeverSeenGetsANote(t *testing.T) {
@@ -64,7 +64,7 @@ func TestAPayeeThatTheChainHasNeverSeenGetsANote(t *testing.T) {
 
 	// Carol has spent all her POS, and the worker has only euros.
 	o.saysTimes("faucet @carol 1 --key-file @bank --wait", newPayee, 0)
-	o.tx(0, "transfer @bank all --key-file @carol --wait")
+	o.tx(0, "transfer @bank all --asset POS --key-file @carol --wait")
 	for _, known := range []string{stray.String(), "@carol", "@worker"} {
 		o.saysTimes("transfer "+known+" 1 --key-file @bank --wait", newPayee, 0)
 	}
@@ -81,7 +81,7 @@ func TestAPayeeIsNotCalledUnseenWithoutAProof(t *testing.T) {
 		forward.ServeHTTP(w, r)
 	})
 
-	line := "transfer @carol 1 --key-file @bank --once a --out @"
+	line := "transfer @carol 1 --asset POS --key-file @bank --once a --out @"
 	o.saysTimes(line+"a", newPayee, 0)
 	o.saysTimes(line+"b", "has no POS and has never held an asset", 1)
 }
@@ -112,9 +112,9 @@ func TestAFileShowsItsApproversWhatWillGoWrong(t *testing.T) {
 	o.solo.Issue(o.Bank.Key, "CLUB", 0, chain.ControlAllowlist)
 
 	for i, c := range []struct{ propose, warning string }{
-		{"transfer @mill 1" + euro, "the payee " + o.Mill.Address.String() + " is frozen"},
-		{"transfer @bob 1", "the payee " + o.Bob.Address.String() + " is a signing key of " + o.Acme.Address.String()},
-		{"transfer @worker 900" + euro, "has only 829.50"},
+		{"transfer @mill 1 --asset POS" + euro, "the payee " + o.Mill.Address.String() + " is frozen"},
+		{"transfer @bob 1 --asset POS", "the payee " + o.Bob.Address.String() + " is a signing key of " + o.Acme.Address.String()},
+		{"transfer @worker 900 --asset POS" + euro, "has only 829.50"},
 		{"keys @alice @bob @worker --need 1", "a payment needs from 2 to 1"},
 		{"transfer @worker 1 --asset CLUB.12.0", "the payee " + o.Worker.Address.String() + " is frozen"},
 	} {

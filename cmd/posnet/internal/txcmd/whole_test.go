@@ -75,7 +75,7 @@ func TestCopiesOfARunAreMergedAndOtherVersionsAreNot(t *testing.T) {
 func TestAChangeOfKeysIsNotApprovedAsAPartOfARun(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @mill 1 --once both#1 --for @acme --key-file @alice --out @1")
+	o.tx(0, "transfer @mill 1 --asset POS --once both#1 --for @acme --key-file @alice --out @1")
 	o.tx(0, "keys @alice --once both#2 --for @acme --key-file @alice --out @2")
 	o.write("both", `{"version": 2, "name": "both", "files": [`+string(o.read("1").Marshal())+","+string(o.read("2").Marshal())+"]}")
 
