@@ -9,6 +9,7 @@ import { nameIn, withName } from "./file-name.js";
 import { normalised } from "./order.js";
 import { paymentsOf } from "./parts.js";
 import { checkApproval } from "./signed.js";
+import { formatSize } from "./size.js";
 import { isTicket, ticketFor } from "./ticket.js";
 import { type Body, checkBody, decodeBody, encode, encodeSigned, idOf } from "./transaction.js";
 
@@ -89,7 +90,7 @@ export function compareApprovals(a: Approval, b: Approval): number {
 }
 
 function read(text: string): ApprovalFile {
-  if (text.length > longestFile) throw new Error(`it has more than ${longestFile} bytes`);
+  if (text.length > longestFile) throw new Error(`it has more than ${formatSize(longestFile)}`);
 
   const stored = JSON.parse(text.trim()) as { version: number; genesisHash: string; tx: string; approvals: Approval[] };
   if (stored.version > version) throw new Error("it is of a later version: update this client");

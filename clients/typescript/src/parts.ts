@@ -5,6 +5,7 @@ import { parseAddress } from "./address.js";
 import { largest } from "./amount.js";
 import { isTicketCancellation } from "./cancellation.js";
 import * as cbor from "./cbor.js";
+import { formatSize } from "./size.js";
 import { addressIn, type Body, equalContents, noAddress } from "./transaction.js";
 
 const mostParts = 100;
@@ -89,7 +90,7 @@ function checkParts(parts: EncodedPart[]): void {
     if (from === noAddress || to === noAddress) throw invalid("it has the zero address");
     if (from === to) throw invalid("from and to are the same account");
     if (amount === 0n) throw invalid("the amount must be at least one base unit");
-    if (memo.length > longestPartMemo) throw invalid(`the memo has more than ${longestPartMemo} bytes`);
+    if (memo.length > longestPartMemo) throw invalid(`the memo has more than ${formatSize(longestPartMemo)}`);
 
     const holding = `${from} ${asset}`;
     const total = (given.get(holding) ?? 0n) + amount;

@@ -1,5 +1,6 @@
 // Settings from files that may change while the program runs, such as those of a mounted Secret.
 import { builtin } from "./runtime.js";
+import { formatSize } from "./size.js";
 
 /** After how many milliseconds a file is read again. */
 const maxAge = 5_000;
@@ -77,7 +78,7 @@ function readLimited({ path, maxBytes }: SettingFile): Uint8Array {
       if (read === 0) return bytes.subarray(0, length);
       length += read;
     }
-    throw new RangeError(`${path} is larger than ${maxBytes >> 10} KiB`);
+    throw new RangeError(`${path} is larger than ${formatSize(maxBytes)}`);
   } finally {
     fs.closeSync(file);
   }

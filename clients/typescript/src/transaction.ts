@@ -5,6 +5,7 @@ import { formatAddress, parseAddress } from "./address.js";
 import { largest } from "./amount.js";
 import type * as api from "./api.js";
 import * as cbor from "./cbor.js";
+import { formatSize } from "./size.js";
 
 /** How long a payment is valid: in milliseconds, and in blocks on chains of protocol 1, which have no expiry times. */
 const expiry = 3_600_000;
@@ -89,7 +90,7 @@ export function addressIn(item: cbor.Item | undefined): string {
 
 /** Refuses fields that no chain accepts. It does not decode the payload. */
 export function checkBody({ kind, from, to, amount, fee, memo, payload }: Body): void {
-  if (memo.length > longestMemo) throw new RangeError(`the memo has more than ${longestMemo} bytes: shorten it`);
+  if (memo.length > longestMemo) throw new RangeError(`the memo has more than ${formatSize(longestMemo)}: shorten it`);
   if (amount > largest || fee > largest) throw new RangeError("the amount or the fee is above 2^60 base units");
   if (from === noAddress) throw new RangeError("the sender is the zero address");
 

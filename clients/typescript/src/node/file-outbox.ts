@@ -16,6 +16,7 @@ import { dirname, join, resolve } from "node:path";
 
 import type { Outbox } from "../outbox.js";
 import { Recent } from "../recent.js";
+import { formatSize } from "../size.js";
 import { inRounds, untilDone } from "./shared-work.js";
 
 const ticketsMark = ".tickets";
@@ -147,7 +148,7 @@ async function readIfExists(path: string): Promise<string | undefined> {
   let text: string;
   try {
     const { size } = await stat(path);
-    if (size > maxFileBytes) throw new Error(`${path} has more than ${maxFileBytes} bytes: restore it from a backup`);
+    if (size > maxFileBytes) throw new Error(`${path} has more than ${formatSize(maxFileBytes)}: restore it from a backup`);
     text = await readFile(path, "utf8");
   } catch (error) {
     if (codeOf(error) === "ENOENT") return undefined;
