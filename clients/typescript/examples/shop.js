@@ -38,7 +38,7 @@ if (!existsSync(flags["key-file"])) {
 const key = Key.fromPEM(await readFile(flags["key-file"], "utf8"));
 const urls = flags.nodes ? flags.nodes.split(",") : []; // none: those of the connection directory
 const net = await connect(urls, { onOutage: (error) => console.error(`node: ${JSON.stringify(error.message)}`) });
-const decimals = flags.asset === "POS" ? 6 : (await net.asset(flags.asset)).decimals;
+const { decimals } = await net.asset(flags.asset);
 const price = parseUnits(flags.price, decimals);
 
 // The book stands in for a database: saving it is one transaction. Only one process may use it. It has the cursor, the
@@ -99,7 +99,7 @@ async function record(page) {
  */
 async function pay({ name, to, asset, amount }) {
   try {
-    await net.pay(key, { once: name, ticket: true, to, asset, amount: BigInt(amount), memo: name });
+    await net.pay(key, { once: name, to, asset, amount: BigInt(amount), memo: name });
     console.log(`${name} is paid to ${to}`);
   } catch (error) {
     if (error.code !== "cancelled") {

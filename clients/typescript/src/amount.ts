@@ -1,6 +1,6 @@
 import { shown } from "./arguments.js";
 
-const posDecimals = 6;
+export const posDecimals = 6;
 const thousands = /^[1-9][0-9]{0,2}\.[0-9]{3}$/;
 export const largest = 1n << 60n;
 
@@ -48,6 +48,12 @@ export function formatUnits(amount: bigint, decimals: number): string {
   const one = 10n ** BigInt(decimals);
   const fraction = (amount % one).toString().padStart(decimals, "0").replace(/0+$/, "");
   return fraction ? `${amount / one}.${fraction}` : `${amount / one}`;
+}
+
+/** Base units for a message, with all decimals, so that nobody takes them for another unit: 1250n with 2 decimals is "12.50". */
+export function formatFixed(amount: bigint, decimals: number): string {
+  const [whole = "", fraction = ""] = formatUnits(amount, decimals).split(".");
+  return decimals > 0 ? `${whole}.${fraction.padEnd(decimals, "0")}` : whole;
 }
 
 function checkDecimals(decimals: number): void {

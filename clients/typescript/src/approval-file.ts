@@ -1,11 +1,11 @@
 // The file in which a transaction collects its approvals. "Approval files" in docs/client-rules.md specifies it.
-import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
+import { bytesToHex, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { parseAddress } from "./address.js";
 import type { Approval } from "./api.js";
 import { asText } from "./arguments.js";
 import { reason } from "./errors.js";
-import { nameIn, withName } from "./file-name.js";
+import { nameIn } from "./file-name.js";
 import { normalised } from "./order.js";
 import { paymentsOf } from "./parts.js";
 import { checkApproval } from "./signed.js";
@@ -14,7 +14,11 @@ import { isTicket, ticketFor } from "./ticket.js";
 import { type Body, checkBody, decodeBody, encode, encodeSigned, idOf } from "./transaction.js";
 
 export const mostApprovals = 16;
-const version = 1;
+/** The length of the longest name that a file carries, in bytes. */
+export const longestName = 1024;
+/** Version 2 is a request, which holds several files. */
+const namelessVersion = 1;
+const namedVersion = 3;
 const longestFile = 64 * 1024;
 
 /** A transaction with a ticket, and its verified approvals so far. It never changes. */
@@ -74,12 +78,14 @@ export class ApprovalFile {
   }
 
   toJSON(): object {
-    return { version, genesisHash: this.genesisHash, tx: bytesToHex(this.#encoding), approvals: this.approvals };
+    const name = this.#name;
+    const head = name && utf8ToBytes(name).length <= longestName ? { version: namedVersion, name } : { version: namelessVersion };
+    return { ...head, genesisHash: this.genesisHash, tx: bytesToHex(this.#encoding), approvals: this.approvals };
   }
 
-  /** The text of the file. Unlike `JSON.stringify`, it keeps the name. */
+  /** The text of the file. */
   toString(): string {
-    return withName(`${JSON.stringify(this, undefined, 2)}\n`, this.#name ?? "");
+    return `${JSON.stringify(this, undefined, 2)}\n`;
   }
 }
 
@@ -89,21 +95,32 @@ export function compareApprovals(a: Approval, b: Approval): number {
   return Number(rank(a) > rank(b)) - Number(rank(a) < rank(b));
 }
 
+interface Stored {
+  version: number;
+  name?: string;
+  genesisHash: string;
+  tx: string;
+  approvals: Approval[];
+}
+
 function read(text: string): ApprovalFile {
   if (text.length > longestFile) throw new Error(`it has more than ${formatSize(longestFile)}`);
 
-  const stored = JSON.parse(text.trim()) as { version: number; genesisHash: string; tx: string; approvals: Approval[] };
-  if (stored.version > version) throw new Error("it is of a later version: update this client");
-  if (stored.version !== version) throw new Error(`version must be ${version}`);
+  const stored = JSON.parse(text.trim()) as Stored;
+  if (stored.version > namedVersion) throw new Error("it is of a later version: update this client");
+  if (![namelessVersion, namedVersion].includes(stored.version)) throw new Error(`version must be ${namelessVersion} or ${namedVersion}`);
 
-  // No valid value has a colon. JSON.parse hides a repeated field, which another program could read differently.
-  const fields = text.split(":").length - 1;
-  if (fields !== 4 + 3 * stored.approvals?.length) throw new Error("a field is missing, unknown or repeated");
+  // Outside strings, each colon is that of a field. JSON.parse hides a repeated one, which another program could read differently.
+  const fields = text.replace(/"(?:[^"\\]|\\.)*"/g, "").split(":").length - 1;
+  if (fields !== ("name" in stored ? 5 : 4) + 3 * stored.approvals?.length) throw new Error("a field is missing, unknown or repeated");
 
   const approvals = stored.approvals.map(({ account, key, signature }) => ({
     account: normalised(account),
     key: normalised(key),
     signature: signature.toLowerCase(),
   }));
-  return new ApprovalFile(stored.genesisHash.toLowerCase(), decodeBody(hexToBytes(stored.tx)), approvals, nameIn(text));
+  const name = asText("name", stored.name ?? "");
+  const file = new ApprovalFile(stored.genesisHash.toLowerCase(), decodeBody(hexToBytes(stored.tx)), approvals, name || nameIn(text));
+  if (name && !file.name) throw new Error(`its transaction does not belong to the name ${JSON.stringify(name)}`);
+  return file;
 }

@@ -1,30 +1,32 @@
 // Proposes, shows, approves, merges and sends approval files. Durations are in milliseconds.
-import { bytesToHex } from "@noble/hashes/utils.js";
+import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { type Agreement, type Ask, counts, readAgreement, readAssets, stillMissing } from "./agreement.js";
 import { accountQuestion } from "./answers.js";
 import type { Approval, MissingApprovals } from "./api.js";
-import { ApprovalFile, compareApprovals, mostApprovals } from "./approval-file.js";
+import { ApprovalFile, compareApprovals, longestName, mostApprovals } from "./approval-file.js";
 import { addressOfSigner, asAddress, asObject, asTime } from "./arguments.js";
 import { assetQuestion } from "./asset.js";
 import { withoutPos } from "./cancellation.js";
+import { conflict } from "./conflict.js";
 import { Delay } from "./delay.js";
-import { noTickets, PosnetError } from "./errors.js";
+import { PosnetError } from "./errors.js";
+import { awaitTickets } from "./first-block.js";
 import * as misplaced from "./misplaced.js";
 import {
   findUsedBy, isCancelled, isTaken, leavesOpen, type NamedTicket, readDecidingTicket, readEveryTicket, visibleCancellation,
 } from "./name-state.js";
-import { aliasesOf, isDealOf } from "./names.js";
-import { feeRate, type Order } from "./order.js";
+import { aliasesOf, checkNewName, fileAliasesOf, isDealOf, runOf } from "./names.js";
+import { checkRecipient, feeRate, type Order } from "./order.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf, samePayments, weightOf } from "./parts.js";
 import { abortable, storedWithTicket } from "./pay.js";
 import type { Connection } from "./payment.js";
 import { signApproval, type Signer } from "./signed.js";
+import { formatSize } from "./size.js";
 import { TicketCall } from "./ticket-call.js";
-import { cancelsTicket, hasTickets, ticketFor } from "./ticket.js";
+import { cancelsTicket, ticketFor } from "./ticket.js";
 import { type Body, firstTime } from "./transaction.js";
-import { warnIfNameless, warnIfPOSIsImplied } from "./warnings.js";
 
 const hour = 3_600_000;
 const usualValidity = 7 * 24 * hour;
@@ -42,6 +44,14 @@ export interface ApproveOptions {
   for?: string | undefined;
   /** Accepts an expiry up to this time when giving in another account's deal. Two hours are always accepted. */
   validUntil?: Date | undefined;
+  /** The name of the payment. The sender's approvers must give it if the file has lost it. */
+  once?: string | undefined;
+}
+
+export interface SendOptions {
+  /** The name of the payment. It is needed if the file has lost it, and only its sender pays. */
+  once?: string | undefined;
+  signal?: AbortSignal | undefined;
 }
 
 /** One payment of an approval file, in base units and with its effective memo, which is untrusted. */
@@ -71,11 +81,16 @@ export async function propose(
 ): Promise<ApprovalFile> {
   const { genesisHash } = connection.nodes.chain;
   const { ask, stored, fileFor } = await draft(connection, order, options, given);
-  warnIfPOSIsImplied(connection.nodes, order);
 
   const ticket = await readDecidingTicket(ask, genesisHash, order);
   const cancelsAlias = order.cancels && ticket.pending;
-  if (!cancelsAlias && ticket.order !== order) await refuse(ask, order, ticket);
+  if (!cancelsAlias && (ticket.order !== order || isSpent(ticket))) await refuse(ask, order, ticket);
+
+  checkRecipient(order);
+  if (!order.cancels && !stored && !ticket.pending) checkNewName(order.name);
+  if (!order.cancels && utf8ToBytes(order.name).length > longestName) {
+    throw new RangeError(`the name in \`once\` has more than ${formatSize(longestName)}, which no approval file holds: shorten it`);
+  }
 
   return fileFor(visibleCancellation(genesisHash, ticket, stored) ?? ticket.order, ticket.pending);
 }
@@ -111,9 +126,10 @@ async function draft(connection: Connection, order: Order, options: ProposeOptio
   }
   const stored = await storedWithTicket(connection, order, misplaced.outboxOf(undefined, places, connection.outbox));
 
-  const ask = asker(connection, misplaced.signalIn(...places));
-  const account = await ask(accountQuestion(want.from));
-  if (!hasTickets(account)) throw noTickets();
+  const signal = misplaced.signalIn(...places);
+  const deadline = Date.now() + connection.timeout;
+  const ask = connection.nodes.asker(deadline, signal);
+  const account = await awaitTickets({ ...connection, signal }, await ask(accountQuestion(want.from)), deadline);
   for (const asset of order.assets) await ask(assetQuestion(asset));
   const needed = (await readAgreement(ask, want)).reduce((sum, { more }) => sum + more, 0);
 
@@ -164,15 +180,15 @@ export async function approve(
   const ask = asker(connection, misplaced.signalIn(options));
   const agreement = await readAgreement(ask, tx);
   if (!counts(agreement, { account, key })) {
-    throw new PosnetError("not_asked", `${account} need not agree, or ${key} is not one of its keys`);
+    const accounts = agreement.map((quorum) => quorum.account).join(", ");
+    const fact = `the file needs no approval of the key ${key} for the account ${account}`;
+    throw new PosnetError("not_asked", `${fact}: name in \`for\` the account that this key signs for, of ${accounts}`);
   }
 
-  if (name) {
-    const order = orderOf(file, name);
-    await refuseAlias(ask, order, await readDecidingTicket(ask, file.genesisHash, order));
-  }
-
-  if (account === tx.from) warnIfNameless(file, name);
+  const order = orderOf(file, name);
+  const ticket = await readDecidingTicket(ask, file.genesisHash, order);
+  if (ticket.order === order ? isSpent(ticket) : !leavesOpen(ticket, order)) await refuse(ask, order, ticket);
+  if (account === tx.from) await checkOwnFile(connection, order, name);
 
   const approvals = stillCounting(agreement, file);
   if (isNeeded(agreement, approvals, { account, key })) {
@@ -201,19 +217,39 @@ export async function merge(connection: Connection, files: readonly ApprovalFile
   return new ApprovalFile(first.genesisHash, tx, approvals.sort(compareApprovals), name);
 }
 
-export async function send(connection: Connection, file: ApprovalFile, signal?: AbortSignal): Promise<Paid> {
+export async function send(connection: Connection, file: ApprovalFile, options: SendOptions): Promise<Paid> {
   const body = transactionOf(connection, file);
-  warnIfNameless(file, file.name);
+  const name = expectedName(file, options);
+  const order = orderOf(file, name);
+  const check = async (): Promise<void> => {
+    // Another account that pays in a deal can send it too, and need not know the sender's name.
+    if (paymentsOf(body).every(({ from }) => from === body.from)) await checkOwnFile(connection, order, name);
+  };
+
   const sendable = { id: file.id, body, request: { transaction: bytesToHex(file.signed()) } };
+  const signal = misplaced.signalIn(options);
   const delay = new Delay();
-  const order = orderOf(file, file.name);
-  const call = new TicketCall({ ...connection, signal }, order, { file: sendable }, delay);
+  const call = new TicketCall({ ...connection, signal }, order, { file: sendable, check }, delay);
   return abortable(connection, { signal, delay }, order, () => call.run());
 }
 
 function orderOf(file: ApprovalFile, name: string | undefined): Order {
   const want = file.tx;
-  return { name: name ?? file.id, aliases: name ? aliasesOf(name) : [], want, assets: [], cancels: cancelsTicket(want) };
+  const cancels = cancelsTicket(want);
+  if (!name) return { name: file.id, label: file.id, aliases: [], want, assets: [], cancels };
+
+  const label = (cancels ? runOf(name) : undefined) ?? name;
+  return { name, label, aliases: fileAliasesOf(name), want, assets: [], cancels };
+}
+
+/** Refuses a payment's file if its ticket does not show that the name is unpaid: the name is lost, or is stored without a ticket. */
+async function checkOwnFile(connection: Connection, order: Order, name: string | undefined): Promise<void> {
+  if (order.cancels || paymentsOf(order.want).length === 0) return;
+  if (!name) {
+    const fact = `the file of transaction ${order.label} has lost its name, so it may repeat a payment that was made in another way`;
+    throw new PosnetError("no_name", `${fact}: give its name in the option \`once\``);
+  }
+  await storedWithTicket(connection, order, connection.outbox);
 }
 
 function stillCounting(agreement: Agreement, file: ApprovalFile): Approval[] {
@@ -227,7 +263,7 @@ function isNeeded(agreement: Agreement, approvals: Approval[], signer: Omit<Appr
 
 /** The name of a file, which must be the one in `once` if the options have that, or one of that payroll's. */
 function expectedName(file: ApprovalFile, options: object): string | undefined {
-  const { once } = options as { once?: unknown };
+  const { once } = (options ?? {}) as { once?: unknown };
   if (typeof once !== "string" || once === "") return file.name;
   if (file.name && isDealOf(once, file.name)) return file.name;
 
@@ -236,26 +272,23 @@ function expectedName(file: ApprovalFile, options: object): string | undefined {
   return name;
 }
 
-/** Refuses an order for which the ticket of an alias decides: the chain would accept its file as a second payment. */
-async function refuseAlias(ask: Ask, order: Order, ticket: NamedTicket): Promise<void> {
-  if (ticket.order !== order && !leavesOpen(ticket, order)) await refuse(ask, order, ticket);
+/** Whether an order's own ticket is used, unless it is a cancellation that has done its work. */
+function isSpent(ticket: NamedTicket): boolean {
+  return ticket.usedBy !== undefined && !(ticket.order.cancels && isCancelled(ticket));
 }
 
 /** Throws the reason why a taken ticket leaves no room for the file of an order. */
-async function refuse(ask: Ask, order: Order, ticket: NamedTicket): Promise<never> {
-  const fact = `"${order.name}" is the same payment as "${ticket.order.name}"`;
-  if (!ticket.usedBy) throw new PosnetError("not_known", `${fact}, which is pending: wait for its outcome`);
+async function refuse(ask: Ask, { label, want, cancels }: Order, ticket: NamedTicket): Promise<never> {
+  if (!ticket.usedBy) throw new PosnetError("not_known", `a transaction is pending under the name "${label}": wait for its outcome`);
 
-  const { id } = ticket.usedBy;
+  const { id, height } = ticket.usedBy;
+  const fact = `transaction ${id} in block ${height} has used its ticket`;
   const body = await findUsedBy(ask, ticket);
-  if (!body) throw new PosnetError("not_known", `${fact}, which transaction ${id} has used: ask a node with its block`);
-  if (cancelsTicket(body)) {
-    const remedy = "Its own ticket is still open: cancel this name too";
-    throw new PosnetError("cancelled", `${fact}, which transaction ${id} has cancelled. ${remedy}`);
-  }
+  if (!body) throw new PosnetError("not_known", `"${label}" is paid or cancelled, because ${fact}: ask a node with that block`);
+  if (cancelsTicket(body)) throw new PosnetError("cancelled", `"${label}" was cancelled by transaction ${id}`);
 
-  const code = order.cancels || samePayments(order.want, body) ? "already_paid" : "other_payment";
-  throw new PosnetError(code, `${fact}, which transaction ${id} has paid`);
+  if (cancels || samePayments(want, body)) throw new PosnetError("already_paid", `"${label}" is paid already: ${fact}`);
+  throw await conflict(ask, label, body, want, fact);
 }
 
 /** Only the sender can cancel a transaction, and any holder of the complete file can send it until it expires. */

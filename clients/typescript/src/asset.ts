@@ -1,9 +1,11 @@
 // Assets: their full names, their numbers, and their records.
 import { parseAddress } from "./address.js";
+import { largest, posDecimals } from "./amount.js";
 import { expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
 import { shown } from "./arguments.js";
 import type { Question } from "./chain.js";
+import { noAddress } from "./transaction.js";
 
 /** The record of an asset. Amounts are in its base units. */
 export type Asset = Omit<api.Asset, "number" | "limit" | "outstanding"> & {
@@ -11,6 +13,9 @@ export type Asset = Omit<api.Asset, "number" | "limit" | "outstanding"> & {
   limit: bigint;
   outstanding: bigint;
 };
+
+/** What never changes about POS. The chain has no record of it, and its issuer is the zero address. */
+export const posAsset = { asset: "POS", name: "POS", number: 0n, decimals: posDecimals, control: "none", about: "" } as const;
 
 const fullName = /^([A-Za-z0-9]{1,12})\.([1-9][0-9]{0,14})\.(0|[1-9][0-9]{0,4})$/;
 
@@ -26,7 +31,17 @@ export function assetNumber(asset: string): bigint {
   return (BigInt(height) << 16n) | BigInt(index);
 }
 
-/** Asks for an asset by its full name or its number. */
+export const posQuestion: Question<Asset> = {
+  path: "/params",
+  heightOf: ({ height }) => height,
+  read(json) {
+    const { height, supply = "0" } = json as api.Rules;
+    expect(isCount(height), "height");
+    return { ...posAsset, issuer: noAddress, limit: largest, outstanding: BigInt(supply), height };
+  },
+};
+
+/** Asks for an asset other than POS by its full name or its number. */
 export function assetQuestion(asset: string | bigint): Question<Asset> {
   return {
     path: `/assets/${asset}`,

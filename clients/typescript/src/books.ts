@@ -35,6 +35,8 @@ export interface EntryOptions extends BalanceOptions, StartOptions {
 
 /** Without `cursor` and `fromHeight`, following begins now. */
 export interface FollowEntriesOptions extends BalanceOptions, StartOptions {
+  /** "POS" and full names of assets, or "*" for all. Anyone can issue an asset, and send it to you. */
+  assets: string[] | "*";
   signal?: AbortSignal | undefined;
 }
 
@@ -72,6 +74,9 @@ export async function* followEntries(
   nodes: Nodes,
   options: FollowEntriesOptions,
 ): AsyncGenerator<Required<EntryPage>, never, void> {
+  const { assets } = withPlurals(options ?? {});
+  if (!assets || String(assets) === "") throw new TypeError('name the assets to follow in `assets`, such as ["POS"] or ["EURB.812.3"]');
+
   checkFilters("followEntries", options, ["direction", "order", "since", "until"]);
   checkEndless(options);
   const query = selection(options);

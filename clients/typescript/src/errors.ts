@@ -1,5 +1,4 @@
 import type { ErrorCode } from "./api.js";
-import type { Shown } from "./shared-reads.js";
 import type { Signed } from "./signed.js";
 
 /** Why something did not work. Branch on `code`; the message is for people and says what to do. */
@@ -13,12 +12,13 @@ export class PosnetError extends Error {
      * - `node_too_old`: the node answers without a header that clients need, or a proxy removes it.
      * - `redirected`: the URL answers with a redirect that the request cannot follow. The message has its target.
      * - `not_known`: the payment may be final, or may still become final. Call `pay` again with the same name.
-     * - `cancelled`: a cancellation used the payment's nonce. The name never pays again.
+     * - `cancelled`: a cancellation has used the name's ticket. The name never pays again.
      * - `other_payment`: the name belongs to a different payment.
      * - `bad_outbox`: the outbox did not keep what it was given.
      * - `signer_failed`: the signer threw an error, was too late, or returned an invalid signature.
      * - `already_paid`: a payment has used the name that was to be cancelled, proposed or approved.
-     * - `no_ticket`: the outbox holds the name with an ordinary nonce, which `cancel` cannot stop.
+     * - `no_ticket`: the outbox holds the name with an ordinary nonce, which only `pay` can follow.
+     * - `no_name`: the approval file has lost its name. Give that in `once`.
      * - `not_asked`: the approval would not count.
      * - `long_expiry`: the account would give under an expiry that it has not accepted.
      */
@@ -34,6 +34,7 @@ export class PosnetError extends Error {
       | "signer_failed"
       | "already_paid"
       | "no_ticket"
+      | "no_name"
       | "not_asked"
       | "long_expiry",
     message: string,
@@ -68,20 +69,17 @@ export function reason(error: unknown): string {
 
 /** The error for a payment whose outcome is unknown. */
 export function unknownOutcome(name: string, why: string, cause?: unknown): PosnetError {
-  const advice = "repeat the call with the same name and outbox";
+  const advice = "repeat the call with the same name";
   return new PosnetError("not_known", `it is not known yet whether "${name}" is paid (${why}): ${advice}`, { cause });
 }
 
-/** A payment must continue with a ticket where it began with an ordinary nonce, or the reverse. */
+/** A payment must continue with the transaction that the outbox holds for its name, which has an ordinary nonce. */
 export class OtherNonce extends PosnetError {
   constructor(
     name: string,
-    /** The transaction that the outbox holds for the name, if it can no longer become final. */
-    readonly failed?: Signed,
-    /** What a shared read has just shown of the account and the name's tickets. */
-    readonly shown?: Shown,
+    readonly stored: Signed,
   ) {
-    super("not_known", unknownOutcome(name, "it has another kind of nonce").message);
+    super("not_known", unknownOutcome(name, "the outbox holds it without a ticket").message);
   }
 }
 
@@ -96,6 +94,7 @@ export class OtherName extends PosnetError {
 }
 
 export function noTickets(): PosnetError {
-  const message = "tickets, assets and deals need protocol version 3, which this chain has not reached";
-  return new PosnetError("unknown_kind", message);
+  const fact = "a name needs protocol version 3, which this chain has not reached";
+  const onKubernetes = `kubectl patch posnet NAME --type merge -p '{"spec":{"upgrade":{"version":3}}}'`;
+  return new PosnetError("unknown_kind", `${fact}: start its nodes with 'posnet node --upgrade 3@HEIGHT', or run ${onKubernetes}`);
 }

@@ -2,7 +2,7 @@ export { formatUnits, parseUnits, pos, units } from "./amount.js";
 export type { Account, Event, HistoryTx, Tx } from "./answers.js";
 export type { Approval, MissingApprovals } from "./api.js";
 export { ApprovalFile } from "./approval-file.js";
-export type { ApproveOptions, ProposedPart, ProposeOptions } from "./approvals.js";
+export type { ApproveOptions, ProposedPart, ProposeOptions, SendOptions } from "./approvals.js";
 export type { Asset } from "./asset.js";
 export type { Balance, BalancePage, Entry, EntryPage } from "./book-pages.js";
 export type { BalanceOptions, EntryOptions, FollowEntriesOptions } from "./books.js";

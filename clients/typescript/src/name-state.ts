@@ -5,10 +5,10 @@ import { noTickets, PosnetError, reason } from "./errors.js";
 import { hasExpired, type InFlight } from "./in-flight.js";
 import { visibleName } from "./names.js";
 import { type Order, renamed } from "./order.js";
+import { mostParts, paymentsOf } from "./parts.js";
 import type { Shown } from "./shared-reads.js";
 import { cancelsTicket, hasTickets, type Ticket, ticketQuestion } from "./ticket.js";
 import { type Body, idOf } from "./transaction.js";
-import { warnOfUncancelledTicket } from "./warnings.js";
 
 /** A ticket, and the order under the name that gives it. */
 export interface NamedTicket extends Ticket {
@@ -19,10 +19,11 @@ export interface NamedTicket extends Ticket {
 export interface NameStatus {
   /**
    * `pending` includes a transaction that this connection has sent, and that can still become final. `unused` says
-   * nothing about one that another connection has sent, or about a payment without a ticket.
+   * nothing about one that another connection has sent, or about a payment without a ticket. `partly paid` is a run
+   * whose last paid deal is full, so that more rows may be owed.
    */
-  status: "unused" | "pending" | "paid" | "cancelled" | "unknown";
-  /** The name whose ticket is used or pending. It may be an alias, such as "suppliers#1" for the run "suppliers". */
+  status: "unused" | "pending" | "partly paid" | "paid" | "cancelled" | "unknown";
+  /** The name whose ticket is used or pending. For the run "suppliers", it is that of its first deal, "suppliers#1". */
   name?: string;
   /** Of the transaction with that ticket. */
   id?: string;
@@ -110,9 +111,9 @@ export async function lookUp(ask: Ask, genesisHash: string, order: Order, inFlig
     const statuses = await Promise.all(tickets.map((ticket) => statusOf(ask, ticket)));
     const result = statuses.reduce((best, next) => (rank(next) < rank(best) ? next : best));
 
-    const open = result.status === "cancelled" ? tickets.filter((ticket) => !isTaken(ticket)) : [];
-    for (const ticket of open) warnOfUncancelledTicket(order.name, ticket.order.name, "unused");
-    return result;
+    const run = [order.name, visibleName(order.name)].find((name) => result.name === `${name}#1`);
+    if (run === undefined || result.status !== "paid") return result;
+    return { ...result, ...(await statusOfRun(ask, genesisHash, run, tickets[statuses.indexOf(result)]!)) };
   } catch (error) {
     return { status: "unknown", reason: reason(error) };
   }
@@ -124,16 +125,21 @@ function withSent(ticket: NamedTicket, sent: Body[], account: Account): NamedTic
   return pending && !isTaken(ticket) ? { ...ticket, pending } : ticket;
 }
 
-/** Reads all tickets of a name of which one is cancelled, unless they are shown. */
-export async function warnIfPartlyCancelled(ask: Ask, genesisHash: string, order: Order, shown?: Shown): Promise<void> {
-  for (const name of [order.name, ...order.aliases]) {
-    const ticket = await readTicket(ask, aliasOrder(genesisHash, order, name), shown).catch(() => undefined);
-    const status = ticket ? (await statusOf(ask, ticket)).status : "unknown";
-    if (status !== "cancelled") warnOfUncancelledTicket(order.name, name, status);
+/** Reads the deals of a run whose first one is paid. Only a full deal can have a successor, and the chain does not know if it has. */
+async function statusOfRun(ask: Ask, genesisHash: string, run: string, first: NamedTicket): Promise<NameStatus> {
+  let deal = first;
+  for (let next = 2; ; next++) {
+    if (!deal.usedBy) return { status: "partly paid" };
+
+    const body = await findUsedBy(ask, deal);
+    if (!body) return { status: "unknown", reason: `no node that was asked shows what "${deal.order.name}" paid` };
+    if (cancelsTicket(body)) return { status: "partly paid" };
+    if (paymentsOf(body).length < mostParts) return { status: "paid" };
+    deal = await readTicket(ask, aliasOrder(genesisHash, first.order, `${run}#${next}`));
   }
 }
 
-/** Release 0.4.0 can use several tickets of one name. A cancellation of one then says nothing about the others. */
+/** Several tickets of one name can be used. A cancellation of one then says nothing about the others. */
 function rank({ status }: NameStatus): number {
   return ["paid", "unknown", "pending", "cancelled", "unused"].indexOf(status);
 }

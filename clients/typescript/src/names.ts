@@ -9,20 +9,43 @@ export function visibleName(name: string): string {
   return name.replace(/[\p{Cc}\ufeff]/gu, "").trim();
 }
 
-/** The other names of the same payment, in the order in which their tickets decide. */
-export function aliasesOf(name: string): string[] {
-  const written = [name, payrollOf(name)];
-  const visible = [...written, payrollOf(visibleName(name))].map(visibleName);
-  const spellings = [...written, ...visible].filter((spelling) => spelling !== "");
+/** Throws if a name must not be given to a new payment. Look it up first: a payment that already has such a name keeps it. */
+export function checkNewName(name: string): void {
+  const quoted = JSON.stringify(name);
+  if (visibleName(name) !== name) {
+    throw new TypeError(`the name ${quoted} in \`once\` has outer white space, a control character or a byte order mark: remove that`);
+  }
+  // UTF-8 cannot encode it, so different names would have one ticket.
+  if (/\p{Cs}/u.test(name)) throw new TypeError(`the name ${quoted} in \`once\` has half of a surrogate pair: remove that`);
 
-  const aliases = new Set(spellings.flatMap((spelling) => [spelling, spelling + firstDeal]));
+  const run = runOf(name);
+  if (run) {
+    const fact = `the name ${quoted} in \`once\` is reserved for the first deal of the run ${JSON.stringify(run)}`;
+    throw new TypeError(`${fact}: end it otherwise, such as in -1`);
+  }
+}
+
+/** The other names whose tickets can have paid a name, in the order in which they decide. */
+export function aliasesOf(name: string): string[] {
+  const visible = visibleName(name);
+  return visible === name || visible === "" ? [name + firstDeal] : [name + firstDeal, visible, visible + firstDeal];
+}
+
+/** `aliasesOf` for a transaction that is signed already. If it can be the first deal of a run, the run's names count too. */
+export function fileAliasesOf(name: string): string[] {
+  const run = runOf(name);
+  const aliases = new Set([...aliasesOf(name), ...(run ? [run, ...aliasesOf(run)] : [])]);
   aliases.delete(name);
   return [...aliases];
 }
 
-/** The payroll whose first deal has a name, or else that name. */
-function payrollOf(name: string): string {
-  return name.endsWith(firstDeal) ? name.slice(0, -firstDeal.length) : name;
+/** The run whose first deal can have a name. "Order #1" is an ordinary name. */
+export function runOf(name: string): string | undefined {
+  if (!name.endsWith(firstDeal) || name === firstDeal) return undefined;
+
+  const run = name.slice(0, -firstDeal.length);
+  const isOrdinary = visibleName(name) === name && visibleName(run) !== run;
+  return isOrdinary ? undefined : run;
 }
 
 /** Whether a name is that of one of a payroll's deals. */

@@ -62,7 +62,11 @@ export class Nodes {
   readonly #survey = new Survey(() => this.#askAll());
   /** Comes before a payment. Its answers may be older than a loss of that payment. */
   readonly #paymentSurvey = new Survey(() => this.#askAll());
-  readonly probes = new Probes([this.#survey, this.#paymentSurvey]);
+  /** The nodes whose status could not be read in a survey, and that have not answered since. */
+  readonly #unsurveyed = new Set<Endpoint>();
+  /** Asks those again, each time that the result of an earlier transaction is reported. */
+  readonly #recheck = new Survey(() => this.#askUnsurveyed());
+  readonly probes = new Probes([this.#survey, this.#paymentSurvey, this.#recheck]);
 
   constructor({ urls, token, authorities, genesisHash, onOutage, fetch }: Config) {
     this.chain = new Chain(genesisHash);
@@ -131,8 +135,8 @@ export class Nodes {
   }
 
   /** Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail or are late. */
-  survey(deadline: number): Promise<void> {
-    return this.#survey.wait((deadline - Date.now()) / 2, undefined, 0);
+  survey(deadline: number, signal?: AbortSignal): Promise<void> {
+    return this.#survey.wait((deadline - Date.now()) / 2, signal, 0).finally(() => this.probes.endIfAborted(signal));
   }
 
   /** Keeps a payment or a cancellation from going to a branch that a recovery has abandoned. */
@@ -146,8 +150,13 @@ export class Nodes {
    * it is synced, as a returned validator of the old chain does, so only a recent survey can reveal it.
    */
   async outdates(seen: string, deadline: number, signal?: AbortSignal): Promise<boolean> {
-    const maxWait = Math.max((deadline - Date.now()) / 2, shortestLimit);
-    await this.#survey.wait(maxWait, signal).finally(() => this.probes.endIfAborted(signal));
+    const maxWait = () => Math.max((deadline - Date.now()) / 2, shortestLimit);
+    try {
+      await this.#survey.wait(maxWait(), signal);
+      if (this.#unsurveyed.size > 0) await this.#recheck.wait(maxWait(), signal, this.#recheck.isRunning ? Infinity : 0);
+    } finally {
+      this.probes.endIfAborted(signal);
+    }
     return this.chain.lossMark !== seen;
   }
 
@@ -155,7 +164,7 @@ export class Nodes {
     if (this.#all.length === 1) return;
 
     const pending = new Set(this.#all.filter((node) => !this.#silence.isRecent(node)));
-    const answers = [...pending].map((node) => this.#probe(node).finally(() => pending.delete(node)));
+    const answers = [...pending].map((node) => this.#surveyOne(node).finally(() => pending.delete(node)));
     const doubtful = [...this.probes.interrupted].filter((node) => !this.#silence.isCertain(node));
     const checks = doubtful.map((node) => this.#isSilent(node));
 
@@ -166,6 +175,30 @@ export class Nodes {
     for (const node of pending) this.#silence.note(node);
     await Promise.all(checks);
     this.#silence.warn();
+  }
+
+  /** Repeats a request that fails at once: one error of a proxy must not hide the only node that knows of a loss. */
+  async #surveyOne(node: Endpoint): Promise<void> {
+    const limit = Date.now() + grace.spare;
+    try {
+      await this.#probe(node);
+    } catch (error) {
+      this.#unsurveyed.add(node);
+      const { backoffLeft } = node.throttle;
+      if (this.probes.interrupted.has(node) || Date.now() + backoffLeft >= limit) throw error;
+
+      if (backoffLeft > 0) await sleep(backoffLeft);
+      await this.#probe(node);
+    }
+  }
+
+  async #askUnsurveyed(): Promise<void> {
+    const mayAsk = (node: Endpoint) => !this.#silence.isRecent(node) && node.throttle.backoffLeft <= 0;
+    const pending = new Set([...this.#unsurveyed].filter(mayAsk));
+    const answers = [...pending].map((node) => this.#probe(node).finally(() => pending.delete(node)));
+
+    await until(Date.now() + grace.spare, Promise.allSettled(answers)).catch(() => {});
+    for (const node of pending) this.#silence.note(node);
   }
 
   /** Returns the first answer that counts. Throws a PosnetError after a conclusive refusal, or at the deadline. */
@@ -334,6 +367,7 @@ export class Nodes {
     try {
       const reply = await this.chain.ask(node, request, { wait, anyHeight, signal: controller.signal });
       if (reply.kind !== "outage") this.#silence.end(node);
+      if (reply.lossMark !== undefined) this.#unsurveyed.delete(node);
       return reply;
     } finally {
       clearTimeout(timer);

@@ -16,7 +16,7 @@ export interface Part {
   /** The default is the deal's sender. */
   from?: string | undefined;
   to: string;
-  /** A full name, such as "EURB.812.3". The default is the deal's asset. */
+  /** "POS", or a full name such as "EURB.812.3". The default is the deal's asset. */
   asset?: string | undefined;
   /** A bigint is in the asset's base units. Only POS also takes a string, such as "1.5". */
   amount: string | bigint;
@@ -34,7 +34,7 @@ export interface Name {
 /** 1 to 100 payments, of which all happen or none. */
 export interface Deal extends Name {
   parts: Part[];
-  /** The full name of the asset of each part that names none. The default is "POS", with a warning. */
+  /** The full name of the asset of each part that names none. Every part needs one, here or of its own. */
   asset?: string | undefined;
   /** At most 128 bytes. */
   memo?: string | undefined;
@@ -42,6 +42,8 @@ export interface Deal extends Name {
 
 export interface Order {
   name: string;
+  /** The name in messages. It stays that of the caller when the order continues under an alias. */
+  label: string;
   /** The other names under which it may have been paid or cancelled. */
   aliases: string[];
   /** Its fee and expiry are not chosen yet. */
@@ -50,16 +52,12 @@ export interface Order {
   assets: string[];
   /** A cancellation must outbid a pending payment. */
   cancels?: boolean;
-  /** Whether a payment is in POS only because the caller has named no asset. */
-  impliesPOS?: boolean;
 }
 
 export function paymentOrder(genesisHash: string, from: string, payment: Payment): Order {
-  const { once, to, asset = "POS", amount, memo } = payment;
+  const { once, to, asset, amount, memo } = payment;
   checkPayment(payment, from);
-  if (asset === "POS") {
-    return { ...newOrder(genesisHash, from, once, contentsOf(payment)), impliesPOS: isUnset(payment.asset) };
-  }
+  if (asset === "POS") return newOrder(genesisHash, from, once, contentsOf(payment));
   return dealOrder(genesisHash, from, { once, memo, parts: [{ to, asset, amount }] });
 }
 
@@ -71,8 +69,7 @@ export function dealOrder(genesisHash: string, from: string, deal: Deal): Order 
   for (const [i, part] of deal.parts.entries()) asObject(`parts[${i}]`, part);
   checkDeal(deal, from);
 
-  const impliesPOS = deal.parts.some((part) => isUnset(part.asset ?? deal.asset));
-  const parts = deal.parts.map((part) => withAsset(part, deal.asset ?? "POS"));
+  const parts = deal.parts.map((part) => withAsset(part, deal.asset));
   const payload = encodeParts(parts.map((part) => encodedPart(from, part)));
   const contents: Contents = { kind: "deal", to: noAddress, amount: 0n, memo: asMemo(memo), payload };
   const order = newOrder(genesisHash, from, once, contents);
@@ -80,12 +77,12 @@ export function dealOrder(genesisHash: string, from: string, deal: Deal): Order 
   const first = paymentsOf(order.want)[0]!;
   if (parts.length === 1 && first.asset === 0n && first.from === order.want.from) {
     const transfer: Contents = { kind: "transfer", to: first.to, amount: first.amount, memo: first.memo };
-    return { ...newOrder(genesisHash, from, once, transfer), impliesPOS };
+    return newOrder(genesisHash, from, once, transfer);
   }
 
-  const assets = new Set(parts.map(({ asset = "POS" }) => asset));
+  const assets = new Set(parts.map(({ asset }) => asset));
   assets.delete("POS");
-  return { ...order, assets: [...assets], impliesPOS };
+  return { ...order, assets: [...assets] };
 }
 
 export function cancellationOrder(genesisHash: string, from: string, name: Name): Order {
@@ -97,6 +94,11 @@ export function cancellationOrder(genesisHash: string, from: string, name: Name)
 /** The same order under another name. */
 export function renamed(genesisHash: string, order: Order, name: string): Order {
   return { ...order, name, aliases: aliasesOf(name), want: { ...order.want, nonce: ticketFor(genesisHash, name) } };
+}
+
+/** Refuses a payment to its own sender. With a ticket, every client would take that for a cancellation. */
+export function checkRecipient({ want, cancels }: Order): void {
+  if (!cancels && cancelsTicket(want)) throw new TypeError(`\`to\` is the paying account ${want.from}: name another one, or use cancel`);
 }
 
 /** The ticket of an order, and those of its aliases. */
@@ -120,15 +122,16 @@ function newOrder(genesisHash: string, from: string, name: string, contents: Con
   checkName(name);
   const want = { ...contents, from: asAddress("for", from), nonce: ticketFor(genesisHash, name), fee: 0n, validUntil: 0n };
   checkBody(want);
-  return { name, aliases: aliasesOf(name), want, assets: [] };
+  return { name, label: name, aliases: aliasesOf(name), want, assets: [] };
 }
 
-function withAsset(part: Part, usual: string): Part {
+function withAsset(part: Part, usual: string | undefined): Part & { asset: string } {
   const { from, to, asset = usual, amount, memo } = part;
+  if (isUnset(asset)) throw wrongType("asset", asset, '"POS", or a full name such as "EURB.812.3"');
   return { from, to, asset, amount, memo };
 }
 
-function encodedPart(sender: string, { from = sender, to, asset = "POS", amount, memo }: Part): EncodedPart {
+function encodedPart(sender: string, { from = sender, to, asset, amount, memo }: Part & { asset: string }): EncodedPart {
   const number = assetNumber(asset);
   if (number !== 0n && typeof amount !== "bigint") {
     throw new TypeError(`give the amount of ${asset} as a bigint of base units: parseUnits converts text`);

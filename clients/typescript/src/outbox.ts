@@ -1,10 +1,10 @@
-// One payment's view of the caller's outbox: its own entry, and the index of transactions by ID.
+// One payment's view of the caller's outbox: its own entry, and the stored index of transactions by ID.
 import { OtherName, reason, unknownOutcome } from "./errors.js";
 import { visibleName } from "./names.js";
 import { decode, type Signed } from "./signed.js";
 import { until } from "./time.js";
 
-/** The names of index entries begin with this. */
+/** Releases up to 0.10.0 stored a copy of each transaction with an ordinary nonce under this prefix and its ID. */
 export const indexPrefix = "posnet-tx-";
 
 /** How long an outbox may take even if the caller's time is over, in milliseconds. */
@@ -19,11 +19,6 @@ export interface Outbox {
    * with `replaces` (undefined: no value), and change nothing if they differ.
    */
   put(name: string, signed: string, replaces?: string): unknown;
-  /**
-   * Whether a name that this outbox does not hold is paid with its ticket, from protocol version 3 on. It is called
-   * before a payment is stored. Without it, a payment has a ticket only if it asks for one.
-   */
-  impliesTickets?(): Promise<boolean> | boolean;
 }
 
 export class Entry {
@@ -55,7 +50,8 @@ export class Entry {
       if (text !== this.#verified?.text) this.#verified = decode(text, this.#genesisHash);
       return this.#verified;
     } catch (error) {
-      throw unknownOutcome(this.#name, `the stored payment is damaged or of another chain (after a reset, use a new outbox): ${reason(error)}`, error);
+      const why = `damaged or of another chain (after a reset, use a new outbox): ${reason(error)}`;
+      throw unknownOutcome(this.#name, `the stored payment is ${why}`, error);
     }
   }
 
@@ -72,34 +68,16 @@ export class Entry {
     if (stored) throw new OtherName(this.#name, visibleName(this.#name));
   }
 
-  async impliesTickets(): Promise<boolean> {
-    return (await this.#limit(this.#outbox.impliesTickets?.())) === true;
-  }
-
   /** Tries to replace a transaction. Only `read` tells whether another caller was first. */
   async write(signed: Signed, replaces: Signed | undefined): Promise<void> {
     this.#verified = signed;
-    if (!replaces) await this.impliesTickets(); // an outbox can tell that it is new only before its first payment
     await this.#limit(this.#outbox.put(this.#name, signed.text, replaces?.text));
-  }
-
-  /** Records that a transaction belongs to this name. */
-  async index(signed: Signed): Promise<void> {
-    try {
-      const existing = await this.#get(indexName(signed.id));
-      if (existing) return;
-
-      const copy = JSON.stringify({ ...signed.request, name: this.#name });
-      await this.#limit(this.#outbox.put(indexName(signed.id), copy));
-    } catch {
-      // Without the entry, an equal payment with the same nonce is reported as unknown, which is safe.
-    }
   }
 
   /** Whether the index shows that a transaction belongs to another name. */
   async hasOtherName(id: string): Promise<boolean> {
     try {
-      const copy = await this.#get(indexName(id));
+      const copy = await this.#get(indexPrefix + id.slice(0, 32));
       if (!copy) return false;
 
       const { name } = JSON.parse(copy) as { name?: string };
@@ -117,8 +95,4 @@ export class Entry {
   #limit<T>(work: T | PromiseLike<T>): Promise<T> {
     return until(Math.max(this.#deadline, Date.now() + shortestLimit), work);
   }
-}
-
-function indexName(id: string): string {
-  return indexPrefix + id.slice(0, 32);
 }

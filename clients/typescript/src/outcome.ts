@@ -31,19 +31,11 @@ export interface Rival {
 
 /** A node's well-formed answer about a transaction. `height` is the last block that the answer considers. */
 export type Outcome = { height: number } & (
-  | { status: "pending"; by?: Rival; delay?: string }
+  | { status: "pending"; by?: never; delay?: string }
   | { status: "final"; by?: never; paid: Paid }
   | { status: "expired"; by?: never }
   | { status: "replaced"; by?: Rival & Paid; usedBy?: UsedBy }
 );
-
-/** What the caller knows about the transaction in `by`. */
-export interface Evidence {
-  /** The outbox has it for another name. */
-  hasOtherName: boolean;
-  /** This call chose the nonce, and the answer to its very first request already had the transaction in `by`. */
-  wasThereFirst: boolean;
-}
 
 export type Verdict =
   | { state: "pending" }
@@ -57,7 +49,8 @@ export type Verdict =
   /** An equal payment used the nonce. It may have been sent in place of this one. */
   | { state: "ambiguous"; by: string };
 
-export function judge(tx: Body, outcome: Outcome, evidence: Evidence): Verdict {
+/** `hasOtherName` says that the outbox has the transaction in `by` for another name. */
+export function judge(tx: Body, outcome: Outcome, hasOtherName: boolean): Verdict {
   if (outcome.status === "pending") return { state: "pending" };
   if (outcome.status === "final") return { state: "paid", paid: outcome.paid };
   if (outcome.status === "expired") return { state: "failed", expired: true };
@@ -71,11 +64,10 @@ export function judge(tx: Body, outcome: Outcome, evidence: Evidence): Verdict {
   if (equal && sameExpiry) return { state: "paid", paid: { id: by.id, height: by.height } };
   if (isCancellation(by.body) && sameExpiry) return { state: "cancelled", by: by.id };
 
-  const separate = evidence.hasOtherName || (evidence.wasThereFirst && by.body.fee <= tx.fee);
-  if (equal && !separate) return { state: "ambiguous", by: by.id };
+  if (equal && !hasOtherName) return { state: "ambiguous", by: by.id };
 
   const inDeal = by.body.kind === "deal" && sharePayment(tx, by.body);
-  if (inDeal && !separate) return { state: "ambiguous", by: by.id };
+  if (inDeal && !hasOtherName) return { state: "ambiguous", by: by.id };
   return { state: "failed" };
 }
 
@@ -98,7 +90,7 @@ export function readOutcome(json: unknown, tx: Body): Outcome {
   switch (status) {
     case "pending": {
       const delay = delayInOutcome(json as api.Outcome);
-      return { status, height, ...(by && { by: readRival(by, tx) }), ...(delay && { delay }) };
+      return { status, height, ...(delay && { delay }) };
     }
     case "final":
       if (!transaction && usedBy && isTicket(tx.nonce)) {

@@ -8,7 +8,7 @@ import * as cbor from "./cbor.js";
 import { formatSize } from "./size.js";
 import { addressIn, type Body, equalContents, noAddress } from "./transaction.js";
 
-const mostParts = 100;
+export const mostParts = 100;
 const longestPartMemo = 40;
 
 /** A part as the chain has it. */
@@ -53,12 +53,25 @@ export function samePayments(a: Body, b: Body): boolean {
 
 /** Whether some payment is made by both transactions. */
 export function sharePayment(a: Body, b: Body): boolean {
-  const ofA = new Set(fingerprints(a));
-  return fingerprints(b).some((payment) => ofA.has(payment));
+  return unmatchedPayments(a, b).length < paymentsOf(a).length;
+}
+
+/** The payments of `a` that remain when each of `b` has been matched with an equal one. */
+export function unmatchedPayments(a: Body, b: Body): EncodedPart[] {
+  const left = fingerprints(b);
+  return paymentsOf(a).filter((part) => {
+    const at = left.indexOf(fingerprint(part));
+    if (at >= 0) left.splice(at, 1);
+    return at < 0;
+  });
 }
 
 function fingerprints(tx: Body): string[] {
-  return paymentsOf(tx).map((part) => bytesToHex(encodeParts([part]))).sort();
+  return paymentsOf(tx).map(fingerprint).sort();
+}
+
+function fingerprint(part: EncodedPart): string {
+  return bytesToHex(encodeParts([part]));
 }
 
 function decodeParts(payload: Uint8Array): EncodedPart[] {

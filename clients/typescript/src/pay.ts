@@ -1,5 +1,5 @@
-// Chooses between an ordinary nonce and a ticket for what one key signs alone.
-import { addressOfSigner, asFlag } from "./arguments.js";
+// Pays and cancels what one key signs alone.
+import { addressOfSigner } from "./arguments.js";
 import { Delay } from "./delay.js";
 import { hasCode, OtherName, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import * as misplaced from "./misplaced.js";
@@ -8,13 +8,13 @@ import { cancellationOrder, type Deal, dealOrder, type Name, type Order, payment
 import { Entry, type Outbox } from "./outbox.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf } from "./parts.js";
-import { type Connection, type Payment, PaymentCall } from "./payment.js";
-import type { Shown } from "./shared-reads.js";
+import type { Connection, Payment } from "./payment.js";
 import { AbortableSigner, type Signed, type Signer } from "./signed.js";
+import { followNonce } from "./stored-nonce.js";
 import { TicketCall } from "./ticket-call.js";
 import { isTicket } from "./ticket.js";
 import { unlessAborted } from "./time.js";
-import { warnIfPOSIsImplied, warnOfAlias, warnOfUnusedTicket } from "./warnings.js";
+import { warnOfAlias } from "./warnings.js";
 
 /** How often a call changes its name or its kind of nonce. More takes an outbox that contradicts itself. */
 const mostChanges = 5;
@@ -37,8 +37,7 @@ export async function pay(connection: Connection, signer: Signer, payment: Payme
   const caller = callerOf(connection, signer, outbox, [payment]);
   misplaced.checkValidity(payment);
 
-  const withTicket = asFlag("ticket", payment.ticket) || order.want.kind === "deal" || order.want.from !== key;
-  return abortable(connection, caller, order, () => payOrder(connection, caller, order, withTicket));
+  return abortable(connection, caller, order, () => payOrder(connection, caller, order));
 }
 
 export async function payDeal(connection: Connection, signer: Signer, deal: Deal, outbox?: Outbox): Promise<Paid> {
@@ -49,7 +48,7 @@ export async function payDeal(connection: Connection, signer: Signer, deal: Deal
 
   const foreign = paymentsOf(order.want).find(({ from }) => from !== order.want.from);
   if (foreign) throw new TypeError(`the deal needs the approval of ${foreign.from}: use propose`);
-  return abortable(connection, caller, order, () => payOrder(connection, caller, order, true));
+  return abortable(connection, caller, order, () => payOrder(connection, caller, order));
 }
 
 export async function cancel(connection: Connection, signer: Signer, name: Name, outbox?: Outbox): Promise<void> {
@@ -60,17 +59,15 @@ export async function cancel(connection: Connection, signer: Signer, name: Name,
   const deadline = Date.now() + connection.timeout;
   await cancelTicket(connection, caller, order, stops);
 
-  // The chain then refuses even an approval file that has lost its name.
+  // The chain then refuses the name even from a program that reads only one of its tickets.
   for (const each of [order.name, ...order.aliases]) {
     const alone = aliasOrder(connection.nodes.chain.genesisHash, order, each);
     try {
       await cancelTicket({ ...connection, timeout: deadline - Date.now() }, caller, alone);
     } catch (error) {
       if (hasCode(error, "already_paid")) throw error;
-      if (!hasCode(error, ...lastingRefusals)) {
-        throw unknownOutcome(order.name, `the ticket of "${each}" must be used up too: ${reason(error)}`, error);
-      }
-      warnOfUnusedTicket(each, error);
+      if (hasCode(error, ...lastingRefusals)) continue;
+      throw unknownOutcome(order.name, `its cancellation is not complete: ${reason(error)}`, error);
     }
   }
 }
@@ -83,7 +80,7 @@ async function cancelTicket(connection: Connection, caller: Caller, order: Order
     await abortable(connection, caller, order, () => call.run());
   } catch (cause) {
     if (hasCode(cause, "other_payment")) {
-      throw new PosnetError("already_paid", `it is too late to cancel: ${cause.message}`, { cause });
+      throw new PosnetError("already_paid", cause.message, { cause });
     }
     if (!hasCode(cause, "cancelled")) throw cause;
   }
@@ -100,49 +97,40 @@ export async function storedWithTicket(
   const entry = new Entry(outbox, name, nodes.chain.genesisHash, Date.now() + timeout);
   const stored = (await entry.read()) ?? (await entry.readVisible());
   if (stored && !isTicket(stored.body.nonce)) {
-    const advice = `use 'posnet tx cancel ${stored.id}'`;
+    const advice = `repeat \`pay\` until it ends, or use 'posnet tx cancel ${stored.id}'`;
     throw new PosnetError("no_ticket", `the outbox holds "${name}" without a ticket: ${advice}`);
   }
   return stored;
 }
 
-/** Begins with the kind of nonce that is asked for, and follows what the outbox and the chain know about the name. */
-async function payOrder(connection: Connection, caller: Caller, order: Order, withTicket: boolean): Promise<Paid> {
-  warnIfPOSIsImplied(connection.nodes, order);
-
-  const { signer, outbox, signal, delay } = caller;
+/** Pays with the name's ticket, unless the outbox holds the payment under another spelling or with an ordinary nonce. */
+async function payOrder(connection: Connection, { signer, outbox, signal, delay }: Caller, order: Order): Promise<Paid> {
+  const { genesisHash } = connection.nodes.chain;
   const deadline = Date.now() + connection.timeout;
-  const { name } = order;
-  const unasked = !withTicket;
-  let replaces: Signed | undefined;
-  let shown: Shown | undefined;
+  const rest = (): Connection => ({ ...connection, signal, timeout: deadline - Date.now() });
+  let withNonce: Signed | undefined;
 
-  const run = (): Promise<Paid> => {
-    const rest = { ...connection, signal, timeout: deadline - Date.now() };
-    if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces, shown, unasked }, delay).run();
-    if (!outbox) throw new TypeError("a payment of POS needs an outbox, or `ticket: true`");
-    if (order.want.kind !== "transfer") {
-      throw new PosnetError("other_payment", `"${order.name}" was given to a transfer of POS: choose another name`);
+  const run = async (): Promise<Paid> => {
+    if (withNonce) {
+      const paid = await followNonce(rest(), order, new Entry(outbox!, order.name, genesisHash, deadline), withNonce, delay);
+      if (paid) return paid;
     }
-    return new PaymentCall(rest, signer, order, outbox, delay).run();
+    return new TicketCall(rest(), order, { signer, outbox, replaces: withNonce }, delay).run();
   };
 
   for (let changes = 0; ; changes++) {
     try {
       const paid = await run();
-      if (order.name !== name) await warnOfAlias({ ...connection, signal }, name, order.name, paid);
+      if (order.name !== order.label) await warnOfAlias(rest(), order.label, order.name, paid);
       return paid;
     } catch (error) {
       if (changes === mostChanges) throw error;
 
       if (error instanceof OtherName) {
-        order = renamed(connection.nodes.chain.genesisHash, order, error.storedAs);
-        replaces = undefined;
-        shown = undefined;
+        order = renamed(genesisHash, order, error.storedAs);
+        withNonce = undefined;
       } else if (error instanceof OtherNonce) {
-        withTicket = !withTicket;
-        replaces = error.failed;
-        shown = error.shown;
+        withNonce = error.stored;
       } else {
         throw error;
       }
@@ -162,13 +150,13 @@ function callerOf(connection: Connection, signer: Signer, given: Outbox | undefi
 export async function abortable(
   { nodes }: Connection,
   { signal, delay }: Pick<Caller, "signal" | "delay">,
-  { name }: Order,
+  { label }: Order,
   call: () => Promise<Paid>,
 ): Promise<Paid> {
   try {
     return await unlessAborted(signal, call);
   } catch (error) {
     nodes.probes.endIfAborted(signal);
-    throw delay.explain(signal?.aborted ? unknownOutcome(name, "the call was aborted", error) : error);
+    throw delay.explain(signal?.aborted ? unknownOutcome(label, "the call was aborted", error) : error);
   }
 }

@@ -20,6 +20,10 @@ export class Survey {
     return this.#waiters > 0;
   }
 
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
   /** Waits for answers that are younger than `maxAge`, but no longer than `maxWait`. */
   async wait(maxWait: number, signal?: AbortSignal, maxAge = interval): Promise<void> {
     signal?.throwIfAborted();

@@ -2,18 +2,19 @@
 // All its transactions have the same ticket, so signing again is always safe. What needs care is the report.
 // The ticket of an alias is another ticket, so nothing is signed or sent while one is used or pending.
 import type { Ask } from "./agreement.js";
-import { pos } from "./amount.js";
+import { formatFixed, posDecimals } from "./amount.js";
 import { type Account, accountQuestion } from "./answers.js";
 import { withoutPos } from "./cancellation.js";
+import { conflict } from "./conflict.js";
 import type { Delay } from "./delay.js";
 import { Delivery } from "./delivery.js";
-import { hasCode, noTickets, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
+import { hasCode, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
+import { awaitTickets } from "./first-block.js";
 import { hasExpired } from "./in-flight.js";
-import {
-  findUsedBy, leavesOpen, type NamedTicket, readDecidingTicket, visibleCancellation, warnIfPartlyCancelled,
-} from "./name-state.js";
+import { findUsedBy, leavesOpen, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
+import { checkNewName, fileAliasesOf } from "./names.js";
 import { pauseAfter } from "./nodes.js";
-import { feeRate, type Order, ticketsOf } from "./order.js";
+import { checkRecipient, feeRate, type Order, ticketsOf } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
 import { type Paid, raisedFee, receipt } from "./outcome.js";
 import { paymentsOf, samePayments, weightOf } from "./parts.js";
@@ -22,25 +23,27 @@ import type { Shown } from "./shared-reads.js";
 import { needsApproval, type Sendable, sign, type Signed, type Signer } from "./signed.js";
 import { cancelsTicket, hasTickets, isTicket, type UsedBy } from "./ticket.js";
 import { type Body, fieldsOf, validUntil } from "./transaction.js";
-import { warnOfAlias, warnOfOtherOutbox } from "./warnings.js";
+import { warnOfAlias } from "./warnings.js";
 
 /** After how many rounds a call pauses between them. */
 const quickRounds = 2;
 
 /** Where the transaction comes from. That of an approval file cannot be signed again. */
-export type Source = Signing | { file: Sendable };
+export type Source = Signing | Filed;
+
+interface Filed {
+  file: Sendable;
+  /** Throws if the file must not be sent. It is not called if the name is paid or cancelled already. */
+  check(): Promise<void>;
+}
 
 interface Signing {
   signer: Signer;
   outbox?: Outbox | undefined;
   /** A failed transaction with an ordinary nonce, which the outbox still holds for the name. */
   replaces?: Signed | undefined;
-  /** What a shared read has just shown of the account and the name's tickets. It serves the first round. */
-  shown?: Shown | undefined;
   /** For a cancellation: the payment that the caller's outbox holds for the name. */
   stops?: Signed | undefined;
-  /** The caller has not asked for a ticket. */
-  unasked?: boolean;
 }
 
 /** The transaction to send, and what this call knows about it. */
@@ -58,7 +61,7 @@ type State = NamedTicket & { account: Account };
 
 export class TicketCall {
   readonly #connection: Connection;
-  readonly #order: Order;
+  #order: Order;
   readonly #deadline: number;
   readonly #delay: Delay;
   readonly #ask: Ask;
@@ -66,10 +69,7 @@ export class TicketCall {
   readonly #replaces: Signed | undefined;
   readonly #stops: Signed | undefined;
   readonly #entry: Entry | undefined;
-  #shown: Shown | undefined;
-  /** The shared read on which the current round relies. */
-  #shownInRound: Shown | undefined;
-  readonly #unasked: boolean = false;
+  readonly #checkFile: Filed["check"] | undefined;
   #held: Held | undefined;
   /** The held transaction as an outbox has it, unless it comes from a file. */
   #stored: Signed | undefined;
@@ -86,34 +86,27 @@ export class TicketCall {
 
     if ("file" in source) {
       this.#held = { tx: source.file, mayBeAccepted: false };
+      this.#checkFile = source.check;
       return;
     }
     const { genesisHash } = connection.nodes.chain;
     this.#signer = source.signer;
     this.#replaces = source.replaces;
-    this.#shown = source.shown;
     this.#stops = source.stops;
-    this.#unasked = source.unasked ?? false;
     this.#entry = source.outbox && new Entry(source.outbox, order.name, genesisHash, this.#deadline);
   }
 
   async run(): Promise<Paid> {
     await this.#connection.nodes.findStaleNodes(this.#deadline, this.#connection.signal);
-    try {
-      return await this.#rounds();
-    } catch (error) {
-      const isNamedPayment = !this.#order.cancels && this.#order.aliases.length > 0;
-      if (isNamedPayment && hasCode(error, "cancelled")) {
-        await warnIfPartlyCancelled(this.#ask, this.#connection.nodes.chain.genesisHash, this.#order, this.#shownInRound);
-      }
-      throw error;
-    }
+    return this.#rounds();
   }
 
   /** Each round reads the ticket first, so that no refusal is reported for a payment that another machine has made. */
   async #rounds(): Promise<Paid> {
     for (let round = 0; ; round++) {
       await this.#load();
+      if (round === 0 && (this.#stored || this.#replaces)) this.#order = { ...this.#order, aliases: fileAliasesOf(this.#order.name) };
+
       const state = await this.#read();
       this.#connection.reads.hasTickets = hasTickets(state.account);
       const paid = state.order === this.#order ? await this.#followOwn(state) : await this.#followAlias(state);
@@ -128,12 +121,7 @@ export class TicketCall {
 
   /** Warns if the caller may have meant a new payment. */
   async #report({ order }: State, paid: Paid): Promise<Paid> {
-    if (order !== this.#order && !order.cancels) {
-      await warnOfAlias(this.#connection, this.#order.name, order.name, paid);
-    } else if (paid.earlier && this.#unasked && !this.#held) {
-      const isStored = await this.#entry?.read().catch(() => true); // by a concurrent call, since this one began
-      if (!isStored) await warnOfOtherOutbox(this.#connection, order.name, paid);
-    }
+    if (order !== this.#order && !order.cancels) await warnOfAlias(this.#connection, order.label, order.name, paid);
     return paid;
   }
 
@@ -154,8 +142,27 @@ export class TicketCall {
     const isNew = !state.pending && (!this.#held || this.#held.expired);
     if (isNew) await this.#entry?.checkVisible();
 
+    try {
+      await this.#checkBeforeSending(state);
+    } catch (error) {
+      throw this.#failure(error);
+    }
+    if (!hasTickets(state.account)) return undefined; // block 1 has come, and may have used the ticket
+
     const usedBy = await this.#deliver(await this.#prepare(state));
     return usedBy && this.#conclude(this.#order, usedBy);
+  }
+
+  /** These refusals come after the look-up, so that the retry of an earlier payment still finds it. */
+  async #checkBeforeSending({ account, pending }: State): Promise<void> {
+    const { name, want, cancels } = this.#order;
+    await awaitTickets(this.#connection, account, this.#deadline);
+    if (!hasTickets(account)) return;
+
+    await this.#checkFile?.();
+    if (this.#held || cancels) return;
+    if (!pending || !samePayments(pending, want)) checkRecipient(this.#order);
+    if (!pending && !this.#replaces) checkNewName(name);
   }
 
   /** One round in which the ticket of an alias decides. */
@@ -172,7 +179,7 @@ export class TicketCall {
       return undefined;
     }
 
-    if (!samePayments(pending!, order.want)) throw this.#unknown(`another transaction is pending as "${order.name}"`);
+    if (!samePayments(pending!, order.want)) throw this.#unknown("another transaction is pending under its name");
     this.#awaited = pending;
     return undefined;
   }
@@ -192,7 +199,7 @@ export class TicketCall {
     const isValid = own?.nonce === want.nonce && !hasExpired(account, own.validUntil);
     if (!isValid && !this.#connection.inFlight.has(want)) return this.#conclude(alias, usedBy);
 
-    const open = this.#unknown(`"${alias.name}" is used, but a transaction with its own ticket may still become final`);
+    const open = this.#unknown("the name is used, but another transaction with it may still become final");
     const paid = await this.#conclude(alias, usedBy).catch((error: unknown) => {
       const saysUnpaid = hasCode(error, "cancelled") || (hasCode(error, "other_payment") && !cancels);
       throw saysUnpaid ? open : error;
@@ -201,14 +208,15 @@ export class TicketCall {
     return paid;
   }
 
-  /** Holds the transaction that the outbox has for the name, if there is one. */
-  async #load(): Promise<void> {
+  /** Holds the transaction that the outbox has for the name, if there is one. `wasEmpty`: it had none before this call wrote. */
+  async #load(wasEmpty = false): Promise<void> {
     if (!this.#entry) return;
 
     const found = await this.#entry.read();
     if (found?.text === (this.#stored ?? this.#replaces)?.text) return;
+    if (!found && wasEmpty) throw this.#failure(badOutbox(this.#order.name));
     if (!found) throw this.#unknown("it has disappeared from the outbox");
-    if (!isTicket(found.body.nonce)) throw new OtherNonce(this.#order.name);
+    if (!isTicket(found.body.nonce)) throw new OtherNonce(this.#order.label, found);
     if (found.body.nonce !== this.#order.want.nonce) throw this.#unknown("the outbox has the ticket of another name");
 
     this.#stored = found;
@@ -220,10 +228,7 @@ export class TicketCall {
     const { want } = this.#order;
     const { nodes, reads } = this.#connection;
     const tickets = ticketsOf(nodes.chain.genesisHash, this.#order);
-    const joined = this.#shown
-      ? { shared: this.#shown }
-      : await reads.join(want.from, tickets, this.#deadline, () => this.#readRest(), this.#connection.signal);
-    this.#shown = undefined;
+    const joined = await reads.join(want.from, tickets, this.#deadline, () => this.#readRest(), this.#connection.signal);
     if ("own" in joined) return joined.own;
 
     const { shared } = joined;
@@ -236,7 +241,6 @@ export class TicketCall {
   async #readRest(shown?: Shown): Promise<State> {
     const { want } = this.#order;
     const { nodes, inFlight } = this.#connection;
-    this.#shownInRound = shown;
     try {
       const account = shown?.account ?? (await this.#account());
       if (!hasTickets(account)) return { account, height: account.height, order: this.#order };
@@ -274,10 +278,10 @@ export class TicketCall {
 
   /** Returns a transaction that is worth sending while the ticket is unused. */
   async #prepare(state: State): Promise<Held> {
-    if (!hasTickets(state.account)) throw this.#failure(noTickets());
     const isPending = state.pending !== undefined && samePayments(state.pending, this.#order.want);
-    this.#checkHeld(isPending);
+    await this.#checkHeld(isPending);
 
+    const wasEmpty = !this.#stored && !this.#replaces;
     try {
       const next = await this.#next(state);
       if (next) await this.#signAndStore(next);
@@ -286,8 +290,8 @@ export class TicketCall {
       throw this.#failure(error);
     }
 
-    await this.#load(); // another call may have stored its transaction first
-    this.#checkHeld(isPending);
+    await this.#load(wasEmpty); // another call may have stored its transaction first
+    await this.#checkHeld(isPending);
     const held = this.#held!;
 
     // A pool holds one transaction for a ticket. If another machine's makes the same payments, the call waits.
@@ -296,12 +300,12 @@ export class TicketCall {
   }
 
   /** Refuses a name that the outbox holds for another payment. */
-  #checkHeld(isPending: boolean): void {
-    const { name, want } = this.#order;
+  async #checkHeld(isPending: boolean): Promise<void> {
+    const { label, want } = this.#order;
     if (!this.#held || samePayments(this.#held.tx.body, want)) return;
 
     if (isPending) throw this.#unknown("it is pending, but the outbox holds its name for another payment");
-    throw new PosnetError("other_payment", `"${name}" was given to another payment: choose another name`);
+    throw await conflict(this.#ask, label, this.#held.tx.body, want, `the outbox holds transaction ${this.#held.tx.id}`);
   }
 
   /** The transaction to sign, unless signing would not help. */
@@ -354,11 +358,8 @@ export class TicketCall {
       signal,
       deadline: this.#deadline,
       delay: this.#delay,
-      choseNonce: false,
       mayBeAccepted: held.mayBeAccepted,
-      hasOtherName: async () => false,
       feeIsOutdated: () => this.#account().then((account) => this.#isBelowMinimum(account), () => false),
-      answered: () => {},
     });
 
     const endSending = inFlight.beginSending(body);
@@ -394,7 +395,7 @@ export class TicketCall {
 
   /** Reports the result of a used ticket: the name's own, or that of an alias. */
   async #conclude(order: Order, usedBy: UsedBy): Promise<Paid> {
-    const { name, want } = order;
+    const { label, want, cancels } = order;
     const { id, height } = usedBy;
     this.#connection.inFlight.drop(want, () => true);
 
@@ -404,8 +405,9 @@ export class TicketCall {
     if (!body) throw this.#unknown(`${fact}, and no node that was asked shows what it paid`);
 
     if (samePayments(want, body)) return { id, height };
-    if (cancelsTicket(body)) throw new PosnetError("cancelled", `"${name}" was cancelled by transaction ${id}`);
-    throw new PosnetError("other_payment", `"${name}" was given to another payment: ${fact}`);
+    if (cancelsTicket(body)) throw new PosnetError("cancelled", `"${label}" was cancelled by transaction ${id}`);
+    if (cancels) throw new PosnetError("other_payment", `it is too late to cancel: "${label}" is paid, because ${fact}`);
+    throw await conflict(this.#ask, label, body, want, fact);
   }
 
   /** An error is a refusal only if no transaction with the ticket is known that may still become final. */
@@ -450,11 +452,16 @@ export class TicketCall {
     const cost = spent.reduce((sum, { amount }) => sum + amount, fee);
     if (balance >= cost) return undefined;
 
-    const message = `${address} has ${pos(balance)} POS, but the payment and its fee need ${pos(cost)} POS`;
-    return new PosnetError("insufficient_balance", message);
+    const [has, needs] = [balance, cost].map((amount) => `${formatFixed(amount, posDecimals)} POS`);
+    const hint = balance === 0n && address === this.#key ? ". If this key signs for another account, name that in `for`" : "";
+    return new PosnetError("insufficient_balance", `${address} has ${has}, but the payment and its fee need ${needs}${hint}`);
   }
 
   #unknown(cause: unknown): PosnetError {
-    return unknownOutcome(this.#order.name, reason(cause), cause instanceof Error ? cause : undefined);
+    return unknownOutcome(this.#order.label, reason(cause), cause instanceof Error ? cause : undefined);
   }
+}
+
+function badOutbox(name: string): PosnetError {
+  return new PosnetError("bad_outbox", `after outbox.put, outbox.get("${name}") does not give what was put: nothing was sent`);
 }

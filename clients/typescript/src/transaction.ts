@@ -7,9 +7,8 @@ import type * as api from "./api.js";
 import * as cbor from "./cbor.js";
 import { formatSize } from "./size.js";
 
-/** How long a payment is valid: in milliseconds, and in blocks on chains of protocol 1, which have no expiry times. */
+/** How long a payment is valid, in milliseconds. */
 const expiry = 3_600_000;
-const expiryBlocks = 20_000;
 /** The bound of the random time that is added to `expiry`. */
 const expirySpread = 2 ** 20;
 export const longestExpiry = expiry + expirySpread;
@@ -155,12 +154,9 @@ function equalBytes(a: Uint8Array = new Uint8Array(), b: Uint8Array = new Uint8A
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 
-/** The expiry of a new payment. A random part keeps equal payments with the same nonce from being one transaction. */
-export function validUntil(account: Pick<api.Account, "height" | "protocol" | "blockTime">): number {
-  const { height, protocol = 1, blockTime } = account;
-  const random = (below: number) => Math.floor(Math.random() * below);
-  if (protocol < 2 || !blockTime) return height + expiryBlocks + random(2 ** 15);
-
+/** The expiry of a new payment. A random part gives each attempt its own ID. */
+export function validUntil({ blockTime }: Pick<api.Account, "blockTime">): number {
   // The last block of an idle chain can be old.
-  return Math.max(Date.parse(blockTime), Date.now()) + expiry + random(expirySpread);
+  const now = Math.max(Date.parse(blockTime ?? "") || 0, Date.now());
+  return now + expiry + Math.floor(Math.random() * expirySpread);
 }

@@ -9,7 +9,7 @@ import { FakeChain, genesisHash } from "./fake-chain.js";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
 const part = { to: bob.address, amount: 5n, asset: "POS" };
-const payment = { ...part, once: "a", ticket: true };
+const payment = { ...part, once: "a" };
 const deal = { once: "a", for: acme.address, parts: [part] };
 
 const values = {
@@ -65,19 +65,18 @@ test("a wrong argument of a payment is named", async (t) => {
 
   await check(t, chain, [
     ["`signer", "", (signer, net) => net.pay(signer, payment)],
-    ["`payment`|amount", "", (value, net) => net.pay(acme, value)],
+    ["`payment`|`asset`", "", (value, net) => net.pay(acme, value)],
     ["`outbox`", "unset null empty nan bool", (outbox, net) => net.pay(acme, payment, outbox)],
     ["`once`", "column", (once, net) => net.pay(acme, { ...payment, once })],
     ["`to`", "", (to, net) => net.pay(acme, { ...payment, to })],
     ["amount", "column", (amount, net) => net.pay(acme, { ...payment, amount })],
     ["asset", "", (asset, net) => net.pay(acme, { ...payment, asset })],
     ["`memo`", "unset null empty column", (memo, net) => net.pay(acme, { ...payment, memo })],
-    ["`ticket", "", (ticket, net) => net.pay(acme, { ...payment, ticket })],
     ["`for`", "unset null", (account, net) => net.pay(acme, { ...payment, for: account })],
     ["`timeout`", "unset null float column", (timeout, net) => net.pay(acme, { ...payment, timeout } as typeof payment)],
     ["`deal`|`parts`", "", (value, net) => net.payDeal(acme, value)],
     ["`parts`", "", (parts, net) => net.payDeal(acme, { ...deal, parts })],
-    ["`parts|`to`", "", (value, net) => net.payDeal(acme, { ...deal, parts: [value] })],
+    ["`parts|`asset`", "", (value, net) => net.payDeal(acme, { ...deal, parts: [value] })],
     ["asset", "", (asset, net) => net.payDeal(acme, { ...inPart({ asset: undefined }), asset })],
     ["`memo`", "unset null empty column", (memo, net) => net.payDeal(acme, { ...deal, memo })],
     ["`from`", "unset", (from, net) => net.propose(inPart({ from }))],
@@ -160,8 +159,8 @@ test("a wrong argument of a read is named, or reaches the node", async (t) => {
     ["`until`", "unset null", (until, net) => net.entries({ until }).next()],
     ["`fromHeight`", "unset", (fromHeight, net) => net.entries({ fromHeight }).next()],
     ["asset", "", (asset, net) => net.followEntries({ assets: [asset] }).next()],
-    ["cursor", "unset null empty", (cursor, net) => net.followEntries({ cursor }).next()],
-    ["blockHash", "unset null empty", (blockHash, net) => net.followEntries({ blockHash }).next()],
+    ["cursor", "unset null empty", (cursor, net) => net.followEntries({ assets: "*", cursor }).next()],
+    ["blockHash", "unset null empty", (blockHash, net) => net.followEntries({ assets: "*", blockHash }).next()],
     ["`accounts`", "", (account, net) => net.balances({ accounts: [account] }).next()],
     ["limit", "unset null empty", (limit, net) => net.balances({ limit }).next()],
   ]);
@@ -180,36 +179,30 @@ test("a call's timeout replaces that of the connection", async (t) => {
   assert.ok(Date.now() - start < 60_000);
 });
 
-test("implied POS gets one warning for each connection", async (t) => {
-  const net = await new FakeChain(t).connect();
-  const pay = () => net.pay(acme, { ...payment, asset: undefined });
-  assert.match(await complaints(t, pay), /pays POS, because it names no asset/);
-  assert.equal(await complaints(t, pay), "");
-});
-
-test("a name without a ticket gets a warning only before the first block", async (t) => {
-  const chain = new FakeChain(t);
-  chain.protocol = 2;
-  const net = await chain.connect({ timeout: Infinity });
-  const outbox = fileOutbox(temporaryDirectory(t));
-
-  assert.match(await complaints(t, () => net.pay(acme, { ...part, once: "a" }, outbox)), /only this outbox knows/);
-  assert.equal(await complaints(t, () => net.pay(acme, { ...part, once: "b" }, outbox)), "");
-});
-
-test("a partly cancelled name gets a warning", async (t) => {
+test("nothing is paid, proposed or followed without an asset", async (t) => {
   const chain = new FakeChain(t);
   const net = await chain.connect();
-  const pay = () => net.pay(acme, payment);
-  await net.cancel(acme, deal);
-  assert.doesNotMatch(await complaints(t, pay), /warning/);
+  const bare = { ...payment, asset: undefined as never };
+  const mixed = { ...deal, parts: [part, bare] };
 
-  const ofAlias = chain.final[1]!;
-  chain.final[1] = { ...ofAlias, to: bob.address };
-  assert.match(await complaints(t, pay), /"a#1" is paid/);
+  for (const call of [net.pay(acme, bare), net.payDeal(acme, mixed), net.propose(mixed), net.followEntries(undefined as never).next()]) {
+    await assert.rejects(call, { name: "TypeError", message: /`assets?`.*"POS"/ });
+  }
+  assert.deepEqual(chain.requests, ["/genesis"]);
+});
 
-  chain.final[1] = { ...ofAlias, from: bob.address };
-  assert.match(await complaints(t, pay), /"a#1" is unused/);
-  assert.match(await complaints(t, () => net.lookup(acme.address, "a")), /"a#1" is unused/);
-  assert.match(await complaints(t, () => net.propose({ ...deal, once: "a#1" })), /still open/);
+test("POS is an asset too", async (t) => {
+  const { asset, decimals, outstanding } = await (await new FakeChain(t).connect()).asset("POS");
+  assert.deepEqual([asset, decimals, outstanding], ["POS", 6, 7n]);
+});
+
+test("a key that acts for the wrong account is told the account and the argument", async (t) => {
+  const chain = new FakeChain(t);
+  const net = await chain.connect();
+  const carol = Key.fromSeed(new Uint8Array(32).fill(3));
+  chain.keys.set(acme.address, [bob.address, carol.address]);
+  await assert.rejects(net.approve(carol, await net.propose(deal)), { code: "not_asked", message: new RegExp(`\`for\`.*${acme.address}`) });
+
+  chain.balance = 0n;
+  await assert.rejects(net.pay(carol, payment), { message: new RegExp(`^${carol.address} has 0.000000 POS.*\`for\``) });
 });

@@ -37,6 +37,6 @@ test("entries begin at the cursor, else at a height, else at a time", async (t) 
 test("an empty list does not stand for all accounts", async (t) => {
   const net = await connectTo(t, []);
   await assert.rejects(net.entries({ accounts: [] }).next(), TypeError);
-  await assert.rejects(net.followEntries({ accounts: [] }).next(), TypeError);
+  await assert.rejects(net.followEntries({ accounts: [], assets: ["POS"] }).next(), TypeError);
   await assert.rejects(net.balances({ assets: [] }).next(), TypeError);
 });

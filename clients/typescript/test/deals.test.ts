@@ -25,7 +25,7 @@ const { genesisHash, approvedTransactions: approved } = vectors;
 const keys: Key[] = vectors.testKeys.map((v: { seedOf: string }) => Key.fromSeed(sha256(utf8ToBytes(v.seedOf))));
 const [alice, bob, carol] = keys.map(({ address }) => address) as [string, string, string];
 
-const wage: Part = { to: bob, amount: 5n };
+const wage: Part = { to: bob, asset: "POS", amount: 5n };
 const euros: Part = { to: bob, asset: "EURB.812.3", amount: 10_000n };
 const bolts: Part = { from: bob, to: alice, asset: "BOLT.815.0", amount: 5n, memo: "bolts" };
 
@@ -110,7 +110,7 @@ test("a transfer is not paid again if the deal that used its nonce contains it",
   const stateAfter = (body: Body, lost = {}) => {
     const by = { id: idOf({ ...body, nonce: 7n }), height: 3, tx: { ...fieldsOf(body), nonce: 7, ...lost } };
     const outcome = readOutcome({ id: idOf(tx), status: "replaced", height: 3, by }, tx);
-    return judge(tx, outcome, { hasOtherName: false, wasThereFirst: false }).state;
+    return judge(tx, outcome, false).state;
   };
 
   assert.equal(stateAfter(deal(euros, wage)), "ambiguous");

@@ -1,23 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ApprovalFile, Key, type Network, type Outbox, type PosnetError } from "../dist/index.js";
+import { ApprovalFile, Key, type Network, type PosnetError } from "../dist/index.js";
 import { paymentOrder } from "../dist/order.js";
-import { signApproval } from "../dist/signed.js";
-import { type Body, idOf } from "../dist/transaction.js";
+import { sign, signApproval } from "../dist/signed.js";
+import { type Body, fieldsOf, idOf } from "../dist/transaction.js";
 import { FakeChain, genesisHash } from "./fake-chain.js";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
-const wages = { to: bob.address, amount: 5n, once: "wages" };
+const wages = { to: bob.address, amount: 5n, asset: "POS", once: "wages" };
 const terms = { fee: 2000n, validUntil: BigInt(Date.now() + 3_600_000) };
 
 function payment(once: string): Body {
   return { ...paymentOrder(genesisHash, acme.address, { ...wages, once }).want, ...terms };
-}
-
-function table(): Outbox {
-  const rows = new Map<string, string>();
-  return { get: (name) => rows.get(name), put: (name, signed) => rows.set(name, signed) };
 }
 
 function unknownBecause(reason: string): (error: PosnetError) => boolean {
@@ -25,9 +20,10 @@ function unknownBecause(reason: string): (error: PosnetError) => boolean {
 }
 
 const approved = await signApproval(acme, genesisHash, acme.address, idOf(payment("wages")), Infinity);
+const withNonce = await sign(acme, genesisHash, fieldsOf({ ...payment("wages"), nonce: 1n }), Infinity);
 const paths: Record<string, (net: Network) => Promise<unknown>> = {
-  "an ordinary nonce": (net) => net.pay(acme, wages, table()),
-  "a ticket": (net) => net.pay(acme, { ...wages, ticket: true }),
+  "a stored ordinary nonce": (net) => net.pay(acme, wages, { get: () => withNonce.text, put() {} }),
+  "a ticket": (net) => net.pay(acme, wages),
   "a file": (net) => net.send(new ApprovalFile(genesisHash, payment("wages"), [approved], "wages")),
   "a cancellation": (net) => net.cancel(acme, { once: "wages" }),
 };
@@ -57,7 +53,7 @@ test("an aborted call has the last reason of a node", async (t) => {
     return { delay: "halted" };
   };
 
-  const abortable = { ...wages, ticket: true, signal: controller.signal };
+  const abortable = { ...wages, signal: controller.signal };
   await assert.rejects((await chain.connect()).pay(acme, abortable), unknownBecause("halted"));
 });
 
@@ -76,7 +72,7 @@ for (const [reason, status] of Object.entries({
     chain.status = status;
 
     const net = await chain.connect({ timeout: 300 });
-    await assert.rejects(net.pay(acme, { ...wages, ticket: true }), unknownBecause(reason));
+    await assert.rejects(net.pay(acme, wages), unknownBecause(reason));
     assert.deepEqual(chain.sent, []);
   });
 }
@@ -88,5 +84,5 @@ test("a private node hears the validators that are behind", async (t) => {
 
   const net = await chain.connect({ timeout: 300 });
   const withoutReason = ({ code, message }: PosnetError) => code === "not_known" && !message.includes("a node last reported");
-  await assert.rejects(net.pay(acme, { ...wages, ticket: true }), withoutReason);
+  await assert.rejects(net.pay(acme, wages), withoutReason);
 });

@@ -99,7 +99,7 @@ test("every order is paid once, and followed once, whatever is lost", options, a
 
   const names = Array.from({ length: orders }, (_, i) => `order-${i}`);
   const paying = Promise.all(
-    names.map((name) => insist(lossy, devnet.faucet, { to: shop, amount: "0.5", memo: name, once: name }, table)),
+    names.map((name) => insist(lossy, devnet.faucet, { to: shop, amount: "0.5", memo: name, asset: "POS", once: name }, table)),
   );
 
   // The shop stops after every 20 events, and goes on from the last one that it has stored.
@@ -125,7 +125,7 @@ test("every order is paid once, and followed once, whatever is lost", options, a
 test("a program that stops after storing a payment goes on with it", options, async () => {
   const to = newKey().address;
   const table = new Table();
-  const payment = { to, amount: 7n, once: "rent" };
+  const payment = { to, amount: 7n, asset: "POS", once: "rent" };
   await assert.rejects(direct.pay(devnet.faucet, payment, stopping(table)), /power cut/);
   assert.equal((await received(to)).length, 0);
   const paid = await direct.pay(devnet.faucet, payment, table);
@@ -134,7 +134,8 @@ test("a program that stops after storing a payment goes on with it", options, as
   assert.equal(table.signed.get("rent"), 1);
 
   await assert.rejects(direct.pay(devnet.faucet, { ...payment, amount: 8n }, table), { code: "other_payment" });
-  await assert.rejects(direct.pay(devnet.faucet, { to, amount: 1n, once: "x" }, { get: () => null, put: () => {} }), { code: "bad_outbox" });
+  const forgetful = { get: () => null, put: () => {} };
+  await assert.rejects(direct.pay(devnet.faucet, { ...payment, once: "x" }, forgetful), { code: "bad_outbox" });
   assert.equal((await received(to)).length, 1);
 });
 
@@ -142,7 +143,7 @@ test("programs that share an outbox pay once together", options, async () => {
   const to = newKey().address;
   const table = new Table();
   const programs = await Promise.all([1, 2, 3].map(() => connect(devnet.urls)));
-  const paid = await Promise.all(programs.map((net) => net.pay(devnet.faucet, { to, amount: "1", once: "shared" }, table)));
+  const paid = await Promise.all(programs.map((net) => net.pay(devnet.faucet, { to, amount: "1", asset: "POS", once: "shared" }, table)));
   assert.equal(new Set(paid.map((p) => p.id)).size, 1);
   assert.equal((await received(to)).length, 1);
 });
@@ -151,29 +152,35 @@ test("a payment is signed anew only when the first cannot happen", options, asyn
   const key = newKey();
   const to = newKey().address;
   const table = new Table();
-  await direct.pay(devnet.faucet, { to: key.address, amount: "10", once: "float" }, table);
+  await direct.pay(devnet.faucet, { to: key.address, amount: "10", asset: "POS", once: key.address }, table);
 
-  // Signed and never sent, so that the next one takes its nonce.
-  const first = { to, amount: 1n, once: "first" };
-  await assert.rejects(direct.pay(key, first, stopping(table)), /power cut/);
-  await direct.pay(key, { to, amount: 2n, once: "second" }, table);
-  await direct.pay(key, first, table);
-  assert.equal(table.signed.get("first"), 2);
+  // Stored and never sent, so that another payment takes its nonce.
+  table.rows.set("first", await signedBy(key, { nonce: 1, to, amount: "1", fee: "1000", validUntil: 0 }));
+  table.rows.set("second", await signedBy(key, { nonce: 1, to, amount: "2", fee: "1000", validUntil: 0 }));
+  await direct.pay(key, { to, amount: 2n, asset: "POS", once: "second" }, table);
+  await direct.pay(key, { to, amount: 1n, asset: "POS", once: "first" }, table);
+  assert.deepEqual([table.signed.get("first"), table.signed.get("second")], [1, undefined]);
 
-  table.rows.set("late", await signedBy(key, { nonce: 3, to, amount: "3", fee: "1000", validUntil: 1 }));
-  await direct.pay(key, { to, amount: 3n, once: "late" }, table);
+  table.rows.set("late", await signedBy(key, { nonce: 2, to, amount: "3", fee: "1000", validUntil: 1 }));
+  await direct.pay(key, { to, amount: 3n, asset: "POS", once: "late" }, table);
   assert.equal(table.signed.get("late"), 1);
-  assert.deepEqual((await received(to)).map((t) => [t.tx.nonce, t.tx.amount]), [[1, 2n], [2, 1n], [3, 3n]]);
+  assert.deepEqual((await received(to)).map((t) => [t.tx.nonce === 1, t.tx.amount]), [[true, 2n], [false, 1n], [false, 3n]]);
 });
 
 test("an equal payment with another name is another payment", options, async () => {
   const key = newKey();
   const to = newKey().address;
   const table = new Table();
-  await direct.pay(devnet.faucet, { to: key.address, amount: "10", once: "float" }, table);
-  const paid = await direct.pay(key, { to, amount: 4n, once: "cheap" }, table);
+  await direct.pay(devnet.faucet, { to: key.address, amount: "10", asset: "POS", once: key.address }, table);
+  const cheap = await signedBy(key, { nonce: 1, to, amount: "4", fee: "1000", validUntil: 0 });
+  table.rows.set("cheap", cheap);
+  const paid = await direct.pay(key, { to, amount: 4n, asset: "POS", once: "cheap" }, table);
   table.rows.set("dear", await signedBy(key, { nonce: 1, to, amount: "4", fee: "2000", validUntil: 0 }));
-  assert.notEqual((await direct.pay(key, { to, amount: 4n, once: "dear" }, table)).id, paid.id);
+  const payDear = () => direct.pay(key, { to, amount: 4n, asset: "POS", once: "dear" }, table);
+  await assert.rejects(payDear(), { code: "not_known" });
+
+  table.rows.set(`posnet-tx-${paid.id.slice(0, 32)}`, JSON.stringify({ ...JSON.parse(cheap), name: "cheap" }));
+  assert.notEqual((await payDear()).id, paid.id);
   assert.equal((await received(to)).length, 2);
 });
 
@@ -181,10 +188,10 @@ test("a payment that was refused goes on when the reason is gone", options, asyn
   const poor = newKey();
   const to = newKey().address;
   const table = new Table();
-  await assert.rejects(direct.pay(poor, { to, amount: "1", once: "poor" }, table), { code: "insufficient_balance" });
+  await assert.rejects(direct.pay(poor, { to, amount: "1", asset: "POS", once: "poor" }, table), { code: "insufficient_balance" });
   assert.equal(table.rows.size, 0);
-  await direct.pay(devnet.faucet, { to: poor.address, amount: "2", once: "help" }, table);
-  await direct.pay(poor, { to, amount: "1", once: "poor" }, table);
+  await direct.pay(devnet.faucet, { to: poor.address, amount: "2", asset: "POS", once: "help" }, table);
+  await direct.pay(poor, { to, amount: "1", asset: "POS", once: "poor" }, table);
   assert.equal(table.signed.get("poor"), 1);
   assert.equal((await received(to)).length, 1);
 });
@@ -196,7 +203,7 @@ test("a quiet stream has a position to come back to, and blocks come on request"
     break;
   }
   assert.equal(first[0]!.event, "position");
-  await direct.pay(devnet.faucet, { to: newKey().address, amount: 1n, once: "any" }, new Table());
+  await direct.pay(devnet.faucet, { to: newKey().address, amount: 1n, asset: "POS", once: "any" }, new Table());
   await devnet.caughtUp();
   for await (const e of lossy.follow({ cursor: first[0]!.id })) {
     assert.equal(e.event, "block");
@@ -209,7 +216,7 @@ test("a quiet stream has a position to come back to, and blocks come on request"
 
 test("wrong input is refused before anything is sent", options, async () => {
   const to = newKey().address;
-  const pay = (change: object) => direct.pay(devnet.faucet, { to, amount: "1", once: "a", ...change }, new Table());
+  const pay = (change: object) => direct.pay(devnet.faucet, { to, amount: "1", asset: "POS", once: "a", ...change }, new Table());
   await assert.rejects(pay({ to: to.slice(0, -1) }), /copy it again/);
   await assert.rejects(pay({ amount: 1.5 }), /as a string/);
   await assert.rejects(pay({ amount: "0" }), /0.000001/);
@@ -263,7 +270,7 @@ test("a page on plain HTTP pays once", { ...options, ...noBrowser }, async () =>
     const net = await connect(${JSON.stringify(proxies.map((p) => p.url))});
     const outbox = { get: (name) => localStorage.getItem(name), put: (name, signed) => localStorage.setItem(name, signed) };
     const key = Key.fromPEM(${JSON.stringify(readFileSync(devnet.faucetFile, "utf8"))});
-    const payment = { to: "${to}", amount: "2", once: "page" };
+    const payment = { to: "${to}", amount: "2", asset: "POS", once: "page" };
     const ids = [(await net.pay(key, payment, outbox)).id, (await net.pay(key, payment, outbox)).id];
     return { ids, isSecureContext };
   `);

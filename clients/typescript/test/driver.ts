@@ -23,7 +23,7 @@ type Part = { from?: string; to: string; asset?: string; amount: string; memo?: 
 type Named = { name: string; for?: string; memo?: string; parts?: Part[] };
 type Pay = { op: "pay"; ticket?: boolean; timeoutMs?: number } & Named & Part;
 type Deals = { op: "deal" | "cancel" | "propose" | "proposeCancellations" } & Named;
-type Files = { op: "approve" | "send"; file: string; for?: string };
+type Files = { op: "approve" | "send"; file: string; for?: string; name?: string };
 type Merge = { op: "merge"; files: string[] };
 type Lookup = { op: "lookup"; name: string; for?: string };
 type Asset = { op: "asset"; asset: string };
@@ -54,7 +54,7 @@ if (firstTimeout) {
 
 /** Connects at the first request, and again at the next one if that failed. */
 function network(): Promise<Network> {
-  const options = { timeout: config.timeoutMs, token: config.token, genesisHash: config.genesisHash || undefined };
+  const options = { timeout: config.timeoutMs, token: config.token, genesisHash: config.genesisHash || undefined, outbox };
   connection ??= connect(config.nodes, options).catch((error: unknown) => {
     connection = undefined;
     throw error;
@@ -101,7 +101,7 @@ async function outcome(call: () => Promise<Paid | void>): Promise<object> {
 }
 
 async function approve(net: Network, request: Files): Promise<object> {
-  const file = await net.approve(signer(), ApprovalFile.parse(request.file), { for: request.for || undefined });
+  const file = await net.approve(signer(), ApprovalFile.parse(request.file), { for: request.for || undefined, once: request.name });
   return describeFile(net, file);
 }
 
@@ -156,14 +156,14 @@ async function run(request: Request): Promise<object> {
       case "pay": {
         const name = { once: request.name, for: request.for || undefined, ticket: request.ticket };
         const deadline = { signal: request.timeoutMs ? AbortSignal.timeout(request.timeoutMs) : undefined };
-        return await outcome(() => net.pay(signer(), { ...name, ...partOf(request), ...deadline }, outbox));
+        return await outcome(() => net.pay(signer(), { ...name, ...partOf(request), asset: request.asset!, ...deadline }, outbox));
       }
       case "deal":
         return await outcome(() => net.payDeal(signer(), dealOf(request), outbox));
       case "cancel":
         return await outcome(() => net.cancel(signer(), dealOf(request), outbox));
       case "send":
-        return await outcome(() => net.send(ApprovalFile.parse(request.file)));
+        return await outcome(() => net.send(ApprovalFile.parse(request.file), { once: request.name }));
       case "propose": {
         const file = await net.propose({ ...dealOf(request), for: request.for || config.address });
         return { result: "ok", file: String(file) };
@@ -192,7 +192,7 @@ async function run(request: Request): Promise<object> {
         return await entries(net.entries(request));
       case "followEntries": {
         const signal = AbortSignal.timeout(config.timeoutMs);
-        return await entries(net.followEntries({ ...request, signal }), request.count ?? 0);
+        return await entries(net.followEntries({ ...request, assets: request.assets!, signal }), request.count ?? 0);
       }
       case "balances":
         return await balances(net, request);

@@ -19,6 +19,9 @@ export class FakeChain {
   protocol = 3;
   balance = 1_000_000_000n;
   time = Date.now();
+  maxIdleMs = 10_000;
+  /** How many blocks it has besides one for each final transaction. */
+  emptyBlocks = 0;
   /** The keys of accounts that have several, of which two must agree. */
   readonly keys = new Map<string, string[]>();
   readonly final: Body[] = [];
@@ -61,8 +64,9 @@ export class FakeChain {
 
   #answer(path: string, request: string, waits: boolean): object {
     const [, kind, address = "", , ticket] = path.split("/");
-    const height = this.final.length;
-    if (kind === "genesis") return { params: { minFee: 1000 } };
+    const height = this.final.length + this.emptyBlocks;
+    if (kind === "genesis") return { params: { minFee: 1000, maxIdleMs: this.maxIdleMs } };
+    if (kind === "params") return { height, supply: "7" };
     if (kind === "status") return this.status;
     if (kind === "blocks") return { time: new Date(this.time) };
     if (kind === "transactions") return { height, ...this.#submit(request, waits) };
@@ -94,9 +98,12 @@ export class FakeChain {
     const isSame = (other: Body) => idOf(other) === id;
 
     if (this.sent.some(isSame) && !this.final.some(isSame)) this.final.push(tx);
-    const height = this.final.length;
+    const height = this.final.length + this.emptyBlocks;
     const final = this.final.find(isSame);
     if (final) return { id, height, status: "final", transaction: this.#show(final) };
+
+    const rival = this.final.find(({ from, nonce }) => from === tx.from && nonce === tx.nonce);
+    if (rival && !isTicket(tx.nonce)) return { id, status: "replaced", by: this.#show(rival) };
     if (tx.validUntil <= this.time) return { id, status: "expired" };
 
     this.sent.push(tx);

@@ -3,12 +3,15 @@ import { test, type TestContext } from "node:test";
 
 import { connect, Key, LossError } from "../dist/index.js";
 import { grace } from "../dist/nodes.js";
+import { paymentOrder } from "../dist/order.js";
+import { sign } from "../dist/signed.js";
+import { fieldsOf } from "../dist/transaction.js";
 import { euro, FakeChain, genesisHash } from "./fake-chain.js";
 import { FakeClock } from "./fake-clock.js";
 import { type Behaviour, SharingChain } from "./sharing-chain.js";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
-const wage = { to: bob.address, amount: 5n, ticket: true };
+const wage = { to: bob.address, amount: 5n, asset: "POS" };
 const loss = { recovery: "cd".repeat(32), firstHeight: 4, emptyUntil: 9 };
 const recovered = { "X-Losses": `1:${loss.recovery}` };
 const unsynced = { "X-Node-Synced": "false" };
@@ -20,11 +23,19 @@ type Headers = Record<string, string>;
 /** A chain whose nodes add headers to their answers, by their host names. */
 class DescribedChain extends FakeChain {
   headers: Record<string, Headers> = {};
+  /** How many of its next requests the proxy of the node "new" answers with 502. */
+  failures = 0;
+  /** How many of the first transactions are gone once a recovered node answers. */
+  loses = 0;
 
   protected override async respond(url: URL, init: RequestInit): Promise<Response> {
+    if (url.hostname === "new" && this.failures-- > 0) return new Response("<html></html>", { status: 502 });
+
     const own = this.headers[url.hostname] ?? {};
     this.balance = url.hostname === "old" ? 7_000_000n : 9_000_000n;
     this.status = { height: 9, losses: own["X-Losses"] === recovered["X-Losses"] ? [loss] : undefined };
+    if (this.loses && own["X-Losses"]) this.final.splice(0, this.loses);
+    if (own["X-Losses"]) this.loses = 0;
     return withHeaders(await super.respond(url, init), own);
   }
 }
@@ -82,6 +93,44 @@ test("all nodes are asked once before paying, and once about earlier payments", 
   assert.equal(surveyed(), 4);
 });
 
+// One failure is repeated in the survey. The surveys before paying and before reporting take two requests each.
+for (const failures of [1, 4]) {
+  test(`${failures} failed requests for a status do not hide that a payment is lost`, async (t) => {
+    const { chain, net } = await start(t);
+    const wages = { ...wage, once: "wages" };
+    await (await connect(["http://old"], { token: "" })).pay(acme, wages);
+    Object.assign(chain, { headers: { new: recovered }, loses: 1, failures });
+
+    assert.equal((await net.pay(acme, wages)).earlier, false);
+    assert.deepEqual([chain.sent.length, chain.final.length], [2, 1]);
+  });
+}
+
+test("a node that is down stops no payment, and is asked again for each earlier one", async (t) => {
+  const { chain, net } = await start(t);
+  const pay = () => net.pay(acme, { ...wage, once: "wages" });
+  chain.failures = 100;
+  await pay();
+  assert.equal((await pay()).earlier, true);
+
+  Object.assign(chain, { headers: { new: recovered }, loses: 1, failures: 0 });
+  assert.equal((await pay()).earlier, false);
+});
+
+test("a stored nonce that only a lost transaction has replaced gets no ticket", async (t) => {
+  const { chain, net } = await start(t);
+  const wages = { ...wage, once: "wages" };
+  const body = { ...paymentOrder(genesisHash, acme.address, wages).want, nonce: 1n, fee: 1000n, validUntil: 1n << 50n };
+  const stored = await sign(acme, genesisHash, fieldsOf(body), Infinity);
+  const outbox = { get: (name: string) => (name === "wages" ? stored.text : undefined), put: () => assert.fail("it is signed again") };
+
+  chain.final.push({ ...body, amount: 6n });
+  await net.pay(acme, { ...wage, once: "rent" });
+  await net.pay(acme, { ...wage, once: "rent" }); // both surveys are recent now
+  Object.assign(chain, { headers: { new: recovered }, loses: 2 });
+  assert.equal((await net.pay(acme, wages, outbox)).id, stored.id);
+});
+
 test("an asset is confirmed again after a loss", async (t) => {
   const { chain, net } = await start(t, ["new"]);
   await net.pay(acme, { ...wage, asset: euro, once: "first" });
@@ -110,7 +159,7 @@ test("followers end with the first lost height and the cursor at which to resume
   t.mock.method(globalThis, "fetch", async () => Response.json({ error }, { status: 409, headers }));
 
   const cursor = "7.0.abababab";
-  for (const follower of [net.follow({ cursor }), net.followEntries({ cursor }), net.entries({ cursor })]) {
+  for (const follower of [net.follow({ cursor }), net.followEntries({ cursor, assets: "*" }), net.entries({ cursor })]) {
     await assert.rejects(follower.next(), (thrown) => {
       assert.ok(thrown instanceof LossError);
       assert.deepEqual([thrown.code, thrown.firstLostHeight, thrown.resume], ["cursor_ahead", 4, "4.0.abababab"]);

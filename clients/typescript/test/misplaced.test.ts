@@ -4,13 +4,17 @@ import { test } from "node:test";
 import { Key } from "../dist/index.js";
 import { withPlurals } from "../dist/misplaced.js";
 import { fileOutbox } from "../dist/node/index.js";
+import { paymentOrder } from "../dist/order.js";
 import { paymentsOf } from "../dist/parts.js";
+import { sign } from "../dist/signed.js";
+import { fieldsOf, idOf } from "../dist/transaction.js";
 import { temporaryDirectory } from "./directory.js";
-import { euro, FakeChain } from "./fake-chain.js";
+import { euro, FakeChain, genesisHash } from "./fake-chain.js";
 
 const [acme, bob, carol] = [1, 2, 3].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key, Key];
-const wage = { to: bob.address, amount: 5n };
-const payment = { ...wage, once: "wages", ticket: true };
+const wage = { to: bob.address, amount: 5n, asset: "POS" };
+const bare = { to: bob.address, amount: 5n };
+const payment = { ...wage, once: "wages" };
 const deal = { once: "wages", for: acme.address, parts: [wage] };
 
 /** Adds fields that the type does not have, as a JavaScript program can. */
@@ -19,14 +23,14 @@ const plus = <T extends object>(options: T, fields: object): T => ({ ...options,
 test("a deal's asset is that of each part without one", async (t) => {
   const chain = new FakeChain(t);
   const net = await chain.connect();
-  const mixed = { ...deal, parts: [wage, { ...wage, asset: "POS" }] };
+  const mixed = { ...deal, parts: [bare, wage] };
 
   const option = { asset: euro };
   for (const file of [await net.propose(plus(mixed, option)), await net.propose(mixed, plus({}, option))]) {
     assert.deepEqual((await net.parts(file)).map(({ asset }) => asset), [euro, "POS"]);
   }
-  await assert.rejects(net.payDeal(acme, { ...deal, asset: euro, parts: [{ ...wage, amount: "5" }] }), /bigint/);
-  await net.payDeal(acme, { ...deal, asset: euro });
+  await assert.rejects(net.payDeal(acme, { ...deal, asset: euro, parts: [{ ...bare, amount: "5" }] }), /bigint/);
+  await net.payDeal(acme, { ...deal, asset: euro, parts: [bare] });
   assert.equal(paymentsOf(chain.sent[0]!)[0]!.asset, (812n << 16n) + 3n);
 });
 
@@ -55,11 +59,11 @@ test("an option that would be ignored with a wrong result is refused", async (t)
     [/`from`/, () => net.approve(acme, file, plus({}, { from }))],
     [/ticket of "other"/, () => net.approve(acme, file, plus({}, { once: "other" }))],
     [/does not pay/, () => net.approve(acme, file, plus({}, { ...wage, amount: 6n }))],
-    [/does not pay/, () => net.approve(acme, file, plus({}, { ...deal, asset: euro }))],
+    [/does not pay/, () => net.approve(acme, file, plus({}, { ...deal, asset: euro, parts: [bare] }))],
     [/`assets`/, () => net.history(acme.address, plus({}, { asset: euro })).next()],
     [/`direction`/, () => net.follow(plus({}, { direction: "in" })).next()],
     [/`direction`/, () => net.entries(plus({}, { direction: "in" })).next()],
-    [/`since`/, () => net.followEntries(plus({}, { since: new Date() })).next()],
+    [/`since`/, () => net.followEntries(plus({ assets: ["POS"] }, { since: new Date() })).next()],
     [/`until`/, () => net.balances(plus({}, { until: new Date() })).next()],
   ];
   for (const [message, call] of calls) await assert.rejects(call, message, String(call));
@@ -81,10 +85,11 @@ test("an outbox among the options is used", async (t) => {
   const chain = new FakeChain(t);
   const net = await chain.connect();
   const outbox = fileOutbox(temporaryDirectory(t));
-  chain.protocol = 2;
-  const paid = await net.pay(acme, plus(payment, { ticket: false, outbox }));
+  const body = { ...paymentOrder(genesisHash, acme.address, payment).want, nonce: 1n, fee: 1000n, validUntil: 1n << 50n };
+  await outbox.put("wages", (await sign(acme, genesisHash, fieldsOf(body), Infinity)).text);
 
-  chain.protocol = 3;
+  const paid = await net.pay(acme, plus(payment, { outbox }));
+  assert.equal(paid.id, idOf(body));
   assert.deepEqual(await net.payDeal(acme, plus(deal, { outbox })), paid);
   assert.deepEqual(await (await chain.connect({ outbox })).pay(acme, payment), paid);
   await assert.rejects(net.cancel(acme, plus(payment, { outbox })), { code: "no_ticket" });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 
 import type { TxFields } from "../dist/api.js";
 import { Key } from "../dist/index.js";
-import { type Evidence, judge, raisedFee, readOutcome, type Verdict } from "../dist/outcome.js";
+import { judge, raisedFee, readOutcome, type Verdict } from "../dist/outcome.js";
 import { bodyOf, idOf } from "../dist/transaction.js";
 
 const from = Key.fromSeed(new Uint8Array(32).fill(1)).address;
@@ -22,31 +22,24 @@ function replacedBy(change: Partial<TxFields>) {
   return { status: "replaced", by: final(change) };
 }
 
-function verdictOf(answer: object, evidence: Partial<Evidence> = {}, tx = bodyOf(ours)): Verdict {
+function verdictOf(answer: object, hasOtherName = false, tx = bodyOf(ours)): Verdict {
   const outcome = readOutcome({ id: idOf(tx), height: 4, ...answer }, tx);
-  return judge(tx, outcome, { hasOtherName: false, wasThereFirst: false, ...evidence });
+  return judge(tx, outcome, hasOtherName);
 }
 
-const table: [name: string, answer: object, state: Verdict["state"], evidence?: Partial<Evidence>][] = [
+const table: [name: string, answer: object, state: Verdict["state"], hasOtherName?: boolean][] = [
   ["pending", { status: "pending" }, "pending"],
   ["pending behind a cancellation", { ...replacedBy(cancellation), status: "pending" }, "pending"],
   ["final", { status: "final", transaction: final({}) }, "paid"],
   ["expired", { status: "expired" }, "failed"],
   ["replaced at a node without history", { status: "replaced" }, "no_history"],
-  ["replaced with another fee", replacedBy({ fee: "2000" }), "paid", { hasOtherName: true }],
+  ["replaced with another fee", replacedBy({ fee: "2000" }), "paid", true],
   ["replaced by a cancellation", replacedBy(cancellation), "cancelled"],
   ["replaced by the cancellation of another payment", replacedBy({ ...cancellation, validUntil: 901 }), "failed"],
   ["replaced by a transfer to the sender with a memo", replacedBy({ ...cancellation, memo: "b" }), "failed"],
   ["replaced by a larger transfer to the sender", replacedBy({ ...cancellation, amount: "2" }), "failed"],
   ["replaced by an equal payment", replacedBy({ validUntil: 901 }), "ambiguous"],
-  ["replaced by an equal payment of another name", replacedBy({ validUntil: 901 }), "failed", { hasOtherName: true }],
-  ["replaced by an earlier equal payment", replacedBy({ validUntil: 901 }), "failed", { wasThereFirst: true }],
-  [
-    "replaced by an earlier equal payment with a higher fee",
-    replacedBy({ validUntil: 901, fee: "1001" }),
-    "ambiguous",
-    { wasThereFirst: true },
-  ],
+  ["replaced by an equal payment of another name", replacedBy({ validUntil: 901 }), "failed", true],
   ["replaced with another amount", replacedBy({ amount: "6" }), "failed"],
   ["replaced with another recipient", replacedBy({ to: from }), "failed"],
   ["replaced with a binary memo", replacedBy({ memo: "", memoHex: "ff" }), "failed"],
@@ -54,8 +47,8 @@ const table: [name: string, answer: object, state: Verdict["state"], evidence?: 
   ["replaced by another kind", replacedBy({ kind: "stake" }), "failed"],
 ];
 
-for (const [name, answer, state, evidence] of table) {
-  test(`${name}: the next state is ${state}`, () => assert.equal(verdictOf(answer, evidence).state, state));
+for (const [name, answer, state, hasOtherName] of table) {
+  test(`${name}: the next state is ${state}`, () => assert.equal(verdictOf(answer, hasOtherName).state, state));
 }
 
 test("a payment whose fee was changed is reported with the ID that is final", () => {
@@ -65,8 +58,8 @@ test("a payment whose fee was changed is reported with the ID that is final", ()
 
 test("a validUntil of 0 is never the same", () => {
   const tx = bodyOf({ ...ours, validUntil: 0 });
-  assert.equal(verdictOf(replacedBy({ validUntil: 0, fee: "2000" }), {}, tx).state, "ambiguous");
-  assert.equal(verdictOf(replacedBy({ validUntil: 0, ...cancellation }), {}, tx).state, "failed");
+  assert.equal(verdictOf(replacedBy({ validUntil: 0, fee: "2000" }), false, tx).state, "ambiguous");
+  assert.equal(verdictOf(replacedBy({ validUntil: 0, ...cancellation }), false, tx).state, "failed");
 });
 
 test("a malformed answer decides nothing", () => {

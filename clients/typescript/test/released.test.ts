@@ -4,10 +4,10 @@ import { test } from "node:test";
 
 import { Key } from "../dist/index.js";
 import { fileOutbox } from "../dist/node/index.js";
-import { isTicket } from "../dist/ticket.js";
+import { ticketFor } from "../dist/ticket.js";
 import { type Body, fieldsOf, idOf } from "../dist/transaction.js";
 import { temporaryDirectory } from "./directory.js";
-import { FakeChain } from "./fake-chain.js";
+import { FakeChain, genesisHash } from "./fake-chain.js";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
 const paid = { once: "Invoice 1", to: bob.address, amount: 5n, memo: "café", asset: "POS" };
@@ -46,7 +46,6 @@ for (const [kind, [final, waiting]] of Object.entries(outboxes)) {
     assert.deepEqual(chain.sent.map(fieldsOf), [fieldsOf(waiting)]);
 
     await net.pay(acme, { ...pending, once: "invoice-3", amount: 9n }, outbox);
-    const { nonce } = chain.sent.at(-1)!;
-    assert.ok(kind.endsWith("nonces") ? nonce === 3n : isTicket(nonce), `a new name has the nonce ${nonce}`);
+    assert.equal(chain.sent.at(-1)!.nonce, ticketFor(genesisHash, "invoice-3"));
   });
 }

@@ -10,7 +10,7 @@ import { FakeClock, settle } from "./fake-clock.js";
 import { answer, type Behaviour, edited, failing, frozen, page, refusing, SharingChain, waiting } from "./sharing-chain.js";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
-const wage = { to: bob.address, amount: 5n, ticket: true };
+const wage = { to: bob.address, amount: 5n, asset: "POS" };
 const noFunds = refusing(422, "insufficient_balance");
 const refused = { status: "refused", code: "insufficient_balance" };
 const pending = { status: "pending" };
@@ -43,9 +43,9 @@ function payment(once: string): Body {
   return { ...paymentOrder(genesisHash, acme.address, { ...wage, once }).want, fee: 1000n, validUntil: 1n << 50n };
 }
 
-function table(impliesTickets: boolean): Outbox {
+function table(): Outbox {
   const rows = new Map<string, string>();
-  return { get: (name) => rows.get(name), put: (name, signed) => rows.set(name, signed), impliesTickets: () => impliesTickets };
+  return { get: (name) => rows.get(name), put: (name, signed) => rows.set(name, signed) };
 }
 
 test("100 payments of an asset take three requests and wait for no timer", async (t) => {
@@ -59,17 +59,15 @@ test("100 payments of an asset take three requests and wait for no timer", async
   assert.deepEqual([clock.elapsed, clock.timers.size], [0, 0]);
 });
 
-for (const [kind, fields] of Object.entries({ "a ticket": {}, "an outbox that implies one": { ticket: false } })) {
-  test(`after the first, a lone payment with ${kind} takes two requests and no timer`, async (t) => {
-    const { clock, chain, payAll } = await start(t);
-    const outbox = table(true);
-    await payAll("a", fields, outbox);
-    chain.seen.length = 0;
+test("after the first, a lone payment takes two requests and no timer", async (t) => {
+  const { clock, chain, payAll } = await start(t);
+  const outbox = table();
+  await payAll("a", {}, outbox);
+  chain.seen.length = 0;
 
-    assert.deepEqual(await payAll("b", fields, outbox), ["paid"]);
-    assert.deepEqual([chain.counts(), clock.elapsed], [{ sharedRead: 1, submission: 1 }, 0]);
-  });
-}
+  assert.deepEqual(await payAll("b", {}, outbox), ["paid"]);
+  assert.deepEqual([chain.counts(), clock.elapsed], [{ sharedRead: 1, submission: 1 }, 0]);
+});
 
 test("only a refusal with X-Losses proves that nothing was accepted", async (t) => {
   const { chain, payAll } = await start(t);
@@ -90,19 +88,10 @@ test("the first lone payment makes its own requests without delay", async (t) =>
   assert.deepEqual([chain.counts(), clock.elapsed], [{ account: 1, ticket: 2, submission: 1 }, 0]);
 });
 
-test("payments of POS find out together that their outbox implies tickets", async (t) => {
+test("payments with an outbox share their requests too", async (t) => {
   const { chain, payAll } = await start(t);
-  assert.deepEqual(new Set(await payAll(numbered(100), { ticket: false }, table(true))), new Set(["paid"]));
+  assert.deepEqual(new Set(await payAll(numbered(100), {}, table())), new Set(["paid"]));
   assert.deepEqual(chain.counts(), { sharedRead: 1, sharedSubmission: 1 });
-});
-
-test("payments with ordinary nonces keep their own requests, of which the first does not wait", async (t) => {
-  const { chain, pay, clock } = await start(t);
-  const outbox = table(false);
-  await clock.finish(Promise.all([1n, 2n].map((amount) => pay(`order-${amount}`, { ticket: false, amount }, outbox))));
-
-  assert.deepEqual(chain.counts(), { account: 2, ticket: 4, submission: 4 });
-  assert.equal(chain.to("submission").filter(({ query }) => query.has("wait")).length, 2);
 });
 
 test("deals, files and cancellations share requests", async (t) => {

@@ -65,13 +65,13 @@ test("the platform signs a payment once, and verifies only an outside signer's s
   const outbox = { get: (name: string) => rows.get(name), put: (name: string, signed: string) => rows.set(name, signed) };
   const [signs, verifies] = [t.mock.method(crypto, "sign"), t.mock.method(crypto, "verify")];
 
-  for (const asset of ["POS", euro]) await net.pay(key, { once: asset, to, asset, amount: 5n, ticket: true }, outbox);
+  for (const asset of ["POS", euro]) await net.pay(key, { once: asset, to, asset, amount: 5n }, outbox);
   assert.equal(signs.mock.callCount(), 2);
   assert.equal(verifies.mock.callCount(), 0);
 
   const outside = { address: key.address, sign: (bytes: Uint8Array): Uint8Array => key.sign(bytes) };
   for (const asset of ["POS", euro]) {
-    await net.pay(outside, { once: `outside-${asset}`, to, asset, amount: 5n, ticket: true }, outbox);
+    await net.pay(outside, { once: `outside-${asset}`, to, asset, amount: 5n }, outbox);
   }
   assert.equal(signs.mock.callCount(), 4);
   assert.deepEqual(verifies.mock.calls.map(({ result }) => result), [true, true]);
@@ -85,7 +85,7 @@ test("a key with another address or method is verified like an outside signer", 
   for (const change of [{ address: other.address }, { sign: other.sign.bind(other) }]) {
     const changed = Object.assign(Key.fromSeed(seed), change);
     for (const asset of ["POS", euro]) {
-      const payment = net.pay(changed, { once: asset, to, asset, amount: 5n, ticket: true });
+      const payment = net.pay(changed, { once: asset, to, asset, amount: 5n });
       await assert.rejects(payment, { code: "signer_failed" });
     }
   }

@@ -51,15 +51,14 @@ test("work that is needed once is repeated only after a failure", async () => {
   assert.deepEqual([await run(), await run()], [2, 2]);
 });
 
-test("a payment with a ticket syncs its file and the directory once", options, async (t) => {
+test("a payment syncs its file and the directory once", options, async (t) => {
   const net = await new FakeChain(t).connect({ timeout: 60_000 });
   const outbox = fileOutbox(temporaryDirectory(t));
-  await outbox.impliesTickets!();
   const syncs: string[] = [];
   await replaceSyncs(t, (of) => syncs.push(of));
 
   const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
-  await net.pay(acme, { once: "wages", to: bob.address, amount: 5n }, outbox);
+  await net.pay(acme, { once: "wages", to: bob.address, amount: 5n, asset: "POS" }, outbox);
   assert.deepEqual(syncs, ["file", "directory"]);
 });
 

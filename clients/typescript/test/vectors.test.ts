@@ -89,11 +89,9 @@ test("key files that are no private key are refused with what to do", () => {
   assert.throws(() => Key.fromSeed(new Uint8Array(31)), /32/);
 });
 
-test("a payment is valid for an hour, or for some thousand blocks where the chain knows no times", () => {
-  const old = validUntil({ height: 100 });
-  assert.ok(old >= 20_100 && old < 20_100 + 2 ** 15);
+test("a payment is valid for an hour", () => {
   for (const blockTime of ["2020-01-01T00:00:00.250Z", "2099-01-01T00:00:00.250Z"]) { // an idle chain, and a clock that is behind
-    const left = validUntil({ height: 100, protocol: 2, blockTime }) - Math.max(Date.parse(blockTime), Date.now());
+    const left = validUntil({ blockTime }) - Math.max(Date.parse(blockTime), Date.now());
     assert.ok(left > 3_500_000 && left < 3_600_000 + 2 ** 20, `${left} ms`);
   }
 });

@@ -6,9 +6,6 @@
 //
 // Each file is synced before it is linked. Concurrent calls share the sync of the directory: each waits for one that
 // began after it had made or seen its link.
-//
-// The empty file `.tickets` marks a directory in which names imply tickets. It is durable before the first payment is
-// stored, so a crash leaves a marked directory or one that is still new.
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { access, link, open, readdir, readFile, stat, unlink } from "node:fs/promises";
@@ -19,7 +16,6 @@ import { Recent } from "../recent.js";
 import { formatSize } from "../size.js";
 import { inRounds, untilDone } from "./shared-work.js";
 
-const ticketsMark = ".tickets";
 /** How many of its own files an outbox remembers as durable. */
 const mostRemembered = 4096;
 
@@ -30,7 +26,7 @@ export interface FileOutbox extends Outbox {
 
 /**
  * Returns an outbox that several processes can share. It creates the directory if necessary. The file system must
- * support hard links. Permissions follow the umask. If the directory holds no payments yet, its names imply tickets.
+ * support hard links. Permissions follow the umask.
  */
 export function fileOutbox(directory: string): FileOutbox {
   if (typeof directory !== "string" || !directory) throw new TypeError('name the directory of the outbox, such as "outbox"');
@@ -43,7 +39,6 @@ export function fileOutbox(directory: string): FileOutbox {
   const syncCreated = untilDone(async () => {
     if (firstCreated) await syncParents(root, firstCreated);
   });
-  const isMarked = untilDone(() => markIfNew(root));
 
   return {
     async get(name) {
@@ -65,30 +60,7 @@ export function fileOutbox(directory: string): FileOutbox {
       await syncRoot();
       durable.set(nextFile, true);
     },
-
-    async impliesTickets() {
-      await syncCreated();
-      return isMarked();
-    },
   };
-}
-
-/** Marks a directory that holds no payments, and returns whether the directory has the mark. */
-async function markIfNew(root: string): Promise<boolean> {
-  const files = await readdir(root);
-  const isNew = files.every((file) => file.startsWith(".") || file === "lost+found");
-  if (isNew && !files.includes(ticketsMark)) await createOnce(root, ticketsMark, "");
-
-  // A listing can miss the mark and yet show the first payment, if another process writes both meanwhile.
-  try {
-    await access(join(root, ticketsMark));
-  } catch (error) {
-    if (codeOf(error) === "ENOENT") return false;
-    throw error;
-  }
-
-  await syncDirectory(root); // also for another writer's mark: it may have crashed before it made the mark durable
-  return true;
 }
 
 interface Latest {

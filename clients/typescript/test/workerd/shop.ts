@@ -4,7 +4,7 @@ import { connect, Key, type Network, type Outbox } from "../../dist/index.js";
 export interface Call {
   op: "pay" | "lookup" | "account";
   name?: string;
-  /** Of a payment. POS gets an ordinary nonce. */
+  /** Of a payment. POS is paid with an outbox. */
   asset?: string;
   /** Of a payment, in milliseconds. */
   timeout?: number;

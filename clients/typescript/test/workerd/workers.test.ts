@@ -18,7 +18,7 @@ const including = (part: string) => (path: string) => path.includes(part);
 for (const compatibility of compatibilities) {
   const setting = [compatibility.date, ...compatibility.flags].join(" with ");
 
-  for (const [kind, asset] of [["tickets", euro], ["ordinary nonces", "POS"]]) {
+  for (const [kind, asset] of [["no outbox", euro], ["an outbox", "POS"]]) {
     test(`${setting}: concurrent requests pay with ${kind} on one connection`, async (t) => {
       const worker = await Worker.start(t, compatibility);
       assert.equal(await worker.call(order(0, asset)), "paid");
@@ -37,12 +37,6 @@ for (const compatibility of compatibilities) {
       assert.equal(await worker.call(order(2)), "paid");
     });
   }
-
-  test(`${setting}: the turn of a dropped payment without a ticket ends at its timeout`, async (t) => {
-    const worker = await Worker.start(t, compatibility);
-    await worker.drop({ ...order(1, "POS"), timeout: 500 }, including("/accounts/")); // it may time out first
-    assert.equal(await worker.call(order(2, "POS")), "paid");
-  });
 
   test(`${setting}: a payment that is dropped while it is sent is pending`, async (t) => {
     const worker = await Worker.start(t, compatibility);
