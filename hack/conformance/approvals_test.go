@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -23,16 +24,52 @@ func (s *scene) approved(tx chain.Tx, by ...keys.PrivateKey) *chain.SignedTx {
 	return signed
 }
 
-// file writes an approval file as docs/client-rules.md specifies it, without the code of any client.
-func (s *scene) file(tx chain.Tx, by ...keys.PrivateKey) string {
-	text, err := json.Marshal(object{
+// file writes an approval file as docs/client-rules.md specifies it, without the code of any client. The name may be empty.
+func (s *scene) file(name string, tx chain.Tx, by ...keys.PrivateKey) string {
+	fields := object{
 		"version":     1,
 		"genesisHash": s.genesis,
 		"tx":          hex.EncodeToString(chain.Encode(&tx)),
-		"approvals":   s.approved(tx, by...).Approvals,
-	})
+		"approvals":   append([]chain.Approval{}, s.approved(tx, by...).Approvals...),
+	}
+	if name != "" {
+		fields["version"] = 3
+		fields["name"] = name
+	}
+
+	text, err := json.Marshal(fields)
 	s.must(err)
 	return string(text)
+}
+
+// namedInWhiteSpace gives a file of version 1 a name as earlier releases did: its bits follow the opening brace.
+func namedInWhiteSpace(file, name string) string {
+	var bits strings.Builder
+	for _, b := range []byte(name) {
+		fmt.Fprintf(&bits, "%08b", b)
+	}
+	return "{" + strings.NewReplacer("0", " ", "1", "\t").Replace(bits.String()) + strings.TrimPrefix(file, "{")
+}
+
+// reformatted is a file as an editor may save it: with other white space, and its fields in another order.
+func (s *scene) reformatted(file string) string {
+	var fields object
+	s.must(json.Unmarshal([]byte(file), &fields))
+	text, err := json.MarshalIndent(fields, "", "\t")
+	s.must(err)
+	return string(text)
+}
+
+func (s *scene) expectNamed(file, name string) {
+	s.t.Helper()
+	var fields struct {
+		Version int
+		Name    string
+	}
+	s.must(json.Unmarshal([]byte(file), &fields))
+	if fields.Version != 3 || fields.Name != name {
+		s.t.Fatalf("the file has version %d and the name %q, want 3 and %q", fields.Version, fields.Name, name)
+	}
 }
 
 // keysChange lets any need of these keys speak for the payer's account.

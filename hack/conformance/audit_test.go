@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -22,6 +24,10 @@ func (s *scene) audit() {
 	for _, c := range s.journal.allCalls() {
 		if s.finish(c).Result == crashed {
 			s.t.Errorf("%s crashed: %s", c.what, c.Message)
+		}
+		// A message may have a path, and with it the name of the test.
+		if strings.Contains(strings.ReplaceAll(c.Message, filepath.Dir(s.dir), ""), "alias") {
+			s.t.Errorf("%s speaks of an alias, which users do not know: %s", c.what, c.Message)
 		}
 		if c.order != nil {
 			payments = append(payments, c)
@@ -63,6 +69,9 @@ func (s *scene) auditSignatures() {
 // deliverLate gives the validator every transaction that a node may still hold, and waits until none can become final.
 func (s *scene) deliverLate() {
 	sent := s.journal.sightings()
+	for _, tx := range s.left {
+		sent = append(sent, sighting{tx: tx, inFlight: true})
+	}
 	slices.SortStableFunc(sent, func(a, b sighting) int { return cmp.Compare(a.tx.Tx.Nonce, b.tx.Tx.Nonce) })
 	for _, seen := range sent {
 		if seen.inFlight {
@@ -99,9 +108,7 @@ func (s *scene) finalTransactions() []api.Tx {
 		var page api.HistoryPage
 		s.must(s.chain.get(path+cursor, &page))
 		for _, entry := range page.Transactions {
-			if !slices.Contains(s.separate, entry.Tx.Id) {
-				final = append(final, entry.Tx)
-			}
+			final = append(final, entry.Tx)
 		}
 
 		if page.Next == nil {

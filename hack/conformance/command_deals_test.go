@@ -63,16 +63,12 @@ func (c *caller) fileByCommand(op operation) report {
 	return r
 }
 
-// cancellationsByCommand returns the file of --out, and then those that the command has written beside it.
+// cancellationsByCommand returns the one file that cancels all tickets of a name.
 func (c *caller) cancellationsByCommand(op operation) report {
-	stem := c.scene.newPath("")
-	r := c.runTx("cancel", op.Name, "--ticket", "--for", op.For, "--out", stem+".json").report(succeeded, errored)
-
-	others, _ := filepath.Glob(stem + "-*.json")
-	for _, path := range append([]string{stem + ".json"}, others...) {
-		if text, err := os.ReadFile(path); err == nil {
-			r.Files = append(r.Files, string(text))
-		}
+	path := c.scene.newPath(".json")
+	r := c.runTx("cancel", op.Name, "--ticket", "--for", op.For, "--out", path).report(succeeded, errored)
+	if text, err := os.ReadFile(path); err == nil {
+		r.Files = []string{string(text)}
 	}
 	return r
 }

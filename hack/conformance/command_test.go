@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/terminal"
 )
@@ -108,6 +109,11 @@ func (c *caller) tx(args ...string) *call {
 	return c.start("tx "+strings.Join(args, " "), nil, func() report {
 		return c.runTx(args...).report(succeeded, errored)
 	})
+}
+
+// transfer starts the payment of an order without its name, which gives it an ordinary nonce.
+func (c *caller) transfer(o order) *call {
+	return c.tx("transfer", o.to.String(), chain.FormatPOS(o.amount), "--memo", o.memo, "--wait")
 }
 
 func (c *caller) runTx(args ...string) output {

@@ -51,6 +51,7 @@ type history struct {
 type plannedOrder struct {
 	order
 	meddling meddling
+	isStored bool // the outbox holds it with an ordinary nonce from the start
 	once     sync.Once
 	handMade chain.Hash // zero until the owner has acted
 }
@@ -59,18 +60,18 @@ type plannedOrder struct {
 type meddling struct {
 	name   string
 	change func(chain.Tx) chain.Tx // nil: the owner does nothing
-	// result is what the order must end as if that transaction becomes final.
-	result string
+	// These are what the order must end as if that transaction becomes final, by the kind of its nonce.
+	withTicket, ifStored string
 }
 
 var meddlings = []meddling{
 	{name: "nothing"},
 	{name: "nothing"},
 	{name: "nothing"},
-	{"raise the fee", dearer, paid},
-	{"cancel", cancellation, cancelled},
-	{"resend", func(tx chain.Tx) chain.Tx { return prolonged(dearer(tx)) }, unknown},
-	{"replace", func(tx chain.Tx) chain.Tx { return prolonged(cancellation(tx)) }, paid},
+	{"raise the fee", dearer, paid, paid},
+	{"cancel", cancellation, cancelled, cancelled},
+	{"resend", func(tx chain.Tx) chain.Tx { return prolonged(dearer(tx)) }, paid, unknown},
+	{"replace", func(tx chain.Tx) chain.Tx { return prolonged(cancellation(tx)) }, cancelled, paid},
 }
 
 func pick[T any](h *history, choices ...T) T { return choices[h.random.IntN(len(choices))] }
@@ -90,6 +91,10 @@ func (h *history) nextOrder() order {
 		if model := pick(h, h.orders...); model.meddling.change == nil {
 			next = &plannedOrder{order: model.named(name), meddling: model.meddling}
 		}
+	}
+	next.isStored = h.oneIn(3)
+	if next.isStored {
+		h.stored(next.order, withNonce(uint64(len(h.left)+1)))
 	}
 	h.orders = append(h.orders, next)
 	h.journal.note("%s has the memo %q; the owner does: %s", name, next.memo, next.meddling.name)
@@ -130,7 +135,6 @@ func (h *history) nodeFaults() []fault {
 		{"of another chain", shared.foreign.serve},
 		{"of another chain, without headers", undescribed(shared.foreign.serve)},
 		{"balances over another chain too", inTurn(main.serve, shared.foreign.serve)},
-		{"shows a used nonce", misled(unusedNonce, main.serve)},
 		{"shows a former fee", misled(formerFee, main.serve)},
 		{"shows a former time", misled(formerTime, main.serve)},
 	}
@@ -248,7 +252,10 @@ func (h *history) complete() {
 	for i, o := range h.orders {
 		want := paid
 		if slices.ContainsFunc(final, func(tx api.Tx) bool { return tx.Id == o.handMade }) {
-			want = o.meddling.result
+			want = o.meddling.withTicket
+			if o.isStored {
+				want = o.meddling.ifStored
+			}
 		}
 		h.expect(calls[i], want)
 	}

@@ -23,6 +23,8 @@ type journal struct {
 	calls []*call
 	// requests counts those of all gateways.
 	requests int
+	// aboutPayments counts the submissions and the reads of tickets among them.
+	aboutPayments int
 	// readTogether are the tickets that shared reads have asked for.
 	readTogether []uint64
 	// unreadable is set if a submission had no transaction, which would hide it from behaviours and the audit.
@@ -33,8 +35,6 @@ type journal struct {
 type sighting struct {
 	tx *chain.SignedTx
 	id chain.Hash
-	// waitedAtOnce reports whether its first request had wait=final.
-	waitedAtOnce bool
 	// batched reports whether a batch has had it.
 	batched bool
 	// inFlight reports whether it may be in the pool of a node.
@@ -63,6 +63,9 @@ func (j *journal) received(r *request) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.requests++
+	if submissions(r) || ticketReads(r) {
+		j.aboutPayments++
+	}
 	j.readTogether = append(j.readTogether, r.tickets()...)
 	if !submissions(r) && r.method == http.MethodPut {
 		j.unreadable = true
@@ -71,7 +74,7 @@ func (j *journal) received(r *request) {
 	for _, tx := range r.transactions() {
 		seen := j.find(tx.Tx.ID())
 		if seen == nil {
-			seen = &sighting{tx: tx, id: tx.Tx.ID(), waitedAtOnce: r.query.Has("wait")}
+			seen = &sighting{tx: tx, id: tx.Tx.ID()}
 			j.sent = append(j.sent, seen)
 		}
 		seen.batched = seen.batched || batches(r)
@@ -139,6 +142,12 @@ func (j *journal) requestCount() int {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.requests
+}
+
+func (j *journal) paymentRequestCount() int {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.aboutPayments
 }
 
 func (j *journal) wasReadTogether(ticket uint64) bool {

@@ -49,6 +49,14 @@ func (n *node) start() (err error) {
 	return fmt.Errorf("start node %s: %w\n%s", n.name, err, n.running.Log())
 }
 
+// startAt starts the node, and waits until it has a block.
+func (n *node) startAt(height uint64) error {
+	if err := n.start(); err != nil {
+		return err
+	}
+	return n.reach(height)
+}
+
 func (n *node) launch() error {
 	if err := n.running.Start(); err != nil {
 		return err

@@ -17,7 +17,8 @@ var accessScenarios = []scenario{
 		token := s.requireToken()
 		o := s.order("order-1")
 		cursor := s.cursor()
-		s.expect(s.caller().pay(o), refused)
+		s.expect(s.caller().pay(o), unknown) // it cannot read whether another machine has paid
+		s.expectNothingSent()
 
 		c := s.caller(func(to *settings) { to.Token = token })
 		s.expect(c.pay(o), paid)

@@ -10,7 +10,7 @@ import (
 )
 
 var approvalScenarios = []scenario{
-	{"two of three approve a file with different clients", allClients, onVersion3(func(s *scene) {
+	{"two of three approve a file with different clients", allClients, func(s *scene) {
 		alice, _, carol := s.twoOfThree()
 		d := s.payroll("POS")
 		author := s.machine(s.withKey(alice))
@@ -20,43 +20,43 @@ var approvalScenarios = []scenario{
 		second := s.machineOf(s.clientAfter(1), s.withKey(carol))
 		file = s.expectMissing(second.approve(file, s.payer), 0)
 		s.expect(author.send(d, file), paid)
-	})},
+	}},
 
-	{"every client reads an approval file", allClients, onVersion3(func(s *scene) {
+	{"every client reads an approval file", allClients, func(s *scene) {
 		alice, bob, _ := s.twoOfThree()
 		d := s.payroll("POS")
-		file := s.expectMissing(s.machine(s.withKey(bob)).approve(s.file(s.dealTx(d), alice), s.payer), 0)
+		file := s.expectMissing(s.machine(s.withKey(bob)).approve(s.file(d.name, s.dealTx(d), alice), s.payer), 0)
 		for _, program := range clients {
 			s.expect(s.machineOf(program).send(d, file), paid)
 		}
-	})},
+	}},
 
-	{"one approval of two pays nothing", allClients, onVersion3(func(s *scene) {
+	{"one approval of two pays nothing", allClients, func(s *scene) {
 		alice, _, _ := s.twoOfThree()
 		d := s.payroll("POS")
 		c := s.machine(s.withKey(alice))
-		file := s.expectMissing(c.approve(s.file(s.dealTx(d), alice), s.payer), 1)
+		file := s.expectMissing(c.approve(s.file(d.name, s.dealTx(d), alice), s.payer), 1)
 
 		s.expectUnsent(c.send(d, file), refused)
 		s.expect(c.payWith(s.order("order-1"), operation{For: addressOf(s.payer).String()}), refused)
 		s.expectHolding(s.payee, "POS", 0)
-	})},
+	}},
 
-	{"a spare approval is not added", allClients, onVersion3(func(s *scene) {
+	{"a spare approval is not added", allClients, func(s *scene) {
 		alice, bob, carol := s.twoOfThree()
 		d := s.payroll("POS")
 		tx := s.dealTx(d)
 		tx.Fee = minFee * tx.Weight(2)
 
 		c := s.machine(s.withKey(carol))
-		file := s.expectMissing(c.approve(s.file(tx, alice, bob), s.payer), 0)
+		file := s.expectMissing(c.approve(s.file(d.name, tx, alice, bob), s.payer), 0)
 		s.expect(c.send(d, file), paid)
-	})},
+	}},
 
-	{"the approval of a replaced key is dropped", allClients, onVersion3(func(s *scene) {
+	{"the approval of a replaced key is dropped", allClients, func(s *scene) {
 		alice, bob, carol := s.twoOfThree()
 		d := s.payroll("POS")
-		file := s.file(s.dealTx(d), alice)
+		file := s.file(d.name, s.dealTx(d), alice)
 		dave := newKey()
 		s.must(s.chain.finalise(s.approved(s.keysChange(2, 2, bob, carol, dave), bob, carol)))
 
@@ -65,9 +65,9 @@ var approvalScenarios = []scenario{
 		c := s.machine(s.withKey(dave))
 		file = s.expectMissing(c.approve(file, s.payer), 0)
 		s.expect(c.send(d, file), paid)
-	})},
+	}},
 
-	{"a new key approves the stored payment of a replaced one", allClients, onVersion3(func(s *scene) {
+	{"a new key approves the stored payment of a replaced one", allClients, func(s *scene) {
 		o := s.order("order-1")
 		old := s.caller()
 		s.withheldTicket(old, o)
@@ -77,10 +77,10 @@ var approvalScenarios = []scenario{
 
 		s.expect(s.caller(s.withKey(next)).payWith(o, operation{For: addressOf(s.payer).String()}), paid)
 		s.expectOnlyTicket(o.name)
-		s.expect(s.machine().payByTicket(s.order("order-2")), refused)
-	})},
+		s.expect(s.machine().pay(s.order("order-2")), refused)
+	}},
 
-	{"an exchange needs the approval of both sides", allClients, onVersion3(func(s *scene) {
+	{"an exchange needs the approval of both sides", allClients, func(s *scene) {
 		d, buyer := s.exchange()
 		seller := s.machine()
 		s.expect(seller.payDeal(d), refused)
@@ -92,32 +92,32 @@ var approvalScenarios = []scenario{
 		s.expectAll(paid, other.send(d, file), seller.send(d, file))
 		s.expectHolding(addressOf(buyer), d.parts[0].Asset, 2*pos)
 		s.expectHolding(addressOf(buyer), "POS", 7*pos)
-	})},
+	}},
 
-	{"an exchange that is valid for days is not approved", allClients, onVersion3(func(s *scene) {
+	{"an exchange that is valid for days is not approved", allClients, func(s *scene) {
 		d, buyer := s.exchange()
-		s.expect(s.machine(s.withKey(buyer)).approve(s.file(s.dealTx(d), s.payer), buyer), errored)
+		s.expect(s.machine(s.withKey(buyer)).approve(s.file(d.name, s.dealTx(d), s.payer), buyer), errored)
 		s.expectNothingSent()
-	})},
+	}},
 
-	{"an altered file is not approved", allClients, onVersion3(func(s *scene) {
+	{"an altered file is not approved", allClients, func(s *scene) {
 		alice, bob, _ := s.twoOfThree()
-		file := s.file(s.dealTx(s.payroll("POS")), alice)
+		file := s.file("payroll-1", s.dealTx(s.payroll("POS")), alice)
 		other := addressOf(newKey())
 		file = strings.Replace(file, hex.EncodeToString(s.payee[:]), hex.EncodeToString(other[:]), 1)
 
 		s.expect(s.machine(s.withKey(bob)).approve(file, s.payer), errored)
 		s.expectNothingSent()
-	})},
+	}},
 
 	{"a file of another chain is not approved", allClients, func(s *scene) {
-		file := s.file(s.dealTx(s.payroll("POS")), s.payer)
-		s.use(shared.version3)
+		file := s.file("payroll-1", s.dealTx(s.payroll("POS")), s.payer)
+		s.use(shared.foreign)
 		s.expect(s.machine().approve(file, s.payer), errored)
 		s.expectNothingSent()
 	}},
 
-	{"an expired approval file leaves its name free", allClients, onVersion3(func(s *scene) {
+	{"an expired approval file leaves its name free", allClients, func(s *scene) {
 		d := s.payroll("POS")
 		tx := s.dealTx(d)
 		tx.ValidUntil = 1
@@ -127,16 +127,16 @@ var approvalScenarios = []scenario{
 		}
 
 		c := s.machine()
-		s.expectUnsent(c.send(d, s.file(tx, s.payer)), expired)
+		s.expectUnsent(c.send(d, s.file(d.name, tx, s.payer)), expired)
 		s.expect(c.payDeal(d), paid)
-		s.expect(c.send(d, s.file(tx, s.payer)), paid)
-	})},
+		s.expect(c.send(d, s.file(d.name, tx, s.payer)), paid)
+	}},
 
-	{"an approval file of a cancelled name pays nothing", allClients, onVersion3(func(s *scene) {
+	{"an approval file of a cancelled name pays nothing", allClients, func(s *scene) {
 		d := s.payroll("POS")
 		s.expect(s.machine().cancelTicket(d.name), cancelled)
-		s.expect(s.machine().send(d, s.file(s.dealTx(d), s.payer)), cancelled)
-	})},
+		s.expect(s.machine().send(d, s.file(d.name, s.dealTx(d), s.payer)), cancelled)
+	}},
 }
 
 // exchange sells 2 units of a new asset for 3 POS, to a buyer who has 10.

@@ -20,7 +20,7 @@ var bookScenarios = []scenario{
 		s.expect(c.pay(s.order("order-2")), paid)
 		s.front.become(on(first(1, bookReads), lost(s.honest, reset), s.honest))
 
-		query := operation{Accounts: s.parties(), Limit: 1}
+		query := operation{Accounts: s.parties(), Assets: onlyPOS, Limit: 1}
 		entries := s.expectRows(c.read("entries", query), s.entries(s.parties()...)...)
 		sums := map[string]int64{addressOf(s.payer).String(): funds}
 		for _, entry := range entries.Rows {
@@ -46,7 +46,7 @@ var bookScenarios = []scenario{
 	{"following entries resumes without gaps or duplicates", libraries, func(s *scene) {
 		o := s.order("order-1")
 		s.byHand(s.transfer(1, o))
-		query := operation{Accounts: []chain.Address{s.payee}}
+		query := operation{Accounts: []chain.Address{s.payee}, Assets: onlyPOS}
 		now := s.expectRows(s.caller().read("followEntries", query))
 
 		s.front.become(on(bookReads, inTurn(lost(s.honest, reset), s.honest), s.honest))
@@ -60,13 +60,17 @@ var bookScenarios = []scenario{
 		s.expectRows(c.read("followEntries", query.after(following, 1)), s.entries(s.payee)[3])
 	}},
 
+	{"following entries needs the asset", libraries, func(s *scene) {
+		s.expectMention(s.expect(s.caller().read("followEntries", operation{Accounts: s.parties()}), errored), "POS")
+	}},
+
 	{"entries come from a node that has the first block", libraries, func(s *scene) {
 		s.byHand(s.transfer(1, s.order("order-1")))
 		emptied := edited(s.honest, func(page object) { page["entries"] = []object{} })
 		hasCursor := func(r *request) bool { return r.query.Has("cursor") }
 		pruned := s.gateway(on(bookReads, on(hasCursor, s.chain.refusing(api.CodePruned), emptied), s.honest))
 
-		query := operation{Accounts: s.parties()}
+		query := operation{Accounts: s.parties(), Assets: onlyPOS}
 		s.expectRows(s.caller(via(pruned, s.front)).read("entries", query), s.entries(s.parties()...)...)
 		s.expectCode(s.caller(via(pruned)).read("entries", query), api.CodePruned)
 	}},
@@ -75,7 +79,7 @@ var bookScenarios = []scenario{
 		s.ownChain()
 		restore := s.backUp()
 		s.byHand(s.transfer(1, s.order("order-1")))
-		query := operation{Accounts: s.parties()}
+		query := operation{Accounts: s.parties(), Assets: onlyPOS}
 		before := s.expect(s.caller().read("entries", query), succeeded)
 		restore()
 
@@ -86,7 +90,7 @@ var bookScenarios = []scenario{
 
 	{"each page of entries is checked against the block of the one before", libraries, func(s *scene) {
 		o := s.order("order-1")
-		query := operation{Accounts: s.parties(), Limit: 1, Cursor: s.cursor(), Count: 6}
+		query := operation{Accounts: s.parties(), Assets: onlyPOS, Limit: 1, Cursor: s.cursor(), Count: 6}
 		s.byHand(s.transfer(1, o))
 		s.byHand(s.transfer(2, o))
 		s.front.become(on(bookReads, edited(s.honest, func(page object) { page["blockHash"] = s.genesis }), s.honest))
@@ -111,7 +115,7 @@ var bookScenarios = []scenario{
 		s.front.become(on(namesAsset, later, s.honest))
 		c := s.caller()
 
-		query := operation{Accounts: []chain.Address{s.payee}}
+		query := operation{Accounts: []chain.Address{s.payee}, Assets: onlyPOS}
 		entry := s.entries(s.payee)[0]
 		s.expectRows(c.read("entries", query), entry)
 
@@ -123,7 +127,7 @@ var bookScenarios = []scenario{
 	{"a node has no route for entries, and another one answers", libraries, func(s *scene) {
 		s.byHand(s.transfer(1, s.order("order-1")))
 		old := s.gateway(on(bookReads, s.chain.refusing(api.CodeNotFound), s.honest))
-		query := operation{Accounts: s.parties()}
+		query := operation{Accounts: s.parties(), Assets: onlyPOS}
 		for _, name := range []string{"entries", "followEntries", "balances"} {
 			told := s.expectCode(s.caller(via(old)).read(name, query), api.CodeNotFound)
 			if !strings.Contains(told.Message, "needs an update") {
@@ -138,7 +142,7 @@ var bookScenarios = []scenario{
 	{"entries and balances need a token, and a read-only one suffices", libraries, func(s *scene) {
 		s.ownChain()
 		s.requireToken()
-		query := operation{Accounts: s.parties()}
+		query := operation{Accounts: s.parties(), Assets: onlyPOS}
 		auditor := s.caller(func(to *settings) { to.Token = readOnlyToken })
 		stranger := s.caller()
 		for _, name := range []string{"entries", "followEntries", "balances"} {

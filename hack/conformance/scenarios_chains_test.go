@@ -41,6 +41,7 @@ var chainScenarios = []scenario{
 		s.ownChain()
 		restore := s.backUp()
 		o := s.order("order-1")
+		s.stored(o)
 		s.expect(s.caller().pay(o), paid)
 		restore()
 
@@ -60,6 +61,7 @@ func (s *scene) useForeignNonce() {
 func foreignReplacement(proxy func(behaviour) behaviour) func(*scene) {
 	return func(s *scene) {
 		s.useForeignNonce()
+		s.stored(s.order("order-1"))
 		faulty := thenDoing(lost(s.honest, proxyError(http.StatusBadGateway)), s.finalise)
 		s.front.become(on(first(2, submissions), faulty, s.honest))
 		s.payBeside(proxy(shared.foreign.serve))

@@ -27,9 +27,7 @@ var commandScenarios = []scenario{
 
 	{"cancel stops a suspended command without a name", commandLine, func(s *scene) {
 		o := s.order("mistake")
-		waiting, tx, release := s.pending(func() *call {
-			return s.caller().tx("transfer", o.to.String(), "5", "--memo", o.memo, "--wait")
-		})
+		waiting, tx, release := s.transferPending(o)
 		suspended, resume := newEvent(), newEvent()
 		s.front.become(held(suspended, resume, s.honest))
 		s.await(suspended, waiting)
@@ -45,17 +43,13 @@ var commandScenarios = []scenario{
 	}},
 
 	{"cancel of a refused payment does not harm another order", commandLine, func(s *scene) {
-		tooMuch := s.order("order-1")
-		tooMuch.amount = 2 * funds
-		s.front.become(misled(skippedNonce, s.honest))
-		s.expect(s.caller().pay(tooMuch), refused)
+		o := s.order("order-1")
+		s.storedRefusal(o, withNonce(2))
 
-		waiting, tx, release := s.payPending(s.order("order-2"))
-		s.finish(s.caller().tx("cancel", tooMuch.name))
+		waiting, tx, release := s.transferPending(s.order("order-2"))
+		s.finish(s.caller().tx("cancel", o.name))
 		release()
-		if told := s.expect(waiting, paid); told.TxID != tx.ID().String() {
-			s.t.Errorf("transaction %s was replaced", tx.ID())
-		}
+		s.expectTransferredBy(waiting, tx)
 	}},
 
 	{"cancel of a final payment fails", commandLine, func(s *scene) {
@@ -73,15 +67,28 @@ var commandScenarios = []scenario{
 		s.front.become(misled(formerFee, s.honest))
 		s.interrupted(o, s.chain.withholding)
 
-		s.expect(s.caller().pay(o, "--fee", "0.01"), paid)
+		s.expect(s.caller().payWithFlags(o, "--fee", "0.01"), paid)
 		s.expectFee(10 * minFee)
 	}},
 
-	{"a validUntil of 0 is never the same", commandLine, func(s *scene) {
-		waiting, tx := s.withheld(s.order("order-1"), "--valid-until", "0")
-		s.byHand(dearer(tx))
-		s.heal()
-		s.expect(waiting, unknown)
+	{"a name with a nonce or without an expiry is refused, unless it is paid", commandLine, func(s *scene) {
+		o := s.order("order-1")
+		options := [][]string{{"--nonce", "1"}, {"--valid-until", "0"}}
+		for _, flags := range options {
+			s.expectMention(s.expect(s.machine().payWithFlags(o, flags...), refused), flags[0])
+		}
+		s.expectNothingSent()
+
+		id := s.byHand(s.ticketTransfer(o))
+		for _, flags := range options {
+			s.expectPaidWith(s.machine().payWithFlags(o, flags...), id)
+		}
+	}},
+
+	{"a stored payment is repeated with its nonce and without an expiry", commandLine, func(s *scene) {
+		o := s.order("order-1")
+		tx := s.stored(o, withoutExpiry)
+		s.expectPaidWith(s.caller().payWithFlags(o, "--nonce", "1", "--valid-until", "0"), tx.ID())
 	}},
 
 	{"a payment without --wait leaves the outbox", commandLine, func(s *scene) {
@@ -129,8 +136,7 @@ var commandScenarios = []scenario{
 func cancelAfterRaise(wantFee uint64, flags ...string) func(*scene) {
 	return func(s *scene) {
 		o := s.order("order-1")
-		s.front.become(misled(formerFee, s.honest))
-		s.interrupted(o, s.chain.withholding)
+		s.stored(o, withFee(minFee/2))
 
 		c := s.caller()
 		s.expect(c.tx(slices.Concat([]string{"cancel", o.name, "--wait"}, flags)...), succeeded)

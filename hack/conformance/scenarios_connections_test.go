@@ -37,7 +37,7 @@ var connectionScenarios = []scenario{
 		dir.write("token", rand.Text())
 
 		c := s.caller(dir.only)
-		waiting, _, release := s.pending(func() *call { return c.pay(s.order("order-1")) })
+		waiting := s.withheldTicket(c, s.order("order-1"))
 
 		// The authorities overlap, as those of the operator do. The old token is revoked before the file has the new one.
 		dir.write("ca.crt", old.authority+renewed.authority)
@@ -46,7 +46,6 @@ var connectionScenarios = []scenario{
 		denying := s.chain.refusing(api.CodeUnauthorized)
 		s.front.become(on(bearing(token), s.honest, on(first(2, everything), denying, firing(denied, denying))))
 		s.await(denied, waiting)
-		release()
 		dir.write("token", token)
 		s.expect(waiting, paid)
 
@@ -60,14 +59,13 @@ var connectionScenarios = []scenario{
 
 	{"a proxy loses its route while a payment is pending", allClients, func(s *scene) {
 		dir := s.connectionDirectory(s.front)
-		waiting, _, release := s.pending(func() *call { return s.caller(dir.only).pay(s.order("order-1")) })
+		waiting := s.withheldTicket(s.caller(dir.only), s.order("order-1"))
 
 		notFound := proxyError(http.StatusNotFound)
 		pages := inTurn(notFound, notFound, proxyError(http.StatusForbidden), proxyError(http.StatusOK), notFound)
 		restored := newEvent()
 		s.front.become(on(first(5, everything), pages, firing(restored, s.honest)))
 		s.await(restored, waiting)
-		release()
 		s.expect(waiting, paid)
 	}},
 }

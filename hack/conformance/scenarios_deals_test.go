@@ -9,7 +9,7 @@ import (
 )
 
 var dealScenarios = []scenario{
-	{"a corrected deal is refused under the same name", allClients, onVersion3(func(s *scene) {
+	{"a corrected deal is refused under the same name", allClients, func(s *scene) {
 		asset := s.issue()
 		d := s.payroll(asset)
 		c := s.machine()
@@ -19,9 +19,9 @@ var dealScenarios = []scenario{
 		corrected.parts[1].Amount++
 		s.expectMention(s.expect(c.payDeal(corrected), refused), original.TxID)
 		s.expectHolding(s.payee, asset, 5*pos)
-	})},
+	}},
 
-	{"a deal is recognised by its payments in any order", allClients, onVersion3(func(s *scene) {
+	{"a deal is recognised by its payments in any order", allClients, func(s *scene) {
 		d := s.payroll("POS")
 		s.byHand(s.dealTx(d))
 		a, b := d.parts[0], d.parts[1]
@@ -35,9 +35,9 @@ var dealScenarios = []scenario{
 			s.expect(c.payDeal(deal{d.name, parts}), refused)
 		}
 		s.expectHolding(s.payee, "POS", 5*pos)
-	})},
+	}},
 
-	{"a deal with one impossible part pays nothing", allClients, onVersion3(func(s *scene) {
+	{"a deal with one impossible part pays nothing", allClients, func(s *scene) {
 		d := s.payroll("POS")
 		d.parts[1].Asset = s.issue()
 		d.parts[1].Amount = 101 * pos // above the asset's limit
@@ -48,38 +48,38 @@ var dealScenarios = []scenario{
 		corrected.parts[1].Amount = 100 * pos
 		s.expect(s.machine().payDeal(corrected), paid)
 		s.expectHolding(s.payee, "POS", 5*pos)
-	})},
+	}},
 
-	{"a deal of 100 parts is signed by a key service", allClients, onVersion3(func(s *scene) {
+	{"a deal of 100 parts is signed by a key service", allClients, func(s *scene) {
 		d := s.payroll("POS")
 		d.parts = slices.Repeat(d.parts[:1], chain.MaxParts)
 		s.expect(s.caller(signedBy(s.gateway(signing(s.payer)))).payDeal(d), paid)
 		s.expectHolding(s.payee, "POS", 500*pos)
-	})},
+	}},
 
-	{"a deal of one POS payment is a transfer", allClients, onVersion3(func(s *scene) {
+	{"a deal of one POS payment is a transfer", allClients, func(s *scene) {
 		o := s.order("order-1")
 		c := s.machine()
 		s.expect(c.payDeal(deal{o.name, []part{{addressOf(s.payer), o.to, "POS", o.amount, ""}}}), paid)
-		s.expect(c.payByTicket(o), paid)
+		s.expect(c.pay(o), paid)
 		s.expectPayments(o, 1)
-	})},
+	}},
 
-	{"a payment of an asset is a deal with a ticket", allClients, onVersion3(func(s *scene) {
+	{"a payment of an asset is a deal with a ticket", allClients, func(s *scene) {
 		asset := s.issue()
 		d := deal{"order-1", []part{{addressOf(s.payer), s.payee, asset, 5, ""}}}
 		op := operation{Op: "pay", Name: d.name, Memo: d.name, To: s.payee.String(), Amount: "5", Asset: asset}
 		s.expect(s.caller().settle(d, op), paid)
 		s.expect(s.machine().settle(d, op), paid)
 		s.expectHolding(s.payee, asset, 5)
-	})},
+	}},
 
-	{"a deal with a wrong name of an asset is refused", allClients, onVersion3(func(s *scene) {
+	{"a deal with a wrong name of an asset is refused", allClients, func(s *scene) {
 		s.expect(s.machine().payDeal(s.payroll("X"+s.issue())), refused)
 		s.expectNothingSent()
-	})},
+	}},
 
-	{"the issuer of an asset is read before a deal", libraries, onVersion3(func(s *scene) {
+	{"the issuer of an asset is read before a deal", libraries, func(s *scene) {
 		asset := s.issue()
 		c := s.machine()
 		record := s.expect(c.read("asset", operation{Asset: asset}), succeeded)
@@ -87,17 +87,46 @@ var dealScenarios = []scenario{
 			s.t.Errorf("the issuer is %s, want %s", record.Address, addressOf(s.payer))
 		}
 		s.expect(c.read("asset", operation{Asset: "X" + asset}), errored)
-	})},
+	}},
+
+	{"POS is an asset too", libraries, func(s *scene) {
+		if got := s.expect(s.machine().read("asset", operation{Asset: "POS"}), succeeded).Decimals; got != 6 {
+			s.t.Errorf("POS has %d decimals, want 6", got)
+		}
+	}},
+
+	{"a payment without an asset is refused", allClients, func(s *scene) {
+		if s.client.isCommandLine() { // it needs none for an account that holds only POS
+			asset := s.issue()
+			holder := newKey()
+			s.byHand(s.dealTx(deal{"gift", []part{
+				{addressOf(s.payer), addressOf(holder), asset, 9 * pos, ""}, {addressOf(s.payer), addressOf(holder), "POS", 9 * pos, ""},
+			}}))
+			s.payFrom(holder)
+		}
+
+		op := s.wages(1).asPayment()
+		op.Asset = ""
+		s.expectMention(s.expect(s.caller().read("pay", op), refused), "asset")
+		s.expectNothingSent()
+	}},
+
+	{"a part without an asset is refused", libraries, func(s *scene) {
+		d := s.wages(2)
+		d.parts[1].Asset = ""
+		s.expectMention(s.expect(s.caller().read("deal", operation{Name: d.name, Parts: d.parts}), refused), "asset")
+		s.expectNothingSent()
+	}},
 
 	{"an ordinary nonce that a deal with the payment took is unknown", allClients, replacedByDeal("order-1", unknown, 1)},
-	{"an ordinary nonce that an unrelated deal took is signed again", allClients, replacedByDeal("order-2", paid, 2)},
+	{"an ordinary nonce that an unrelated deal took gets a ticket", allClients, replacedByDeal("order-2", paid, 2)},
 }
 
 // replacedByDeal gives the nonce of order-1 to a deal that pays the same amount to the same account, with this memo.
 func replacedByDeal(memo, result string, payments uint64) func(*scene) {
-	return onVersion3(func(s *scene) {
+	return func(s *scene) {
 		o := s.order("order-1")
-		s.outbox = s.existingOutbox(s.client)
+		s.stored(o)
 		waiting, replaced := s.withheld(o)
 
 		d := s.payroll("POS")
@@ -110,5 +139,5 @@ func replacedByDeal(memo, result string, payments uint64) func(*scene) {
 		s.expect(waiting, result)
 		s.expect(s.caller().pay(o), result)
 		s.expectHolding(s.payee, "POS", payments*o.amount)
-	})
+	}
 }

@@ -79,19 +79,19 @@ var failoverScenarios = []scenario{
 	}},
 
 	{"a replacement with another nonce is ignored", allClients, func(s *scene) {
-		s.payDespiteReplacement(s.byHand(s.other(1)))
+		s.payDespiteReplacement(s.byHand(s.other(1)), 2)
 	}},
 
 	{"a replacement by another sender is ignored", allClients, func(s *scene) {
 		s.newPayer()()
 		var gifts api.HistoryPage
 		s.must(s.chain.get("/accounts/"+addressOf(s.payer).String()+"/transactions", &gifts))
-		s.payDespiteReplacement(gifts.Transactions[0].Tx.Id)
+		s.payDespiteReplacement(gifts.Transactions[0].Tx.Id, 1)
 	}},
 
 	{"a node without history does not decide", allClients, func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(dearer(s.interrupted(o, reset)))
+		s.byHand(dearer(s.stored(o)))
 		s.must(shared.noHistory.reach(s.status(s.chain).Height))
 
 		answered := newEvent()
@@ -105,7 +105,7 @@ var failoverScenarios = []scenario{
 		s.ownChain()
 		o := s.order("order-1")
 		cursor := s.cursor()
-		id := s.byHand(s.interrupted(o, s.honest))
+		id := s.byHand(s.stored(o))
 		late := s.gateway(s.joinBySnapshot().serve)
 
 		alone := s.caller(via(late))
@@ -137,9 +137,10 @@ func (s *scene) payAndReadBy(c *caller) {
 	s.expectBalance(c.balance(o.to), o.amount)
 }
 
-// payDespiteReplacement pays while the first answer claims that an unrelated transaction has used the nonce.
-func (s *scene) payDespiteReplacement(by chain.Hash) {
+// payDespiteReplacement pays while the first answer claims that an unrelated transaction has used a stored nonce.
+func (s *scene) payDespiteReplacement(by chain.Hash, nonce uint64) {
 	s.t.Helper()
+	s.stored(s.order("order-1"), withNonce(nonce))
 	var unrelated api.Transaction
 	s.must(s.chain.get("/transactions/"+by.String(), &unrelated))
 

@@ -57,14 +57,14 @@ var feeScenarios = []scenario{
 		}
 	}},
 
-	{"an equal payment is not known to be separate after the fee was raised", allClients, func(s *scene) {
+	{"an equal payment is not known to be separate after the fee was raised", commandLine, func(s *scene) {
 		resend := func(r *request) {
 			tx := prolonged(r.tx.Tx)
 			tx.Fee = minFee
 			s.byHand(tx)
 		}
 		s.front.become(misled(formerFee, on(first(1, submissions), thenDoing(s.honest, resend), s.honest)))
-		s.expect(s.caller().pay(s.order("order-1")), unknown)
+		s.expect(s.caller().transfer(s.order("order-1")), unknown)
 	}},
 
 	{"a signer that fails to raise the fee leaves the outcome unknown", allClients, func(s *scene) {

@@ -13,6 +13,7 @@ import (
 // guardScenarios each isolate one check that other checks cover in the remaining scenarios. See the program in guards/.
 var guardScenarios = []scenario{
 	{"the expiry of another transaction is ignored", allClients, func(s *scene) {
+		s.stored(s.order("order-1"))
 		expired := edited(s.chain.withholding, func(outcome object) {
 			outcome["id"] = chain.Hash{1}
 			outcome["status"] = "expired"
@@ -23,18 +24,10 @@ var guardScenarios = []scenario{
 		s.expectSent(1)
 	}},
 
-	// The command line reports the expiry, and leaves signing again to its caller.
-	{"an equal payment that takes the nonce just after an expiry is not paid again", libraries, func(s *scene) {
-		o := s.order("order-1")
-		resend := func(r *request) { s.byHand(s.transfer(r.tx.Tx.Nonce, o)) }
-		s.front.become(misled(formerTime, on(first(1, submissions), thenDoing(s.honest, resend), s.honest)))
-		s.expect(s.caller().pay(o), unknown)
-	}},
-
 	{"a final outcome with another transaction is ignored", allClients, func(s *scene) {
 		o := s.order("order-1")
 		var other api.Transaction
-		s.must(s.chain.get("/transactions/"+s.byHand(s.other(s.interrupted(o, reset).Nonce)).String(), &other))
+		s.must(s.chain.get("/transactions/"+s.byHand(s.other(s.stored(o).Nonce)).String(), &other))
 
 		final := edited(s.honest, func(outcome object) {
 			delete(outcome, "by")
@@ -48,7 +41,7 @@ var guardScenarios = []scenario{
 
 	{"a replacement that has lost its memo is not another payment", allClients, func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(dearer(s.interrupted(o, reset)))
+		s.byHand(dearer(s.stored(o)))
 
 		damaged := edited(s.honest, func(outcome object) {
 			by := outcome["by"].(object)["tx"].(object)
@@ -81,22 +74,6 @@ var guardScenarios = []scenario{
 		return tx
 	})},
 
-	{"an expired payment leaves no gap before later ones", libraries, func(s *scene) {
-		o := s.order("order-1")
-		s.front.become(misled(formerTime, s.honest))
-		expired := s.interrupted(o, reset)
-
-		sentAgain := newEvent()
-		isNew := func(r *request) bool { return r.tx != nil && r.tx.Tx.ID() != expired.ID() }
-		s.front.become(on(isNew, firing(sentAgain, s.honest), showing(skippedNonce, s.honest)))
-		waiting := s.caller().pay(o)
-		s.await(sentAgain, waiting)
-		if nonce := s.lastSent().Nonce; nonce != 1 {
-			s.t.Fatalf("the payment was signed again with nonce %d, want 1", nonce)
-		}
-		s.expect(waiting, paid)
-	}},
-
 	{"a lagging node refuses after unavailable without minHeight", allClients, func(s *scene) {
 		refusedAfter(s.chain.refusing(api.CodeUnavailable))(s)
 	}},
@@ -124,7 +101,7 @@ var guardScenarios = []scenario{
 
 	{"a late signature does not replace what another caller has signed again", libraries, func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(s.other(s.interrupted(o, reset).Nonce))
+		s.byHand(s.other(s.stored(o).Nonce))
 
 		late, fast := s.overtakeSigner(o, signing(s.payer))
 		s.expectAll(paid, late, fast)
@@ -147,6 +124,7 @@ var guardScenarios = []scenario{
 
 	// SQLite keeps reading a file that was removed.
 	{"an entry that disappears makes the outcome unknown", []string{"go", "typescript"}, func(s *scene) {
+		s.stored(s.order("order-1"))
 		waiting, tx := s.withheld(s.order("order-1"))
 		for path := range s.outboxFiles() {
 			s.must(os.Remove(path))
@@ -159,34 +137,32 @@ var guardScenarios = []scenario{
 
 	{"cancel of a refused payment sends nothing", commandLine, func(s *scene) {
 		o := s.order("order-1")
-		o.amount = 2 * funds
-		c := s.caller()
-		s.expect(c.pay(o), refused)
+		s.storedRefusal(o)
 
+		c := s.caller()
 		s.expect(c.tx("cancel", o.name), succeeded)
-		s.expectSent(1)
+		s.expectNothingSent()
 		s.expect(c.pay(o), cancelled)
 	}},
 
 	{"cancel of an unsent payment does not displace another order", commandLine, func(s *scene) {
 		o := s.order("order-1")
-		s.front.become(misled(skippedNonce, s.honest))
-		s.interrupted(o, reset)
+		s.stored(o, withNonce(2))
 
-		waiting, tx, release := s.payPending(s.order("order-2"))
+		waiting, tx, release := s.transferPending(s.order("order-2"))
 		s.finish(s.caller().tx("cancel", o.name))
 		release()
-		s.expectPaidBy(waiting, tx)
+		s.expectTransferredBy(waiting, tx)
 	}},
 
 	{"a refused payment that is repeated does not displace another order", commandLine, func(s *scene) {
 		o := s.order("order-1")
-		s.front.become(misled(skippedNonce, on(submissions, s.chain.refusing(noFunds), s.honest)))
-		s.expect(s.caller().pay(o, "--fee", "0.01"), refused)
+		s.storedRefusal(o, withNonce(2), withFee(10*minFee))
 
-		waiting, tx, _ := s.payPending(s.order("order-2"))
-		s.expect(s.caller().pay(o, "--fee", "0.01"), paid) // with nonce 1, which releases the other order
-		s.expectPaidBy(waiting, tx)
+		waiting, tx, release := s.transferPending(s.order("order-2"))
+		s.expect(s.caller().payWithFlags(o, "--fee", "0.01"), paid)
+		release()
+		s.expectTransferredBy(waiting, tx)
 	}},
 }
 
@@ -194,14 +170,15 @@ var guardScenarios = []scenario{
 func replacedBy(change func(chain.Tx) chain.Tx) func(*scene) {
 	return func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(change(s.interrupted(o, reset)))
+		s.byHand(change(s.stored(o)))
 		s.expect(s.caller().pay(o), paid)
 	}
 }
 
-func (s *scene) expectPaidBy(c *call, tx chain.Tx) {
+// expectTransferredBy waits for a transfer without a name, which nothing may have replaced.
+func (s *scene) expectTransferredBy(c *call, tx chain.Tx) {
 	s.t.Helper()
-	if s.expect(c, paid).TxID != tx.ID().String() {
+	if s.expect(c, succeeded).TxID != tx.ID().String() {
 		s.t.Errorf("transaction %s was replaced", tx.ID())
 	}
 }

@@ -12,15 +12,15 @@ import (
 )
 
 var loadScenarios = []scenario{
-	{"repeating paid names costs no more than paying them", libraries, onVersion3(func(s *scene) {
+	{"repeating paid names costs no more than paying them", libraries, func(s *scene) {
 		s.expectCheapRepetition(40, func() *caller { return s.machine() })
-	})},
+	}},
 
-	{"repeating 500 paid names with their outbox costs no more than paying them", libraries, onVersion3(func(s *scene) {
+	{"repeating 500 paid names with their outbox costs no more than paying them", libraries, func(s *scene) {
 		s.expectCheapRepetition(500, func() *caller { return s.caller() })
-	})},
+	}},
 
-	{"paid names are found at a node that sends no records", libraries, onVersion3(func(s *scene) {
+	{"paid names are found at a node that sends no records", libraries, func(s *scene) {
 		s.front.become(func(r *request) *answer {
 			r.query.Del("records")
 			return s.honest(r)
@@ -30,18 +30,18 @@ var loadScenarios = []scenario{
 			odd := crowd[crowdSize/2]
 			id := s.byHand(s.ticketTransfer(odd))
 
-			calls := payEach(c.payByTicket, crowd)
+			calls := payEach(c.pay, crowd)
 			s.expectAll(paid, calls...)
 			s.expectPaidWith(calls[crowdSize/2], id)
 			s.expectEarlier(calls[crowdSize/2], true)
 			return s.journal.wasReadTogether(s.ticketOf(odd.name))
 		})
-	})},
+	}},
 
 	{"many lost payments are repeated although a stale node is first", libraries, func(s *scene) {
-		lose := s.losingChain(withVersion3)
+		lose := s.losingChain()
 		crowd := s.crowd(crowdSize)
-		s.expectAll(paid, payEach(s.machine().payByTicket, crowd)...)
+		s.expectAll(paid, payEach(s.machine().pay, crowd)...)
 		stale := lose().returned
 		s.missPaymentSurvey()
 
@@ -50,7 +50,7 @@ var loadScenarios = []scenario{
 		others := on(accountReads, held(newEvent(), shown, stale.serve), stale.serve)
 		staleFirst := via(s.gateway(on(sharedReads, firing(shown, stale.serve), others)), s.front)
 		c := s.machine(staleFirst, usualFirstTimeout, patientWithSpares)
-		s.expectAll(paid, payEach(c.payByTicket, crowd)...)
+		s.expectAll(paid, payEach(c.pay, crowd)...)
 		for _, o := range crowd {
 			s.expectPayments(o, 1)
 		}
@@ -118,10 +118,10 @@ func (s *scene) expectCheapRepetition(size int, newCaller func() *caller) {
 	s.t.Helper()
 	crowd := s.crowd(size)
 	payer := newCaller()
-	s.expectAll(paid, payEach(payer.payByTicket, crowd)...)
+	s.expectAll(paid, payEach(payer.pay, crowd)...)
 	payer.kill()
 
-	repeat := newCaller().payByTicket
+	repeat := newCaller().pay
 	s.payFirst(repeat)
 	s.expectCost(cost{ticketsRead: ticketsOfAName * size}, s.honest, repeat, crowd)
 }
@@ -137,7 +137,7 @@ func slowedBy(some func(*request) bool, status int) func(*scene) {
 	}
 	ofGroup := func(r *request) bool { return some(r) && (len(r.batch) > 1 || len(r.tickets()) > 2) }
 
-	return onVersion3(func(s *scene) {
+	return func(s *scene) {
 		c := s.machine()
 		s.untilShared(crowdSize, func(crowd []order) bool {
 			type refusal struct {
@@ -158,7 +158,7 @@ func slowedBy(some func(*request) bool, status int) func(*scene) {
 			}
 			s.front.become(gathering(on(first(1, ofGroup), refuse, observe)))
 
-			s.expectAll(paid, payEach(c.payByTicket, crowd)...)
+			s.expectAll(paid, payEach(c.pay, crowd)...)
 			if slowed.Load() == nil {
 				return false
 			}
@@ -167,5 +167,5 @@ func slowedBy(some func(*request) bool, status int) func(*scene) {
 			}
 			return true
 		})
-	})
+	}
 }

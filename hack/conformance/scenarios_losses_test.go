@@ -19,9 +19,9 @@ var lossScenarios = []scenario{
 	{"a lost payment is repeated although an unsynced stale node is first", allClients, repeatsLostPayment(unsynced)},
 
 	{"lost tickets are used again although a stale node is first", allClients, func(s *scene) {
-		lose := s.losingChain(withVersion3)
+		lose := s.losingChain()
 		o, mistake := s.order("order-1"), s.order("mistake")
-		s.expect(s.caller().payByTicket(o), paid)
+		s.expect(s.caller().pay(o), paid)
 		s.expect(s.caller().cancelTicket(mistake.name), cancelled)
 		staleFirst := via(s.gateway(lose().returned.serve), s.front)
 
@@ -37,14 +37,14 @@ var lossScenarios = []scenario{
 			s.t.Fatal("the lost cancellation was not sent again")
 		}
 		s.missPaymentSurvey()
-		s.expect(s.caller(staleFirst).payByTicket(o), paid)
+		s.expect(s.caller(staleFirst).pay(o), paid)
 		s.expectPayments(o, 1)
 	}},
 
 	{"a lost cancellation of a nonce is sent again", commandLine, func(s *scene) {
-		lose := s.losingChain(nil)
+		lose := s.losingChain()
 		o := s.order("mistake")
-		s.interrupted(o, reset)
+		s.stored(o)
 		s.expect(s.caller().tx("cancel", o.name, "--wait"), succeeded)
 		staleFirst := via(s.gateway(lose().returned.serve), s.front)
 
@@ -56,9 +56,9 @@ var lossScenarios = []scenario{
 	}},
 
 	{"a lost cancellation by hand does not end the name", libraries, func(s *scene) {
-		lose := s.losingChain(nil)
+		lose := s.losingChain()
 		o := s.order("order-1")
-		s.byHand(cancellation(s.interrupted(o, reset)))
+		s.byHand(cancellation(s.stored(o)))
 		s.expect(s.caller().pay(o), cancelled)
 		staleFirst := via(s.gateway(lose().returned.serve), s.front)
 
@@ -67,8 +67,9 @@ var lossScenarios = []scenario{
 	}},
 
 	{"an unsynced stale node does not decide after a wait", libraries, func(s *scene) {
-		lose := s.losingChain(nil)
+		lose := s.losingChain()
 		o := s.order("order-1")
+		s.stored(o)
 		s.expect(s.caller().pay(o), paid)
 		old := lose().returned
 
@@ -82,25 +83,46 @@ var lossScenarios = []scenario{
 	}},
 
 	{"new payments are not final on the abandoned branch", allClients, func(s *scene) {
-		old := s.losingChain(withVersion3)().returned
+		old := s.losingChain()().returned
 		s.missPaymentSurvey() // only the old node's header leads to the recovered one
 		s.payAloneAndTogether(s.caller(via(s.gateway(unsynced(old.serve)), s.front)))
 	}},
 
-	{"an old validator that knows of no recovery gets no new nonce", allClients, func(s *scene) {
-		old := s.losingChain(nil)().returned
+	{"an old validator that knows of no recovery gets no stored nonce", allClients, func(s *scene) {
+		old := s.losingChain()().returned
 		o := s.order("order-1")
+		s.stored(o)
 		s.expect(s.caller(via(s.gateway(old.serve), s.down(), s.front)).pay(o), paid)
 		s.expectPayments(o, 1)
 	}},
 
+	{"a stored nonce whose replacement is lost gets no ticket", allClients, func(s *scene) {
+		lose := s.losingChain()
+		o := s.order("order-1")
+		tx := s.stored(o)
+		s.byHand(s.other(tx.Nonce))
+		staleFirst := via(s.gateway(lose().returned.serve), s.front)
+
+		s.missPaymentSurvey()
+		s.expectPaidWith(s.caller(staleFirst).pay(o), tx.ID())
+	}},
+
+	{"one failed status hides no recovery", allClients, func(s *scene) {
+		old := s.gateway(s.losingChain()().returned.serve)
+		s.front.become(on(first(1, statusReads), proxyError(http.StatusBadGateway), s.honest))
+
+		o := s.order("order-1")
+		s.expect(s.caller(via(old, s.front)).pay(o), paid)
+		s.expectPayments(o, 1)
+	}},
+
 	{"an old validator that knows of no recovery gets no new ticket", allClients, func(s *scene) {
-		old := s.losingChain(withVersion3)().returned
+		old := s.losingChain()().returned
 		oldFirst := via(s.gateway(old.serve), s.front)
 		s.payAloneAndTogether(s.caller(oldFirst))
 
 		d := s.payroll("POS")
-		s.expect(s.machine(oldFirst).send(d, s.file(s.dealTx(d), s.payer)), paid)
+		s.expect(s.machine(oldFirst).send(d, s.file(d.name, s.dealTx(d), s.payer)), paid)
 		s.expect(s.machine(oldFirst).cancelTicket("mistake"), cancelled)
 		for _, name := range []string{d.name, "mistake"} {
 			if s.usedBy(name) == nil {
@@ -110,7 +132,7 @@ var lossScenarios = []scenario{
 	}},
 
 	{"the height of an old validator without X-Losses attracts no payment", allClients, func(s *scene) {
-		lose := s.losingChain(nil)
+		lose := s.losingChain()
 		s.outgrowRecovery()
 		old := s.gateway(withoutLosses(lose().returned.serve))
 
@@ -130,7 +152,7 @@ var lossScenarios = []scenario{
 	}},
 
 	{"two running branches are named once", allClients, func(s *scene) {
-		old := s.gateway(s.losingChain(nil)().returned.serve)
+		old := s.gateway(s.losingChain()().returned.serve)
 		for i, nodes := range []option{via(old, s.front), via(s.front, old)} {
 			c, o := s.caller(nodes), s.order(fmt.Sprint("order-", i))
 			s.expect(c.pay(o), paid)
@@ -141,13 +163,13 @@ var lossScenarios = []scenario{
 		}
 	}},
 
-	{"payments continue while a claimed recovery makes every node unsynced", allClients, onVersion3(func(s *scene) {
+	{"payments continue while a claimed recovery makes every node unsynced", allClients, func(s *scene) {
 		s.front.become(unsynced(s.honest))
 		s.payAloneAndTogether(s.caller(via(s.gateway(unsynced(s.honest)), s.front)))
-	})},
+	}},
 
 	{"a running caller forgets the heights of lost blocks", allClients, func(s *scene) {
-		lose := s.losingChain(nil)
+		lose := s.losingChain()
 		o := s.order("order-1")
 		c := s.caller()
 		s.expect(c.pay(o), paid)
@@ -162,11 +184,11 @@ var lossScenarios = []scenario{
 	}},
 
 	{"a follower names the first lost height", libraries, func(s *scene) {
-		lose := s.losingChain(nil)
+		lose := s.losingChain()
 		start := s.cursor()
 		s.byHand(s.other(1))
 		s.byHand(s.transfer(2, s.order("order-1")))
-		query := operation{Accounts: s.parties()}
+		query := operation{Accounts: s.parties(), Assets: onlyPOS}
 		page := s.expect(s.caller().read("entries", query), succeeded)
 		event := s.expect(s.caller().follow(s.payee, start, 1), succeeded).Events[0]
 		loss := lose()
@@ -189,8 +211,9 @@ var lossScenarios = []scenario{
 // repeatsLostPayment plays a loss after which the first node still has the payment.
 func repeatsLostPayment(appearance func(behaviour) behaviour) func(*scene) {
 	return func(s *scene) {
-		lose := s.losingChain(nil)
+		lose := s.losingChain()
 		o := s.order("order-1")
+		s.stored(o)
 		s.expect(s.caller().pay(o), paid)
 		s.outgrowRecovery()
 		stale := s.gateway(appearance(lose().returned.serve))
@@ -201,12 +224,12 @@ func repeatsLostPayment(appearance func(behaviour) behaviour) func(*scene) {
 	}
 }
 
-// missPaymentSurvey hides the recovered node when a library asks all nodes before it pays. The library must then find the
-// loss in another way. A command asks only once.
+// missPaymentSurvey hides the recovered node when a client asks all nodes before it pays, until it has read a ticket or sent a
+// transaction. The client must then find the loss in another way.
 func (s *scene) missPaymentSurvey() {
-	if !s.client.isCommandLine() {
-		s.front.become(on(first(1, statusReads), proxyError(http.StatusBadGateway), s.honest))
-	}
+	earlier := s.journal.paymentRequestCount()
+	isEarly := func(r *request) bool { return statusReads(r) && s.journal.paymentRequestCount() == earlier }
+	s.front.become(on(isEarly, proxyError(http.StatusBadGateway), s.honest))
 }
 
 // outgrowRecovery makes more blocks than a recovery skips, so that a stale node does not seem to lag.
@@ -224,8 +247,8 @@ func statusReads(r *request) bool { return r.path == "/status" }
 // payAloneAndTogether expects new names to be paid once on the scene's chain, in their own requests and in shared ones.
 func (s *scene) payAloneAndTogether(c *caller) {
 	orders := []order{s.order("order-1"), s.order("order-2"), s.order("order-3"), s.order("order-4")}
-	s.expectAll(paid, payEach(c.payByTicket, orders[1:])...)
-	s.expect(c.payByTicket(orders[0]), paid)
+	s.expectAll(paid, payEach(c.pay, orders[1:])...)
+	s.expect(c.pay(orders[0]), paid)
 	for _, o := range orders {
 		s.expectPayments(o, 1)
 	}
@@ -253,17 +276,17 @@ type loss struct {
 
 // losingChain moves the scene to a new chain without idle blocks. lose undoes all blocks that were made since, by a real
 // recovery in which another node replaces the validator.
-func (s *scene) losingChain(nodeFlags []string) (lose func() loss) {
-	s.foundChain(nodeFlags, dayAhead()...)
+func (s *scene) losingChain() (lose func() loss) {
+	s.ownChainAhead()
 	old := s.chain
 	s.runProgram("init", "--data-dir", filepath.Join(s.dir, "survivor")) // the recovery needs its identity
-	survivor := s.join("survivor", nodeFlags...)
+	survivor := s.join("survivor")
 	s.must(survivor.reach(s.status(old).Height))
 	survivor.stop()
 
 	return func() loss {
 		old.stop()
-		s.recoverAt(survivor, old, nodeFlags)
+		s.recoverAt(survivor, old)
 		s.use(survivor)
 		s.journal.forgetCalls()
 
@@ -275,8 +298,8 @@ func (s *scene) losingChain(nodeFlags []string) (lose func() loss) {
 }
 
 // recoverAt continues the chain from the last block of a stopped node, which takes the place of the lost validator.
-func (s *scene) recoverAt(survivor, lost *node, nodeFlags []string) {
-	survivor.flags = append([]string{"--genesis", lost.genesisFile()}, nodeFlags...)
+func (s *scene) recoverAt(survivor, lost *node) {
+	survivor.flags = []string{"--genesis", lost.genesisFile()}
 	s.must(survivor.start())
 	s.must(survivor.reach(1))
 	kept := s.status(survivor).Height

@@ -4,7 +4,6 @@ package conformance
 
 import (
 	"fmt"
-	"strings"
 )
 
 var nameScenarios = []scenario{
@@ -14,10 +13,7 @@ var nameScenarios = []scenario{
 		s.expect(c.pay(o), paid)
 		s.expect(c.pay(o), paid)
 		s.expect(s.caller().pay(o), paid)
-
-		if s.journal.sightings()[0].waitedAtOnce {
-			s.t.Error("the first request for the transaction has wait=final")
-		}
+		s.expectOnlyTicket(o.name)
 	}},
 
 	{"an empty name is refused", allClients, func(s *scene) {
@@ -26,8 +22,10 @@ var nameScenarios = []scenario{
 		s.expectNothingSent()
 	}},
 
-	{"a name of the index is refused", []string{"go", "typescript"}, func(s *scene) {
-		s.expect(s.caller().pay(s.order("posnet-tx-"+strings.Repeat("0", 32))), refused)
+	{"a transfer to oneself is refused", allClients, func(s *scene) {
+		o := s.order("order-1")
+		o.to = addressOf(s.payer)
+		s.expect(s.caller().pay(o), refused)
 		s.expectNothingSent()
 	}},
 
@@ -35,22 +33,8 @@ var nameScenarios = []scenario{
 		o := s.order("order-1")
 		c := s.caller()
 		s.expect(c.pay(o), paid)
-
-		for _, changed := range []order{
-			{o.name, addressOf(newKey()), o.amount, o.memo},
-			{o.name, o.to, o.amount + 1, o.memo},
-			{o.name, o.to, o.amount, "another memo"},
-		} {
-			s.expect(c.pay(changed), refused)
-			s.expectPayments(changed, 0)
-		}
-
-		stranger := newKey()
-		asStranger := func(to *settings) {
-			to.KeyFile = s.saveKey(stranger)
-			to.Address = addressOf(stranger)
-		}
-		s.expect(s.caller(asStranger).pay(o), refused)
+		s.expectConflicts(c, o)
+		s.expectConflicts(s.machine(), o)
 	}},
 
 	{"one name in two processes at once", allClients, func(s *scene) {
@@ -61,7 +45,7 @@ var nameScenarios = []scenario{
 		}
 	}},
 
-	{"one name in two processes of which one reads a later nonce", allClients, func(s *scene) {
+	{"one name in two processes of which one reads late", allClients, func(s *scene) {
 		o := s.order("order-1")
 		reading, release := newEvent(), newEvent()
 		slowNode := s.gateway(on(accountReads, held(reading, release, s.honest), s.honest))
@@ -103,40 +87,46 @@ var nameScenarios = []scenario{
 		s.expect(s.caller().pay(o), paid)
 	}},
 
-	{"equal orders after a kill between storing and sending", allClients, func(s *scene) {
+	{"an equal payment that had the nonce before the first request is separate", commandLine, func(s *scene) {
 		o := s.order("order-1")
-		s.interrupted(o, reset)
-
-		c := s.caller()
-		s.expect(c.pay(o.named("order-2")), paid)
-		s.expect(c.pay(o), paid)
-	}},
-
-	{"an equal payment that had the nonce before the first request is separate", allClients, func(s *scene) {
-		o := s.order("order-1")
-		s.separate = append(s.separate, s.byHand(s.transfer(1, o)))
+		s.byHand(s.transfer(1, o))
 
 		s.front.become(misled(unusedNonce, s.honest))
-		s.expect(s.caller().pay(o), paid)
+		s.expect(s.caller().transfer(o), succeeded)
+		s.expectPayments(o, 2)
 	}},
 
-	{"an equal payment with a higher fee is not known to be separate", allClients, func(s *scene) {
+	{"an equal payment with a higher fee is not known to be separate", commandLine, func(s *scene) {
 		o := s.order("order-1")
 		s.byHand(dearer(s.transfer(1, o)))
 
 		s.front.become(misled(unusedNonce, s.honest))
-		s.expect(s.caller().pay(o), unknown)
+		s.expect(s.caller().transfer(o), unknown)
 	}},
 
-	{"an equal payment is not known to be separate after a lost answer", allClients, func(s *scene) {
+	{"an equal payment is not known to be separate after a lost answer", commandLine, func(s *scene) {
 		resend := func(r *request) { s.byHand(prolonged(r.tx.Tx)) }
 		s.front.become(on(first(1, submissions), thenDoing(proxyError(502), resend), s.honest))
-		s.expect(s.caller().pay(s.order("order-1")), unknown)
+		s.expect(s.caller().transfer(s.order("order-1")), unknown)
 	}},
 
 	{"an equal payment is not known to be separate in a later call", allClients, func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(prolonged(s.interrupted(o, reset)))
+		s.byHand(prolonged(s.stored(o)))
 		s.expect(s.caller().pay(o), unknown)
 	}},
+}
+
+// expectConflicts gives the name of an order to other payments. Each refusal must say what differs.
+func (s *scene) expectConflicts(c *caller, o order) {
+	s.t.Helper()
+	stranger := addressOf(newKey())
+	for changed, values := range map[order][]any{
+		{o.name, stranger, o.amount, o.memo}:     {o.to, stranger},
+		{o.name, o.to, o.amount + 1, o.memo}:     {"5.000001"},
+		{o.name, o.to, o.amount, "another memo"}: {o.memo, "another memo"},
+	} {
+		s.expectMention(s.expect(c.pay(changed), refused), values...)
+		s.expectPayments(changed, 0)
+	}
 }

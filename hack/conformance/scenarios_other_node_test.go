@@ -15,13 +15,13 @@ var pairOutcomes = []struct {
 	play func(s *scene, both ...option)
 }{
 	{"a payment is final", func(s *scene, both ...option) {
-		s.expect(s.machine(both...).payByTicket(s.order("order-1")), paid)
+		s.expect(s.machine(both...).pay(s.order("order-1")), paid)
 	}},
 	{"a payment is declined", func(s *scene, both ...option) {
 		s.front.become(on(submissions, s.chain.refusing("frozen"), s.honest))
-		declined := s.finish(s.machine(both...).payByTicket(s.order("order-1")))
+		declined := s.finish(s.machine(both...).pay(s.order("order-1")))
 		if declined.Result == unknown { // on a slow machine, the healthy node may have timed out too
-			declined = s.machine(both...).payByTicket(s.order("order-2"))
+			declined = s.machine(both...).pay(s.order("order-2"))
 		}
 		s.expectMention(s.expect(declined, refused), "frozen")
 	}},
@@ -29,24 +29,24 @@ var pairOutcomes = []struct {
 		waited := newEvent()
 		s.front.become(s.halted(waited))
 		pay := func(deadline option) *call {
-			return s.machine(append(both, deadline)...).payByTicket(s.order("order-1"))
+			return s.machine(append(both, deadline)...).pay(s.order("order-1"))
 		}
 		s.expectMention(s.expect(s.shortly(waited, pay), unknown), "has halted")
 	}},
 	{"a name is already paid", func(s *scene, both ...option) {
 		o := s.order("order-1")
 		id := s.byHand(s.ticketTransfer(o))
-		s.expectPaidWith(s.machine(both...).payByTicket(o), id)
+		s.expectPaidWith(s.machine(both...).pay(o), id)
 	}},
 	{"an asset is unknown", func(s *scene, both ...option) {
 		s.expectMention(s.expect(s.machine(both...).payDeal(s.payroll("NONE.1.0")), refused), "NONE.1.0")
 	}},
 	{"a name was paid in a pruned block", func(s *scene, both ...option) {
 		o := s.order("order-1")
-		s.expect(s.caller().payByTicket(o), paid)
+		s.expect(s.caller().pay(o), paid)
 		blockReads := func(r *request) bool { return strings.HasPrefix(r.path, "/blocks/") }
 		s.front.become(on(blockReads, s.chain.refusing("pruned"), edited(s.honest, prunedTicket)))
-		s.expect(s.caller(both...).payByTicket(o), paid)
+		s.expect(s.caller(both...).pay(o), paid)
 	}},
 	{"an asset is unknown in a halt", func(s *scene, both ...option) {
 		s.front.become(s.halted(newEvent()))
@@ -79,10 +79,10 @@ func otherNodeScenarios() (all []scenario) {
 		for _, other := range otherNodes {
 			for position, place := range []string{"first", "second"} {
 				name := fmt.Sprintf("%s beside a %s %s node", outcome.name, other.name, place)
-				all = append(all, scenario{name, allClients, onVersion3(func(s *scene) {
+				all = append(all, scenario{name, allClients, func(s *scene) {
 					nodes := slices.Insert([]*gateway{s.front}, position, other.start(s))
 					outcome.play(s, slices.Concat(other.options, []option{via(nodes...), pinnedTo(s.genesis)})...)
-				})})
+				}})
 			}
 		}
 	}

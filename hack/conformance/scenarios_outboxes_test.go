@@ -37,9 +37,9 @@ var outboxScenarios = []scenario{
 
 	{"a stored transaction with a wrong signature makes the outcome unknown", allClients, func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(s.interrupted(o, s.honest))
+		s.byHand(s.stored(o))
 
-		right := s.journal.sightings()[0].tx.Signature[:]
+		right := s.left[0].Signature[:]
 		wrong := slices.Clone(right)
 		wrong[0]++
 		s.damageOutbox(func(content []byte) []byte {
@@ -50,11 +50,11 @@ var outboxScenarios = []scenario{
 	}},
 }
 
-// damagedBy damages the outbox of a payment that is final.
+// damagedBy damages the outbox of a final payment whose name the chain does not know.
 func damagedBy(damage func([]byte) []byte) func(*scene) {
 	return func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(s.interrupted(o, s.honest))
+		s.byHand(s.stored(o))
 		s.damageOutbox(damage)
 		s.expect(s.caller().pay(o), unknown)
 	}

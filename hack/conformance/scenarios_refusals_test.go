@@ -4,7 +4,6 @@ package conformance
 
 import (
 	"net/http"
-	"time"
 
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -112,27 +111,6 @@ var refusalScenarios = []scenario{
 		c := s.caller()
 		refusal := c.pay(tooMuch)
 		s.expect(c.pay(s.order("small")), paid)
-		s.expect(refusal, refused)
-	}},
-
-	{"a refusal by the node does not hold up a concurrent payment", allClients, func(s *scene) {
-		o := s.order("order-1")
-		sent, release, overtaken := newEvent(), newEvent(), newEvent()
-		isFirstOrder := func(r *request) bool { return r.tx != nil && o.matches(&r.tx.Tx) }
-		others := on(submissions, firing(overtaken, s.honest), s.honest)
-		s.front.become(on(isFirstOrder, held(sent, release, s.chain.refusing(noFunds)), others))
-
-		c := s.caller()
-		refusal := c.pay(o)
-		s.await(sent, refusal)
-		second := c.pay(s.order("order-2"))
-		select { // only a faulty client sends the second payment now
-		case <-overtaken.done:
-		case <-time.After(500 * time.Millisecond):
-		}
-		release.fire()
-
-		s.expect(second, paid)
 		s.expect(refusal, refused)
 	}},
 }

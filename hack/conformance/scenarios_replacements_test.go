@@ -43,6 +43,7 @@ var replacementScenarios = []scenario{
 	}},
 
 	{"a resend by hand with the same fee is unknown", allClients, func(s *scene) {
+		s.stored(s.order("order-1"))
 		waiting, tx := s.withheld(s.order("order-1"))
 		s.byHand(prolonged(tx))
 		s.heal()
@@ -94,7 +95,7 @@ var replacementScenarios = []scenario{
 
 	{"two callers sign a replaced payment again once", allClients, func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(s.other(s.interrupted(o, s.chain.withholding).Nonce))
+		s.byHand(s.other(s.stored(o).Nonce))
 		s.expectAll(paid, s.caller().pay(o), s.caller().pay(o))
 	}},
 
@@ -108,15 +109,6 @@ var replacementScenarios = []scenario{
 		s.expect(s.caller().pay(o), paid)
 	}},
 
-	{"an expired payment is signed again with its nonce", allClients, func(s *scene) {
-		s.front.become(misled(formerTime, s.honest))
-		s.expect(s.caller().pay(s.order("order-1")), paid)
-
-		if sent := s.journal.sightings(); len(sent) != 2 || sent[1].tx.Tx.Nonce != 1 {
-			s.t.Errorf("%d transactions were sent, want two with nonce 1", len(sent))
-		}
-	}},
-
 	{"a payment that expired after a kill is signed again", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.front.become(misled(formerTime, s.honest))
@@ -126,8 +118,7 @@ var replacementScenarios = []scenario{
 
 	{"a payment that another caller has signed again is paid", libraries, func(s *scene) {
 		o := s.order("order-1")
-		s.front.become(misled(formerTime, s.honest))
-		s.interrupted(o, s.chain.withholding)
+		s.stored(o, expiredAlready)
 
 		sending, release := newEvent(), newEvent()
 		slowNode := s.gateway(on(submissions, held(sending, release, s.honest), s.honest))

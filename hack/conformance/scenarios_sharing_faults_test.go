@@ -12,56 +12,56 @@ import (
 )
 
 var batchFaultScenarios = []scenario{
-	{"a refusal after the lost answer to a batch is unknown", libraries, onVersion3(func(s *scene) {
+	{"a refusal after the lost answer to a batch is unknown", libraries, func(s *scene) {
 		s.expectUnknownAfter(reset)
-	})},
+	}},
 
-	{"a refusal after a proxy's 404 for a batch is unknown", libraries, onVersion3(func(s *scene) {
+	{"a refusal after a proxy's 404 for a batch is unknown", libraries, func(s *scene) {
 		s.expectUnknownAfter(proxyError(http.StatusNotFound))
-	})},
+	}},
 
-	{"a refusal after a short answer to a batch is unknown", libraries, onVersion3(func(s *scene) {
+	{"a refusal after a short answer to a batch is unknown", libraries, func(s *scene) {
 		s.expectUnknownAfter(s.chain.claiming(refused, withoutLast))
-	})},
+	}},
 
-	{"a refusal after wrong IDs in a batch is unknown", libraries, onVersion3(func(s *scene) {
+	{"a refusal after wrong IDs in a batch is unknown", libraries, func(s *scene) {
 		s.expectUnknownAfter(s.chain.claiming(refused, withWrongIDs))
-	})},
+	}},
 
-	{"a refusal after an unknown status in a batch is unknown", libraries, onVersion3(func(s *scene) {
+	{"a refusal after an unknown status in a batch is unknown", libraries, func(s *scene) {
 		s.expectUnknownAfter(s.chain.claiming("postponed", intact))
-	})},
+	}},
 
-	{"a refusal after a pending batch is unknown", libraries, onVersion3(func(s *scene) {
+	{"a refusal after a pending batch is unknown", libraries, func(s *scene) {
 		s.expectUnknownAfter(s.chain.claiming("pending", intact))
-	})},
+	}},
 
-	{"a batch that one node loses and the next refuses is unknown", libraries, onVersion3(func(s *scene) {
+	{"a batch that one node loses and the next refuses is unknown", libraries, func(s *scene) {
 		next := s.gateway(func(r *request) *answer { return s.front.behaviour()(r) })
 		s.expectUnknownAfter(reset, via(s.front, next))
-	})},
+	}},
 
-	{"a batch whose answer is lost is paid once", libraries, onVersion3(func(s *scene) {
+	{"a batch whose answer is lost is paid once", libraries, func(s *scene) {
 		s.expectPaidDespite(lost(s.honest, reset))
-	})},
+	}},
 
-	{"a cut answer to a batch pays nothing", libraries, onVersion3(func(s *scene) {
+	{"a cut answer to a batch pays nothing", libraries, func(s *scene) {
 		s.expectPaidDespite(cut(s.chain.claiming("final", intact)))
-	})},
+	}},
 
-	{"a short answer to a batch pays nothing", libraries, onVersion3(func(s *scene) {
+	{"a short answer to a batch pays nothing", libraries, func(s *scene) {
 		s.expectPaidDespite(s.chain.claiming("final", withoutLast))
-	})},
+	}},
 
-	{"wrong IDs in a batch pay nothing", libraries, onVersion3(func(s *scene) {
+	{"wrong IDs in a batch pay nothing", libraries, func(s *scene) {
 		s.expectPaidDespite(s.chain.claiming("final", withWrongIDs))
-	})},
+	}},
 
-	{"final without a height in a batch pays nothing", libraries, onVersion3(func(s *scene) {
+	{"final without a height in a batch pays nothing", libraries, func(s *scene) {
 		s.expectPaidDespite(s.chain.claiming("final", withField("height", 0)))
-	})},
+	}},
 
-	{"a reordered answer to a batch pays no other transaction", libraries, onVersion3(func(s *scene) {
+	{"a reordered answer to a batch pays no other transaction", libraries, func(s *scene) {
 		s.expectPaidDespite(func(r *request) *answer {
 			s.byHand(r.batch[0].Tx)
 			return s.chain.invent(http.StatusOK, func(height uint64) any {
@@ -70,19 +70,19 @@ var batchFaultScenarios = []scenario{
 				return object{"height": height, "outcomes": rotated(outcomes)}
 			})
 		})
-	})},
+	}},
 
-	{"a refusal in a batch decides nothing", libraries, onVersion3(func(s *scene) {
+	{"a refusal in a batch decides nothing", libraries, func(s *scene) {
 		s.expectPaidDespite(s.chain.claiming(refused, intact))
-	})},
+	}},
 
-	{"a shared read of another account is ignored", libraries, onVersion3(func(s *scene) {
+	{"a shared read of another account is ignored", libraries, func(s *scene) {
 		s.expectAliasFoundDespite(func(account object) { account["address"] = s.payee.String() })
-	})},
+	}},
 
-	{"a shared read from before version 3 is ignored", libraries, onVersion3(func(s *scene) {
+	{"a shared read from before version 3 is ignored", libraries, func(s *scene) {
 		s.expectAliasFoundDespite(func(account object) { account["protocol"] = 2 })
-	})},
+	}},
 }
 
 // expectUnknownAfter lets the gateway accept batches and give the answer of instead. It refuses their transactions when
@@ -102,7 +102,7 @@ func (s *scene) expectUnknownAfter(instead behaviour, options ...option) {
 	c := s.machine(options...)
 	s.untilShared(crowdSize, func(crowd []order) bool {
 		s.front.become(gathering(on(resubmissions, refuse, on(batches, accept, on(submissions, alone, s.honest)))))
-		for i, payment := range payEach(c.payByTicket, crowd) {
+		for i, payment := range payEach(c.pay, crowd) {
 			s.finish(payment)
 			if s.usedBy(crowd[i].name) == nil {
 				s.expect(payment, unknown)
@@ -118,7 +118,7 @@ func (s *scene) expectPaidDespite(b behaviour) {
 	c := s.machine()
 	s.untilShared(crowdSize, func(crowd []order) bool {
 		s.front.become(gathering(on(batches, b, s.honest)))
-		for i, payment := range payEach(c.payByTicket, crowd) {
+		for i, payment := range payEach(c.pay, crowd) {
 			s.expect(payment, paid)
 			if s.usedBy(crowd[i].name) == nil {
 				s.t.Fatalf("%s was reported as paid, but its ticket is unused", payment.what)
@@ -146,7 +146,7 @@ func (s *scene) expectAliasFoundDespite(edit func(account object)) {
 		odd := crowd[crowdSize/2]
 		id := s.byHand(s.ticketTransfer(odd.named(odd.name + firstDeal)))
 
-		calls := payEach(c.payByTicket, crowd)
+		calls := payEach(c.pay, crowd)
 		s.expectAll(paid, calls...)
 		s.expectPaidWith(calls[crowdSize/2], id)
 		return s.journal.wasReadTogether(s.ticketOf(odd.name))
@@ -158,9 +158,9 @@ var unsharedScenarios = []scenario{
 	{"a proxy's 405 stops sharing", libraries, blockedBy(batches, http.StatusMethodNotAllowed)},
 	{"a proxy's 413 stops sharing", libraries, blockedBy(batches, http.StatusRequestEntityTooLarge)},
 
-	{"a refusal after a node has not known batches is a refusal", libraries, onVersion3(func(s *scene) {
+	{"a refusal after a node has not known batches is a refusal", libraries, func(s *scene) {
 		s.expectOneRefused(on(batches, s.chain.refusing(api.CodeNotFound), s.honest), s.wasBatched)
-	})},
+	}},
 }
 
 // sharingPause is for how long a client makes no request that a proxy has blocked.
@@ -168,14 +168,14 @@ const sharingPause = time.Minute
 
 // blockedBy lets a proxy answer some shared requests. All orders are paid, and the next crowd does not try again.
 func blockedBy(some func(*request) bool, status int) func(*scene) {
-	return onVersion3(func(s *scene) {
+	return func(s *scene) {
 		var blocked atomic.Int64
 		proxy := on(some, thenDoing(proxyError(status), func(*request) { blocked.Add(1) }), s.honest)
 		c := s.machine()
 		payCrowd := func(crowd []order) bool {
 			earlier := blocked.Load()
 			s.front.become(gathering(proxy))
-			s.expectAll(paid, payEach(c.payByTicket, crowd)...)
+			s.expectAll(paid, payEach(c.pay, crowd)...)
 			return blocked.Load() > earlier
 		}
 
@@ -185,5 +185,5 @@ func blockedBy(some func(*request) bool, status int) func(*scene) {
 		if triedAgain && time.Since(began) < sharingPause {
 			s.t.Error("the client has repeated a request that the proxy blocks")
 		}
-	})
+	}
 }

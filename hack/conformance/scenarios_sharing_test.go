@@ -10,20 +10,19 @@ import (
 )
 
 var sharingScenarios = []scenario{
-	{"many payments share their requests", libraries, onVersion3(func(s *scene) {
-		s.expectFewRequests(s.machine().payByTicket)
-	})},
+	{"many payments share their requests", libraries, func(s *scene) {
+		s.expectFewRequests(s.machine().pay)
+	}},
 
-	{"many payments with a new outbox share their requests", libraries, onVersion3(func(s *scene) {
-		c := s.caller()
-		s.expectFewRequests(func(o order) *call { return c.pay(o) })
-	})},
+	{"many payments with an outbox share their requests", libraries, func(s *scene) {
+		s.expectFewRequests(s.caller().pay)
+	}},
 
-	{"many approval files share their requests", libraries, onVersion3(func(s *scene) {
+	{"many approval files share their requests", libraries, func(s *scene) {
 		c := s.machine()
 		send := func(o order) *call {
 			d := deal{o.name, []part{{addressOf(s.payer), s.payee, "POS", o.amount, ""}}}
-			return c.send(d, s.file(s.dealTx(d), s.payer))
+			return c.send(d, s.file(d.name, s.dealTx(d), s.payer))
 		}
 		wasShared := func(o order) bool { return s.wasBatched(o) && s.journal.wasReadTogether(s.ticketOf(o.name)) }
 
@@ -32,33 +31,33 @@ var sharingScenarios = []scenario{
 			s.expectAll(paid, payEach(send, crowd)...)
 			return slices.ContainsFunc(crowd, wasShared)
 		})
-	})},
+	}},
 
-	{"a lone payment takes two requests after the first", libraries, onVersion3(func(s *scene) {
+	{"a lone payment takes two requests after the first", libraries, func(s *scene) {
 		s.front.become(on(waits, s.finalising, s.honest))
 		c := s.caller()
 		s.expect(c.pay(s.order("order-1")), paid)
 
 		earlier := s.journal.requestCount()
-		s.expect(c.payByTicket(s.order("order-2")), paid)
+		s.expect(c.pay(s.order("order-2")), paid)
 		s.expect(c.pay(s.order("order-3")), paid)
 		if got := s.journal.requestCount() - earlier; got != 4 {
 			s.t.Errorf("two lone payments have made %d requests, want 4", got)
 		}
-	})},
+	}},
 
-	{"a later lone payment finds a used alias", libraries, onVersion3(func(s *scene) {
+	{"a later lone payment finds a used alias", libraries, func(s *scene) {
 		c := s.caller()
 		s.expect(c.pay(s.order("order-1")), paid)
 
 		o := s.order("order-2")
 		id := s.byHand(s.ticketTransfer(o.named(o.name + firstDeal)))
 		s.expectPaidWith(c.pay(o), id)
-	})},
+	}},
 
-	{"one payment among many is refused", libraries, onVersion3(func(s *scene) {
+	{"one payment among many is refused", libraries, func(s *scene) {
 		s.expectOneRefused(s.honest, s.wasBatched)
-	})},
+	}},
 
 	{"one payment among many was paid earlier", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
 		id := s.byHand(s.ticketTransfer(o))
@@ -88,17 +87,17 @@ var sharingScenarios = []scenario{
 	{"one payment of a batch is overtaken by its cancellation", libraries, overtakenInBatch(cancellation, cancelled)},
 	{"one payment of a batch is overtaken by another", libraries, overtakenInBatch(larger, refused)},
 
-	{"each name twice among many is paid once", libraries, onVersion3(func(s *scene) {
+	{"each name twice among many is paid once", libraries, func(s *scene) {
 		for _, c := range []*caller{s.machine(), s.caller()} {
 			s.untilShared(crowdSize/2, func(crowd []order) bool {
 				s.front.become(gathering(s.honest))
-				s.expectAll(paid, payEach(c.payByTicket, slices.Concat(crowd, crowd))...)
+				s.expectAll(paid, payEach(c.pay, slices.Concat(crowd, crowd))...)
 				return slices.ContainsFunc(crowd, s.wasBatched)
 			})
 		}
-	})},
+	}},
 
-	{"a batch outlasts the deadline of one of its callers", libraries, onVersion3(func(s *scene) {
+	{"a batch outlasts the deadline of one of its callers", libraries, func(s *scene) {
 		c := s.machine()
 		limit := time.Second
 		s.untilShared(crowdSize, func(crowd []order) bool {
@@ -109,9 +108,9 @@ var sharingScenarios = []scenario{
 			holding := held(newEvent(), left, firing(outlasted, s.honest))
 			s.front.become(gathering(on(func(r *request) bool { return batches(r) && hasTicket(r) }, holding, s.honest)))
 
-			others := payEach(c.payByTicket, crowd[:crowdSize/2])
-			impatient := c.payWith(hasty, operation{Ticket: true, TimeoutMs: limit.Milliseconds()})
-			others = append(others, payEach(c.payByTicket, crowd[crowdSize/2+1:])...)
+			others := payEach(c.pay, crowd[:crowdSize/2])
+			impatient := c.payWith(hasty, operation{TimeoutMs: limit.Milliseconds()})
+			others = append(others, payEach(c.pay, crowd[crowdSize/2+1:])...)
 
 			s.finish(impatient)
 			left.fire()
@@ -119,18 +118,18 @@ var sharingScenarios = []scenario{
 			if s.wasBatched(hasty) {
 				s.expect(impatient, unknown, paid) // paid, if it was also sent alone
 			}
-			s.expect(c.payByTicket(hasty), paid)
+			s.expect(c.pay(hasty), paid)
 			return impatient.Result == unknown && isClosed(outlasted.done)
 		})
-	})},
+	}},
 
-	{"a kill before the node has a batch loses nothing", libraries, onVersion3(func(s *scene) {
+	{"a kill before the node has a batch loses nothing", libraries, func(s *scene) {
 		s.expectPaidAfterKill(reset)
-	})},
+	}},
 
-	{"a kill after the node has a batch pays nothing twice", libraries, onVersion3(func(s *scene) {
+	{"a kill after the node has a batch pays nothing twice", libraries, func(s *scene) {
 		s.expectPaidAfterKill(s.honest)
-	})},
+	}},
 }
 
 // expectFewRequests requires that each of 40 payments at once takes part in one shared read and one submission.
@@ -156,7 +155,7 @@ func (s *scene) expectOneRefused(b behaviour, done func(order) bool) {
 		crowd[odd].amount = 2 * funds
 		s.front.become(gathering(showing(richer, b)))
 
-		calls := payEach(c.payByTicket, crowd)
+		calls := payEach(c.pay, crowd)
 		if got := s.expect(calls[odd], refused).Code; got != noFunds {
 			s.t.Errorf("the refusal has the code %q, want %s", got, noFunds)
 		}
@@ -167,13 +166,13 @@ func (s *scene) expectOneRefused(b behaviour, done func(order) bool) {
 
 // oneAmongMany uses a ticket of one order of a crowd beforehand. prepare does that, and returns the check of its call.
 func oneAmongMany(prepare func(*scene, order) func(*call)) func(*scene) {
-	return onVersion3(func(s *scene) {
+	return func(s *scene) {
 		c := s.machine()
 		s.untilShared(crowdSize, func(crowd []order) bool {
 			const odd = crowdSize / 2
 			check := prepare(s, crowd[odd])
 
-			calls := payEach(c.payByTicket, crowd)
+			calls := payEach(c.pay, crowd)
 			check(calls[odd])
 			s.expectAll(paid, slices.Delete(calls, odd, odd+1)...)
 			if sent := s.sightingsOf(crowd[odd]); len(sent) > 0 {
@@ -181,24 +180,24 @@ func oneAmongMany(prepare func(*scene, order) func(*call)) func(*scene) {
 			}
 			return s.journal.wasReadTogether(s.ticketOf(crowd[odd].name))
 		})
-	})
+	}
 }
 
 // overtakenInBatch uses the ticket of one order of a crowd after its call has read it.
 func overtakenInBatch(change func(chain.Tx) chain.Tx, result string) func(*scene) {
-	return onVersion3(func(s *scene) {
+	return func(s *scene) {
 		c := s.machine()
 		s.untilShared(crowdSize, func(crowd []order) bool {
 			const odd = crowdSize / 2
 			rival := change(s.ticketTransfer(crowd[odd]))
 			s.front.become(gathering(on(submitting(rival.Nonce), s.overtaken(rival, s.honest), s.honest)))
 
-			calls := payEach(c.payByTicket, crowd)
+			calls := payEach(c.pay, crowd)
 			s.expect(calls[odd], result)
 			s.expectAll(paid, slices.Delete(calls, odd, odd+1)...)
 			return s.wasBatched(crowd[odd])
 		})
-	})
+	}
 }
 
 // larger changes only the amount.
@@ -220,7 +219,7 @@ func (s *scene) expectPaidAfterKill(b behaviour) {
 	s.untilShared(crowdSize, func(crowd []order) bool {
 		orders = append(orders, crowd...)
 		s.front.become(gathering(on(batches, lost(b, kill), s.honest)))
-		for _, payment := range payEach(c.payByTicket, crowd) {
+		for _, payment := range payEach(c.pay, crowd) {
 			s.expect(payment, paid, killed)
 		}
 		return c.ctx.Err() != nil
@@ -228,7 +227,7 @@ func (s *scene) expectPaidAfterKill(b behaviour) {
 	c.kill()
 
 	s.heal()
-	s.expectAll(paid, payEach(s.caller().payByTicket, orders)...)
+	s.expectAll(paid, payEach(s.caller().pay, orders)...)
 	for _, o := range orders {
 		if sent := s.sightingsOf(o); len(sent) != 1 {
 			s.t.Errorf("%d transactions were sent for %q, want only the stored one", len(sent), o.name)

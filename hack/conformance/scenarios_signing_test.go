@@ -53,7 +53,7 @@ var signerScenarios = []scenario{
 
 	{"a signer that fails late does not refuse what another caller has signed again", libraries, func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(s.other(s.interrupted(o, reset).Nonce))
+		s.byHand(s.other(s.stored(o).Nonce))
 
 		late, fast := s.overtakeSigner(o, proxyError(http.StatusInternalServerError))
 		s.expect(fast, paid)

@@ -3,74 +3,109 @@
 package conformance
 
 var ticketScenarios = []scenario{
-	{"a ticket pays a name once from two machines", allClients, onVersion3(func(s *scene) {
+	{"a ticket pays a name once from two machines", allClients, func(s *scene) {
 		o := s.order("Auftrag-für-1")
-		s.expectAll(paid, s.machine().payByTicket(o), s.machineOf(s.clientAfter(1)).payByTicket(o))
+		s.expectAll(paid, s.machine().pay(o), s.machineOf(s.clientAfter(1)).pay(o))
 		s.expectOnlyTicket(o.name)
-	})},
+	}},
 
-	{"a ticket that has emptied the account is paid", allClients, onVersion3(func(s *scene) {
+	{"a ticket that has emptied the account is paid", allClients, func(s *scene) {
 		o := s.order("order-1")
 		o.amount = funds - minFee
-		s.expect(s.machine().payByTicket(o), paid)
-		s.expect(s.machine().payByTicket(o), paid)
-	})},
+		s.expect(s.machine().pay(o), paid)
+		s.expect(s.machine().pay(o), paid)
+	}},
 
-	{"two tickets with equal contents are both paid", allClients, onVersion3(func(s *scene) {
+	{"two tickets with equal contents are both paid", allClients, func(s *scene) {
 		o := s.order("order-1")
 		c := s.machine()
-		s.expectAll(paid, c.payByTicket(o), c.payByTicket(o.named("order-2")))
+		s.expectAll(paid, c.pay(o), c.pay(o.named("order-2")))
 		s.expectPayments(o, 2)
-	})},
+	}},
 
-	{"a ticket that another machine uses first is paid", allClients, onVersion3(func(s *scene) {
+	{"a ticket that another machine uses first is paid", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.front.become(s.overtaken(s.ticketTransfer(o), s.honest))
-		s.expect(s.machine().payByTicket(o), paid)
-	})},
+		s.expect(s.machine().pay(o), paid)
+	}},
 
-	{"a ticket that another machine has pending is awaited", allClients, onVersion3(func(s *scene) {
+	{"a ticket that another machine has pending is awaited", allClients, func(s *scene) {
 		o := s.order("order-1")
 		id := s.byHand(s.ticketTransfer(o))
 		rivals := func(r *request) bool { return submissions(r) && r.tx.Tx.ID() != id }
 		pool := on(rivals, s.chain.refusing(lowFee), s.honest)
 		s.front.become(on(first(3, ticketReads), edited(s.honest, pendingTicket), pool))
 
-		s.expect(s.machine().payByTicket(o), paid)
-	})},
+		s.expect(s.machine().pay(o), paid)
+	}},
 
-	{"a ticket that another payment uses first is refused", allClients, onVersion3(func(s *scene) {
+	{"a ticket that another payment uses first is refused", allClients, func(s *scene) {
 		o := s.order("order-1")
 		other := s.ticketTransfer(o)
 		other.Amount++
 		s.front.become(s.overtaken(other, s.honest))
 
-		s.expectMention(s.expect(s.machine().payByTicket(o), refused), other.ID())
+		s.expectMention(s.expect(s.machine().pay(o), refused), other.ID())
 		s.expectOnlyTicket(o.name)
-	})},
+	}},
 
-	{"a ticket is refused on a chain of version 2", allClients, func(s *scene) {
-		s.expect(s.machine().payByTicket(s.order("order-1")), refused)
+	{"two outboxes pay a name once", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.expect(s.caller().pay(o), paid)
+		s.expectFee(minFee)
+
+		s.expect(s.callerOf(s.clientAfter(1), s.otherOutbox()).pay(o), paid)
+		s.expectOnlyTicket(o.name)
+	}},
+
+	{"an outbox with ordinary nonces gives a new name its ticket", allClients, func(s *scene) {
+		s.byHand(s.stored(s.order("order-1")))
+		s.expect(s.caller().pay(s.order("order-2")), paid)
+		s.expectOnlyTicket("order-2")
+	}},
+
+	{"the option for a ticket changes nothing", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.expect(s.caller().payWith(o, operation{Ticket: true}), paid)
+		s.expect(s.machine().pay(o), paid)
+		s.expectOnlyTicket(o.name)
+	}},
+
+	{"a name is refused on a chain of version 2", allClients, func(s *scene) {
+		s.use(shared.version2)
+		s.expectMention(s.expect(s.caller().pay(s.order("order-1")), refused), "upgrade")
 		s.expectNothingSent()
 	}},
 
-	{"a ticket with an empty name is refused", allClients, onVersion3(func(s *scene) {
-		s.expect(s.machine().payByTicket(s.order("")), refused)
-		s.expectNothingSent()
-	})},
+	{"a payment waits for block 1", allClients, func(s *scene) {
+		s.ownChain()
+		early := s.chain.sibling(s.dir, "early")
+		s.t.Cleanup(early.stop)
+		s.must(early.startAt(0))
 
-	{"a stored ordinary nonce does not become a ticket", allClients, onVersion3(func(s *scene) {
 		o := s.order("order-1")
-		s.outbox = s.existingOutbox(s.client)
-		stored := s.interrupted(o, s.chain.withholding)
-		if stored.Nonce != 1 {
-			s.t.Errorf("a payment that asks for no ticket has nonce %d, want 1", stored.Nonce)
-		}
-		s.expect(s.caller().payByTicket(o), paid)
-		s.expect(s.caller().payByTicket(o), paid)
-	})},
+		asked := newEvent()
+		beforeBlock1 := seemingSynced(early.serve)
+		s.front.become(on(accountReads, firing(asked, beforeBlock1), beforeBlock1))
+		waiting := s.caller().pay(o)
+		s.await(asked, waiting)
+		s.heal()
+		s.expect(waiting, paid)
+		s.expectOnlyTicket(o.name)
+	}},
 
-	{"a stored ticket does not become an ordinary nonce", allClients, onVersion3(func(s *scene) {
+	{"a payment is refused before block 1 of a chain without empty blocks", allClients, func(s *scene) {
+		validator, err := create(s.dir, "own", append(funding(s.payer), "--max-idle", "0")...)
+		s.must(err)
+		s.t.Cleanup(validator.stop)
+		s.must(validator.startAt(0))
+		s.use(validator)
+
+		s.expectMention(s.expect(s.caller().pay(s.order("order-1")), refused), "block")
+		s.expectNothingSent()
+	}},
+
+	{"a stored ticket that another machine has used is paid", allClients, func(s *scene) {
 		o := s.order("order-1")
 		c := s.caller()
 		s.withheldTicket(c, o)
@@ -80,9 +115,9 @@ var ticketScenarios = []scenario{
 
 		s.expect(s.caller().pay(o), paid)
 		s.expectOnlyTicket(o.name)
-	})},
+	}},
 
-	{"a ticket is cancelled from another machine", allClients, onVersion3(func(s *scene) {
+	{"a ticket is cancelled from another machine", allClients, func(s *scene) {
 		o := s.order("order-1")
 		waiting := s.withheldTicket(s.machine(), o)
 		s.expect(s.machine(via(s.gateway(s.honest))).cancelTicket(o.name), cancelled)
@@ -90,41 +125,34 @@ var ticketScenarios = []scenario{
 		s.expect(waiting, cancelled)
 
 		c := s.machine()
-		s.expect(c.payByTicket(o), cancelled)
+		s.expect(c.pay(o), cancelled)
 		s.expect(c.cancelTicket(o.name), cancelled)
 		s.expectOnlyTicket(o.name, o.name+firstDeal)
-	})},
+	}},
 
 	{"an account without POS cancels where minFee is 0", allClients, func(s *scene) {
-		s.foundChain(withVersion3, append(dayAhead(), "--min-fee", "0")...)
+		s.foundChain(append(dayAhead(), "--min-fee", "0")...)
 		s.payFrom(newKey())
 		o := s.order("order-1")
 
 		s.expect(s.machine().cancelTicket(o.name), cancelled)
 		s.expect(s.machine().cancelTicket(o.name), cancelled)
-		s.expect(s.machine().payByTicket(o), cancelled)
+		s.expect(s.machine().pay(o), cancelled)
 		s.expectOnlyTicket(o.name, o.name+firstDeal)
 	}},
 
-	{"a ticket that is paid first is not cancelled", allClients, onVersion3(func(s *scene) {
+	{"a ticket that is paid first is not cancelled", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.front.become(s.overtaken(s.ticketTransfer(o), s.honest))
 		c := s.caller()
-		s.expect(c.cancelTicket(o.name), refused)
-		s.expect(c.payByTicket(o), paid)
-	})},
+		s.expectMention(s.expect(c.cancelTicket(o.name), refused), "paid")
+		s.expect(c.pay(o), paid)
+	}},
 
-	{"a ticket is not cancelled until that is final", allClients, onVersion3(func(s *scene) {
+	{"a ticket is not cancelled until that is final", allClients, func(s *scene) {
 		accepted := newEvent()
 		s.front.become(on(submissions, firing(accepted, s.chain.withholding), s.honest))
 		cancel := func(deadline option) *call { return s.machine(deadline).cancelTicket("order-1") }
 		s.expect(s.shortly(accepted, cancel), unknown)
-	})},
-
-	{"a ticket does not cancel a stored ordinary nonce", libraries, onVersion3(func(s *scene) {
-		o := s.order("order-1")
-		s.outbox = s.existingOutbox(s.client)
-		s.interrupted(o, s.chain.withholding)
-		s.expect(s.caller().cancelTicket(o.name), refused)
-	})},
+	}},
 }

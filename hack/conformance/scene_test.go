@@ -29,8 +29,8 @@ type scene struct {
 	chain   *node // the validator
 	genesis chain.Hash
 	front   *gateway // the default node of callers; honest at first
-	// separate are transactions made by hand that equal an order, but do not pay it.
-	separate []chain.Hash
+	// left are the transactions with ordinary nonces that an earlier release has stored, and may have sent.
+	left []*chain.SignedTx
 }
 
 func newScene(t *testing.T, c *client) *scene {
@@ -94,13 +94,14 @@ func (s *scene) use(validator *node) {
 }
 
 // ownChain moves the scene to a new chain, which it may stop and change.
-func (s *scene) ownChain() { s.foundChain(nil, "--max-idle", "250ms") }
+func (s *scene) ownChain() { s.foundChain("--max-idle", "250ms") }
 
-func (s *scene) foundChain(nodeFlags []string, genesisFlags ...string) {
-	validator, err := found(s.dir, "own", nodeFlags, append(funding(s.payer), genesisFlags...)...)
-	if validator != nil {
-		s.t.Cleanup(validator.stop)
-	}
+// ownChainAhead is ownChain for a chain that is a day ahead of the clock, and so makes no empty blocks.
+func (s *scene) ownChainAhead() { s.foundChain(dayAhead()...) }
+
+func (s *scene) foundChain(genesisFlags ...string) {
+	validator, err := found(s.dir, "own", append(funding(s.payer), genesisFlags...)...)
+	s.t.Cleanup(validator.stop)
 	s.must(err)
 	s.use(validator)
 }
@@ -214,7 +215,7 @@ func (s *scene) interrupted(o order, b behaviour, options ...option) chain.Tx {
 	var tx atomic.Pointer[chain.SignedTx]
 	sent := newEvent()
 	keep := func(r *request) *answer {
-		tx.Store(r.tx)
+		tx.Store(r.transactions()[0])
 		return b(r)
 	}
 
@@ -227,13 +228,13 @@ func (s *scene) interrupted(o order, b behaviour, options ...option) chain.Tx {
 	return tx.Load().Tx
 }
 
-// pending starts a payment that stays in the validator's pool until release: the client is told to skip nonce 1.
+// pending starts a call whose transaction has nonce 2, and so stays in the validator's pool until release.
 func (s *scene) pending(start func() *call) (waiting *call, tx chain.Tx, release func()) {
 	s.t.Helper()
 	accepted := newEvent()
 	accept := func(r *request) *answer {
 		a := s.honest(r)
-		if a.verdict() == "pending" {
+		if submissions(r) && a.verdict() == "pending" {
 			accepted.fire()
 		}
 		return a
@@ -245,18 +246,25 @@ func (s *scene) pending(start func() *call) (waiting *call, tx chain.Tx, release
 	return waiting, s.lastSent(), func() { s.byHand(s.other(1)) }
 }
 
-// payPending is pending for a new caller.
+// payPending is pending for an order that the outbox holds with an ordinary nonce.
 func (s *scene) payPending(o order) (waiting *call, tx chain.Tx, release func()) {
 	s.t.Helper()
+	s.stored(o, withNonce(2))
 	return s.pending(func() *call { return s.caller().pay(o) })
 }
 
+// transferPending is pending for a transfer of the command line without a name.
+func (s *scene) transferPending(o order) (waiting *call, tx chain.Tx, release func()) {
+	s.t.Helper()
+	return s.pending(func() *call { return s.caller().transfer(o) })
+}
+
 // withheld starts a payment that the gateway keeps from the chain until heal.
-func (s *scene) withheld(o order, flags ...string) (waiting *call, tx chain.Tx) {
+func (s *scene) withheld(o order) (waiting *call, tx chain.Tx) {
 	s.t.Helper()
 	accepted := newEvent()
 	s.front.become(on(submissions, firing(accepted, s.chain.withholding), s.honest))
-	waiting = s.caller().pay(o, flags...)
+	waiting = s.caller().pay(o)
 	s.await(accepted, waiting)
 	return waiting, s.lastSent()
 }

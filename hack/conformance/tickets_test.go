@@ -13,22 +13,6 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// onVersion3 plays a scenario on the shared chain of protocol version 3.
-func onVersion3(play func(*scene)) func(*scene) {
-	return func(s *scene) {
-		s.use(shared.version3)
-		play(s)
-	}
-}
-
-// onOwnVersion3 plays a scenario on a new chain of protocol version 3, which is a day ahead and makes no empty blocks.
-func onOwnVersion3(play func(*scene)) func(*scene) {
-	return func(s *scene) {
-		s.foundChain(withVersion3, dayAhead()...)
-		play(s)
-	}
-}
-
 // machine is a caller that shares nothing with others. A library has no outbox, and the command line an empty one.
 func (s *scene) machine(options ...option) *caller { return s.machineOf(s.client, options...) }
 
@@ -48,8 +32,6 @@ func (s *scene) withKey(key keys.PrivateKey) option {
 		s.Address = addressOf(key)
 	}
 }
-
-func (c *caller) payByTicket(o order) *call { return c.payWith(o, operation{Ticket: true}) }
 
 func (c *caller) cancelTicket(name string) *call {
 	op := operation{Op: "cancel", Name: name}
@@ -95,7 +77,7 @@ func (s *scene) withheldTicket(c *caller, o order) *call {
 	s.t.Helper()
 	accepted := newEvent()
 	s.front.become(on(submissions, firing(accepted, s.chain.withholding), s.honest))
-	waiting := c.payByTicket(o)
+	waiting := c.pay(o)
 	s.await(accepted, waiting)
 	return waiting
 }

@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -30,12 +31,12 @@ type world struct {
 	dir    string
 	payers chan keys.PrivateKey // unused accounts, with funds in the genesis of every chain
 
-	main      *node // the only validator of a chain of protocol version 2
+	main      *node // the only validator of the chain of most tests
 	noHistory *node // follows main without an index of accounts
-	cutOff    *node // has no peers, and so stays at the genesis
+	cutOff    *node // has no peers, and so stays at block 1
 	foreign   *node // the validator of another chain
 	unborn    *node // waits for its genesis
-	version3  *node // the validator of a chain of protocol version 3, whose blocks follow the clock
+	version2  *node // the validator of a chain of protocol version 2
 }
 
 func (w *world) start(accounts int) (err error) {
@@ -55,22 +56,22 @@ func (w *world) start(accounts int) (err error) {
 	// Blocks are a day ahead of the clock. A client that is not shown the time of the last block therefore signs a
 	// transaction that has expired already. Such a chain also makes no empty blocks.
 	flags := slices.Concat(funded, dayAhead())
-	w.main, err = found(w.dir, "main", nil, flags...)
+	w.main, err = found(w.dir, "main", flags...)
 	if err != nil {
 		return err
 	}
-	w.foreign, err = found(w.dir, "foreign", nil, flags...)
+	w.foreign, err = found(w.dir, "foreign", flags...)
 	if err != nil {
 		return err
 	}
 	w.foreign.foreign = true
-	w.version3, err = found(w.dir, "version3", withVersion3, funded...)
+	w.version2, err = foundVersion2(w.dir, "version2", flags...)
 	if err != nil {
 		return err
 	}
 
 	w.noHistory = w.main.sibling(w.dir, "no-history", "--history=false", "--peers", w.main.running.Address())
-	w.cutOff = w.main.sibling(w.dir, "cut-off")
+	w.cutOff = w.main.sibling(w.dir, "cut-off", "--peers", w.main.running.Address())
 	w.unborn = &node{
 		name:  "unborn",
 		dir:   filepath.Join(w.dir, "unborn"),
@@ -79,11 +80,17 @@ func (w *world) start(accounts int) (err error) {
 	if err := errors.Join(w.noHistory.start(), w.cutOff.start(), w.unborn.start()); err != nil {
 		return err
 	}
-	return errors.Join(w.noHistory.reach(1), w.cutOff.reach(0))
+	if err := errors.Join(w.noHistory.reach(1), w.cutOff.reach(1)); err != nil {
+		return err
+	}
+
+	w.cutOff.stop()
+	w.cutOff = w.main.sibling(w.dir, "cut-off") // on other ports, at which no peer finds it
+	return w.cutOff.startAt(1)
 }
 
 func (w *world) close() {
-	for _, n := range []*node{w.main, w.noHistory, w.cutOff, w.foreign, w.unborn, w.version3} {
+	for _, n := range []*node{w.main, w.noHistory, w.cutOff, w.foreign, w.unborn, w.version2} {
 		if n != nil {
 			n.stop()
 		}
@@ -91,27 +98,53 @@ func (w *world) close() {
 	os.RemoveAll(w.dir)
 }
 
-// withVersion3 are the flags of a node whose chain begins with protocol version 3.
-var withVersion3 = []string{"--upgrade", "3@1"}
-
 // dayAhead are the flags of `posnet genesis create` for a chain that begins tomorrow.
 func dayAhead() []string {
 	return []string{"--time", time.Now().Add(24 * time.Hour).UTC().Format(time.RFC3339)}
 }
 
-// found starts a chain with one validator.
-func found(dir, name string, nodeFlags []string, genesisFlags ...string) (*node, error) {
+// create writes the genesis of a chain with one validator, which it does not start.
+func create(dir, name string, genesisFlags ...string) (*node, error) {
 	n := &node{name: name, dir: filepath.Join(dir, name)}
-	n.flags = append([]string{"--genesis", n.genesisFile()}, nodeFlags...)
+	n.flags = []string{"--genesis", n.genesisFile()}
 	genesisFlags = append([]string{"--chain-id", name, "--account", n.dir + "=10"}, genesisFlags...)
-	if err := process.CreateChain(posnet, n.genesisFile(), []string{n.dir}, genesisFlags...); err != nil {
-		return nil, err
+	return n, process.CreateChain(posnet, n.genesisFile(), []string{n.dir}, genesisFlags...)
+}
+
+// found starts a chain with one validator.
+func found(dir, name string, genesisFlags ...string) (*node, error) {
+	n, err := create(dir, name, genesisFlags...)
+	if err != nil {
+		return n, err
+	}
+	return n, n.startAt(1)
+}
+
+// foundVersion2 starts a chain from a genesis file that names no protocol, as those of earlier releases may.
+func foundVersion2(dir, name string, genesisFlags ...string) (*node, error) {
+	n, err := create(dir, name, genesisFlags...)
+	if err == nil {
+		err = removeProtocol(n.genesisFile())
+	}
+	if err != nil {
+		return n, err
+	}
+	return n, n.startAt(1)
+}
+
+func removeProtocol(genesisFile string) error {
+	text, err := os.ReadFile(genesisFile)
+	if err != nil {
+		return err
+	}
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(text, &fields); err != nil {
+		return err
 	}
 
-	if err := n.start(); err != nil {
-		return nil, err
-	}
-	return n, n.reach(1)
+	delete(fields, "protocol")
+	text, _ = json.Marshal(fields) // they were just decoded
+	return os.WriteFile(genesisFile, text, 0o600)
 }
 
 func (n *node) genesisFile() string { return n.dir + ".json" }

@@ -2,7 +2,6 @@ package guards
 
 const (
 	cliNameRules = "internal/pay/payer/name_rules.go"
-	goRoute      = "client/route.go"
 )
 
 // nameGuards are the guards that make a name one payment on every path.
@@ -12,18 +11,6 @@ var nameGuards = []guard{
 		inGo("client/aliases.go", `range settlement.Aliases(name)`, `range settlement.Aliases(name)[:0]`),
 		inTypeScript("names.ts", `return [...aliases];`, `return [];`),
 		inPython("payer.py", `aliases=aliases_of(order.name)`, `aliases=()`),
-	}},
-	{"a new outbox implies a ticket", "two new outboxes pay a name once", []removal{
-		inCLI(cliNameRules, `c.journal.box.DefaultsToTickets()`, `false`),
-		inGo(goRoute, `if implied {`, `if implied && false {`),
-		inTypeScript("payment.ts", `isImplied || `, ``),
-		inPython("payer.py", `if implied or `, `if `),
-	}},
-	{"tickets are read before an ordinary nonce", "an existing outbox finds the ticket of a name", []removal{
-		inCLI(cliNameRules, "s.State().Taken() {\n\t\treturn errHasTicket", "s == nil {\n\t\treturn errHasTicket"),
-		inGo(goRoute, `return taken != nil, nil`, `return taken != nil && false, nil`),
-		inTypeScript("payment.ts", ` || (await this.#ticketIsTaken())`, ``),
-		inPython("payer.py", ` or ticket_is_taken(self.nodes, account, order.name, want, deadline)`, ``),
 	}},
 	{"a proposal carries its name", "a file carries its name from client to client", []removal{
 		inCLI("internal/pay/payer/proposal_new.go", `file.Name = t.paymentName`, ``),
@@ -37,13 +24,13 @@ var nameGuards = []guard{
 		inTypeScript("approvals.ts", `orderOf(file, file.name)`, `orderOf(file, undefined)`),
 		inPython("approvals.py", `held=held, aliases=aliases`, `held=held`),
 	}},
-	{"a cancellation uses up its aliases", "a reformatted file of a cancelled payroll pays nothing", []removal{
+	{"a cancellation uses up its aliases", "a nameless file of a cancelled payroll pays nothing", []removal{
 		inCLI("internal/pay/payer/cancel_aliases.go", `|| !isName:`, `|| isName:`),
 		inGo("client/cancel.go", `settlement.Aliases(o.name)...`, `settlement.Aliases(o.name)[:0]...`),
 		inTypeScript("pay.ts", `[order.name, ...order.aliases]`, `[order.name]`),
 		inPython("payer.py", `in (order.name, *aliases_of(order.name)):`, `in (order.name,):`),
 	}},
-	{"several keys cancel the aliases too", "a reformatted file of a payroll that several keys have cancelled pays nothing", []removal{
+	{"several keys cancel the aliases too", "a nameless file of a payroll that several keys have cancelled pays nothing", []removal{
 		inCLI("internal/pay/payer/cancel_aliases.go", `t.proposeOthers(ctx, result, names)`, `t.proposeOthers(ctx, result, nil)`),
 		inGo("client/approvals.go", `settlement.Aliases(o.name)...`, `settlement.Aliases(o.name)[:0]...`),
 		inTypeScript("approvals.ts", `open.map(`, `open.slice(0, 1).map(`),

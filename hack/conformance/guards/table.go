@@ -59,7 +59,7 @@ var table = []guard{
 		inTypeScript("outcome.ts", `equal && !separate`, `false`),
 		inPython("outcomes.py", `outcome.by.id == first_by and `, ``),
 	}},
-	{"the outbox tells equal payments apart", "equal orders after a kill between storing and sending", []removal{
+	{"the outbox tells equal payments apart", "equal orders with one stored nonce are both paid", []removal{
 		inCLI("internal/pay/payer/nonce_settle.go", `otherPayment || o.By != nil && p.IsRival(o.By.Id)`, `otherPayment && false`),
 		inGo(goPayment, `addToIndex(ctx, p.box, s.tx.ID(), s.raw)`, ``),
 		inTypeScript("payment.ts", `await this.#entry.index(stored.signed);`, ``),
@@ -79,15 +79,6 @@ var table = []guard{
 		inGo(goSettlement, ` && a.Amount == b.Amount`, ``),
 		inPython("outcomes.py", `b.amount`, `a.amount`),
 	}},
-	{"an expired nonce is used again", "an expired payment leaves no gap before later ones", []removal{
-		inGo(goPayment, `min(next, failed.tx.Nonce)`, `next`),
-		inTypeScript("payment.ts", `Math.min(previous, account.nextNonce)`, `account.nextNonce`),
-		inPython("payment.py", `min(nonce, failed.tx.nonce)`, `nonce`),
-	}},
-	{"a nonce used after the expiry is examined", "an equal payment that takes the nonce just after an expiry is not paid again", []removal{
-		inPython("payment.py", `account.nonce >= failed.tx.nonce`, `False`),
-	}},
-
 	// Refusals and fees.
 	{"a lost answer is no refusal", "a lagging node refuses after a lost answer", []removal{
 		inGo(goNodes+"search.go", `s.submits && (isUnproven || !notDelivered(err))`, `false`),
