@@ -139,8 +139,10 @@ var approvalScenarios = []scenario{
 	}},
 }
 
-// exchange sells 2 units of a new asset for 3 POS, to a buyer who has 10.
+// exchange sells 2 units of a new asset for 3 POS, to a buyer who has 10. It moves the scene to a chain that follows the clock,
+// because an exchange must expire soon.
 func (s *scene) exchange() (d deal, buyer keys.PrivateKey) {
+	s.ownChain()
 	buyer = newKey()
 	s.byHand(s.transfer(1, order{to: addressOf(buyer), amount: 10 * pos}))
 	return deal{"trade-1", []part{

@@ -44,6 +44,9 @@ var storedScenarios = []scenario{
 		o := s.order("order-1")
 		s.stored(o, expiredAlready)
 		s.expect(s.caller().pay(o), paid)
+		if nonce := s.lastSent().Nonce; nonce != s.ticketOf(o.name) {
+			s.t.Fatalf("the payment was signed again with nonce %d, want its ticket", nonce)
+		}
 
 		id := s.usedBy(o.name).Id
 		s.expectPaidWith(s.caller().pay(o), id)
