@@ -68,7 +68,6 @@ func (d *Desk) Get(ctx context.Context, id chain.Hash) (*Entry, error) {
 	if e.isLost() != record.IsLost() || d.needsRecord(e) { // so that the lists agree with the page
 		d.wake(id)
 	}
-	e.OpenTickets = e.Opened.OpenTickets(ctx, nil)
 	return e, nil
 }
 

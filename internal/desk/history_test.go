@@ -289,12 +289,12 @@ func TestUnpaidRowsAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T) {
 
 	cancellation := o.signed(o.entry(o.ProposeCancellation(o.ctx, e.ID)).Opened.Request(), o.Alice, o.Bob).Files()
 	isRefused()
-	o.solo.Commit(cancellation[1].Signed())
+	o.solo.Commit(cancellation[2].Signed())
 	o.is(e, request.Cancelled)
 	isRefused() // a copy can still pay the third deal
 	o.reads(e.Link, "!Enter the unpaid rows")
 
-	o.solo.Commit(cancellation[2].Signed())
+	o.solo.Commit(cancellation[3].Signed())
 	o.reads(e.Link, "Enter the unpaid rows", "may-rest")
 	o.refused(failure(o.ProposeRest(o.ctx, e.ID, []int{100})), desk.CodeInvalid, "no unpaid row 100")
 	o.page("POST", e.Link+"/rest?without=101,+202")
@@ -305,18 +305,6 @@ func TestUnpaidRowsAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T) {
 	o.pay(rest)
 	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil)), desk.CodeInvalid)
 	o.hasPaid(200)
-}
-
-func TestEachPageThatCallsANameCancelledShowsItsOpenTicket(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	e := o.propose("invoice")
-	o.pay(o.entry(o.ProposeCancellation(o.ctx, e.ID)))
-	o.settle()
-
-	for _, path := range []string{e.Link, "/", "/history", "/history.csv"} {
-		o.reads(path, "Cancelled", "name invoice#1")
-	}
 }
 
 func TestTheUnpaidRowsKeepTheWarningsOfTheirFile(t *testing.T) {

@@ -2,7 +2,6 @@ package desk_test
 
 import (
 	"context"
-	"strings"
 	"sync"
 	"testing"
 
@@ -225,17 +224,4 @@ func TestOnlyTheDesksAccountsHaveStatements(t *testing.T) {
 	}
 	_, err = o.Statement(o.ctx, o.Mill.Address, "", statement.Period{})
 	o.refused(err, desk.CodeInvalid, "not an account of this desk")
-}
-
-func TestACancelledRequestNamesTheTicketThatIsStillOpen(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	e := o.propose("wrong")
-	cancellation := o.pay(o.entry(o.ProposeCancellation(o.ctx, e.ID)))
-
-	for _, path := range []string{e.Link, cancellation.Link} {
-		if page := o.page("GET", path); !strings.Contains(page, "wrong#1") {
-			t.Errorf("%s does not name the open ticket: %s", path, page)
-		}
-	}
 }

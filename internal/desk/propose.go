@@ -227,6 +227,14 @@ func (d *Desk) propose(ctx context.Context, r *request.Request, report payroll.R
 	if err := d.checkWithheld(waits.rival, report); err != nil {
 		return nil, err
 	}
+
+	if waits.rival.Name == "" { // it has lost the name, and its ticket shows that this is the right one
+		named, err := request.New(r.Name(), waits.rival.Opened.Request().Files()...)
+		if err != nil {
+			return nil, invalid(err)
+		}
+		return d.submit(ctx, named, report)
+	}
 	return d.keep(ctx, waits.rival, false)
 }
 

@@ -77,16 +77,6 @@ func (d *Desk) History(ctx context.Context, q history.Query, skip, limit int) ([
 	return d.history.Search(q, skip, limit), nil
 }
 
-// OpenTickets returns the names that mean the payment of a cancelled record too, and whose tickets can still be used.
-func (d *Desk) OpenTickets(ctx context.Context, record *history.Summary) []string {
-	if record.Status != request.Cancelled {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, d.config.Timeout)
-	defer cancel()
-	return d.config.Engine.OpenTickets(ctx, record.Sender, record.Name, nil)
-}
-
 // Gaps is what the statement may have, and the records lack.
 type Gaps struct {
 	// Unrecorded has the requests that have paid more rows than their records say, such as a run that is held up.

@@ -15,6 +15,7 @@ package deskapi
 import (
 	"fmt"
 
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -64,8 +65,6 @@ type Item struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Notes are other facts for approvers, such as the control total. They come with the warnings.
 	Notes []string `json:"notes,omitempty"`
-	// OpenTickets are the names of a cancelled payment whose tickets can still be used. Lists omit them.
-	OpenTickets []string `json:"openTickets,omitempty"`
 }
 
 // Loss describes a lost request.
@@ -91,8 +90,12 @@ func (l Loss) Where() string {
 // ItemOf returns the summary of a request as the chain has it. A rejection and a refusal are for the desk to add.
 func ItemOf(o *request.Opened) Item {
 	r := o.Request()
+	name := r.Name()
+	if r.IsCancellation() { // a stored one may have only the ticket of an alias
+		name = payer.PaymentName(name)
+	}
 	return Item{
-		ID: r.ID(), Name: r.Name(), Link: PagePath(r.ID()), Sender: r.Sender(), Rows: o.Rows, PaidRows: o.PaidRows,
+		ID: r.ID(), Name: name, Link: PagePath(r.ID()), Sender: r.Sender(), Rows: o.Rows, PaidRows: o.PaidRows,
 		Status: o.Status, Missing: append([]chain.Missing{}, o.Missing...), ValidUntil: r.ValidUntil(),
 		Cancellation: r.IsCancellation(),
 	}

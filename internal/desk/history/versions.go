@@ -2,8 +2,8 @@ package history
 
 import (
 	"slices"
-	"strings"
 
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
@@ -13,7 +13,7 @@ import (
 func RestName(name string) string { return nameKey(name) + "-rest" }
 
 // nameKey is the same for a name and its aliases.
-func nameKey(name string) string { return strings.TrimSuffix(settlement.VisibleName(name), "#1") }
+func nameKey(name string) string { return payer.PaymentName(settlement.VisibleName(name)) }
 
 // Owner returns the request for which a transaction counts, or nil. Two versions of a run can have one in common. It then
 // counts for that whose record says so, else for one that is not rejected, and else for the one that was entered first.

@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"math"
 	"net/http"
@@ -138,12 +137,12 @@ func (s *site) downloadHistory(w http.ResponseWriter, r *http.Request) error {
 		name = "incomplete-" + name
 	}
 	beginDownload(w, name)
-	s.writeHistory(r.Context(), w, q, all)
+	s.writeHistory(w, q, all)
 	return nil
 }
 
 // writeHistory reads one record at a time, the oldest first. It stops if the browser has gone.
-func (s *site) writeHistory(ctx context.Context, w http.ResponseWriter, q search, all []history.Found) {
+func (s *site) writeHistory(w http.ResponseWriter, q search, all []history.Found) {
 	file, err := statement.BeginCSV(w)
 	if err != nil {
 		return
@@ -156,11 +155,7 @@ func (s *site) writeHistory(ctx context.Context, w http.ResponseWriter, q search
 		if record, err := s.desk.Index().Load(found.ID); err == nil {
 			lines = csvLinesOf(record, found, q)
 		}
-		open := s.desk.OpenTickets(ctx, found.Summary)
 		for _, line := range lines {
-			if len(open) > 0 && line["transaction"] == "" {
-				line["reason"] = cmp.Or(line["reason"], "still open under the name "+listOf(open))
-			}
 			if file.Write(line.cells()) != nil {
 				return
 			}

@@ -43,7 +43,6 @@ type recorded struct {
 	PaidRows    int      // 0 unless only some are paid
 	Paid        []amount // of these rows
 	Successor   chain.Hash
-	OpenTickets []string // of a cancelled request
 }
 
 func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
@@ -76,7 +75,6 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 	}
 	for _, each := range found {
 		if row, matches := s.matchOf(each, q.Query); matches {
-			row.OpenTickets = s.desk.OpenTickets(r.Context(), each.Summary)
 			body.Records = append(body.Records, row)
 		}
 	}

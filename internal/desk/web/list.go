@@ -46,14 +46,13 @@ func summaryOf(e *desk.Entry, book *addressbook.Book) summary {
 // listed is a row of the list.
 type listed struct {
 	summary
-	Sender      *party // nil if it is the desk's only account
-	Payee       *party // of a single payment, or nil
-	Rows        int
-	Totals      []amount
-	ValidUntil  uint64
-	IsTooLarge  bool     // it is open, and needs more than the balance
-	IsWarned    bool     // it is open, and its page has a warning
-	OpenTickets []string // of a cancelled request
+	Sender     *party // nil if it is the desk's only account
+	Payee      *party // of a single payment, or nil
+	Rows       int
+	Totals     []amount
+	ValidUntil uint64
+	IsTooLarge bool // it is open, and needs more than the balance
+	IsWarned   bool // it is open, and its page has a warning
 }
 
 type listPage struct {
@@ -104,7 +103,6 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 			item.IsTooLarge = e.Status != request.Pending && body.Treasury.isExceededBy(e)
 			body.Open = append(body.Open, item)
 		default:
-			item.OpenTickets = e.Opened.OpenTickets(ctx, nil)
 			body.Ended = append(body.Ended, item)
 		}
 	}

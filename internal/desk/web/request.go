@@ -31,8 +31,6 @@ type requestPage struct {
 	Target   *related    // the request that a cancellation stops, or nil
 	// NameCancelled means that the chain has lost a cancellation of the name, so the desk never sends the request.
 	NameCancelled bool
-	// OpenTickets are the names of a cancelled payment whose tickets can still be used.
-	OpenTickets []string
 
 	Warnings      []warning
 	FirstPayments string   // a note, or ""
@@ -115,7 +113,7 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	p := &requestPage{
 		summary: summaryOf(e, book), content: contentOf(description, book), Record: e.Record,
 		Refusal: desk.ForPage(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
-		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled, OpenTickets: e.OpenTickets,
+		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled,
 	}
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
@@ -178,6 +176,9 @@ func (p *requestPage) addActions(e *desk.Entry, book *addressbook.Book, ours []c
 	p.WaitsForPartner = len(e.Missing) > 0 && len(waiting) == 0
 
 	for _, account := range waiting {
+		if account == e.Sender && e.Opened.Request().LacksName() { // a warning says what to do
+			continue
+		}
 		var messages []string
 		for _, message := range e.Opened.Request().Messages(account) {
 			messages = append(messages, base64.StdEncoding.EncodeToString(message))

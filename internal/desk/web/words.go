@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -138,7 +139,7 @@ func isExchange(tx *chain.Tx) bool {
 func titleOf(item deskapi.Item) string {
 	name := cmp.Or(item.Name, "Request "+item.ID.Short())
 	if item.Cancellation {
-		return "Cancel " + name
+		return "Cancel " + payer.PaymentName(name)
 	}
 	return name
 }

@@ -35,6 +35,8 @@ func (t Target) Subject(terms Terms) Subject {
 // Cancel stops a payment by using up its nonce with a cancellation, normally a transfer to the payment's own sender. The
 // chain executes only one of the two. If the nonce is a ticket, which is derived from the payment's name, Cancel also
 // uses up the tickets of the name's aliases: the other names that mean the same payment.
+//
+// With [Terms.ProposeAs] it returns the proposal for one ticket, to which package request adds the others.
 func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result {
 	if terms.Signer == nil {
 		return resultOf(nil, AsRefused(ErrNoSigner))
@@ -50,9 +52,7 @@ func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result 
 	switch {
 	case err != nil:
 	case t != nil:
-		result := t.cancelName(ctx, target.Label)
-		c.addOpenTickets(ctx, result.Sent, t.paymentName)
-		return result
+		return t.cancelName(ctx, target.Label)
 	case p.Tx().From != terms.Signer.Account:
 		err = AsRefused(fmt.Errorf("the payment is by %s: give its key with --key-file", p.Tx().From))
 	case terms.ProposeAs != "":

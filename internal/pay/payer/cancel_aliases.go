@@ -1,6 +1,7 @@
 package payer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,51 +12,79 @@ import (
 )
 
 // A name is the idempotency key of a payment, and its ticket is the nonce that is derived from it. An alias is another
-// name for the same payment, with another ticket. Clients check the aliases before they send an approval file, but
-// reformatting a file drops its name, and then no client can find them. Cancelling a name therefore uses up the tickets
-// of its aliases too, so that the chain itself refuses such a file.
+// name for the same payment, with another ticket. Clients check the aliases before they send an approval file, but the
+// chain does not. Cancelling a name therefore uses up the tickets of its aliases too, so that the chain itself refuses
+// every signed copy of the payment.
 
-// cancelName cancels the ticket t. label is how the user has referred to the payment. If it is a name, or the ID of the
-// transaction that the outbox stores under a name, the tickets of the name's aliases are cancelled too. For any other
-// label, such as the path of a file, only t is cancelled.
-func (t *ticket) cancelName(ctx context.Context, label string) Result {
-	if stored := transactionOf(&t.Ticket); stored != nil && stored.ID().String() == label {
-		label = t.label
+// PaymentName returns the name by which people know a transaction that was signed under a name: that of the run if it
+// is a run's first deal, and otherwise the name itself.
+func PaymentName(name string) string {
+	if run, index, isDeal := settlement.PayrollOf(name); isDeal && index == 0 && settlement.CheckNewName(name) != nil {
+		return run
 	}
-	names := append([]string{label}, t.call.journal.aliases(t.From, label)...)
-	isName := slices.Contains(names, t.paymentName)
-	t.cancelsAliases = isName && t.call.order.ProposeAs == ""
-
-	result := t.cancel(ctx)
-	switch {
-	case result.Err != nil || !isName:
-		return result
-	case t.call.order.ProposeAs != "":
-		return t.proposeOthers(ctx, result, names)
-	}
-	return resultOf(t.cancelOthers(ctx, result.Sent, names))
+	return name
 }
 
-// proposeOthers adds to the result for t a proposal for each other ticket of names that is not cancelled yet.
-func (t *ticket) proposeOthers(ctx context.Context, first Result, names []string) Result {
-	for _, name := range names {
-		if name == t.paymentName {
-			continue
-		}
-		other, err := t.unrecorded(ctx, name)
-		if err != nil {
-			return resultOf(nil, notAllCancelled(t.label, name, err))
-		}
+// NamesToCancel returns the names whose tickets the cancellation of a name uses up: the name, and then its aliases.
+func (e *Engine) NamesToCancel(account chain.Address, name string) []string {
+	return e.newCall(Order{}).namesToCancel(account, name)
+}
 
-		result := other.cancel(ctx)
+func (c *call) namesToCancel(account chain.Address, name string) []string {
+	if name == "" {
+		return nil
+	}
+	return append([]string{name}, c.journal.aliases(account, name)...)
+}
+
+// cancelName cancels the ticket t, and the other tickets of its name if that is known. label is how the user has referred
+// to the payment: a name, an ID or the path of a file.
+func (t *ticket) cancelName(ctx context.Context, label string) Result {
+	name := label
+	if !slices.Contains(t.call.namesToCancel(t.From, name), t.paymentName) {
+		name = PaymentName(cmp.Or(t.requestedName, t.paymentName))
+	}
+	if t.call.order.ProposeAs != "" {
+		return t.proposeCancellation(ctx, name)
+	}
+
+	t.cancelsAliases = name != ""
+	result := t.cancel(ctx)
+	if result.Err != nil || name == "" {
+		return result
+	}
+	return resultOf(t.cancelOthers(ctx, result.Sent, t.call.namesToCancel(t.From, name)))
+}
+
+// proposeCancellation returns the proposal that cancels t, a ticket of name. It does so even if t is cancelled already,
+// as long as another ticket of the name is unused.
+func (t *ticket) proposeCancellation(ctx context.Context, name string) Result {
+	if err := t.checkSender(); err != nil {
+		return resultOf(nil, err)
+	}
+	if used := t.onChain.UsedBy; used != nil {
+		result := resultOf(t.reportCancellation(used))
 		if result.Err != nil {
 			return result
 		}
-		if result.Proposal != nil {
-			first.Others = append(first.Others, result.Proposal)
+		rest, err := t.call.uncancelled(ctx, t.From, name)
+		if err != nil {
+			return resultOf(nil, notAllCancelled(t.label, err))
+		}
+		if len(rest.open) == 0 && len(rest.paid) == 0 {
+			return result
 		}
 	}
-	return first
+
+	tx, err := t.cancellationForFile(ctx)
+	if err != nil {
+		return resultOf(nil, AsRefused(err))
+	}
+	result := proposalResult(ctx, t, tx, Proposed)
+	if result.Proposal != nil {
+		result.Proposal.Cancels = name
+	}
+	return result
 }
 
 // cancelOthers cancels the tickets of names, except t itself. first is the cancellation of t, which has been sent
@@ -71,7 +100,7 @@ func (t *ticket) cancelOthers(ctx context.Context, first *Sent, names []string) 
 		}
 		other, err := t.unrecorded(ctx, name)
 		if err != nil {
-			return nil, notAllCancelled(t.label, name, err)
+			return nil, notAllCancelled(t.label, err)
 		}
 
 		result := resultOf(nil, AsRefused(ErrNoSigner))
@@ -83,7 +112,6 @@ func (t *ticket) cancelOthers(ctx context.Context, first *Sent, names []string) 
 
 		switch {
 		case result.Err == nil:
-			first.AlsoCancelled = append(first.AlsoCancelled, name)
 			if result.Outcome == Pending {
 				first.Status, first.Height = string(settlement.Cancelling), 0
 			}
@@ -91,11 +119,10 @@ func (t *ticket) cancelOthers(ctx context.Context, first *Sent, names []string) 
 			t.finishCancellation(first)
 			return result.Sent, result.Err
 		case result.Outcome == Refused && other.isBeyondSigner(ctx, result.Err):
-			first.OpenTickets = append(first.OpenTickets, name)
-			t.call.warn("the name %q is still unused, so an approval file that has lost that name can be paid. "+
-				"To prevent that, repeat the cancellation with the fee, or with --out if one key is not enough: %v", name, result.Err)
+			t.call.warn("the cancellation of %s is incomplete, so the chain may still accept a signed copy of the payment. "+
+				"To prevent that, repeat it with the fee, or with --out if one key is not enough: %v", t.label, result.Err)
 		default:
-			return nil, notAllCancelled(t.label, name, result.Err)
+			return nil, notAllCancelled(t.label, result.Err)
 		}
 	}
 	t.finishCancellation(first)
@@ -115,7 +142,7 @@ func (t *ticket) cancelAliases(ctx context.Context, first Sent, wait bool) (*Sen
 	ordered := t.call.order.Wait
 	defer func() { t.call.order.Wait = ordered }()
 	t.call.order.Wait = wait
-	return t.cancelOthers(ctx, &first, t.call.namesToCancel(ctx, t.sender, t.paymentName))
+	return t.cancelOthers(ctx, &first, t.call.namesToCancel(t.From, PaymentName(t.paymentName)))
 }
 
 // hasSigner reports whether the call has a key that signs for the ticket's account.
@@ -149,8 +176,8 @@ func (t *ticket) isBeyondSigner(ctx context.Context, refusal error) bool {
 	return err == nil && len(agreement.Missing([]chain.Signer{by.identity()})) > 0
 }
 
-func notAllCancelled(label, name string, cause error) error {
-	return AsUnknown(fmt.Errorf("the cancellation of %s must also use up the name %q: %v; repeat it", label, name, cause))
+func notAllCancelled(label string, cause error) error {
+	return AsUnknown(fmt.Errorf("the cancellation of %s is incomplete: %v; repeat it", label, cause))
 }
 
 // isCancellation reports whether a cancellation has used the ticket, or is about to.

@@ -18,6 +18,8 @@ import (
 type Proposal struct {
 	File      *approval.File
 	Agreement chain.Agreement // who must approve
+	// Cancels is the name whose cancellation [Engine.Cancel] has proposed, if it is known. File may have an alias of it.
+	Cancels string
 
 	path        string    // of its file
 	ticket      *ticket   // the file's own, unless another name of the same payment (an alias) is taken: then that one's
@@ -158,6 +160,8 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 		return nil, expiredError(t)
 	case progress.Status == StatusIncomplete:
 		return nil, AsUnknown(fmt.Errorf("%s is not sent yet: %s", t.label, listMissing(progress.Missing)))
+	case p.File.LacksName() && OnlySenderPays(tx):
+		return nil, t.classify(fmt.Errorf("nothing was sent: %w", NamelessError(p.path)))
 	}
 
 	if err := t.checkQuorumOfUnsent(ctx, tx); err != nil {
@@ -184,11 +188,11 @@ func (p *Proposal) refuseLostCancellation() error {
 // transaction that is not final: one that is pending, or one whose block a recovery has undone.
 func (p *Proposal) aliasIsPending() error {
 	if p.ticket.initialState == NameLost {
-		return AsUnknown(fmt.Errorf("the name of %s was used as %q in a block that is lost: see %s",
-			p.path, p.ticket.paymentName, p.ticket.call.engine.LostCommand()))
+		return AsUnknown(fmt.Errorf("the name of %s was used in a block that is lost: see %s",
+			p.path, p.ticket.call.engine.LostCommand()))
 	}
 	if other := p.ticket.status.transaction(); other != nil {
 		return otherIsPending(p.ticket, other)
 	}
-	return Undecided(fmt.Errorf("the name of %s is in use as %q", p.path, p.ticket.paymentName))
+	return Undecided(fmt.Errorf("the name of %s is in use by another transaction", p.path))
 }

@@ -45,6 +45,20 @@ func nameOfFile(file *approval.File, given string) (name string, confirmed bool)
 	return "", false
 }
 
+// NamelessError explains why a payment's file that has lost its name is refused. The same payment may have been made with
+// another ticket, as in a run, and only the name leads to that ticket.
+func NamelessError(label string) error {
+	return fmt.Errorf("%s has no name, so it cannot be checked whether its payment was made in another way: "+
+		"give the name with 'posnet tx approve --once NAME', or use the file as it was written", label)
+}
+
+// OnlySenderPays reports whether a transaction does nothing but pay other accounts from that of its sender.
+func OnlySenderPays(tx *chain.Tx) bool {
+	parts := tx.Payments()
+	othersPay := slices.ContainsFunc(parts, func(p chain.Part) bool { return p.From != tx.From })
+	return len(parts) > 0 && !othersPay && !settlement.CancelsTicket(tx)
+}
+
 // nameOfWaiting finds the name of an approval file that carries none, as after it was reformatted. It returns the name of
 // the outbox's unfinished record with the file's ticket, or "".
 func (j *journal) nameOfWaiting(file *approval.File) string {
@@ -132,17 +146,19 @@ func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) 
 				"Only the one that is sent first is paid", file.Path, t.paymentName)
 		default:
 			t.call.warn("%s was signed earlier for payment %s, does something else, and can be sent until %s. Only the one "+
-				"that is sent first is paid, so tell its approvers. To withdraw both, run 'posnet tx cancel' on the name, "+
-				"and pay under a new one", file.Path, t.paymentName, chain.FormatUntil(other.ValidUntil))
+				"that is sent first is paid, so tell its approvers. To withdraw both, run 'posnet tx cancel' on the name",
+				file.Path, t.paymentName, chain.FormatUntil(other.ValidUntil))
 		}
 	}
 }
 
-// recordFile adds a proposal's file to the record of its name, and drops those that have expired.
-func (p *Proposal) recordFile() {
+// recordFile adds a proposal's file to the record of its name, drops those that have expired, and stores the record.
+//
+// A cancellation is recorded only when it is sent. Until then its record would pass for a payment that waits for approval.
+func (p *Proposal) recordFile() error {
 	t := p.ticket
 	if settlement.CancelsTicket(&p.File.Tx) {
-		return
+		return nil
 	}
 
 	path, err := filepath.Abs(p.path)
@@ -157,6 +173,7 @@ func (p *Proposal) recordFile() {
 	if !slices.ContainsFunc(t.Files, isSame) {
 		t.Files = append(t.Files, file)
 	}
+	return t.store()
 }
 
 // recheckAliases reads the name's aliases again just before signing, and fails if one is taken by now. A person may have
@@ -164,15 +181,15 @@ func (p *Proposal) recordFile() {
 // meanwhile.
 func (p *Proposal) recheckAliases(ctx context.Context) error {
 	t := p.ticket
-	if t.paymentName == "" {
+	if t.paymentName == "" || settlement.CancelsTicket(&p.File.Tx) {
 		return nil
 	}
 	now, err := t.call.chainStatus(ctx, t.sender, t.paymentName)
 	if err != nil {
 		return Undecided(err)
 	}
-	if alias := now.takenAlias(); alias != nil {
-		return Undecided(fmt.Errorf("nothing was signed: the name of %s was just used as %q", p.path, alias.name))
+	if now.takenAlias() != nil {
+		return Undecided(fmt.Errorf("nothing was signed: another transaction has just used the name of %s", p.path))
 	}
 	return nil
 }

@@ -29,7 +29,6 @@ func propose(ctx context.Context, c *call) Result {
 	if used := t.onChain.UsedBy; used != nil {
 		sent, err := t.reportUsed(used, isFulfilledBy)
 		if err != nil {
-			c.addOpenTickets(ctx, sent, t.paymentName)
 			return resultOf(sent, err)
 		}
 		c.warnIfByAlias(ctx, sent, nil)
@@ -102,36 +101,37 @@ func fileExpiry(from *api.Account, tx *chain.Tx) uint64 {
 	return client.Until(from, approval.Validity(tx))
 }
 
-// proposeCancellation returns the proposal for a cancellation that several keys must approve.
-func proposeCancellation(ctx context.Context, t *ticket) Result {
-	tx, err := t.cancellationForFile(ctx, t.Nonce)
+// CancellationOf returns an unsigned file that uses up the ticket of another, even if that is used already. Of the other
+// file it reads only the chain, the sender, the ticket and the name. An error carries its outcome.
+func (e *Engine) CancellationOf(ctx context.Context, file *approval.File, terms Terms) (*approval.File, error) {
+	label := cmp.Or(PaymentName(file.Name), "the request")
+	t, err := e.newCall(Order{Terms: terms}).ownTicketOfFile(ctx, file, label, outbox.Ticket{})
 	if err != nil {
-		return resultOf(nil, AsRefused(err))
+		return nil, err
 	}
-
-	// A record without a name is never stored, so the cancellation's file does not replace the outbox's record of the
-	// payment.
-	t.Name = ""
-	return proposalResult(ctx, t, tx, Proposed)
-}
-
-// Cancellation returns an unsigned file that uses up the ticket of the proposal's file, even if that is used already.
-func (p *Proposal) Cancellation(ctx context.Context) (*approval.File, error) {
-	tx, err := p.ticket.cancellationForFile(ctx, p.File.Tx.Nonce)
+	tx, err := t.cancellationForFile(ctx)
 	if err != nil {
 		return nil, AsRefused(err)
 	}
-	file, err := approval.New(p.File.Genesis, tx)
+	cancellation, err := approval.New(file.Genesis, tx)
 	if err != nil {
 		return nil, AsRefused(err)
 	}
-	return file, nil
+	cancellation.Name = file.Name
+	return cancellation, nil
 }
 
-// cancellationForFile returns the transaction that cancels the ticket nonce, with an expiry that leaves time to collect
+// ownTicketOfFile is [call.ticketOfFile] without a look at the aliases of the file's name.
+func (c *call) ownTicketOfFile(ctx context.Context, file *approval.File, path string, named outbox.Ticket) (*ticket, error) {
+	nameless := *file
+	nameless.Name = ""
+	return c.ticketOfFile(ctx, &nameless, path, named)
+}
+
+// cancellationForFile returns the transaction that cancels the ticket, with an expiry that leaves time to collect
 // approvals, and a fee that covers all of them.
-func (t *ticket) cancellationForFile(ctx context.Context, nonce uint64) (*chain.Tx, error) {
-	tx := settlement.TicketCancellation(t.From, nonce, 0, 0)
+func (t *ticket) cancellationForFile(ctx context.Context) (*chain.Tx, error) {
+	tx := settlement.TicketCancellation(t.From, t.Nonce, 0, 0)
 	tx.ValidUntil = fileExpiry(t.sender, tx)
 	weight, err := t.call.maxWeight(ctx, tx)
 	if err != nil {
@@ -185,12 +185,15 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 		return nil, Undecided(err)
 	}
 	t, err := c.ticketOfFile(ctx, file, path, named)
+	if err == nil && c.needsOwnTicket && t.Nonce != file.Tx.Nonce && t.onChain.UsedBy == nil {
+		// A payment that is pending under an alias is what the cancellation is meant to stop, so it is no reason to wait.
+		t, err = c.ownTicketOfFile(ctx, file, path, named)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if t.onChain.UsedBy == nil && name == "" && named.Account == file.Tx.From && file.LacksName() {
-		c.warn("%s has no name: an old release has written it, or it was reformatted. It is therefore not checked whether "+
-			"it was paid in another form, such as a payroll. To check that, approve it with --once NAME", path)
+	if t.onChain.UsedBy == nil && e.config.Outbox.ReadOnly && file.LacksName() {
+		c.warn("%v", NamelessError(path))
 	}
 	p, err := newProposal(ctx, t, file, path)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // SignAsAuthor adds the first approvals (signatures) to a new proposal: for the signer's account, and for the sender,
@@ -35,15 +36,19 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 		}
 	}
 
+	if settlement.CancelsTicket(&p.File.Tx) {
+		return nil // see recordFile
+	}
 	if err := t.reserveNameOfKey(); err != nil {
 		return err
 	}
 	t.dropUnaccepted()
-	p.recordFile()
-	return t.store()
+	return p.recordFile()
 }
 
-// WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer's approval does not count.
+// WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer's approval does not count,
+// or is for the sender of a payment whose file has lost its name.
+//
 // It also fails if the signer's account pays in another account's deal whose expiry is far away, unless [Terms.Expiry]
 // accepts that: only the sender can cancel a deal, and it could send this one at any time until then.
 func (p *Proposal) WouldSign() (bool, error) {
@@ -62,6 +67,9 @@ func (p *Proposal) WouldSign() (bool, error) {
 	}
 	if !p.File.Needs(p.Agreement, as) {
 		return false, nil
+	}
+	if as.Account == p.File.Tx.From && p.File.LacksName() {
+		return false, fmt.Errorf("nothing was signed: %w", NamelessError(p.path))
 	}
 
 	var accepted uint64
@@ -96,6 +104,5 @@ func (p *Proposal) Approve(ctx context.Context) error {
 			return err
 		}
 	}
-	p.recordFile()
-	return p.ticket.store()
+	return p.recordFile()
 }

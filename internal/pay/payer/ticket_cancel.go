@@ -14,15 +14,11 @@ import (
 // cancel uses up a ticket, the nonce that is derived from a payment's name, by a transaction that pays no other
 // account. Once that is final, the chain refuses any payment with the ticket. It returns the outcome.
 func (t *ticket) cancel(ctx context.Context) Result {
-	if t.From != t.call.order.Signer.Account {
-		return resultOf(nil, AsRefused(fmt.Errorf("only the sender of a transaction can cancel it, which is %s: "+
-			"give its key with --key-file, or one of its keys with --for %s", t.From, t.From)))
+	if err := t.checkSender(); err != nil {
+		return resultOf(nil, err)
 	}
 	if used := t.onChain.UsedBy; used != nil {
 		return resultOf(t.reportCancellation(used))
-	}
-	if t.call.order.ProposeAs != "" {
-		return proposeCancellation(ctx, t)
 	}
 
 	signed := cmp.Or(t.pending(), t.stored())
@@ -36,6 +32,15 @@ func (t *ticket) cancel(ctx context.Context) Result {
 		}
 	}
 	return resultOf(t.sendAndReportCancellation(ctx, signed, t.call.order.Wait))
+}
+
+// checkSender fails unless the signer acts for the ticket's account.
+func (t *ticket) checkSender() error {
+	if t.From == t.call.order.Signer.Account {
+		return nil
+	}
+	return AsRefused(fmt.Errorf("only the sender of a transaction can cancel it, which is %s: "+
+		"give its key with --key-file, or one of its keys with --for %s", t.From, t.From))
 }
 
 func (t *ticket) signCancellation(ctx context.Context) (*chain.SignedTx, error) {
@@ -106,5 +111,5 @@ func (t *ticket) reportCancellation(used *api.UsedBy) (*Sent, error) {
 		return sent, nil
 	}
 	sent.Earlier = true
-	return sent, AsRefused(fmt.Errorf("payment %s is final since block %d, and cannot be cancelled", t.label, sent.Height))
+	return sent, AsRefused(fmt.Errorf("payment %s is paid since block %d, and cannot be cancelled", t.label, sent.Height))
 }

@@ -121,6 +121,9 @@ func (d *Description) addRows(ctx context.Context, assets *amounts.Catalog, txs 
 	return nil
 }
 
+// CancelledDeals is [Opened.CancelledDeals].
+func (d *Description) CancelledDeals() (paid, all int) { return d.opened.CancelledDeals() }
+
 // Update takes over the present state of the opened request, as after it was approved or sent. It asks no node.
 func (d *Description) Update() {
 	o := d.opened

@@ -11,9 +11,13 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-const version = 2
+// The versions of a request. Versions 1 and 3 are approval files.
+const (
+	runVersion          = 2
+	cancellationVersion = 4
+)
 
-// stored is the JSON of a [Request]. Files has the JSON of approval files of version 1.
+// stored is the JSON of a [Request]. Files has the JSON of approval files.
 type stored[Files any] struct {
 	Version uint64 `json:"version"`
 	Name    string `json:"name"`
@@ -53,20 +57,21 @@ func Parse(data []byte) (*Request, error) {
 }
 
 func decode(text []byte) (name string, files []*approval.File, err error) {
-	var s stored[[MaxFiles + 1]json.RawMessage] // further elements take no memory
+	var s stored[[maxCancellations + 1]json.RawMessage] // further elements take no memory
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
 	err = decoder.Decode(&s)
 
 	switch {
-	case s.Version > version:
-		return "", nil, fmt.Errorf("it has version %d, and this program reads version %d: update the program", s.Version, version)
+	case s.Version > cancellationVersion:
+		return "", nil, fmt.Errorf("it has version %d, and this program reads up to version %d: update the program",
+			s.Version, cancellationVersion)
 	case err != nil:
 		return "", nil, err
 	case decoder.InputOffset() < int64(len(text)):
 		return "", nil, errors.New("something follows the end of the JSON")
-	case s.Version != version:
-		return "", nil, fmt.Errorf("version must be %d", version)
+	case s.Version != runVersion && s.Version != cancellationVersion:
+		return "", nil, fmt.Errorf("version must be %d or %d", runVersion, cancellationVersion)
 	case s.Name == "":
 		return "", nil, errors.New("the name is missing")
 	}
@@ -91,11 +96,17 @@ func (r *Request) Marshal() []byte {
 		return r.files[0].Marshal()
 	}
 
-	s := stored[[]json.RawMessage]{Version: version, Name: r.name}
-	for _, file := range r.files {
-		nameless := *file
-		nameless.Name = "" // it follows from the request's
-		s.Files = append(s.Files, nameless.Marshal())
+	s := stored[[]json.RawMessage]{Version: runVersion, Name: r.name}
+	implied := r.impliedNames()
+	for i, file := range r.files {
+		if file.Name != r.nameInRun(i) {
+			s.Version = cancellationVersion
+		}
+		inner := *file
+		if implied[file.Tx.Nonce] != "" {
+			inner.Name = ""
+		}
+		s.Files = append(s.Files, inner.Marshal())
 	}
 	text, _ := json.MarshalIndent(s, "", "  ") // none of these types can fail
 	return append(text, '\n')

@@ -134,11 +134,57 @@ func TestNothingCanHideAmongTheRowsOfARun(t *testing.T) {
 	}
 }
 
+func TestACancellationHasOnlyTicketsOfItsName(t *testing.T) {
+	t.Parallel()
+	cancelling := func(names ...string) (files []*approval.File) {
+		for _, name := range names {
+			file := fileOf(name, *settlement.TicketCancellation(sender, 0, 0, 0))
+			file.Name = name
+			files = append(files, file)
+		}
+		return files
+	}
+	longest := []string{"may"}
+	for deal := range request.MaxFiles {
+		longest = append(longest, settlement.DealName("may", deal))
+	}
+
+	for _, c := range []struct {
+		names   []string
+		version string
+	}{
+		{[]string{"may#1", "may#2"}, "2"}, {[]string{"may", "may#1"}, "4"}, {[]string{"may", "may#1", "may\r", "may\r#1"}, "4"}, {longest, "4"},
+	} {
+		r, err := request.New("may", cancelling(c.names...)...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := r.Marshal()
+		read, err := request.Parse(text)
+		if err != nil || !bytes.Contains(text, []byte(`"version": `+c.version)) || bytes.Contains(text, []byte("may#1")) {
+			t.Fatalf("got %v, want version %s without the implied names:\n%s", err, c.version, text)
+		}
+		if !slices.EqualFunc(read.Files(), c.names, func(f *approval.File, name string) bool { return f.Name == name }) {
+			t.Errorf("the names %q are not read back", c.names)
+		}
+	}
+
+	for says, files := range map[string][]*approval.File{
+		`2 does not belong to the name "may"`: cancelling("may", "june"),
+		"2 has the ticket of an earlier one":  cancelling("may", "may"),
+		"2 is not a cancellation":             append(cancelling("may"), fileOf("may#1", transfer(1))),
+	} {
+		if _, err := request.Parse(textOf("may", files)); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("got %v, want an error with %q", err, says)
+		}
+	}
+}
+
 func TestADamagedRequestIsRefusedWithAReason(t *testing.T) {
 	t.Parallel()
 	text := string(readFixture(t))
 	for says, damaged := range map[string]string{
-		"update the program":         strings.Replace(text, `"version": 2`, `"version": 3, "note": ""`, 1),
+		"update the program":         strings.Replace(text, `"version": 2`, `"version": 5, "note": ""`, 1),
 		"version must be 2":          strings.Replace(text, `"version": 2`, `"version": 1`, 1),
 		`unknown field "total"`:      strings.Replace(text, `"version": 2`, `"version": 2, "total": 1`, 1),
 		"the name is missing":        strings.Replace(text, `"may"`, `""`, 1),
@@ -169,7 +215,11 @@ func FuzzParse(f *testing.F) {
 
 		files := r.Files()
 		for i, file := range files {
-			inOrder := settlement.IsTicketOf(r.Genesis(), settlement.DealName(r.Name(), i), file.Tx.Nonce)
+			name := settlement.DealName(r.Name(), i)
+			if r.IsCancellation() {
+				name = file.Name
+			}
+			inOrder := settlement.IsTicketOf(r.Genesis(), name, file.Tx.Nonce)
 			sameKind := file.Tx.From == r.Sender() && settlement.CancelsTicket(&file.Tx) == r.IsCancellation()
 			if len(files) > 1 && (!inOrder || !sameKind || len(file.Tx.Payments()) == 0) {
 				t.Fatalf("transaction %d was accepted: %+v", i+1, file.Tx)

@@ -49,10 +49,13 @@ func (o *Opened) HasMoreThan(other *Request) bool {
 	return false
 }
 
-// Merge adds the approvals of a copy, as far as they are needed.
+// Merge adds the approvals of a copy, as far as they are needed, and its name if the request has lost that.
 func (o *Opened) Merge(other *Request) error {
 	if err := o.request.CheckCopy(other); err != nil {
 		return err
+	}
+	if o.request.name == "" { // even if the copy has no approval that is needed
+		o.request.name, o.request.files[0].Name = other.name, other.files[0].Name
 	}
 	o.copies = append(o.copies, other)
 	return o.mergeCopies()
@@ -129,7 +132,7 @@ func (o *Opened) mergeCopies() error {
 // update derives the state from the deals and their approvals.
 func (o *Opened) update() {
 	if o.request.name == "" {
-		o.request.name = o.request.files[0].Name // a copy or a caller may have restored it
+		o.request.name = o.request.files[0].Name // a caller may have restored it
 	}
 
 	o.State = State{Deals: slices.Clone(o.Deals), Approvals: o.approvals()}

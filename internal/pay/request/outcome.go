@@ -2,7 +2,6 @@ package request
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,6 +24,9 @@ func (o *Opened) ErrFor(reader audience.Audience) error {
 
 func (o *Opened) whyNotFinal(reader audience.Audience) error {
 	name := cmp.Or(o.request.name, "without a name")
+	if o.request.IsCancellation() {
+		name = payer.PaymentName(name)
+	}
 	at := slices.IndexFunc(o.Deals, func(d Deal) bool { return d.Status == o.Status })
 
 	switch {
@@ -42,7 +44,7 @@ func (o *Opened) whyNotFinal(reader audience.Audience) error {
 	case o.request.IsCancellation() && o.Status == Expired:
 		return fmt.Errorf("payment %s is not cancelled: the cancellation has expired; cancel it again", name)
 	case o.request.IsCancellation():
-		return fmt.Errorf("payment %s is final, and cannot be cancelled", name)
+		return fmt.Errorf("payment %s is paid, and cannot be cancelled", name)
 	case o.Status == Expired:
 		return payer.AsFailed(fmt.Errorf("the request %s has expired: propose it again under the same name", name))
 	case o.Status == Cancelled:
@@ -70,16 +72,4 @@ func (o *Opened) Classify(err error) error {
 		return payer.AsUnknown(fmt.Errorf("%v; a transaction with this name may still become final", err))
 	}
 	return result.Err
-}
-
-// OpenTickets is [payer.Engine.OpenTickets] for a request that is cancelled, or is a final cancellation. It asks no node
-// about any other request.
-func (o *Opened) OpenTickets(ctx context.Context, warn func(string)) []string {
-	isCancelled := o.Status == Cancelled || (o.Status == Final && o.request.IsCancellation())
-	if !isCancelled {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, o.tracker.timeout)
-	defer cancel()
-	return o.tracker.engine.OpenTickets(ctx, o.request.Sender(), o.request.name, warn)
 }

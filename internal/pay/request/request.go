@@ -16,6 +16,9 @@ const (
 	MaxFiles = 100
 	MaxRows  = MaxFiles * chain.MaxParts
 	MaxBytes = 4 << 20 // of its text
+
+	// maxCancellations leaves room for the name and the aliases of the longest run.
+	maxCancellations = 2 * MaxFiles
 )
 
 // Request is approval files that are approved together, and sent in order. It never changes, so goroutines may share it.
@@ -23,20 +26,23 @@ type Request struct {
 	name  string
 	files []*approval.File
 	id    chain.Hash
-	// version2 means that the request was read in that version, and is written in it.
+	// version2 means that the request was not read from a single approval file, and is not written as one.
 	version2 bool
 }
 
 // New returns the request of files that have valid signatures. Only a single file may lack the name.
 func New(name string, files ...*approval.File) (*Request, error) {
 	r := &Request{name: name, files: cloneFiles(files)}
+	if err := r.checkSize(); err != nil {
+		return nil, err
+	}
+	r.nameFiles()
 	if err := r.check(); err != nil {
 		return nil, err
 	}
 
 	ids := sha256.New()
-	for i, file := range r.files {
-		file.Name = r.nameOfFile(i)
+	for _, file := range r.files {
 		id := file.Tx.ID()
 		ids.Write(id[:])
 	}
@@ -78,6 +84,9 @@ func (r *Request) Sender() chain.Address { return r.files[0].Tx.From }
 
 // IsCancellation reports whether the request only uses up its tickets.
 func (r *Request) IsCancellation() bool { return review.IsCancellation(&r.files[0].Tx) }
+
+// LacksName reports whether the request is a payment whose file has lost its name.
+func (r *Request) LacksName() bool { return r.files[0].LacksName() }
 
 // Rows is the number of payments.
 func (r *Request) Rows() (rows int) {
@@ -149,7 +158,7 @@ func (r *Request) SharesName(other *Request) bool {
 }
 
 // Competes reports whether two requests are different versions of one name, which should not wait together. A
-// cancellation competes only with other cancellations of the same ticket, since each alias needs its own.
+// cancellation competes only with other cancellations of the same ticket, since a stored one may cover just one alias.
 func (r *Request) Competes(other *Request) bool {
 	if r.id == other.id || r.IsCancellation() != other.IsCancellation() || !r.SharesName(other) {
 		return false
@@ -167,7 +176,7 @@ func ticketsOf(file *approval.File) []uint64 {
 	if file.Name == "" {
 		return tickets
 	}
-	for _, alias := range settlement.Aliases(file.Name) {
+	for _, alias := range settlement.FileAliases(file.Name) {
 		ticket, _ := chain.TicketFor(file.Genesis, alias) // no alias is empty
 		tickets = append(tickets, ticket)
 	}

@@ -6,23 +6,85 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// check applies rule 1.
-func (r *Request) check() error {
+func (r *Request) checkSize() error {
+	most := MaxFiles
+	if len(r.files) > 0 && r.IsCancellation() {
+		most = maxCancellations
+	}
+
 	switch {
-	case len(r.files) == 0 || len(r.files) > MaxFiles:
-		return fmt.Errorf("a request has 1 to %d transactions", MaxFiles)
+	case len(r.files) == 0 || len(r.files) > most:
+		return fmt.Errorf("a request has 1 to %d transactions", most)
 	case len(r.name) > approval.MaxNameBytes || !utf8.ValidString(r.name):
 		return fmt.Errorf("the name of a request is UTF-8 text of at most %d bytes", approval.MaxNameBytes)
 	case r.name == "" && len(r.files) > 1:
 		return errors.New("a request with several transactions needs a name")
 	}
+	return nil
+}
 
+// nameFiles gives each file the name whose ticket it must have.
+func (r *Request) nameFiles() {
+	if r.name == "" || !r.IsCancellation() {
+		for i, file := range r.files {
+			file.Name = r.nameInRun(i)
+		}
+		return
+	}
+
+	implied := r.impliedNames()
+	for _, file := range r.files {
+		carried := file.Name
+		if file.Name = implied[file.Tx.Nonce]; file.Name == "" {
+			file.Name = r.name
+			if r.isSpelling(carried) {
+				file.Name = carried
+			}
+		}
+	}
+}
+
+// nameInRun is the name of a file by rule 1.
+func (r *Request) nameInRun(i int) string {
+	isAlone := len(r.files) == 1 && settlement.IsTicketOf(r.Genesis(), r.name, r.files[0].Tx.Nonce)
+	if r.name == "" || isAlone {
+		return r.name
+	}
+	return settlement.DealName(r.name, i)
+}
+
+// impliedNames returns the names that follow from the request's, by their tickets.
+func (r *Request) impliedNames() map[uint64]string {
+	names := append([]string{r.name}, settlement.Aliases(r.name)...)
+	for i := range r.files {
+		names = append(names, settlement.DealName(r.name, i))
+	}
+
+	byTicket := map[uint64]string{}
+	for _, name := range names {
+		if ticket, err := chain.TicketFor(r.Genesis(), name); err == nil {
+			byTicket[ticket] = name
+		}
+	}
+	return byTicket
+}
+
+// isSpelling reports whether a name is that of the request or of its first deal, apart from invisible characters.
+func (r *Request) isSpelling(name string) bool {
+	own := settlement.VisibleName(r.name)
+	run, index, isDeal := settlement.PayrollOf(name)
+	return settlement.VisibleName(name) == own || (isDeal && index == 0 && settlement.VisibleName(run) == own)
+}
+
+// check applies rules 1 and 5.
+func (r *Request) check() error {
 	for i := range r.files {
 		if err := r.checkFile(i); err != nil {
 			return fmt.Errorf("transaction %d %w", i+1, err)
@@ -33,38 +95,25 @@ func (r *Request) check() error {
 
 // checkFile returns an error that continues the words "transaction N".
 func (r *Request) checkFile(i int) error {
-	file, name := r.files[i], r.nameOfFile(i)
+	file := r.files[i]
+	hasSameTicket := func(other *approval.File) bool { return other.Tx.Nonce == file.Tx.Nonce }
 	switch {
 	case file.Genesis != r.Genesis():
 		return errors.New("is for another chain than the first")
 	case file.Tx.From != r.Sender():
 		return errors.New("has another sender than the first")
-	case name != "" && !settlement.IsTicketOf(file.Genesis, name, file.Tx.Nonce):
-		return fmt.Errorf("does not belong to the name %q", name)
+	case file.Name != "" && !settlement.IsTicketOf(file.Genesis, file.Name, file.Tx.Nonce):
+		return fmt.Errorf("does not belong to the name %q", file.Name)
 	case len(r.files) == 1:
 		return nil
+	case slices.ContainsFunc(r.files[:i], hasSameTicket):
+		return errors.New("has the ticket of an earlier one")
 	case r.IsCancellation() && !review.IsCancellation(&file.Tx):
 		return errors.New("is not a cancellation, unlike the first")
-	case !r.IsCancellation() && !onlySenderPays(&file.Tx):
+	case !r.IsCancellation() && !payer.OnlySenderPays(&file.Tx):
 		return errors.New("is not a payment by the sender alone, so it must be approved by itself")
 	}
 	return nil
-}
-
-// nameOfFile is the name whose ticket a file must have.
-func (r *Request) nameOfFile(i int) string {
-	isAlone := len(r.files) == 1 && settlement.IsTicketOf(r.Genesis(), r.name, r.files[0].Tx.Nonce)
-	if r.name == "" || isAlone {
-		return r.name
-	}
-	return settlement.DealName(r.name, i)
-}
-
-// onlySenderPays reports whether a transaction does nothing but pay other accounts from that of its sender.
-func onlySenderPays(tx *chain.Tx) bool {
-	parts := tx.Payments()
-	othersPay := slices.ContainsFunc(parts, func(p chain.Part) bool { return p.From != tx.From })
-	return len(parts) > 0 && !othersPay && !settlement.CancelsTicket(tx)
 }
 
 // checkSums refuses a request whose totals would overflow, and so be shown as small.

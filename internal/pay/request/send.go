@@ -88,7 +88,7 @@ func (o *Opened) sendDeal(ctx context.Context, i int, terms payer.Terms) error {
 
 	progress, result := p.Send(ctx)
 	switch {
-	case result.Err != nil && len(o.Deals) > 1:
+	case result.Err != nil && len(o.Deals) > 1 && !o.request.IsCancellation():
 		return fmt.Errorf("%s: %w", o.describeDeal(i), result.Err)
 	case result.Err != nil:
 		return result.Err

@@ -211,8 +211,8 @@ func TestOneApprovalCancelsTheRestOfARun(t *testing.T) {
 	c.sendUntil(r, 1) // the second deal comes first
 
 	c.send(t.Context(), cancellation, payer.Paid)
-	if o := c.open(cancellation); o.Count(request.Final) != 2 || o.Count(request.Replaced) != 2 {
-		t.Errorf("the deals are %+v, want two paid and two cancelled", o.Deals)
+	if o := c.open(cancellation); o.Count(request.Final) != 2 || o.Count(request.Replaced) != 3 {
+		t.Errorf("the deals are %+v, want the name and two deals paid, and two cancelled", o.Deals)
 	}
 	c.send(t.Context(), r, payer.Unknown)
 	c.is(r, request.Cancelled, 200)
@@ -230,11 +230,23 @@ func TestAPaidRunCannotBeCancelled(t *testing.T) {
 	c.send(t.Context(), cancellation, payer.Refused)
 }
 
+func TestACancellationHasFailedIfAnyTicketOfThePaymentHasPaid(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	r := c.approved(c.run("may", c.rows(1, 2)), c.Alice, c.Bob)
+	cancellation := c.cancellation(r)
+	c.solo.Commit(cancellation.Files()[0].Signed())
+	c.solo.Commit(r.Files()[0].Signed())
+
+	c.is(cancellation, request.Replaced, 0)
+	c.send(t.Context(), cancellation, payer.Refused)
+}
+
 func TestARunEndsAtACancelledDealOnlyAfterTheDealsBeforeIt(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	r := c.approved(c.run("may", c.rows(1, 201)), c.Alice, c.Bob)
-	c.solo.Commit(c.cancellation(r).Files()[1].Signed())
+	c.solo.Commit(c.cancellation(r).Files()[2].Signed())
 
 	c.is(r, request.Complete, 0)
 	c.send(t.Context(), r, payer.Unknown)

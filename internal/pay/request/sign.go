@@ -34,6 +34,9 @@ func (o *Opened) AddSignatures(ctx context.Context, by chain.Signer, signatures 
 			continue
 		}
 		added, err := file.Approve(ctx, deal.agreement, by.Account, by.Key, func([]byte) ([]byte, error) { return signatures[i], nil })
+		if err == nil && added && by.Account == file.Tx.From && file.LacksName() {
+			err = payer.NamelessError(labelOf(file))
+		}
 		if err == nil && added {
 			err = approval.CheckExpiry(&file.Tx, by.Account, time.Now(), accepted)
 		}

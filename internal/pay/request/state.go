@@ -111,13 +111,35 @@ func (s *State) statusOfRun() string {
 	return status
 }
 
-// statusOfCancellation is final when all tickets are used, and at least one by a cancellation.
-func (s *State) statusOfCancellation() string {
-	status := s.first(Incomplete, Complete, Pending, Expired, Final, Cancelled, Unknown, Replaced)
-	if status == Cancelled {
+// statusOfCancellation is final when all tickets are used, and it has stopped at least one deal.
+func (o *Opened) statusOfCancellation() string {
+	if status := o.first(Incomplete, Complete, Pending, Expired); status != "" {
+		return status
+	}
+	if paid, all := o.CancelledDeals(); paid < all {
 		return Final
 	}
-	return status
+	return o.first(Unknown, Replaced)
+}
+
+// CancelledDeals counts the deals that a cancellation is about, and those of them that were, or may have been, paid first.
+// The tickets of the name and of its aliases all stand for one deal: the payment, or the first deal of the run.
+func (o *Opened) CancelledDeals() (paid, all int) {
+	isPaid := map[string]bool{}
+	for i, file := range o.request.files {
+		name := file.Name
+		if o.request.isSpelling(name) {
+			name = ""
+		}
+		isPaid[name] = isPaid[name] || o.Deals[i].Status == Replaced || o.Deals[i].Status == Unknown
+	}
+
+	for _, is := range isPaid {
+		if is {
+			paid++
+		}
+	}
+	return paid, len(isPaid)
 }
 
 // addMissing merges what one deal lacks.

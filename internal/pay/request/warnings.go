@@ -52,9 +52,9 @@ func (d *Description) addWarnings(
 
 	d.Warnings = slices.Concat(review.Texts(payees), warnings,
 		FundsWarnings(ctx, nodes, assets, d.From, unpaid), review.Texts(repeats), expiries)
-	if reader == audience.Form && o.request.files[0].LacksName() { // at a terminal, the engine warns of it
-		d.Warnings = append(d.Warnings, "the file has no name, so it is not checked whether its payment was made in another "+
-			"way: upload the file as it was written, or check the statement")
+	if reader == audience.Form && o.request.LacksName() { // at a terminal, the engine warns of it
+		d.Warnings = append(d.Warnings, "the file has no name, so it cannot be checked whether its payment was made in another "+
+			"way, and its sender cannot approve it: upload the file as it was written, or enter the payment under its name")
 	}
 	d.FeeWarning = review.FeeWarning(o.sender, uint64(d.Fee), unpaid, reader)
 	d.NewPayeeNote = reviewer.NewPayeeNote(ctx, unpaid)

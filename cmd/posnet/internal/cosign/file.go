@@ -24,6 +24,9 @@ func signersOf(file *approval.File) []chain.Signer {
 // Create signs a new proposal as its author, and writes it to the view's path, which must not exist.
 func (v *View) Create(ctx context.Context) error {
 	p := v.proposal
+	if v.Height == 0 && len(p.Name()) > approval.MaxNameBytes {
+		return p.Classify(fmt.Errorf("nothing was signed: the name in a file has at most %d bytes: shorten it", approval.MaxNameBytes))
+	}
 	if err := p.SignAsAuthor(ctx); err != nil {
 		return p.Classify(err)
 	}

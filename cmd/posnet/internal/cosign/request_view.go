@@ -25,7 +25,6 @@ type RequestView struct {
 	File string `json:"file,omitempty"`
 	Link string `json:"link,omitempty"`
 	*request.Description
-	Remainder
 	// Refusal is the desk's account of why it could not send the request.
 	Refusal string `json:"refusal,omitempty"`
 	// Lost is what the desk or the outbox knows of a loss. A desk does not send a lost request by itself.
@@ -33,13 +32,15 @@ type RequestView struct {
 	// SupersededBy is the link of the request that has taken its place. What is paid of the name may be that one's.
 	SupersededBy string `json:"supersededBy,omitempty"`
 
-	copyPaths []string
+	copyPaths           []string
+	paidDeals, allDeals int // of the run that a cancellation stops
 }
 
 // View brings the description of the place's request up to date, and adds what the place knows.
 func (p *Place) View(d *request.Description) *RequestView {
 	d.Update()
 	v := &RequestView{Description: d, copyPaths: p.copyPaths}
+	v.paidDeals, v.allDeals = d.CancelledDeals()
 	if p.Desk == nil {
 		v.File = p.Path
 	}
@@ -91,11 +92,10 @@ func ShowRequestSigned(w io.Writer, v *RequestView) {
 		cli.Row(w, "file", v.File)
 	}
 	cli.Row(w, "request", v.ID)
-	label := "name"
+	label, name := "name", v.Name
 	if v.Cancellation {
-		label = "cancels"
+		label, name = "cancels", payer.PaymentName(name)
 	}
-	name := v.Name
 	if name == "" && v.Transaction != nil {
 		name = withoutName(v.Transaction.Nonce)
 	}
@@ -111,11 +111,17 @@ func ShowRequestSigned(w io.Writer, v *RequestView) {
 }
 
 func showSummary(w io.Writer, v *RequestView) {
-	cli.Row(w, "from", v.Label(v.From))
 	if v.Cancellation {
-		cli.Row(w, "effect", fmt.Sprintf("uses up the names of all %d deals, except those that are paid first", len(v.Deals)))
-	} else {
+		cli.Row(w, "kind", "cancellation")
+	}
+	cli.Row(w, "from", v.Label(v.From))
+	switch {
+	case !v.Cancellation:
 		cli.Row(w, "payments", fmt.Sprintf("%d in %s", v.Rows, cli.Plural(len(v.Deals), "deal")))
+	case v.allDeals > 1:
+		cli.Row(w, "effect", fmt.Sprintf("uses up the names of all %d deals, except those that are paid first", v.allDeals))
+	default:
+		cli.Row(w, "effect", "uses up the name, unless it is paid first")
 	}
 
 	var totals []string
@@ -181,11 +187,12 @@ func ShowRequestState(w io.Writer, v *RequestView) {
 
 	cli.Row(w, "status", v.Status)
 	showLoss(w, v.Lost)
-	switch paid := v.Count(request.Replaced, request.Unknown); {
+	switch {
 	case v.IsRun():
 		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", v.PaidRows, v.Rows))
-	case v.Cancellation && paid > 0 && len(v.Deals) > 1:
-		cli.Row(w, "not cancelled", fmt.Sprintf("%d of %d deals are paid: 'posnet tx show' on the run lists their rows", paid, len(v.Deals)))
+	case v.Cancellation && v.paidDeals > 0 && v.allDeals > 1:
+		cli.Row(w, "not cancelled",
+			fmt.Sprintf("%d of %d deals are paid: 'posnet tx show' on the run lists their rows", v.paidDeals, v.allDeals))
 	case len(v.Deals) == 1 && v.Deals[0].Height > 0:
 		cli.Row(w, "block", v.Deals[0].Height)
 	}

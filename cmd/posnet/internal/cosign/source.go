@@ -27,13 +27,13 @@ func Load(paths ...string) ([]Source, error) {
 	return sources, nil
 }
 
-// IsRequest reports whether the file has version 2.
+// IsRequest reports whether the file holds a request, and not a single approval file.
 func (s Source) IsRequest() bool { return request.IsVersion2(s.text) }
 
-// File returns the transaction in a file of version 1 with its approvals, and verifies them.
+// File returns the transaction in an approval file with its approvals, and verifies them.
 func (s Source) File() (*approval.File, error) {
 	if s.IsRequest() {
-		return nil, fmt.Errorf("%s holds a whole run, not a single transaction", s.path)
+		return nil, fmt.Errorf("%s holds a whole run or cancellation, not a single transaction", s.path)
 	}
 	file, err := approval.Parse(s.text)
 	if err != nil {

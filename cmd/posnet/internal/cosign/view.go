@@ -27,7 +27,6 @@ type View struct {
 	GenesisHash chain.Hash     `json:"genesisHash"`
 	Approvals   []approvalView `json:"approvals"`
 	payer.Progress
-	Remainder
 	// Lost is what the outbox knows of a loss under the file's name. Only 'posnet tx show' sets it.
 	Lost *payer.LossReport `json:"lost,omitempty"`
 
@@ -57,7 +56,11 @@ func Describe(
 	}
 
 	view := &View{Path: path, Name: cmp.Or(p.Name(), p.Label()), Transaction: described, GenesisHash: p.File.Genesis, proposal: p}
-	if payroll, index, isDeal := settlement.PayrollOf(p.Name()); isDeal {
+	payroll, index, isDeal := settlement.PayrollOf(p.Name())
+	switch isFirstDeal := payer.PaymentName(p.Name()) != p.Name(); {
+	case isFirstDeal && described.Cancellation:
+		view.Name = payroll
+	case isFirstDeal || (isDeal && index > 0):
 		view.Payroll = &payrollDeal{Name: payroll, Deal: index + 1}
 	}
 	view.update()

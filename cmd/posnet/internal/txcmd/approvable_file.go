@@ -9,10 +9,9 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/settlement"
 )
 
-// approvableFile is the [approvable] for a single transaction in a file of version 1.
+// approvableFile is the [approvable] for a single transaction in an approval file.
 type approvableFile struct {
 	path   string
 	file   *approval.File
@@ -81,11 +80,5 @@ func (f *approvableFile) conclude(ctx context.Context) error {
 func (f *approvableFile) classify(err error) error { return f.proposal.Classify(err) }
 
 func (f *approvableFile) render(show func(io.Writer, *cosign.View)) error {
-	state := settlement.State(f.view.Status)
-	if state == settlement.Cancelled || (state == settlement.Final && settlement.CancelsTicket(&f.file.Tx)) {
-		ctx, cancel := f.session.stepContext()
-		defer cancel()
-		f.view.OpenTickets = f.session.engine.OpenTickets(ctx, f.file.Tx.From, f.proposal.Name(), f.session.warnText)
-	}
 	return cli.Render(f.session.cmd.OutOrStdout(), f.session.remote.Output, f.view, show)
 }

@@ -33,6 +33,7 @@ only the other can cancel the deal, and it can wait to send it. So a deal that i
 unless --valid-until covers its expiry.
 
 With --once NAME, this machine refuses a later file for another payment under that name, so that you do not pay twice.
+If a payment's file has lost its name, the sender's approvers must give it with --once.
 
 Exit codes:
   0  final (without --wait: approved, and sent if complete)

@@ -3,11 +3,8 @@ package txcmd
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -17,7 +14,6 @@ import (
 	requests "github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/settlement"
-	"github.com/posnet/posnet/node/terminal"
 )
 
 func cancelCommand(s *txFlags) *cobra.Command {
@@ -35,9 +31,7 @@ If one key is not enough, --out writes the cancellation to a file for 'posnet tx
 Where minFee is 0, an account without POS can cancel a name too, unless a node holds the payment: only a fee displaces that.
 
 A payroll is cancelled by its name until its first deal is final, and afterwards by that of its next deal, such as suppliers#2.
-Cancelling NAME also uses up NAME#1, for a second fee, so that the chain refuses every copy of a payroll's approval file.
-That takes a second approval: --out stop.json also writes a file such as stop-1a2b3c4d.json, and --desk makes a second request.
-The answer in JSON lists them in "others".
+The cancellation of a name usually takes two transactions, and so two fees, but it is one file or request that is approved once.
 
 With the file of a whole run, one approval cancels all its unpaid deals. With a link, or with --desk, the cancellation waits at that
 desk. Rows that are paid before the cancellation is final stay paid: 'posnet tx show' lists them.
@@ -87,32 +81,22 @@ func cancelPayment(cmd *cobra.Command, s *txFlags, label string) error {
 			return out.cancelAtDesk(ctx, s, target, out.terms(s, by))
 		}
 
-		return out.showCancellation(ctx, out.engine.Cancel(ctx, target, out.terms(s, by)), s.out)
+		return out.cancelTarget(ctx, s, target, out.terms(s, by))
 	})
 }
 
-// showCancellation shows a result, and signs its proposals into files: the first at a path, and the others beside it.
-func (s *session) showCancellation(ctx context.Context, result payer.Result, path string) error {
-	extension := filepath.Ext(path)
-	var others []cosign.OtherCancellation
-	for _, other := range result.Others {
-		beside := fmt.Sprintf("%s-%.8s%s", strings.TrimSuffix(path, extension), other.File.Tx.ID(), extension)
-		if _, err := s.createFile(ctx, other, beside); err != nil {
-			return err
-		}
-		s.warnOfOtherTicket(other, "have "+terminal.Path(beside)+" approved")
-		others = append(others, cosign.OtherCancellation{Name: other.Name(), File: beside})
+// cancelTarget cancels a name or a single file. With --out or --desk, it stores the request for that instead.
+func (s *session) cancelTarget(ctx context.Context, flags *txFlags, target payer.Target, terms payer.Terms) error {
+	terms = warningOnce(terms)
+	result := s.engine.Cancel(ctx, target, terms)
+	if result.Proposal == nil {
+		return s.show(result)
 	}
-
-	if result.Proposal != nil {
-		return s.writeFile(ctx, result.Proposal, path, others...)
+	made, err := s.tracker().CancelName(s.cmd.Context(), result.Proposal.Cancels, []*approval.File{result.Proposal.File}, terms)
+	if err != nil {
+		return err
 	}
-	return s.show(result, others...)
-}
-
-func (s *session) warnOfOtherTicket(cancellation *payer.Proposal, remedy string) {
-	s.warn("until the name %q is cancelled too, an approval file that has lost that name can be paid: %s",
-		cancellation.Name(), remedy)
+	return s.publish(flags, made, nil, terms)
 }
 
 // readTarget returns the place of a link or of a whole run, or nil. It lets the target read any other file.
@@ -160,45 +144,7 @@ func (s *session) cancelAtDesk(ctx context.Context, flags *txFlags, target payer
 	if place != nil {
 		return s.cancelRequest(flags, place, terms)
 	}
-
-	result := s.engine.Cancel(ctx, target, terms)
-	if result.Proposal == nil {
-		return s.show(result, s.depositOthers(flags, result.Others, desk, terms)...)
-	}
-	made, err := requests.New(result.Proposal.Name(), result.Proposal.File)
-	if err != nil {
-		return err
-	}
-	r, err := s.deposit(flags, made, desk, terms)
-	if err != nil {
-		return err
-	}
-
-	outcome := r.settle(terms, terms.Wait)
-	r.others = s.depositOthers(flags, result.Others, desk, terms)
-	return r.report(outcome, cosign.ShowRequest)
-}
-
-// depositOthers stores the cancellations of a name's remaining tickets at a desk.
-func (s *session) depositOthers(
-	flags *txFlags, others []*payer.Proposal, desk *deskapi.Client, terms payer.Terms,
-) (all []cosign.OtherCancellation) {
-	for _, other := range others {
-		var r *openRequest
-		made, err := requests.New(other.Name(), other.File)
-		if err == nil {
-			r, err = s.deposit(flags, made, desk, terms)
-		}
-
-		if err != nil {
-			s.warnOfOtherTicket(other, "repeat this command later: "+err.Error())
-			all = append(all, cosign.OtherCancellation{Name: other.Name(), Error: err.Error()})
-		} else {
-			s.warnOfOtherTicket(other, "have "+r.place.Path+" approved")
-			all = append(all, cosign.OtherCancellation{Name: other.Name(), Link: r.place.Path})
-		}
-	}
-	return all
+	return s.cancelTarget(ctx, flags, target, terms)
 }
 
 // isFile reports whether a text is the path of a file.

@@ -1,25 +1,48 @@
 package txcmd_test
 
 import (
-	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 const (
 	bankWithOutbox = " --key-file @bank --outbox @box"
-	stillOpen      = `the ticket of "may#1" is still open`
+	asCarol        = " --for @acme --key-file @carol --wait"
 )
 
-// interruptCancellation writes a run whose file has lost its name, and cancels it up to the first or second submission.
+// usesUp fails the test unless blocks have used the tickets of an account's names.
+func (o *office) usesUp(account chain.Address, names ...string) {
+	o.t.Helper()
+	for _, name := range names {
+		if !o.isUsed(account, name) {
+			o.t.Errorf("the ticket of %q is unused", name)
+		}
+	}
+}
+
+func (o *office) isUsed(account chain.Address, name string) bool {
+	o.t.Helper()
+	nodes, err := client.NewFailover(nil, o.node)
+	o.must(err)
+	defer nodes.Close()
+	number, err := chain.TicketFor(o.solo.GenesisHash(), name)
+	o.must(err)
+	ticket, err := nodes.Ticket(o.t.Context(), account, number, false)
+	o.must(err)
+	return ticket.UsedBy != nil
+}
+
+// interruptCancellation writes a run with all approvals, and cancels its name up to the first or second submission.
 func (o *office) interruptCancellation(submission int64) {
 	o.t.Helper()
 	o.write("run.csv", fmt.Sprintf("to,amount\n%s,1\n", o.Worker.Address))
 	o.tx(0, "deal --parts @run.csv --asset EURB.3.0 --once may --key-file @bank --out @run.json --outbox @clerk")
-	o.rename("run.json", "")
 	o.crashAt.Store(submission)
 	o.tx(3, "cancel may --ticket --wait"+bankWithOutbox, "it is not known whether")
 }
@@ -30,7 +53,8 @@ func TestResumeFinishesAnInterruptedCancellation(t *testing.T) {
 		o := newOffice(t)
 		o.interruptCancellation(submission)
 
-		o.saysNot(o.tx(1, "resume --wait"+bankWithOutbox, "was cancelled", "also cancels"), "still open")
+		o.saysNot(o.tx(1, "resume --wait"+bankWithOutbox, "was cancelled"), "may#1")
+		o.usesUp(o.Bank.Address, "may", "may#1")
 		o.tx(0, "resume --outbox @box", "no payment is unfinished")
 		o.tx(1, "approve @run.json --wait", "cancelled")
 	}
@@ -41,63 +65,146 @@ func TestHalfACancellationStaysUnfinishedWithoutTheKey(t *testing.T) {
 	o := newOffice(t)
 	o.interruptCancellation(1)
 
-	o.tx(1, "resume --wait --outbox @box", stillOpen)
-	o.tx(1, "resume --outbox @box -o json", `"openTickets"`)
-	o.tx(1, "resume"+bankWithOutbox, "also cancels")
+	o.tx(1, "resume --wait --outbox @box", "was cancelled")
+	o.tx(1, "resume --outbox @box", "was cancelled")
+	o.tx(1, "resume"+bankWithOutbox, "was cancelled")
 	o.solo.Forge()
-	o.saysNot(o.tx(1, "resume --outbox @box", "was cancelled"), "still open")
+	o.usesUp(o.Bank.Address, "may", "may#1")
+	o.tx(1, "resume --outbox @box", "was cancelled")
 	o.tx(0, "resume --outbox @box", "no payment is unfinished")
-}
-
-func TestWhateverCallsANameCancelledNamesItsOpenTicket(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	const single = "transfer @worker 1 --asset EURB.3.0 --once may --key-file @bank --outbox @elsewhere"
-	o.tx(0, single+" --out @single.json")
-	o.interruptCancellation(1)
-	o.solo.Forge()
-
-	o.nameIs("bank", "may", "elsewhere", `"status": "cancelled"`, `"openTickets"`)
-	o.tx(0, "show @single.json -o json", stillOpen, `"openTickets"`)
-	o.tx(1, "approve @single.json", stillOpen)
-	o.tx(0, "cancel @single.json --key-file @bank", stillOpen)
-	o.tx(1, single, stillOpen)
-	o.tx(1, single+" --out @again.json", stillOpen)
-	o.tx(1, "deal --parts @run.csv --asset EURB.3.0 --once may --key-file @bank --outbox @clerk", stillOpen)
 }
 
 func TestACancelledTicketDoesNotHideAPaidAlias(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.interruptCancellation(1)
-	o.tx(0, "approve @run.json --wait")
+	o.solo.Commit(o.read("run.json").Signed())
 
-	o.tx(0, "resume --wait"+bankWithOutbox, "final", "may#1")
+	o.tx(0, "resume --wait"+bankWithOutbox, "final")
 	o.tx(0, "resume --outbox @box", "no payment is unfinished")
 	o.tx(0, "transfer @worker 1 --asset EURB.3.0 --once may"+bankWithOutbox, "nothing was paid")
 	o.tx(1, "transfer @worker 2 --asset EURB.3.0 --once may"+bankWithOutbox, "was used for a payroll")
 	o.hasEuros(o.Worker.Address, "71.00")
 }
 
-func TestTheJSONOfACancellationListsAllThatMustBeApproved(t *testing.T) {
-	for _, atDesk := range []bool{false, true} {
-		o := newOffice(t)
-		place := " --out @stop.json"
-		if atDesk {
-			place = " --desk " + o.newNaiveDesk().url
-		}
-		out := o.tx(0, "cancel may --ticket -o json"+asBob+place)
-		var answer struct {
-			File, Link string
-			cosign.Remainder
-		}
-		o.must(json.NewDecoder(strings.NewReader(out[strings.Index(out, "{"):])).Decode(&answer))
-		if len(answer.Others) != 1 {
-			t.Fatalf("want one other cancellation:\n%s", out)
-		}
+func TestACancellationIsOneFileThatUsesUpEveryTicket(t *testing.T) {
+	t.Parallel()
+	const payment = "transfer @worker 1 --asset EURB.3.0 --once may --for @acme --key-file @alice"
+	for title, c := range map[string]struct {
+		rows          int
+		write, cancel string
+	}{
+		"a payment by its name":  {1, payment, "may --ticket"},
+		"a payment by its file":  {1, payment, "@may.json"},
+		"a deal by its name":     {2, wagesOfAcme, "may --outbox @author"},
+		"a deal by its file":     {2, wagesOfAcme, "@may.json"},
+		"a long run by its file": {101, wagesOfAcme + " --whole", "@may.json"},
+	} {
+		t.Run(title, func(t *testing.T) {
+			t.Parallel()
+			o := newOffice(t)
+			o.wages(c.rows, "")
+			o.tx(0, c.write+" --out @may.json --outbox @author")
 
-		const approve = "approve --for @acme --key-file @carol --wait "
-		o.tx(0, approve+answer.File+answer.Link, stillOpen)
-		o.saysNot(o.tx(0, approve+answer.Others[0].File+answer.Others[0].Link), "still open")
+			said := o.tx(0, "cancel "+c.cancel+asBob+" --out @stop.json", "cancels", "incomplete")
+			if written, _ := filepath.Glob(filepath.Join(o.dir, "stop*")); len(written) != 1 {
+				t.Errorf("got the files %q, want one", written)
+			}
+			said += o.tx(0, "show @stop.json -o json") + o.tx(0, "approve @stop.json"+asCarol, "final")
+			o.saysNot(said, "may#1")
+			o.usesUp(o.Acme.Address, "may", "may#1")
+
+			o.tx(1, "approve @may.json"+asCarol, "cancelled")
+			o.nameIs("acme", "may", "none", `"status": "cancelled"`)
+		})
 	}
+}
+
+func TestOneKeyCancelsEveryTicketOfAFile(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 1 --asset POS --once may --key-file @bank --out @may.json")
+	o.tx(0, "cancel @may.json --key-file @bank --wait", "cancelled")
+	o.usesUp(o.Bank.Address, "may", "may#1")
+}
+
+func TestAWaitingCancellationLeavesNothingInTheOutbox(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "cancel may --ticket --out @stop.json --outbox @box"+asBob)
+	o.tx(0, "resume --outbox @box", "no payment is unfinished")
+	o.nameIs("acme", "may", "box", `"status": "unused"`)
+}
+
+func TestACancellationIsApprovedWhileItsPaymentIsPending(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 1 --asset EURB.3.0 --once may --for @acme --key-file @alice --out @may.json")
+	o.tx(0, "approve @may.json"+asBob, "pending")
+
+	o.tx(0, "cancel may --out @stop.json"+asBob)
+	o.tx(0, "approve @stop.json"+asCarol, "final")
+	o.usesUp(o.Acme.Address, "may", "may#1")
+	o.hasEuros(o.Worker.Address, "70.00")
+}
+
+func TestACancellationOfAPaidNameSaysSoAndUsesNoTicket(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(2, "")
+	o.tx(0, wagesOfAcme+" --out @wages.json")
+	o.tx(0, "cancel @wages.json --out @stop.json"+asBob)
+	o.tx(0, "approve @wages.json"+asCarol)
+
+	o.tx(1, "approve @stop.json"+asCarol, "payment may is paid")
+	if o.isUsed(o.Acme.Address, "may") {
+		t.Error("a paid name has a cancellation")
+	}
+}
+
+// The command line of release 0.10.0 wrote these two files for 'tx cancel may --out', with Bob's key. Never change them.
+func TestThePairOfCancellationsOfRelease0100StillWorks(t *testing.T) {
+	t.Parallel()
+	for _, second := range []string{"@stop-second.json", "@again.json"} {
+		o := newOffice(t)
+		o.must(os.CopyFS(o.dir, os.DirFS(filepath.Join(released, "cancellations"))))
+		o.tx(0, "approve @stop.json"+asCarol, "final")
+		o.tx(0, "cancel may --ticket"+asBob, "the cancellation of may is incomplete")
+		o.tx(0, "cancel may --ticket --out @again.json"+asBob, "incomplete")
+
+		o.saysNot(o.tx(0, "approve "+second+asCarol, "final"), "may#1")
+		o.usesUp(o.Acme.Address, "may", "may#1")
+		o.tx(0, "cancel may --ticket --out @third.json"+asBob, "cancelled")
+	}
+}
+
+func TestAFileWithoutItsNameIsNeitherApprovedNorSentUntilTheNameIsGiven(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 1 --asset EURB.3.0 --once may --for @acme --key-file @alice --out @may.json")
+	o.rename("may.json", "")
+	const remedy = "--once NAME"
+	o.tx(0, "show @may.json", remedy)
+	o.tx(1, "approve @may.json"+asBob, "nothing was signed", remedy)
+
+	file := o.read("may.json")
+	sign := func(message []byte) ([]byte, error) {
+		signature := o.Bob.Key.Sign(message)
+		return signature[:], nil
+	}
+	o.must(file.Sign(t.Context(), o.Acme.Address, o.Bob.Address, sign))
+	o.write("may.json", string(file.Marshal()))
+	o.tx(1, "approve @may.json --wait", "nothing was sent", remedy)
+	o.tx(0, "cancel @may.json --out @stop.json"+asBob, "the file has no name")
+
+	o.tx(0, "approve @may.json --once may --outbox @box --wait", "final")
+	o.rename("may.json", "")
+	o.tx(0, "approve @may.json --wait", "final")
+	o.hasEuros(o.Worker.Address, "71.00")
+}
+
+func TestANameThatNoFileCanCarryIsRefused(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(1, "transfer @worker 1 --asset POS --key-file @bank --out @long.json --once "+strings.Repeat("x", 1025), "at most 1024 bytes")
 }

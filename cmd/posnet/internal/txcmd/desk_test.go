@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"io"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -194,22 +192,20 @@ func TestTheCancellationOfALinkWaitsAtItsDesk(t *testing.T) {
 	o.tx(1, "approve "+run+asBob, "was cancelled")
 }
 
-func TestADeskGetsACancellationForEachTicketOfAName(t *testing.T) {
+func TestADeskGetsOneCancellationForAllTicketsOfAName(t *testing.T) {
 	o := newOffice(t)
 	d := o.newNaiveDesk()
 	o.wages(2, "")
 	o.tx(0, wagesOfAcme+" --out @wages.json")
-	o.dropName("wages.json")
 
 	cancel := "cancel may --ticket" + asBob + " --desk " + d.url
-	o.tx(0, cancel, `until the name "may#1" is cancelled too`)
-	o.tx(0, cancel)
-	if len(d.stored) != 2 {
-		t.Fatalf("the desk has %d requests, want 2", len(d.stored))
+	link := o.link(cancel)
+	o.tx(0, cancel, link)
+	if len(d.stored) != 1 {
+		t.Fatalf("the desk has %d requests, want 1", len(d.stored))
 	}
-	for _, id := range slices.Collect(maps.Keys(d.stored)) {
-		o.tx(0, "approve "+d.url+"/requests/"+id+" --for @acme --key-file @carol --wait")
-	}
+	o.tx(0, "approve "+link+asCarol)
+	o.usesUp(o.Acme.Address, "may", "may#1")
 	o.tx(1, "approve @wages.json --for @acme --key-file @carol --wait", "cancelled")
 }
 

@@ -20,26 +20,16 @@ func (s *session) propose(ctx context.Context, order payer.Order) error {
 	if result.Outcome == payer.Proposed {
 		s.warnOfPayments(ctx, order.Signer.Account, &result.Proposal.File.Tx)
 	}
-	return s.writeFile(ctx, result.Proposal, order.ProposeAs)
-}
 
-// writeFile signs a proposal into a new file, and shows it.
-func (s *session) writeFile(ctx context.Context, p *payer.Proposal, path string, others ...cosign.OtherCancellation) error {
-	view, err := s.createFile(ctx, p, path)
+	view, err := cosign.Describe(ctx, s.client, s.assets, s.book, result.Proposal, order.ProposeAs)
 	if err != nil {
 		return err
 	}
-	view.Others = others
+	if err := view.Create(ctx); err != nil {
+		return err
+	}
 	s.addKeyFiles(&view.Parties)
 	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, view, cosign.Show)
-}
-
-func (s *session) createFile(ctx context.Context, p *payer.Proposal, path string) (*cosign.View, error) {
-	view, err := cosign.Describe(ctx, s.client, s.assets, s.book, p, path)
-	if err != nil {
-		return nil, err
-	}
-	return view, view.Create(ctx)
 }
 
 // warnOfPayments warns of the payees of a file, and if an account cannot pay its part now. Often --for was forgotten.

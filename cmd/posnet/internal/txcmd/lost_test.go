@@ -47,10 +47,10 @@ func TestLostPaymentsAreListedAndRepeatedOnlyWhenAsked(t *testing.T) {
 func TestALostCancellationIsRepeatedWithItsAlias(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "cancel wrong --ticket --key-file @bank --outbox @box --wait", "also cancels", "wrong#1")
+	o.tx(0, "cancel wrong --ticket --key-file @bank --outbox @box --wait")
 
 	o = o.afterLoss()
-	o.saysNot(o.tx(0, "lost --repeat --wait --key-file @bank --outbox @box"), "still unused")
+	o.saysNot(o.tx(0, "lost --repeat --wait --key-file @bank --outbox @box"), "is incomplete")
 	if puts := o.puts.Load(); puts < 2 {
 		t.Errorf("%d transactions were sent, want both cancellations", puts)
 	}
@@ -93,7 +93,7 @@ func TestShowSaysWhatARecoveryHasUndone(t *testing.T) {
 	o.tx(0, "show @rent.json --outbox @box", "the first lost height is", "posnet tx approve")
 	o.saysNot(o.tx(0, "show @wrong.json --outbox @box", "undone the cancellation", "posnet tx cancel"), "posnet tx approve")
 
-	o.tx(0, "lost --repeat --wait --outbox @box", `the name "wrong#1" is still unused`)
+	o.tx(0, "lost --repeat --wait --outbox @box", "the cancellation of wrong is incomplete")
 	o.saysNot(o.tx(0, "show @rent.json --outbox @box"), "first lost height")
 }
 

@@ -3,7 +3,6 @@ package txcmd_test
 import (
 	"encoding/json"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -59,26 +58,6 @@ func TestAPayrollAndADealOfItsNameArePaidOnce(t *testing.T) {
 		o.nameIs("bank", "may", "none", `"status": "paid"`)
 		o.hasEuros(o.Worker.Address, "72.00")
 	}
-}
-
-func TestASecondFileCancelsAPayrollThatHasLostItsName(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	o.wages(2, "")
-	o.tx(0, wagesOfAcme+" --out @wages.json --outbox @author")
-	o.rename("wages.json", "")
-
-	const elsewhere = asBob + " --ticket --outbox @elsewhere"
-	o.tx(0, "cancel may --out @stop.json"+elsewhere, `until the name "may#1" is cancelled too`)
-	o.tx(0, "approve @stop.json --for @acme --key-file @carol --wait")
-	o.tx(0, "cancel may"+elsewhere, `the name "may#1" is still unused`)
-
-	out := o.tx(0, "cancel may --out @again.json -o json"+elsewhere, `"status": "cancelled"`)
-	second := regexp.MustCompile(`@again-[0-9a-f]{8}\.json`).FindString(out)
-	o.tx(0, "approve "+second+" --for @acme --key-file @carol --wait")
-
-	o.tx(1, "approve @wages.json --for @acme --key-file @carol --wait", "cancelled")
-	o.saysNot(o.tx(0, "cancel may --out @third.json"+elsewhere), "is cancelled too")
 }
 
 func TestAPayrollThatIsCancelledByNameIsNeverPaid(t *testing.T) {

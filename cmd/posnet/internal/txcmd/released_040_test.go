@@ -77,7 +77,7 @@ func TestTheApprovalFilesOfRelease040ArePaidOnce(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
 			o := newOfficeOf040(t)
-			o.tx(0, "approve @"+file+" --for @acme --key-file @bob --wait --outbox @new", "final", c.id)
+			o.tx(0, "approve @"+file+" --for @acme --key-file @bob --wait --outbox @new --once "+c.name, "final", c.id)
 			o.tx(0, "approve @"+file+" --wait --outbox @outbox", "final", c.id)
 			o.nameIs("acme", c.name, "outbox", `"status": "paid"`, c.id)
 			o.hasEuros(o.Worker.Address, c.euros)

@@ -35,7 +35,6 @@ type openRequest struct {
 	session     *session
 	place       *cosign.Place
 	description *requests.Description
-	others      []cosign.OtherCancellation // that the command has stored beside this one
 }
 
 func (s *session) tracker() *requests.Tracker { return requests.NewTracker(s.engine, s.remote.Timeout) }
@@ -65,7 +64,8 @@ func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
 	}
 
 	r := &openRequest{Opened: opened, session: s, place: place, description: description}
-	s.signsRun = r.view().IsRun() || len(opened.Deals) > 1
+	_, deals := opened.CancelledDeals()
+	s.signsRun = r.view().IsRun() || deals > 1
 	return r, nil
 }
 
@@ -90,22 +90,14 @@ func (r *openRequest) send(terms payer.Terms) error {
 
 // finish sends the request if that is asked for, writes it with show, and returns the error with which the command ends.
 func (r *openRequest) finish(terms payer.Terms, sends bool, show func(io.Writer, *cosign.RequestView)) error {
-	return r.report(r.settle(terms, sends), show)
-}
-
-// settle is the first half of [openRequest.finish], and returns the outcome.
-func (r *openRequest) settle(terms payer.Terms, sends bool) error {
+	var err error
 	switch {
 	case sends && r.IsSendable():
-		return r.send(terms)
+		err = r.send(terms)
 	case terms.Wait || !r.IsOpen():
-		return r.Err()
+		err = r.Err()
 	}
-	return nil
-}
 
-// report is the second half, for the error of the first.
-func (r *openRequest) report(err error, show func(io.Writer, *cosign.RequestView)) error {
 	writeErr := r.render(r.view(), show)
 	if err == nil {
 		return writeErr
@@ -114,8 +106,6 @@ func (r *openRequest) report(err error, show func(io.Writer, *cosign.RequestView
 }
 
 func (r *openRequest) render(view *cosign.RequestView, show func(io.Writer, *cosign.RequestView)) error {
-	view.Others = r.others
-	view.OpenTickets = r.OpenTickets(r.session.cmd.Context(), r.session.warnText)
 	return cli.Render(r.session.cmd.OutOrStdout(), r.session.remote.Output, view, show)
 }
 

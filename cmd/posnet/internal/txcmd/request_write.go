@@ -38,41 +38,32 @@ func (s *session) classifyProposal(flags *txFlags, sender chain.Address, name st
 	return cosign.ClassifyWaiting(ctx, desk, sender, name, err)
 }
 
-// publish is [session.deposit], and shows the request.
+// publish signs a new request as its author, if there is a key, and stores it: in the file of --out, or else at the desk
+// of --desk, or else at the given one. It then shows the request.
 func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms) error {
-	r, err := s.deposit(flags, made, desk, terms)
-	if err != nil {
-		return err
-	}
-	return r.finish(terms, terms.Wait, cosign.ShowRequest)
-}
-
-// deposit signs a new request as its author, if there is a key, and stores it: in the file of --out, or else at the desk
-// of --desk, or else at the given one.
-func (s *session) deposit(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms) (*openRequest, error) {
 	place, err := s.placeFor(flags, made, desk)
 	if err != nil {
-		return nil, s.classifyProposal(flags, made.Sender(), made.Name(), err)
+		return s.classifyProposal(flags, made.Sender(), made.Name(), err)
 	}
 	place.FileReport = s.fileReport
 	s.warnIfNotWithheld(place)
 	r, err := s.openRequest(place)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	if r.IsOpen() && terms.Signer.HasKey() {
 		if err := r.signAsAuthor(terms); err != nil {
-			return nil, place.Classify(r.Opened, err)
+			return place.Classify(r.Opened, err)
 		}
 	}
 	isPaidFile := place.Desk == nil && r.Status == requests.Final // so that a script's next step finds it
 	if r.IsOpen() || isPaidFile {
 		if err := r.store(); err != nil {
-			return nil, place.Classify(r.Opened, err)
+			return place.Classify(r.Opened, err)
 		}
 	}
-	return r, nil
+	return r.finish(terms, terms.Wait, cosign.ShowRequest)
 }
 
 // warnIfNotWithheld does not refuse, because a script may repeat a command that an earlier release has run.

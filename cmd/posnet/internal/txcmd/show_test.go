@@ -57,5 +57,5 @@ func TestACancellationDoesNotReadAsAPayment(t *testing.T) {
 	if out := o.tx(0, "show @b", "cancellation"); strings.Contains(out, "0.000001") {
 		t.Errorf("want no amount:\n%s", out)
 	}
-	o.tx(0, "show @b -o json", `"cancellation": true`, `"kind": "transfer"`, `"amount"`)
+	o.tx(0, "show @b -o json", `"cancellation": true`, `"payments": []`)
 }
