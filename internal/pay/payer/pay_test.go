@@ -138,6 +138,19 @@ func TestANameHasTheSameStatesWithEitherNonce(t *testing.T) {
 	}
 }
 
+func TestOneTransactionDoesNotPayTwoNames(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	order := d.order("a", byNonce)
+	order.Nonce, order.Expiry.Given = 1, true
+	d.pay(order, payer.Pending)
+	d.solo.Forge()
+	d.pay(order, payer.Paid)
+
+	order.Name = "b"
+	d.refuses(order, "the very same transaction")
+}
+
 func TestAProposalWaitsUntilItIsSent(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)

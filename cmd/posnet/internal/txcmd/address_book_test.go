@@ -22,7 +22,7 @@ func TestANameInTheBookIsPaidLikeItsAddress(t *testing.T) {
 	o.listParties("")
 	named := o.Mill.Address.String() + " (Mill)"
 
-	o.tx(0, "transfer Mill 1 --key-file @bank --wait"+withBook, named)
+	o.tx(0, "transfer Mill 1 --asset POS --key-file @bank --wait"+withBook, named)
 	o.tx(0, "deal --part @bank,Acme,1,EURB.3.0 --key-file @bank --wait -o json"+withBook, fmt.Sprintf(`"%s": "Acme"`, o.Acme.Address))
 	o.hasEuros(o.Acme.Address, "830.50")
 
@@ -76,7 +76,7 @@ func TestANameThatIsAlsoAnotherKeyFileIsRefused(t *testing.T) {
 	o.listParties("carol," + o.Worker.Address.String())
 	o.tx(1, "transfer carol 1 --key-file @bank", "but also a key file")
 	o.listParties("carol," + o.Carol.Address.String())
-	o.tx(0, "transfer carol 1 --key-file @bank", "(carol)")
+	o.tx(0, "transfer carol 1 --asset POS --key-file @bank", "(carol)")
 }
 
 func TestNothingIsSignedWithAnInvalidBook(t *testing.T) {

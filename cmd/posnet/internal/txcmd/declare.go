@@ -54,7 +54,7 @@ func (s *txFlags) declare(cmd *cobra.Command, use flagUse) *cobra.Command {
 			}
 		}
 		s.shared.VisitAll(func(f *pflag.Flag) {
-			isImplied := f.Name == "ticket" && slices.Contains(use.uses, "once") // every name gets its ticket
+			isImplied := f.Name == "ticket" && slices.Contains(use.uses, "nonce") // a new payment needs no flag for its ticket
 			if !slices.Contains(use.uses, f.Name) && !isImplied {
 				warnNoEffect(cmd, f.Name, fmt.Sprintf("on %q", cmd.CommandPath()))
 			}

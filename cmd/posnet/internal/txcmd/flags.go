@@ -60,7 +60,7 @@ func (s *txFlags) addPaymentFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.memo, "memo", "", "a public note on the chain, at most 128 bytes")
 	f.StringVar(&s.memoHex, "memo-hex", "", "a memo that is not text, in hexadecimal `digits`")
 	f.Uint64Var(&s.nonce, "nonce", 0, "nonce to use, without --once (default: the account's next)")
-	f.Func("valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited, without --once "+
+	f.Func("valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited, if it has no name "+
 		"(default: an hour, or 20000 to 53000 blocks where the chain knows no times)",
 		func(text string) error { return setExpiry(&s.validUntil, text) })
 	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice; letter case counts")

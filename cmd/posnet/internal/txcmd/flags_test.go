@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 func TestFlagsThatContradictOrAreIncompletePayNothing(t *testing.T) {
@@ -46,6 +47,7 @@ func TestAMemoInHexadecimalIsPaid(t *testing.T) {
 func TestAMistakeInTheRetryOfAPaidOrderIsNoRefusal(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
+	solo.Upgrade()
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--node", node, "--outbox", t.TempDir(), "--once", "a", "--key-file"}
 	fails(t, "open key file", append(pay, "missing.pem")...)
 	exits(t, 0, append(pay, faucet)...)
@@ -55,6 +57,7 @@ func TestAMistakeInTheRetryOfAPaidOrderIsNoRefusal(t *testing.T) {
 func TestARefusedFeeIsNotPaidByTheCorrectedCommand(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
+	solo.Upgrade()
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--node", node, "--outbox", t.TempDir(), "--once", "a", "--key-file", faucet}
 	fails(t, "insufficient_balance", append(pay, "--fee", "5000")...)
 	clitest.Shows(t, exits(t, 0, pay...), "0.001 POS")
@@ -63,7 +66,7 @@ func TestARefusedFeeIsNotPaidByTheCorrectedCommand(t *testing.T) {
 func TestAFeeThatTheAccountCannotAffordIsNotStored(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	remote := []string{"--node", node, "--outbox", t.TempDir(), "--key-file", faucet}
+	remote := []string{"--node", node, "--outbox", outboxWithNonce(t, solo, settlement.Signed), "--key-file", faucet}
 	pay := slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote)
 	exits(t, 0, pay...)
 	clitest.Shows(t, exits(t, 0, append(pay, "--fee", "5000")...), "stays 0.001 POS")

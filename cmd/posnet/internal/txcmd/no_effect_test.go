@@ -46,6 +46,7 @@ func TestAFlagThatDoesNothingInACombinationGetsAWarning(t *testing.T) {
 	o.tx(0, payroll+" --dry-run --out @x", "--out writes no file")
 	o.tx(0, payroll+" --wait=false", "--wait has no effect")
 
+	o.tx(0, invoice+" --out @a")
 	o.tx(1, "approve @a --for @acme", "--for has no effect")
 	o.tx(0, "approve @a --for @acme --key-file @bob --force --valid-until 30d",
 		"--force has no effect", "--valid-until has no effect")

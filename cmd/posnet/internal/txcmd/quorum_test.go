@@ -7,7 +7,9 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 const wouldHalt = "would halt the chain"
@@ -119,7 +121,21 @@ func TestANodeThatHearsNoQuorumCannotTellWhatIsSafe(t *testing.T) {
 
 func TestARefusedStakeIsCheckedBeforeItIsSentAgain(t *testing.T) {
 	t.Parallel()
-	s := withOfflineSpare(t)
+	for _, hasTicket := range []bool{true, false} {
+		s := withOfflineSpare(t)
+		if hasTicket {
+			s.solo.Upgrade()
+			s.disconnectSpare()
+		} else {
+			tx := chain.Tx{Kind: chain.TxStake, Nonce: 2, To: s.solo.Spare, Amount: 6 * chain.UnitsPerPOS, Fee: 1000}
+			storeWithNonce(t, s.solo, s.remote[3], settlement.Refused, s.solo.Sign(httpapitest.Key(6), tx))
+		}
+		s.repeatRefusedStake()
+	}
+}
+
+func (s *staker) repeatRefusedStake() {
+	t := s.t
 	const stake = "stake SPARE 6 --once a"
 	s.refused("spare", stake+" --force", "the transaction was refused")
 	s.by("faucet", "transfer SPARE 5")

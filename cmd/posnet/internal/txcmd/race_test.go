@@ -2,6 +2,7 @@ package txcmd_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -16,10 +17,38 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/proxytest"
+	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
+
+// storeWithNonce stores a transaction with an ordinary nonce under the name "a", as releases up to 0.10.0 could.
+func storeWithNonce(t *testing.T, solo *httpapitest.Solo, dir string, state settlement.State, raw []byte) {
+	t.Helper()
+	tx, err := settlement.Verify(solo.GenesisHash(), raw)
+	if err != nil {
+		t.Fatal(err)
+	}
+	entry := outbox.New("a", solo.GenesisHash(), tx, raw)
+	entry.State = state
+
+	box, _ := outbox.At(dir)
+	if err := errors.Join(box.Create(), box.Put(entry)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// outboxWithNonce returns an outbox in which the name "a" pays 5 POS from the faucet to the spare account, with nonce 1.
+func outboxWithNonce(t *testing.T, solo *httpapitest.Solo, state settlement.State) string {
+	t.Helper()
+	dir := t.TempDir()
+	tx := chain.Tx{Kind: chain.TxTransfer, Nonce: 1, To: solo.Spare, Amount: 5 * chain.UnitsPerPOS, Fee: 1000, ValidUntil: 1000}
+	storeWithNonce(t, solo, dir, state, solo.Sign(solo.Faucet, tx))
+	return dir
+}
 
 // setNodeHeaders makes an answer that of a node of this chain.
 func setNodeHeaders(w http.ResponseWriter, genesis chain.Hash) {
@@ -36,7 +65,7 @@ func refuseAsALaggingNode(w http.ResponseWriter, genesis chain.Hash) {
 func TestARefusalIsNotStoredForAPaymentThatAnotherCommandHasSent(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	remote := []string{"--key-file", faucet, "--outbox", t.TempDir(), "--node"}
+	remote := []string{"--key-file", faucet, "--outbox", outboxWithNonce(t, solo, settlement.Refused), "--node"}
 	pay := slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote)
 
 	// The second command starts while the first one waits for its refusal, and never learns that it was accepted.
@@ -112,26 +141,10 @@ func TestAProgramsPaymentThatExpiresIsNotReportedAsCancelled(t *testing.T) {
 	clitest.Refused(t, commands.New(), "may sign the payment again", cancel...)
 }
 
-func TestOneTransactionDoesNotPayTwoNames(t *testing.T) {
-	t.Parallel()
-	solo, node, faucet := clitest.Served(t)
-	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", t.TempDir(), "--node", node,
-		"--valid-until", "0", "--nonce", "1", "--once"}
-	exits(t, 0, append(pay, "a")...)
-	solo.Forge()
-	clitest.Refused(t, commands.New(), "the very same transaction", append(pay, "b")...)
-}
-
 func TestCancellingSparesAnOrderThatOnlyAnotherNodeHas(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	remote := []string{"--key-file", faucet, "--outbox", t.TempDir(), "--node"}
-	dropping := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
-		if r.Method == http.MethodPut {
-			proxytest.Drop()
-		}
-		pass.ServeHTTP(w, r)
-	})
+	remote := []string{"--key-file", faucet, "--outbox", outboxWithNonce(t, solo, settlement.Signed), "--node"}
 	keeping := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		if r.Method != http.MethodPut {
 			pass.ServeHTTP(w, r)
@@ -141,8 +154,7 @@ func TestCancellingSparesAnOrderThatOnlyAnotherNodeHas(t *testing.T) {
 		_ = json.NewEncoder(w).Encode(map[string]string{"id": path.Base(r.URL.Path), "status": "pending"})
 	})
 
-	sendsAndStaysUnknown(t, slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote, []string{dropping})...)
-	exits(t, 0, slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "7", "--once", "b"}, remote, []string{keeping})...)
+	exits(t, 0, slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "7"}, remote, []string{keeping})...)
 	exits(t, 0, slices.Concat([]string{"tx", "cancel", "a"}, remote, []string{node})...)
 	solo.Forge()
 	if got := paidTo(t, solo); got != 7 {

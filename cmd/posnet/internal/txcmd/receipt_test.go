@@ -46,7 +46,7 @@ func TestAKeyFileLabelsItsAddressOnlyForPeople(t *testing.T) {
 
 	o.must(os.Mkdir(filepath.Join(o.dir, "other"), 0o700))
 	o.must(keys.SavePrivateFile(filepath.Join(o.dir, "other", "mill"), o.Worker.Key))
-	o.tx(0, "transfer @other/mill 1 --key-file @mill --wait", worker+" ("+o.dir, "other/mill)")
+	o.tx(0, "transfer @other/mill 1 --asset POS --key-file @mill --wait", worker+" ("+o.dir, "other/mill)")
 }
 
 func TestBothMemosOfOnePaymentAreShownToItsApprovers(t *testing.T) {

@@ -34,14 +34,15 @@ func TestTheOutboxOfRelease040KeepsItsTransactionsAndOrdinaryNonces(t *testing.T
 	o := newOfficeOf040(t)
 	const flags = " --asset POS --outbox @outbox --key-file @bank --wait"
 
-	o.tx(0, "transfer @worker 1 --asset POS --memo invoice-1 --once paid"+flags,
+	o.tx(0, "transfer @worker 1 --memo invoice-1 --once paid"+flags,
 		"already paid", "8e6cdd32ec26220de5b0c70b6a669ba56c5db6f51df62e2e223ef330557c4576")
 	o.workerHasPOS(1)
-	o.tx(0, "transfer @worker 4 --asset POS --memo invoice-2 --once pending"+flags,
+	o.tx(0, "transfer @worker 4 --memo invoice-2 --once pending"+flags,
 		"final", "83a586913503ac104f79c2eb7d24d42c0ce0c1f225e12be3ee5f936deabc9ad1")
 	o.workerHasPOS(5)
 
-	o.tx(0, "transfer @worker 8 --asset POS --once new -o json"+flags, `"nonce": 8,`)
+	o.tx(0, "transfer @worker 8 --once new"+flags)
+	o.nameIs("bank", "new", "elsewhere", `"status": "paid"`)
 	o.workerHasPOS(13)
 }
 

@@ -96,12 +96,13 @@ func TestStakeIsTakenBackByWhatIsTyped(t *testing.T) {
 func TestStakeIsTakenBackOnce(t *testing.T) {
 	t.Parallel()
 	s := newStaker(t)
+	s.solo.Upgrade()
 	s.by("faucet", "stake VALIDATOR 20")
 	for range 3 {
 		s.by("faucet", "unstake VALIDATOR 5 --once holidays")
 	}
-	s.refused("faucet", "unstake VALIDATOR 6 --once holidays", `given to something else, "unstake 5 POS from`)
-	s.refused("faucet", "transfer SPARE 6 --once holidays", "given to something else")
+	s.refused("faucet", "unstake VALIDATOR 6 --once holidays", `it was made for "unstake 5 POS from`)
+	s.refused("faucet", "transfer SPARE 6 --once holidays", "used for another payment")
 	clitest.Must(t, commands.New(), s.args("faucet", "unstake VALIDATOR 1")...)
 	s.refused("faucet", "unstake VALIDATOR 1", "another change of this stake is in progress")
 	s.solo.Forge()
@@ -235,9 +236,6 @@ func TestRewardsForEmptyWorkAreWarnedOf(t *testing.T) {
 	if out := s.by("validator", "decide minFee=0.002"); strings.Contains(out, "blockReward") {
 		t.Errorf("a decision that leaves the reward alone: %s", out)
 	}
-	dir := t.TempDir()
-	clitest.Must(t, commands.New(), "init", "--data-dir", dir)
-	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "create", "--validator", dir+"=25", "--block-reward", "1", "--out", filepath.Join(dir, "g.json")), says)
 }
 
 func TestStakeThatGivesOneValidatorAThirdIsWarnedOf(t *testing.T) {

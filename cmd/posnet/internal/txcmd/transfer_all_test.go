@@ -45,33 +45,31 @@ func TestTransferAllLeavesOnlyWhatPendingPaymentsNeed(t *testing.T) {
 func TestANamedTransferOfAllHappensOnce(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
+	solo.Upgrade()
 	transfer := transferrer(t, solo, node, faucet)
-	payer := chain.Address(solo.Faucet.Public()).String()
-	back := append(transfer()[:7], "transfer", faucet)
-
-	// The payer gets all back, less the fee, so that it could pay again.
-	all := append(back[:9:9], "all", "--once", "close", "--fee", "1")
+	all := transfer("all", "--once", "close", "--fee", "1")
 	exits(t, 0, all...)
 	exits(t, 0, all...)
 	solo.Forge()
-	clitest.Shows(t, exits(t, 0, all...), "final", "999 POS", "transfer all to "+payer)
-	solo.Forge()
-	checkFaucet(t, solo, 999*chain.UnitsPerPOS, 1)
 
-	clitest.Refused(t, commands.New(), "this name was given to", append(all, "--memo", "other")...)
-	clitest.Refused(t, commands.New(), "this name was given to", transfer("all", "--once", "close")...)
-	clitest.Refused(t, commands.New(), "this name was given to", append(back[:9:9], "999", "--once", "close")...)
-
-	empty := transfer("all", "--once", "empty")
-	exits(t, 0, empty...)
+	// The payer gets new funds, so that it could pay again.
+	refill := chain.Tx{Kind: chain.TxTransfer, Nonce: 1, To: solo.Faucet.Public(), Amount: 5 * chain.UnitsPerPOS, Fee: 1000}
+	if _, err := solo.Submit(t.Context(), solo.Sign(solo.Validator, refill)); err != nil {
+		t.Fatal(err)
+	}
 	solo.Forge()
-	clitest.Shows(t, exits(t, 0, empty...), "final")
-	checkFaucet(t, solo, 0, 2)
+	clitest.Shows(t, exits(t, 0, all...), "final", "999 POS", "transfer all to "+solo.Spare.String())
+	solo.Forge()
+	checkFaucet(t, solo, refill.Amount, 0)
+
+	clitest.Refused(t, commands.New(), `it was made for "transfer all to`, append(all, "--memo", "other")...)
+	clitest.Refused(t, commands.New(), `it was made for "transfer all to`, transfer("999", "--once", "close")...)
 }
 
 func TestARefusedTransferOfAllIsRepeatedWithTheBalanceOfThen(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
+	solo.Upgrade()
 	var refuses atomic.Bool
 	transfer := transferrer(t, solo, proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		if r.Method == http.MethodPut && refuses.Load() {
@@ -88,5 +86,5 @@ func TestARefusedTransferOfAllIsRepeatedWithTheBalanceOfThen(t *testing.T) {
 
 	exits(t, 0, transfer("all", "--once", "close")...)
 	solo.Forge()
-	checkFaucet(t, solo, 0, 2)
+	checkFaucet(t, solo, 0, 1)
 }

@@ -57,7 +57,7 @@ func TestAPayeeThatTheChainHasNeverSeenGetsANote(t *testing.T) {
 		run + " --dry-run",
 		run + " --out @run --whole",
 		"show @run",
-		fmt.Sprintf("transfer %s 1 --key-file @bank --wait", stray),
+		fmt.Sprintf("transfer %s 1 --asset POS --key-file @bank --wait", stray),
 	} {
 		o.saysTimes(line, fmt.Sprintf("%s the payee %s.", newPayee, stray), 1)
 	}
@@ -66,7 +66,7 @@ func TestAPayeeThatTheChainHasNeverSeenGetsANote(t *testing.T) {
 	o.saysTimes("faucet @carol 1 --key-file @bank --wait", newPayee, 0)
 	o.tx(0, "transfer @bank all --asset POS --key-file @carol --wait")
 	for _, known := range []string{stray.String(), "@carol", "@worker"} {
-		o.saysTimes("transfer "+known+" 1 --key-file @bank --wait", newPayee, 0)
+		o.saysTimes("transfer "+known+" 1 --asset POS --key-file @bank --wait", newPayee, 0)
 	}
 }
 
@@ -112,9 +112,9 @@ func TestAFileShowsItsApproversWhatWillGoWrong(t *testing.T) {
 	o.solo.Issue(o.Bank.Key, "CLUB", 0, chain.ControlAllowlist)
 
 	for i, c := range []struct{ propose, warning string }{
-		{"transfer @mill 1 --asset POS" + euro, "the payee " + o.Mill.Address.String() + " is frozen"},
+		{"transfer @mill 1" + euro, "the payee " + o.Mill.Address.String() + " is frozen"},
 		{"transfer @bob 1 --asset POS", "the payee " + o.Bob.Address.String() + " is a signing key of " + o.Acme.Address.String()},
-		{"transfer @worker 900 --asset POS" + euro, "has only 829.50"},
+		{"transfer @worker 900" + euro, "has only 829.50"},
 		{"keys @alice @bob @worker --need 1", "a payment needs from 2 to 1"},
 		{"transfer @worker 1 --asset CLUB.12.0", "the payee " + o.Worker.Address.String() + " is frozen"},
 	} {
