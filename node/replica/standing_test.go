@@ -106,6 +106,9 @@ func TestOnlyAPeerThatHasTrailedGetsNoFramesWhileItIsNear(t *testing.T) {
 		{"it comes nearer", 1000, 2000, true},
 		{"it is a round trip behind", 1000, 600, false},
 		{"it falls back", returnTime - 2000, 2000, true},
+		{"after that, a round trip is too far", 1000, 600, true},
+		{"it has the newest block", 1000, 0, false},
+		{"it may then be a round trip behind", 1000, 600, false},
 		{"it falls back long after its return", returnTime, 2000, false},
 	} {
 		for range step.after / 50 {
