@@ -4,7 +4,10 @@ go 1.26.6
 
 tool github.com/cometbft/cometbft/cmd/cometbft
 
-require github.com/gorilla/websocket v1.5.3
+require (
+	github.com/dustin/go-humanize v1.0.1
+	github.com/gorilla/websocket v1.5.3
+)
 
 require (
 	github.com/DataDog/zstd v1.5.7 // indirect
@@ -27,7 +30,6 @@ require (
 	github.com/dgraph-io/badger/v4 v4.2.0 // indirect
 	github.com/dgraph-io/ristretto v0.1.1 // indirect
 	github.com/dunglas/httpsfv v1.1.0 // indirect
-	github.com/dustin/go-humanize v1.0.1 // indirect
 	github.com/flynn/noise v1.1.0 // indirect
 	github.com/fsnotify/fsnotify v1.9.0 // indirect
 	github.com/getsentry/sentry-go v0.27.0 // indirect

@@ -29,7 +29,7 @@ else
   IMAGE_TAR="$ROOT/dist/posnet-$IMAGE_TAG.tar"
   write_image_tar
   size="$(gzip -1 -c "$IMAGE_TAR" | wc -c)"
-  note "$IMAGE_REPOSITORY:$IMAGE_TAG in ${IMAGE_TAR#"$ROOT"/}, $((size / 1000000)) MB compressed"
+  note "$IMAGE_REPOSITORY:$IMAGE_TAG in ${IMAGE_TAR#"$ROOT"/}, $(size_text "$size") compressed"
   note "load it with: docker load, ctr images import, kind load image-archive, or bin/localkube load-image"
 fi
 phase_end

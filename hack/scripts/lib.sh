@@ -71,6 +71,16 @@ runs() {
 # cores prints the number of processors.
 cores() { if have nproc; then nproc; else getconf _NPROCESSORS_ONLN; fi; }
 
+# size_text BYTES prints a size with a binary unit, such as 1.5 GiB. macOS has no numfmt.
+size_text() {
+  LC_ALL=C awk -v size="$1" 'BEGIN {
+    split("B KiB MiB GiB TiB", units)
+    for (i = 1; size >= 1024 && i < 5; i++) size /= 1024
+    format = (i > 1 && size < 10) ? "%.1f %s\n" : "%.0f %s\n"
+    printf format, size, units[i]
+  }'
+}
+
 # need_modern_bash ends the script in the bash 3.2 of macOS.
 need_modern_bash() {
   if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 404)); then

@@ -23,7 +23,7 @@ func TestAWrongCallIsToldWhatTheCommandTakes(t *testing.T) {
 		{"an unknown flag", "unknown flag: --api-prot; see 'posnet node --help'", []string{"node", "--api-prot", "1"}},
 		{"what is no amount", `--stake "much": `, []string{"devnet", "--stake", "much"}},
 		{"a rule that is no time", `--max-idle "much": write a time such as 500ms`, []string{"devnet", "--max-idle", "much"}},
-		{"too small a cache", "--cache-mib 5: from 16 to 1048576 MiB", []string{"node", "--cache-mib", "5"}},
+		{"too small a cache", "--cache-mib 5: from 16 MiB to 1.0 TiB", []string{"node", "--cache-mib", "5"}},
 		{"an unknown command of a group", `unknown command "blok" for "posnet query"; see 'posnet query --help'`, []string{"query", "blok"}},
 		{"an unknown command", `unknown command "foo" for "posnet"`, []string{"foo"}},
 		{"no node at the address", "does a node run there? --node URL or POSNET_NODE", []string{"query", "status", "--node", "127.0.0.1:1", "--timeout", "1s"}},

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -135,7 +136,7 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 		}
 	}
 	if s.cacheMiB > maxCache>>20 || s.cacheMiB > 0 && s.cacheMiB < node.MinCacheBytes>>20 {
-		return fmt.Errorf("--cache-mib %d: from %d to %d MiB", s.cacheMiB, node.MinCacheBytes>>20, maxCache>>20)
+		return fmt.Errorf("--cache-mib %d: from %s to %s", s.cacheMiB, humanize.IBytes(node.MinCacheBytes), humanize.IBytes(maxCache))
 	}
 	if s.diskSize != "" {
 		if cfg.DiskBytes, err = node.ParseSize(s.diskSize); err != nil {

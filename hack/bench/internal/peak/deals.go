@@ -3,8 +3,11 @@ package peak
 import (
 	"context"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/posnet/posnet/hack/bench/internal/figure"
 	"github.com/posnet/posnet/hack/bench/internal/posnet"
+	"github.com/posnet/posnet/hack/bench/internal/proc"
 	"github.com/posnet/posnet/hack/bench/internal/workspace"
 )
 
@@ -38,8 +41,8 @@ func (d *Deals) Run(ctx context.Context, w *workspace.Workspace, sheet *figure.S
 
 			payments := r.TxPerSecond() * float64(max(kind.parts, 1))
 			rates[i] = append(rates[i], payments)
-			w.Notef("round %d of %d, %s: %.0f payments a second, p50 %.0f ms, %.0f MiB a node",
-				round, d.Rounds, kind.title, payments, r.P50, r.NodeMiB)
+			w.Notef("round %d of %d, %s: %.0f payments a second, p50 %.0f ms, %s a node",
+				round, d.Rounds, kind.title, payments, r.P50, humanize.IBytes(uint64(r.NodeMiB*proc.MiB)))
 		}
 	}
 

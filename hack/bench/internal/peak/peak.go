@@ -10,8 +10,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/posnet/posnet/hack/bench/internal/figure"
 	"github.com/posnet/posnet/hack/bench/internal/posnet"
+	"github.com/posnet/posnet/hack/bench/internal/proc"
 	"github.com/posnet/posnet/hack/bench/internal/workspace"
 )
 
@@ -86,8 +89,8 @@ func (d duel) atOnce(ctx context.Context, rounds int, l posnet.Load) ([]round, e
 }
 
 func (d duel) note(i, rounds, side int, r posnet.Result) {
-	d.w.Notef("round %d of %d, %s: %.0f a second, p50 %.0f ms, p99 %.0f ms, %.0f MiB a node",
-		i+1, rounds, d.names[side], r.TxPerSecond(), r.P50, r.P99, r.NodeMiB)
+	d.w.Notef("round %d of %d, %s: %.0f a second, p50 %.0f ms, p99 %.0f ms, %s a node",
+		i+1, rounds, d.names[side], r.TxPerSecond(), r.P50, r.P99, humanize.IBytes(uint64(r.NodeMiB*proc.MiB)))
 }
 
 // table adds a table for rows of [compare].
