@@ -3,8 +3,6 @@ package observe
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -30,7 +28,7 @@ func (r *Reader) observeGenesis(ctx context.Context, o *view.Observation) error 
 		return err
 	}
 
-	g, err := parseStoredGenesis([]byte(stored.Data[desired.GenesisFile]))
+	g, err := chain.ParseGenesis([]byte(stored.Data[desired.GenesisFile]))
 	if err != nil {
 		return problem.Blocked(v1alpha1.ReasonGenesisInvalid,
 			"ConfigMap %s holds no valid genesis: %v; delete it with kubectl delete configmap %[1]s "+
@@ -41,27 +39,6 @@ func (r *Reader) observeGenesis(ctx context.Context, o *view.Observation) error 
 
 	o.Claims, err = r.withScaledAwayClaims(ctx, o.Cluster())
 	return err
-}
-
-// parseStoredGenesis accepts only a file that pods of an older image can read too: plain JSON within their limit, with
-// amounts as numbers and sorted lists.
-func parseStoredGenesis(file []byte) (*chain.Genesis, error) {
-	g, err := chain.ParseGenesis(file)
-	if err != nil {
-		return nil, err
-	}
-
-	if len(file) > chain.MaxGenesisBytes {
-		return nil, fmt.Errorf("it has %d bytes, at most %d are allowed", len(file), chain.MaxGenesisBytes)
-	}
-	var asWritten chain.Genesis
-	if err := json.Unmarshal(file, &asWritten); err != nil {
-		return nil, err
-	}
-	if err := asWritten.Check(); err != nil {
-		return nil, err
-	}
-	return g, nil
 }
 
 // observeScheduledUpgrade reads which upgrade of the protocol the nodes have been told of.
