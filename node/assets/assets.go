@@ -26,9 +26,6 @@ func UnitOf(asset *api.Asset) Unit { return Unit{Asset: asset.Asset, Decimals: a
 
 // UnitOfBalance returns the unit of a balance.
 func UnitOfBalance(balance *api.Balance) Unit {
-	if balance.Asset == api.AssetPOS {
-		return POS()
-	}
 	return Unit{Asset: balance.Asset, Decimals: balance.Decimals}
 }
 

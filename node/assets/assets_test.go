@@ -20,7 +20,7 @@ func TestOnlyPOSLosesItsTrailingZeros(t *testing.T) {
 		want  string
 	}{
 		{assets.POS(), 1_500_000, "+1.5 POS"},
-		{assets.UnitOfBalance(&api.Balance{Asset: api.AssetPOS}), -1_000_000, "-1 POS"},
+		{assets.UnitOfBalance(&api.Balance{Asset: api.AssetPOS, Decimals: 6}), -1_000_000, "-1 POS"},
 		{euro, 150, "+1.50 EURB.3.0"},
 		{euro, 0, "0.00 EURB.3.0"},
 		{euro, -1, "-0.01 EURB.3.0"},
