@@ -64,7 +64,7 @@ func TestAnAbsentValidatorIsReportedAndKeepsItsStake(t *testing.T) {
 
 func TestARolloutAndADrainWaitUntilAnAbsentValidatorIsBackInTheSet(t *testing.T) {
 	t.Parallel()
-	for name, unready := range map[string]bool{"it is unready until then": true, "it is ready, as in 0.7.0": false} {
+	for name, unready := range map[string]bool{"it is unready until then": true, "it is ready": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w, r := withAbsentee(t)
@@ -259,7 +259,7 @@ func TestNothingPromisesThatARemovedValidatorEntersAHaltedChain(t *testing.T) {
 	w, r := withAbsentee(t)
 	r.Nodes = changedSet{w, w.validatorOf(3), func(v *chainclient.Validator) {
 		v.NoteCode = api.NoteMayEnter
-		v.Note = "it left because it had missed 2 of its own turns in a row: it joins again by itself" // as 0.8.0 says
+		v.Note = "it left because it had missed 2 of its own turns in a row: it joins again by itself"
 	}}
 
 	clear(w.down)

@@ -136,7 +136,6 @@ func TestTheSurvivorOfThreeLostVolumesIsNamed(t *testing.T) {
 	}
 }
 
-// Images up to 0.4.0 ignore the setting chain-begun.
 func TestASecondChainIsReportedUntilAPersonAcceptsIt(t *testing.T) {
 	t.Parallel()
 	w := newBegunChain(t)

@@ -26,7 +26,7 @@ func privacyEnv(in Input) []corev1.EnvVar {
 	case in.Private:
 		return []corev1.EnvVar{{Name: privateEnv, Value: "true"}} // or spec.podTemplate.env could override the configuration
 	case declared != nil && !*declared:
-		return []corev1.EnvVar{{Name: privateEnv, Value: "false"}} // older images would refuse it in the configuration
+		return []corev1.EnvVar{{Name: privateEnv, Value: "false"}}
 	}
 	return nil
 }

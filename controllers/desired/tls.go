@@ -77,7 +77,7 @@ func tlsSettings(n *v1alpha1.PoSNetwork) map[string]any {
 	return map[string]any{
 		"api-tls-cert":   certificateDir + "/" + corev1.TLSCertKey,
 		"api-tls-key":    certificateDir + "/" + corev1.TLSPrivateKeyKey,
-		"api-plain-http": PlainHTTPLocal, // an older image refuses to start, instead of hiding from its peers
+		"api-plain-http": PlainHTTPLocal,
 	}
 }
 

@@ -18,5 +18,5 @@
 //
 // `make ageing-test` runs the test, and `make test-all` includes it. It is skipped with -short, and without POSNET.
 //
-//	POSNET  the absolute path of the program under test; with release 0.5.0 the test must fail
+//	POSNET  the absolute path of the program under test
 package ageing

@@ -19,7 +19,7 @@
 // `make loss-test` runs the test, and `make test-all` includes it. It is skipped with -short, without POSNET, and without
 // PostgreSQL.
 //
-//	POSNET            the absolute path of the program under test; with release 0.6.0 the test must fail
+//	POSNET            the absolute path of the program under test
 //	POSNET_LOSS_SEED  selects the order of the payments, the last kept block and the number of empty ones (default 1)
 //
 // The libraries are called through the drivers of hack/conformance, which POSNET_CONFORMANCE_GO, _TYPESCRIPT and _PYTHON

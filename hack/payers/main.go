@@ -7,7 +7,7 @@
 //
 // JOB is a file with a [job] as JSON. A payer prints a [result], or ends at the first payment that fails.
 //
-// The benchmark also compiles these files against older releases, so they use only what release 0.4.0 has.
+// The benchmark also compiles these files against the last release, so they use only what it has.
 package main
 
 import (

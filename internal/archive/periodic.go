@@ -9,8 +9,8 @@ import (
 )
 
 // Periodic snapshots may be months apart, so they cannot be in statesDir, where a lifecycle rule may expire them after
-// three days. Release 0.5.0 refuses any new directory. So they are stored in basesDir, and a mark says that they are no
-// bases. That release ignores the marks, and takes each for a base without a gap below it. So does this one if a mark is lost.
+// three days. They are stored in basesDir, and a mark says that they are no bases. If a mark is lost, its snapshot counts
+// as a base without a gap below it.
 
 const (
 	// marksDir is in the directory of a branch's bases. A mark is named like its snapshot, and only its presence counts.

@@ -14,7 +14,7 @@ var podHost = regexp.MustCompile(`^([^.]+)-[0-9]+\.([^.]+)-p2p\.[^.]+\.svc\.[^.]
 // a pod reaches the pods of nodes directly.
 //
 // Some platforms give every container a proxy that cannot reach pods, and overwrite NO_PROXY. The operator passes no
-// flag for this, because older images would refuse it, and a changed template restarts pods.
+// flag for this, because a changed template restarts pods.
 func NodeProxy(req *http.Request) (*url.URL, error) {
 	if BypassesProxy(req.URL.Hostname()) {
 		return nil, nil

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// MaxGenesisBytes caps a genesis file (JSON), not counting white space. Releases up to 0.3.0 count that too.
+// MaxGenesisBytes caps a genesis file (JSON), not counting white space.
 const MaxGenesisBytes = 512 << 10
 
 // MaxGenesisFileBytes caps a genesis file with its white space.
@@ -128,17 +128,16 @@ func (g *Genesis) CheckProtocol() error {
 	return nil
 }
 
-// MarshalFile writes the genesis file as every released node reads it, with amounts
-// as numbers and without [Genesis.Protocol]: for ConfigMaps, archives and the API. See [QuoteAmounts].
+// MarshalFile writes the genesis file with amounts as numbers and without [Genesis.Protocol]:
+// for ConfigMaps, archives and the API. See [QuoteAmounts].
 // The file is indented, unless it would then have more than [MaxGenesisBytes].
 func (g *Genesis) MarshalFile() ([]byte, error) {
-	released := *g
-	released.Protocol = 0
-	return released.MarshalFileWithProtocol()
+	hashed := *g
+	hashed.Protocol = 0
+	return hashed.MarshalFileWithProtocol()
 }
 
-// MarshalFileWithProtocol is [Genesis.MarshalFile] with [Genesis.Protocol]. If that is set, releases up to 0.5.0 refuse
-// the file.
+// MarshalFileWithProtocol is [Genesis.MarshalFile] with [Genesis.Protocol].
 func (g *Genesis) MarshalFileWithProtocol() ([]byte, error) {
 	b, err := json.MarshalIndent(g, "", "  ")
 	b = append(b, '\n')
@@ -157,8 +156,7 @@ const Inexact = 1<<53 + 1
 var amountInFile = regexp.MustCompile(`("(?:minFee|blockReward|balance|amount)": ?)([0-9]+)`)
 
 // QuoteAmounts writes the amounts of at least least base units in a file of
-// [Genesis.MarshalFile] as strings, which no tool rounds. Nodes up to 0.1.0 refuse
-// them, so the others stay numbers in files that people get.
+// [Genesis.MarshalFile] as strings, which no tool rounds. The others stay numbers.
 func QuoteAmounts(file []byte, least uint64) []byte {
 	return amountInFile.ReplaceAllFunc(file, func(field []byte) []byte {
 		parts := amountInFile.FindSubmatch(field)

@@ -23,7 +23,7 @@ func TestALargeGenesisIsReadInEveryFormThatWasEverWritten(t *testing.T) {
 	g := genesisWithAccounts(5000)
 	written, _ := g.MarshalFile()
 	if len(written) > MaxGenesisBytes {
-		t.Errorf("the file has %d bytes, which released programs refuse", len(written))
+		t.Errorf("the file has %d bytes, want at most %d", len(written), MaxGenesisBytes)
 	}
 	quoted := QuoteAmounts(written, 0)
 	if !bytes.Contains(quoted, []byte(`"10000000"`)) {

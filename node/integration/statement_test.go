@@ -130,7 +130,7 @@ type checkpointNode struct {
 	*client.Client
 	tip uint64
 
-	refuses        bool // to tell earlier balances, as release 0.4.0 does
+	refuses        bool // to tell earlier balances, so that the reader starts from the current one
 	gaveCheckpoint bool // in its last page of balances
 }
 

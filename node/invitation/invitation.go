@@ -71,8 +71,8 @@ func ParseBlock(text string) (*Block, error) {
 
 // Fingerprint is what people compare by phone, such as 3f9c-81aa-04d2-77be-19f0: 80 bits of a hash of the genesis hash, the trusted
 // block, any recoveries, and the protocol with which a new chain begins. It does not cover the name or the peers, which
-// prove themselves and may be edited. Nor does it cover Private and TrustedProtocol, so that earlier releases show the
-// same one.
+// prove themselves and may be edited. Nor does it cover Private and TrustedProtocol. People keep fingerprints, so that of
+// a stored invitation must never change.
 func (i *Invitation) Fingerprint() string {
 	genesis, block := i.Genesis.Hash(), cmp.Or(i.Trusted, &Block{})
 	covered := [][]byte{[]byte("posnet/invitation/v1"), genesis[:], chain.Uint64(block.Height), block.Hash[:]}

@@ -137,7 +137,7 @@ func TestIdentityFilesHoldOneValidatorOrSeveral(t *testing.T) {
 	a, b := identity("a"), identity("b")
 	released, _ := json.MarshalIndent(&a.Identity, "", "  ")
 	if file, _ := invitation.MarshalIdentities(a); string(file) != string(released)+"\n" {
-		t.Errorf("released programs do not read\n%s", file)
+		t.Errorf("the file of one identity has another form:\n%s", file)
 	}
 	b.Announce, b.Treasury = "b.example:8010", identity("treasury").Address
 	if a.Staker() != a.Address || b.Staker() != b.Treasury {

@@ -108,7 +108,7 @@ func TestAProofIsFoundAtAnyPeerThatHasTheData(t *testing.T) {
 	}
 	useless := []gossip.Peer{
 		{ID: "failing", Base: first}, {ID: "garbage", Base: first}, {ID: "forger", Base: 1},
-		{ID: "0.5.0, joined late", Base: term + 1},
+		{ID: "joined late", Base: term + 1},
 	}
 
 	for name, c := range map[string]struct {
@@ -120,7 +120,7 @@ func TestAProofIsFoundAtAnyPeerThatHasTheData(t *testing.T) {
 		"liars and peers with a gap":    {peers: useless},
 		"a peer with the proof":         {peers: append(slices.Clone(useless), gossip.Peer{ID: "current", Base: first}), ends: first},
 		"a peer that has pruned":        {peers: []gossip.Peer{{ID: "pruned", Base: 3*term + 1}}, ends: 3*term + 1},
-		"all blocks at an older peer":   {peers: []gossip.Peer{{ID: "0.5.0", Base: 1}}, ends: first},
+		"all blocks at one peer":        {peers: []gossip.Peer{{ID: "full", Base: 1}}, ends: first},
 		"own records and a peer's rest": {peers: useless[3:], kept: []uint64{term}, ends: first},
 	} {
 		net := &fakePeers{chain: aged, peers: c.peers, proofs: proofs}

@@ -21,7 +21,7 @@ type busy struct {
 	*httpapitest.Market
 	t *testing.T
 
-	released       bool // it refuses to tell earlier balances, as release 0.4.0 does
+	refuses        bool // to tell earlier balances, so that the reader starts from the current one
 	entries, pages int
 }
 
@@ -50,7 +50,7 @@ func (b *busy) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, e
 }
 
 func (b *busy) Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error) {
-	if b.released && !q.NotBefore.IsZero() {
+	if b.refuses && !q.NotBefore.IsZero() {
 		return nil, errors.New("notBefore: unknown parameter")
 	}
 	return b.Solo.Balances(ctx, q)
@@ -106,18 +106,18 @@ func TestCheckpointsChangeNoStatement(t *testing.T) {
 		for _, account := range accounts {
 			for _, asset := range []string{api.AssetPOS, httpapitest.Euro} {
 				for to := uint64(2); to < b.Tip()+3; to += 3 {
-					b.checkAgainstReleased(account, asset, to/3, to)
+					b.checkWithoutCheckpoints(account, asset, to/3, to)
 				}
 			}
 		}
 	}
 }
 
-func (b *busy) checkAgainstReleased(account chain.Address, asset string, from, to uint64) {
+func (b *busy) checkWithoutCheckpoints(account chain.Address, asset string, from, to uint64) {
 	b.t.Helper()
-	b.released = true
+	b.refuses = true
 	want, wantErr := b.read(account, asset, from, to)
-	b.released = false
+	b.refuses = false
 	got, err := b.read(account, asset, from, to)
 
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)

@@ -139,7 +139,7 @@ func (vs *Validators) Others() []chainclient.Validator {
 	})
 }
 
-// Protocol is the version of the protocol that the chain has, as its nodes report; 1 if they are too old to.
+// Protocol is the version of the protocol that the chain has, as its nodes report; 1 if none does.
 func (vs *Validators) Protocol() uint64 {
 	version := uint64(1)
 	if vs.Chain != nil {

@@ -254,7 +254,7 @@ func TestAPeriodicSnapshotHidesNoMissingBlocks(t *testing.T) {
 
 	r.both().cover(c, 1, 8).warn("")
 	r.with(Config{Since: Latest}).both().cover(c, 4, 8).warn("")
-	r.without(c.Key("bases/"+c.Hash.String()+"/.")).both().cover(c, 1, 8).warn("") // as release 0.5.0 sees it
+	r.without(c.Key("bases/"+c.Hash.String()+"/.")).both().cover(c, 1, 8).warn("") // the marks are lost
 	r.bucket.Remove(first)
 	r.both().fail("the blocks 1 to 4 are missing")
 

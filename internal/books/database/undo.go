@@ -89,7 +89,7 @@ func (b *Books) removeLost(ctx context.Context, tx pgx.Tx, u *Undo) (moved int64
 		return 0, err
 	}
 
-	// To [findDamage], also in earlier releases, accounts without any entry are the sign of a failed restore.
+	// To [findDamage], accounts without any entry are the sign of a failed restore.
 	_, err = tx.Exec(ctx, `
 		DELETE FROM account_numbers
 		WHERE NOT EXISTS (SELECT FROM entry_rows)

@@ -65,7 +65,6 @@ func TestOfTwoExportersBehindAPoolerOneWaitsAndTakesOver(t *testing.T) {
 	waiting.exportsAPayment(3)
 }
 
-// Release 0.4.0 holds the lock as a direct connection does.
 func TestAnExporterBehindAPoolerWaitsForADirectOne(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -6,8 +6,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Checkpoint is the content of a cursor file. Later releases must be able to read it. Release 0.5.0 knows the first four
-// fields, and drops the others.
+// Checkpoint is the content of a cursor file. Later releases must be able to read it. A file of release 0.5.0 has only the
+// first four fields.
 type Checkpoint struct {
 	GenesisHash chain.Hash `json:"genesisHash"`
 	// Cursor is the position before which every entry has been delivered.

@@ -8,7 +8,7 @@ const Path = "/status"
 
 // KnownLossesVariable is the environment variable in which the operator names the losses from before a receiver's first
 // entry, in the form of the header X-Losses. A posnet follow without a cursor file then passes these, and takes --from for
-// no acknowledgement of any other. It is no flag, because earlier releases must ignore it.
+// no acknowledgement of any other. It is no flag, because the operator sets it whatever the image is.
 const KnownLossesVariable = "POSNET_FOLLOW_KNOWN_LOSSES"
 
 // The values of [Status].ProblemCode. Later releases may add more.
@@ -29,7 +29,7 @@ type Status struct {
 
 	// Problem is why the last attempt has failed; empty after a success.
 	Problem string `json:"problem,omitempty"`
-	// ProblemCode is the kind of Problem, for a program. A desk sends none, and neither do releases up to 0.8.0.
+	// ProblemCode is the kind of Problem, for a program. A desk sends none.
 	ProblemCode string `json:"problemCode,omitempty"`
 	// Stuck means that the attempts have failed for longer than a restart of a node or a database takes.
 	Stuck bool `json:"stuck,omitempty"`

@@ -31,7 +31,7 @@ func TestAReleasedInvitationToAPrivateChainSaysSo(t *testing.T) {
 		releasedGenesisHash, "4e6d-3467-8317-ead6-0ab0", "/dns/c.acme.example/tcp/8010/", "yes: an owner must list")
 }
 
-// Owners who begin together may run different releases. Up to 0.8.0, absentLimit was always 1000.
+// Up to 0.8.0, absentLimit was always 1000.
 func TestReleasedIdentitiesGiveTheGenesisThatTheReleaseComputed(t *testing.T) {
 	t.Parallel()
 	invitation := filepath.Join(t.TempDir(), "trade.yaml")

@@ -22,7 +22,7 @@ const (
 	Faucet = "faucet.pem"
 	// UserSettings is the prefix of the variables that give a client the node, the key and the token of another network.
 	UserSettings = "POSNET_"
-	// faucetPOS is the most that a genesis of release 0.1.0 can hold: 2^53 base units.
+	// faucetPOS is the balance of the faucet, just below 2^53 base units.
 	faucetPOS = "9000000000"
 	// secondPorts is how far the ports of a second network are from those of the first.
 	secondPorts = 8
@@ -35,7 +35,7 @@ type Spec struct {
 	Name       string      // of its directory and logs
 	Exe        string      // "": the workspace's program
 	Validators int         // with equal stakes
-	Assets     bool        // it begins with protocol version 3, which releases before 0.4.0 do not know
+	Assets     bool        // it begins with protocol version 3
 	Second     bool        // it runs beside another network
 	Hosts      []proc.Host // of the validators; none: loopback
 

@@ -62,7 +62,7 @@ func (w *Workspace) BuildPosnet(ctx context.Context) (string, error) {
 // This is the build that is measured.
 func (w *Workspace) This() Build { return Build{Name: "this build", Exe: w.Posnet, Tree: w.Root} }
 
-// Other returns a build to compare with: [LastRelease], a release such as 0.4.0, a commit, or the path of a program. It
+// Other returns a build to compare with: [LastRelease], a release such as 0.10.0, a commit, or the path of a program. It
 // builds each commit once, and keeps it.
 func (w *Workspace) Other(ctx context.Context, name string) (Build, error) {
 	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {

@@ -1,4 +1,4 @@
--- Additions to layout 1. They change no column of a table, so release 0.4.0 can still continue the export.
+-- Additions to layout 1. A schema that release 0.4.0 has created lacks them.
 
 -- Books are not complete while a restore has yet to add the keys, which follow the rows, or while checked_at is withdrawn.
 CREATE OR REPLACE VIEW export AS

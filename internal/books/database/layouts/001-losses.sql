@@ -1,6 +1,6 @@
--- Additions to layout 1 for recoveries that accept a loss. Releases 0.4.0 and 0.5.0 ignore them, and can still continue the export.
+-- Additions to layout 1 for recoveries that accept a loss. A schema that release 0.4.0 or 0.5.0 has created lacks them.
 
--- The losses that the books have been compared with, as GET /status lists them. An earlier release leaves the list as it is.
+-- The losses that the books have been compared with, as GET /status lists them.
 ALTER TABLE export_state ADD COLUMN IF NOT EXISTS losses jsonb;
 
 -- These rows refer to no other table, because a lost asset's name may be issued again with other decimals.
