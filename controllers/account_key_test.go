@@ -57,7 +57,8 @@ func TestAPodWithAWrongAccountKeyIsNeitherLostNorASpare(t *testing.T) {
 				t.Error("another validator may be evicted, which would halt the chain")
 			}
 			if c.trouble {
-				w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeTrouble, "validator 1: WrongAccountKey")
+				w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeTrouble,
+					"validator 1: WrongAccountKey")
 			}
 		})
 	}

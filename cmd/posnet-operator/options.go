@@ -70,7 +70,8 @@ func (o *options) bind(f *pflag.FlagSet) {
 	f.StringVar(&o.metricsAddress, "metrics-address", ":8080", "address of /metrics, host:port; 0 turns it off")
 	f.StringVar(&o.healthAddress, "health-address", ":8081", "address of /healthz and /readyz, host:port; 0 turns them off")
 	f.BoolVar(&o.leaderElect, "leader-elect", false, "elect one of several operators as the leader, with a Lease in --namespace")
-	f.StringVar(&o.Namespace, "namespace", os.Getenv("POD_NAMESPACE"), "namespace of the operator; empty outside a cluster (default: POD_NAMESPACE)")
+	f.StringVar(&o.Namespace, "namespace", os.Getenv("POD_NAMESPACE"),
+		"namespace of the operator; empty outside a cluster (default: POD_NAMESPACE)")
 	f.Lookup("namespace").DefValue = "" // help never shows a variable's value
 	f.StringSliceVar(&o.watchNamespaces, "watch-namespaces", nil, "namespaces with the networks to manage, comma-separated; empty: all")
 	f.StringVar(&o.Image, "image", "", "default image of the nodes; usually the operator's own")

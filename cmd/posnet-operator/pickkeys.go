@@ -47,7 +47,8 @@ func pickKeysCommand() *cobra.Command {
 	}
 	command.Flags().StringVar(&from, "from", "", "directory with the keys of all validators")
 	command.Flags().StringVar(&to, "to", "", "directory for the keys of this one; it must exist")
-	command.Flags().StringVar(&pod, "pod", os.Getenv("POSNET_POD_NAME"), "name of the pod, which ends with its ordinal (default: POSNET_POD_NAME)")
+	command.Flags().StringVar(&pod, "pod", os.Getenv("POSNET_POD_NAME"),
+		"name of the pod, which ends with its ordinal (default: POSNET_POD_NAME)")
 	command.Flags().Lookup("pod").DefValue = "" // help never shows a variable's value
 
 	cobra.CheckErr(errors.Join(command.MarkFlagRequired("from"), command.MarkFlagRequired("to"))) // both flags are defined above

@@ -17,8 +17,8 @@
 //	POSNET_E2E_RELEASE_TOOLS  directory that hack/scripts/release-tools.sh prints; enables TestRelease, which must run alone
 //	POSNET_TEST_KUBECTL     kubectl, for kustomizations and the manual's scripts (default: kubectl on PATH)
 //
-// With -short, as in `make test`, they show that what a user does on the first day works. The upgrade from the last release, monitoring, and
-// rarer changes of a network are in the full run, `make test-all`, and say so when they are skipped.
+// With -short, as in `make test`, they show that what a user does on the first day works. The upgrade from the last release, monitoring,
+// and rarer changes of a network are in the full run, `make test-all`, and say so when they are skipped.
 //
 // The tests of backups and books start MinIO and PostgreSQL on this machine. They, and the tests that send tokens, need a
 // cluster on this machine: the embedded one, or kind on Linux.

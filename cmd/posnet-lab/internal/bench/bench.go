@@ -57,7 +57,8 @@ as many; 'posnet bench reads' asks for accounts.`,
 	cmd.AddCommand(newLoadCommand(t), newOverloadCommand(t), newReadsCommand(t), newStreamsCommand(t))
 	b := &bench{targets: t}
 	f := cmd.Flags()
-	cli.PathVarFromEnv(f, &b.keyFile, "key-file", "POSNET_KEY_FILE", "account key `file` that pays and signs, such as a faucet's (PKCS#8 PEM)")
+	cli.PathVarFromEnv(f, &b.keyFile, "key-file", "POSNET_KEY_FILE",
+		"account key `file` that pays and signs, such as a faucet's (PKCS#8 PEM)")
 	f.IntVarP(&b.count, "count", "n", 100, "how many transfers to measure")
 	f.IntVar(&b.warmup, "warmup", 5, "how many transfers to send before, unmeasured: they open connections and fill caches")
 	f.DurationVar(&b.pause, "pause", 0, "rest between a final transfer and the next")

@@ -75,7 +75,8 @@ The accounts are derived from the key and its nonce, and funded by it first for 
 // addFlags adds the flags that load and overload share.
 func (l *load) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	cli.PathVarFromEnv(f, &l.set.keyFile, "key-file", "POSNET_KEY_FILE", "account key `file` that funds the accounts, such as a faucet's (PKCS#8 PEM)")
+	cli.PathVarFromEnv(f, &l.set.keyFile, "key-file", "POSNET_KEY_FILE",
+		"account key `file` that funds the accounts, such as a faucet's (PKCS#8 PEM)")
 	f.IntVar(&l.accounts, "accounts", 10_000, "between how many accounts to transfer")
 	f.IntVar(&l.batch, "batch", 250, "transfers in one request")
 }
@@ -168,7 +169,8 @@ func (l *load) run(cmd *cobra.Command) error {
 	return l.withAccounts(cmd.Context(), func(ctx context.Context) error {
 		ahead := cmp.Or(l.ahead, int(min(float64(defaultAhead/l.set.payments()), l.expected())))
 		if ahead >= reportedAhead {
-			l.progress.Note(fmt.Sprintf("signing %d transfers before the first is sent, %s in memory", ahead, humanize.IBytes(uint64(ahead)*aheadBytes)))
+			l.progress.Note(fmt.Sprintf("signing %d transfers before the first is sent, %s in memory",
+				ahead, humanize.IBytes(uint64(ahead)*aheadBytes)))
 		}
 		l.queue.signAhead(ctx, ahead, l.progress)
 		l.chain.limit = l.inFlight

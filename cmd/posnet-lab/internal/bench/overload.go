@@ -171,8 +171,8 @@ func showOverload(w io.Writer, r *overloadResult) {
 			p.TakenPerSecond, p.FinalPerSecond, p.Finality.P50, p.Finality.P99, p.Finality.Max, p.Refused, byCode(p.RefusedCodes))
 	}
 	cli.Row(w)
-	cli.Row(w, "memory of all nodes", fmt.Sprintf("before %s, most %s, at the end of the overload %s, after %s", memoryText(r.Memory.Before),
-		memoryText(r.Memory.Most), memoryText(r.Memory.End), memoryText(r.Memory.After)))
+	cli.Row(w, "memory of all nodes", fmt.Sprintf("before %s, most %s, at the end of the overload %s, after %s",
+		memoryText(r.Memory.Before), memoryText(r.Memory.Most), memoryText(r.Memory.End), memoryText(r.Memory.After)))
 	back := "not before the load ended"
 	if r.RecoverySeconds != nil {
 		back = fmt.Sprintf("%.2f s after the overload", *r.RecoverySeconds)

@@ -44,7 +44,8 @@ given with --node are checked. On any other network all seven become final.`,
 		Args: cobra.NoArgs,
 	}
 	s := &sample{Remote: cli.AddRemoteFlags(cmd)}
-	cli.PathVarFromEnv(cmd.Flags(), &s.faucetFile, "faucet-key", "POSNET_FAUCET_KEY", "key `file` of the account that pays for it (or POSNET_FAUCET_KEY)")
+	cli.PathVarFromEnv(cmd.Flags(), &s.faucetFile, "faucet-key", "POSNET_FAUCET_KEY",
+		"key `file` of the account that pays for it (or POSNET_FAUCET_KEY)")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if s.faucetFile == "" {
 			return errors.New("no faucet key: give --faucet-key FILE (a devnet prints where it is)")

@@ -17,7 +17,10 @@ func TestAWrongCallIsToldWhatTheCommandTakes(t *testing.T) {
 		name, says string
 		args       []string
 	}{
-		{"too few arguments", "takes ADDRESS|KEYFILE AMOUNT|all, not 1 argument; see 'posnet tx transfer --help'", []string{"tx", "transfer", "pos1x"}},
+		{
+			"too few arguments", "takes ADDRESS|KEYFILE AMOUNT|all, not 1 argument; see 'posnet tx transfer --help'",
+			[]string{"tx", "transfer", "pos1x"},
+		},
 		{"no argument", "needs HEIGHT; see 'posnet query draw --help'", []string{"query", "draw"}},
 		{"an argument where there are only flags", `takes flags only, not 1 argument`, []string{"node", "extra"}},
 		{"an unknown flag", "unknown flag: --api-prot; see 'posnet node --help'", []string{"node", "--api-prot", "1"}},
