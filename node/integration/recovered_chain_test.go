@@ -106,11 +106,11 @@ func (network *privateNet) provesWith(i int, list *recovery.List) {
 	network.must(err)
 	verifier, err := client.NewVerifier(genesis, list.Records())
 	network.must(err)
-	set, err := verifier.TrustedSet(ctx, c, network.genesis, account.Proof.Height, account.Proof.Header.Set, nil)
+	set, err := verifier.TrustedSet(ctx, c, network.genesis, account.Proof.Height, account.Proof.Header.Set)
 	network.must(err)
 	_, err = verifier.VerifyAccount(set, account)
 	network.must(err)
-	if _, err := c.TrustedSet(ctx, network.genesis, account.Proof.Height, account.Proof.Header.Set, nil); err == nil {
+	if _, err := c.TrustedSet(ctx, network.genesis, account.Proof.Height, account.Proof.Header.Set); err == nil {
 		network.t.Error("the validators follow from the genesis without the recovery")
 	}
 }

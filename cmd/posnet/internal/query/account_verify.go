@@ -82,7 +82,7 @@ func verifiedAccount(
 	if err != nil {
 		return account{}, err
 	}
-	set, err := verifier.TrustedSet(ctx, c, g, a.Proof.Height, a.Proof.Header.Set, nil)
+	set, err := verifier.TrustedSet(ctx, c, g, a.Proof.Height, a.Proof.Header.Set)
 	if err != nil {
 		return account{}, err
 	}

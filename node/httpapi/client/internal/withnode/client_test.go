@@ -113,7 +113,7 @@ func TestProvenAccountIsBelievedAndAForgedOneIsNot(t *testing.T) {
 		return a
 	}
 	a := read()
-	set, err := c.TrustedSet(ctx, g, a.Proof.Height, a.Proof.Header.Set, nil)
+	set, err := c.TrustedSet(ctx, g, a.Proof.Height, a.Proof.Header.Set)
 	if err != nil {
 		t.Fatal(err)
 	}

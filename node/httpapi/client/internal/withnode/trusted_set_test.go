@@ -57,7 +57,7 @@ func TestSetsAreFollowedFromGenesis(t *testing.T) {
 		require.NoError(t, err)
 		t.Cleanup(node.Close)
 
-		set, err := node.TrustedSet(ctx, g, c.height, b.Header.Set, nil)
+		set, err := node.TrustedSet(ctx, g, c.height, b.Header.Set)
 		switch {
 		case (err != nil) != (c.requests == 0):
 			t.Errorf("%s: %v", name, err)
@@ -70,7 +70,7 @@ func TestSetsAreFollowedFromGenesis(t *testing.T) {
 
 	other := *g
 	other.Time++
-	if _, err := direct.TrustedSet(ctx, &other, tip, b.Header.Set, nil); err == nil {
+	if _, err := direct.TrustedSet(ctx, &other, tip, b.Header.Set); err == nil {
 		t.Error("a chain was believed to follow from another genesis")
 	}
 }
