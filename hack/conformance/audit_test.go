@@ -177,10 +177,17 @@ func (s *scene) auditRefused(c *call, payments []*call) {
 			sameButFee := version.tx.Tx.Nonce == seen.tx.Tx.Nonce && version.tx.Tx.ValidUntil == seen.tx.Tx.ValidUntil
 			return sameButFee && !version.failed.IsZero() && version.failed.Before(c.ended)
 		})
-		if c.order.matches(&seen.tx.Tx) && seen.tx.Tx.From == c.from && accepted && !failed {
+		if c.order.matches(&seen.tx.Tx) && seen.tx.Tx.From == c.from && accepted && !failed && !s.hasExpired(seen.tx) {
 			s.t.Errorf("%s was reported as refused after a node had accepted %s: %s", c.what, seen.id, c.Message)
 		}
 	}
+}
+
+// hasExpired asks the validator. A client can also tell that from the time of the last block, without a submission.
+func (s *scene) hasExpired(tx *chain.SignedTx) bool {
+	a, err := s.chain.put(tx)
+	s.must(err)
+	return a.verdict() == "expired"
 }
 
 func (s *scene) auditCancelled(c *call, final []api.Tx) {

@@ -48,14 +48,19 @@ func (c *caller) fileByCommand(op operation) report {
 		}
 	}
 
+	var name []string
+	if op.Name != "" {
+		name = []string{"--once", op.Name}
+	}
+
 	var r report
 	switch op.Op {
 	case "propose":
 		r = c.runTx(append(op.paymentArguments(), "--out", path)...).report(succeeded, errored)
 	case "approve":
-		r = c.runTx("approve", path, "--for", op.For).report(succeeded, errored)
+		r = c.runTx(append([]string{"approve", path, "--for", op.For}, name...)...).report(succeeded, errored)
 	default:
-		r = c.run("tx", "approve", path, "--wait", "--outbox", c.Outbox).report(paid, refused)
+		r = c.run(append([]string{"tx", "approve", path, "--wait", "--outbox", c.Outbox}, name...)...).report(paid, refused)
 	}
 
 	text, _ := os.ReadFile(path) // a refused proposal has no file

@@ -41,7 +41,9 @@ func (s *scene) dealTx(d deal) chain.Tx {
 		s.must(err)
 		parts = append(parts, chain.Part{From: p.From, To: p.To, Asset: asset.ID, Amount: p.Amount, Memo: []byte(p.Memo)})
 	}
-	return s.ticketed(d.name, chain.Tx{Kind: chain.TxDeal, Memo: []byte(d.name), Payload: chain.DealPayload(parts)})
+	tx := s.ticketed(d.name, chain.Tx{Kind: chain.TxDeal, Memo: []byte(d.name), Payload: chain.DealPayload(parts)})
+	tx.Fee += uint64(len(parts)) * minFee
+	return tx
 }
 
 // issue creates an asset of the payer, who can give up to 100 units, and returns its full name.

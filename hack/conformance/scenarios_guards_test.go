@@ -24,6 +24,14 @@ var guardScenarios = []scenario{
 		s.expectSent(1)
 	}},
 
+	{"an equal payment that takes the nonce just after an expiry is not paid again", libraries, func(s *scene) {
+		o := s.order("order-1")
+		s.stored(o, expiredAlready)
+		resend := func(r *request) { s.byHand(s.transfer(r.tx.Tx.Nonce, o)) }
+		s.front.become(on(first(1, submissions), thenDoing(s.honest, resend), s.honest))
+		s.expect(s.caller().pay(o), unknown)
+	}},
+
 	{"a final outcome with another transaction is ignored", allClients, func(s *scene) {
 		o := s.order("order-1")
 		var other api.Transaction

@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"fmt"
+	"strings"
 )
 
 var nameScenarios = []scenario{
@@ -19,6 +20,11 @@ var nameScenarios = []scenario{
 	{"an empty name is refused", allClients, func(s *scene) {
 		s.expect(s.caller().pay(s.order("")), refused)
 		s.expect(s.caller().pay(s.order(" ")), refused)
+		s.expectNothingSent()
+	}},
+
+	{"a name of the index is refused", []string{"go", "typescript"}, func(s *scene) {
+		s.expect(s.caller().pay(s.order("posnet-tx-"+strings.Repeat("0", 32))), refused)
 		s.expectNothingSent()
 	}},
 

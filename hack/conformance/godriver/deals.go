@@ -79,12 +79,21 @@ func (d *driver) proposeCancellations(ctx context.Context, net *client.Network, 
 	return out
 }
 
+// approvalFile gives a file that lacks its name that of the request.
+func (r request) approvalFile() (*approval.File, error) {
+	file, err := approval.Parse([]byte(r.File))
+	if err == nil && file.VerifiedName() == "" {
+		file.Name = r.Name
+	}
+	return file, err
+}
+
 func (d *driver) approve(ctx context.Context, net *client.Network, r request) response {
 	signer, err := d.signer()
 	if err != nil {
 		return failure("error", err)
 	}
-	file, err := approval.Parse([]byte(r.File))
+	file, err := r.approvalFile()
 	if err != nil {
 		return failure("error", err)
 	}
@@ -124,7 +133,7 @@ func fileResponse(file *approval.File, missing []chain.Missing) response {
 }
 
 func send(ctx context.Context, net *client.Network, r request) (*client.Receipt, error) {
-	file, err := approval.Parse([]byte(r.File))
+	file, err := r.approvalFile()
 	if err != nil {
 		return nil, err
 	}
