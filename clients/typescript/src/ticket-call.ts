@@ -145,7 +145,7 @@ export class TicketCall {
     try {
       await this.#checkBeforeSending(state);
     } catch (error) {
-      throw this.#failure(error);
+      throw hasCode(error, "unreachable") ? this.#unknown(error) : this.#failure(error);
     }
     if (!hasTickets(state.account)) return undefined; // block 1 has come, and may have used the ticket
 
