@@ -89,4 +89,6 @@ func (h *heldAsset) name() chain.AssetName {
 	return chain.AssetName{Name: string(h.asset.Name), ID: h.id}
 }
 
-func (h *heldAsset) format(amount uint64) string { return chain.FormatAmount(amount, h.asset.Decimals) }
+func (h *heldAsset) format(amount uint64) string {
+	return chain.FormatAmountFixed(amount, h.asset.Decimals)
+}

@@ -66,11 +66,11 @@ func (p *Pool) checkDebits(tx, old *Tx) error {
 
 // refusal says why a supply, of which some is reserved, does not cover the debit.
 func (d *debit) refusal(has supply, reserved uint64) error {
-	name, decimals := chain.AssetName{}, uint64(chain.POSDecimals)
+	name, units := chain.AssetName{}, chain.FormatPOS
 	if has.asset != nil {
-		name, decimals = chain.AssetName{Name: string(has.asset.Name), ID: d.asset}, has.asset.Decimals
+		name = chain.AssetName{Name: string(has.asset.Name), ID: d.asset}
+		units = func(amount uint64) string { return chain.FormatAmountFixed(amount, has.asset.Decimals) }
 	}
-	units := func(amount uint64) string { return chain.FormatAmount(amount, decimals) }
 
 	refusal := chain.Refuse(has.short, "%s has %s %s and needs %s", d.account, units(has.amount), name, units(d.amount))
 	switch has.short {
