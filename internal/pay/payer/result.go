@@ -36,9 +36,6 @@ type Result struct {
 	Sent *Sent
 	// Proposal is the answer to [Terms.ProposeAs]. It is not signed yet.
 	Proposal *Proposal
-	// Others are set if Proposal cancels a name. One proposal uses up one ticket, so there is another for each remaining
-	// ticket of the name and its aliases. They are not signed yet either.
-	Others []*Proposal
 	// HasVersion3 means that the call has seen that the chain has protocol version 3.
 	HasVersion3 bool
 
@@ -96,10 +93,6 @@ type Sent struct {
 	Time *api.Time `json:"time,omitempty"`
 	// Alias is the name whose ticket the transaction has, if that is not Name.
 	Alias string `json:"-"`
-	// AlsoCancelled are the other names of the payment whose tickets a cancellation uses up.
-	AlsoCancelled []string `json:"-"`
-	// OpenTickets are the names of a cancelled payment whose tickets can still be used.
-	OpenTickets []string `json:"-"`
 	// File is where the transaction waits for approvals.
 	File string `json:"file,omitempty"`
 

@@ -14,7 +14,8 @@ Exit codes:
 const txExamples = `  posnet tx transfer mill.pem 420.50 --asset EURB.812.3 --once invoice-17 --memo invoice-17 --key-file acme.pem --wait
 
   # two people approve a payment of their company
-  posnet tx transfer mill.pem 70 --asset EURB.812.3 --once invoice-18 --memo invoice-18 --for acme.pem --key-file alice.pem --out 18.json
+  posnet tx transfer mill.pem 70 --asset EURB.812.3 --once invoice-18 --memo invoice-18 --for acme.pem \
+    --key-file alice.pem --out 18.json
   posnet tx approve 18.json --key-file bob.pem --wait`
 
 // flagGroups are the sections in the help of 'posnet tx' and its subcommands. A command's own flags come first.

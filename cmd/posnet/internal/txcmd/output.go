@@ -1,7 +1,6 @@
 package txcmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -18,13 +17,11 @@ import (
 )
 
 // show writes the outcome of a payment, and returns the error with which the command ends.
-func (s *session) show(r payer.Result, others ...cosign.OtherCancellation) error {
+func (s *session) show(r payer.Result) error {
 	if r.Sent == nil {
 		return exit(r)
 	}
-	view := s.withEffect(r.Sent)
-	view.Others = others
-	return exitAfterOutput(cli.Render(s.cmd.OutOrStdout(), s.remote.Output, view, showSent), r)
+	return exitAfterOutput(cli.Render(s.cmd.OutOrStdout(), s.remote.Output, s.withEffect(r.Sent), showSent), r)
 }
 
 // shown is an outcome with the payload of a kind of protocol version 3.
@@ -32,7 +29,6 @@ type shown struct {
 	*cli.Sent
 	*review.Effect
 	review.Parties
-	Others []cosign.OtherCancellation `json:"others,omitempty"`
 }
 
 // withEffect has a time limit of its own, since the transaction may have used up that of the command.
@@ -65,11 +61,6 @@ func showSent(w io.Writer, o shown) {
 	cli.Row(w, "status", cli.TxStatus(o.Status, o.MissingNonces))
 	if o.Earlier {
 		cli.Row(w, "note", review.PaidEarlier(o.Time))
-	}
-	for _, other := range o.Others {
-		if place := cmp.Or(other.File, other.Link); place != "" {
-			cli.Row(w, "needs approval", place)
-		}
 	}
 	if o.File != "" {
 		cli.Row(w, "waits in", o.File)

@@ -54,7 +54,8 @@ The amount all is the balance of POS, less the fee and the cost of the account's
 		Example: `  posnet tx transfer mill.pem 420.50 --asset EURB.812.3 --once invoice-15 --memo invoice-15 --key-file acme.pem --wait
   posnet tx transfer 'The mill' 420.50 --asset EURB.812.3 --once invoice-16 --memo invoice-16 --address-book book.csv \
     --key-file acme.pem --wait
-  posnet tx transfer pos1… 70 --asset EURB.812.3 --once invoice-17 --memo invoice-17 --for acme.pem --key-file alice.pem --out 17.json
+  posnet tx transfer pos1… 70 --asset EURB.812.3 --once invoice-17 --memo invoice-17 --for acme.pem --key-file alice.pem \
+    --out 17.json
   posnet tx transfer pos1… 1.5 --asset POS --once order-4711 --memo order-4711 --key-file alice.pem --wait
   posnet tx transfer pos1… all --asset POS --key-file alice.pem --wait`,
 		Args:              cobra.ExactArgs(2),

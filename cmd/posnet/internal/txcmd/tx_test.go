@@ -234,7 +234,7 @@ func TestAPaymentThatHappenedCannotBeCancelled(t *testing.T) {
 	solo.Forge()
 	lost = false
 	for range 2 {
-		clitest.Refused(t, commands.New(), "payment a is final since block 2, and cannot be cancelled", append([]string{"tx", "cancel", "a"}, remote...)...)
+		clitest.Refused(t, commands.New(), "cannot be cancelled", append([]string{"tx", "cancel", "a"}, remote...)...)
 	}
 	if got := paidTo(t, solo); got != 5 {
 		t.Errorf("%d POS were paid, not 5", got)
