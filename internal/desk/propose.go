@@ -1,7 +1,6 @@
 package desk
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +16,6 @@ import (
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -34,13 +32,16 @@ type Payment struct {
 	Name   string
 	To     string // an address, or a name in the address book
 	Amount string
-	Asset  string // a full name; "" is POS
+	Asset  string // a full name, or POS
 	Memo   string
 }
 
 // ProposePayment stores the request for a payment.
 func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
-	asset, err := amounts.NewCatalog(d.Nodes()).Named(ctx, cmp.Or(strings.TrimSpace(p.Asset), api.AssetPOS))
+	if strings.TrimSpace(p.Asset) == "" {
+		return nil, invalid(errors.New("the asset is missing: choose one"))
+	}
+	asset, err := amounts.NewCatalog(d.Nodes()).Named(ctx, strings.TrimSpace(p.Asset))
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}

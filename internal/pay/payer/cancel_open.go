@@ -6,15 +6,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// OpenTickets returns nothing.
-func (e *Engine) OpenTickets(context.Context, chain.Address, string, func(string)) []string {
-	return nil
-}
-
-func (c *call) warnOfOpenTickets(context.Context, chain.Address, string) {}
-
-func (c *call) addOpenTickets(context.Context, *Sent, string) {}
-
 // uncancelledNames are the names of a payment whose tickets its cancellation has not used.
 type uncancelledNames struct{ open, paid []string }
 

@@ -111,6 +111,12 @@ func orNamed(verified string) string {
 	return ", but " + verified
 }
 
+// Differences continues a sentence about other, a transaction that has a name already, with what distinguishes it from
+// wanted, in parentheses. It is "" if there is no difference to tell.
+func (e *Engine) Differences(other, wanted *chain.Tx) string {
+	return e.newCall(Order{}).differences(other, "", wanted)
+}
+
 // warnOfOtherFiles warns if a pending transaction or another approval file has the proposal's name, but a different
 // effect. Only one of them can happen.
 func (p *Proposal) warnOfOtherFiles() {
@@ -119,8 +125,8 @@ func (p *Proposal) warnOfOtherFiles() {
 		return
 	}
 	if pending := t.pending(); pending != nil && !sameEffect(tx, &pending.Tx) {
-		t.call.warn("transaction %s waits with %s, and does something else: only one of the two can happen",
-			pending.Tx.ID(), t.nameInWords())
+		t.call.warn("transaction %s waits with %s, and does something else%s: only one of the two can happen",
+			pending.Tx.ID(), t.nameInWords(), t.call.differences(&pending.Tx, "", tx))
 	}
 	t.warnOfFiles(doesSameAs(tx), tx)
 }

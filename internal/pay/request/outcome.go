@@ -73,3 +73,25 @@ func (o *Opened) Classify(err error) error {
 	}
 	return result.Err
 }
+
+// Differences continues a sentence about another request of the same name with what distinguishes it from this one, in
+// parentheses. It is "" if there is no difference to tell.
+func (o *Opened) Differences(other *Request) string {
+	if o.request.IsCancellation() || other.IsCancellation() {
+		return ""
+	}
+	if len(other.files) != len(o.request.files) {
+		return fmt.Sprintf(" (its number of payments is %d, not %d)", other.Rows(), o.request.Rows())
+	}
+
+	for i, file := range o.request.files {
+		text := o.tracker.engine.Differences(&other.files[i].Tx, &file.Tx)
+		if text != "" && i > 0 {
+			return fmt.Sprintf(" in deal %d%s", i+1, text)
+		}
+		if text != "" {
+			return text
+		}
+	}
+	return ""
+}

@@ -46,8 +46,8 @@ func NewAtDesk(ctx context.Context, desk *deskapi.Client, o *request.Opened) (*P
 	case rival == nil:
 		return own, nil
 	case !rival.Request.SamePayments(r):
-		return nil, o.Classify(fmt.Errorf("nothing was signed: another request with the name %s waits, and does something else: "+
-			"approve, reject or cancel %s", r.Name(), rival.Path))
+		return nil, o.Classify(fmt.Errorf("nothing was signed: another request with the name %s waits, and does something else%s: "+
+			"approve, reject or cancel %s", r.Name(), o.Differences(rival.Request), rival.Path))
 	}
 	if worse := worseTerms(rival.Request, o); worse != "" {
 		return nil, o.Classify(fmt.Errorf("nothing was signed: this request waits already, but with %s: "+
