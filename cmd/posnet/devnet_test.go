@@ -151,6 +151,10 @@ func TestSampleMakesThreeBlocksAndLeavesOneWaitingEveryTime(t *testing.T) {
 		if got.Pending[0].Memo != "alice to bob" || got.Pending[0].Nonce != 3 {
 			t.Errorf("run %d: %+v waits", run, got.Pending[0])
 		}
+		// The stake counts without a transaction of the validator's node, which would make a fourth block.
+		if shown := clitest.Must(t, commands.New(), "query", "validators", "--node", d.urls[0]); strings.Count(shown, "50.0000 %") != 2 {
+			t.Errorf("run %d: want two validators with half of the stake each:\n%s", run, shown)
+		}
 		for h := 1; h <= 3; h++ {
 			clitest.Shows(t, clitest.Must(t, commands.New(), "query", "draw", fmt.Sprint(h), "--node", d.urls[2]), "won the lottery", "answer agrees")
 		}

@@ -58,9 +58,14 @@ func (d *devnet) checkExisting() error {
 		return err
 	}
 	nodes := countNodes(d.data)
-	is := map[string]string{"nodes": strconv.Itoa(nodes), "seed-roles": strconv.FormatBool(len(g.Bonds) < nodes)}
-	if len(g.Bonds) > 0 {
-		is["stake"] = chain.FormatPOS(g.Bonds[0].Amount)
+	var stakes []uint64
+	for _, bond := range g.Bonds {
+		stakes = append(stakes, bond.Amount)
+	}
+	is := map[string]string{"nodes": strconv.Itoa(nodes)}
+	if len(stakes) > 0 {
+		is["stake"] = chain.FormatPOS(slices.Max(stakes))
+		is["seed-roles"] = strconv.FormatBool(len(stakes) < nodes || slices.Min(stakes) < slices.Max(stakes))
 	}
 	rules := pflag.NewFlagSet("", pflag.ContinueOnError)
 	genesis.AddParamFlags(rules, &g.Params)

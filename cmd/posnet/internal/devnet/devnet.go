@@ -77,7 +77,7 @@ its keys and data in the directory demo, unless --data names another. Once the i
 Next to the data are prometheus.yml with the alerts, and grafana/ with the dashboards, to look at this network with both; see
 docs/monitoring.md.
 
---seed-roles runs three nodes: a validator with stake, a validator still without stake, and a node with a fresh key. They
+--seed-roles runs three nodes: a validator with stake, a validator with almost none, and a node with a fresh key. They
 make a block when two transactions wait, and never an empty one. 'posnet sample' then makes three blocks.`,
 		Example: `  posnet devnet --demo
   posnet devnet
@@ -123,6 +123,7 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 func (d *devnet) setSeedRoles() {
 	for name, value := range map[string]string{
 		"nodes": "3", "min-txs": "2", "max-txs": "2", "max-idle": "0s", "set-delay": "2",
+		"min-stake": "0.000001",
 	} {
 		if f := d.flags.Lookup(name); !f.Changed {
 			_ = f.Value.Set(value) // these values are valid
@@ -267,12 +268,18 @@ func (d *devnet) makeDir() (err error) {
 func (d *devnet) makeGenesis(ids []*chain.Identity) error {
 	g := &chain.Genesis{ChainID: "devnet", Time: uint64(time.Now().UnixMilli()), Params: d.rules}
 	for i, id := range ids {
-		if !d.seedRoles || i < 2 { // the third node's key is not in the genesis
-			g.Validators = append(g.Validators, chain.GenesisValidator{Address: id.Address, Keys: id.Keys})
+		if d.seedRoles && i == 2 {
+			break // the third node's key is not in the genesis
 		}
-		if !d.seedRoles || i == 0 { // the second is the staker: registered without stake
-			g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: id.Address, Validator: id.Address, Amount: d.stake})
+		g.Validators = append(g.Validators, chain.GenesisValidator{Address: id.Address, Keys: id.Keys})
+
+		stake := d.stake
+		if d.seedRoles && i == 1 {
+			// The sample stakes on this one. If it were not in the set yet, its node would then send a transaction to enter,
+			// which would make a fourth block with the one that is to stay waiting.
+			stake = d.rules.Staking.MinStake
 		}
+		g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: id.Address, Validator: id.Address, Amount: stake})
 	}
 	for _, file := range []string{d.faucet(), filepath.Join(d.dir, "treasury.pem")} {
 		key, err := keys.Generate(nil)
