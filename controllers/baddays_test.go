@@ -121,6 +121,7 @@ func ofTheFirstRelease(t *testing.T, spec string) (*fakeCluster, *Reconciler) {
 	for ordinal := range int32(4) {
 		w.released[ordinal] = true
 	}
+	w.storeOldGenesis(1)
 	r := w.operator()
 	w.untilReady(r)
 	for ordinal := range int32(4) {

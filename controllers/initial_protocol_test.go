@@ -10,7 +10,9 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/keys"
 )
 
 func (w *fakeCluster) wantLiveUpgrade(want string) {
@@ -22,16 +24,45 @@ func (w *fakeCluster) wantLiveUpgrade(want string) {
 	}
 }
 
+// storeOldGenesis gives a network that has not been reconciled yet the genesis of an older version of the protocol, with the
+// keys of its accounts.
+func (w *fakeCluster) storeOldGenesis(version uint64) {
+	w.t.Helper()
+	r := w.operator()
+	for i := 0; i < 10 && len(w.pods()) == 0; i++ {
+		w.must(w.reconcile(r))
+		w.kubernetes()
+	}
+
+	n := w.network()
+	account := func(name string) chain.Address {
+		key := keys.FromSeed(chain.Sum([]byte(name)))
+		address := chain.Address(key.Public())
+		w.must(w.api.Create(w.t.Context(), desired.AccountSecret(n, name, keys.MarshalPrivatePEM(key), address.String())))
+		return address
+	}
+	accounts := desired.Accounts{Treasury: account(desired.TreasuryName(testName))}
+	var identities []chain.Identity
+	for ordinal := range desired.Replicas(n) {
+		identities = append(identities, w.disks[desired.ClaimName(testName, ordinal)].identity(string(n.UID), ordinal))
+	}
+
+	g, err := desired.Genesis(n, version, accounts, identities)
+	w.must(err)
+	file, err := g.MarshalFile()
+	w.must(err)
+	w.must(w.api.Create(w.t.Context(), desired.GenesisConfigMap(n, file, g.Hash().String(), true)))
+}
+
 func TestNodesReadOfVersion3AsSoonAsThereIsAGenesis(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
+	w := newFakeCluster(t, `{initialProtocol: 2}`) // it has no effect
 	for i := 0; i < 10 && len(w.stored) == 0; i++ {
 		w.kubernetes()
 		w.must(w.reconcile(w.operator()))
 	}
 	w.wantLiveUpgrade("3@1")
 
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.InitialProtocol = 2 })
 	w.untilReady(w.operator())
 	w.wantLiveUpgrade("3@1")
 }
@@ -81,6 +112,7 @@ func TestAnInvitedNetworkStopsWantingVersion3WithoutItsAnnotation(t *testing.T) 
 func TestAChainGetsVersion3OnlyByAnUpgradeOnceItExists(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{initialProtocol: 2}`)
+	w.storeOldGenesis(2)
 	r := w.operator()
 	w.untilReady(r)
 
@@ -112,11 +144,10 @@ func TestAChainGetsVersion3OnlyByAnUpgradeOnceItExists(t *testing.T) {
 func TestVersion3IsRefusedOnAChainOfVersion1(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{}`)
-	w.released[0] = true
+	w.storeOldGenesis(1)
 	r := w.operator()
 	w.untilReady(r)
 
-	w.released[0] = false
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Upgrade = &v1alpha1.UpgradeSpec{Version: 3, Height: 5} })
 	w.rounds(r, 2)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonUpgradeRefused,

@@ -60,7 +60,8 @@ func TestOnlyNewNetworksRemoveBlocksUnasked(t *testing.T) {
 // The owners of a chain put it there by hand, see docs/upgrading.md#upgrade-the-protocol.
 func TestAnUpgradeOfTheProtocolSetByHandStays(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{initialProtocol: 2}`)
+	w := newFakeCluster(t, `{}`)
+	w.storeOldGenesis(2)
 	w.untilReady(w.operator())
 	patch := client.RawPatch(types.MergePatchType, []byte(`{"data":{"upgrade":"3@1000"}}`))
 	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.LiveName(testName), Namespace: testNamespace}}

@@ -28,7 +28,7 @@ func (w *fakeCluster) wantProtocol(version int64, message string) {
 	}
 }
 
-func TestAChainBeginsWithTheNewestProtocolThatAllItsPodsKnow(t *testing.T) {
+func TestAChainBeginsWithVersion3(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{}`)
 	w.untilReady(w.operator())
@@ -39,17 +39,9 @@ func TestAChainBeginsWithTheNewestProtocolThatAllItsPodsKnow(t *testing.T) {
 	}
 	w.rounds(w.operator(), 2)
 	w.wantProtocol(3, "the newest that the nodes support")
-
-	w = newFakeCluster(t, `{}`)
-	w.released[2] = true
-	w.untilReady(w.operator())
-	if p := w.params(); p != chain.ParamsV1() {
-		t.Errorf("the parameters are %+v, want the defaults of version 1", p)
-	}
-	w.wantProtocol(1, "version 2 is possible once the image of validator 2 is newer")
 }
 
-func TestAGenesisWithRulesOfStakeWaitsForImagesThatKnowThem(t *testing.T) {
+func TestANewChainWaitsForImagesThatKnowVersion3(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{params: {staking: {minStake: "5"}}}`)
 	w.released[1] = true
@@ -84,6 +76,7 @@ func TestANewOperatorWritesNothingToAnOlderNetwork(t *testing.T) {
 	for i := range int32(4) {
 		w.released[i] = true
 	}
+	w.storeOldGenesis(1)
 	w.untilReady(w.operator())
 	n := w.network()
 	n.Status.Protocol = nil

@@ -19,6 +19,7 @@ func TestAChainMovesToANewerProtocol(t *testing.T) {
 	for ordinal := range int32(4) {
 		w.released[ordinal] = true
 	}
+	w.storeOldGenesis(1)
 	r := w.operator()
 	w.untilReady(r)
 	w.wantCondition(v1alpha1.ConditionStakeSynced, metav1.ConditionTrue, v1alpha1.ReasonSynced, "")

@@ -104,9 +104,7 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Params ParamsSpec `json:"params,omitempty"`
 
-	// initialProtocol is the newest version of the protocol that a new chain may begin with. Set 2 if older nodes or programs
-	// must read its blocks: see docs/upgrading.md. It has no effect with join, or once the genesis exists: use upgrade.
-	// Default: the newest version that every pod supports.
+	// initialProtocol has no effect: a new chain begins with version 3 of the protocol, and one that exists keeps its version.
 	// +kubebuilder:validation:Minimum=2
 	// +kubebuilder:validation:Maximum=3
 	InitialProtocol int64 `json:"initialProtocol,omitempty"`

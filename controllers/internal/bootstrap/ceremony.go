@@ -33,11 +33,11 @@ var ceremonies = promauto.With(metrics.Registry).NewCounter(prometheus.CounterOp
 func (s *Syncer) holdCeremony(ctx context.Context, in *Input, secret []byte) (GenesisResult, error) {
 	n := in.Network
 	version, oldest := view.ProtocolOf(in.Pods)
-	if n.Spec.Params.Staking != nil && version < 2 && in.ceremonyBlockers() == "" {
+	if version < chain.Version3 && in.ceremonyBlockers() == "" {
 		tooOld := problem.New(v1alpha1.ReasonInvalidSpec,
-			"spec.params.staking needs version 2 of the protocol, which the image of %s does not support: "+
+			"a new chain needs version 3 of the protocol, which the image of %s does not support: "+
 				"set spec.image to a newer release, and the chain begins", policy.Names(oldest))
-		return GenesisResult{Waits: "the image is too old for spec.params.staking", Problems: problem.List{tooOld}}, nil
+		return GenesisResult{Waits: "the image is too old for a new chain", Problems: problem.List{tooOld}}, nil
 	}
 
 	identities, pending := s.collectIdentities(ctx, in, secret)
@@ -60,20 +60,18 @@ func (s *Syncer) holdCeremony(ctx context.Context, in *Input, secret []byte) (Ge
 		return pending, ctx.Err()
 	}
 
-	created, err := s.createGenesis(ctx, in, version, identities)
+	created, err := s.createGenesis(ctx, in, identities)
 	return GenesisResult{Created: created}, err
 }
 
 // createGenesis creates the keys of the treasury and the faucet, and then the genesis that funds them.
-func (s *Syncer) createGenesis(
-	ctx context.Context, in *Input, version uint64, identities []chain.Identity,
-) (*view.Genesis, error) {
+func (s *Syncer) createGenesis(ctx context.Context, in *Input, identities []chain.Identity) (*view.Genesis, error) {
 	n := in.Network
 	accounts, err := s.ensureAccounts(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	g, err := desired.Genesis(n, version, accounts, identities)
+	g, err := desired.Genesis(n, chain.Version3, accounts, identities)
 	if err != nil {
 		return nil, problem.Blocked(v1alpha1.ReasonInvalidSpec, "%v", err)
 	}
@@ -85,9 +83,6 @@ func (s *Syncer) createGenesis(
 	ceremonies.Inc()
 	s.Objects.Eventf(created.ConfigMap, corev1.EventTypeNormal, "GenesisCreated", "HoldCeremony",
 		"Created the genesis of %d validators: %s", len(identities), g.Hash())
-	if warning := g.Params.Warning(); warning != "" && !in.BeginsWithVersion3() {
-		s.Objects.Eventf(nil, corev1.EventTypeWarning, "RulesAtRisk", "HoldCeremony", "spec.params: %s", warning)
-	}
 	return created, nil
 }
 

@@ -18,11 +18,9 @@ func (in *Input) BeginsWithVersion3() bool {
 		return in.Invitation.Genesis.Protocol == chain.Version3
 	}
 
-	spec := &in.Network.Spec
-	holdsCeremony := spec.Join == nil && in.GenesisDecision().Action == policy.HoldCeremony && in.ceremonyBlockers() == ""
-	allowed := spec.InitialProtocol == 0 || spec.InitialProtocol >= chain.Version3
+	holdsCeremony := in.Network.Spec.Join == nil && in.GenesisDecision().Action == policy.HoldCeremony && in.ceremonyBlockers() == ""
 	supported, _ := view.ProtocolOf(in.Pods)
-	return holdsCeremony && allowed && supported >= chain.Version3
+	return holdsCeremony && supported >= chain.Version3
 }
 
 // InitialUpgrade is the value of desired.UpgradeKey with which a chain begins; empty if it needs none. It is written
