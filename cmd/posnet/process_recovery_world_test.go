@@ -34,7 +34,7 @@ func newOwners(t *testing.T, count int) *owners {
 	}
 	require.Programs(t, "bash", "curl", "jq")
 
-	o := &owners{processNet: newProcessNet(t, filepath.Join(t.TempDir(), "net"), count, "--upgrade", "3@1")}
+	o := &owners{processNet: newProcessNet(t, filepath.Join(t.TempDir(), "net"), count)}
 	o.set("PATH", filepath.Dir(o.Program)+":"+os.Getenv("PATH"))
 	o.set("XDG_STATE_HOME", o.Dir)
 	o.set("POSNET_NODE", o.Nodes[0].URL())

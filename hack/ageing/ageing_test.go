@@ -104,7 +104,7 @@ func (w *world) trade(year int) {
 	payer, payee := w.owners[year%len(w.owners)].treasury, w.owners[(year+1)%len(w.owners)].treasury
 	w.send(w.issuer, "transfer", payer.address.String(), "1000", "--asset", w.euro.String())
 	w.send(payer, "transfer", payee.address.String(), fmt.Sprintf("%d.25", 10*year), "--asset", w.euro.String(),
-		"--once", fmt.Sprint("invoice-", year), "--ticket")
+		"--once", fmt.Sprint("invoice-", year))
 }
 
 // awaitPruning waits until no node has the block of a height.

@@ -68,7 +68,7 @@ func newCluster(t *testing.T, program string) *cluster {
 			t.Fatal(err)
 		}
 		n.Flags = append(n.Flags, "--private-chain", "--api-token-file", tokenFile, "--live-dir", n.liveDir(),
-			"--upgrade", "3@1", "--cache-mib", "16", "--keep-versions", "16", "--api-rate", "-1")
+			"--cache-mib", "16", "--keep-versions", "16", "--api-rate", "-1")
 	}
 	return c
 }

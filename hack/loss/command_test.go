@@ -42,15 +42,12 @@ func (c *commandLine) finish(o *order) {
 }
 
 func (c *commandLine) steps() []func() {
-	if c.w.hasTickets {
-		return []func(){func() { c.pay() }, c.cancelTicket, c.payRun}
-	}
-	return []func(){func() { c.pay() }, c.cancelNonce}
+	return []func(){c.pay, c.cancelTicket, c.payRun}
 }
 
-func (c *commandLine) pay(flags ...string) {
+func (c *commandLine) pay() {
 	o := c.w.oracle.newPayment(c.self, c.from, "payment")
-	o.command = c.transfer(o.name, append(flags, "--once", o.name)...)
+	o.command = c.transfer(o.name, "--once", o.name)
 	c.finish(o)
 }
 
@@ -72,20 +69,6 @@ func (c *commandLine) payRun() {
 func (c *commandLine) cancelTicket() {
 	o := c.w.oracle.newCancellation(c.self, c.from)
 	o.command = c.tx("cancel", o.name, "--ticket")
-	c.finish(o)
-}
-
-// cancelNonce cancels a payment that waits for an earlier nonce, so that no timing decides which becomes final.
-func (c *commandLine) cancelNonce() {
-	account, err := c.w.validator.Client.Account(c.w.t.Context(), c.from.address, false)
-	must(c.w.t, err)
-	o := c.w.oracle.newCancellation(c.self, c.from)
-	o.nonce, o.command = account.NextNonce+1, c.tx("cancel", o.name)
-	o.aliasTicket = 0
-
-	c.w.must(c.from.name, c.transfer(o.name, "--once", o.name, "--nonce", strconv.FormatUint(o.nonce, 10))...)
-	c.w.must(c.from.name, o.command...)
-	c.pay("--nonce", strconv.FormatUint(account.NextNonce, 10))
 	c.finish(o)
 }
 

@@ -3,8 +3,7 @@
 // The command line, the three libraries and a desk make payments and cancellations, which an export and two webhooks
 // read. The oracle records every "final" that one of them reports. Then the only validator is lost, and a new one
 // continues from an earlier block, as docs/recovery.md describes. A follower returns with the lost blocks, and every
-// program has it as its first node. One webhook has lost its cursor too. All of this runs on a chain with tickets, and on
-// one with only nonces.
+// program has it as its first node. One webhook has lost its cursor too.
 //
 // The oracle reads the encoded blocks of the validator, and shares no code with the programs that store answers. It requires:
 //

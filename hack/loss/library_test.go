@@ -70,11 +70,10 @@ func (l *library) finish(o *order) {
 }
 
 func (l *library) steps() []func() {
-	steps := []func(){func() { l.finish(l.w.oracle.newPayment(l, l.from, "payment")) }}
-	if l.w.hasTickets {
-		steps = append(steps, func() { l.finish(l.w.oracle.newCancellation(l, l.from)) })
+	return []func(){
+		func() { l.finish(l.w.oracle.newPayment(l, l.from, "payment")) },
+		func() { l.finish(l.w.oracle.newCancellation(l, l.from)) },
 	}
-	return steps
 }
 
 func (l *library) beforeLoss() {}
@@ -87,22 +86,17 @@ func (l *library) afterLoss() {
 	}
 }
 
-// status is "" on a chain without tickets, where a library cannot look a name up.
 func (l *library) status(o *order) string {
 	answer := l.call("lookup", o)
-	if answer.Result != "ok" && l.w.hasTickets {
+	if answer.Result != "ok" {
 		l.w.t.Fatalf("look %s up: %+v", o.name, answer)
 	}
 	return answer.Status
 }
 
-// listLost looks each name up. Without tickets, it reads the chain, as an application would read its statement.
+// listLost looks each name up.
 func (l *library) listLost() []*order {
-	isKept := l.w.readChain().has
-	if l.w.hasTickets {
-		isKept = func(o *order) bool { return isFinal(l.status(o)) }
-	}
-	return slices.DeleteFunc(l.w.oracle.ordersOf(l), isKept)
+	return slices.DeleteFunc(l.w.oracle.ordersOf(l), func(o *order) bool { return isFinal(l.status(o)) })
 }
 
 func (l *library) repeatLost(lost []*order) {

@@ -21,12 +21,7 @@ func TestEveryoneLearnsWhatALossHasUndone(t *testing.T) {
 	}
 	t.Logf("POSNET_LOSS_SEED=%d", seed)
 
-	for name, hasTickets := range map[string]bool{"tickets": true, "nonces": false} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			playLoss(newWorld(t, program, seed, hasTickets))
-		})
-	}
+	playLoss(newWorld(t, program, seed))
 }
 
 func playLoss(w *world) {
@@ -83,9 +78,7 @@ func playLoss(w *world) {
 	for _, p := range payers {
 		p.repeatAll()
 	}
-	if w.hasTickets {
-		unlucky.resumeCancellation()
-	}
+	unlucky.resumeCancellation()
 	unlucky.payBesideOldValidator()
 	w.oracle.checkEachOnce(w.readChain())
 	w.t.Logf("%d orders made %d payments, of which the loss above block %d has undone %d",

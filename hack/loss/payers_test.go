@@ -28,10 +28,7 @@ type payer interface {
 var libraries = []string{"go", "typescript", "python"}
 
 func newPayers(w *world) []payer {
-	payers := []payer{newClerk(w), newScript(w)}
-	if w.hasTickets { // a desk needs them
-		payers = append(payers, newDesk(w))
-	}
+	payers := []payer{newClerk(w), newScript(w), newDesk(w)}
 	for _, name := range libraries {
 		driver, err := process.CommandIn(w.t.Context(), "POSNET_CONFORMANCE_"+strings.ToUpper(name))
 		require.NoError(w.t, err)

@@ -48,7 +48,7 @@ func (h *webhook) cursorFile() string { return h.w.path(h.name + ".cursor") }
 
 func (h *webhook) start(flags ...string) {
 	args := []string{
-		"follow", "--accounts", h.w.payee.String(), "--from", "1", "--post", h.url,
+		"follow", "--accounts", h.w.payee.String(), "--asset", "POS", "--from", "1", "--post", h.url,
 		"--secret-file", h.w.path(h.name + ".secret"), "--cursor-file", h.cursorFile(),
 	}
 	h.sender = h.w.startService(h.name, append(args, flags...)...)

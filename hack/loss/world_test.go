@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -27,13 +28,12 @@ var must = require.NoError
 
 // world is one chain with its files. Only the test's goroutine may use it.
 type world struct {
-	t          *testing.T
-	program    string
-	dir        string
-	random     *rand.Rand
-	hasTickets bool
-	oracle     *oracle
-	env        []string // of every process, beside that of its user
+	t       *testing.T
+	program string
+	dir     string
+	random  *rand.Rand
+	oracle  *oracle
+	env     []string // of every process, beside that of its user
 
 	net                 *process.Network
 	validator, follower *process.Node
@@ -50,22 +50,19 @@ type account struct {
 	address chain.Address
 }
 
-func newWorld(t *testing.T, program string, seed uint64, hasTickets bool) *world {
+func newWorld(t *testing.T, program string, seed uint64) *world {
 	w := &world{
-		t: t, program: program, dir: t.TempDir(), random: rand.New(rand.NewPCG(seed, 0)), hasTickets: hasTickets,
+		t: t, program: program, dir: t.TempDir(), random: rand.New(rand.NewPCG(seed, 0)),
 		accounts: map[string]account{},
 	}
 	w.oracle = &oracle{w: w}
 	w.payee = w.newAccount("payee").address
 
 	config := process.Config{Program: program, Dir: w.dir, Validators: 1, GenesisFlags: []string{"--max-idle", "1s"}}
+	config.NodeFlags = []string{"--upgrade", "3@1"} // POSNET may be the last release, whose genesis does not ask for it
 	for _, name := range slices.Concat([]string{"clerk", "script", "desk", "unlucky"}, libraries) {
 		w.accounts[name] = w.newAccount(name)
 		config.GenesisFlags = append(config.GenesisFlags, "--account", w.accounts[name].keyFile+"=1000")
-	}
-	protocol := uint64(2)
-	if hasTickets {
-		protocol, config.NodeFlags = 3, []string{"--upgrade", "3@1"}
 	}
 
 	w.net = process.NewNetwork(t, config)
@@ -73,10 +70,10 @@ func newWorld(t *testing.T, program string, seed uint64, hasTickets bool) *world
 	w.validator, w.follower = w.net.Nodes[0], w.net.Add("follower")
 	w.follower.AddPeers(w.validator)
 	w.net.Start(w.validator, w.follower)
-	w.until("the follower has the chain's protocol", func(ctx context.Context) error {
+	w.until("the follower has a block", func(ctx context.Context) error {
 		seen, err := w.follower.Client.Account(ctx, w.payee, false)
-		if err == nil && (seen.Height == 0 || seen.Protocol != protocol) {
-			return fmt.Errorf("it has version %d at height %d", seen.Protocol, seen.Height)
+		if err == nil && seen.Height == 0 {
+			return errors.New("it has none")
 		}
 		return err
 	})

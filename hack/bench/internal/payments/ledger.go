@@ -43,9 +43,8 @@ type ledger struct {
 	paid   int // in the asset
 }
 
-// openLedger starts a network with protocol version 3. The faucet issues the asset, so the payer is an ordinary holder.
+// openLedger starts a network. The faucet issues the asset, so the payer is an ordinary holder.
 func openLedger(ctx context.Context, w *workspace.Workspace, spec posnet.Spec, p payers, payees int) (*ledger, error) {
-	spec.Assets = true
 	n, err := posnet.Start(ctx, w, spec)
 	if err != nil {
 		return nil, err

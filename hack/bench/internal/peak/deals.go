@@ -55,7 +55,7 @@ func (d *Deals) Run(ctx context.Context, w *workspace.Workspace, sheet *figure.S
 }
 
 func loadNewNetwork(ctx context.Context, w *workspace.Workspace, l posnet.Load) (posnet.Result, error) {
-	n, err := posnet.Start(ctx, w, posnet.Spec{Name: "deals", Validators: validators, Assets: true})
+	n, err := posnet.Start(ctx, w, posnet.Spec{Name: "deals", Validators: validators})
 	if err != nil {
 		return posnet.Result{}, err
 	}

@@ -52,7 +52,7 @@ func (p *Pair) Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sh
 
 // turn loads a new network in which the builds alternate. Funding the accounts counts for both.
 func (p *Pair) turn(ctx context.Context, w *workspace.Workspace, builds [2]workspace.Build, turn int, sums *[2]spent) error {
-	n, err := posnet.Create(ctx, w, posnet.Spec{Name: "pair", Validators: validators, Assets: p.Parts > 0})
+	n, err := posnet.Create(ctx, w, posnet.Spec{Name: "pair", Validators: validators})
 	if err != nil {
 		return err
 	}

@@ -35,7 +35,6 @@ type Spec struct {
 	Name       string      // of its directory and logs
 	Exe        string      // "": the workspace's program
 	Validators int         // with equal stakes
-	Assets     bool        // it begins with protocol version 3
 	Second     bool        // it runs beside another network
 	Hosts      []proc.Host // of the validators; none: loopback
 
@@ -141,9 +140,7 @@ func (n *Network) StartNode(node *Node, flags ...string) error {
 	if node.host.IP != "" {
 		command = append(command, "--private-ip", node.host.IP)
 	}
-	if n.spec.Assets {
-		command = append(command, "--upgrade", "3@1")
-	}
+	command = append(command, "--upgrade", "3@1") // a release that this tree is compared with may begin with version 2
 
 	p, err := proc.Command{Name: node.name, Exe: command[0], Args: command[1:], Env: n.spec.Env}.Start(n.w.Records)
 	if err != nil {
