@@ -149,7 +149,7 @@ func TestTheRestoreThatARefusalNamesWorksWithThePodsThatWait(t *testing.T) {
 	w := lostCluster(t)
 	w.edit(func(n *v1alpha1.PoSNetwork) {
 		n.Spec.Restore = nil
-		n.Spec.Webhooks = []v1alpha1.WebhookSpec{{Name: "erp", URL: "https://erp.example/posnet"}}
+		n.Spec.Webhooks = []v1alpha1.WebhookSpec{{Name: "erp", URL: "https://erp.example/posnet", Assets: []string{"POS"}}}
 	})
 	w.declareSurveyedBackup(v1alpha1.OtherChainsRefuse, surveyFinds(w.genesis.Hash()))
 	w.run(4, time.Second)

@@ -15,7 +15,7 @@ import (
 
 func TestOnlyAClaimWithoutAVolumeFollowsTheDeclaredStorage(t *testing.T) {
 	t.Parallel()
-	w := newServingDesk(t, `webhooks: [{name: erp, url: "https://erp.example", storage: {size: 4Gi, storageClassName: io2}}]`)
+	w := newServingDesk(t, `webhooks: [{name: erp, assets: [POS], url: "https://erp.example", storage: {size: 4Gi, storageClassName: io2}}]`)
 	claimOf := func(name, want string) *corev1.PersistentVolumeClaim {
 		t.Helper()
 		c := &corev1.PersistentVolumeClaim{}

@@ -23,7 +23,8 @@ const (
 	exportName  = testName + "-export-books"
 	webhookName = testName + "-webhook-erp"
 	// withBooks are the fields of a spec that declare these two.
-	withBooks = `exports: [{name: books, databaseSecret: database}], webhooks: [{name: erp, url: "https://erp.example/posnet"}]`
+	withBooks = `exports: [{name: books, databaseSecret: database}],
+		webhooks: [{name: erp, assets: [POS], url: "https://erp.example/posnet"}]`
 )
 
 // Delivery is that of a cluster in which no export and no webhook runs.
@@ -76,7 +77,7 @@ func (w *booksCluster) restartOperator() {
 
 func (w *booksCluster) declareWebhook() {
 	w.edit(func(n *v1alpha1.PoSNetwork) {
-		n.Spec.Webhooks = []v1alpha1.WebhookSpec{{Name: "erp", URL: "https://erp.example/posnet"}}
+		n.Spec.Webhooks = []v1alpha1.WebhookSpec{{Name: "erp", URL: "https://erp.example/posnet", Assets: []string{"POS"}}}
 	})
 }
 

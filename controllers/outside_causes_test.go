@@ -62,7 +62,7 @@ var outsideCauses = map[string]outsideCause{
 	},
 	"a policy that demands a label": {
 		spec: `{validators: {replicas: 1}, faucet: {enabled: true}, api: {clients: [{name: shop}]},
-webhooks: [{name: erp, url: "https://erp.example"}]}`,
+webhooks: [{name: erp, assets: [POS], url: "https://erp.example"}]}`,
 		reason: v1alpha1.ReasonObjectRefused, says: "spec.metadata", apply: demandLabelOfObjects,
 	},
 	"a webhook that is down": {

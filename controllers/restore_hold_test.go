@@ -97,6 +97,10 @@ func TestARestoredNetworkWaitsForItsChainAndThenForItsOwner(t *testing.T) {
 	t.Parallel()
 	w := restoredCompany(t)
 	w.wantOpen(false, false)
+	sender := &appsv1.Deployment{}
+	if !w.get(webhookName, sender) || !slices.Contains(sender.Spec.Template.Spec.Containers[0].Args, "--asset=POS") {
+		t.Errorf("the webhook without assets does not keep POS: %+v", sender.Spec.Template.Spec.Containers)
+	}
 	for _, kind := range []string{v1alpha1.ConditionClientsReady, v1alpha1.ConditionDesksReady, v1alpha1.ConditionBooksCurrent} {
 		w.wantCondition(kind, metav1.ConditionUnknown, v1alpha1.ReasonHeld, "the restored chain continues")
 	}

@@ -76,7 +76,7 @@ func TestAReceiverThatRefusesTheSenderLeadsToTheSigningSecret(t *testing.T) {
 func TestEachSecretThatARestoreGeneratesGetsAWarning(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{validators: {replicas: 1}, api: {requireToken: true, clients: [{name: payroll}]},
-		desks: [{name: finance}], webhooks: [{name: erp, url: "https://erp.example/posnet"}],
+		desks: [{name: finance}], webhooks: [{name: erp, assets: [POS], url: "https://erp.example/posnet"}],
 		restore: {claimName: books, genesisHash: `+strings.Repeat("ab", 32)+`}}`)
 	r := w.operator()
 	w.rounds(r, 3)

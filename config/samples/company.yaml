@@ -26,6 +26,7 @@ spec:
   webhooks:
   - name: erp
     url: https://RECEIVER/posnet
+    assets: [POS] # the entries of other assets are not delivered
   desks:
   - name: finance
     accounts: [ACCOUNT]
@@ -42,7 +43,8 @@ spec:
       containers:
       - name: pay
         image: localhost/posnet:dev # the operator's image
-        args: [tx, transfer, PAYEE, "10", --once=invoice-1, --ticket, --wait, --key-file=/key/account.pem, --outbox=/outbox]
+        args: [tx, transfer, PAYEE, "10", --asset=POS, --once=invoice-1, --memo=invoice-1, --wait,
+          --key-file=/key/account.pem, --outbox=/outbox]
         env: [{name: POSNET_CONNECTION_DIR, value: /connection}]
         resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 128Mi}}
         volumeMounts:

@@ -46,7 +46,7 @@ func (e *env) declareSurroundings(t *testing.T, namespace string, o *v1alpha1.Po
 
 	accounts := []v1alpha1.AccountAddress{v1alpha1.AccountAddress(s.shop.String())}
 	o.Spec.Exports = []v1alpha1.ExportSpec{{Name: "books", DatabaseSecret: "database", Accounts: accounts}}
-	o.Spec.Webhooks = []v1alpha1.WebhookSpec{{Name: "orders", URL: s.receiver.url, Accounts: accounts}}
+	o.Spec.Webhooks = []v1alpha1.WebhookSpec{{Name: "orders", URL: s.receiver.url, Accounts: accounts, Assets: []string{"POS"}}}
 	o.Spec.API.TLSSecret = "certificate"
 	o.Spec.API.AllowHTTP = true
 	o.Spec.API.RequireToken = true

@@ -49,6 +49,7 @@ func (c *Cluster) RestoreVolumes(ctx context.Context, f *File, options Options) 
 	}
 
 	if r.live == nil { // last: a pod whose claim is not there yet would get a new volume
+		r.keepWebhookAssets()
 		n := f.Network.portable()
 		n.Spec = r.spec
 		if err := c.write(ctx, n); err != nil {
@@ -56,6 +57,17 @@ func (c *Cluster) RestoreVolumes(ctx context.Context, f *File, options Options) 
 		}
 	}
 	return r.awaitReady(ctx)
+}
+
+// keepWebhookAssets names POS for each webhook that has run without assets, and comes back without its claim. The operator
+// would refuse it as a new one.
+func (r *restoration) keepWebhookAssets() {
+	r.spec.visit("webhooks.assets", func(webhook Fields, key string) {
+		claim := r.name + "-webhook-" + webhook.text("name")
+		if !webhook.has(key) && r.file.find(Ref{kindClaim, claim}) != nil && slices.Contains(r.Except, claim) {
+			webhook[key] = []any{"POS"}
+		}
+	})
 }
 
 // checkNotRestoredSince refuses to start the old validators beside those that a restore from the backup has made.

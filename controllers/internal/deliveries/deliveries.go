@@ -94,6 +94,8 @@ type target struct {
 	last v1alpha1.DeliveryStatus
 	// from is the block at which a webhook begins if its spec names none; 0 in all other cases.
 	from int64
+	// impliedAssets is the result of [impliedAssets] for a webhook whose spec has no assets.
+	impliedAssets string
 
 	// unchecked means that the reconcile has ended before it could run the companion. state and report are then empty.
 	unchecked bool

@@ -84,6 +84,12 @@ func follower(in *Input, d *target, from int64, knownLosses string) companion.Sp
 	companion.AddFlag(&spec, "--post", w.URL)
 	companion.AddAccounts(&spec, w.Accounts)
 	companion.AddFlag(&spec, "--asset", w.Assets...)
+	if d.impliedAssets != "" {
+		companion.AddFlag(&spec, "--asset", d.impliedAssets)
+		if d.impliedAssets != api.AssetPOS { // the field was removed
+			spec.Invalid = noAssets
+		}
+	}
 	companion.AddFlag(&spec, "--skip", w.Skip...)
 
 	if w.OnLoss == v1alpha1.OnLossNotify {

@@ -59,6 +59,15 @@ func runWebhook(ctx context.Context, in *Input, c Cluster, d *target) (newSecret
 		return newSecret
 	}
 
+	if len(d.webhook.Assets) == 0 {
+		var err error
+		if d.impliedAssets, err = impliedAssets(ctx, in, c.Objects, d); err != nil {
+			c.Companions.Keep(d.component())
+			d.fail(err)
+			return newSecret
+		}
+	}
+
 	claim, state := data.Claim(ctx, c.Companions, claimAnnotations(in, d))
 	if claim == nil {
 		d.state = state

@@ -28,6 +28,8 @@ type Checkpoint struct {
 	// UsedUndone is the value of --undone once it has acknowledged a loss. A later loss may have the same first height, and
 	// a flag that was left in place must not acknowledge it. A run without that value clears the field.
 	UsedUndone uint64 `json:"usedUndone,omitempty"`
+	// OtherAssets means that the last run has followed other assets than just POS. Releases up to 0.10.0 do not write it.
+	OtherAssets bool `json:"otherAssets,omitempty"`
 }
 
 // movedTo returns the checkpoint between two pages, after the block that has a hash.

@@ -23,6 +23,8 @@ type cursorFile struct {
 	path   string
 	lock   io.Closer
 	stored Checkpoint // zero while the file does not exist
+
+	otherAssets bool // see [Checkpoint.OtherAssets]
 }
 
 // openCursor locks a cursor file against other processes, and reads it if it exists.
@@ -65,9 +67,13 @@ func (c *cursorFile) load() error {
 	return nil
 }
 
+// hasFollowedPOS reports whether the file exists, and is not known to have followed anything but POS.
+func (c *cursorFile) hasFollowedPOS() bool { return c.stored.Cursor != "" && !c.stored.OtherAssets }
+
 // store replaces the checkpoint, which is durable afterwards. A crash leaves the old checkpoint or the new one, and at most
 // a temporary file that the next call removes.
 func (c *cursorFile) store(at Checkpoint) error {
+	at.OtherAssets = c.otherAssets
 	if c.path == "" || at.BlockHash.IsZero() || reflect.DeepEqual(at, c.stored) {
 		return nil
 	}

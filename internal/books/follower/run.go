@@ -13,9 +13,12 @@ package follower
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
@@ -35,6 +38,9 @@ type Config struct {
 	Skips      []string        // ids of the entries that are not delivered
 	From       uint64          // the first height, unless the cursor file exists; 0: the next block
 	CursorFile string          // keeps the position between runs; empty: none
+
+	// AssetsOmitted means that Assets is POS only by default. A sender then needs a cursor file that has followed POS.
+	AssetsOmitted bool
 
 	Receiver Receiver
 	Printer  Printer // gets the entries if Receiver has no URL
@@ -80,6 +86,11 @@ func Run(ctx context.Context, cfg *Config) (err error) {
 		return err
 	}
 	defer f.cursor.close()
+	if f.posts() && cfg.AssetsOmitted && !f.cursor.hasFollowedPOS() {
+		return errors.New(delivery.NeedsAssets + ", because the entries of other assets are never delivered: " +
+			"name those that the receiver expects, such as POS or EURB.812.3")
+	}
+	f.cursor.otherAssets = !slices.Equal(cfg.Assets, []string{api.AssetPOS})
 
 	if cfg.MetricsAddress != "" {
 		server, err := health.Serve(ctx, cfg.MetricsAddress, health.Endpoints{

@@ -42,7 +42,7 @@ func TestAPodUsesTheProxyForBucketsAndReceiversButNotForItsNodes(t *testing.T) {
 				"AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=secret")
 			key := "whsec_" + base64.StdEncoding.EncodeToString(make([]byte, 32))
 			secret := filepath.Join(writeDirectory(t, map[string]string{"secret": key}), "secret")
-			follow := "follow --from 1 --post https://erp.example --cursor-file cursor --secret-file " + secret
+			follow := "follow --from 1 --asset POS --post https://erp.example --cursor-file cursor --secret-file " + secret
 
 			for _, c := range []struct{ command, proxied, says string }{
 				{command: "query status", says: "height"},

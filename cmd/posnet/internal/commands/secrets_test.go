@@ -91,7 +91,7 @@ argument                | tx lost SECRET
 --tls-cert-file         | {desk} --accounts me.pem --tls-cert-file SECRET --tls-key-file me.pem
 --webhook-url-file      | {desk} --accounts me.pem --webhook-url-file SECRET
 --accounts              | follow --accounts SECRET
---secret-file           | follow --post {server} --cursor-file cursor --secret-file SECRET
+--secret-file           | follow --asset POS --post {server} --cursor-file cursor --secret-file SECRET
 POSNET_EXPORT_TO_FILE   | POSNET_EXPORT_TO_FILE=SECRET export {chain}
 PGSSLKEY                | PGSSLKEY=SECRET PGSSLCERT=me.pem POSNET_EXPORT_TO={database} export {chain}
 PGSERVICEFILE           | PGSERVICEFILE=SECRET PGSERVICE=books POSNET_EXPORT_TO={database} export {chain}

@@ -14,7 +14,7 @@ import (
 func TestAReceiverGetsOnlyTheAssetsThatWereNamed(t *testing.T) {
 	t.Parallel()
 	for flags, wanted := range map[string][]string{
-		"":                     {api.AssetPOS},
+		"--asset POS":          {api.AssetPOS},
 		"--asset POS,EURB.3.0": {api.AssetPOS, httpapitest.Euro},
 		"--asset *":            {api.AssetPOS, httpapitest.Euro, httpapitest.Bolt, httpapitest.Lookalike},
 	} {
@@ -32,6 +32,18 @@ func TestAReceiverGetsOnlyTheAssetsThatWereNamed(t *testing.T) {
 		}
 		run.stop()
 	}
+}
+
+func TestASenderDoesNotFallBackToPOSByOmission(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.chain.Trade()
+	start(t, s.postingWithoutDefault()).expectFailure("--post needs --asset")
+
+	run := start(t, s.posting("--asset", httpapitest.Euro))
+	run.await(run.stderr, "following from position")
+	run.stop()
+	start(t, s.postingWithoutDefault()).expectFailure("--post needs --asset")
 }
 
 func TestEntriesArePrintedWithTheDecimalsOfTheirAsset(t *testing.T) {

@@ -54,10 +54,11 @@ func NewCommand() *cobra.Command {
 		Use:   "follow",
 		Short: "Print each change of a balance, or post it as a webhook",
 		Long: `Print each entry as it becomes final. An entry is one change of one account's balance of one asset.
-Only entries of POS are delivered, unless --asset names others. Anyone can send an asset of their own to any account.
+Only entries of POS are printed, unless --asset names others. Anyone can send an asset of their own to any account.
 
-With --post, send each entry to a URL instead, in order, as a signed Standard Webhook. A failed request is repeated
-with growing delays, unless --skip names its entry. Redirects are not followed, and the status 410 stops the command.
+With --post, send each entry of the assets in --asset to a URL instead, in order, as a signed Standard Webhook. A failed
+request is repeated with growing delays, unless --skip names its entry. Redirects are not followed, and the status 410
+stops the command.
 After a crash, the entries of one transaction may arrive again, so the receiver must store each webhook-id together
 with its effect. The files of --secret-file and --post-ca-file are read again when they change.
 
@@ -69,7 +70,7 @@ them, and continue with --undone. With --on-loss notify, it sends the notice ent
 		Example: `  posnet follow --accounts shop.pem
   posnet follow --accounts shop.pem --asset POS,EURB.812.3
   posnet follow --from 1 -o json
-  posnet follow --accounts pos1… --post https://erp.example/posnet --secret-file secret --cursor-file cursor`,
+  posnet follow --accounts pos1… --asset POS --post https://erp.example/posnet --secret-file secret --cursor-file cursor`,
 		Args:        cobra.NoArgs,
 		Annotations: map[string]string{cli.TimeoutPerRequest: "true"},
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -88,7 +89,7 @@ them, and continue with --undone. With --on-loss notify, it sends the notice ent
 	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` or key files, with commas (default: all accounts)")
 	f.StringSliceVar(&o.assets, "asset", []string{api.AssetPOS}, "full names of `assets`, with commas, or * for all")
 	f.Uint64Var(&o.from, "from", 0, "begin at the block of this `height`, unless the cursor file exists (default: now)")
-	f.StringVar(&o.post, "post", "", "send each entry to this `URL`; needs --secret-file and --cursor-file")
+	f.StringVar(&o.post, "post", "", "send each entry to this `URL`; needs --asset, --secret-file and --cursor-file")
 	cli.PathVar(f, &o.secretFile, "secret-file", "", "`file` with the secret that signs requests: whsec_ and base64")
 	cli.PathVar(f, &o.cursorFile, "cursor-file", "", "`file` that keeps the position between runs; it is created")
 	cli.PathVar(f, &o.caFile, "post-ca-file", "",
@@ -145,6 +146,7 @@ func (o *options) config(cmd *cobra.Command) (*follower.Config, error) {
 		Genesis:        o.remote.GenesisHash(),
 		Accounts:       accounts,
 		Assets:         o.assets,
+		AssetsOmitted:  !cmd.Flags().Changed("asset"),
 		Skips:          skips,
 		From:           o.from,
 		CursorFile:     o.cursorFile,

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -123,7 +124,15 @@ func (s *scene) printing(flags ...string) []string {
 	return append([]string{"follow", "--node", s.nodeURL}, flags...)
 }
 
+// posting follows POS, unless the flags name assets.
 func (s *scene) posting(flags ...string) []string {
+	if !slices.Contains(flags, "--asset") {
+		flags = append([]string{"--asset", api.AssetPOS}, flags...)
+	}
+	return s.postingWithoutDefault(flags...)
+}
+
+func (s *scene) postingWithoutDefault(flags ...string) []string {
 	files := []string{"--post", s.receiver.url, "--secret-file", s.secret, "--cursor-file", s.cursor}
 	return s.printing(append(files, flags...)...)
 }

@@ -24,7 +24,7 @@ func TestAFollowerContinuesAtTheCursorOfRelease0100(t *testing.T) {
 			must(t, err)
 			must(t, os.WriteFile(s.cursor, text, 0o600))
 
-			start(t, s.posting("--asset", "POS"))
+			start(t, s.postingWithoutDefault())
 			s.receiver.accept(s.chain.entries(t)[delivered:]...)
 		})
 	}

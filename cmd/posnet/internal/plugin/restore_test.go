@@ -508,6 +508,18 @@ func TestANamespaceComesBackOnItsRetainedVolumes(t *testing.T) {
 		"web-issued-tokens web-treasury web-webhook-erp")
 }
 
+func TestAWebhookWithoutAssetsKeepsPOSIfItsVolumeIsNotRetained(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	c.add("shop", `{"apiVersion":"v1","kind":"PersistentVolumeClaim","spec":{"volumeName":"pv-erp"},
+		"metadata":{"name":"web-webhook-erp","labels":{"posnet.dev/network":"web"}}}`)
+	c.lose()
+	c.add("", `{"kind":"PersistentVolume","metadata":{"name":"pv-0"},"spec":{},"status":{"phase":"Released"}}`)
+
+	c.must("restore", c.file, "--identity", c.key, "--volumes", "--except", "web-webhook-erp", "-n", "shop")
+	wantJSON(t, c.restored().Spec["webhooks"], `[{"assets":["POS"],"name":"erp"}]`)
+}
+
 func TestARehearsalHasTheProxyOfTheWriterAndNoChat(t *testing.T) {
 	t.Parallel()
 	const template = `{"env":[{"name":"HTTPS_PROXY","value":"http://proxy"}],"labels":{"egress":"bucket"}`
