@@ -516,7 +516,7 @@ func TestAWebhookWithoutAssetsKeepsPOSIfItsVolumeIsNotRetained(t *testing.T) {
 	c.lose()
 	c.add("", `{"kind":"PersistentVolume","metadata":{"name":"pv-0"},"spec":{},"status":{"phase":"Released"}}`)
 
-	c.must("restore", c.file, "--identity", c.key, "--volumes", "--except", "web-webhook-erp", "-n", "shop")
+	c.must("restore", c.file, "--identity", c.key, "--volumes", "--except", "web-webhook-erp", "-n", "shop", "--wait", "0")
 	wantJSON(t, c.restored().Spec["webhooks"], `[{"assets":["POS"],"name":"erp"}]`)
 }
 
