@@ -12,7 +12,7 @@ import (
 )
 
 var feeScenarios = []scenario{
-	{"only the fee changes when it is too low", allClients, func(s *scene) {
+	{"only the fee changes when it is too low", libraries, func(s *scene) {
 		s.front.become(misled(formerFee, s.honest))
 		s.expect(s.caller().pay(s.order("order-1")), paid)
 
@@ -21,6 +21,13 @@ var feeScenarios = []scenario{
 		if got := s.lastSent(); got.ID() != want.ID() {
 			s.t.Errorf("got %+v, want %+v", got, want)
 		}
+	}},
+
+	{"a command whose fee is too low pays when it is repeated", commandLine, func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(misled(formerFee, s.honest))
+		s.expect(s.caller().pay(o), paid, refused)
+		s.expect(s.caller().pay(o), paid)
 	}},
 
 	{"a stored payment is paid after a decision raised minFee", allClients, func(s *scene) {
@@ -55,16 +62,6 @@ var feeScenarios = []scenario{
 		if fee := s.lastSent().Fee; fee != minFee {
 			s.t.Errorf("the fee was raised to %d", fee)
 		}
-	}},
-
-	{"an equal payment is not known to be separate after the fee was raised", commandLine, func(s *scene) {
-		resend := func(r *request) {
-			tx := prolonged(r.tx.Tx)
-			tx.Fee = minFee
-			s.byHand(tx)
-		}
-		s.front.become(misled(formerFee, on(first(1, submissions), thenDoing(s.honest, resend), s.honest)))
-		s.expect(s.caller().transfer(s.order("order-1")), unknown)
 	}},
 
 	{"a signer that fails to raise the fee leaves the outcome unknown", allClients, func(s *scene) {

@@ -107,6 +107,21 @@ var lossScenarios = []scenario{
 		s.expectPaidWith(s.caller(staleFirst).pay(o), tx.ID())
 	}},
 
+	{"a stored nonce gets no ticket on the word of an earlier survey", libraries, func(s *scene) {
+		lose := s.losingChain()
+		first := s.gateway(s.honest)
+		c := s.caller(via(first, s.front))
+		for range 2 { // the repetition asks all nodes, which otherwise counts for a minute
+			s.expect(c.pay(s.order("order-1")), paid)
+		}
+
+		o := s.order("order-2")
+		tx := s.stored(o)
+		s.byHand(s.other(tx.Nonce))
+		first.become(lose().returned.serve)
+		s.expectPaidWith(c.pay(o), tx.ID())
+	}},
+
 	{"one failed status hides no recovery", allClients, func(s *scene) {
 		old := s.gateway(s.losingChain()().returned.serve)
 		s.front.become(on(first(1, statusReads), proxyError(http.StatusBadGateway), s.honest))

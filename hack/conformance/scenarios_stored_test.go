@@ -69,6 +69,24 @@ var storedScenarios = []scenario{
 		s.expectSent(1)
 	}},
 
+	{"a refused ordinary nonce that was sent again is not refused any more", commandLine, func(s *scene) {
+		o := s.order("order-1")
+		s.storedRefusal(o)
+		s.interrupted(o, s.chain.withholding)
+
+		refusal := newEvent()
+		s.front.become(on(submissions, firing(refusal, s.chain.refusing(noFunds)), s.honest))
+		s.expect(s.payShortly(refusal, o), unknown)
+	}},
+
+	{"the fee of a stored nonce is raised", commandLine, func(s *scene) {
+		const old = minFee - 1
+		o := s.order("order-1")
+		s.stored(o, withFee(old))
+		s.expect(s.caller().pay(o), paid)
+		s.expectFee(old + (old+9)/10)
+	}},
+
 	{"an ordinary nonce with too low a fee is unknown until it expires", libraries, func(s *scene) {
 		o := s.order("order-1")
 		s.stored(o, withFee(minFee/2))

@@ -9,9 +9,9 @@ var lossGuards = []guard{
 	}},
 	{"all nodes are asked about an earlier nonce", "a lost payment is repeated although a stale node is first", []removal{
 		inCLI("internal/pay/payer/losses.go", `e.config.Nodes.FindNewest(limited)`, `_ = limited`),
-		inGo(goPayment, `!s.fresh && p.net.survey`, `false && p.net.survey`),
-		inTypeScript("payment.ts", `if (mayBeEarlier && `, `if (false && `),
-		inPython("payment.py", `not delivery.chose_nonce and outdates`, `False and outdates`),
+		inGo(goStored, `case c.net.survey.outdates(ctx, seen):`, `case false && c.net.survey.outdates(ctx, seen):`),
+		inTypeScript("stored-nonce.ts", `result.state !== "undecided" && (await`, `false && (await`),
+		inPython("nonces.py", ` and not outdates(self.nodes, seen, self.deadline)`, ``),
 	}},
 	{"all nodes are asked about a used ticket", "lost tickets are used again although a stale node is first", []removal{
 		inGo("client/aliases.go", `ticket.UsedBy == nil || !n.survey`, `true || !n.survey`),
@@ -33,5 +33,14 @@ var lossGuards = []guard{
 		inGo(goNodes+"losses.go", `f.height.Store(0)`, ``),
 		inTypeScript("chain.ts", `this.#height = 0; //`, `//`),
 		inPython("nodes.py", `self._height = 0  #`, `#`),
+	}},
+	{"a failed nonce needs a new survey", "a stored nonce gets no ticket on the word of an earlier survey", []removal{
+		inGo(goStored, `c.net.survey.askAll(ctx)`, ``),
+		inTypeScript("stored-nonce.ts", `if (result.state === "failed") await`, `if (false) await`),
+	}},
+	{"a failed status is repeated", "one failed status hides no recovery", []removal{
+		inGo(goNodes+"survey.go", `c.visit.node.failed.Load() && time.Since`, `false && time.Since`),
+		inTypeScript("nodes.ts", `if (this.probes.interrupted.has(node) || Date.now() + backoffLeft >= limit) throw error;`, `if (limit) throw error;`),
+		inPython("nodes.py", `if not again and self._may_hide_loss`, `if False and self._may_hide_loss`),
 	}},
 }

@@ -1,7 +1,7 @@
 package guards
 
 const (
-	goPayment    = "client/payment.go"
+	goStored     = "client/stored_nonce.go"
 	goSettlement = "node/settlement/settlement.go"
 	goNodes      = "node/httpapi/client/"
 )
@@ -14,34 +14,29 @@ var table = []guard{
 		inTypeScript("payment.ts", `name.trim() === ""`, `false`),
 		inPython("name_values.py", `not plain_text(name).strip()`, `False`),
 	}},
-	{"a name belongs to one payment", "the name of another payment is refused", []removal{
+	{"a name belongs to one payment", "a stored ordinary nonce belongs to one payment", []removal{
 		inCLI("internal/pay/payer/match.go", ` && old.Amount == tx.Amount`, ``),
-		inGo(goPayment, ` || tx.Amount != p.Amount`, ``),
-		inTypeScript("payment.ts", ` || !equalContents(signed.body, this.#contents)`, ``),
-		inPython("payment.py", `not self.order.matches(stored.tx)`, `False`),
+		inGo(goStored, `!settlement.SamePayments(s.tx, &o.want)`, `false`),
+		inTypeScript("stored-nonce.ts", ` || !equalContents(stored.body, want)`, ``),
+		inPython("payer.py", `not same_payments(stored.tx, order.want)`, `False`),
 	}},
 	{"a damaged outbox is not empty", "an overwritten outbox makes the outcome unknown", []removal{
 		inCLI("internal/pay/outbox/outbox.go", "parse(file, text)\n\tif err != nil {", "parse(file, text)\n\tif false {"),
-		inGo(goPayment, `nil, unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))`, `nil, nil`),
+		inGo(goTicketSign, `unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))`, `nil`),
 		inTypeScript("outbox.ts", "throw unknownOutcome(this.#name, `the stored", "unknownOutcome(this.#name, `the stored"),
-		inPython("payment.py", `raise self._unknown(f"the outbox cannot be read: {error}") from error`, `return None`),
+		inPython("outbox.py", "outbox.get(name)\n    except Exception as error:\n        raise", "outbox.get(name)\n    except Exception as error:\n       "),
 	}},
 	{"the outbox is read after the write", "a late signature is not sent", []removal{
-		inGo(goPayment, `s, err = p.load(ctx, old)`, `s = &stored{raw: raw, tx: tx}`),
-		inTypeScript("payment.ts", `{ signed: found, choseNonce: true, mayBeAccepted: false } : storedByOthers(found)`,
-			`{ signed, choseNonce: true, mayBeAccepted: false } : storedByOthers(signed)`),
-		inPython("payment.py", `current = self._load(old)`, `current = signed`),
+		inGo(goTicketSign, `err := c.load(ctx); err != nil { // another`, `err := ctx.Err(); err != nil { // another`),
+		inTypeScript("ticket-call.ts", `await this.#load(wasEmpty);`, ``),
+		inPython("ticket_call.py", `self.load()  # another call may have stored`, `# another call may have stored`),
 	}},
 	{"a write replaces only what was read", "a late signature does not replace what another caller has signed again", []removal{
 		inPython("outbox.py", `AND signed = ?"`, `AND ? IS NOT NULL"`),
 	}},
-	{"the outbox is read after an equal payment", "a payment that another caller has signed again is paid", []removal{
-		inTypeScript("payment.ts", `if (!successor) throw ambiguous(`, `if (!successor || by) throw ambiguous(`),
-		inPython("payment.py", `if successor and successor != stored:`, `if False:`),
-	}},
 	{"an entry does not disappear", "an entry that disappears makes the outcome unknown", []removal{
-		inGo(goPayment, `len(raw) == 0 && old != nil`, `false`),
-		inTypeScript("payment.ts", `previous && !signed`, `false`),
+		inGo(goTicketSign, `return unknown(errors.New("it has disappeared from the outbox"))`, `return nil`),
+		inTypeScript("ticket-call.ts", `if (!found) throw this.#unknown("it has disappeared from the outbox");`, `if (!found) return;`),
 	}},
 	{"a stored result is checked again", "a payment is signed again if the restored chain has used its nonce", []removal{
 		inCLI("internal/pay/payer/nonce_settle.go", `p.State == settlement.Final && prunedAfter(err, p.Height)`, `p.State == settlement.Final`),
@@ -55,29 +50,34 @@ var table = []guard{
 	// Outcomes.
 	{"an equal payment needs evidence", "an equal payment is not known to be separate in a later call", []removal{
 		inCLI("internal/pay/payer/nonce_settle.go", `o.By != nil && o.By.Id == p.cameFirst`, `true`),
-		inGo(goPayment, `by.Id == s.cameFirst`, `true`),
-		inTypeScript("outcome.ts", `equal && !separate`, `false`),
-		inPython("outcomes.py", `outcome.by.id == first_by and `, ``),
+		inGo(goStored, ` && isIndexed(ctx, c.box, by.Id)`, ``),
+		inTypeScript("outcome.ts", `equal && !hasOtherName`, `false`),
+		inPython("nonces.py", `if self._is_of_other_name(by.id) or`, `if True or`),
 	}},
 	{"the outbox tells equal payments apart", "equal orders with one stored nonce are both paid", []removal{
 		inCLI("internal/pay/payer/nonce_settle.go", `otherPayment || o.By != nil && p.IsRival(o.By.Id)`, `otherPayment && false`),
-		inGo(goPayment, `addToIndex(ctx, p.box, s.tx.ID(), s.raw)`, ``),
-		inTypeScript("payment.ts", `await this.#entry.index(stored.signed);`, ``),
-		inPython("outcomes.py", `of_other_name or came_first`, `came_first`),
+		inGo(goStored, ` && isIndexed(ctx, c.box, by.Id)`, ` && false`),
+		inTypeScript("outcome.ts", `equal && !hasOtherName`, `equal`),
+		inPython("nonces.py", `self._is_of_other_name(by.id) or `, ``),
 	}},
 	{"a cancellation is recognised", "a cancellation by hand ends the name", []removal{
 		inGo(goSettlement, `SameExpiry(tx, by) && IsCancellation(by)`, `false`),
 		inTypeScript("outcome.ts", `isCancellation(by.body) && sameExpiry`, `false`),
-		inPython("outcomes.py", `_is_cancellation(by) and same_expiry`, `False`),
+		inPython("nonces.py", `_is_cancellation(by) and same_expiry`, `False`),
 	}},
 	{"a cancellation has an amount of 1", "a transfer to oneself of another amount does not cancel", []removal{
 		inGo(goSettlement, ` && tx.Amount == 1`, ``),
 		inTypeScript("outcome.ts", `amount: 1n`, `amount: tx.amount`),
-		inPython("outcomes.py", ` and tx.amount == 1`, ``),
+		inPython("nonces.py", ` and tx.amount == 1`, ``),
 	}},
 	{"equal payments have one amount", "a payment that differs only in its amount does not pay the order", []removal{
 		inGo(goSettlement, ` && a.Amount == b.Amount`, ``),
-		inPython("outcomes.py", `b.amount`, `a.amount`),
+		inPython("nonces.py", `b.amount`, `a.amount`),
+	}},
+	{"a nonce used after the expiry is examined", "an equal payment that takes the nonce just after an expiry is not paid again", []removal{
+		inGo(goStored, ` || account.Nonce >= c.tx.Nonce`, ` || account == nil`),
+		inTypeScript("stored-nonce.ts", `if (!result.expired) return`, `if (result) return`),
+		inPython("nonces.py", `is_overtaken = expired and`, `is_overtaken = False and`),
 	}},
 	// Refusals and fees.
 	{"a lost answer is no refusal", "a lagging node refuses after a lost answer", []removal{
@@ -91,26 +91,33 @@ var table = []guard{
 		inPython("failures.py", ` and "minHeight" in details`, ``),
 	}},
 	{"an earlier call may have sent it", "a lagging node refuses what an earlier call sent", []removal{
+		inGo(goTicketSign, `c.hold(&stored{raw: raw, tx: tx})`, `c.hold(&stored{raw: raw, tx: tx, unaccepted: true})`),
+		inTypeScript("ticket-call.ts", `{ tx: found, mayBeAccepted: true }`, `{ tx: found, mayBeAccepted: false }`),
+		inPython("ticket_call.py", `Held(signed, may_happen=True)`, `Held(signed, may_happen=False)`),
+	}},
+	{"a stored nonce may have been sent", "a refused ordinary nonce is unknown", []removal{
 		inCLI("internal/pay/payer/nonce_settle.go", `case p.refusal != nil:
 			return nil, refusedError(p.refusal)`, `case client.NotAccepted(err):
 			return nil, refusedError(err)`),
-		inGo(goPayment, `&stored{raw: raw, tx: tx}`, `&stored{raw: raw, tx: tx, unaccepted: true}`),
-		inTypeScript("payment.ts", `choseNonce: false, mayBeAccepted: true`, `choseNonce: false, mayBeAccepted: false`),
-		inPython("payment.py", `stored != self._unaccepted`, `False`),
+		inGo(goStored, `return nil, unknown(err)`, `return nil, err`),
+		inTypeScript("stored-nonce.ts", `return unknownOutcome(name, reason(cause) + rule, cause);`, `return cause as PosnetError;`),
+		inPython("nonces.py", `raise unknown_outcome(self.name, reason) from error`, `raise error.__cause__.refused()`),
 	}},
-	{"a refusal is withdrawn before a retry", "a refused payment that was sent again is not refused any more", []removal{
+	{"a refusal is withdrawn before a retry", "a refused ordinary nonce that was sent again is not refused any more", []removal{
 		inCLI("internal/pay/payer/nonce_send.go", `p.State = settlement.Signed // after`, `// after`),
 	}},
 	{"a raise keeps what may have been accepted", "a refusal of the raised fee is unknown if the old one may be accepted", []removal{
-		inGo(goPayment, `own && s.unaccepted`, `own`),
-		inTypeScript("payment.ts", `{ ...stored, signed: found,`, `{ mayBeAccepted: false, signed: found,`),
-		inPython("payment.py", `None if may_have_accepted else signed`, `signed`),
+		inGo(goTicketSign, `c.holdsOrder() && !c.held.unaccepted && !c.expired`, `false`),
+		inTypeScript("ticket-call.ts", `mayBeAccepted: this.#heldMayHappen }`, `mayBeAccepted: false }`),
+		inPython("ticket_call.py", `may_happen=self._held_may_happen())`, `may_happen=False)`),
 	}},
 	{"a low fee is raised", "a raised fee replaces the old one in a pool", []removal{
+		inGo(goTicketSign, `!belowMinimum && !outbid`, `(!belowMinimum || true) && !outbid`),
+		inTypeScript("ticket-call.ts", `!this.#isBelowMinimum(account) && `, ``),
+		inPython("ticket_call.py", `below_minimum or outbid`, `outbid`),
+	}},
+	{"the low fee of a stored nonce is raised", "the fee of a stored nonce is raised", []removal{
 		inCLI("internal/pay/payer/fee.go", `fee <= old.Fee`, `true`),
-		inGo(goPayment, `s.err != nil || waited`, `waited && false`),
-		inTypeScript("delivery.ts", `if (feeIsOutdated)`, `if (false)`),
-		inPython("delivery.py", `if higher_fee:`, `if False:`),
 	}},
 	{"a raise is at least 10 %", "a raised fee replaces the old one in a pool", []removal{
 		inGo(goSettlement, `max(fee, ReplacementFee(tx.Fee))`, `fee`),

@@ -30,7 +30,7 @@ var ticketGuards = []guard{
 		inCLI("internal/pay/payer/name.go", `case liveTransaction(s.record, s.sender) != nil:`, `case false:`),
 		inGo("client/in_flight.go", `all = append(all, tx)`, `_ = tx`),
 		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#sending].flatMap(`),
-		inPython("lookups.py", `state.status == "unused" and open_id`, `False`),
+		inPython("lookups.py", `"pending" if open_id else "unused"`, `"unused"`),
 	}},
 	{"a cancelled alias hides nothing", "a name is pending after an unknown outcome although its alias is cancelled", []removal{
 		inCLI("internal/pay/payer/name_lookup.go", `s.ticketState() == NamePending`, `false`),
@@ -43,18 +43,19 @@ var ticketGuards = []guard{
 	{"a pending ticket is awaited", "a ticket that another machine has pending is awaited", []removal{
 		inGo(goTicketSign, `!c.isMadeBy(pending)`, `true`),
 		inTypeScript("ticket-call.ts", ` && !isPending`, ``),
-		inPython("ticket_call.py", ` and not is_pending`, ``),
+		inPython("ticket_call.py", `refusal and not is_pending`, `refusal`),
 	}},
 	{"a stored nonce gets no ticket", "a stored ordinary nonce does not become a ticket", []removal{
-		inCLI("internal/pay/payer/name_rules.go", `!s.hasOwnEntry() && s.nonceState() == NameUnused`, `s != nil`),
-		inGo(goTicketSign, `return errOtherNonce`, `return nil`),
-		inTypeScript("ticket-call.ts", `throw new OtherNonce(this.#order.name)`, `return`),
-		inPython("payer.py", `run(not ticket)`, `self._with_ticket(key, order, None, deadline).run()`),
+		inCLI("internal/pay/payer/name_entry.go", `return result, !p.lostNonce()`, `return result, false`),
+		inGo(goTicketSign, "c.withNonce = &stored{raw: raw, tx: tx}\n\t\treturn errOtherNonce", "c.failed = raw\n\t\treturn nil"),
+		inTypeScript("stored-nonce.ts", `const deadline = Date.now() + timeout;`, `if (timeout) return undefined;
+const deadline = Date.now() + timeout;`),
+		inPython("payer.py", `if receipt := StoredNonce(`, `if receipt := None and StoredNonce(`),
 	}},
 	{"a deal may contain the payment", "an ordinary nonce that a deal with the payment took is unknown", []removal{
 		inGo(goSettlement, `o.PayAgain && `, ``),
-		inTypeScript("outcome.ts", `inDeal && !separate`, `false`),
-		inPython("outcomes.py", ` and not in_deal`, ``),
+		inTypeScript("outcome.ts", `inDeal && !hasOtherName`, `false`),
+		inPython("nonces.py", ` and not in_deal`, ``),
 	}},
 	{"a deal's asset names are confirmed", "a deal with a wrong name of an asset is refused", []removal{
 		inGo("client/order.go", `range o.assets`, `range o.assets[:0]`),
