@@ -169,7 +169,7 @@ class Driver:
     def _entries(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         options = {**_selection(request, end), "cursor": request.get("cursor"), "block_hash": request.get("blockHash")}
         follows = request["op"] == "followEntries"
-        options.setdefault("assets", "POS")
+        options.setdefault("assets", "")
         pages = net.follow_entries(**options) if follows else net.entries(order=request.get("order", "asc"), **options)
 
         rows: list[dict[str, str]] = []
@@ -197,7 +197,7 @@ def _file(net: posnet.Network, file: posnet.ApprovalFile, end: float) -> dict[st
 
 
 def _part(row: dict[str, Any]) -> posnet.Part:
-    asset = row.get("asset") or "POS"
+    asset = row.get("asset", "")
     return posnet.Part(row["to"], int(row.get("amount", 0)), asset, row.get("memo", ""), row.get("from") or None)
 
 

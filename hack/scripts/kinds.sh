@@ -87,7 +87,7 @@ row ageing        full   local    posnet                      ./hack/ageing     
 # The public interfaces of the working tree, against those of the last release.
 row compatibility full   local    last_release,interfaces     hack/compatibility:. -count=1
 # The programs of the last release, on a network of this version.
-row released      full   local    posnet,last_release,python  ./hack/released      -count=1
+row released      full   local    posnet,last_release,python,drivers ./hack/released -count=1 -parallel 8
 # Transfers and reads behind a load balancer, while nodes are killed and paused.
 row linearizable  full   local    linux,posnet                ./hack/linearizable  -count=1 -v
 # Every kind of transaction, while nodes are killed and paused. Go adds the parts of a duration such as 30m1h.

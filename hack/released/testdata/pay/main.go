@@ -45,8 +45,9 @@ func run(ctx context.Context, node, keyFile, receiver string) error {
 	defer network.Close()
 
 	box := outbox{}
+	payment := client.Payment{To: to, Amount: 1_500_000, Asset: "POS"}
 	for range 2 {
-		if _, err := network.Pay(ctx, key, "order-"+to.String(), client.Payment{To: to, Amount: 1_500_000}, box); err != nil {
+		if _, err := network.Pay(ctx, key, "order-"+to.String(), payment, box); err != nil {
 			return err
 		}
 	}
