@@ -980,10 +980,8 @@ spec:
                   rule: '!has(self.repository) || !self.repository.matches('':[^/]*$'')
                     || (has(self.tag) && self.tag.startsWith(''sha256:''))'
               initialProtocol:
-                description: |-
-                  initialProtocol is the newest version of the protocol that a new chain may begin with. Set 2 if older nodes or programs
-                  must read its blocks: see docs/upgrading.md. It has no effect with join, or once the genesis exists: use upgrade.
-                  Default: the newest version that every pod supports.
+                description: 'initialProtocol has no effect: a new chain begins with
+                  version 3 of the protocol, and one that exists keeps its version.'
                 format: int64
                 maximum: 3
                 minimum: 2
@@ -2537,8 +2535,9 @@ spec:
                       type: array
                       x-kubernetes-list-type: set
                     assets:
-                      description: 'assets whose entries are posted: full names such
-                        as EURB.812.3, or "*" for all. Default: POS.'
+                      description: |-
+                        assets whose entries are posted: full names such as EURB.812.3, or "*" for all. A new webhook does not start
+                        without them. One that has run without them posts POS.
                       items:
                         maxLength: 64
                         pattern: ^(\*|POS|[A-Z0-9]+\.[0-9]+\.[0-9]+)$
