@@ -65,12 +65,20 @@ func Aliases(name string) []string {
 	return aliases
 }
 
-// FileAliases is [Aliases] for a transaction that is signed already or belongs to a run. If it can be the first deal of a
-// run, the run's name and its aliases count too.
+// FileAliases is [Aliases] for a transaction that is signed already. If only the first deal of a run can have its name, it
+// is [DealAliases].
 func FileAliases(name string) []string {
+	if CheckNewName(name) == nil {
+		return Aliases(name)
+	}
+	return DealAliases(name)
+}
+
+// DealAliases is [Aliases] for a deal of a run. For the first deal, the run's name and its aliases count too.
+func DealAliases(name string) []string {
 	aliases := Aliases(name)
 	run, index, ok := PayrollOf(name)
-	if !ok || index != 0 || CheckNewName(name) == nil {
+	if !ok || index != 0 {
 		return aliases
 	}
 

@@ -56,9 +56,12 @@ func (j *journal) mayBePayroll(account chain.Address, name string) bool {
 }
 
 // fileAliases is [journal.aliases] for a transaction that is signed already or belongs to a payroll: see
-// [settlement.FileAliases].
-func (j *journal) fileAliases(account chain.Address, name string) []string {
+// [settlement.FileAliases]. Only inPayroll tells the first deal of the payroll "Order " from the payment "Order #1".
+func (j *journal) fileAliases(account chain.Address, name string, inPayroll bool) []string {
 	all, more := j.aliases(account, name), settlement.FileAliases(name)
+	if inPayroll {
+		more = settlement.DealAliases(name)
+	}
 	if payroll, _, _ := settlement.PayrollOf(name); slices.Contains(more, payroll) {
 		more = append(more, j.aliases(account, payroll)...)
 	}
@@ -76,7 +79,7 @@ func (c *call) askAliases(ctx context.Context, s *NameStatus, name string) error
 	if name == "" || s.isOnChain() {
 		return nil
 	}
-	return c.readAliases(ctx, s, c.journal.fileAliases(s.sender.Address, name))
+	return c.readAliases(ctx, s, c.journal.fileAliases(s.sender.Address, name, c.order.InPayroll))
 }
 
 func (c *call) readAliases(ctx context.Context, s *NameStatus, aliases []string) error {

@@ -62,7 +62,7 @@ func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 		return s
 	}
 
-	for _, alias := range j.fileAliases(sender.Address, name) {
+	for _, alias := range j.fileAliases(sender.Address, name, false) {
 		if firstDeal(alias) == name {
 			continue // name is the first deal of a payroll, which may replace a single payment that waits
 		}

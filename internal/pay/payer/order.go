@@ -21,8 +21,6 @@ type Order struct {
 	// is recognised by it.
 	Summary string
 
-	// InPayroll means that Name is a [settlement.DealName], and that the order is that deal of its payroll.
-	InPayroll bool
 	// Nonce is an ordinary nonce that the caller has chosen; 0 means the account's next. A new name cannot have one.
 	Nonce uint64
 	// Reusable is for a notarisation, whose name may pay again after [Result.ReleaseName]. A ticket can be used only
@@ -45,6 +43,8 @@ type Order struct {
 // Terms say how a call signs, sends and waits. Only paying and cancelling need a signer; the rest is optional.
 type Terms struct {
 	Signer *Signer
+	// InPayroll means that the name is a [settlement.DealName], and that the transaction is that deal of its payroll.
+	InPayroll bool
 	// Account is the paying account of the names that [Engine.Resume] looks up on the chain, where a ticket belongs to
 	// an account. Zero means the account for which the outbox has the name, or else the signer's.
 	Account chain.Address

@@ -60,7 +60,9 @@ const (
 
 func (d *desk) order(name string, by nonceKind) payer.Order {
 	tx := chain.Tx{Kind: chain.TxTransfer, To: d.solo.Spare, Amount: 5}
-	return payer.Order{Name: name, Tx: tx, Reusable: by == byNonce, InPayroll: by == asDeal, Terms: d.terms}
+	order := payer.Order{Name: name, Tx: tx, Reusable: by == byNonce, Terms: d.terms}
+	order.InPayroll = by == asDeal
+	return order
 }
 
 func (d *desk) pay(order payer.Order, want payer.Outcome) payer.Result {
@@ -171,7 +173,8 @@ func TestAPayrollIsPartlyPaidUntilItsLastDeal(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
 	payDeal := func(index, rows int) {
-		order := payer.Order{Name: settlement.DealName("wages", index), InPayroll: true, Terms: d.terms}
+		order := payer.Order{Name: settlement.DealName("wages", index), Terms: d.terms}
+		order.InPayroll = true
 		row := chain.Part{From: d.terms.Signer.Account, To: d.solo.Spare, Amount: 5}
 		payer.SetPayments(&order.Tx, slices.Repeat([]chain.Part{row}, rows))
 		d.pay(order, payer.Pending)

@@ -50,7 +50,8 @@ func (p *Run) divide(ctx context.Context, rows []Row) error {
 
 		tx := chain.Tx{From: p.from, Memo: p.job.Memo}
 		payer.SetPayments(&tx, deal.parts)
-		deal.order = payer.Order{Name: name, Tx: tx, InPayroll: true, Terms: p.job.Terms}
+		deal.order = payer.Order{Name: name, Tx: tx, Terms: p.job.Terms}
+		deal.order.InPayroll = true
 		p.deals = append(p.deals, deal)
 	}
 	return errs.Err()

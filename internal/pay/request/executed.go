@@ -31,7 +31,7 @@ type Execution struct {
 func (o *Opened) Execution(ctx context.Context, index int) (execution Execution, _ error) {
 	nodes, deal := o.tracker.engine.Nodes(), o.Deals[index]
 	err := o.tracker.timed(ctx, func(ctx context.Context) error {
-		for _, number := range ticketsOf(o.request.files[index]) {
+		for _, number := range o.request.ticketsOf(o.request.files[index]) {
 			ticket, err := nodes.Ticket(ctx, o.request.Sender(), number, false)
 			if err != nil {
 				return err

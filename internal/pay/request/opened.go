@@ -81,10 +81,10 @@ func (o *Opened) read(ctx context.Context, cached func(chain.Hash) (Deal, bool))
 func (o *Opened) readOnce(ctx context.Context, cached func(chain.Hash) (Deal, bool), losses api.LossMark) error {
 	t := o.tracker
 	r := &reader{
-		engine: t.engine, assets: amounts.NewCatalog(t.engine.Nodes()), cached: cached,
+		request: o.request, engine: t.engine, assets: amounts.NewCatalog(t.engine.Nodes()), cached: cached,
 		accounts: map[chain.Address]*api.Account{}, unused: map[uint64]bool{},
 	}
-	if err := t.timed(ctx, func(ctx context.Context) error { return r.readTickets(ctx, o.request) }); err != nil {
+	if err := t.timed(ctx, r.readTickets); err != nil {
 		return payer.Undecided(err)
 	}
 

@@ -148,12 +148,12 @@ func (r *Request) SharesName(other *Request) bool {
 
 	own := map[uint64]bool{}
 	for _, file := range r.files {
-		for _, ticket := range ticketsOf(file) {
+		for _, ticket := range r.ticketsOf(file) {
 			own[ticket] = true
 		}
 	}
 	return slices.ContainsFunc(other.files, func(file *approval.File) bool {
-		return slices.ContainsFunc(ticketsOf(file), func(ticket uint64) bool { return own[ticket] })
+		return slices.ContainsFunc(other.ticketsOf(file), func(ticket uint64) bool { return own[ticket] })
 	})
 }
 
@@ -171,14 +171,23 @@ func (r *Request) hasTicketOf(file *approval.File) bool {
 }
 
 // ticketsOf returns the ticket of a file, followed by those of the aliases of its name.
-func ticketsOf(file *approval.File) []uint64 {
+func (r *Request) ticketsOf(file *approval.File) []uint64 {
 	tickets := []uint64{file.Tx.Nonce}
 	if file.Name == "" {
 		return tickets
 	}
-	for _, alias := range settlement.FileAliases(file.Name) {
+	aliases := settlement.FileAliases(file.Name)
+	if r.inPayroll(file) {
+		aliases = settlement.DealAliases(file.Name)
+	}
+	for _, alias := range aliases {
 		ticket, _ := chain.TicketFor(file.Genesis, alias) // no alias is empty
 		tickets = append(tickets, ticket)
 	}
 	return tickets
+}
+
+// inPayroll is [payer.Terms.InPayroll] for one of the request's files.
+func (r *Request) inPayroll(file *approval.File) bool {
+	return file.Name != r.name && !r.IsCancellation()
 }

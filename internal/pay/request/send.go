@@ -78,6 +78,7 @@ func (o *Opened) sendDeal(ctx context.Context, i int, terms payer.Terms) error {
 	o.tracker.engine.AskAllNodes(ctx)
 
 	file := o.request.files[i]
+	terms.InPayroll = o.request.inPayroll(file)
 	p, err := o.tracker.engine.Open(ctx, file, labelOf(file), "", terms)
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 func TestNothingIsSentUntilEveryDealIsComplete(t *testing.T) {
@@ -254,11 +255,25 @@ func TestARunEndsAtACancelledDealOnlyAfterTheDealsBeforeIt(t *testing.T) {
 	c.hasPaid(100)
 }
 
+// renamed returns an unsigned run under another name, which only an earlier release may have accepted.
+func (c *company) renamed(run *request.Request, name string) *request.Request {
+	c.t.Helper()
+	files := run.Files()
+	for i, file := range files {
+		ticket, err := chain.TicketFor(file.Genesis, settlement.DealName(name, i))
+		c.must(err)
+		file.Tx.Nonce = ticket
+	}
+	r, err := request.New(name, files...)
+	c.must(err)
+	return r
+}
+
 func TestARunStopsIfAnAliasOfItsNameIsUsed(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"may", "may "} {
 		c := newCompany(t)
-		run := c.approved(c.run(name, c.rows(1, 101)), c.Alice, c.Bob)
+		run := c.approved(c.renamed(c.run("may", c.rows(1, 101)), name), c.Alice, c.Bob)
 		payment := c.approved(c.single("may", httpapitest.Deal(c.Acme.Gives(c.Worker, 7, c.EuroID, ""))), c.Alice, c.Bob)
 		if !run.Competes(payment) || !payment.Competes(run) {
 			t.Errorf("the run %q and the payment may could wait together", name)
