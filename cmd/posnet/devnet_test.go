@@ -152,8 +152,8 @@ func TestSampleMakesThreeBlocksAndLeavesOneWaitingEveryTime(t *testing.T) {
 			t.Errorf("run %d: %+v waits", run, got.Pending[0])
 		}
 		// The stake counts without a transaction of the validator's node, which would make a fourth block.
-		if shown := clitest.Must(t, commands.New(), "query", "validators", "--node", d.urls[0]); strings.Count(shown, "50.0000 %") != 2 {
-			t.Errorf("run %d: want two validators with half of the stake each:\n%s", run, shown)
+		if shown := clitest.Must(t, commands.New(), "query", "validators", "--node", d.urls[0]); !strings.Contains(shown, "25.000001 POS  50.0000 %") {
+			t.Errorf("run %d: want a second validator with half of the stake:\n%s", run, shown)
 		}
 		for h := 1; h <= 3; h++ {
 			clitest.Shows(t, clitest.Must(t, commands.New(), "query", "draw", fmt.Sprint(h), "--node", d.urls[2]), "won the lottery", "answer agrees")

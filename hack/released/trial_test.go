@@ -119,12 +119,8 @@ func (tr *trial) cancelByHand() {
 
 // paidRows counts the rows that the chain has, and fails the test if it has one twice.
 func (tr *trial) paidRows() int {
-	var page api.HistoryPage
-	path := "/accounts/" + tr.account().String() + "/transactions?direction=out&limit=100"
-	must(tr.t, tr.world.ask(tr.world.validator, http.MethodGet, path, nil, &page))
-
 	seen := map[string]bool{}
-	for _, entry := range page.Transactions {
+	for _, entry := range tr.history() {
 		for _, p := range settlement.TxOf(&entry.Tx).Payments() {
 			if p.To == p.From {
 				continue // a cancellation
@@ -136,4 +132,18 @@ func (tr *trial) paidRows() int {
 		}
 	}
 	return len(seen)
+}
+
+// history has all transactions that the account has sent.
+func (tr *trial) history() (all []api.HistoryTx) {
+	path := "/accounts/" + tr.account().String() + "/transactions?direction=out&kinds=all"
+	for cursor := ""; ; {
+		var page api.HistoryPage
+		must(tr.t, tr.world.ask(tr.world.validator, http.MethodGet, path+cursor, nil, &page))
+		all = append(all, page.Transactions...)
+		if page.Next == nil {
+			return all
+		}
+		cursor = "&cursor=" + *page.Next
+	}
 }

@@ -99,7 +99,7 @@ func TestANameHasOneVersionThatWaits(t *testing.T) {
 	for _, err := range []error{
 		failure(o.ProposeRun(o.ctx, o.payroll("may", 3))),
 		failure(o.ProposePayment(o.ctx, o.invoice("may", "1"))), // an alias of the first deal
-		failure(o.Submit(as(t, "another"), o.wage("may#1").Marshal())),
+		failure(o.Submit(as(t, "another"), o.firstDeal("may").Marshal())),
 	} {
 		o.refused(err, deskapi.CodeNameWaits)
 		if link := desk.ErrorOf(err).Link; link != e.Link {

@@ -25,6 +25,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 const day = 24 * time.Hour
@@ -202,6 +203,20 @@ func (o *office) made(name string, expiry payer.Expiry, parts ...chain.Part) *re
 func (o *office) wage(name string) *request.Request {
 	o.t.Helper()
 	return o.made(name, payer.Expiry{}, o.Acme.Gives(o.Worker, 100, o.EuroID, name))
+}
+
+// firstDeal is [office.wage] with the ticket of the first deal of a run.
+func (o *office) firstDeal(run string) *request.Request {
+	o.t.Helper()
+	file := o.wage(run).Files()[0]
+	file.Name = settlement.DealName(run, 0)
+	ticket, err := chain.TicketFor(file.Genesis, file.Name)
+	o.must(err)
+	file.Tx.Nonce = ticket
+
+	r, err := request.New(file.Name, file)
+	o.must(err)
+	return r
 }
 
 func (o *office) approval(r *request.Request, by httpapitest.Party) desk.Approval {

@@ -46,7 +46,7 @@ func TestTheClientOfTheCommandLineWorksBelowAPathPrefix(t *testing.T) {
 		t.Errorf("got %v, or a file without the approval", err)
 	}
 
-	_, err = c.Submit(o.ctx, o.wage("invoice#1"), payroll.Report{})
+	_, err = c.Submit(o.ctx, o.firstDeal("invoice"), payroll.Report{})
 	o.refused(err, deskapi.CodeNameWaits, c.Link(r.ID()))
 	_, err = c.Item(o.ctx, chain.Hash{1})
 	o.refused(err, desk.CodeNotFound)

@@ -191,11 +191,11 @@ func TestTheStatementOfANewChainDefaultsToItsFirstMonth(t *testing.T) {
 func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.posnet("tx", "transfer", o.Worker.Address.String(), "1", "--once", "paid", "--ticket", "--key-file", "alice.pem",
+	o.posnet("tx", "transfer", o.Worker.Address.String(), "1", "--once", "paid", "--asset", "POS", "--key-file", "alice.pem",
 		"--for", o.Acme.Address.String(), "--out", "paid.json")
 	replaced := o.invoice("paid")
 	o.posnet("tx", "approve", "paid.json", "--for", o.Acme.Address.String(), "--key-file", "bob.pem", "--wait")
-	o.shows(o.post("/pay", o.payment("paid", "The mill", "5")), http.StatusUnprocessableEntity, "paid was used before: check the statement")
+	o.shows(o.post("/pay", o.payment("paid", "The mill", "5")), http.StatusUnprocessableEntity, "paid was used before", "check the statement")
 	o.awaits(replaced, request.Replaced)
 	o.shows(o.post(replaced+"/reject", nil), http.StatusConflict, "check the statement, and use a new name only for what is unpaid")
 	o.shows(o.post("/pay", o.payment("new", "the mill", "5")), http.StatusUnprocessableEntity, `<li>"the mill" is spelt`)

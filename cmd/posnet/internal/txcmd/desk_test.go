@@ -161,7 +161,7 @@ func TestAnotherVersionOfAWaitingNameIsRefusedBeforeItIsSigned(t *testing.T) {
 	link := o.link(wholeRun + desk + " --fee 0.5")
 	o.tx(1, wholeRun+desk+" --key-file @bob", "with a higher fee", link)
 	o.wages(102, "")
-	for _, other := range []string{wholeRun, "transfer @worker 1 --asset POS --once may" + asBob, "transfer @worker 1 --once may#2" + asBob} {
+	for _, other := range []string{wholeRun, "transfer @worker 1 --asset POS --once may" + asBob, "transfer @worker 1 --asset POS --once may#2" + asBob} {
 		o.tx(1, other+desk, "nothing was signed", link)
 	}
 	d.with(func() {
@@ -298,12 +298,15 @@ func TestAnAuthorSignsNoWaitingRequestWithALaterExpiryOrAnotherTicket(t *testing
 		{"b", "b --valid-until 1h", "another expiry"},
 		{"c --valid-until 900000000", "c", "another expiry"},
 		{"d", "d --valid-until 500", "another expiry"},
-		{"e#1", "e", "does something else"},
 	} {
 		link := o.link(pay + c.waiting + " --desk " + d.url)
 		o.tx(1, pay+c.own+" --key-file @bob --desk "+d.url, "nothing was signed", c.says, link)
 		o.tx(0, "show "+link, "2 of these keys")
 	}
+
+	o.write("one.csv", o.Worker.Address.String()+",1,POS")
+	link := o.link("deal --parts @one.csv --for @acme --once e --desk " + d.url)
+	o.tx(1, pay+"e --key-file @bob --desk "+d.url, "nothing was signed", "does something else", link)
 }
 
 func TestNoCommandReportsARefusalWhileADeskHasAllApprovals(t *testing.T) {

@@ -75,7 +75,8 @@ func TestCopiesOfARunAreMergedAndOtherVersionsAreNot(t *testing.T) {
 func TestAChangeOfKeysIsNotApprovedAsAPartOfARun(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @mill 1 --asset POS --once both#1 --for @acme --key-file @alice --out @1")
+	o.wages(1, "")
+	o.tx(0, "deal --parts @wages.csv --once both --for @acme --key-file @alice --out @1")
 	o.tx(0, "keys @alice --once both#2 --for @acme --key-file @alice --out @2")
 	o.write("both", `{"version": 2, "name": "both", "files": [`+string(o.read("1").Marshal())+","+string(o.read("2").Marshal())+"]}")
 
@@ -97,6 +98,20 @@ func TestTheRestOfARunIsCancelledThroughOneFile(t *testing.T) {
 	o.tx(0, "approve @stop --for @acme --key-file @carol", "final")
 	o.tx(3, "approve @run", "was cancelled", "100 of 201 rows are paid")
 	o.hasEuros(o.Worker.Address, "170.00")
+}
+
+func TestACancellationDoesNotClaimADealWhoseBlockIsPruned(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(101, "")
+	o.tx(0, wholeRun+" --whole --out @run")
+	o.tx(0, "cancel @run --out @stop"+asBob)
+	o.crashAt.Store(1)
+	o.tx(3, "approve @run"+asBob)
+	o.solo.Forge()
+	o.solo.Prune(o.solo.Forge())
+
+	o.tx(0, "show @stop", "1 of 2 deals are paid")
 }
 
 func TestAKeyThatSufficesCancelsARunAtOnce(t *testing.T) {
