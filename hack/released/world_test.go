@@ -128,14 +128,15 @@ type gateway struct {
 	mu   sync.Mutex
 	sent []submission
 	// held says that the node that is cut off answers, and has a transaction that the validator lacks.
-	held bool
+	held  bool
+	reads map[string]int // how often each URL was read
 	// kill, if set, ends the program at a submission, once that many other transactions have passed.
 	kill    func()
 	passing int
 }
 
 func newGateway(t *testing.T, w *world) *gateway {
-	g := &gateway{world: w}
+	g := &gateway{world: w, reads: map[string]int{}}
 	server := httptest.NewServer(g)
 	t.Cleanup(server.Close)
 	g.url = server.URL
@@ -196,6 +197,15 @@ func (g *gateway) record(s submission) (kill func()) {
 	return kill
 }
 
+// isPolled counts a read, and reports whether a program repeats it to wait for a ticket.
+func (g *gateway) isPolled(u *url.URL) bool {
+	const polls = 8 // more than a lookup and a first attempt take together
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.reads[u.String()]++
+	return strings.Contains(u.Path, "/tickets") && g.reads[u.String()] >= polls
+}
+
 func (g *gateway) node() *process.Node {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -221,7 +231,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	if submits || r.URL.Query().Has("wait") {
+	if submits || r.URL.Query().Has("wait") || g.isPolled(r.URL) {
 		g.release()
 	}
 
