@@ -116,7 +116,7 @@ func (o *office) serve(node http.Handler, w http.ResponseWriter, r *http.Request
 	if strings.Contains(answer.Body.String(), `"pending"`) {
 		o.solo.Forge()
 	}
-	w.Header().Set("Content-Type", "application/json")
+	maps.Copy(w.Header(), answer.Header())
 	w.WriteHeader(answer.Code)
 	w.Write(answer.Body.Bytes())
 }
