@@ -7,7 +7,6 @@ package textfile
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -17,8 +16,10 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	textunicode "golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // ErrTooLarge marks a file that is larger than anything of its kind.
@@ -70,42 +71,16 @@ func fileTooLarge(path string, most int) error {
 }
 
 // Clean returns text as UTF-8 with \n at the ends of lines: without a byte-order mark, and without the blanks, NULs and
-// control-Zs at its end. UTF-16 is known by its mark, or by the NULs of a first letter that is ASCII.
-//
-// It never fails and never changes b; what was clean already is returned without a copy.
+// control-Zs at its end. UTF-16 is known by its mark. Any other bytes stay as they are. It never changes b.
 func Clean(b []byte) []byte {
-	switch {
-	case bytes.HasPrefix(b, []byte("\ufeff")):
-		b = b[3:]
-	case bytes.HasPrefix(b, []byte{0xff, 0xfe}):
-		b = fromUTF16(b[2:], binary.LittleEndian)
-	case bytes.HasPrefix(b, []byte{0xfe, 0xff}):
-		b = fromUTF16(b[2:], binary.BigEndian)
-	case len(b) > 3 && b[0] != 0 && b[1] == 0 && b[2] != 0 && b[3] == 0:
-		b = fromUTF16(b, binary.LittleEndian)
-	case len(b) > 3 && b[0] == 0 && b[1] != 0 && b[2] == 0 && b[3] != 0:
-		b = fromUTF16(b, binary.BigEndian)
-	}
+	b, _, _ = transform.Bytes(textunicode.BOMOverride(transform.Nop), b) // these decoders never fail
+	b = bytes.TrimSuffix(b, []byte("\ufffd"))                            // a control-Z after UTF-16 is half a character
 	b = bytes.TrimRight(b, "\x00\x1a \t\r\n")
 	if bytes.IndexByte(b, '\r') < 0 {
 		return b
 	}
 	b = bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
 	return bytes.ReplaceAll(b, []byte("\r"), []byte("\n")) // an old Mac's line end
-}
-
-func fromUTF16(b []byte, order binary.ByteOrder) []byte {
-	out := make([]byte, 0, len(b)/2)
-	for ; len(b) > 1; b = b[2:] {
-		r := rune(order.Uint16(b))
-		if utf16.IsSurrogate(r) && len(b) > 3 {
-			if pair := utf16.DecodeRune(r, rune(order.Uint16(b[2:]))); pair != utf8.RuneError {
-				r, b = pair, b[2:]
-			}
-		}
-		out = utf8.AppendRune(out, r)
-	}
-	return out
 }
 
 // StripWhitespace returns a pasted value without the white space and the invisible characters around and within it. It is for values

@@ -24,17 +24,15 @@ func forms(text string) map[string][]byte {
 		return b
 	}
 	return map[string][]byte{
-		"plain":                               []byte(text),
-		"with a byte-order mark":              []byte("\ufeff" + text),
-		"with Windows line ends":              []byte(strings.ReplaceAll(text, "\n", "\r\n")),
-		"with old Mac line ends":              []byte(strings.ReplaceAll(text, "\n", "\r")),
-		"with a control-Z":                    []byte(text + "\x1a"),
-		"with NULs behind it":                 []byte(text + "\x00\x00\x00"),
-		"UTF-16 from PowerShell":              wide(binary.LittleEndian, "\ufeff"),
-		"UTF-16 from the other end":           wide(binary.BigEndian, "\ufeff"),
-		"UTF-16 without its mark":             wide(binary.LittleEndian, ""),
-		"UTF-16 from the other end, unmarked": wide(binary.BigEndian, ""),
-		"UTF-16 with a control-Z":             append(wide(binary.LittleEndian, "\ufeff"), 0x1a),
+		"plain":                     []byte(text),
+		"with a byte-order mark":    []byte("\ufeff" + text),
+		"with Windows line ends":    []byte(strings.ReplaceAll(text, "\n", "\r\n")),
+		"with old Mac line ends":    []byte(strings.ReplaceAll(text, "\n", "\r")),
+		"with a control-Z":          []byte(text + "\x1a"),
+		"with NULs behind it":       []byte(text + "\x00\x00\x00"),
+		"UTF-16 from PowerShell":    wide(binary.LittleEndian, "\ufeff"),
+		"UTF-16 from the other end": wide(binary.BigEndian, "\ufeff"),
+		"UTF-16 with a control-Z":   append(wide(binary.LittleEndian, "\ufeff"), 0x1a),
 	}
 }
 
