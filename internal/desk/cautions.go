@@ -29,7 +29,8 @@ func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error
 	if err != nil {
 		return nil, err
 	}
-	return append(d.recordedCautions(e, rows), unrecorded...), nil
+	cautions := append(d.recordedCautions(e, rows), unrecorded...)
+	return append(cautions, d.paidElsewhere(e, rows, cautions)...), nil
 }
 
 // rowsToPay returns those of a request that the desk's accounts have yet to pay.
@@ -94,7 +95,9 @@ func (d *Desk) unrecordedDuplicates(
 			what = "requested in " + history.Quote(other.Name) + ", which is still open"
 		}
 		equal := slices.DeleteFunc(slices.Clone(rows), func(row history.Row) bool { return !shared[row.Key()] })
-		cautions = append(cautions, history.Duplicates(equal, other.ID, what))
+		caution := history.Duplicates(equal, other.ID, what)
+		caution.IsPaid = !other.IsOpen()
+		cautions = append(cautions, caution)
 	}
 	return cautions, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
@@ -39,14 +40,15 @@ type Config struct {
 
 // Desk keeps the requests of one company. It is safe for concurrent use. [ErrorOf] tells what a caller may see of an error.
 type Desk struct {
-	config  Config
-	limits  limits
-	now     func() time.Time
-	tracker *request.Tracker
-	history *history.Index
-	cache   *cache
-	sender  *sender
-	seen    seenLosses
+	config   Config
+	limits   limits
+	now      func() time.Time
+	tracker  *request.Tracker
+	history  *history.Index
+	invoices *invoices.Index
+	cache    *cache
+	sender   *sender
+	seen     seenLosses
 
 	isUnwritable atomic.Bool // the last probe of the data directory has failed
 
@@ -66,6 +68,7 @@ func New(config Config) *Desk {
 		changed: make(chan chain.Hash, defaultLimits.open),
 	}
 	d.sender = newSender(d)
+	d.invoices = invoices.NewIndex(d.newInvoiceReader)
 	_ = d.scan() // the first round repeats it, and reports a failure
 	return d
 }

@@ -34,7 +34,7 @@ func TestACommandPutsNoValueOfItsFileIntoAURL(t *testing.T) {
 
 	client, err := deskapi.NewClient(web.URL, token)
 	o.must(err)
-	item, err := client.Submit(o.ctx, o.wage("may"), file.ReportOfCommand())
+	item, err := client.Submit(o.ctx, o.wage("may"), file.ReportForDesk())
 	o.must(err)
 	o.reads(deskapi.PagePath(item.ID), "Bank Sparkasse", "in hospital", "Matches: 9.00")
 }

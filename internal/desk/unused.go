@@ -1,14 +1,9 @@
 package desk
 
 import (
-	"net/http"
-	"slices"
-
-	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/terminal"
 )
 
 // storeUnused stores what a report says about unused columns. It returns the rest, which the record keeps for ever.
@@ -19,23 +14,6 @@ func (d *Desk) storeUnused(id chain.Hash, report payroll.Report) (payroll.Report
 	}
 	rest.Groups = nil
 	return rest, d.config.Store.NoteUnused(id, store.UnusedByRow, report.UnusedByRow)
-}
-
-// checkWithheld refuses a repeated upload that withholds other columns than the request that waits. That request keeps
-// the values of its own file, so a success would tell the clerk that they are gone.
-func (d *Desk) checkWithheld(waiting *Entry, report payroll.Report) error {
-	stored := d.UnusedColumns(waiting)
-	isNew := func(line string) bool {
-		return payroll.NamesWithheld(line) && !slices.Contains(stored, terminal.Line(line))
-	}
-	if !slices.ContainsFunc(report.Shortened().Groups, isNew) {
-		return nil
-	}
-
-	refusal := refuse(http.StatusConflict, deskapi.CodeNameWaits,
-		"these payments wait already, and may show columns that you withhold now: reject that request, and then submit this again")
-	refusal.Link = waiting.Link
-	return refusal
 }
 
 // UnusedColumns returns the [payroll.Report.Groups] of a request that is open or recent, or of an earlier release.

@@ -16,6 +16,7 @@ func (o *office) runWithNotes() *desk.Entry {
 	o.t.Helper()
 	p := o.payroll("may", 0)
 	p.CSV = []byte("to;amount;Status;Note\nThe worker;3;Open;<b>urgent</b>\nThe worker;1;Open;paid by check\nThe worker;5;Open;\n")
+	p.Meanings = strings.Fields("to amount unused unused")
 	return o.entry(o.ProposeRun(o.ctx, p))
 }
 
@@ -41,6 +42,7 @@ func TestARecordKeepsWarningsWithoutTheValuesThatTheyQuote(t *testing.T) {
 	p := o.payroll("may", 0)
 	p.CSV = []byte("to;amount;Status;Open balance;Side\n" +
 		"The worker;3;Open;3;Soll\nThe worker;1;on hold, in hospital;1;Soll\nThe worker;5;Open;4.37;Haben\n")
+	p.Meanings = strings.Fields("to amount unused unused unused")
 	e := o.entry(o.ProposeRun(o.ctx, p))
 	o.reads(e.Link, `such as "on hold, in hospital"`, "only 4.37 open", `says "Haben"`)
 
@@ -114,11 +116,38 @@ func TestWithheldValuesAreNeverStored(t *testing.T) {
 	o.hasNoPrivateValue(e)
 }
 
-func TestWithholdingAColumnOfARequestThatWaitsIsRefused(t *testing.T) {
+func TestAnUploadWithoutAChoiceWithholdsItsUnusedColumns(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.entry(o.ProposeRun(o.ctx, o.privateRun("unused")))
-	o.refused(failure(o.ProposeRun(o.ctx, o.privateRun("withheld"))), deskapi.CodeNameWaits, "reject that request")
+	p := o.privateRun("")
+	p.Meanings = nil
+	o.hasNoPrivateValue(o.entry(o.ProposeRun(o.ctx, p)))
+}
+
+func TestAChangedFileUnderAWaitingNameIsRefused(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	upload := func(text, meanings, total string) (*desk.Entry, error) {
+		p := o.payroll("may", 0)
+		p.CSV, p.Meanings, p.ControlTotal = []byte(text), strings.Fields(meanings), total
+		return o.ProposeRun(o.ctx, p)
+	}
+	const file, meanings = "to;amount;Status;Bank\nThe worker;3;Open;A 1\nThe worker;1;Open;B 2", "to amount withheld unused"
+	e := o.entry(upload(file, meanings, ""))
+
+	for what, err := range map[string]error{
+		"other warnings":        failure(upload(strings.Replace(file, "Open", "on hold", 1), meanings, "")),
+		"other unused columns":  failure(upload(strings.Replace(file, "B 2", "B 3", 1), meanings, "")),
+		"or shows others":       failure(upload(file, "to amount withheld withheld", "")),
+		"unused columns, or":    failure(upload("to;amount\nThe worker;3\nThe worker;1", "to amount", "")),
+		"another control total": failure(upload(file, meanings, "4")),
+		"skipped lines":         failure(upload(file+"\nThe worker;0", meanings, "")),
+	} {
+		o.refused(err, deskapi.CodeNameWaits, what, "reject that request first")
+	}
+	if again := o.entry(upload(file, meanings, "")); again.ID != e.ID {
+		t.Error("the same file has made another request")
+	}
 }
 
 func TestRejectingARequestDeletesItsUnusedValues(t *testing.T) {

@@ -118,6 +118,9 @@ func (d *Desk) Notes(e *Entry) (notes []string) {
 	if first := d.FirstPayments(e); first.Text != "" {
 		notes = append(notes, first.Text)
 	}
+	if missing := d.NotCompared(e); missing != "" {
+		notes = append(notes, missing)
+	}
 	return notes
 }
 
@@ -147,7 +150,7 @@ func (d *Desk) Warned(ctx context.Context, catalog *amounts.Catalog, open []*Ent
 		if err != nil {
 			return nil, err
 		}
-		warned[e.ID] = len(e.FileWarnings()) > 0 || len(d.recordedCautions(e, rows)) > 0
+		warned[e.ID] = len(e.FileWarnings()) > 0 || len(d.recordedCautions(e, rows)) > 0 || len(d.paidElsewhere(e, rows, nil)) > 0
 		for _, row := range rows {
 			key := row.Key()
 			if other := requestedBy[key]; other != nil {

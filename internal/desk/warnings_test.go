@@ -19,12 +19,12 @@ func TestApproversSeeTheControlTotalTheGroupsAndTheWarnedRows(t *testing.T) {
 	o := newOffice(t)
 	p := o.payroll("may", 0)
 	p.CSV = []byte("May\n\nto;amount;Type\nThe worker;3;Invoice\nTotal;1;Credit note\n")
-	p.ControlTotal, p.ControlCount = "2", "2"
+	p.Meanings, p.ControlTotal, p.ControlCount = []string{"to", "amount", "unused"}, "2", "2"
 	o.refused(failure(o.ProposeRun(o.ctx, p)), desk.CodeInvalid, "2.00 in 2 payments", "4.00 in 2 payments")
 
 	p.ControlTotal = "4,00"
 	e := o.entry(o.ProposeRun(o.ctx, p))
-	shown := []string{"4.00 in 2 payments", "line 5: this reads like a credit note"}
+	shown := []string{"4.00 in 2 payments", "reads like a credit note"}
 	o.reads(e.Link, shown...)
 	o.reads("/api"+e.Link, shown...)
 	o.reads(e.Link, "Type Invoice 1 3.00 Credit note 1 1.00")

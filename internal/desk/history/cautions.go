@@ -16,6 +16,8 @@ const maxNamedRows = 20
 type Caution struct {
 	review.Warning
 	Other chain.Hash
+	// IsPaid means that the other request has paid the same as the rows.
+	IsPaid bool
 }
 
 // Row is a payment that a request has yet to make.
@@ -77,7 +79,9 @@ func (x *Index) PaidDuplicates(id chain.Hash, rows []Row) (cautions []Caution) {
 	}
 
 	for _, other := range others {
-		cautions = append(cautions, Duplicates(equal[other], other.ID, "paid in "+other.Label()))
+		caution := Duplicates(equal[other], other.ID, "paid in "+other.Label())
+		caution.IsPaid = true
+		cautions = append(cautions, caution)
 	}
 	return cautions
 }

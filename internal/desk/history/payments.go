@@ -4,10 +4,10 @@ import (
 	"hash/maphash"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -23,7 +23,7 @@ var rowSeed = maphash.MakeSeed()
 // Key returns that of the row. It ignores the capitals and the spaces of the memo.
 func (p Payment) Key() RowKey {
 	p.From = chain.Address{}
-	p.Memo = strings.ToLower(strings.Join(strings.Fields(p.Memo), ""))
+	p.Memo = invoices.PlainMemo(p.Memo)
 	return RowKey(maphash.Comparable(rowSeed, p))
 }
 

@@ -34,6 +34,7 @@ type requestPage struct {
 
 	Warnings      []warning
 	FirstPayments string   // a note, or ""
+	NotCompared   string   // likewise
 	Outcome       *outcome // nil for an open request
 
 	Approvals    []approval

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/pay/payroll"
@@ -16,6 +17,8 @@ type uploadedFile struct {
 	Name       string
 	Content    string // in base64
 	Currencies []currencyChoice
+	// IsHeaderConfirmed is the state of the box below a header that may be a payment.
+	IsHeaderConfirmed bool
 }
 
 // currencyChoice asks what a value in the column of the asset stands for.
@@ -28,7 +31,7 @@ type currencyChoice struct {
 func (*uploadedFile) Meanings() []struct{ Value, Label string } {
 	return []struct{ Value, Label string }{
 		{"to", "Payee"}, {"amount", "Amount"}, {"asset", "Currency or asset"}, {"memo", "Memo, public"},
-		{"from", "Paying account"}, {payroll.Unused, "Not used, shown"}, {payroll.Withheld, "Not used, withheld"},
+		{"from", "Paying account"}, {payroll.Withheld, "Not used, withheld"}, {payroll.Shown, "Not used, shown"},
 	}
 }
 
@@ -44,7 +47,7 @@ func (s *site) uploadRun(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if r.Form.Has("preview") || isReplacement(r) {
+	if r.Form.Has("preview") || hasOtherRows(r) {
 		return s.showColumns(w, r, run, nil)
 	}
 
@@ -67,6 +70,12 @@ func attachedName(r *http.Request) string {
 // isReplacement reports whether the page of columns was submitted with another file, which the person has to see first.
 func isReplacement(r *http.Request) bool { return r.Form.Has("content") && attachedName(r) != "" }
 
+// hasOtherRows reports whether a form has other first rows than its page has shown.
+func hasOtherRows(r *http.Request) bool {
+	chosen, shown := r.Form.Get("first-line"), r.Form.Get("shown-first-line")
+	return isReplacement(r) || (chosen != "" && shown != "" && chosen != shown)
+}
+
 func runOf(r *http.Request) (run desk.Payroll, err error) {
 	run = desk.Payroll{
 		Name: r.Form.Get("name"), Asset: r.Form.Get("asset"), Meanings: r.Form["meaning"],
@@ -74,6 +83,11 @@ func runOf(r *http.Request) (run desk.Payroll, err error) {
 	}
 	if run.From, err = accountOf(r); err != nil {
 		return run, err
+	}
+
+	if !isReplacement(r) { // without a number, the first line with a payee decides, and nothing is confirmed
+		run.FirstLine, _ = strconv.Atoi(r.Form.Get("first-line"))
+		run.ConfirmedHeader, _ = strconv.Atoi(r.Form.Get("header"))
 	}
 
 	currencies, assets := r.Form["currency"], r.Form["currency-asset"]
@@ -100,10 +114,10 @@ func runOf(r *http.Request) (run desk.Payroll, err error) {
 // showColumns shows the first rows of a file, and the reason why it was not entered, if there is one. It fails if the
 // file cannot be read at all.
 func (s *site) showColumns(w http.ResponseWriter, r *http.Request, run desk.Payroll, failure error) error {
-	preview, err := run.Preview()
-	if err == nil && isReplacement(r) && !hasHeadings(preview, r.Form["heading"]) {
-		run.Meanings = nil
-		preview, err = run.Preview()
+	preview, err := s.preview(r, run)
+	if err != nil && run.FirstLine > 0 {
+		failure, run.FirstLine = cmp.Or(failure, err), 0
+		preview, err = s.preview(r, run)
 	}
 	if err != nil {
 		return cmp.Or(failure, err)
@@ -111,7 +125,7 @@ func (s *site) showColumns(w http.ResponseWriter, r *http.Request, run desk.Payr
 
 	file := &uploadedFile{
 		Preview: preview, Name: cmp.Or(attachedName(r), r.Form.Get("file-name")),
-		Content: base64.RawURLEncoding.EncodeToString(run.CSV),
+		Content: base64.RawURLEncoding.EncodeToString(run.CSV), IsHeaderConfirmed: run.ConfirmedHeader == preview.Header,
 	}
 	for _, written := range preview.Currencies {
 		file.Currencies = append(file.Currencies, currencyChoice{
@@ -122,6 +136,31 @@ func (s *site) showColumns(w http.ResponseWriter, r *http.Request, run desk.Payr
 	p, body := s.filledIn(r, "columns", failure)
 	body.File = file
 	return p.write(w, "columns")
+}
+
+// preview keeps the meanings of a form as far as they hold for its rows. A change never shows a column, and never
+// publishes one that was withheld.
+func (s *site) preview(r *http.Request, run desk.Payroll) (*payroll.Preview, error) {
+	preview, err := s.desk.Preview(run)
+	if err != nil || !hasOtherRows(r) {
+		return preview, err
+	}
+
+	headings, chosen := r.Form["heading"], r.Form["meaning"]
+	if !hasHeadings(preview, headings) {
+		run.Meanings = nil
+		if preview, err = s.desk.Preview(run); err != nil {
+			return nil, err
+		}
+	}
+	for i, c := range preview.Columns {
+		at := slices.Index(headings, c.Heading)
+		wasWithheld := c.Heading != "" && at >= 0 && at < len(chosen) && chosen[at] == payroll.Withheld
+		if c.Meaning == payroll.Shown || (run.Meanings == nil && wasWithheld) {
+			preview.Columns[i].Meaning = payroll.Withheld
+		}
+	}
+	return preview, nil
 }
 
 func hasHeadings(preview *payroll.Preview, headings []string) bool {

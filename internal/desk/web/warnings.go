@@ -41,7 +41,7 @@ func (s *site) addWarnings(
 	}
 
 	first := s.desk.FirstPayments(e)
-	p.FirstPayments = first.Text
+	p.FirstPayments, p.NotCompared = first.Text, s.desk.NotCompared(e)
 	for _, number := range first.Rows.Numbers(len(p.Rows)) {
 		p.Rows[number-1].IsFirst = true
 	}

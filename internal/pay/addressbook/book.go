@@ -7,7 +7,6 @@ package addressbook
 import (
 	"fmt"
 	"io"
-	"unicode/utf8"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/statement"
@@ -70,6 +69,13 @@ func (b *Book) Address(name string) (chain.Address, bool) {
 	return entry.Address, true
 }
 
+// Similar is [Book.Address] for a name that may differ in case or spacing. It only tells what a text is about, and must
+// never choose a payee.
+func (b *Book) Similar(name string) (chain.Address, bool) {
+	entry, found := b.similar(name)
+	return entry.Address, found
+}
+
 func (b *Book) similar(name string) (Entry, bool) {
 	if b == nil {
 		return Entry{}, false
@@ -94,9 +100,6 @@ func (b *Book) Resolve(written string) (chain.Address, error) {
 func (b *Book) Explain(written string, err error) error {
 	if b == nil || hasAddress(written) {
 		return err
-	}
-	if !utf8.ValidString(written) {
-		return fmt.Errorf("%s is not UTF-8 text: save the file as CSV UTF-8", textfile.Quote(written))
 	}
 	if entry, found := b.similar(written); found {
 		return fmt.Errorf("%s is spelt %q in the address book: write the name exactly", textfile.Quote(written), entry.Name)

@@ -33,8 +33,6 @@ func checkName(name string) error {
 	switch {
 	case name == "":
 		return errors.New("the name is empty")
-	case !utf8.ValidString(name):
-		return fmt.Errorf("the name %s is not UTF-8 text: save the file as CSV UTF-8", textfile.Quote(name))
 	case strings.Contains(name, "\n"):
 		return errors.New("the name contains a line break: remove it, or check the quotes")
 	case hidden >= 0:

@@ -31,10 +31,10 @@ func Load(path string) (*Book, error) {
 	return book, nil
 }
 
-// Parse reads CSV or a workbook with the columns name and address. It ignores other columns, and titles above the
-// header. An error names the wrong lines.
+// Parse reads CSV or a workbook with the columns name and address. It ignores other columns, titles above the
+// header, and sheets without an address. An error names the wrong lines.
 func Parse(content []byte) (*Book, error) {
-	text, err := csvtext.Decode(content)
+	text, err := csvtext.Decode(content, hasAddress)
 	if err != nil {
 		return nil, err
 	}

@@ -103,7 +103,7 @@ func (t *table) rows() iter.Seq2[row, error] {
 				return
 			}
 			if malformed, ok := errors.AsType[*csv.ParseError](err); ok {
-				yield(row{line: t.above + malformed.StartLine}, errQuotes)
+				yield(row{line: t.above + malformed.StartLine}, csvtext.ErrQuotes)
 				return
 			}
 
@@ -118,8 +118,6 @@ func (t *table) rows() iter.Seq2[row, error] {
 		}
 	}
 }
-
-var errQuotes = errors.New(`the quotes are wrong: put a field that contains " in quotes, and write "" for each`)
 
 func (t *table) row(line int, fields []string) (row, error) {
 	used := max(t.name, t.address) + 1

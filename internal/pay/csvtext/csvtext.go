@@ -1,9 +1,10 @@
 // Package csvtext reads tables as spreadsheets save them, for payrolls and address books. [Decode] turns a workbook, or
-// CSV in any usual encoding, into one kind of text.
+// CSV in UTF-8 or UTF-16, into one kind of text.
 package csvtext
 
 import (
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"strings"
 )
@@ -14,6 +15,9 @@ const (
 	// maxLineBytes bounds the memory that the fields of one line take.
 	maxLineBytes = 4096
 )
+
+// ErrQuotes explains every error of a reader of [NewReader].
+var ErrQuotes = errors.New(`the quotes are wrong: put a field that contains " in quotes, and write "" for each, as in "Monitor 27"""`)
 
 // checkLineLengths refuses a text with a line that is too long to be a row.
 func checkLineLengths(text string) error {

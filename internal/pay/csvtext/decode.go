@@ -3,11 +3,9 @@ package csvtext
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"strings"
-	"unicode"
 	"unicode/utf8"
-
-	"golang.org/x/text/encoding/charmap"
 
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -16,10 +14,8 @@ import (
 type Format int
 
 const (
-	// Unicode is CSV in UTF-8 or UTF-16. Bytes that are invalid in it are kept, and refused where they are used.
+	// Unicode is CSV in UTF-8, or in UTF-16 with its mark.
 	Unicode Format = iota
-	// Windows is CSV that is read as Windows-1252. That is a guess, because a file does not name its code page.
-	Windows
 	// Workbook is an .xlsx file.
 	Workbook
 )
@@ -34,6 +30,8 @@ type Text struct {
 	// Units has the text that a format shows beside a number, if CSV lacks it.
 	Units map[Cell]string
 	Doubts
+	// OtherSheets names the visible sheets of a workbook that have content, and were not read.
+	OtherSheets []string
 }
 
 // Cell is the place of a field. Both numbers begin at 1.
@@ -51,7 +49,8 @@ var errOtherFormat = errors.New("the file is an .xls or .ods workbook, has a pas
 	"save it as .xlsx without a password, or as CSV UTF-8")
 
 // Decode recognises a file by its content. It refuses a workbook whose values may differ from what a person sees in it.
-func Decode(content []byte) (*Text, error) {
+// Of several sheets, it reads the only one that has a value which namesAccount accepts.
+func Decode(content []byte, namesAccount func(value string) bool) (*Text, error) {
 	const zipMark, oldOfficeMark, pdfMark = "PK\x03\x04", "\xd0\xcf\x11\xe0", "%PDF-"
 	begins := func(mark string) bool { return bytes.HasPrefix(content, []byte(mark)) }
 
@@ -59,7 +58,7 @@ func Decode(content []byte) (*Text, error) {
 	var err error
 	switch {
 	case begins(zipMark):
-		text, err = decodeWorkbook(content)
+		text, err = decodeWorkbook(content, namesAccount, maxReadingTime)
 	case begins(oldOfficeMark), begins(pdfMark):
 		err = errOtherFormat
 	default:
@@ -75,33 +74,16 @@ func Decode(content []byte) (*Text, error) {
 	return text, nil
 }
 
+// decodeCSV refuses every other encoding. A file does not name its code page, and a wrong guess would put garbled
+// memos on the chain. NULs are those of UTF-16 without its mark.
 func decodeCSV(content []byte) (*Text, error) {
 	text := string(textfile.Clean(content))
-	if bytes.HasPrefix(content, []byte("\ufeff")) || !mayBeWestern(text) {
-		return &Text{CSV: text}, nil
-	}
-	text, err := charmap.Windows1252.NewDecoder().String(text)
-	return &Text{CSV: text, Format: Windows}, err
-}
-
-// mayBeWestern reports whether a text has characters beyond ASCII, and all of them look like Windows-1252. In other
-// alphabets, whole words consist of such bytes.
-func mayBeWestern(text string) bool {
-	const maxInARow = 3
-	inARow := 0
-	for i, r := range text {
-		if r < utf8.RuneSelf {
-			inARow = 0
-			continue
-		}
-
-		inARow++
-		isUTF8 := strings.HasPrefix(text[i:], string(r))
-		western := charmap.Windows1252.DecodeByte(text[i])
-		isUnassigned := western == utf8.RuneError || unicode.IsControl(western)
-		if isUTF8 || isUnassigned || inARow > maxInARow {
-			return false
+	number := 0
+	for line := range strings.Lines(text) {
+		number++
+		if !utf8.ValidString(line) || strings.Contains(line, "\x00") {
+			return nil, fmt.Errorf("the file is not UTF-8 text, as line %d shows: save it as CSV UTF-8, or as a workbook", number)
 		}
 	}
-	return !utf8.ValidString(text)
+	return &Text{CSV: text}, nil
 }

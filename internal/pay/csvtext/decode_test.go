@@ -96,11 +96,9 @@ var readable = map[string]struct {
 	file        []byte
 	csv, number string // the number is that of the first cell
 }{
-	"UTF-8":                  {[]byte("Müller;€\r\n"), "Müller;€", ""},
-	"Windows-1252":           {[]byte("Gr\xf6\xdfe;\x80\r\n"), "Größe;€", ""},
-	"UTF-8 and a stray byte": {[]byte("Müller;\xfc"), "Müller;\xfc", ""},
-	"another alphabet":       {[]byte("\xd1\xf7\xe5\xf2;1"), "\xd1\xf7\xe5\xf2;1", ""},
-	"the code page of DOS":   {[]byte("M\x81ller"), "M\x81ller", ""},
+	"UTF-8":               {[]byte("Müller;€\r\n"), "Müller;€", ""},
+	"UTF-8 with its mark": {[]byte("\ufeffDvořák;1"), "Dvořák;1", ""},
+	"UTF-16":              {[]byte("\xff\xfe\x59\x01;\x001\x00"), "ř;1", ""},
 
 	"texts":               {workbook(row(text("1.234"), `<c t="s"><v>0</v></c>`, text("a;\nb"))), "1.234;Müller;\"a; / b\"\n", ""},
 	"a currency":          {workbook(row(number("2450.5", euros))), "2,450.50 €\n", "2450.5"},
@@ -123,10 +121,37 @@ var readable = map[string]struct {
 	"merged cells are one": {workbook("", sheetWith(1, "", one+row("<c/>", text("b")), merged("A1:A2"))), "1;\n;b\n", "1"},
 }
 
+func isMill(value string) bool { return value == "Mill" }
+
+func decode(content []byte) (*Text, error) { return Decode(content, isMill) }
+
+func TestASheetWithoutAnAccountIsSkippedAndNamed(t *testing.T) {
+	t.Parallel()
+	got, err := decode(workbook(row(text("Read me")), sheets(may+june, ""), sheetWith(2, "", row(text("Mill")), "")))
+	if err != nil || got.CSV != "Mill\n" || fmt.Sprint(got.OtherSheets) != "[May]" {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
+func TestAWorkbookIsRefusedAtItsTimeLimit(t *testing.T) {
+	t.Parallel()
+	if got, err := decodeWorkbook(workbook(one), isMill, 0); err == nil || !strings.Contains(err.Error(), "takes more than") {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
+func TestASmallWorkbookDoesNotWaitForALargeOne(t *testing.T) {
+	decodingLarge.Lock()
+	defer decodingLarge.Unlock()
+	if _, err := decode(workbook(one)); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestAFileIsReadAsAPersonSeesIt(t *testing.T) {
 	t.Parallel()
 	for name, c := range readable {
-		got, err := Decode(c.file)
+		got, err := decode(c.file)
 		if err != nil || got.CSV != c.csv || got.Numbers[Cell{1, 1}] != c.number {
 			t.Errorf("%s: got %+v, %v; want %q with the number %q", name, got, err, c.csv, c.number)
 		}
@@ -139,6 +164,13 @@ var doubtful = []struct {
 }{
 	{[]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), ".xls or .ods"},
 	{zipped(parts{"mimetype": "application/vnd.oasis.opendocument.spreadsheet"}), ".xls or .ods"},
+	{[]byte("a;1\nDvo\xf8\xe1k;2"), "as line 2 shows: save it as CSV UTF-8, or as a workbook"},
+	{[]byte("Müller;\xa3"), "save it as CSV UTF-8"},
+	{[]byte("\ufeffM\xfcller"), "save it as CSV UTF-8"},
+	{[]byte("a\x00;\x001\x00"), "save it as CSV UTF-8"},
+	{[]byte("\xff\xfe\x00\x00a\x00\x00\x00"), "save it as CSV UTF-8"},
+	{workbook(one, parts{"xl/styles.xml": strings.Replace(styles, "00000", strings.Repeat("0", maxFormatBytes+1), 1)}), "a number format"},
+	{workbook(row(text("Mill")), sheets(may+june, ""), sheetWith(2, "", row(text(" Mill ")), "")), "several sheets"},
 	{workbook(one)[:100], "damaged"},
 	{workbook(one + "<row><c><v>2"), "damaged"},
 	{workbook(row(text("a"), `<c t="s"><v>7</v></c>`, text("b"))), "damaged"},
@@ -167,7 +199,7 @@ var doubtful = []struct {
 func TestADoubtfulFileIsRefusedWithItsCause(t *testing.T) {
 	t.Parallel()
 	for i, c := range doubtful {
-		if got, err := Decode(c.file); err == nil || !strings.Contains(err.Error(), c.says) {
+		if got, err := decode(c.file); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("file %d: got %+v, %v; want %q", i, got, err, c.says)
 		}
 	}
@@ -176,7 +208,7 @@ func TestADoubtfulFileIsRefusedWithItsCause(t *testing.T) {
 func TestAWorkbookIsNotUnpackedBeyondItsLimit(t *testing.T) {
 	t.Parallel()
 	file := workbook(one, parts{"xl/media/zeros": string(make([]byte, maxUnpackedBytes))})
-	if _, err := Decode(file); err != errTooLarge {
+	if _, err := decode(file); err != errTooLarge {
 		t.Errorf("%d bytes give %v, want %v", len(file), err, errTooLarge)
 	}
 }
@@ -190,7 +222,7 @@ func FuzzDecode(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, content []byte) {
 		for _, file := range [][]byte{content, workbook(string(content))} {
-			got, err := Decode(file)
+			got, err := decode(file)
 			if err != nil {
 				continue
 			}

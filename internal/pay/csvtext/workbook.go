@@ -5,8 +5,10 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/xuri/excelize/v2"
 
@@ -17,8 +19,8 @@ const sheetSeparator = ';'
 
 var errDamaged = errors.New("the workbook is damaged: open it in a spreadsheet, and save it again as .xlsx or CSV UTF-8")
 
-// decoding lets a desk hold only one workbook in memory, however many are uploaded at once.
-var decoding sync.Mutex
+// decodingLarge lets a desk hold only one large workbook in memory, however many are uploaded at once.
+var decodingLarge sync.Mutex
 
 // sheet is a visible sheet of a workbook.
 type sheet struct {
@@ -26,6 +28,8 @@ type sheet struct {
 	name  string
 	rows  []sheetRow // only those with a value or a formula
 	width int        // of the widest of them
+
+	deadline time.Time // see maxReadingTime
 
 	uncalculated  bool // the workbook asks to be calculated, so its results may be placeholders
 	mayBeOutdated bool // that, or it is calculated only on request
@@ -40,13 +44,17 @@ type sheetRow struct {
 	isHidden bool
 }
 
-func decodeWorkbook(content []byte) (_ *Text, err error) {
-	decoding.Lock()
-	defer decoding.Unlock()
+func decodeWorkbook(content []byte, namesAccount func(string) bool, timeLimit time.Duration) (_ *Text, err error) {
 	strikes, sizes := newStrikes(), map[string]*zeroSizes{}
-	if err := checkPackage(content, strikes, sizes); err != nil {
+	used, err := checkPackage(content, strikes, sizes)
+	if err != nil {
 		return nil, err
 	}
+	if used.isLarge() {
+		decodingLarge.Lock()
+		defer decodingLarge.Unlock()
+	}
+	deadline := time.Now().Add(timeLimit)
 
 	defer func() {
 		if recover() != nil { // the library trusts some indexes in a file
@@ -64,51 +72,80 @@ func decodeWorkbook(content []byte) (_ *Text, err error) {
 	}
 	defer func() { _ = book.Close() }() // nothing was written
 
-	s, err := onlySheet(book)
+	sheets, err := visibleSheets(book, deadline)
+	if err != nil {
+		return nil, err
+	}
+	s, err := chooseSheet(sheets, namesAccount)
 	if err != nil {
 		return nil, err
 	}
 	s.strikes, s.zeroSizes = strikes, zeroSizesOf(book, s.name, sizes)
 	s.readCalculation()
-	return s.text()
+
+	text, err := s.text()
+	if err != nil {
+		return nil, err
+	}
+	for _, other := range sheets {
+		if other != s {
+			text.OtherSheets = append(text.OtherSheets, other.name)
+		}
+	}
+	return text, nil
 }
 
-// onlySheet returns the one visible sheet that is not empty.
-func onlySheet(book *excelize.File) (*sheet, error) {
-	var found *sheet
+// visibleSheets returns those that are not empty.
+func visibleSheets(book *excelize.File, deadline time.Time) (sheets []*sheet, _ error) {
+	size := 0
 	for _, name := range book.GetSheetList() {
 		if isVisible, err := book.GetSheetVisible(name); err == nil && !isVisible {
 			continue
 		}
-		s := &sheet{book: book, name: name, styles: map[int]*excelize.Style{}}
-		if err := s.readRows(); err != nil {
+		s := &sheet{book: book, name: name, deadline: deadline, styles: map[int]*excelize.Style{}}
+		if err := s.readRows(&size); err != nil {
 			return nil, err
 		}
-		if len(s.rows) == 0 {
-			continue
+		if len(s.rows) > 0 {
+			sheets = append(sheets, s)
 		}
-		if found != nil {
-			return nil, fmt.Errorf("the workbook has several sheets, such as %s and %s: delete or hide all but one, "+
-				"or save that one as CSV UTF-8", textfile.Quote(found.name), textfile.Quote(name))
+	}
+	return sheets, nil
+}
+
+// chooseSheet returns the only sheet, or else the only one that names an account. The others can have no payment.
+func chooseSheet(sheets []*sheet, namesAccount func(string) bool) (*sheet, error) {
+	if len(sheets) > 1 {
+		isAccount := func(value string) bool { return namesAccount(strings.TrimSpace(value)) }
+		hasAccount := func(row sheetRow) bool { return slices.ContainsFunc(row.stored, isAccount) }
+		lacksAccounts := func(s *sheet) bool { return !slices.ContainsFunc(s.rows, hasAccount) }
+		if candidates := slices.DeleteFunc(slices.Clone(sheets), lacksAccounts); len(candidates) > 0 {
+			sheets = candidates
 		}
-		found = s
 	}
 
-	if found == nil {
+	switch len(sheets) {
+	case 0:
 		return nil, errors.New("the visible sheets of the workbook are empty")
+	case 1:
+		return sheets[0], nil
 	}
-	return found, nil
+	return nil, fmt.Errorf("the workbook has several sheets, such as %s and %s: delete or hide all but one, "+
+		"or save that one as CSV UTF-8", textfile.Quote(sheets[0].name), textfile.Quote(sheets[1].name))
 }
 
 // readRows finds the cells that are not empty. It stops silently where a sheet is damaged, which [sheet.text] notices.
-func (s *sheet) readRows() error {
+// It adds the bytes of their values to size.
+func (s *sheet) readRows(size *int) error {
 	rows, err := s.book.Rows(s.name)
 	if err != nil {
 		return errDamaged
 	}
 
-	size := 0
 	for line := 1; rows.Next(); line++ {
+		if err := s.checkDeadline(); err != nil {
+			return err
+		}
 		isHidden := rows.GetRowOpts().Hidden
 		stored, err := rows.Columns(excelize.Options{RawCellValue: true})
 		if err != nil {
@@ -120,8 +157,8 @@ func (s *sheet) readRows() error {
 
 		s.rows = append(s.rows, sheetRow{line: line, stored: stored, isHidden: isHidden})
 		s.width = max(s.width, len(stored))
-		size += len(strings.Join(stored, ""))
-		if size > maxUnpackedBytes || len(s.rows)*s.width > maxCells {
+		*size += len(strings.Join(stored, ""))
+		if *size > maxUnpackedBytes || len(s.rows)*s.width > maxCells {
 			return errTooLarge
 		}
 	}
@@ -142,6 +179,9 @@ func (s *sheet) text() (*Text, error) {
 	for _, row := range s.rows {
 		fields := make([]string, s.width)
 		for i := range row.stored {
+			if err := s.checkDeadline(); err != nil {
+				return nil, err
+			}
 			cell := Cell{Line: row.line, Column: i + 1}
 			value, err := s.read(row, cell.Column)
 			if err != nil {
@@ -163,7 +203,9 @@ func (s *sheet) text() (*Text, error) {
 		}
 		lastLine = row.line
 	}
-	return &Text{CSV: out.String(), Format: Workbook, Numbers: numbers, Units: units, Doubts: s.doubts()}, nil
+
+	doubts, err := s.doubts()
+	return &Text{CSV: out.String(), Format: Workbook, Numbers: numbers, Units: units, Doubts: doubts}, err
 }
 
 // lineBreaks keeps a row in one line. A space would join the amounts 100 and 200 to "100 200".

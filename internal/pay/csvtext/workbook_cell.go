@@ -78,8 +78,7 @@ func (s *sheet) checkVisible(row sheetRow, column int) error {
 	}
 	letters, _ := excelize.ColumnNumberToName(column) // the cell has a name
 	if isVisible, _ := s.book.GetColVisible(s.name, letters); !isVisible || s.zeroSizes.hasColumn(column) {
-		return errors.New("is in a hidden column: delete all such columns, or show them; " +
-			"the users of a desk can read a column unless you withhold it")
+		return errors.New("is in a hidden column: delete all such columns, or show them")
 	}
 	return nil
 }

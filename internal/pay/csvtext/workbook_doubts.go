@@ -20,20 +20,25 @@ type Doubts struct {
 }
 
 // doubts must follow [sheet.read] for all cells, which has refused a damaged sheet.
-func (s *sheet) doubts() Doubts {
+func (s *sheet) doubts() (Doubts, error) {
 	d := Doubts{
 		PartlyStruck: map[Cell]bool{}, Uncalculated: map[Cell]bool{}, Merged: map[Cell]string{},
 		StrikesByRule: s.strikes.byRule(),
 	}
 	for _, row := range s.rows {
-		s.addDoubts(&d, row)
+		if err := s.addDoubts(&d, row); err != nil {
+			return d, err
+		}
 	}
-	return d
+	return d, nil
 }
 
-func (s *sheet) addDoubts(d *Doubts, row sheetRow) {
+func (s *sheet) addDoubts(d *Doubts, row sheetRow) error {
 	left := "" // the value in front of the previous cell
 	for i := range s.width {
+		if err := s.checkDeadline(); err != nil {
+			return err
+		}
 		cell := Cell{Line: row.line, Column: i + 1}
 		name, _ := excelize.CoordinatesToCellName(cell.Column, cell.Line)
 		if i >= len(row.stored) || row.stored[i] == "" {
@@ -53,6 +58,7 @@ func (s *sheet) addDoubts(d *Doubts, row sheetRow) {
 			d.Uncalculated[cell] = true
 		}
 	}
+	return nil
 }
 
 // readCalculation finds out whether the saved results of formulas can be trusted.

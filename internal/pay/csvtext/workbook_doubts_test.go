@@ -34,7 +34,7 @@ func TestWhatAPersonMaySeeDifferentlyIsReported(t *testing.T) {
 		"merged rows":                {workbook("", sheetWith(1, "", twoRows, merged("B1:B2"))), Doubts{Merged: map[Cell]string{{2, 2}: "USD"}}},
 		"merged columns":             {workbook("", sheetWith(1, "", twoRows, merged("A2:B2"))), Doubts{}},
 	} {
-		if got, err := Decode(c.file); err != nil || fmt.Sprint(got.Doubts) != fmt.Sprint(c.want) {
+		if got, err := decode(c.file); err != nil || fmt.Sprint(got.Doubts) != fmt.Sprint(c.want) {
 			t.Errorf("%s: got %+v, %v; want %+v", name, got, err, c.want)
 		}
 	}
@@ -43,7 +43,7 @@ func TestWhatAPersonMaySeeDifferentlyIsReported(t *testing.T) {
 func TestTheUnitOfAGeneralFormatIsKept(t *testing.T) {
 	t.Parallel()
 	forints := inNamespace(strings.Replace(styles, `"00000"`, `"General&quot; HUF&quot;"`, 1))
-	got, err := Decode(workbook(row(number("98000", padded)), parts{"xl/styles.xml": forints}))
+	got, err := decode(workbook(row(number("98000", padded)), parts{"xl/styles.xml": forints}))
 	if err != nil || got.CSV != "98000\n" || got.Units[Cell{1, 1}] != " HUF" {
 		t.Errorf("got %+v, %v", got, err)
 	}

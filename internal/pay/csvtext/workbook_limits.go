@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dustin/go-humanize"
 	"github.com/xuri/excelize/v2"
@@ -23,7 +24,19 @@ const (
 	maxOtherElements = maxCells         // those that are not cellElements
 	maxStringBytes   = 2 * maxLineBytes // of a string that cells share
 	maxTokenBytes    = 1 << 20          // of one tag or text: an attribute takes ten times its size in memory
+	maxFormatBytes   = 1024             // of a number format, which the library parses again for each cell
 )
+
+// maxReadingTime bounds what the other limits cannot: for each cell, the library searches lists such as those of merged
+// cells, formats and shared formulas. An ordinary workbook of the largest size takes a fraction of this time.
+const maxReadingTime = 10 * time.Second
+
+func (s *sheet) checkDeadline() error {
+	if time.Until(s.deadline) > 0 {
+		return nil
+	}
+	return fmt.Errorf("the workbook takes more than %s to read: copy its values into a new one, or save it as CSV UTF-8", maxReadingTime)
+}
 
 // cellElements are those of cells and their texts. Others, such as styles and rules, take more memory each.
 var cellElements = map[string]bool{"c": true, "v": true, "f": true, "is": true, "si": true, "t": true}
@@ -35,25 +48,25 @@ var errTooLarge = fmt.Errorf("the workbook has more than %s when unpacked, or to
 	"copy the table into a new one, or save it as CSV UTF-8", humanize.IBytes(maxUnpackedBytes))
 
 // checkPackage refuses a zip file that is no workbook, or exceeds a limit. It passes all elements on to strikes.
-func checkPackage(content []byte, strikes *strikes, sizes map[string]*zeroSizes) error {
+func checkPackage(content []byte, strikes *strikes, sizes map[string]*zeroSizes) (*usage, error) {
 	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
 	if err != nil {
-		return errDamaged
+		return nil, errDamaged
 	}
 	isWorkbook := func(part *zip.File) bool { return strings.HasSuffix(part.Name, "workbook.xml") }
 	if !slices.ContainsFunc(archive.File, isWorkbook) {
-		return errOtherFormat
+		return nil, errOtherFormat
 	}
 
-	used := usage{byElement: map[string]int{}}
+	used := &usage{byElement: map[string]int{}}
 	for _, part := range archive.File {
 		ofPart := &zeroSizes{rows: map[int]bool{}}
 		sizes[strings.ReplaceAll(part.Name, `\`, "/")] = ofPart // as the library names it
 		if err := used.addPart(part, strikes, ofPart); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return nil
+	return used, nil
 }
 
 // usage counts what the limits apply to.
@@ -66,6 +79,11 @@ type usage struct {
 	line, column int  // of the last cell; the line is 0 if no cell of the row has a name
 	rowWidth     int  // the rightmost column in that line
 	stringBytes  int  // of the last shared string
+}
+
+// isLarge reports whether a workbook takes more than a quarter of the memory that the limits allow.
+func (u *usage) isLarge() bool {
+	return u.bytes > maxUnpackedBytes/4 || u.elements > maxElements/4 || u.cells > maxCells/4
 }
 
 func (u *usage) addPart(part *zip.File, strikes *strikes, sizes *zeroSizes) error {
@@ -99,6 +117,10 @@ func (u *usage) addPart(part *zip.File, strikes *strikes, sizes *zeroSizes) erro
 			if !u.addElement(token) {
 				return errTooLarge
 			}
+			if token.Name.Local == "numFmt" && slices.ContainsFunc(token.Attr, isLongFormat) {
+				return fmt.Errorf("a number format of the workbook has more than %d bytes: copy its values into a new one, "+
+					"or save it as CSV UTF-8", maxFormatBytes)
+			}
 			strikes.start(token)
 			sizes.start(token)
 		case xml.EndElement:
@@ -111,6 +133,8 @@ func (u *usage) addPart(part *zip.File, strikes *strikes, sizes *zeroSizes) erro
 		}
 	}
 }
+
+func isLongFormat(a xml.Attr) bool { return len(a.Value) > maxFormatBytes }
 
 // addElement reports whether the limits still hold.
 func (u *usage) addElement(element xml.StartElement) bool {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/big"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/csvtext"
@@ -33,43 +32,36 @@ func (c *column) hasBalances() bool {
 	return c.has(balanceWords) && !c.has(otherBalanceWords) && !c.hasQuantities() && !isAgeRange
 }
 
-// checkBalance warns of the rows whose open balance in a column is below their amount. --ignore-column does not silence
-// this, because a column such as "Amount due" is refused without it.
-func (p *parser) checkBalance(c *column, isStrict bool) []lineWarning {
-	var below []cell
-	equal := 0
-	for _, v := range c.cells {
-		figure := p.figureOf(c, v)
-		if figure == nil {
-			continue
-		}
-		switch excess := new(big.Rat).Sub(amountOf(p.rows[v.row]), figure); {
-		case excess.Sign() == 0:
-			equal++
-		case excess.Cmp(roundingError(p.rows[v.row])) > 0:
-			below = append(below, v)
+// CheckBalances adds the warnings about rows whose open balance is below their amount. It needs the run of the file, which
+// knows the decimals of each asset. --ignore-column does not silence them, because a column such as "Amount due" is
+// refused without it.
+func (f *File) CheckBalances(run *Run) {
+	var decimals []int
+	for _, deal := range run.deals {
+		for _, part := range deal.parts {
+			decimals = append(decimals, int(run.totalOf(part.Asset).Decimals))
 		}
 	}
-	if len(below) == 0 {
-		return nil
-	}
-
-	// Another heading may mean the balance of an account, or what is left after this payment.
-	isCertain := c.heading() == "open balance" && 2*equal >= len(p.rows)
-	isConfirmed := p.options.control.sum != nil || p.layout.isIgnoredByFlag(c) // a wrong total refuses the file anyway
-	return []lineWarning{{
-		text: p.describeBalances(c, below), lines: p.linesOf(below),
-		isAdvisory: isConfirmed || (!isStrict && !isCertain), isLowBalance: true,
-	}}
+	f.checkBalances(decimals)
 }
 
-// roundingError returns half a cent, or half a unit of a later decimal place that the amount has. It is at most a
-// hundredth of the amount, because the asset may have more places than the row shows.
-func roundingError(row Row) *big.Rat {
-	_, fraction, _ := strings.Cut(row.Amount, ".")
-	halfUnit := amountOf(Row{Amount: "0." + strings.Repeat("0", max(2, len(fraction))) + "5"})
-	hundredth := new(big.Rat).Mul(amountOf(row), big.NewRat(1, 100))
-	return slices.MinFunc([]*big.Rat{halfUnit, hundredth}, (*big.Rat).Cmp)
+// checkBalances takes the decimals of each row's asset.
+func (f *File) checkBalances(decimals []int) {
+	p := f.parser
+	for _, c := range p.layout.matching((*column).hasBalances) {
+		below := cellsWhere(c.cells, func(v cell) bool {
+			figure := p.figureOf(c, v)
+			return figure != nil && new(big.Rat).Sub(amountOf(p.rows[v.row]), figure).Cmp(halfUnit(decimals[v.row])) > 0
+		})
+		if len(below) > 0 {
+			f.add(Warning{Kind: KindBalance, Text: p.describeBalances(c, below), Lines: p.linesOf(below)})
+		}
+	}
+}
+
+// halfUnit is the most that rounding to some decimals adds.
+func halfUnit(decimals int) *big.Rat {
+	return amountOf(Row{Amount: "0." + strings.Repeat("0", decimals) + "5"})
 }
 
 // figureOf returns the number in a cell, or nil. It drops the sign, because some books show debts as negative.

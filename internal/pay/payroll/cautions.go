@@ -3,6 +3,7 @@ package payroll
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/audience"
@@ -52,6 +53,19 @@ func (l *layout) isIgnoredByFlag(c *column) bool {
 	return c.role == "" && c.setByFlag && l.audience == audience.Terminal
 }
 
+// ignoreFlagOf returns the value of --ignore-column that silences a column, or "" if none does. c may be nil.
+func (l *layout) ignoreFlagOf(c *column) string {
+	if c == nil || c.role != "" || l.forDesk {
+		return ""
+	}
+	isUnique := len(l.matching(func(other *column) bool { return sameName(other.name, c.name) })) == 1
+	survivesShell := c.String() == `"`+c.name+`"` && !strings.ContainsAny(c.name, "$`!")
+	if isUnique && survivesShell {
+		return c.String()
+	}
+	return strconv.Itoa(c.number)
+}
+
 // keepUnused records the unused values of a payment, because only the whole column shows which of them stand out.
 func (l *layout) keepUnused(row int, r record) {
 	for i, value := range r.fields {
@@ -61,41 +75,38 @@ func (l *layout) keepUnused(row int, r record) {
 	}
 }
 
-// cautions returns the first warnings about rows that an unused column speaks against, and [File.Assumption].
-func (p *parser) cautions() (warnings []lineWarning, assumption string) {
-	order, isStrict := p.likelyDateOrder(), p.layout.isCoveredByStrict()
-	for _, c := range p.layout.matching(func(c *column) bool { return len(c.cells) > 0 }) {
-		if len(warnings) >= maxErrors {
-			break
-		}
-		if c.hasBalances() {
-			warnings = append(warnings, p.checkBalance(c, isStrict)...)
-		}
-		if !p.layout.isQuestioned(c) {
-			continue
-		}
-
-		if foreign := p.inOtherCurrency(c); len(foreign) > 0 {
-			warnings = append(warnings, p.cautionAbout(c, foreign, "no amount is converted"))
-		}
-		if marked := p.standingOut(c, order); len(marked) > 0 {
-			warning := p.cautionAbout(c, marked, "every row is paid at once")
-			warning.isAdvisory = !isStrict
-			warnings = append(warnings, warning)
-		} else if isStrict && assumption == "" {
+// cautions returns the warnings about rows that an unused column speaks against, and [File.Assumption].
+func (p *parser) cautions() (warnings []Warning, assumption string) {
+	order := p.likelyDateOrder()
+	for _, c := range p.layout.matching(func(c *column) bool { return len(c.cells) > 0 && p.layout.isQuestioned(c) }) {
+		marked := p.standingOut(c, order)
+		if len(marked) == 0 && assumption == "" {
 			assumption = p.assumptionAbout(c, order)
 		}
+
+		// Whoever accepts dates that are far ahead has not accepted a status in the same column.
+		isEarly := func(v cell) bool { return p.isOnlyEarly(c, v, order) }
+		early := cellsWhere(marked, isEarly)
+		warnings = slices.Concat(warnings,
+			p.cautionAbout(KindCurrency, c, p.inOtherCurrency(c), "no amount is converted"),
+			p.cautionAbout(KindStatus, c, slices.DeleteFunc(marked, isEarly), "every row is paid at once"),
+			p.cautionAbout(KindDate, c, early, "every row is paid at once"))
 	}
 	return warnings, assumption
 }
 
-func (p *parser) cautionAbout(c *column, marked []cell, result string) lineWarning {
+// cautionAbout returns the warning about some cells, if there are any.
+func (p *parser) cautionAbout(kind Kind, c *column, marked []cell, result string) []Warning {
+	if len(marked) == 0 {
+		return nil
+	}
 	lines := p.linesOf(marked)
 	what := listLines(lines)
 	if !c.withheld {
 		what = fmt.Sprintf("values such as %s in %s", textfile.Quote(marked[0].value), what)
 	}
-	return lineWarning{lines: lines, text: fmt.Sprintf("the column %s is not used, so %s"+beforeExample+"check %s", c, result, what)}
+	text := fmt.Sprintf("the column %s is not used, so %s"+beforeExample+"check %s", c, result, what)
+	return []Warning{{Kind: kind, Text: text, Lines: lines, Column: p.layout.ignoreFlagOf(c)}}
 }
 
 func (p *parser) linesOf(cells []cell) []int {

@@ -20,7 +20,7 @@ type column struct {
 	role   role     // empty if it is ignored
 
 	setByFlag bool     // a flag or a preview has chosen its role, which is therefore not guessed or questioned
-	withheld  bool     // it is ignored, and no report may have its values. They still lead to warnings
+	withheld  bool     // if it is ignored, no report may have its values. They still lead to warnings
 	reported  bool     // checkIgnored has reported one of its values, and reports no other
 	cells     []cell   // of an ignored column, without the empty ones
 	groups    []*group // of an ignored column; it stops growing above maxGroups
@@ -45,6 +45,7 @@ type layout struct {
 	previewed   bool // a person sees the first rows, and chooses the role of every column
 	audience    audience.Audience
 	forDesk     bool // that of the options
+	withholds   bool // a column is withheld, unless a person chooses to show it
 }
 
 func layoutOf(t *table, options *Options) (*layout, error) {
@@ -75,7 +76,7 @@ func layoutOf(t *table, options *Options) (*layout, error) {
 func newLayout(t *table, options *Options) *layout {
 	l := &layout{
 		text: t.text, separator: t.separator, width: t.top.width,
-		previewed: options.previewed, audience: options.Audience, forDesk: options.ForDesk,
+		previewed: options.previewed, audience: options.Audience, forDesk: options.ForDesk, withholds: options.reachesDesk(),
 	}
 	if !t.hasHeader {
 		l.addNumbered(t.top, options)
@@ -83,7 +84,7 @@ func newLayout(t *table, options *Options) *layout {
 	}
 
 	width := len(t.top.fields)
-	if t.text.Format == csvtext.Workbook { // a value without a heading cannot have slipped there
+	if t.text.Format == csvtext.Workbook || l.previewed { // a value without a heading cannot slip there unseen
 		width = t.top.width
 	}
 	for i := range width {
@@ -93,7 +94,7 @@ func newLayout(t *table, options *Options) *layout {
 }
 
 func (l *layout) addColumn(name string) {
-	l.columns = append(l.columns, &column{number: len(l.columns) + 1, name: name, words: words(name)})
+	l.columns = append(l.columns, &column{number: len(l.columns) + 1, name: name, words: words(name), withheld: l.withholds})
 }
 
 // addNumbered adds the columns of a file without a header, and infers their roles from its first row.
@@ -133,9 +134,6 @@ func (l *layout) applyFlags(options *Options) error {
 		if err := l.assign(name, ""); err != nil {
 			return fmt.Errorf("--ignore-column: %w", err)
 		}
-	}
-	for _, c := range l.matching(l.isIgnoredByFlag) {
-		c.withheld = c.withheld || l.forDesk
 	}
 	return nil
 }

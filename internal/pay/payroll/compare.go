@@ -8,22 +8,17 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// compare finds the deals that are paid, and fails if anything else was sent under the payroll's names.
-func (p *Run) compare(ctx context.Context) error {
+// Compare finds the deals that are paid, and fails if anything else was sent under the payroll's names.
+func (p *Run) Compare(ctx context.Context) error {
 	for _, deal := range p.deals {
 		err := p.withTimeout(ctx, func(ctx context.Context) error { return p.compareDeal(ctx, deal) })
 		if err != nil {
 			return err
 		}
 	}
-	return p.withTimeout(ctx, p.checkLength)
-}
-
-// HasBegun reports whether the first deal is final or may become final.
-func (p *Run) HasBegun(ctx context.Context) (bool, error) {
-	first := *p.deals[0]
-	err := p.withTimeout(ctx, func(ctx context.Context) error { return p.compareDeal(ctx, &first) })
-	return first.pending || first.Height > 0, err
+	err := p.withTimeout(ctx, p.checkLength)
+	p.isCompared = err == nil
+	return err
 }
 
 // checkLength fails if the payroll has more deals on the chain than the file.

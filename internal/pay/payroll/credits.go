@@ -39,14 +39,13 @@ const mayBeOwed = "may be money that the payee owes, such as a credit note, but 
 
 // checkCredit warns of a payment whose memo or unused fields call it a credit note.
 func (p *parser) checkCredit(r record) {
-	isCredit := func(c *column, value string) bool {
-		if c.role == roleAmount {
-			return shownCredit.MatchString(value)
+	for i, value := range r.fields {
+		switch c := p.layout.columns[i]; {
+		case c.role == roleAmount && shownCredit.MatchString(value), c.role == roleMemo && creditNote.MatchString(value):
+			p.warn(KindCredit, r.line, "this reads like a credit note, but its amount is paid to the payee")
+		case p.layout.isQuestioned(c) && creditNote.MatchString(value):
+			p.warnOfColumn(KindCredit, c, r.line, "the column "+c.String()+" reads like a credit note, but the amount is paid to the payee")
 		}
-		return (c.role == roleMemo || p.layout.isQuestioned(c)) && creditNote.MatchString(value)
-	}
-	if p.layout.hasValue(r, isCredit) {
-		p.warn(r.line, "this reads like a credit note, but its amount is paid to the payee")
 	}
 }
 
@@ -59,7 +58,7 @@ func (p *parser) checkDirections() {
 				reason = "the column " + c.String() + insteadOfValue + afterValue
 			}
 			for _, line := range g.lines {
-				p.warn(line, reason)
+				p.warnOfColumn(KindCredit, c, line, reason)
 			}
 		}
 	}

@@ -91,7 +91,7 @@ func (p *parser) checkUnit(row Row, r record) error {
 }
 
 func (p *parser) warnOfUnit(row Row, unit string) {
-	p.warn(row.Line, fmt.Sprintf("the amount is shown in %s, but is paid in %s without conversion", textfile.Quote(unit), row.Asset))
+	p.warn(KindCurrency, row.Line, fmt.Sprintf("the amount is shown in %s, but is paid in %s without conversion", textfile.Quote(unit), row.Asset))
 }
 
 // foreignHeading returns a currency that the amount's heading or else a title names, unless that also names the one
@@ -140,6 +140,6 @@ func (p *parser) checkEmptyAssets() {
 		return
 	}
 	for _, line := range p.emptyAssetLines {
-		p.warn(line, fmt.Sprintf("the asset is empty, so the row is paid in %s, unlike the one above", p.options.asset))
+		p.warn(KindCurrency, line, fmt.Sprintf("the asset is empty, so the row is paid in %s, unlike the one above", p.options.asset))
 	}
 }

@@ -1,10 +1,6 @@
 package payroll
 
-import (
-	"fmt"
-
-	"github.com/posnet/posnet/node/chain"
-)
+import "github.com/posnet/posnet/node/chain"
 
 // payment is a part of the paying account, in a form that can be compared.
 type payment struct {
@@ -24,7 +20,7 @@ func paymentsOf(tx *chain.Tx) []payment {
 }
 
 // EqualRows returns a warning for each payment that is in the file more than once.
-func (p *Run) EqualRows() []string {
+func (p *Run) EqualRows() []Warning {
 	lines := map[payment][]int{}
 	var repeated []payment
 	for _, deal := range p.deals {
@@ -36,12 +32,10 @@ func (p *Run) EqualRows() []string {
 		}
 	}
 
-	var warnings []string
-	for i, row := range repeated {
-		if i == maxErrors {
-			return append(warnings, fmt.Sprintf("%d more payments are in the file more than once", len(repeated)-i))
-		}
-		warnings = append(warnings, listLines(lines[row])+" have the same recipient, amount and memo: each is a separate payment")
+	var warnings []Warning
+	for _, row := range repeated {
+		text := listLines(lines[row]) + " have the same recipient, amount and memo: each is a separate payment"
+		warnings = append(warnings, Warning{Kind: KindEqualRows, Text: text, Lines: lines[row]})
 	}
 	return warnings
 }

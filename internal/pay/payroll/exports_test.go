@@ -111,6 +111,7 @@ func markedAtDesk(t *testing.T, content []byte, unusedHeader string) (marked []i
 	if err != nil {
 		t.Fatal(err)
 	}
+	file.checkBalances(slices.Repeat([]int{2}, len(file.Rows)))
 	for _, warning := range file.Warnings() {
 		if warning.Rows == "" {
 			t.Errorf("no row is marked: %s", warning.Text)
@@ -148,35 +149,34 @@ func TestExactlyTheWrongRowsOfAnExportAreMarked(t *testing.T) {
 
 func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 	t.Parallel()
-	// The rows pay 700, 200 and 400. A question mark stands for a warning that --strict lets pass, and an exclamation
-	// mark for an assumption, which it refuses.
+	// The rows pay 700, 200 and 400. An exclamation mark stands for an assumption.
 	for _, c := range []struct{ header, values, want string }{
 		{"Open balance", "1000|200|400", "[]"},
 		{"Open balance", "700|200|€150.00", "[3]"},
 		{"Open balance", "700|0|400", "[2]"},
 		{"Open balance", "700|199.9951|400", "[]"},
 		{"Open balance", "700|199.99|400", "[2]"},
-		{"Outstanding", "300", "[1]?"},
+		{"Outstanding", "300", "[1]"},
 		{"Due date;Outstanding", "2027-01-01;300", "[1]"},
 		{"Open balance", "400|200", "[1]"},
-		{"Outstanding", "700|50|100", "[2 3]?"},
-		{"Outstanding", "700|0", "[2]?"},
+		{"Outstanding", "700|50|100", "[2 3]"},
+		{"Outstanding", "700|0", "[2]"},
 		{"Clearing number;Lieferstatus;Montant payé", "8327;erledigt;50|6000;offen;0|8327;erledigt;0", "[]"},
-		{"Zahlungsstatus", "offen|ausgeglichen", "[2]?"},
-		{"Payé", "Non|Oui", "[2]?"},
+		{"Zahlungsstatus", "offen|ausgeglichen", "[2]"},
+		{"Payé", "Non|Oui", "[2]"},
 		{"Due date;Past due", "46389;47000|46632;0", "[2]"},
 		{"Closed;Created from;Buy-from Vendor", "1/1/1900;Order A;Mill|1/1/1900;Order B;Carrier", "[]"},
 		{"Contract end", "2030-01-01", "[]"},
-		{"Open balance", "0|0|0", "[1 2 3]?"},
+		{"Open balance", "0|0|0", "[1 2 3]"},
 		{"Amount due", "0|0|0", "[1 2 3]"},
-		{"Total;Outstanding", "1000;300", "[1]?"},
-		{"Remaining", "300|0|0", "[1 2 3]?"},
+		{"Total;Outstanding", "1000;300", "[1]"},
+		{"Remaining", "300|0|0", "[1 2 3]"},
 		{"Paid by", "|card|", "[2]"},
 		{"Due date", "2027-01-05|Sep 2027|2027-01-09", "[2]"},
 		{"Past due", "21 days|0|3 days", "[]"},
 		{"Balance", "700|900|1300", "[]"},
-		{"Balance", "650|450|50", "[1 3]?"},
-		{"Balance", "300", "[1]?"},
+		{"Balance", "650|450|50", "[1 3]"},
+		{"Balance", "300", "[1]"},
 		{"Account balance", "500|500|500", "[]"},
 		{"Balance after payment", "0|0|0", "[]"},
 		{"Days outstanding", "5|21|30", "[]"},
@@ -190,13 +190,13 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Status", "Query|Query|Open", "[1 2]"},
 		{"Status", "Paid|On hold|Open", "[1 2]"},
 		{"State", "posted|draft|posted", "[2]"},
-		{"Freight", "Paid|Collect", "[1]?"},
+		{"Freight", "Paid|Collect", "[1]"},
 		{"Execution date", "2027-01-04|2027-01-25", "[2]"},
 		{"Due", "2 de septiembre de 2027|August 2nd, 2027|20270902", "[1 2 3]"},
 		{"Due", "2. März 2027|2 août 2027|sofort", "[2]"},
 		{"Payer", "Acme|Other|Acme", "[2]"},
 		{"Token", "EURB.3.0|EURB.4.0|BTC", "[2 3]"},
-		{"Remaining", "700|100|400", "[2]?"},
+		{"Remaining", "700|100|400", "[2]"},
 		{"Due date;Balance", ";700|2027-01-01;100", "[2]"},
 		{"Date of birth;Next review", "03/04/65;2027-09-01", "[]"},
 		{"Approved;Payment Hold;Payment block", "T;F;Free for payment", "[]"},
@@ -213,25 +213,25 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Payment status", "|Scheduled|", "[2]"},
 		{"Estado", "Pendiente|Retenida|Pendiente", "[2]"},
 		{"Estado de pago", "No pagadas|Pagadas|No pagadas", "[2]"},
-		{"Zahlungsstatus", "Offen|Teilweise bezahlt", "[2]?"},
-		{"Pagado", "No|Sí", "[2]?"},
+		{"Zahlungsstatus", "Offen|Teilweise bezahlt", "[2]"},
+		{"Pagado", "No|Sí", "[2]"},
 		{"Status", "Executed|Executed", "[1 2]"},
 		{"Valuta", "01.03.2027", "[1]"},
 		{"Hold Invoice;Release Date", "0;|1;2027-02-01|0;", "[2]!"},
 		{"Should be paid", "Yes|No|Yes", "[2]"},
 		{"Approval status", "Workflow approved|Auto-approved|Not required", "[]"},
 		{"Open balance", "(700.00)|€ -|-400", "[2]"},
-		{"Outstanding incl. VAT;Outstanding VAT", "700;112|100;16", "[2]?"},
-		{"Saldo", "700,00 H|100,00 H", "[2]?"},
+		{"Outstanding incl. VAT;Outstanding VAT", "700;112|100;16", "[2]"},
+		{"Saldo", "700,00 H|100,00 H", "[2]"},
 		{"PTO balance;Hours paid;Due in;Due date", "12;160;3;In 3 days|40;80;12;In 12 days", "[]"},
-		// --strict of release 0.7.0 paid these files, which may be correct.
-		{"Invoice date", "2026-12-01|2027-09-01", "[2]?"},
-		{"Outstanding", "700|200|100", "[3]?"},
-		{"Approval", "Approved||Approved", "[2]?"},
-		{"Open balance (USD)", "700|170|400", "[2]?"},
-		{"Order closed", "No|Yes", "[2]?"},
-		{"Warranty", "02/Sep/2029", "[1]?"},
-		// It refused these, which are wrong.
+		// These files may be correct.
+		{"Invoice date", "2026-12-01|2027-09-01", "[2]"},
+		{"Outstanding", "700|200|100", "[3]"},
+		{"Approval", "Approved||Approved", "[2]"},
+		{"Open balance (USD)", "700|170|400", "[2]"},
+		{"Order closed", "No|Yes", "[2]"},
+		{"Warranty", "02/Sep/2029", "[1]"},
+		// These are wrong.
 		{"Status;Balance", "Not Paid;700|Not Paid;50", "[2]"},
 		{"Date;Note", "2026-12-01;|2026-12-02;Paid", "[2]"},
 		{"Lockup", "2027-02-01", "[1]"},
@@ -240,7 +240,7 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Status", "Approved|Submitted|No", "[2 3]"},
 		{"Date;Payment", "2026-12-01;|2026-12-02;Partially paid", "[2]"},
 		{"Approval state", "Approved|Waiting", "[2]"},
-		// It refused these too, which may be wrong although no row stands out.
+		// These may be wrong, although no row stands out.
 		{"Status", "Maksettu|Maksettu|Maksettu", "[]!"},
 		{"Status", "Query", "[]!"},
 		{"Status", "0|0", "[]!"},
@@ -250,14 +250,14 @@ func TestAValueCountsByItsHeadingAndTheOtherRows(t *testing.T) {
 		{"Payment date", "2027-01-02|2027-01-04", "[]"},
 		{"Payer", "Other|Other", "[]!"},
 		{"Settled on", "|2026-12-01", "[]!"},
-		{"Zahlstatus", "Neu|Neu", "[]"}, // it paid this one
+		{"Zahlstatus", "Neu|Neu", "[]!"},
 	} {
 		lines := []string{"to;amount;" + c.header}
 		for i, value := range strings.Split(c.values, "|") {
 			lines = append(lines, []string{"a;700;", "b;200;", "c;400;"}[i]+value)
 		}
 		marked, file := markedAtDesk(t, []byte(strings.Join(lines, "\n")), c.header)
-		got := fmt.Sprint(marked) + strings.Repeat("?", file.Advisories)
+		got := fmt.Sprint(marked)
 		if file.Assumption != "" {
 			got += "!"
 		}

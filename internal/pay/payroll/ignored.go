@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -45,11 +44,7 @@ func (l *layout) checkIgnored(r record) []error {
 		if value == "" || c.role != "" || c.setByFlag || c.reported {
 			continue
 		}
-		inName := c.words
-		if name := l.certain(c.name); name != c.name {
-			inName = words(name)
-		}
-		what, choice := l.resemblance(inName, l.certain(value))
+		what, choice := l.resemblance(c.words, value)
 		if what == "" {
 			continue
 		}
@@ -65,14 +60,6 @@ func (l *layout) checkIgnored(r record) []error {
 			c, textfile.Quote(value), what, remedy))
 	}
 	return errs
-}
-
-// certain masks the characters whose code page was guessed, so that a guess refuses no file. They may lead to a warning.
-func (l *layout) certain(text string) string {
-	if l.text.Format != csvtext.Windows {
-		return text
-	}
-	return nonASCII.ReplaceAllString(text, "?")
 }
 
 func resemblesAsset(inName []string, value string) bool {

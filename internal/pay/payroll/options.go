@@ -22,11 +22,15 @@ type Options struct {
 	IsKeyFile func(written string) bool
 	// Audience is where the errors are shown, which decides the remedies that they name.
 	Audience audience.Audience
-	// ForDesk means that a command passes the warnings on to the approvers at a desk. Ignored columns are then [Withheld].
+	// ForDesk means that a command passes the warnings on to the approvers at a desk. Unused columns are then [Withheld].
 	ForDesk bool
-	// Meanings has what a person has chosen for each column of a [Preview]: a role of --column, [Unused] or [Withheld].
+	// Meanings has what a person has chosen for each column of a [Preview]: a role of --column, [Shown] or [Withheld].
 	// It may be nil.
 	Meanings []string
+	// FirstLine is where the payments begin, as a person has chosen in a [Preview]. 0 is the first line with a payee.
+	FirstLine int
+	// ConfirmedHeader is the line that a person has confirmed as the header, although it may be a payment; 0: none.
+	ConfirmedHeader int
 	// Now decides which dates are far ahead. The zero value means the present.
 	Now time.Time
 
@@ -37,6 +41,9 @@ type Options struct {
 	symbols   map[string]string // the asset for a value of the asset column, which is in lower case
 	control   control
 }
+
+// reachesDesk reports whether everyone with a token of a desk will read the report.
+func (o *Options) reachesDesk() bool { return o.ForDesk || o.Audience == audience.Form }
 
 // SetColumn applies a value of --column: ROLE=COLUMN.
 func (o *Options) SetColumn(text string) error {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/csvtext"
-	"github.com/posnet/posnet/internal/pay/review"
 )
 
 const (
@@ -49,23 +48,25 @@ func (e *Errors) Err() error {
 type File struct {
 	Rows []Row // at least one
 	Report
-	// Advisories counts the warnings of the report that a correct file may get too, and that --strict lets pass.
-	Advisories int
-	// LowBalances counts the other warnings that are about an open balance. --strict lets them pass once the run has begun.
-	LowBalances int
-	// Assumption is what the reader has taken for granted without a warning, if anything. --strict refuses it.
+	// Assumption is what the reader has taken for granted without a warning, if anything.
 	Assumption string
 
-	unused []*column
+	warnings []Warning // those of the report
+	parser   *parser
 }
 
 // Parse reads a file's content. An error names the wrong lines.
 func Parse(content []byte, options Options) (*File, error) {
-	text, err := csvtext.Decode(content)
+	text, err := options.Decode(content)
 	if err != nil {
 		return nil, err
 	}
 	return ParseText(text, options)
+}
+
+// Decode is the first step of [Parse]. Of several sheets, it reads the one that names payees.
+func (o *Options) Decode(content []byte) (*csvtext.Text, error) {
+	return csvtext.Decode(content, func(value string) bool { return address.MatchString(value) || o.isPayee(value) })
 }
 
 // ParseText is [Parse] for a file that is already decoded.
@@ -86,7 +87,7 @@ func ParseText(text *csvtext.Text, options Options) (*File, error) {
 		return nil, fmt.Errorf("line %d: %w", table.top.line, err)
 	}
 
-	if err := table.checkTitles(layout.column(roleAmount)); err != nil {
+	if err := table.checkSkipped(layout, &options); err != nil {
 		return nil, err
 	}
 
@@ -118,7 +119,7 @@ type parser struct {
 	sums    sums
 	errs    Errors
 
-	warnings  []lineWarning // whose texts lack their lines
+	warnings  []Warning // whose texts lack their lines
 	subtotals subtotals
 
 	units             map[string]string // by asset, the currency with which a workbook shows its amounts
@@ -128,7 +129,7 @@ type parser struct {
 	emptyAssetLines   []int             // whose asset is empty below another than that
 
 	zeroLines, totalLines []int // skipped
-	unpaidLines           []int // skipped with a warning: they have a payee, and the amount 0
+	unpaidLines           []int // skipped: they have a payee, and the amount 0
 	bareTotalLines        []int // totals without a label, below the last payment so far
 }
 
@@ -157,10 +158,7 @@ func (p *parser) addRow(r record) error {
 	}
 	p.checkSubtotal(row, r)
 	if p.layout.mayBeSplit(r) || p.layout.mayBeSplitUnseen(r) {
-		p.warn(r.line, "the amount ends at the comma, but may continue in the next field")
-	}
-	if p.layout.certain(row.Memo) != row.Memo {
-		p.warn(r.line, "the memo was read as Windows-1252: if its letters are wrong, save the file as CSV UTF-8")
+		p.warn(KindFormat, r.line, "the amount ends at the comma, but may continue in the next field")
 	}
 	p.sums.add(row)
 
@@ -210,18 +208,11 @@ func (p *parser) finish(t *table) (*File, error) {
 	p.checkDirections()
 	p.checkEmptyAssets()
 	cautions, assumption := p.cautions()
-	file := &File{Rows: p.rows, Report: p.report(t), Assumption: assumption, unused: p.layout.matching((*column).isUnused)}
+	file := &File{Rows: p.rows, Report: p.report(t), Assumption: assumption, parser: p}
 	if file.Assumption != "" {
 		file.Notes = append(file.Notes, assumptionPrefix+file.Assumption)
 	}
-	for _, w := range slices.Concat(p.lineWarnings(), p.fileWarnings(t), cautions) {
-		file.Warn(review.Warning{Text: w.text, Rows: p.rowsIn(w.lines)})
-		if w.isAdvisory {
-			file.Advisories++
-		} else if w.isLowBalance {
-			file.LowBalances++
-		}
-	}
+	file.add(slices.Concat(p.lineWarnings(), p.fileWarnings(t), cautions)...)
 
 	stated, err := p.options.control.check(p.rows, &p.sums.all.amount)
 	if err != nil {

@@ -68,7 +68,7 @@ func (p *Run) addRow(ctx context.Context, row Row) (chain.Part, error) {
 	}
 	memo, err := chain.TextMemo(row.Memo)
 	if err != nil {
-		return chain.Part{}, fmt.Errorf("%w: save the file as CSV UTF-8", err)
+		return chain.Part{}, err
 	}
 	written := amounts.WrittenPart{From: p.from, To: to, Amount: row.Amount, Asset: row.Asset, Memo: memo}
 	part, err := p.job.Assets.Part(ctx, written)
@@ -95,16 +95,25 @@ func (p *Run) addToTotal(ctx context.Context, part chain.Part) error {
 	if err != nil {
 		return err
 	}
-	at := slices.IndexFunc(p.totals, func(t Total) bool { return t.ID == part.Asset })
-	if at < 0 {
-		at = len(p.totals)
+	if p.totalOf(part.Asset) == nil {
 		p.totals = append(p.totals, Total{Asset: asset})
 	}
 
-	sum := uint64(p.totals[at].Amount) + part.Amount
+	total := p.totalOf(part.Asset)
+	sum := uint64(total.Amount) + part.Amount
 	if sum > chain.MaxSupply {
 		return fmt.Errorf("the sum exceeds the largest supply, %s", asset.Format(chain.MaxSupply))
 	}
-	p.totals[at].Amount = api.Units(sum)
+	total.Amount = api.Units(sum)
+	return nil
+}
+
+// totalOf returns nil if no row pays the asset.
+func (p *Run) totalOf(asset chain.AssetID) *Total {
+	for i := range p.totals {
+		if p.totals[i].ID == asset {
+			return &p.totals[i]
+		}
+	}
 	return nil
 }

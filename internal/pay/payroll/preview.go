@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	// Unused is the meaning of a column that has no bearing on the payments. The others are the roles of --column.
-	Unused = "unused"
-	// Withheld is like Unused, but the column's values appear in no [Report].
+	// Withheld is the meaning of a column that has no bearing on the payments, and whose values appear in no [Report].
 	Withheld = "withheld"
+	// Shown is like Withheld, but approvers see the values. The other meanings are the roles of --column.
+	Shown = "unused"
 
 	previewRows = 3
 	// maxPreviewColumns and maxCurrencies bound the fields of a form.
@@ -26,8 +26,22 @@ type Preview struct {
 	Rows    int   // below the header, with totals and others that are skipped
 	Lines   []int // of the first rows
 	Columns []PreviewColumn
+	// Skipped are the lines above the header or, without one, above the first payment.
+	Skipped []PreviewLine
+	// Header is the line with the headings; 0 if there is none.
+	Header int
+	// HeaderMayBePayment means that some choices of the amount need [Options.ConfirmedHeader].
+	HeaderMayBePayment bool
+	// OtherSheets names those of a workbook that are skipped.
+	OtherSheets []string
 	// Currencies are the values of the asset's column that are not full names of assets.
 	Currencies []string
+}
+
+// PreviewLine is a line of a file that is not empty.
+type PreviewLine struct {
+	Number int
+	Fields []string
 }
 
 // PreviewColumn is a column of a [Preview].
@@ -50,7 +64,17 @@ func PreviewOf(text *csvtext.Text, options Options) (*Preview, error) {
 		return nil, fmt.Errorf("the file has more than %d columns: remove those that are not needed", maxPreviewColumns)
 	}
 
-	preview := &Preview{Columns: make([]PreviewColumn, len(l.columns))}
+	preview := &Preview{Columns: make([]PreviewColumn, len(l.columns)), OtherSheets: text.OtherSheets}
+	for _, title := range t.titles {
+		preview.Skipped = append(preview.Skipped, PreviewLine{Number: title.line, Fields: title.fields})
+	}
+	if t.hasHeader {
+		preview.Header = t.top.line
+		preview.HeaderMayBePayment = slices.ContainsFunc(l.columns, func(c *column) bool {
+			return t.needsConfirmation(c, &options) || t.hasPayeeAsHeading(c, &options)
+		})
+	}
+
 	meanings := options.Meanings
 	if len(meanings) != len(l.columns) {
 		meanings = l.guessMeanings(t)
@@ -119,7 +143,7 @@ func (l *layout) guessMeanings(t *table) []string {
 	for i, c := range l.columns {
 		meanings[i] = string(c.role)
 		if c.role == "" && !isDoubtful[c] {
-			meanings[i] = Unused
+			meanings[i] = Withheld
 		}
 	}
 	return meanings
@@ -137,9 +161,8 @@ func (l *layout) applyMeanings(meanings []string) error {
 	for i, c := range l.columns {
 		use := role(meanings[i])
 		switch {
-		case use == Unused:
-		case use == Withheld:
-			c.withheld = true
+		case use == Shown, use == Withheld:
+			c.withheld = use == Withheld
 		case !slices.Contains(roles, use):
 			return fmt.Errorf("choose what the column %s means", c)
 		case l.column(use) != nil:

@@ -39,11 +39,8 @@ var headings = map[role][]string{
 
 var (
 	// address also matches one that is mistyped.
-	address = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
-	// figure is part of an amount or of an account's number, but not of a date or a percentage.
-	figure   = regexp.MustCompile(`\d[.,]\d\d(?:$|[^.\d%])|\d{5}`)
+	address  = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
 	wordHump = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
-	nonASCII = regexp.MustCompile(`[[:^ascii:]]`)
 	// numberedHeading matches "90+", ">30", "1.", "31.12." and "Pos. 1".
 	numberedHeading = regexp.MustCompile(`(?i)^\d+\+$|^[<>] ?\d+$|^[\d.]+\.$|^pos\. ?\d+$`)
 )
@@ -74,9 +71,6 @@ func isAmount(field string) bool {
 	const around = "+-−–—()[]<>,. \u00a0"
 	return !numberedHeading.MatchString(field) && isNumber(strings.Trim(withoutCurrency(strings.Trim(field, around)), around))
 }
-
-// isUnsignedAmount reports whether a field is a number, with nothing around it but a currency.
-func isUnsignedAmount(field string) bool { return isNumber(withoutCurrency(field)) }
 
 // isValue reports whether a field cannot be a heading.
 func isValue(field string) bool {
@@ -113,6 +107,12 @@ func mayBePayment(r record) bool {
 	return named && counted
 }
 
+// isPayee reports whether a field is an address, a key file or a name in the address book.
+func (o *Options) isPayee(field string) bool {
+	isAddress := address.MatchString(field) && !strings.ContainsAny(field, csvtext.Separators) // and not a whole row
+	return isAddress || (field != "" && o.IsKeyFile != nil && o.IsKeyFile(field))
+}
+
 // hasHeading reports whether a record has a name for the column of a role.
 func (o *Options) hasHeading(r record, use role) bool {
 	return slices.ContainsFunc(r.fields, func(field string) bool {
@@ -125,15 +125,18 @@ func (o *Options) isCompleteHeader(r record) bool {
 	return o.hasHeading(r, roleTo) && o.hasHeading(r, roleAmount) && !mayBePayment(r)
 }
 
-// isPartialHeader reports whether a record has no values, and a name for the recipient or the amount.
-func (o *Options) isPartialHeader(r record) bool {
-	return o.mayBeHeader(r) && (o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount))
+// hasKnownHeading reports whether a record has a name for the recipient or the amount.
+func (o *Options) hasKnownHeading(r record) bool {
+	return o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount)
 }
+
+// isPartialHeader reports whether a record has no values, and a name for the recipient or the amount.
+func (o *Options) isPartialHeader(r record) bool { return o.mayBeHeader(r) && o.hasKnownHeading(r) }
 
 // mayBeHeader reports whether a record has several fields, and neither an amount, an account nor an asset. Beside
 // a name for the recipient or the amount, fields such as "(1)" and "EUR 2027" are headings too.
 func (o *Options) mayBeHeader(r record) bool {
-	isNamed := o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount)
+	isNamed := o.hasKnownHeading(r)
 	isNoHeading := func(field string) bool {
 		isHeading := isNamed && isAmount(field) && !isNumber(field) && !isAsset(field)
 		return isValue(field) && !isHeading

@@ -2,10 +2,10 @@ package payroll
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // WarningPrefix begins each note of a [Report] that is a warning.
@@ -89,24 +89,6 @@ func withoutMiddle(text string, limit int) string {
 	return strings.ToValidUTF8(text[:limit/2]+" … "+text[len(text)-limit/2:], "")
 }
 
-// lineWarning is a warning about some lines of a file.
-type lineWarning struct {
-	text         string
-	lines        []int
-	isAdvisory   bool // see [File.Advisories]
-	isLowBalance bool
-}
-
-// warn records that a line is paid with a warning. Lines with the same reason share one.
-func (p *parser) warn(line int, reason string) {
-	at := slices.IndexFunc(p.warnings, func(w lineWarning) bool { return w.text == reason })
-	if at < 0 {
-		at = len(p.warnings)
-		p.warnings = append(p.warnings, lineWarning{text: reason})
-	}
-	p.warnings[at].lines = append(p.warnings[at].lines, line)
-}
-
 func (p *parser) report(t *table) Report {
 	report := Report{Notes: p.layout.describe(), Groups: p.layout.describeGroups(len(p.rows))}
 	skipped := func(lines []int, why string) {
@@ -114,50 +96,16 @@ func (p *parser) report(t *table) Report {
 			report.Notes = append(report.Notes, fmt.Sprintf("skipped %s: %s", listLines(lines), why))
 		}
 	}
-	skipped(t.titleLines(), "above the header")
+	for _, name := range t.text.OtherSheets {
+		report.Notes = append(report.Notes, fmt.Sprintf("skipped the sheet %s: it names no payee", textfile.Quote(name)))
+	}
+	if t.hasHeader {
+		skipped(t.titleLines(), "above the header")
+	} else {
+		skipped(t.titleLines(), "above the first payment")
+	}
+	skipped(p.unpaidLines, "the amount is 0, so the payee gets nothing")
 	skipped(p.zeroLines, "the amount is 0")
 	skipped(p.totalLines, "a total of the rows above")
 	return report
-}
-
-func (p *parser) lineWarnings() (warnings []lineWarning) {
-	for _, w := range p.warnings {
-		lines := slices.Compact(slices.Sorted(slices.Values(w.lines)))
-		warnings = append(warnings, lineWarning{text: listLines(lines) + ": " + w.text, lines: lines})
-	}
-	return warnings
-}
-
-// fileWarnings are those that are about no particular payment.
-func (p *parser) fileWarnings(t *table) (warnings []lineWarning) {
-	warn := func(format string, args ...any) {
-		warnings = append(warnings, lineWarning{text: fmt.Sprintf(format, args...)})
-	}
-
-	hasKnownHeading := p.options.hasHeading(t.top, roleTo) || p.options.hasHeading(t.top, roleAmount)
-	isConfirmed := p.options.previewed && p.options.mayBeHeader(t.top)
-	if t.hasHeader && !hasKnownHeading && !isConfirmed {
-		warn("line %d: read as the header, and not as a payment", t.top.line)
-	}
-	if len(p.unpaidLines) > 0 {
-		warn("skipped %s: the amount is 0, so the payee gets nothing", listLines(p.unpaidLines))
-	}
-	if t.text.StrikesByRule {
-		warn("a conditional format may show rows as struck through, but all rows are paid: delete such rows and the format")
-	}
-	if unit := p.foreignHeading(t); unit != "" {
-		warn("a heading names the currency %s, but the amounts are paid in %s without conversion", unit, p.options.asset)
-	}
-	return warnings
-}
-
-// rowsIn returns the numbers of the payments in some lines.
-func (p *parser) rowsIn(lines []int) review.RowRanges {
-	var numbers []int
-	for _, line := range lines {
-		if at, found := slices.BinarySearchFunc(p.rows, line, func(row Row, line int) int { return row.Line - line }); found {
-			numbers = append(numbers, at+1)
-		}
-	}
-	return review.RangesOf(numbers)
 }

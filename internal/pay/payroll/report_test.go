@@ -63,7 +63,7 @@ func TestRowsThatMayNotBeMeantAreMarkedAndCleanOnesAreNot(t *testing.T) {
 		{"to;amount;asset\na;1;EUR\nb;2;USD\nc;4", dollars, "unlike the one above [3]"},
 		{"to;amount;asset\na;1\nb;2;USD\nc;4", dollars, ""},
 
-		{"to;amount\na;1\nb;0", "", "line 3: the amount is 0, so the payee gets nothing []"},
+		{"to;amount\na;1\nb;0", "", ""},
 		{"to;amount\na;1\n;0", "", ""},
 	} {
 		expectWarning(t, &csvtext.Text{CSV: c.text}, c.flags, c.want)

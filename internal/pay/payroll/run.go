@@ -39,6 +39,8 @@ type Run struct {
 	totals []Total
 	paidAt *api.Time // of the last deal that was final before the run
 	unsent Unsent
+
+	isCompared bool // the deals have their states on the chain
 }
 
 // Unsent is what a run has yet to sign.
@@ -89,10 +91,12 @@ func (d *Deal) String() string {
 	return fmt.Sprintf("deal %d of %d (lines %d to %d)", d.number, d.of, d.FirstLine, d.LastLine)
 }
 
-// Check finds the deals that are paid, and fails unless the account can pay the others. It signs nothing.
+// Check calls [Run.Compare] if that is still to do, and fails unless the account can pay the unpaid deals. It signs nothing.
 func (p *Run) Check(ctx context.Context) error {
-	if err := p.compare(ctx); err != nil {
-		return err
+	if !p.isCompared {
+		if err := p.Compare(ctx); err != nil {
+			return err
+		}
 	}
 	if paid := len(p.deals) - len(p.Unpaid()); paid > 0 {
 		p.paidAt = p.job.Engine.BlockTime(ctx, p.deals[paid-1].Height)

@@ -48,17 +48,15 @@ func TestAnAmountInAWorkbookIsPaidOnlyAsItIsShown(t *testing.T) {
 	}
 }
 
-func TestDatesHoldsAndGuessedLettersArePaidWithAWarning(t *testing.T) {
+func TestDatesAndHoldsGetAWarning(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, flags, want string }{
 		{"to;amount;Execution date\na;1;19.07.2027\nb;1;", "", `"19.07.2027" in line 2`},
 		{"to;amount;x\na;1;2027-07-19 10:00\nb;1;7/19/27\nc;1;19 Jul 2027\nd;1;Monday, July 19, 2027", "", "in lines 2 to 5"},
 		{"to;amount;Status\na;1;open\nb;1;On hold", "", `"On hold" in line 3`},
 		{"to;amount;Payment block\na;1;\nb;1;X", "", `"X" in line 3`},
-		{"to;amount;F\xe4llig\na;1;19.07.2027", "", `the column "Fällig" is not used`},
-		{"to;amount;W\xe4hrung\na;1;\xa3", "", `the column "Währung" is not used`},
-		{"to;amount;memo\na;1;M\xe4rz", "", "line 2: the memo was read as Windows-1252"},
-		{"to;amount;Status;id;Name\na;1;;2027-0117;M\xfcller Holding", "", ""},
+		{"to;amount;Fällig\na;1;19.07.2027", "", `the column "Fällig" is not used`},
+		{"to;amount;Status;id;Name\na;1;;2027-0117;Müller Holding", "", ""},
 		{"to;amount;Due\na;1;19.07.2027", " --ignore-column Due", ""},
 	} {
 		file, err := Parse([]byte(c.text), optionsOf(t, euros+c.flags))
@@ -72,14 +70,14 @@ func TestDatesHoldsAndGuessedLettersArePaidWithAWarning(t *testing.T) {
 func TestAPreviewLeavesDoubtfulColumnsToThePerson(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"Payee;Amount;Net;Currency;Due\nMill;2;1;EUR;x\nBank;2;1;eur;x\nBank;2;1;POS;x": "to,amount,,asset,unused [2 3 4] [EUR]",
-		"Acme, May\n\nLieferant;Nr;Zahlbetrag\nMill;R1;2,50":                            "unused,unused,unused [4] []",
+		"Payee;Amount;Net;Currency;Due\nMill;2;1;EUR;x\nBank;2;1;eur;x\nBank;2;1;POS;x": "to,amount,,asset,withheld [2 3 4] [EUR]",
+		"Acme, May\n\nLieferant;Nr;Zahlbetrag\nMill;R1;2,50":                            "withheld,withheld,withheld [4] []",
 		"Payee;Wallet;Amount;mmeo\nMill;@a;1;x":                                         ",,amount, [2] []",
 		"to;amount;x\na;1\na;1\na;1\na;1;USD":                                           "to,amount, [2 3 4] []",
 		",@a,1,POS":                                                                     "from,to,amount,asset,memo [1] []",
-		"Mill;5":                                                                        "unused,unused [1] []",
+		"Mill;5":                                                                        "withheld,withheld [1] []",
 	} {
-		preview, err := PreviewOf(&csvtext.Text{CSV: withAddresses(text)}, Options{})
+		preview, err := PreviewOf(&csvtext.Text{CSV: withAddresses(text)}, Options{IsKeyFile: inBook})
 		if err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
@@ -104,7 +102,7 @@ func TestARowWithAnAmountIsNotTakenForTheHeader(t *testing.T) {
 			"Mill;CN-7;" + amount + "\nMill;R1;2,50":                          "[1 2]",
 			"Mill;Memo;" + amount + "\n@a;R1;2,50":                            "[1 2]",
 		} {
-			preview, err := PreviewOf(&csvtext.Text{CSV: withAddresses(text)}, Options{})
+			preview, err := PreviewOf(&csvtext.Text{CSV: withAddresses(text)}, Options{IsKeyFile: inBook})
 			if err != nil {
 				t.Fatalf("%q: %v", text, err)
 			}
@@ -124,7 +122,7 @@ func TestARowWithAnUnreadableAmountDoesNotReplaceTheHeader(t *testing.T) {
 		"Wer;Was;Wie viel;Wohin\nLieferant;Nr;Betrag 2027;Konto\n" + row:  "[3]",
 		"Liste;;;Seite A\nLieferant;Nr;Offen am 31.12.2026;Konto\n" + row: "[3]",
 	} {
-		preview, err := PreviewOf(&csvtext.Text{CSV: text}, Options{})
+		preview, err := PreviewOf(&csvtext.Text{CSV: text}, Options{IsKeyFile: inBook})
 		if err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
@@ -153,7 +151,7 @@ func TestAHeaderMayHaveHeadingsWithNumbers(t *testing.T) {
 
 		"Acme;Liste;vom;Mai\nSaldo;-450,00\nLieferant;Zahlbetrag;Text": "[4 5]",
 	} {
-		preview, err := PreviewOf(&csvtext.Text{CSV: top + "\nMill;10,50;a\nCarrier;20,25;b"}, Options{})
+		preview, err := PreviewOf(&csvtext.Text{CSV: top + "\nMill;10,50;a\nCarrier;20,25;b"}, Options{IsKeyFile: inBook})
 		if err != nil {
 			t.Fatalf("%q: %v", top, err)
 		}
@@ -166,7 +164,7 @@ func TestAHeaderMayHaveHeadingsWithNumbers(t *testing.T) {
 func TestAHeaderOfAgeBracketsMayBeAboveWholeAmounts(t *testing.T) {
 	t.Parallel()
 	const text = "Lieferant;Zahlbetrag;<30;>30;> 60\nMill;1200;600;600;0\nCarrier;1400;1400;0;0"
-	preview, err := PreviewOf(&csvtext.Text{CSV: text}, Options{})
+	preview, err := PreviewOf(&csvtext.Text{CSV: text}, Options{IsKeyFile: inBook})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -186,16 +184,18 @@ func TestTheChosenMeaningsDecideAndSilenceNoWarning(t *testing.T) {
 		{"to;amount;Ccy\nMill;5;USD", "to,amount,unused", `warning: the column "Ccy" is not used`},
 		{"to;amount;Due\nMill;5;1.1.2030", "to,amount,unused", `warning: the column "Due" is not used`},
 		{"to,amount,memo\nMill,12,50", "to,amount,memo", "warning: line 2: the amount ends at the comma"},
-		{"Mill;1O\nBank;5", "to,amount", "warning: line 1: read as the header"},
+		{"Mil;1O\nCarrier;5", "to,amount", "warning: line 1: read as the header"},
 		{"to;amount;x\nMill;5;6", "to,amount,", `error: choose what the column "x" means`},
 		{"to;amount;x\nMill;5;6", "to,amount,amount", "have the same meaning"},
 		{"to;amount\nMill;5", "to,unused", "one as the amount"},
 		{"to;amount\nMill;5", "to", "not those of the file"},
 	} {
 		options := optionsOf(t, euros)
-		options.Audience, options.Meanings = audience.Form, strings.Split(c.meanings, ",")
+		options.Audience, options.Meanings, options.IsKeyFile = audience.Form, strings.Split(c.meanings, ","), inBook
 		if got := outcome(Parse([]byte(c.text), options)); !strings.Contains(got, c.want) {
 			t.Errorf("%q as %s: got %s, want %q", c.text, c.meanings, got, c.want)
 		}
 	}
 }
+
+func inBook(name string) bool { return name == "Mill" || name == "Carrier" }

@@ -9,11 +9,11 @@ import (
 // Words in the heading of a column that may say whether to pay. All guesses of this package are frozen: more words never
 // close the gap, and each one refuses files that scripts pay today. Approvers see the values instead: see unused.go.
 var (
-	// scheduleWords head a column in which no row should stand out. Unlike otherStatusWords, they count for --strict.
+	// scheduleWords head a column in which no row should stand out.
 	scheduleWords = slices.Concat(dateWords, approvalWords, stopWords, statusWords,
+		strings.Fields("zahlstatus zahlungsstatus betaalstatus betalingsstatus état"),
 		[]string{"payer", "sender", "debtor", "from", "source account"})
-	statusWords      = strings.Fields("status statut state estado stato")
-	otherStatusWords = strings.Fields("zahlstatus zahlungsstatus betaalstatus betalingsstatus état")
+	statusWords = strings.Fields("status statut state estado stato")
 	// nameWords head no status, as in "State or province", "Approved by", "Created from" or "Net à payer".
 	nameWords = strings.Fields("province by reference ref à created buy")
 	// Below varyingWords, values may differ in a correct file: a state may be a region.
@@ -96,14 +96,23 @@ func (p *parser) speaksAgainst(c *column, v cell, isUnusual bool, order dateOrde
 	case hold.MatchString(v.value), v.says(paidStatus), c.has(settledWords) && (isDate || v.says(affirmative)):
 		return true
 	case isDate:
-		// A date of payment that only some bills have says that these are paid.
-		isPaid := c.has(stopWords) || (paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows))
-		return isPaid || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
+		return p.datesMeanPaid(c) || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
 	}
 	return c.hasStatuses() && p.statusSpeaksAgainst(c, v, isUnusual)
 }
 
-func (c *column) hasStatuses() bool { return c.has(scheduleWords) || c.has(otherStatusWords) }
+// datesMeanPaid is true also for a date of payment that only some bills have.
+func (p *parser) datesMeanPaid(c *column) bool {
+	return c.has(stopWords) || (paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows))
+}
+
+// isOnlyEarly reports whether a cell that speaks against its row does so only because its date is far ahead.
+func (p *parser) isOnlyEarly(c *column, v cell, order dateOrder) bool {
+	_, isDate := p.daysUntil(c, v, order)
+	return isDate && !p.datesMeanPaid(c) && !c.has(settledWords) && !hold.MatchString(v.value)
+}
+
+func (c *column) hasStatuses() bool { return c.has(scheduleWords) }
 
 // statusSpeaksAgainst judges a value that matters only because of its heading.
 func (p *parser) statusSpeaksAgainst(c *column, v cell, isUnusual bool) bool {

@@ -70,11 +70,11 @@ func (p *parser) checkSubtotal(row Row, r record) {
 	if s.block.rows == 1 {
 		s.firstIsInvoice = isInvoice
 		if row.Amount == s.first.Amount && own.filled > s.lastShape.filled && s.first.Memo == "" {
-			p.warn(s.first.Line, mayBeTotalBelow)
+			p.warn(KindTotal, s.first.Line, mayBeTotalBelow)
 		}
 	}
 	if !isInvoice && p.addsUpRowsAbove(row, r) {
-		p.warn(r.line, mayBeTotalAbove)
+		p.warn(KindTotal, r.line, mayBeTotalAbove)
 	} else {
 		s.lastShape = own
 	}
@@ -113,6 +113,6 @@ func (p *parser) checkTotalOnTop() {
 	}
 	first := amountOf(s.first)
 	if others := new(big.Rat).Sub(&s.block.amount, first); others.Cmp(first) == 0 {
-		p.warn(s.first.Line, mayBeTotalBelow)
+		p.warn(KindTotal, s.first.Line, mayBeTotalBelow)
 	}
 }

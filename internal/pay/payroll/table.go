@@ -36,14 +36,14 @@ func (r record) field(i int) string {
 type table struct {
 	text      *csvtext.Text
 	separator rune
-	titles    []record // the lines above the header
+	titles    []record // the lines above top
 	top       record   // the header, or else the first row
 	hasHeader bool
 	body      string // the rows, on their original lines
 }
 
 // findTable looks for a header with each separator. Without one, the separator is the first in the text, because an
-// address contains none.
+// address contains none. For a preview, [table.fromFirstPayment] decides.
 func findTable(file *csvtext.Text, options *Options) (*table, error) {
 	text, separators := file.CSV, file.Separators()
 	first := separators[:1]
@@ -58,16 +58,16 @@ func findTable(file *csvtext.Text, options *Options) (*table, error) {
 		return nil, errNoPayments
 	}
 	plain.top = start[0]
+	separators = first + strings.Replace(separators, first, "", 1)
+	if options.previewed {
+		return plain.fromFirstPayment(separators, options)
+	}
 	if isStandardRow(plain.top) {
 		return plain, nil
 	}
 
-	finders := []func([]record) int{options.completeHeader, options.likelyHeader}
-	if options.previewed {
-		finders = append(finders, widestHeader)
-	}
-	for _, find := range finders {
-		for _, separator := range first + strings.Replace(separators, first, "", 1) {
+	for _, find := range []func([]record) int{options.completeHeader, options.likelyHeader} {
+		for _, separator := range separators {
 			start := firstRecords(text, separator)
 			if at := find(start); at >= 0 {
 				return plain.below(separator, start[:at], start[at]), nil
@@ -101,24 +101,16 @@ func (o *Options) likelyHeader(start []record) int {
 
 // below returns the table under a header, given the one that has the whole text.
 func (t *table) below(separator rune, titles []record, header record) *table {
-	body := strings.Repeat("\n", strings.Count(t.body[:header.end], "\n")) + t.body[header.end:]
-	return &table{text: t.text, separator: separator, titles: titles, top: header, hasHeader: true, body: body}
+	return &table{text: t.text, separator: separator, titles: titles, top: header, hasHeader: true, body: t.after(header)}
+}
+
+// after returns the text that follows a record, on its original lines.
+func (t *table) after(r record) string {
+	return strings.Repeat("\n", strings.Count(t.body[:r.end], "\n")) + t.body[r.end:]
 }
 
 func (t *table) rows() iter.Seq2[record, error] {
 	return records(csvtext.NewReader(t.body, t.separator))
-}
-
-// checkTitles refuses a line above the header that may be a payment.
-func (t *table) checkTitles(amount *column) error {
-	for _, title := range t.titles {
-		hasAmount := isNumber(withoutCurrency(title.field(amount.number - 1)))
-		if hasAmount || mayBePayment(title) {
-			return fmt.Errorf("line %d may be a payment, but is above the header in line %d: correct, move or remove it",
-				title.line, t.top.line)
-		}
-	}
-	return nil
 }
 
 func (t *table) titleLines() []int {
@@ -152,8 +144,8 @@ func records(reader *csv.Reader) iter.Seq2[record, error] {
 			if errors.Is(err, io.EOF) {
 				return
 			}
-			if err != nil {
-				yield(record{}, err)
+			if malformed, ok := errors.AsType[*csv.ParseError](err); ok { // a string cannot fail otherwise
+				yield(record{}, fmt.Errorf("line %d: %w", malformed.StartLine, csvtext.ErrQuotes))
 				return
 			}
 

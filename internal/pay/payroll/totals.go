@@ -87,7 +87,7 @@ func (p *parser) skipTotal(row Row, r record) error {
 			assets.Grouped(row.Amount), assets.Grouped(p.sums.all.amount.FloatString(digits)))
 	case !hasText && p.sums.match(row, 2):
 		if p.layout.asShown(r).field(p.layout.column(roleTo).number-1) != "" {
-			p.warn(r.line, "skipped as a total, although a merged cell shows a payee there")
+			p.warn(KindTotal, r.line, "skipped as a total, although a merged cell shows a payee there")
 		}
 		p.bareTotalLines = append(p.bareTotalLines, r.line)
 	default:
@@ -120,7 +120,7 @@ func (p *parser) checkNoTotal(row Row, r record) error {
 	}
 	mayBeLabel := func(c *column, value string) bool { return c.role != roleTo && possibleLabel.MatchString(value) }
 	if p.layout.hasValue(r, mayBeLabel) {
-		p.warn(r.line, mayBeTotalAbove)
+		p.warn(KindTotal, r.line, mayBeTotalAbove)
 	}
 	return nil
 }

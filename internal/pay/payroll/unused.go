@@ -8,7 +8,7 @@ import (
 	"github.com/posnet/posnet/node/terminal"
 )
 
-// Approvers see the unused columns as they are written, so that they need not rely on guesses about them.
+// Approvers see the columns that a clerk shows as they are written, so that they need not rely on guesses about them.
 const (
 	maxValueBytes = 1000
 	titlesInLine  = 20
@@ -19,9 +19,13 @@ const (
 // afterWithheld ends a line of [Report.Groups] that names withheld columns. Desks have stored it, so it must not change.
 const afterWithheld = ": withheld by the author"
 
-// ReportOfUpload returns the report for the desk that has read the file. It has the unused values of each row.
-func (f *File) ReportOfUpload() Report {
-	report := f.reportForDesk("the desk shows the values below each row")
+// ReportForDesk returns the report for approvers. Its groups name every unused column, and it has each row's values of
+// those that are shown.
+func (f *File) ReportForDesk() Report {
+	report := f.Report
+	report.Notes = slices.DeleteFunc(slices.Clone(f.Notes), func(note string) bool { return strings.HasPrefix(note, assumptionPrefix) })
+	report.Groups = slices.Concat(f.describeUnused(), f.Groups) // a limit drops the last ones
+
 	if varying := f.varyingColumns(); len(varying) > 0 {
 		for row := range f.Rows {
 			report.UnusedByRow = append(report.UnusedByRow, showRow(varying, row, maxUnusedBytes/len(f.Rows)))
@@ -30,33 +34,24 @@ func (f *File) ReportOfUpload() Report {
 	return report
 }
 
-// ReportOfCommand returns the report that a command sends to a desk. It lacks the values of each row.
-func (f *File) ReportOfCommand() Report {
-	return f.reportForDesk("only the author has seen the value of each row")
-}
-
-// reportForDesk makes the groups name every unused column. The new lines come first, so that a limit drops them last.
-func (f *File) reportForDesk(aboutVarying string) Report {
+// describeUnused has the assumption, and names the unused columns that [layout.describeGroups] may leave out.
+func (f *File) describeUnused() []string {
 	var lines []string
 	if f.Assumption != "" {
 		lines = append(lines, assumptionPrefix+f.Assumption)
 	}
-	withheld := slices.DeleteFunc(slices.Clone(f.unused), func(c *column) bool { return !c.withheld })
+	withheld := f.parser.layout.matching(func(c *column) bool { return c.isUnused() && c.withheld && (c.name != "" || len(c.cells) > 0) })
 	for some := range slices.Chunk(withheld, titlesInLine) {
 		lines = append(lines, titles(some)+afterWithheld)
 	}
 	for varying := range slices.Chunk(f.varyingColumns(), titlesInLine) {
-		lines = append(lines, titles(varying)+": "+aboutVarying)
+		lines = append(lines, titles(varying)+": the desk shows the values below each row")
 	}
 	empty := slices.DeleteFunc(f.shownColumns(), func(c *column) bool { return len(c.cells) > 0 || c.name == "" })
 	for some := range slices.Chunk(empty, titlesInLine) {
 		lines = append(lines, titles(some)+": (empty)")
 	}
-
-	report := f.Report
-	report.Notes = slices.DeleteFunc(slices.Clone(f.Notes), func(note string) bool { return strings.HasPrefix(note, assumptionPrefix) })
-	report.Groups = slices.Concat(lines, f.Groups)
-	return report
+	return lines
 }
 
 // NamesWithheld reports whether a line of [Report.Groups] names columns that were withheld.
@@ -64,7 +59,7 @@ func NamesWithheld(line string) bool { return strings.HasSuffix(line, afterWithh
 
 // shownColumns returns the unused columns that are not withheld, in a new slice.
 func (f *File) shownColumns() []*column {
-	return slices.DeleteFunc(slices.Clone(f.unused), func(c *column) bool { return c.withheld })
+	return f.parser.layout.matching(func(c *column) bool { return c.isUnused() && !c.withheld })
 }
 
 func (f *File) varyingColumns() []*column {

@@ -60,9 +60,9 @@ func (p *parser) checkCells(row Row) error {
 		case text.PartlyStruck[cell] && c.role != "" && c.role != roleMemo:
 			return fmt.Errorf("text in the column %s is struck through: delete it, or remove that format", c)
 		case text.PartlyStruck[cell] && (c.role == roleMemo || p.layout.isQuestioned(c)):
-			p.warn(row.Line, "some text is struck through, but the row is paid as if it were not")
+			p.warnOfColumn(KindCell, c, row.Line, "some text is struck through, but the row is paid as if it were not")
 		case text.Uncalculated[cell] && c.role != "":
-			p.warn(row.Line, "the saved result of a formula may be outdated: recalculate the workbook in a spreadsheet, and save it")
+			p.warn(KindCell, row.Line, "the saved result of a formula may be outdated: recalculate the workbook in a spreadsheet, and save it")
 		case text.Merged[cell] != "" && c.role != "":
 			if err := p.checkMerged(row, c, text.Merged[cell]); err != nil {
 				return err
@@ -82,7 +82,7 @@ func (p *parser) checkMerged(row Row, c *column, shown string) error {
 
 	switch {
 	case c.role == roleMemo:
-		p.warn(row.Line, "the row has no memo, because a merged cell counts only for its first row")
+		p.warn(KindCell, row.Line, "the row has no memo, because a merged cell counts only for its first row")
 	case !isSame:
 		return fmt.Errorf("%s in the column %s is merged across rows: unmerge the cells, and fill in each", textfile.Quote(shown), c)
 	}

@@ -50,35 +50,35 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status", "--control-total", "5")
 
 	warnings := []string{`in the uploaded file, the column "Due" is not used`, `in the uploaded file, the column "Status" is not used`}
-	warnings = append(warnings, "atches: 5.00", "31.01.2999", "withheld by the author")
+	warnings = append(warnings, "atches: 5.00", "withheld by the author")
 	inBrowser, atTerminal := o.get(token, page), o.posnet("tx", "show", o.url+page)
 	o.shows(inBrowser, http.StatusOK, warnings...)
 	clitest.Shows(t, atTerminal, warnings...)
-	if shown := inBrowser.text + atTerminal; strings.Contains(shown, "on hold") {
-		t.Errorf("approvers see a value of the column that --ignore-column names:\n%s", shown)
+	if shown := inBrowser.text + atTerminal; strings.Contains(shown, "on hold") || strings.Contains(shown, "2999") {
+		t.Errorf("approvers see a value of an unused column:\n%s", shown)
 	}
 }
 
-func TestACommandWarnsIfTheRequestThatWaitsShowsAColumnThatItWithholds(t *testing.T) {
+func TestACommandDoesNotApproveAWaitingRequestThatLacksItsWarning(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.write("run.csv", "to;amount;Note\n"+o.Worker.Address.String()+";5;private\n")
-	warns := func(name string, flags ...string) bool {
-		args := []string{
-			"tx", "deal", "--parts", "run.csv", "--asset", euro, "--once", name,
-			"--for", o.Acme.Address.String(), "--key-file", "alice.pem", "--desk", o.url,
-		}
-		return strings.Contains(o.posnet(append(args, flags...)...), "may show columns that you withhold now")
+	write := func(status string) { o.write("run.csv", "to;amount;Status\n"+o.Worker.Address.String()+";5;"+status) }
+	run := []string{"deal", "--parts", "run.csv", "--asset", euro}
+	write("Open")
+	page := o.propose("run", run...)
+	if again := o.propose("run", run...); again != page {
+		t.Errorf("the same file leads to %s, want %s", again, page)
 	}
 
-	if warns("shown") || !warns("shown", "--ignore-column", "Note") {
-		t.Error("want a warning only from the second command, which withholds a column that the desk has")
+	write("on hold")
+	flags := []string{"--once", "run", "--for", o.Acme.Address.String(), "--key-file", "bob.pem", "--desk", o.url}
+	cmd := o.command(slices.Concat([]string{"tx"}, run, flags)...)
+	out, err := cmd.CombinedOutput()
+	if err == nil {
+		t.Fatalf("the changed file is accepted:\n%s", out)
 	}
-	for range 2 {
-		if warns("withheld", "--ignore-column", "Note") {
-			t.Error("got a warning about a column that was withheld from the start")
-		}
-	}
+	clitest.Shows(t, string(out), "reject that request first")
+	clitest.Shows(t, o.posnet("tx", "show", o.url+page), "incomplete")
 }
 
 func TestFailOnWarningReportsNoRefusalOfARunThatTheDeskMayStillPay(t *testing.T) {

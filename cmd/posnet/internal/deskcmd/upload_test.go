@@ -91,6 +91,40 @@ func TestACorrectedFileIsShownBeforeItIsEntered(t *testing.T) {
 	}
 }
 
+func TestNoChangeOfTheFileShowsAColumn(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	page, fields := o.previews("payee;amount;Reference;Note\nNordic Freight;5;private;late")
+	o.shows(page, http.StatusOK, `"memo" selected`, `"withheld" selected`)
+
+	fields["meaning"] = []string{"to", "amount", "withheld", "unused"}
+	for _, corrected := range []string{"payee;amount;Reference;Note\nNordic Freight;6;private;DE89", "payee;amount;Reference\nThe mill;6;x"} {
+		page := o.submitRun(fields, corrected)
+		o.shows(page, http.StatusOK, `"amount" selected`)
+		if strings.Contains(page.text, `"unused" selected`) || strings.Contains(page.text, `"memo" selected`) {
+			t.Errorf("%q shows or publishes a column:\n%s", corrected, page.text)
+		}
+	}
+}
+
+func TestAClerkChoosesTheFirstLineAndConfirmsAHeader(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	page, fields := o.previews("Dues of <b>May</b>\nMember;2027\nNordic Freight;5")
+	o.shows(page, http.StatusOK, "Line 1: <bdi>Dues of <b>May</b>", `name="first-line" type="number" min="1" value="3"`, `name="header"`)
+
+	fields["meaning"] = []string{"to", "amount"}
+	for line, status := range map[string]int{"2": http.StatusOK, "9": http.StatusUnprocessableEntity} {
+		fields.Set("first-line", line)
+		o.shows(o.submitRun(fields, ""), status, "Check the columns") // the clerk sees other rows before they are entered
+	}
+
+	fields.Set("first-line", "3")
+	o.shows(o.submitRun(fields, ""), http.StatusUnprocessableEntity, "line 2 is read as the header, but may be a payment")
+	fields.Set("header", "2")
+	o.shows(o.submitRun(fields, ""), http.StatusOK, "How the uploaded file was read", "skipped line 1")
+}
+
 func TestTheLargestFilePassesBothSteps(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -97,6 +97,6 @@ func TestAPayeeCalledTotalIsNotSkippedAsATotal(t *testing.T) {
 	o.listParties("Total," + o.Carol.Address.String())
 	o.wages(2, "Total;2,00;EURB.3.0\n")
 
-	o.tx(0, payWages+withBook, "3 of 3 rows")
+	o.tx(0, payWages+",total"+withBook, "3 of 3 rows")
 	o.hasEuros(o.Carol.Address, "2.00")
 }

@@ -14,7 +14,7 @@ import (
 
 // The worker begins with 70 euros. A command without --outbox has none, as on another machine.
 const (
-	wagesOfAcme = "deal --parts @wages.csv --once may --for @acme --key-file @alice"
+	wagesOfAcme = "deal --parts @wages.csv --once may --for @acme --key-file @alice" + equalWages
 	twoRows     = "deal --part @bank,@worker,1,EURB.3.0 --part @bank,@worker,1,EURB.3.0 --key-file @bank --wait"
 )
 

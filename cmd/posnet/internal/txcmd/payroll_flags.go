@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -18,7 +19,8 @@ import (
 type payrollFlags struct {
 	path                       string
 	dryRun, whole              bool
-	failOnWarning, strict      bool
+	failOnWarning              bool
+	accepted                   []string
 	assets, columns, ignored   []string
 	controlTotal, controlCount string
 }
@@ -34,10 +36,10 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringArrayVar(&p.ignored, "ignore-column", nil, "name or number of a `column` of --parts that has no bearing on the payments")
 	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
 	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
+	f.StringSliceVar(&p.accepted, "accept-warnings", nil,
+		"`kinds` of warnings about --parts that stop nothing, with commas: "+joinKinds(payroll.Kinds, ", "))
 	f.BoolVar(&p.failOnWarning, "fail-on-warning", false,
-		"pay nothing if there is any warning about the file of --parts or its payees, unless the run has begun")
-	f.BoolVar(&p.strict, "strict", false,
-		"for existing scripts: refuse the file of --parts for some warnings and assumptions; --fail-on-warning covers all warnings")
+		"also stop at a warning about a payee of --parts, and with --desk at one about the file")
 }
 
 // refuseWithoutFile fails if a flag is given that only --parts uses.
@@ -48,7 +50,7 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 	if p.whole {
 		return errors.New("--whole needs --parts")
 	}
-	for _, name := range []string{"asset", "column", "ignore-column", "control-total", "control-count", "fail-on-warning", "strict"} {
+	for _, name := range []string{"asset", "column", "ignore-column", "control-total", "control-count", "fail-on-warning", "accept-warnings"} {
 		if cmd.Flags().Changed(name) {
 			return fmt.Errorf("--%s needs --parts; a --part is always FROM,TO,AMOUNT,ASSET[,MEMO]", name)
 		}
@@ -58,7 +60,7 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 
 func (p *payrollFlags) options(cmd *cobra.Command, book *addressbook.Book) (payroll.Options, error) {
 	options := payroll.Options{IsKeyFile: func(written string) bool {
-		_, isName := book.Address(written)
+		_, isName := book.Similar(written)
 		return isName || isFile(written)
 	}}
 
@@ -85,7 +87,7 @@ func (p *payrollFlags) options(cmd *cobra.Command, book *addressbook.Book) (payr
 	return options, nil
 }
 
-// read returns the file, and says on standard error how it was read.
+// read returns the file, and says on standard error how it was read. Its warnings need the run.
 func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, error) {
 	book, err := cli.AddressBook(cmd)
 	if err != nil {
@@ -106,6 +108,9 @@ func (p *payrollFlags) read(cmd *cobra.Command, forDesk bool) (*payroll.File, er
 	}
 
 	for _, note := range slices.Concat(file.Notes, file.Figures()) {
+		if strings.HasPrefix(note, payroll.WarningPrefix) {
+			continue
+		}
 		if err := cli.Printf(cmd.ErrOrStderr(), "posnet: %s", note); err != nil {
 			return nil, err
 		}

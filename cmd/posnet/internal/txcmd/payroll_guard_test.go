@@ -138,7 +138,7 @@ func TestFailOnWarningChecksPayeesWhoseBalancesTakeSeveralPages(t *testing.T) {
 	known := "to;amount\n" + o.Worker.Address.String() + ";5\n" + o.Acme.Address.String() + ";5\n"
 
 	o.write("wages.csv", known+unusedAddress+";5\n")
-	o.tx(1, guardedRun+" --key-file @bank", "never seen the payee "+unusedAddress, "has 1 warning")
+	o.tx(1, guardedRun+" --key-file @bank", "never seen the payee "+unusedAddress, "have 1 warning")
 	o.write("wages.csv", known)
 	o.tx(0, guardedRun+" --key-file @bank", "2 of 2 rows")
 }

@@ -5,7 +5,12 @@ import (
 	"testing"
 )
 
-const payWages = "deal --parts @wages.csv --once may --key-file @bank"
+const (
+	payTheFile = "deal --parts @wages.csv --once may --key-file @bank"
+	// equalWages accepts the rows of [office.wages].
+	equalWages = " --accept-warnings equal-rows"
+	payWages   = payTheFile + equalWages
+)
 
 // wages writes a payroll of one euro a row for the worker, who begins with 70, and further rows.
 func (o *office) wages(rows int, more string) {
@@ -53,7 +58,7 @@ func TestAChangedPayrollStopsBeforeItSigns(t *testing.T) {
 	}
 }
 
-func TestAControlTotalAndStrictRefuseBeforeAnyRowIsPaid(t *testing.T) {
+func TestAControlTotalAndAWarningRefuseBeforeAnyRowIsPaid(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	write := func(amounts ...string) {
@@ -67,12 +72,12 @@ func TestAControlTotalAndStrictRefuseBeforeAnyRowIsPaid(t *testing.T) {
 	write("1", "2", "3")
 	o.tx(1, payWages+" --control-total 3 --control-count 2", "is 3.00 in 2 payments, but the file has 6.00 in 3 payments")
 	o.tx(1, payWages+" --control-total=", "--control-total")
-	o.tx(1, payWages+" --strict", "may be a total", "--strict refuses it")
+	o.tx(1, payTheFile, "may be a total", "total, in line 4")
 	write("1", "1")
-	o.tx(1, payWages+" --strict", "same recipient", "--strict refuses it")
+	o.tx(1, payTheFile, "same recipient", "equal-rows, in lines 2, 3")
 
 	write("1", "2")
-	o.tx(0, payWages+" --control-total 3 --control-count 2 --strict", "the control total matches")
+	o.tx(0, payTheFile+" --control-total 3 --control-count 2", "the control total matches")
 	o.hasEuros(o.Worker.Address, "73.00")
 }
 
@@ -95,7 +100,7 @@ func TestAFaultInTheLastRowPaysNoRow(t *testing.T) {
 		o.Mill.Address.String() + ";1;EURB.3.0": "frozen",
 	} {
 		o.wages(100, row)
-		o.tx(1, payWages, says)
+		o.tx(1, payWages+",total", says)
 	}
 
 	o.write("wages.csv", worker+","+o.Acme.Address.String()+",1,EURB.3.0")
@@ -112,7 +117,7 @@ func TestSeveralKeysApproveAPayrollDealByDeal(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.wages(101, "")
-	const pay = "deal --parts @wages.csv --once may --for @acme --key-file @alice --outbox @box"
+	const pay = "deal --parts @wages.csv --once may --for @acme --key-file @alice --outbox @box" + equalWages
 	o.tx(1, pay, "--out FILE")
 
 	for _, n := range []string{"1", "2"} {

@@ -71,7 +71,7 @@ func (s *session) warnIfNotWithheld(place *cosign.Place) {
 	ctx, cancel := s.stepContext()
 	defer cancel()
 	if place.MayShowWithheld(ctx) {
-		s.warn("%s waits already, and may show columns that you withhold now: to delete their values, reject it and repeat this command",
+		s.warn("%s waits already, and may show unused columns: to delete their values, reject it and repeat this command",
 			place.Path)
 	}
 }

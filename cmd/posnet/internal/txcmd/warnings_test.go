@@ -37,7 +37,7 @@ func TestAPayerIsWarnedWhileItsPOSStillCoverFees(t *testing.T) {
 	o.tx(0, "transfer @bank 1.5 --asset POS --key-file @worker --wait", lowFees+" 497 more payments")
 
 	o.write("run.csv", strings.Repeat(fmt.Sprintf("%s,%s,0.01,%s\n", o.Worker.Address, o.Bank.Address, httpapitest.Euro), 101))
-	const run = "deal --parts @run.csv --once may --key-file @worker"
+	const run = "deal --parts @run.csv --once may --key-file @worker" + equalWages
 	for _, line := range []string{run + " --dry-run", run + " --out @run --whole", "show @run", run} {
 		o.saysTimes(line, lowFees, 1)
 	}
@@ -96,7 +96,7 @@ func TestWithoutFeesAnAccountWithoutPOSCancels(t *testing.T) {
 	o.tx(1, "approve @a --wait", "cancelled")
 
 	o.write("run.csv", strings.Repeat(fmt.Sprintf("%s,%s,0.01,%s\n", o.Worker.Address, o.Bank.Address, httpapitest.Euro), 101))
-	o.tx(0, "deal --parts @run.csv --once may --key-file @worker --out @run --whole")
+	o.tx(0, "deal --parts @run.csv --once may --key-file @worker --out @run --whole"+equalWages)
 	o.tx(0, "cancel @run --key-file @worker --out @stop", "uses up the names of all 2 deals")
 	o.tx(0, "approve @stop --wait", "final")
 	o.tx(1, "approve @run --wait", "cancelled")

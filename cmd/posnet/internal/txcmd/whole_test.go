@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	wholeRun = "deal --parts @wages.csv --once may --for @acme --key-file @alice"
+	wholeRun = "deal --parts @wages.csv --once may --for @acme --key-file @alice" + equalWages
 	asBob    = " --for @acme --key-file @bob"
 )
 

@@ -1,0 +1,153 @@
+package txcmd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/payroll"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// maxShownWarnings is how many warnings of one kind are printed. A refusal still names the lines of all.
+const maxShownWarnings = 20
+
+// acceptedKinds returns those of --accept-warnings.
+func (p *payrollFlags) acceptedKinds() (kinds []payroll.Kind, _ error) {
+	for _, name := range p.accepted {
+		kind := payroll.Kind(strings.TrimSpace(name))
+		if !slices.Contains(payroll.Kinds, kind) {
+			return nil, fmt.Errorf("--accept-warnings: there is no kind %s: choose from %s", textfile.Quote(name), joinKinds(payroll.Kinds, ", "))
+		}
+		kinds = append(kinds, kind)
+	}
+	return kinds, nil
+}
+
+func joinKinds(kinds []payroll.Kind, separator string) string {
+	names := make([]string, len(kinds))
+	for i, kind := range kinds {
+		names[i] = string(kind)
+	}
+	return strings.Join(names, separator)
+}
+
+// checkWarnings prints the warnings about a file, and fails for those that concern what is unpaid and are not accepted.
+// With atDesk, approvers decide, unless --fail-on-warning is given.
+func (p *payrollFlags) checkWarnings(s *session, file *payroll.File, run *payroll.Run, atDesk bool) error {
+	accepted, err := p.acceptedKinds()
+	if err != nil {
+		return err
+	}
+	file.CheckBalances(run)
+	warnings := slices.Concat(file.AllWarnings(), run.EqualRows())
+	s.printWarnings(warnings)
+	if err := run.Compare(s.cmd.Context()); err != nil {
+		return err
+	}
+
+	stops := !atDesk || p.failOnWarning
+	paid, err := s.findPaidInvoices(run, accepted)
+	switch {
+	case err != nil && stops:
+		return run.Classify(payer.AsRefused(fmt.Errorf("nothing was signed: %w; repeat the command, or pay without that check: "+
+			"--accept-warnings %s", err, payroll.KindAlreadyPaid)))
+	case err != nil:
+		s.note("only the desk compares the rows with earlier payments: " + err.Error())
+	}
+	warnings = append(warnings, paid...)
+
+	isAccepted := func(w payroll.Warning) bool { return slices.Contains(accepted, w.Kind) }
+	if open := slices.DeleteFunc(run.OfUnpaid(warnings), isAccepted); stops && len(open) > 0 {
+		return run.Classify(p.refusal(run, open, accepted))
+	}
+	if !p.failOnWarning {
+		return nil
+	}
+	if count := s.warnOfUnknownPayees(run) + s.warnOfDoubtfulPayees(run); count > 0 {
+		return run.Classify(payer.AsRefused(fmt.Errorf("the payees of %s have %s, so --fail-on-warning pays nothing: "+
+			"remove the cause and repeat the command, or check each payee and omit the flag", p.path, cli.Plural(count, "warning"))))
+	}
+	return nil
+}
+
+func (s *session) printWarnings(warnings []payroll.Warning) {
+	counts := map[payroll.Kind]int{}
+	for _, w := range warnings {
+		if counts[w.Kind]++; counts[w.Kind] <= maxShownWarnings {
+			cli.Warn(s.cmd, w.Text)
+		}
+	}
+	for _, kind := range payroll.Kinds {
+		if more := counts[kind] - maxShownWarnings; more > 0 {
+			s.warn("and %d more of the kind %s", more, kind)
+		}
+	}
+}
+
+// findPaidInvoices prints and returns the warnings of that kind. It does not search if they are accepted, which is the way
+// past nodes that cannot list the account's entries.
+func (s *session) findPaidInvoices(run *payroll.Run, accepted []payroll.Kind) ([]payroll.Warning, error) {
+	const noteInterval = 5 * time.Second
+	if slices.Contains(accepted, payroll.KindAlreadyPaid) {
+		return nil, nil
+	}
+
+	progress, notedAt := cli.NewProgress(s.cmd.ErrOrStderr(), false), time.Now()
+	warnings, missing, err := run.AlreadyPaid(s.cmd.Context(), func(entries int, reached time.Time) {
+		text := fmt.Sprintf("posnet: looking for invoices that are already paid: %d entries read, up to %s",
+			entries, reached.UTC().Format(time.DateOnly))
+		if time.Since(notedAt) < noteInterval {
+			progress.Show(text)
+			return
+		}
+		progress.Note(text) // a log shows no other
+		notedAt = time.Now()
+	})
+	progress.Clear()
+	if err != nil {
+		return nil, err
+	}
+
+	s.note(missing)
+	s.printWarnings(warnings)
+	return warnings, nil
+}
+
+// refusal has a line for each kind of warning, with the ways on that work for it.
+func (p *payrollFlags) refusal(run *payroll.Run, open []payroll.Warning, accepted []payroll.Kind) error {
+	text := fmt.Sprintf("nothing was signed, because %s has %s:", p.path, cli.Plural(len(open), "warning"))
+	for _, kind := range payroll.Kinds {
+		ofKind := slices.DeleteFunc(slices.Clone(open), func(w payroll.Warning) bool { return w.Kind != kind })
+		if len(ofKind) > 0 {
+			text += fmt.Sprintf("\n  %s, in %s: %s", kind, payroll.Where(ofKind), waysOn(run, ofKind))
+			accepted = append(accepted, kind)
+		}
+	}
+	return payer.AsRefused(fmt.Errorf("%s\nIf you have checked those rows, and all are to be paid, give --accept-warnings %s",
+		text, joinKinds(accepted, ",")))
+}
+
+// waysOn says how to end some warnings without accepting them.
+func waysOn(run *payroll.Run, warnings []payroll.Warning) string {
+	correct := "correct the file"
+	var ignores []string
+	canIgnore := true
+	for _, w := range warnings {
+		if name := run.PendingDeal(w.Lines); name != "" {
+			correct = fmt.Sprintf("cancel %s, which is sent and may still become final", name)
+		}
+		canIgnore = canIgnore && w.Column != ""
+		if flag := "--ignore-column " + w.Column; !slices.Contains(ignores, flag) {
+			ignores = append(ignores, flag)
+		}
+	}
+
+	if !canIgnore {
+		return correct
+	}
+	return fmt.Sprintf("%s, or give %s if that has no bearing on the payments", correct, strings.Join(ignores, " "))
+}
