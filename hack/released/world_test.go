@@ -55,6 +55,7 @@ func startWorld(t *testing.T, accounts int) *world {
 	w.genesis = w.reach(follower, 1).GenesisHash
 
 	follower.Kill()
+	must(t, os.RemoveAll(filepath.Join(follower.Dir, "peers.json")))
 	w.cutOff = w.Add("follower", quiet...) // on other ports, at which no peer finds it
 	w.Start(w.cutOff)
 	w.reach(w.cutOff, 1)
