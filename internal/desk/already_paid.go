@@ -15,8 +15,6 @@ import (
 )
 
 const (
-	// entriesWait is how long a node holds the desk's request for new entries.
-	entriesWait = 20 * time.Second
 	// entriesPause keeps a busy account from using up the desk's rate limit.
 	entriesPause = 500 * time.Millisecond
 	// entriesRetry is the time after a failed request.
@@ -30,7 +28,7 @@ func (d *Desk) newInvoiceReader() *invoices.Reader {
 // followInvoices keeps the index of paid invoices current until the context ends. The pages say when it is not.
 func (d *Desk) followInvoices(ctx context.Context) {
 	for hasFailed := false; ; {
-		err := d.invoices.Update(ctx, entriesWait)
+		err := d.invoices.Update(ctx, d.config.Timeout/2) // a node holds the request, and must answer within the limit
 		if err != nil && !hasFailed && ctx.Err() == nil {
 			d.config.Log.Warn("failed to follow the accounts' payments, retrying", "error", err)
 		}
@@ -100,8 +98,15 @@ func ownMemos(r *request.Request) (has []bool) {
 // NotCompared says with which earlier payments the invoices of an open request were not compared. It is empty if none are
 // missing.
 func (d *Desk) NotCompared(e *Entry) string {
-	if e.Status != request.Incomplete || e.Rows == 0 || !slices.Contains(ownMemos(e.Opened.Request()), true) {
+	if e.Status != request.Incomplete || e.Rows == 0 {
 		return ""
 	}
-	return d.invoices.Missing()
+
+	switch hasMemos := slices.Contains(ownMemos(e.Opened.Request()), true); {
+	case hasMemos:
+		return d.invoices.Missing()
+	case e.Rows > 1:
+		return "the rows have no memos of their own, so they were not compared with the payments of other programs"
+	}
+	return ""
 }

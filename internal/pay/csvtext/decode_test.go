@@ -170,7 +170,7 @@ var doubtful = []struct {
 	{[]byte("a\x00;\x001\x00"), "save it as CSV UTF-8"},
 	{[]byte("\xff\xfe\x00\x00a\x00\x00\x00"), "save it as CSV UTF-8"},
 	{workbook(one, parts{"xl/styles.xml": strings.Replace(styles, "00000", strings.Repeat("0", maxFormatBytes+1), 1)}), "a number format"},
-	{workbook(row(text("Mill")), sheets(may+june, ""), sheetWith(2, "", row(text(" Mill ")), "")), "several sheets"},
+	{workbook(row(text("Mill")), sheets(may+june, ""), sheetWith(2, "", row(text(" Mill ")), "")), `"June" with "Mill"`},
 	{workbook(one)[:100], "damaged"},
 	{workbook(one + "<row><c><v>2"), "damaged"},
 	{workbook(row(text("a"), `<c t="s"><v>7</v></c>`, text("b"))), "damaged"},

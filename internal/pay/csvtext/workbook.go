@@ -5,7 +5,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -115,23 +114,41 @@ func visibleSheets(book *excelize.File, deadline time.Time) (sheets []*sheet, _ 
 
 // chooseSheet returns the only sheet, or else the only one that names an account. The others can have no payment.
 func chooseSheet(sheets []*sheet, namesAccount func(string) bool) (*sheet, error) {
-	if len(sheets) > 1 {
-		isAccount := func(value string) bool { return namesAccount(strings.TrimSpace(value)) }
-		hasAccount := func(row sheetRow) bool { return slices.ContainsFunc(row.stored, isAccount) }
-		lacksAccounts := func(s *sheet) bool { return !slices.ContainsFunc(s.rows, hasAccount) }
-		if candidates := slices.DeleteFunc(slices.Clone(sheets), lacksAccounts); len(candidates) > 0 {
-			sheets = candidates
-		}
-	}
-
 	switch len(sheets) {
 	case 0:
 		return nil, errors.New("the visible sheets of the workbook are empty")
 	case 1:
 		return sheets[0], nil
 	}
-	return nil, fmt.Errorf("the workbook has several sheets, such as %s and %s: delete or hide all but one, "+
-		"or save that one as CSV UTF-8", textfile.Quote(sheets[0].name), textfile.Quote(sheets[1].name))
+
+	var chosen *sheet
+	for _, s := range sheets {
+		account := s.find(namesAccount)
+		if account != "" && chosen != nil {
+			return nil, fmt.Errorf("several sheets name accounts, as %s does with %s, and %s with %s: delete or hide all but one",
+				textfile.Quote(chosen.name), textfile.Quote(chosen.find(namesAccount)), textfile.Quote(s.name), textfile.Quote(account))
+		}
+		if account != "" {
+			chosen = s
+		}
+	}
+	if chosen == nil {
+		return nil, fmt.Errorf("the workbook has several sheets, such as %s and %s, and none has an address or a name of the "+
+			"address book: correct the payees, or delete or hide all sheets but one", textfile.Quote(sheets[0].name), textfile.Quote(sheets[1].name))
+	}
+	return chosen, nil
+}
+
+// find returns the first value that matches, or "".
+func (s *sheet) find(matches func(string) bool) string {
+	for _, row := range s.rows {
+		for _, stored := range row.stored {
+			if value := strings.TrimSpace(stored); value != "" && matches(value) {
+				return value
+			}
+		}
+	}
+	return ""
 }
 
 // readRows finds the cells that are not empty. It stops silently where a sheet is damaged, which [sheet.text] notices.

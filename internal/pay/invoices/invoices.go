@@ -68,7 +68,8 @@ func NewReader(nodes *client.Client, accounts []chain.Address, assets []string, 
 func (r *Reader) Missing() string { return r.missing }
 
 // Read passes on each payment that it has not read yet, the oldest first, up to the newest block. If there is no new
-// entry, it waits for one for some time, which may be 0. After an error, a further call continues.
+// entry, it waits for one for some time, which may be 0 and must be less than the timeout.
+// After an error, a further call continues.
 func (r *Reader) Read(ctx context.Context, wait time.Duration, found func(Key, Payment)) error {
 	if r.query.Since.IsZero() {
 		if err := r.findStart(ctx); err != nil {
@@ -78,7 +79,7 @@ func (r *Reader) Read(ctx context.Context, wait time.Duration, found func(Key, P
 
 	var reached time.Time
 	for entries := 0; ; wait = 0 {
-		page, err := ask(ctx, r, wait, func(ctx context.Context) (*api.EntryPage, error) { return r.nodes.WaitEntries(ctx, r.query, wait) })
+		page, err := ask(ctx, r, func(ctx context.Context) (*api.EntryPage, error) { return r.nodes.WaitEntries(ctx, r.query, wait) })
 		if client.Code(err) == api.CodePruned && r.query.Cursor == "" { // any other node begins with its first block
 			r.missing = "the nodes keep no history of accounts, so no row was compared with earlier payments"
 			return nil
@@ -109,7 +110,7 @@ func (r *Reader) Read(ctx context.Context, wait time.Duration, found func(Key, P
 
 // findStart takes the time from the chain, so that a wrong clock on this machine cannot shorten the period.
 func (r *Reader) findStart(ctx context.Context) error {
-	page, err := ask(ctx, r, 0, func(ctx context.Context) (*api.BalancePage, error) {
+	page, err := ask(ctx, r, func(ctx context.Context) (*api.BalancePage, error) {
 		return r.nodes.Balances(ctx, api.BalanceQuery{Accounts: r.query.Accounts[:1]})
 	})
 	if err == nil {
@@ -118,12 +119,11 @@ func (r *Reader) findStart(ctx context.Context) error {
 	return err
 }
 
-// ask makes a request, which a node may hold for the time wait. It waits at a rate limit for as long as the nodes ask, and
-// that does not count against the timeout.
-func ask[T any](ctx context.Context, r *Reader, wait time.Duration, request func(context.Context) (T, error)) (T, error) {
+// ask makes a request. It waits at a rate limit for as long as the nodes ask, and that does not count against the timeout.
+func ask[T any](ctx context.Context, r *Reader, request func(context.Context) (T, error)) (T, error) {
 	for {
 		r.nodes.AwaitBackoff(ctx)
-		limited, cancel := context.WithTimeout(ctx, r.timeout+wait)
+		limited, cancel := context.WithTimeout(ctx, r.timeout)
 		answer, err := request(limited)
 		cancel()
 		if client.Code(err) != api.CodeRateLimited || ctx.Err() != nil {

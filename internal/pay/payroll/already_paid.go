@@ -69,3 +69,20 @@ func (p *Run) unpaidInvoices() (lines map[invoices.Key][]int, assets []string) {
 	}
 	return lines, assets
 }
+
+// WithoutMemos says how many unpaid rows [Run.AlreadyPaid] cannot compare. It is empty if there are none.
+func (p *Run) WithoutMemos() string {
+	count := 0
+	for _, deal := range p.Unpaid() {
+		for _, part := range deal.parts {
+			if len(part.Memo) == 0 {
+				count++
+			}
+		}
+	}
+	if count == 0 {
+		return ""
+	}
+	return plural(count, "row") + " without a memo cannot be compared with earlier payments. " +
+		"If a column has the invoices' numbers, --column memo=NAME publishes them as memos"
+}

@@ -39,7 +39,7 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 	case err != nil:
 		return err
 	case found.Other != nil && found.Name != deal.Name:
-		return usedOutsidePayroll(p.job.Name, found)
+		return p.usedOutsidePayroll(deal, found)
 	case found.Other != nil && deal.pending:
 		return p.differsFrom(ctx, deal, found.Other, "may still become final")
 	case found.Other != nil:
@@ -51,10 +51,12 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 }
 
 // usedOutsidePayroll is the error of a payroll whose name was used for a single payment, or cancelled.
-func usedOutsidePayroll(name string, found payer.Comparison) error {
+func (p *Run) usedOutsidePayroll(deal *Deal, found payer.Comparison) error {
+	name := p.job.Name
 	if found.State == payer.NameCancelled {
 		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was cancelled, and never pays; use a new one", name))
 	}
-	return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was used for a single payment, transaction %s, which is %s; "+
-		"use a new name only for rows that are not paid", name, found.Other.ID(), found.State))
+	return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was used for a single payment, transaction %s, which is %s%s; "+
+		"use a new name only for rows that are not paid", name, found.Other.ID(), found.State,
+		p.job.Engine.Differences(found.Other, &deal.order.Tx)))
 }

@@ -130,8 +130,12 @@ func (o *Options) hasKnownHeading(r record) bool {
 	return o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount)
 }
 
-// isPartialHeader reports whether a record has no values, and a name for the recipient or the amount.
-func (o *Options) isPartialHeader(r record) bool { return o.mayBeHeader(r) && o.hasKnownHeading(r) }
+// isPartialHeader reports whether a record has a name for the recipient or the amount, and no values. Beside the name for the
+// recipient, it may have numbers such as 2027, unless it has a payee too.
+func (o *Options) isPartialHeader(r record) bool {
+	headsPayees := len(r.fields) > 1 && o.hasHeading(r, roleTo) && !o.namesPayee(r) && !mayBePayment(r)
+	return headsPayees || (o.mayBeHeader(r) && o.hasKnownHeading(r))
+}
 
 // mayBeHeader reports whether a record has several fields, and neither an amount, an account nor an asset. Beside
 // a name for the recipient or the amount, fields such as "(1)" and "EUR 2027" are headings too.

@@ -60,6 +60,11 @@ func (o *Options) firstPayment(start []record) (int, error) {
 		return header + 1, nil
 	}
 	if at := slices.IndexFunc(start, o.namesPayee); at >= 0 {
+		for i, r := range slices.Backward(start[:at]) {
+			if o.isPartialHeader(r) && len(r.fields) >= len(start[at].fields) { // and no report's parameter, such as "Payee: all"
+				return i + 1, nil
+			}
+		}
 		return at, nil
 	}
 	return 0, fmt.Errorf("no line up to line %d has an address or a name of the address book: correct the payees, "+
@@ -83,8 +88,8 @@ func (t *table) checkSkipped(l *layout, options *Options) error {
 
 	isDoubtful := l.previewed && t.hasHeader && (t.needsConfirmation(amount, options) || t.hasPayeeAsHeading(to, options))
 	if isDoubtful && options.ConfirmedHeader != t.top.line {
-		return fmt.Errorf("line %d is read as the header, but may be a payment: correct its payee and its amount, "+
-			"or confirm that it is the header", t.top.line)
+		return fmt.Errorf("line %[1]d is read as the header, but may be a payment. If it is one, let the payments begin in line %[1]d. "+
+			"Otherwise, confirm that it has only headings", t.top.line)
 	}
 	return nil
 }
@@ -102,7 +107,7 @@ func (t *table) hasPayeeAsHeading(to *column, options *Options) bool {
 // doubtAboutStart returns the warning if a line that [table.checkSkipped] has let pass may still be a payment, whose payee
 // is unknown and whose amount is no number. It is empty if there is none.
 func (t *table) doubtAboutStart(l *layout, options *Options) string {
-	if t.hasHeader && (options.hasKnownHeading(t.top) || options.ConfirmedHeader == t.top.line) {
+	if t.hasHeader && options.hasKnownHeading(t.top) {
 		return ""
 	}
 
@@ -112,7 +117,7 @@ func (t *table) doubtAboutStart(l *layout, options *Options) string {
 	switch {
 	case t.hasHeader && !l.previewed: // nobody has seen it
 		return fmt.Sprintf("line %d: read as the header, and not as a payment. If that is right, name its headings in --column", t.top.line)
-	case t.hasHeader && (hasOtherHeader || hasDigit(amount.name)):
+	case t.hasHeader && (hasOtherHeader || (hasDigit(amount.name) && options.ConfirmedHeader != t.top.line)):
 		return fmt.Sprintf("line %d: read as the header, and not as a payment", t.top.line)
 	case hasOtherHeader:
 		return fmt.Sprintf("line %d: not read as a payment", t.titles[len(t.titles)-1].line)

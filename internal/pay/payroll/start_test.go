@@ -30,7 +30,9 @@ func TestNoLineAboveTheFirstPayeeIsDroppedUnseen(t *testing.T) {
 
 		// The book lacks Jürgen.
 		{text: "payee;amount\nJürgen;" + below, want: "error: line 2: there is no amount"},
+		{text: "Supplier;Amount\nJürgen;5" + below, want: "lines [2 3]."},
 		{text: "Supplier;Due\nJürgen;5" + below, want: doubtfulHeader},
+		{text: "Supplier;Due\nJürgen;5" + below, confirmed: 2, want: "lines [3]. line 2: read as the header"},
 		{text: "Supplier;Due\nJürgen;(5,00 €)" + below, want: doubtfulHeader},
 		{text: "Supplier;Due;Text\nJürgen;;Rent" + below + ";x", want: doubtfulHeader},
 		{text: "Supplier;Due\nJürgen;tbd" + below, want: "lines [3]. line 2: read as the header"},
@@ -86,5 +88,14 @@ func TestAPreviewHasEverySkippedLine(t *testing.T) {
 	got := fmt.Sprint(preview.Skipped, preview.Header, preview.HeaderMayBePayment, preview.Lines)
 	if want := "[{1 [Acme, May]} {3 [By Ann]}] 4 true [5]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestATerminalReadsANumberAsAHeadingBesideThatOfThePayee(t *testing.T) {
+	t.Parallel()
+	options := optionsOf(t, euros+" --column amount=2027")
+	options.IsKeyFile = inBook
+	if got := outcome(Parse([]byte("Payee;2026;2027\nMill;90;100"), options)); !strings.Contains(got, "[{2  Mill 100 ") {
+		t.Errorf("got %s", got)
 	}
 }

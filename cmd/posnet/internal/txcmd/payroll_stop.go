@@ -112,6 +112,7 @@ func (s *session) findPaidInvoices(run *payroll.Run, accepted []payroll.Kind) ([
 		return nil, err
 	}
 
+	s.note(run.WithoutMemos())
 	s.note(missing)
 	s.printWarnings(warnings)
 	return warnings, nil

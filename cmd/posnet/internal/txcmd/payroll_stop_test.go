@@ -103,7 +103,7 @@ func TestAnInvoiceThatTheAccountHasPaidStopsARun(t *testing.T) {
 
 	// Only the row's own memo names an invoice.
 	o.bills("amount;memo", "3;", "4;", "5;INV-7")
-	o.tx(0, payBills+" --memo INV-7", "3 of 3 rows")
+	o.tx(0, payBills+" --memo INV-7", "2 rows without a memo cannot be compared", "3 of 3 rows")
 	o.tx(1, "deal --parts @wages.csv --once june --key-file @bank --asset EURB.3.0", "already-paid, in line 4:")
 }
 
