@@ -41,6 +41,11 @@ func (n *Network) Cancel(ctx context.Context, signer crypto.Signer, name string,
 	if err == nil {
 		err = n.cancelEveryTicket(ctx, key, o)
 	}
+	if errors.Is(err, ErrPaid) {
+		if state, _ := n.Lookup(ctx, o.want.From, name); state != nil && state.Status == StatusPartlyPaid {
+			err = fmt.Errorf("%w. It may be a run with unpaid rows, which 'posnet tx cancel' stops", err)
+		}
+	}
 	if err != nil {
 		return fmt.Errorf("cancel %s: %w", name, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Cautions warns the approvers of an open request of payees whose addresses have changed, and of duplicates.
@@ -134,6 +135,13 @@ func (d *Desk) sharedRows(
 
 // explainName is [Desk.Explain] for a refused proposal. It adds what the name has paid, if anything.
 func (d *Desk) explainName(ctx context.Context, err error, sender chain.Address, name string) error {
+	if settlement.CheckNewName(name) != nil { // an earlier release may have accepted it, so it needs no other name
+		hasName := func(r *request.Request) bool { return r.Sender() == sender && r.Name() == name && !r.IsCancellation() }
+		if waiting, _ := d.findOpen(ctx, false, hasName); waiting != nil {
+			return &nameWaitsError{rival: waiting}
+		}
+	}
+
 	refusal, paid := ErrorOf(d.Explain(ctx, err)), d.history.PaidAs(sender, name)
 	if paid != nil && refusal.Code == CodeInvalid {
 		var sums []string

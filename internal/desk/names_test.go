@@ -33,3 +33,15 @@ func TestAPaymentNeedsItsAsset(t *testing.T) {
 	payment.Asset = ""
 	o.refused(failure(o.ProposePayment(o.ctx, payment)), desk.CodeInvalid, "the asset is missing")
 }
+
+func TestAWaitingRequestIsFoundUnderANameThatANewOneCannotHave(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	e := o.entry(o.Submit(o.ctx, o.firstDeal("may").Marshal()))
+
+	err := failure(o.ProposePayment(o.ctx, o.invoice("may#1", "1")))
+	o.refused(err, deskapi.CodeNameWaits)
+	if link := desk.ErrorOf(err).Link; link != e.Link {
+		t.Errorf("the refusal links to %q, want %q", link, e.Link)
+	}
+}

@@ -50,7 +50,8 @@ func CheckNewName(name string) error {
 		return fmt.Errorf("the name %q has outer white space, a control character or a byte order mark: remove that", name)
 	}
 	if run, index, ok := PayrollOf(name); ok && index == 0 && VisibleName(run) == run {
-		return fmt.Errorf("the name %q is reserved for the first deal of the run %q: end it otherwise, such as in -1", name, run)
+		return fmt.Errorf("the name %q is reserved for the first deal of the run %q. If a request or an approval file has it "+
+			"already, approve or cancel that. For a new payment, end it otherwise, such as in -1", name, run)
 	}
 	return nil
 }

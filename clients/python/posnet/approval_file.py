@@ -108,10 +108,12 @@ def _load(data: bytes) -> Any:
 
     stored = json.loads(data, object_pairs_hook=_without_repeats)
     version = stored.get("version")
+    if "files" in stored:
+        raise ValueError("it is a request of several transactions, which only 'posnet tx' and a desk read")
     if type(version) is int and version > _NAMED_VERSION:
         raise ValueError("it is of a later version: update this client")
     if type(version) is not int or version not in (_NAMELESS_VERSION, _NAMED_VERSION):
-        raise ValueError(f"version must be {_NAMELESS_VERSION} or {_NAMED_VERSION}; 'posnet tx' reads whole requests")
+        raise ValueError(f"version must be {_NAMELESS_VERSION} or {_NAMED_VERSION}")
     if set(stored) - {"name"} != {"version", "genesisHash", "tx", "approvals"}:
         raise ValueError("a field is missing or unknown")
     return stored

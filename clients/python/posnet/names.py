@@ -30,7 +30,8 @@ def check_new_name(name: str) -> None:
     run = _run_of(name)
     if run and visible_name(run) == run:
         fact = f"the name {name!r} is reserved for the first deal of the run {run!r}"
-        raise InvalidPayment(f"{fact}: end it otherwise, such as in -1")
+        waiting = "If a request or an approval file has it already, approve or cancel that"
+        raise InvalidPayment(f"{fact}. {waiting}. For a new payment, end it otherwise, such as in -1")
 
 
 def aliases_of(name: str) -> list[str]:

@@ -107,6 +107,7 @@ function read(text: string): ApprovalFile {
   if (text.length > longestFile) throw new Error(`it has more than ${formatSize(longestFile)}`);
 
   const stored = JSON.parse(text.trim()) as Stored;
+  if ("files" in stored) throw new Error("it is a request of several transactions, which only 'posnet tx' and a desk read");
   if (stored.version > namedVersion) throw new Error("it is of a later version: update this client");
   if (![namelessVersion, namedVersion].includes(stored.version)) throw new Error(`version must be ${namelessVersion} or ${namedVersion}`);
 

@@ -21,7 +21,8 @@ export function checkNewName(name: string): void {
   const run = runOf(name);
   if (run) {
     const fact = `the name ${quoted} in \`once\` is reserved for the first deal of the run ${JSON.stringify(run)}`;
-    throw new TypeError(`${fact}: end it otherwise, such as in -1`);
+    const waiting = "If a request or an approval file has it already, approve or cancel that";
+    throw new TypeError(`${fact}. ${waiting}. For a new payment, end it otherwise, such as in -1`);
   }
 }
 

@@ -17,7 +17,7 @@ import { pauseAfter } from "./nodes.js";
 import { checkRecipient, feeRate, type Order, ticketsOf } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
 import { type Paid, raisedFee, receipt } from "./outcome.js";
-import { paymentsOf, samePayments, weightOf } from "./parts.js";
+import { mostParts, paymentsOf, samePayments, weightOf } from "./parts.js";
 import type { Connection } from "./payment.js";
 import type { Shown } from "./shared-reads.js";
 import { needsApproval, type Sendable, sign, type Signed, type Signer } from "./signed.js";
@@ -406,7 +406,8 @@ export class TicketCall {
 
     if (samePayments(want, body)) return { id, height };
     if (cancelsTicket(body)) throw new PosnetError("cancelled", `"${label}" was cancelled by transaction ${id}`);
-    if (cancels) throw new PosnetError("other_payment", `it is too late to cancel: "${label}" is paid, because ${fact}`);
+    const rest = paymentsOf(body).length === mostParts ? ". It may be a run with unpaid rows, which 'posnet tx cancel' stops" : "";
+    if (cancels) throw new PosnetError("other_payment", `it is too late to cancel: "${label}" is paid, because ${fact}${rest}`);
     throw await conflict(this.#ask, label, body, want, fact);
   }
 

@@ -96,7 +96,7 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 	p, err := f.find(ctx, label)
 	switch {
 	case err != nil && f.hasVersion3:
-		return nil, nil, fmt.Errorf("%w; to cancel this name all the same, add --ticket", err)
+		return nil, nil, fmt.Errorf("%w; to cancel this name all the same, add --ticket, and --for if the key signs for another account", err)
 	case err != nil || !hasTicket(p):
 		return p, nil, err
 	}
@@ -124,8 +124,8 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 	case target.AnyName:
 		t, err := f.readTicketToCancel(ctx, account, label)
 		if err == nil && !f.isKnown(ctx, t) {
-			f.warn("no payment of %s is known by the name %q. This cancels only that name: it stops no transaction with "+
-				"this ID, and no file with this path", account, label)
+			f.warn("no payment of %s is known by the name %q. This cancels only that name, so check its spelling, and that "+
+				"it is no transaction's ID or file's path", account, label)
 		}
 		return t, err
 	}

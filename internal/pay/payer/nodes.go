@@ -113,7 +113,8 @@ func (c *call) accountWithTickets(ctx context.Context, address chain.Address) (*
 			return nil, AsRefused(tooOld)
 		case !c.engine.makesEmptyBlocks:
 			return nil, AsRefused(errors.New("nothing was signed: the chain records names from block 1 on, and makes no empty " +
-				"blocks. Make that block with a transfer of POS that has --wait and no --once, and repeat this command"))
+				"blocks. Make that block with transfers of POS without --once, as many as minTxs in 'posnet query params', " +
+				"and repeat this command"))
 		}
 		if !pause.For(ctx, firstBlockPoll) {
 			return nil, Undecided(fmt.Errorf("the node has no block yet: %w", context.Cause(ctx)))

@@ -85,6 +85,8 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
 	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, Terms: payer.Terms{ProposeAs: s.proposeAs()}}
 	switch {
+	case s.ticket && s.once == "": // its author relies on a protection that only a name gives
+		return order, errors.New("--ticket needs --once NAME, which is the name that the chain records")
 	case s.desk != "" && s.once == "":
 		return order, errors.New("--desk needs --once NAME, such as --once invoice-17: the chain then pays that name once")
 	case s.out != "" && s.once == "" && tx.Kind != chain.TxKeys:
