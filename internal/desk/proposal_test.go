@@ -34,7 +34,8 @@ func TestACommandPutsNoValueOfItsFileIntoAURL(t *testing.T) {
 
 	client, err := deskapi.NewClient(web.URL, token)
 	o.must(err)
-	item, err := client.Submit(o.ctx, o.wage("may"), file.ReportForDesk())
+	report := file.ReportForDesk()
+	item, err := client.Submit(o.ctx, o.wage("may"), &report)
 	o.must(err)
 	o.reads(deskapi.PagePath(item.ID), "Bank Sparkasse", "in hospital", "Matches: 9.00")
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/server"
-	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/tokenfile"
@@ -35,7 +34,7 @@ func TestTheClientOfTheCommandLineWorksBelowAPathPrefix(t *testing.T) {
 
 	r := o.wage("invoice")
 	for _, other := range []*request.Request{r, o.signed(r, o.Alice), r} {
-		_, err := c.Submit(o.ctx, other, payroll.Report{})
+		_, err := c.Submit(o.ctx, other, nil)
 		o.must(err)
 	}
 	list, err := c.List(o.ctx)
@@ -46,7 +45,7 @@ func TestTheClientOfTheCommandLineWorksBelowAPathPrefix(t *testing.T) {
 		t.Errorf("got %v, or a file without the approval", err)
 	}
 
-	_, err = c.Submit(o.ctx, o.firstDeal("invoice"), payroll.Report{})
+	_, err = c.Submit(o.ctx, o.firstDeal("invoice"), nil)
 	o.refused(err, deskapi.CodeNameWaits, c.Link(r.ID()))
 	_, err = c.Item(o.ctx, chain.Hash{1})
 	o.refused(err, desk.CodeNotFound)

@@ -74,7 +74,6 @@ func fileTooLarge(path string, most int) error {
 // control-Zs at its end. UTF-16 is known by its mark. Any other bytes stay as they are. It never changes b.
 func Clean(b []byte) []byte {
 	b, _, _ = transform.Bytes(textunicode.BOMOverride(transform.Nop), b) // these decoders never fail
-	b = bytes.TrimSuffix(b, []byte("\ufffd"))                            // a control-Z after UTF-16 is half a character
 	b = bytes.TrimRight(b, "\x00\x1a \t\r\n")
 	if bytes.IndexByte(b, '\r') < 0 {
 		return b

@@ -32,7 +32,6 @@ func forms(text string) map[string][]byte {
 		"with NULs behind it":       []byte(text + "\x00\x00\x00"),
 		"UTF-16 from PowerShell":    wide(binary.LittleEndian, "\ufeff"),
 		"UTF-16 from the other end": wide(binary.BigEndian, "\ufeff"),
-		"UTF-16 with a control-Z":   append(wide(binary.LittleEndian, "\ufeff"), 0x1a),
 	}
 }
 

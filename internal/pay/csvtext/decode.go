@@ -58,7 +58,7 @@ func Decode(content []byte, namesAccount func(value string) bool) (*Text, error)
 	var err error
 	switch {
 	case begins(zipMark):
-		text, err = decodeWorkbook(content, namesAccount, maxReadingTime)
+		text, err = decodeWorkbook(content, namesAccount, readingTime)
 	case begins(oldOfficeMark), begins(pdfMark):
 		err = errOtherFormat
 	default:
@@ -78,10 +78,11 @@ func Decode(content []byte, namesAccount func(value string) bool) (*Text, error)
 // memos on the chain. NULs are those of UTF-16 without its mark.
 func decodeCSV(content []byte) (*Text, error) {
 	text := string(textfile.Clean(content))
+	mayBeDamaged := !utf8.Valid(content) // it is UTF-16, or neither
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
-		if !utf8.ValidString(line) || strings.Contains(line, "\x00") {
+		if (mayBeDamaged && strings.ContainsRune(line, utf8.RuneError)) || strings.Contains(line, "\x00") {
 			return nil, fmt.Errorf("the file is not UTF-8 text, as line %d shows: save it as CSV UTF-8, or as a workbook", number)
 		}
 	}

@@ -3,10 +3,12 @@ package csvtext
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
 	"testing"
+	"time"
 )
 
 // The indexes of the styles in a test's workbook.
@@ -135,7 +137,7 @@ func TestASheetWithoutAnAccountIsSkippedAndNamed(t *testing.T) {
 
 func TestAWorkbookIsRefusedAtItsTimeLimit(t *testing.T) {
 	t.Parallel()
-	if got, err := decodeWorkbook(workbook(one), isMill, 0); err == nil || !strings.Contains(err.Error(), "takes more than") {
+	if got, err := decodeWorkbook(workbook(one), isMill, func(time.Duration) time.Duration { return 0 }); !errors.Is(err, errTooSlow) {
 		t.Errorf("got %+v, %v", got, err)
 	}
 }
@@ -167,6 +169,8 @@ var doubtful = []struct {
 	{[]byte("a;1\nDvo\xf8\xe1k;2"), "as line 2 shows: save it as CSV UTF-8, or as a workbook"},
 	{[]byte("Müller;\xa3"), "save it as CSV UTF-8"},
 	{[]byte("\ufeffM\xfcller"), "save it as CSV UTF-8"},
+	{[]byte("\xff\xfea\x00;\x001\x000"), "save it as CSV UTF-8"},
+	{workbook(`<row><c r="XFD1"><v>1</v></c></row>`), "more than 1000 columns"},
 	{[]byte("a\x00;\x001\x00"), "save it as CSV UTF-8"},
 	{[]byte("\xff\xfe\x00\x00a\x00\x00\x00"), "save it as CSV UTF-8"},
 	{workbook(one, parts{"xl/styles.xml": strings.Replace(styles, "00000", strings.Repeat("0", maxFormatBytes+1), 1)}), "a number format"},

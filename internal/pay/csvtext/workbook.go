@@ -28,7 +28,7 @@ type sheet struct {
 	rows  []sheetRow // only those with a value or a formula
 	width int        // of the widest of them
 
-	deadline time.Time // see maxReadingTime
+	deadline time.Time // see [readingTime]
 
 	uncalculated  bool // the workbook asks to be calculated, so its results may be placeholders
 	mayBeOutdated bool // that, or it is calculated only on request
@@ -43,17 +43,20 @@ type sheetRow struct {
 	isHidden bool
 }
 
-func decodeWorkbook(content []byte, namesAccount func(string) bool, timeLimit time.Duration) (_ *Text, err error) {
+// decodeWorkbook takes its time limit from a function such as [readingTime].
+func decodeWorkbook(content []byte, namesAccount func(string) bool, timeLimit func(time.Duration) time.Duration) (_ *Text, err error) {
+	began := time.Now()
 	strikes, sizes := newStrikes(), map[string]*zeroSizes{}
 	used, err := checkPackage(content, strikes, sizes)
 	if err != nil {
 		return nil, err
 	}
+	allowed := timeLimit(time.Since(began))
 	if used.isLarge() {
 		decodingLarge.Lock()
 		defer decodingLarge.Unlock()
 	}
-	deadline := time.Now().Add(timeLimit)
+	deadline := time.Now().Add(allowed)
 
 	defer func() {
 		if recover() != nil { // the library trusts some indexes in a file
@@ -78,6 +81,9 @@ func decodeWorkbook(content []byte, namesAccount func(string) bool, timeLimit ti
 	s, err := chooseSheet(sheets, namesAccount)
 	if err != nil {
 		return nil, err
+	}
+	if s.width > maxColumns {
+		return nil, fmt.Errorf("the sheet has more than %d columns: delete those to the right of the table", maxColumns)
 	}
 	s.strikes, s.zeroSizes = strikes, zeroSizesOf(book, s.name, sizes)
 	s.readCalculation()

@@ -4,9 +4,11 @@ import (
 	"archive/zip"
 	"bytes"
 	"encoding/xml"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -20,6 +22,7 @@ import (
 const (
 	maxUnpackedBytes = 16 << 20
 	maxCells         = 250_000
+	maxColumns       = 1000
 	maxElements      = 4 * maxCells
 	maxOtherElements = maxCells         // those that are not cellElements
 	maxStringBytes   = 2 * maxLineBytes // of a string that cells share
@@ -27,15 +30,18 @@ const (
 	maxFormatBytes   = 1024             // of a number format, which the library parses again for each cell
 )
 
-// maxReadingTime bounds what the other limits cannot: for each cell, the library searches lists such as those of merged
-// cells, formats and shared formulas. An ordinary workbook of the largest size takes a fraction of this time.
-const maxReadingTime = 10 * time.Second
+// readingTime bounds what the other limits cannot: for each cell, the library searches lists such as those of merged cells,
+// formats and shared formulas. scan is how long [checkPackage] has taken, which shows the workbook's size and how fast this
+// machine is at present. An ordinary workbook takes about three times as long as that.
+func readingTime(scan time.Duration) time.Duration { return 5*time.Second + 10*scan }
+
+var errTooSlow = errors.New("the workbook takes too long to read: save it as CSV UTF-8")
 
 func (s *sheet) checkDeadline() error {
 	if time.Until(s.deadline) > 0 {
 		return nil
 	}
-	return fmt.Errorf("the workbook takes more than %s to read: copy its values into a new one, or save it as CSV UTF-8", maxReadingTime)
+	return errTooSlow
 }
 
 // cellElements are those of cells and their texts. Others, such as styles and rules, take more memory each.
@@ -74,6 +80,7 @@ type usage struct {
 	bytes                   uint64
 	elements, others, cells int
 	byElement               map[string]int
+	lastRow                 int // the highest number of a row. The library keeps all rows before it in memory too
 
 	hasRows      bool // the part is a sheet; another one lists the cells with formulas again
 	line, column int  // of the last cell; the line is 0 if no cell of the row has a name
@@ -83,7 +90,7 @@ type usage struct {
 
 // isLarge reports whether a workbook takes more than a quarter of the memory that the limits allow.
 func (u *usage) isLarge() bool {
-	return u.bytes > maxUnpackedBytes/4 || u.elements > maxElements/4 || u.cells > maxCells/4
+	return u.bytes > maxUnpackedBytes/4 || u.elements > maxElements/4 || max(u.cells, u.lastRow) > maxCells/4
 }
 
 func (u *usage) addPart(part *zip.File, strikes *strikes, sizes *zeroSizes) error {
@@ -143,7 +150,8 @@ func (u *usage) addElement(element xml.StartElement) bool {
 	case "si":
 		u.stringBytes = 0
 	case "row":
-		u.hasRows = true
+		number, _ := strconv.Atoi(attribute(element, "r"))
+		u.hasRows, u.lastRow = true, max(u.lastRow, number)
 		u.line, u.column, u.rowWidth = 0, 0, 0
 	case "c":
 		if u.hasRows {
@@ -175,7 +183,7 @@ func (u *usage) addCell(attributes []xml.Attr) {
 		if line != u.line {
 			u.rowWidth = 0
 		}
-		u.line, u.column = line, column
+		u.line, u.column, u.lastRow = line, column, max(u.lastRow, line)
 	}
 	if u.column > u.rowWidth {
 		u.cells += u.column - u.rowWidth

@@ -1,6 +1,9 @@
 package payroll
 
-import "github.com/posnet/posnet/node/chain"
+import (
+	"github.com/posnet/posnet/internal/pay/invoices"
+	"github.com/posnet/posnet/node/chain"
+)
 
 // payment is a part of the paying account, in a form that can be compared.
 type payment struct {
@@ -25,6 +28,7 @@ func (p *Run) EqualRows() []Warning {
 	var repeated []payment
 	for _, deal := range p.deals {
 		for i, row := range paymentsOf(&deal.order.Tx) {
+			row.memo = invoices.PlainMemo(row.memo)
 			lines[row] = append(lines[row], deal.rows[i].Line)
 			if len(lines[row]) == 2 {
 				repeated = append(repeated, row)

@@ -90,6 +90,9 @@ func ParseText(text *csvtext.Text, options Options) (*File, error) {
 	if err := table.checkSkipped(layout, &options); err != nil {
 		return nil, err
 	}
+	if _, isDoubtful := table.doubtAboutStart(layout, &options); isDoubtful && layout.previewed {
+		layout.withholdHeadings()
+	}
 
 	p := &parser{options: &options, layout: layout, units: map[string]string{}, subtotals: subtotals{byPayee: map[string]*sum{}}}
 	for record, err := range table.rows() {

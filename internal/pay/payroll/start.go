@@ -3,6 +3,9 @@ package payroll
 import (
 	"fmt"
 	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // fromFirstPayment returns the table that a person sees in a preview, given the one that has the whole text. It guesses no
@@ -75,7 +78,9 @@ func (o *Options) firstPayment(start []record) (int, error) {
 func (t *table) checkSkipped(l *layout, options *Options) error {
 	to, amount := l.column(roleTo), l.column(roleAmount)
 	for _, title := range t.titles {
-		hasPayee := l.previewed && options.isPayee(title.field(to.number-1))
+		// Above a header, a name may be a title or its author: it needs unknown headings and something as its amount.
+		mayBeRow := !t.hasHeader || (title.field(amount.number-1) != "" && !t.hasKnownHeader(l, options))
+		hasPayee := l.previewed && mayBeRow && options.isPayee(title.field(to.number-1))
 		if !hasPayee && !isAmount(title.field(amount.number-1)) && !mayBePayment(title) {
 			continue
 		}
@@ -88,15 +93,20 @@ func (t *table) checkSkipped(l *layout, options *Options) error {
 
 	isDoubtful := l.previewed && t.hasHeader && (t.needsConfirmation(amount, options) || t.hasPayeeAsHeading(to, options))
 	if isDoubtful && options.ConfirmedHeader != t.top.line {
-		return fmt.Errorf("line %[1]d is read as the header, but may be a payment. If it is one, let the payments begin in line %[1]d. "+
-			"Otherwise, confirm that it has only headings", t.top.line)
+		payee := ""
+		if !options.isPayee(to.name) {
+			payee = fmt.Sprintf(" to %s, whom the address book lacks", textfile.Quote(to.name))
+		}
+		return fmt.Errorf("line %[1]d is read as the header, but may be a payment%[2]s. If it is one, correct it, or let the payments "+
+			"begin in line %[1]d. Otherwise, confirm that it has only headings", t.top.line, payee)
 	}
 	return nil
 }
 
-// needsConfirmation reports whether the header may be a payment if a column is the amount: it has a number there, or nothing.
+// needsConfirmation reports whether the header may be a payment if a column is the amount: it has a number there, nothing,
+// or a spreadsheet's error such as #N/A.
 func (t *table) needsConfirmation(amount *column, options *Options) bool {
-	return !options.isCompleteHeader(t.top) && (amount.name == "" || isAmount(amount.name))
+	return !options.isCompleteHeader(t.top) && (amount.name == "" || isAmount(amount.name) || strings.HasPrefix(amount.name, "#"))
 }
 
 // hasPayeeAsHeading reports whether the header may be a payment if a column is the payee.
@@ -104,11 +114,20 @@ func (t *table) hasPayeeAsHeading(to *column, options *Options) bool {
 	return !options.isCompleteHeader(t.top) && options.isPayee(to.name)
 }
 
+// hasKnownHeader reports whether the column of the payee or of the amount has a recognised heading.
+func (t *table) hasKnownHeader(l *layout, options *Options) bool {
+	chosen := record{fields: []string{l.column(roleTo).name, l.column(roleAmount).name}}
+	return t.hasHeader && (options.hasKnownHeading(chosen) || (!l.previewed && options.hasKnownHeading(t.top)))
+}
+
 // doubtAboutStart returns the warning if a line that [table.checkSkipped] has let pass may still be a payment, whose payee
-// is unknown and whose amount is no number. It is empty if there is none.
-func (t *table) doubtAboutStart(l *layout, options *Options) string {
-	if t.hasHeader && options.hasKnownHeading(t.top) {
-		return ""
+// is unknown and whose amount is no number.
+func (t *table) doubtAboutStart(l *layout, options *Options) (_ Warning, isDoubtful bool) {
+	if t.hasKnownHeader(l, options) {
+		return Warning{}, false
+	}
+	about := func(line int, text string) (Warning, bool) {
+		return Warning{Kind: KindFormat, Text: fmt.Sprintf("line %d: %s", line, text), Lines: []int{line}}, true
 	}
 
 	to, amount := l.column(roleTo), l.column(roleAmount)
@@ -116,11 +135,19 @@ func (t *table) doubtAboutStart(l *layout, options *Options) string {
 	hasOtherHeader := slices.ContainsFunc(t.titles, mayBeHeader)
 	switch {
 	case t.hasHeader && !l.previewed: // nobody has seen it
-		return fmt.Sprintf("line %d: read as the header, and not as a payment. If that is right, name its headings in --column", t.top.line)
+		return about(t.top.line, "read as the header, and not as a payment. If that is right, name its headings in --column")
 	case t.hasHeader && (hasOtherHeader || (hasDigit(amount.name) && options.ConfirmedHeader != t.top.line)):
-		return fmt.Sprintf("line %d: read as the header, and not as a payment", t.top.line)
+		return about(t.top.line, "read as the header, and not as a payment")
 	case hasOtherHeader:
-		return fmt.Sprintf("line %d: not read as a payment", t.titles[len(t.titles)-1].line)
+		return about(t.titles[len(t.titles)-1].line, "not read as a payment")
 	}
-	return ""
+	return Warning{}, false
+}
+
+// withholdHeadings makes reports name the withheld columns by their numbers. It is for a header that may be a payment, whose
+// private values a desk would keep for ever.
+func (l *layout) withholdHeadings() {
+	for _, c := range l.matching(func(c *column) bool { return c.isUnused() && c.withheld }) {
+		c.name = ""
+	}
 }

@@ -24,6 +24,9 @@ func TestNoLineAboveTheFirstPayeeIsDroppedUnseen(t *testing.T) {
 		{text: "Supplier;Due\nMill;1" + below, want: "lines [2 3]."},
 		{text: "List of May, unpaid\n\nSupplier;Due\nMill;1" + below, want: "lines [4 5]."},
 		{text: "List of May\nMill;1" + below, want: "lines [2 3]."},
+		{text: "Mill;Main account\nPayee;Amount" + below, want: "lines [3]."},
+		{text: "Mill\nSupplier;Due" + below, first: 3, want: "lines [3]."},
+		{text: "Mill;tbd\nSupplier;Due" + below, first: 3, want: "error: line 1 may be a payment"},
 		{text: "Supplier;Due\nMill;#N/A" + below, want: `error: line 2: "#N/A" is not an amount`},
 		{text: "Supplier;Due\nMill;" + below, want: "error: line 2: there is no amount"},
 		{text: "Mill;-450,00\nSupplier;Due" + below, want: "error: line 1: "},
@@ -35,6 +38,8 @@ func TestNoLineAboveTheFirstPayeeIsDroppedUnseen(t *testing.T) {
 		{text: "Supplier;Due\nJürgen;5" + below, confirmed: 2, want: "lines [3]. line 2: read as the header"},
 		{text: "Supplier;Due\nJürgen;(5,00 €)" + below, want: doubtfulHeader},
 		{text: "Supplier;Due;Text\nJürgen;;Rent" + below + ";x", want: doubtfulHeader},
+		{text: "List\nJürgen;#N/A" + below, want: doubtfulHeader + ` to "Jürgen", whom the address book lacks`},
+		{text: "Supplier;Due;Item\nJürgen;tbd;Wallet" + below + ";x", want: "lines [3]. line 2: read as the header"},
 		{text: "Supplier;Due\nJürgen;tbd" + below, want: "lines [3]. line 2: read as the header"},
 		{text: "Supplier;Due\nJürgen;" + below, want: "lines [3]. line 2: not read as a payment"},
 		{text: "Jürgen;-450,00\nSupplier;Due" + below, want: "error: line 1 may be a payment, but is above the header"},
@@ -77,6 +82,18 @@ func linesAndWarnings(file *File, err error) string {
 		text += " " + warning.Text
 	}
 	return text
+}
+
+func TestAHeaderThatMayBeAPaymentNamesNoWithheldColumn(t *testing.T) {
+	t.Parallel()
+	options := optionsOf(t, euros)
+	options.Audience, options.IsKeyFile, options.Meanings = audience.Form, inBook, []string{"to", Withheld, "amount"}
+	file, err := Parse([]byte("Lieferant;IBAN;Offen\nJürgen;DE8937;tbd\nMill;DE1234;5"), options)
+	require.NoError(t, err)
+
+	if report := fmt.Sprint(file.ReportForDesk()); strings.Contains(report, "DE") || !strings.Contains(report, "2: withheld") {
+		t.Errorf("the report is %s", report)
+	}
 }
 
 func TestAPreviewHasEverySkippedLine(t *testing.T) {

@@ -23,7 +23,7 @@ const afterWithheld = ": withheld by the author"
 // those that are shown.
 func (f *File) ReportForDesk() Report {
 	report := f.Report
-	report.Notes = slices.DeleteFunc(slices.Clone(f.Notes), func(note string) bool { return strings.HasPrefix(note, assumptionPrefix) })
+	report.Notes = WithoutAssumption(f.Notes)
 	report.Groups = slices.Concat(f.describeUnused(), f.Groups) // a limit drops the last ones
 
 	if varying := f.varyingColumns(); len(varying) > 0 {
@@ -54,8 +54,10 @@ func (f *File) describeUnused() []string {
 	return lines
 }
 
-// NamesWithheld reports whether a line of [Report.Groups] names columns that were withheld.
-func NamesWithheld(line string) bool { return strings.HasSuffix(line, afterWithheld) }
+// WithoutAssumption returns the notes or the groups of a [Report] without its assumption, which may depend on the day.
+func WithoutAssumption(lines []string) []string {
+	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return strings.HasPrefix(line, assumptionPrefix) })
+}
 
 // shownColumns returns the unused columns that are not withheld, in a new slice.
 func (f *File) shownColumns() []*column {

@@ -88,8 +88,8 @@ func (p *parser) lineWarnings() (warnings []Warning) {
 
 // fileWarnings are those that are about no particular payment.
 func (p *parser) fileWarnings(t *table) (warnings []Warning) {
-	if doubt := t.doubtAboutStart(p.layout, p.options); doubt != "" {
-		warnings = append(warnings, Warning{Kind: KindFormat, Text: doubt})
+	if doubt, isDoubtful := t.doubtAboutStart(p.layout, p.options); isDoubtful {
+		warnings = append(warnings, doubt)
 	}
 	if t.text.StrikesByRule {
 		const text = "a conditional format may show rows as struck through, but all rows are paid: delete such rows and the format"

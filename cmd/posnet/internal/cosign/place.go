@@ -17,8 +17,8 @@ type Place struct {
 	Request *request.Request // as it was read or made
 	Path    string           // of the file, or the link
 	Desk    *deskapi.Client  // nil for a file
-	// FileReport is about the file from which a new request was made. Only a desk keeps it.
-	FileReport payroll.Report
+	// FileReport is about the file from which the request was made, or nil. Only a desk keeps it.
+	FileReport *payroll.Report
 
 	isNew     bool          // the place does not have the request yet
 	item      *deskapi.Item // what the desk said last; may be nil
@@ -67,9 +67,12 @@ func (p *Place) Open(ctx context.Context, tracker *request.Tracker) (*request.Op
 // Store makes the approvals of the opened request durable, and merges those that others have stored meanwhile. A crash
 // leaves the old approvals or the new ones. An error carries its outcome.
 func (p *Place) Store(ctx context.Context, o *request.Opened) error {
+	// A desk compares the file with that of the request that waits.
+	mayDiffer := p.Desk != nil && p.FileReport != nil && o.Status == request.Incomplete
+
 	var err error
 	switch text := o.Request().Marshal(); {
-	case !p.isNew && bytes.Equal(text, p.Request.Marshal()):
+	case !p.isNew && !mayDiffer && bytes.Equal(text, p.Request.Marshal()):
 	case p.Desk != nil:
 		err = p.submit(ctx, o)
 	case p.isNew:

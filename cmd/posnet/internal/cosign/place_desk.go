@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/payer"
-	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
@@ -160,17 +158,6 @@ func (p *Place) DeskNotes() []string {
 		return nil
 	}
 	return p.item.Notes
-}
-
-// MayShowWithheld reports whether a desk may show columns that FileReport withholds. A request that the desk has already
-// keeps the values of its first file.
-func (p *Place) MayShowWithheld(ctx context.Context) bool {
-	withheld := slices.DeleteFunc(p.FileReport.Shortened().Figures(), func(line string) bool { return !payroll.NamesWithheld(line) })
-	if p.Desk == nil || p.isNew || len(withheld) == 0 {
-		return false
-	}
-	item, err := p.Desk.Item(ctx, p.Request.ID())
-	return err != nil || slices.ContainsFunc(withheld, func(line string) bool { return !slices.Contains(item.Notes, line) })
 }
 
 // CheckNotRejected fails if the desk has closed the request.

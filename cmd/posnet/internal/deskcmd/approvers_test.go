@@ -59,7 +59,7 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	}
 }
 
-func TestACommandDoesNotApproveAWaitingRequestThatLacksItsWarning(t *testing.T) {
+func TestACommandsChangedFileIsRefusedUnderAWaitingName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	write := func(status string) { o.write("run.csv", "to;amount;Status\n"+o.Worker.Address.String()+";5;"+status) }
@@ -70,14 +70,21 @@ func TestACommandDoesNotApproveAWaitingRequestThatLacksItsWarning(t *testing.T) 
 		t.Errorf("the same file leads to %s, want %s", again, page)
 	}
 
-	write("on hold")
-	flags := []string{"--once", "run", "--for", o.Acme.Address.String(), "--key-file", "bob.pem", "--desk", o.url}
-	cmd := o.command(slices.Concat([]string{"tx"}, run, flags)...)
-	out, err := cmd.CombinedOutput()
-	if err == nil {
-		t.Fatalf("the changed file is accepted:\n%s", out)
+	isRefused := func(says string, flags ...string) {
+		t.Helper()
+		flags = append(flags, "--once", "run", "--for", o.Acme.Address.String(), "--desk", o.url)
+		out, err := o.command(slices.Concat([]string{"tx"}, run, flags)...).CombinedOutput()
+		if err == nil {
+			t.Fatalf("the changed file is accepted:\n%s", out)
+		}
+		clitest.Shows(t, string(out), says, "reject that request first")
 	}
-	clitest.Shows(t, string(out), "reject that request first")
+	isRefused("another control total", "--control-total", "5")
+	write("on hold")
+	isRefused("other warnings")
+	isRefused("other warnings", "--key-file", "bob.pem")
+	o.write("run.csv", "to;amount\n"+o.Worker.Address.String()+";5")
+	isRefused("other unused columns")
 	clitest.Shows(t, o.posnet("tx", "show", o.url+page), "incomplete")
 }
 

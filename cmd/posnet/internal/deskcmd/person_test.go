@@ -152,7 +152,7 @@ func (p *person) uploads(name, csv string, onColumns ...chromedp.Action[chromedp
 	for _, action := range onColumns {
 		p.Do(action)
 	}
-	p.submits("form[action=upload] button", http.StatusOK)
+	p.submits("form[action=upload] button.first", http.StatusOK)
 	return p.page()
 }
 

@@ -46,7 +46,6 @@ func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.
 		return s.classifyProposal(flags, made.Sender(), made.Name(), err)
 	}
 	place.FileReport = s.fileReport
-	s.warnIfNotWithheld(place)
 	r, err := s.openRequest(place)
 	if err != nil {
 		return err
@@ -64,16 +63,6 @@ func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.
 		}
 	}
 	return r.finish(terms, terms.Wait, cosign.ShowRequest)
-}
-
-// warnIfNotWithheld does not refuse, because a script may repeat a command that an earlier release has run.
-func (s *session) warnIfNotWithheld(place *cosign.Place) {
-	ctx, cancel := s.stepContext()
-	defer cancel()
-	if place.MayShowWithheld(ctx) {
-		s.warn("%s waits already, and may show unused columns: to delete their values, reject it and repeat this command",
-			place.Path)
-	}
 }
 
 func (s *session) placeFor(flags *txFlags, made *requests.Request, desk *deskapi.Client) (_ *cosign.Place, err error) {

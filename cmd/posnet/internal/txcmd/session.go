@@ -34,7 +34,7 @@ type session struct {
 	// reviewsAsRun is set when the command warns of fees and new payees for a whole run, and so not for each deal.
 	reviewsAsRun bool
 	// fileReport is about the file of --parts, once it is proposed as a whole. A desk shows it to the approvers.
-	fileReport payroll.Report
+	fileReport *payroll.Report
 	// expectsNewPayees is set by a command whose purpose is to fund new addresses.
 	expectsNewPayees bool
 	// impliesPOS is set by a command that pays POS because no asset was named.
