@@ -107,11 +107,11 @@ func (p *person) tour(look func(name string)) {
 	p.Do(attach("#file", o.write("wrong.csv", "payee,amount\nNordic Freight,ten\nThe mill,1.234\n")), choose("#asset", euro),
 		fill("#name", "suppliers-2027-02"))
 	p.submits("[name=preview]", http.StatusOK)
-	p.submits("form[action=upload] button", http.StatusUnprocessableEntity)
+	p.submits("form[action=upload] button.first", http.StatusUnprocessableEntity)
 	look("wrong")
 	p.Do(attach("#file", o.write("export.csv", "Supplier;Amount;Net;Currency;Reference;Due\n"+
 		"Nordic Freight;2.450,00;2.058,82;EUR;Invoice 117;31.01.2027\n"+supplier(3).String()+";980,50;823,95;€;Order 4711;\n")))
-	p.submits("form[action=upload] button", http.StatusOK)
+	p.submits("form[action=upload] button.first", http.StatusOK)
 	look("columns")
 	p.Visit("/requests/" + strings.Repeat("0", 64))
 	p.Expect("404")
