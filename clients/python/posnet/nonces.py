@@ -16,7 +16,7 @@ from .deadline import Deadline
 from .delays import Delay
 from .delivery import Delivery
 from .errors import Cancelled, OutcomeUnknown, PosnetError, unknown_outcome
-from .failover import outdates, pause
+from .failover import outdates, pause, survey_again
 from .failures import Failure
 from .in_flight import has_expired
 from .nodes import Nodes
@@ -101,6 +101,10 @@ class StoredNonce:
                 if isinstance(error.__cause__, Failure) and error.__cause__.is_refusal:
                     reason += f". Its transaction {tx.id} has no ticket, so it is signed again only after it expires"
                 raise unknown_outcome(self.name, reason) from error
+
+            # A loss can revive a failed transaction beside its ticket, so an earlier survey does not suffice.
+            if judge(tx, outcome) is not Verdict.PAID:
+                survey_again(self.nodes, self.deadline)
 
             earlier = earlier and not delivery.was_open
             if not is_overtaken and not outdates(self.nodes, seen, self.deadline):

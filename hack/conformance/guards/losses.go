@@ -37,6 +37,7 @@ var lossGuards = []guard{
 	{"a failed nonce needs a new survey", "a stored nonce gets no ticket on the word of an earlier survey", []removal{
 		inGo(goStored, `c.net.survey.askAll(ctx)`, ``),
 		inTypeScript("stored-nonce.ts", `if (result.state === "failed") await`, `if (false) await`),
+		inPython("nonces.py", `survey_again(self.nodes, self.deadline)`, `pass`),
 	}},
 	{"a failed status is repeated", "one failed status hides no recovery", []removal{
 		inGo(goNodes+"survey.go", `c.visit.node.failed.Load() && time.Since`, `false && time.Since`),
