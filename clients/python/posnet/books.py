@@ -99,7 +99,8 @@ def balances(nodes: Nodes, query: Mapping[str, object], deadline: Callable[[], D
 def _names(argument: str, given: str | Iterable[str]) -> list[str]:
     names = arguments.texts(argument, given)
     if not names or not all(names):  # the API would take an empty list for its default
-        raise ValueError(f'{argument} lacks a name: give at least one account and one asset, or "*" for all')
+        advice = 'give at least one account and one asset, such as "POS", or "*" for all'
+        raise ValueError(f"{argument} lacks a name: {advice}")
     return names
 
 

@@ -82,5 +82,6 @@ var nameGuards = []guard{
 	{"a follower names its assets", "following entries needs the asset", []removal{
 		inGo("client/books.go", `if len(q.Assets) == 0 {`, `if false {`),
 		inTypeScript("books.ts", `!assets || String(assets) === ""`, `false`),
+		inPython("books.py", `not names or not all(names)`, `False`),
 	}},
 }
