@@ -168,9 +168,12 @@ var guardScenarios = []scenario{
 		s.storedRefusal(o, withNonce(2), withFee(10*minFee))
 
 		waiting, tx, release := s.transferPending(s.order("order-2"))
-		s.expect(s.caller().payWithFlags(o, "--fee", "0.01"), paid)
+		s.expectMention(s.expect(s.caller().payWithFlags(o, "--fee", "0.01"), refused), tx.ID())
 		release()
 		s.expectTransferredBy(waiting, tx)
+
+		// Only now can the stored transaction never become final, so the name gets its ticket.
+		s.expectPaidWith(s.finish(s.caller().payWithFlags(o, "--fee", "0.01")), s.usedBy(o.name).Id)
 	}},
 }
 

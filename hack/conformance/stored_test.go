@@ -69,9 +69,6 @@ func expiredAlready(tx *chain.Tx) { tx.ValidUntil = uint64(time.Now().Add(-time.
 func (s *scene) storeEntry(name string, tx *chain.SignedTx, state string) {
 	s.must(os.MkdirAll(filepath.Join(s.outbox, "done"), 0o700))
 	file := chain.Sum(append(s.genesis[:], name...)).String() + ".json"
-	if state == "refused" {
-		file = filepath.Join("done", file)
-	}
 	s.storeFile(file, s.marshal(object{
 		"name": name, "state": state, "id": tx.Tx.ID(), "genesisHash": s.genesis,
 		"transaction": hex.EncodeToString(chain.Encode(tx)), "refusalCertain": true,

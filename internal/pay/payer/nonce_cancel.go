@@ -274,7 +274,7 @@ func (p cancellation) occupant(ctx context.Context, account *api.Account) (tx *c
 // resendRival looks in the outbox for a rival of p: another payment that was signed with the same nonce, and that a
 // node has accepted. It sends the rival again, since the current node may lack it, and returns its transaction if that
 // may still be pending. Otherwise it returns nil.
-func (p cancellation) resendRival(ctx context.Context) *chain.Tx {
+func (p *tracked) resendRival(ctx context.Context) *chain.Tx {
 	unfinished, _ := p.call.journal.unfinished() // after an error, occupant still checks the node's pool
 	for _, other := range unfinished {
 		if other.State != settlement.Sent || !slices.ContainsFunc(p.Rivals, other.Has) {

@@ -2,6 +2,7 @@ package payer
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -48,9 +49,9 @@ func (p *tracked) retryRefused(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var quorumErr error
+	var obstacle error
 	if !outdated { // an outdated transaction is not sent, and its replacement gets its own check
-		quorumErr = p.checkQuorumOfRefused(ctx)
+		obstacle = p.checkRefused(ctx)
 	}
 
 	release, changed := p.lock()
@@ -62,8 +63,8 @@ func (p *tracked) retryRefused(ctx context.Context) error {
 		return nil
 	}
 	// Report this only now, under the lock: if another call has sent the payment during the check, it is not refused.
-	if quorumErr != nil {
-		return quorumErr
+	if obstacle != nil {
+		return obstacle
 	}
 
 	p.wasRefused = true
@@ -100,13 +101,15 @@ func (p *tracked) isOutdated(ctx context.Context) (bool, error) {
 	return MayStillHappen(account, p.Tx()) && (otherFee || len(p.Rivals) > 0), err
 }
 
-// quorumError is the error of [Terms.KeepsQuorum] for a stored payment, which stays refused.
-type quorumError struct{ error }
+// unsentError is why a stored payment is not sent again, and so stays refused.
+type unsentError struct{ error }
 
-// checkQuorumOfRefused applies [Terms.KeepsQuorum] to a refused payment that is about to be sent again.
-func (p *tracked) checkQuorumOfRefused(ctx context.Context) error {
+// checkRefused checks a refused payment that is about to be sent again. It must pass [Terms.KeepsQuorum], and must not
+// displace a pending payment that has been given its nonce since the refusal.
+func (p *tracked) checkRefused(ctx context.Context) error {
 	tx := p.Tx()
-	if !staking.Affects(tx.Kind) {
+	mayDisplace := p.NeverAccepted() && len(p.Rivals) > 0
+	if !mayDisplace && !staking.Affects(tx.Kind) {
 		return nil
 	}
 	account, err := p.call.nodes.Account(ctx, tx.From, false)
@@ -117,8 +120,17 @@ func (p *tracked) checkQuorumOfRefused(ctx context.Context) error {
 		return nil // sending it only asks for its outcome
 	}
 
+	if mayDisplace {
+		if rival := p.resendRival(ctx); rival != nil {
+			return unsentError{fmt.Errorf("payment %s was not sent: the pending transaction %s has its nonce. "+
+				"Repeat this command when that is final", p.Label(), rival.ID())}
+		}
+	}
+	if !staking.Affects(tx.Kind) {
+		return nil
+	}
 	if err := p.call.checkQuorum(ctx, account, tx); err != nil {
-		return quorumError{err}
+		return unsentError{err}
 	}
 	return nil
 }

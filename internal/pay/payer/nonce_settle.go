@@ -50,11 +50,11 @@ func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 			continue
 		}
 
-		_, wouldHalt := errors.AsType[quorumError](err)
+		_, unsent := errors.AsType[unsentError](err)
 		switch {
 		case p.refusal != nil:
 			return nil, refusedError(p.refusal)
-		case wouldHalt && p.NeverAccepted():
+		case unsent && p.NeverAccepted():
 			return nil, AsRefused(err)
 		case errors.Is(err, settlement.ErrNoHistory):
 			return sentOf(p, state), AsUnknown(fmt.Errorf("%w: ask another one with --node", err))
