@@ -110,6 +110,9 @@ var whiteSpaceScenarios = []scenario{
 			d := s.wages(2).ending(fmt.Sprint("-", i))
 			s.expect(c.read(waits, operation{Name: d.name, Parts: d.parts}), succeeded)
 			s.expect(c.payDeal(d.ending(lineEnd)), unknown)
+			if waits == "propose" { // a waiting payroll is continued in its own spelling
+				s.expect(c.payPayroll(d.ending(lineEnd)), unknown)
+			}
 		}
 		s.expectNothingSent()
 	}},

@@ -1,6 +1,9 @@
 package payer
 
-import "context"
+import (
+	"context"
+	"fmt"
+)
 
 // followEntry continues a name that the outbox has stored with an ordinary nonce, as releases up to 0.10.0 could. The
 // chain does not know such a name, so its ticket would pay a second time. The entry leaves the outbox only when its
@@ -27,4 +30,15 @@ func followEntry(ctx context.Context, c *call) (_ Result, decided bool) {
 	p := &tracked{call: c, Entry: s.entry, signer: c.order.Signer}
 	result := p.pursue(ctx)
 	return result, !p.lostNonce()
+}
+
+// refuseEntryOfOtherAccount fails if another account may have paid the order's name with an ordinary nonce. Such a name is
+// unique in its outbox across all accounts, so that a retry with another key, or without --for, does not pay again.
+func refuseEntryOfOtherAccount(c *call) error {
+	s := c.journal.nameStatus(c.order.Tx.From, c.order.Name)
+	if s.entry == nil || s.hasOwnEntry() || !s.entry.State.MayHaveHappened() {
+		return nil
+	}
+	return fmt.Errorf("the name %s was given to a payment from %s, whose status is %q. To continue it, "+
+		"repeat its command unchanged; use a new name only for a new payment", s.name, s.entry.Tx().From, s.entry.State)
 }

@@ -62,6 +62,7 @@ func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 		return s
 	}
 
+	visible := settlement.VisibleName(name)
 	for _, alias := range j.fileAliases(sender.Address, name, false) {
 		if firstDeal(alias) == name {
 			continue // name is the first deal of a payroll, which may replace a single payment that waits
@@ -70,9 +71,9 @@ func refuseWaitingAlias(j *journal, sender *api.Account, name string) error {
 		case s.recordErr != nil:
 			return AsUnknown(s.recordErr)
 		case s.ticketState() != NameAwaitsApproval:
-		case alias == firstDeal(name):
+		case alias == firstDeal(name) || alias == firstDeal(visible):
 			return AsUnknown(fmt.Errorf("%s is the name of a payroll that waits for approval, and whose rows may be paid: "+
-				"repeat its command to continue it, or with --dry-run to see what is paid", name))
+				"repeat its command to continue it, or with --dry-run to see what is paid", visible))
 		case statusOf(name).ticketState() != NameAwaitsApproval: // if both wait, a refusal would block them both
 			return AsUnknown(fmt.Errorf("%q is the same payment as %q, which waits for approval and may be paid: "+
 				"repeat its command with that spelling, or cancel it", name, alias))

@@ -23,7 +23,7 @@ func refuseNewName(ctx context.Context, c *call) error {
 	case c.order.Nonce != 0:
 		fault = ErrNonceWithName
 	default:
-		fault = settlement.CheckNewName(c.order.Name)
+		fault = cmp.Or(settlement.CheckNewName(c.order.Name), refuseEntryOfOtherAccount(c))
 	}
 	if fault == nil {
 		return nil
@@ -32,6 +32,9 @@ func refuseNewName(ctx context.Context, c *call) error {
 	t, err := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
 	if err != nil || t.initialState != NameUnused {
 		return err
+	}
+	if err := refuseWaitingAlias(c.journal, t.sender, c.order.Name); err != nil {
+		return err // its file may still pay, so a plain refusal would be wrong
 	}
 	return AsRefused(fmt.Errorf("nothing was signed: %w", fault))
 }
