@@ -2,6 +2,7 @@ package payer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/posnet/posnet/node/settlement"
@@ -47,6 +48,9 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 		c.warn("--nonce has no effect: the chain records the name %s instead", order.Name)
 	}
 	sent, err := payByTicket(ctx, c)
+	for errors.Is(err, errChanged) { // continue the transaction that another call has stored while this one signed
+		sent, err = payByTicket(ctx, c)
+	}
 	c.warnIfByAlias(ctx, sent, err)
 	return c.result(subject, sent, err)
 }

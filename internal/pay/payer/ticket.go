@@ -42,6 +42,9 @@ type ticket struct {
 	// refused means that the nodes have refused the transaction that this call sent last. storeAndSend sets it after
 	// each request. An earlier transaction may still be accepted.
 	refused bool
+	// replaces is the transaction that the record had, possibly "", when attempt signed a new one. It is nil before that,
+	// and after the new one is stored. store fails with errChanged if another call has stored its own meanwhile.
+	replaces *string
 	// cancelsAliases is set by a call that cancels the name's other tickets after this one. Until it has, a record that
 	// is cancelling stays so, and [Engine.Resume] finds it after an interruption or a crash.
 	cancelsAliases bool
@@ -202,9 +205,16 @@ func (t *ticket) store() error {
 	}
 
 	// Another call may have given the name another nonce meanwhile.
-	if err := refuseOtherNonce(t.call.journal.nameStatus(t.Account, t.Name), t); err != nil {
+	now := t.call.journal.nameStatus(t.Account, t.Name)
+	if err := refuseOtherNonce(now, t); err != nil {
 		return err
 	}
+	// The record must keep the transaction that may be final: after pruning, only its ID shows that the name is paid.
+	if t.replaces != nil && now.record != nil && now.record.Transaction != *t.replaces && now.record.MayHaveHappened() {
+		return errChanged
+	}
+	t.replaces = nil
+
 	if err := t.call.journal.box.PutTicket(&t.Ticket); err != nil {
 		return t.call.journal.unavailable(err)
 	}

@@ -64,6 +64,7 @@ func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, e
 		}
 		t.Request = t.call.order.Summary
 		t.SignedHere = true
+		t.replaces = new(t.Transaction)
 	}
 	return t.sendAndReport(ctx, signed, isFulfilledBy, t.call.order.Wait)
 }
