@@ -190,6 +190,16 @@ func (s *scene) hasExpired(tx *chain.SignedTx) bool {
 	return a.verdict() == "expired"
 }
 
+// expectExpired checks that a transaction has expired, and notes that for the audit. Once its ticket is used, the validator
+// reports it as replaced.
+func (s *scene) expectExpired(seen sighting) {
+	s.t.Helper()
+	if !s.hasExpired(seen.tx) {
+		s.t.Fatalf("transaction %s has not expired", seen.id)
+	}
+	s.journal.expired(seen.id)
+}
+
 func (s *scene) auditCancelled(c *call, final []api.Tx) {
 	if ids := paying(*c.order, final); len(ids) > 0 {
 		s.t.Errorf("%s was reported as cancelled, but is paid by %v", c.what, ids)

@@ -100,6 +100,13 @@ func (j *journal) delivered(r *request, a *answer) {
 	}
 }
 
+// expired records that the validator has told the test of a transaction's expiry.
+func (j *journal) expired(id chain.Hash) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.find(id).note("expired")
+}
+
 func (seen *sighting) note(verdict string) {
 	switch {
 	case verdict == "pending" || verdict == "final":

@@ -240,11 +240,15 @@ func repeatsLostPayment(appearance func(behaviour) behaviour) func(*scene) {
 }
 
 // missPaymentSurvey hides the recovered node when a client asks all nodes before it pays, until it has read a ticket or sent a
-// transaction. The client must then find the loss in another way.
+// transaction. The client must then find the loss in another way. Once that node has answered a read of an account, it is
+// hidden no longer: its header has revealed the loss, and the command line needs the status to list it.
 func (s *scene) missPaymentSurvey() {
 	earlier := s.journal.paymentRequestCount()
-	isEarly := func(r *request) bool { return statusReads(r) && s.journal.paymentRequestCount() == earlier }
-	s.front.become(on(isEarly, proxyError(http.StatusBadGateway), s.honest))
+	found := newEvent()
+	isEarly := func(r *request) bool {
+		return statusReads(r) && s.journal.paymentRequestCount() == earlier && !isClosed(found.done)
+	}
+	s.front.become(on(isEarly, proxyError(http.StatusBadGateway), on(accountReads, firing(found, s.honest), s.honest)))
 }
 
 // outgrowRecovery makes more blocks than a recovery skips, so that a stale node does not seem to lag.

@@ -85,6 +85,7 @@ var signerScenarios = []scenario{
 		o := s.order("order-1")
 		s.front.become(misled(formerTime, s.honest))
 		s.interrupted(o, s.chain.withholding)
+		s.expectExpired(s.journal.sightings()[0])
 
 		signer := s.gateway(proxyError(http.StatusInternalServerError))
 		c := s.caller(signedBy(signer))

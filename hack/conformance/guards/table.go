@@ -20,6 +20,9 @@ var table = []guard{
 		inTypeScript("stored-nonce.ts", ` || !equalContents(stored.body, want)`, ``),
 		inPython("payer.py", `not same_payments(stored.tx, order.want)`, `False`),
 	}},
+	{"a stored nonce belongs to one account", "a stored ordinary nonce belongs to one payment", []removal{
+		inCLI("internal/pay/payer/name_entry.go", `s.entry == nil || s.hasOwnEntry()`, `true`),
+	}},
 	{"a damaged outbox is not empty", "an overwritten outbox makes the outcome unknown", []removal{
 		inCLI("internal/pay/outbox/outbox.go", "parse(file, text)\n\tif err != nil {", "parse(file, text)\n\tif false {"),
 		inGo(goTicketSign, `unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))`, `nil`),
@@ -27,6 +30,7 @@ var table = []guard{
 		inPython("outbox.py", "outbox.get(name)\n    except Exception as error:\n        raise", "outbox.get(name)\n    except Exception as error:\n       "),
 	}},
 	{"the outbox is read after the write", "a late signature is not sent", []removal{
+		inCLI("internal/pay/payer/ticket_pay.go", `t.replaces = new(t.Transaction)`, ``),
 		inGo(goTicketSign, `err := c.load(ctx); err != nil { // another`, `err := ctx.Err(); err != nil { // another`),
 		inTypeScript("ticket-call.ts", `await this.#load(wasEmpty);`, ``),
 		inPython("ticket_call.py", `self.load()  # another call may have stored`, `# another call may have stored`),
@@ -197,7 +201,7 @@ var table = []guard{
 		inCLI("internal/pay/payer/nonce_cancel.go", ` || occupant != nil && !own {`, ` || occupant != nil && !own && false {`),
 	}},
 	{"a retry spares the order that has the nonce", "a refused payment that is repeated does not displace another order", []removal{
-		inCLI("internal/pay/payer/nonce_send.go", `outdated && p.NeverAccepted()`, `outdated && false`),
+		inCLI("internal/pay/payer/nonce_send.go", `p.NeverAccepted() && len(p.Rivals) > 0`, `false`),
 	}},
 	{"a cancelled name stays in the outbox", "cancel stops the command that waits", []removal{
 		inCLI("internal/pay/payer/nonce_tracked.go", `next == settlement.Cancelled || p.Name != "" && next != settlement.Failed`,
