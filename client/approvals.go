@@ -157,7 +157,7 @@ func (n *Network) senderOfFile(ctx context.Context, o *order) (*api.Account, err
 }
 
 func (n *Network) newFile(ctx context.Context, o *order, account *api.Account, validFor time.Duration) (*approval.File, error) {
-	fee, err := feeOfFile(ctx, n.RetryingNode(), o, client.Fee(account, n.minFee))
+	fee, err := feeOfFile(ctx, n.RetryingNode(), o, client.Fee(account))
 	if err != nil {
 		return nil, err
 	}

@@ -51,7 +51,6 @@ import (
 type Network struct {
 	node    *client.Client // tries each node once; its fields are the settings of all calls
 	genesis chain.Hash
-	minFee  uint64 // of the genesis, for nodes that do not report the current one
 
 	// validator is the first validator of the genesis, which always stays registered. An account that has no POS beyond
 	// the fee cannot cancel a ticket by a transfer to itself, so it sends a stake adjustment without effect to this
@@ -128,7 +127,7 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 		return nil, err
 	}
 
-	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee, validator: g.Validators[0].Address}
+	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), validator: g.Validators[0].Address}
 	n.makesEmptyBlocks = g.Params.MaxIdle > 0
 	n.survey = &survey{node: n.node}
 	n.paymentSurvey = &survey{node: n.node}

@@ -164,7 +164,7 @@ func (c *ticketCall) improved(state ticketState) *chain.Tx {
 	held := decoded(c.held.raw)
 	fee := c.leastFee(state.account, state.Pending)
 
-	belowMinimum := held.Tx.Fee < client.Fee(state.account, c.net.minFee)*held.Weight()
+	belowMinimum := held.Tx.Fee < client.Fee(state.account)*held.Weight()
 	outbid := c.cancels && held.Tx.Fee < fee
 	ofOtherKey := c.refusal != nil && !c.signed && held.Signers()[0].Key != c.key.address
 	if !belowMinimum && !outbid && !ofOtherKey {
@@ -180,7 +180,7 @@ func (c *ticketCall) improved(state ticketState) *chain.Tx {
 
 // leastFee is the fee of a transaction that this call signs now.
 func (c *ticketCall) leastFee(account *api.Account, pending *api.Transaction) uint64 {
-	minFee := client.Fee(account, c.net.minFee)
+	minFee := client.Fee(account)
 	weight := settlement.WeightFor(&c.want, c.key.address)
 	if c.cancels {
 		return settlement.CancellationFee(minFee, weight, pending)

@@ -134,7 +134,7 @@ async function draft(connection: Connection, order: Order, options: ProposeOptio
   const needed = (await readAgreement(ask, want)).reduce((sum, { more }) => sum + more, 0);
 
   const fileFor = async (proposed: Order, pending: Body | undefined): Promise<ApprovalFile> => {
-    const rate = feeRate(order, BigInt(account.minFee ?? connection.genesisFee), pending);
+    const rate = feeRate(order, BigInt(account.minFee ?? 0), pending);
     const fee = rate * weightOf(want, Math.min(needed, mostApprovals));
 
     const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());

@@ -33,8 +33,6 @@ export interface Connection {
   reads: SharedReads;
   submissions: SharedSubmissions;
   assets: KnownAssets;
-  /** The `minFee` of the genesis, for nodes that do not report the current one. */
-  genesisFee: bigint;
   /** Whether block 1 comes without a transaction. */
   makesEmptyBlocks: boolean;
   /** How long a call tries, in milliseconds. */

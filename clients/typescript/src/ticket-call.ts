@@ -434,18 +434,14 @@ export class TicketCall {
     if (!this.#stored) return false;
 
     const { body, request } = this.#stored;
-    return body.fee < this.#minFee(account) * weightOf(body, request.approvals?.length ?? 0);
+    return body.fee < minFeeOf(account) * weightOf(body, request.approvals?.length ?? 0);
   }
 
   /** The fee of a transaction that this call signs now. */
   #leastFee(account: Account, pending: Body | undefined): bigint {
     const { want } = this.#order;
     const weight = weightOf(want, needsApproval(want, this.#key) ? 1 : 0);
-    return feeRate(this.#order, this.#minFee(account), pending) * weight;
-  }
-
-  #minFee(account: Account): bigint {
-    return BigInt(account.minFee ?? this.#connection.genesisFee);
+    return feeRate(this.#order, minFeeOf(account), pending) * weight;
   }
 
   #lackOfFunds({ address, balance }: Account, fee: bigint): PosnetError | undefined {
@@ -465,4 +461,8 @@ export class TicketCall {
 
 function badOutbox(name: string): PosnetError {
   return new PosnetError("bad_outbox", `after outbox.put, outbox.get("${name}") does not give what was put: nothing was sent`);
+}
+
+function minFeeOf(account: Account): bigint {
+  return BigInt(account.minFee ?? 0);
 }

@@ -31,12 +31,11 @@ type Config struct {
 
 // Engine pays on one chain. It is safe for concurrent use, also with other processes that share its outbox.
 type Engine struct {
-	config     Config
-	genesis    chain.Hash
-	genesisFee uint64      // the minimum fee in the genesis, for nodes that do not report the current one
-	box        *outbox.Box // nil if there is no place for an outbox, as in some containers
-	boxErr     error       // why box is nil
-	boxIsNew   bool        // Connect has created the outbox, so it has no payment that an earlier recovery has undone
+	config   Config
+	genesis  chain.Hash
+	box      *outbox.Box // nil if there is no place for an outbox, as in some containers
+	boxErr   error       // why box is nil
+	boxIsNew bool        // Connect has created the outbox, so it has no payment that an earlier recovery has undone
 
 	makesEmptyBlocks bool // according to the genesis
 
@@ -65,7 +64,6 @@ func Connect(ctx context.Context, config Config, subject Subject) (*Engine, erro
 		return nil, err
 	}
 	e.genesis = g.Hash()
-	e.genesisFee = g.Params.MinFee
 	e.makesEmptyBlocks = g.Params.MaxIdle > 0
 	e.validator = g.Validators[0].Address
 	return e, nil

@@ -38,7 +38,7 @@ func (e *Engine) Quote(ctx context.Context, order Order, from *api.Account) (uin
 // transaction is the number of its payments, at least 1, plus the number of its approvals.
 func (c *call) feeOf(account *api.Account, weight uint64) (uint64, error) {
 	if c.order.Fee == "" {
-		return client.Fee(account, c.engine.genesisFee) * weight, nil
+		return client.Fee(account) * weight, nil
 	}
 	fee, err := chain.ParsePOS(c.order.Fee)
 	if err != nil {

@@ -195,7 +195,7 @@ func (c *call) stillSuffices(ctx context.Context, sender *api.Account, l *Lost) 
 	if l.Tx.Kind == chain.TxEnter {
 		return true, nil // it has no fee, and may be signed by a node's key
 	}
-	if l.Tx.Fee < client.Fee(sender, c.engine.genesisFee)*l.Tx.Weight(len(l.signed.Approvals)) {
+	if l.Tx.Fee < client.Fee(sender)*l.Tx.Weight(len(l.signed.Approvals)) {
 		return false, nil
 	}
 	if sender.Protocol < chain.Version3 {

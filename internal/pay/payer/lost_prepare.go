@@ -196,7 +196,7 @@ func (c *call) signAgain(ctx context.Context, sender *api.Account, lost *chain.T
 		tx.ValidUntil = client.Expiry(sender)
 	}
 	if tx.Kind != chain.TxEnter {
-		tx.Fee = max(tx.Fee, client.Fee(sender, c.engine.genesisFee)*settlement.WeightFor(&tx, c.order.Signer.Key))
+		tx.Fee = max(tx.Fee, client.Fee(sender)*settlement.WeightFor(&tx, c.order.Signer.Key))
 	}
 
 	raw, err := c.sign(ctx, &tx)

@@ -138,7 +138,7 @@ func (p cancellation) signCancellation(ctx context.Context, account *api.Account
 		return nil, AsRefused(fmt.Errorf("payment %s is not cancelled: %w", p.Label(), err))
 	}
 	weight := settlement.WeightFor(settlement.Cancellation(p.Tx(), 0), p.call.order.Signer.Key)
-	least := max(client.Fee(account, p.call.engine.genesisFee)*weight, settlement.ReplacementFee(displaced))
+	least := max(client.Fee(account)*weight, settlement.ReplacementFee(displaced))
 	fee := least
 	if p.call.order.Fee != "" {
 		if fee, err = p.call.feeOf(account, weight); err != nil {

@@ -79,7 +79,7 @@ func (t *ticket) completeForFile(ctx context.Context) (*chain.Tx, error) {
 	if tx.Fee, err = t.call.feeOf(t.sender, weight); err != nil {
 		return nil, err
 	}
-	if least := client.Fee(t.sender, t.call.engine.genesisFee) * weight; tx.Fee < least && tx.Kind != chain.TxEnter {
+	if least := client.Fee(t.sender) * weight; tx.Fee < least && tx.Kind != chain.TxEnter {
 		t.call.warn("--fee is below the %s POS that all approvals can cost, and a file's fee cannot be raised",
 			chain.FormatPOS(least))
 	}

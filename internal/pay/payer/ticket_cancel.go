@@ -70,7 +70,7 @@ func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (_ *chain.Tx,
 		}
 	}
 
-	least := settlement.CancellationFee(client.Fee(t.sender, t.call.engine.genesisFee), weight, t.onChain.Pending)
+	least := settlement.CancellationFee(client.Fee(t.sender), weight, t.onChain.Pending)
 	tx.Fee = least
 	if t.call.order.Fee != "" {
 		if tx.Fee, err = t.call.feeOf(t.sender, weight); err != nil {

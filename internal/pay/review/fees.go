@@ -19,7 +19,7 @@ const (
 // FeeWarning warns if little POS for fees is left after a sender has made some payments, whose fees add up to fee. It
 // is "" otherwise, and asks no node. from may be nil.
 func FeeWarning(from *api.Account, fee uint64, parts []chain.Part, reader audience.Audience) string {
-	if from == nil || client.Fee(from, fee) == 0 {
+	if from == nil || client.Fee(from) == 0 {
 		return ""
 	}
 
@@ -59,7 +59,7 @@ func AccountFeeWarnings(
 		if err != nil {
 			break
 		}
-		balance, fee := uint64(account.Balance), client.Fee(account, 0)*(1+uint64(account.CurrentKeys().Pay))
+		balance, fee := uint64(account.Balance), client.Fee(account)*(1+uint64(account.CurrentKeys().Pay))
 		if fee > 0 && balance/fee < fewPayments {
 			left := feesLeft(balance, balance/fee)
 			warnings = append(warnings, fmt.Sprintf("the account %s has %s. %s", address, left, refillAdvice(reader)))

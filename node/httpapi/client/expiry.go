@@ -46,11 +46,10 @@ func Expired(a *api.Account, validUntil uint64) bool {
 	return rules.Expired(validUntil, a.Height+1, now+1)
 }
 
-// Fee returns the minimum fee that the node has reported with an account. If the account has none, it returns
-// genesis, the minimum fee of the genesis file.
-func Fee(a *api.Account, genesis uint64) uint64 {
-	if a.MinFee == nil {
-		return genesis
+// Fee returns the minimum fee that the node has reported with an account.
+func Fee(a *api.Account) uint64 {
+	if a.MinFee == nil { // the schema does not require it
+		return 0
 	}
 	return uint64(*a.MinFee)
 }

@@ -54,10 +54,7 @@ func readBalances(ctx context.Context, c *client.Client, addr chain.Address) (*b
 		}
 
 		all.Height = page.Height
-		for _, balance := range page.Balances {
-			balance.Decimals = assets.UnitOfBalance(&balance).Decimals
-			all.Balances = append(all.Balances, balance)
-		}
+		all.Balances = append(all.Balances, page.Balances...)
 		if page.Next == "" {
 			return all, nil
 		}
