@@ -127,14 +127,18 @@ func (s *scene) newPayer() (fund func()) {
 func refusedAfter(fault behaviour, options ...option) func(*scene) {
 	return func(s *scene) {
 		s.newPayer()()
-		refusal := newEvent()
 		lagging := ignoringMinHeight(seemingSynced(shared.cutOff.serve))
-		second := s.gateway(on(submissions, firing(refusal, lagging), lagging))
-		s.front.become(on(submissions, on(before(refusal), lost(s.honest, fault), s.honest), s.honest))
 
-		o := s.order("order-1")
-		c := s.caller(append(options, via(s.front, second))...)
-		s.expect(c.pay(o), paid, unknown)
-		s.expect(c.pay(o), paid)
+		// A withheld transaction leaves its ticket unused, so only the client's memory shows that it may have been accepted.
+		for name, accept := range map[string]behaviour{"delivered": s.honest, "withheld": s.chain.withholding} {
+			refusal := newEvent()
+			second := s.gateway(on(submissions, firing(refusal, lagging), lagging))
+			s.front.become(on(submissions, on(before(refusal), lost(accept, fault), s.honest), s.honest))
+
+			o := s.order(name)
+			c := s.caller(append(options, via(s.front, second))...)
+			s.expect(c.pay(o), paid, unknown)
+			s.expect(c.pay(o), paid)
+		}
 	}
 }

@@ -5,9 +5,9 @@ const cliNameRules = "internal/pay/payer/name_rules.go"
 // nameGuards are the guards that make a name one payment on every path.
 var nameGuards = []guard{
 	{"a name's aliases are read", "a deal is paid by the first deal of its payroll", []removal{
-		inCLI("internal/pay/payer/name_alias.go", `name == "" || s.isOnChain()`, `true`),
+		inCLI("internal/pay/payer/name_alias.go", `other := range aliases {`, `other := range aliases[:0] {`),
 		inGo("client/aliases.go", `return settlement.Aliases(c.name)`, `return nil`),
-		inTypeScript("names.ts", `return [...aliases];`, `return [];`),
+		inTypeScript("names.ts", `? [name + firstDeal] :`, `? [] :`),
 		inPython("payer.py", `aliases=aliases_of(order.name)`, `aliases=()`),
 	}},
 	{"a proposal carries its name", "a file carries its name from client to client", []removal{
@@ -35,7 +35,7 @@ var nameGuards = []guard{
 		inPython("approvals.py", `[name, *aliases_of(name)]`, `[name]`),
 	}},
 	{"a new name is checked", "a name that can be mistaken for another is refused", []removal{
-		inCLI(cliNameRules, `fault = settlement.CheckNewName(c.order.Name)`, `_ = settlement.CheckNewName`),
+		inCLI(cliNameRules, `settlement.CheckNewName(c.order.Name), `, ``),
 		inGo(goTicketSign, `err = settlement.CheckNewName(c.name)`, ``),
 		inTypeScript("ticket-call.ts", `!this.#replaces) checkNewName(name)`, `false) checkNewName(name)`),
 		inPython("ticket_call.py", `check_new_name(self.order.name)`, `pass`),

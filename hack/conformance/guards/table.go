@@ -27,7 +27,7 @@ var table = []guard{
 		inCLI("internal/pay/outbox/outbox.go", "parse(file, text)\n\tif err != nil {", "parse(file, text)\n\tif false {"),
 		inGo(goTicketSign, `unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))`, `nil`),
 		inTypeScript("outbox.ts", "throw unknownOutcome(this.#name, `the stored", "unknownOutcome(this.#name, `the stored"),
-		inPython("outbox.py", "outbox.get(name)\n    except Exception as error:\n        raise", "outbox.get(name)\n    except Exception as error:\n       "),
+		inPython("outbox.py", `raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error`, `return None`),
 	}},
 	{"the outbox is read after the write", "a late signature is not sent", []removal{
 		inCLI("internal/pay/payer/ticket_pay.go", `t.replaces = new(t.Transaction)`, ``),
@@ -85,7 +85,7 @@ var table = []guard{
 	}},
 	// Refusals and fees.
 	{"a lost answer is no refusal", "a lagging node refuses after a lost answer", []removal{
-		inGo(goNodes+"search.go", `s.submits && (isUnproven || !notDelivered(err))`, `false`),
+		inGo(goNodes+"search.go", `s.submits && (isUnproven || !notDelivered(err))`, `false && isUnproven`),
 		inTypeScript("delivery.ts", ` || reply.mayHaveAccepted`, ``),
 		inPython("delivery.py", `self.may_have_accepted |= failure.may_have_accepted`, `pass`),
 	}},
@@ -160,7 +160,7 @@ var table = []guard{
 		inPython("outcomes.py", `holder.tx.id != holder.id`, `False`),
 	}},
 	{"requests have minHeight", "requests after a payment have its height as minHeight", []removal{
-		inCLI("internal/pay/payer/nonce_settle.go", `p.call.engine.reached(p.Height)`, ``),
+		inCLI("internal/pay/payer/ticket_report.go", `t.call.engine.reached(used.Height)`, ``),
 		inGo(goNodes+"visit.go", `v.minHeight == 0 ||`, `true ||`),
 		inTypeScript("chain.ts", `if (minHeight > 0) query`, `if (false) query`),
 		inPython("nodes.py", `not min_height or "minHeight=" in path`, `True`),

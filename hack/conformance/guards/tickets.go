@@ -17,7 +17,7 @@ var ticketGuards = []guard{
 	}},
 	{"a pruned ticket is not a refusal", "a ticket whose transaction is pruned is unknown", []removal{
 		inCLI("internal/pay/payer/ticket_report.go", `AsUnknown(fmt.Errorf("transaction %s has used`, `AsRefused(fmt.Errorf("transaction %s has used`),
-		inGo(goTicket, `case errors.Is(err, settlement.ErrNoHistory):`, `case errors.Is(err, ErrPaid):`),
+		inGo(goTicket, "ErrNoHistory):\n\t\treturn nil, unknown(err)", "ErrNoHistory):\n\t\treturn nil, err"),
 		inTypeScript("ticket-call.ts", `if (!body) throw this.#unknown(`, `if (!body) throw new Error(`),
 		inPython("ticket_call.py", `raise self._unknown(f"{fact}`, `raise Refused(f"{fact}`),
 	}},
