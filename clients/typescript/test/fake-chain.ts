@@ -77,7 +77,7 @@ export class FakeChain {
     const keys = this.keys.has(address) ? { pay: 2, admin: 2, keys: this.keys.get(address) } : undefined;
     const chain = { height, protocol: this.protocol, blockTime: new Date(this.time) };
     const funds = { balance: String(this.balance), stake: { bonded: "0" } };
-    return { ...chain, ...funds, address, nonce, nextNonce: nonce + 1, keys };
+    return { ...chain, ...funds, address, nonce, nextNonce: nonce + 1, minFee: "1000", keys };
   }
 
   #ticket(from: string, nonce: bigint): object {
