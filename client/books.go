@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"slices"
 	"time"
@@ -84,7 +83,7 @@ func (n *Network) entryPage(ctx context.Context, q api.EntryQuery, wait time.Dur
 
 	page, err := n.RetryingNode().WaitEntries(ctx, q, wait)
 	if err != nil {
-		return nil, explainLoss(explainNoRoute(err))
+		return nil, explainLoss(err)
 	}
 	if page.Next == "" && (page.More || !q.Descending) {
 		return nil, errNoPosition // the next request would start over
@@ -103,20 +102,11 @@ func (n *Network) Balances(ctx context.Context, q api.BalanceQuery) iter.Seq2[*a
 
 		for q := q; ; {
 			page, err := n.RetryingNode().Balances(ctx, q)
-			wantsMore := yield(page, explainNoRoute(err))
+			wantsMore := yield(page, err)
 			if !wantsMore || err != nil || page.Next == "" {
 				return
 			}
 			q.Cursor = page.Next
 		}
 	}
-}
-
-// explainNoRoute names the cause of not_found. A node that lacks these requests fails them before a successful answer
-// could show that it is too old.
-func explainNoRoute(err error) error {
-	if client.Code(err) == api.CodeNotFound {
-		return fmt.Errorf("the node is of a release without entries and balances, and needs an update: %w", err)
-	}
-	return err
 }

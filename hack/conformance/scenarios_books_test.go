@@ -129,10 +129,7 @@ var bookScenarios = []scenario{
 		old := s.gateway(on(bookReads, s.chain.refusing(api.CodeNotFound), s.honest))
 		query := operation{Accounts: s.parties(), Assets: onlyPOS}
 		for _, name := range []string{"entries", "followEntries", "balances"} {
-			told := s.expectCode(s.caller(via(old)).read(name, query), api.CodeNotFound)
-			if !strings.Contains(told.Message, "needs an update") {
-				s.t.Errorf("%s does not name the cause: %s", name, told.Message)
-			}
+			s.expectCode(s.caller(via(old)).read(name, query), api.CodeNotFound)
 		}
 
 		both := s.caller(via(old, s.front)).read("entries", query)

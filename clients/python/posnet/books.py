@@ -11,7 +11,6 @@ from typing import TypeVar
 from . import arguments
 from .book_pages import BalancePage, EntryPage
 from .deadline import Deadline
-from .errors import Refused
 from .failover import read
 from .nodes import WAIT, Nodes, Request
 
@@ -112,10 +111,4 @@ def _path(route: str, query: Mapping[str, object], cursor: str | None, block_has
 
 
 def _read(nodes: Nodes, request: Request[T], deadline: Deadline) -> T:
-    try:
-        return read(nodes, request, deadline, unanimous=True).value
-    except Refused as error:
-        if error.code != "not_found":
-            raise
-        message = "the node is of a release without entries and balances, and needs an update"
-        raise Refused(message, code=error.code) from error
+    return read(nodes, request, deadline, unanimous=True).value

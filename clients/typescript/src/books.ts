@@ -2,10 +2,9 @@
 import { asAddress, asTime, checkEndless, shown, wrongType } from "./arguments.js";
 import { type BalancePage, type EntryPage, readAscendingPage, readBalancePage, readEntryPage } from "./book-pages.js";
 import type { Endpoint } from "./endpoint.js";
-import { hasCode, PosnetError } from "./errors.js";
 import { hold } from "./follow.js";
 import { checkFilters, signalIn, withPlurals } from "./misplaced.js";
-import type { Nodes, Request } from "./nodes.js";
+import type { Nodes } from "./nodes.js";
 
 export interface BalanceOptions {
   /** Addresses, at most 100. The default is "*", all accounts. */
@@ -55,7 +54,7 @@ export async function* entries(
   let blockHash = options.blockHash;
 
   for (;;) {
-    const { answer: page } = await ask<EntryPage>(nodes, {
+    const { answer: page } = await nodes.ask<EntryPage>({
       path: "/entries",
       query: { ...query, cursor, blockHash },
       read: ascending ? readAscendingPage : readEntryPage,
@@ -86,7 +85,7 @@ export async function* followEntries(
   let wait = 0; // the first answer comes at once, so that the caller has a position
 
   for (;;) {
-    const { answer: page, node, synced } = await ask(nodes, {
+    const { answer: page, node, synced } = await nodes.ask({
       path: "/entries",
       query: { ...query, cursor, blockHash },
       read: readAscendingPage,
@@ -114,7 +113,7 @@ export async function* balances(
   const query = selection(options);
   let cursor: string | undefined;
   do {
-    const { answer: page }: { answer: BalancePage } = await ask(nodes, {
+    const { answer: page }: { answer: BalancePage } = await nodes.ask({
       path: "/balances",
       query: { ...query, cursor },
       read: readBalancePage,
@@ -154,14 +153,4 @@ function startOf(nodes: Nodes, { cursor, fromHeight }: StartOptions): string | u
 /** The position at the start of a block. */
 function cursorAt(nodes: Nodes, height: number): string {
   return `${height}.0.${nodes.chain.genesisHash.slice(0, 8)}`;
-}
-
-async function ask<T>(nodes: Nodes, request: Request<T>): Promise<{ answer: T; node: Endpoint; synced: boolean }> {
-  try {
-    return await nodes.ask(request);
-  } catch (cause) {
-    if (!hasCode(cause, "not_found")) throw cause;
-    const message = "the node is of a release without entries and balances, and needs an update";
-    throw new PosnetError("not_found", message, { cause });
-  }
 }

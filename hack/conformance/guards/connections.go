@@ -18,8 +18,10 @@ var connectionGuards = []guard{
 		inTypeScript("nodes.ts", `(isRefused || unsynced.length > 0)`, `unsynced.length > 0`),
 		inPython("delivery.py", `self.nodes.require_sign_of_life(node, self.deadline)`, `pass`),
 	}},
-	{"a proxy's page is an outage", "a proxy loses its route while a payment is pending", []removal{
+	{"a proxy's page is an outage", "a proxy loses its route during a lookup", []removal{
 		inTypeScript("endpoint.ts", `"outage", error, mayHaveAccepted: true, stray`, `"refusal", error, mayHaveAccepted: true, stray`),
+	}},
+	{"a proxy's page is an outage", "a proxy loses its route while a payment is pending", []removal{
 		inPython("nodes.py", `failure.stray and self._has_worked`, `False`),
 	}},
 }
