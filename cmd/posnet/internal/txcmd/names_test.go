@@ -218,7 +218,7 @@ func TestEveryNameGetsItsTicketWhateverTheOutboxAndTheFlag(t *testing.T) {
 		pay + "--once a --outbox @new":                      true,
 		pay + "--once b --outbox @nonces --ticket=false":    true,
 		"faucet @worker 5 --key-file @bank --wait --once c": true,
-		pay + "--ticket": false,
+		pay: false,
 	} {
 		var sent cli.Sent
 		out := o.tx(0, line+" -o json")
@@ -227,6 +227,7 @@ func TestEveryNameGetsItsTicketWhateverTheOutboxAndTheFlag(t *testing.T) {
 			t.Errorf("with %q, want a ticket: %t, and the least fee:\n%s", line, wantsTicket, out)
 		}
 	}
+	o.tx(1, pay+"--ticket", "needs --once")
 	o.saysNot(o.tx(0, pay+"--once b --ticket", "already paid"), "warning")
 	o.tx(0, pay+"--once a --nonce 99", "already paid", "--nonce has no effect")
 	o.tx(0, pay+"--once A --outbox @new", "letter case counts")
