@@ -91,7 +91,8 @@ func (p *parser) checkUnit(row Row, r record) error {
 }
 
 func (p *parser) warnOfUnit(row Row, unit string) {
-	p.warn(KindCurrency, row.Line, fmt.Sprintf("the amount is shown in %s, but is paid in %s without conversion", textfile.Quote(unit), row.Asset))
+	reason := fmt.Sprintf("the amount is shown in %s, but is paid in %s without conversion", textfile.Quote(unit), row.Asset)
+	p.warn(KindCurrency, row.Line, reason)
 }
 
 // foreignHeading returns a currency that the amount's heading or else a title names, unless that also names the one

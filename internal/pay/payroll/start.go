@@ -78,10 +78,11 @@ func (o *Options) firstPayment(start []record) (int, error) {
 func (t *table) checkSkipped(l *layout, options *Options) error {
 	to, amount := l.column(roleTo), l.column(roleAmount)
 	for _, title := range t.titles {
-		// Above a header, a name may be a title or its author: it needs unknown headings and something as its amount.
-		mayBeRow := !t.hasHeader || (title.field(amount.number-1) != "" && !t.hasKnownHeader(l, options))
+		// Above a header, a name may be a title or its author. It needs an error as its amount, or a word above unknown headings.
+		written := title.field(amount.number - 1)
+		mayBeRow := !t.hasHeader || isCellError(written) || (written != "" && !t.hasKnownHeader(l, options))
 		hasPayee := l.previewed && mayBeRow && options.isPayee(title.field(to.number-1))
-		if !hasPayee && !isAmount(title.field(amount.number-1)) && !mayBePayment(title) {
+		if !hasPayee && !isAmount(written) && !mayBePayment(title) {
 			continue
 		}
 		if !t.hasHeader {
@@ -106,8 +107,10 @@ func (t *table) checkSkipped(l *layout, options *Options) error {
 // needsConfirmation reports whether the header may be a payment if a column is the amount: it has a number there, nothing,
 // or a spreadsheet's error such as #N/A.
 func (t *table) needsConfirmation(amount *column, options *Options) bool {
-	return !options.isCompleteHeader(t.top) && (amount.name == "" || isAmount(amount.name) || strings.HasPrefix(amount.name, "#"))
+	return !options.isCompleteHeader(t.top) && (amount.name == "" || isAmount(amount.name) || isCellError(amount.name))
 }
+
+func isCellError(field string) bool { return strings.HasPrefix(field, "#") }
 
 // hasPayeeAsHeading reports whether the header may be a payment if a column is the payee.
 func (t *table) hasPayeeAsHeading(to *column, options *Options) bool {

@@ -24,6 +24,7 @@ func TestNoLineAboveTheFirstPayeeIsDroppedUnseen(t *testing.T) {
 		{text: "Supplier;Due\nMill;1" + below, want: "lines [2 3]."},
 		{text: "List of May, unpaid\n\nSupplier;Due\nMill;1" + below, want: "lines [4 5]."},
 		{text: "List of May\nMill;1" + below, want: "lines [2 3]."},
+		{text: "Mill;#N/A\nPayee;Amount" + below, want: "error: line 1 may be a payment"},
 		{text: "Mill;Main account\nPayee;Amount" + below, want: "lines [3]."},
 		{text: "Mill\nSupplier;Due" + below, first: 3, want: "lines [3]."},
 		{text: "Mill;tbd\nSupplier;Due" + below, first: 3, want: "error: line 1 may be a payment"},
