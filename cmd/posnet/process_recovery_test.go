@@ -15,9 +15,9 @@ import (
 
 // Named payments, which the tests repeat after a recovery.
 const (
-	payByNonce  = `posnet tx transfer $PAYEE 5 --once by-nonce --valid-until 0 --key-file faucet.pem --wait`
-	payByTicket = `posnet tx transfer $PAYEE 7 --asset $EUR --once by-ticket --key-file faucet.pem --wait`
-	payInHalt   = `posnet tx transfer $PAYEE 11 --once in-the-halt --key-file faucet.pem --wait`
+	payPOS    = `posnet tx transfer $PAYEE 5 --asset POS --once in-pos --key-file faucet.pem --wait`
+	payEuros  = `posnet tx transfer $PAYEE 7 --asset $EUR --once in-euros --key-file faucet.pem --wait`
+	payInHalt = `posnet tx transfer $PAYEE 11 --asset POS --once in-the-halt --key-file faucet.pem --wait`
 )
 
 const followPayee = `posnet follow --accounts $PAYEE --from 1 -o json`
@@ -62,9 +62,9 @@ func TestProcessTheRunbookRecoversAChainWithEverythingOnIt(t *testing.T) {
 	o.continues(height, block, first, second)
 	o.run(status, `"pending": false`)
 
-	o.run(payByNonce)
+	o.run(payPOS)
 	o.run(payInHalt)
-	o.run("XDG_STATE_HOME=$PWD/without-outbox " + payByTicket)
+	o.run("XDG_STATE_HOME=$PWD/without-outbox " + payEuros)
 	o.run(`posnet tx approve invoice.json --for acme.pem --key-file bob.pem --wait`)
 	o.refused(`posnet tx transfer $PAYEE 1 --asset $EUR --key-file acme.pem --wait`, "has replaced its keys")
 	o.run(`posnet query balances $PAYEE -o json | jq -c '[.balances[].amount] | sort'`, `["16000000","37"]`)
@@ -80,15 +80,14 @@ func (o *owners) beginBusiness() {
 	o.t.Helper()
 	o.set("EUR", o.run(`posnet tx issue EURB --decimals 0 --key-file faucet.pem --wait -o json 2>/dev/null | jq -r .asset`))
 	o.run(`for name in acme alice bob; do posnet keys generate --out $name.pem; done
-posnet tx transfer acme.pem 10 --key-file faucet.pem --wait
+posnet tx transfer acme.pem 10 --asset POS --key-file faucet.pem --wait
 posnet tx transfer acme.pem 100 --asset $EUR --key-file faucet.pem --wait
 posnet tx keys alice.pem bob.pem --need 2 --key-file acme.pem --out keys.json
 posnet tx approve keys.json --for acme.pem --key-file alice.pem
 posnet tx approve keys.json --for acme.pem --key-file bob.pem --wait
 posnet tx transfer $PAYEE 30 --asset $EUR --once invoice --for acme.pem --key-file alice.pem --out invoice.json`)
-	const hasTicket = ` -o json | jq -r '"ticket: \(.nonce >= pow(2; 52))"'`
-	o.run(payByTicket+hasTicket, "ticket: true")
-	o.run(payByNonce+hasTicket, "ticket: false")
+	o.run(payEuros)
+	o.run(payPOS)
 }
 
 // readBooks checks that a node of the halted chain shows the payments of [owners.beginBusiness].
@@ -108,7 +107,7 @@ func TestProcessAQuarterOfTheStakeContinuesOnlyIfItAcceptsALoss(t *testing.T) {
 	t.Parallel()
 	o := newOwners(t, 4)
 	survivor := o.Nodes[0]
-	o.run(payByNonce)
+	o.run(payPOS)
 	o.lose(o.Nodes[1:]...)
 	height, block := o.awaitHalt(survivor)
 
@@ -119,7 +118,7 @@ func TestProcessAQuarterOfTheStakeContinuesOnlyIfItAcceptsALoss(t *testing.T) {
 
 	o.run(payInHalt)
 	o.continues(height, block, survivor)
-	o.run(payByNonce)
+	o.run(payPOS)
 	o.run(`posnet query account $PAYEE`, "16 POS")
 
 	first := o.report(survivor).Records[0].BlockHeight()
@@ -138,7 +137,7 @@ func TestProcessFourCommandsRestoreAChainOnMachines(t *testing.T) {
 	o.set("URL", t.TempDir())
 	o.set("NODES", o.Nodes[0].URL())
 	o.set("GENESIS", o.run(`posnet query status -o json 2>/dev/null | jq -r .genesisHash`))
-	o.run(payByNonce)
+	o.run(payPOS)
 	o.run(write + " --once")
 	o.lose(o.Nodes[0])
 
@@ -154,7 +153,7 @@ func TestProcessFourCommandsRestoreAChainOnMachines(t *testing.T) {
 	o.restartWith(heir, adopt)
 	o.continues(height, block, heir)
 
-	o.run(payByNonce)
+	o.run(payPOS)
 	o.run(payInHalt)
 	o.run(`posnet query account $PAYEE`, "16 POS")
 }
@@ -164,7 +163,7 @@ func TestProcessNewKeysContinueFromACopyOfTheDatabase(t *testing.T) {
 	steps := runbook(t, "restoring.md", "Restore from a copy of a volume", 3)
 	copyDatabase, start, plan := steps[0], steps[1], steps[2]
 	o := newOwners(t, 2)
-	o.run(payByNonce)
+	o.run(payPOS)
 	o.set("OTHERS", o.report(o.Nodes[1]).Address.String())
 	o.lose(o.Nodes[0])
 	o.Nodes[1].Kill()
@@ -184,7 +183,7 @@ func TestProcessNewKeysContinueFromACopyOfTheDatabase(t *testing.T) {
 	o.adopt(heir, "recovery.json")
 	o.continues(height, block, heir)
 
-	o.run(payByNonce)
+	o.run(payPOS)
 	o.run(payInHalt)
 	o.run(`posnet query account $PAYEE`, "16 POS")
 	o.run(`posnet query stake n0/account.pem`, o.report(heir).Address.String(), "25 POS")
@@ -244,7 +243,7 @@ echo "recovery: second.json" > settings.yaml`)
 	// The third owner returns once more, and is admitted as the manual says.
 	o.adopt(third, "recovery-2.json")
 	o.run(`for owner in n0 n1; do
-  posnet tx transfer $owner/account.pem 1 --key-file faucet.pem --wait
+  posnet tx transfer $owner/account.pem 1 --asset POS --key-file faucet.pem --wait
   posnet tx decide --admit $LOST --key-file $owner/account.pem --wait
 done`)
 	o.Until(patience, "the third validator is in the set", func(context.Context) error {

@@ -31,7 +31,7 @@ func (w *world) replaceKey(a *account) {
 func (w *world) replaceCustomer() {
 	old := w.customer
 	w.customer = w.newAccount()
-	w.send(old, "transfer", w.customer.address.String(), "all")
+	w.send(old, "transfer", w.customer.address.String(), "all", "--asset", "POS")
 	must(w.t, os.Remove(old.keyFile))
 }
 
@@ -48,7 +48,7 @@ func (w *world) replaceValidator(o *owner, treasury *account) {
 	o.treasury, o.node = treasury, w.join()
 	o.validator = w.validatorOf(o.node)
 
-	w.send(treasury, "transfer", o.validator.String(), "0.1")
+	w.send(treasury, "transfer", o.validator.String(), "0.1", "--asset", "POS")
 	w.tx("register", "--data-dir", o.node.Dir, "--wait")
 	w.send(treasury, "stake", o.validator.String(), "25")
 	w.awaitSet(o.validator, true)
@@ -100,7 +100,7 @@ func (w *world) exchange(o *owner) {
 	heir := h.to.address.String()
 	euros := w.books.Holdings[books.Holder{Account: h.from.address, Asset: w.euro.ID}].Amount.Uint64()
 	w.send(h.from, "transfer", heir, chain.FormatAmount(euros, euroDecimals), "--asset", w.euro.String())
-	w.send(h.from, "transfer", heir, formatPOS(w.posOf(h.from.address).balance/2))
+	w.send(h.from, "transfer", heir, formatPOS(w.posOf(h.from.address).balance/2), "--asset", "POS")
 
 	w.replaceValidator(o, h.to)
 	w.handover = h
@@ -113,7 +113,7 @@ func (w *world) finishHandover() {
 		return
 	}
 	w.payUntil("the stake has returned", func() bool { return w.posOf(h.from.address).unbonding == 0 })
-	w.send(h.from, "transfer", h.to.address.String(), "all")
+	w.send(h.from, "transfer", h.to.address.String(), "all", "--asset", "POS")
 	must(w.t, os.Remove(h.from.keyFile))
 	w.handover = nil
 }

@@ -102,7 +102,7 @@ func (d *deskClient) run(what, script string) (out string) {
 // propose takes an amount in POS.
 func (d *deskClient) propose(name string, from, to chain.Address, amount string) {
 	d.t.Helper()
-	d.run(name+" is proposed", fmt.Sprintf(`"$0" tx transfer %s %s --once %s --for %s --desk %s`, to, amount, name, from, d.url))
+	d.run(name+" is proposed", fmt.Sprintf(`"$0" tx transfer %s %s --asset POS --once %s --for %s --desk %s`, to, amount, name, from, d.url))
 }
 
 // waiting returns the links of the open requests, one on each line.

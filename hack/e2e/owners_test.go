@@ -41,7 +41,7 @@ func TestAPoSNetworkJoinsTheChainOfMachinesAndLeaves(t *testing.T) {
 	if got := n.get().Status.Fingerprint; got != fingerprint {
 		t.Errorf("the inviter sees the fingerprint %s, and the status has %q", fingerprint, got)
 	}
-	acme.Send("transfer", request[1], request[2])
+	acme.Send("transfer", request[1], request[2], "--asset", "POS")
 	n.votes(0, 1)
 	n.condition(v1alpha1.ConditionStakeSynced, metav1.ConditionTrue)
 	n.ready()

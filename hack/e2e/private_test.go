@@ -200,7 +200,7 @@ func (h *host) admits(newcomer *network) {
 	}
 
 	h.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Guests = []string{request[1]} })
-	h.send("faucet", "transfer", request[2], "2100")
+	h.send("faucet", "transfer", request[2], "2100", "--asset", "POS")
 	newcomer.votes(0)
 	h.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Guests = nil })
 	h.hasOwners("acme 5/5", "globex 1/1")

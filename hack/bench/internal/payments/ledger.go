@@ -105,7 +105,7 @@ func (l *ledger) fund(ctx context.Context, payees int) error {
 	fromFaucet := func(args ...string) []string {
 		return slices.Concat([]string{"tx"}, args, []string{"--key-file", posnet.Faucet, "--wait", "--output", "json"})
 	}
-	err := l.Run(ctx, []string{"keys", "generate", "--out", payerKey}, fromFaucet("transfer", payerKey, "1000000"))
+	err := l.Run(ctx, []string{"keys", "generate", "--out", payerKey}, fromFaucet("transfer", payerKey, "1000000", "--asset", "POS"))
 	if err != nil {
 		return err
 	}
