@@ -72,7 +72,7 @@ var connectionScenarios = []scenario{
 	{"a proxy loses its route during a lookup", []string{"typescript"}, func(s *scene) {
 		c := s.machine()
 		s.expect(c.pay(s.order("order-1")), paid)
-		s.front.become(on(first(2, everything), proxyError(http.StatusNotFound), s.honest))
+		s.front.become(on(first(4, everything), proxyError(http.StatusNotFound), s.honest))
 		s.expectStatus(c.lookUp("order-1"), paid)
 	}},
 }

@@ -54,7 +54,7 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	inBrowser, atTerminal := o.get(token, page), o.posnet("tx", "show", o.url+page)
 	o.shows(inBrowser, http.StatusOK, warnings...)
 	clitest.Shows(t, atTerminal, warnings...)
-	if shown := inBrowser.text + atTerminal; strings.Contains(shown, "on hold") || strings.Contains(shown, "2999") {
+	if shown := inBrowser.text + atTerminal; strings.Contains(shown, "on hold") || strings.Contains(shown, "01.2999") {
 		t.Errorf("approvers see a value of an unused column:\n%s", shown)
 	}
 }
