@@ -146,7 +146,7 @@ func describeDisk(u *pruning.Usage) *api.Disk {
 	if u == nil {
 		return nil
 	}
-	disk := &api.Disk{UsedBytes: u.Used, SizeBytes: u.Size, FreeBytes: u.Free}
+	disk := &api.Disk{UsedBytes: u.Used, SizeBytes: u.Size, FreeBytes: u.Free, StateBytes: &u.State, PrunableBytes: &u.Prunable}
 	if u.WaitsForBackup {
 		disk.WaitsForBackup = new(true)
 	}

@@ -67,11 +67,12 @@ func TestAStateIsReplacedOnlyAfterAWaitAndWhereBlocksMayBeLost(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := NewWatcher(WatcherConfig{
-				Height: func() uint64 { return c.height },
-				Peers:  func() []gossip.Peer { return []gossip.Peer{{Base: 20, Height: 50}} },
-				Trust:  func() *snapshot.Trust { return c.trust },
-				Prunes: func() bool { return c.prunes },
-				Log:    slog.New(slog.DiscardHandler),
+				Height:      func() uint64 { return c.height },
+				Peers:       func() []gossip.Peer { return []gossip.Peer{{Base: 20, Height: 50}} },
+				Trust:       func() *snapshot.Trust { return c.trust },
+				Prunes:      func() bool { return c.prunes },
+				NotBackedUp: func(uint64) uint64 { return 0 },
+				Log:         slog.New(slog.DiscardHandler),
 			})
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()

@@ -1,6 +1,7 @@
 package join
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -16,25 +17,14 @@ import (
 // snapshot: a peer that has the block may be about to connect.
 const replaceStateAfter = 10 * time.Second
 
-// backupPatience is how long the next block may be missing before a node gives up blocks that the backup lacks.
-const backupPatience = 10 * time.Minute
-
-// Backup is the continuous backup of the node's blocks.
-type Backup interface {
-	// Lacks returns how many of the node's blocks up to a height the backup does not have.
-	Lacks(last uint64) uint64
-	// Overrun reports that the node removes a number of those, up to the height last.
-	Overrun(blocks, last uint64, cause string)
-}
-
 // WatcherConfig is what a [Watcher] needs.
 type WatcherConfig struct {
-	Height      func() uint64          // the height of the node's last final block
-	Peers       func() []gossip.Peer   // the connected peers
-	Trust       func() *snapshot.Trust // the block that the settings name as trusted, or nil
-	Prunes      func() bool            // whether the settings allow the node to remove old blocks
-	Backup      Backup                 // may be nil
-	HasOperator bool                   // the operator manages this node, and names its trusted block
+	Height      func() uint64            // the height of the node's last final block
+	Peers       func() []gossip.Peer     // the connected peers
+	Trust       func() *snapshot.Trust   // the block that the settings name as trusted, or nil
+	Prunes      func() bool              // whether the settings allow the node to remove old blocks
+	NotBackedUp func(last uint64) uint64 // how many of its blocks up to a height the backup lacks; 0 without a backup
+	HasOperator bool                     // the operator manages this node, and names its trusted block
 	Log         *slog.Logger
 }
 
@@ -55,7 +45,7 @@ func NewWatcher(cfg WatcherConfig) *Watcher {
 func (w *Watcher) Missing() string { return *w.missing.Load() }
 
 // Run checks once a second, until ctx ends. It returns [ErrReplaceState] when the block has been missing for long and
-// the node may download a snapshot instead. It waits for the backup first, because a node that downloads serves no blocks.
+// the node may download a snapshot instead. That deletes its blocks, so it never does while the backup lacks one.
 func (w *Watcher) Run(ctx context.Context) error {
 	var since time.Time    // when the block began to be missing
 	var loggedAt time.Time // when that was first logged, or zero; unlike since, it outlasts a time without peers
@@ -81,33 +71,11 @@ func (w *Watcher) Run(ctx context.Context) error {
 		if before == "" {
 			since = time.Now()
 		}
-		return w.decide(time.Since(since))
+		if time.Since(since) >= replaceStateAfter && w.obstacle() == "" {
+			return ErrReplaceState
+		}
+		return nil
 	})
-}
-
-// decide returns [ErrReplaceState] if the block has been missing for long enough, and otherwise nil.
-func (w *Watcher) decide(missingFor time.Duration) error {
-	if missingFor < replaceStateAfter || !w.mayReplaceState() {
-		return nil
-	}
-
-	lacking := w.notBackedUp()
-	if lacking == 0 {
-		return ErrReplaceState
-	}
-	if missingFor < backupPatience {
-		return nil
-	}
-	w.cfg.Backup.Overrun(lacking, w.cfg.Height(), "the node replaces its state with a snapshot")
-	return ErrReplaceState
-}
-
-// notBackedUp is the number of the node's blocks that the backup lacks.
-func (w *Watcher) notBackedUp() uint64 {
-	if w.cfg.Backup == nil {
-		return 0
-	}
-	return w.cfg.Backup.Lacks(w.cfg.Height())
 }
 
 // check returns what is missing and what helps, or "" if the next block is not missing.
@@ -117,7 +85,8 @@ func (w *Watcher) check() string {
 	if !missing {
 		return ""
 	}
-	return fmt.Sprintf("no connected peer has block %d, their blocks begin at height %d: %s", next, first, w.advice(next))
+	return fmt.Sprintf("no connected peer has block %d, their blocks begin at height %d: %s", next, first,
+		cmp.Or(w.obstacle(), "if this lasts, the node replaces its state with a peer's snapshot"))
 }
 
 // gapBefore reports whether some peers have passed the height next and none of them has its block. first is then the
@@ -137,28 +106,26 @@ func gapBefore(next uint64, peers []gossip.Peer) (first uint64, missing bool) {
 	return first, first != 0
 }
 
-// advice says how a node gets past its missing block.
-func (w *Watcher) advice(next uint64) string {
+// obstacle says what keeps the node from replacing its state and its blocks by a newer state of its peers, and what helps.
+// It is empty if nothing does.
+func (w *Watcher) obstacle() string {
 	const flags = "--trust-height and --trust-hash of a newer block, as a node that you trust shows it"
-	mayJoin := next == 1 || w.cfg.Prunes()
-	switch {
-	case w.mayReplaceState() && w.notBackedUp() > 0:
-		return "the node waits up to ten minutes until the backup has its blocks, and then replaces its state with a peer's snapshot"
-	case w.mayReplaceState():
-		return "if this lasts, the node replaces its state with a peer's snapshot"
-	case mayJoin && w.cfg.HasOperator:
-		return "the node replaces its state with a peer's snapshot once the operator has named a trusted block"
-	case mayJoin:
-		return "connect to one that has it, or start with " + flags
-	}
-	return "connect to one that has it, or start with --keep-blocks and with " + flags +
-		": it then deletes its blocks and keeps its keys"
-}
-
-// mayReplaceState reports whether the node may replace its state and its blocks by a newer state of its peers.
-func (w *Watcher) mayReplaceState() bool {
 	trust, height := w.cfg.Trust(), w.cfg.Height()
-	trustsNewerBlock := trust != nil && trust.Height > height
-	mayLoseBlocks := height == 0 || w.cfg.Prunes()
-	return trustsNewerBlock && mayLoseBlocks
+	keepsAll := height > 0 && !w.cfg.Prunes()
+
+	switch {
+	case keepsAll && w.cfg.HasOperator:
+		return fmt.Sprintf("the node keeps its blocks up to %d, which a snapshot would delete: see the status of the network", height)
+	case keepsAll:
+		return fmt.Sprintf("connect to one that has it, or start with --keep-blocks and with %s: "+
+			"it then deletes its blocks up to %d for good, unless you back them up first, and keeps its keys", flags, height)
+	case w.cfg.NotBackedUp(height) > 0:
+		return "the node waits until the backup has its blocks, and then replaces its state with a peer's snapshot: " +
+			"repair the backup if this lasts"
+	case trust != nil && trust.Height > height:
+		return ""
+	case w.cfg.HasOperator:
+		return "the node replaces its state with a peer's snapshot once the operator has named a trusted block"
+	}
+	return "connect to one that has it, or start with " + flags
 }

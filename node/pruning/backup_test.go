@@ -5,8 +5,7 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-
-	"github.com/prometheus/client_golang/prometheus/testutil"
+	"time"
 
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/chain"
@@ -41,7 +40,7 @@ func newBackedUp(t *testing.T, mark *progress.Mark) *backedUp {
 		Keep: func() (uint64, bool) { return 10, true }, Size: func() uint64 { return 0 },
 		Height: func() uint64 { return backedUpTip }, Pinned: func() uint64 { return 0 },
 		Backup: &Backup{
-			Store: db, Metrics: metrics, Log: log, HeightOf: b.heightOf,
+			Store: db, HeightOf: b.heightOf,
 			Mark: func() *progress.Mark { return b.mark }, PeerHeight: func() uint64 { return b.peerHeight },
 		},
 	}
@@ -67,10 +66,6 @@ func (b *backedUp) check(t *testing.T, percent, size uint64) uint64 {
 	return b.Store.Base()
 }
 
-func (b *backedUp) overrun() uint64 {
-	return uint64(testutil.ToFloat64(b.Metrics.Storage.BackupOverrun))
-}
-
 func TestPruningWaitsForTheBackup(t *testing.T) {
 	t.Parallel()
 	b := newBackedUp(t, nil)
@@ -91,8 +86,8 @@ func TestPruningWaitsForTheBackup(t *testing.T) {
 		{name: "there is no backup", first: 191},
 	} {
 		b.mark, b.peerHeight = step.mark, step.peerHeight
-		if first := b.check(t, 89, 1<<30); first != step.first || b.overrun() != 0 {
-			t.Errorf("%s: the blocks begin at %d with %d overrun, want %d", step.name, first, b.overrun(), step.first)
+		if first := b.check(t, 89, 1<<30); first != step.first {
+			t.Errorf("%s: the blocks begin at %d, want %d", step.name, first, step.first)
 		}
 		if got := b.measure(); got.WaitsForBackup != step.waits || b.noMoreToDrop.Load() == step.waits {
 			t.Errorf("%s: got %+v, and no more to drop: %t", step.name, got, b.noMoreToDrop.Load())
@@ -113,32 +108,45 @@ func TestPruningWaitsForTheBackup(t *testing.T) {
 	}
 }
 
-func TestABrokenBackupCostsOnlyTheBlocksThatTheDiskNeeds(t *testing.T) {
+func TestAFullDiskCostsNoBlockThatTheBackupLacks(t *testing.T) {
 	t.Parallel()
-	const size = 100 << 20
 	b := newBackedUp(t, markOf(10))
+	for _, percent := range []uint64{91, 100, 150} {
+		if first := b.check(t, percent, 100<<20); first != 10 {
+			t.Errorf("at %d %% the blocks begin at %d, want the last one that the backup has", percent, first)
+		}
+	}
+	if u := b.measure(); u.Prunable != 0 || !u.WaitsForBackup || b.Backup.Lacks(backedUpTip) != backedUpTip-10 {
+		t.Errorf("the usage is %+v, and the backup lacks %d blocks", u, b.Backup.Lacks(backedUpTip))
+	}
 
-	first := b.check(t, 91, size)
-
-	// 6 % of the size are 96 blocks, and the store removes 64 at a time.
-	if first < 97 || first > 97+64 {
-		t.Errorf("the blocks begin at %d", first)
+	b.mark = markOf(101)
+	if u := b.measure(); u.Prunable < u.Used/3 || u.Prunable > u.Used/2 {
+		t.Errorf("the backup has nearly half of the blocks, and the usage is %+v", u)
 	}
-	if want := first - 11; b.overrun() != want {
-		t.Errorf("%d blocks are counted, want %d", b.overrun(), want)
-	}
-	if !strings.Contains(b.log.String(), `level=ERROR msg="blocks removed that the backup lacks" from=11`) {
-		t.Errorf("the log is:\n%s", &b.log)
-	}
-	if again := b.check(t, 85, size); again != first {
-		t.Errorf("at 85 %% the first block moved from %d to %d", first, again)
-	}
-	if last := b.check(t, 100, size); last != 191 {
-		t.Errorf("on a full disk the blocks begin at %d, want the 10 that always stay", last)
+	if first := b.check(t, 100, 100<<20); first != 101 {
+		t.Errorf("once the backup continues, the blocks begin at %d", first)
 	}
 }
 
-func TestANodeThatKeepsAllBlocksNeverOverrunsTheBackup(t *testing.T) {
+func TestWhilePruningWaitsTheForecastCountsTheBlocksThatWereRemoved(t *testing.T) {
+	t.Parallel()
+	b := newBackedUp(t, markOf(100))
+	b.Size = func() uint64 { return 1 << 30 }
+	hourAgo := sizeSample{time.Now().Add(-time.Hour), b.measure().Used}
+	b.check(t, 80, 1<<30)
+
+	// The files are as large as an hour ago, because pruning has removed as much as the chain has added.
+	hourAgo.used, _, _ = DiskSpace(b.Dir)
+	b.growth.seen, b.written.seen = []sizeSample{hourAgo}, []sizeSample{hourAgo}
+	u := b.measure()
+	want := time.Duration(float64(time.Hour) * float64(u.Size-u.Used) / float64(b.droppedBytes))
+	if u.FullIn < want/2 || u.FullIn > 2*want {
+		t.Errorf("the disk is full in %s, want about %s", u.FullIn, want)
+	}
+}
+
+func TestANodeThatKeepsAllBlocksDoesNotWaitForTheBackup(t *testing.T) {
 	t.Parallel()
 	b := newBackedUp(t, markOf(10))
 	b.Keep = func() (uint64, bool) { return 0, false }
@@ -160,16 +168,5 @@ func TestAStateOnOfferIsReleasedBeforeTheBackupFillsTheDisk(t *testing.T) {
 	b.check(t, 96, 100<<20)
 	if pinned != 0 {
 		t.Error("the state is still pinned at 96 %")
-	}
-}
-
-func TestTheWaitEndsWhileTheLargestBlocksStillFit(t *testing.T) {
-	t.Parallel()
-	for _, volume := range []uint64{256 << 20, 1 << 30, 1 << 40} {
-		size := volume - store.MinFree
-		limit := Usage{Size: size, Free: volume}.waitLimit()
-		if room := size - limit; room < 4*chain.MaxBlockBytes || limit < size/100*80 || limit > size/100*90 {
-			t.Errorf("on %d MiB the wait ends at %d MiB, with room for %d MiB", volume>>20, limit>>20, room>>20)
-		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
@@ -22,11 +21,8 @@ const (
 	fullAbove = 70
 	fullBelow = 65
 
-	// Pruning waits for the backup until the files take waitUntil percent, and then frees waitMargin percent more.
-	waitUntil  = 90
-	waitMargin = 5
-	// waitReserve ends the wait sooner on a small volume: the blocks between two checks must fit above [store.MinFree].
-	waitReserve = 4 * chain.MaxBlockBytes
+	// unpinAbove is how full, in percent, a disk that waits for the backup may be while a state is kept for a joining node.
+	unpinAbove = 95
 
 	dropPause = 5 * time.Millisecond // between two pieces: commits and votes come first
 )
@@ -49,7 +45,9 @@ type Pruner struct {
 	Backup *Backup                         // may be nil
 
 	usage        atomic.Pointer[Usage] // nil before it was measured
-	growth       growth
+	growth       growth                // of the files
+	written      growth                // of the files and droppedBytes together, which is their growth once pruning ends
+	droppedBytes uint64                // of all blocks that this process has removed
 	stateGrowth  growth
 	pinned       pinnedBytes
 	noMoreToDrop atomic.Bool // the blocks that may be removed do not free enough space
@@ -89,8 +87,7 @@ type pinnedBytes struct{ to, bytes uint64 }
 
 // makeRoom removes the oldest blocks if the disk is fuller than it should be.
 func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
-	waitLimit := u.waitLimit()
-	if p.waiting.Load() && p.Pinned() > 0 && u.Used > (waitLimit+u.Size)/2 {
+	if p.waiting.Load() && p.Pinned() > 0 && u.Used > u.Size/100*unpinAbove {
 		p.Unpin() // the wait has used up the room that a pinned state needs
 	}
 
@@ -111,12 +108,13 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 	}
 
 	was, began := p.Store.Base(), time.Now()
-	below := p.Height() + 1
-	below -= min(below, keep)
+	below := p.firstToKeep(keep)
 	if pinned > 0 {
 		below = min(below, pinned) // the joining node needs the blocks after that state
 	}
-	dropped, err := p.drop(ctx, u, below, waitLimit)
+	// However full the disk is, no block goes that the backup lacks: a pause ends, and a lost block does not come back.
+	dropped, err := p.dropBytes(ctx, u.Used-u.Size/100*fullBelow, min(below, p.Backup.reach()))
+	p.droppedBytes += dropped
 	if err != nil {
 		return err
 	}
@@ -138,22 +136,10 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 	return nil
 }
 
-// drop removes blocks below a height, and returns their bytes. It takes those that the backup lacks only if the files would
-// otherwise stay above waitLimit.
-func (p *Pruner) drop(ctx context.Context, u Usage, below, waitLimit uint64) (uint64, error) {
-	reach, was := p.Backup.reach(), p.Store.Base()
-	dropped, err := p.dropBytes(ctx, u.Used-u.Size/100*fullBelow, min(below, reach))
-	remaining := u.Used - min(u.Used, dropped)
-	if err != nil || remaining <= waitLimit || below <= reach {
-		return dropped, err
-	}
-
-	forced, err := p.dropBytes(ctx, remaining-waitLimit+u.Size/100*waitMargin, below)
-	last := p.Store.Base() - 1
-	if lost := countAbove(reach, was, last); lost > 0 {
-		p.Backup.Overrun(lost, last, "the disk is nearly full")
-	}
-	return dropped + forced, err
+// firstToKeep is the height of the oldest of the newest keep blocks.
+func (p *Pruner) firstToKeep(keep uint64) uint64 {
+	next := p.Height() + 1
+	return next - min(next, keep)
 }
 
 // dropBytes removes the oldest blocks below a height, until about the wanted bytes are gone.

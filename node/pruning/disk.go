@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/volume"
 )
@@ -16,16 +17,12 @@ type Usage struct {
 	Used uint64 // by the files below it
 	Free uint64 // that its file system has left
 	Size uint64 // that it may take: what it was given, or what its file system lets it have if that is less
+	// State is the part of Used that no pruning frees, and Prunable about the part that it may free now.
+	State, Prunable uint64
 	// FullIn is when it will be full at the pace of the last hours; negative: never, or not yet known.
 	FullIn time.Duration
 	// WaitsForBackup means that it would be smaller if the backup had more of its blocks.
 	WaitsForBackup bool
-}
-
-// waitLimit is the used space above which pruning no longer waits for the backup.
-func (u Usage) waitLimit() uint64 {
-	available := u.Used + u.Free
-	return min(u.Size/100*waitUntil, available-min(available, store.MinFree+waitReserve))
 }
 
 // Usage is what was measured last; nil before.
@@ -43,12 +40,17 @@ func (p *Pruner) measure() Usage {
 	}
 	p.Metrics.Storage.DiskLimit.Set(float64(u.Size))
 	p.measureState()
+	u.State = min(p.stateBytes, used)
+	u.Prunable = p.prunable(used - u.State)
 
 	p.growth.add(time.Now(), used)
+	p.written.add(time.Now(), used+p.droppedBytes)
 	lasts := p.stateGrowth.secondsLeft(Usage{Used: p.stateBytes, Size: u.Size})
-	if _, ok := p.Keep(); !ok || p.noMoreToDrop.Load() {
-		u.FullIn = p.growth.fullIn(u)
-		lasts = p.growth.secondsLeft(u)
+	switch _, prunes := p.Keep(); {
+	case !prunes || p.waiting.Load():
+		u.FullIn, lasts = p.written.fullIn(u), p.written.secondsLeft(u)
+	case p.noMoreToDrop.Load():
+		u.FullIn, lasts = p.growth.fullIn(u), p.growth.secondsLeft(u)
 	}
 	if u.Free < store.MinFree {
 		lasts = 0
@@ -58,6 +60,21 @@ func (p *Pruner) measure() Usage {
 	u.WaitsForBackup = p.waiting.Load() && !p.noMoreToDrop.Load()
 	p.usage.Store(&u)
 	return u
+}
+
+// prunable estimates how many of the bytes of all blocks pruning may free now, as if the blocks had the same size. An
+// error ends when pruning begins, which leaves no block that it may remove unless it has made room.
+func (p *Pruner) prunable(blockBytes uint64) uint64 {
+	keep, prunes := p.Keep()
+	if !prunes {
+		return 0
+	}
+
+	first, below := p.Store.Base(), min(p.firstToKeep(keep), p.Backup.reach())
+	if below <= first {
+		return 0
+	}
+	return chain.MulDiv(blockBytes, below-first, p.Height()+1-first)
 }
 
 // measureState sets the metrics of what pruning cannot free.

@@ -23,8 +23,6 @@ type StorageMetrics struct {
 	DiskFullIn   prometheus.Gauge
 	StateBytes   prometheus.Gauge
 	StateRecords prometheus.Gauge
-
-	BackupOverrun prometheus.Counter
 }
 
 func newStorageMetrics(factory promauto.Factory) StorageMetrics {
@@ -72,10 +70,6 @@ func newStorageMetrics(factory promauto.Factory) StorageMetrics {
 		StateRecords: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_state_records",
 			Help: "Records in the state, such as accounts, holdings and used tickets; 0 until they are counted.",
-		}),
-		BackupOverrun: factory.NewCounter(prometheus.CounterOpts{
-			Name: "posnet_backup_overrun_blocks_total",
-			Help: "Blocks that this node has removed although the backup lacked them.",
 		}),
 	}
 

@@ -380,13 +380,19 @@ type Disk struct {
 	// FullInSeconds When it will be full at the pace of the last hours. Absent while that is not known or not to come; old blocks that make room are considered.
 	FullInSeconds *uint64 `json:"fullInSeconds,omitempty"`
 
+	// PrunableBytes An estimate of the part of `usedBytes` that pruning may free now. It is 0 if the node keeps all blocks.
+	PrunableBytes *uint64 `json:"prunableBytes,omitempty"`
+
 	// SizeBytes What it may take: the size it was given (`--disk-size`), or what its file system has for it if that is less.
 	SizeBytes uint64 `json:"sizeBytes"`
+
+	// StateBytes The part of `usedBytes` that the state takes. Pruning cannot free it.
+	StateBytes *uint64 `json:"stateBytes,omitempty"`
 
 	// UsedBytes Of the files in it.
 	UsedBytes uint64 `json:"usedBytes"`
 
-	// WaitsForBackup True while the node keeps old blocks only because the backup lacks them. At 90 % of its size it removes them anyway.
+	// WaitsForBackup True while the node keeps old blocks only because the backup lacks them. It never removes them, and pauses when the disk is full.
 	WaitsForBackup *bool `json:"waitsForBackup,omitempty"`
 }
 
