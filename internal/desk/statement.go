@@ -13,8 +13,8 @@ import (
 // maxStatementEntries bounds the memory of one statement.
 const maxStatementEntries = 50_000
 
-// Statement returns the statement of one of the desk's accounts. An empty asset is POS. If the node lacks the beginning of
-// the period, the statement has a [statement.Gap].
+// Statement returns the statement of one of the desk's accounts. An empty asset is POS. It fails if the node lacks a part of
+// the period. Without a period, the statement may have a [statement.Gap].
 func (d *Desk) Statement(ctx context.Context, account chain.Address, asset string, period statement.Period) (*statement.Statement, error) {
 	if err := d.checkAccount(account); err != nil {
 		return nil, invalid(err)

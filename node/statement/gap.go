@@ -49,8 +49,29 @@ func (g *Gap) String() string {
 	return fmt.Sprintf("this node knows all changes only from block %d (%s) on", g.Height, g.End)
 }
 
-// UnknownPeriodError means that all of a period lies in a gap.
-type UnknownPeriodError struct{ Gap *Gap }
+// Refusal returns an [*UnknownPeriodError] if a period is stated. Without one, a reader has asked for what the node has.
+// g may be nil.
+func (g *Gap) Refusal(p Period) error {
+	if g == nil || (p.Since.IsZero() && p.Until.IsZero()) {
+		return nil
+	}
+	return &UnknownPeriodError{Gap: g, Period: p}
+}
+
+// UnknownPeriodError means that a period begins in a gap.
+type UnknownPeriodError struct {
+	Gap    *Gap
+	Period Period
+}
+
+// FirstDay is the first whole day after the gap, in the zone of the period.
+func (e *UnknownPeriodError) FirstDay() string {
+	lastUnknown := e.Period.Local(e.Gap.End.Add(-time.Millisecond))
+	year, month, day := lastUnknown.Date()
+	return time.Date(year, month, day+1, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+}
 
 // Error says what is missing.
-func (e *UnknownPeriodError) Error() string { return "no statement of this period: " + e.Gap.String() }
+func (e *UnknownPeriodError) Error() string {
+	return fmt.Sprintf("no statement of this period: %s, so the first day that works is %s", e.Gap, e.FirstDay())
+}

@@ -215,7 +215,7 @@ func (r *Reader) genesisBalance(account chain.Address, asset string) api.SignedU
 	return api.SignedUnits(r.Genesis.Accounts[i].Balance)
 }
 
-// setStart dates the opening balance. It fails if that is after the period.
+// setStart dates the opening balance. It fails if the node lacks a part of a stated period.
 func (r *Reader) setStart(ctx context.Context, s *Statement, w *walk) error {
 	if w.shortened {
 		return r.setShortenedStart(ctx, s, w)
@@ -225,8 +225,8 @@ func (r *Reader) setStart(ctx context.Context, s *Statement, w *walk) error {
 	switch {
 	case err != nil:
 		return err
-	case gap != nil && gap.Covers(w.period):
-		return &UnknownPeriodError{Gap: gap}
+	case gap.Refusal(w.period) != nil:
+		return gap.Refusal(w.period)
 	case gap != nil:
 		s.Gap = gap
 		s.Start = gap.End
@@ -268,7 +268,7 @@ func (r *Reader) setShortenedStart(ctx context.Context, s *Statement, w *walk) e
 	if w.hasPage { // each page says what the node lacks
 		s.Gap, err = r.findGap(ctx, w)
 	}
-	return err
+	return cmp.Or(err, s.Gap.Refusal(w.period))
 }
 
 // setEnd dates the closing balance, given the time of the last final block.

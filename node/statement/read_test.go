@@ -1,6 +1,7 @@
 package statement_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -201,22 +202,36 @@ func TestANegativeOpeningBalanceOfPOSIsRefused(t *testing.T) {
 	}
 }
 
-func TestAStatementSaysWhatTheNodeLacksOfThePeriod(t *testing.T) {
+func TestAStatementOfAStatedPeriodFailsIfTheNodeLacksAPartOfIt(t *testing.T) {
 	t.Parallel()
 	n := daily(5)
-	n.first = 3
+	n.first = 3 // at noon of 2026-02-02
 
-	s := mustRead(t, n, statement.Period{Since: n.times[2]})
-	if s.Gap == nil || s.Gap.Height != 3 || !s.Start.Equal(n.times[3]) {
-		t.Errorf("from block 2: %+v", s)
+	if s := mustRead(t, n, statement.Period{}); s.Gap == nil || s.Gap.Height != 3 || !s.Start.Equal(n.times[3]) {
+		t.Errorf("without a period: %+v", s)
 	}
 	if s := mustRead(t, n, statement.Period{Since: n.times[3]}); s.Gap != nil {
 		t.Errorf("from block 3: %+v", s)
 	}
 
-	_, err := n.read(statement.Period{Until: n.times[3]})
-	if _, unknown := errors.AsType[*statement.UnknownPeriodError](err); !unknown {
-		t.Errorf("before block 3: %v", err)
+	for _, c := range []struct {
+		period   statement.Period
+		firstDay string
+	}{
+		{statement.Period{Since: n.times[2]}, "2026-02-03"},
+		{statement.Period{Until: n.times[3]}, "2026-02-03"},
+		{statement.Period{Until: n.times[5]}, "2026-02-03"},
+		{statement.Period{Since: n.times[2], Zone: time.FixedZone("", 12*3600)}, "2026-02-03"}, // it is midnight there
+		{statement.Period{Since: n.times[2], Zone: time.FixedZone("", 13*3600)}, "2026-02-04"},
+	} {
+		_, err := n.read(c.period)
+		unknown, isUnknown := errors.AsType[*statement.UnknownPeriodError](err)
+		if !isUnknown || unknown.FirstDay() != c.firstDay {
+			t.Fatalf("%+v: got %v, want the first day %s", c.period, err, c.firstDay)
+		}
+
+		day, _ := time.Parse(time.DateOnly, c.firstDay)
+		mustRead(t, n, statement.Period{Since: day}.In(cmp.Or(c.period.Zone, time.UTC)))
 	}
 }
 

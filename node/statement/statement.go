@@ -38,7 +38,7 @@ type Statement struct {
 
 	// OtherAssets are those of which the account has a balance at Height.
 	OtherAssets []string `json:"otherAssets"`
-	// Gap is the beginning of the period that the node lacks, or nil.
+	// Gap is the beginning of the chain that the node lacks, or nil. Only a statement without a period has one.
 	Gap *Gap `json:"gap,omitempty"`
 	// Shortened means that a limit of the [Reader] was reached, and the entries before Start were not read.
 	Shortened bool `json:"shortened,omitempty"`

@@ -96,7 +96,7 @@ func (s *session) create(ctx context.Context) error {
 	return s.books.Create(ctx, scope, opening)
 }
 
-// firstBlock is the block of --from. The default is block 1 if a node answers with its entries, and else a node's first block.
+// firstBlock is the block of --from, by default 1. It fails unless a node answers with its entries.
 func (s *session) firstBlock(ctx context.Context) (uint64, error) {
 	status, err := s.node.Status(ctx)
 	if err != nil {
@@ -122,16 +122,9 @@ func (s *session) firstBlock(ctx context.Context) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if s.scope.From != 0 {
-		return 0, stopError{fmt.Errorf("--from %d: no node that answered has the entries of that block; "+
-			"those of %s begin at block %d; %s", from, s.node.Address(), page.FirstHeight, advice.AskForOldBlocks)}
-	}
-	if page.FirstHeight > page.Height { // the page is empty, and ends at the newest block
-		return 0, fmt.Errorf("the entries of %s begin with its next block, %d", s.node.Address(), page.FirstHeight)
-	}
-	s.log.Warn("the nodes that answered lack the first blocks; another one behind the same address may have them",
-		"node", s.node.Address(), "from", page.FirstHeight)
-	return page.FirstHeight, nil
+	return 0, stopError{fmt.Errorf("no node that answered has the entries of block %d, with which the export would begin; "+
+		"those of %s begin at block %d; %s, or accept books without the earlier entries with --from %[3]d",
+		from, s.node.Address(), page.FirstHeight, advice.AskForOldBlocks)}
 }
 
 // probe is a small query that fails unless a node has the entries of a block, after a block with this hash if it is set.
@@ -141,7 +134,7 @@ func (s *session) probe(height uint64, previous chain.Hash) api.EntryQuery {
 	return query
 }
 
-// timeBefore is the time of the opening balances: that of the genesis or a snapshot, or the millisecond before the first block.
+// timeBefore is the time of the opening balances: that of the genesis, or the millisecond before the first block.
 func (s *session) timeBefore(ctx context.Context, first uint64) (api.Timestamp, error) {
 	if first == 1 {
 		genesis, _, err := s.node.Genesis(ctx)
@@ -149,13 +142,6 @@ func (s *session) timeBefore(ctx context.Context, first uint64) (api.Timestamp, 
 			return api.Timestamp{}, err
 		}
 		return api.TimeOfMillis(genesis.Time), nil
-	}
-
-	// A node that began with a snapshot has the block of the snapshot. A period may begin right after it.
-	if s.scope.From == 0 {
-		if last, err := s.node.Block(ctx, strconv.FormatUint(first-1, 10)); err == nil {
-			return last.Time, nil
-		}
 	}
 
 	block, err := s.node.Block(ctx, strconv.FormatUint(first, 10))

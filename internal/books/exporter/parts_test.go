@@ -165,7 +165,7 @@ func TestAnotherBlockAtTheCursorNeedsAPerson(t *testing.T) {
 }
 
 // That is the state of a node after a snapshot join, or after an update from a release without payouts.
-func TestANewExportWaitsForTheFirstBlockWithEntries(t *testing.T) {
+func TestANewExportNamesTheFirstBlockWithEntries(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, httpapi.Options{})
 	n.Forge()
@@ -176,8 +176,8 @@ func TestANewExportWaitsForTheFirstBlockWithEntries(t *testing.T) {
 	s := sessionAt(t, n.url)
 	s.scope.Genesis = n.GenesisHash()
 	_, err := s.firstBlock(t.Context())
-	if err == nil || isPermanent(err) {
-		t.Errorf("got %v, want a temporary error", err)
+	if !isPermanent(err) || !strings.HasSuffix(err.Error(), "--from 3") {
+		t.Errorf("got %v, want a permanent error that names block 3", err)
 	}
 }
 

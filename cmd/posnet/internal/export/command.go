@@ -72,7 +72,7 @@ The exporter trusts its node, so use your own. A read-only token in POSNET_API_T
 		"`hash` of the chain (required, unless POSNET_CONNECTION_DIR has it); nodes of other chains are ignored")
 	f.StringVar(&o.schema, "schema", "posnet", "`name` of the schema that holds the books")
 	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` to export, with commas, at most 100 (default: all accounts)")
-	f.Uint64Var(&o.from, "from", 0, "`height` of the first block of a new export (default: 1, or else the node's first block)")
+	f.Uint64Var(&o.from, "from", 0, "`height` of the first block of a new export (default: 1)")
 	f.DurationVar(&o.checkEvery, "check-every", 24*time.Hour, "time between comparisons with the chain's balances")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")

@@ -35,7 +35,7 @@ func TestAStatementDoesNotDateALaterBalanceBack(t *testing.T) {
 	_, _, want := broughtForward(t, s.history("faucet", "--since", timeOfBlock(3), "-o", "csv"))
 	s.solo.Prune(3)
 
-	output := s.history("faucet", "--since", "2025-01-01", "-o", "csv")
+	output := s.history("faucet", "-o", "csv")
 	clitest.Shows(t, output, gapWarning, "from block 3")
 	if when, height, balance := broughtForward(t, output); when != timeOfBlock(3) || height != "3" || balance != want {
 		t.Errorf("%s POS are brought forward to %s, block %q; want %s POS before block 3", balance, when, height, want)
@@ -49,7 +49,9 @@ func TestEveryFormatWarnsOnlyOfAPeriodThatBeginsBeforeTheHistory(t *testing.T) {
 
 	for _, format := range []string{"table", "json", "csv"} {
 		clitest.Shows(t, s.history("faucet", "-o", format), gapWarning)
-		clitest.Shows(t, s.history("faucet", "-o", format, "--since", timeOfBlock(2)), gapWarning)
+		if format != "csv" { // which has balances, and so fails
+			clitest.Shows(t, s.history("faucet", "-o", format, "--since", timeOfBlock(2)), gapWarning)
+		}
 		if output := s.history("faucet", "-o", format, "--since", timeOfBlock(3)); strings.Contains(output, gapWarning) {
 			t.Errorf("the node has the whole period:\n%s", output)
 		}
@@ -61,8 +63,10 @@ func TestAPeriodBeforeTheHistoryHasNoBalance(t *testing.T) {
 	s := earning(t)
 	s.solo.Prune(3)
 
-	clitest.Refused(t, commands.New(), "no statement of this period",
-		"query", "history", filepath.Join(s.files, "faucet.pem"), "--node", s.node, "--until", timeOfBlock(2), "-o", "csv")
+	for _, bound := range []string{"--since", "--until"} {
+		clitest.Refused(t, commands.New(), "the first time is --since "+timeOfBlock(3),
+			"query", "history", filepath.Join(s.files, "faucet.pem"), "--node", s.node, bound, timeOfBlock(2), "-o", "csv")
+	}
 	if output := s.history("faucet", "--until", timeOfBlock(2)); strings.Contains(output, "brought forward") {
 		t.Errorf("a later balance is listed in the period:\n%s", output)
 	}

@@ -38,7 +38,8 @@ after the other on one day are one row. Days and months are those of --time-zone
 
 Fees are in the statement of POS, also those for paying another asset. An issuer's balance is minus the outstanding amount.
 
-Without a period, the statement begins at the node's first block. --output csv writes it for a spreadsheet.
+The command fails if the node lacks a part of the period. Without a period, the statement begins at the node's first block.
+--output csv writes it for a spreadsheet.
 
 --timeout limits each request, not the whole command.`,
 		Example: `  posnet query statement alice.pem --month 2026-03 --time-zone Europe/Berlin
@@ -200,10 +201,10 @@ const askForEarlier = "for earlier ones, " + cli.AskForOldBlocks
 
 // adviseOnStatement adds to an error what to do about it.
 func adviseOnStatement(err error) error {
-	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
+	unknown, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
 	switch {
 	case unknownPeriod:
-		return fmt.Errorf("%w; %s", err, askForEarlier)
+		return fmt.Errorf("%w, and the first time is --since %s; %s", err, unknown.Gap.End, askForEarlier)
 	case errors.Is(err, statement.ErrMismatch):
 		return fmt.Errorf("%w; ask another node with --node", err)
 	}

@@ -57,14 +57,15 @@ func TestEachMonthOpensAsTheOneBeforeClosedAndTheLastWithTheBalance(t *testing.T
 	}
 }
 
-func TestAStatementSaysThatItsPeriodStartsBeforeTheNodesFirstBlock(t *testing.T) {
+func TestAStatementFailsIfItsPeriodStartsBeforeTheNodesFirstBlock(t *testing.T) {
 	t.Parallel()
 	b := newBooks(t)
 	want := b.statement(b.validator, "--since", timeOfBlock(3))
 	b.solo.Prune(3)
 
 	for _, format := range []string{"table", "json", "csv"} {
-		clitest.Shows(t, b.query("statement", b.validator, "--month", "2026-01", "-o", format), statementWarning, "block 3")
+		b.refused("the first day that works is 2026-01-02", "statement", b.validator, "--month", "2026-01", "-o", format)
+		clitest.Shows(t, b.query("statement", b.validator, "-o", format), statementWarning, "block 3")
 	}
 	got := b.statement(b.validator)
 	if got.Gap == nil || got.Gap.Height != 3 || got.Opening != want.Opening || !got.Start.Equal(want.Start.Time) {
