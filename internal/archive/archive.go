@@ -5,7 +5,9 @@
 //	compression and encryption                                seal.go, encrypted.go
 //	the genesis, the private mark, copies of recoveries       root.go
 //	blocks                                                    block.go, segment.go
+//	blocks before a late start                                earlier.go
 //	states                                                    snapshot.go, periodic.go
+//	the records of desks                                      desks.go
 //	sizes, and reading ahead                                  stored.go, estimate.go
 //	what exists                                               list.go, extent.go, survey.go
 //	the blocks that a recovery has undone                     lost.go, lost_branches.go

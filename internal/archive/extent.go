@@ -23,6 +23,8 @@ type Extent struct {
 	Holes []Range // the blocks that the archive should have and lacks, ascending
 	// Earlier is the blocks before the base of an archive that began late, or nil. They are no gap.
 	Earlier *Range
+	// Unstored is the part of Earlier that [Archive.WriteEarlier] has not stored either, or nil.
+	Unstored *Range
 	// Unchecked is the blocks in directories that were not listed, ascending. All other fields count them as stored.
 	Unchecked []Range
 
@@ -36,6 +38,7 @@ type Extent struct {
 type Range struct {
 	progress.Gap
 	Below, Above progress.Mark
+	Apart        bool // it is [Extent].Unstored
 }
 
 // Extent reads a few listings: see [Inventory.List].
@@ -59,6 +62,7 @@ func (v *Inventory) Extent() *Extent {
 	e.addEnd(x.reached)
 	if x.beginsWithBase && (v.lowestStart == 0 || v.lowestStart >= x.bases[0].Height) {
 		e.excuseLateStart()
+		e.Unstored = unstoredOf(e.Earlier, v.earlier)
 	}
 	e.findStart()
 

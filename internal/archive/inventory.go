@@ -18,6 +18,7 @@ type Inventory struct {
 	archive   *Archive
 	dirs      []*blockDir // ascending
 	snapshots snapshotIndex
+	earlier   []Segment // those before a late start, which are few
 
 	// lowestStart is the lowest [Extent.First] so far, or 0. An archive that later begins above it has lost history.
 	lowestStart uint64
@@ -54,6 +55,9 @@ func (v *Inventory) List(ctx context.Context) error {
 	if err := v.findDirs(ctx); err != nil {
 		return err
 	}
+	if err := v.findEarlier(ctx); err != nil {
+		return err
+	}
 	for _, base := range v.snapshots.bases { // a base often follows a gap
 		if d := v.dirBelow(base.Height); d != nil && d.listedAt.IsZero() {
 			heights = append(heights, base.Height-1)
@@ -76,6 +80,15 @@ func (v *Inventory) List(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// findEarlier lists the segments before a late start, if the archive may have had one.
+func (v *Inventory) findEarlier(ctx context.Context) (err error) {
+	v.earlier = nil
+	if v.snapshots.beginsWithBase {
+		v.earlier, err = v.archive.earlierSegments(ctx)
+	}
+	return err
 }
 
 // findDirs keeps what is known of the directories that still exist.
@@ -179,6 +192,11 @@ func (v *Inventory) ListOlder(ctx context.Context, listedBefore time.Time) (int,
 
 // AddSegment records a segment that was just written.
 func (v *Inventory) AddSegment(s Segment) {
+	if s.Earlier {
+		v.earlier, v.extent = append(v.earlier, s), nil
+		return
+	}
+
 	d := &blockDir{branch: v.archive.branchAt(s.First), prefix: s.First / heightsPerPrefix, listedAt: time.Now()}
 	i, found := v.search(d.first())
 	if found {
@@ -200,4 +218,4 @@ func (v *Inventory) AddSegment(s Segment) {
 func (v *Inventory) AddSnapshot(s *State) { v.snapshots.chunks[s.Name()] = s.Manifest.Chunks() }
 
 // Forget drops what is known of the blocks, after a sign that the bucket is not the one that was listed.
-func (v *Inventory) Forget() { v.dirs, v.extent = nil, nil }
+func (v *Inventory) Forget() { v.dirs, v.earlier, v.extent = nil, nil, nil }

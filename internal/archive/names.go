@@ -20,6 +20,8 @@ const (
 	blocksDir     = "blocks/"
 	statesDir     = "states/"
 	basesDir      = "bases/"
+	earlierDir    = "earlier/"
+	desksDir      = "desks/"
 )
 
 // Names in the directory of a snapshot, beside genesisName and the chunks.
@@ -51,11 +53,14 @@ func isSnapshotPart(name string, chunks int) bool {
 	return isChunk || name == genesisName || name == manifestName || isDoneName(name)
 }
 
-// doneName is the mark of a snapshot for these recipients. Its digest tells a writer, which cannot decrypt, whether they
-// have changed.
-func (k Keys) doneName() string {
+// doneName is the mark of a snapshot for these recipients.
+func (k Keys) doneName() string { return doneName + k.suffix() }
+
+// suffix ends the name of an object with a digest of its recipients, if it has any. That tells a writer, which cannot
+// decrypt, whether they have changed.
+func (k Keys) suffix() string {
 	if len(k.Recipients) == 0 {
-		return doneName
+		return ""
 	}
 
 	var keys []string
@@ -64,7 +69,7 @@ func (k Keys) doneName() string {
 	}
 	slices.Sort(keys)
 	sum := sha256.Sum256([]byte(strings.Join(slices.Compact(keys), "")))
-	return fmt.Sprintf("%s-%x", doneName, sum[:8])
+	return fmt.Sprintf("-%x", sum[:8])
 }
 
 var donePattern = regexp.MustCompile("^" + doneName + "(-[0-9a-f]{16})?$")
@@ -89,10 +94,16 @@ type Segment struct {
 	// End is the last block that counts. It is below Last if a recovery has given up the others.
 	End     uint64
 	EndHash chain.Hash
+
+	// Earlier means that it precedes the base with which the archive begins, and is stored apart: see earlier.go.
+	Earlier bool
 }
 
 // Name is the name of the object.
 func (s Segment) Name() string {
+	if s.Earlier {
+		return earlierDir + s.baseName()
+	}
 	return branchDir(s.Branch) + prefixName(s.First/heightsPerPrefix) + s.baseName()
 }
 

@@ -24,7 +24,7 @@ type Root struct {
 
 // ReadRoot lists the chain's directory.
 func (a *Archive) ReadRoot(ctx context.Context) (Root, error) {
-	known := []string{genesisName, privateName, recoveriesDir, blocksDir, statesDir, basesDir}
+	known := []string{genesisName, privateName, recoveriesDir, blocksDir, statesDir, basesDir, earlierDir, desksDir}
 	names, err := listed(ctx, a, "", func(name string) (string, bool) { return name, slices.Contains(known, name) })
 	return Root{
 		Empty:   len(names) == 0,

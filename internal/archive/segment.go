@@ -21,12 +21,17 @@ type segmentObject struct {
 
 // WriteSegment stores consecutive blocks. [Archive.EndsSegment] must be false for all but the last.
 func (a *Archive) WriteSegment(ctx context.Context, blocks []Block, private bool) (Segment, error) {
+	return a.writeSegment(ctx, blocks, private, false)
+}
+
+func (a *Archive) writeSegment(ctx context.Context, blocks []Block, private, earlier bool) (Segment, error) {
 	first, last := &blocks[0], &blocks[len(blocks)-1]
 	s := Segment{
 		Branch: a.branchAt(first.Header.Height).id,
 		First:  first.Header.Height,
 		Last:   last.Header.Height, Hash: last.Hash,
 		End: last.Header.Height, EndHash: last.Hash,
+		Earlier: earlier,
 	}
 
 	o := segmentObject{Format: format, Private: private, Certificate: last.Certificate}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -75,6 +76,16 @@ func (d *Desk) History(ctx context.Context, q history.Query, skip, limit int) ([
 		return nil, d.storeFailed(err)
 	}
 	return d.history.Search(q, skip, limit), nil
+}
+
+// Records returns a page of the records for a backup, see [history.Index.Export]. It needs no node.
+func (d *Desk) Records(cursor string) (deskapi.Records, error) {
+	page, err := d.history.Export(cursor)
+	if err != nil {
+		return page, d.storeFailed(err)
+	}
+	page.GenesisHash = d.Genesis()
+	return page, nil
 }
 
 // Gaps is what the statement may have, and the records lack.

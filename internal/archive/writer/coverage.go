@@ -45,13 +45,16 @@ func countBlocks(spans []archive.Range) (n uint64) {
 	return n
 }
 
-// wanted returns the ranges that the writer tries to fill, ascending. The blocks before a late start are among them only
-// if one node has them all: a part could not be executed, and readers would take the rest for a gap.
+// wanted returns the ranges that the writer tries to fill, ascending. The blocks before a late start join the others only
+// if one node has them all: a part could not be executed, and is stored apart.
 func wanted(e *archive.Extent, nodes *sources) []archive.Range {
-	if e.Earlier == nil || !nodes.any(func(n *source) bool { return n.has(1) && n.has(e.Earlier.Above.Height) }) {
-		return e.Holes
+	switch {
+	case e.Earlier != nil && nodes.any(func(n *source) bool { return n.has(1) && n.has(e.Earlier.Above.Height) }):
+		return append([]archive.Range{*e.Earlier}, e.Holes...)
+	case e.Unstored != nil:
+		return append([]archive.Range{*e.Unstored}, e.Holes...)
 	}
-	return append([]archive.Range{*e.Earlier}, e.Holes...)
+	return e.Holes
 }
 
 // heldMark returns the last stored block below all that nodes must keep, or nil if they need keep none. A gap that no node

@@ -64,7 +64,7 @@ func (f *filler) fill(
 
 	lowest := &blocks[0].Header
 	if lowest.Height <= span.Last {
-		err := out.insert(ctx, blocks[:span.Last-lowest.Height+1])
+		err := out.insert(ctx, blocks[:span.Last-lowest.Height+1], span.Apart)
 		if _, isRefused := errors.AsType[writeError](err); isRefused && ctx.Err() == nil {
 			f.fail(node, span.Gap, err) // an old directory may be read-only, which must not stop new blocks
 			return nil
@@ -73,7 +73,7 @@ func (f *filler) fill(
 			return err
 		}
 	}
-	if anchor != f.anchor {
+	if anchor != f.anchor && !span.Apart {
 		f.announce(e, span.Gap)
 	}
 	f.anchor, f.failure = progress.Mark{Height: lowest.Height - 1, Hash: lowest.Parent}, nil

@@ -215,6 +215,31 @@ func TestALateStartIsExtendedOnlyByANodeWithAllEarlierBlocks(t *testing.T) {
 	}).verifies(1, 12)
 }
 
+func TestAfterALateStartNodesKeepTheirEarlierBlocksUntilThoseAreStoredToo(t *testing.T) {
+	t.Parallel()
+	inWorld(t, grown(t, 12), 12, 1, func(w *world) {
+		w.nodes[0].first = 4
+		r := w.start()
+		w.pass(time.Minute)
+		w.healthy(r, 12, 12)
+		w.letsPrune(r, 12)
+
+		e, err := r.cfg.Archive.Extent(w.t.Context())
+		if err != nil || e.Unstored == nil || e.Unstored.Last != 3 || e.Gap != nil || len(r.Status().Warnings) > 0 {
+			w.t.Fatalf("got %+v, %v, and the status %+v; want all blocks from 4 on", e, err, r.Status())
+		}
+		if err := r.cfg.Archive.CheckEarlier(w.t.Context()); err != nil {
+			w.t.Error(err)
+		}
+
+		// A node with a block that the archive lacks holds pruning back, even if the writer cannot store that block.
+		lacking := &sources{all: []*source{{first: 3, tip: 12}}}
+		if held := heldMark(e, lacking); held == nil || held.Height != 0 {
+			w.t.Errorf("beside a node with block 3, nodes may prune up to %v", held)
+		}
+	}).verifies(12, 12)
+}
+
 func TestALostBaseIsReplacedAndLeavesAGap(t *testing.T) {
 	t.Parallel()
 	h := grown(t, 12)

@@ -214,7 +214,12 @@ func (o *output) segmentBlocks() []archive.Block {
 
 // insert stores consecutive blocks that are missing below the archive's end. A crash leaves some of them missing. An
 // object that the bucket refuses is a [writeError].
-func (o *output) insert(ctx context.Context, blocks []archive.Block) error {
+func (o *output) insert(ctx context.Context, blocks []archive.Block, apart bool) error {
+	write := o.archive.WriteSegment
+	if apart {
+		write = o.archive.WriteEarlier
+	}
+
 	var part batch
 	for i := range blocks {
 		part.add(&blocks[i])
@@ -226,7 +231,7 @@ func (o *output) insert(ctx context.Context, blocks []archive.Block) error {
 		if err := o.prepare(ctx); err != nil {
 			return err
 		}
-		segment, err := o.archive.WriteSegment(ctx, part.blocks, o.asker.private.Load())
+		segment, err := write(ctx, part.blocks, o.asker.private.Load())
 		if err != nil {
 			return writeError{err}
 		}

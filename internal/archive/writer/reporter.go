@@ -14,8 +14,8 @@ import (
 // repeatProblemAfter is how long a problem lasts before it is logged and counted again.
 const repeatProblemAfter = time.Minute
 
-// reporter keeps the status of a writer across its sessions, and logs its changes. Only get may be called from another
-// goroutine.
+// reporter keeps the status of a writer across its sessions, and logs its changes. Only get and update may be called from
+// another goroutine.
 type reporter struct {
 	onProgress func(progress.Status)
 	monitor    Monitor // may be nil
@@ -33,7 +33,7 @@ func newReporter(cfg *Config) *reporter {
 		monitor:    cfg.Monitor,
 		log:        cfg.Log,
 		status: progress.Status{
-			URL: cfg.URL, GenesisHash: cfg.Archive.GenesisHash(), StartedAt: time.Now(),
+			URL: cfg.URL, GenesisHash: cfg.Archive.GenesisHash(), StartedAt: time.Now(), Desks: map[string]string{},
 		},
 	}
 }

@@ -14,6 +14,7 @@
 //	what the archive lacks, and what nodes must keep   audit.go, coverage.go
 //	storing missing blocks                             filler.go
 //	a second writer with other recipients              rivals.go
+//	the records of desks                               desks.go
 //	the status                                         reporter.go, warnings.go
 package writer
 
@@ -23,6 +24,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/posnet/posnet/internal/archive"
@@ -49,7 +51,10 @@ type Config struct {
 	URL     string // of the archive, for the status
 	Nodes   []Node // at least one
 
-	// Unencrypted allows an archive without recipients also for a private chain, and after encrypted objects.
+	// Desks returns the desks whose records are stored. It is called before each round, and may be nil.
+	Desks func() ([]Desk, error)
+
+	// Unencrypted allows an archive without recipients also for a private chain, for records, and after encrypted objects.
 	Unencrypted bool
 	// Once ends the writer when it has checked the whole archive, and stored every block that a node has and the snapshot
 	// that is due, or at the first failure. It is then an error if the context ends before.
@@ -113,6 +118,24 @@ func (w *Writer) Status() progress.Status { return w.status.get() }
 // Run writes until ctx ends, and then stores the blocks that it has verified. It outlasts failures of nodes and bucket.
 // Call it only once.
 func (w *Writer) Run(ctx context.Context) error {
+	records := &recorder{cfg: &w.cfg, status: w.status}
+	if w.cfg.Once {
+		if err := w.writeBlocks(ctx); err != nil {
+			return err
+		}
+		return records.round(ctx)
+	}
+
+	// No desk may delay a block.
+	var following sync.WaitGroup
+	defer following.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	following.Go(func() { records.follow(ctx) })
+	return w.writeBlocks(ctx)
+}
+
+func (w *Writer) writeBlocks(ctx context.Context) error {
 	defer w.sources.probes.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

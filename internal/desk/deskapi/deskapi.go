@@ -6,6 +6,7 @@
 //	GET  /api/requests/ID         the [Item] of a request, also after it has ended
 //	POST /api/requests/ID/reject  closes an incomplete or lost request, and returns its [Item]; ?reason=TEXT says why
 //	POST /api/requests/ID/resend  sends a lost request again, and returns its [Item]
+//	GET  /api/records             the [Records] of the requests that have ended, for a backup; ?after=CURSOR continues
 //	GET  /requests/ID             the page, whose URL is the request's link
 //	GET  /requests/ID/file        the request with all signatures
 //
@@ -23,6 +24,7 @@ import (
 // The paths that begin the others.
 const (
 	RequestsPath = "/api/requests"
+	RecordsPath  = "/api/records"
 	pagesPath    = "/requests/"
 )
 
@@ -40,6 +42,18 @@ type List struct {
 	Lost []Item `json:"lost,omitempty"`
 	// Unchecked counts the closed requests that the desk has yet to check after a loss. Lost may lack some of them.
 	Unchecked int `json:"unchecked,omitempty"`
+}
+
+// Records is a page of a desk's records.
+type Records struct {
+	GenesisHash chain.Hash `json:"genesisHash"`
+	// Files are those of the records. A record that is replaced comes again.
+	Files [][]byte `json:"files,omitempty"`
+	// Cursor asks for the records after these. More means that there are some already.
+	Cursor string `json:"cursor"`
+	More   bool   `json:"more,omitempty"`
+	// Damaged counts the records that the desk cannot read.
+	Damaged int `json:"damaged,omitempty"`
 }
 
 // Item is the summary of a request.

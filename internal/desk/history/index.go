@@ -3,10 +3,12 @@ package history
 import (
 	"bytes"
 	"cmp"
+	"crypto/rand"
 	"fmt"
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -29,6 +31,8 @@ type Index struct {
 	byName   map[string][]*Summary // by nameKey
 	recorded []*Summary            // the oldest first
 	payments payments
+	changes  []chain.Hash // the records in the order in which they were read or written; see backup.go
+	run      string       // tells this list from that of an earlier process
 
 	losses    api.Losses
 	unchecked map[chain.Hash]bool // the records that these losses may have made untrue
@@ -40,7 +44,7 @@ type Index struct {
 func New(s *store.Store) *Index {
 	return &Index{
 		store: s, byID: map[chain.Hash]*Summary{}, byTx: map[chain.Hash][]*Summary{}, byName: map[string][]*Summary{},
-		payments: newPayments(), unchecked: map[chain.Hash]bool{},
+		payments: newPayments(), unchecked: map[chain.Hash]bool{}, run: rand.Text(),
 	}
 }
 
@@ -82,19 +86,33 @@ func (x *Index) Damaged() (int, error) {
 
 // Load reads a record. If there is none, the error is [store.ErrNotFound].
 func (x *Index) Load(id chain.Hash) (*Record, error) {
+	r, _, err := load(x.store, id)
+	return r, err
+}
+
+// load also returns the text of the request.
+func load(s *store.Store, id chain.Hash) (*Record, []byte, error) {
 	r := new(Record)
-	if _, err := x.store.LoadRecord(id, r); err != nil {
-		return nil, err
+	text, err := s.LoadRecord(id, r)
+	if err == nil {
+		err = r.checkFormat()
 	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return r, text, nil
+}
+
+func (r *Record) checkFormat() error {
 	if r.Format != format {
-		return nil, fmt.Errorf("the record %s has format %d, and this program reads format %d: update it", id, r.Format, format)
+		return fmt.Errorf("the record %s has format %d, and this program reads format %d: update it", r.ID, r.Format, format)
 	}
-	return r, nil
+	return nil
 }
 
 // Save writes or replaces a record, with the text of its request.
 func (x *Index) Save(r *Record, text []byte) error {
-	r.Format = format
+	r.Format, r.SavedAt = format, time.Now().UTC()
 	r.Copies = []chain.Hash{chain.Sum(text)}
 	if err := x.store.SaveRecord(r.ID, r, text); err != nil {
 		return err
@@ -140,6 +158,7 @@ func (x *Index) put(r *Record) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.add(s)
+	x.changes = append(x.changes, s.ID)
 	at, _ := slices.BinarySearchFunc(x.recorded, s, byTime)
 	x.recorded = slices.Insert(x.recorded, at, s)
 	if s.mayHaveLost(x.losses) {

@@ -25,6 +25,8 @@ const format = 1
 type Record struct {
 	Format int `json:"format"`
 	store.Record
+	// SavedAt tells the later of two versions in a backup. Releases up to 0.10.0 have written none.
+	SavedAt time.Time `json:"savedAt,omitzero"`
 
 	Name         string        `json:"name"`
 	Sender       chain.Address `json:"sender"`

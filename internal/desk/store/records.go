@@ -25,17 +25,30 @@ var ErrDamaged = errors.New("is damaged: restore it from a backup")
 // SaveRecord writes or replaces the file that outlasts a request's directory: a line with the JSON of head, and then the
 // text of one copy. head must embed a [Record] with the digest of that copy. A crash leaves the old file or the new one.
 func (s *Store) SaveRecord(id chain.Hash, head any, text []byte) error {
-	line, err := json.Marshal(head)
+	file, err := EncodeRecord(head, text)
 	if err != nil {
 		return err
 	}
 	if err := s.makeDir(s.recordsPath()); err != nil {
 		return fmt.Errorf("store a record: %w", err)
 	}
-	if err := s.replace(s.recordsPath(), recordName(id), slices.Concat(line, []byte("\n"), text)); err != nil {
+	if err := s.replace(s.recordsPath(), recordName(id), file); err != nil {
 		return err
 	}
 	return s.syncDir(s.recordsPath())
+}
+
+// EncodeRecord returns the file that [Store.SaveRecord] writes.
+func EncodeRecord(head any, text []byte) ([]byte, error) {
+	line, err := json.Marshal(head)
+	return slices.Concat(line, []byte("\n"), text), err
+}
+
+// DecodeRecord reverses [EncodeRecord]. ok is false if the file is damaged.
+func DecodeRecord(file []byte, head Head) (text []byte, ok bool) {
+	line, text, _ := bytes.Cut(file, []byte("\n"))
+	err := json.Unmarshal(line, head)
+	return text, err == nil && slices.Equal(head.record().Copies, []chain.Hash{chain.Sum(text)})
 }
 
 // Head is a pointer to a [Record], or to a struct that embeds one.
@@ -54,9 +67,8 @@ func (s *Store) LoadRecord(id chain.Hash, head Head) (text []byte, _ error) {
 		return nil, err
 	}
 
-	line, text, _ := bytes.Cut(data, []byte("\n"))
-	err = json.Unmarshal(line, head)
-	if saved := head.record(); err != nil || saved.ID != id || !slices.Equal(saved.Copies, []chain.Hash{chain.Sum(text)}) {
+	text, ok := DecodeRecord(data, head)
+	if !ok || head.record().ID != id {
 		return nil, fmt.Errorf("%s %w", path, ErrDamaged)
 	}
 	return text, nil

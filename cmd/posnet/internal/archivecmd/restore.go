@@ -13,12 +13,14 @@ import (
 	"github.com/posnet/posnet/internal/archive/replay"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/flagvalue"
 )
 
 // restoreOptions are the flags of posnet archive restore.
 type restoreOptions struct {
 	readOptions
 	node    node.Config
+	desk    string
 	ifEmpty bool
 	anySize bool
 }
@@ -47,7 +49,9 @@ ones with 'posnet recovery plan --accept-loss --replace-all'. Keys that the chai
 
 Without --since it keeps every block, also those that nodes prune. It refuses at once what clearly cannot fit the volume.
 
-After an accepted loss, --until HEIGHT without --recovery restores the abandoned branch, with a warning. It is only for reading.`,
+After an accepted loss, --until HEIGHT without --recovery restores the abandoned branch, with a warning. It is only for reading.
+
+With --desk it restores no blocks, but adds the records of that approval desk to the desk's data directory.`,
 		Example: `  posnet archive restore s3://books/web --genesis-hash $HASH --identity backup.key --data-dir new
   posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir new --since latest --before 2026-12-24T18:00:00Z
   posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir march --since 2026-03-01 --until 2026-04-01`,
@@ -59,6 +63,8 @@ After an accepted loss, --until HEIGHT without --recovery restores the abandoned
 	f := cmd.Flags()
 	cli.PathVar(f, &o.node.DataDir, "data-dir", "", "`directory` to fill (required)")
 	cli.PathVar(f, &o.node.KeyFile, "key-file", "", "account key `file`, if the node will run with this flag")
+	f.StringVar(&o.desk, "desk", "", "restore only the records of the desk with this `name`, which must not run meanwhile")
+	flagvalue.RefuseEmpty(f.Lookup("desk"), "restore the blocks")
 	f.BoolVar(&o.ifEmpty, "if-empty", false, "succeed without reading the archive if the directory has blocks already")
 	f.BoolVar(&o.anySize, "ignore-free-space", false, "begin even if the volume seems too small, as one that grows by itself does")
 	return cli.LogsAs(logService, cmd)
@@ -79,6 +85,9 @@ func (o *restoreOptions) adviseRestore(err error) error {
 func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	if o.node.DataDir == "" {
 		return errors.New("--data-dir is required: name a new directory")
+	}
+	if o.desk != "" {
+		return o.restoreDesk(cmd, url)
 	}
 	m := newReplayMeter(cmd, o.output)
 	cfg, err := o.replayConfig(url, false, m)

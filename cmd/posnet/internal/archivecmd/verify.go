@@ -45,6 +45,12 @@ func verify(cmd *cobra.Command, o *readOptions, url string) error {
 	defer func() { _ = os.RemoveAll(dir) }()
 
 	result, err := replay.Verify(cmd.Context(), cfg, filepath.Join(dir, "db"))
+	if err == nil {
+		err = verifyRecords(cmd.Context(), cfg.Archive, o.since != "")
+	}
+	if err == nil && o.since == "" {
+		err = cfg.Archive.CheckEarlier(cmd.Context())
+	}
 	took := m.stop()
 	if err != nil {
 		return o.adviseReader(err)

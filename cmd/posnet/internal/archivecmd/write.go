@@ -33,6 +33,7 @@ type writeOptions struct {
 	unencrypted    bool
 	once           bool
 	progressFile   string
+	desksFile      string
 	metricsAddress string
 	logFormat      string
 }
@@ -48,7 +49,7 @@ It also checks that the earlier objects still exist, stores again what a node ha
 
 Name each of your nodes with --node, and not a load balancer: a block counts as lost when all of them lack it.
 A read-only token in POSNET_API_TOKEN suffices. A private chain, and an archive that is encrypted,
-need --recipient, or else --unencrypted.`,
+need --recipient, or else --unencrypted. So do the records of the approval desks in --desks-file.`,
 		Example: `  posnet archive write /mnt/backup --genesis-hash $HASH
   posnet archive write s3://books/web --genesis-hash $HASH --node node-1:8050,node-2:8050 --recipient $RECIPIENT`,
 		Args:        cobra.ExactArgs(1),
@@ -68,6 +69,9 @@ need --recipient, or else --unencrypted.`,
 	cli.PathVar(f, &o.progressFile, "progress-file", "",
 		"`file` that names the block up to which nodes may prune; as \"archived\" in a node's --live-dir, it delays pruning")
 	flagvalue.RefuseEmpty(f.Lookup("progress-file"), "let nodes prune without waiting for the backup")
+	cli.PathVar(f, &o.desksFile, "desks-file", "", "`file` with a line NAME URL TOKEN for each desk whose records are stored too; "+
+		"a read-only token suffices (default: \"desks\" in POSNET_CONNECTION_DIR)")
+	flagvalue.RefuseEmpty(f.Lookup("desks-file"), "store no records of desks")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
 	return cli.LogsAs(logService, cmd)
@@ -149,7 +153,11 @@ func (o *writeOptions) writerConfig(url string, log *slog.Logger) (cfg writer.Co
 		return cfg, err
 	}
 
-	cfg = writer.Config{Archive: a, URL: url, Nodes: nodes, Unencrypted: o.unencrypted, Once: o.once, Log: log}
+	if _, err := o.readDesks(); err != nil && o.desksFile != "" {
+		return cfg, err
+	}
+
+	cfg = writer.Config{Archive: a, URL: url, Nodes: nodes, Desks: o.readDesks, Unencrypted: o.unencrypted, Once: o.once, Log: log}
 	if o.progressFile == "" {
 		return cfg, nil
 	}

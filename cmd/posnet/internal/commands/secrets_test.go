@@ -96,6 +96,7 @@ POSNET_EXPORT_TO_FILE   | POSNET_EXPORT_TO_FILE=SECRET export {chain}
 PGSSLKEY                | PGSSLKEY=SECRET PGSSLCERT=me.pem POSNET_EXPORT_TO={database} export {chain}
 PGSERVICEFILE           | PGSERVICEFILE=SECRET PGSERVICE=books POSNET_EXPORT_TO={database} export {chain}
 --identity              | archive verify . {chain} --identity SECRET
+--desks-file            | archive write store {chain} --desks-file SECRET
 `
 
 // pluginSecretFiles is [secretFiles] for kubectl-posnet.
