@@ -34,7 +34,7 @@ func withFormerLimit(t *testing.T, spec string) (*fakeCluster, string) {
 	hash := g.Hash().String()
 	w.loseGenesis()
 	clear(w.stored)
-	w.must(w.api.Create(t.Context(), desired.GenesisConfigMap(w.network(), file, hash, true)))
+	w.must(w.api.Create(t.Context(), desired.GenesisConfigMap(w.network(), file, hash)))
 
 	n := w.network()
 	n.Status.GenesisHash = hash

@@ -47,7 +47,7 @@ func (w *fakeCluster) wantArchiveService(r *Reconciler, want ...int32) {
 
 func TestTheArchiveServiceFollowsTheSpecWithoutARestart(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
+	w := newFakeCluster(t, `{storage: {keepBlocks: 100}}`)
 	r := w.operator()
 	w.untilReady(r)
 	revision := w.set().Status.UpdateRevision
@@ -117,7 +117,7 @@ func TestAForeignArchiveServiceIsKeptAndBlocksNothing(t *testing.T) {
 
 func TestAQuotaThatRefusesTheArchiveServiceDegradesOnlyANetworkWithArchivePods(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{storage: {keepBlocks: 0}}`)
+	w := newFakeCluster(t, `{}`)
 	name, previous := desired.ArchiveServiceName(testName), ""
 	w.before = func(call string) error {
 		appliesService := call == "apply" && previous == "get *v1.Service "+name

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -35,7 +36,8 @@ func newSurveyedCluster(t *testing.T, otherChains string, survey *corev1.Contain
 
 func (w *fakeCluster) declareSurveyedBackup(otherChains string, survey *corev1.ContainerState) {
 	w.survey = survey
-	w.must(w.api.Create(w.t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "books"}}))
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "books"}}
+	w.must(client.IgnoreAlreadyExists(w.api.Create(w.t.Context(), claim)))
 	w.edit(func(n *v1alpha1.PoSNetwork) {
 		n.Spec.Backup = &v1alpha1.BackupSpec{ArchiveLocation: v1alpha1.ArchiveLocation{ClaimName: "books"}, OtherChains: otherChains}
 	})
@@ -66,10 +68,10 @@ func wantOneEvent(t *testing.T, r *Reconciler, prefix string, texts ...string) {
 	}
 }
 
-func TestAChainThatBeginsBesideAnotherGetsAWarningByDefault(t *testing.T) {
+func TestAChainThatMayBeginBesideAnotherGetsAWarning(t *testing.T) {
 	t.Parallel()
 	other := chain.Sum([]byte("other"))
-	w := newSurveyedCluster(t, "", surveyFinds(other))
+	w := newSurveyedCluster(t, v1alpha1.OtherChainsWarn, surveyFinds(other))
 	w.run(4, 0)
 
 	w.wantGeneses(1)
@@ -80,23 +82,23 @@ func TestAChainThatBeginsBesideAnotherGetsAWarningByDefault(t *testing.T) {
 	}
 }
 
-func TestByDefaultALocationThatDoesNotAnswerDelaysTheGenesisOnlyBriefly(t *testing.T) {
+func TestWithWarnALocationThatDoesNotAnswerDelaysTheGenesisOnlyBriefly(t *testing.T) {
 	t.Parallel()
-	w := newSurveyedCluster(t, "", surveyRuns)
+	w := newSurveyedCluster(t, v1alpha1.OtherChainsWarn, surveyRuns)
 	w.run(4, 0)
 	w.wantGeneses(0)
 	w.run(2, 10*time.Second)
 	w.wantGeneses(1)
 
-	w = newSurveyedCluster(t, "", surveyEnd(1, "posnet: unknown flag: --output"))
+	w = newSurveyedCluster(t, v1alpha1.OtherChainsWarn, surveyEnd(1, "posnet: unknown flag: --output"))
 	w.run(4, 0)
 	w.wantGeneses(1)
 	wantOneEvent(t, w.r, "Normal BackupNotChecked", "image is too old")
 }
 
-func TestRefuseMakesNoGenesisUntilTheLocationIsKnownToHaveNoOtherChain(t *testing.T) {
+func TestByDefaultNoGenesisIsMadeUntilTheLocationIsKnownToHaveNoOtherChain(t *testing.T) {
 	t.Parallel()
-	w := newSurveyedCluster(t, v1alpha1.OtherChainsRefuse, surveyRuns)
+	w := newSurveyedCluster(t, "", surveyRuns)
 	w.run(4, time.Minute)
 	w.wantGeneses(0)
 

@@ -82,7 +82,7 @@ func TestSettingChangingAndRemovingABackupRestartsNoValidator(t *testing.T) {
 			t.Errorf("%s is left", kube.ObjectName(o))
 		}
 	}
-	if w.archived() != "" || w.network().Status.Backup != nil || !w.get("bucket", &corev1.Secret{}) {
+	if w.archived() != desired.NothingArchived || w.network().Status.Backup != nil || !w.get("bucket", &corev1.Secret{}) {
 		t.Errorf("the setting is %q and the status %+v, or the credentials are deleted", w.archived(), w.network().Status.Backup)
 	}
 	if !slices.Equal(validators(), before) || !reflect.DeepEqual(w.set().Spec.Template, template) {

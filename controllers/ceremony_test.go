@@ -328,7 +328,7 @@ func TestAnotherGenesisInItsPlaceIsNotedAndNotUsed(t *testing.T) {
 	g.Time++
 	file, err := g.MarshalFile()
 	w.must(err)
-	w.must(w.api.Create(t.Context(), desired.GenesisConfigMap(w.network(), file, g.Hash().String(), true)))
+	w.must(w.api.Create(t.Context(), desired.GenesisConfigMap(w.network(), file, g.Hash().String())))
 	w.must(w.reconcile(r))
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonGenesisConflict, "; genesis "+nodes+": validators 0, 1, 2 and 3")
 }

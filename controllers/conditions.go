@@ -25,7 +25,8 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		Waiting:        out.genesis.Waits,
 		Joins:          o.Network.Spec.Join != nil,
 		Problems:       found,
-		StorageDiffers: storageDiffers(durableInput(o), volumesInput(o)),
+		StorageDiffers: storageDiffers(durableInput(o), volumesInput(o), out.reclaiming),
+		CannotRetain:   out.reclaiming.Impossible,
 		ArchiveLacks:   o.Cluster().ArchivePods().Problem(),
 		Changing:       out.templates.Pending(o.StatefulSet),
 		ChangeWaits:    out.changeWaits,
@@ -64,8 +65,8 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 
 // storageDiffers is the most important difference between the spec and the volumes. The user's claims are named beside
 // it, since either may last.
-func storageDiffers(retention *durable.Input, storage *volumes.Input) string {
-	first := cmp.Or(retention.RetentionDiffers(), storage.StorageDiffers(), storage.ReclaimPolicyDiffers())
+func storageDiffers(retention *durable.Input, storage *volumes.Input, reclaiming volumes.Reclaiming) string {
+	first := cmp.Or(retention.RetentionDiffers(), storage.StorageDiffers(), reclaiming.Differs)
 	ofUser := storage.UserClaimsDiffer()
 	if first != "" && ofUser != "" {
 		return first + "; " + ofUser

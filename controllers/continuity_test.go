@@ -28,7 +28,7 @@ type begunChain struct {
 func newBegunChain(t *testing.T) *begunChain {
 	t.Helper()
 	w := &begunChain{
-		fakeCluster: newFakeCluster(t, `{validators: {keysSecretRef: {name: keys}}}`),
+		fakeCluster: newFakeCluster(t, `{validators: {keysSecretRef: {name: keys}}, storage: {keepBlocks: 100}}`),
 		reports:     map[int32]func(*chainclient.Node){},
 	}
 	w.restartOperator()

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-// While a changed disruption budget is not yet observed, client-go waits 10 s and repeats the eviction by itself.
+// A silent webhook holds an eviction for up to 30 s, and may then let it pass.
 func TestAnEvictionThatHasToWaitIsDecidedAgain(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{}`)
@@ -21,17 +21,17 @@ func TestAnEvictionThatHasToWaitIsDecidedAgain(t *testing.T) {
 	w.untilReady(r)
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
 
-	attempts := 0
+	attempts, began := 0, time.Now()
 	hooks := w.hooks()
 	hooks.SubResourceCreate = func(
 		ctx context.Context, _ client.Client, _ string, _, _ client.Object, _ ...client.SubResourceCreateOption,
 	) error {
 		attempts++
 		deadline, ok := ctx.Deadline()
-		if !ok || time.Until(deadline) >= 10*time.Second {
-			t.Error("the eviction would be repeated 10 s after its decision")
+		if !ok || time.Until(deadline) > time.Minute || deadline.Sub(began) <= 30*time.Second {
+			t.Error("the eviction has no deadline of its own, or gives up before a webhook does")
 		}
-		return fmt.Errorf("wait to repeat the request: %w", context.DeadlineExceeded)
+		return fmt.Errorf("wait for the webhook: %w", context.DeadlineExceeded)
 	}
 	usual := r.Client
 	r.Client = interceptor.NewClient(w.api, hooks)

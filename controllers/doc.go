@@ -24,6 +24,7 @@
 //	blocked   the error is a problem
 //	refused   the API server's answer is a problem
 //	conflict  the reconcile ends without a status write, and is repeated at once
+//	postponed the write waits for the next reconcile, which follows the status write at once
 //	failed    the reconcile ends without a status write, and is retried: status must not report what was not observed.
 //	          After a maintenance step, it continues, writes the status, and is then retried.
 //
@@ -31,6 +32,7 @@
 // skipped. Once the chain runs, the steps that start pods skip no others either, so one refused object stops only what needs it.
 // A step with independent writes joins their errors, and each is classified by itself.
 // After a write has timed out, the further ones of that reconcile fail without a request, see internal/kube/timeouts.go.
+// After one that was only slow, they are postponed, see internal/kube/slow_writes.go.
 // Conflicts and failures that last for a minute become a problem too, see failing.go.
 //
 // # Deadlines

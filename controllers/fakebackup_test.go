@@ -31,9 +31,10 @@ func (w *fakeCluster) Writer(context.Context, string) (progress.Status, error) {
 	return progress.Status{}, errDown
 }
 
-// runSurvey is the kubelet of the pod that lists the backup's location.
+// runSurvey is the kubelet of the pod that lists the backup's location, and of that which restores a desk's records.
 func (w *fakeCluster) runSurvey() {
 	w.t.Helper()
+	w.endRecordsPod(cmp.Or(w.records, surveyEnd(0, "")))
 	pod := &corev1.Pod{}
 	if !w.get(surveyorName, pod) {
 		return

@@ -108,7 +108,8 @@ type fakeCluster struct {
 	paidAt  uint64         // the height of the last block with a transaction
 	brought map[int32]disk // the keys in spec.validators.keysSecretRef, by ordinal
 
-	survey *corev1.ContainerState // of the pod that lists the backup's location; nil: it finds no chain
+	survey  *corev1.ContainerState // of the pod that lists the backup's location; nil: it finds no chain
+	records *corev1.ContainerState // of the pod that restores the records of a desk; nil: it succeeds
 }
 
 // disk is what survives of a node on its volume.

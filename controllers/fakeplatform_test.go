@@ -174,6 +174,7 @@ type companyCluster struct {
 func newCompanyCluster(t *testing.T) *companyCluster {
 	t.Helper()
 	w := &companyCluster{backedUpCluster: &backedUpCluster{stored: 5}, log: &operatorLog{t: t}}
+	w.reportDesks(map[string]string{"finance": ""})
 	w.r, w.privateNodes = newFakeCluster(t, `{
 		api: {requireToken: true, ingress: {host: ledger.example.com}},
 		backup: {url: "s3://chains/demo", credentialsSecret: bucket, recipients: [`+backupRecipient+`], verify: {}},

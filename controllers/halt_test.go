@@ -124,7 +124,7 @@ func TestTheServiceLeadsToNoUnreadyPodThatMayBeBehindTheChain(t *testing.T) {
 
 func TestTheServicesKeepAReaderOnlyIfAllDisksStall(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{storage: {archives: 1}}`)
+	w := newFakeCluster(t, `{storage: {archives: 1, keepBlocks: 100}}`)
 	r := w.operator()
 	w.untilReady(r)
 	w.rounds(r, 2) // the chain gets its first blocks

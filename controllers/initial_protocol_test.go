@@ -51,7 +51,7 @@ func (w *fakeCluster) storeOldGenesis(version uint64) {
 	w.must(err)
 	file, err := g.MarshalFile()
 	w.must(err)
-	w.must(w.api.Create(w.t.Context(), desired.GenesisConfigMap(n, file, g.Hash().String(), true)))
+	w.must(w.api.Create(w.t.Context(), desired.GenesisConfigMap(n, file, g.Hash().String())))
 }
 
 func TestNodesReadOfVersion3AsSoonAsThereIsAGenesis(t *testing.T) {

@@ -151,6 +151,7 @@ func volumesInput(o *view.Observation) *volumes.Input {
 		Account:     o.Account,
 		TreasuryKey: o.TreasuryKey,
 		Rehearsal:   o.Rehearsal,
+		Restoring:   o.Restore.Fill,
 	}
 }
 

@@ -1,8 +1,6 @@
 package controllers
 
 import (
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +8,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -52,6 +51,8 @@ func (w *fakeCluster) addLocalVolume(ordinal int32, reclaim corev1.PersistentVol
 		},
 	}
 	w.must(w.api.Create(w.t.Context(), volume))
+	volume.Status.Phase = corev1.VolumeBound
+	w.must(w.api.Status().Update(w.t.Context(), volume))
 	c.Spec.VolumeName = volume.Name
 	w.must(w.api.Update(w.t.Context(), c))
 	return volume
@@ -141,7 +142,7 @@ func TestTheNetworkStopsOnceItsKeysAreSaved(t *testing.T) {
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = true })
 	w.runFor(r, 1, time.Second)
 
-	volume.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+	w.must(w.api.Get(t.Context(), client.ObjectKeyFromObject(volume), volume)) // the operator has retained it
 	volume.Spec.ClaimRef.UID = ""
 	w.must(w.api.Update(t.Context(), volume))
 	w.runFor(r, 1, time.Second)
@@ -170,33 +171,6 @@ func TestTheNetworkStopsOnceItsKeysAreSaved(t *testing.T) {
 	w.runFor(r, 2, time.Second)
 	if pods := w.pods(); len(pods) != 0 {
 		t.Errorf("%d pods still run", len(pods))
-	}
-}
-
-func TestAVolumeThatIsNotRetainedLikeTheOthersIsReported(t *testing.T) {
-	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	w.untilReady(r)
-	w.addLocalVolume(2, corev1.PersistentVolumeReclaimDelete)
-	w.runFor(r, 1, time.Second)
-	if c := w.condition(v1alpha1.ConditionStorageSynced); c.Status != metav1.ConditionTrue {
-		t.Errorf("the policy of the storage class is reported: %s", c.Message)
-	}
-
-	w.addLocalVolume(0, corev1.PersistentVolumeReclaimRetain)
-	w.runFor(r, 1, time.Second)
-	w.wantCondition(v1alpha1.ConditionStorageSynced, metav1.ConditionFalse, v1alpha1.ReasonStorageDiffers,
-		"kubectl patch pv pv-data-demo-2 -p")
-
-	var calls []string
-	w.before = func(call string) error {
-		calls = append(calls, call)
-		return nil
-	}
-	w.runFor(r, 1, time.Second)
-	if slices.ContainsFunc(calls, func(call string) bool { return strings.Contains(call, " pv-") }) {
-		t.Errorf("each reconcile reads the volumes: %v", calls)
 	}
 }
 

@@ -30,22 +30,20 @@ func (w *fakeCluster) wantKeptBlocks(when, want string) {
 	}
 }
 
-func TestOnlyNewNetworksRemoveBlocksUnasked(t *testing.T) {
+func TestWithoutABackupNodesRemoveBlocksOnlyIfTheOwnerAsks(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{}`)
 	w.untilReady(w.operator())
-	w.wantKeptBlocks("in a new network", "100")
-	w.recreate("")
-	w.untilReady(w.operator())
-	w.wantKeptBlocks("made again on the data that was kept,", "100")
+	w.wantKeptBlocks("in a new network", "")
 
-	// An older version made the genesis, or it was taken back from a node.
+	// Release 0.10.0 has marked the genesis of a network that prunes by default.
 	genesis := &corev1.ConfigMap{}
 	w.get(desired.GenesisName(testName), genesis)
-	w.must(w.api.Delete(t.Context(), genesis))
-	w.untilReady(w.operator())
+	genesis.Annotations["posnet.dev/prunes"] = "true"
+	w.must(w.api.Update(t.Context(), genesis))
 	revision := w.set().Status.UpdateRevision
 	w.wantKeptBlocks("in an older network", "")
+
 	fewest := int64(5000)
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Storage.KeepBlocks, n.Spec.Storage.Archives = &fewest, 1 })
 	w.wantKeptBlocks("as declared,", "5000")

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/controllers/internal/warnings"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -82,9 +83,7 @@ func conditionChanged(was, is *metav1.Condition) bool {
 func conditionLevel(n *v1alpha1.PoSNetwork, was, is *metav1.Condition) slog.Level {
 	// A network that starts has not lost anything, and one that was stopped has lost it on purpose.
 	lost := was != nil && was.Status == metav1.ConditionTrue && is.Status == metav1.ConditionFalse && !n.Spec.Stopped
-	hasWarningEvent := slices.ContainsFunc(eventRules, func(rule eventRule) bool {
-		return rule.condition == is.Type && rule.level(n, is) == corev1.EventTypeWarning
-	})
+	hasWarningEvent := warnings.HasWarningEvent(n, is)
 	needed := []string{
 		v1alpha1.ConditionReady, v1alpha1.ConditionFaultTolerant, v1alpha1.ConditionBooksCurrent, v1alpha1.ConditionDesksReady,
 	}

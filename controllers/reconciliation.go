@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/treasury"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/controllers/internal/volumes"
 	"github.com/posnet/posnet/controllers/internal/workload"
 )
 
@@ -47,6 +48,8 @@ type outcome struct {
 	payments        treasury.Payments // what the treasury is to send
 	stake           treasury.Result
 	restartWaits    string // why outdated pods are not replaced now
+	reclaiming      volumes.Reclaiming
+	room            volumes.Room
 	clients         clients.Result
 	companions      addons.CompanionResults
 }
@@ -79,6 +82,9 @@ func (c *reconciliation) run(ctx context.Context) (reconcile.Result, error) {
 
 	if c.report.nonFatal != nil {
 		return reconcile.Result{}, c.report.nonFatal
+	}
+	if c.memory.kube.HasPostponed() {
+		return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil // behind the networks that have waited meanwhile
 	}
 	delay := r.requeueAfter(o, c.decided.scale.Replicas, status)
 	return reconcile.Result{RequeueAfter: soonerForClients(delay, c.out.clients)}, nil

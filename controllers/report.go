@@ -55,6 +55,14 @@ func (report *stepReport) record(s step, found problem.List, err error) {
 		report.problems = append(report.problems, blocked.Problem)
 		report.stopped = stops
 
+	case class == kube.ClassPostponed:
+		if !problem.Has(report.problems, v1alpha1.ReasonSlowWrites) {
+			slow := problem.New(v1alpha1.ReasonSlowWrites, "%v", kube.ErrPostponed)
+			slow.Transient = true
+			report.problems = append(report.problems, slow)
+		}
+		report.stopped = stops
+
 	case kube.OwnerKindUnknown(err):
 		waiting := problem.New(v1alpha1.ReasonCreating, "the API server's admission does not know the kind PoSNetwork yet")
 		waiting.Transient = true

@@ -43,6 +43,7 @@ func lostClusterWith(t *testing.T, spec string) *restorable {
 	old := newRecoverable(t, `{}`)
 	w := restorableOf(&recoverable{fakeCluster: newFakeCluster(t, spec)}, old)
 	w.ledger = old.ledger
+	w.must(w.api.Create(t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "books"}}))
 	w.setRestore(w.genesis.Hash().String())
 	return w
 }

@@ -141,7 +141,7 @@ func TestARehearsalIgnoresThePeersOfItsInvitation(t *testing.T) {
 
 func TestARealNetworkRefusesToBecomeARehearsal(t *testing.T) {
 	t.Parallel()
-	w := &restorable{recoverable: newRecoverable(t, `{backup: {claimName: books}}`)}
+	w := &restorable{recoverable: newRecoverable(t, `{backup: {claimName: books, otherChains: Allow}}`)}
 	w.setRestore(w.network().Status.GenesisHash)
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Restore.Rehearsal = true })
 

@@ -20,7 +20,6 @@ import (
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/internal/warnings"
-	"github.com/posnet/posnet/controllers/internal/workload"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -154,7 +153,8 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	for _, c := range policy.Conditions(facts) {
 		setCondition(next, n.Namespace, c, now)
 	}
-	r.fillDrains(n, out.drains, next)
+	r.fillFault(n, next, out.drains.Checked, v1alpha1.ConditionDrainsProtected, v1alpha1.ReasonDrainsUnprotected, out.drains.Unprotected)
+	r.fillFault(n, next, out.room.Checked, v1alpha1.ConditionStorageSufficient, v1alpha1.ReasonVolumeFilling, out.room.Warning)
 	r.fillClients(n, out.clients, next)
 	r.fillBackup(n, out.companions.Backup, next)
 	r.fillDeliveries(n, out.companions.Deliveries, next)
@@ -176,19 +176,14 @@ func setCondition(status *v1alpha1.PoSNetworkStatus, namespace string, c metav1.
 	apimeta.SetStatusCondition(&status.Conditions, c)
 }
 
-// fillDrains sets or removes the condition DrainsProtected.
-func (r *Reconciler) fillDrains(n *v1alpha1.PoSNetwork, drains workload.Drains, next *v1alpha1.PoSNetworkStatus) {
+// fillFault sets a condition that exists only while it is False, or removes it if it was checked and there is no message.
+func (r *Reconciler) fillFault(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus, checked bool, kind, reason, message string) {
 	switch {
-	case !drains.Checked:
-	case drains.Unprotected == "":
-		apimeta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionDrainsProtected)
+	case !checked:
+	case message == "":
+		apimeta.RemoveStatusCondition(&next.Conditions, kind)
 	default:
-		setCondition(next, n.Namespace, metav1.Condition{
-			Type:    v1alpha1.ConditionDrainsProtected,
-			Status:  metav1.ConditionFalse,
-			Reason:  v1alpha1.ReasonDrainsUnprotected,
-			Message: drains.Unprotected,
-		}, r.Now())
+		setCondition(next, n.Namespace, metav1.Condition{Type: kind, Status: metav1.ConditionFalse, Reason: reason, Message: message}, r.Now())
 	}
 }
 

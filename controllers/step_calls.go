@@ -140,9 +140,17 @@ func (c *reconciliation) ensureGenesis(ctx context.Context) (problem.List, error
 	o, d := c.observed, c.decided
 	in := bootstrapInput(o)
 	var admission backup.Admission
-	in.Admit = func() (string, problem.List) {
+	in.Admit = func() (string, problem.List, error) {
+		// The volumes come first: they lose no block, and a restore from the backup may.
+		refusal, err := c.volumes.AdmitGenesis(ctx, volumesInput(o))
+		if err != nil {
+			return "", nil, err
+		}
+		if len(refusal) > 0 {
+			return refusal[0].Message, refusal, nil
+		}
 		admission = c.addons.AdmitGenesis(o.Network, c.out.survey)
-		return admission.Waits, admission.Problems
+		return admission.Waits, admission.Problems, nil
 	}
 	result, err := c.bootstrap.EnsureGenesis(ctx, in, d.genesis, c.out.ceremonySecret.Value, d.peeringPods)
 	if result.Created != nil {
@@ -274,4 +282,15 @@ func (c *reconciliation) syncCompanions(ctx context.Context) (problem.List, erro
 
 func (c *reconciliation) retainCompanionData(ctx context.Context) (problem.List, error) {
 	return nil, c.addons.RetainCompanionData(ctx, addonsInput(c.observed))
+}
+
+func (c *reconciliation) syncReclaimPolicies(ctx context.Context) (problem.List, error) {
+	result, err := c.volumes.SyncReclaimPolicies(ctx, volumesInput(c.observed))
+	c.out.reclaiming = result
+	return nil, err
+}
+
+func (c *reconciliation) checkRoom(ctx context.Context) (problem.List, error) {
+	c.out.room = c.volumes.CheckRoom(ctx, volumesInput(c.observed), c.decided.volumes)
+	return nil, nil
 }

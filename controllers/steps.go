@@ -68,6 +68,8 @@ var steps = []step{
 	{"companions", maintenance, always, (*reconciliation).syncClients}, // no other problem may delay a revocation
 	{"companions", maintenance, companionsMayRun, (*reconciliation).syncCompanions},
 	{"companions", maintenance, companionsSynced, (*reconciliation).retainCompanionData},
+	{"retention", maintenance, whenDecided, (*reconciliation).syncReclaimPolicies}, // no other problem may leave a volume unprotected
+	{"volumes", readOnly, whenDecided, (*reconciliation).checkRoom},
 
 	{"diagnose", readOnly, unlessFatal, (*reconciliation).diagnose},
 }
@@ -79,6 +81,9 @@ func unlessFatal(c *reconciliation) bool { return c.report.fatal == nil }
 
 // unlessStopped holds unless an earlier step was blocked, or has failed and later ones need it.
 func unlessStopped(c *reconciliation) bool { return !c.report.stopped }
+
+// whenDecided holds also if an earlier step was blocked or has failed, unless that was observing or deciding.
+func whenDecided(c *reconciliation) bool { return c.decided.workload.Input.Network != nil }
 
 // unlessPaused is [unlessStopped] for a step that spec.paused skips.
 func unlessPaused(c *reconciliation) bool { return unlessStopped(c) && !c.network.Spec.Paused }
@@ -95,9 +100,8 @@ func signersMayMove(c *reconciliation) bool {
 // companionsMayRun holds also if a step for the nodes was blocked or keeps failing: the pods beside the nodes need a
 // new authority before the nodes serve its certificate.
 func companionsMayRun(c *reconciliation) bool {
-	decided := c.decided.workload.Input.Network != nil
 	keepsFailing := c.report.observed() && c.memory.failing.lasts(c.r.Now())
-	return decided && (unlessFatal(c) || keepsFailing)
+	return whenDecided(c) && (unlessFatal(c) || keepsFailing)
 }
 
 func companionsSynced(c *reconciliation) bool { return c.out.companions.Backup != nil }

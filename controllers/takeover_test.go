@@ -75,7 +75,8 @@ func TestTheNetworkOfEachReleaseIsTakenOverWholeAndNoPodRestarts(t *testing.T) {
 		}
 		w.wantSameChain(before)
 		if w.network().Spec.Backup != nil {
-			w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "")
+			w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionFalse, v1alpha1.ReasonRecordsMissing,
+				"blocks are stored, but no records of the desks, because the image is too old")
 			w.wantBooks(v1alpha1.ReasonCurrent, "")
 		}
 	})

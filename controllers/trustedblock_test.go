@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/node/chain"
@@ -126,13 +127,13 @@ func TestAPodThatDoesNotJoinByItselfIsReported(t *testing.T) {
 		away    int32 // its pod does not answer; 0: none
 		want    string
 	}{
-		"an older version":       {[]int32{3}, 0, "its version does not use the trusted block"},
+		"it ignores the block":   {[]int32{3}, 0, "it does not join from the trusted block"},
 		"others are away":        {[]int32{2, 3}, 1, "too few of the others answer"},
 		"no pod is left to join": {[]int32{0, 1, 2, 3}, 0, "too few of the others answer"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := newFakeCluster(t, `{validators: {overrides: [{ordinal: 0, stake: "500"}]}}`)
+			w := newFakeCluster(t, `{validators: {overrides: [{ordinal: 0, stake: "500"}]}, storage: {keepBlocks: 100}}`)
 			r := w.operator()
 			w.untilReady(r)
 			for _, ordinal := range c.joining {
@@ -152,5 +153,24 @@ func TestAPodThatDoesNotJoinByItselfIsReported(t *testing.T) {
 				t.Errorf("the message is %q, want %q", m, c.want)
 			}
 		})
+	}
+}
+
+func TestAPodThatKeepsItsBlocksIsToldWhatLetsItJoinAndWhatThatDeletes(t *testing.T) {
+	t.Parallel()
+	for spec, want := range map[string]string{
+		`{}`: "set spec.backup, and it rejoins once the backup has them; or set spec.storage.keepBlocks",
+		`{storage: {keepBlocks: 100, archives: 4}}`: "it is an archive pod",
+	} {
+		w := &begunChain{fakeCluster: newFakeCluster(t, spec), reports: map[int32]func(*chainclient.Node){}}
+		w.restartOperator()
+		w.untilReady(w.r)
+		w.joins[3] = api.ReasonHistoryMissing
+		w.report(func(n *chainclient.Node) { n.FirstHeight, n.Height = 1, 2 }, 3)
+		w.must(w.reconcile(w.r))
+		w.clock = w.clock.Add(trustedblock.BlockSearchTimeout)
+		w.must(w.reconcile(w.r))
+		w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeTrouble, want)
+		w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeTrouble, "would delete its blocks 1 to")
 	}
 }

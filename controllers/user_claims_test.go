@@ -49,11 +49,11 @@ func onUserClaims(t *testing.T, spec string, ordinals ...int32) (*fakeCluster, *
 	return w, r
 }
 
-// forbidClaimWrites fails the test at each write to the claims of some ordinals, or to their volumes.
+// forbidClaimWrites fails the test at each write to the claims of some ordinals.
 func (w *fakeCluster) forbidClaimWrites(ordinals ...int32) {
 	w.before = func(call string) error {
 		for _, ordinal := range ordinals {
-			if strings.HasSuffix(call, desired.ClaimName(testName, ordinal)) && !strings.HasPrefix(call, "get ") {
+			if strings.HasSuffix(call, " "+desired.ClaimName(testName, ordinal)) && !strings.HasPrefix(call, "get ") {
 				w.t.Errorf("the operator calls %s", call)
 			}
 		}

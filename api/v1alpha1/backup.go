@@ -60,8 +60,8 @@ type ArchiveLocation struct {
 type BackupSpec struct {
 	ArchiveLocation `json:",inline"`
 
-	// recipients are the public keys of age for which each object is encrypted. A private chain needs them, or unencrypted.
-	// A recipient that is added later cannot read older objects.
+	// recipients are the public keys of age for which each object is encrypted. A private chain and the records of desks
+	// need them, or unencrypted. A recipient that is added later cannot read older objects.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=2048
@@ -69,13 +69,14 @@ type BackupSpec struct {
 	// +listType=set
 	Recipients []string `json:"recipients,omitempty"`
 
-	// unencrypted allows a backup without recipients if the chain is private, or if the archive has been encrypted so far.
+	// unencrypted allows a backup without recipients if the chain is private, if it has desks, or if the archive has been
+	// encrypted so far.
 	Unencrypted bool `json:"unencrypted,omitempty"`
 
 	// otherChains is what happens if the location has the archive of another chain, as when a spec is applied again after a
-	// disaster. With Warn, a new chain begins, and a warning stays in the status. With Refuse, no genesis is made until the
-	// location has answered and has no other chain; a chain that exists gets the warning. Allow is for chains that share a
-	// location on purpose. Default Warn.
+	// disaster. With Refuse, no genesis is made until the location has answered and has no other chain; a chain that exists
+	// gets a warning in the status. With Warn, a new chain begins, and gets that warning. Allow is for chains that share a
+	// location on purpose. Default Refuse.
 	// +kubebuilder:validation:Enum=Warn;Refuse;Allow
 	OtherChains string `json:"otherChains,omitempty"`
 

@@ -99,6 +99,9 @@ type DeskStatus struct {
 	// unreadySince is the time from which it should have served, and has not.
 	UnreadySince *metav1.Time `json:"unreadySince,omitempty"`
 
+	// awaitsRecords means that a restore has yet to bring its records back. Keep the backup's key in the cluster until then.
+	AwaitsRecords bool `json:"awaitsRecords,omitempty"`
+
 	// message is why the state is not Serving.
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message,omitempty"`

@@ -4,6 +4,10 @@ package v1alpha1
 // Git does not open the network after a later restore.
 const OpenAnnotation = Group + "/open"
 
+// BeginAnewAnnotation on a PoSNetwork lets it begin a chain beside the archive or the volumes of an earlier one. Its value
+// is the UID of the PoSNetwork, so one that stays in Git does not begin an empty chain after a later disaster.
+const BeginAnewAnnotation = Group + "/begin-anew"
+
 // The values of [RestoreStatus].Hold.
 const (
 	// HoldUntilRecovered means that clients, desks, exports and webhooks wait until the recovery is final, and its empty

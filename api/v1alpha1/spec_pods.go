@@ -33,7 +33,8 @@ type StorageSpec struct {
 	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
 
 	// keepBlocks is the number of recent blocks that each node always keeps. A node prunes older blocks when its volume is 70 % full.
-	// Default: 100, but networks created by version 0.1.0 keep all blocks. Changing it restarts nothing.
+	// With spec.backup, it prunes only those that the backup has. Without one, it deletes their only copy. Default: 100 with
+	// spec.backup, and otherwise all blocks stay. Changing it restarts nothing.
 	// +kubebuilder:validation:Minimum=100
 	KeepBlocks *int64 `json:"keepBlocks,omitempty"`
 
@@ -53,8 +54,9 @@ type StorageSpec struct {
 	// +kubebuilder:default=ReadWriteOncePod
 	AccessMode string `json:"accessMode,omitempty"`
 
-	// retention decides whether volumes, genesis, treasury and faucet are kept when the PoSNetwork is deleted. Default Retain. After a
-	// change to Retain, wait for the condition StorageSynced before you delete the network.
+	// retention decides whether volumes, genesis, treasury and faucet are kept when the PoSNetwork is deleted. With Retain, the
+	// PersistentVolumes also outlive their claims and the namespace, until you delete them. Default Retain. After a change, wait
+	// for the condition StorageSynced before you delete the network.
 	// +kubebuilder:default=Retain
 	Retention Retention `json:"retention,omitempty"`
 }

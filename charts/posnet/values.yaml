@@ -57,7 +57,8 @@ rbac:
   create: true
   # Let users who may edit or view a namespace edit or view its networks, and those who administer one install an operator for it.
   aggregate: true
-  # Let the operator change PersistentVolumes. Only replaceLostAfter does, to retain the volume of a lost validator.
+  # Let the operator change PersistentVolumes. Without it, they are deleted with their claims and their namespace, unless
+  # the storage class retains them.
   patchVolumes: true
 
 metrics:

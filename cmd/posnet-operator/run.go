@@ -45,6 +45,7 @@ func run(ctx context.Context, o options) error {
 		return fmt.Errorf("find the cluster: %w; run in a cluster, or set KUBECONFIG", err)
 	}
 	kube.QPS, kube.Burst = o.kubeAPIQPS, o.kubeAPIBurst
+	manager.EvictOnce(kube)
 	o.Version = telemetry.Build().Version
 	o.DetectedDomain, o.HelmRelease = detectDomain(os.DirFS("/"), o.Namespace), os.Getenv("HELM_RELEASE")
 	kube.UserAgent = "posnet-operator/" + o.Version

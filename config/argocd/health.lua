@@ -47,7 +47,8 @@ local function chainHealth()
 end
 
 -- The conditions of what the spec declares beside the chain. False is a failure, unless the reason is one of the following.
-local declared = {"BackedUp", "BooksCurrent", "DesksReady", "ClientsReady", "CertificatesReady", "StorageSynced", "DrainsProtected"}
+local declared = {"BackedUp", "BooksCurrent", "DesksReady", "ClientsReady", "CertificatesReady", "StorageSynced", "DrainsProtected",
+  "StorageSufficient"}
 -- The owner has chosen these, or may leave them as they are.
 local harmless = {NotConfigured = true, Rehearsal = true, Paused = true, StorageDiffers = true, DrainsUnprotected = true}
 -- These end by themselves.

@@ -1,5 +1,5 @@
 # A private network with TLS, a backup, books in PostgreSQL, a webhook and a desk, and a Job that pays once.
-# Create its three Secrets as docs/applications.md#one-apply shows, and fill in what is in capitals.
+# Create its four Secrets as docs/applications.md#one-apply shows, and fill in what is in capitals.
 apiVersion: posnet.dev/v1alpha1
 kind: PoSNetwork
 metadata:
@@ -8,7 +8,7 @@ spec:
   private: true
   params: {minFee: "0.000001"} # 10 POS pay for 5 million transfers of an asset
   watchedAccounts: [ACCOUNT]
-  faucet: {enabled: true}
+  allocations: [{address: PAYER, balance: "100"}] # in the genesis; the treasury can send more
   storage: {archives: 2, maxSize: 100Gi} # volumes grow from 10Gi, if their storage class allows it
   resources: {requests: {cpu: 50m}} # fits a laptop; for production, see docs/performance.md#size-a-network
   api:
@@ -19,7 +19,6 @@ spec:
     region: REGION
     credentialsSecret: company-bucket
     recipients: [PUBLIC-KEY]
-    otherChains: Refuse # after a disaster, this file must not begin an empty chain
   exports:
   - name: books
     databaseSecret: company-database
@@ -56,7 +55,7 @@ spec:
           allowPrivilegeEscalation: false
           capabilities: {drop: [ALL]}
           seccompProfile: {type: RuntimeDefault}
-      volumes: # the pod starts when the operator has created both Secrets
+      volumes: # the pod starts when the operator has created the client's Secret
       - {name: connection, secret: {secretName: company-client-payroll}}
-      - {name: key, secret: {secretName: company-faucet}}
+      - {name: key, secret: {secretName: company-payer}}
       - {name: outbox, emptyDir: {}}

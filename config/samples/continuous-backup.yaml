@@ -21,7 +21,6 @@ spec:
     recipients:
     - PUBLIC-KEY-OF-BACKUP
     - PUBLIC-KEY-OF-VERIFY
-    otherChains: Refuse    # after a disaster, this file must not begin an empty chain
     verify:
       identitySecret: web-verify
       since: latest    # a run then takes no longer as the chain grows; verify all blocks by hand now and then

@@ -7,8 +7,10 @@ import (
 )
 
 const (
-	// ArchivedKey in [LiveConfig] is [Archived].Value. Omitted without a backup.
+	// ArchivedKey in [LiveConfig] is [Archived].Value. Omitted only if nodes are to prune without a backup.
 	ArchivedKey = "archived"
+	// NothingArchived is the value with which nodes keep all blocks. An archive that lacks block 1 may have it too.
+	NothingArchived = "0"
 	// BackupAnnotation on the live ConfigMap is [Archived].Location. On a pod it triggers a refresh of the volumes.
 	BackupAnnotation = v1alpha1.Group + "/backup"
 )

@@ -18,6 +18,9 @@ import (
 // ComponentLabel tells the pods of a network apart. Those of nodes have the value "validator".
 const ComponentLabel = componentLabel
 
+// BackupComponent is the writer of the backup.
+const BackupComponent = "backup"
+
 // ComponentSelector selects the pods of one component of a network, such as "backup".
 func ComponentSelector(name, component string) *metav1.LabelSelector {
 	return &metav1.LabelSelector{MatchLabels: merged(SelectorLabels(name), map[string]string{componentLabel: component})}
@@ -145,7 +148,8 @@ func MonitorComponent(in Input, pod *corev1.PodTemplateSpec, metrics []string) {
 }
 
 // ComponentPolicies are the NetworkPolicies of a component: one for its pods, and one that admits them to the API of the
-// nodes. Each is nil where it is not needed. The clients of the API also reach servicePort, unless that is 0.
+// nodes. Each is nil where it is not needed. The clients of the API and the backup's writer also reach servicePort,
+// unless that is 0.
 func ComponentPolicies(in Input, component string, servicePort int32) (own, atNodes *networkingv1.NetworkPolicySpec) {
 	n, spec := in.Network, &in.Network.Spec.NetworkPolicy
 	if !enabled(spec.Enabled) {
@@ -167,6 +171,10 @@ func ComponentPolicies(in Input, component string, servicePort int32) (own, atNo
 		own.Ingress = append(own.Ingress, networkingv1.NetworkPolicyIngressRule{Ports: tcp(servicePort)})
 	case len(*spec.APIFrom) > 0: // a rule without peers would admit everyone
 		own.Ingress = append(own.Ingress, networkingv1.NetworkPolicyIngressRule{From: policyPeers(*spec.APIFrom), Ports: tcp(servicePort)})
+	}
+	if servicePort != 0 && spec.APIFrom != nil && n.Spec.Backup != nil {
+		writer := []networkingv1.NetworkPolicyPeer{{PodSelector: ComponentSelector(n.Name, BackupComponent)}}
+		own.Ingress = append(own.Ingress, networkingv1.NetworkPolicyIngressRule{From: writer, Ports: tcp(servicePort)})
 	}
 	if spec.Egress != nil {
 		own.PolicyTypes = append(own.PolicyTypes, networkingv1.PolicyTypeEgress)

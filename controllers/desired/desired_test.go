@@ -212,7 +212,7 @@ func TestRetentionDecidesWhoOwnsTheDurableObjects(t *testing.T) {
 	for spec, want := range map[string]int{`{}`: 0, `{storage: {retention: Retain}}`: 0, `{storage: {retention: Delete}}`: 1} {
 		n := network(t, "demo", spec)
 		for _, o := range []desired.Object{
-			desired.GenesisConfigMap(n, []byte("{}"), "00", true),
+			desired.GenesisConfigMap(n, []byte("{}"), "00"),
 			desired.AccountSecret(n, desired.TreasuryName(n.Name), []byte("pem"), "pos1"),
 		} {
 			if got := len(o.GetOwnerReferences()); got != want {

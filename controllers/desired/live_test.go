@@ -19,23 +19,27 @@ func TestLiveSettingsAreWhatNodesRead(t *testing.T) {
 	if err := block.UnmarshalText([]byte(hash)); err != nil {
 		t.Fatal(err)
 	}
+	withArchive := func(in *desired.Input) { in.Archived = desired.Archived{Value: "7:" + hash, Location: "here"} }
 	for name, c := range map[string]struct {
 		spec   string
 		change func(*desired.Input)
 		want   map[string]string
 	}{
-		"a network of before": {`{}`, func(*desired.Input) {}, map[string]string{"log-level": "info", "disk-size": "10737418240"}},
-		"a new network": {`{storage: {size: 500M}}`, func(in *desired.Input) { in.Prunes = true },
-			map[string]string{"log-level": "info", "disk-size": "500000000", "keep-blocks": "100"}},
-		"as declared": {`{logLevel: debug, storage: {keepBlocks: 50000, archives: 2}}`, func(in *desired.Input) { in.Prunes = true },
+		"no backup": {`{}`, func(*desired.Input) {}, map[string]string{"log-level": "info", "disk-size": "10737418240", "archived": "0"}},
+		"a backup": {`{storage: {size: 500M}, backup: {claimName: books}}`, withArchive,
+			map[string]string{"log-level": "info", "disk-size": "500000000", "keep-blocks": "100", "archived": "7:" + hash}},
+		"pruning is withheld": {`{storage: {keepBlocks: 500}, backup: {claimName: books}}`,
+			func(in *desired.Input) { withArchive(in); in.WithholdsPruning = true },
+			map[string]string{"log-level": "info", "disk-size": "10737418240", "archived": "7:" + hash}},
+		"as declared": {`{logLevel: debug, storage: {keepBlocks: 50000, archives: 2}}`, func(*desired.Input) {},
 			map[string]string{"log-level": "debug", "disk-size": "10737418240", "keep-blocks": "50000", "archives": "2"}},
 		"accounts have names": {`{accountNames: [{address: pos1a, name: "Shop #2"}, {address: pos1b, name: Müller}]}`, func(*desired.Input) {},
-			map[string]string{"log-level": "info", "disk-size": "10737418240", "account-names": "pos1a Shop #2\npos1b Müller"}},
+			map[string]string{"log-level": "info", "disk-size": "10737418240", "archived": "0", "account-names": "pos1a Shop #2\npos1b Müller"}},
 		"accounts are watched": {`{watchedAccounts: [pos1a, pos1b]}`, func(*desired.Input) {},
-			map[string]string{"log-level": "info", "disk-size": "10737418240", "watched-accounts": "pos1a\npos1b"}},
+			map[string]string{"log-level": "info", "disk-size": "10737418240", "archived": "0", "watched-accounts": "pos1a\npos1b"}},
 		"volumes have grown, and a pod joins": {`{}`, func(in *desired.Input) {
 			in.VolumeSize, in.TrustedBlock = 15<<30, desired.TrustedBlock{Height: 1234567, Hash: block}
-		}, map[string]string{"log-level": "info", "disk-size": "16106127360", "trusted-block": "1234567 " + hash}},
+		}, map[string]string{"log-level": "info", "disk-size": "16106127360", "archived": "0", "trusted-block": "1234567 " + hash}},
 	} {
 		in := input(network(t, "demo", c.spec))
 		c.change(&in)
@@ -53,7 +57,7 @@ func TestDisksAreNoMatterOfThePods(t *testing.T) {
 		t.Fatal(err)
 	}
 	in := input(network(t, "demo", `{storage: {maxSize: 1Ti, keepBlocks: 50000, archives: 2}}`))
-	in.Prunes, in.VolumeSize, in.TrustedBlock = true, 15<<30, desired.TrustedBlock{Height: 1}
+	in.WithholdsPruning, in.VolumeSize, in.TrustedBlock = true, 15<<30, desired.TrustedBlock{Height: 1}
 	set, err := desired.StatefulSet(in)
 	if err != nil {
 		t.Fatal(err)

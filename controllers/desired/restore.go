@@ -56,8 +56,15 @@ func restoreInputsOf(in Input) *restoreInputs {
 // restoreTemplate is empty unless the pods restore. Its default is no part of [restoreInputs], so that an upgrade of
 // the operator interrupts no restore.
 func restoreTemplate(in Input) v1alpha1.RestoreTemplate {
-	switch restore, backup := in.Network.Spec.Restore, in.Network.Spec.Backup; {
-	case !in.Restore:
+	if !in.Restore {
+		return v1alpha1.RestoreTemplate{}
+	}
+	return RestoreTemplateOf(in.Network)
+}
+
+// RestoreTemplateOf is what a pod needs to reach the archive of spec.restore, which must be set.
+func RestoreTemplateOf(n *v1alpha1.PoSNetwork) v1alpha1.RestoreTemplate {
+	switch restore, backup := n.Spec.Restore, n.Spec.Backup; {
 	case restore.PodTemplate != nil:
 		return *restore.PodTemplate
 	case backup != nil && backup.PodTemplate != nil && backup.Endpoint == restore.Endpoint:

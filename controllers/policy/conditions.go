@@ -88,6 +88,8 @@ type Facts struct {
 	StorageDiffers string
 	// ArchiveLacks describes the archive pods that lack blocks; empty: none does.
 	ArchiveLacks string
+	// CannotRetain is why the operator cannot make the volumes outlive their claims; empty if it can, or need not.
+	CannotRetain string
 	// Changing: the StatefulSet has changed, and its controller has not observed that yet.
 	Changing bool
 	// ChangeWaits: it is to get another template, and could not be written.
@@ -400,9 +402,10 @@ func (f Facts) waitingReason() string {
 	return cmp.Or(f.genesisRefusal(), v1alpha1.ReasonCollecting)
 }
 
-// genesisRefusal is the reason for which spec.backup.otherChains prevents the genesis; empty if it does not.
+// genesisRefusal is the reason for which the remains of another chain or application prevent the genesis; empty if none do.
 func (f Facts) genesisRefusal() string {
-	return cmp.Or(f.problem(v1alpha1.ReasonOtherChain), f.problem(v1alpha1.ReasonBackupNotChecked)).Reason
+	return cmp.Or(f.problem(v1alpha1.ReasonForeignClaim), f.problem(v1alpha1.ReasonOldVolumes),
+		f.problem(v1alpha1.ReasonOtherChain), f.problem(v1alpha1.ReasonBackupNotChecked)).Reason
 }
 
 // chainBroken reports whether the chain is lost or has forked. What a quorum finalises then is not final.
@@ -516,6 +519,8 @@ func storageSynced(f Facts) metav1.Condition {
 		return condition(false, v1alpha1.ReasonStorageDiffers, "%s", f.StorageDiffers)
 	case f.ArchiveLacks != "":
 		return condition(false, v1alpha1.ReasonArchivePodIncomplete, "%s", f.ArchiveLacks)
+	case f.CannotRetain != "":
+		return condition(true, v1alpha1.ReasonSynced, "%s", f.CannotRetain)
 	}
 	return condition(true, v1alpha1.ReasonSynced, "spec.storage can be applied to all volumes")
 }

@@ -5,8 +5,12 @@ import "slices"
 // Disk is the volume of a node, as the node reports it.
 type Disk struct {
 	Ordinal int32
-	// Used and Size in bytes.
-	Used, Size int64
+	// Used and Size in bytes. Size is what the node may use, and Free what its file system has left.
+	Used, Size, Free int64
+	// State is the part of Used that no pruning frees, and Prunable the part that it may free now.
+	State, Prunable int64
+	// Capacity is that of the volume according to its claim; 0 if that is unknown.
+	Capacity int64
 	// FullIn is in how many seconds it will be full at the current rate, after what the node can remove; negative: never.
 	FullIn int64
 	// Reported: it was reported as nearly full before.
@@ -21,8 +25,8 @@ type VolumeFacts struct {
 	Size, MaxSize int64
 	// Asked are the sizes that the claims of the pods request, apart from those of fixed disks.
 	Asked []int64
-	// LargestFixed is the most that the claim of a fixed disk requests; 0 if there is none.
-	LargestFixed int64
+	// LargestBound is the most that a claim requests or has got, also that of a fixed disk. A request is only a minimum.
+	LargestBound int64
 	// Disks of the nodes that answer.
 	Disks []Disk
 }
@@ -38,12 +42,16 @@ type VolumeDecision struct {
 	Largest int64
 	// NearlyFull are the disks that will be full within a day and do not grow, by ordinal.
 	NearlyFull []int32
+	// Facts are those of the decision.
+	Facts VolumeFacts
 }
 
 const (
 	day = 24 * 60 * 60
 	// growThreshold is how full a volume may be, in percent. From 70 % on, nodes remove the old blocks that they can.
 	growThreshold = 80
+	// nodeReserve is what a node leaves free of its file system.
+	nodeReserve = 64 << 20
 )
 
 // Volumes decides the size of the volumes. The size reached so far is read from the claims, since it is stored nowhere else.
@@ -53,7 +61,7 @@ func Volumes(f VolumeFacts) VolumeDecision {
 		smallest, largest = slices.Min(f.Asked), slices.Max(f.Asked)
 	}
 	target := max(f.Size, smallest, min(largest, f.MaxSize))
-	d := VolumeDecision{Target: target, Grow: target, Largest: max(target, largest, f.LargestFixed)}
+	d := VolumeDecision{Target: target, Grow: target, Largest: max(target, largest, f.LargestBound), Facts: f}
 	for _, disk := range f.Disks {
 		if d.Target < f.MaxSize && !disk.Fixed && disk.needsGrowth(d.Target) {
 			d.Grow = d.Target + min(d.Target/2, f.MaxSize-d.Target)
@@ -74,11 +82,17 @@ func Volumes(f VolumeFacts) VolumeDecision {
 }
 
 // grown reports whether the node sees its volume at a size, less what the file system reserves.
-func (d Disk) grown(to int64) bool { return d.Size > to/5*4 }
+func (d Disk) grown(to int64) bool {
+	seen := d.Size
+	if total := d.Used + d.Free; total > d.Size && total-d.Size <= nodeReserve { // which is much of a small volume
+		seen = total
+	}
+	return seen > to/5*4
+}
 
 // needsGrowth reports whether a volume will be too small even at its target size.
 func (d Disk) needsGrowth(meant int64) bool {
-	full := d.Used > d.Size/100*growThreshold && d.Used > meant/100*growThreshold
+	full := d.Used > d.Size/100*growThreshold && (d.Used > meant/100*growThreshold || d.grown(meant))
 	// While half of it is free, wait to see whether the rate lasts: volumes cannot shrink.
 	return full || d.FullIn >= 0 && d.FullIn < day && d.Used > d.Size/2 && d.grown(meant)
 }
@@ -91,21 +105,3 @@ func padding(bytes int64) int64 {
 	}
 	return (unit - bytes%unit) % unit
 }
-
-// DiskAdvice is how to get more room. grown: volumes have their maximum size; keeps: how many newest blocks nodes keep, 0 for all.
-func DiskAdvice(grown bool, keeps int64) string {
-	advice := "enlarge spec.storage.size, or set spec.storage.maxSize and volumes grow by themselves"
-	if grown {
-		advice = "raise spec.storage.maxSize, which the volumes have reached"
-	}
-	switch {
-	case keeps == 0:
-		return "set spec.storage.keepBlocks, and nodes remove their oldest blocks when they need disk space; or " + advice
-	case keeps > minKeepBlocks:
-		return advice + "; or lower spec.storage.keepBlocks"
-	}
-	return advice
-}
-
-// minKeepBlocks is the lowest spec.storage.keepBlocks.
-const minKeepBlocks = 100

@@ -3,7 +3,6 @@ package policy_test
 import (
 	"math"
 	"slices"
-	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -23,6 +22,7 @@ func disk(size int64, percent int64) policy.Disk {
 
 func TestVolumesGrowByThemselves(t *testing.T) {
 	t.Parallel()
+	smallAndFull := policy.Disk{Size: 180 * mi, Used: 180 * mi, Free: 64 * mi, FullIn: -1}
 	soon := policy.Disk{Size: 10 * gi, Used: 6 * gi, FullIn: 3600}
 	for name, c := range map[string]struct {
 		facts       policy.VolumeFacts
@@ -40,6 +40,8 @@ func TestVolumesGrowByThemselves(t *testing.T) {
 		"its file system has not yet":  {policy.VolumeFacts{Size: 10 * gi, MaxSize: 40 * gi, Asked: []int64{15 * gi, 15 * gi}, Disks: []policy.Disk{soon}}, 15 * gi, 15 * gi},
 		"and it is full again":         {policy.VolumeFacts{Size: 10 * gi, MaxSize: 40 * gi, Asked: []int64{15 * gi, 15 * gi}, Disks: []policy.Disk{disk(15*gi, 90)}}, 15 * gi, 23 * gi},
 		"a disk shared with a machine": {policy.VolumeFacts{Size: 10 * gi, MaxSize: 40 * gi, Asked: []int64{10 * gi}, Disks: []policy.Disk{disk(900*gi, 60)}}, 10 * gi, 10 * gi},
+		"a small one is full":          {policy.VolumeFacts{Size: 256 * mi, MaxSize: gi, Asked: []int64{256 * mi}, Disks: []policy.Disk{smallAndFull}}, 256 * mi, 384 * mi},
+		"and is being enlarged":        {policy.VolumeFacts{Size: 256 * mi, MaxSize: gi, Asked: []int64{384 * mi}, Disks: []policy.Disk{smallAndFull}}, 384 * mi, 384 * mi},
 		"maxSize was taken away":       {policy.VolumeFacts{Size: 10 * gi, Asked: []int64{15 * gi, 15 * gi}}, 15 * gi, 15 * gi},
 		"a user enlarged one by hand":  {policy.VolumeFacts{Size: 10 * gi, Asked: []int64{10 * gi, 50 * gi}}, 10 * gi, 10 * gi},
 		"before there is a claim":      {policy.VolumeFacts{Size: 10 * gi, MaxSize: 40 * gi}, 10 * gi, 10 * gi},
@@ -99,24 +101,6 @@ func TestNearlyFullDisksAreReportedADayBefore(t *testing.T) {
 		f := policy.VolumeFacts{Size: 10 * gi, MaxSize: c.most, Asked: []int64{10 * gi}, Disks: []policy.Disk{c.disk}}
 		if got := len(policy.Volumes(f).NearlyFull) == 1; got != c.want {
 			t.Errorf("%s: nearly full is %t, want %t", name, got, c.want)
-		}
-	}
-}
-
-func TestTheAdviceFitsTheNetwork(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		grown      bool
-		keeps      int64
-		want, lack string
-	}{
-		{false, 0, "set spec.storage.keepBlocks", "lower"},
-		{false, 100, "enlarge spec.storage.size, or set spec.storage.maxSize", "keepBlocks"},
-		{true, 100, "raise spec.storage.maxSize", "keepBlocks"},
-		{false, 101, "lower spec.storage.keepBlocks", "raise"},
-	} {
-		if got := policy.DiskAdvice(c.grown, c.keeps); !strings.Contains(got, c.want) || strings.Contains(got, c.lack) {
-			t.Errorf("grown %t, keeps %d: %s", c.grown, c.keeps, got)
 		}
 	}
 }

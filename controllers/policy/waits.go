@@ -137,6 +137,9 @@ const (
 	inspectValidators   = restartValidators + "; or correct spec.validators with kubectl edit posnet NETWORK"
 	inspectAccess       = "allow the operator to reach port 8050 of the pods with kubectl edit networkpolicies; " +
 		"or correct a refused token with kubectl edit secret TOKENS"
+	inspectWebhooks = "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations " +
+		"lists the webhooks that may be down: restart the server of one with kubectl -n NAMESPACE rollout restart deployment NAME; " +
+		"or, if it was uninstalled, remove its configuration with kubectl delete KIND NAME"
 )
 
 // remedies are what to do about a wait without progress, by its reason.
@@ -169,9 +172,8 @@ var remedies = map[string]string{
 	v1alpha1.ReasonWaitingForAddress: "kubectl describe services -l posnet.dev/network=NETWORK shows why; " +
 		"if the cluster has no load balancer left, lower spec.peering.pods, or set its type to NodePort and its host, " +
 		"with kubectl edit posnet NETWORK",
-	v1alpha1.ReasonObjectRefused: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations " +
-		"lists the webhooks that may be down: restart the server of one with kubectl -n NAMESPACE rollout restart deployment NAME; " +
-		"or, if it was uninstalled, remove its configuration with kubectl delete KIND NAME",
+	v1alpha1.ReasonObjectRefused: inspectWebhooks,
+	v1alpha1.ReasonSlowWrites:    inspectWebhooks,
 }
 
 func remedy(reason string, f Facts) string {

@@ -130,7 +130,7 @@ func (c *Cluster) warnOfMissing(f *File, named []reference) {
 func describeUnsaved(spec Fields, named []reference) []string {
 	unsaved := []string{"the ledger, and the keys that pods have generated"}
 	if spec.has("desks") {
-		unsaved = append(unsaved, "the requests that wait at desks")
+		unsaved = append(unsaved, "the requests that wait at desks, and their records, which spec.backup stores")
 	}
 	if spec.has("webhooks") {
 		unsaved = append(unsaved, "the positions of webhooks")

@@ -7,7 +7,8 @@ import (
 )
 
 // Open lets the clients of a restored network in: it puts the API's tokens back unless newToken is set, has the operator
-// serve declared clients and desks, and removes the key of the backup from the cluster. It waits for at most wait.
+// serve declared clients and desks, and removes the key of the backup from the cluster once the desks have their records.
+// It waits for at most wait.
 func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait time.Duration) (*Result, error) {
 	n, err := c.mustGetNetwork(ctx, name)
 	if err != nil {
@@ -33,6 +34,9 @@ func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait tim
 	if err := c.endHold(ctx, n); err != nil {
 		return nil, err
 	}
+	if err := c.awaitRecords(ctx, n, wait); err != nil {
+		return nil, err
+	}
 	if err := c.deleteAccess(ctx, access); err != nil {
 		return nil, err
 	}
@@ -54,6 +58,31 @@ func (c *Cluster) endHold(ctx context.Context, n *Object) error {
 	}
 	annotations := Fields{"annotations": Fields{openAnnotation: fingerprint}}
 	return c.patch(ctx, n.Ref(), "merge", Fields{"metadata": annotations})
+}
+
+// awaitRecords returns once no desk needs the key of the backup any more.
+func (c *Cluster) awaitRecords(ctx context.Context, n *Object, wait time.Duration) error {
+	if untilRecordsAreBack(&n.Status).done {
+		return nil
+	}
+	if _, err := c.await(ctx, n.Metadata.Name, wait, untilRecordsAreBack); err != nil {
+		return fmt.Errorf("the network is open, but the key of the backup stays in the cluster until you repeat this command: %w", err)
+	}
+	return nil
+}
+
+func untilRecordsAreBack(s *Status) progress {
+	for _, desk := range s.Desks {
+		if !desk.AwaitsRecords {
+			continue
+		}
+		p := progress{text: fmt.Sprintf("waiting for the records of the desk %s: %s", desk.Name, desk.Message)}
+		if desk.State == "Failing" {
+			p.problem = fmt.Errorf("the desk %s: %s", desk.Name, desk.Message)
+		}
+		return p
+	}
+	return progress{done: true}
 }
 
 func (c *Cluster) deleteAccess(ctx context.Context, access *Object) error {

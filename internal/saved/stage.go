@@ -14,7 +14,7 @@ type stage int
 
 const (
 	stageAbsent    stage = iota // no PoSNetwork
-	stageWaiting                // one without a genesis, as GitOps applies it with spec.backup.otherChains: Refuse
+	stageWaiting                // one without a genesis, as GitOps applies it beside its archive
 	stageLost                   // one of this chain that reports ChainLost
 	stageRestoring              // one that restores this chain, and has adopted no recovery since
 	stageRecovered              // one that has, and is not opened yet
@@ -49,8 +49,8 @@ func (c *Cluster) adviseOnNewChain(err error, name string) error {
 	if _, isOther := errors.AsType[*otherChainError](err); !isOther {
 		return err
 	}
-	return fmt.Errorf("%w.\nIf GitOps has begun that chain after the loss, suspend its sync, or commit spec.backup.otherChains: "+
-		"Refuse.\nThen destroy that chain, with all its payments and keys, and repeat this command:\n%s", err, c.deleteCommands(name))
+	return fmt.Errorf("%w.\nIf GitOps has begun that chain after the loss, suspend its sync, or remove spec.backup.otherChains "+
+		"from Git.\nThen destroy that chain, with all its payments and keys, and repeat this command:\n%s", err, c.deleteCommands(name))
 }
 
 // deletion returns the commands that remove a network with what outlives it.
@@ -64,7 +64,8 @@ func (c *Cluster) deletion(name string) []string {
 // deleteCommands is [Cluster.deletion] for a message.
 func (c *Cluster) deleteCommands(name string) string {
 	return "  " + strings.Join(c.deletion(name), "\n  ") + "\nIf you have made claims such as " + firstClaim(name).Name +
-		" yourself, without that label, delete them by name"
+		" yourself, without that label, delete them by name. Retained volumes stay until you delete them: " +
+		"see docs/volumes.md#delete-retained-volumes"
 }
 
 // findStage refuses a network that lives, here or in another namespace.
@@ -108,7 +109,7 @@ func (r *restoration) checkNoRemains() error {
 		return nil
 	}
 	return fmt.Errorf("%s is left from an earlier network, whose volumes may have more blocks than the backup. "+
-		"Nothing was changed.\nTo continue with these volumes, add --volumes. To destroy them, run these commands, "+
+		"Nothing was changed.\nTo continue with these volumes, add --volumes. To give them up, run these commands, "+
 		"and repeat this one:\n%s", remains.Ref(), r.deleteCommands(r.name))
 }
 

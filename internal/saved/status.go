@@ -32,6 +32,10 @@ type Status struct {
 		State string
 		Stake string
 	}
+	Desks []struct {
+		Name, State, Message string
+		AwaitsRecords        bool
+	}
 }
 
 // Condition is one of a PoSNetwork.

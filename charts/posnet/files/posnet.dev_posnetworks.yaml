@@ -343,9 +343,9 @@ spec:
                   otherChains:
                     description: |-
                       otherChains is what happens if the location has the archive of another chain, as when a spec is applied again after a
-                      disaster. With Warn, a new chain begins, and a warning stays in the status. With Refuse, no genesis is made until the
-                      location has answered and has no other chain; a chain that exists gets the warning. Allow is for chains that share a
-                      location on purpose. Default Warn.
+                      disaster. With Refuse, no genesis is made until the location has answered and has no other chain; a chain that exists
+                      gets a warning in the status. With Warn, a new chain begins, and gets that warning. Allow is for chains that share a
+                      location on purpose. Default Refuse.
                     enum:
                     - Warn
                     - Refuse
@@ -422,8 +422,8 @@ spec:
                     type: object
                   recipients:
                     description: |-
-                      recipients are the public keys of age for which each object is encrypted. A private chain needs them, or unencrypted.
-                      A recipient that is added later cannot read older objects.
+                      recipients are the public keys of age for which each object is encrypted. A private chain and the records of desks
+                      need them, or unencrypted. A recipient that is added later cannot read older objects.
                     items:
                       maxLength: 2048
                       pattern: ^age1[a-z0-9]{58,}$
@@ -448,9 +448,9 @@ spec:
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                   unencrypted:
-                    description: unencrypted allows a backup without recipients if
-                      the chain is private, or if the archive has been encrypted so
-                      far.
+                    description: |-
+                      unencrypted allows a backup without recipients if the chain is private, if it has desks, or if the archive has been
+                      encrypted so far.
                     type: boolean
                   url:
                     description: |-
@@ -2278,7 +2278,8 @@ spec:
                   keepBlocks:
                     description: |-
                       keepBlocks is the number of recent blocks that each node always keeps. A node prunes older blocks when its volume is 70 % full.
-                      Default: 100, but networks created by version 0.1.0 keep all blocks. Changing it restarts nothing.
+                      With spec.backup, it prunes only those that the backup has. Without one, it deletes their only copy. Default: 100 with
+                      spec.backup, and otherwise all blocks stay. Changing it restarts nothing.
                     format: int64
                     minimum: 100
                     type: integer
@@ -2291,8 +2292,9 @@ spec:
                   retention:
                     default: Retain
                     description: |-
-                      retention decides whether volumes, genesis, treasury and faucet are kept when the PoSNetwork is deleted. Default Retain. After a
-                      change to Retain, wait for the condition StorageSynced before you delete the network.
+                      retention decides whether volumes, genesis, treasury and faucet are kept when the PoSNetwork is deleted. With Retain, the
+                      PersistentVolumes also outlive their claims and the namespace, until you delete them. Default Retain. After a change, wait
+                      for the condition StorageSynced before you delete the network.
                     enum:
                     - Retain
                     - Delete
@@ -2837,7 +2839,8 @@ spec:
                 description: |-
                   conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
                   BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks;
-                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected while it is False.
+                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected and StorageSufficient
+                  while they are False.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2905,6 +2908,11 @@ spec:
                 items:
                   description: DeskStatus is whether a desk serves, and where.
                   properties:
+                    awaitsRecords:
+                      description: awaitsRecords means that a restore has yet to bring
+                        its records back. Keep the backup's key in the cluster until
+                        then.
+                      type: boolean
                     message:
                       description: message is why the state is not Serving.
                       maxLength: 1024

@@ -58,6 +58,7 @@ metadata:
 ---
 apiVersion: v1
 data:
+  archived: "0"
   disk-size: "53687091200"
   log-level: debug
 kind: ConfigMap
@@ -322,7 +323,7 @@ spec:
   template:
     metadata:
       annotations:
-        ad.datadoghq.com/node.checks: '{"openmetrics":{"init_config":{},"instances":[{"histogram_buckets_as_distributions":true,"metrics":["account_fees_left","backup_overrun_blocks","block_due","blocks_forged","catchup_lag_blocks","chain_height","consensus_equivocations","consensus_finality_seconds","consensus_round","disk_free_bytes","disk_full_in_seconds","disk_limit_bytes","disk_size_bytes","fault_tolerant","fsync_seconds","http_certificate_remaining_seconds","http_refusals","http_tls_failures","leaving_stake","mempool_max_transactions","mempool_rejected","mempool_transactions","node_stopped","online_stake","owner_online_stake","owner_stake","peers","peers_not_private","proposal_time_offset_seconds","proposals_missed","protocol_upgrade_height","protocol_version","state_bytes","state_records","total_stake","transaction_latency_seconds","transactions_final","validator_active","validator_bonded_stake","validator_jailed","validator_outside","validator_rewards","validator_rewards_due","validator_signing","validator_stake","validators","validators_offline","votes_missed"],"namespace":"posnet","openmetrics_endpoint":"http://%%host%%:9464/metrics","raw_metric_prefix":"posnet_","rename_labels":{"owner":"posnet_owner"},"tag_by_endpoint":false,"tags":["posnet_network:demo","pod_name:%%kube_pod_name%%"]}]}}'
+        ad.datadoghq.com/node.checks: '{"openmetrics":{"init_config":{},"instances":[{"histogram_buckets_as_distributions":true,"metrics":["account_fees_left","block_due","blocks_forged","catchup_lag_blocks","chain_height","consensus_equivocations","consensus_finality_seconds","consensus_round","disk_free_bytes","disk_full_in_seconds","disk_limit_bytes","disk_size_bytes","fault_tolerant","fsync_seconds","http_certificate_remaining_seconds","http_refusals","http_tls_failures","leaving_stake","mempool_max_transactions","mempool_rejected","mempool_transactions","node_stopped","online_stake","owner_online_stake","owner_stake","peers","peers_not_private","proposal_time_offset_seconds","proposals_missed","protocol_upgrade_height","protocol_version","state_bytes","state_records","total_stake","transaction_latency_seconds","transactions_final","validator_active","validator_bonded_stake","validator_jailed","validator_outside","validator_rewards","validator_rewards_due","validator_signing","validator_stake","validators","validators_offline","votes_missed"],"namespace":"posnet","openmetrics_endpoint":"http://%%host%%:9464/metrics","raw_metric_prefix":"posnet_","rename_labels":{"owner":"posnet_owner"},"tag_by_endpoint":false,"tags":["posnet_network:demo","pod_name:%%kube_pod_name%%"]}]}}'
         ad.datadoghq.com/node.logs: '[{"service":"ledger","source":"posnet","tags":["posnet_network:demo"]}]'
         ad.datadoghq.com/tolerate-unready: "true"
         kubectl.kubernetes.io/default-container: node

@@ -52,6 +52,7 @@ metadata:
 ---
 apiVersion: v1
 data:
+  archived: "0"
   disk-size: "10737418240"
   log-level: info
 kind: ConfigMap

@@ -18,7 +18,7 @@ func (s *Syncer) SyncClients(ctx context.Context, in *Input, plan Plan) clients.
 		return clients.Result{}
 	}
 
-	result := clients.Sync(ctx, s.Objects, s.clientsInput(in, plan))
+	result := clients.Sync(ctx, s.Objects.Urgent(), s.clientsInput(in, plan))
 	for _, e := range result.Events {
 		// Without the related object, the events of two clients would be merged into one.
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: n.Namespace, Name: clients.SecretName(n.Name, e.Client)}}

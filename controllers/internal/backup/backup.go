@@ -25,15 +25,16 @@ type Input struct {
 	// Genesis is the hash of its genesis; empty before there is one.
 	Genesis string
 	Private bool
-	// Versions are those of the nodes that answer, by the name of the pod.
-	Versions map[string]string
 	// Recovery is the file with the recovery records of the pods; empty if they have none.
 	Recovery string
 	// Stopped means that the network is stopped, and that its last pod has ended.
 	Stopped bool
 	// Archived is the result of [Memory.Archived].
 	Archived desired.Archived
-	Now      time.Time
+	// Desks are those of the spec. DesksHeld means that they wait after a restore.
+	Desks     []companion.Desk
+	DesksHeld bool
+	Now       time.Time
 }
 
 // Writers asks the writer at an IP address for its status.
@@ -76,7 +77,7 @@ func (m *Memory) Sync(ctx context.Context, in Input, companions companion.Compan
 	var f facts
 	f.unprotected = in.Private && len(spec.Recipients) == 0 && !spec.Unencrypted
 	if in.Genesis != "" && !f.unprotected {
-		f.writer = companions.Run(ctx, writer(&in))
+		f.writer = companions.Run(ctx, m.withDesks(&in, writer(&in)))
 	}
 	if f.writer.Host != "" {
 		f.report, f.writer.Waits = ask(ctx, &in, writers, f.writer.Host)
@@ -92,6 +93,7 @@ func (m *Memory) Sync(ctx context.Context, in Input, companions companion.Compan
 		f.unverified = result.Verification.Failure
 	}
 	f.extent = result.Status
+	f.recordsMissing = m.checkRecords(&in, f.report)
 	return m.debounce(&in, result, evaluate(&in, &f))
 }
 
@@ -113,7 +115,7 @@ func ask(ctx context.Context, in *Input, writers Writers, host string) (*progres
 // CronJob, so the Jobs of an earlier location are deleted with theirs.
 func verify(ctx context.Context, in *Input, companions companion.Companions, status *v1alpha1.BackupStatus) *Verification {
 	hasHadBlocks := status != nil && (status.Height > 0 || status.Previous != nil)
-	if in.Archived.Value == nothing && !hasHadBlocks {
+	if in.Archived.Value == desired.NothingArchived && !hasHadBlocks {
 		return &Verification{}
 	}
 

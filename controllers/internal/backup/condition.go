@@ -3,8 +3,6 @@ package backup
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -15,24 +13,23 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/internal/restorerules"
 )
 
 // Beyond these, the backup is behind.
 const (
-	maxLag           = 10 * time.Minute
+	maxLag           = restorerules.MaxBackupLagSeconds * time.Second
 	maxSnapshotDelay = 24 * time.Hour
 )
 
-// ignoresBackup matches the releases that prune without waiting for the backup.
-var ignoresBackup = regexp.MustCompile(`^v?0\.[0-4]\.[0-9]+$`)
-
 // facts are what one reconcile has found about the backup.
 type facts struct {
-	unprotected bool // the chain is private, and the spec neither encrypts its backup nor waives that
-	writer      companion.State
-	report      *progress.Status       // nil unless the writer has just answered
-	extent      *v1alpha1.BackupStatus // nil if nothing is known about the archive
-	unverified  string                 // see [Verification].Failure
+	unprotected    bool // the chain is private, and the spec neither encrypts its backup nor waives that
+	writer         companion.State
+	report         *progress.Status       // nil unless the writer has just answered
+	extent         *v1alpha1.BackupStatus // nil if nothing is known about the archive
+	unverified     string                 // see [Verification].Failure
+	recordsMissing string                 // see [Memory.checkRecords]
 }
 
 // evaluation is the condition that the facts of one reconcile give.
@@ -67,9 +64,13 @@ func evaluate(in *Input, f *facts) evaluation {
 		e = bad(v1alpha1.ReasonVerificationFailed, "the backup is not verified: %s", withFields(f.unverified))
 	}
 
+	if e.Status == metav1.ConditionTrue && f.recordsMissing != "" {
+		e = bad(v1alpha1.ReasonRecordsMissing, "blocks are stored, but %s", f.recordsMissing)
+	}
+
 	extent := cmp.Or(f.extent, &v1alpha1.BackupStatus{})
 	parts := []string{e.Message, reach(extent), OtherChainWarning(OtherChains(extent))}
-	parts = slices.Concat(parts, WriterWarnings(extent), []string{oldNodes(in.Versions)})
+	parts = append(parts, WriterWarnings(extent)...)
 	e.Message = strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 	return e
 }
@@ -153,16 +154,4 @@ func reach(extent *v1alpha1.BackupStatus) string {
 		text += ", the last of " + extent.Time.UTC().Format(time.RFC3339)
 	}
 	return text
-}
-
-// oldNodes is empty if all nodes wait for the backup.
-func oldNodes(versions map[string]string) string {
-	pods := slices.DeleteFunc(slices.Sorted(maps.Keys(versions)), func(pod string) bool {
-		return !ignoresBackup.MatchString(versions[pod])
-	})
-	if len(pods) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("nodes of version %s, as in pod %s, do not serve the writer and prune without waiting for it",
-		versions[pods[0]], pods[0])
 }

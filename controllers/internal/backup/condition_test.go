@@ -32,12 +32,13 @@ func TestTheConditionNamesTheMostUrgentFault(t *testing.T) {
 		"an end of encryption": {func(_ *Input, f *facts) {
 			f.writer.Problem = "posnet: give --recipient, or accept with --unencrypted"
 		}, "Failing", "spec.backup.unencrypted"},
-		"a gap":            {func(_ *Input, f *facts) { f.report.Gap, f.unverified = gap, "missing" }, "Gap", "blocks 3 to 4"},
-		"a broken bucket":  {func(_ *Input, f *facts) { f.report.Gap, f.report.Problem = gap, "denied" }, "Failing", "denied"},
-		"a damaged object": {func(_ *Input, f *facts) { f.unverified = "damaged" }, "VerificationFailed", "damaged"},
-		"an old node":      {func(in *Input, _ *facts) { in.Versions["web-1"] = "v0.4.0" }, "BackedUp", "as in pod web-1"},
+		"a gap":                      {func(_ *Input, f *facts) { f.report.Gap, f.unverified = gap, "missing" }, "Gap", "blocks 3 to 4"},
+		"a broken bucket":            {func(_ *Input, f *facts) { f.report.Gap, f.report.Problem = gap, "denied" }, "Failing", "denied"},
+		"a damaged object":           {func(_ *Input, f *facts) { f.unverified = "damaged" }, "VerificationFailed", "damaged"},
+		"missing records":            {func(_ *Input, f *facts) { f.recordsMissing = "no records" }, "RecordsMissing", "stored, but no records"},
+		"a gap, and missing records": {func(_ *Input, f *facts) { f.report.Gap, f.recordsMissing = gap, "no records" }, "Gap", "blocks 3 to 4"},
 	} {
-		in := &Input{Network: &v1alpha1.PoSNetwork{}, Genesis: "g", Versions: map[string]string{"web-0": "v0.5.0"}, Now: now}
+		in := &Input{Network: &v1alpha1.PoSNetwork{}, Genesis: "g", Now: now}
 		f := &facts{
 			report: &progress.Status{Listed: true, FirstHeight: 1, Height: 9, Time: now, SnapshotHeight: 1, SnapshotTime: now, CompleteAt: now},
 			extent: &v1alpha1.BackupStatus{FirstHeight: 1, Height: 9},

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -55,7 +56,7 @@ func LostBlocks(status *v1alpha1.BackupStatus) int64 {
 // extent is what is known about the archive; nil if that is nothing.
 func (m *Memory) extent(in *Input) *v1alpha1.BackupStatus {
 	status := in.Network.Status.Backup.DeepCopy()
-	if status != nil && in.Archived.Value == nothing && status.ID != archiveID(in) {
+	if status != nil && in.Archived.Value == desired.NothingArchived && status.ID != archiveID(in) {
 		status = nil // it is of another location
 	}
 	if m.report != nil {
@@ -65,7 +66,7 @@ func (m *Memory) extent(in *Input) *v1alpha1.BackupStatus {
 		return nil
 	}
 
-	if in.Network.Spec.Backup.OtherChains == v1alpha1.OtherChainsAllow {
+	if desired.OtherChains(in.Network) == v1alpha1.OtherChainsAllow {
 		status.OtherChains = nil
 	}
 	if status.Height == 0 && status.Previous == nil && Warning(status) == "" {

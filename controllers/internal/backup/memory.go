@@ -15,9 +15,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// nothing is the live setting with which nodes keep all blocks. An archive that lacks block 1 may have it too.
-const nothing = "0"
-
 // settingInterval is the least time between two changes of the live setting that only follow a growing backup.
 const settingInterval = time.Minute
 
@@ -44,6 +41,8 @@ type Memory struct {
 	publishedAt time.Time
 	// writer is unhealthy while the evaluated condition is not True, even if the status still says True.
 	writer companion.Tracker
+	// recordsDelay runs while the writer lacks records of a desk.
+	recordsDelay companion.Timer
 	// surveyDelay runs while only the survey delays the genesis.
 	surveyDelay companion.Timer
 }
@@ -62,7 +61,7 @@ func (m *Memory) Archived(n *v1alpha1.PoSNetwork, genesis string, live *corev1.C
 	if stored := desired.ArchivedOf(live); stored.Location == location && stored.Value != "" {
 		return stored
 	}
-	return desired.Archived{Value: nothing, Location: location}
+	return desired.Archived{Value: desired.NothingArchived, Location: location}
 }
 
 // moveTo forgets all about another location.
@@ -99,14 +98,14 @@ func (m *Memory) debounce(in *Input, result Result, e evaluation) Result {
 	if m.writer.HasTimedOut(in.Now) {
 		e.Status, e.Reason = metav1.ConditionFalse, v1alpha1.ReasonFailing
 	}
-	m.writer.SetUnhealthy(e.Status != metav1.ConditionTrue, in.Now)
+	m.writer.SetUnhealthy(e.Status != metav1.ConditionTrue && e.Reason != v1alpha1.ReasonRecordsMissing, in.Now)
 	result.Condition = e.Condition
 
 	n := in.Network
 	last := apimeta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionBackedUp)
 	if last != nil && last.ObservedGeneration == n.Generation {
 		justPublished := last.Reason == e.Reason && companion.IsRecent(m.publishedAt, in.Now, companion.StatusInterval)
-		wasTrue := last.Status == metav1.ConditionTrue
+		wasTrue := last.Status == metav1.ConditionTrue || last.Reason == v1alpha1.ReasonRecordsMissing
 		inGracePeriod := wasTrue && e.transient && m.writer.MayBeRestart(in.Now, companion.GracePeriod)
 		if justPublished || inGracePeriod {
 			result.Condition, result.Status = *last, n.Status.Backup

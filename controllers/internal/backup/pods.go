@@ -18,7 +18,7 @@ import (
 
 // The names of the companions.
 const (
-	writerName   = "backup"
+	writerName   = desired.BackupComponent
 	surveyorName = "backup-survey"
 	verifierName = "backup-verify"
 	// shortVerifierName is for a network whose name is too long for a CronJob with verifierName.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/policy"
@@ -30,7 +31,7 @@ type Survey struct {
 func needsSurvey(in *Input) bool {
 	spec := &in.Network.Spec
 	beginsChain := in.Genesis == "" && spec.Join == nil && spec.Restore == nil && spec.Recovery == nil
-	return beginsChain && spec.Backup != nil && spec.Backup.OtherChains != v1alpha1.OtherChainsAllow
+	return beginsChain && desired.OtherChains(in.Network) != v1alpha1.OtherChainsAllow
 }
 
 // RunSurvey has a pod list the location, since the operator has no credentials for it. [Memory.Sync] removes that pod.
@@ -65,7 +66,7 @@ type Admission struct {
 
 // AdmitGenesis applies spec.backup.otherChains. Call it once nothing else delays the genesis.
 func (m *Memory) AdmitGenesis(n *v1alpha1.PoSNetwork, s Survey, now time.Time) Admission {
-	refuses := n.Spec.Backup != nil && n.Spec.Backup.OtherChains == v1alpha1.OtherChainsRefuse
+	refuses := desired.OtherChains(n) == v1alpha1.OtherChainsRefuse
 	m.surveyDelay.Set(s.Waits != "", now)
 
 	switch {
@@ -125,10 +126,10 @@ func restoreAdvice(n *v1alpha1.PoSNetwork, chains []progress.Chain) string {
 	}
 	fields, _ := json.Marshal(restore) // never fails
 
-	return fmt.Sprintf("the backup's location has %s, so no new chain begins; to restore it from a saved file, "+
+	return fmt.Sprintf("the backup's location has %s, so no new chain begins; %s; to restore that chain from a saved file, "+
 		"run kubectl posnet restore FILE --identity backup.key --namespace=%s; without one, %s and add spec.restore with "+
-		`kubectl patch posnet %s --type merge -p '{"spec":{"restore":%s}}'; `+
-		"for a new chain, set spec.backup.otherChains to Allow", found, n.Namespace, steps, n.Name, fields)
+		`kubectl patch posnet %s --type merge -p '{"spec":{"restore":%s}}'`,
+		found, desired.BeginAnewAdvice(n), n.Namespace, steps, n.Name, fields)
 }
 
 func surveyPod(n *v1alpha1.PoSNetwork) string { return companion.ObjectName(n.Name, surveyorName) }

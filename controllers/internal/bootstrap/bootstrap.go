@@ -27,7 +27,7 @@ type Input struct {
 
 	// Admit is asked right before a new chain begins, which it delays for as long as it returns a reason. Only
 	// [Syncer.EnsureGenesis] needs it.
-	Admit func() (waits string, problems problem.List)
+	Admit func() (waits string, problems problem.List, err error)
 }
 
 // Nodes is what this package asks of nodes.

@@ -44,8 +44,8 @@ func (s *Syncer) holdCeremony(ctx context.Context, in *Input, secret []byte) (Ge
 	if identities == nil {
 		return pending, ctx.Err()
 	}
-	if waits, problems := in.Admit(); waits != "" {
-		return GenesisResult{Waits: waits, Problems: problems}, nil
+	if waits, problems, err := in.Admit(); err != nil || waits != "" {
+		return GenesisResult{Waits: waits, Problems: problems}, err
 	}
 	confirmed, err := s.confirmNoGenesis(ctx, n)
 	if err != nil {

@@ -84,13 +84,14 @@ func (p *pass) run(ctx context.Context) error {
 		return err
 	}
 
-	deleteErr := p.deleteRevokedSecrets(ctx)
 	setting := p.tokens.setting(p.declared)
 	if p.Held != "" {
 		setting = nil
 	}
-	if err := p.publish(ctx, setting); err != nil {
-		return err
+	publishErr := p.publish(ctx, setting) // first, since it is the revocation
+	deleteErr := p.deleteRevokedSecrets(ctx)
+	if publishErr != nil {
+		return publishErr
 	}
 	annotateErr := p.annotatePods(ctx, setting)
 	writeErr := p.writeClientSecrets(ctx)

@@ -70,6 +70,10 @@ type Spec struct {
 	ReadsAPI bool
 	// Submits gives it a token with which it may submit transactions, instead of a read-only one.
 	Submits bool
+	// Desks are listed in its connection directory, each with a read-only token. The first of them may restart its pod, so
+	// that waits until it KnowsDesks.
+	Desks      []Desk
+	KnowsDesks bool
 	// MetricsPort names the port [desired.PrivatePort], at which it serves /metrics, /healthz and /readyz; empty: none.
 	// With one, it gets --metrics-address and --log-format.
 	MetricsPort string
@@ -90,6 +94,13 @@ type Spec struct {
 	Beside string
 	// Stopped keeps its objects, and starts no pod.
 	Stopped bool
+}
+
+// Desk is an approval desk that a companion reads.
+type Desk struct {
+	Name, URL string
+	// TokenSecret has the tokens of its users.
+	TokenSecret string
 }
 
 // MaxScheduledName is the longest name that Kubernetes accepts for a CronJob.

@@ -16,11 +16,13 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/preflight"
+	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
 const (
 	connectionDir = "/etc/posnet/reader"
+	urlKey        = "url"
 	// serverNameKey has the name for which the certificate of a node is verified, since its own address is dialled.
 	serverNameKey = "server-name"
 	// connectionAnnotation on a running pod changes with all that it reads again. It triggers a refresh of the volumes.
@@ -35,12 +37,13 @@ type connection struct {
 	nodes  []string          // the address of each pod, which begins with the archive pods
 	domain string            // of those addresses
 	files  map[string][]byte // of its connection directory; empty if it needs none
-	salt   string            // the UID of the Secret from which the token is derived
+	salt   string            // the UIDs of the Secrets from which tokens are derived
 }
 
 // readOnce is what a program takes from the directory only at its start.
 func (c *connection) readOnce() []string {
-	return append(slices.Sorted(maps.Keys(c.files)), string(c.files[serverNameKey]))
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(c.files)), func(name string) bool { return name == progress.DesksFile })
+	return append(names, string(c.files[serverNameKey]))
 }
 
 func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error) {
@@ -67,13 +70,22 @@ func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error)
 	if endpoint.HTTPS {
 		c.useTLS(endpoint)
 	}
+	if err := r.addToken(ctx, &c, spec, stored); err != nil {
+		return c, err
+	}
+	err = r.addDesks(ctx, &c, spec, stored)
+	return c, err
+}
+
+// addToken adds one that the nodes accept, if they require any. stored is the last connection directory.
+func (r *Runner) addToken(ctx context.Context, c *connection, spec *Spec, stored *corev1.Secret) error {
 	if r.TokenSecret == "" {
-		return c, nil
+		return nil
 	}
 
 	tokens, err := r.Cluster.Resolve(ctx, preflight.Reference{Kind: preflight.Secret, Name: r.TokenSecret})
 	if err != nil {
-		return c, err
+		return err
 	}
 	choose, needed := readerToken, "a token"
 	if spec.Submits {
@@ -85,10 +97,36 @@ func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error)
 		c.files[desired.TokenKey] = []byte(token + "\n")
 		c.salt = tokens.UID
 	case !spec.Stopped:
-		return c, fmt.Errorf("the API requires %s, and Secret %s has none under the key %q: add one",
+		return fmt.Errorf("the API requires %s, and Secret %s has none under the key %q: add one",
 			needed, r.TokenSecret, desired.TokenKey)
 	}
-	return c, nil
+	return nil
+}
+
+// addDesks adds [Spec].Desks. It leaves out one whose Secret has no token, which cannot run either.
+func (r *Runner) addDesks(ctx context.Context, c *connection, spec *Spec, stored *corev1.Secret) error {
+	_, wasListed := stored.Data[progress.DesksFile]
+	if len(spec.Desks) == 0 || (!wasListed && !spec.KnowsDesks) {
+		return nil
+	}
+
+	list := []byte("# NAME URL TOKEN\n")
+	for _, desk := range spec.Desks {
+		tokens, err := r.Cluster.Resolve(ctx, preflight.Reference{Kind: preflight.Secret, Name: desk.TokenSecret})
+		if err != nil {
+			return err
+		}
+		if token := readerToken(tokens.Data[desired.TokenKey], ""); token != "" {
+			list = fmt.Appendln(list, desk.Name, desk.URL, token)
+			c.salt += tokens.UID
+		}
+	}
+
+	if len(c.files) == 0 { // a directory needs a setting for the nodes, although --node overrides it
+		c.files[urlKey] = []byte(c.nodes[0])
+	}
+	c.files[progress.DesksFile] = list
+	return nil
 }
 
 // clusterDomain is the one in which a companion seeks the nodes. A pod that is ready keeps its own, so that another value

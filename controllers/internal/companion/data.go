@@ -86,7 +86,7 @@ func (d Data) EnsureSecret(ctx context.Context, key string, encode func(random [
 func (d Data) mayBecomeRestore() bool {
 	spec := &d.Network.Spec
 	beginsChain := d.Genesis == "" && spec.Join == nil && spec.Restore == nil
-	return beginsChain && spec.Backup != nil && spec.Backup.OtherChains == v1alpha1.OtherChainsRefuse
+	return beginsChain && desired.OtherChains(d.Network) == v1alpha1.OtherChainsRefuse
 }
 
 // Claim returns the claim, and gives a new one the annotations. If there is none, it keeps the companion's objects as
@@ -100,7 +100,7 @@ func (d Data) Claim(
 	}
 
 	companions.Keep(d.Name)
-	state := State{Waits: "its volume claim is not created while the network is stopped or paused"}.with(err)
+	state := State{Waits: "its volume claim is not created while the network is stopped or paused"}.With(err)
 	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
 		state.Problem += "; " + storageAdvice
 	}

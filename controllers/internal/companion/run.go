@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
 )
 
@@ -27,7 +28,7 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 		applyErr = cmp.Or(r.stopAsItIs(ctx, &spec), applyErr)
 	}
 	if planErr != nil {
-		return State{}.with(applyErr)
+		return State{}.With(applyErr)
 	}
 
 	var state State
@@ -51,17 +52,21 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 	if spec.Once {
 		otherErr = nil // its result does not depend on those objects
 	}
-	return state.with(cmp.Or(applyErr, err, otherErr))
+	err = cmp.Or(applyErr, err, otherErr)
+	if state.Ready && errors.Is(err, kube.ErrPostponed) {
+		return state // it works as before, for however long the change waits for its turn
+	}
+	return state.With(err)
 }
 
 // Keep leaves the objects of a companion as they are, in a reconcile that cannot describe it.
 func (r *Runner) Keep(name string) { r.declared = append(r.declared, name) }
 
-// with adds an error, which may be nil. After a conflict with another writer, the next reconcile tries again.
-func (s State) with(err error) State {
+// With adds an error, which may be nil. After a conflict with another writer, the next reconcile tries again.
+func (s State) With(err error) State {
 	switch {
 	case err == nil:
-	case apierrors.IsConflict(err):
+	case apierrors.IsConflict(err), errors.Is(err, kube.ErrPostponed):
 		s.Waits = "its objects are being updated"
 	case errors.Is(err, errNoEndpoint), errors.Is(err, errClaimReplaced):
 		s.Waits = err.Error()

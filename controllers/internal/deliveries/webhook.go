@@ -87,7 +87,7 @@ func runWebhook(ctx context.Context, in *Input, c Cluster, d *target) (newSecret
 // fail takes an error that may be nil.
 func (d *target) fail(err error) {
 	if err != nil {
-		d.state.Problem = err.Error()
+		d.state = d.state.With(err)
 	}
 }
 

@@ -1,8 +1,8 @@
 // Package desks runs the approval desks that a network declares, and reports whether each serves.
 //
 // Each is a companion, "desk-NAME", with a Service. It keeps its requests on a volume claim, and reads the tokens of its
-// users from a Secret: see [companion.Data]. The status has all that a reconcile needs of the previous one. Nothing here
-// affects any other condition than DesksReady.
+// users from a Secret: see [companion.Data]. The status has all that a reconcile needs of the previous one. After a
+// restore, a further pod first brings its records back. Nothing here affects any other condition than DesksReady.
 package desks
 
 import (
@@ -24,6 +24,9 @@ import (
 
 // port is that of a desk's pod and Service.
 const port = 8060
+
+// dataDirFlag names the directory of a desk on its volume.
+const dataDirFlag = "--data-dir=" + companion.DataDir + "/desk"
 
 // Input is what the operator has found about a network.
 type Input struct {
@@ -66,11 +69,8 @@ func Sync(ctx context.Context, in Input, runner *companion.Runner, objects compa
 			result.NewSecrets = append(result.NewSecrets, created)
 		}
 
-		state := run(ctx, &in, runner, data, &desk)
-		if secretErr != nil {
-			state.Problem = secretErr.Error()
-		}
-		result.Desks = append(result.Desks, status(&in, &desk, state))
+		state, awaitsRecords := run(ctx, &in, runner, data, &desk)
+		result.Desks = append(result.Desks, status(&in, &desk, state.With(secretErr), awaitsRecords))
 	}
 	result.Condition = condition(result.Desks)
 	return result
@@ -85,20 +85,47 @@ func ensureTokens(ctx context.Context, data companion.Data, desk *v1alpha1.DeskS
 }
 
 // run applies the objects of a desk. Its state is Ready only if the desk serves.
-func run(ctx context.Context, in *Input, runner *companion.Runner, data companion.Data, desk *v1alpha1.DeskSpec) companion.State {
+func run(
+	ctx context.Context, in *Input, runner *companion.Runner, data companion.Data, desk *v1alpha1.DeskSpec,
+) (state companion.State, awaitsRecords bool) {
 	if in.Genesis == "" {
-		return companion.State{Waits: companion.AwaitsGenesis}
+		return companion.State{Waits: companion.AwaitsGenesis}, false
 	}
-	claim, state := data.Claim(ctx, runner, nil)
+	var annotations map[string]string
+	if in.Held != "" && in.Network.Spec.Restore != nil {
+		annotations = map[string]string{AwaitsRecordsAnnotation: "true"}
+	}
+	claim, state := data.Claim(ctx, runner, annotations)
 	if claim == nil {
-		return state
+		return state, annotations != nil || awaitedRecords(in, desk.Name)
 	}
 
-	state, _ = data.Run(ctx, runner, server(in, desk), claim)
-	if !state.Ready {
-		return state
+	spec := server(in, desk)
+	awaitsRecords = claim.Annotations[AwaitsRecordsAnnotation] != ""
+	spec.Stopped = spec.Stopped || awaitsRecords
+	state, usable := data.Run(ctx, runner, spec, claim)
+	switch {
+	case awaitsRecords && usable:
+		records := restoreRecords(ctx, in, runner, desk, claim)
+		records.Problem = cmp.Or(state.Problem, records.Problem)
+		return records, true
+	case !state.Ready:
+		return state, awaitsRecords
 	}
-	return withCertificate(ctx, data.Objects, desk.Ingress, state)
+	return withCertificate(ctx, data.Objects, desk.Ingress, state), false
+}
+
+// Readable are the desks of a network, as the writer of its backup reaches them.
+func Readable(n *v1alpha1.PoSNetwork) (all []companion.Desk) {
+	in := &Input{Network: n}
+	for _, desk := range n.Spec.Desks {
+		all = append(all, companion.Desk{Name: desk.Name, URL: serviceURL(in, &desk), TokenSecret: tokenSecret(in, &desk)})
+	}
+	return all
+}
+
+func tokenSecret(in *Input, desk *v1alpha1.DeskSpec) string {
+	return cmp.Or(string(desk.TokenSecret), objectName(in, desk))
 }
 
 // server is the companion of a desk.
@@ -108,7 +135,7 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 		Args: []string{
 			"desk",
 			fmt.Sprintf("--listen=:%d", port),
-			"--data-dir=" + companion.DataDir + "/desk",
+			dataDirFlag,
 			"--genesis-hash=" + in.Genesis,
 		},
 		Rereads: true,
@@ -130,8 +157,7 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 	companion.AddAccounts(&spec, desk.Accounts)
 	companion.MountClaim(&spec, "requests", objectName(in, desk))
 
-	secret := cmp.Or(string(desk.TokenSecret), objectName(in, desk))
-	tokens := companion.MountSecret(&spec, "tokens", secret, desired.TokenKey)
+	tokens := companion.MountSecret(&spec, "tokens", tokenSecret(in, desk), desired.TokenKey)
 	companion.AddFlag(&spec, "--token-file", tokens)
 	if desk.AddressBookConfigMap != "" {
 		book := companion.MountConfigMap(&spec, "address-book", string(desk.AddressBookConfigMap), v1alpha1.AddressBookKey)

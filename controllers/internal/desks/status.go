@@ -21,14 +21,17 @@ var fields = map[string]string{
 }
 
 // status computes the status of a desk. Its message has no duration, which would change with each reconcile.
-func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State) v1alpha1.DeskStatus {
-	s := v1alpha1.DeskStatus{Name: desk.Name, URL: url(in, desk)}
+func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State, awaitsRecords bool) v1alpha1.DeskStatus {
+	s := v1alpha1.DeskStatus{Name: desk.Name, URL: url(in, desk), AwaitsRecords: awaitsRecords}
 	switch {
 	case in.Stopped:
 		s.State, s.Message = v1alpha1.DeskStopped, companion.Stopped
 		return s
 	case in.Held != "":
 		s.State, s.Message = v1alpha1.DeskHeld, companion.HeldMessage(in.Held, state)
+		return s
+	case awaitsRecords && state.Problem == "": // it may take long, and has no deadline
+		s.State, s.Message = v1alpha1.DeskStarting, "its records are being restored: "+state.Waits
 		return s
 	case state.Problem != "":
 		s.State = v1alpha1.DeskFailing
@@ -66,6 +69,10 @@ func url(in *Input, desk *v1alpha1.DeskSpec) string {
 	if desk.Ingress != nil {
 		return "https://" + desk.Ingress.Host
 	}
+	return serviceURL(in, desk)
+}
+
+func serviceURL(in *Input, desk *v1alpha1.DeskSpec) string {
 	return fmt.Sprintf("http://%s.%s.svc:%d", objectName(in, desk), in.Network.Namespace, port)
 }
 
@@ -74,6 +81,7 @@ func Unchecked(in Input) (result Result) {
 	for _, desk := range in.Network.Spec.Desks {
 		result.Desks = append(result.Desks, v1alpha1.DeskStatus{
 			Name: desk.Name, State: v1alpha1.DeskStarting, URL: url(&in, &desk), Message: companion.Unchecked,
+			AwaitsRecords: awaitedRecords(&in, desk.Name),
 		})
 	}
 	result.Condition = condition(result.Desks)

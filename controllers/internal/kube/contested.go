@@ -18,6 +18,7 @@ type Memory struct {
 	rewritten map[string]string
 
 	timeouts timeouts
+	turns    turns
 }
 
 const (

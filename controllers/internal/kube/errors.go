@@ -24,6 +24,8 @@ const (
 	ClassRefused
 	// ClassConflict means that another writer was faster. The next reconcile reads again.
 	ClassConflict
+	// ClassPostponed means that a write was not made, see [ErrPostponed]. The next reconcile follows at once.
+	ClassPostponed
 	// ClassFailed is any other error. A retry may succeed.
 	ClassFailed
 )
@@ -36,6 +38,8 @@ func Classify(err error) ErrorClass {
 		return ClassNone
 	case isBlocked:
 		return ClassBlocked
+	case errors.Is(err, ErrPostponed):
+		return ClassPostponed
 	case apierrors.IsInvalid(err), apierrors.IsForbidden(err), apierrors.IsBadRequest(err):
 		return ClassRefused
 	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):

@@ -27,6 +27,8 @@ type Objects struct {
 	Log       *slog.Logger // its lines name the network
 	Now       func() time.Time
 	Memory    *Memory
+
+	isUrgent bool // see [Objects.Urgent]
 }
 
 // Get reads an object in the network's namespace from the API server; found is false if there is none.

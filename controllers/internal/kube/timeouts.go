@@ -15,7 +15,7 @@ import (
 // out, so that all others get their turn. After a reconcile without a timeout, the one that has waited longest is tried again.
 
 // shortestTimeout is the least that a webhook can have. A write that fails after so long counts as timed out, whatever its
-// error says. A slow write that succeeds does not count.
+// error says. For a slow write that succeeds, see slow_writes.go.
 const shortestTimeout = time.Second
 
 // timeouts decides which writes of a network are made. A write is named by its verb, kind and object.
@@ -34,6 +34,8 @@ type timeout struct {
 
 // BeginReconcile must be called before the first write of each reconcile.
 func (m *Memory) BeginReconcile() {
+	m.turns.beginReconcile()
+
 	t := &m.timeouts
 	t.retry = ""
 	if t.current == nil { // so the last reconcile has tried all other writes
@@ -68,6 +70,7 @@ func (t *timeouts) try(write string, isUrgent bool, now func() time.Time, do fun
 	began := now()
 	err := do()
 	switch {
+	case Classify(err) == ClassPostponed:
 	case Classify(err) == ClassFailed && now().Sub(began) >= shortestTimeout:
 		if t.known == nil {
 			t.known = map[string]*timeout{}

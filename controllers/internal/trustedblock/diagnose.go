@@ -28,6 +28,9 @@ func (s *Chooser) Diagnose(in *Input, offered desired.TrustedBlock) (found probl
 		case invited && cannotDownload:
 			found.Add(v1alpha1.ReasonNodeTrouble,
 				"validator %d cannot join: %s; check the peers of the invitation", v.Ordinal, v.JoinTrouble())
+		case v.HasReason(api.ReasonHistoryMissing) && in.keepsItsBlocks(v.Ordinal, v.Node.Height) != "" && now.Sub(since) >= BlockSearchTimeout:
+			found.Add(v1alpha1.ReasonNodeTrouble, "validator %d: %s: %s, and a snapshot would delete its blocks %d to %d: %s",
+				v.Ordinal, api.ReasonHistoryMissing, v.Message(), max(1, v.Node.FirstHeight), v.Node.Height, in.keepsItsBlocks(v.Ordinal, v.Node.Height))
 		case !lacksBlocksForLong:
 			// It may still join.
 		case invited && offered.Height <= v.Node.Height:
@@ -38,8 +41,8 @@ func (s *Chooser) Diagnose(in *Input, offered desired.TrustedBlock) (found probl
 				v.Ordinal, api.ReasonHistoryMissing, v.Message())
 		default:
 			found.Add(v1alpha1.ReasonNodeTrouble,
-				"validator %d: %s: %s, and its version does not use the trusted block that it is offered",
-				v.Ordinal, api.ReasonHistoryMissing, v.Message())
+				"validator %d: %s: %s, and it does not join from the trusted block that it is offered: kubectl logs %s says why",
+				v.Ordinal, api.ReasonHistoryMissing, v.Message(), v.Pod.Name)
 		}
 	}
 
@@ -47,4 +50,20 @@ func (s *Chooser) Diagnose(in *Input, offered desired.TrustedBlock) (found probl
 		found.Add(v1alpha1.ReasonInvitationTooOld, "no peer has block %d any more: ask for a new invitation", removedHeight)
 	}
 	return found
+}
+
+// keepsItsBlocks says what lets a node delete its blocks, so that it can join by snapshot. It is empty if it may.
+func (in *Input) keepsItsBlocks(ordinal int32, height uint64) string {
+	switch spec := &in.Network.Spec; {
+	case height == 0:
+		return ""
+	case ordinal < spec.Storage.Archives:
+		return "it is an archive pod, so bring back a node that has its next block, or lower spec.storage.archives"
+	case desired.KeepBlocks(in.Network) == 0:
+		return "set spec.backup, and it rejoins once the backup has them; or set spec.storage.keepBlocks, and it deletes " +
+			"what may be their only copy, as every node then does with its oldest blocks when its volume fills"
+	case spec.Backup != nil && !in.BackupIsCurrent() && (in.WithholdsPruning() || in.BackupHeight() < height):
+		return "it rejoins once the backup has them, so repair that: see the condition BackedUp"
+	}
+	return ""
 }

@@ -26,7 +26,7 @@ func (cl *Cluster) FirstHeight(ordinal int32) int64 {
 func (cl *Cluster) ArchivePods() *archivepods.Network {
 	n := cl.Network
 	a := &archivepods.Network{Archives: n.Spec.Storage.Archives}
-	a.KeepsAll = cl.Genesis != nil && desired.KeepBlocks(n, cl.Prunes()) == 0
+	a.KeepsAll = cl.Genesis != nil && desired.KeepBlocks(n) == 0
 	if backup := n.Status.Backup; backup != nil && n.Spec.Backup != nil {
 		a.BackupFirst, a.BackupLast = backup.FirstHeight, backup.Height
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,38 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
-	"github.com/posnet/posnet/controllers/policy"
-	"github.com/posnet/posnet/node/httpapi/api"
 )
-
-// DiagnoseDisks reports disks that will be full soon.
-func (in *Input) DiagnoseDisks(volumes policy.VolumeDecision) (found problem.List) {
-	soon := in.Pods.Ordinals(func(v *view.Pod) bool {
-		return slices.Contains(volumes.NearlyFull, v.Ordinal) && !v.HasReason(api.ReasonDiskFull)
-	})
-	if len(soon) > 0 {
-		found.Add(v1alpha1.ReasonDiskNearlyFull,
-			"the disks of %s will be full within a day: %s", policy.Names(soon), in.DiskAdvice(volumes))
-	}
-	return found
-}
-
-// DiskAdvice is the remedy for a disk that is full, or soon will be.
-func (in *Input) DiskAdvice(volumes policy.VolumeDecision) string {
-	fixed := in.Pods.Ordinals(func(v *view.Pod) bool {
-		needsSpace := v.HasReason(api.ReasonDiskFull) || slices.Contains(volumes.NearlyFull, v.Ordinal)
-		return needsSpace && in.IsUserClaim(in.Claim(v.Ordinal))
-	})
-	if len(fixed) > 0 {
-		return "raise spec.storage.size, and enlarge the claims yourself, because " + in.labelAdvice(fixed)
-	}
-	if volumes.Grow > volumes.Target {
-		return "the volumes grow now"
-	}
-	maxSize := in.Network.Spec.Storage.MaxSize
-	atMaxSize := maxSize != nil && volumes.Target >= maxSize.Value()
-	return policy.DiskAdvice(atMaxSize, desired.KeepBlocks(in.Network, in.Prunes()))
-}
 
 // DiagnosePendingResizes reports file systems that do not grow under a running pod. Some storage drivers enlarge one
 // only when they mount it.

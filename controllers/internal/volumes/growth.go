@@ -17,7 +17,6 @@ import (
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
-	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 const (
@@ -73,9 +72,8 @@ func (in *Input) DecideGrowth(replicas int32, nearlyFull []int32) policy.VolumeD
 			continue
 		}
 		asked := c.Spec.Resources.Requests.Storage().Value()
-		if in.IsUserClaim(c) {
-			f.LargestFixed = max(f.LargestFixed, asked)
-		} else {
+		f.LargestBound = max(f.LargestBound, asked, c.Status.Capacity.Storage().Value())
+		if !in.IsUserClaim(c) {
 			f.Asked = append(f.Asked, asked)
 		}
 	}
@@ -84,17 +82,8 @@ func (in *Input) DecideGrowth(replicas int32, nearlyFull []int32) policy.VolumeD
 		if v.Node == nil || v.Node.Disk == nil || v.Ordinal >= replicas {
 			continue
 		}
-		disk := policy.Disk{
-			Ordinal:  v.Ordinal,
-			Used:     int64(v.Node.Disk.UsedBytes),
-			Size:     int64(v.Node.Disk.SizeBytes),
-			FullIn:   -1,
-			Reported: slices.Contains(nearlyFull, v.Ordinal),
-			Fixed:    in.IsUserClaim(in.Claim(v.Ordinal)),
-		}
-		if in := v.Node.Disk.FullInSeconds; in != nil && v.Node.State != api.StateCatchingUp {
-			disk.FullIn = int64(*in)
-		}
+		disk := in.diskOf(v.Ordinal, v.Node)
+		disk.Reported = slices.Contains(nearlyFull, v.Ordinal)
 		f.Disks = append(f.Disks, disk)
 	}
 	return policy.Volumes(f)

@@ -34,8 +34,11 @@ func (in *Input) DiagnoseKeysAtRisk() (found problem.List) {
 	}
 
 	if deleted := atRisk[view.ClaimDeleted]; len(deleted) > 0 {
-		found.Add(v1alpha1.ReasonKeysAtRisk, "%s deleted, and the keys last only until the pod ends: %s",
-			in.claimsAre(deleted), in.adviceForDeletedClaims(deleted))
+		risk := "the keys last only until the pod ends"
+		if lists.Every(deleted, func(ordinal int32) bool { return Retained(in.Volumes[ordinal]) }) {
+			risk = "the keys are on retained volumes, which the next pod would not get by itself"
+		}
+		found.Add(v1alpha1.ReasonKeysAtRisk, "%s deleted, and %s: %s", in.claimsAre(deleted), risk, in.adviceForDeletedClaims(deleted))
 	}
 	if removed := atRisk[view.ClaimRemoved]; len(removed) > 0 {
 		found.Add(v1alpha1.ReasonKeysAtRisk, "%s removed by force, and the pod would not get its keys back: "+

@@ -1,5 +1,6 @@
-// Package volumes creates and enlarges the volume claims of the validators, reports keys that are about to be lost with a
-// volume, and replaces a validator whose machine is gone.
+// Package volumes creates and enlarges the volume claims of the validators, and retains the volumes of a network. It
+// reports volumes that fill, keys that are about to be lost with one, and those that an earlier chain has left. It also
+// replaces a validator whose machine is gone.
 package volumes
 
 import (
@@ -26,6 +27,7 @@ type Input struct {
 	Account     *chainclient.Account
 	TreasuryKey *keys.PrivateKey
 	Rehearsal   bool
+	Restoring   bool // the pods fill their volumes from a backup
 }
 
 // Memory is what this package remembers of a network between reconciles. The zero value is empty.
@@ -34,6 +36,10 @@ type Memory struct {
 	growing map[string]time.Time
 	// refusedGrowth is the last growth of a volume that the API server has refused.
 	refusedGrowth refusedGrowth
+	// triedGrowth is the last dry run of one, without a size; its why is empty if it was accepted.
+	triedGrowth refusedGrowth
+	// policies are the volumes whose reclaim policy was checked lately, by the name of their claim.
+	policies map[string]checkedPolicy
 }
 
 // Syncer writes the volume claims of a network.

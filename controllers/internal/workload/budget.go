@@ -35,6 +35,8 @@ func (s *Syncer) ApplyBudget(ctx context.Context, input desired.Input) (Drains, 
 
 	var cause string
 	switch {
+	case stored == nil && kube.Classify(err) == kube.ClassPostponed: // it is made within the next few turns
+		return Drains{}, found, err
 	case kube.Classify(err) == kube.ClassRefused:
 		cause, err = "the API server refuses it: "+problem.WithAdvice(problem.Truncate(err.Error(), maxCause), ""), nil
 	case err != nil || len(found) > 0:

@@ -182,9 +182,9 @@ func (s *Syncer) ReplacePods(
 	return waits, found, nil
 }
 
-// evictionTimeout is less than the 10 s after which client-go repeats an eviction while a changed disruption budget is
-// not yet observed. By then the decision to evict is too old, and the next reconcile makes a new one.
-const evictionTimeout = 8 * time.Second
+// evictionTimeout outlasts a webhook that does not answer, which may take 30 s before it lets an eviction pass. An eviction
+// that is refused is not repeated, see manager.EvictOnce: the next reconcile decides again.
+const evictionTimeout = 35 * time.Second
 
 // evict removes a pod through the eviction API, so that the disruption budget applies as for a drain. It names no
 // resource version: the API server charges the budget before it checks that, so any change to the pod since it was

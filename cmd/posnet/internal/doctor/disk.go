@@ -21,8 +21,8 @@ const (
 	syncs       = 10      // how many are timed
 	syncBytes   = 4 << 10 // written before each
 	slowSync    = 20 * time.Millisecond
-	doRoom      = "enlarge the disk, or let the node remove old blocks with --keep-blocks"
-	doBackup    = "repair the backup, or enlarge the disk: at 90 % the node removes blocks that the backup lacks"
+	doRoom      = "enlarge the disk, or let the node delete old blocks for good with --keep-blocks"
+	doBackup    = "repair the backup, or enlarge the disk: the node keeps the blocks that the backup lacks, and pauses when the disk is full"
 )
 
 // dataDir is the data directory, or its closest parent that exists.
