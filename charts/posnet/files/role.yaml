@@ -39,6 +39,7 @@ rules:
   - persistentvolumes
   verbs:
   - get
+  - list
   - patch
 - apiGroups:
   - ""

@@ -853,7 +853,6 @@ tests:
   - {series: 'process_start_time_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-b"}', values: '_x20 1200x20'}
   - {series: 'posnet_backup_gap_blocks{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x22'}
   - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '90000x22'}
-  - {series: 'posnet_backup_overrun_blocks_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '7x40'}
   - {series: 'posnet_backup_snapshot_overdue_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x22'}
   - {series: 'posnet_backup_warnings{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x22'}
   - {series: 'posnet_operator_network_backup_lost_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '0x40'}
@@ -869,7 +868,6 @@ tests:
   interval: 1m
   input_series:
   - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="NotConfigured"}', values: '0x40'}
-  - {series: 'posnet_backup_overrun_blocks_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x40'}
   promql_expr_test:
   - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
 
@@ -1055,19 +1053,29 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetBackupNotVerified",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
 
-- name: a node removes blocks that the backup lacks
+- name: the backup lacks records of a desk
   interval: 1m
   input_series:
-  - {series: 'posnet_backup_overrun_blocks_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x4 500x70'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="RecordsMissing"}', values: '0x20 stale'}
   promql_expr_test:
-  - {eval_time: 4m, expr: 'count_over_time(ALERTS{alertstate="firing"}[4m])', exp_samples: []}
-  - eval_time: 6m
+  - eval_time: 16m
     expr: ALERTS{alertstate="firing"}
     exp_samples:
-    - {labels: 'ALERTS{alertname="PosnetBackupOverrun",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
-  - {eval_time: 70m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+    - {labels: 'ALERTS{alertname="PosnetBackupRecordsMissing",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - {eval_time: 23m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
 
-- name: pruning waits for the backup, and the disk fills beyond the point where the node should prune anyway
+- name: a volume fills, and is enlarged
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="StorageSufficient",reason="VolumeFilling"}', values: '0x40 stale'}
+  promql_expr_test:
+  - eval_time: 31m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetVolumeFilling",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - {eval_time: 43m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: pruning waits for the backup, and the disk fills
   interval: 1m
   input_series:
   - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="Failing"}', values: '0x70'}
@@ -1078,11 +1086,11 @@ tests:
   - {series: 'posnet_disk_size_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '10000000000x70'}
   - {series: 'posnet_disk_free_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '3000000000-40000000x70'}
   promql_expr_test:
-  - eval_time: 50m
+  - eval_time: 25m
     expr: ALERTS{alertstate="firing"}
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetBackupBehind",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
-  - eval_time: 65m
+  - eval_time: 40m
     expr: ALERTS{alertstate="firing",severity="critical"}
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetDisksFull",alertstate="firing",severity="critical",namespace="shop",network="web"}', value: 1}

@@ -67,6 +67,8 @@ func runbooks(t *testing.T) map[string]string {
 var reasons = map[string]string{
 	"PosnetArchivePodIncomplete": "ArchivePodIncomplete",
 	"PosnetBackupOtherChain":     "OtherChain",
+	"PosnetBackupRecordsMissing": "RecordsMissing",
+	"PosnetVolumeFilling":        "VolumeFilling",
 	"PosnetBackupWarning":        "BackupWarning",
 	"PosnetNetworkHeld":          "Held",
 	"PosnetChainLost":            "ChainLost",

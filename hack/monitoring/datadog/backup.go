@@ -94,10 +94,16 @@ var backupAlerts = []alert{
 			" - week_before(max:operator_network_backup_verified_timestamp_seconds) - " + running,
 	},
 	{
-		heading: "PosnetBackupOverrun", priority: 2, name: "A node has removed blocks that the backup lacks",
-		message: "Once all nodes have removed them, the backup has a gap. Repair the backup now, or enlarge the volumes to gain time.",
-		window:  "sum(last_1h)", expression: "sum:backup_overrun_blocks.count", by: eachNetwork, comparator: ">", threshold: 0,
-		transient: true,
+		heading: "RecordsMissing", priority: 3, name: "The backup lacks records of a desk",
+		message: "Blocks are stored, but who entered, approved and rejected requests would be lost with the cluster. " + why,
+		window:  "max(last_15m)", expression: "max:operator_network_condition", scope: backedUpOrLacksRecords, by: eachNetwork,
+		comparator: "<", threshold: 1,
+	},
+	{
+		heading: "VolumeFilling", priority: 3, name: "A volume is 60 % full, and nothing will make room",
+		message: "Payments pause when the volumes are full. " + why,
+		window:  "max(last_30m)", expression: "max:operator_network_condition", scope: "type:storagesufficient", by: eachNetwork,
+		comparator: "<", threshold: 1, transient: true,
 	},
 	{
 		heading: "ArchivePodIncomplete", priority: 3, name: "An archive pod lacks blocks",
@@ -109,4 +115,8 @@ var backupAlerts = []alert{
 
 // backedUpOrFailing selects the condition BackedUp with these two reasons. The first keeps a short failure from alerting.
 const backedUpOrFailing = "type:backedup,!reason:notconfigured,!reason:notyetknown,!reason:stopped," +
-	"!reason:behind,!reason:gap,!reason:verificationfailed"
+	"!reason:behind,!reason:gap,!reason:verificationfailed,!reason:recordsmissing"
+
+// backedUpOrLacksRecords does the same for the reason RecordsMissing.
+const backedUpOrLacksRecords = "type:backedup,!reason:notconfigured,!reason:notyetknown,!reason:stopped," +
+	"!reason:behind,!reason:gap,!reason:verificationfailed,!reason:failing,!reason:rehearsal"

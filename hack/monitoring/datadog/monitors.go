@@ -121,7 +121,7 @@ var alerts = []alert{
 	{
 		// A query cannot weight the forecasts by stake, but the volumes of a network fill at the same pace.
 		heading: "PosnetDisksFull", priority: 1, name: "All disks are full within four hours",
-		message: "The chain halts then. Enlarge the volumes, or enable pruning on nodes that keep all blocks.",
+		message: "The chain halts then. Enlarge the volumes, or let nodes prune; with a backup, they wait for it.",
 		window:  "max(last_15m)", expression: "cutoff_min(max:disk_full_in_seconds, 0)", by: eachNetwork,
 		comparator: "<", threshold: 4 * 60 * 60,
 	},

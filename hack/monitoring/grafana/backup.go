@@ -28,6 +28,7 @@ or 0 * (` + snapshotOverdue + ` > 86400) + 2
 or 0 * max(posnet_operator_network_backup_verification_failed{` + ofNetwork + `} == 1) + 4
 or 0 * max(posnet_operator_network_backup_other_chains{` + ofNetwork + `} > 0) + 8
 or 0 * max(posnet_backup_warnings{$S} > 0 or posnet_operator_network_backup_warnings{` + ofNetwork + `} > 0) + 9
+or 0 * max(posnet_operator_network_condition{` + backedUp + `, reason="RecordsMissing"}) + 9
 or 0 * max(posnet_backup_height{$S} > 0)
 or 0 * max(posnet_backup_height{$S}) + 7
 or 0 * max(posnet_operator_network_condition{` + backedUp + `} == 1)

@@ -140,8 +140,7 @@ groups:
 
   # The volumes of a network fill at the same pace, so they are full at the same time. Below 64 MiB a node signs nothing. A few minutes
   # after its start nothing can be said of hours. Nor can it of a node that removes old blocks: it does so when 70 % are used, again and
-  # again, and between two times its disk seems to fill. What is above 80 % it cannot remove. While pruning waits for the backup,
-  # that limit is a little above 90 %.
+  # again, and between two times its disk seems to fill. What is above 80 % it cannot remove.
   # The alert ends when each pod has room or a forecast. A node that cannot open its database reports the size 0.
   - alert: PosnetDisksFull
     expr: |
@@ -151,11 +150,6 @@ groups:
           predict_linear(posnet_disk_free_bytes[1h], 4 * 3600) < 64 * 1024 * 1024
           and posnet_disk_free_bytes offset 30m
           and posnet_disk_free_bytes / posnet_disk_size_bytes < 0.2
-          unless (
-            posnet_disk_free_bytes / posnet_disk_size_bytes > 0.08
-            and on (cluster, namespace, network) label_replace(
-              posnet_operator_network_condition{type="BackedUp", reason=~"Behind|Failing"}, "network", "$1", "name", "(.+)")
-          )
           or posnet_disk_free_bytes < 64 * 1024 * 1024 and posnet_disk_size_bytes > 0
         )
       ))
@@ -174,7 +168,7 @@ groups:
       severity: critical
     annotations:
       summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.namespace }}/{{ $labels.network }}: validators{{ if ge $value 0.0 }} with {{ $value | humanizePercentage }} of the stake{{ end }} will run out of disk space within 4 hours'
-      description: The chain halts when a third of the stake stops signing. Enlarge the volumes, or enable pruning on nodes that keep all blocks.
+      description: The chain halts when a third of the stake stops signing. Enlarge the volumes, or let nodes prune; with a backup, they wait for it.
       runbook: docs/troubleshooting.md#posnetdisksfull
 
   # Networks that are made without room for a failure, such as of one validator, are well as long as everybody is there.
@@ -875,18 +869,32 @@ groups:
       description: The backup may not be restorable. The log of the verification's Job names the object or the setting at fault.
       runbook: docs/troubleshooting.md#posnetbackupnotverified
 
-  # Only a node of a network with a backup counts these blocks.
-  - alert: PosnetBackupOverrun
+  - alert: PosnetBackupRecordsMissing
     expr: |
-      max by (cluster, namespace, network) (increase(posnet_backup_overrun_blocks_total[1h])) > 0
-      unless on (cluster, namespace, network) label_replace(
-        posnet_operator_network_condition{reason=~"Stopped|NotConfigured"}, "network", "$1", "name", "(.+)")
+      max by (cluster, namespace, network) (label_replace(
+        posnet_operator_network_condition{type="BackedUp", reason="RecordsMissing"}, "network", "$1", "name", "(.+)")) == 0
+    for: 15m
     labels:
       severity: warning
     annotations:
-      summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.namespace }}/{{ $labels.network }}: a node has removed blocks that the backup lacks'
-      description: Once all nodes have removed them, the backup has a gap. Repair the backup now, or enlarge the volumes to gain time.
-      runbook: docs/troubleshooting.md#posnetbackupoverrun
+      summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.namespace }}/{{ $labels.network }}: the backup lacks records of a desk'
+      description: Blocks are stored, but who entered, approved and rejected requests would be lost with the cluster. The condition BackedUp says why.
+      runbook: docs/troubleshooting.md#recordsmissing
+
+  # The operator knows whether pruning or growth will make room. A node does not.
+  - alert: PosnetVolumeFilling
+    expr: |
+      max by (cluster, namespace, network) (label_replace(
+        posnet_operator_network_condition{type="StorageSufficient"}, "network", "$1", "name", "(.+)")) == 0
+      unless on (cluster, namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available", reason="Stopped"}, "network", "$1", "name", "(.+)")
+    for: 30m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.namespace }}/{{ $labels.network }}: a volume is 60 % full, and nothing will make room'
+      description: Payments pause when the volumes are full. The condition StorageSufficient names the remedies.
+      runbook: docs/troubleshooting.md#volumefilling
 
   - alert: PosnetArchivePodIncomplete
     expr: |
