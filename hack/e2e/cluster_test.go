@@ -237,8 +237,25 @@ func (e *env) namespace(t *testing.T) string {
 		if err := e.api.Delete(context.Background(), n); err != nil && !apierrors.IsNotFound(err) {
 			t.Errorf("delete namespace %s: %v", n.Name, err)
 		}
+		e.dropVolumes(t, n.Name)
 	})
 	return n.Name
+}
+
+// dropVolumes lets the retained volumes of a namespace go with their claims, and those of the namespaces named after it.
+func (e *env) dropVolumes(t *testing.T, namespace string) {
+	ctx := context.Background()
+	// Otherwise the operator retains them again. A test may have removed it with its CRD.
+	_ = e.api.DeleteAllOf(ctx, &v1alpha1.PoSNetwork{}, client.InNamespace(namespace))
+
+	var volumes corev1.PersistentVolumeList
+	must(t, e.api.List(ctx, &volumes))
+	drop := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`))
+	for _, volume := range volumes.Items {
+		if claim := volume.Spec.ClaimRef; claim != nil && strings.HasPrefix(claim.Namespace, namespace) {
+			must(t, client.IgnoreNotFound(e.api.Patch(ctx, &volume, drop)))
+		}
+	}
 }
 
 // proxied serves what a pod serves at port on a loopback address, by the API server's proxy. The pod may be replaced by

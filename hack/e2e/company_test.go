@@ -36,6 +36,9 @@ const (
 // companyAccount is the account of the desk, which the sample's Job pays.
 var companyAccount = keys.FromSeed([32]byte{7})
 
+// companyPayer is the key of the Job and of the payer's pod.
+var companyPayer = keys.FromSeed([32]byte{9})
+
 // payerManifest takes the image and the payee.
 const payerManifest = `
 apiVersion: v1
@@ -47,7 +50,7 @@ spec:
   securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
   volumes:
   - {name: connection, secret: {secretName: company-client-payroll}}
-  - {name: key, secret: {secretName: company-faucet}}
+  - {name: key, secret: {secretName: company-payer}}
   - {name: outbox, emptyDir: {}}
   containers:
   - name: payer
@@ -115,6 +118,9 @@ func (e *env) applyCompany(t *testing.T, edits ...string) *company {
 	n.putSecret("company-bucket", map[string][]byte{
 		"AWS_ACCESS_KEY_ID": []byte(bucket.AccessKey), "AWS_SECRET_ACCESS_KEY": []byte(bucket.SecretKey),
 	})
+	payerKey := filepath.Join(dir, "account.pem")
+	must(t, keys.SavePrivateFile(payerKey, companyPayer))
+	n.typed(dir, "kubectl create secret generic company-payer --from-file=account.pem")
 	c.db = n.startDatabase("company-database")
 	c.receiver = n.startReceiver("company-webhook-erp")
 	n.issueCertificate("company-tls", 24*time.Hour)
@@ -136,6 +142,7 @@ func (e *env) applyCompany(t *testing.T, edits ...string) *company {
 		"REGION", "us-east-1",
 		"PUBLIC-KEY", strings.TrimSpace(recipient),
 		"https://RECEIVER/posnet", c.receiver.url,
+		"PAYER", chain.Address(companyPayer.Public()).String(),
 		"PAYEE", c.payee.String(),
 		"ACCOUNT", c.payee.String(),
 		"localhost/posnet:dev", e.image,

@@ -9,8 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -52,11 +50,7 @@ func TestANetworkContinuesInAnotherNamespace(t *testing.T) {
 	n := e.apply(t, e.namespace(t), small(t, v1alpha1.RetainData))
 	n.ready()
 	paidAt := n.paysAndShowsHeight()
-	before, volume := n.sameBlock(paidAt, 1).Hash, n.volumeOf(0)
-	t.Cleanup(func() {
-		reclaim := []byte(`{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`)
-		_ = e.api.Patch(context.Background(), volume, client.RawPatch(types.MergePatchType, reclaim))
-	})
+	before := n.sameBlock(paidAt, 1).Hash
 	n.backUpAndDeleteNamespace(dir)
 
 	moved := *n

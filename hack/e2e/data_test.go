@@ -86,6 +86,7 @@ func TestRetainedDataIsUsedAgain(t *testing.T) {
 		{"by a PoSNetwork of the same name", appliedAgain},
 		{"while the load balancer of the earlier one is still being deleted", appliedWhileDeleting},
 		{"by a namespace that the manual restores", namespaceRestored},
+		{"by a namespace of which nothing was saved", returnedWithoutFile},
 	} {
 		if !t.Run(part.name, func(t *testing.T) {
 			m := n.within(t)
@@ -149,7 +150,10 @@ func (n *network) backUpAndDeleteNamespace(dir string) {
 	for _, script := range scripts(n.t, "volumes.md", "## Back up keys and volumes") {
 		n.typed(dir, script)
 	}
+	n.deleteNamespaceAndKeepVolume()
+}
 
+func (n *network) deleteNamespaceAndKeepVolume() {
 	volume := n.volumeOf(0)
 	n.deleteNamespace()
 	eventually(n.t, "the volume is released", func(ctx context.Context) error {
@@ -177,17 +181,24 @@ func (n *network) deleteNamespace() {
 
 // namespaceRestored runs what docs/volumes.md gives for a namespace that was deleted.
 func namespaceRestored(n *network) {
-	ctx, dir := n.t.Context(), n.t.TempDir()
+	dir := n.t.TempDir()
 	n.backUpAndDeleteNamespace(dir)
 	n.typed(dir, scripts(n.t, "volumes.md", "## Restore a namespace")[0])
-	// The volume goes with the namespace again.
-	claim := &corev1.PersistentVolumeClaim{}
-	must(n.t, n.api.Get(ctx, n.key("data-"+n.pod(0)), claim))
-	volume := &corev1.PersistentVolume{}
-	must(n.t, n.api.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, volume))
-	old := volume.DeepCopy()
-	volume.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimDelete
-	must(n.t, n.api.Patch(ctx, volume, client.MergeFrom(old)))
+}
+
+// returnedWithoutFile applies the spec to an empty namespace, as GitOps does, and then follows the status.
+func returnedWithoutFile(n *network) {
+	dir := n.t.TempDir()
+	n.deleteNamespaceAndKeepVolume()
+	n.typed(dir, "kubectl create namespace "+n.namespace)
+	n.apply(n.t, n.namespace, small(n.t, v1alpha1.RetainData))
+	n.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonOldVolumes)
+
+	own := strings.NewReplacer("shop", n.namespace, "web", n.name)
+	for _, script := range scripts(n.t, "volumes.md", "### Return without a saved file") {
+		n.typed(dir, own.Replace(script))
+	}
+	n.apply(n.t, n.namespace, small(n.t, v1alpha1.RetainData))
 }
 
 // Keys that were made elsewhere are the ones the validator signs with, and the node's container never sees the Secret. Data that is not to be

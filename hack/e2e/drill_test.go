@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -46,6 +48,7 @@ func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 	d := e.beginDrill(t, nil)
 	c := d.company
 	must(t, e.installFor(c.namespace, repository+"/charts/posnet", e.image, "--set", canary))
+	d.rejectRequest()
 	d.save()
 	changes := d.outdateSavedFile()
 	d.outside.finished("saving the network")
@@ -59,6 +62,7 @@ func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 
 	firstLost := d.restore(seen)
 	d.oldTokensWork()
+	d.hasRecord(c.network)
 	d.outside.finished("the restore")
 
 	d.save()
@@ -123,6 +127,34 @@ func (d *companyDrill) types(script string, prints ...string) {
 	}
 }
 
+// rejectRequest leaves a record that the chain does not have, and waits until the bucket has it.
+func (d *companyDrill) rejectRequest() {
+	c := d.company
+	desk := c.deskClient("finance", c.url(0))
+	desk.propose("invoice-7", companyAccount.Public(), c.payee, "1")
+	desk.run("the request is rejected", `"$0" tx reject `+desk.waiting())
+
+	eventually(d.t, "the bucket has the record", func(ctx context.Context) error {
+		objects, err := c.bucket.objects(ctx)
+		if err == nil && !strings.Contains(strings.Join(objects, " "), "/desks/finance/") {
+			err = errors.New("it has none")
+		}
+		return err
+	})
+}
+
+func (d *companyDrill) hasRecord(n *network) {
+	desk, err := deskapi.NewClient(n.deskClient("finance", "").url, n.firstToken("company-desk-finance"))
+	must(d.t, err)
+	eventually(d.t, "the desk has its record", func(ctx context.Context) error {
+		page, err := desk.WithoutProxy().Records(ctx, "")
+		if err == nil && (len(page.Files) != 1 || !strings.Contains(string(page.Files[0]), "invoice-7")) {
+			err = fmt.Errorf("it has %q", page.Files)
+		}
+		return err
+	})
+}
+
 func (d *companyDrill) save() {
 	d.types(d.manual("## Save the network")[0])
 	status := d.outside.types(d.company.network, "kubectl posnet status company")
@@ -154,7 +186,7 @@ func (d *companyDrill) backupIsCurrent() {
 
 // withSkip spares a test most of the manual's empty blocks.
 func withSkip(script string, blocks uint64) string {
-	return strings.Replace(script, "--skip 1000", fmt.Sprint("--skip ", blocks), 1)
+	return regexp.MustCompile(`--skip \d+`).ReplaceAllString(script, fmt.Sprint("--skip ", blocks))
 }
 
 // rehearse pays in a copy of the network, and checks that nothing of that copy has reached the outside.
@@ -187,15 +219,15 @@ func (d *companyDrill) rehearse(changes string) {
 		t.Error("the rehearsal has the token of the real client")
 	}
 
-	faucet, _ := copied.faucet()
 	node, stranger := copied.node(0), chain.Address(keys.FromSeed([32]byte{8}).Public())
 	eventually(t, "the rehearsal pays", func(ctx context.Context) error {
-		_, err := pay(ctx, node, faucet, stranger, 1)
+		_, err := pay(ctx, node, companyPayer, stranger, 1)
 		return err
 	})
 	if names := copied.deployments(); !slices.Equal(names, []string{"company-desk-finance"}) {
 		t.Errorf("the rehearsal has the Deployments %q, want only the desk", names)
 	}
+	d.hasRecord(copied)
 	d.types(unwatch)
 	d.types(steps[1] + " --wait=false")
 	copied.deleteNamespace()
@@ -300,7 +332,7 @@ func (d *companyDrill) restore(seen uint64) (firstLost uint64) {
 	d.types("kubectl get deployment -o yaml -n "+system+" "+operator, "--watch-namespaces="+c.namespace)
 
 	const fileDate, blockDate = "saved at 2", "made at 2" // the first digit of a year
-	d.types(restore, fileDate, blockDate, "kubectl posnet recovery plan company --accept-loss --replace-all --skip 1000 ")
+	d.types(restore, fileDate, blockDate, "kubectl posnet recovery plan company --accept-loss --replace-all --skip 13000 ")
 	d.hasPodSecurity(c.namespace)
 	status := c.get().Status
 	restored := uint64(status.Height)

@@ -21,6 +21,7 @@ func scripts(t *testing.T, page, heading string) (all []string) {
 	must(t, err)
 	_, below, _ := strings.Cut(string(text), "\n"+heading+"\n")
 	below, _, _ = strings.Cut(below, "\n##")
+	below = strings.ReplaceAll(below, "\n   ```", "\n```") // in a numbered list
 	for _, block := range strings.Split(below, "\n```sh\n")[1:] {
 		body, _, _ := strings.Cut(block, "\n```")
 		all = append(all, body)

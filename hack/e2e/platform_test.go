@@ -89,7 +89,7 @@ func addCompanions(n *v1alpha1.PoSNetwork) {
 	}
 	account := v1alpha1.AccountAddress(chain.Address(companyAccount.Public()).String())
 	n.Spec.Backup = &v1alpha1.BackupSpec{ArchiveLocation: v1alpha1.ArchiveLocation{ClaimName: archiveClaim}}
-	n.Spec.Backup.PodTemplate = small
+	n.Spec.Backup.PodTemplate, n.Spec.Backup.Unencrypted = small, true
 	n.Spec.Desks = []v1alpha1.DeskSpec{{Name: "finance", Accounts: []v1alpha1.AccountAddress{account}, PodTemplate: small}}
 }
 

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -36,13 +34,6 @@ func TestKeysOnTheUsersClaimsSurviveTheirDeletion(t *testing.T) {
 	n := e.apply(t, namespace, s)
 	n.becomesStable()
 	pods, address := n.pods(), n.addressOf(last)
-	for ordinal := range last + 1 {
-		volume := n.volumeOf(ordinal)
-		t.Cleanup(func() {
-			reclaim := []byte(`{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`)
-			_ = e.api.Patch(context.Background(), volume, client.RawPatch(types.MergePatchType, reclaim))
-		})
-	}
 
 	must(t, e.api.DeleteAllOf(t.Context(), &corev1.PersistentVolumeClaim{}, client.InNamespace(namespace)))
 	n.typed(t.TempDir(), "kubectl rollout restart statefulset/"+n.name)
