@@ -33,8 +33,7 @@ spec:
 ---
 apiVersion: batch/v1
 kind: Job
-metadata:
-  name: invoice-1
+metadata: {name: invoice-1}
 spec:
   template:
     spec:

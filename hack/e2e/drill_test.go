@@ -79,6 +79,7 @@ func (e *env) beginDrill(t *testing.T, spec []string, edits ...string) *companyD
 	spec = append(spec, "networkPolicy: {egress: {}}") // kind enforces it, as TestTwoNetworksDoNotMeet shows for ingress
 	edits = append(edits,
 		"- name: erp", "- name: erp\n    assets: [\"*\"]", // the payers also pay an issued asset
+		`balance: "100"`, `balance: "1000"`,
 		"private: true", "private: true\n  "+strings.Join(spec, "\n  "))
 	c := e.applyCompany(t, edits...)
 	d := &companyDrill{
@@ -87,7 +88,7 @@ func (e *env) beginDrill(t *testing.T, spec []string, edits ...string) *companyD
 	}
 	must(t, os.WriteFile(filepath.Join(c.dir, "genesis-hash"), []byte(c.get().Status.GenesisHash), 0o600))
 
-	d.payers = c.startPayers(c.clientToken("payroll"), c.trust())
+	d.payers = c.startPayers(companyPayer, c.clientToken("payroll"), c.trust())
 	c.payee = d.payers.payee
 	d.payers.awaitMore(9)
 	d.backupIsCurrent()

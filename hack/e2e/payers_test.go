@@ -55,8 +55,8 @@ type payer struct {
 	names  int // how many it has begun to pay
 }
 
-// startPayers pays on a private network. trust is nil unless its API has TLS.
-func (n *network) startPayers(token string, trust *tls.Config) *payers {
+// startPayers pays on a private network, with POS of funder. trust is nil unless its API has TLS.
+func (n *network) startPayers(funder keys.PrivateKey, token string, trust *tls.Config) *payers {
 	t := n.t
 	t.Helper()
 	payee, err := keys.Generate(nil)
@@ -64,12 +64,11 @@ func (n *network) startPayers(token string, trust *tls.Config) *payers {
 	p := &payers{network: n, token: token, trust: trust, payee: payee.Public()}
 	books := p.connect(n)
 
-	faucet, _ := n.faucet()
 	for i := range 3 {
 		key, err := keys.Generate(nil)
 		must(t, err)
 		funds := payments.Payment{To: key.Public(), Asset: api.AssetPOS, Amount: pos(t, "100")}
-		_, err = books.Pay(t.Context(), faucet, fmt.Sprint("funds-", i), funds, nil)
+		_, err = books.Pay(t.Context(), funder, fmt.Sprint("funds-", i), funds, nil)
 		must(t, err)
 		p.each = append(p.each, &payer{key: key, asset: api.AssetPOS, outbox: payments.DirOutbox(t.TempDir())})
 	}

@@ -95,7 +95,8 @@ func TestADeletedNetworkComesBackByTheReleasedRunbook(t *testing.T) {
 	d.finished("starting the bucket")
 
 	lost := d.begin()
-	payers := lost.startPayers(lost.firstToken("web-api-token"), nil)
+	faucet, _ := lost.faucet()
+	payers := lost.startPayers(faucet, lost.firstToken("web-api-token"), nil)
 	payers.awaitMore(9)
 	d.verifies(lost, fmt.Sprint("--min-height=", payers.highest()))
 	d.finished("beginning a chain, and paying")
