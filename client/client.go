@@ -20,7 +20,8 @@
 //
 // In a pod, mount the Secret of a client, name it in POSNET_CONNECTION_DIR, and call [Connect] without URLs. The Secret has
 // the URL, the token, the genesis hash and the certificate authority, and a running program follows their rotation.
-// POSNET_NODE, POSNET_API_TOKEN and POSNET_API_TOKEN_FILE win over it. A URL may have user:password@ instead of a token.
+// POSNET_NODE, POSNET_API_TOKEN and POSNET_API_TOKEN_FILE win over it. A URL may have user:password@ instead of a token,
+// or that node's own token as bearer:TOKEN@.
 //
 // Every node can answer every request, so a call fails over to the next node when one does not answer. A node may lie
 // about balances: package node/httpapi/client has proofs, and all other requests.

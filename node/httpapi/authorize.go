@@ -89,6 +89,9 @@ func tokenOf(r *http.Request) (token string, basic bool) {
 	return strings.TrimSpace(token), false
 }
 
+// ownToken says where a node's token is by default.
+const ownToken = "the Secret NETWORK-api-token, or without Kubernetes in the file api-tokens of its data directory"
+
 // challenge adds the headers that ask for a token, and returns the error of a request without a valid one.
 func challenge(header http.Header, r *http.Request) *apiError {
 	header.Set(echo.HeaderWWWAuthenticate, bearerChallenge)
@@ -98,11 +101,11 @@ func challenge(header http.Header, r *http.Request) *apiError {
 
 	if wantsPage(r) {
 		return fail(api.CodeUnauthorized, "This node requires a token. Reload the page, "+
-			"and enter any user name and the token as the password.")
+			"and enter any user name and the token as the password. The node's owner has one in "+ownToken+".")
 	}
 	return fail(api.CodeUnauthorized, "this node requires a valid token: send it as Authorization: Bearer TOKEN; "+
-		"posnet commands take it from POSNET_API_TOKEN, or from the file that POSNET_API_TOKEN_FILE names, "+
-		"such as api-tokens in the data directory of a private node")
+		"posnet commands take it from POSNET_API_TOKEN, or from the file that POSNET_API_TOKEN_FILE names; "+
+		"the node's owner has one in "+ownToken)
 }
 
 // mayAskForPassword reports whether a browser makes such a request for a person: for a page, its assets and its events,

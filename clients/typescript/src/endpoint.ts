@@ -59,13 +59,15 @@ export class Endpoint {
   /** Without credentials, so that it can be printed. */
   readonly url: string;
   readonly throttle = new Throttle();
-  readonly #password: string = "";
+  /** The header for the credentials in the URL. */
+  readonly #authorization: string = "";
   readonly #token: Setting;
   readonly #trust: Trust;
 
   constructor(text: string, token: Setting, authorities: Setting, fetch?: Fetch) {
     const url = parseURL(text);
-    if (url.username || url.password) this.#password = btoa(percentDecode(`${url.username}:${url.password}`));
+    if (url.username === "bearer") this.#authorization = `Bearer ${percentDecode(url.password)}`;
+    else if (url.username || url.password) this.#authorization = `Basic ${btoa(percentDecode(`${url.username}:${url.password}`))}`;
     this.url = url.origin + url.pathname.replace(/\/+$/, "");
     this.#token = token;
     this.#trust = new Trust(authorities, fetch);
@@ -73,7 +75,7 @@ export class Endpoint {
 
   /** Whether its requests have a token from a file, which may be replaced. */
   get tokenMayChange(): boolean {
-    return !this.#password && this.#token.mayChange;
+    return !this.#authorization && this.#token.mayChange;
   }
 
   /** Sends a GET request, or a PUT request if there is a body. A failure is a response. */
@@ -90,7 +92,7 @@ export class Endpoint {
 
   #request(token: string, body: string | undefined, signal: AbortSignal): Outgoing {
     const headers: Record<string, string> = {};
-    if (this.#password) headers.Authorization = `Basic ${this.#password}`;
+    if (this.#authorization) headers.Authorization = this.#authorization;
     else if (token) headers.Authorization = `Bearer ${token}`;
 
     if (body === undefined) return { method: "GET", headers, signal };

@@ -91,7 +91,7 @@ export class Trust {
 
 async function viaFetch(url: string, request: Outgoing, send: Fetch = fetch): Promise<Incoming> {
   const init: RequestInit = { ...request };
-  if (hasBuiltins()) init.redirect = "manual";
+  if (hasBuiltins() || isWorkerd()) init.redirect = "manual"; // an older Worker would pass the credentials on
   if (hasProcess()) Object.assign(init, uncached());
   const response = await send(url, init);
   const header = (name: string) => response.headers.get(name) ?? undefined;
