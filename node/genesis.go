@@ -34,6 +34,9 @@ func loadGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Genes
 	if g == nil {
 		return nil, fmt.Errorf("%s has no genesis: give one with --genesis FILE or --invitation FILE", c.DataDir)
 	}
+	if !c.PrivateChain && !c.ForgetPrivacy && c.AsksForPrivacy(c.Genesis) {
+		return nil, errBecomesPrivate // before the copy is stored, which has no mark
+	}
 
 	if datadir.Has(c.DataDir, datadir.GenesisFile) {
 		return g, nil

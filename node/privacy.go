@@ -2,7 +2,6 @@ package node
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/internal/datadir"
@@ -43,17 +42,16 @@ func (p *process) markPrivacy(db *store.Store) error {
 	return err
 }
 
-// checkInvitedPrivacy refuses to run an open node with the invitation to a private chain, unless that is explicit. The
-// invitation may have appeared after the start, when the API was open already.
-func (c *Config) checkInvitedPrivacy() error {
-	if c.Genesis == "" || c.PrivateChain || c.ForgetPrivacy {
-		return nil
+// errBecomesPrivate ends a run that has waited as an open node for a genesis that is private.
+var errBecomesPrivate = errors.New("the genesis has arrived, and is that of a private chain")
+
+// AsksForPrivacy reports whether a genesis file or an invitation is that of a private chain. The node reports an unreadable one.
+func (c *Config) AsksForPrivacy(path string) bool {
+	if path == "" {
+		return false
 	}
-	in := c.givenGenesis.load(c.Genesis).from
-	if in != nil && in.Private {
-		return fmt.Errorf("%s invites to a private chain: start the node with --private-chain", c.Genesis)
-	}
-	return nil
+	g, in, err := c.ReadGenesis(path)
+	return err == nil && (g.Private || (in != nil && in.Private))
 }
 
 // logAdmission logs what a newcomer sends to the owner that admits it. key is the node key with which it connects.

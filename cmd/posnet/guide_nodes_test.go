@@ -63,18 +63,21 @@ func TestTheServiceOfTheManualRunsTheFirstExample(t *testing.T) {
 
 	execStart := server.unprivileged(strings.TrimPrefix(lineFrom(t, nodesPage, "ExecStart="), "ExecStart="))
 	stop := server.start(execStart)
+	server.repeat("test -s n0/api-tokens")
+	server.profile = server.unprivileged(lineFrom(t, nodesPage, "export POSNET_API_TOKEN="))
 	server.runsTheExample("faucet.pem")
 	server.run(server.unprivileged(blockWith(t, nodesPage, "live/chain-begun")))
 	if err := stop(); err != nil {
 		t.Fatalf("the node does not end cleanly when systemd stops it: %v", err)
 	}
 
-	// The page's other command lines continue that chain.
-	server.start(lineFrom(t, nodesPage, "posnet node --ip 127.0.0.1 --data-dir n0"))
+	// The page's other command lines continue that chain, as the open one for which they are written.
+	const open = " --private-chain=false"
+	server.start(lineFrom(t, nodesPage, "posnet node --ip 127.0.0.1 --data-dir n0") + open)
 	server.awaitBlock()
 	follower := newHost(t)
 	follower.run("cp " + server.dir + "/genesis.json .")
-	follower.start(joinBySnapshot(server))
+	follower.start(joinBySnapshot(server) + open)
 	follower.repeat("posnet query balances " + server.dir + "/acme.pem | grep BOLT")
 }
 

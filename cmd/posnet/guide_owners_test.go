@@ -15,7 +15,7 @@ func TestANewcomerToAPrivateChainRunsTheFirstExample(t *testing.T) {
 	founder, newcomer := newHost(t), newHost(t)
 	useToken := lineFrom(t, "owners.md", "export POSNET_API_TOKEN_FILE")
 
-	create, flags, _ := strings.Cut(blockWith(t, "owners.md", "--private-chain"), "posnet node")
+	create, flags, _ := strings.Cut(blockWith(t, "owners.md", "--live-dir live --owner acme"), "posnet node")
 	founder.run(create)
 	founder.start("posnet node" + flags)
 	founder.profile = useToken
@@ -59,5 +59,6 @@ func TestOwnersWhoBeginTogetherRunTheFirstExample(t *testing.T) {
 	node := lineFrom(t, page, "posnet node --data-dir")
 	initech.start(node)
 	globex.start(asGlobex.Replace(node))
+	initech.profile = "export POSNET_API_TOKEN_FILE=n0/api-tokens"
 	initech.runsTheExample("n0/account.pem")
 }

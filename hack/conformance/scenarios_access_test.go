@@ -56,6 +56,23 @@ var accessScenarios = []scenario{
 		s.expect(c.pay(s.order("order-1")), paid)
 	}},
 
+	{"each node gets the token in its own URL", allClients, func(s *scene) {
+		var nodes []*gateway
+		for _, behaviour := range []func(*request) *answer{on(submissions, s.chain.withholding, s.honest), s.honest} {
+			token := rand.Text() + "/+="
+			node := s.gateway(func(r *request) *answer {
+				if got := r.header.Get("Authorization"); got != "Bearer "+token {
+					s.t.Errorf("%s has the authorization %q", r.path, got)
+				}
+				return behaviour(r)
+			})
+			nodes = append(nodes, &gateway{url: strings.Replace(node.url, "//", "//"+url.UserPassword("bearer", token).String()+"@", 1)})
+		}
+
+		c := s.caller(via(nodes...), func(to *settings) { to.Token = rand.Text() })
+		s.expect(c.pay(s.order("order-1")), paid)
+	}},
+
 	{"an error does not show the password", allClients, func(s *scene) {
 		sent := newEvent()
 		s.front.become(on(submissions, firing(sent, inTurn(reset, proxyError(http.StatusBadGateway))), s.honest))

@@ -12,7 +12,7 @@ import (
 // found starts a chain of one validator, which makes a block at this interval.
 func found(m *machine, interval string, flags ...string) {
 	m.Posnet("init")
-	m.Posnet("genesis", "create", "--validator", "posnet-data=1000", "--account", machines.AccountFile+"=1000", "--max-idle", interval)
+	m.Posnet("genesis", "create", "--private-chain=false", "--validator", "posnet-data=1000", "--account", machines.AccountFile+"=1000", "--max-idle", interval)
 	m.Start(append([]string{"--genesis", "genesis.json"}, flags...)...)
 	m.Reaches(3)
 }

@@ -44,7 +44,7 @@ func (w *world) beginTogether(all []*machine, flags ...string) {
 	w.t.Helper()
 	var fingerprints []string
 	for i, m := range all {
-		args := append([]string{"genesis", "create", "--time", "2026-01-05T09:00:00Z", "--invitation", "trade.yaml"}, flags...)
+		args := append([]string{"genesis", "create", "--time", "2026-01-05T09:00:00Z", "--invitation", "trade.yaml", "--private-chain=false"}, flags...)
 		for _, other := range slices.Concat(all[i:], all[:i]) {
 			file := other.Name + ".json"
 			m.Write(file, other.Read(machines.IdentityFile))

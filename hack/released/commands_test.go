@@ -101,7 +101,7 @@ var uses = []use{
 	{line: "query tx TRANSFER_ID"},
 	{line: "query block TRANSFER_HEIGHT"},
 	{line: "query draw TRANSFER_HEIGHT"},
-	{line: "query account FAUCET --verify"},
+	{line: "query account FAUCET --verify --genesis-hash GENESIS_HASH"},
 	{line: "query tx DEAL_ID"},
 	{line: "query block DEAL_HEIGHT"},
 	{line: "query draw DEAL_HEIGHT"},

@@ -34,6 +34,9 @@ type Genesis struct {
 	// Protocol is [Version3] if nodes want that version for block 1, and otherwise 0. It is no part of the hash, and
 	// decides nothing about which blocks are valid: it only saves each owner the setting of an upgrade at height 1.
 	Protocol uint64 `cbor:"-" json:"protocol,omitzero"`
+	// Private makes the nodes that start with this file private. It is no part of the hash either, and only
+	// [Genesis.MarshalNewFile] writes it: a data directory, an invitation and an archive record privacy by themselves.
+	Private bool `cbor:"-" json:"private,omitzero"`
 }
 
 // GenesisAccount is an opening balance, in base units.
@@ -139,6 +142,13 @@ func (g *Genesis) MarshalFile() ([]byte, error) {
 
 // MarshalFileWithProtocol is [Genesis.MarshalFile] with [Genesis.Protocol].
 func (g *Genesis) MarshalFileWithProtocol() ([]byte, error) {
+	unmarked := *g
+	unmarked.Private = false
+	return unmarked.MarshalNewFile()
+}
+
+// MarshalNewFile is [Genesis.MarshalFileWithProtocol] with [Genesis.Private].
+func (g *Genesis) MarshalNewFile() ([]byte, error) {
 	b, err := json.MarshalIndent(g, "", "  ")
 	b = append(b, '\n')
 	if len(b) > MaxGenesisBytes {

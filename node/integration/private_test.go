@@ -2,6 +2,7 @@ package integration
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/signer"
 )
@@ -51,20 +53,41 @@ func TestANodeStaysPrivateUntilItIsExplicitlyOpened(t *testing.T) {
 	}
 }
 
-func TestAnOpenNodeRefusesAnAwaitedInvitationToAPrivateChain(t *testing.T) {
+func TestANodeFollowsAnAwaitedFileOfAPrivateChain(t *testing.T) {
 	t.Parallel()
-	network := newPrivateNet(t, 1, 0, nil)
-	file, err := (&invitation.Invitation{Name: "trade", Genesis: network.genesis, Private: true}).Marshal()
-	network.must(err)
-	cfg := alone(t, network.dirs[0])
-	cfg.Genesis, cfg.AwaitGenesis = filepath.Join(t.TempDir(), "trade.yaml"), true
-	network.must(os.WriteFile(cfg.Genesis, file, 0o600))
+	for name, marshal := range map[string]func(chain.Genesis) ([]byte, error){
+		"invitation": func(g chain.Genesis) ([]byte, error) {
+			return (&invitation.Invitation{Name: "trade", Genesis: &g, Private: true}).Marshal()
+		},
+		"genesis": func(g chain.Genesis) ([]byte, error) {
+			g.Private = true
+			return g.MarshalNewFile()
+		},
+	} {
+		network := newPrivateNet(t, 1, 0, nil)
+		file, err := marshal(*network.genesis)
+		network.must(err)
+		cfg := alone(t, network.dirs[0])
+		cfg.Genesis, cfg.AwaitGenesis = filepath.Join(t.TempDir(), name), true
+		network.must(os.WriteFile(cfg.Genesis, file, 0o600))
 
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	cfg.Started = func(node.Ports) { cancel() }
-	if err := node.Run(ctx, cfg); err == nil || !strings.Contains(err.Error(), "--private-chain") {
-		t.Errorf("the error is %v, want one that names --private-chain", err)
+		ctx, cancel := context.WithCancel(t.Context())
+		cfg.Started = func(ports node.Ports) {
+			defer cancel()
+			stranger, err := client.New(fmt.Sprint("127.0.0.1:", ports.API), nil)
+			network.must(err)
+			defer stranger.Close()
+			if _, err := stranger.Status(ctx); client.Code(err) != api.CodeUnauthorized {
+				t.Errorf("with the %s, a caller without a token gets %v", name, err)
+			}
+		}
+		network.must(node.Run(ctx, cfg))
+		cancel()
+
+		stored, err := os.ReadFile(filepath.Join(cfg.DataDir, "genesis.json"))
+		if err != nil || strings.Contains(string(stored), "private") || !cfg.IsPrivate() {
+			t.Errorf("with the %s, the directory is private: %t, and has the genesis %s (%v)", name, cfg.IsPrivate(), stored, err)
+		}
 	}
 }
 

@@ -97,7 +97,7 @@ func makeReleasedRecovered(t *testing.T, release string) {
 	p.must(os.WriteFile(filepath.Join(data, "contract"), []byte(releasedContract), 0o600))
 	p.run("init --data-dir n0")
 	p.run("init --data-dir n1")
-	p.run("genesis create --validator n0=1000 --validator n1=100 --account faucet.pem=1000 --max-idle 1s --set-delay 2")
+	p.run("genesis create --private-chain=false --validator n0=1000 --validator n1=100 --account faucet.pem=1000 --max-idle 1s --set-delay 2")
 
 	// n1 never runs, so the chain halts when it has half of the stake.
 	stop := p.startNode()

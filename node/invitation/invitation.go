@@ -197,6 +197,7 @@ func FromData(data map[string]string) (_ *Invitation, err error) {
 	if i.Recoveries, err = parseRecoveries(data[RecoveryKey], i.Genesis); err != nil {
 		return nil, fmt.Errorf("%s: %w", RecoveryKey, err)
 	}
+	i.Private, i.Genesis.Private = i.Genesis.Private, false // of a genesis file that was made into a ConfigMap by hand
 	if text := strings.TrimSpace(data[PrivateKey]); text != "" {
 		i.Private, err = strconv.ParseBool(text)
 		if err != nil {

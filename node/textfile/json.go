@@ -150,6 +150,8 @@ func (r *jsonReader) value(v reflect.Value) error {
 		return r.wrong("text in quotes belongs here")
 	case v.Kind() == reflect.String && isText:
 		v.SetString(text)
+	case v.Kind() == reflect.Bool && (t == true || t == false):
+		v.SetBool(t == true)
 	case v.Kind() == reflect.Uint64 && (isText || isNumber):
 		return r.number(v, cmp.Or(text, number.String()))
 	case v.Kind() == reflect.Struct && t == json.Delim('{'):
@@ -165,6 +167,7 @@ func (r *jsonReader) value(v reflect.Value) error {
 // wanted describes the JSON value that a field takes.
 var wanted = map[reflect.Kind]string{
 	reflect.String: "text in quotes", reflect.Uint64: "a whole number from 0", reflect.Struct: "an object in braces", reflect.Slice: "a list in brackets",
+	reflect.Bool: "true or false",
 }
 
 func (r *jsonReader) number(v reflect.Value, text string) error {

@@ -13,10 +13,10 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// CreateChain initialises the data directories of validators with 25 POS of stake each, and writes their genesis file.
+// CreateChain initialises the data directories of validators with 25 POS of stake each, and writes the genesis file of an open chain.
 // The flags are those of `posnet genesis create`.
 func CreateChain(program, genesisFile string, dataDirs []string, flags ...string) error {
-	create := []string{"genesis", "create", "--out", genesisFile}
+	create := []string{"genesis", "create", "--private-chain=false", "--out", genesisFile}
 	for _, dir := range dataDirs {
 		if err := Run(program, "init", "--data-dir", dir); err != nil {
 			return err

@@ -34,7 +34,7 @@ func Write(w io.Writer, g *chain.Genesis, out string) error {
 	if _, err := ledger.FromGenesis(g); err != nil {
 		return err
 	}
-	file, err := g.MarshalFileWithProtocol()
+	file, err := g.MarshalNewFile()
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ The invitation of a recovered chain includes its recovery records, which only a 
 		if _, err := cmd.OutOrStdout().Write(file); err != nil {
 			return err
 		}
-		fmt.Fprintln(cmd.ErrOrStderr(), "fingerprint", in.Fingerprint())
+		fmt.Fprintln(cmd.ErrOrStderr(), fingerprintLine(in))
 		if in.Recoveries != nil {
 			fmt.Fprintln(cmd.ErrOrStderr(), "it includes the recovery", in.Recoveries.Fingerprint(),
 				"and needs a release that knows recoveries")

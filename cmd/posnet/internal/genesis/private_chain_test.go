@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
@@ -20,19 +21,37 @@ import (
 	"github.com/posnet/posnet/node/invitation"
 )
 
-func TestOwnersBeginAPrivateChainTogether(t *testing.T) {
+func TestANewChainIsPrivateUnlessItsCreatorOpensIt(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	validator, file := filepath.Join(dir, "n0"), filepath.Join(dir, "trade.yaml")
+	validator := filepath.Join(t.TempDir(), "n0")
 	clitest.Must(t, commands.New(), "init", "--data-dir", validator)
-	create := []string{"genesis", "create", "--private-chain", "--validator", validator + "=5", "--account", validator + "=5"}
 
-	clitest.Refused(t, commands.New(), "needs --invitation", append(create, "--out", filepath.Join(dir, "genesis.json"))...)
-	clitest.Must(t, commands.New(), append(create, "--invitation", file, "--time", "2026-01-05")...)
-	if !must(invitation.Parse(must(os.ReadFile(file)))).Private {
-		t.Error("the invitation is not private")
+	hashes := map[chain.Hash]bool{}
+	for flag, private := range map[string]bool{"--chain-id=posnet": true, "--private-chain": true, "--private-chain=false": false} {
+		file, genesis := filepath.Join(t.TempDir(), "trade.yaml"), filepath.Join(t.TempDir(), "genesis.json")
+		said := clitest.Must(t, commands.New(), "genesis", "create", flag, "--validator", validator+"=5", "--account", validator+"=5",
+			"--invitation", file, "--out", genesis, "--time", "2026-01-05")
+
+		in, g := must(invitation.Parse(must(os.ReadFile(file)))), must(chain.ParseGenesis(must(os.ReadFile(genesis))))
+		hashes[g.Hash()] = true
+		if in.Private != private || g.Private != private || strings.Contains(string(must(os.ReadFile(file))), `"private"`) {
+			t.Errorf("with %s, the invitation is private: %t, and the genesis: %t", flag, in.Private, g.Private)
+		}
+		if strings.Contains(string(must(g.MarshalFile()))+string(must(g.MarshalFileWithProtocol())), "private") {
+			t.Errorf("with %s, a copy of the genesis has the mark", flag)
+		}
+
+		beside, shown := " (open)", "no, unless"
+		if private {
+			beside, shown = " (private)", "as guests"
+		}
+		clitest.Shows(t, said, in.Fingerprint()+beside)
+		clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", file), shown)
+		clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", genesis), shown)
 	}
-	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", file), "as guests")
+	if len(hashes) != 1 {
+		t.Error("privacy changes the hash")
+	}
 }
 
 func TestAPrivateNodeInvitesToAPrivateChainAndNamesNoStranger(t *testing.T) {

@@ -25,7 +25,7 @@ func TestProtocol3KeepsTheHashAndChangesTheFingerprint(t *testing.T) {
 	dir := t.TempDir()
 	one, list := released+"identity.json", released+"identities.json"
 	said := clitest.Must(t, commands.New(), "genesis", "create", "--protocol", "3", "--time", "2026-01-05", "--chain-id", "trade",
-		"--invitation", filepath.Join(dir, "trade.yaml"), "--out", filepath.Join(dir, "genesis.json"), "--absent-limit", "1000",
+		"--private-chain=false", "--invitation", filepath.Join(dir, "trade.yaml"), "--out", filepath.Join(dir, "genesis.json"), "--absent-limit", "1000",
 		"--validator", one+"=2000", "--account", one+"=10", "--validator", list+"=1000", "--account", list+"=10")
 	clitest.Shows(t, said, releasedGenesisHash, "fingerprint 333d-1318-1116-766a-51e6")
 

@@ -76,6 +76,7 @@ func newGenesisShow() *cobra.Command {
 				return cli.Render(cmd.OutOrStdout(), output, shown, showInvitation)
 			}
 			return cli.Render(cmd.OutOrStdout(), output, g, func(w io.Writer, g *chain.Genesis) {
+				showPrivacy(w, g.Private)
 				showProtocol(w, g.Protocol, g)
 				showGenesis(w, g)
 			})
@@ -103,9 +104,7 @@ func showInvitation(w io.Writer, in shownInvitation) {
 	}
 	cli.Row(w, "invitation", in.Name)
 	cli.Row(w, "fingerprint", in.Fingerprint)
-	if in.Private {
-		cli.Row(w, "private", "yes: an owner must list the nodes that join as guests")
-	}
+	showPrivacy(w, in.Private)
 	if !in.Recovery.IsZero() {
 		cli.Row(w, "recovery", in.Recovery)
 	}
@@ -117,6 +116,14 @@ func showInvitation(w io.Writer, in shownInvitation) {
 		cli.Row(w, "peer", peer)
 	}
 	showGenesis(w, in.Genesis)
+}
+
+func showPrivacy(w io.Writer, private bool) {
+	if private {
+		cli.Row(w, "private", "yes: an owner must list the nodes that join as guests")
+		return
+	}
+	cli.Row(w, "private", "no, unless its nodes run with --private-chain or spec.private")
 }
 
 // showProtocol shows the version that a file states. If that is 0, the genesis tells only the lowest possible one.

@@ -80,6 +80,7 @@ func (s *Settings) apiFlags(cfg *node.Config) *pflag.FlagSet {
 	f.IntVar(&cfg.APIPort, "api-port", cfg.APIPort, "`port` of the API, or 0 for a free one")
 	cli.PathVar(f, &cfg.API.TokenFile, "api-token-file", "",
 		"`file` of tokens, in lines of TOKEN [NAME [read-only]] (default: none, or DATA-DIR/api-tokens if private)")
+	flagvalue.RefuseEmpty(f.Lookup("api-token-file"), "require no token, unless the chain is private")
 	cli.PathVar(f, &cfg.API.TLSCert, "api-tls-cert", "",
 		"PEM `file` of the certificate with which the API serves HTTPS (default: plain HTTP)")
 	flagvalue.RefuseEmpty(f.Lookup("api-tls-cert"), "serve the API without TLS")

@@ -160,7 +160,6 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	cfg.Log = telemetry.NewLogging(telemetry.LogOptions{Output: s.Log, Level: level, Format: format, Service: "posnet", Host: cfg.PodName})
 	cfg.Log.SetDefault()
 	cfg.Addresses = podAddress(os.Getenv("POD_IP"), cfg.Log.Logger)
-	warnOfEmptyTokenFile(cmd.Flags(), cfg, os.LookupEnv)
 	return nil
 }
 
@@ -195,22 +194,15 @@ func (s *Settings) applyInvitation(flags *pflag.FlagSet, cfg *node.Config) error
 	return nil
 }
 
-// applyPrivacy follows --private-chain if that is given, and otherwise an invitation, also one in place of the genesis.
+// applyPrivacy follows --private-chain if that is given, and otherwise the invitation or the genesis. The node itself follows
+// a file that it awaits.
 func (s *Settings) applyPrivacy(flags *pflag.FlagSet, cfg *node.Config) {
 	if flags.Changed("private-chain") {
 		cfg.ForgetPrivacy = !cfg.PrivateChain
 		return
 	}
 
-	file := s.invitation
-	if file == "" && !cfg.AwaitGenesis {
-		file = cfg.Genesis
-	}
-	if file == "" {
-		return
-	}
-	_, in, err := cfg.ReadGenesis(file) // the node reports the error
-	cfg.PrivateChain = err == nil && in != nil && in.Private
+	cfg.PrivateChain = cfg.AsksForPrivacy(s.invitation) || (!cfg.AwaitGenesis && cfg.AsksForPrivacy(cfg.Genesis))
 }
 
 // podAddress is the address that the node announces to peers. POD_IP is a common variable of other tools, so a bad value is only a warning.

@@ -80,7 +80,7 @@ func TestASettingThatIsAmbiguousOrLiftsAProtectionIsRefused(t *testing.T) {
 		{file: "log-level: info\n---\nowner: acme"}:     "line 3: a second YAML document",
 		{file: "log-level: info\n---\n[: acme"}:         "write one setting a line",
 
-		{flag: "--api-token-file=", file: "api-token-file: a"}:                   "is empty, and would override",
+		{flag: "--api-token-file=", file: "api-token-file: a"}:                   "it is empty: give a value",
 		{file: "api-token-file:"}:                                                "a value belongs here",
 		{variable: "POSNET_DISK_SIZE=", file: "disk-size: 5Gi"}:                  "POSNET_DISK_SIZE is empty, and would override",
 		{flag: "--genesis=", variable: "POSNET_GENESIS=genesis.json"}:            "--genesis is empty, and would override",

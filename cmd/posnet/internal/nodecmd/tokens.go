@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"github.com/posnet/posnet/node"
 )
 
@@ -41,14 +39,4 @@ func isSameFile(a, b string) bool {
 	a, errA = filepath.Abs(a)
 	b, errB = filepath.Abs(b)
 	return errA == nil && errB == nil && a == b
-}
-
-// warnOfEmptyTokenFile warns of a setting that is often a shell variable without a value. A private node has its own file.
-func warnOfEmptyTokenFile(flags *pflag.FlagSet, cfg *node.Config, getenv func(string) (string, bool)) {
-	value, isSet := getenv(envName(tokenFileFlag))
-	isGiven := flags.Changed(tokenFileFlag) || isSet
-	if isGiven && cfg.API.TokenFile == "" && strings.TrimSpace(value) == "" && !cfg.IsPrivate() {
-		cfg.Log.Logger.Warn("the API is open to clients without a token, because api-token-file is empty: "+
-			"name a file with --api-token-file, or remove the setting", "variable", envName(tokenFileFlag))
-	}
 }

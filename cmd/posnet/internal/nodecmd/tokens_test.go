@@ -1,52 +1,20 @@
 package nodecmd
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node"
-	"github.com/posnet/posnet/node/telemetry"
 )
 
-func TestAnEmptyTokenFileSettingOpensTheAPIWithAWarning(t *testing.T) {
+func TestAnEmptyTokenFileSettingIsRefused(t *testing.T) {
 	t.Parallel()
-	remembersPrivacy := t.TempDir()
-	if err := os.WriteFile(filepath.Join(remembersPrivacy, "private"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-
-	for _, c := range []struct {
-		configuration
-		private bool
-		dataDir string
-		warns   bool
-	}{
-		{configuration: configuration{flag: "--api-token-file="}, warns: true},
-		{configuration: configuration{variable: "POSNET_API_TOKEN_FILE= "}, warns: true},
-		{configuration: configuration{file: "api-token-file: ''"}, warns: true},
-		{configuration: configuration{file: "api-token-file: []"}, warns: true},
-		{configuration: configuration{file: "api-token-file: ''"}, private: true},
-		{configuration: configuration{file: "api-token-file: ''"}, dataDir: remembersPrivacy},
-		{configuration: configuration{file: "api-token-file: tokens"}},
-		{},
+	for _, c := range []configuration{
+		{flag: "--api-token-file="}, {flag: "--api-token-file= "}, {file: "api-token-file: ''"}, {file: "api-token-file: []"},
 	} {
-		flags, err := c.load(t)
-		if err != nil {
-			t.Errorf("%+v: %v", c, err)
-			continue
-		}
-
-		var log strings.Builder
-		warnOfEmptyTokenFile(flags, &node.Config{
-			DataDir:      c.dataDir,
-			PrivateChain: c.private,
-			API:          node.APISettings{TokenFile: flags.Lookup("api-token-file").Value.String()},
-			Log:          telemetry.NewLogging(telemetry.LogOptions{Output: &log}),
-		}, c.getenv)
-		if warns := strings.Contains(log.String(), "the API is open"); warns != c.warns {
-			t.Errorf("%+v: the log is %q", c, log.String())
+		if _, err := c.load(t); err == nil || !strings.Contains(err.Error(), "it is empty") {
+			t.Errorf("%+v: got %v", c, err)
 		}
 	}
 }
@@ -69,7 +37,6 @@ func TestTheTokenFileOfCommandsNeverBecomesThatOfTheNode(t *testing.T) {
 		"a private node's own list":   {configuration: configuration{variable: variable + dir + "/./api-tokens"}, private: true},
 		"another list, if private":    {configuration: configuration{variable: variable + "b"}, private: true, refused: true},
 		"any list, if open":           {configuration: configuration{variable: variable + own}, refused: true},
-		"an empty flag names no list": {configuration: configuration{variable: variable + "b", flag: "--api-token-file="}, refused: true},
 	} {
 		flags, err := c.load(t)
 		if err != nil {

@@ -37,8 +37,8 @@ func queryAccount(r *cli.Remote) *cobra.Command {
 --asset adds its balance of that asset, and 'posnet query balances' shows all of them.
 
 With --verify the balances and keys are proven, but not the stake: a Merkle proof leads from the account to the state root of a
-block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Give the genesis you
-trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.
+block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Name the genesis that
+you trust with --genesis-hash or --genesis, unless the connection directory has its hash.
 A recovered chain also needs the recovery file that you trust, with --recovery.`,
 		Example: `  posnet query account pos1…
   posnet query account alice.pem --verify --genesis genesis.json
@@ -59,6 +59,10 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 			}
 
 			trusted.genesisHash = r.GenesisHash()
+			if verify && trusted.genesis == "" && trusted.genesisHash.IsZero() {
+				return errors.New("--verify needs --genesis-hash or --genesis from a source that you trust: " +
+					"a node can prove anything about a chain of its own")
+			}
 			var hint assetHint
 			request := func(ctx context.Context, c *client.Client) (a account, err error) {
 				if verify {
@@ -77,9 +81,6 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 			if err := cli.Ask(r, cmd, request, showAccount); err != nil {
 				return err
 			}
-			if verify && trusted.genesis == "" && trusted.genesisHash.IsZero() && r.Output == "table" {
-				cli.Warn(cmd, "the genesis is the node's own: compare its hash with one that you trust, or give --genesis-hash")
-			}
 			hint.write(cmd.ErrOrStderr())
 			return nil
 		},
@@ -88,7 +89,7 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 	cmd.Flags().StringVar(&assetFlag, "asset", api.AssetPOS, "full `name` of an asset whose balance is shown too")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("asset"), "get only the balance of POS")
 	cli.PathVar(cmd.Flags(), &trusted.genesis, "genesis", "", "genesis `file` to trust")
-	flagvalue.RefuseEmpty(cmd.Flags().Lookup("genesis"), "trust the genesis of the node")
+	flagvalue.RefuseEmpty(cmd.Flags().Lookup("genesis"), "trust the genesis of --genesis-hash")
 	cli.PathVar(cmd.Flags(), &trusted.recovery, "recovery", "", "recovery `file` to trust")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("recovery"), "trust no recovery file")
 	completeAssets(cmd, r)

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// trust is what the user has named as trusted. Each field may be empty.
+// trust is what the user has named as trusted. It has a genesis or its hash.
 type trust struct {
 	genesisHash       chain.Hash
 	genesis, recovery string // paths

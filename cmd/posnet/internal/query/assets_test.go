@@ -21,12 +21,12 @@ func TestQueriesShowAssetsWithTheirFullNamesAndDecimals(t *testing.T) {
 	b, m := newMarket(t)
 	values := strings.NewReplacer(
 		"ACME", m.Acme.Address.String(), "MILL", m.Mill.Address.String(), "BANK", m.Bank.Address.String(),
-		"ISSUE", b.solo.TxAt(3, 0).Tx.ID().String(), "DEAL", b.solo.TxAt(6, 0).Tx.ID().String(),
+		"HASH", b.solo.GenesisHash().String(), "ISSUE", b.solo.TxAt(3, 0).Tx.ID().String(), "DEAL", b.solo.TxAt(6, 0).Tx.ID().String(),
 	)
 
 	var session strings.Builder
 	for _, command := range []string{
-		"asset EURB.3.0", "balances ACME", "balances MILL", "account ACME --verify", "tx ISSUE", "tx DEAL",
+		"asset EURB.3.0", "balances ACME", "balances MILL", "account ACME --verify --genesis-hash HASH", "tx ISSUE", "tx DEAL",
 		"history ACME", "history MILL", "history ACME -o csv",
 		"statement MILL --asset EURB.3.0", "statement BANK --asset EURB.3.0", "statement ACME",
 	} {
@@ -75,7 +75,7 @@ func TestTheBalanceOfAnAssetIsProven(t *testing.T) {
 	t.Parallel()
 	b, m := newMarket(t)
 	verify := func(party httpapitest.Party) []string {
-		return []string{"account", party.Address.String(), "--verify", "--asset", httpapitest.Euro}
+		return []string{"account", party.Address.String(), "--verify", "--genesis-hash", b.solo.GenesisHash().String(), "--asset", httpapitest.Euro}
 	}
 	clitest.Shows(t, b.query(verify(m.Acme)...), "829.50 EURB.3.0", "holding, balance and keys, by 1 signature")
 	clitest.Shows(t, b.query(append(verify(m.Acme), "-o", "json")...), `"verified": "holding, balance, nonce and keys, by 1 signature`)

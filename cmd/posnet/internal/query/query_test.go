@@ -42,7 +42,8 @@ func TestEveryQueryShowsItsAnswerAsTableAndAsJSON(t *testing.T) {
 		{"status", "idle: waiting for transactions"}, {"node", "Running"}, {"blocks", "FORGER"}, {"block", "1 precommit"}, {"block 1", "for"},
 		{"draw 1", " lots\n  pos1"},
 		{"draw 1", "won the lottery"}, {"draw 2", "VRF proof in block 1"}, {"draw 1 --round 1", "would win"}, {"validators", "100.0000 %"}, {"peers", "1.5 ms"},
-		{"pool", "0 transactions waiting"}, {"account " + solo.Spare.String(), "1 POS"}, {"account " + faucet + " --verify", "by 1 signature on block 1"},
+		{"pool", "0 transactions waiting"}, {"account " + solo.Spare.String(), "1 POS"},
+		{"account " + faucet + " --verify --genesis-hash " + solo.GenesisHash().String(), "by 1 signature on block 1"},
 	} {
 		args := append([]string{"query", "--node", url}, strings.Fields(c.args)...)
 		clitest.Shows(t, clitest.Must(t, commands.New(), args...), c.says)
@@ -51,6 +52,7 @@ func TestEveryQueryShowsItsAnswerAsTableAndAsJSON(t *testing.T) {
 			t.Errorf("query %s -o json: %s", c.args, text)
 		}
 	}
+	clitest.Refused(t, commands.New(), "--verify needs --genesis-hash", "query", "account", faucet, "--verify", "-o", "json", "--node", url)
 	clitest.Refused(t, commands.New(), "block_not_found", "query", "block", "7", "--node", url)
 	clitest.Refused(t, commands.New(), "heights begin at 1", "query", "draw", "0", "--node", url)
 	clitest.Refused(t, commands.New(), "not an address", "query", "account", "pos1x", "--node", url)

@@ -85,7 +85,7 @@ func Create(ctx context.Context, w *workspace.Workspace, spec Spec) (*Network, e
 		return nil, err
 	}
 
-	genesis := []string{"genesis", "create", "--account", Faucet + "=" + faucetPOS, "--out", "genesis.json"}
+	genesis := []string{"genesis", "create", "--private-chain=false", "--account", Faucet + "=" + faucetPOS, "--out", "genesis.json"}
 	for range spec.Validators {
 		node, err := n.AddNode(ctx)
 		if err != nil {

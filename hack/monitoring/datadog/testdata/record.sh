@@ -30,7 +30,7 @@ start() {
   cd "$(mktemp -d "$work/XXXX")"
   posnet keys generate --out payer.pem
   for i in 0 1 2 3; do posnet init --data-dir "n$i"; done
-  posnet genesis create --validator=n{0,1,2,3}=25 --account payer.pem=100000 --max-txs 2
+  posnet genesis create --private-chain=false --validator=n{0,1,2,3}=25 --account payer.pem=100000 --max-txs 2
   pids=()
   for i in 0 1 2 3; do
     posnet node --ip 127.0.0.1 --data-dir "n$i" --genesis genesis.json --log-level warn --peers=127.0.0.1:1970{0,1,2,3} \
