@@ -38,6 +38,7 @@ func paste(t *testing.T, notes string) (calls string, applied v1alpha1.PoSNetwor
 	const stubs = `kubectl() { echo "kubectl $* "; if [[ "$*" = *"-f -" ]]; then cat >applied; fi; }
 make() { echo "make $*"; }
 kind() { echo "kind $*"; }
+base64() { cat; }
 `
 	script := []string{stubs}
 	for block := range strings.SplitSeq(notes, "\n\n") {

@@ -85,7 +85,7 @@ func TestRightsEndAtTheWatchedNamespaces(t *testing.T) {
 
 func TestTheRightToChangeVolumesCanBeWithheld(t *testing.T) {
 	t.Parallel()
-	for value, want := range map[string][]string{"null": {"get", "patch"}, "false": {"get"}} {
+	for value, want := range map[string][]string{"null": {"get", "list", "patch"}, "false": {"get", "list"}} {
 		objects := render(t, "--set", "rbac.aggregate=false,rbac.patchVolumes="+value)
 		rules := convert[rbacv1.ClusterRole](t, objects["ClusterRole "]).Rules
 		i := slices.IndexFunc(rules, func(r rbacv1.PolicyRule) bool { return slices.Contains(r.Resources, "persistentvolumes") })

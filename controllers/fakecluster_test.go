@@ -195,6 +195,9 @@ func newFakeCluster(t *testing.T, spec string) *fakeCluster {
 	if err := yaml.UnmarshalStrict([]byte(spec), &n.Spec); err != nil {
 		t.Fatalf("read the spec of the test: %v", err)
 	}
+	if !strings.Contains(spec, "private:") && n.Spec.Join == nil && n.Spec.Restore == nil {
+		n.Spec.Private = new(false) // a test of the default says "private: null"
+	}
 	w.must(w.api.Create(t.Context(), n))
 	if ref := n.Spec.Validators.KeysSecretRef; ref != nil {
 		w.bringKeys(ref.Name, desired.Replicas(n))

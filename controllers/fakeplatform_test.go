@@ -244,7 +244,7 @@ func (w *companyCluster) until(what string, holds func() bool) {
 }
 
 // messages are those of all conditions.
-func (w *companyCluster) messages() (text string) {
+func (w *fakeCluster) messages() (text string) {
 	for _, c := range w.network().Status.Conditions {
 		text += c.Type + " " + string(c.Status) + " " + c.Reason + ": " + c.Message + "\n"
 	}

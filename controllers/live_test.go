@@ -26,7 +26,7 @@ func (w *fakeCluster) wantKeptBlocks(when, want string) {
 	w.t.Helper()
 	w.must(w.reconcile(w.operator()))
 	if got := w.setting(desired.KeepBlocksKey); got != want {
-		w.t.Errorf("%s nodes keep %q blocks, want %q", when, got, want)
+		w.t.Errorf("%s nodes keep %q blocks, want %q:\n%s", when, got, want, w.messages())
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
 )
@@ -57,6 +58,36 @@ func (w *fakeCluster) untilRolledOut(r *Reconciler) {
 		}
 	}
 	w.t.Fatalf("the rollout does not end: %+v", w.network().Status.Conditions)
+}
+
+func TestANewChainIsPrivateFromItsGenesisOn(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{private: null}`)
+	r, _ := w.privateOperator()
+	for turn := 0; len(w.stored) == 0; turn++ {
+		if turn == 10 {
+			t.Fatalf("there is no genesis:\n%s", w.messages())
+		}
+		w.rounds(r, 1)
+	}
+	w.wantPrivate("at the genesis", true)
+	pods := w.podIdentities()
+
+	r, _ = w.privateOperator()
+	w.untilReady(r)
+	w.wantSamePods(pods)
+	w.wantGuests("after the genesis", w.peerIDs(4)...)
+}
+
+// A node would remember that it was private, and so close an open chain that is restored onto its volume.
+func TestPodsThatWaitBesideAnOldChainAreNotMadePrivate(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{private: null, validators: {replicas: 1}}`)
+	r, _ := w.privateOperator()
+	w.declareSurveyedBackup("", surveyFinds(chain.Hash{1}))
+	w.rounds(r, 8)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonOtherChain, "")
+	w.wantPrivate("beside the archive", false)
 }
 
 func TestANetworkBecomesPrivateAndStaysSoUntilItIsOpened(t *testing.T) {
@@ -109,9 +140,8 @@ func TestRetainedDataStaysPrivateWithItsTokens(t *testing.T) {
 
 func TestNodesThatRememberPrivacyMakeTheNetworkPrivate(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{validators: {replicas: 1}}`)
+	w, _ := newUnstatedCluster(t, `{validators: {replicas: 1}}`)
 	r, nodes := w.privateOperator()
-	w.untilReady(r)
 
 	nodes.remember = true
 	w.rounds(r, 2)
@@ -122,10 +152,7 @@ func TestNodesThatRememberPrivacyMakeTheNetworkPrivate(t *testing.T) {
 
 func TestPrivacyCanBeRevertedIfTheImageRefusesIt(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	w.untilReady(r)
-	w.rounds(r, 2)
+	w, r := newUnstatedCluster(t, `{}`)
 
 	w.noImage["posnet:old"] = true
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Private, n.Spec.Image.Tag = new(true), "old" })

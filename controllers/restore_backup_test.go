@@ -277,6 +277,7 @@ func TestARestoreSurvivesAWrongHashStaysPrivateAndCreatesNoTreasury(t *testing.T
 	t.Parallel()
 	w := lostCluster(t)
 	w.private = true
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Private = nil })
 	w.setRestore(strings.Repeat("ab", 32))
 	w.run(4, time.Second)
 	w.setRestore(w.genesis.Hash().String())

@@ -155,6 +155,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	}
 	r.fillFault(n, next, out.drains.Checked, v1alpha1.ConditionDrainsProtected, v1alpha1.ReasonDrainsUnprotected, out.drains.Unprotected)
 	r.fillFault(n, next, out.room.Checked, v1alpha1.ConditionStorageSufficient, v1alpha1.ReasonVolumeFilling, out.room.Warning)
+	r.fillFault(n, next, d.workload.Input.Network != nil, v1alpha1.ConditionLedgerProtected, o.Unprotected.Reason, o.Unprotected.Message)
 	r.fillClients(n, out.clients, next)
 	r.fillBackup(n, out.companions.Backup, next)
 	r.fillDeliveries(n, out.companions.Deliveries, next)

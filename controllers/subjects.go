@@ -37,6 +37,7 @@ func (r *Reconciler) subjects(n *v1alpha1.PoSNetwork) subjects {
 		observer: &observe.Reader{
 			Objects: objects, Nodes: r.Nodes, Now: r.Now, Memory: &m.observe,
 			PollInterval: r.Config.PollInterval, Backup: &m.addons.Backup, EndedPods: &r.endedPods, Domains: r.Config.domains(),
+			ReadyToBegin: m.bootstrap.ReadyToBegin,
 		},
 		bootstrap:    &bootstrap.Syncer{Objects: objects, Nodes: r.Nodes, Memory: &m.bootstrap},
 		durable:      &durable.Syncer{Objects: objects},

@@ -83,8 +83,8 @@ type PoSNetworkSpec struct {
 	Owner string `json:"owner,omitempty"`
 
 	// private makes the nodes serve the chain only to its validators and their guests, and makes the API require a token.
-	// Changing it restarts the pods, one by one. Default: true if the network is private already or
-	// its invitation is, so only false opens a private network.
+	// Changing it restarts the pods, one by one. Default: true for a chain that the operator begins. A chain that exists,
+	// also in an invitation, an archive or on old volumes, stays as it is, so only false opens a private network.
 	Private *bool `json:"private,omitempty"`
 
 	// guests are the peer ids of the newcomers and followers that this network admits to a private chain. The operator

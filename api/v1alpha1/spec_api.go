@@ -29,8 +29,8 @@ type APISpec struct {
 
 	// tokenSecret names a Secret whose key "token" contains bearer tokens, one per line. The API then requires a token, except on the
 	// public endpoints listed in docs/api.md. Changes to the Secret apply within two minutes, without a restart. Use it with TLS.
-	// Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing. An empty name
-	// means the default, with a warning if the API is then open.
+	// Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing.
+	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="it is empty, which would leave the API without tokens: name a Secret, or remove the field"
 	// +kubebuilder:validation:MaxLength=253
 	TokenSecret string `json:"tokenSecret,omitempty"`
 

@@ -48,11 +48,12 @@ end
 
 -- The conditions of what the spec declares beside the chain. False is a failure, unless the reason is one of the following.
 local declared = {"BackedUp", "BooksCurrent", "DesksReady", "ClientsReady", "CertificatesReady", "StorageSynced", "DrainsProtected",
-  "StorageSufficient"}
+  "StorageSufficient", "LedgerProtected"}
 -- The owner has chosen these, or may leave them as they are.
-local harmless = {NotConfigured = true, Rehearsal = true, Paused = true, StorageDiffers = true, DrainsUnprotected = true}
+local harmless = {NotConfigured = true, Rehearsal = true, Paused = true, StorageDiffers = true, DrainsUnprotected = true,
+  PrivacyUnstated = true}
 -- These end by themselves.
-local passing = {UpdatingTokens = true}
+local passing = {UpdatingTokens = true, AwaitsProtection = true}
 
 local failures, waits = {}, {}
 for _, kind in ipairs(declared) do

@@ -4,6 +4,7 @@ kind: PoSNetwork
 metadata:
   name: demo
 spec:
+  private: false # only for a trial: whoever reaches a node reads all payments, without a token
   validators:
     replicas: 4
     stake: "1000"

@@ -8,6 +8,7 @@ kind: PoSNetwork
 metadata:
   name: original-demo
 spec:
+  private: false # only for a trial: whoever reaches a node reads all payments, without a token
   validators:
     replicas: 3
     stake: "0"

@@ -5,6 +5,7 @@ kind: PoSNetwork
 metadata:
   name: original-roles
 spec:
+  private: false # only for a trial: whoever reaches a node reads all payments, without a token
   validators:
     replicas: 3
     overrides:

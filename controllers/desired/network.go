@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/exposure"
 )
 
 // peerService is the headless Service of all validator pods, ready or not: a node needs its peers to become ready.
@@ -63,7 +64,9 @@ func LeadToReader(s *corev1.Service, pod string) {
 }
 
 func setLoadBalancerOptions(s *corev1.Service, options v1alpha1.LoadBalancerOptions) {
-	s.Spec.LoadBalancerSourceRanges = options.LoadBalancerSourceRanges
+	for _, cidr := range options.LoadBalancerSourceRanges {
+		s.Spec.LoadBalancerSourceRanges = append(s.Spec.LoadBalancerSourceRanges, exposure.Masked(cidr))
+	}
 	if options.LoadBalancerClass != "" {
 		s.Spec.LoadBalancerClass = &options.LoadBalancerClass
 	}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/exposure"
 )
 
 const (
@@ -126,7 +127,7 @@ func policyPeers(peers []v1alpha1.PolicyPeer) (list []networkingv1.NetworkPolicy
 	for _, p := range peers {
 		peer := networkingv1.NetworkPolicyPeer{NamespaceSelector: p.NamespaceSelector, PodSelector: p.PodSelector}
 		if p.IPBlock != nil {
-			peer.IPBlock = &networkingv1.IPBlock{CIDR: p.IPBlock.CIDR}
+			peer.IPBlock = &networkingv1.IPBlock{CIDR: exposure.Masked(p.IPBlock.CIDR)}
 		}
 		list = append(list, peer)
 	}

@@ -76,6 +76,13 @@ func PodInputs(in Input) string {
 	s := in.Network.Spec
 	if in.Private {
 		s.Private = new(true) // the same choice, whether or not the spec still has it
+	} else if s.Private != nil && in.PodInputs != "" {
+		unstated := in
+		unstated.Network = in.Network.DeepCopy()
+		unstated.Network.Spec.Private = nil
+		if PodInputs(unstated) == in.PodInputs {
+			return in.PodInputs // to state that an open network is open restarts nothing
+		}
 	}
 	declared := s
 

@@ -187,12 +187,13 @@ func vouchedLines(fset *token.FileSet, f *ast.File) map[int]bool {
 var pureImports = []string{
 	"bytes", "cmp", "crypto/sha256", "encoding/base64", "encoding/binary", "encoding/hex", "encoding/json", "errors", "fmt",
 	"iter", "maps", "math", "math/big", "math/bits", "slices", "sort", "strconv", "strings", "embed", "text/template",
-	"unicode", "unicode/utf8",
+	"unicode", "unicode/utf8", "net/netip",
 	// Shapes of Kubernetes objects, for what is pure in the operator.
 	"k8s.io/api/", "k8s.io/apimachinery/pkg/api/resource", "k8s.io/apimachinery/pkg/apis/meta/v1",
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured", "k8s.io/apimachinery/pkg/labels",
 	"k8s.io/apimachinery/pkg/runtime", "k8s.io/apimachinery/pkg/runtime/schema", "k8s.io/apimachinery/pkg/types",
 	"k8s.io/apimachinery/pkg/util/intstr", "k8s.io/client-go/applyconfigurations/", "k8s.io/utils/ptr", "sigs.k8s.io/yaml",
+	"k8s.io/apimachinery/pkg/api/equality", "k8s.io/utils/net",
 	"github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/", "sigs.k8s.io/gateway-api/apis/",
 }
 
@@ -201,6 +202,7 @@ var pureImports = []string{
 var impureFunctions = map[string][]string{
 	Module + "/node/keys":                  {"Generate", "Load", "Save", "Read"},
 	"k8s.io/apimachinery/pkg/apis/meta/v1": {"Now"},
+	"k8s.io/utils/net":                     {"Listen", "MultiListen"},
 	"text/template":                        {"ParseFiles", "ParseGlob"},
 	"fmt":                                  {"Print", "Scan"},
 }

@@ -111,7 +111,7 @@ func opensslPays(n *network) {
 			n.t.Errorf("node %d says %d base units, want 1500000", i, a.Balance)
 		}
 	}
-	n.cli(nil, 2, "query", "account", chain.Address(bob.Public()).String(), "--verify")
+	n.cli(nil, 2, "query", "account", chain.Address(bob.Public()).String(), "--verify", "--genesis-hash", n.get().Status.GenesisHash)
 }
 
 func drawVerified(n *network) {

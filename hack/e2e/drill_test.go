@@ -131,9 +131,10 @@ func (d *companyDrill) types(script string, prints ...string) {
 // rejectRequest leaves a record that the chain does not have, and waits until the bucket has it.
 func (d *companyDrill) rejectRequest() {
 	c := d.company
-	desk := c.deskClient("finance", c.url(0))
-	desk.propose("invoice-7", companyAccount.Public(), c.payee, "1")
-	desk.run("the request is rejected", `"$0" tx reject `+desk.waiting())
+	desk := c.deskClient("finance", "")
+	desk.run("a clerk enters a payment, and rejects it", fmt.Sprintf(`post() { curl -fsS -o /dev/null -u "any:$POSNET_DESK_TOKEN" "$@"; }
+page=$(post -w '%%{redirect_url}' -d 'name=invoice-7&amount=1&asset=POS&account=%s&to=%s' %s/pay)
+post -d reason=twice "${page%%%%[?]*}/reject"`, chain.Address(companyAccount.Public()), c.payee, desk.url))
 
 	eventually(d.t, "the bucket has the record", func(ctx context.Context) error {
 		objects, err := c.bucket.objects(ctx)

@@ -159,7 +159,7 @@ func (e *env) trade(t *testing.T, owner, spec string) *network {
 apiVersion: posnet.dev/v1alpha1
 kind: PoSNetwork
 metadata: {name: trade}
-spec: {owner: %s, storage: {size: 1Gi, retention: Delete}, resources: {requests: {cpu: 10m, memory: 64Mi}}, %s}`, owner, spec))
+spec: {owner: %s, private: false, storage: {size: 1Gi, retention: Delete}, resources: {requests: {cpu: 10m, memory: 64Mi}}, %s}`, owner, spec))
 	return n
 }
 
@@ -190,7 +190,7 @@ func beginTogether(t *testing.T, all []machine, networks []*network, stake strin
 	}
 	var fingerprints []string
 	for _, m := range all {
-		args := []string{"genesis", "create", "--time", "2026-01-05T09:00:00Z", "--invitation", "trade.yaml", "--chain-id", "trade", "--max-idle", "500ms"}
+		args := []string{"genesis", "create", "--private-chain=false", "--time", "2026-01-05T09:00:00Z", "--invitation", "trade.yaml", "--chain-id", "trade", "--max-idle", "500ms"}
 		for file, content := range identities {
 			m.Write(file, content)
 			args = append(args, "--validator", file+"="+stake, "--account", file+"=5000")

@@ -106,7 +106,7 @@ func (e *env) beginWithoutMachines(t *testing.T, account chain.Address, networks
 	dir := t.TempDir()
 	invitation := filepath.Join(dir, "trade.yaml")
 	args := []string{
-		"genesis", "create", "--time", "2026-01-05T09:00:00Z", "--invitation", invitation, "--chain-id", "trade",
+		"genesis", "create", "--private-chain=false", "--time", "2026-01-05T09:00:00Z", "--invitation", invitation, "--chain-id", "trade",
 		"--max-idle", "1s", "--account", account.String() + "=5000",
 	}
 	for _, n := range networks {

@@ -96,6 +96,9 @@ func (c *Cluster) begin(ctx context.Context, f *File, options Options) (r *resto
 	if r.live != nil {
 		r.spec = r.live.Spec.clone()
 	}
+	if r.spec.text("api.tokenSecret") == "" {
+		r.spec.remove("api.tokenSecret") // the API server refuses a new empty one
+	}
 
 	refs := []Ref{accessOf(r.name), firstClaim(r.name), configMap(r.name + genesisSuffix), tokenSecretOf(r.name, r.spec)}
 	refs = slices.Concat(refs, refsOf(referencesOf(r.spec)), refsOf(referencesOf(f.Network.Spec)))

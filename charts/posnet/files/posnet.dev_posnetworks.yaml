@@ -292,10 +292,13 @@ spec:
                     description: |-
                       tokenSecret names a Secret whose key "token" contains bearer tokens, one per line. The API then requires a token, except on the
                       public endpoints listed in docs/api.md. Changes to the Secret apply within two minutes, without a restart. Use it with TLS.
-                      Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing. An empty name
-                      means the default, with a warning if the API is then open.
+                      Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing.
                     maxLength: 253
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'it is empty, which would leave the API without tokens:
+                        name a Secret, or remove the field'
+                      rule: size(self) > 0
                   trustedProxies:
                     description: |-
                       trustedProxies are the CIDR ranges of proxies whose X-Forwarded-For header is trusted. Set it only for an HTTP
@@ -1856,8 +1859,8 @@ spec:
               private:
                 description: |-
                   private makes the nodes serve the chain only to its validators and their guests, and makes the API require a token.
-                  Changing it restarts the pods, one by one. Default: true if the network is private already or
-                  its invitation is, so only false opens a private network.
+                  Changing it restarts the pods, one by one. Default: true for a chain that the operator begins. A chain that exists,
+                  also in an invitation, an archive or on old volumes, stays as it is, so only false opens a private network.
                 type: boolean
               recovery:
                 description: |-
@@ -2839,8 +2842,8 @@ spec:
                 description: |-
                   conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
                   BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks;
-                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected and StorageSufficient
-                  while they are False.
+                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected, StorageSufficient and
+                  LedgerProtected while they are False.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

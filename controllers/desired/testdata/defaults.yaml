@@ -57,6 +57,8 @@ data:
   log-level: info
 kind: ConfigMap
 metadata:
+  annotations:
+    posnet.dev/exposure: '{}'
   labels:
     app.kubernetes.io/instance: demo
     app.kubernetes.io/managed-by: posnet-operator

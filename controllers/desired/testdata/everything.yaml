@@ -63,6 +63,8 @@ data:
   log-level: debug
 kind: ConfigMap
 metadata:
+  annotations:
+    posnet.dev/exposure: '{"service":{"type":"LoadBalancer","annotations":{"external-dns.alpha.kubernetes.io/hostname":"api.example.org"}},"ingress":{"host":"api.example.org","className":"nginx","tlsSecretName":"api-tls","annotations":{"cert-manager.io/cluster-issuer":"main"}}}'
   labels:
     app.kubernetes.io/instance: demo
     app.kubernetes.io/managed-by: posnet-operator

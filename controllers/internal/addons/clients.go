@@ -44,7 +44,7 @@ func (s *Syncer) clientsInput(in *Input, plan Plan) clients.Input {
 		return input
 	}
 
-	input.Open = desired.DeclaredTokenSecret(plan.Nodes) == ""
+	input.Open = desired.DeclaredTokenSecret(plan.Nodes) == "" && !in.BecomesPrivate()
 	input.Stopped = plan.Stopped && len(in.Pods) == 0
 	endpoint, known := in.APIEndpoint()
 	if genesis := in.KnownGenesisHash(); known && genesis != "" {

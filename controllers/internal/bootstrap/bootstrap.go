@@ -40,6 +40,8 @@ type Nodes interface {
 type Memory struct {
 	// identities collected for the genesis, by ordinal.
 	identities []chain.Identity
+	// ReadyToBegin means that only the default of spec.private has kept the last ceremony from creating a genesis.
+	ReadyToBegin bool
 }
 
 // Syncer gives a network its secrets and its genesis.

@@ -47,6 +47,12 @@ func (s *Syncer) holdCeremony(ctx context.Context, in *Input, secret []byte) (Ge
 	if waits, problems, err := in.Admit(); err != nil || waits != "" {
 		return GenesisResult{Waits: waits, Problems: problems}, err
 	}
+	// Not earlier: a node remembers that it was private, also on the old volume of an open chain, or before its restore.
+	if in.BecomesPrivate() && !in.Private {
+		s.Memory.ReadyToBegin = true
+		return GenesisResult{Waits: waitsForPrivatePods}, nil
+	}
+
 	confirmed, err := s.confirmNoGenesis(ctx, n)
 	if err != nil {
 		return GenesisResult{}, err

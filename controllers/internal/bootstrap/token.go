@@ -15,8 +15,8 @@ import (
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
-// warnOfEmptyTokenSecret emits an event for each change of a spec with tokenSecret: "", which a template gives for a
-// variable without a value. The caller knows that nothing else makes the API require a token.
+// warnOfEmptyTokenSecret emits an event for each change of a spec with tokenSecret: "", which the API server accepts
+// only if it is stored already. The caller knows that nothing else makes the API require a token.
 func (s *Syncer) warnOfEmptyTokenSecret(n *v1alpha1.PoSNetwork) {
 	changed := n.Generation != n.Status.ObservedGeneration
 	if changed && n.Spec.API.TokenSecret == "" && slices.ContainsFunc(n.ManagedFields, setsTokenSecret) {

@@ -13,16 +13,8 @@ import (
 	"github.com/posnet/posnet/controllers/internal/noderequest"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/parallel"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/tokenfile"
 )
-
-// stillJoins reports whether a node of a network that joins has only a past state of the chain, from which no status or
-// transaction may follow.
-func stillJoins(o *view.Observation, v *view.Pod) bool {
-	begun := o.InvitedBlock.Height > 0 || o.Begun != ""
-	return o.Network.Spec.Join != nil && (v.Node.State == api.StateCatchingUp || v.Node.Height == 0 && begun)
-}
 
 // queryNodes asks every running pod for its identity and state. Pods without an answer keep a nil node.
 func (r *Reader) queryNodes(ctx context.Context, o *view.Observation) error {

@@ -47,6 +47,7 @@ func (r *Reader) Observe(ctx context.Context) (*view.Observation, error) {
 		r.observeTransactions,
 		r.observeResume,
 		r.observeScheduledUpgrade,
+		r.observeExposure,
 	} {
 		if err := observePart(ctx, o); err != nil {
 			return o, err

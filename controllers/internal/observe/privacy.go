@@ -17,7 +17,7 @@ import (
 
 // observePrivacy finds out whether the network is private, and if so, the peer ids of its pods.
 func (r *Reader) observePrivacy(ctx context.Context, o *view.Observation) error {
-	o.Private = wantsPrivacy(o)
+	o.Private = wantsPrivacy(o) || (r.ReadyToBegin && o.Cluster().BecomesPrivate())
 	if !o.Private {
 		return nil
 	}

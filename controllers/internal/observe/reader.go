@@ -71,6 +71,8 @@ type Reader struct {
 	Memory    *Memory
 	// Domains tell which pods may have a wrong cluster domain.
 	Domains view.Domains
+	// ReadyToBegin means that a new chain waits only for its pods to become private.
+	ReadyToBegin bool
 }
 
 // WithPins returns the context for the requests of a reconcile. Once the network is observed, requests with it use HTTPS

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/controllers/internal/restoring"
+	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
@@ -71,6 +72,8 @@ type Observation struct {
 	Private      bool           // the nodes are to be private
 	TokenRefused bool           // a node has refused to describe the chain to the operator
 	PodIDs       desired.PodIDs // the peer ids that the pods have attested; empty unless private
+	// Unprotected is the condition LedgerProtected, if that is False. Network then lacks the addresses that wait.
+	Unprotected policy.Problem
 
 	// The following fields are set only on a chain with version 2 of the protocol or a later one.
 	Params         *chain.Params

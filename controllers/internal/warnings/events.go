@@ -63,6 +63,7 @@ var eventRules = []eventRule{
 	{condition: v1alpha1.ConditionProgressing, action: "Reconcile", byStatus: true, level: progressLevel},
 	{condition: v1alpha1.ConditionDrainsProtected, action: "Reconcile", level: warningFor(v1alpha1.ReasonDrainsUnprotected)},
 	{condition: v1alpha1.ConditionStorageSufficient, action: "Reconcile", level: warningFor(v1alpha1.ReasonVolumeFilling)},
+	{condition: v1alpha1.ConditionLedgerProtected, action: "Reconcile", level: warningFor(v1alpha1.ReasonPrivacyUnstated)},
 	// No disruption budget protects the only relay.
 	{condition: v1alpha1.ConditionFaultTolerant, action: "Reconcile", byStatus: true, level: warningFor(v1alpha1.ReasonOnlyRelay)},
 }

@@ -24,7 +24,7 @@ const tokenUpdateTimeout = 5 * time.Minute
 var declaredConditions = []string{
 	v1alpha1.ConditionBackedUp, v1alpha1.ConditionBooksCurrent, v1alpha1.ConditionDesksReady, v1alpha1.ConditionClientsReady,
 	v1alpha1.ConditionCertificatesReady, v1alpha1.ConditionStorageSynced, v1alpha1.ConditionStakeSynced,
-	v1alpha1.ConditionDrainsProtected, v1alpha1.ConditionStorageSufficient,
+	v1alpha1.ConditionDrainsProtected, v1alpha1.ConditionStorageSufficient, v1alpha1.ConditionLedgerProtected,
 }
 
 // backupFailureNames replace the reasons of BackedUp that do not say what they are about.

@@ -103,6 +103,16 @@ func (c *company) wantObjects(namespace, want string) {
 	}
 }
 
+func TestARestoreDropsAnEmptyTokenSecretWhichTheAPIServerWouldRefuse(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	c.network.Spec["api"].(map[string]any)["tokenSecret"] = ""
+	c.lose().restore()
+	if name, exists := c.restored().Spec["api"].(map[string]any)["tokenSecret"]; exists {
+		t.Errorf("the restored network has the tokenSecret %q", name)
+	}
+}
+
 func wantJSON(t *testing.T, value any, want string) {
 	t.Helper()
 	if got, _ := json.Marshal(value); string(got) != want {
