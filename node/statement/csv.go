@@ -1,26 +1,12 @@
 package statement
 
 import (
-	"cmp"
 	"encoding/csv"
-	"fmt"
 	"io"
 	"regexp"
-	"strconv"
-	"time"
+	"slices"
 
-	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/terminal"
-)
-
-// CSVType is the media type of what [Statement.WriteCSV] writes.
-const CSVType = "text/csv; charset=utf-8"
-
-// The kinds of the first and the last row of the CSV.
-const (
-	KindOpening = "opening"
-	KindClosing = "closing"
 )
 
 // byteOrderMark makes spreadsheets read a file as UTF-8.
@@ -36,87 +22,27 @@ func BeginCSV(to io.Writer) (*csv.Writer, error) {
 	return w, nil
 }
 
-func (s *Statement) csvHeader() []string {
-	return []string{
-		"time (" + cmp.Or(s.TimeZone, "UTC") + ")",
-		"kind", "amount", "balance", "asset", "counterparty", "memo", "account", "height", "transaction", "id",
-	}
-}
-
-// WriteCSV writes the statement for a spreadsheet: a header, the opening balance, the rows, and the closing balance.
-// The two balances have no amount, so that the sum of that column is their difference.
-func (s *Statement) WriteCSV(to io.Writer) error { return s.WriteNamedCSV(to, nil) }
-
-// WriteNamedCSV is [Statement.WriteCSV] with a last column for the names of the counterparties, unless nameOf is nil.
-func (s *Statement) WriteNamedCSV(to io.Writer, nameOf func(chain.Address) string) error {
-	if nameOf == nil {
-		return s.WriteExtendedCSV(to, nil, nil)
-	}
-	return s.WriteExtendedCSV(to, []string{"name"}, func(row *Row) []string {
-		if row.Counterparty == nil {
-			return []string{""}
-		}
-		return []string{nameOf(*row.Counterparty)}
-	})
-}
-
-// WriteExtendedCSV is [Statement.WriteCSV] with further columns at the end. textsOf returns a text for each of them.
-func (s *Statement) WriteExtendedCSV(to io.Writer, columns []string, textsOf func(*Row) []string) error {
-	w, err := BeginCSV(to) // it keeps its first error
+// writeCSV stops at the first error of the writer.
+func writeCSV(to io.Writer, sheet Sheet) error {
+	w, err := BeginCSV(to)
 	if err != nil {
-		return fmt.Errorf("write the statement: %w", err)
+		return err
 	}
 
-	write := func(cells, texts []string) {
-		for _, text := range texts {
-			cells = append(cells, TextCell(text))
+	_ = w.Write(sheet.headings()) // the writer keeps its first error
+	for cells := range sheet.Rows {
+		cells = slices.Clone(cells)
+		for i, column := range sheet.Columns {
+			if column.Type == Text {
+				cells[i] = TextCell(cells[i])
+			}
 		}
-		_ = w.Write(cells)
-	}
-
-	empty := make([]string, len(columns))
-	write(s.csvHeader(), columns)
-	write(s.balanceCells(KindOpening, s.Start, s.Opening), empty)
-	for i := range s.Rows {
-		texts := empty
-		if len(columns) > 0 {
-			texts = textsOf(&s.Rows[i])
+		if err := w.Write(cells); err != nil {
+			return err
 		}
-		write(s.rowCells(&s.Rows[i]), texts)
 	}
-	write(s.balanceCells(KindClosing, s.End, s.Closing), empty)
-
 	w.Flush()
-	if err := w.Error(); err != nil {
-		return fmt.Errorf("write the statement: %w", err)
-	}
-	return nil
-}
-
-func (s *Statement) balanceCells(kind string, at api.Timestamp, balance api.SignedUnits) []string {
-	return []string{
-		s.timeCell(at), kind, "", s.Format(balance), TextCell(s.Asset), "", "", s.Account.String(), "", "", "",
-	}
-}
-
-func (s *Statement) rowCells(r *Row) []string {
-	var counterparty, transaction string
-	if r.Counterparty != nil {
-		counterparty = r.Counterparty.String()
-	}
-	if r.Transaction != nil {
-		transaction = r.Transaction.String()
-	}
-
-	return []string{
-		s.timeCell(r.Time), TextCell(r.Kind), s.Format(r.Amount), s.Format(r.Balance), TextCell(s.Asset), counterparty,
-		TextCell(r.Text()), s.Account.String(), strconv.FormatUint(r.Height, 10), transaction, TextCell(r.ID),
-	}
-}
-
-// timeCell has no zone, because spreadsheets take a time with one for text.
-func (s *Statement) timeCell(t api.Timestamp) string {
-	return s.Period.Local(t.Time).Format(time.DateTime)
+	return w.Error()
 }
 
 // Spreadsheets run a cell that begins with one of these characters, also in its full-width form, as a formula.

@@ -19,7 +19,7 @@ import (
 func csvOf(t rapid.TB, s *statement.Statement) string {
 	t.Helper()
 	var file strings.Builder
-	if err := s.WriteCSV(&file); err != nil {
+	if err := s.Write(&file, statement.CSV, nil); err != nil {
 		t.Fatal(err)
 	}
 	return file.String()
@@ -106,7 +106,7 @@ func TestACSVThatIsCutOffIsAnError(t *testing.T) {
 	t.Parallel()
 	s := mustRead(t, daily(1), statement.Period{})
 	for _, disk := range []smallDisk{0, 100} {
-		if err := s.WriteCSV(&disk); !errors.Is(err, io.ErrShortWrite) {
+		if err := s.Write(&disk, statement.CSV, nil); !errors.Is(err, io.ErrShortWrite) {
 			t.Errorf("got %v", err)
 		}
 	}

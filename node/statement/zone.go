@@ -1,8 +1,12 @@
 package statement
 
 import (
+	_ "embed"
 	"fmt"
 	"regexp"
+	"slices"
+	"strings"
+	"sync"
 	"time"
 	_ "time/tzdata" // the container image has no database of zones
 )
@@ -10,11 +14,30 @@ import (
 // zoneName is the form of the names in the IANA database. It excludes other files that a system keeps beside them.
 var zoneName = regexp.MustCompile(`^[A-Z][\w+-]*(/[A-Z][\w+-]*){0,2}$`)
 
-// ParseZone reads the IANA name of a time zone, such as Europe/Berlin. An empty name is UTC. The name of the result is
-// safe in a command and in a CSV file. "Local" is refused, because it means another zone on each machine.
+//go:embed zones.txt
+var zonesFile string
+
+// zoneNames are the names of the IANA database, which package time cannot list.
+var zoneNames = sync.OnceValue(func() []string {
+	_, names, _ := strings.Cut(zonesFile, "\n") // the first line names the source
+	return strings.Fields(names)
+})
+
+// Zones returns the names that a form offers: UTC, and those of places. The caller must not change them.
+var Zones = sync.OnceValue(func() []string {
+	place := regexp.MustCompile(`^(Africa|America|Antarctica|Asia|Atlantic|Australia|Europe|Indian|Pacific)/`)
+	return slices.DeleteFunc(slices.Clone(zoneNames()), func(name string) bool { return name != "UTC" && !place.MatchString(name) })
+})
+
+// ParseZone reads the IANA name of a time zone, such as Europe/Berlin, in any case. An empty name is UTC. The name of the
+// result is safe in a command and in a CSV file. "Local" is refused, because it means another zone on each machine.
 func ParseZone(name string) (*time.Location, error) {
 	if name == "" {
 		return time.UTC, nil
+	}
+
+	if at := slices.IndexFunc(zoneNames(), func(known string) bool { return strings.EqualFold(known, name) }); at >= 0 {
+		name = zoneNames()[at]
 	}
 
 	unknown := fmt.Errorf("%.64q is not a time zone: write it like Europe/Berlin, America/Los_Angeles or UTC", name)

@@ -58,7 +58,7 @@ func TestTheMonthsOfAZoneFollowEachOtherAndHaveOnlyTheirOwnDates(t *testing.T) {
 			balance = s.Closing
 
 			var file strings.Builder
-			if err := s.WriteCSV(&file); err != nil {
+			if err := s.Write(&file, statement.CSV, nil); err != nil {
 				t.Fatal(err)
 			}
 			lines := slices.Collect(strings.Lines(file.String()))

@@ -2,9 +2,11 @@ package cli
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -20,22 +22,32 @@ import (
 	"github.com/posnet/posnet/node/terminal"
 )
 
-// FormatCSV is a third value of --output, for commands that have an annotation of this name.
-const FormatCSV = "csv"
+// Further values of --output, each for the commands that have an annotation of its name.
+const (
+	FormatCSV      = "csv"
+	FormatWorkbook = "xlsx"
+)
 
 // AddOutputFlag adds --output to a command and its subcommands.
 func AddOutputFlag(cmd *cobra.Command, into *string) {
 	cmd.PersistentFlags().StringVarP(into, "output", "o", "table", "table or json")
 	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "json"}, cobra.ShellCompDirectiveNoFileComp))
 	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
-		writesCSV := cmd.Annotations[FormatCSV] != ""
-		switch {
-		case *into == "table", *into == "json", *into == FormatCSV && writesCSV:
-			return nil
-		case writesCSV:
-			return fmt.Errorf("--output %q: use table, json or csv", *into)
+		formats := []string{"table", "json"}
+		for _, format := range []string{FormatCSV, FormatWorkbook} {
+			if cmd.Annotations[format] != "" {
+				formats = append(formats, format)
+			}
 		}
-		return fmt.Errorf("--output %q: use table or json", *into)
+
+		last := len(formats) - 1
+		switch {
+		case !slices.Contains(formats, *into):
+			return fmt.Errorf("--output %q: use %s or %s", *into, strings.Join(formats[:last], ", "), formats[last])
+		case *into == FormatWorkbook && telemetry.IsTerminal(cmd.OutOrStdout()):
+			return errors.New("--output xlsx: a workbook is not text: add > FILE.xlsx")
+		}
+		return nil
 	}
 }
 

@@ -39,13 +39,13 @@ after the other on one day are one row. Days and months are those of --time-zone
 Fees are in the statement of POS, also those for paying another asset. An issuer's balance is minus the outstanding amount.
 
 The command fails if the node lacks a part of the period. Without a period, the statement begins at the node's first block.
---output csv writes it for a spreadsheet.
+--output xlsx writes a workbook for a spreadsheet, and --output csv a file for an import.
 
 --timeout limits each request, not the whole command.`,
 		Example: `  posnet query statement alice.pem --month 2026-03 --time-zone Europe/Berlin
   posnet query statement alice.pem --asset EURB.812.3
-  posnet query statement pos1… --since 2026-01-01 --until 2027-01-01 -o csv > 2026.csv`,
-		Annotations: map[string]string{cli.FormatCSV: "yes", cli.TimeoutPerRequest: "yes"},
+  posnet query statement pos1… --since 2026-01-01 --until 2027-01-01 -o xlsx > 2026.xlsx`,
+		Annotations: map[string]string{cli.FormatCSV: "yes", cli.FormatWorkbook: "yes", cli.TimeoutPerRequest: "yes"},
 		Args:        cobra.ExactArgs(1),
 		RunE:        flags.run,
 	}
@@ -104,16 +104,21 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	mayHaveOthers := len(s.OtherAssets) > 0 || f.Output == cli.FormatCSV
+	mayHaveOthers := len(s.OtherAssets) > 0 || f.writesFile()
 	if !cmd.Flags().Changed("asset") && cli.DefaultAsset() == "" && mayHaveOthers {
 		readAssetHint(ctx, c, f.Output, account).write(cmd.ErrOrStderr(), periodFlags(cmd)...)
 	}
 	return nil
 }
 
+// writesFile reports whether the output is for a spreadsheet.
+func (f *statementFlags) writesFile() bool {
+	return f.Output == cli.FormatCSV || f.Output == cli.FormatWorkbook
+}
+
 func (f *statementFlags) write(w io.Writer, s *statement.Statement, book *addressbook.Book) error {
-	if f.Output == cli.FormatCSV {
-		return book.WriteStatement(w, s)
+	if f.writesFile() {
+		return book.WriteStatement(w, statement.Format(f.Output), s)
 	}
 
 	addresses := []chain.Address{s.Account}
@@ -191,7 +196,7 @@ func (f *statementFlags) read(
 		BlockTime: changes.BlockTime(c),
 		Progress:  func(entries int) { progress.Show(fmt.Sprintf("%d entries read", entries)) },
 
-		OmitOtherAssets: f.Output == cli.FormatCSV,
+		OmitOtherAssets: f.writesFile(),
 	}
 	return reader.Read(ctx, account, f.asset, p)
 }

@@ -102,7 +102,7 @@ func TestAStatementExplainsWhyItCannotBeMade(t *testing.T) {
 		"--asset *":                             "is of one asset",
 		"--asset pos":                           "write POS, or the full name",
 		"--asset EURB.812.3":                    "there is no such asset",
-		"--output xlsx":                         "use table, json or csv",
+		"--output ods":                          "use table, json, csv or xlsx",
 	} {
 		b.refused(says, append([]string{"statement", b.customer}, strings.Fields(flags)...)...)
 	}
