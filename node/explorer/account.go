@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/labstack/echo/v4"
 
@@ -28,13 +29,15 @@ type accountPage struct {
 	Genesis chain.Hash
 
 	Filter     *filter
-	Unit       assets.Unit // of the filter's asset; POS if it has all
-	Unfamiliar bool        // that asset is not known to be genuine
-	Months     []month     // that the filter offers
+	Unit       assets.Unit   // of the filter's asset; POS if it has all
+	Unfamiliar bool          // that asset is not known to be genuine
+	Issuer     chain.Address // of that asset; zero for POS
 	Statement  *shownStatement
 	List       *entryList
 	TooLong    bool   // List replaces a statement that would take too long
 	Missing    string // why there is neither
+
+	balances *api.BalancePage // the first page of them, at the block that the page shows
 }
 
 func (e *Explorer) account(c echo.Context) error {
@@ -50,13 +53,7 @@ func (e *Explorer) account(c echo.Context) error {
 
 	status := ch.Status()
 	body := accountPage{Total: status.TotalStake, Filter: f, ChainID: genesis.ChainID, Genesis: status.GenesisHash}
-	body.Months = f.choices(api.TimeOfMillis(genesis.Time).Time, status.BlockTime.Time)
-	body.Account, err = ch.Account(ctx, f.account, false)
-	if err != nil {
-		return err
-	}
-	body.Staking, err = ch.Stake(ctx, f.account)
-	if err != nil {
+	if err := atOneBlock(ch, func() error { return body.read(ctx, ch) }); err != nil {
 		return err
 	}
 
@@ -68,7 +65,10 @@ func (e *Explorer) account(c echo.Context) error {
 		return err
 	}
 
-	err = e.addEntries(c, judge, &body)
+	code := http.StatusBadRequest
+	if f.Mistake == nil {
+		code, err = http.StatusOK, e.addEntries(c, judge, &body)
+	}
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
 	switch {
 	case unknownPeriod:
@@ -79,26 +79,48 @@ func (e *Explorer) account(c echo.Context) error {
 		return err
 	}
 
-	return e.show(c, http.StatusOK, "account.html", page{
+	return e.show(c, code, "account.html", page{
 		Title:  cmp.Or(e.names().Of(f.account), "Account "+short(f.account)),
-		Live:   f.isLatest(),
+		Live:   f.isLatest() && f.Mistake == nil,
 		Height: body.Height,
 		JSON:   "/accounts/" + f.account.String(),
 		Body:   &body,
 	})
 }
 
+// read adds the account, its stake and its balances.
+func (p *accountPage) read(ctx context.Context, ch httpapi.Chain) (err error) {
+	address := p.Filter.account
+	if p.Account, err = ch.Account(ctx, address, false); err != nil {
+		return err
+	}
+	if p.Staking, err = ch.Stake(ctx, address); err != nil {
+		return err
+	}
+	if p.balances, err = readBalances(ctx, ch, address, "", pageAssets); err != nil {
+		return err
+	}
+
+	p.Height = p.balances.Height // even if the reads have never agreed, all balances and entries do
+	if at := slices.IndexFunc(p.balances.Balances, func(b api.Balance) bool { return b.Asset == api.AssetPOS }); at >= 0 {
+		p.Balance = api.Units(p.balances.Balances[at].Amount)
+	}
+	return nil
+}
+
 // addHoldings adds the page of holdings at a cursor. The main asset is the same on every page.
 func (p *accountPage) addHoldings(ctx context.Context, judge *assetJudge, cursor string) (err error) {
-	p.Holdings, err = readHoldings(ctx, judge, p.Filter, "")
+	p.Holdings, err = holdingsOf(ctx, judge, p.Filter, p.balances, true)
+	p.Main = p.Holdings.main()
+	if err != nil || cursor == "" {
+		return err
+	}
+
+	later, err := readBalances(ctx, judge.chain, p.Filter.account, cursor, pageAssets)
 	if err != nil {
 		return err
 	}
-	p.Main = p.Holdings.main()
-
-	if cursor != "" {
-		p.Holdings, err = readHoldings(ctx, judge, p.Filter, cursor)
-	}
+	p.Holdings, err = holdingsOf(ctx, judge, p.Filter, later, false)
 	return err
 }
 
@@ -108,7 +130,7 @@ func (p *accountPage) defaultAsset() string {
 	f := p.Filter
 	hasOnlyOtherAssets := p.Holdings != nil && p.Balance == 0 && p.Nonce == 0
 	switch {
-	case f.Month != "" || f.from != "" || f.cursor != "":
+	case f.Period.IsLimited() || f.row != "" || f.cursor != "":
 		return api.AssetPOS
 	case p.Main != nil:
 		return p.Main.Unit().Asset
@@ -128,12 +150,17 @@ func (p *accountPage) chooseAsset(ctx context.Context, judge *assetJudge) error 
 		p.Unit = assets.POS()
 		return nil
 	}
-	f.Asset = f.Linked
+	f.Asset, p.Unit = f.Linked, assets.POS()
+	if f.Asset == api.AssetPOS {
+		return nil
+	}
 
-	unit, isFamiliar, err := judge.unit(ctx, f.Asset)
-	p.Unit = unit
-	p.Unfamiliar = !isFamiliar
-	return explainNoAsset(err, f.Asset)
+	asset, level, err := judge.judge(ctx, f.Asset)
+	if err != nil {
+		return explainNoAsset(err, f.Asset)
+	}
+	p.Unit, p.Issuer, p.Unfamiliar = asset.Unit(), asset.Issuer, level == unfamiliar
+	return nil
 }
 
 // addEntries adds the statement or the list that the page's filter asks for.
@@ -150,33 +177,17 @@ func (e *Explorer) addEntries(c echo.Context, judge *assetJudge, body *accountPa
 	}
 
 	if f.wantsStatement() {
-		s, err := e.readPage(ctx, f, limit)
-		if err == nil {
-			body.alignWith(s)
-			body.Statement, err = statementPage(s, f, body.Genesis)
-			return err
-		}
+		var err error
+		body.Statement, err = e.readPage(ctx, pinnedChain{judge.chain, body.balances}, f, limit)
 		if !errors.Is(err, statement.ErrTooLong) {
 			return err
 		}
 		body.TooLong = true
 	}
 
-	list, err := listEntries(ctx, judge, f, limit)
+	list, err := listEntries(ctx, judge, f, cmp.Or(f.cursor, api.CursorAt(body.Genesis, body.Height+1)), limit)
 	body.List = list
 	return err
-}
-
-// alignWith makes the headline agree with the closing balance, if a block became final between reading the two.
-func (p *accountPage) alignWith(s *statement.Statement) {
-	switch {
-	case !s.Provisional:
-	case s.Asset == api.AssetPOS:
-		p.Balance = api.Units(s.Closing)
-		p.Height = s.Height
-	case p.Main != nil && s.Asset == p.Main.Unit().Asset:
-		p.Main.Amount = s.Closing
-	}
 }
 
 // beginLongRead limits how many requests read many entries at the same time.

@@ -63,16 +63,19 @@ func (e *Explorer) showAsset(c echo.Context) error {
 	}
 
 	ctx, ch := c.Request().Context(), e.backend.Chain()
-	asset, err := ch.Asset(ctx, name.String(), false)
-	if err != nil {
-		return explainNoAsset(err, name.String())
-	}
-	body := assetPage{shownAsset: shownAsset{asset}}
-	body.Holders, err = readHolders(ctx, ch, asset.Asset, c.QueryParam("holders"))
+	var body assetPage
+	err = atOneBlock(ch, func() (err error) {
+		if body.Asset, err = ch.Asset(ctx, name.String(), false); err != nil {
+			return explainNoAsset(err, name.String())
+		}
+		body.Holders, err = readHolders(ctx, ch, body.Asset.Asset, c.QueryParam("holders"))
+		return err
+	})
 	if err != nil {
 		return err
 	}
 
+	asset := body.Asset
 	return e.show(c, http.StatusOK, "asset.html", page{
 		Title: asset.Asset, Live: true, Height: asset.Height, JSON: "/assets/" + asset.Asset, Body: &body,
 	})
@@ -91,12 +94,14 @@ type namesakesPage struct {
 	Name   string
 	Assets []shownAsset // those of named issuers first, and otherwise oldest first
 	More   bool
+	// Accounts are those whose names contain the name. An asset must not keep a search from finding them.
+	Accounts []chain.Address
 }
 
 // showNamesakes never redirects, not even to the only asset: the visitor must see that a short name proves nothing.
-func (e *Explorer) showNamesakes(c echo.Context, name string, found []api.Asset) error {
+func (e *Explorer) showNamesakes(c echo.Context, name string, found []api.Asset, accounts []chain.Address) error {
 	listed, more := upTo(pageAssets, found)
-	body := namesakesPage{Name: name, More: more > 0}
+	body := namesakesPage{Name: name, More: more > 0, Accounts: accounts}
 	var unnamed []shownAsset
 	for i := range listed {
 		if e.names().Of(listed[i].Issuer) == "" {

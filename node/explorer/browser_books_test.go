@@ -42,7 +42,9 @@ func TestABookkeeperWorksOnAPhone(t *testing.T) {
 func (s *site) rechecksWhoIsOnlineWithoutABlock() {
 	s.t.Helper()
 	call(s, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: `
-		window.setInterval = (tick) => { window.tick = tick; };
+		const timers = [];
+		window.setInterval = (timer) => timers.push(timer);
+		window.tick = () => timers.forEach((timer) => timer());
 		window.EventSource = class { addEventListener() {} close() {} };`})
 	s.visit("/")
 	s.do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#tolerance strong").textContent = "Stale"; tick()`))

@@ -22,7 +22,7 @@ func TestABlockAppearsWhenItIsFinal(t *testing.T) {
 	s := open(t, w)
 	s.visit("/")
 	s.until(`document.querySelector("[role=status]").textContent === "Live"`)
-	s.do(chromedp.Evaluate[chromedp.Void](`window.needle = document.querySelector(".needle"); document.querySelector("#b20 a").focus()`))
+	s.do(chromedp.Evaluate[chromedp.Void](`window.needle = document.querySelector(".needle")`))
 	for h := uint64(21); h < 26; h++ {
 		began := time.Now()
 		w.Forge()
@@ -32,11 +32,14 @@ func TestABlockAppearsWhenItIsFinal(t *testing.T) {
 	if !eval[bool](s, `window.needle === document.querySelector(".needle")`) {
 		t.Error("the needle is another element: it cannot turn")
 	}
-	if !eval[bool](s, `document.activeElement.textContent === "20" && document.querySelector("#b21") === null`) {
-		t.Error("the list that has the focus has changed")
+
+	s.do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#b20 a").focus()`))
+	w.Forge()
+	s.until(`document.querySelector("#held").textContent.includes("stays at block 25")`)
+	if !eval[bool](s, headline+`.startsWith("Block 25 ") && document.querySelector("#b26") === null`) {
+		t.Error("a part of the page has changed while a list has the focus")
 	}
 	s.do(chromedp.Evaluate[chromedp.Void](`document.activeElement.blur()`))
-	w.Forge()
 	s.until(`document.querySelector("tr[id^=b]").id === "b26"`)
 	if got := eval[[]string](s, `[...document.querySelectorAll("tr[id^=b]")].map(r => r.id)`); len(got) != 12 || got[11] != "b15" {
 		t.Errorf("the list is %v", got)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
 )
 
 func TestAPrintedStatementHasItsOwnBalancesAndItsChain(t *testing.T) {
@@ -28,10 +29,35 @@ func TestAPrintedStatementHasItsOwnBalancesAndItsChain(t *testing.T) {
 		"Opening balance 876.549 POS on 2026-02-01 00:00", "Closing balance 876.549 POS on 2026-02-28 23:59")
 
 	w.Pace = 1000
-	payMany(t, w, 3, 103)
+	payMany(t, w, 3, 230)
 	w.Forge()
-	s.visit(account + "?month=2026-03")
+	s.visit(account + "?from=2026-01-01&to=2026-03-31")
+	s.reads("!part of the statement", "Opening balance 1,000 POS on 2026-01-01 00:00", "Order 4711", "order 230.")
+	s.isLegibleOnA4("POS, 2026-01-01 to 2026-03-31")
+
+	s.visit(account)
 	s.reads("This is a part of the statement", "!Opening balance")
+}
+
+// isLegibleOnA4 lays a page out as a printer does for A4 with margins of 2.5 cm, and for a reader who prefers dark pages.
+func (s *site) isLegibleOnA4(runningHead string) {
+	s.t.Helper()
+	const width = 605
+	s.do(chromedp.EmulateViewport(width, 930))
+	call(s, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+		Media: "print", Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}},
+	})
+
+	for _, head := range eval[[]string](s, `[...document.querySelectorAll(".entries thead")].map(head => head.innerText)`) {
+		if !strings.Contains(head, "pos1") || !strings.Contains(head, runningHead) || !strings.Contains(head, "Balance") {
+			s.t.Errorf("each sheet begins with %q", head)
+		}
+	}
+	got := eval[string](s, `getComputedStyle(document.querySelector(".entries thead")).display + " " +
+		getComputedStyle(document.querySelector("td.amount")).color`)
+	if got != "table-header-group rgb(27, 27, 25)" || eval[int](s, "document.documentElement.scrollWidth") > width {
+		s.t.Errorf("the head is not repeated, the amounts are pale, or the page is too wide: %s", got)
+	}
 }
 
 // reads fails the test unless the visible text has some words. Those that begin with ! must be missing.

@@ -79,15 +79,15 @@ func (p *listPart) IsPOS() bool {
 	return !slices.ContainsFunc(p.Rows, func(e shownEntry) bool { return !e.Unit.IsPOS() })
 }
 
-// listEntries returns the entries of a filter. It stops after about limit entries, whether or not they match.
-func listEntries(ctx context.Context, j *assetJudge, f *filter, limit int) (*entryList, error) {
+// listEntries returns the entries of a filter before a position. It stops after about limit entries, whether or not they match.
+func listEntries(ctx context.Context, j *assetJudge, f *filter, cursor string, limit int) (*entryList, error) {
 	q := api.EntryQuery{
 		Accounts:   []chain.Address{f.account},
 		Assets:     []string{f.Asset},
-		Since:      f.period.Since,
-		Until:      f.period.Until,
+		Since:      f.Period.Since,
+		Until:      f.Period.Until,
 		Descending: true,
-		Cursor:     f.cursor,
+		Cursor:     cursor,
 		Limit:      min(listStep, limit),
 	}
 	list := &entryList{}
@@ -147,7 +147,7 @@ func (l *entryList) add(ctx context.Context, j *assetJudge, f *filter, entries [
 		}
 		if !part.closed {
 			row := &statement.Row{Entry: entry}
-			part.Rows = append(part.Rows, shownEntry{Row: row, At: f.period.Local(entry.Time.Time), Unit: unit})
+			part.Rows = append(part.Rows, shownEntry{Row: row, At: f.Period.Local(entry.Time.Time), Unit: unit})
 		}
 	}
 	return nil

@@ -21,6 +21,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/listen"
+	"github.com/posnet/posnet/node/statement"
 )
 
 //go:embed templates/*.html
@@ -35,20 +36,22 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 
 // Explorer is a [httpapi.Site]. Make it with [New].
 type Explorer struct {
-	backend httpapi.Backend
-	names   func() *Names
-	adopted func() *recovery.List
-	now     func() time.Time
-	pages   map[string]*template.Template
-	files   map[string]staticFile
-	recent  recent
-	home    homeCache
-	genesis func() (*chain.Genesis, error)
-	faucet  *faucet       // nil: none
-	proofs  *listen.Slots // for checking proofs at the same time
+	backend  httpapi.Backend
+	names    func() *Names
+	adopted  func() *recovery.List
+	now      func() time.Time
+	pages    map[string]*template.Template
+	files    map[string]staticFile
+	recent   recent
+	home     homeCache
+	presence presence
+	genesis  func() (*chain.Genesis, error)
+	faucet   *faucet       // nil: none
+	proofs   *listen.Slots // for checking proofs at the same time
 
 	longReads  *listen.Slots // for statements and searches at the same time
 	maxEntries int           // that one of them reads
+	periodRows int           // that the page of a period has
 }
 
 var _ httpapi.Site = (*Explorer)(nil)
@@ -61,11 +64,12 @@ type staticFile struct {
 
 // fileKinds has the media type of each file in the directory assets.
 var fileKinds = map[string]string{
-	"style.css": "text/css; charset=utf-8",
-	"live.js":   "text/javascript; charset=utf-8",
-	"copy.js":   "text/javascript; charset=utf-8",
-	"proofs.js": "text/javascript; charset=utf-8",
-	"icon.svg":  "image/svg+xml",
+	"style.css":  "text/css; charset=utf-8",
+	"live.js":    "text/javascript; charset=utf-8",
+	"notices.js": "text/javascript; charset=utf-8",
+	"copy.js":    "text/javascript; charset=utf-8",
+	"proofs.js":  "text/javascript; charset=utf-8",
+	"icon.svg":   "image/svg+xml",
 }
 
 // Asset returns a file of the directory assets and its media type, so that other pages can look like the explorer.
@@ -98,6 +102,7 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 		genesis:    sync.OnceValues(func() (*chain.Genesis, error) { return chain.ParseGenesis(backend.Genesis()) }),
 		longReads:  listen.NewSlots(2, 1),
 		maxEntries: maxEntries,
+		periodRows: periodRows,
 	}
 	if e.names == nil {
 		e.names = func() *Names { return nil }
@@ -122,7 +127,8 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 	})
 	template.Must(shared.ParseFS(templateFiles, "templates/layout.html", "templates/parts.html"))
 	for _, name := range []string{
-		"home", "blocks", "block", "transaction", "account", "asset", "namesakes", "validators", "peers", "rules", "proofs", "error",
+		"home", "blocks", "block", "transaction", "account", "asset", "namesakes", "search", "faucet",
+		"validators", "peers", "rules", "proofs", "error",
 	} {
 		file := name + ".html"
 		e.pages[file] = template.Must(template.Must(shared.Clone()).ParseFS(templateFiles, "templates/"+file))
@@ -138,18 +144,20 @@ func (e *Explorer) Pages() []httpapi.Page {
 		{Method: http.MethodGet, Path: "/blocks/:id", Costs: 4, Serve: e.block},
 		{Method: http.MethodGet, Path: "/transactions/:id", Costs: 1, Serve: e.transaction},
 		{Method: http.MethodGet, Path: "/accounts/:address", Costs: 16, Serve: e.account},
-		{Method: http.MethodGet, Path: "/accounts/:address" + csvPath, Costs: 64, Serve: e.statementCSV},
+		{Method: http.MethodGet, Path: "/accounts/:address" + filePath(statement.CSV), Costs: 64, Serve: e.download(statement.CSV)},
+		{Method: http.MethodGet, Path: "/accounts/:address" + filePath(statement.Workbook), Costs: 64, Serve: e.download(statement.Workbook)},
 		{Method: http.MethodGet, Path: "/assets/:name", Costs: 16, Serve: e.showAsset},
 		{Method: http.MethodGet, Path: "/validators", Costs: 4, Serve: e.validators},
 		{Method: http.MethodGet, Path: "/peers", Costs: 4, Serve: e.peers},
 		{Method: http.MethodGet, Path: "/rules", Costs: 4, Serve: e.rules},
 		{Method: http.MethodGet, Path: "/search", Costs: 4, Serve: e.search},
+		{Method: http.MethodGet, Path: "/notices", Costs: 1, Serve: e.showNotices},
 		{Method: http.MethodGet, Path: "/proofs", Costs: 1, Serve: e.askForProof},
 		{Method: http.MethodPost, Path: "/proofs", Costs: 16, OnlyReads: true, Serve: e.checkProof}, // it verifies signatures
 		{Method: http.MethodGet, Path: httpapi.AssetsPath + "/*", Costs: 1, Serve: e.serveFile},
 	}
 	if e.faucet != nil {
-		pages = append(pages, httpapi.Page{Method: http.MethodPost, Path: "/faucet", Costs: 4, Serve: e.faucet.serve})
+		pages = append(pages, httpapi.Page{Method: http.MethodPost, Path: "/faucet", Costs: 4, Serve: e.useFaucet})
 	}
 	return pages
 }
@@ -165,18 +173,21 @@ type page struct {
 	Height  uint64 // that it shows, if Live
 	JSON    string // path of the same data in the API
 	Gift    uint64 // what the faucet gives; 0: there is none
+	Notices []Notice
 	Body    any
 }
 
 func (e *Explorer) show(c echo.Context, status int, name string, p page) error {
-	html, err := e.render(name, p)
+	p.Notices = e.notices(c)
+	html, err := e.render(name, "layout", p)
 	if err != nil {
 		return err
 	}
 	return answer(c, status, html)
 }
 
-func (e *Explorer) render(name string, p page) ([]byte, error) {
+// render executes one template of a page's file.
+func (e *Explorer) render(name, part string, p page) ([]byte, error) {
 	n := e.backend.Node()
 	p.ChainID, p.Version = n.ChainID, n.Version
 	p.Private = n.Private
@@ -184,7 +195,7 @@ func (e *Explorer) render(name string, p page) ([]byte, error) {
 		p.Gift = faucetAmount
 	}
 	var out bytes.Buffer
-	if err := e.pages[name].ExecuteTemplate(&out, "layout", &p); err != nil {
+	if err := e.pages[name].ExecuteTemplate(&out, part, &p); err != nil {
 		return nil, fmt.Errorf("render %s: %w", name, err)
 	}
 	return out.Bytes(), nil

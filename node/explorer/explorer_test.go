@@ -152,7 +152,7 @@ func TestWhatIsMissingIsExplainedOnAPage(t *testing.T) {
 		"/accounts/bob":                               {400, "address"},
 		"/accounts/" + w.Spare.String() + "?cursor=x": {400, "cursor"},
 		"/nothing":                                    {404, "no such path"},
-		"/search":                                     {400, "search for the height"},
+		"/search":                                     {404, "Nothing was found"},
 	} {
 		shows(t, h, path, want.status, want.says)
 	}
@@ -196,15 +196,15 @@ func TestSearchLeadsToWhatIsNamed(t *testing.T) {
 	}
 	h := w.Serve(t, httpapi.Options{}).Handler()
 	for q, want := range map[string]string{
-		"2": "/blocks/2", " #1,234 ": "/blocks/1234", b.Hash.String(): "/blocks/" + b.Hash.String(), strings.ToUpper(b.Hash.String()): "/blocks/" + b.Hash.String(),
+		"2": "/blocks/2", " #1 ": "/blocks/1", b.Hash.String(): "/blocks/" + b.Hash.String(), strings.ToUpper(b.Hash.String()): "/blocks/" + b.Hash.String(),
 		id.String(): "/transactions/" + id.String(), w.Spare.String(): "/accounts/" + w.Spare.String(), strings.ToUpper(w.Spare.String()): "/accounts/" + w.Spare.String(),
 	} {
 		if got := view(h, "/search?q="+url.QueryEscape(q)); got.Code != http.StatusSeeOther || got.Header().Get("Location") != "."+want {
 			t.Errorf("%q leads to %d %s, want %s", q, got.Code, got.Header().Get("Location"), want)
 		}
 	}
-	shows(t, h, "/search?q=%3Cscript%3E", 400, `value="&lt;script&gt;"`)
-	shows(t, h, "/search?q=pos1xyz", 400, "pos1xyz")
+	shows(t, h, "/search?q=%3Cscript%3E", 404, `value="&lt;script&gt;"`)
+	shows(t, h, "/search?q=pos1xyz", 404, "pos1xyz")
 }
 
 func TestWhatUsersWroteIsText(t *testing.T) {
@@ -255,12 +255,13 @@ func TestTheFaucetGivesALittleToWhoAsksFromItsPage(t *testing.T) {
 	if got := post(h, w.Spare.String(), "cross-site"); got.Code != http.StatusBadRequest {
 		t.Errorf("another site's page gets %d", got.Code)
 	}
-	if got := post(h, "bob", "same-origin"); got.Code != http.StatusBadRequest {
-		t.Errorf("a wrong address gets %d", got.Code)
+	if got := post(h, "bob", "same-origin"); got.Code != http.StatusBadRequest || !strings.Contains(got.Body.String(), `name="to" value="bob"`) {
+		t.Errorf("a wrong address gets %d, and must keep its form:\n%s", got.Code, got.Body)
 	}
 	given := 0
-	for range 30 {
-		got := post(h, w.Spare.String(), "same-origin")
+	w.Name(t, map[chain.Address]string{w.Spare: "Acme"})
+	for i := range 30 {
+		got := post(h, []string{w.Spare.String(), "acme"}[i%2], "same-origin")
 		if got.Code == http.StatusSeeOther {
 			shows(t, h, resolve(t, "/faucet", got.Header().Get("Location")), 200, "10 POS from")
 			given++

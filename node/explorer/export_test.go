@@ -7,3 +7,6 @@ func (e *Explorer) LimitEntries(n int) { e.maxEntries = n }
 
 // SetClock replaces the source of the current time.
 func (e *Explorer) SetClock(now func() time.Time) { e.now = now }
+
+// LimitRows lowers the number of rows on the page of a period.
+func (e *Explorer) LimitRows(n int) { e.periodRows = n }

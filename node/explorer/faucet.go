@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 
@@ -40,7 +41,14 @@ type faucet struct {
 	mu sync.Mutex // one nonce after the other
 }
 
-func (f *faucet) serve(c echo.Context) error {
+// faucetForm is the form of the faucet as it was submitted, and why that gave nothing.
+type faucetForm struct {
+	To, Problem string
+}
+
+// useFaucet gives to an address, or to the only account with a name.
+func (e *Explorer) useFaucet(c echo.Context) error {
+	f := e.faucet
 	if err := f.origin.Check(c.Request()); err != nil {
 		return httpapi.Fail(api.CodeBadRequest, "the faucet accepts only requests from its own page")
 	}
@@ -48,15 +56,30 @@ func (f *faucet) serve(c echo.Context) error {
 	if err := httpapi.LimitBody(c, longest); err != nil {
 		return err
 	}
-	to, err := chain.ParseAddress(c.FormValue("to"))
+
+	typed := strings.TrimSpace(c.FormValue("to"))
+	refuse := func(status int, problem string) error {
+		return e.show(c, status, "faucet.html", page{Title: "Test tokens", Body: faucetForm{To: typed, Problem: problem}})
+	}
+	to, err := chain.ParseAddress(typed)
+	if named, _ := e.names().find(typed); err != nil && len(named) == 1 {
+		to, err = named[0], nil
+	}
 	if err != nil {
-		return httpapi.Fail(api.CodeBadParameter, err.Error())
+		return refuse(http.StatusBadRequest, err.Error())
 	}
 	if !f.gifts.Allow() {
-		return httpapi.Fail(api.CodeRateLimited, "the faucet has given away its tokens of the last minutes: try again later")
+		return refuse(http.StatusTooManyRequests, "the faucet has given away its tokens of the last minutes: try again later")
 	}
+
 	id, err := f.give(c.Request().Context(), to)
-	if err != nil {
+	refusal, isRefused := errors.AsType[*chain.Refusal](err)
+	switch {
+	case isRefused && refusal.Code == chain.RefusedBalance:
+		return refuse(http.StatusServiceUnavailable, "the faucet is empty")
+	case isRefused:
+		return refuse(api.StatusOf(string(refusal.Code)), refusal.Message)
+	case err != nil:
 		return err
 	}
 	return redirect(c, "/transactions/"+id.String())
@@ -77,9 +100,5 @@ func (f *faucet) give(ctx context.Context, to chain.Address) (id chain.Hash, err
 	if own.Protocol >= 2 {
 		tx.ValidUntil = uint64(max(own.BlockTime.UnixMilli(), time.Now().UnixMilli())) + faucetMillis
 	}
-	id, err = ch.Submit(ctx, chain.SignTx(ch.Status().GenesisHash, &tx, f.key.Sign))
-	if refusal, ok := errors.AsType[*chain.Refusal](err); ok && refusal.Code == chain.RefusedBalance {
-		return id, httpapi.Fail(api.CodeUnavailable, "the faucet is empty")
-	}
-	return id, err
+	return ch.Submit(ctx, chain.SignTx(ch.Status().GenesisHash, &tx, f.key.Sign))
 }

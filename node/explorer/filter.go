@@ -2,9 +2,9 @@ package explorer
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,26 +16,25 @@ import (
 	"github.com/posnet/posnet/node/statement"
 )
 
-// maxMonths is how many months the form of an account offers. Older ones can be named in the URL.
-const maxMonths = 120
-
 // filter is the part of an account's entries that a request asks for.
 type filter struct {
 	// Asset is a full name, which is safe in a file name and in a command, or [api.AllAssets].
 	Asset string
-	// Chosen is the asset that the request names. If it is "", the account's page chooses Asset, and a CSV is of POS.
+	// Chosen is the asset that the request names. If it is "", the account's page chooses Asset, and a file is of POS.
 	Chosen string
 	// Linked is the parameter "asset" of the page's links and form, so that they keep their meaning when balances change.
 	Linked string
-	Month  month  // "": all months
-	Memo   string // a part of the memos to search for; "": no search
-	Zone   string // the name of the time zone; "": UTC
+	Period statement.Period // of whole days
+	Memo   string           // a part of the memos to search for; "": no search
+
+	// Mistake is why the period that was typed is none, or nil. From, To and Zone are the fields of the form.
+	Mistake        error
+	From, To, Zone string
 
 	account chain.Address
-	period  statement.Period // of Month, in Zone
-	from    string           // the id of the statement's row with which the page begins; "": the newest
-	cursor  string           // the position before which a list of entries continues; "": none
-	only    string           // onlyFamiliar or onlyReceived, if only that part of a list continues
+	row     string // the id of the statement's row with which the page begins; "": the newest
+	cursor  string // the position before which a list of entries continues; "": none
+	only    string // onlyFamiliar or onlyReceived, if only that part of a list continues
 }
 
 // The values of the parameter "only".
@@ -44,7 +43,7 @@ const (
 	onlyReceived = "received"
 )
 
-// allAssets is the value of the parameter "asset" that lists the entries of every asset. A CSV cannot have it.
+// allAssets is the value of the parameter "asset" that lists the entries of every asset. A file cannot have it.
 const allAssets = "all"
 
 // pageFilterOf is filterOf for an account's page, which can also show all assets.
@@ -71,16 +70,11 @@ func filterOf(c echo.Context, chosen string) (*filter, error) {
 	if err != nil {
 		return nil, httpapi.Fail(api.CodeBadParameter, "asset must be the full name of one asset, such as POS or EURB.812.3")
 	}
-	zone, err := statement.ParseZone(strings.TrimSpace(c.QueryParam("time-zone")))
-	if err != nil {
-		return nil, httpapi.Fail(api.CodeBadParameter, err.Error())
-	}
 
 	f := &filter{
 		Asset:  asset.String(),
-		Month:  month(c.QueryParam("month")),
 		Memo:   strings.TrimSpace(c.QueryParam("memo")),
-		from:   c.QueryParam("from"),
+		row:    c.QueryParam("row"),
 		cursor: c.QueryParam("cursor"),
 		only:   c.QueryParam("only"),
 	}
@@ -88,16 +82,37 @@ func filterOf(c echo.Context, chosen string) (*filter, error) {
 		f.Chosen = f.Asset
 	}
 	f.account, err = chain.ParseAddress(c.Param("address"))
-	if err == nil && f.Month != "" {
-		f.period, err = statement.ParseMonth(string(f.Month))
-	}
 	if err != nil {
 		return nil, httpapi.Fail(api.CodeBadParameter, err.Error())
 	}
 
-	f.period = f.period.In(zone)
-	f.Zone = f.period.ZoneName()
+	f.setPeriod(c.QueryParams())
 	return f, nil
+}
+
+// setPeriod reads the fields of the form. After a mistake they stay as they were typed.
+func (f *filter) setPeriod(form url.Values) {
+	f.Period, f.Mistake = statement.PeriodOf(form)
+	if form.Has("since") || form.Has("until") { // the names that the command line has
+		f.Mistake = errors.New("name the first and the last day of the period with from and to")
+	}
+
+	if f.Mistake != nil {
+		f.Period, f.From, f.To, f.Zone = statement.Period{}, form.Get("from"), form.Get("to"), form.Get("time-zone")
+		return
+	}
+	f.From, f.To, f.Zone = f.Period.FirstDay(), f.Period.LastDay(), f.Period.ZoneName()
+}
+
+// Title names the period for people. It is "" if there is none.
+func (f *filter) Title() string {
+	switch m := month(f.Period.Month()); {
+	case m != "":
+		return m.Title()
+	case f.Period.IsLimited():
+		return cmp.Or(f.From, "the beginning") + " to " + cmp.Or(f.To, "now")
+	}
+	return ""
 }
 
 // HasAllAssets reports whether the page lists the entries of every asset.
@@ -108,13 +123,13 @@ func (f *filter) wantsStatement() bool { return f.Memo == "" && f.cursor == "" &
 
 // isLatest reports whether the page is the first that a visitor sees, with the latest entries.
 func (f *filter) isLatest() bool {
-	return f.Memo == "" && f.cursor == "" && f.Month == "" && f.from == ""
+	return f.Memo == "" && f.cursor == "" && !f.Period.IsLimited() && f.row == ""
 }
 
-// link returns the path of a page of this account. It keeps the asset and the zone, unless parameters replace
+// link returns the path of a page of this account. It keeps the asset and the period, unless parameters replace
 // them. Empty parameters are omitted.
 func (f *filter) link(below string, parameters map[string]string) string {
-	all := map[string]string{"asset": f.Linked, "time-zone": f.Zone}
+	all := map[string]string{"asset": f.Linked, "from": f.Period.FirstDay(), "to": f.Period.LastDay(), "time-zone": f.Period.ZoneName()}
 	maps.Copy(all, parameters)
 	query := url.Values{}
 	for name, value := range all {
@@ -134,26 +149,28 @@ func (f *filter) link(below string, parameters map[string]string) string {
 }
 
 // MonthLink leads to the statement of a month, or to the latest entries if m is empty.
-func (f *filter) MonthLink(m month) string { return f.link("", map[string]string{"month": string(m)}) }
+func (f *filter) MonthLink(m month) string {
+	return f.link("", map[string]string{"month": string(m), "from": "", "to": ""})
+}
 
 // AssetLink leads to the statement of an asset for the same period.
 func (f *filter) AssetLink(asset string) string {
-	return f.link("", map[string]string{"asset": asset, "month": string(f.Month)})
+	return f.link("", map[string]string{"asset": asset})
 }
 
 // WiderSearchLink leads to the same search in all assets.
 func (f *filter) WiderSearchLink() string {
-	return f.link("", map[string]string{"search": allAssets, "month": string(f.Month), "memo": f.Memo})
+	return f.link("", map[string]string{"search": allAssets, "memo": f.Memo})
 }
 
-// CSVLink leads to the CSV of a month, or of all months if m is empty.
-func (f *filter) CSVLink(m month) string {
-	return f.link(csvPath, map[string]string{"asset": f.Asset, "month": string(m)})
+// FileLink leads to the file of the statement.
+func (f *filter) FileLink(format statement.Format) string {
+	return f.link(filePath(format), map[string]string{"asset": f.Asset})
 }
 
 // listLink leads to the entries before a position. only may be "".
 func (f *filter) listLink(cursor, only string) string {
-	parameters := map[string]string{"month": string(f.Month), "memo": f.Memo, "cursor": cursor, "only": only}
+	parameters := map[string]string{"memo": f.Memo, "cursor": cursor, "only": only}
 	if f.Memo != "" && f.HasAllAssets() {
 		parameters["search"] = allAssets
 	}
@@ -162,7 +179,7 @@ func (f *filter) listLink(cursor, only string) string {
 
 // holdingsLink leads to the holdings after a cursor.
 func (f *filter) holdingsLink(cursor string) string {
-	return f.link("", map[string]string{"holdings": cursor})
+	return f.link("", map[string]string{"holdings": cursor, "from": "", "to": ""})
 }
 
 // Command makes the same statement without a limit.
@@ -171,8 +188,16 @@ func (f *filter) Command() string {
 	if f.Asset != api.AssetPOS {
 		command += " --asset " + f.Asset
 	}
-	if f.Month != "" {
-		command += " --month " + string(f.Month)
+
+	month := f.Period.Month()
+	if month != "" {
+		command += " --month " + month
+	}
+	if month == "" && f.From != "" {
+		command += " --since " + f.From
+	}
+	if month == "" && f.To != "" {
+		command += " --until " + f.Period.Local(f.Period.Until).Format(time.DateOnly)
 	}
 	if f.Zone != "" {
 		command += " --time-zone " + f.Zone
@@ -180,25 +205,9 @@ func (f *filter) Command() string {
 	return command
 }
 
-// choices returns the months between two times and the chosen one, newest first.
-func (f *filter) choices(first, last time.Time) []month {
-	var months []month
-	for p := statement.MonthOf(f.period.Local(last)); !p.EndsBy(first) && len(months) < maxMonths; {
-		months = append(months, f.monthOf(p.Since))
-		p = statement.MonthOf(p.Since.Add(-time.Second))
-	}
-	if f.Month != "" && !slices.Contains(months, f.Month) {
-		months = append(months, f.Month)
-	}
-
-	slices.Sort(months)
-	slices.Reverse(months)
-	return months
-}
-
 // monthOf returns the month of a time in the filter's zone.
 func (f *filter) monthOf(t time.Time) month {
-	return month(f.period.Local(t).Format(statement.MonthLayout))
+	return month(f.Period.Local(t).Format(statement.MonthLayout))
 }
 
 // month is a valid month in [statement.MonthLayout].

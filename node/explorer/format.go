@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"html/template"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/statement"
 )
 
 var functions = template.FuncMap{
@@ -23,6 +25,7 @@ var functions = template.FuncMap{
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
 	"amount": amount, "units": inUnit, "thresholds": assets.Thresholds, "change": change, "grouped": assets.Grouped,
+	"zones": statement.Zones, "beginsWithWord": BeginsWithWord,
 	"copyable": func(what string, value any) copyable { return copyable{what, value} },
 	"add":      func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }
@@ -32,6 +35,11 @@ type copyable struct {
 	What  string // for screen readers, such as "the address"
 	Value any
 }
+
+var firstWord = regexp.MustCompile(`^[a-z]+[ ,:]`)
+
+// BeginsWithWord reports whether a message may get a capital letter. Otherwise that would misquote what a visitor has typed.
+func BeginsWithWord(message string) bool { return firstWord.MatchString(message) }
 
 // short keeps enough of an address to distinguish it from others.
 func short(a chain.Address) string {

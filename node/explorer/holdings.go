@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -34,19 +35,23 @@ type holding struct {
 // IsUnfamiliar reports whether the account has only received the asset, and its issuer has no name.
 func (h *holding) IsUnfamiliar() bool { return h.familiarity == unfamiliar }
 
-// readHoldings returns the page of holdings at a cursor, or nil if there are none. The first page also has the familiar
+// holdingsOf returns the holdings in a page of balances, or nil if there are none. The first page also has the familiar
 // assets of the next ones, so that a flood of others does not displace them.
-func readHoldings(ctx context.Context, j *assetJudge, f *filter, cursor string) (*holdings, error) {
-	shown, next, err := readBalances(ctx, j, f, cursor, pageAssets)
+func holdingsOf(ctx context.Context, j *assetJudge, f *filter, page *api.BalancePage, isFirst bool) (*holdings, error) {
+	shown, err := judgeBalances(ctx, j, f, page)
 	if err != nil || len(shown.Familiar)+len(shown.Received) == 0 {
 		return nil, err
 	}
 
-	if next != "" {
-		shown.More = f.holdingsLink(next)
+	if page.Next != "" {
+		shown.More = f.holdingsLink(page.Next)
 	}
-	if next != "" && cursor == "" {
-		later, _, err := readBalances(ctx, j, f, next, searchedHoldings)
+	if page.Next != "" && isFirst {
+		next, err := readBalances(ctx, j.chain, f.account, page.Next, searchedHoldings)
+		if err != nil {
+			return nil, err
+		}
+		later, err := judgeBalances(ctx, j, f, next)
 		if err != nil {
 			return nil, err
 		}
@@ -57,15 +62,13 @@ func readHoldings(ctx context.Context, j *assetJudge, f *filter, cursor string) 
 	return shown, nil
 }
 
-// readBalances returns some holdings in the order of their issue, and the cursor of the next ones.
-func readBalances(ctx context.Context, j *assetJudge, f *filter, cursor string, limit int) (*holdings, string, error) {
-	page, err := j.chain.Balances(ctx, api.BalanceQuery{
-		Accounts: []chain.Address{f.account}, Assets: []string{api.AllAssets}, Cursor: cursor, Limit: limit,
-	})
-	if err != nil {
-		return nil, "", err
-	}
+// readBalances returns some balances of an account, in the order of their assets' issue.
+func readBalances(ctx context.Context, ch httpapi.Chain, account chain.Address, cursor string, limit int) (*api.BalancePage, error) {
+	return ch.Balances(ctx, api.BalanceQuery{Accounts: []chain.Address{account}, Assets: []string{api.AllAssets}, Cursor: cursor, Limit: limit})
+}
 
+// judgeBalances divides the balances other than POS by their familiarity.
+func judgeBalances(ctx context.Context, j *assetJudge, f *filter, page *api.BalancePage) (_ *holdings, err error) {
 	found := &holdings{}
 	for _, balance := range page.Balances {
 		if balance.Asset == api.AssetPOS {
@@ -74,7 +77,7 @@ func readBalances(ctx context.Context, j *assetJudge, f *filter, cursor string, 
 		h := holding{Account: f.account, Amount: balance.Amount, Frozen: balance.Frozen, Statement: f.AssetLink(balance.Asset)}
 		h.shownAsset, h.familiarity, err = j.judge(ctx, balance.Asset)
 		if err != nil {
-			return nil, "", err
+			return nil, err
 		}
 
 		if h.familiarity == unfamiliar {
@@ -83,7 +86,7 @@ func readBalances(ctx context.Context, j *assetJudge, f *filter, cursor string, 
 			found.Familiar = append(found.Familiar, h)
 		}
 	}
-	return found, page.Next, nil
+	return found, nil
 }
 
 // main returns the most familiar asset of which the account has a positive balance, or nil. An unfamiliar asset

@@ -3,12 +3,11 @@ package explorer
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/labstack/echo/v4"
-
-	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // How much the first page lists.
@@ -33,10 +32,7 @@ type homePage struct {
 
 // homeState is what decides whether the page has changed.
 type homeState struct {
-	Halted     string // why no block comes, if one is due
-	Differs    string // why this node may not have the chain of the others
 	NotPrivate int    // the peers that this private node admits, and that serve any peer
-	SyncTarget uint64 // where the chain is, while this node is behind; else 0
 	Height     uint64 // of the newest block here
 	Tolerance  tolerance
 	Recovery   recoveryNote
@@ -48,47 +44,39 @@ type homeState struct {
 type homeCache struct {
 	mu       sync.Mutex
 	of       homeState
+	notices  []Notice
 	html     []byte
 	payments latestPayments
 }
 
 func (e *Explorer) showHome(c echo.Context) error {
-	html, err := e.renderHome(c.Request().Context())
+	html, err := e.renderHome(c.Request().Context(), e.notices(c))
 	if err != nil {
 		return err
 	}
 	return answer(c, http.StatusOK, html)
 }
 
-func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
+func (e *Explorer) renderHome(ctx context.Context, notices []Notice) ([]byte, error) {
+	e.home.mu.Lock() // before the status is read, so that the cached payments are not newer than it
+	defer e.home.mu.Unlock()
+
 	ch := e.backend.Chain()
 	s := ch.Status()
 	body := homePage{homeState: homeState{Height: s.Height, Tolerance: toleranceOf(&s), names: e.names()}}
 	body.today = e.now().UTC().Format(time.DateOnly)
 	body.Recovery = recoveryNoteOf(&s)
-	if s.CatchingUp {
-		body.SyncTarget = s.SyncTarget
-	}
 	if s.Privacy != nil {
 		body.NotPrivate = s.Privacy.NotPrivate
 	}
-	for _, w := range s.Warnings {
-		switch w.Reason {
-		case api.WarningChainHalted:
-			body.Halted = w.Message
-		case api.WarningRecoveryDiffers, api.WarningNotAdmitted:
-			body.Differs = w.Message
-		}
-	}
-	e.home.mu.Lock()
-	defer e.home.mu.Unlock()
-	if e.home.html != nil && e.home.of == body.homeState {
+	if e.home.html != nil && e.home.of == body.homeState && slices.Equal(e.home.notices, notices) {
 		return e.home.html, nil
 	}
 	blocks, all, err := e.recent.list(ctx, ch)
 	if err != nil {
 		return nil, err
 	}
+	blocks = upToHeight(blocks, s.Height)
 	body.First = e.backend.Node().FirstHeight
 	body.Fairness = fairnessOf(blocks, homeRows)
 	if len(blocks) > 0 {
@@ -109,12 +97,12 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 	body.Payments = payments.found
 	body.Searching = !payments.isComplete()
 
-	html, err := e.render("home.html", page{Live: true, Height: body.Height, JSON: "/blockchain", Body: &body})
+	html, err := e.render("home.html", "layout", page{Live: true, Height: body.Height, JSON: "/blockchain", Notices: notices, Body: &body})
 	if err != nil {
 		return nil, err
 	}
 	if all && !body.Searching && !body.Unreadable {
-		e.home.of, e.home.html = body.homeState, html
+		e.home.of, e.home.notices, e.home.html = body.homeState, notices, html
 	}
 	return html, nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -91,16 +92,27 @@ func (n *Names) Overlay(top *Names) *Names {
 	return both
 }
 
-// accountsNamed returns the accounts that have a name, in upper or lower case.
-func (n *Names) accountsNamed(name string) []chain.Address {
-	if n == nil {
-		return nil
+// find returns the accounts that have a name, and those whose names contain it, each in the order of their names. Case
+// and the form of an apostrophe do not count.
+func (n *Names) find(text string) (whole, partly []chain.Address) {
+	if n == nil || text == "" {
+		return nil, nil
 	}
-	var found []chain.Address
-	for address, its := range n.byAddress {
-		if strings.EqualFold(its, name) {
-			found = append(found, address)
+	text = searchable(text)
+	for address, name := range n.byAddress {
+		switch name = searchable(name); {
+		case name == text:
+			whole = append(whole, address)
+		case strings.Contains(name, text):
+			partly = append(partly, address)
 		}
 	}
-	return found
+
+	byName := func(a, b chain.Address) int { return cmp.Or(strings.Compare(n.Of(a), n.Of(b)), a.Compare(b)) }
+	slices.SortFunc(whole, byName)
+	slices.SortFunc(partly, byName)
+	return whole, partly
 }
+
+// searchable writes a name as it is compared. Phones type a curly apostrophe.
+func searchable(name string) string { return strings.ToLower(strings.ReplaceAll(name, "’", "'")) }

@@ -86,5 +86,13 @@ func TestSearchFindsAnAccountByItsName(t *testing.T) {
 	if got := view(h, "/search?q=acme+Payroll").Header().Get("Location"); got != "."+accountPath(w.Spare) {
 		t.Errorf("the name leads to %q, want its account", got)
 	}
-	shows(t, h, "/search?q=shop", http.StatusBadRequest, "several accounts have this name")
+	shows(t, h, "/search?q=shop", http.StatusOK, chain.Address{1}.String(), chain.Address{2}.String())
+	shows(t, h, "/search?q=PAYR", http.StatusOK, "Acme payroll", w.Spare.String())
+	shows(t, h, "/search?q=invoice-17", http.StatusNotFound, "Nothing was found for “<bdi>invoice-17", "its field Memo")
+	shows(t, h, "/search?q=1250", http.StatusNotFound, "Nothing was found", "no such block")
+
+	w.Name(t, map[chain.Address]string{w.Spare: "Acme's node"})
+	if got := view(h, "/search?q=Acme%E2%80%99s+node").Header().Get("Location"); got != "."+accountPath(w.Spare) {
+		t.Errorf("the name with a curly apostrophe leads to %q", got)
+	}
 }

@@ -144,13 +144,14 @@ func (e *Explorer) validators(c echo.Context) error {
 	if err != nil {
 		return err
 	}
+	status := ch.Status()
 	blocks, _, err := e.recent.list(ctx, ch)
 	if err != nil {
 		return err
 	}
 	slices.SortStableFunc(v.Validators, func(a, b api.Validator) int { return cmp.Compare(b.Stake, a.Stake) })
 	members := sort.Search(len(v.Validators), func(i int) bool { return v.Validators[i].Stake == 0 })
-	body := validatorsPage{Validators: v, Fairness: fairnessOf(blocks, pageFairness), status: ch.Status()}
+	body := validatorsPage{Validators: v, Fairness: fairnessOf(upToHeight(blocks, v.Height-1), pageFairness), status: status}
 	body.Members, body.More = upTo(pageLots, v.Validators[:members])
 	body.Others, body.MoreOut = upTo(pageLots, v.Validators[members:])
 	return e.show(c, http.StatusOK, "validators.html", page{Title: "Validators", Live: true, Height: v.Height - 1, JSON: "/validators", Body: &body})

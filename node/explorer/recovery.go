@@ -8,7 +8,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// recoveryNote is what the first page says about the recovery that the node has adopted last.
+// recoveryNote is what pages say about the recovery that the node has adopted last.
 type recoveryNote struct {
 	Height  uint64 // of its block; 0: there is no recovery
 	Pending string // what it waits for, or "" once its block is final

@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"errors"
+	"net/http"
 	"strconv"
 	"strings"
 
@@ -9,35 +10,48 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/httpapi/api"
 )
+
+// pageMatches is how many accounts a search lists.
+const pageMatches = 100
+
+// searchPage lists the accounts whose names match, if there are any.
+type searchPage struct {
+	Text     string
+	Accounts []chain.Address
+	More     int
+	Hint     string // why the text is not what it looks like; may be empty
+}
 
 // search leads to the page of a height, a hash, an id, an address, or the name of an account or an asset. The names of
 // accounts come first, because the node's owner has chosen them, and anyone can name an asset.
 func (e *Explorer) search(c echo.Context) error {
-	q := strings.TrimSpace(c.QueryParam("q"))
+	q, ch := strings.TrimSpace(c.QueryParam("q")), e.backend.Chain()
+	result := searchPage{Text: q}
 	digits := strings.NewReplacer(",", "", " ", "", "#", "").Replace(q)
 	if height, err := strconv.ParseUint(digits, 10, 64); err == nil && len(q) < 32 {
-		return redirect(c, "/blocks/"+strconv.FormatUint(height, 10))
+		if height >= 1 && height <= ch.Tip() {
+			return redirect(c, "/blocks/"+strconv.FormatUint(height, 10))
+		}
+		result.Hint = "there is no such block: the newest is " + count(ch.Tip())
 	}
 
-	switch named := e.names().accountsNamed(q); {
-	case len(named) == 1:
-		return redirect(c, "/accounts/"+named[0].String())
-	case len(named) > 1:
-		return httpapi.Fail(api.CodeBadParameter, "several accounts have this name: search for the address")
+	whole, partly := e.names().find(q)
+	if len(whole) == 1 {
+		return redirect(c, "/accounts/"+whole[0].String())
 	}
+	result.Accounts, result.More = upTo(pageMatches, append(whole, partly...))
 
-	if asset, err := chain.ParseAssetName(q); err == nil {
+	if asset, err := chain.ParseAssetName(q); err == nil && len(whole) == 0 {
 		return redirect(c, "/assets/"+asset.String())
 	}
-	if chain.CheckAssetName(q) == nil {
-		found, err := e.backend.Chain().AssetsNamed(c.Request().Context(), q, pageAssets+1)
+	if chain.CheckAssetName(q) == nil && len(whole) == 0 {
+		found, err := ch.AssetsNamed(c.Request().Context(), q, pageAssets+1)
 		if err != nil {
 			return err
 		}
 		if len(found) > 0 {
-			return e.showNamesakes(c, q, found)
+			return e.showNamesakes(c, q, found, result.Accounts)
 		}
 	}
 
@@ -46,19 +60,22 @@ func (e *Explorer) search(c echo.Context) error {
 		return redirect(c, "/accounts/"+address.String())
 	}
 	if strings.HasPrefix(strings.ToLower(q), "pos1") {
-		return httpapi.Fail(api.CodeBadParameter, err.Error())
+		result.Hint = err.Error()
 	}
-	return e.searchHash(c, q)
+	var hash chain.Hash
+	if hash.UnmarshalText([]byte(strings.ToLower(q))) == nil {
+		return e.searchHash(c, hash)
+	}
+
+	status := http.StatusOK
+	if len(result.Accounts) == 0 {
+		status = http.StatusNotFound
+	}
+	return e.show(c, status, "search.html", page{Title: "Search", Query: q, Body: &result})
 }
 
 // searchHash leads to a block, or else to a transaction.
-func (e *Explorer) searchHash(c echo.Context, q string) error {
-	var hash chain.Hash
-	if hash.UnmarshalText([]byte(strings.ToLower(q))) != nil {
-		return httpapi.Fail(api.CodeBadParameter, "search for the height or the hash of a block, the id of a transaction, "+
-			"the name of an asset, or the name or address of an account; a memo is found on its account's page")
-	}
-
+func (e *Explorer) searchHash(c echo.Context, hash chain.Hash) error {
 	_, err := e.backend.Chain().BlockByHash(c.Request().Context(), hash)
 	switch {
 	case err == nil:

@@ -4,14 +4,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/labstack/echo/v4"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -26,11 +22,10 @@ const (
 	maxEntries = 50_000
 	// sparePages is how many more pages a request reads than its entries need, because others are of other assets.
 	sparePages = 4
-	// pageRows is how many rows of a statement a page has.
-	pageRows = 200
-
-	// csvPath follows the path of an account.
-	csvPath = "/statement.csv"
+	// latestRows is how many rows the first page of an account has at most.
+	latestRows = 200
+	// periodRows is that limit for the page of a period, so that one print job has it all. A row takes about 1 kB.
+	periodRows = 10_000
 
 	// carriedForward labels the balance at which a later page of the month continues.
 	carriedForward = "Carried forward"
@@ -53,10 +48,13 @@ func (s *shownStatement) OpeningRow() balanceRow { return s.Parts[len(s.Parts)-1
 // ClosingRow returns the balance after the newest row of the page.
 func (s *shownStatement) ClosingRow() balanceRow { return s.Parts[0].Closing }
 
-// IsPartial reports whether the page begins or ends in the middle of a month.
+// IsPartial reports whether other pages have entries of the period.
 func (s *shownStatement) IsPartial() bool {
-	return s.OpeningRow().Time.IsZero() || s.ClosingRow().Time.IsZero()
+	return s.Shortened || s.Older != "" || s.OlderMonth != "" || s.ClosingRow().Time.IsZero()
 }
+
+// PrecedesChain reports whether the period ends before the genesis.
+func (s *shownStatement) PrecedesChain() bool { return s.Period.EndsBy(s.Start.Time) }
 
 // shownMonth is the part of a month that is on a page. Its opening balance and rows add up to its closing balance.
 type shownMonth struct {
@@ -72,17 +70,21 @@ type balanceRow struct {
 	Balance api.SignedUnits
 }
 
-// readPage returns as much of a statement as the page of a filter needs.
-func (e *Explorer) readPage(ctx context.Context, f *filter, limit int) (*statement.Statement, error) {
+// readPage returns the page of a statement that a filter asks for. It reads no more than that needs.
+func (e *Explorer) readPage(ctx context.Context, node statement.Node, f *filter, limit int) (*shownStatement, error) {
+	upToRow, rows := *f, e.periodRows
 	if f.isLatest() {
-		return e.readStatement(ctx, f, limit, 0)
+		rows = latestRows
+	}
+	if end, known := e.endOfRow(ctx, f.row); known && !f.Period.EndsBy(end) && end.After(f.Period.Since) {
+		upToRow.Period.Until = end
 	}
 
-	upToRow := *f
-	if end, known := e.endOfRow(ctx, f.from); known && !f.period.EndsBy(end) && end.After(f.period.Since) {
-		upToRow.period.Until = end
+	s, err := e.readStatement(ctx, node, &upToRow, limit, rows)
+	if err != nil {
+		return nil, err
 	}
-	return e.readStatement(ctx, &upToRow, limit, pageRows)
+	return statementPage(s, f, rows, e.backend.Chain().Status().GenesisHash)
 }
 
 // endOfRow returns the first time after the block of a row, if the node has that. A row's id begins with the height.
@@ -97,17 +99,17 @@ func (e *Explorer) endOfRow(ctx context.Context, id string) (end time.Time, know
 }
 
 // readStatement reads at most limit entries, and stops after so many rows unless that is 0.
-func (e *Explorer) readStatement(ctx context.Context, f *filter, limit, rows int) (*statement.Statement, error) {
+func (e *Explorer) readStatement(ctx context.Context, node statement.Node, f *filter, limit, rows int) (*statement.Statement, error) {
 	genesis, err := e.genesis()
 	if err != nil {
 		return nil, err
 	}
 
 	reader := statement.Reader{
-		Node: e.backend.Chain(), Genesis: genesis, BlockTime: e.blockTime,
+		Node: node, Genesis: genesis, BlockTime: e.blockTime,
 		MaxEntries: limit, MaxRows: rows, MaxPages: limit/statement.PageSize + sparePages, OmitOtherAssets: true,
 	}
-	s, err := reader.Read(ctx, f.account, f.Asset, f.period)
+	s, err := reader.Read(ctx, f.account, f.Asset, f.Period)
 	if errors.Is(err, statement.ErrPrunedMeanwhile) {
 		return nil, httpapi.Fail(api.CodeUnavailable, err.Error())
 	}
@@ -122,25 +124,26 @@ func (e *Explorer) blockTime(ctx context.Context, height uint64) (time.Time, err
 	return time.UnixMilli(int64(head.Header.Time)), nil
 }
 
-// statementPage returns the page of a statement that the filter asks for.
-func statementPage(s *statement.Statement, f *filter, genesis chain.Hash) (*shownStatement, error) {
+// statementPage returns so many rows of a statement, from that which the filter asks for.
+func statementPage(s *statement.Statement, f *filter, rows int, genesis chain.Hash) (*shownStatement, error) {
 	end := len(s.Rows)
-	if f.from != "" {
-		end = 1 + slices.IndexFunc(s.Rows, func(r statement.Row) bool { return r.ID == f.from })
+	if f.row != "" {
+		end = 1 + slices.IndexFunc(s.Rows, func(r statement.Row) bool { return r.ID == f.row })
 		if end == 0 {
 			return nil, httpapi.Fail(api.CodeBadParameter, "this statement has no such row: open the account again")
 		}
 	}
-	begin := max(0, end-pageRows)
+	begin := max(0, end-rows)
 
 	shown := &shownStatement{Statement: s, Parts: partsOf(s, begin, end)}
-	if f.from != "" { // the statement may end with the row's block, but the month does not
+	if f.row != "" { // the statement may end with the row's block, but the month does not
 		shown.Parts[0].Closing = balanceRow{Label: carriedForward, Balance: shown.Parts[0].Closing.Balance}
 	}
 	switch {
+	case begin > 0 && f.isLatest():
+		shown.OlderMonth = f.monthOf(s.Rows[begin-1].Time.Time)
 	case begin > 0:
-		next := &s.Rows[begin-1]
-		shown.Older = f.link("", map[string]string{"month": string(f.monthOf(next.Time.Time)), "from": next.ID})
+		shown.Older = f.link("", map[string]string{"row": s.Rows[begin-1].ID})
 	case s.Shortened && f.isLatest():
 		shown.OlderMonth = f.monthOf(s.Start.Time)
 	case s.Shortened:
@@ -167,6 +170,14 @@ func partsOf(s *statement.Statement, begin, end int) []shownMonth {
 		if from < to {
 			parts = append(parts, partOf(s, m, from, to))
 		}
+	}
+
+	// A month without entries has no part, so the first and the last part reach to the ends of the statement.
+	if oldest := &parts[0].Opening; begin == 0 && !s.Shortened && s.Period.IsLimited() {
+		oldest.Time = s.Period.Local(s.Start.Time)
+	}
+	if end == len(s.Rows) {
+		parts[len(parts)-1].Closing.Time = s.Period.Local(s.End.Time)
 	}
 	slices.Reverse(parts)
 	return parts
@@ -201,57 +212,4 @@ func partOf(s *statement.Statement, m *statement.Month, begin, end int) shownMon
 		})
 	}
 	return part
-}
-
-// statementCSV answers with a whole statement, and never with the part that fits into the limit.
-func (e *Explorer) statementCSV(c echo.Context) error {
-	f, err := filterOf(c, c.QueryParam("asset"))
-	if err != nil {
-		return err
-	}
-	release, err := e.beginLongRead(c)
-	if err != nil {
-		return err
-	}
-	defer release()
-
-	s, err := e.readStatement(c.Request().Context(), f, e.maxEntries, 0)
-	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
-	switch {
-	case unknownPeriod:
-		return httpapi.Fail(api.CodePruned, err.Error())
-	case errors.Is(err, statement.ErrTooLong):
-		return tooLongForCSV(f)
-	case err != nil:
-		return err
-	case s.Shortened:
-		return tooLongForCSV(f)
-	}
-
-	header := c.Response().Header()
-	header.Set(echo.HeaderContentType, statement.CSVType)
-	header.Set(echo.HeaderContentDisposition, fmt.Sprintf("attachment; filename=%q", csvName(s, f)))
-	header.Set(echo.HeaderCacheControl, "no-cache")
-	c.Response().WriteHeader(http.StatusOK)
-	return s.WriteCSV(c.Response())
-}
-
-func tooLongForCSV(f *filter) error {
-	return httpapi.Fail(api.CodeBadParameter,
-		"the account has too many entries for the explorer: choose a month with fewer, or run "+f.Command()+" -o csv")
-}
-
-// csvName is the name of the file. It says so if the node lacks the beginning of the period.
-func csvName(s *statement.Statement, f *filter) string {
-	name := s.Account.String() + "-" + s.Asset
-	if f.Month != "" {
-		name += "-" + string(f.Month)
-	}
-	if s.TimeZone != "" {
-		name += "-" + strings.ReplaceAll(s.TimeZone, "/", "-")
-	}
-	if s.Gap != nil {
-		name += fmt.Sprintf("-from-block-%d", s.Gap.Height)
-	}
-	return name + ".csv"
 }

@@ -14,6 +14,7 @@ func TestEachPageOfALongMonthReadsOnlyItsPart(t *testing.T) {
 	t.Parallel()
 	const blocks, payments = 40, 40 // each payment has two entries
 	w := newWorld(t, 25)
+	w.periodRows = 200
 	for block := range uint64(blocks) {
 		payMany(t, w, block*payments+1, (block+1)*payments)
 		w.Forge()

@@ -107,10 +107,9 @@ func TestAStatementAddsUpMonthByMonth(t *testing.T) {
 
 	shows(t, h, account, http.StatusOK, ">753.098 POS</h1>", "data-live")
 	shows(t, h, account+"?month=2026-03", http.StatusOK, "may still change",
-		`<option value="2026-03" selected>March 2026</option><option value="2026-02">February 2026</option>`+
-			`<option value="2026-01">January 2026</option></select>`)
+		`name="from" value="2026-03-01"`, `name="to" value="2026-03-31"`)
 	for query, says := range map[string]string{
-		"?month=March": "is not a month", "?asset=*": "one asset", "?month=2026-01&from=x": "no such row",
+		"?month=March": "is not a month", "?asset=*": "one asset", "?month=2026-01&row=x": "no such row",
 	} {
 		shows(t, h, account+query, http.StatusBadRequest, says)
 	}
@@ -125,7 +124,7 @@ func TestTheCSVLinkGivesTheStatementOfThePage(t *testing.T) {
 	h := w.Serve(t, httpapi.Options{}).Handler()
 	path := accountPath(w.Faucet.Public()) + "?month=2026-03"
 
-	got := view(h, linkTo(t, path, view(h, path).Body.String(), "CSV of March 2026"))
+	got := view(h, linkTo(t, path, view(h, path).Body.String(), "CSV"))
 	if name := got.Header().Get("Content-Disposition"); !strings.HasSuffix(name, `-POS-2026-03.csv"`) {
 		t.Errorf("the file is offered as %q", name)
 	}
@@ -144,6 +143,7 @@ func TestTheCSVLinkGivesTheStatementOfThePage(t *testing.T) {
 func TestALongMonthCarriesItsBalanceFromPageToPage(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 25)
+	w.periodRows = 200
 	payMany(t, w, 1, 60)
 	w.Forge()
 	payMany(t, w, 61, 101)

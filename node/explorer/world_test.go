@@ -34,6 +34,7 @@ type world struct {
 
 	names      atomic.Pointer[explorer.Names]
 	maxEntries int              // that a request reads; 0: the default
+	periodRows int              // that the page of a period has; 0: the default
 	now        func() time.Time // the explorer's clock; nil: the real one
 	// entries replaces those of the chain, unless it is nil.
 	entries func(context.Context, api.EntryQuery) (*api.EntryPage, error)
@@ -70,6 +71,9 @@ func (w *world) Serve(t testing.TB, o httpapi.Options) *httpapi.Server {
 	site := explorer.New(w, explorer.Options{FaucetKey: w.gifts, Names: w.names.Load})
 	if w.maxEntries > 0 {
 		site.LimitEntries(w.maxEntries)
+	}
+	if w.periodRows > 0 {
+		site.LimitRows(w.periodRows)
 	}
 	if w.now != nil {
 		site.SetClock(w.now)

@@ -26,6 +26,9 @@ import (
 // actionTimeout ends a test that is stuck in one action. Between actions, a tab may be idle for any time.
 const actionTimeout = 3 * time.Minute
 
+// HostName is a name other than localhost at which the browser reaches loopback.
+const HostName = "desk.example.com"
+
 // end ends the browser, if there is one.
 var end = func() {}
 
@@ -50,7 +53,7 @@ var chromium = sync.OnceValues(func() (context.Context, error) {
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(program()), chromedp.NoSandbox, chromedp.StartTimeout(time.Minute),
 		// Its own calls home find no host either.
-		chromedp.Flag("host-resolver-rules", "MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"))
+		chromedp.Flag("host-resolver-rules", "MAP localhost 127.0.0.1, MAP "+HostName+" 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"))
 	allocator, _ := chromedp.NewExecAllocator(context.Background(), options...) // End ends it
 	browser, _ := chromedp.NewContext(allocator)
 	end = func() { _ = chromedp.Cancel(browser) } // with its profile
@@ -100,7 +103,7 @@ func Open(t *testing.T, url string) *Tab {
 }
 
 // userInfo matches the scheme of a URL with its user and password.
-var userInfo = regexp.MustCompile(`^(http://)[^/@]*@`)
+var userInfo = regexp.MustCompile(`^(https?://)[^/@]*@`)
 
 // watch notes what a page must not do.
 func (tab *Tab) watch(event any) {
@@ -114,7 +117,8 @@ func (tab *Tab) watch(event any) {
 	case *log.EventEntryAdded:
 		// The browser asks for the icon when it likes, which may be after a test has stopped its server.
 		isLateIcon := strings.HasSuffix(e.Entry.URL, "icon.svg") && strings.Contains(e.Entry.Text, "net::ERR_")
-		if !isLateIcon {
+		// An open page keeps asking for its notices, also while a test has stopped its server.
+		if !isLateIcon && !strings.HasSuffix(e.Entry.URL, "/notices") {
 			tab.problems = append(tab.problems, "the console says: "+e.Entry.Text+" "+e.Entry.URL)
 		}
 	case *network.EventRequestWillBeSent:
@@ -145,6 +149,14 @@ func (tab *Tab) TakeProblems() []string {
 	problems := tab.problems
 	tab.problems = nil
 	return problems
+}
+
+// SlowDown delays each of the tab's requests, as a mobile network does.
+func (tab *Tab) SlowDown() {
+	tab.t.Helper()
+	Call(tab, network.EmulateNetworkConditionsByRule, network.EmulateNetworkConditionsByRuleParams{
+		MatchedNetworkConditions: []*network.Conditions{{Latency: 300, DownloadThroughput: -1, UploadThroughput: -1}},
+	})
 }
 
 // Visit loads a path of the site.

@@ -5,15 +5,27 @@
 const main = document.querySelector("main[data-live]");
 const bar = document.querySelector(".live");
 const home = document.querySelector(".brand").href; // it may be below a path of a reverse proxy
-const hold = (matchMedia("(hover: hover)").matches ? "[data-hold]:hover, " : "") + "[data-hold]:focus-within"; // a touch hovers until the next
+const held = document.querySelector("#held");
+const inUse = matchMedia("(hover: hover)").matches ? ":is(:hover, :focus-within)" : ":focus-within"; // a touch hovers until the next
 const longest = 500; // milliseconds between two pages, where blocks come faster than anybody reads
 const recheck = 10000; // milliseconds between two looks at who is online
+const patience = 20000; // milliseconds for a page
 
 if (main) {
   const state = bar.querySelector("[role=status]");
   const button = bar.querySelector("button");
   let events = null, busy = false, again = false, pause = 0;
   let height = 0; // of the newest block that was heard of
+
+  // A list that somebody points at must not move away. All of the page waits with it, because a page shows one block.
+  let waiting = null;
+  const show = (next) => {
+    waiting = next && main.querySelector("table[data-hold]" + inUse) ? next : null;
+    if (next && !waiting) morph(main, next);
+    const isOld = waiting && waiting.dataset.live !== main.dataset.live;
+    held.textContent = isOld ? `This page stays at block ${(+main.dataset.live).toLocaleString("en")} while you point at a list.` : "";
+  };
+  for (const release of ["pointerout", "focusout"]) main.addEventListener(release, () => setTimeout(() => waiting && show(waiting)));
 
   const refresh = async () => {
     if (busy) {
@@ -22,15 +34,15 @@ if (main) {
     }
     busy = true;
     try {
-      const answer = await fetch(location.href, { headers: { Accept: "text/html" } });
+      const answer = await fetch(location.href, { headers: { Accept: "text/html" }, signal: AbortSignal.timeout(patience) });
       const next = new DOMParser().parseFromString(await answer.text(), "text/html").querySelector("main");
       // Behind one address may be several nodes, and this one a moment behind the one that told of the block.
       if (answer.ok && next && events) {
         if (+next.dataset.live < height) again = true;
-        if (!(+next.dataset.live < +main.dataset.live)) morph(main, next);
+        if (!(+next.dataset.live < +main.dataset.live)) show(next);
       }
     } catch {
-      // the stream tells that the node is away
+      // notices.js tells that the node is away
     }
     if (pause) await new Promise((done) => setTimeout(done, pause));
     busy = false;
@@ -53,9 +65,13 @@ if (main) {
     };
     events.addEventListener("position", heard); // the first is where the stream begins: what came since the page was made is not missed
     events.addEventListener("block", heard);
-    events.onopen = () => { state.textContent = "Live"; };
+    events.onopen = () => {
+      if (state.textContent === "Not live") document.dispatchEvent(new Event("streamchange"));
+      state.textContent = "Live";
+    };
     events.onerror = () => {
-      state.textContent = "The node does not answer";
+      state.textContent = "Not live";
+      document.dispatchEvent(new Event("streamchange"));
       // A browser tries again by itself after a lost connection, but not after an answer such as 502 of a proxy whose node restarts.
       if (events.readyState === EventSource.CLOSED) retry = setTimeout(follow, 2000);
     };
@@ -71,6 +87,8 @@ if (main) {
     paused = !paused;
     button.setAttribute("aria-pressed", paused);
     state.textContent = paused ? "Paused" : "";
+    waiting = null;
+    held.textContent = paused ? `This page is paused at block ${(+main.dataset.live).toLocaleString("en")}.` : "";
     paused ? stop() : follow();
   };
   // A hidden page needs no stream, and browsers allow few.
@@ -78,18 +96,18 @@ if (main) {
     stop();
     if (!document.hidden && !paused) follow();
   });
-  // A halted chain has no block to announce that validators have stopped.
+  // A halted chain has no block to announce that validators have stopped, and a stream may hang without an error.
   setInterval(() => {
-    if (events && main.querySelector("#tolerance")) refresh();
+    if (events) refresh();
   }, recheck);
   bar.hidden = false;
   if (!document.hidden) follow();
 }
 
 // morph makes the children and attributes of a like those of b and keeps its elements, so that focus and place stay. Elements with an id
-// are the same wherever they stand. What somebody is pointing at does not move away.
+// are the same wherever they stand. A form or a button that is in use keeps its state.
 function morph(a, b) {
-  if (a.matches(hold)) return;
+  if (a.matches("[data-hold]:not(table)" + inUse)) return;
   if (a.nodeName === "DETAILS") b.toggleAttribute("open", a.open); // the reader has chosen that
   for (const { name, value } of [...b.attributes]) if (a.getAttribute(name) !== value) a.setAttribute(name, value);
   for (const { name } of [...a.attributes]) if (!b.hasAttribute(name)) a.removeAttribute(name);

@@ -1,0 +1,67 @@
+package explorer
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/statement"
+)
+
+// filePath follows the path of an account.
+func filePath(format statement.Format) string { return "/statement." + string(format) }
+
+// download answers with the file of a whole statement, and never with the part that fits into the limit.
+func (e *Explorer) download(format statement.Format) echo.HandlerFunc {
+	return func(c echo.Context) error {
+		f, err := filterOf(c, c.QueryParam("asset"))
+		if err != nil {
+			return err
+		}
+		if f.Mistake != nil {
+			return httpapi.Fail(api.CodeBadParameter, f.Mistake.Error())
+		}
+		release, err := e.beginLongRead(c)
+		if err != nil {
+			return err
+		}
+		defer release()
+
+		s, err := e.readStatement(c.Request().Context(), e.backend.Chain(), f, e.maxEntries, 0)
+		_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
+		switch {
+		case unknownPeriod:
+			return httpapi.Fail(api.CodePruned, err.Error())
+		case errors.Is(err, statement.ErrTooLong) || (err == nil && s.Shortened):
+			return httpapi.Fail(api.CodeBadParameter, fmt.Sprintf(
+				"the account has too many entries for the explorer: choose a shorter period, or run %s -o %s", f.Command(), format))
+		case err != nil:
+			return err
+		}
+
+		header := c.Response().Header()
+		header.Set(echo.HeaderContentType, format.MediaType())
+		header.Set(echo.HeaderContentDisposition, fmt.Sprintf("attachment; filename=%q", fileName(s)+"."+string(format)))
+		header.Set(echo.HeaderCacheControl, "no-cache")
+		return s.Write(c.Response(), format, nil)
+	}
+}
+
+// fileName says so if the node lacks the beginning of the period.
+func fileName(s *statement.Statement) string {
+	name := s.Account.String() + "-" + s.Asset
+	if s.Period.IsLimited() {
+		name += "-" + s.Period.Name()
+	}
+	if s.TimeZone != "" {
+		name += "-" + strings.ReplaceAll(s.TimeZone, "/", "-")
+	}
+	if s.Gap != nil {
+		name += fmt.Sprintf("-from-block-%d", s.Gap.Height)
+	}
+	return name
+}
