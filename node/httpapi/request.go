@@ -272,7 +272,9 @@ func (s *Server) waitTime(wait, timeout *string) (time.Duration, error) {
 	switch {
 	case wait == nil && timeout == nil:
 		return 0, nil
-	case wait == nil || *wait != "final":
+	case wait == nil:
+		return 0, fail(api.CodeBadParameter, "timeout: it limits a wait, so add wait=final, or leave it out")
+	case *wait != "final":
 		return 0, fail(api.CodeBadParameter, "wait: the only thing to wait for is `final`")
 	case timeout == nil:
 		return min(defaultWait, s.opts.Limits.Wait), nil
