@@ -67,6 +67,7 @@ func (d *Desk) merge(ctx context.Context, record store.Record, other *request.Re
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
+	e.Repeated = true
 	if !e.IsOpen() {
 		return d.keep(ctx, e, isUnreadable)
 	}
@@ -164,6 +165,7 @@ func (d *Desk) RejectFor(ctx context.Context, id chain.Hash, reason string) (*En
 		if err := d.config.Store.DeleteUnused(id); err != nil { // the first call may have failed after its mark
 			return nil, d.storeFailed(err)
 		}
+		e.Repeated = true
 		return d.keep(ctx, e, false)
 	case e.Lost != nil:
 		return d.dismiss(ctx, e, mark)

@@ -21,6 +21,8 @@ type Entry struct {
 	Record store.Record
 	// Damaged means that a file of the request is unreadable, so that some people may have to approve again.
 	Damaged bool
+	// Repeated means that the call which has returned the entry found its request, or its rejection, stored already.
+	Repeated bool
 
 	losses          api.Losses   // of the chain that has described the request
 	expiredApproved bool         // it was open at a loss, and has expired with all approvals

@@ -132,6 +132,25 @@ func TestEachYearHasItsOwnRowsOfARunThatIsPaidAroundMidnight(t *testing.T) {
 	}
 }
 
+func TestTheDayOnWhichTheClocksGoBackHasBothItsTwoOClocks(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	for i, at := range []string{"24T21:59:59", "24T22:00:00", "25T00:30:00", "25T01:30:00", "25T22:59:59", "25T23:00:00"} {
+		utc, err := time.Parse(time.RFC3339, "2026-10-"+at+"Z")
+		o.must(err)
+		o.nextBlockAt(utc)
+		o.pay(o.propose(fmt.Sprint("bill-", i)))
+	}
+
+	const period = "from=2026-10-25&to=2026-10-25&time-zone=europe/berlin"
+	want := []string{"2026-10-25 00:00:00 bill-1", "2026-10-25 02:30:00 bill-2", "2026-10-25 02:30:00 bill-3", "2026-10-25 23:59:59 bill-4"}
+	for _, path := range []string{"/history.csv?" + period, o.statementPath(period)} {
+		if got := o.paidIn(path, "Europe/Berlin"); !slices.Equal(got, want) {
+			t.Errorf("%s lists %q, want %q", path, got, want)
+		}
+	}
+}
+
 func TestRowsThatArePaidAfterARejectionBelongToTheirOwnPeriod(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

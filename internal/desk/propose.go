@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -46,6 +45,9 @@ func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
 	to, toErr := book.Resolve(strings.TrimSpace(p.To))
 	amount, amountErr := parseAmount(asset, p.Amount)
 	memo, memoErr := chain.TextMemo(p.Memo)
+	if len(memo) > chain.MaxPartMemoBytes {
+		memoErr = fmt.Errorf("the memo has %d bytes, and may have %d: shorten it", len(memo), chain.MaxPartMemoBytes)
+	}
 	if err := errors.Join(d.checkAccount(p.From), nameErr, toErr, amountErr, memoErr); err != nil {
 		return nil, invalid(err)
 	}
@@ -73,27 +75,6 @@ func parseAmount(asset amounts.Asset, written string) (uint64, error) {
 	return asset.Parse(plain)
 }
 
-// ProposeCancellation stores the request that cancels what is unpaid of another, which may be rejected.
-func (d *Desk) ProposeCancellation(ctx context.Context, id chain.Hash) (*Entry, error) {
-	e, err := d.Get(ctx, id)
-	switch {
-	case err != nil:
-		return nil, err
-	case e.Cancellation:
-		return nil, invalid(errors.New("this request is a cancellation itself: approve or reject it"))
-	case !e.Opened.IsOpen():
-		return nil, hasEnded(e)
-	case !slices.Contains(d.config.Accounts, e.Sender):
-		return nil, refuse(http.StatusUnprocessableEntity, CodeNotOurs, "only its sender, %s, can cancel the request", e.Sender)
-	}
-
-	r, err := d.tracker.ProposeCancellation(ctx, e.Opened.Request(), payer.Terms{})
-	if err != nil {
-		return nil, d.Explain(ctx, err)
-	}
-	return d.propose(ctx, r, payroll.Report{})
-}
-
 // propose is [Desk.submit] for a request that was just made, and so differs from any other by its expiry.
 func (d *Desk) propose(ctx context.Context, r *request.Request, report payroll.Report) (*Entry, error) {
 	e, err := d.submit(ctx, r, report)
@@ -109,6 +90,7 @@ func (d *Desk) propose(ctx context.Context, r *request.Request, report payroll.R
 		}
 		return d.submit(ctx, named, report)
 	}
+	waits.rival.Repeated = true
 	return d.keep(ctx, waits.rival, false)
 }
 

@@ -90,19 +90,25 @@ func (d *Desk) Records(cursor string) (deskapi.Records, error) {
 
 // Gaps is what the statement may have, and the records lack.
 type Gaps struct {
-	// Unrecorded has the requests that have paid more rows than their records say, such as a run that is held up.
-	Unrecorded []*Entry
+	// Unrecorded has the requests that have paid more rows in the period than their records say, such as a run that is held up.
+	Unrecorded []Unrecorded
 	// Unknown counts the requests without a present record that are unreadable, or too many to check at once.
 	Unknown int
 	// Damaged counts the records that cannot be read.
 	Damaged int
 }
 
+// Unrecorded is a request with the number of its rows that the records lack.
+type Unrecorded struct {
+	*Entry
+	Lacking int
+}
+
 // IsEmpty reports whether the records have all payments of the desk.
 func (g *Gaps) IsEmpty() bool { return len(g.Unrecorded) == 0 && g.Unknown == 0 && g.Damaged == 0 }
 
-// HistoryGaps returns what a following call of [Desk.History] lacks at most.
-func (d *Desk) HistoryGaps(ctx context.Context) (*Gaps, error) {
+// HistoryGaps returns what a following call of [Desk.History] lacks at most, in the period of a query.
+func (d *Desk) HistoryGaps(ctx context.Context, q history.Query) (*Gaps, error) {
 	records, unreadable, err := d.cache.records()
 	if err != nil {
 		return nil, d.storeFailed(err)
@@ -121,10 +127,40 @@ func (d *Desk) HistoryGaps(ctx context.Context) (*Gaps, error) {
 		case e == nil:
 			gaps.Unknown++
 		case e.ownRows() > d.recordedRows(e):
-			gaps.Unrecorded = append(gaps.Unrecorded, e)
+			lacking, err := d.unrecordedRows(ctx, e, q)
+			if err != nil {
+				return nil, err
+			}
+			if lacking > 0 {
+				gaps.Unrecorded = append(gaps.Unrecorded, Unrecorded{e, lacking})
+			}
 		}
 	}
 	return gaps, nil
+}
+
+// unrecordedRows counts the rows that a request has paid in a period, and that its record lacks. Deals are paid in order.
+func (d *Desk) unrecordedRows(ctx context.Context, e *Entry, q history.Query) (lacking int, _ error) {
+	recorded := d.recordedRows(e)
+	if q.Since.IsZero() && q.Until.IsZero() { // the times of the deals would take requests to the nodes
+		return e.ownRows() - recorded, nil
+	}
+	draft, err := d.RecordOf(ctx, e)
+	if err != nil {
+		return 0, err
+	}
+
+	paid := 0
+	for _, deal := range draft.Deals {
+		if !deal.IsPaid() {
+			continue
+		}
+		paid += len(deal.Payments)
+		if paid > recorded && (deal.Time.IsZero() || q.Overlaps(deal.Time, deal.Time)) {
+			lacking += len(deal.Payments)
+		}
+	}
+	return lacking, nil
 }
 
 func (d *Desk) recordedRows(e *Entry) int {

@@ -6,22 +6,51 @@ import (
 	"time"
 	"unique"
 
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 )
 
 // Query selects records. An empty field selects all.
 type Query struct {
 	Name string // a part of the request's name or of a row's memo, with any capitals
-	// Payee is a part of the name that a payee had. A payee also matches if it has the Address.
-	Payee   string
-	Address chain.Address
+	// Payee is a part of the name that a payee had or has in the Book, or the beginning of its address. See [Index.Resolve].
+	Payee string
+	Book  *addressbook.Book // may be nil
 	// Since and Until are the first instant of the period, and the first one after it.
 	Since, Until time.Time
+
+	isExact bool          // Payee is a whole name or address, and matches no other that contains it
+	address chain.Address // of an exact payee; zero if only records have the name
+}
+
+// Resolve returns a query that matches only one payee if it has that payee's address or whole name, in any case. A present
+// name also finds what was paid to its address under another.
+func (x *Index) Resolve(q Query) Query {
+	if q.Payee == "" {
+		return q
+	}
+	if q.address, q.isExact = q.Book.Similar(q.Payee); q.isExact {
+		return q
+	}
+	if address, err := chain.ParseAddress(q.Payee); err == nil {
+		q.address, q.isExact = address, true
+		return q
+	}
+
+	hasName := func(payee unique.Handle[Payee]) bool { return strings.EqualFold(payee.Value().Name, q.Payee) }
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	q.isExact = slices.ContainsFunc(x.recorded, func(s *Summary) bool { return slices.ContainsFunc(s.payees, hasName) })
+	return q
 }
 
 // HasPayee reports whether a payee matches.
 func (q Query) HasPayee(payee Payee) bool {
-	return contains(payee.Name, q.Payee) || !q.Address.IsZero() && payee.Address == q.Address
+	if q.isExact {
+		return payee.Address == q.address || strings.EqualFold(payee.Name, q.Payee)
+	}
+	hasName := contains(payee.Name, q.Payee) || contains(q.Book.Name(payee.Address), q.Payee)
+	return hasName || (len(q.Payee) > len("pos1") && strings.HasPrefix(payee.Address.String(), strings.ToLower(q.Payee)))
 }
 
 // HasRow reports whether a row of a record matches the name and the payee.

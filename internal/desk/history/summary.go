@@ -76,6 +76,15 @@ type Payee struct {
 // FirstPayee returns that of the first row. There must be one.
 func (s *Summary) FirstPayee() Payee { return s.payees[0].Value() }
 
+// Payees returns those of all rows, each once.
+func (s *Summary) Payees() []Payee {
+	payees := make([]Payee, len(s.payees))
+	for i, payee := range s.payees {
+		payees[i] = payee.Value()
+	}
+	return payees
+}
+
 // Summary returns that of the record.
 func (r *Record) Summary() *Summary {
 	s := &Summary{

@@ -2,6 +2,7 @@ package history
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -14,6 +15,32 @@ func RestName(name string) string { return nameKey(name) + "-rest" }
 
 // nameKey is the same for a name and its aliases.
 func nameKey(name string) string { return payer.PaymentName(settlement.VisibleName(name)) }
+
+// foldedName is the same for names that differ only in case.
+func foldedName(name string) string { return strings.ToLower(strings.ToUpper(nameKey(name))) }
+
+// versions returns the requests of all senders that have a name. The caller holds the lock.
+func (x *Index) versions(name string) []*Summary {
+	key := nameKey(name)
+	return slices.DeleteFunc(slices.Clone(x.byName[foldedName(name)]), func(s *Summary) bool { return nameKey(s.Name) != key })
+}
+
+// OtherSpelling returns the latest request of a sender whose name differs from one only in case. It returns nil if there is
+// none, or if the sender has used that very name too, as an earlier release has allowed.
+func (x *Index) OtherSpelling(sender chain.Address, name string) (other *Summary) {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	for _, s := range x.byName[foldedName(name)] {
+		switch {
+		case s.Sender != sender:
+		case nameKey(s.Name) == nameKey(name):
+			return nil
+		case other == nil || s.Entered.After(other.Entered):
+			other = s
+		}
+	}
+	return other
+}
 
 // Owner returns the request for which a transaction counts, or nil. Two versions of a run can have one in common. It then
 // counts for that whose record says so, else for one that is not rejected, and else for the one that was entered first.
@@ -63,7 +90,7 @@ func (x *Index) Target(cancellation Version) (latest *Summary) {
 
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	for _, s := range x.byName[nameKey(cancellation.Name)] {
+	for _, s := range x.versions(cancellation.Name) {
 		if s.Sender == cancellation.Sender && !s.Cancellation && (latest == nil || s.Entered.After(latest.Entered)) {
 			latest = s
 		}
@@ -75,7 +102,7 @@ func (x *Index) Target(cancellation Version) (latest *Summary) {
 func (x *Index) PaidAs(sender chain.Address, name string) *Summary {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	for _, s := range x.byName[nameKey(name)] {
+	for _, s := range x.versions(name) {
 		if s.Sender == sender && s.PaidRows > 0 && !x.unchecked[s.ID] {
 			return s
 		}
@@ -87,7 +114,7 @@ func (x *Index) next(v Version, name string) (next *Summary) {
 	if v.Name == "" {
 		return nil
 	}
-	for _, s := range x.byName[nameKey(name)] {
+	for _, s := range x.versions(name) {
 		isLater := s.ID != v.ID && s.Sender == v.Sender && s.Cancellation == v.Cancellation && s.Entered.After(v.Entered)
 		if isLater && (next == nil || s.Entered.Before(next.Entered)) {
 			next = s

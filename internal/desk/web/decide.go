@@ -22,11 +22,16 @@ func (s *site) approve(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	e, _, err := s.desk.AddSignatures(r.Context(), id, a)
-	if err != nil {
+	// After a double click on the last approval, the request has ended. Its page shows whether it has this key's approval.
+	_, added, err := s.desk.AddSignatures(r.Context(), id, a)
+	if err != nil && !isTooLate(err) {
 		return withAdvice(err)
 	}
-	redirect(w, r, e.Link+"?by="+a.Key.String())
+	path := deskapi.PagePath(id) + "?by=" + a.Key.String()
+	if !added {
+		path += "&again=approval"
+	}
+	redirect(w, r, path)
 	return nil
 }
 
@@ -97,18 +102,31 @@ func accountOf(r *http.Request) (chain.Address, error) {
 	return account, nil
 }
 
-// deciding returns the handler of a form without fields, which leads to the request that decide returns.
-func deciding(decide func(context.Context, chain.Hash) (*desk.Entry, error)) handler {
+// isTooLate reports whether an action was refused because its request has moved on, so that its page was stale.
+func isTooLate(err error) bool {
+	code := desk.ErrorOf(err).Code
+	return code == desk.CodeEnded || code == desk.CodeApproved
+}
+
+// deciding returns the handler of a form without fields, which leads to the request that decide returns. The page is told
+// if the action was made before, or comes too late.
+func deciding(action string, decide func(context.Context, chain.Hash) (*desk.Entry, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		id, err := idOf(r)
 		if err != nil {
 			return err
 		}
-		e, err := decide(r.Context(), id)
-		if err != nil {
+
+		switch e, err := decide(r.Context(), id); {
+		case err != nil && isTooLate(err):
+			redirect(w, r, deskapi.PagePath(id)+"?late="+action)
+		case err != nil:
 			return err
+		case e.Repeated:
+			redirect(w, r, e.Link+"?again="+action)
+		default:
+			redirect(w, r, e.Link)
 		}
-		redirect(w, r, e.Link)
 		return nil
 	}
 }

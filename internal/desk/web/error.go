@@ -3,6 +3,7 @@ package web
 import (
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
@@ -30,7 +31,7 @@ func Refuse(w http.ResponseWriter, r *http.Request, status int, message string) 
 			r.PostForm = nil
 		}
 	}
-	showError(w, r, &deskapi.Error{Status: status, Message: message}, nil)
+	newPage(r, "", nil).showError(w, r, &deskapi.Error{Status: status, Message: message}, nil)
 }
 
 // isTemporary is never true of the refusal of another site's form, which a page must not offer to submit.
@@ -38,12 +39,16 @@ func isTemporary(status int) bool {
 	return status == http.StatusTooManyRequests || status >= http.StatusInternalServerError
 }
 
-func showError(w http.ResponseWriter, r *http.Request, refusal *deskapi.Error, book *addressbook.Book) {
+// showError makes an empty page the one that explains a refusal, and sends it.
+func (p *page) showError(w http.ResponseWriter, r *http.Request, refusal *deskapi.Error, book *addressbook.Book) {
 	body := &errorPage{}
-	p := newPage(r, "That did not work", body)
+	p.Title, p.Body = "That did not work", body
 	p.explain(r, refusal, book)
 
 	isPosted := r.Method == http.MethodPost
+	if _, err := idOf(r); err == nil && !isPosted && isTemporary(refusal.Status) { // a page that follows its request goes on
+		w.Header().Set("Refresh", strconv.Itoa(slowRefresh))
+	}
 	if refusal.Status == http.StatusNotFound {
 		p.Title = "Not found"
 	} else if id, err := idOf(r); err == nil && isPosted {

@@ -9,13 +9,16 @@ import (
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/explorer"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/statement"
 	"github.com/posnet/posnet/node/terminal"
 )
 
 // functions are those of the templates. line makes invisible characters visible, so that no text looks like another.
 var functions = template.FuncMap{
 	"line": terminal.Line, "short": addressbook.Short, "count": count, "plural": plural, "until": until, "minute": minute,
+	"zones": statement.Zones, "beginsWithWord": explorer.BeginsWithWord,
 }
 
 // party is an account or a key.

@@ -40,7 +40,12 @@ type assetChoice struct{ Name, Label string }
 // blank returns the handler that shows a form.
 func (s *site) blank(name string) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		r.Form = nil // a link must not fill in a payment
+		form, err := s.correctionOf(r, name)
+		if err != nil {
+			return err
+		}
+		r.Form = form // a link must not fill in a payment of its own
+
 		body, err := s.choices(r.Context(), name)
 		if err != nil {
 			return s.desk.Explain(r.Context(), err)
@@ -69,7 +74,7 @@ func (s *site) filledIn(r *http.Request, name string, failure error) (*page, *fo
 			body = all
 		}
 	}
-	p := s.page(r, formTitles[name], body)
+	p := s.pageAfter(r, failure, formTitles[name], body)
 	if failure == nil {
 		return p, body
 	}
@@ -153,8 +158,8 @@ func (s *site) defaultDays(ctx context.Context) (from, to string, err error) {
 	if time.UnixMilli(int64(genesis.Time)).Before(month) {
 		month = month.AddDate(0, -1, 0)
 	}
-	from, to = daysOf(statement.MonthOf(month))
-	return from, to, nil
+	days := statement.MonthOf(month)
+	return days.FirstDay(), days.LastDay(), nil
 }
 
 // assetChoices lists what the accounts hold. Anyone can send them a lookalike, so assets of unnamed issuers come last.

@@ -14,10 +14,15 @@ import (
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/statement"
 )
 
-// recordsPerPage is how many records a page of the history has.
-const recordsPerPage = 50
+const (
+	// recordsPerPage is how many records a page of the history has.
+	recordsPerPage = 50
+	// namedPayees is how many payees one of them names.
+	namedPayees = 10
+)
 
 type historyPage struct {
 	Records    []recorded
@@ -25,7 +30,7 @@ type historyPage struct {
 	Zone       *time.Location // of the dates
 	desk.Gaps
 	// These are links. Newer and Older are empty if there is no such page.
-	Download, Newer, Older template.URL
+	Workbook, CSV, Newer, Older template.URL
 }
 
 // recorded is a row of the history.
@@ -33,8 +38,10 @@ type recorded struct {
 	ID          chain.Hash
 	Time        time.Time
 	Title, Kind string
-	Sender      *party // nil if the desk has one account
-	Payee       *party // of a single payment, or nil
+	Sender      *party  // nil if the desk has one account
+	Payee       *party  // of a single payment, or nil
+	Payees      []party // the first of those that a search for a payee has found in a run
+	MorePayees  int
 	Rows        int
 	OfRows      int // all rows of the request, if the other fields describe only those that a search has found
 	Totals      []amount
@@ -54,7 +61,7 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 	}
 	written, _ := strconv.ParseUint(r.Form.Get("page"), 10, 24) // anything else is the first page
 	number := max(int(written), 1)
-	gaps, err := s.desk.HistoryGaps(r.Context())
+	gaps, err := s.desk.HistoryGaps(r.Context(), q.Query)
 	if err != nil {
 		return err
 	}
@@ -64,7 +71,8 @@ func (s *site) showHistory(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	body := historyPage{
-		Gaps: *gaps, Zone: q.zone, IsFiltered: q.Query != history.Query{} || number > 1, Download: searchLink(r, "history.csv", 0),
+		Gaps: *gaps, Zone: q.period.Zone, IsFiltered: q.Name != "" || q.Payee != "" || q.period.IsLimited() || number > 1,
+		Workbook: searchLink(r, "history.xlsx", 0), CSV: searchLink(r, "history.csv", 0),
 	}
 	if number > 1 {
 		body.Newer = searchLink(r, "history", number-1)
@@ -96,15 +104,15 @@ func searchLink(r *http.Request, path string, page int) template.URL {
 	return template.URL(link.String()) //nolint:gosec // the path is a constant, and the query is encoded
 }
 
-// search is a query with the zone in which its results are shown.
+// search is a query with its period, in whose zone its results are shown.
 type search struct {
 	history.Query
-	zone *time.Location
+	period statement.Period
 }
 
-// searchOf reads the form of a search. A payee's present name also finds what was paid to its address under another.
+// searchOf reads the form of a search.
 func (s *site) searchOf(r *http.Request) (search, error) {
-	period, err := periodOf(r.Form)
+	period, err := periodOf(r)
 	if err != nil {
 		return search{}, err
 	}
@@ -112,9 +120,21 @@ func (s *site) searchOf(r *http.Request) (search, error) {
 	q := history.Query{
 		Name: strings.TrimSpace(r.Form.Get("name")), Payee: strings.TrimSpace(r.Form.Get("payee")), Since: period.Since, Until: period.Until,
 	}
-	book, _ := s.desk.Book()
-	q.Address, _ = book.Resolve(q.Payee) // it may be only a part of a name
-	return search{Query: q, zone: period.Zone}, nil
+	q.Book, _ = s.desk.Book()
+	return search{Query: s.desk.Index().Resolve(q), period: period}, nil
+}
+
+// periodOf reads the period of the history or of a statement. A form that comes back has the days of a link's month.
+func periodOf(r *http.Request) (statement.Period, error) {
+	if month, err := statement.ParseMonth(r.Form.Get("month")); err == nil {
+		r.Form.Set("from", month.FirstDay())
+		r.Form.Set("to", month.LastDay())
+	}
+	period, err := statement.PeriodOf(r.Form)
+	if err != nil {
+		return period, &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}
+	}
+	return period, nil
 }
 
 // matchOf describes only those rows of a run that a search selects, and reports whether there are any.
@@ -140,13 +160,30 @@ func (s *site) matchOf(found history.Found, q history.Query) (recorded, bool) {
 	selected := found
 	selected.Summary = record.Summary()
 	if selected.Rows == found.Rows {
+		whole.namePayees(selected.Summary, q)
 		return whole, true
 	}
 
+	if selected.PaidRows == selected.Rows && !found.Unchecked { // whatever has become of the run's other rows
+		selected.Status, selected.Lost, selected.Successor = request.Final, nil, chain.Hash{}
+	}
 	part := s.recordedOf(selected)
 	part.Time, part.Kind, part.OfRows = latest, whole.Kind, found.Rows
+	part.namePayees(selected.Summary, q)
 	paidByEarlierVersion := whole.IsPaid && selected.PaidRows == 0
 	return part, selected.Rows > 0 && !paidByEarlierVersion
+}
+
+// namePayees says whom a search for a payee has found in several rows, because their amounts are added up.
+func (r *recorded) namePayees(selected *history.Summary, q history.Query) {
+	if q.Payee == "" || r.Payee != nil {
+		return
+	}
+	payees := selected.Payees()
+	for _, payee := range payees[:min(len(payees), namedPayees)] {
+		r.Payees = append(r.Payees, party{Address: payee.Address, Name: payee.Name})
+	}
+	r.MorePayees = len(payees) - len(r.Payees)
 }
 
 func (s *site) recordedOf(found history.Found) recorded {

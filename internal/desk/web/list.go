@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/assets"
@@ -53,6 +54,7 @@ type listed struct {
 	ValidUntil uint64
 	IsTooLarge bool // it is open, and needs more than the balance
 	IsWarned   bool // it is open, and its page has a warning
+	IsStopping bool // it is open, and so is its cancellation
 }
 
 type listPage struct {
@@ -80,6 +82,13 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	cancelling := map[string]chain.Address{} // the senders of the open cancellations, by name
+	for _, e := range list.Open {
+		if e.Cancellation && e.Name != "" {
+			cancelling[payer.PaymentName(e.Name)] = e.Sender
+		}
+	}
+
 	for _, e := range slices.Concat(list.Lost, list.Open, list.Ended) {
 		totals, err := totalsOf(ctx, catalog, e.Opened.Request())
 		if err != nil {
@@ -101,6 +110,7 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 			body.Lost = append(body.Lost, item)
 		case e.IsOpen():
 			item.IsTooLarge = e.Status != request.Pending && body.Treasury.isExceededBy(e)
+			item.IsStopping = !e.Cancellation && cancelling[payer.PaymentName(e.Name)] == e.Sender
 			body.Open = append(body.Open, item)
 		default:
 			body.Ended = append(body.Ended, item)

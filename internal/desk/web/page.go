@@ -41,6 +41,7 @@ type page struct {
 	Visitor  string // the name of the token; may be empty
 	ReadOnly bool
 	Faults   desk.Faults
+	Notices  []explorer.Notice
 	Form     url.Values // as it was submitted
 	Problems []string
 	Link     string // after Root, of the request that a problem is about
@@ -59,11 +60,23 @@ func newPage(r *http.Request, title string, body any) *page {
 	}
 }
 
-// page is [newPage] with the state of the desk.
+// page is [newPage] with the state of the desk and of its node.
 func (s *site) page(r *http.Request, title string, body any) *page {
+	book, _ := s.desk.Book()
+	return s.pageWith(r, s.notices(r.Context(), book), title, body)
+}
+
+// pageAfter is [site.page] after a failure, which may be nil. If no node has answered, the person does not wait again.
+func (s *site) pageAfter(r *http.Request, failure error, title string, body any) *page {
+	if failure != nil && desk.ErrorOf(failure).Code == desk.CodeUnavailable {
+		return s.pageWith(r, noNode, title, body)
+	}
+	return s.page(r, title, body)
+}
+
+func (s *site) pageWith(r *http.Request, notices []explorer.Notice, title string, body any) *page {
 	p := newPage(r, title, body)
-	p.Faults = s.desk.Faults()
-	p.DemoKeyFile = s.desk.DemoKeyFile()
+	p.Faults, p.Notices, p.DemoKeyFile = s.desk.Faults(), notices, s.desk.DemoKeyFile()
 	return p
 }
 
@@ -95,10 +108,12 @@ func (p *page) Menu() []menuItem {
 	}
 }
 
-// write sends nothing if the template fails.
-func (p *page) write(w http.ResponseWriter, name string) error {
+func (p *page) write(w http.ResponseWriter, name string) error { return p.writePart(w, name, "layout") }
+
+// writePart sends one template of a page, and nothing if that fails.
+func (p *page) writePart(w http.ResponseWriter, name, part string) error {
 	var html bytes.Buffer
-	if err := templates[name].ExecuteTemplate(&html, "layout", p); err != nil {
+	if err := templates[name].ExecuteTemplate(&html, part, p); err != nil {
 		return fmt.Errorf("render the page %s: %w", name, err)
 	}
 

@@ -179,7 +179,7 @@ func (s *site) related(id chain.Hash) *related {
 }
 
 func (s *site) reject(w http.ResponseWriter, r *http.Request) error {
-	return deciding(func(ctx context.Context, id chain.Hash) (*desk.Entry, error) {
+	return deciding("rejection", func(ctx context.Context, id chain.Hash) (*desk.Entry, error) {
 		return s.desk.RejectFor(ctx, id, r.Form.Get("reason"))
 	})(w, r)
 }

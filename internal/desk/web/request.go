@@ -1,8 +1,10 @@
 package web
 
 import (
+	"context"
 	"encoding/base64"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,6 +31,7 @@ type requestPage struct {
 	Damaged  bool
 	Stopping *desk.Entry // the cancellation that waits, or nil
 	Target   *related    // the request that a cancellation stops, or nil
+	Stop     *stop       // its unpaid rows, or nil
 	// NameCancelled means that the chain has lost a cancellation of the name, so the desk never sends the request.
 	NameCancelled bool
 
@@ -41,14 +44,29 @@ type requestPage struct {
 	JustApproved *party  // the key with which the visitor has approved, or nil
 	Next         *link   // to a request that waits for that key, or nil
 	NotKept      []party // the keys whose approvals the visitor has brought in vain
-	WasPaid      bool    // before the visitor entered it
+	NotNeeded    *party  // the key whose approval has come after the request's end, or nil
+	WasApproved  bool    // by JustApproved, before the visitor's last action
+	Repetition   string  // what has become of another action that was repeated or late, or ""
 
 	Forms                []approvalForm
 	MayReject, MayCancel bool
 	MayResend            bool
+	Correction           string // the link to the form that has a rejected request filled in, or ""
 	IsSendable           bool
 	WaitsForPartner      bool
 }
+
+// stop is what a cancellation stops.
+type stop struct {
+	Rows   int
+	Payees int
+	Payee  party // the first
+	Totals []amount
+	Memo   string
+}
+
+// slowRefresh is after how many seconds a page looks again at a request that is held up, as often as the desk tries it.
+const slowRefresh = 10
 
 // unusedColumns is what a file says besides its payments.
 type unusedColumns struct {
@@ -113,32 +131,82 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 
 	p := &requestPage{
 		summary: summaryOf(e, book), content: contentOf(description, book), Record: e.Record,
-		Refusal: desk.ForPage(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
-		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled,
+		Refusal: refusalOf(e, book), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
+		Repetition: repetitionOf(r.Form, e), WasApproved: r.Form.Get("again") == "approval", NameCancelled: isCancelled,
 	}
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
 	s.addHistory(ctx, p, e, record, book)
+	p.addLateApproval(e, book, r.Form.Get("by"))
 	s.addUnused(p, e)
 	if err := s.addWarnings(ctx, p, e, record, description); err != nil {
 		return err
 	}
-	if e.Opened.IsOpen() && !e.Cancellation {
-		if p.Stopping, err = s.desk.CancellationOf(ctx, e); err != nil {
-			return err
-		}
+	if err := s.addCancellations(ctx, p, e); err != nil {
+		return err
 	}
 	if !desk.CallerOf(ctx).ReadOnly {
-		p.addActions(e, book, s.desk.Accounts())
+		successor, err := s.desk.WaitingSuccessor(ctx, e)
+		if err != nil {
+			return err
+		}
+		p.addActions(e, book, s.desk.Accounts(), successor != nil)
 	}
 	if p.JustApproved != nil {
 		p.Next = s.nextFor(ctx, p.JustApproved.Address)
 	}
 
-	if p.IsSendable && p.Refusal == "" && e.Lost == nil && !isCancelled { // such a page has no approval form
-		w.Header().Set("Refresh", strconv.Itoa(2+e.Rows/1000)) // in seconds: a long page takes longer to load
+	if p.IsSendable && e.Lost == nil && !isCancelled { // such a page has no approval form
+		seconds := 2 + e.Rows/1000 // a long page takes longer to load
+		if p.Refusal != "" {
+			seconds = max(seconds, slowRefresh)
+		}
+		w.Header().Set("Refresh", strconv.Itoa(seconds))
 	}
 	return s.page(r, p.Title, p).write(w, "request")
+}
+
+// refusalCode ends a node's refusal, for programs.
+var refusalCode = regexp.MustCompile(` \([a-z]+(_[a-z]+)*\)$`)
+
+// refusalOf says why a request is held up, without what only a terminal needs.
+func refusalOf(e *desk.Entry, book *addressbook.Book) string {
+	text := refusalCode.ReplaceAllString(e.Refusal, "")
+	if e.Rows == 1 {
+		text = strings.Replace(text, "part 1: ", "", 1)
+	}
+	return desk.ForPage(book, text)
+}
+
+// addCancellations adds the cancellation that waits for a request, or what a cancellation stops.
+func (s *site) addCancellations(ctx context.Context, p *requestPage, e *desk.Entry) (err error) {
+	if e.Opened.IsOpen() && !e.Cancellation {
+		p.Stopping, err = s.desk.CancellationOf(ctx, e)
+		return err
+	}
+
+	stopped, err := s.desk.StopOf(ctx, e)
+	if stopped != nil {
+		book, _ := s.desk.Book() // a cancellation's record has no names of payees
+		p.Stop = &stop{
+			Rows: stopped.Rows, Payees: len(stopped.Payees), Payee: partyOf(book, stopped.Payees[0]),
+			Totals: amountsOf(stopped.Totals), Memo: stopped.Memo,
+		}
+	}
+	return err
+}
+
+// addLateApproval tells the key in the URL whether a closed request has its approval. The chain may have one that the desk lacks.
+func (p *requestPage) addLateApproval(e *desk.Entry, book *addressbook.Book, by string) {
+	key, err := chain.ParseAddress(by)
+	if err != nil || e.IsOpen() || p.JustApproved != nil {
+		return
+	}
+	if slices.ContainsFunc(p.Approvals, func(a approval) bool { return a.Key.Address == key && !a.Void }) {
+		p.JustApproved = new(partyOf(book, key))
+	} else {
+		p.NotNeeded = new(partyOf(book, key))
+	}
 }
 
 // addApprovals lists who has signed. by comes from the URL, so it counts only if that key is among them.
@@ -163,10 +231,14 @@ func (p *requestPage) addNotKept(e *desk.Entry, book *addressbook.Book, keys []s
 	}
 }
 
-func (p *requestPage) addActions(e *desk.Entry, book *addressbook.Book, ours []chain.Address) {
+func (p *requestPage) addActions(e *desk.Entry, book *addressbook.Book, ours []chain.Address, hasSuccessor bool) {
 	p.MayReject = e.Status == request.Incomplete && e.Lost == nil
 	p.MayResend = e.Lost != nil && e.Status == request.Complete && !p.NameCancelled
-	p.MayCancel = e.Opened.IsOpen() && !e.Cancellation && p.Stopping == nil && slices.Contains(ours, e.Sender)
+	isOwnName := !e.Cancellation && p.Stopping == nil && !hasSuccessor && slices.Contains(ours, e.Sender)
+	p.MayCancel = isOwnName && e.Opened.IsOpen()
+	if form := correctionForm(e); isOwnName && form != "" {
+		p.Correction = "../" + form + "?correct=" + e.ID.String()
+	}
 
 	var waiting []chain.Address
 	for _, m := range e.Missing {

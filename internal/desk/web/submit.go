@@ -39,12 +39,12 @@ func (s *site) importFile(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// showEntered leads to a request. If its name was paid before, the page says that this has paid nothing. It also
+// showEntered leads to a request. The page says if that was there before, or if its name was paid. It also
 // names the void approvals of an uploaded file, which the desk does not store.
 func showEntered(w http.ResponseWriter, r *http.Request, e *desk.Entry) {
 	var query []string
-	if e.Status == request.Final {
-		query = append(query, "earlier")
+	if e.Repeated || e.Status == request.Final {
+		query = append(query, "again=entry")
 	}
 	for _, a := range e.Opened.Approvals {
 		if a.Void {

@@ -119,6 +119,9 @@ func (s *site) showColumns(w http.ResponseWriter, r *http.Request, run desk.Payr
 		failure, run.FirstLine = cmp.Or(failure, err), 0
 		preview, err = s.preview(r, run)
 	}
+	if err != nil && isReplacement(r) {
+		return s.keepEarlierFile(w, r, err)
+	}
 	if err != nil {
 		return cmp.Or(failure, err)
 	}
@@ -136,6 +139,19 @@ func (s *site) showColumns(w http.ResponseWriter, r *http.Request, run desk.Payr
 	p, body := s.filledIn(r, "columns", failure)
 	body.File = file
 	return p.write(w, "columns")
+}
+
+// keepEarlierFile shows the page of columns as it was, with the reason why the file that should replace it is unreadable.
+func (s *site) keepEarlierFile(w http.ResponseWriter, r *http.Request, unreadable error) error {
+	refusal := *desk.ErrorOf(unreadable)
+	refusal.Message += "\nthe attached file was not taken, so the rows below are still those of the earlier file"
+
+	delete(r.MultipartForm.File, "file")
+	run, err := runOf(r)
+	if err != nil {
+		return err
+	}
+	return s.showColumns(w, r, run, &refusal)
 }
 
 // preview keeps the meanings of a form as far as they hold for its rows. A change never shows a column, and never

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/statement"
 )
 
 // maxFormBytes leaves room for the fields beside the largest file, which may be in base64.
@@ -42,8 +43,8 @@ func New(d *desk.Desk, log *slog.Logger) http.Handler {
 		"GET /requests/{id}":          s.showRequest,
 		"POST /requests/{id}/approve": s.approve,
 		"POST /requests/{id}/reject":  s.reject,
-		"POST /requests/{id}/cancel":  deciding(d.ProposeCancellation),
-		"POST /requests/{id}/resend":  deciding(d.Resend),
+		"POST /requests/{id}/cancel":  deciding("cancellation", d.ProposeCancellation),
+		"POST /requests/{id}/resend":  deciding("resending", d.Resend),
 		"GET /pay":                    s.blank("pay"),
 		"POST /pay":                   s.retrying("pay", s.pay),
 		"GET /upload":                 s.blank("upload"),
@@ -51,11 +52,14 @@ func New(d *desk.Desk, log *slog.Logger) http.Handler {
 		"POST /import":                s.retrying("upload", s.importFile),
 		"POST /requests/{id}/rest":    s.enterRest,
 		"GET /history":                s.showHistory,
-		"GET /history.csv":            s.downloadHistory,
+		"GET /history.csv":            s.downloadHistory(statement.CSV),
+		"GET /history.xlsx":           s.downloadHistory(statement.Workbook),
 		"GET /statement":              s.blank("statement"),
-		"GET /statement.csv":          s.retrying("statement", s.downloadStatement),
+		"GET /statement.csv":          s.retrying("statement", s.downloadStatement(statement.CSV)),
+		"GET /statement.xlsx":         s.retrying("statement", s.downloadStatement(statement.Workbook)),
 		"GET /passkey":                s.offerPasskey,
 		"POST /passkey":               s.showPasskey,
+		"GET /notices":                s.showNotices,
 		"GET /assets/{name}":          serveAsset,
 		"/":                           func(http.ResponseWriter, *http.Request) error { return errNoPage },
 	} {
@@ -85,7 +89,7 @@ func (s *site) handle(serve handler) http.HandlerFunc {
 			s.log.Error("page failed with an internal error", "path", r.URL.Path, "error", err)
 		}
 		book, _ := s.desk.Book()
-		showError(w, r, refusal, book)
+		s.pageAfter(r, err, "", nil).showError(w, r, refusal, book)
 	}
 }
 

@@ -135,10 +135,10 @@ func (b *Book) BesidePayee(shown string, address chain.Address) string {
 	return b.Beside(shown, address)
 }
 
-// WriteStatement writes a statement as CSV. With a book, a last column has the names of the counterparties.
-func (b *Book) WriteStatement(w io.Writer, s *statement.Statement) error {
+// WriteStatement writes a statement for a spreadsheet. With a book, a last column has the names of the counterparties.
+func (b *Book) WriteStatement(w io.Writer, format statement.Format, s *statement.Statement) error {
 	if b == nil {
-		return s.WriteCSV(w)
+		return s.Write(w, format, nil)
 	}
-	return s.WriteNamedCSV(w, b.Name)
+	return s.Write(w, format, b.Name)
 }

@@ -34,7 +34,7 @@ func withoutCurrency(amount string) string {
 // for an amount with a currency symbol.
 func PlainAmount(amount, ifCurrency string) (string, error) {
 	if ambiguous.MatchString(amount) {
-		return "", fmt.Errorf("the amount %s is ambiguous: write %s for thousands, or %s0 for decimals",
+		return "", fmt.Errorf("the amount %s is ambiguous: write %s for thousands, or %s0 for decimals if the asset has three",
 			amount, nonDigit.ReplaceAllString(amount, ""), amount)
 	}
 

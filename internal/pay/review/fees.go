@@ -34,8 +34,11 @@ func FeeWarning(from *api.Account, fee uint64, parts []chain.Part, reader audien
 		free -= p.Amount
 	}
 	if free < fee {
-		return fmt.Sprintf("the account %s has only %s POS for the fee of %s POS. %s",
-			from.Address, chain.FormatPOS(free), chain.FormatPOS(fee), refillAdvice(reader))
+		has := fmt.Sprintf("the account %s has only %s POS", from.Address, chain.FormatPOS(free))
+		if free < uint64(from.Balance) {
+			has = "after paying, " + has
+		}
+		return fmt.Sprintf("%s for the fee of %s POS. %s", has, chain.FormatPOS(fee), refillAdvice(reader))
 	}
 
 	payments := max(uint64(len(parts)), 1)

@@ -135,8 +135,8 @@ func TestPagesKeepTheirPromises(t *testing.T) {
 		}
 	})
 	t.Run("a link can neither fake a result nor fill in a payment", func(t *testing.T) {
-		faked := o.get(token, page+"?earlier&by="+o.Alice.Address.String()).text + o.get(token, "/pay?amount=4711").text
-		if found := regexp.MustCompile(`is stored|paid nothing|"4711"`).FindString(faked); found != "" {
+		faked := o.get(token, page+"?again=approval&late=rejection&by="+o.Alice.Address.String()).text + o.get(token, "/pay?amount=4711").text
+		if found := regexp.MustCompile(`is stored|id="repetition"|"4711"`).FindString(faked); found != "" {
 			t.Errorf("a page says %q", found)
 		}
 	})
@@ -197,7 +197,7 @@ func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
 	o.posnet("tx", "approve", "paid.json", "--for", o.Acme.Address.String(), "--key-file", "bob.pem", "--wait")
 	o.shows(o.post("/pay", o.payment("paid", "The mill", "5")), http.StatusUnprocessableEntity, "paid was used before", "check the statement")
 	o.awaits(replaced, request.Replaced)
-	o.shows(o.post(replaced+"/reject", nil), http.StatusConflict, "check the statement, and use a new name only for what is unpaid")
+	o.shows(o.post(replaced+"/reject", nil), http.StatusOK, "had ended before your rejection", "Check the statement before you pay under a new name")
 	o.shows(o.post("/pay", o.payment("new", "the mill", "5")), http.StatusUnprocessableEntity, `<li>"the mill" is spelt`)
 
 	flag := regexp.MustCompile(`.* --[a-z].*`)

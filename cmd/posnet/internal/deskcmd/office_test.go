@@ -54,6 +54,7 @@ type office struct {
 	desk           *exec.Cmd    // nil after kill
 	blocksLeft     atomic.Int64 // below 0, a transaction is pending
 	isDown         atomic.Bool  // the node answers nothing but errors
+	hangs          atomic.Bool  // the node answers nothing
 }
 
 func newOffice(t *testing.T) *office {
@@ -114,6 +115,10 @@ func (o *office) serveNode() {
 	o.blocksLeft.Store(math.MaxInt64)
 
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if o.hangs.Load() {
+			<-r.Context().Done()
+			return
+		}
 		if o.isDown.Load() {
 			w.WriteHeader(http.StatusBadGateway)
 			return

@@ -75,7 +75,10 @@ func (p *person) tour(look func(name string)) {
 	o.completes(paid)
 
 	stopped := o.upload("/upload", "rents-2027-01", "payee;amount\nEuro Bank;3200\nNordic Freight;850\n").Request.URL.Path
-	o.completes(o.enters(stopped+"/cancel", nil))
+	cancellation := o.enters(stopped+"/cancel", nil)
+	o.completes(cancellation)
+	withdrawn := o.enters("/pay", o.payment("mill-31", "The mill", "900"))
+	o.enters(withdrawn+"/reject", nil)
 
 	run := p.uploads("suppliers-2027-01", "payee;amount;memo\nLindqvist Consulting;12450,00;Invoice 2027-0117\n"+
 		"Müller & Söhne Logistik GmbH;8320,40;Order 4711: two pallets of coffee\nHarbour Packaging;615,25;Invoice 2291\n"+
@@ -92,7 +95,8 @@ func (p *person) tour(look func(name string)) {
 		"keys":  o.propose("keys-2027", "keys", "bob.pem", "carol.pem", supplier(5).String(), "--need", "1"),
 		"issue": o.propose("points", "issue", "POINTS", "--decimals", "0"),
 		"list":  "/", "pay": "/pay", "upload": "/upload", "statement": "/statement", "passkey": "/passkey",
-		"history": "/history",
+		"history": "/history", "found": "/history?payee=r", "cancellation": cancellation, "withdrawn": withdrawn + "?again=rejection",
+		"correction": "/pay?correct=" + filepath.Base(withdrawn), "stopping": o.enters(o.invoice("freight-18")+"/cancel", nil),
 	} {
 		p.Visit(path)
 		look(name)

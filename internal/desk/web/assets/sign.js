@@ -16,7 +16,7 @@ const withPrefix = (prefix, buffer) => new Uint8Array([...prefix, ...new Uint8Ar
 async function derive(allowCredentials) {
   const publicKey = { challenge: random(), userVerification: "required", allowCredentials, extensions: derivation };
   const seed = seedOf(await navigator.credentials.get({ publicKey }));
-  if (!seed) throw new Error("This kind of passkey cannot approve payments. Use another device, a security key or a key file.");
+  if (!seed) throw new Error("This kind of passkey cannot approve payments. Delete it, and use another device, a security key or a key file.");
   return seed;
 }
 
@@ -96,6 +96,7 @@ const explanations = {
   SecurityError: "Passkeys do not work at an IP address. Open the desk by its host name.",
   NotSupportedError: "This browser is too old to sign. Update it, or use another one.",
   DataError: "This file is not a key of posnet.",
+  InvalidCharacterError: "This key file is damaged or incomplete.",
 };
 
 // A browser also refuses passkeys after a warning about the certificate, which only its own message tells.
@@ -119,15 +120,27 @@ async function signAndSubmit(form, getKey) {
 
 for (const form of document.querySelectorAll("form[data-sign]")) {
   const problem = form.querySelector("[role=alert]");
+  const enable = (enabled) => {
+    for (const button of form.querySelectorAll("[data-key]")) button.disabled = !enabled;
+  };
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     problem.textContent = "";
+    enable(false); // the second click of a double click would sign again
     signAndSubmit(form, keys[event.submitter.dataset.key]).catch((error) => {
+      enable(true);
+      event.submitter.focus();
       problem.textContent = explain(error);
       form.querySelector("details.file")?.setAttribute("open", "");
     });
   });
-  for (const button of form.querySelectorAll("[data-key]")) button.disabled = false;
+  addEventListener("pageshow", (event) => event.persisted && enable(true)); // after Back
+  enable(true);
+}
+
+// A download leaves the page as it is, which must not keep the error of an earlier attempt.
+for (const form of document.querySelectorAll("form[data-download]")) {
+  form.addEventListener("submit", () => document.querySelector("div.notice[role=alert]")?.remove());
 }
 
 // Only the browser knows the link, since a proxy may have changed it.

@@ -1,0 +1,60 @@
+package web
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// correctionForm returns the form in which a clerk can correct a request, or "". It must be rejected, and its name unused.
+func correctionForm(e *desk.Entry) string {
+	isUnused := e.Opened.IsOpen() || e.Opened.Status == request.Expired
+	switch {
+	case e.Status != deskapi.Rejected || !isUnused || e.Name == "" || e.Rows == 0 || isExchange(&e.Opened.Request().Files()[0].Tx):
+		return ""
+	case e.Rows == 1:
+		return "pay"
+	}
+	return "upload"
+}
+
+// correctionOf returns the fields of a form for the rejected request that the URL names, or nil. A link can fill in nothing else.
+func (s *site) correctionOf(r *http.Request, name string) (url.Values, error) {
+	var id chain.Hash
+	if id.UnmarshalText([]byte(r.Form.Get("correct"))) != nil {
+		return nil, nil
+	}
+	e, err := s.desk.Get(r.Context(), id)
+	if err != nil || correctionForm(e) != name {
+		return nil, err
+	}
+
+	form := url.Values{"correct": {id.String()}, "account": {e.Sender.String()}, "name": {payer.PaymentName(e.Name)}}
+	if name == "upload" { // the rows are corrected in their file
+		return form, nil
+	}
+
+	part := e.Opened.Request().Files()[0].Tx.Payments()[0]
+	asset, err := amounts.NewCatalog(s.desk.Nodes()).Numbered(r.Context(), part.Asset)
+	if err != nil {
+		return nil, s.desk.Explain(r.Context(), err)
+	}
+	amount := chain.FormatAmountFixed(part.Amount, asset.Decimals)
+	if asset.Decimals == 3 { // 1.234 would be refused as ambiguous
+		amount += "0"
+	}
+
+	book, _ := s.desk.Book()
+	form.Set("to", cmp.Or(book.Name(part.To), part.To.String()))
+	form.Set("amount", amount)
+	form.Set("asset", asset.Name)
+	form.Set("memo", string(part.Memo))
+	return form, nil
+}
