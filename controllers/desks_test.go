@@ -350,6 +350,20 @@ func TestADeskIsNotKnownToServeWhileTheNetworkCannotBeObserved(t *testing.T) {
 	}
 }
 
+func TestADeskBehindAGatewayHasLinksInItsMessagesAndItsURLInTheStatus(t *testing.T) {
+	t.Parallel()
+	const public = "https://pay.example.com/finance/"
+	const desk = `{name: finance, accounts: [` + acme + `], url: "` + public + `", webhook: {urlSecret: chat}}`
+	w := deskCluster{newBooksCluster(t, `{validators: {replicas: 1}, desks: [`+desk+`]}`)}
+	w.putSecret("chat", map[string]string{v1alpha1.WebhookURLKey: "https://chat.example.com/secret"})
+	w.settle()
+
+	w.wantArg(deskName, "--public-url="+public)
+	if got := w.network().Status.Desks[0].URL; got != public || w.get(deskName, &networkingv1.Ingress{}) {
+		t.Errorf("the status has the URL %s, or the desk has an Ingress", got)
+	}
+}
+
 func TestADeskReadsItsWebhookFromASecretAndMayReachIt(t *testing.T) {
 	t.Parallel()
 	const desk = `{name: finance, accounts: [` + acme + `], ingress: {host: desk.example.com},

@@ -32,7 +32,13 @@ type DeskSpec struct {
 	// ingress exposes the desk outside the cluster. Browsers need HTTPS to approve. Default: none.
 	Ingress *IngressSpec `json:"ingress,omitempty"`
 
-	// webhook tells a chat when a request waits, is held up, expires or is paid. With an ingress, each message has a link.
+	// url at which people open the desk, for the status and the links in its chat messages. Set it if your own Gateway or
+	// proxy serves the desk. Default: the host of the ingress with https://.
+	// +kubebuilder:validation:MaxLength=256
+	// +kubebuilder:validation:Pattern=`^https://[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?(:[0-9]{1,5})?(/[-a-zA-Z0-9._~/]*)?$`
+	URL string `json:"url,omitempty"`
+
+	// webhook tells a chat when a request waits, is held up, expires or is paid. With an ingress or a url, each message has a link.
 	// Default: none.
 	Webhook *DeskWebhookSpec `json:"webhook,omitempty"`
 
@@ -93,7 +99,7 @@ type DeskStatus struct {
 	// state is Serving, Starting, Failing, Stopped or Held.
 	State string `json:"state,omitempty"`
 
-	// url is the host of its Ingress with https://, or else the address of its Service.
+	// url is that of the spec, or the host of its Ingress with https://, or else the address of its Service.
 	URL string `json:"url,omitempty"`
 
 	// unreadySince is the time from which it should have served, and has not.

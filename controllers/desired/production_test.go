@@ -42,11 +42,13 @@ func TestTheRouteOfTheProductionPageFitsTheGatewayAPI(t *testing.T) {
 	}
 	module := decode[struct{ Dir string }](t, string(out))
 
-	_, route := productionExamples(t)
-	group, version, _ := strings.Cut(decode[struct{ APIVersion string }](t, route).APIVersion, "/")
-	crd := strictSchema(t, filepath.Join(module.Dir, "config/crd/standard", group+"_httproutes.yaml"), version)
-	if err := crd.Validate(decode[any](t, route)); err != nil {
-		t.Error(err)
+	_, routes := productionExamples(t)
+	for _, route := range routes {
+		group, version, _ := strings.Cut(decode[struct{ APIVersion string }](t, route).APIVersion, "/")
+		crd := strictSchema(t, filepath.Join(module.Dir, "config/crd/standard", group+"_httproutes.yaml"), version)
+		if err := crd.Validate(decode[any](t, route)); err != nil {
+			t.Error(err)
+		}
 	}
 }
 
@@ -70,8 +72,8 @@ func TestTheRouteOfTheProductionPageLeadsToTheAPI(t *testing.T) {
 	}
 
 	type rule struct{ BackendRefs []backend }
-	_, route := productionExamples(t)
-	rules := decode[struct{ Spec struct{ Rules []rule } }](t, route).Spec.Rules
+	_, routes := productionExamples(t)
+	rules := decode[struct{ Spec struct{ Rules []rule } }](t, routes[0]).Spec.Rules
 	if len(rules) == 0 {
 		t.Fatal("the route has no rules")
 	}
@@ -82,10 +84,9 @@ func TestTheRouteOfTheProductionPageLeadsToTheAPI(t *testing.T) {
 	}
 }
 
-// productionExamples are the YAML blocks of docs/production.md: parts of PoSNetworks, and one HTTPRoute.
-func productionExamples(t *testing.T) (specs []string, route string) {
+// productionExamples are the YAML blocks of docs/production.md: parts of PoSNetworks, and the HTTPRoutes of the API and of a desk.
+func productionExamples(t *testing.T) (specs, routes []string) {
 	t.Helper()
-	var routes []string
 	page := readFile(t, "../../docs/production.md")
 	for _, block := range strings.Split(page, "```yaml\n")[1:] {
 		block, _, _ = strings.Cut(block, "```")
@@ -95,10 +96,10 @@ func productionExamples(t *testing.T) (specs []string, route string) {
 			specs = append(specs, block)
 		}
 	}
-	if len(specs) == 0 || len(routes) != 1 {
-		t.Fatalf("the page has %d specs and %d routes, want some specs and one route", len(specs), len(routes))
+	if len(specs) == 0 || len(routes) != 2 {
+		t.Fatalf("the page has %d specs and %d routes, want some specs and two routes", len(specs), len(routes))
 	}
-	return specs, routes[0]
+	return specs, routes
 }
 
 // strictSchema is the schema of one version of a CRD. It refuses unknown fields, as kubectl does.

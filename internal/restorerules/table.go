@@ -113,7 +113,7 @@ var Table = []Rule{
 	{Paths: []string{"backup.verify.identitySecret"}, Names: secret},
 
 	// Desks.
-	{Paths: in("desks", "ingress", "service.*", "webhook"), Rehearsal: Removed},
+	{Paths: in("desks", "ingress", "service.*", "url", "webhook"), Rehearsal: Removed},
 	{Paths: in("desks", "accounts", "name", "storage.*", "webhook.format")},
 	{Paths: in("desks.ingress", "annotations", "className", "host")},
 	{Paths: companionTemplate("desks")},

@@ -176,7 +176,7 @@ func addWebhook(spec *companion.Spec, in *Input, desk *v1alpha1.DeskSpec) {
 	if desk.Webhook.Format != "" {
 		companion.AddFlag(spec, "--webhook-format", strings.ToLower(desk.Webhook.Format))
 	}
-	if desk.Ingress != nil {
+	if desk.Ingress != nil || desk.URL != "" {
 		companion.AddFlag(spec, "--public-url", url(in, desk))
 	}
 }

@@ -66,7 +66,10 @@ func unreadySince(in *Input, name string) *metav1.Time {
 
 // url has HTTPS also for an Ingress without a Secret: a load balancer may have the certificate.
 func url(in *Input, desk *v1alpha1.DeskSpec) string {
-	if desk.Ingress != nil {
+	switch {
+	case desk.URL != "":
+		return desk.URL
+	case desk.Ingress != nil:
 		return "https://" + desk.Ingress.Host
 	}
 	return serviceURL(in, desk)
