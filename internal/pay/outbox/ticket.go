@@ -73,6 +73,9 @@ func (t *Ticket) isSent() bool { return t.State.Open() && t.State != settlement.
 // unfinished reports whether 'posnet tx resume' must report the name. A refusal has been reported already.
 func (t *Ticket) unfinished() bool { return t.isSent() || len(t.Files) > 0 }
 
+// unawaited reports whether the command that sent the transaction has ended without asking for its outcome.
+func (t *Ticket) unawaited() bool { return t.isSent() && !t.Awaited }
+
 func (t *Ticket) key() chain.Hash { return keyOfName(t.Genesis, string(t.Account[:])+t.Name) }
 
 func (t *Ticket) file() string { return fileOfKey(t.key()) }

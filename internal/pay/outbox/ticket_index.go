@@ -15,22 +15,26 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// indexFile has the [ticketIndex]. Release 0.4.0 ignores it.
-const indexFile = ".ticket-index"
+// indexFile has the [ticketIndex]. Releases up to 0.10.0 keep another, which has no limit, in .ticket-index.
+const indexFile = ".ticket-index-2"
 
-// ticketIndex finds records without reading all of them. They stay in one directory, because release 0.4.0 looks for a
-// name only there. No payment depends on the index: a name's record is always read by its own path.
+// ticketIndex finds records without reading all of them. Each write of a record rewrites it, so its lists have limits.
+// No payment depends on the index: a name's record is always read by its own path.
 //
-// Release 0.4.0 writes records and not the index, but each write changes the time of the directory. So the index counts
-// as complete only while it has that time. For the same reason it needs no sync: a crash leaves the new index, or one
-// that is outdated or unreadable, and is made again.
+// A crash, an earlier release or a restored backup may write records and not the index, but each write changes the time
+// of the directory. So the index counts as complete only while it has that time. For the same reason it needs no sync: a
+// crash leaves the new index, or one that is outdated or unreadable, and is made again.
 type ticketIndex struct {
 	// Modified is the time of the directory, in Unix nanoseconds, for which the index is complete; 0: there is none.
 	Modified int64 `json:"modified"`
 	// Large means that the directory had more than [smallDirectory] records when it was last read.
 	Large bool `json:"large,omitempty"`
-	// Unfinished are the keys of the records that are [Ticket.unfinished], ascending.
+	// Unfinished are the keys of the records that are [Ticket.unfinished], ascending. If Many is set, there were more
+	// than [maxListed], and none is stored. That is usual where others send the runs that this machine has approved.
 	Unfinished []chain.Hash `json:"unfinished"`
+	Many       bool         `json:"many,omitempty"`
+	// Unawaited are up to [maxListed] of those that are [Ticket.unawaited], ascending. Resuming finds any others.
+	Unawaited []chain.Hash `json:"unawaited"`
 	// Owners are those of all records, unless there are more than [maxOwners].
 	Owners []owner `json:"owners"`
 }
@@ -43,6 +47,7 @@ type owner struct {
 
 const (
 	maxOwners = 256
+	maxListed = 256
 	// smallDirectory is how many records a payment may read to rebuild the index.
 	smallDirectory = 2000
 	// indexLockTimeout is how long a command waits for the lock, if only the index needs it.
@@ -56,7 +61,8 @@ func (x *ticketIndex) update(t *Ticket) {
 	if t.KeyOnly {
 		return
 	}
-	x.setUnfinished(t.key(), t.unfinished())
+	x.Unfinished = withKey(x.Unfinished, t.key(), t.unfinished())
+	x.Unawaited = withKey(x.Unawaited, t.key(), t.unawaited())
 
 	by := owner{t.Genesis, t.Account}
 	if len(x.Owners) <= maxOwners && !slices.Contains(x.Owners, by) {
@@ -64,14 +70,16 @@ func (x *ticketIndex) update(t *Ticket) {
 	}
 }
 
-func (x *ticketIndex) setUnfinished(key chain.Hash, unfinished bool) {
-	i, listed := slices.BinarySearchFunc(x.Unfinished, key, compareKeys)
+// withKey returns ascending keys with or without one.
+func withKey(keys []chain.Hash, key chain.Hash, wanted bool) []chain.Hash {
+	i, listed := slices.BinarySearchFunc(keys, key, compareKeys)
 	switch {
-	case unfinished && !listed:
-		x.Unfinished = slices.Insert(x.Unfinished, i, key)
-	case !unfinished && listed:
-		x.Unfinished = slices.Delete(x.Unfinished, i, i+1)
+	case wanted && !listed:
+		return slices.Insert(keys, i, key)
+	case !wanted && listed:
+		return slices.Delete(keys, i, i+1)
 	}
+	return keys
 }
 
 func compareKeys(a, b chain.Hash) int { return bytes.Compare(a[:], b[:]) }
@@ -88,7 +96,13 @@ func (b *Box) loadIndex() *ticketIndex {
 
 // saveIndex replaces the stored index. The caller holds the lock. After a failure the old one stays, and is outdated.
 func (b *Box) saveIndex(index *ticketIndex) {
-	text, _ := json.Marshal(index) // it has only plain values
+	stored := *index
+	if stored.Many || len(stored.Unfinished) > maxListed {
+		stored.Unfinished, stored.Many = nil, true
+	}
+	stored.Unawaited = stored.Unawaited[:min(len(stored.Unawaited), maxListed)]
+
+	text, _ := json.Marshal(stored) // it has only plain values
 	temporary := b.temporary()
 	err := os.WriteFile(temporary, text, 0o600)
 	if err == nil {
@@ -207,7 +221,10 @@ func (b *Box) merged(made *ticketIndex) *ticketIndex {
 	}
 	stored.Modified = 0
 	for _, key := range made.Unfinished {
-		stored.setUnfinished(key, true)
+		stored.Unfinished = withKey(stored.Unfinished, key, true)
+	}
+	for _, key := range made.Unawaited {
+		stored.Unawaited = withKey(stored.Unawaited, key, true)
 	}
 	return stored
 }

@@ -174,16 +174,33 @@ func TestASweepTakesOnlyWhatNoCommandWaitsFor(t *testing.T) {
 	}
 }
 
-// Never rewrite the fixture: later releases must read it, or make it again.
-func TestAStoredIndexOpens(t *testing.T) {
+// Never rewrite the fixture.
+func TestTheIndexOfAnEarlierReleaseHidesNoRecord(t *testing.T) {
 	t.Parallel()
 	s := newShelf(t)
-	index := (&Box{"testdata/indexed"}).loadIndex()
-	want := &ticketIndex{
-		Modified: 1767225600000000000, Large: true,
-		Unfinished: []chain.Hash{s.model.key()}, Owners: []owner{{s.model.Genesis, s.model.Account}},
+	s.must(os.CopyFS(s.dir, os.DirFS("testdata/indexed")))
+	s.putAsReleased(s.record("rent", settlement.Sent))
+	s.compareWithScan("rent")
+}
+
+func TestTheIndexStaysSmallAndASweepReadsNothingHoweverManyRecordsAreUnfinished(t *testing.T) {
+	t.Parallel()
+	s := newShelf(t)
+	s.must(s.PutTicket(s.record("first", settlement.Final)))
+	for i := range maxListed + 1 {
+		awaited := s.record(fmt.Sprint("deal#", i), settlement.Sent)
+		awaited.Awaited = true
+		s.putAsReleased(awaited)
 	}
-	if !reflect.DeepEqual(index, want) {
-		t.Errorf("got %+v, want %+v", index, want)
+	s.compareWithScan("deal#7")
+	s.must(s.PutTicket(s.record("own", settlement.Sent)))
+
+	index := s.loadIndex()
+	if len(index.Unfinished) != 0 || len(index.Unawaited) != 1 || !s.isComplete(index) {
+		t.Errorf("the index lists %d and %d records, or is not complete", len(index.Unfinished), len(index.Unawaited))
 	}
+	if got := namesOf(s.TicketsToSweep(t.Context(), s.model.Genesis, 9)); !slices.Equal(got, []string{"own"}) {
+		t.Errorf("the sweep finds %q", got)
+	}
+	s.compareWithScan("own")
 }

@@ -14,6 +14,9 @@ import (
 // lists the files that cannot be read; the other records are returned with it.
 func (b *Box) UnfinishedTickets() ([]*Ticket, error) {
 	index, unindexed := b.completeIndex()
+	if index.Many {
+		index, unindexed = b.rebuildIndex(context.Background())
+	}
 	all, unreadable := b.ticketsOf(index.Unfinished)
 	return slices.DeleteFunc(all, func(t *Ticket) bool { return !t.unfinished() }), errors.Join(unindexed, unreadable)
 }
@@ -45,20 +48,20 @@ func (b *Box) TicketsLabelled(labels ...string) []*Ticket {
 }
 
 // TicketsToSweep returns at most limit records of a chain, chosen at random, that were sent by a command that did not
-// wait. It may miss those that release 0.4.0 has written.
+// wait. It misses those that the index lacks.
 func (b *Box) TicketsToSweep(ctx context.Context, genesis chain.Hash, limit int) (found []*Ticket) {
 	index := b.loadIndex()
 	if index.Modified == 0 && !index.Large {
 		index, _ = b.rebuildIndex(ctx) // resuming reports damaged records
 	}
 
-	for _, i := range rand.Perm(len(index.Unfinished)) {
+	for _, i := range rand.Perm(len(index.Unawaited)) {
 		if len(found) == limit || ctx.Err() != nil {
 			break
 		}
-		file := fileOfKey(index.Unfinished[i])
+		file := fileOfKey(index.Unawaited[i])
 		t, _ := b.loadTicket(file, parseTicketUnverified)
-		if t == nil || t.Genesis != genesis || !t.isSent() || t.Awaited {
+		if t == nil || t.Genesis != genesis || !t.unawaited() {
 			continue
 		}
 		if t, _ = b.readTicket(file); t != nil && t.isSent() {
