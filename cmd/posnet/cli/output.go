@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -72,9 +74,10 @@ func Render[T any](w io.Writer, output string, v T, show func(io.Writer, T)) err
 }
 
 func writeTable[T any](w io.Writer, v T, show func(io.Writer, T)) error {
-	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	buffered := bufio.NewWriter(w) // a tabwriter writes each cell and each padding by itself
+	t := tabwriter.NewWriter(buffered, 0, 8, 2, ' ', 0)
 	show(terminal.Filter(t, terminal.Lines), v)
-	return t.Flush()
+	return cmp.Or(t.Flush(), buffered.Flush())
 }
 
 // Row writes one line of a table. A cell may hold any text: it cannot begin another cell or line.

@@ -39,7 +39,7 @@ func (s *session) warnOfPayments(ctx context.Context, account chain.Address, tx 
 	}
 	parts := tx.Payments()
 	warnings := review.Texts(s.reviewer.PayeeWarnings(ctx, review.RowsOf(parts, 0)))
-	for _, warning := range append(warnings, requests.FundsWarnings(ctx, s.client, s.assets, account, parts)...) {
+	for _, warning := range append(warnings, requests.FundsWarnings(ctx, s.reviewer, account, parts)...) {
 		cli.Warn(s.cmd, warning)
 	}
 }
