@@ -21,12 +21,21 @@ var (
 
 	// currency is the pattern of a currency or an asset, such as €, EUR, EURB or EURB.3.0.
 	currency      = `(?i:\p{Sc}|POS|(?:` + strings.ReplaceAll(strings.Join(currencies, "|"), "$", `\$`) + `)[a-z]?(?:\.\d+\.\d+)?)`
-	outerCurrency = regexp.MustCompile(`^` + currency + `|` + currency + `$`)
+	currencyFirst = regexp.MustCompile(`^` + currency)
+	currencyLast  = regexp.MustCompile(currency + `$`)
 )
 
 // withoutCurrency removes a currency before or after an amount.
 func withoutCurrency(amount string) string {
-	return strings.TrimSpace(outerCurrency.ReplaceAllString(amount, ""))
+	const longestName = len("USDCe")
+
+	amount = amount[len(currencyFirst.FindString(amount)):]
+	end := amount // all of a long text would be slow to search
+	if strings.Count(amount, ".") < 2 {
+		end = end[max(0, len(end)-longestName):]
+		end = end[strings.LastIndexAny(end, "0123456789 ")+1:]
+	}
+	return strings.TrimSpace(strings.TrimSuffix(amount, currencyLast.FindString(end)))
 }
 
 // PlainAmount rewrites an amount as people write it, in a file or a form, with a decimal point and no other separator.

@@ -30,7 +30,7 @@ func (p *parser) isUnclear(c *column, v cell, order dateOrder) bool {
 
 	if days, isDate := p.daysUntil(c, v, order); isDate {
 		isInSomeRows := len(c.cells) < len(p.rows) && !c.has(dueDateWords) && !c.has(unrelatedDateWords)
-		return isInSomeRows || (days <= pastEverywhere && paymentDate.MatchString(c.heading()))
+		return isInSomeRows || (days <= pastEverywhere && c.hasPaymentDays)
 	}
 	const isUnusual = true // whatever the other rows say
 	return c.hasStatuses() && !c.has(nameWords) && p.speaksAgainst(c, v, isUnusual, order)

@@ -24,7 +24,7 @@ var (
 
 // hasQuantities is false for a heading such as "Outstanding incl. VAT".
 func (c *column) hasQuantities() bool {
-	return c.has(quantityWords) && !strings.Contains(c.heading(), " inc")
+	return c.has(quantityWords) && !strings.Contains(c.heading, " inc")
 }
 
 func (c *column) hasBalances() bool {

@@ -36,11 +36,8 @@ func (c *column) cellOf(row int) cell {
 
 // has reports whether the list has a word of the column's name, or the whole heading.
 func (c *column) has(list []string) bool {
-	return hasAny(c.words, list) || slices.Contains(list, c.heading())
+	return hasAny(c.words, list) || slices.Contains(list, c.heading)
 }
-
-// heading returns the words of the column's name in lower case, with spaces between them.
-func (c *column) heading() string { return strings.Join(c.words, " ") }
 
 // isQuestioned reports whether a column is ignored, and its values lead to warnings. At a terminal, --ignore-column
 // silences those, except for a desk, because those who approve there have not seen the clerk's choice.

@@ -19,11 +19,16 @@ type column struct {
 	words  []string // of its name
 	role   role     // empty if it is ignored
 
+	heading        string // its words, with spaces between them
+	hasPaymentDays bool   // its heading is that of the day of a payment
+
 	setByFlag bool     // a flag or a preview has chosen its role, which is therefore not guessed or questioned
 	withheld  bool     // if it is ignored, no report may have its values. They still lead to warnings
 	reported  bool     // checkIgnored has reported one of its values, and reports no other
 	cells     []cell   // of an ignored column, without the empty ones
 	groups    []*group // of an ignored column; it stops growing above maxGroups
+
+	days map[writtenDay]parsedDay
 }
 
 // String is how messages and flags name the column.
@@ -94,7 +99,10 @@ func newLayout(t *table, options *Options) *layout {
 }
 
 func (l *layout) addColumn(name string) {
-	l.columns = append(l.columns, &column{number: len(l.columns) + 1, name: name, words: words(name), withheld: l.withholds})
+	c := &column{number: len(l.columns) + 1, name: name, words: words(name), withheld: l.withholds, days: map[writtenDay]parsedDay{}}
+	c.heading = strings.Join(c.words, " ")
+	c.hasPaymentDays = paymentDate.MatchString(c.heading)
+	l.columns = append(l.columns, c)
 }
 
 // addNumbered adds the columns of a file without a header, and infers their roles from its first row.

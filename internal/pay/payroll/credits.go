@@ -43,7 +43,7 @@ func (p *parser) checkCredit(r record) {
 		switch c := p.layout.columns[i]; {
 		case c.role == roleAmount && shownCredit.MatchString(value), c.role == roleMemo && creditNote.MatchString(value):
 			p.warn(KindCredit, r.line, "this reads like a credit note, but its amount is paid to the payee")
-		case p.layout.isQuestioned(c) && creditNote.MatchString(value):
+		case p.layout.isQuestioned(c) && hasLetter(value) && creditNote.MatchString(value):
 			p.warnOfColumn(KindCredit, c, r.line, "the column "+c.String()+" reads like a credit note, but the amount is paid to the payee")
 		}
 	}

@@ -50,7 +50,7 @@ const (
 
 // daysAllowed is how far ahead a date in the column may be, for a payment today.
 func (c *column) daysAllowed() float64 {
-	if paymentDate.MatchString(c.heading()) {
+	if c.hasPaymentDays {
 		return approvalDays
 	}
 	return termDays
@@ -87,26 +87,51 @@ func (p *parser) daysUntil(c *column, v cell, order dateOrder) (float64, bool) {
 	if !hasDigit(v.value) {
 		return 0, false
 	}
-	if serialDate.MatchString(v.value) && (c.has(dueDateWords) || paymentDate.MatchString(c.heading())) {
+	if (c.hasPaymentDays || c.has(dueDateWords)) && serialDate.MatchString(v.value) {
 		days, _ := strconv.Atoi(v.value)
 		return serialEpoch.AddDate(0, 0, days).Sub(p.options.Now).Hours() / 24, true
 	}
 
-	text := strings.ReplaceAll(v.value, "/", "-")
+	day, ok := c.dayOf(writtenDay{v.value, order})
+	if !ok {
+		return 0, false
+	}
+
+	// A workbook stores the days since 1900 or 1904, which rules out the wrong order.
+	stored := p.layout.text.Numbers[csvtext.Cell{Line: p.rows[v.row].Line, Column: c.number}]
+	if serial, err := strconv.ParseFloat(stored, 64); err == nil && stored != v.value {
+		ok = slices.Contains([]string{"1899-12-30", "1904-01-01"}, day.AddDate(0, 0, -int(serial)).Format(time.DateOnly))
+	}
+	return day.Sub(p.options.Now).Hours() / 24, ok
+}
+
+// writtenDay is a value, and how to read it.
+type writtenDay struct {
+	text  string
+	order dateOrder
+}
+
+type parsedDay struct {
+	time   time.Time
+	exists bool
+}
+
+// dayOf parses each value of a column once, although several checks ask for those of all rows.
+func (c *column) dayOf(written writtenDay) (time.Time, bool) {
+	if day, isKnown := c.days[written]; isKnown {
+		return day.time, day.exists
+	}
+
+	text := strings.ReplaceAll(written.text, "/", "-")
 	if c.has(dateWords) {
 		text = dateFiller.ReplaceAllString(text, "")
 		if compact, err := time.Parse("20060102", text); err == nil {
 			text = compact.Format(time.DateOnly)
 		}
 	}
-	day, ok := parseDate(text, order)
-
-	// A workbook stores the days since 1900 or 1904, which rules out the wrong order.
-	stored := p.layout.text.Numbers[csvtext.Cell{Line: p.rows[v.row].Line, Column: c.number}]
-	if serial, err := strconv.ParseFloat(stored, 64); ok && err == nil && stored != v.value {
-		ok = slices.Contains([]string{"1899-12-30", "1904-01-01"}, day.AddDate(0, 0, -int(serial)).Format(time.DateOnly))
-	}
-	return day.Sub(p.options.Now).Hours() / 24, ok
+	day, ok := parseDate(text, written.order)
+	c.days[written] = parsedDay{day, ok}
+	return day, ok
 }
 
 func parseDate(text string, order dateOrder) (time.Time, bool) {

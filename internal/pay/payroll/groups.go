@@ -59,6 +59,8 @@ func (c *column) sortsRows() bool {
 	return len(c.groups) <= maxGroups && slices.ContainsFunc(c.groups, hasValue) && slices.ContainsFunc(c.groups, isCategory)
 }
 
+func hasLetter(text string) bool { return strings.ContainsFunc(text, unicode.IsLetter) }
+
 func hasDigit(text string) bool { return strings.ContainsFunc(text, unicode.IsDigit) }
 
 // describeGroups returns lines such as "Status: Open" and "Type: Invoice, 11 rows, 3,900.00; Credit note, 1 row, 450.00".

@@ -81,7 +81,7 @@ func (l *layout) resemblance(inName []string, value string) (what string, choice
 		return "a lockup, which a payment cannot have", ""
 	case has(amountWords...) && isNumber(strings.Trim(value, "-€$£ ")) && !l.isChosen(roleAmount):
 		return "an amount", roleAmount
-	case !l.isChosen(roleTo) && address.MatchString(value):
+	case !l.isChosen(roleTo) && hasAddress(value):
 		return "the sender or the recipient", roleTo
 	}
 	return "", ""

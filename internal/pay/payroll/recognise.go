@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // role is what a column says about a payment.
@@ -39,16 +40,30 @@ var headings = map[role][]string{
 
 var (
 	// address also matches one that is mistyped.
-	address  = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
-	wordHump = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
+	address = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
 	// numberedHeading matches "90+", ">30", "1.", "31.12." and "Pos. 1".
 	numberedHeading = regexp.MustCompile(`(?i)^\d+\+$|^[<>] ?\d+$|^[\d.]+\.$|^pos\. ?\d+$`)
 )
 
 // words returns those of a name such as "Net pay" or "sourceCurrency", in lower case.
 func words(name string) []string {
-	spaced := strings.ToLower(wordHump.ReplaceAllString(name, "$1 $2"))
-	return strings.FieldsFunc(spaced, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	var spaced strings.Builder
+	spaced.Grow(len(name))
+	previous := ' '
+	for _, r := range name {
+		if unicode.IsLower(previous) && unicode.IsUpper(r) {
+			spaced.WriteByte(' ')
+		}
+		spaced.WriteRune(unicode.ToLower(r))
+		previous = r
+	}
+	return strings.FieldsFunc(spaced.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// hasAddress is [address], with a quick way out for the many values that have none.
+func hasAddress(text string) bool {
+	lower := strings.ToLower(text)
+	return (strings.Contains(lower, chain.AddressPrefix+"1") || strings.Contains(lower, ".p")) && address.MatchString(text)
 }
 
 func hasAny(found, wanted []string) bool {
@@ -79,8 +94,11 @@ func isValue(field string) bool {
 
 // isAsset requires a letter, because a date such as 15.12.2026 has the form of a full name too.
 func isAsset(text string) bool {
+	if strings.TrimSpace(text) != api.AssetPOS && strings.Count(text, ".") != 2 { // it saves making an error for each unused cell
+		return false
+	}
 	_, err := chain.ParseAssetName(text)
-	return err == nil && strings.ContainsFunc(text, unicode.IsLetter)
+	return err == nil && hasLetter(text)
 }
 
 // isStandardRow reports whether a record is from,to,amount,asset[,memo].

@@ -31,6 +31,9 @@ const paidPattern = `paid|(teil)?[bg]ezahlt|ausgeglichen|payée?s?|pagad[ao]s?|p
 var hold = regexp.MustCompile(`(?i)\b(on.?hold|hold|blocked|stop(ped)?|suspended|disputed?|cancell?ed|rejected|` +
 	`(do not|don.?t) pay|not approved|already paid|gesperrt|storniert|nicht zahlen)\b`)
 
+// holdParts has a part of each alternative of [hold].
+var holdParts = strings.Fields("hold block stop susp disp cancel reject pay approv paid sperr storn zahl")
+
 // dayCount matches a value such as "21 days" or "In 12 days".
 var dayCount = regexp.MustCompile(`^([Ii]n \d\d? days|-?\d{1,3} \pL+)$`)
 
@@ -58,6 +61,14 @@ var (
 
 func (v cell) says(pattern *regexp.Regexp) bool { return pattern.MatchString(v.plain) }
 
+// holds reports whether a value stops its row in any column. Most values are codes or names, and lack the parts that
+// every match has, which are much faster to look for.
+func (v cell) holds() bool {
+	lower := strings.ToLower(v.value)
+	has := func(part string) bool { return strings.Contains(lower, part) }
+	return (slices.ContainsFunc(holdParts, has) && hold.MatchString(v.value)) || (!hasDigit(v.plain) && v.says(paidStatus))
+}
+
 // plainWords returns the words of a value, in lower case and without punctuation or a currency.
 func plainWords(text string) string {
 	if hasDigit(text) {
@@ -77,7 +88,10 @@ func (v cell) forbidsPayment() bool {
 
 // standingOut returns the cells of an unused column that speak against paying their row now.
 func (p *parser) standingOut(c *column, order dateOrder) (marked []cell) {
-	isUnusual := c.unusualAmong(len(p.rows))
+	isUnusual := func(cell) bool { return false }
+	if c.hasStatuses() { // no other column asks
+		isUnusual = c.unusualAmong(len(p.rows))
+	}
 	for row := range p.rows {
 		if v := c.cellOf(row); p.speaksAgainst(c, v, isUnusual(v), order) {
 			marked = append(marked, v)
@@ -88,12 +102,13 @@ func (p *parser) standingOut(c *column, order dateOrder) (marked []cell) {
 
 func (p *parser) speaksAgainst(c *column, v cell, isUnusual bool, order dateOrder) bool {
 	days, isDate := p.daysUntil(c, v, order)
+	isNegative := v.value != "" && v.says(negative)
 	switch {
-	case v.value != "" && v.says(negative) && slices.Contains(statusWords, c.heading()): // 0 may be any code
+	case isNegative && slices.Contains(statusWords, c.heading): // 0 may be any code
 		return isUnusual
-	case v.value == "", v.says(negative):
-		return c.has(approvalWords) && c.heading() != "release date" // only a bill on hold has that
-	case hold.MatchString(v.value), v.says(paidStatus), c.has(settledWords) && (isDate || v.says(affirmative)):
+	case v.value == "", isNegative:
+		return c.has(approvalWords) && c.heading != "release date" // only a bill on hold has that
+	case v.holds(), c.has(settledWords) && (isDate || v.says(affirmative)):
 		return true
 	case isDate:
 		return p.datesMeanPaid(c) || (days > c.daysAllowed() && !c.has(unrelatedDateWords))
@@ -103,7 +118,7 @@ func (p *parser) speaksAgainst(c *column, v cell, isUnusual bool, order dateOrde
 
 // datesMeanPaid is true also for a date of payment that only some bills have.
 func (p *parser) datesMeanPaid(c *column) bool {
-	return c.has(stopWords) || (paymentDate.MatchString(c.heading()) && len(c.cells) < len(p.rows))
+	return c.has(stopWords) || (c.hasPaymentDays && len(c.cells) < len(p.rows))
 }
 
 // isOnlyEarly reports whether a cell that speaks against its row does so only because its date is far ahead.
