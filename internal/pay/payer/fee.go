@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -55,7 +54,7 @@ func (c *call) raisesFee(tx *chain.Tx) bool {
 
 // maxWeight is the weight of a transaction with the most approvals that it can need.
 func (c *call) maxWeight(ctx context.Context, tx *chain.Tx) (uint64, error) {
-	agreement, err := approval.ReadAgreement(ctx, c.nodes, tx)
+	agreement, err := c.readAgreement(ctx, tx)
 	if err != nil {
 		return 0, err
 	}

@@ -123,7 +123,7 @@ func (c *call) askChain(ctx context.Context, s *NameStatus, record *outbox.Ticke
 	for {
 		c.readLosses(ctx)
 		s.losses = c.losses
-		s.onChain, err = c.nodes.LookUpTicket(ctx, record.From, record.Nonce)
+		s.onChain, err = c.lookUpTicket(ctx, record.From, record.Nonce)
 		if err == nil && s.lacksRecord() {
 			s.expiredBeforeLosses = c.expiredBeforeLosses(ctx, lostOfRecord(s.record))
 		}

@@ -93,7 +93,7 @@ const firstBlockPoll = 200 * time.Millisecond
 // which it waits. An error carries an outcome.
 func (c *call) accountWithTickets(ctx context.Context, address chain.Address) (*api.Account, error) {
 	for {
-		account, err := c.nodes.Account(ctx, address, false)
+		account, err := c.readAccount(ctx, address)
 		if err != nil {
 			return nil, Undecided(err)
 		}

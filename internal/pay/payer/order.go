@@ -57,6 +57,9 @@ type Terms struct {
 	// to approve. The value is what messages call the proposal, such as the path of its file.
 	ProposeAs string
 
+	// Preread, if set, spares the deals of a run most of their requests. Never set it for a call that sends.
+	Preread *Preread
+
 	// Review is called with a transaction and its sender before it is signed for the first time. An error stops the call.
 	Review func(ctx context.Context, from *api.Account, tx *chain.Tx) error
 	// KeepsQuorum is called with a change of the validator set before it is sent. An error stops the call.

@@ -205,7 +205,7 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 
 func newProposal(ctx context.Context, t *ticket, file *approval.File, path string) (*Proposal, error) {
 	t.inFile = &file.Tx
-	agreement, err := approval.ReadAgreement(ctx, t.call.nodes, &file.Tx)
+	agreement, err := t.call.readAgreement(ctx, &file.Tx)
 	if err != nil {
 		return nil, t.classify(err)
 	}

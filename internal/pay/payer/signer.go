@@ -102,6 +102,9 @@ func (c *call) agreementOf(ctx context.Context, from *api.Account, tx *chain.Tx)
 	onlyPays := tx.Kind == chain.TxTransfer || tx.Kind == chain.TxDeal
 	othersPay := slices.ContainsFunc(tx.Payments(), func(part chain.Part) bool { return part.From != tx.From })
 	issuerOf := c.engine.config.IssuerOf
+	if issuerOf == nil && c.order.Preread.account(ctx, tx.From) != nil {
+		issuerOf = c.order.Preread.issuerOf
+	}
 	if !onlyPays || othersPay || from.Address != tx.From || issuerOf == nil {
 		return approval.ReadAgreement(ctx, c.nodes, tx)
 	}

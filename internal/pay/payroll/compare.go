@@ -10,6 +10,7 @@ import (
 
 // Compare finds the deals that are paid, and fails if anything else was sent under the payroll's names.
 func (p *Run) Compare(ctx context.Context) error {
+	p.preread.Expire()
 	for _, deal := range p.deals {
 		err := p.withTimeout(ctx, func(ctx context.Context) error { return p.compareDeal(ctx, deal) })
 		if err != nil {
@@ -33,7 +34,7 @@ func (p *Run) checkLength(ctx context.Context) error {
 }
 
 func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
-	found, err := p.job.Engine.Compare(ctx, deal.order)
+	found, err := p.job.Engine.Compare(ctx, p.toCheck(deal))
 	deal.pending = found.State == payer.NamePending
 	switch {
 	case err != nil:

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -64,20 +65,25 @@ func (p *Run) checkFunds(ctx context.Context) error {
 		}
 
 		err := p.withTimeout(ctx, func(ctx context.Context) error {
-			fee, err := p.job.Engine.Quote(ctx, deal.order, account)
+			fee, err := p.job.Engine.Quote(ctx, p.toCheck(deal), account)
 			if err != nil {
 				return err
 			}
 			needs[chain.POS] = min(needs[chain.POS]+fee, 2*chain.MaxSupply)
 			p.unsent.Fee += fee // it counts only if the balance covers the sum
 			p.unsent.Parts = append(p.unsent.Parts, deal.parts...)
-			return p.checkHoldings(ctx, deal)
+			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
 
+	for _, total := range p.totals {
+		if err := p.checkHoldings(ctx, total.Asset); err != nil {
+			return err
+		}
+	}
 	for _, id := range slices.Sorted(maps.Keys(needs)) {
 		err := p.withTimeout(ctx, func(ctx context.Context) error { return p.checkSum(ctx, id, needs[id]) })
 		if err != nil {
@@ -120,25 +126,31 @@ func (p *Run) available(ctx context.Context, asset amounts.Asset) (uint64, error
 	return uint64(max(page.Balances[0].Amount, 0)), nil
 }
 
-// checkHoldings fails if the holding of a recipient is frozen.
-func (p *Run) checkHoldings(ctx context.Context, deal *Deal) error {
-	for _, total := range p.totals {
-		query := api.BalanceQuery{Assets: []string{total.Name}, Limit: chain.MaxParts}
-		lines := map[chain.Address]int{}
+// checkHoldings fails if the recipient of a deal that is not yet sent has a frozen holding of an asset.
+func (p *Run) checkHoldings(ctx context.Context, asset amounts.Asset) error {
+	if asset.ID == chain.POS || asset.Control == api.ControlNone {
+		return nil
+	}
+
+	var payees []chain.Address
+	lines := map[chain.Address]int{}
+	for _, deal := range p.deals {
 		for i, part := range deal.parts {
-			if part.Asset == total.ID && lines[part.To] == 0 {
+			if deal.Height == 0 && !deal.pending && part.Asset == asset.ID && lines[part.To] == 0 {
 				lines[part.To] = deal.rows[i].Line
-				query.Accounts = append(query.Accounts, part.To)
+				payees = append(payees, part.To)
 			}
 		}
-		if len(lines) == 0 || total.ID == chain.POS || total.Control == api.ControlNone {
-			continue
-		}
+	}
 
-		page, err := p.nodes.Balances(ctx, query)
-		if err != nil {
+	pages, err := review.ReadTogether(ctx, payees, func(ctx context.Context, some []chain.Address) (page *api.BalancePage, err error) {
+		err = p.withTimeout(ctx, func(ctx context.Context) error {
+			page, err = p.nodes.Balances(ctx, api.BalanceQuery{Accounts: some, Assets: []string{asset.Name}, Limit: len(some)})
 			return err
-		}
+		})
+		return page, err
+	})
+	for _, page := range pages {
 		for _, b := range page.Balances {
 			if b.Frozen {
 				return fmt.Errorf("nothing was signed: line %d: %s cannot receive %s, because its holding is frozen",
@@ -146,5 +158,5 @@ func (p *Run) checkHoldings(ctx context.Context, deal *Deal) error {
 			}
 		}
 	}
-	return nil
+	return err
 }

@@ -23,9 +23,13 @@ func Plan(ctx context.Context, job Job, rows []Row) (*Run, error) {
 	if err := p.divide(ctx, rows); err != nil {
 		return nil, err
 	}
+
+	var names []string
 	for i, deal := range p.deals {
 		deal.number, deal.of = i+1, len(p.deals)
+		names = append(names, deal.Name)
 	}
+	p.preread = job.Engine.Preread(p.from, names...)
 	return p, nil
 }
 

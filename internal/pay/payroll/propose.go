@@ -19,6 +19,7 @@ func (p *Run) Propose(ctx context.Context) ([]*approval.File, error) {
 		return nil, err
 	}
 
+	p.preread.Expire() // the checks may have taken a while
 	var files []*approval.File
 	expiry := p.job.Terms.Expiry
 	for _, deal := range p.deals {
@@ -35,7 +36,7 @@ func (p *Run) Propose(ctx context.Context) ([]*approval.File, error) {
 }
 
 func (p *Run) proposeDeal(ctx context.Context, deal *Deal, expiry payer.Expiry) (_ *approval.File, isNew bool, _ error) {
-	order := deal.order
+	order := p.toCheck(deal)
 	order.Expiry = expiry
 	order.Review = nil // the run is reviewed as a whole
 	if deal.Height > 0 {

@@ -40,6 +40,9 @@ type Run struct {
 	paidAt *api.Time // of the last deal that was final before the run
 	unsent Unsent
 
+	// preread serves the checks and the proposal. It is in no deal's order, so paying reads the chain for each deal.
+	preread *payer.Preread
+
 	isCompared bool // the deals have their states on the chain
 }
 
@@ -139,6 +142,13 @@ func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
 // Unpaid returns the deals that are not final, in order. Only the first may be proposed.
 func (p *Run) Unpaid() []*Deal {
 	return slices.DeleteFunc(slices.Clone(p.deals), func(d *Deal) bool { return d.Height > 0 })
+}
+
+// toCheck is the order of a deal for a call that sends nothing.
+func (p *Run) toCheck(deal *Deal) payer.Order {
+	order := deal.order
+	order.Preread = p.preread
+	return order
 }
 
 // Order is the order that pays the deal.

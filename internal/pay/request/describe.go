@@ -65,8 +65,13 @@ type Row struct {
 
 // Describe asks the nodes for what the request refers to. book may be nil.
 func (o *Opened) Describe(ctx context.Context, book *addressbook.Book, reader audience.Audience) (*Description, error) {
-	r, nodes := o.request, o.tracker.engine.Nodes()
-	assets := amounts.NewCatalog(nodes)
+	nodes := o.tracker.engine.Nodes()
+	return o.DescribeWith(ctx, book, review.NewReviewer(nodes, amounts.NewCatalog(nodes), reader))
+}
+
+// DescribeWith is [Opened.Describe] with a reviewer that serves several requests.
+func (o *Opened) DescribeWith(ctx context.Context, book *addressbook.Book, reviewer *review.Reviewer) (*Description, error) {
+	r, nodes, assets := o.request, o.tracker.engine.Nodes(), reviewer.Catalog()
 	txs := make([]*chain.Tx, len(r.files))
 	for i, file := range r.files {
 		txs[i] = &file.Tx
@@ -77,7 +82,7 @@ func (o *Opened) Describe(ctx context.Context, book *addressbook.Book, reader au
 	}
 
 	err := o.tracker.timed(ctx, func(ctx context.Context) (err error) {
-		if err := d.addRows(ctx, assets, txs); err != nil {
+		if err := d.addRows(ctx, assets, r.rows); err != nil {
 			return err
 		}
 		if len(txs) == 1 {
@@ -86,7 +91,7 @@ func (o *Opened) Describe(ctx context.Context, book *addressbook.Book, reader au
 			}
 		}
 		d.Update()
-		return d.addWarnings(ctx, nodes, assets, reader)
+		return d.addWarnings(ctx, reviewer)
 	})
 	if err != nil {
 		return nil, o.Classify(err)
@@ -94,10 +99,10 @@ func (o *Opened) Describe(ctx context.Context, book *addressbook.Book, reader au
 	return d, nil
 }
 
-func (d *Description) addRows(ctx context.Context, assets *amounts.Catalog, txs []*chain.Tx) error {
+func (d *Description) addRows(ctx context.Context, assets *amounts.Catalog, deals [][]chain.Part) error {
 	totals := map[holding]int{}
-	for i, tx := range txs {
-		for _, p := range rowsOf(tx) {
+	for i, rows := range deals {
+		for _, p := range rows {
 			asset, err := assets.Numbered(ctx, p.Asset)
 			if err != nil {
 				return err

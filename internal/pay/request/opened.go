@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -61,43 +60,42 @@ func (o *Opened) Merge(other *Request) error {
 	return o.mergeCopies()
 }
 
-// read asks the nodes for the state. cached returns deals that need not be read again. It starts over if it learns of a
-// loss meanwhile, so that no deal comes from a node that has missed a recovery.
-func (o *Opened) read(ctx context.Context, cached func(chain.Hash) (Deal, bool)) error {
-	for {
-		losses := o.tracker.lossMark()
-		if err := o.readOnce(ctx, cached, losses); err != nil {
+// read asks the nodes for the state. cached returns deals that need not be read again. ahead has read the tickets already,
+// or is nil. It starts over if it learns of a loss meanwhile, so that no deal comes from a node that has missed a recovery.
+func (o *Opened) read(ctx context.Context, cached func(chain.Hash) (Deal, bool), ahead *reader) error {
+	t := o.tracker
+	for r := ahead; ; r = nil {
+		if r == nil {
+			var err error
+			if r, err = t.newReader(ctx, cached, o.request); err != nil {
+				return payer.Undecided(err)
+			}
+		}
+		if err := o.readDeals(ctx, r); err != nil {
 			return err
 		}
+
 		if slices.ContainsFunc(o.Deals, func(d Deal) bool { return d.Height > 0 }) {
-			o.tracker.engine.AskAllNodes(ctx)
+			t.engine.AskAllNodes(ctx)
 		}
-		if o.tracker.lossMark() == losses {
+		if t.lossMark() == r.losses {
 			return nil
 		}
 	}
 }
 
-func (o *Opened) readOnce(ctx context.Context, cached func(chain.Hash) (Deal, bool), losses api.LossMark) error {
+func (o *Opened) readDeals(ctx context.Context, r *reader) error {
 	t := o.tracker
-	r := &reader{
-		request: o.request, engine: t.engine, assets: amounts.NewCatalog(t.engine.Nodes()), cached: cached,
-		accounts: map[chain.Address]*api.Account{}, unused: map[uint64]bool{},
-	}
-	if err := t.timed(ctx, r.readTickets); err != nil {
-		return payer.Undecided(err)
-	}
-
 	deals := make([]Deal, len(o.request.files))
-	for i, file := range o.request.files {
+	for i := range deals {
 		err := t.timed(ctx, func(ctx context.Context) (err error) {
-			deals[i], err = r.readDeal(ctx, file)
+			deals[i], err = r.readDeal(ctx, o.request, i)
 			return err
 		})
 		if err != nil {
 			return payer.OrUndecided(err)
 		}
-		t.updateCache(deals[i], losses)
+		t.updateCache(deals[i], r.losses)
 	}
 	o.Deals = deals
 	o.sender = r.accounts[o.request.Sender()]

@@ -26,6 +26,9 @@ type Request struct {
 	name  string
 	files []*approval.File
 	id    chain.Hash
+	// ids and rows have the ID and the payments of each file, which a list would otherwise decode for each view.
+	ids  []chain.Hash
+	rows [][]chain.Part
 	// version2 means that the request was not read from a single approval file, and is not written as one.
 	version2 bool
 }
@@ -45,6 +48,7 @@ func New(name string, files ...*approval.File) (*Request, error) {
 	for _, file := range r.files {
 		id := file.Tx.ID()
 		ids.Write(id[:])
+		r.ids, r.rows = append(r.ids, id), append(r.rows, rowsOf(&file.Tx))
 	}
 	r.id = chain.Hash(ids.Sum(nil))
 	return r, nil
@@ -90,11 +94,14 @@ func (r *Request) LacksName() bool { return r.files[0].LacksName() }
 
 // Rows is the number of payments.
 func (r *Request) Rows() (rows int) {
-	for _, file := range r.files {
-		rows += len(rowsOf(&file.Tx))
+	for _, deal := range r.rows {
+		rows += len(deal)
 	}
 	return rows
 }
+
+// Payments returns those of each file. The caller must not change them.
+func (r *Request) Payments() [][]chain.Part { return r.rows }
 
 func rowsOf(tx *chain.Tx) []chain.Part {
 	if review.IsCancellation(tx) {

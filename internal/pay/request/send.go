@@ -15,9 +15,9 @@ import (
 //
 // The error is nil only if the request is final. It carries its outcome, and [Opened.State] says how far the request has come.
 func (o *Opened) Send(ctx context.Context, terms payer.Terms, final func(number int)) error {
-	terms.Review = nil
+	terms.Review, terms.Preread = nil, nil
 	noCache := func(chain.Hash) (Deal, bool) { return Deal{}, false } // rule 3 must not rest on the cache
-	if err := o.read(ctx, noCache); err != nil {
+	if err := o.read(ctx, noCache, nil); err != nil {
 		return o.Classify(err)
 	}
 
@@ -31,7 +31,7 @@ func (o *Opened) Send(ctx context.Context, terms payer.Terms, final func(number 
 	}
 
 	err = o.Classify(err)
-	readErr := o.read(ctx, o.tracker.cachedDeal) // another transaction may have come first
+	readErr := o.read(ctx, o.tracker.cachedDeal, nil) // another transaction may have come first
 	if readErr == nil && !o.IsOpen() {
 		return o.Err()
 	}

@@ -60,6 +60,7 @@ func (o *Opened) NeedsConsent(account chain.Address) bool {
 type Signing struct {
 	opened    *Opened
 	proposals []*payer.Proposal // of the deals that were unsent
+	preread   *payer.Preread    // which they share; nil unless there are several files
 }
 
 // Prepare opens each unsent deal in the engine, which refuses a name that the outbox knows for something else, and warns
@@ -67,6 +68,15 @@ type Signing struct {
 func (o *Opened) Prepare(ctx context.Context, path, name string, terms payer.Terms) (*Signing, error) {
 	terms.Review = nil // the description has its warnings
 	s := &Signing{opened: o}
+	if files := o.request.files; len(files) > 1 {
+		var names []string
+		for _, file := range files {
+			names = append(names, file.Name)
+		}
+		s.preread = o.tracker.engine.Preread(o.request.Sender(), names...)
+	}
+	terms.Preread = s.preread
+
 	for i, file := range o.request.files {
 		maySign := o.IsOpen() && isUnsent(o.Deals[i].Status)
 		checksName := i == 0 && name != "" // another payment that is final must not pass for that of the name
@@ -114,6 +124,7 @@ func (s *Signing) SignAsAuthor(ctx context.Context) error {
 
 func (s *Signing) sign(ctx context.Context, sign func(*payer.Proposal, context.Context) error) error {
 	o := s.opened
+	s.preread.Expire() // a person may have read the request for a long time
 	for _, p := range s.proposals {
 		if err := o.tracker.timed(ctx, func(ctx context.Context) error { return sign(p, ctx) }); err != nil {
 			return o.Classify(p.Classify(err))

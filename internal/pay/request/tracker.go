@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -40,6 +41,53 @@ func NewTracker(engine *payer.Engine, timeout time.Duration) *Tracker {
 // It is cheap enough for lists and loops. It asks the nodes once for all tickets, and once for each asset and each other
 // account that pays. A deal costs further requests only while it is pending, and when it is first found used.
 func (t *Tracker) Open(ctx context.Context, r *Request, copies ...*Request) (*Opened, error) {
+	return t.open(ctx, nil, r, copies)
+}
+
+// Opener opens requests: a [Tracker], or a [Together].
+type Opener interface {
+	Open(ctx context.Context, r *Request, copies ...*Request) (*Opened, error)
+}
+
+// Together opens requests whose tickets were read together, for a page that lists them. [Opened.Send] relies on none of
+// that: it reads everything again. One goroutine owns it.
+type Together struct {
+	tracker *Tracker
+	readers map[chain.Address]*reader // by sender
+}
+
+// ReadTogether reads the tickets of some requests, with all their copies.
+func (t *Tracker) ReadTogether(ctx context.Context, requests []*Request) (*Together, error) {
+	bySender := map[chain.Address][]*Request{}
+	for _, r := range requests {
+		bySender[r.Sender()] = append(bySender[r.Sender()], r)
+	}
+
+	together := &Together{tracker: t, readers: map[chain.Address]*reader{}}
+	for sender, some := range bySender {
+		var err error
+		if together.readers[sender], err = t.newReader(ctx, t.cachedDeal, some...); err != nil {
+			return nil, payer.Undecided(err)
+		}
+	}
+	return together, nil
+}
+
+// Open is [Tracker.Open]. A ticket that was not read together with the others is read by itself.
+func (g *Together) Open(ctx context.Context, r *Request, copies ...*Request) (*Opened, error) {
+	return g.tracker.open(ctx, g.readers[r.Sender()], r, copies)
+}
+
+// newReader returns one that has read the tickets of some requests of one sender.
+func (t *Tracker) newReader(ctx context.Context, cached func(chain.Hash) (Deal, bool), requests ...*Request) (*reader, error) {
+	r := &reader{
+		engine: t.engine, assets: amounts.NewCatalog(t.engine.Nodes()), cached: cached, losses: t.lossMark(),
+		accounts: map[chain.Address]*api.Account{},
+	}
+	return r, t.timed(ctx, func(ctx context.Context) error { return r.readTickets(ctx, requests...) })
+}
+
+func (t *Tracker) open(ctx context.Context, ahead *reader, r *Request, copies []*Request) (*Opened, error) {
 	if r.Genesis() != t.engine.Genesis() {
 		return nil, payer.AsRefused(fmt.Errorf("the request is for chain %s, and the nodes belong to chain %s",
 			r.Genesis().Short(), t.engine.Genesis().Short()))
@@ -56,7 +104,7 @@ func (t *Tracker) Open(ctx context.Context, r *Request, copies ...*Request) (*Op
 	}
 
 	o := &Opened{tracker: t, request: all[0].clone(), copies: all}
-	if err := o.read(ctx, t.cachedDeal); err != nil {
+	if err := o.read(ctx, t.cachedDeal, ahead); err != nil {
 		return nil, err
 	}
 	return o, nil

@@ -5,19 +5,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // addWarnings sets what the approvers of an open request should know before they sign.
-func (d *Description) addWarnings(
-	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, reader audience.Audience,
-) error {
-	o := d.opened
+func (d *Description) addWarnings(ctx context.Context, reviewer *review.Reviewer) error {
+	o, reader := d.opened, reviewer.Reader()
 	if !o.IsOpen() {
 		return nil
 	}
@@ -26,18 +21,18 @@ func (d *Description) addWarnings(
 	var expiries []string
 	for _, i := range o.unusedOrAll() {
 		tx := &o.request.files[i].Tx
-		unpaid = append(unpaid, rowsOf(tx)...)
+		unpaid = append(unpaid, o.request.rows[i]...)
 		if until := chain.FormatUntil(tx.ValidUntil); until != chain.FormatUntil(d.ValidUntil) {
 			expiries = append(expiries, fmt.Sprintf("deal %d has another expiry: %s", i+1, until))
 		}
 	}
 
-	reviewer := review.NewReviewer(nodes, assets, reader)
 	var warnings []string
 	var err error
 	if len(o.Deals) == 1 {
 		warnings, err = reviewer.Warnings(ctx, &o.request.files[0].Tx)
 	} else {
+		reviewer.ReadAhead(ctx, o.UnpaidRows())
 		warnings, err = runWarnings(ctx, reviewer, d.From, unpaid, reader)
 	}
 	if err != nil {
@@ -51,7 +46,7 @@ func (d *Description) addWarnings(
 	}
 
 	d.Warnings = slices.Concat(review.Texts(payees), warnings,
-		FundsWarnings(ctx, nodes, assets, d.From, unpaid), review.Texts(repeats), expiries)
+		FundsWarnings(ctx, reviewer, d.From, unpaid), review.Texts(repeats), expiries)
 	if reader == audience.Form && o.request.LacksName() { // at a terminal, the engine warns of it
 		d.Warnings = append(d.Warnings, "the file has no name, so it cannot be checked whether its payment was made in another "+
 			"way, and its sender cannot approve it: upload the file as it was written, or enter the payment under its name")
@@ -66,7 +61,7 @@ func (o *Opened) UnpaidRows() (rows []review.Row) {
 	before := 0
 	for i, deal := range o.Deals {
 		if deal.Height == 0 {
-			rows = append(rows, review.RowsOf(rowsOf(&o.request.files[i].Tx), before)...)
+			rows = append(rows, review.RowsOf(o.request.rows[i], before)...)
 		}
 		before += deal.Rows
 	}
@@ -112,21 +107,18 @@ func runWarnings(
 }
 
 // FundsWarnings has a warning for each asset of which an account has less now than it is to pay in some payments.
-func FundsWarnings(
-	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, account chain.Address, parts []chain.Part,
-) (warnings []string) {
+func FundsWarnings(ctx context.Context, reviewer *review.Reviewer, account chain.Address, parts []chain.Part) (warnings []string) {
 	for _, debit := range chain.Debits(parts) {
-		asset, err := assets.Numbered(ctx, debit.Asset)
+		asset, err := reviewer.Catalog().Numbered(ctx, debit.Asset)
 		if err != nil || debit.Account != account || debit.Account == asset.Issuer {
 			continue
 		}
 
-		query := api.BalanceQuery{Accounts: []chain.Address{debit.Account}, Assets: []string{asset.Name}}
-		page, err := review.TryBalances(ctx, nodes, query)
-		if err != nil || len(page.Balances) != 1 {
+		held, isKnown := reviewer.Holding(ctx, account, asset)
+		if !isKnown {
 			continue // the chain checks it when the payments are sent
 		}
-		if has := uint64(max(page.Balances[0].Amount, 0)); has < debit.Amount {
+		if has := uint64(max(held.Amount, 0)); has < debit.Amount {
 			warnings = append(warnings, fmt.Sprintf("the account %s has only %s now, and is to give %s",
 				debit.Account, asset.Format(has), asset.Format(debit.Amount)))
 		}

@@ -14,6 +14,9 @@ import (
 // maxNewPayees is how many new payees a note names. Each of them takes a request.
 const maxNewPayees = 10
 
+// maxNewPayeesOfList is that limit for all requests of a [NewListReviewer] together.
+const maxNewPayeesOfList = 5
+
 // NewPayeeNote names the payees that the chain has never seen, and says if the nodes did not tell of some. It is "" if all
 // are known. Call it after [Reviewer.Warnings], whose balances it uses.
 func (r *Reviewer) NewPayeeNote(ctx context.Context, parts []chain.Part) string {
@@ -31,6 +34,10 @@ func (r *Reviewer) NewPayeeNote(ctx context.Context, parts []chain.Part) string 
 
 func (r *Reviewer) describeEmptyPayees(ctx context.Context, empty []chain.Address) string {
 	checked := min(len(empty), maxNewPayees)
+	if r.isBrief {
+		checked = min(checked, maxNewPayeesOfList-r.lookedUp)
+		r.lookedUp += checked
+	}
 	var unseen []chain.Address
 	err := r.lookUp(ctx, func(ctx context.Context, nodes *client.Client) (err error) {
 		unseen, err = neverSeen(ctx, nodes, empty[:checked])
@@ -69,11 +76,7 @@ func (r *Reviewer) emptyPayees(ctx context.Context, parts []chain.Part) (empty [
 		}
 	}
 
-	for some := range slices.Chunk(payees, api.MaxAccounts) { // each request has its own time limit
-		if err = r.readUntilKnown(ctx, some); err != nil {
-			break
-		}
-	}
+	err = r.readUntilKnown(ctx, payees)
 	return slices.DeleteFunc(payees, func(payee chain.Address) bool {
 		held := r.balances[payee]
 		isEmpty := r.isWhole[payee] && len(held) == 1 && held[0].Amount == 0

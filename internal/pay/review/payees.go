@@ -38,17 +38,16 @@ func (r *Reviewer) PayeeWarnings(ctx context.Context, rows []Row) []Warning {
 }
 
 func (r *Reviewer) frozenWarnings(ctx context.Context, rows []Row) (warnings []Warning) {
-	isFrozen, err := r.frozenHoldings(ctx, rows)
-	if err != nil {
+	if r.readFreezes(ctx, rows) != nil {
 		warnings = append(warnings, Warning{Text: notChecked("a frozen holding")})
 	}
 
 	var frozen []Row
 	for _, row := range rows {
-		if isFrozen[holding{row.From, row.Asset}] {
+		if r.holdings[holding{row.From, row.Asset}].Frozen {
 			warnings = addMissing(warnings, Warning{Text: fmt.Sprintf("the account %s is frozen, so it cannot pay", row.From)})
 		}
-		if isFrozen[holding{row.To, row.Asset}] {
+		if r.holdings[holding{row.To, row.Asset}].Frozen {
 			frozen = append(frozen, row)
 		}
 	}
@@ -71,40 +70,23 @@ type holding struct {
 	asset   chain.AssetID
 }
 
-// frozenHoldings asks for each asset by name, which also shows an account that is not on its allowlist. With an error it
-// returns what it has found so far.
-func (r *Reviewer) frozenHoldings(ctx context.Context, rows []Row) (map[holding]bool, error) {
+// readFreezes reads the holdings of the parties of some rows, in the assets that can be frozen.
+func (r *Reviewer) readFreezes(ctx context.Context, rows []Row) error {
 	parties := map[chain.AssetID][]chain.Address{}
 	for _, row := range rows {
 		parties[row.Asset] = append(parties[row.Asset], row.From, row.To)
 	}
 
-	frozen := map[holding]bool{}
 	for id, accounts := range parties {
 		asset, err := r.catalog.Numbered(ctx, id)
+		if err == nil && id != chain.POS && asset.Control != api.ControlNone {
+			err = r.readHoldings(ctx, asset, distinct(accounts))
+		}
 		if err != nil {
-			return frozen, err
-		}
-		if id == chain.POS || asset.Control == api.ControlNone {
-			continue
-		}
-
-		slices.SortFunc(accounts, chain.Address.Compare)
-		for some := range slices.Chunk(slices.Compact(accounts), api.MaxAccounts) {
-			var page *api.BalancePage
-			err := r.lookUp(ctx, func(ctx context.Context, nodes *client.Client) (err error) {
-				page, err = nodes.Balances(ctx, api.BalanceQuery{Accounts: some, Assets: []string{asset.Name}, Limit: len(some)})
-				return err
-			})
-			if err != nil {
-				return frozen, err
-			}
-			for _, b := range page.Balances {
-				frozen[holding{b.Account, id}] = b.Frozen
-			}
+			return err
 		}
 	}
-	return frozen, nil
+	return nil
 }
 
 // SigningKeyWarnings has a warning for each of the accounts whose keys some rows pay. At the first account that no node
@@ -112,11 +94,14 @@ func (r *Reviewer) frozenHoldings(ctx context.Context, rows []Row) (map[holding]
 func (r *Reviewer) SigningKeyWarnings(ctx context.Context, accounts []chain.Address, rows []Row) (warnings []Warning) {
 	err := r.lookUp(ctx, func(ctx context.Context, nodes *client.Client) error {
 		for _, address := range accounts {
-			account, err := nodes.Account(ctx, address, false)
-			if err != nil {
-				return err
+			if r.accounts[address] == nil {
+				account, err := nodes.Account(ctx, address, false)
+				if err != nil {
+					return err
+				}
+				r.accounts[address] = account
 			}
-			warnings = append(warnings, paysKeysOf(address, account.CurrentKeys().Keys, rows)...)
+			warnings = append(warnings, paysKeysOf(address, r.accounts[address].CurrentKeys().Keys, rows)...)
 		}
 		return nil
 	})

@@ -2,11 +2,15 @@ package txcmd_test
 
 import (
 	"net/http"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/proxytest"
+	"github.com/posnet/posnet/node/chain"
 )
 
 func TestAPaymentOfAnAssetReadsNothingTwice(t *testing.T) {
@@ -21,4 +25,32 @@ func TestAPaymentOfAnAssetReadsNothingTwice(t *testing.T) {
 	})
 
 	o.tx(0, "transfer @worker 1 --asset "+httpapitest.Euro+" --once wage --wait --key-file @bank --outbox @box", "final")
+}
+
+// Balances are read eight requests at a time. Any other request is a round trip of its own.
+func TestALongRunTakesAFewRoundTripsAndNotSomeForEachDeal(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	var sequential atomic.Int64
+	o.node = proxytest.Start(t, o.node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if !strings.HasSuffix(r.URL.Path, "/balances") {
+			sequential.Add(1)
+		}
+		forward.ServeHTTP(w, r)
+	})
+	const deals = 40
+	o.wages(0, strings.Repeat(o.Worker.Address.String()+";0,01;"+httpapitest.Euro+"\n", deals*chain.MaxParts))
+
+	for _, line := range []string{
+		wholeRun + " --outbox @box --dry-run", wholeRun + " --outbox @box --out @run --whole", "show @run",
+		"approve @run --for @acme --key-file @alice --outbox @box",
+	} {
+		sequential.Store(0)
+		started := time.Now()
+		o.tx(0, line)
+		rereads := 2 * int64(time.Since(started)/time.Second) // what is read ahead expires, also on a busy machine
+		if got := sequential.Load(); got >= deals+rereads {
+			t.Errorf("%s takes %d round trips for %d deals", line, got, deals)
+		}
+	}
 }
