@@ -70,9 +70,30 @@ func reportCPU(b *testing.B, step func()) {
 	b.ReportMetric((used()-before).Seconds()*1000/float64(b.N), "cpu-ms/op")
 }
 
+// benchmarkWaiting measures the list and the history with 100 waiting payments, and then also with a run of 10,000 rows.
+func benchmarkWaiting(b *testing.B) {
+	o := newOffice(b)
+	measure := func(name string) {
+		for page, path := range map[string]string{"list": "/", "history": "/history"} {
+			b.Run(page+"/"+name, func(b *testing.B) {
+				before := o.asked.Load()
+				reportCPU(b, func() { o.page("GET", path) })
+				b.ReportMetric(float64(o.asked.Load()-before)/float64(b.N), "requests/op")
+			})
+		}
+	}
+
+	o.enterBills(100)
+	measure("100")
+	o.page("GET", o.longRun(10_000).Link)
+	measure("100-and-a-run")
+}
+
 // BenchmarkPages measures a desk with 100 and with 100,000 records of single payments: its start, its memory, its files
-// and its pages. The time of a page includes that of the node.
+// and its pages, also with waiting requests. The time of a page includes that of the node.
 func BenchmarkPages(b *testing.B) {
+	b.Run("waiting", benchmarkWaiting)
+
 	o := newOffice(b)
 	old := o.pay(o.propose("old"))
 	o.SetRecent(0)

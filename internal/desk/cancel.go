@@ -51,6 +51,21 @@ func (d *Desk) ProposeCancellation(ctx context.Context, id chain.Hash) (*Entry, 
 	return d.propose(ctx, r, payroll.Report{})
 }
 
+// checkNoCancellationWaits refuses a new request that a waiting cancellation would stop. Its approvers have seen another one.
+func (d *Desk) checkNoCancellationWaits(ctx context.Context, e *Entry) error {
+	if !e.IsOpen() || e.Cancellation {
+		return nil
+	}
+	cancellation, err := d.CancellationOf(ctx, e)
+	if cancellation == nil {
+		return err
+	}
+	refusal := refuse(http.StatusConflict, deskapi.CodeNameWaits, "a cancellation of the name %s waits, and would stop this request: "+
+		"reject that cancellation first, or wait until it is done and choose a new name", history.Quote(e.Name))
+	refusal.Link = cancellation.Link
+	return refusal
+}
+
 // WaitingSuccessor returns the open request that has taken the name of a rejected one, or nil.
 func (d *Desk) WaitingSuccessor(ctx context.Context, e *Entry) (*Entry, error) {
 	if e.Status != deskapi.Rejected {

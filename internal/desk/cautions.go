@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
@@ -30,7 +31,8 @@ func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error
 	if err != nil {
 		return nil, err
 	}
-	cautions := append(d.recordedCautions(e, rows), unrecorded...)
+	book, _ := d.Book()
+	cautions := append(d.recordedCautions(e, rows, book), unrecorded...)
 	return append(cautions, d.paidElsewhere(e, rows, cautions)...), nil
 }
 
@@ -57,8 +59,7 @@ func (d *Desk) rowsToPay(ctx context.Context, catalog *amounts.Catalog, e *Entry
 }
 
 // recordedCautions compares rows with the records. It asks no node.
-func (d *Desk) recordedCautions(e *Entry, rows []history.Row) []history.Caution {
-	book, _ := d.Book()
+func (d *Desk) recordedCautions(e *Entry, rows []history.Row, book *addressbook.Book) []history.Caution {
 	return append(d.history.ChangedAddresses(rows, book), d.history.PaidDuplicates(e.ID, rows)...)
 }
 
@@ -116,7 +117,7 @@ func (d *Desk) sharedRows(
 	if err == nil && !slices.ContainsFunc(slices.Concat(deals...), isWanted) {
 		return nil, nil, nil
 	}
-	other, openErr := d.openListed(ctx, record)
+	other, openErr := d.openListed(ctx, d.tracker, record)
 	if other == nil {
 		return nil, nil, openErr
 	}

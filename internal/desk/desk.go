@@ -49,6 +49,7 @@ type Desk struct {
 	cache    *cache
 	sender   *sender
 	seen     seenLosses
+	checked  checkedRuns
 
 	isUnwritable atomic.Bool // the last probe of the data directory has failed
 
@@ -67,6 +68,7 @@ func New(config Config) *Desk {
 		cache:   newCache(config.Store, index),
 		changed: make(chan chain.Hash, defaultLimits.open),
 	}
+	d.checked.byID = map[chain.Hash]checkedRun{}
 	d.sender = newSender(d)
 	d.invoices = invoices.NewIndex(d.newInvoiceReader)
 	_ = d.scan() // the first round repeats it, and reports a failure

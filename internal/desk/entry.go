@@ -75,8 +75,12 @@ func (d *Desk) Get(ctx context.Context, id chain.Hash) (*Entry, error) {
 
 // open asks the chain about the readable copies of a record. There must be one.
 func (d *Desk) open(ctx context.Context, record store.Record, copies []*request.Request) (*Entry, error) {
+	return d.openWith(ctx, d.tracker, record, copies)
+}
+
+func (d *Desk) openWith(ctx context.Context, opener request.Opener, record store.Record, copies []*request.Request) (*Entry, error) {
 	before, _ := d.Nodes().LossMark()
-	opened, err := d.tracker.Open(ctx, copies[0], copies[1:]...)
+	opened, err := opener.Open(ctx, copies[0], copies[1:]...)
 	if err != nil {
 		return nil, err
 	}

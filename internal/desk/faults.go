@@ -7,9 +7,8 @@ type Faults struct {
 	ChatFailing bool // the chat has not accepted the last notice
 }
 
-// Faults returns the present faults.
-func (d *Desk) Faults() Faults {
-	_, isBookStale := d.Book()
+// Faults returns the present faults. isBookStale is that of [Desk.Book], which reads a file.
+func (d *Desk) Faults(isBookStale bool) Faults {
 	return Faults{
 		StaleBook:   isBookStale,
 		Unwritable:  d.isUnwritable.Load(),

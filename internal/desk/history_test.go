@@ -150,7 +150,7 @@ func TestAfterAMonthOfOrdinaryMistakesThePaidRowsEqualTheStatement(t *testing.T)
 	if again := o.run("may", 102); again.ID != corrected.ID {
 		t.Error("uploading a paid file again has stored another request")
 	}
-	o.entry(o.Reject(o.ctx, o.entry(o.ProposePayment(o.ctx, o.invoice("Goods", "1"))).ID))
+	o.entry(o.Reject(o.ctx, o.entry(o.ProposePayment(o.ctx, o.invoice("More goods", "1"))).ID))
 
 	stopped := o.run("june", 103)
 	o.payFirstDeal(stopped)
@@ -168,7 +168,7 @@ func TestAfterAMonthOfOrdinaryMistakesThePaidRowsEqualTheStatement(t *testing.T)
 		o.hasPaid(100 + 102 + 102 + 102 + 100)
 		o.paidRowsEqualTheStatements()
 		o.hasHistory("",
-			"goods Rejected 1", "goods Paid 1", "Goods Rejected 1", "may Rejected 102", "may Paid 102", "rent Expired 1", "rent Paid 1",
+			"goods Rejected 1", "goods Paid 1", "More goods Rejected 1", "may Rejected 102", "may Paid 102", "rent Expired 1", "rent Paid 1",
 			"june Paid 100", "june Cancelled 3", "Cancel june Done 1", "june-rest Paid 2", "july Paid 102", "july Expired 2", "july Skipped 100")
 
 		o.reads(early.Link, "Rejected", "by boss", "not delivered", "Superseded by goods (paid)", "!Paid")
@@ -257,8 +257,8 @@ func TestApproversAreWarnedOfAPaymentThatEqualsAWaitingOrPaidOne(t *testing.T) {
 		p.Memo = memo
 		return o.entry(o.ProposePayment(o.ctx, p))
 	}
-	first, second := enter("mill-17", "0.01", "Row 2"), enter("Mill-17", "0.01", "row2")
-	o.reads(first.Link, "may be a duplicate", "“Mill-17”, which is still open")
+	first, second := enter("mill-17", "0.01", "Row 2"), enter("mill-17b", "0.01", "row2")
+	o.reads(first.Link, "may be a duplicate", "“mill-17b”, which is still open")
 	o.reads(enter("other amount", "0.02", "Row 2").Link, "!duplicate")
 	o.reads(enter("other memo", "0.01", "Row 20").Link, "!duplicate")
 	o.entry(o.Reject(o.ctx, second.ID))

@@ -48,8 +48,12 @@ func (d *Desk) List(ctx context.Context, ended int) (*Listing, error) {
 		}
 	}
 
+	together, err := d.readTogether(ctx, listed)
+	if err != nil {
+		return nil, err
+	}
 	for _, record := range listed {
-		e, err := d.openListed(ctx, record)
+		e, err := d.openListed(ctx, together, record)
 		switch {
 		case err != nil:
 			return nil, err
@@ -98,13 +102,27 @@ func markCancelled(lost []*Entry) {
 	}
 }
 
+// readTogether reads the tickets of the requests that a page lists.
+func (d *Desk) readTogether(ctx context.Context, records []store.Record) (*request.Together, error) {
+	var all []*request.Request
+	for _, record := range records {
+		copies, _ := d.cache.copies(record) // the rounds log the damage
+		all = append(all, copies...)
+	}
+	together, err := d.tracker.ReadTogether(ctx, all)
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	return together, nil
+}
+
 // openListed returns nil for a request that is unreadable, so that it hides no other. It fails if no node answers.
-func (d *Desk) openListed(ctx context.Context, record store.Record) (*Entry, error) {
+func (d *Desk) openListed(ctx context.Context, opener request.Opener, record store.Record) (*Entry, error) {
 	copies, _ := d.cache.copies(record) // the rounds log it
 	if len(copies) == 0 {
 		return nil, nil
 	}
-	e, err := d.open(ctx, record, copies)
+	e, err := d.openWith(ctx, opener, record, copies)
 	if err == nil {
 		return e, nil
 	}

@@ -46,9 +46,10 @@ type office struct {
 	node   atomic.Pointer[http.HandlerFunc]
 	losses api.Losses
 
-	names  string       // the lines of the address book
-	asked  atomic.Int64 // requests to the node
-	copied uint64       // records that copyRecord has added
+	names     string       // the lines of the address book
+	asked     atomic.Int64 // requests to the node
+	bookReads atomic.Int64
+	copied    uint64 // records that copyRecord has added
 }
 
 func newOffice(t testing.TB) *office {
@@ -126,7 +127,10 @@ func (o *office) newDesk(files vfs.FS, dir string) *desk.Desk {
 	o.t.Helper()
 	directory, err := store.Open(files, dir, o.solo.GenesisHash())
 	o.must(err)
-	book := func() (*addressbook.Book, error) { return addressbook.Parse([]byte("name,address\n" + o.names)) }
+	book := func() (*addressbook.Book, error) {
+		o.bookReads.Add(1)
+		return addressbook.Parse([]byte("name,address\n" + o.names))
+	}
 
 	return desk.New(desk.Config{
 		Engine: o.engine, Store: directory, Accounts: []chain.Address{o.Acme.Address},

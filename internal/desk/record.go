@@ -119,8 +119,13 @@ func (d *Desk) HistoryGaps(ctx context.Context, q history.Query) (*Gaps, error) 
 	closed := slices.DeleteFunc(closedOf(records), d.history.IsCurrent)
 	checked := min(len(closed), d.limits.checks)
 	gaps.Unknown += len(closed) - checked
-	for _, record := range append(slices.DeleteFunc(records, isClosed), closed[:checked]...) {
-		e, err := d.openListed(ctx, record)
+	records = append(slices.DeleteFunc(records, isClosed), closed[:checked]...)
+	together, err := d.readTogether(ctx, records)
+	if err != nil {
+		return nil, err
+	}
+	for _, record := range records {
+		e, err := d.openListed(ctx, together, record)
 		switch {
 		case err != nil:
 			return nil, err

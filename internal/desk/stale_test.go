@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/web"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -110,11 +111,15 @@ func TestARejectedRequestIsCorrectedAndCannotStopItsSuccessor(t *testing.T) {
 func TestACancellationShowsWhatItStops(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	single := o.entry(o.ProposeCancellation(o.ctx, o.entry(o.ProposePayment(o.ctx, o.invoice("mill-31", "90"))).ID))
+	stopped := o.entry(o.ProposePayment(o.ctx, o.invoice("mill-31", "90")))
+	single := o.entry(o.ProposeCancellation(o.ctx, stopped.ID))
 	o.reads(single.Link, "Stops 90.00 "+httpapitest.Euro, "Payee The worker "+o.Worker.Address.String(), "Memo mill-31")
 	o.reads("/api"+single.Link, "this stops the payment of 90.00 "+httpapitest.Euro+" to "+o.Worker.Address.String())
+	o.entry(o.Reject(o.ctx, stopped.ID))
+	o.refused(failure(o.ProposePayment(o.ctx, o.invoice("mill-31", "5"))), deskapi.CodeNameWaits, "reject that cancellation first")
 	o.entry(o.Reject(o.ctx, single.ID))
 	o.reads(single.Link, "It was meant to stop mill-31", "!can never be paid")
+	o.entry(o.ProposePayment(o.ctx, o.invoice("mill-31", "5")))
 
 	run := o.run("may", 130)
 	o.payFirstDeal(run)
@@ -141,12 +146,13 @@ func TestANameThatDiffersOnlyInCaseIsRefused(t *testing.T) {
 func TestTheFiguresOfTheHistoryBelongToTheSearch(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.names += fmt.Sprintf("Mill,%s\nMiller Logistik,%s\n", o.Mill.Address, o.Stranger.Address)
+	mill := chain.Address{9}
+	o.names += fmt.Sprintf("Mill,%s\nMiller Logistik,%s\n", mill, o.Stranger.Address)
 	week := o.payroll("week-3", 0)
 	week.CSV = append(week.CSV, "Mill,1.50,a\nMiller Logistik,2.00,b\nThe worker,4.00,c\n"...)
 	o.pay(o.entry(o.ProposeRun(o.ctx, week)))
 
-	for _, exact := range []string{"Mill", "mill", o.Mill.Address.String(), o.Mill.Address.String()[:12]} {
+	for _, exact := range []string{"Mill", "mill", mill.String(), mill.String()[:12]} {
 		o.reads("/history?payee="+exact, "1 of 3 rows to Mill 1.50", "!Miller")
 	}
 	o.reads("/history?payee=mil", "2 of 3 rows to Mill , Miller Logistik 3.50")

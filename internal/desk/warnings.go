@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
-	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
@@ -28,7 +28,10 @@ func (d *Desk) Warnings(ctx context.Context, e *Entry, described *request.Descri
 	}
 
 	book, _ := d.Book()
-	warnings := slices.Concat(e.FileWarnings(), d.describedWarnings(e, described))
+	warnings := slices.Concat(e.FileWarnings(), describedWarnings(e, described, book))
+	if err := d.noteCheck(ctx, e, len(all)+len(warnings) > 0); err != nil {
+		return nil, err
+	}
 	for _, warning := range append(d.AccountWarnings(ctx, e), review.Warning{Text: described.FeeWarning}) {
 		if warning.Text != "" {
 			warnings = append(warnings, review.Warning{Text: ForPage(book, warning.Text), Rows: warning.Rows})
@@ -50,7 +53,7 @@ func (e *Entry) FileWarnings() []review.Warning {
 }
 
 // describedWarnings are those that follow from the request itself, the chain and the address book.
-func (d *Desk) describedWarnings(e *Entry, described *request.Description) (warnings []review.Warning) {
+func describedWarnings(e *Entry, described *request.Description, book *addressbook.Book) (warnings []review.Warning) {
 	var unknown, unseen []review.Row
 	for _, row := range e.Opened.UnpaidRows() {
 		if described.IsUnknown(row.From, row.To) {
@@ -69,7 +72,6 @@ func (d *Desk) describedWarnings(e *Entry, described *request.Description) (warn
 		warnings = append(warnings, review.About(unknown, text))
 	}
 
-	book, _ := d.Book()
 	for _, text := range described.Warnings {
 		warnings = append(warnings, review.Warning{Text: ForPage(book, text), Rows: described.WarnedRows[text]})
 	}
@@ -138,35 +140,4 @@ func (d *Desk) noteWithWarnings(ctx context.Context, e *Entry) (store.CopyNote, 
 		note.Warnings = append(note.Warnings, warning.Warning)
 	}
 	return note, err
-}
-
-// Warned reports which of all open requests have a warning about their payments. It reads each request once, whereas
-// [Desk.Warnings] compares one with all others.
-func (d *Desk) Warned(ctx context.Context, catalog *amounts.Catalog, open []*Entry) (map[chain.Hash]bool, error) {
-	warned := map[chain.Hash]bool{}
-	requestedBy := map[history.RowKey]*Entry{}
-	for _, e := range open {
-		rows, err := d.rowsToPay(ctx, catalog, e)
-		if err != nil {
-			return nil, err
-		}
-		warned[e.ID] = len(e.FileWarnings()) > 0 || len(d.recordedCautions(e, rows)) > 0 || len(d.paidElsewhere(e, rows, nil)) > 0
-		for _, row := range rows {
-			key := row.Key()
-			if other := requestedBy[key]; other != nil {
-				warned[e.ID], warned[other.ID] = true, true
-			}
-			requestedBy[key] = e
-		}
-	}
-
-	book, _ := d.Book()
-	for _, e := range open {
-		if warned[e.ID] || e.Status != request.Incomplete { // the rest takes requests to the nodes
-			continue
-		}
-		described, err := e.Opened.Describe(ctx, book, audience.Form)
-		warned[e.ID] = err != nil || len(d.describedWarnings(e, described)) > 0 // its page shows the error
-	}
-	return warned, nil
 }

@@ -84,7 +84,7 @@ func TestASearchShowsOnlyTheRowsOfARunThatMatch(t *testing.T) {
 	o.pay(o.run("may", 3, "The worker,0.01,row 2", "Total,2.40,INV-17"))
 
 	o.reads("/history?name=inv-17", "1 of 3 rows to Total 2.40", "!2.42")
-	o.reads("/history?payee=worker", "2 of 3 rows 0.02", "!2.42")
+	o.reads("/history?payee=worker", "2 of 3 rows to The worker 0.02", "!2.42")
 	o.reads("/history?name=may", "3 rows 2.42")
 	o.reads("/history?name=inv-17&payee=worker", "No request matches")
 	o.hasHistory("name=inv-17", "may Paid 1")

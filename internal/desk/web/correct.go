@@ -51,7 +51,7 @@ func (s *site) correctionOf(r *http.Request, name string) (url.Values, error) {
 		amount += "0"
 	}
 
-	book, _ := s.desk.Book()
+	book, _ := bookOf(r.Context())
 	form.Set("to", cmp.Or(book.Name(part.To), part.To.String()))
 	form.Set("amount", amount)
 	form.Set("asset", asset.Name)

@@ -41,7 +41,7 @@ func (s *site) downloadStatement(format statement.Format) handler {
 			name += "-provisional"
 		}
 
-		book, _ := s.desk.Book()
+		book, _ := bookOf(r.Context())
 		names := statementNames{index: s.desk.Index(), book: book}
 		beginDownload(w, name, format)
 		_ = read.WriteExtended(w, format, []string{"name", "payment", "approved by"}, names.of) // it fails only if the browser has gone

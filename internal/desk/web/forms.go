@@ -83,7 +83,7 @@ func (s *site) filledIn(r *http.Request, name string, failure error) (*page, *fo
 	if refusal.Code == desk.CodeInternal && !errors.Is(failure, context.Canceled) {
 		s.log.Error("page failed with an internal error", "path", r.URL.Path, "error", failure)
 	}
-	book, _ := s.desk.Book()
+	book, _ := bookOf(r.Context())
 	p.explain(r, refusal, book)
 	if refusal.Status >= http.StatusInternalServerError && (name == "pay" || name == "columns") {
 		p.Problems = append(p.Problems, "what you entered is kept below, and it is safe to submit it again: a name is paid only once")
@@ -93,7 +93,7 @@ func (s *site) filledIn(r *http.Request, name string, failure error) (*page, *fo
 
 // submittedChoices has only the assets that a form was submitted with, because the others are known to the nodes.
 func (s *site) submittedChoices(r *http.Request) *formPage {
-	body := s.newFormPage()
+	body := s.newFormPage(r.Context())
 	for _, name := range slices.Concat(r.Form["asset"], r.Form["currency-asset"]) {
 		choice := assetChoice{name, name}
 		if name != "" && len(body.Assets) < maxHoldings && !slices.Contains(body.Assets, choice) {
@@ -103,8 +103,8 @@ func (s *site) submittedChoices(r *http.Request) *formPage {
 	return body
 }
 
-func (s *site) newFormPage() *formPage {
-	book, _ := s.desk.Book()
+func (s *site) newFormPage(ctx context.Context) *formPage {
+	book, _ := bookOf(ctx)
 	body := &formPage{MaxRows: request.MaxRows, MaxMemoBytes: chain.MaxPartMemoBytes, HasBook: book != nil}
 	for _, account := range s.desk.Accounts() {
 		body.Accounts = append(body.Accounts, partyOf(book, account))
@@ -114,8 +114,8 @@ func (s *site) newFormPage() *formPage {
 
 // choices asks the nodes for what a form offers.
 func (s *site) choices(ctx context.Context, name string) (body *formPage, err error) {
-	book, _ := s.desk.Book()
-	body = s.newFormPage()
+	book, _ := bookOf(ctx)
+	body = s.newFormPage(ctx)
 	if body.Assets, err = s.assetChoices(ctx, book); err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/history"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/statement"
@@ -120,7 +121,7 @@ func (s *site) searchOf(r *http.Request) (search, error) {
 	q := history.Query{
 		Name: strings.TrimSpace(r.Form.Get("name")), Payee: strings.TrimSpace(r.Form.Get("payee")), Since: period.Since, Until: period.Until,
 	}
-	q.Book, _ = s.desk.Book()
+	q.Book, _ = bookOf(r.Context())
 	return search{Query: s.desk.Index().Resolve(q), period: period}, nil
 }
 
@@ -139,7 +140,7 @@ func periodOf(r *http.Request) (statement.Period, error) {
 
 // matchOf describes only those rows of a run that a search selects, and reports whether there are any.
 func (s *site) matchOf(found history.Found, q history.Query) (recorded, bool) {
-	whole := s.recordedOf(found)
+	whole := s.recordedOf(found, q.Book)
 	if found.Rows <= 1 || (q.Name == "" && q.Payee == "" && q.Spans(found.Summary)) {
 		return whole, true
 	}
@@ -167,7 +168,7 @@ func (s *site) matchOf(found history.Found, q history.Query) (recorded, bool) {
 	if selected.PaidRows == selected.Rows && !found.Unchecked { // whatever has become of the run's other rows
 		selected.Status, selected.Lost, selected.Successor = request.Final, nil, chain.Hash{}
 	}
-	part := s.recordedOf(selected)
+	part := s.recordedOf(selected, q.Book)
 	part.Time, part.Kind, part.OfRows = latest, whole.Kind, found.Rows
 	part.namePayees(selected.Summary, q)
 	paidByEarlierVersion := whole.IsPaid && selected.PaidRows == 0
@@ -186,13 +187,12 @@ func (r *recorded) namePayees(selected *history.Summary, q history.Query) {
 	r.MorePayees = len(payees) - len(r.Payees)
 }
 
-func (s *site) recordedOf(found history.Found) recorded {
+func (s *site) recordedOf(found history.Found, book *addressbook.Book) recorded {
 	row := recorded{
 		ID: found.ID, Time: found.Time, Title: titleOf(itemOf(found.Summary)), Rows: found.Rows, Totals: amountsOf(found.Totals),
 		Kind: kindWord(found.Kind, found.Cancellation, found.Exchange, found.Rows), Result: resultOf(found), Successor: found.Successor,
 	}
 	if len(s.desk.Accounts()) > 1 {
-		book, _ := s.desk.Book()
 		row.Sender = new(partyOf(book, found.Sender))
 	}
 	if found.Rows == 1 {

@@ -47,14 +47,15 @@ func summaryOf(e *desk.Entry, book *addressbook.Book) summary {
 // listed is a row of the list.
 type listed struct {
 	summary
-	Sender     *party // nil if it is the desk's only account
-	Payee      *party // of a single payment, or nil
-	Rows       int
-	Totals     []amount
-	ValidUntil uint64
-	IsTooLarge bool // it is open, and needs more than the balance
-	IsWarned   bool // it is open, and its page has a warning
-	IsStopping bool // it is open, and so is its cancellation
+	Sender      *party // nil if it is the desk's only account
+	Payee       *party // of a single payment, or nil
+	Rows        int
+	Totals      []amount
+	ValidUntil  uint64
+	IsTooLarge  bool // it is open, and needs more than the balance
+	IsWarned    bool // it is open, and its page has a warning
+	IsUnchecked bool // it is open, and only its page can tell
+	IsStopping  bool // it is open, and so is its cancellation
 }
 
 type listPage struct {
@@ -71,13 +72,13 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	book, _ := s.desk.Book()
+	book, _ := bookOf(ctx)
 	catalog := amounts.NewCatalog(s.desk.Nodes())
 	body := listPage{Unreadable: len(list.Unreadable), Unchecked: list.Unchecked, FeeWarnings: s.feeWarnings(ctx, book)}
 	if body.Treasury, err = s.treasuryOf(ctx, catalog, book, list.Open); err != nil {
 		return s.desk.Explain(ctx, err)
 	}
-	warned, err := s.desk.Warned(ctx, catalog, list.Open)
+	marks, err := s.desk.Marks(ctx, catalog, book, list.Open)
 	if err != nil {
 		return err
 	}
@@ -95,7 +96,8 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 			return s.desk.Explain(ctx, err)
 		}
 
-		item := listed{summary: summaryOf(e, book), Rows: e.Rows, Totals: totals, ValidUntil: e.ValidUntil, IsWarned: warned[e.ID]}
+		item := listed{summary: summaryOf(e, book), Rows: e.Rows, Totals: totals, ValidUntil: e.ValidUntil}
+		item.IsWarned, item.IsUnchecked = marks[e.ID] == desk.HasWarnings, marks[e.ID] == desk.NotChecked
 		if !slices.Equal(s.desk.Accounts(), []chain.Address{e.Sender}) {
 			item.Sender = new(partyOf(book, e.Sender))
 		}
@@ -134,8 +136,8 @@ func totalsOf(ctx context.Context, catalog *amounts.Catalog, r *request.Request)
 	}
 
 	var totals assets.Totals
-	for _, file := range r.Files() {
-		for _, debit := range chain.Debits(file.Tx.Payments()) {
+	for _, deal := range r.Payments() {
+		for _, debit := range chain.Debits(deal) {
 			asset, err := catalog.Numbered(ctx, debit.Asset)
 			if err != nil {
 				return nil, err

@@ -62,7 +62,7 @@ func newPage(r *http.Request, title string, body any) *page {
 
 // page is [newPage] with the state of the desk and of its node.
 func (s *site) page(r *http.Request, title string, body any) *page {
-	book, _ := s.desk.Book()
+	book, _ := bookOf(r.Context())
 	return s.pageWith(r, s.notices(r.Context(), book), title, body)
 }
 
@@ -76,7 +76,8 @@ func (s *site) pageAfter(r *http.Request, failure error, title string, body any)
 
 func (s *site) pageWith(r *http.Request, notices []explorer.Notice, title string, body any) *page {
 	p := newPage(r, title, body)
-	p.Faults, p.Notices, p.DemoKeyFile = s.desk.Faults(), notices, s.desk.DemoKeyFile()
+	_, isBookStale := bookOf(r.Context())
+	p.Faults, p.Notices, p.DemoKeyFile = s.desk.Faults(isBookStale), notices, s.desk.DemoKeyFile()
 	return p
 }
 

@@ -22,7 +22,7 @@ func (s *site) showPasskey(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	book, _ := s.desk.Book()
+	book, _ := bookOf(r.Context())
 	body := &passkeyPage{party: partyOf(book, key)}
 	for _, address := range s.desk.Accounts() {
 		account, err := s.desk.Nodes().Account(r.Context(), address, false)

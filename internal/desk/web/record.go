@@ -45,7 +45,7 @@ type related struct {
 // recordOf returns the record of a closed request or nil, and the book that has the names to show.
 func (s *site) recordOf(ctx context.Context, e *desk.Entry) (*history.Record, *addressbook.Book, error) {
 	if e.IsOpen() {
-		book, _ := s.desk.Book()
+		book, _ := bookOf(ctx)
 		return nil, book, nil
 	}
 	record, err := s.desk.RecordOf(ctx, e)

@@ -137,7 +137,8 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
 	s.addHistory(ctx, p, e, record, book)
-	p.addLateApproval(e, book, r.Form.Get("by"))
+	present, _ := bookOf(ctx) // a record has only the names of those who approved
+	p.addLateApproval(e, present, r.Form.Get("by"))
 	s.addUnused(p, e)
 	if err := s.addWarnings(ctx, p, e, record, description); err != nil {
 		return err
@@ -187,7 +188,7 @@ func (s *site) addCancellations(ctx context.Context, p *requestPage, e *desk.Ent
 
 	stopped, err := s.desk.StopOf(ctx, e)
 	if stopped != nil {
-		book, _ := s.desk.Book() // a cancellation's record has no names of payees
+		book, _ := bookOf(ctx) // a cancellation's record has no names of payees
 		p.Stop = &stop{
 			Rows: stopped.Rows, Payees: len(stopped.Payees), Payee: partyOf(book, stopped.Payees[0]),
 			Totals: amountsOf(stopped.Totals), Memo: stopped.Memo,

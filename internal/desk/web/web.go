@@ -76,6 +76,7 @@ var (
 // handle reads the form of a request, and shows an error as a page.
 func (s *site) handle(serve handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		r = r.WithContext(s.withBook(r.Context()))
 		err := readForm(w, r)
 		if err == nil {
 			err = serve(w, r)
@@ -88,7 +89,7 @@ func (s *site) handle(serve handler) http.HandlerFunc {
 		if refusal.Code == desk.CodeInternal && !errors.Is(err, context.Canceled) {
 			s.log.Error("page failed with an internal error", "path", r.URL.Path, "error", err)
 		}
-		book, _ := s.desk.Book()
+		book, _ := bookOf(r.Context())
 		s.pageAfter(r, err, "", nil).showError(w, r, refusal, book)
 	}
 }

@@ -175,9 +175,8 @@ func TestARejectedRequestCannotBeApprovedFromAnOpenPage(t *testing.T) {
 	corrected := o.propose("invoice-17", "transfer", o.Worker.Address.String(), "999", "--asset", euro)
 
 	bob.choosesFile("bob.pem")
-	bob.submits("[data-key=file]", http.StatusConflict)
-	bob.Visit(page)
-	bob.sees("main", "Rejected", "420.50")
+	bob.submits("[data-key=file]", http.StatusOK)
+	bob.sees("main", "had ended before the approval of Bob", "Rejected", "420.50")
 	o.awaits(corrected, request.Incomplete)
 	bob.Visit(corrected)
 	bob.sees("main", "999.00", "Bob or Carol")
@@ -215,9 +214,8 @@ func TestAnExpiredRequestCannotBeApproved(t *testing.T) {
 	o.solo.Pace = uint64((8 * 24 * time.Hour).Milliseconds())
 	o.solo.Forge()
 	bob.choosesFile("bob.pem")
-	bob.submits("[data-key=file]", http.StatusConflict)
-	bob.Visit(page)
-	bob.sees("main", "Expired", "Enter it again under the same name")
+	bob.submits("[data-key=file]", http.StatusOK)
+	bob.sees("main", "had ended before the approval of Bob", "Expired", "Enter it again under the same name")
 	if bob.count("form") != 0 {
 		t.Error("an expired request has a form")
 	}

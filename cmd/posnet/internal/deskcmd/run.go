@@ -211,7 +211,8 @@ func (s *service) work(ctx context.Context, address net.Addr, out io.Writer) (er
 	}
 
 	return d.Run(ctx, func(round desk.Round) {
-		s.metrics.record(round, d.Faults())
+		_, isBookStale := d.Book()
+		s.metrics.record(round, d.Faults(isBookStale))
 		if errors.Is(round.Err, client.ErrTooOld) { // the client has not retried it, but the next round will
 			s.nodes.Retrying(round.Err)
 		}

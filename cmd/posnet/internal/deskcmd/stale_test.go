@@ -89,10 +89,12 @@ func TestAnUnreadableCorrectionKeepsThePageOfColumns(t *testing.T) {
 	clerk.Do(attach("#file", o.write("run.csv", "payee,amount\nThe mill,5\n")), choose("#asset", euro), fill("#name", "run"))
 	clerk.submits("[name=preview]", http.StatusOK)
 
-	clerk.Do(fill("#control-total", "5"), attach("#file", o.write("new.csv", "payee,amount,memo\nThe mill,5,Monitor 27\"\n")))
+	clerk.Do(fill("#control-total", "6"))
+	clerk.submits("form[action=upload] button.first", http.StatusUnprocessableEntity)
+	clerk.Do(attach("#file", o.write("new.csv", "payee,amount,memo\nThe mill,5,Monitor 27\"\n")))
 	clerk.submits("form[action=upload] button.first", http.StatusUnprocessableEntity)
 	clerk.sees("main", "quotes are wrong", "still those of the earlier file")
-	if got := browsertest.Eval[string](clerk.Tab, `document.querySelector("#control-total").value`); got != "5" {
+	if got := browsertest.Eval[string](clerk.Tab, `document.querySelector("#control-total").value`); got != "6" {
 		t.Errorf("the control total is %q", got)
 	}
 }
