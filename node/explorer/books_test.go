@@ -42,7 +42,7 @@ func TestAStatementAndItsCSVFollowTheTimeZone(t *testing.T) {
 		"2026-04-01 00:00|Opening balance||0")
 	wantRows(t, allEntriesFrom(t, h, berlin+"&month=2026-04&memo=late"), "2026-04-01 00:30|From Ann late|+123.45")
 
-	file := view(h, linkTo(t, april, view(h, april).Body.String(), "CSV of April 2026"))
+	file := view(h, linkTo(t, april, view(h, april).Body.String(), "CSV"))
 	if name := file.Header().Get("Content-Disposition"); !strings.HasSuffix(name, `-2026-04-Europe-Berlin.csv"`) {
 		t.Errorf("the file is offered as %q", name)
 	}
@@ -65,7 +65,7 @@ func TestAnAccountThatWasPaidInEurosShowsThemFirst(t *testing.T) {
 	m.reads(t, path+"?memo=wage", "From Acme wage +70.00 EURB.3.0 In assets that the account has only received")
 	m.reads(t, m.follow(t, path+"?memo=wage&asset=POS", "Search all assets"), "+70.00 EURB.3.0")
 
-	for link, asset := range map[string]string{m.follow(t, path, "CSV of all months"): httpapitest.Euro, path + "/statement.csv": "POS"} {
+	for link, asset := range map[string]string{m.follow(t, path, "CSV"): httpapitest.Euro, path + "/statement.csv": "POS"} {
 		if file := view(m, link).Body.String(); !strings.Contains(file, ","+asset+",") {
 			t.Errorf("%s is not of %s:\n%s", link, asset, file)
 		}

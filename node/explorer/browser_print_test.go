@@ -30,7 +30,7 @@ func TestAPrintedStatementHasItsOwnBalancesAndItsChain(t *testing.T) {
 
 	w.Pace = 1000
 	payMany(t, w, 3, 230)
-	w.Forge()
+	w.ForgeMany(3) // a block has 100
 	s.visit(account + "?from=2026-01-01&to=2026-03-31")
 	s.reads("!part of the statement", "Opening balance 1,000 POS on 2026-01-01 00:00", "Order 4711", "order 230.")
 	s.isLegibleOnA4("POS, 2026-01-01 to 2026-03-31")

@@ -43,9 +43,13 @@ func (e *Explorer) download(format statement.Format) echo.HandlerFunc {
 			return err
 		}
 
+		name := fileName(s)
+		if format != statement.CSV && s.Provisional && s.Period.IsLimited() { // scripts know the CSV by its name
+			name += "-provisional"
+		}
 		header := c.Response().Header()
 		header.Set(echo.HeaderContentType, format.MediaType())
-		header.Set(echo.HeaderContentDisposition, fmt.Sprintf("attachment; filename=%q", fileName(s)+"."+string(format)))
+		header.Set(echo.HeaderContentDisposition, fmt.Sprintf("attachment; filename=%q", name+"."+string(format)))
 		header.Set(echo.HeaderCacheControl, "no-cache")
 		return s.Write(c.Response(), format, nil)
 	}

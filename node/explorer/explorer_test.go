@@ -297,7 +297,7 @@ func TestTheFirstViewIsSmallHoweverManyValidatorsThereAre(t *testing.T) {
 		}
 		total += got.Body.Len()
 	}
-	if total > 100_000 || len(files) != 4 {
+	if total > 100_000 || len(files) != 5 {
 		t.Errorf("%d files and the page have %d bytes", len(files), total)
 	}
 	t.Logf("%d bytes", total)

@@ -90,7 +90,9 @@ func TestEveryLinkStaysBelowThePathOfAProxy(t *testing.T) {
 
 func TestAPrefixThatIsNoPlainPathIsIgnored(t *testing.T) {
 	t.Parallel()
-	h := newWorld(t, 25).Serve(t, httpapi.Options{}).Handler()
+	w := newWorld(t, 25)
+	w.Forge()
+	h := w.Serve(t, httpapi.Options{}).Handler()
 	for _, bad := range []string{"//other.example", `/\other.example`, "https://other.example", `/"><b>`, "/a b", "chain", "/"} {
 		r := httptest.NewRequest(http.MethodGet, "/search?q=1", nil)
 		r.Header.Set(httpapi.HeaderForwardedPrefix, bad)

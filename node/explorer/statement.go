@@ -72,15 +72,15 @@ type balanceRow struct {
 
 // readPage returns the page of a statement that a filter asks for. It reads no more than that needs.
 func (e *Explorer) readPage(ctx context.Context, node statement.Node, f *filter, limit int) (*shownStatement, error) {
-	upToRow, rows := *f, e.periodRows
+	upToRow, rows, rowsToRead := *f, e.periodRows, e.periodRows
 	if f.isLatest() {
-		rows = latestRows
+		rows, rowsToRead = latestRows, 0 // its limit of entries is lower
 	}
 	if end, known := e.endOfRow(ctx, f.row); known && !f.Period.EndsBy(end) && end.After(f.Period.Since) {
 		upToRow.Period.Until = end
 	}
 
-	s, err := e.readStatement(ctx, node, &upToRow, limit, rows)
+	s, err := e.readStatement(ctx, node, &upToRow, limit, rowsToRead)
 	if err != nil {
 		return nil, err
 	}

@@ -80,7 +80,8 @@ func (tab *Tab) hasNamesForEverything(page string) {
 		{"a name of each section", "section[aria-labelledby]", `!document.getElementById(e.getAttribute("aria-labelledby"))`},
 		{"a name of each drawing", "svg", `e.getAttribute("aria-hidden") !== "true" && !e.querySelector("title")`},
 		{"a head of each column", "table", // the heads of rows do not count
-			`e.rows[0].querySelectorAll("th").length !== [...e.rows[1].cells].reduce((n, cell) => n + cell.colSpan, 0)`},
+			`(head => head.querySelectorAll("th").length !== [...e.rows[head.rowIndex + 1].cells].reduce((n, cell) => n + cell.colSpan, 0))(
+				e.tHead?.lastElementChild ?? e.rows[0])`},
 		{"ids that are there once", "[id]", `document.querySelectorAll("#" + CSS.escape(e.id)).length > 1`},
 		{"text in each link and button", "a, button", `!e.textContent.trim()`},
 	} {

@@ -33,7 +33,7 @@
       const hasCaughtUp = wasBehind && !isLive() && !notices.querySelector("[data-outdates]");
       say(hasCaughtUp ? "This page was made while its node was behind or away. Reload it." : "");
     } catch {
-      say(`${outdated.dataset.server} does not answer. This page is from ${current.toLocaleString()}.`);
+      say(`${outdated.dataset.server} does not answer. This page is from ${current.toISOString().slice(0, 19).replace("T", " ")} UTC.`);
     } finally {
       checking = false;
     }
