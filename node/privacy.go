@@ -54,6 +54,13 @@ func (c *Config) AsksForPrivacy(path string) bool {
 	return err == nil && (g.Private || (in != nil && in.Private))
 }
 
+// HasPrivateGenesis reports whether somebody has put the file of a private chain into the data directory. The node's own
+// copy has no mark.
+func (c *Config) HasPrivateGenesis() bool {
+	g, err := datadir.Genesis(c.DataDir)
+	return err == nil && g != nil && g.Private
+}
+
 // logAdmission logs what a newcomer sends to the owner that admits it. key is the node key with which it connects.
 func (p *process) logAdmission(key keys.PrivateKey) {
 	p.log.Info("the chain is private: peers admit this node if it is a member, or if an owner lists it as a guest",

@@ -202,7 +202,7 @@ func (s *Settings) applyPrivacy(flags *pflag.FlagSet, cfg *node.Config) {
 		return
 	}
 
-	cfg.PrivateChain = cfg.AsksForPrivacy(s.invitation) || (!cfg.AwaitGenesis && cfg.AsksForPrivacy(cfg.Genesis))
+	cfg.PrivateChain = cfg.AsksForPrivacy(s.invitation) || cfg.HasPrivateGenesis() || (!cfg.AwaitGenesis && cfg.AsksForPrivacy(cfg.Genesis))
 }
 
 // podAddress is the address that the node announces to peers. POD_IP is a common variable of other tools, so a bad value is only a warning.
