@@ -55,6 +55,7 @@ type backedUpCluster struct {
 	*privateNodes
 	r *Reconciler
 
+	begunAt uint64 // the height of its first block; 0: 1
 	stored  uint64 // the height of the last block in the backup
 	problem string
 	silent  bool
@@ -101,7 +102,7 @@ func (w *backedUpCluster) Writer(context.Context, string) (progress.Status, erro
 	}
 	s := progress.Status{
 		URL: containerOf(&pod.Spec, "backup").Args[2], Listed: true, Problem: w.problem, StartedAt: w.clock, CompleteAt: w.clock,
-		FirstHeight: 1, Height: w.stored, Hash: chain.Sum(nil), Time: time.Unix(1_700_000_000, 0),
+		FirstHeight: max(1, w.begunAt), Height: w.stored, Hash: chain.Sum(nil), Time: time.Unix(1_700_000_000, 0),
 	}
 	if w.change != nil {
 		w.change(&s)

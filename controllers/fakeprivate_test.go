@@ -40,6 +40,15 @@ func (p *privateNodes) specAt(host string) *corev1.PodSpec {
 	return new(lists.Find(pods, func(pod corev1.Pod) bool { return pod.Status.PodIP == host }).Spec)
 }
 
+// refusal is also that of a private node without a list of tokens, which makes its own.
+func (p *privateNodes) refusal(host string) error {
+	mounted := desired.TokenSecretOf(p.specAt(host))
+	if (p.refuses != "" && p.refuses == mounted) || (p.remember && mounted == "") {
+		return &client.Error{Status: http.StatusUnauthorized, Code: api.CodeUnauthorized}
+	}
+	return nil
+}
+
 func (p *privateNodes) checkToken(host, token string) {
 	spec, secret := p.specAt(host), &corev1.Secret{}
 	if !desired.IsPrivate(spec) {
@@ -74,8 +83,8 @@ func (p *privateNodes) Peers(ctx context.Context, host, token string) (chainclie
 }
 
 func (p *privateNodes) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
-	if p.refuses != "" && p.refuses == desired.TokenSecretOf(p.specAt(host)) {
-		return chainclient.Status{}, &client.Error{Status: http.StatusUnauthorized, Code: api.CodeUnauthorized}
+	if err := p.refusal(host); err != nil {
+		return chainclient.Status{}, err
 	}
 	p.checkToken(host, token)
 	return p.fakeCluster.Status(ctx, host, token)
@@ -97,6 +106,9 @@ func (p *privateNodes) BlockHash(ctx context.Context, host, token string, height
 }
 
 func (p *privateNodes) Genesis(ctx context.Context, host, token string, want chain.Hash) (*chain.Genesis, error) {
+	if err := p.refusal(host); err != nil {
+		return nil, err
+	}
 	p.checkToken(host, token)
 	return p.fakeCluster.Genesis(ctx, host, token, want)
 }

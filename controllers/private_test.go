@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
@@ -135,6 +136,28 @@ func TestRetainedDataStaysPrivateWithItsTokens(t *testing.T) {
 	w.get(desired.TokenName(testName), after)
 	if old, now := string(before.Data[desired.TokenKey]), string(after.Data[desired.TokenKey]); old != now {
 		t.Errorf("the token was %q and is %q", old, now)
+	}
+}
+
+func TestAPrivateChainReturnsFromItsVolumesAlone(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{private: null}`)
+	r, nodes := w.privateOperator()
+	w.untilReady(r)
+	genesis := w.network().Status.GenesisHash
+
+	nodes.remember = true
+	w.recreate("")
+	for name, lost := range map[string]client.Object{
+		desired.GenesisName(testName): &corev1.ConfigMap{}, desired.TokenName(testName): &corev1.Secret{},
+	} {
+		w.get(name, lost)
+		w.must(w.api.Delete(t.Context(), lost))
+	}
+	w.untilReady(r)
+	w.wantPrivate("after the return", true)
+	if got := w.network().Status.GenesisHash; got != genesis {
+		t.Errorf("the genesis was %s and is %s", genesis, got)
 	}
 }
 

@@ -101,6 +101,11 @@ func TestNodesOfTheLastReleasePruneOnlyWhileTheBackupIsCurrent(t *testing.T) {
 	wantKept("while the backup is current", "100")
 	w.wantWarning("")
 
+	w.begunAt = 2
+	wantKept("while it lacks their first block", "")
+	w.wantCondition(v1alpha1.ConditionStorageSufficient, metav1.ConditionFalse, v1alpha1.ReasonVolumeFilling, "a newer release")
+	w.begunAt = 0
+
 	w.problem = "access denied"
 	wantKept("while it fails", "")
 	w.wantCondition(v1alpha1.ConditionStorageSufficient, metav1.ConditionFalse, v1alpha1.ReasonVolumeFilling, "repair the backup")

@@ -29,6 +29,8 @@ type RoomFacts struct {
 	Archives   int32
 	// HasBackup means that the spec declares one, and BackupIsCurrent that it has the recent blocks.
 	HasBackup, BackupIsCurrent bool
+	// IsWithheld means that nodes may not prune with their present image, and HasPruned that none has block 1.
+	IsWithheld, HasPruned bool
 }
 
 // Crowded are the disks that will be full unless they grow.
@@ -118,11 +120,14 @@ func (f RoomFacts) pruningAdvice(disks []Disk) []string {
 		return nil // they are to keep all blocks
 	case f.HasBackup && !f.BackupIsCurrent:
 		return []string{"repair the backup, for which pruning waits: see the condition BackedUp"}
+	case f.IsWithheld:
+		return []string{"export the books, and set spec.image to a newer release, whose backup stores the blocks before its start"}
 	case f.KeepBlocks == 0:
-		return []string{
-			"set spec.backup, and nodes remove their oldest blocks once it has them",
-			"set spec.storage.keepBlocks, and nodes delete the only copy of those blocks",
+		backup := "set spec.backup, and nodes remove their oldest blocks once it has them"
+		if f.HasPruned {
+			backup += " (export the books first: a backup that begins late has no statements before its start)"
 		}
+		return []string{backup, "set spec.storage.keepBlocks, and nodes delete the only copy of those blocks"}
 	case f.KeepBlocks > minKeepBlocks:
 		return []string{"lower spec.storage.keepBlocks"}
 	}

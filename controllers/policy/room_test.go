@@ -40,6 +40,7 @@ func TestAVolumeThatFillsIsReportedWithTheRemediesThatWork(t *testing.T) {
 			change: func(s *scene) { withBackup(s); s.room.BackupIsCurrent = false },
 			want:   []string{"repair the backup"}, lack: []string{"keepBlocks"},
 		},
+		"block 1 is gone":      {change: func(s *scene) { s.room.HasPruned = true }, want: []string{"spec.backup", "export the books first"}},
 		"it keeps many blocks": {change: func(s *scene) { s.room.KeepBlocks = 5000 }, want: []string{"lower spec.storage.keepBlocks"}},
 		"the state takes the room": {
 			change: func(s *scene) { s.disk.State = 58 * gi }, want: []string{"spec.storage.size"}, lack: []string{"keepBlocks", "backup"},

@@ -7,6 +7,9 @@ import (
 	"slices"
 )
 
+const newBackupClaim = "\nIf the backup is on a claim, that is new and empty too. Delete it, and bind it to the archive's volume: " +
+	"see docs/archive.md#restore-from-a-volume"
+
 // RestoreVolumes brings a network back on its own volumes, which were retained when its namespace was deleted. No block
 // is lost, so it needs no recovery, and all keys and tokens come back at once.
 func (c *Cluster) RestoreVolumes(ctx context.Context, f *File, options Options) (*Result, error) {
@@ -16,7 +19,7 @@ func (c *Cluster) RestoreVolumes(ctx context.Context, f *File, options Options) 
 	}
 	if r.live != nil && r.live.Status.GenesisHash == "" && r.present[configMap(r.name+genesisSuffix)] == nil {
 		return nil, fmt.Errorf("%s exists with new volumes, and no genesis. Nothing was changed.\n"+
-			"Suspend GitOps, run these commands, and repeat this one:\n%s", r.name, r.deleteCommands(r.name))
+			"Suspend GitOps, run these commands, and repeat this one:\n%s", r.name, r.deleteCommands(r.name)+newBackupClaim)
 	}
 	if err := r.checkNotRestoredSince(ctx); err != nil {
 		return nil, err

@@ -17,9 +17,10 @@ func (cl *Cluster) BackupIsCurrent() bool {
 }
 
 // WithholdsPruning reports whether nodes must keep all blocks, although there is a backup. On a disk that is nearly full,
-// a node of release 0.10.0 removes blocks that the backup lacks, so it may prune only while the backup is current.
+// a node of release 0.10.0 removes blocks that the backup lacks, so it may prune only while the backup is current. The
+// writer of that release also leaves out the blocks before a late start.
 func (cl *Cluster) WithholdsPruning() bool {
-	if cl.Network.Spec.Backup == nil || cl.BackupIsCurrent() {
+	if cl.Network.Spec.Backup == nil || (cl.BackupIsCurrent() && !cl.hasBlocksBeforeBackup()) {
 		return false
 	}
 
@@ -32,4 +33,13 @@ func (cl *Cluster) WithholdsPruning() bool {
 	}
 	mayOverrun := func(v *Pod) bool { return !slices.Contains(patient, desired.ImageOf(&v.Pod.Spec)) }
 	return slices.ContainsFunc(cl.Pods, mayOverrun) || !slices.Contains(patient, cl.TemplateImage())
+}
+
+// hasBlocksBeforeBackup reports whether the backup has begun late, and a node has or may have earlier blocks.
+func (cl *Cluster) hasBlocksBeforeBackup() bool {
+	backup := cl.Network.Status.Backup
+	if backup == nil || backup.FirstHeight <= 1 {
+		return false
+	}
+	return slices.ContainsFunc(cl.Pods, func(v *Pod) bool { return v.Node == nil || v.Node.FirstHeight < uint64(backup.FirstHeight) })
 }

@@ -62,6 +62,8 @@ func (s *Syncer) roomFacts(in *Input, volumes policy.VolumeDecision) policy.Room
 		Archives:        n.Spec.Storage.Archives,
 		HasBackup:       n.Spec.Backup != nil,
 		BackupIsCurrent: in.BackupIsCurrent(),
+		IsWithheld:      in.WithholdsPruning(),
+		HasPruned:       !slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return v.Node != nil && v.Node.FirstHeight == 1 }),
 	}
 }
 

@@ -101,7 +101,7 @@ func (in *Input) rolloutFacts(target RolloutTarget, templates desired.Templates,
 		if int(v.Ordinal) < len(stake.Pods) {
 			pod.Stake = stake.Pods[v.Ordinal]
 		}
-		if in.Validators.Trails(v.Ordinal) {
+		if in.Validators.Trails(v.Ordinal) || in.hidesGenesis(v) {
 			pod.Voting, pod.Absent = false, true
 		}
 		if in.Liveness.StartedInHalt(v) || in.Restore.Active || in.Validators.Enters(v) {
@@ -115,6 +115,12 @@ func (in *Input) rolloutFacts(target RolloutTarget, templates desired.Templates,
 		}
 	}
 	return facts
+}
+
+// hidesGenesis reports whether a pod has started as an open one, and found a private chain on an old volume. Its node has then
+// made a token of its own. It serves no client, and cannot return the lost genesis, until it restarts with the network's tokens.
+func (in *Input) hidesGenesis(v *view.Pod) bool {
+	return in.Genesis == nil && v.Node != nil && v.Node.Private && desired.TokenSecretOf(&v.Pod.Spec) == ""
 }
 
 func rolloutPod(v *view.Pod, outdated, idle bool, now time.Time) policy.RolloutPod {
