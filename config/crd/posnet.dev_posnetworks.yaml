@@ -720,9 +720,16 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
+                    url:
+                      description: |-
+                        url at which people open the desk, for the status and the links in its chat messages. Set it if your own Gateway or
+                        proxy serves the desk. Default: the host of the ingress with https://.
+                      maxLength: 256
+                      pattern: ^https://[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?(:[0-9]{1,5})?(/[-a-zA-Z0-9._~/]*)?$
+                      type: string
                     webhook:
                       description: |-
-                        webhook tells a chat when a request waits, is held up, expires or is paid. With an ingress, each message has a link.
+                        webhook tells a chat when a request waits, is held up, expires or is paid. With an ingress or a url, each message has a link.
                         Default: none.
                       properties:
                         format:
@@ -2933,8 +2940,8 @@ spec:
                       format: date-time
                       type: string
                     url:
-                      description: url is the host of its Ingress with https://, or
-                        else the address of its Service.
+                      description: url is that of the spec, or the host of its Ingress
+                        with https://, or else the address of its Service.
                       type: string
                   required:
                   - name

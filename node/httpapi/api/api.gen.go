@@ -1455,7 +1455,7 @@ type ListAccountTransactionsParams struct {
 	// Order `asc`: oldest first.
 	Order *string `form:"order,omitempty" json:"order,omitempty"`
 
-	// Since Only blocks of this time or later, RFC 3339.
+	// Since Only blocks of this time or later, in RFC 3339, such as `2026-12-01T00:00:00Z`.
 	Since *string `form:"since,omitempty" json:"since,omitempty"`
 
 	// Until Only blocks before this time.
@@ -1482,7 +1482,7 @@ type ListBalancesParams struct {
 	// Asset Assets, with commas between them, at most 100; `*` for all. You get no asset that you did not name.
 	Asset *Assets `form:"asset,omitempty" json:"asset,omitempty"`
 
-	// NotBefore A time in RFC 3339. It asks for an earlier balance of one account and one asset: the first that the node has stored for a block of this time or later, or else the current one. `height` and `time` say which.
+	// NotBefore A time in RFC 3339, such as `2026-03-01T00:00:00Z`. It asks for an earlier balance of one account and one asset: the first that the node has stored for a block of this time or later, or else the current one. `height` and `time` say which.
 	NotBefore *string `form:"notBefore,omitempty" json:"notBefore,omitempty"`
 
 	// Cursor Where to continue; `next` of the page before. Without it, from the beginning.
@@ -1521,7 +1521,7 @@ type GetRawBlockParams struct {
 	// Wait `final`: answer when the block of this height is final.
 	Wait *string `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`, and by default `20s`. Only with `wait`.
 	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
 }
 
@@ -1533,7 +1533,7 @@ type ListEntriesParams struct {
 	// Asset Assets, with commas between them, at most 100; `*` for all. You get no asset that you did not name.
 	Asset *Assets `form:"asset,omitempty" json:"asset,omitempty"`
 
-	// Since Only blocks of this time or later, RFC 3339.
+	// Since Only blocks of this time or later, in RFC 3339, such as `2026-12-01T00:00:00Z`.
 	Since *string `form:"since,omitempty" json:"since,omitempty"`
 
 	// Until Only blocks before this time.
@@ -1556,7 +1556,7 @@ type ListEntriesParams struct {
 	// Wait `final`: hold an empty page until there is an entry, or until `timeout`.
 	Wait *string `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`, and by default `20s`. Only with `wait`.
 	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
 }
 
@@ -1574,7 +1574,7 @@ type ListEventsParams struct {
 	// Wait `final`: answer when the transaction is final.
 	Wait *Wait `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`, and by default `20s`. Only with `wait`.
 	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
 }
 
@@ -1619,7 +1619,7 @@ type CreateTransactionParams struct {
 	// Wait `final`: answer when the transaction is final.
 	Wait *Wait `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`, and by default `20s`. Only with `wait`.
 	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
 }
 
@@ -1640,7 +1640,7 @@ type PutTransactionsParams struct {
 	// Wait `final`: answer when at least one transaction is final.
 	Wait *string `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`, and by default `20s`. Only with `wait`.
 	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
 }
 
@@ -1649,7 +1649,7 @@ type GetTransactionParams struct {
 	// Wait `final`: answer when the transaction is final.
 	Wait *Wait `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`, and by default `20s`. Only with `wait`.
 	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
 }
 
@@ -1658,7 +1658,7 @@ type PutTransactionParams struct {
 	// Wait `final`: answer when the transaction is final.
 	Wait *Wait `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`, and by default `20s`. Only with `wait`.
 	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
 
 	// Proof With `expired` and `replaced`, add the account with its proof, which shows whether the nonce is used. `/accounts/{address}/tickets/{ticket}` proves the same for a ticket.
