@@ -84,10 +84,10 @@ func TestTheRouteOfTheProductionPageLeadsToTheAPI(t *testing.T) {
 	}
 }
 
-// productionExamples are the YAML blocks of docs/production.md: parts of PoSNetworks, and the HTTPRoutes of the API and of a desk.
+// productionExamples are the YAML blocks of docs/production.md and of the desk's reference: parts of PoSNetworks, and two HTTPRoutes.
 func productionExamples(t *testing.T) (specs, routes []string) {
 	t.Helper()
-	page := readFile(t, "../../docs/production.md")
+	page := readFile(t, "../../docs/production.md") + readFile(t, "../../docs/desk-reference.md")
 	for _, block := range strings.Split(page, "```yaml\n")[1:] {
 		block, _, _ = strings.Cut(block, "```")
 		if strings.Contains(block, "kind: HTTPRoute\n") {
