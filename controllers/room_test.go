@@ -101,11 +101,6 @@ func TestNodesOfTheLastReleasePruneOnlyWhileTheBackupIsCurrent(t *testing.T) {
 	wantKept("while the backup is current", "100")
 	w.wantWarning("")
 
-	w.begunAt = 2
-	wantKept("while it lacks their first block", "")
-	w.wantCondition(v1alpha1.ConditionStorageSufficient, metav1.ConditionFalse, v1alpha1.ReasonVolumeFilling, "a newer release")
-	w.begunAt = 0
-
 	w.problem = "access denied"
 	wantKept("while it fails", "")
 	w.wantCondition(v1alpha1.ConditionStorageSufficient, metav1.ConditionFalse, v1alpha1.ReasonVolumeFilling, "repair the backup")
@@ -119,5 +114,32 @@ func TestNodesOfTheLastReleasePruneOnlyWhileTheBackupIsCurrent(t *testing.T) {
 	wantKept("without a backup", "")
 	if got := w.archived(); got != desired.NothingArchived {
 		t.Errorf("a node that has yet to read that is told that %q is archived", got)
+	}
+}
+
+func TestNodesOfTheLastReleaseKeepTheBlocksBeforeALateBackup(t *testing.T) {
+	t.Parallel()
+	w := newBackedUpCluster(t, `{}`)
+	w.first, w.begunAt = 2, 4
+	for ordinal := range int32(4) {
+		w.fill(ordinal, 7, 10, 0)
+	}
+	w.declare("s3://books/web")
+	w.settle()
+
+	for _, step := range []struct {
+		first uint64
+		kept  string
+	}{{2, ""}, {4, "100"}} {
+		w.first = step.first
+		w.wait(time.Minute)
+		w.wait(time.Minute)
+		w.wait(0)
+		if got := w.setting(desired.KeepBlocksKey); got != step.kept {
+			t.Errorf("from block %d on, nodes keep %q blocks, want %q", step.first, got, step.kept)
+		}
+		if step.kept == "" {
+			w.wantCondition(v1alpha1.ConditionStorageSufficient, metav1.ConditionFalse, v1alpha1.ReasonVolumeFilling, "a newer release")
+		}
 	}
 }

@@ -36,6 +36,7 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"a desk without accounts":            {"a", `{desks: [{name: a}]}`, "spec.desks[0].accounts"},
 		"a long name of a desk":              {"a", `{desks: [{name: ` + strings.Repeat("d", 18) + `, ` + accounts + `}]}`, "spec.desks[0].name"},
 		"a desk for many hosts":              {"a", `{desks: [{name: a, ` + accounts + `, ingress: {host: "*.example.com"}}]}`, "wildcard"},
+		"an empty name of the tokens":        {"a", `{api: {tokenSecret: ""}}`, "without tokens"},
 		"an owner in capitals":               {"a", `{owner: ACME}`, "spec.owner"},
 		"an address as a guest":              {"a", `{guests: [pos1x]}`, "spec.guests[0]"},
 		"two lines in an account's name":     {"a", `{accountNames: [{address: pos1` + strings.Repeat("q", 58) + `, name: "a\nb"}]}`, "spec.accountNames[0].name"},
@@ -84,7 +85,6 @@ func TestClusterAcceptsUncommonSpecsThatWork(t *testing.T) {
 		"local-load-balancer": `{service: {type: LoadBalancer, externalTrafficPolicy: Local}}`,
 		"private-with-guest":  `{private: true, guests: [12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq]}`,
 		"named-account":       `{accountNames: [{address: pos1` + strings.Repeat("q", 58) + `, name: "Müller & Söhne #2"}]}`,
-		"empty-token-secret":  `{api: {tokenSecret: ""}}`,
 		"extra-metrics":       `{telemetry: {datadog: {extraMetrics: [posnet_http_requests_total]}}}`,
 	} {
 		if err := c.declare(name, spec); err != nil {

@@ -53,7 +53,7 @@ var archives = slices.Concat(
 			"A lost zone returns long after a recovery, and a restore without the record takes its ledger for the real one."},
 	)),
 	judgedBy("controllers RefuseMakesNoGenesis|AnEmptiedBackup", breaks(verifiedBackup,
-		Bug{"genesis-ignores-the-backup", "controllers/internal/backup needsSurvey", `a.Backup != nil`, no,
+		Bug{"genesis-ignores-the-backup", "controllers/internal/backup needsSurvey", `a != v1alpha1.OtherChainsAllow`, no,
 			"The backup's location is not listed before a genesis: after a disaster, an empty chain pays every name again."},
 		Bug{"backup-forgets-its-blocks", "controllers/internal/backup recordedRange", `a.ID != b`, yes,
 			"A new operator forgets how far the backup has reached: an emptied one counts as BackedUp."},

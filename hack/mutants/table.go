@@ -450,7 +450,7 @@ var table = slices.Concat(
 			"The stored block hash is not compared: after a restore, the new entries before the cursor are skipped."},
 	)),
 	breaks("A statement adds up, and runs nothing",
-		Bug{"explorer-shortens-the-csv", "node/explorer Explorer.statementCSV", `a.Shortened`, no,
+		Bug{"explorer-shortens-the-csv", "node/explorer Explorer.download", `a.Shortened`, no,
 			"The explorer's CSV ends at its limit of entries: a part of a month passes for all of it."},
 		Bug{"statement-ignores-the-genesis", "node/statement Reader.check", `a.balance != b`, no,
 			"A statement from block 1 may open with another balance than the genesis: a missing entry is not noticed."},

@@ -103,7 +103,7 @@ func TestTheListMarksBothOfTwoEqualLongRuns(t *testing.T) {
 	o.withoutLookalike()
 	o.enterBills(1)
 	o.reads(o.runToSupplier("may").Link, "!warning")
-	o.reads(o.runToSupplier("may-again").Link, "may be a duplicate")
+	o.reads(o.runToSupplier("may-again").Link, "may be duplicates")
 	if marks := strings.Count(o.page("GET", "/"), "Has warnings"); marks != 2 {
 		t.Errorf("the list has %d marks", marks)
 	}
