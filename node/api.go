@@ -123,7 +123,11 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 
 // loadFaucetKey returns the zero key if the node has no faucet. One with tokens has none, because browsers only read there.
 func (p *process) loadFaucetKey() (keys.PrivateKey, error) {
-	if p.cfg.FaucetKeyFile == "" || p.cfg.API.TokenFile != "" {
+	if p.cfg.FaucetKeyFile == "" {
+		return keys.PrivateKey{}, nil
+	}
+	if p.cfg.API.TokenFile != "" {
+		p.log.Info("the explorer has no faucet, because the API requires a token, as on a private chain")
 		return keys.PrivateKey{}, nil
 	}
 	key, err := p.cfg.givenKeys.load(p.cfg.FaucetKeyFile, p.log)

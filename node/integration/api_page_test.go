@@ -48,7 +48,8 @@ func TestEveryReadOfTheAPIPageWorksAsItIsPrefilled(t *testing.T) {
 	network.tune = func(_ int, cfg *node.Config) { cfg.Upgrade = "3@1" }
 	network.start(0)
 	id, _ := network.transfer(0, 1)
-	issue := chain.Tx{Kind: chain.TxIssue, Nonce: 2, Payload: chain.IssuePayload(chain.Issue{Name: "EURB", Decimals: 2, Limit: 100})}
+	issue := chain.Tx{Kind: chain.TxIssue, Nonce: 2, ValidUntil: chain.FirstTime << 4}
+	issue.Payload = chain.IssuePayload(chain.Issue{Name: "EURB", Decimals: 2, Limit: 100})
 	var issued struct{ Asset string }
 	network.get(0, "transactions/"+network.sign(0, issue, "?wait=final"), &issued)
 

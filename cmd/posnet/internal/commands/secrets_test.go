@@ -133,7 +133,7 @@ func prepareSecretFiles(t *testing.T, table string) (uses []clitest.SecretFile) 
 	require.NoError(t, os.WriteFile("kubectl", []byte(fakeKubectl), 0o700))
 	for _, line := range []string{
 		"keys generate --out me.pem", "archive keygen --out age.key", "init --data-dir v",
-		"genesis create --validator v=1000 --out chain.json",
+		"genesis create --validator v=1000 --private-chain=false --out chain.json",
 	} {
 		clitest.Must(t, commands.New(), strings.Fields(line)...)
 	}
@@ -155,8 +155,8 @@ func prepareSecretFiles(t *testing.T, table string) (uses []clitest.SecretFile) 
 func TestNoSettingRepeatsASecretInPlaceOfItsFile(t *testing.T) { // sets the environment: not in parallel
 	uses := prepareSecretFiles(t, secretFiles)
 	clitest.CheckSecretFiles(t, commands.New, uses)
-	// The file of --out is created, that of --demo-key-file is only named on a page, and --dry-run takes none.
-	clitest.CheckSecretFlagsAreListed(t, commands.New(), uses, "out", "demo-key-file", "dry-run")
+	// The file of --out is created, that of --demo-key-file is only named on a page, and the other two take none.
+	clitest.CheckSecretFlagsAreListed(t, commands.New(), uses, "out", "demo-key-file", "dry-run", "private-chain")
 }
 
 func TestNoSettingOfThePluginRepeatsASecretInPlaceOfItsFile(t *testing.T) { // sets the environment: not in parallel
