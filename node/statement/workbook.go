@@ -32,7 +32,7 @@ type workbook struct {
 
 func writeWorkbook(to io.Writer, sheet Sheet) error {
 	w := workbook{file: excelize.NewFile(), styles: map[string]int{}}
-	defer w.file.Close()
+	defer func() { _ = w.file.Close() }() // it only removes temporary files
 	stream, err := w.file.NewStreamWriter(w.file.GetSheetName(0))
 	if err != nil {
 		return err

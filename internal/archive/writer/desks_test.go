@@ -53,7 +53,7 @@ func recordsIn(t *testing.T, dir string, desk *fakeDesk, keys archive.Keys) (*re
 
 func newKeys(t *testing.T) archive.Keys {
 	t.Helper()
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

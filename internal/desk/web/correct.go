@@ -29,7 +29,7 @@ func correctionForm(e *desk.Entry) string {
 func (s *site) correctionOf(r *http.Request, name string) (url.Values, error) {
 	var id chain.Hash
 	if id.UnmarshalText([]byte(r.Form.Get("correct"))) != nil {
-		return nil, nil
+		return nil, nil //nolint:nilerr // the URL names none
 	}
 	e, err := s.desk.Get(r.Context(), id)
 	if err != nil || correctionForm(e) != name {

@@ -50,7 +50,7 @@ func TestADeskGetsItsRecordsBackFromAnArchive(t *testing.T) {
 		t.Errorf("the records have an unused value, or a request that waits:\n%s", all)
 	}
 
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateHybridIdentity()
 	o.must(err)
 	o.write("backup.key", identity.String()+"\n")
 	directory, err := bucket.Open(o.path("archive"), bucket.Options{Create: true})
