@@ -42,7 +42,7 @@ func TestAnIssuersKeyAndAValidatorAreReplacedAsTheGuideSays(t *testing.T) {
 	const names = "STAKE=25 OLD=net/n1/account.pem\n"
 	runsOn(t, typed("exec posnet node --ip 127.0.0.1 --data-dir successor --genesis net/genesis.json "+
 		"--api-port 8060 --node-port 8020 --private-port 9474 --peers 127.0.0.1:8050"))
-	run("cp net/n1/account.pem owner.pem; posnet tx transfer owner.pem 30 --key-file net/treasury.pem --wait")
+	run("cp net/n1/account.pem owner.pem; posnet tx transfer owner.pem 30 --asset POS --key-file net/treasury.pem --wait")
 	run(names + blockWith(t, page, "posnet tx register"))
 	await(fmt.Sprintf(inSet, "successor", "in the set"))
 	run(names + blockWith(t, page, "posnet tx unstake"))
