@@ -25,11 +25,18 @@ func (x *Index) Export(cursor string) (deskapi.Records, error) {
 
 	page, size := deskapi.Records{Damaged: damaged}, 0
 	next, ids := x.changesSince(cursor)
+	listed := map[chain.Hash]bool{}
 	for _, id := range ids {
 		if size >= pageBytes {
 			page.More = true
 			break
 		}
+		if listed[id] { // it was written again before this call, as after a loss
+			next++
+			continue
+		}
+		listed[id] = true
+
 		file, err := x.export(id)
 		if err != nil && !errors.Is(err, store.ErrDamaged) && !errors.Is(err, store.ErrNotFound) {
 			return deskapi.Records{}, err
