@@ -36,6 +36,8 @@ func TestAChainBecomesPrivateAdmitsAnOwnerAndRemovesIt(t *testing.T) {
 	acme.createToken()
 	stopPaying := acme.payAllTheTime()
 	globex := e.trade(t, "globex", quick+"join: {invitation: trade}, validators: {replicas: 1, stake: 1000}")
+	_, err := kubectl("patch", "posnet", globex.name, "--namespace", globex.namespace, "--type=merge", "-p", `{"spec":{"private":null}}`)
+	must(t, err) // so that it follows its invitation
 
 	acme.becomesPrivate()
 	acme.resetsPod(last)
