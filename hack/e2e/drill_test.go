@@ -78,7 +78,7 @@ func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 func (e *env) beginDrill(t *testing.T, spec []string, edits ...string) *companyDrill {
 	spec = append(spec, "networkPolicy: {egress: {}}") // kind enforces it, as TestTwoNetworksDoNotMeet shows for ingress
 	edits = append(edits,
-		"- name: erp", "- name: erp\n    assets: [\"*\"]", // the payers also pay an issued asset
+		"assets: [POS]", `assets: ["*"]`, // the payers also pay an issued asset
 		`balance: "100"`, `balance: "1000"`,
 		"private: true", "private: true\n  "+strings.Join(spec, "\n  "))
 	c := e.applyCompany(t, edits...)
