@@ -37,7 +37,7 @@ func newSigner(ctx context.Context, net *client.Network, j *job) (*signer, error
 
 	return &signer{
 		job: j, key: key, genesis: net.Genesis(), asset: asset.ID,
-		firstNonce: account.NextNonce, minFee: apiclient.Fee(account), validUntil: apiclient.Expiry(account),
+		firstNonce: account.NextNonce, minFee: uint64(*account.MinFee), validUntil: apiclient.Expiry(account),
 	}, nil
 }
 
