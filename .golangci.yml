@@ -36,7 +36,7 @@ linters:
         logging:
           deny:
             - pkg: log$
-              desc: log with log/slog; node/telemetry builds the pipeline
+              desc: log with log/slog; pkg/telemetry builds the pipeline
             - pkg: github.com/sirupsen/logrus
               desc: log with log/slog
             - pkg: go.uber.org/zap

@@ -15,12 +15,13 @@ COPY config ./config
 COPY controllers ./controllers
 COPY internal ./internal
 COPY node ./node
+COPY pkg ./pkg
 ARG TARGETOS TARGETARCH
 ARG VERSION=dev
 ARG REVISION=
 # The settings of hack/scripts/go.sh, which says why.
 ENV CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false" GOGC=off GOMEMLIMIT=1GiB \
-    LDFLAGS="-s -w -X github.com/posnet/posnet/node/telemetry.Version=$VERSION -X github.com/posnet/posnet/node/telemetry.Revision=$REVISION"
+    LDFLAGS="-s -w -X github.com/posnet/posnet/pkg/telemetry.Version=$VERSION -X github.com/posnet/posnet/pkg/telemetry.Revision=$REVISION"
 
 # 'make up' shows the progress of a build from the count of its packages and the names that -v prints.
 FROM build AS posnet

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // maxDelayLength is how many characters of a node's text an error repeats.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // DirOutbox is an [Outbox] in a directory, which Put creates. Several processes may use it at once, and several users if

@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/client/internal/gather"
 	"github.com/posnet/posnet/client/internal/newfiles"
-	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/pkg/files/durable"
 )
 
 // newFile is a value of a [DirOutbox], and the path that it is to get.

@@ -19,7 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/service/delivery"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 func TestRemovingAnExportAndAWebhookDeletesOnlyWhatHoldsNoData(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/clients"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 // restorable is a cluster with the backup of a lost chain. Its init containers run until the test ends them.

@@ -10,13 +10,13 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/explorer"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/internal/livesettings"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/measure"
+	"github.com/posnet/posnet/pkg/files/durable"
 )
 
 // APISettings are what clients of the API may do. Zero values are the defaults of [httpapi.Limits].

@@ -18,7 +18,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // benchAccounts and benchValidators are those of the genesis of [BenchmarkAccount].

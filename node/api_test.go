@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/datadir"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestAnAccountShowsWhatItBonded(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // testCertificate is a self-signed certificate for loopback.

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/invitation"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // genesisPollInterval is how often a node that waits for its genesis checks whether the file exists.

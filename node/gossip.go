@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/internal/peerkey"
@@ -17,8 +16,9 @@ import (
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/replica"
-	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/warnings"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // addNetwork creates the network and the catch-up, which pass frames and blocks to the loop.

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // Identity has the keys of a node, and what is public of them.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/listen"
+	"github.com/posnet/posnet/pkg/server/listen"
 )
 
 func TestCallersLeaveFilesForConsensusAndTheStore(t *testing.T) {

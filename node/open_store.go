@@ -11,9 +11,9 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/datadir"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // openStore opens the database. On a full disk it waits until there is room: restarting the process would not help.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/replica"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // livenessTimeout is the longest time that an iteration of the loop may take before the liveness probe fails.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/internal/lag"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // stalledChecks is for how many checks a node must be behind without gaining a block, until it counts as stalled.

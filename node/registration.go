@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/query"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // enterSetInterval is how often a node checks whether its validator can register or enter the set.

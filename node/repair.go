@@ -6,7 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/datadir"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // ReasonDataDamaged is the reason of a node that waits for [Config.RequestRepair].

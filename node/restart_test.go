@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // awaitingGenesis returns the configuration of a node that only listens.

@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/replica"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // ErrHasChain means that a data directory is not restored, because it has blocks.

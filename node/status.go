@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/node/internal/livesettings"
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/snapshot"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // status is what the API and the probes know of a node: its identity, how far its start has come, and its chain once

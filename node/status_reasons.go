@@ -10,8 +10,8 @@ import (
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
-	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/warnings"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // diskFull is the reason of a node without room to continue.

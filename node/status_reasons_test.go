@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/snapshot"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestTheMostImportantConditionDecidesTheState(t *testing.T) {

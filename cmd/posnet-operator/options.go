@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/controllers"
-	"github.com/posnet/posnet/node/flagvalue"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // options are the flags of the operator.

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // neededKeys are the files of one validator in a Secret of brought keys, each prefixed with "<ordinal>.".

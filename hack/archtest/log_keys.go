@@ -17,7 +17,7 @@ type LogKeys map[string]map[jsonType][]string
 
 // NewLogKeys returns the keys that no call in the module shows.
 func NewLogKeys() LogKeys {
-	const pipeline, libraries = "node/telemetry", "controller-runtime or klog"
+	const pipeline, libraries = "pkg/telemetry", "controller-runtime or klog"
 
 	keys := LogKeys{}
 	for _, given := range []struct {

@@ -13,7 +13,7 @@ const (
 	jsonObject  jsonType = "object"
 )
 
-// loggedType is how node/telemetry writes the value of an attribute.
+// loggedType is how pkg/telemetry writes the value of an attribute.
 func loggedType(t types.Type) jsonType {
 	switch {
 	case t.String() == "time.Duration":

@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // The exit codes of `posnet tx`.

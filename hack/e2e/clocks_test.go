@@ -58,11 +58,11 @@ func loadAhead(t *testing.T, image string) {
 		must(t, os.WriteFile(at, []byte(text), 0o600))
 		replace[filepath.Join(root, file)] = at
 	}
-	put("node/telemetry/ahead.go", threeSeconds)
-	put("node/ahead.go", "package node\n\nimport \"github.com/posnet/posnet/node/telemetry\"\n\nvar ahead = telemetry.Ahead\n")
+	put("pkg/telemetry/ahead.go", threeSeconds)
+	put("node/ahead.go", "package node\n\nimport \"github.com/posnet/posnet/pkg/telemetry\"\n\nvar ahead = telemetry.Ahead\n")
 	for _, change := range []struct{ file, old, replacement string }{
 		{"node/forger.go", "time.Now().UnixMilli())", "ahead(time.Now()).UnixMilli())"},
-		{"node/telemetry/json.go", "a.Value.Time()", "Ahead(a.Value.Time())"},
+		{"pkg/telemetry/json.go", "a.Value.Time()", "Ahead(a.Value.Time())"},
 	} {
 		text, err := os.ReadFile(filepath.Join(root, change.file))
 		must(t, err)

@@ -9,7 +9,7 @@ import (
 	payments "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // invoices are named payments of one base unit each, which several clerks make from one account to another.

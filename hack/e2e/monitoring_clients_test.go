@@ -19,7 +19,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/tlstest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // surroundings are the outside systems of a network with TLS, tokens and books.

@@ -22,7 +22,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	nodeclient "github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // network is one PoSNetwork under test.

@@ -20,7 +20,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	nodeclient "github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // A chain becomes private, replaces a pod's keys, adds a pod, admits an owner and removes it. No transfer fails meanwhile.

@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/httpapi/api"
 	nodeclient "github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // A status is always a little old, so "true" needs a definition that no delay can break. Every sample must meet these rules:

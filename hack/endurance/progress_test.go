@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/catchup"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // maxExecutions is more than a node needs in one round: it tries its pool, forges a block or executes a draft and a

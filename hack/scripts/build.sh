@@ -7,7 +7,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 need_go
 OUT="${OUT:-bin}"
 mkdir -p "$OUT"
-telemetry=github.com/posnet/posnet/node/telemetry
+telemetry=github.com/posnet/posnet/pkg/telemetry
 packages=(./cmd/posnet ./cmd/posnet-lab)
 if [[ "${1:-}" != posnet ]]; then packages+=(./cmd/posnet-operator); fi
 if [[ "${GOOS:-}" == windows ]]; then packages=(./cmd/posnet); fi # only the client commands run there

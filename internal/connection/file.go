@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/internal/service/livefile"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/livefile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // maxAge is for how long the content of a file is used before the file is read again.

@@ -8,7 +8,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // A request keeps what its first file has said. A later file with the same payments may say more or less, and a success

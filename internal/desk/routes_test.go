@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/server"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 const token = "token-of-the-clerk"

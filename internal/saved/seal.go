@@ -14,8 +14,8 @@ import (
 	"filippo.io/age"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/restorerules"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 const (

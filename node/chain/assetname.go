@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // AssetID is the number of an asset: the height of its issue times 2^16, plus the index of that transaction in its block.

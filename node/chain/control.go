@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // Control is what an issuer can do to the holdings of its asset. Numbers are part of the protocol.

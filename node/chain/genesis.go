@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // MaxGenesisBytes caps a genesis file (JSON), not counting white space.

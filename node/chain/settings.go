@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // Setting is a parameter as people read and write it.

@@ -6,7 +6,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // TxKind is what a transaction does. Numbers are part of the protocol. What a new kind touches is listed in docs/architecture.md.

@@ -20,8 +20,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/listen"
 	"github.com/posnet/posnet/node/statement"
+	"github.com/posnet/posnet/pkg/server/listen"
 )
 
 //go:embed templates/*.html

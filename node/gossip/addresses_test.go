@@ -12,7 +12,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/posnet/posnet/node/gossip/internal/address"
-	"github.com/posnet/posnet/node/listen"
+	"github.com/posnet/posnet/pkg/server/listen"
 )
 
 func TestPeersReachANodeOnAllAddressesByBothFamilies(t *testing.T) {

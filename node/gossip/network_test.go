@@ -11,7 +11,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/posnet/posnet/node/gossip/internal/address"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // idleConfig has callbacks that do nothing.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/listen"
+	"github.com/posnet/posnet/pkg/server/listen"
 )
 
 func TestTransactionsReachEveryNode(t *testing.T) {

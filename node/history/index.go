@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 const (

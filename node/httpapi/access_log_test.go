@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 func TestARevokedClientIsNamedAndCannotFloodTheLog(t *testing.T) {

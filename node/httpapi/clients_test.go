@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 var tillToken = tokenfile.Token{Secret: "secret-of-the-till"}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Ping reports that the API answers.

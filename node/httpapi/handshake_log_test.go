@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/posnet/posnet/internal/service/accesslog"
+	"github.com/posnet/posnet/pkg/server/accesslog"
 )
 
 func TestAFloodOfFailedHandshakesIsCountedAndHidesNoOtherRefusal(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/posnet/posnet/node/httpapi/healthcheck"
+	"github.com/posnet/posnet/pkg/server/healthcheck"
 )
 
 // answerHealthChecks tells a load balancer whether the node is ready.

@@ -16,7 +16,7 @@ import (
 	"github.com/labstack/echo/v4/middleware"
 
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // access is the outermost middleware: it gives the request an id and a

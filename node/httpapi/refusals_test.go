@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestOnlyRequestsThatKeepAClientOutCountAsRefusals(t *testing.T) {

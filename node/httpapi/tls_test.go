@@ -18,7 +18,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/tlstest"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // secureWorld is an API with a certificate.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 // Tokens are the tokens that a server accepts, which may change while it runs. They come from two lists, each of which

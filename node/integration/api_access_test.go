@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 // statusOfGet returns the status with which a port on loopback answers a request. An empty token is not sent.

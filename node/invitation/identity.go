@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // IdentityKey is the name of the identity file, in a data directory and in the ConfigMap of a PoSNetwork.

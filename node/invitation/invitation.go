@@ -14,7 +14,7 @@ import (
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // The keys of an invitation's data. TrustedKey, PeersKey and RecoveryKey are also names of files in a node's --live-dir,

@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/posnet/posnet/node/yamlfile"
+	"github.com/posnet/posnet/pkg/files/yamlfile"
 )
 
 // maxMarks is the limit of [yamlfile.Documents]: enough for the largest genesis twice, as kubectl prints it.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/gossip"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/snapshot"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // replaceStateAfter is how long the next block must be missing from all peers before a node replaces its blocks by a

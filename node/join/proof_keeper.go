@@ -11,9 +11,9 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/notary"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // maxProofRest is the longest time after which a peer is asked for a proof again. It may have got one meanwhile.

@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/notary"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 const (

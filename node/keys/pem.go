@@ -13,8 +13,8 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // MaxPEM is the largest key file read, in bytes. An Ed25519 key file has about 120.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/oasisprotocol/curve25519-voi/curve"
 
-	"github.com/posnet/posnet/node/cache"
+	"github.com/posnet/posnet/pkg/cache"
 )
 
 // maxPublicKeys is how many public keys are cached: in all about 26 MiB, allocated as needed.

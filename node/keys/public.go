@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // PublicPrefix declares that the 32 bytes behind it, in base64 or hexadecimal, are a public key. A private seed looks the same.

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // NewMetrics returns the metrics of a node, with series for each refusal code.

@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Config is what a [Recorder] needs.

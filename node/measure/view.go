@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/staking"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Published sets the gauges from a view that the event loop has just published.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/posnet/posnet/node/cache"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/pkg/cache"
 )
 
 // cachedAssets is how many decoded assets a pool keeps.

@@ -10,10 +10,10 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/notary"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // BlockServer serves blocks, headers and states to other nodes. Close it before its store.

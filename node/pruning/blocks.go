@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/pause"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 // Usage is what the data directory takes and may take, in bytes.

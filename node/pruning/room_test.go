@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/ledger/tree"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // noisy is a store with blocks of 64 KiB that do not compress.

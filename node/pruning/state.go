@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // RunState removes old versions of the state tree until ctx ends, a bounded piece at a time, and keeps the newest ones.

@@ -9,8 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/volume"
 	"github.com/posnet/posnet/node/wal"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 // The names in a validator directory.

@@ -10,8 +10,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/volume"
 	"github.com/posnet/posnet/node/wal"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 // Open opens the validator directory dir for this process alone. What it knows to be signed is durable.

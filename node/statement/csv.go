@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // byteOrderMark makes spreadsheets read a file as UTF-8.

@@ -6,7 +6,7 @@ import (
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // Statement is what happened to one balance in a period. Opening and the amounts of all rows add up to Closing.

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 func workbookOf(t *testing.T, write func(*bytes.Buffer) error) *excelize.File {

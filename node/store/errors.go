@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/posnet/posnet/node/ledger/tree"
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 var (

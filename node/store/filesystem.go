@@ -10,8 +10,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/node/volume"
 	"github.com/posnet/posnet/node/wal"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 // databaseFS is the file system as Pebble needs it: with names that become durable in their order, with pauses on a full disk, and with

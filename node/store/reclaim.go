@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // The live nodes of the state tree take up to 100 bytes for each record. [Store.ReclaimTree] begins when the tree takes

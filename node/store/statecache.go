@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/posnet/posnet/node/cache"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/pkg/cache"
 )
 
 // stateCache holds the values of accounts at the tip that were recently written or read: an account is read when its transaction

@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/ledger/tree"
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 // tableFileBytes is the size at which a file ends and the next begins. A file is synced every tableSyncBytes: to sync all of it at its

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 var (

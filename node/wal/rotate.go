@@ -5,7 +5,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 // Truncate drops every record. It is cheap: mostly it appends one record, and when three quarters of a chunk are used it calls Rotate.

@@ -15,7 +15,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	nodes "github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 // mounted is a private node with TLS, and its connection directory.

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/posnet/posnet/internal/service/fatal"
+	"github.com/posnet/posnet/pkg/program/fatal"
 )
 
 // PlainLog is the value of --log-format for sentences instead of records.

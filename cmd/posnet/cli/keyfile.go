@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // LoadKey reads a private key from a file or a pipe, and prints the warning about it, if any.

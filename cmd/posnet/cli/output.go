@@ -18,10 +18,10 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/telemetry"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/program/terminal"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Further values of --output, each for the commands that have an annotation of its name.

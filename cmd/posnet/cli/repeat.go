@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // refusedRepeats is the annotation of a command that lists the flags of [RefuseRepeats].

@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/statedir"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // Seen is what commands that pay have learned about the nodes of one value of --node. It is a cache: every error in

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/posnet/posnet/node/flagvalue"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // explainErrors replaces cobra's errors in every command below cmd: cobra counts arguments without naming them, and shows help for

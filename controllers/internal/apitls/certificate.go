@@ -15,7 +15,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/posnet/posnet/controllers/chainclient"
-	"github.com/posnet/posnet/internal/service/certchain"
+	"github.com/posnet/posnet/pkg/server/certchain"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 var someClients = []string{"shop", "till"}

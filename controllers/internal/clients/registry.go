@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 // This file decides which tokens are valid. It reads no cluster and no clock.

@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/preflight"
 	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 const (

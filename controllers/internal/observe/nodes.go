@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/noderequest"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/parallel"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 // queryNodes asks every running pod for its identity and state. Pods without an answer keep a nil node.

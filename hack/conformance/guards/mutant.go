@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/hack/testing/process"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // apply returns the text of the file without the guard. root is that of the checkout.

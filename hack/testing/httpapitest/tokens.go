@@ -2,7 +2,7 @@ package httpapitest
 
 import (
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 // Tokens returns tokens without names that may read and submit.

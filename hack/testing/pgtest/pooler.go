@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/require"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // Pooled starts a PgBouncer that stops with the test, and returns the database behind it. Each setting is a line of its

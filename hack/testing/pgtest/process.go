@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // Start starts a server that is down, and waits until it answers.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // Patience is how long anything that should succeed may take on an overloaded machine.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/pkg/files/durable"
 )
 
 const (

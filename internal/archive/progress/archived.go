@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // Mark is a stored block, such as the one that a node's live setting "archived" names. Zero: none.

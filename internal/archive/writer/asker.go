@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/archive/wire"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 var errGenesisDiffers = errors.New("it has another genesis")

@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/wire"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 const (

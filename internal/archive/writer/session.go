@@ -8,8 +8,8 @@ import (
 
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/wire"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/stake"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 const (

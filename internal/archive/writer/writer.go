@@ -29,7 +29,7 @@ import (
 
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // A failed session is followed by the next after firstRetry, which doubles up to lastRetry.

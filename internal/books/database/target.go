@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 const (

@@ -16,8 +16,8 @@ import (
 	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/telemetry"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestTheBooksHaveEveryEntryAndOpenWithTheGenesis(t *testing.T) {

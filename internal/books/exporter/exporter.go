@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // exporter keeps one schema up to date.

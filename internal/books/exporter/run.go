@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 const (

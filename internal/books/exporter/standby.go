@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // idlePolls is for how many intervals the books must be unchanged before an exporter behind a pooler takes them over.

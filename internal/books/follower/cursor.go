@@ -10,9 +10,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 // maxCursorBytes leaves room for the 256 losses that a chain can have.

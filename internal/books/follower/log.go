@@ -1,6 +1,6 @@
 package follower
 
-import "github.com/posnet/posnet/node/telemetry"
+import "github.com/posnet/posnet/pkg/telemetry"
 
 // Logger writes each event as a record, and can also show it to a person as a sentence.
 type Logger struct {

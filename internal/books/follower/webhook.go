@@ -13,11 +13,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/posnet/posnet/internal/service/livefile"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/pause"
-	"github.com/posnet/posnet/node/telemetry"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/files/livefile"
+	"github.com/posnet/posnet/pkg/pause"
+	"github.com/posnet/posnet/pkg/program/terminal"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/posnet/posnet/internal/service/livefile"
+	"github.com/posnet/posnet/pkg/files/livefile"
 )
 
 const (

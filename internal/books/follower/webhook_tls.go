@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/posnet/posnet/internal/service/livefile"
+	"github.com/posnet/posnet/pkg/files/livefile"
 )
 
 // maxCABytes leaves room for a bundle of all public CAs.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
-	"github.com/posnet/posnet/internal/service/accesslog"
+	"github.com/posnet/posnet/pkg/server/accesslog"
 )
 
 func TestAClientThatDisconnectsIsNoOutageAndHidesNoRefusal(t *testing.T) {

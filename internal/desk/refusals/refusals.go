@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
-	"github.com/posnet/posnet/internal/service/accesslog"
+	"github.com/posnet/posnet/pkg/server/accesslog"
 )
 
 // noteKey is the key in a context of the function that [Note] calls.

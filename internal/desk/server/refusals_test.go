@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/server"
 	"github.com/posnet/posnet/internal/desk/web"
-	"github.com/posnet/posnet/internal/service/accesslog"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/server/accesslog"
 )
 
 // loggingServer refuses every page.

@@ -16,8 +16,8 @@ import (
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/refusals"
 	"github.com/posnet/posnet/internal/pay/request"
-	"github.com/posnet/posnet/internal/service/accesslog"
-	"github.com/posnet/posnet/node/httpapi/healthcheck"
+	"github.com/posnet/posnet/pkg/server/accesslog"
+	"github.com/posnet/posnet/pkg/server/healthcheck"
 )
 
 // The codes of the refusals that precede those of package desk.

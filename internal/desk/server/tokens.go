@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/desk"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 // Tokens are those that a desk accepts. They are found by their digests, so the duration of a lookup shows nothing of

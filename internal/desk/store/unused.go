@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // Unused names a file with lines about the unused columns of a payment file. They may be private, so no record has them,

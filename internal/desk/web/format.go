@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/node/explorer"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // functions are those of the templates. line makes invisible characters visible, so that no text looks like another.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/statement"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // UnknownMark follows the address of a payee that the book lacks. A name cannot imitate it, because names are in parentheses.

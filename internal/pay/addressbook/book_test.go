@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 var mill, carrier, stranger = chain.Address{1}, chain.Address{2}, chain.Address{3}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 const sheetSeparator = ';'

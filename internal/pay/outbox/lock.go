@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/pause"
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/volume"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // ErrBusy means that another command held a lock for too long.

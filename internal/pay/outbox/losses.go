@@ -6,7 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // lossNotes is the directory of the [LossNote] files. It exists only after a loss, and releases up to 0.5.0 do not read it.

@@ -21,8 +21,8 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/statedir"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // Box is a directory of entries, which several processes may use.

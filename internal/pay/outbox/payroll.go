@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // payrolls is the directory of the [Payroll] files. Releases up to 0.4.0 do not read it.

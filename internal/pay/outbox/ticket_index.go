@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // indexFile has the [ticketIndex]. Releases up to 0.10.0 keep another, which has no limit, in .ticket-index.

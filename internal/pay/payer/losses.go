@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // surveyInterval is how long [Engine.AskAllNodes] relies on the last answers before it asks the nodes again.

@@ -10,8 +10,8 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // poolPage is how many pending transactions are read with one request.

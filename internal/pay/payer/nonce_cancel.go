@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // cancellation stops a payment with an ordinary nonce, by using that nonce for a transfer to the sender.

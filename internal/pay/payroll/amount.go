@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 var (

@@ -3,7 +3,7 @@ package payroll
 import (
 	"fmt"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 const allRowsArePayable = "all rows are unpaid and may be paid now"

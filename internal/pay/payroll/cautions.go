@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/audience"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // cell is a payment's value in an unused column.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/assets"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // control is what the accounting system shows for a run. A figure that was not stated is nil or 0.

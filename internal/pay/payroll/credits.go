@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // An export may write what a payee owes as a positive amount, with its direction in another column. The words below

@@ -10,7 +10,7 @@ import (
 	iso "golang.org/x/text/currency"
 
 	"github.com/posnet/posnet/internal/pay/csvtext"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // currencySymbols has the codes of the currencies in use, each with its symbols in lower case.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // Words that make a column too important to ignore without --ignore-column.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/review"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // WarningPrefix begins each note of a [Report] that is a warning.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // row reads the fields of a record. Its recipient and asset may be empty.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // fromFirstPayment returns the table that a person sees in a preview, given the one that has the whole text. It guesses no

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // Approvers see the columns that a clerk shows as they are written, so that they need not rely on guesses about them.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/csvtext"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 var (

@@ -8,7 +8,7 @@ import (
 	"regexp"
 
 	"github.com/posnet/posnet/node/approval"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // The versions of a request. Versions 1 and 3 are approval files.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 var (

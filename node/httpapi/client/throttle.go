@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 const (

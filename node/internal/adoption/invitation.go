@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // A newcomer trusts the recoveries of its invitation as it trusts the genesis. A node with blocks ignores them: it

@@ -5,8 +5,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // maxOriginBytes limits the file of an [Origin].

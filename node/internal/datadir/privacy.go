@@ -8,8 +8,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/wal"
+	"github.com/posnet/posnet/pkg/files/durable"
 )
 
 // IsPrivate reports whether a data directory records that its chain is private.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/wal"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // requestPollInterval is how often a node with damaged data looks for a request to repair it.

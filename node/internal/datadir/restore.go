@@ -10,13 +10,13 @@ import (
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // ErrHasChain means that a data directory is not restored, because it has blocks.

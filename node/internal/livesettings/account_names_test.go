@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestNamesOfAccountsFollowTheirFiles(t *testing.T) {

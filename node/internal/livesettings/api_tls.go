@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/internal/service/certchain"
-	"github.com/posnet/posnet/internal/service/livefile"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/files/livefile"
+	"github.com/posnet/posnet/pkg/program/terminal"
+	"github.com/posnet/posnet/pkg/server/certchain"
 )
 
 // Certificate is the TLS certificate of the API, which follows its two files.

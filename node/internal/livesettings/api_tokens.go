@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // APITokens returns the tokens that the API accepts. The result follows later changes of their files.

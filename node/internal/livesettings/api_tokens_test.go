@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/node/telemetry"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // withTokenFile returns the settings of a process that starts with a token file.

@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // filesInDir lists the settings of [Config.Dir]. Other files there are for newer nodes.

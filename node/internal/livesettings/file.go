@@ -6,7 +6,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // settingFile is a setting in a file.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // ParseGuests returns the node keys of peer ids, without repetitions. With an error it still returns the valid ones,

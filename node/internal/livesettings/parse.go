@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // MinKeepBlocks is the least that may be kept when old blocks make room: nodes that were away for a moment need them.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestWhatIsKeptFollowsTheLiveSettings(t *testing.T) {

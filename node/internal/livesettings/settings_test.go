@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestTheLogLevelFollowsItsFile(t *testing.T) {

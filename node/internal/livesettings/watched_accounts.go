@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // maxWatched bounds the series of the metrics of accounts, and the reads of a scrape.

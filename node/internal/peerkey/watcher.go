@@ -10,10 +10,10 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/join"
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/stopreason"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/pause"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Watcher ends a run that has the wrong node key.

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // searchInterval is how often a private node checks whether it is behind.

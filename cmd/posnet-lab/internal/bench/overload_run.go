@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // maxPeak bounds the measured peak, and with it what is signed and kept in memory.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // txQueue holds signed transfers for each stream. All transfers of an account go through one stream, in order of their nonces, so that

@@ -12,9 +12,9 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/archive/closing"
 	"github.com/posnet/posnet/internal/archive/replay"
-	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/statement"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // balancesOptions are the flags of posnet archive balances.

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/replay"
 	"github.com/posnet/posnet/internal/recovery"
-	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // NewCommand returns posnet archive.

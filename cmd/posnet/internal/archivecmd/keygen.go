@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/pkg/files/durable"
 )
 
 // generatedKey is the answer of keygen.

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // maxIdentityBytes caps a file with identities.

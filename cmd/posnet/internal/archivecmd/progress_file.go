@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // firstSuffix names the file beside the progress file that has [progress.Status].LowestFirstHeight. It is a file of its own

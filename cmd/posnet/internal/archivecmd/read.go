@@ -18,8 +18,8 @@ import (
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/replay"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/statement"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // readOptions are the flags that verify and restore share. Balances has some of them.

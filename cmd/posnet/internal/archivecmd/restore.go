@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/archive/replay"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // restoreOptions are the flags of posnet archive restore.

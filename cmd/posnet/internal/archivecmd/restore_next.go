@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/archive/replay"
 	"github.com/posnet/posnet/internal/recovery"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // isToContinue reports whether a restore is meant to bring the chain back, and not a past period or lost blocks to read.

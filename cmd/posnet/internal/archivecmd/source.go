@@ -14,9 +14,9 @@ import (
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // Source is the flags --archive, --identity, --recovery and --ignore-branch, with which a command that has a node reads

@@ -17,8 +17,8 @@ import (
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // statusOptions are the flags of posnet archive status.

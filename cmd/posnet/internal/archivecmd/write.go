@@ -15,8 +15,8 @@ import (
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/writer"
 	"github.com/posnet/posnet/internal/service/health"
-	"github.com/posnet/posnet/node/flagvalue"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // logService names the program in its log.

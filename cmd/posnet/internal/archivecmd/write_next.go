@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // nextStep returns the lines with which --once ends: what the archive has, and the command that proves it.

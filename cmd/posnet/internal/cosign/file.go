@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/pkg/files/durable"
 )
 
 // signersOf lists who has approved a file.

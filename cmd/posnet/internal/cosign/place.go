@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
-	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/pkg/files/durable"
 )
 
 // Place is where a request collects its approvals: a file, or a desk.

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // RejectionNote keeps a rejection from being taken for a cancellation.

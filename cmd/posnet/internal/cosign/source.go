@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // Source is the text of a file that --out has written, in either version. It is read once, because it may be a pipe.

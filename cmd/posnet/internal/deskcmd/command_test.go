@@ -27,7 +27,7 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 const token = "token-of-the-clerk"

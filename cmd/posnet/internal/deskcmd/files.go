@@ -12,10 +12,10 @@ import (
 
 	"github.com/posnet/posnet/internal/desk/server"
 	"github.com/posnet/posnet/internal/pay/addressbook"
-	"github.com/posnet/posnet/internal/service/livefile"
-	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/livefile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // ownTokenFile returns the token file in a data directory, which it creates with one token if it is missing. After a

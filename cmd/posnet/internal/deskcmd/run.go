@@ -27,12 +27,12 @@ import (
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/desk/web"
 	"github.com/posnet/posnet/internal/pay/payer"
-	"github.com/posnet/posnet/internal/service/accesslog"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/pause"
-	"github.com/posnet/posnet/node/telemetry"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/pause"
+	"github.com/posnet/posnet/pkg/server/accesslog"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // shutdownTimeout is how long requests may take to finish at the end. Those that are cut off were not acknowledged.

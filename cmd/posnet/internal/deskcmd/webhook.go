@@ -9,8 +9,8 @@ import (
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/notify"
-	"github.com/posnet/posnet/internal/service/livefile"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/files/livefile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // maxURLBytes limits the file with the URL of the webhook.

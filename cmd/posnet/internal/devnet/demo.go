@@ -16,9 +16,9 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/durable"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // demoDir is the default of --data for --demo. The README names its files, and a browser must be able to open a key.

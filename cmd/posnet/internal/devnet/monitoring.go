@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/config/monitoring"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // maxPrometheusConfig is more bytes than any prometheus.yml of a devnet has.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
-	"github.com/posnet/posnet/node/pause"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/pause"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // A node that ends is restarted after restartDelay, as a pod would be. One that fails within crashLoopTime of its start would

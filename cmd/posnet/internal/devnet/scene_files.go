@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/pkg/files/durable"
 )
 
 // The files of a scene, besides its keys.

@@ -7,9 +7,9 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // checkAbsence advises a chain with a low absentLimit to raise it. Its result is always OK: the owners may want that limit.

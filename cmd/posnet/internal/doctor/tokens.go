@@ -7,9 +7,9 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/nodecmd"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // tokenFile is the node's list of tokens, or "" if it has none. A private node makes its own at the first start.

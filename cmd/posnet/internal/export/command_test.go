@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/tokenfile"
+	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 
 func TestWrongFlagsAreExplained(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/books/follower"
-	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // newLogger returns a logger that writes sentences or records to standard error. /logs has the records in both cases.

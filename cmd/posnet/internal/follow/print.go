@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // newPrinter returns the printer of the format that --output names. Each writes an entry or a notice as one line.

@@ -14,8 +14,8 @@ import (
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
-	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 // NewInitCommand returns posnet init.

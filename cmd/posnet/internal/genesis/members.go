@@ -14,8 +14,8 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/invitation"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // addValidator adds all validators of a file to the genesis, and their addresses to the peers.

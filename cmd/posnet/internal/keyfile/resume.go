@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/stopreason"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // resumeFlag is long on purpose, so that it is not set without reading it.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
-	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // AddFlags adds the flags of a node to f, and returns the groups in which the help lists them.

@@ -22,10 +22,10 @@ import (
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/replica"
-	"github.com/posnet/posnet/node/telemetry"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/files/volume"
+	"github.com/posnet/posnet/pkg/program/terminal"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Settings are the flags whose values are converted before they become fields of node.Config.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
-	"github.com/posnet/posnet/node/flagvalue"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // envName is the environment variable of a flag: --data-dir is POSNET_DATA_DIR.

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/yamlfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/files/yamlfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // Limits of a settings file: its bytes, and its marks as [yamlfile.Documents] counts them.

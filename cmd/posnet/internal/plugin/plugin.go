@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/node/telemetry"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Select returns the plugin if program, the first word of the command line, names it, and otherwise the result of fallback.

@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/recoverycmd"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/pause"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/pause"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 const rehearseInCluster = "A rehearsal needs spec.restore.rehearsal, in a new network."

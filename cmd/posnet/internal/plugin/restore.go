@@ -17,8 +17,8 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/archivecmd"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/internal/saved"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // restoreFlags are the flags of the command restore.

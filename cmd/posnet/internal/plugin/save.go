@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/archivecmd"
 	"github.com/posnet/posnet/internal/saved"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 func newSave(c *cluster) *cobra.Command {

@@ -13,9 +13,9 @@ import (
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // account is the output of the command.

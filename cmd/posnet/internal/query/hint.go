@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // assetHint tells someone who was shown a balance of POS about the account's other assets. Its zero value says nothing.

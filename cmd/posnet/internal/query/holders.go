@@ -14,10 +14,10 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/books/changes"
 	"github.com/posnet/posnet/node/assets"
-	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/statement"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // holderFlags are the flags of posnet query asset that ask for its holders.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/statement"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // addZoneFlag adds --time-zone, whose value [parseZone] reads.

@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 const notHaltedAdvice = `It needs no recovery. If a validator has failed only seconds ago, try again.

@@ -15,8 +15,8 @@ import (
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 const unknownOwnersAdvice = `--replace-all cannot tell whose the lost validators were, and goes by their stake alone.

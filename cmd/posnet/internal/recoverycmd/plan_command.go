@@ -15,8 +15,8 @@ import (
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // SurveyTimeout is how long a plan waits for an archive. One that does not answer must not hold up a recovery.

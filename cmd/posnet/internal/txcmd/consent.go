@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/posnet/posnet/node/terminal"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // consentTo is a file or a request that is not sent yet, as a signer is asked about it.

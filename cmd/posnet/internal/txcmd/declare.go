@@ -13,8 +13,8 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/internal/pay/payer"
-	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // Groups of shared flags.

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 func issueCommand(s *txFlags) *cobra.Command {

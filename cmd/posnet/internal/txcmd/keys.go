@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 
 // keysFlags are the flags of 'posnet tx keys'.

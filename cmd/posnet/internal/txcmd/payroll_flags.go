@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/payroll"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
 // payrollFlags are --parts and the flags that need it.

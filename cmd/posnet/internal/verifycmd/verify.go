@@ -18,10 +18,10 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/notary"
-	"github.com/posnet/posnet/node/terminal"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/pkg/files/textfile"
+	"github.com/posnet/posnet/pkg/program/flagvalue"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // NewCommand returns posnet verify.

@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip/internal/address"
 	"github.com/posnet/posnet/node/gossip/internal/peerid"
-	"github.com/posnet/posnet/node/listen"
+	"github.com/posnet/posnet/pkg/server/listen"
 )
 
 // Gate refuses peers that are banned, are not allowed, have no Ed25519 key, or for which there is no place. All fields are

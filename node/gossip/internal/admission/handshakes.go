@@ -12,7 +12,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/posnet/posnet/node/gossip/internal/address"
-	"github.com/posnet/posnet/node/listen"
+	"github.com/posnet/posnet/pkg/server/listen"
 )
 
 // Limits for handshakes that others begin: the most expensive operation that anyone can cause.

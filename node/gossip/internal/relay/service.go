@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/node/gossip/internal/address"
 	"github.com/posnet/posnet/node/gossip/internal/deadline"
-	"github.com/posnet/posnet/node/listen"
+	"github.com/posnet/posnet/pkg/server/listen"
 )
 
 // bufferBytes is the size of the buffer for each direction of a circuit.
