@@ -14,8 +14,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/internal/livesettings"
+	"github.com/posnet/posnet/node/internal/measure"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/pkg/files/durable"
 )
 

@@ -3,7 +3,7 @@ package node
 import (
 	"testing"
 
-	"github.com/posnet/posnet/node/catchup"
+	"github.com/posnet/posnet/node/internal/catchup"
 	"github.com/posnet/posnet/node/snapshot"
 )
 

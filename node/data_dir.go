@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/posnet/posnet/node/internal/datadir"
-	"github.com/posnet/posnet/node/pruning"
+	"github.com/posnet/posnet/node/internal/pruning"
 	"github.com/posnet/posnet/node/signer"
 )
 

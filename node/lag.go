@@ -3,10 +3,10 @@ package node
 import (
 	"sync"
 
-	"github.com/posnet/posnet/node/catchup"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/internal/catchup"
 	"github.com/posnet/posnet/node/internal/lag"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/internal/peers"
 	"github.com/posnet/posnet/node/replica"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/internal/peers"
 	"github.com/posnet/posnet/node/mempool"
-	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/replica"
 )
 

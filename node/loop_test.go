@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/internal/peers"
 )
 
 // fill offers a frame until there is no room for it, and returns the bytes taken.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/datadir"
-	"github.com/posnet/posnet/node/pruning"
+	"github.com/posnet/posnet/node/internal/pruning"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/pkg/pause"
 )

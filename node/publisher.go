@@ -8,12 +8,12 @@ import (
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/history"
+	"github.com/posnet/posnet/node/internal/measure"
 	"github.com/posnet/posnet/node/internal/peerkey"
-	"github.com/posnet/posnet/node/measure"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/internal/peers"
+	"github.com/posnet/posnet/node/internal/warnings"
 	"github.com/posnet/posnet/node/query"
 	"github.com/posnet/posnet/node/replica"
-	"github.com/posnet/posnet/node/warnings"
 )
 
 // republishAfter is the age at which a view is replaced even though the replica has reported no change.

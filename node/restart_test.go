@@ -10,8 +10,8 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/join"
 	"github.com/posnet/posnet/node/internal/peerkey"
-	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/pkg/telemetry"

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/adoption"
 	"github.com/posnet/posnet/node/internal/livesettings"
-	"github.com/posnet/posnet/node/pruning"
+	"github.com/posnet/posnet/node/internal/pruning"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/pkg/telemetry"
 )

@@ -6,11 +6,11 @@ import (
 	"sync/atomic"
 
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/join"
 	"github.com/posnet/posnet/node/internal/lag"
-	"github.com/posnet/posnet/node/join"
+	"github.com/posnet/posnet/node/internal/warnings"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
-	"github.com/posnet/posnet/node/warnings"
 	"github.com/posnet/posnet/pkg/telemetry"
 )
 

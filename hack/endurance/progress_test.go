@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/catchup"
 	"github.com/posnet/posnet/pkg/pause"
 )
+
+// batchBlocks is the most blocks that a node fetches with one request: BatchBlocks in node/internal/catchup.
+const batchBlocks = 128
 
 // maxExecutions is more than a node needs in one round: it tries its pool, forges a block or executes a draft and a
 // proposal, and executes the decided block. Blocks that it fetches to catch up are counted apart.
@@ -105,7 +107,7 @@ func (c *executionCounter) add(now scrape) error {
 	}
 	current := &c.stays[len(c.stays)-1]
 	current.last = now
-	return current.check(catchup.BatchBlocks)
+	return current.check(batchBlocks)
 }
 
 func TestFetchedBlocksAreCountedApartFromOtherExecutions(t *testing.T) {
@@ -119,7 +121,7 @@ func TestFetchedBlocksAreCountedApartFromOtherExecutions(t *testing.T) {
 	}{
 		"16 in a round":         {[]scrape{at(1, 0, 0), at(1, 16, 0), at(3, 18, 0), at(3, 18, 0)}, false},
 		"17 in a round":         {[]scrape{at(1, 0, 0), at(1, 17, 0), at(3, 19, 0), at(3, 19, 0)}, true},
-		"a round without end":   {[]scrape{at(1, 0, 0), at(1, 17+catchup.BatchBlocks, 0)}, true},
+		"a round without end":   {[]scrape{at(1, 0, 0), at(1, 17+batchBlocks, 0)}, true},
 		"a batch, counted late": {[]scrape{at(1, 0, 0), at(1, 99, 0), at(2, 99, 0), at(3, 100, 0), at(3, 100, 99)}, false},
 		"a batch and 17 more":   {[]scrape{at(1, 0, 0), at(1, 67, 0), at(3, 68, 50), at(3, 68, 50)}, true},
 		"a kill within a batch": {[]scrape{at(1, 0, 0), at(1, 99, 0), at(3, 3, 0), at(3, 3, 0)}, false},

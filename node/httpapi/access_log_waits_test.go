@@ -18,7 +18,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/measure"
+	"github.com/posnet/posnet/node/internal/measure"
 )
 
 // lastLine is a log that a test reads after each request.

@@ -2,8 +2,8 @@ package ledger_test
 
 import (
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/entries"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/entries"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/ledger/books"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/entries"
 	"github.com/posnet/posnet/node/history"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/entries"
 	"github.com/posnet/posnet/node/store"
 )
 

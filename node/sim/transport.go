@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/node/catchup"
+	"github.com/posnet/posnet/node/internal/catchup"
 	"github.com/posnet/posnet/node/internal/lag"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/fetch"
+	"github.com/posnet/posnet/node/internal/fetch"
 )
 
 // Bounds of an engine.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/node/fetch"
+	"github.com/posnet/posnet/node/internal/fetch"
 )
 
 // peerScore is the record of a peer. Of peers that are equal otherwise, the one that was asked for nothing but offers for the

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/fetch"
+	"github.com/posnet/posnet/node/internal/fetch"
 	"github.com/posnet/posnet/node/stake"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/fetch"
+	"github.com/posnet/posnet/node/internal/fetch"
 )
 
 // world is a node that joins, and its peers, in simulated time.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/node/pruning"
+	"github.com/posnet/posnet/node/internal/pruning"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/wal"
 	"github.com/posnet/posnet/pkg/pause"

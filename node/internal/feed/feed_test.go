@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/internal/peers"
 	"github.com/posnet/posnet/node/snapshot"
 )
 

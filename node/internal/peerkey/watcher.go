@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
-	"github.com/posnet/posnet/node/join"
+	"github.com/posnet/posnet/node/internal/join"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/stopreason"
 	"github.com/posnet/posnet/pkg/pause"

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/posnet/posnet/node/catchup"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/catchup"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/sim"
 )

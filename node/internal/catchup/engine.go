@@ -6,7 +6,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/posnet/posnet/node/fetch"
+	"github.com/posnet/posnet/node/internal/fetch"
 )
 
 // Peer is a peer to ask.

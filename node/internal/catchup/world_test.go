@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/fetch"
+	"github.com/posnet/posnet/node/internal/fetch"
 )
 
 var (

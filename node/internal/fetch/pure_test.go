@@ -15,7 +15,7 @@ import (
 // side that is asked: what decides must run the same in a simulator.
 func TestTheEnginesKnowNoClockAndNoGoroutine(t *testing.T) {
 	t.Parallel()
-	imports := []string{`"cmp"`, `"errors"`, `"fmt"`, `"math"`, `"slices"`, `"time"`, `"github.com/posnet/posnet/node/fetch"`}
+	imports := []string{`"cmp"`, `"errors"`, `"fmt"`, `"math"`, `"slices"`, `"time"`, `"github.com/posnet/posnet/node/internal/fetch"`}
 	for dir, p := range map[string]struct{ impure, imports []string }{
 		".":          {impure: []string{"driver.go"}},
 		"../catchup": {impure: []string{"catchup.go"}},

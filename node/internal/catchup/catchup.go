@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/posnet/posnet/node/fetch"
+	"github.com/posnet/posnet/node/internal/fetch"
 )
 
 // Config is what catching up needs of the node. All fields but Log are needed, and all functions may be called from any goroutine. Those

@@ -9,8 +9,8 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/entries"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/internal/entries"
 	"github.com/posnet/posnet/node/ledger"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/node/fetch"
+	"github.com/posnet/posnet/node/internal/fetch"
 )
 
 // batch is a range of blocks that is wanted, asked for, or here.
