@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/desks"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 

@@ -10,10 +10,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 const recoveryConfigMap = "demo-recovery"

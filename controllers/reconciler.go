@@ -18,8 +18,8 @@ import (
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/observe"
-	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 

@@ -15,10 +15,10 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/view"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 const planCommand = "kubectl posnet recovery plan demo --drop ADDRESS --reason TEXT -n default"

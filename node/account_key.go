@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/store"
 )
 

@@ -3,8 +3,8 @@ package node
 import (
 	"testing"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 type emptyState struct{}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -16,6 +15,7 @@ import (
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/internal/join"
 	"github.com/posnet/posnet/node/internal/peerkey"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"

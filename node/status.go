@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi"
@@ -15,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node/internal/adoption"
 	"github.com/posnet/posnet/node/internal/livesettings"
 	"github.com/posnet/posnet/node/internal/pruning"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/pkg/telemetry"
 )

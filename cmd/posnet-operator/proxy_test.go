@@ -6,7 +6,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // Package connection repeats the form of these addresses, because it may not import the operator.

@@ -14,8 +14,8 @@ import (
 	"github.com/posnet/posnet/hack/testing/archivetest"
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/wire"
 	"github.com/posnet/posnet/internal/archive/writer"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 )
 

@@ -20,7 +20,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/s3test"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // benchPatience is how long one step may take with the largest sizes.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/hack/testing/process"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Named payments, which the tests repeat after a recovery.

@@ -17,8 +17,8 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/hack/testing/require"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // owners is a chain of protocol version 3 with one validator for each owner, and a shell in its directory.

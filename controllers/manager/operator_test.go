@@ -26,8 +26,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
-	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 

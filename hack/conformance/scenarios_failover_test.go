@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 var failoverScenarios = []scenario{

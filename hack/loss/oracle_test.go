@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/process"
-	"github.com/posnet/posnet/internal/archive/wire"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 )
 

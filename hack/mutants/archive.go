@@ -21,7 +21,7 @@ var archives = slices.Concat(
 	judgedBy("internal/archive/writer ExchangedVolume|KeepMissingBlocks|ArchivesOwnBlocks|StopsEncrypting", breaks(verifiedBackup,
 		Bug{"archive-continues-a-lost-segment", "internal/archive Archive.SegmentsAfter", `!slices.Contains(a...)`, no,
 			"The writer continues after a segment that is gone: it reports blocks that no restore reaches."},
-		Bug{"archive-mark-passes-a-gap", "internal/archive/progress Status.Mark", `a.Held != nil`, no,
+		Bug{"archive-mark-passes-a-gap", "node/archive/progress Status.Mark", `a.Held != nil`, no,
 			"The mark is the last block although earlier ones are missing: nodes prune the only copies of those."},
 		Bug{"archive-fills-from-a-fork", "internal/archive/writer filler.verify", `a.Hash != b.Hash`, no,
 			"A hole is filled with blocks of another chain: the backup looks whole, and cannot be restored."},

@@ -30,8 +30,8 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Config names an archive, and has what its user trusts.

@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // branch is the part of a chain between two recoveries. Each has directories of its own, so that the blocks which a

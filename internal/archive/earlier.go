@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // An archive that is set up after pruning has begun starts with a base. The nodes still have blocks before that base, which

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 

@@ -3,7 +3,7 @@ package archive
 import (
 	"time"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // maxRuns bounds the memory for a directory with many holes. Further runs count as missing, except the last.

@@ -8,7 +8,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/snapshot"
 )
 

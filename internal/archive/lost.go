@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // LostBlock is a block that a recovery has undone.

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // branchStart is the first segment of a branch that may have lost blocks.

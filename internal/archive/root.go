@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // privateNote is the content of the private mark. Only the mark's presence counts.

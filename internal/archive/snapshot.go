@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
-	"github.com/posnet/posnet/internal/archive/wire"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/snapshot"

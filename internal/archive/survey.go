@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // RehearsalWarning is what the person who rehearses a restore must know.

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/internal/restorerules"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // backup returns spec.backup, or nil. That of a network in the cluster may be newer than the file's.

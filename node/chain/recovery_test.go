@@ -102,7 +102,7 @@ func ascendingHashes(n int) []Hash {
 	return hashes
 }
 
-// Package internal/recovery tests the rules that need a validator set or a usable key.
+// Package node/recovery tests the rules that need a validator set or a usable key.
 func TestARecoveryRecordIsMalformedUnlessItObeysEveryRule(t *testing.T) {
 	t.Parallel()
 	at := func(height uint64) func(*Recovery) {

@@ -15,11 +15,11 @@ import (
 	"github.com/labstack/echo/v4"
 	"golang.org/x/time/rate"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/statement"
 	"github.com/posnet/posnet/pkg/server/listen"
 )

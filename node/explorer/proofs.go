@@ -8,11 +8,11 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // maxProof is the largest proof that the page checks, in bytes; 'posnet verify' takes any.

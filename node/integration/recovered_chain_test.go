@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // planFrom waits until the reports of some nodes give a plan, and returns it with a setting that adopts it.

@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/connection"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/httpapi/connection"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // signPayment returns a payment of the faucet.

@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // lostNode is the one of three validators that does not come back.

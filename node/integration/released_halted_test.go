@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Release 0.4.0, which could not recover a chain, wrote this directory. It notarised [releasedContract] and staked 900 POS

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // recoveredInvitation has a record whose reason a YAML file cannot contain as it is.

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/hack/testing/golden"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/stake"
 )
 

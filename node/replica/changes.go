@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/store"
 )
 

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/stake"
 )

@@ -1,9 +1,9 @@
 package replica
 
 import (
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/stake"
 )
 

@@ -4,9 +4,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 )
 

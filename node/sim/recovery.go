@@ -3,8 +3,8 @@ package sim
 import (
 	"errors"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/sim/disk"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/require"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/sim"
 	"github.com/posnet/posnet/node/sim/disk"
 )

@@ -6,9 +6,9 @@ import (
 	"math"
 	"time"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/fetch"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Bounds of an engine.

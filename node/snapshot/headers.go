@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/stake"
 )
 

@@ -7,9 +7,9 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/fetch"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // JoinConfig is what joining by snapshot needs of the node. All fields but Recoveries, OnProgress and Log are needed.

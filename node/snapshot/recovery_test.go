@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/stake"
 	"github.com/posnet/posnet/node/store"
 )

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // eager is a chain that makes a block for every transaction.

@@ -5,8 +5,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // NodeDefaultUsage ends the help of a flag that names nodes.

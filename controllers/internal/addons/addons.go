@@ -15,9 +15,9 @@ import (
 	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/controllers/internal/restoring"
 	"github.com/posnet/posnet/controllers/internal/view"
-	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/node/archive/progress"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Input is the part of a [view.Observation] on which this package depends.

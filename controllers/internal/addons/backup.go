@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/desks"
 	"github.com/posnet/posnet/controllers/internal/recovering"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // SurveyBackup searches the location of the backup for other chains, if the network is about to begin one.

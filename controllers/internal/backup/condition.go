@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/companion"
-	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/restorerules"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // Beyond these, the backup is behind.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 func TestTheConditionNamesTheMostUrgentFault(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/policy"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // maxRecordDelay is for how long records of a desk may be missing, as while it restarts or its tokens change.

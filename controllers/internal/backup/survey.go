@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/policy"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // maxSurveyDelay is how long a genesis that is otherwise ready waits for the survey, unless other chains are refused.

@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/preflight"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/pkg/files/tokenfile"
 )
 

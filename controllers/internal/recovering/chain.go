@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // UnderWay reports whether the pods wait for the record's block, or are about to.

@@ -14,8 +14,8 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // MaxBytes is the room for records in the live settings. A ConfigMap holds 1 MiB, and the other settings need the rest.

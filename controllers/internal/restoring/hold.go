@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // RehearsalWarning is shown for as long as a rehearsal exists.

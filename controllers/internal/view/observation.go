@@ -14,10 +14,10 @@ import (
 	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/controllers/internal/restoring"
 	"github.com/posnet/posnet/controllers/policy"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Observation is what one reconcile has found about a network. Only package observe writes it. When a step changes the

@@ -3,8 +3,8 @@ package archivetest
 import (
 	"slices"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Recovery says how a [Chain] is recovered.

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/posnet/posnet/internal/archive/wire"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/notary"

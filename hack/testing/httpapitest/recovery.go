@@ -3,8 +3,8 @@ package httpapitest
 import (
 	"context"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Record returns a well-formed recovery record that continues the chain after its last block. The chain does not adopt it.

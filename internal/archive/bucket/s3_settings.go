@@ -10,7 +10,7 @@ import (
 
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // environment returns the value of a variable.

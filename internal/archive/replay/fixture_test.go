@@ -13,7 +13,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 var newFixture = flag.String("new-fixture", "", "write an archive of the present format to this new `file`")

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // recovered returns the chain of [newWorld] with a recovery after block 8, and its writer.

@@ -14,8 +14,8 @@ import (
 	"github.com/posnet/posnet/hack/testing/archivetest"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 var must = require.NoError

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // coverage is what the archive lacks, and what follows from that for the nodes. [progress.Status] explains the fields.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/wire"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
 )

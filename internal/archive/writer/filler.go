@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/archive/wire"
+	"github.com/posnet/posnet/node/archive/progress"
+	"github.com/posnet/posnet/node/archive/wire"
 )
 
 const (

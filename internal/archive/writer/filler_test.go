@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
-	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/archive/wire"
+	"github.com/posnet/posnet/node/archive/progress"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
-	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/archive/replay"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // noticeTime is how long a writer may take to notice and repair a loss in an archive of one prefix.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/wire"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/stake"
 	"github.com/posnet/posnet/pkg/pause"
 )

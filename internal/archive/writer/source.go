@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 

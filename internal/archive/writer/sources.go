@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 const (

@@ -18,9 +18,9 @@ import (
 	"github.com/posnet/posnet/hack/testing/archivetest"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
-	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/archive/replay"
-	"github.com/posnet/posnet/internal/archive/wire"
+	"github.com/posnet/posnet/node/archive/progress"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 )
 

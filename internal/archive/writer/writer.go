@@ -28,7 +28,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/pkg/pause"
 )
 

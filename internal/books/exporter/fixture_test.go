@@ -15,11 +15,11 @@ import (
 	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/books/database"
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/httpapi/connection"
 	"github.com/posnet/posnet/node/keys"
 )
 

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/httpapi/connection"
 	"github.com/posnet/posnet/node/settlement"
 )
 

@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 func TestARunIsNotSentToANodeThatHasMissedALoss(t *testing.T) {

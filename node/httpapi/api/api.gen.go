@@ -6,9 +6,9 @@ package api
 import (
 	"encoding/json"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Defines values for TxStatus.

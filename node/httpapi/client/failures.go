@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // Errors that only a client of several nodes makes.

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // Options are further settings of a new client. [New] and [NewFailover] use the zero value.

@@ -9,9 +9,9 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/connection"
 	"github.com/posnet/posnet/pkg/pause"
 )
 

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // tokenTrial is how long after its first answer a client treats a refused token as a wrong setting, which ends the call.

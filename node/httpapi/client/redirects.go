@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // keepingMethod returns a copy of h that refuses a redirect which changes the HTTP method. After a 301, 302 or 303,

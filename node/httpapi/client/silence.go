@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // silenceMemory is how long [Client.FindNewest] skips a silent node. It is short, because a node that was down may come

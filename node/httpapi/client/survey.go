@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // FindNewest asks all nodes of a failover client ([NewFailover]) for their status. Later calls then get answers that

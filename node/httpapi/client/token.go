@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // defaultToken is the token of the environment or of the connection directory. A client uses it until the program changes

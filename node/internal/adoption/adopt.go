@@ -3,7 +3,7 @@ package adoption
 import (
 	"errors"
 
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 )
 

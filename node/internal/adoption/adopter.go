@@ -16,11 +16,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/datadir"
 	"github.com/posnet/posnet/node/internal/livesettings"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/pkg/files/durable"

@@ -5,9 +5,9 @@ import (
 	"log/slog"
 	"slices"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/mempool"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // KeptPool has the pending transactions of a run that has ended to adopt a recovery. It is only in memory, like the pool.

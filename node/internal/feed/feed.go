@@ -7,11 +7,11 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/posnet/posnet/internal/archive/wire"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
-	"github.com/posnet/posnet/internal/archive/wire"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/internal/peers"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/snapshot"
 )
 

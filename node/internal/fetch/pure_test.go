@@ -22,7 +22,7 @@ func TestTheEnginesKnowNoClockAndNoGoroutine(t *testing.T) {
 		"../snapshot": {impure: []string{"join.go", "source.go"}, imports: []string{
 			`"bytes"`, `"maps"`, `"github.com/posnet/posnet/node/chain"`, `"github.com/posnet/posnet/node/consensus"`,
 			`"github.com/posnet/posnet/node/keys"`, `"github.com/posnet/posnet/node/ledger"`, `"github.com/posnet/posnet/node/stake"`,
-			`"github.com/posnet/posnet/internal/recovery"`,
+			`"github.com/posnet/posnet/node/recovery"`,
 		}},
 	} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/pkg/telemetry"

@@ -3,8 +3,8 @@ package livesettings
 import (
 	"errors"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // RecoveryOffer is the content of the setting "recovery": records that the owner asks the node to adopt.

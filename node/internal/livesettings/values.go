@@ -4,7 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/replica"

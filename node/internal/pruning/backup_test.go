@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/pkg/telemetry"

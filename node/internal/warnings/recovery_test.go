@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 )
 

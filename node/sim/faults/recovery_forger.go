@@ -3,8 +3,8 @@ package faults
 import (
 	"slices"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/sim"
 	"github.com/posnet/posnet/node/stake"

@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // followers keep streams of events open, each for another account, as shops do.

@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/replay"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/pkg/program/flagvalue"
 )
 

@@ -6,8 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/service/health"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // newRegistry returns the metrics of a writer. Each scrape computes them from its status.

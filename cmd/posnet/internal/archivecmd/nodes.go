@@ -11,9 +11,9 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/archive/writer"
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // The first time that a node is gone or hangs, the writer waits so long before it asks the others.

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/pkg/files/durable"
 	"github.com/posnet/posnet/pkg/files/textfile"
 )

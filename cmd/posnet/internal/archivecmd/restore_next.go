@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/internal/archive/replay"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/pkg/program/terminal"
 )
 

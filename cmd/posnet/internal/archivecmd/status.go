@@ -15,7 +15,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/pkg/program/flagvalue"
 	"github.com/posnet/posnet/pkg/program/terminal"

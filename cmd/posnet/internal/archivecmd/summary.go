@@ -7,7 +7,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // maxSummaryChains keeps a summary below 4 KiB, which is all that Kubernetes keeps of a termination message.

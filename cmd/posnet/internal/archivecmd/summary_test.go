@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/require"
-	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/archive/progress"
 )
 
 func readSummary(t *testing.T, path string) []progress.Chain {

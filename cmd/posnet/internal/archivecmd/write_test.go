@@ -13,8 +13,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/clitest"
-	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/archive/writer"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 

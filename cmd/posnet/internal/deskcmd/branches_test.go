@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 func TestADeskLogsTwoRunningBranchesOnce(t *testing.T) {

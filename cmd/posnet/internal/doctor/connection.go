@@ -4,8 +4,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // connectionChecks has a check only if a connection directory is named. A node needs none.

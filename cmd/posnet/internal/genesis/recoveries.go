@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // NodeRecoveries returns the recoveries that a node has adopted, or nil. Trust them only as far as the node.

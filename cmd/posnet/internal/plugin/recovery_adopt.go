@@ -10,8 +10,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/recoverycmd"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/pkg/pause"
 	"github.com/posnet/posnet/pkg/program/terminal"
 )

@@ -18,10 +18,10 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/recoverycmd"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
-	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // afterRestore is the network "web", whose three pods were restored up to block 41 an hour ago, and have new keys.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/recoverycmd"
-	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/pkg/program/terminal"
 )
 

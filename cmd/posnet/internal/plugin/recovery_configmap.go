@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 const (

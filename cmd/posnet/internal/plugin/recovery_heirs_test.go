@@ -10,8 +10,8 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // restoredPlugin returns the plugin for pods that have the chain of h, and new keys.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/archivecmd"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/internal/saved"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/pkg/files/textfile"
 	"github.com/posnet/posnet/pkg/program/terminal"
 )

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/pkg/program/terminal"
 )
 

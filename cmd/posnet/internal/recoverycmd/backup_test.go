@@ -11,9 +11,9 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // archiveUpTo returns a directory with the name of a segment that ends with a block.

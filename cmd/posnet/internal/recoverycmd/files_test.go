@@ -8,8 +8,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // bothFiles returns the text of a report of validators 1 and 2, and that of their recovery.

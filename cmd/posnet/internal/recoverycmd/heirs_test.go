@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // restoredNode returns the URL of a node with the keys 9, which hears no validator.

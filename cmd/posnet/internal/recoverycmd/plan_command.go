@@ -12,9 +12,9 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/archivecmd"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
-	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/pkg/program/flagvalue"
 	"github.com/posnet/posnet/pkg/program/terminal"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // run returns both outputs of a command that must succeed.

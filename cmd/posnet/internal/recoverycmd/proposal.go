@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // rehearsalFile is the default of --out in a rehearsal. Its record must never be taken for that of the real chain.

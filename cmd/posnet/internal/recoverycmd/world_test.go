@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 func newRoot() *cobra.Command {

@@ -7,9 +7,9 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
 	"github.com/posnet/posnet/cmd/posnet/internal/verifycmd"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // errNoRecoveries says nothing about the proof that needed them.

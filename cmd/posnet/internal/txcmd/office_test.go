@@ -15,9 +15,9 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/connection"
 	"github.com/posnet/posnet/node/keys"
 )
 

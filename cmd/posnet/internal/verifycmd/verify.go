@@ -16,9 +16,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/pkg/files/textfile"
 	"github.com/posnet/posnet/pkg/program/flagvalue"
 	"github.com/posnet/posnet/pkg/program/terminal"

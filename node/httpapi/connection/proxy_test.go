@@ -3,7 +3,7 @@ package connection_test
 import (
 	"testing"
 
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 func TestOnlyRequestsFromAPodToThePodOfANodeBypassTheProxy(t *testing.T) { // sets the environment: not in parallel

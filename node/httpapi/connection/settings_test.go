@@ -10,8 +10,8 @@ import (
 
 	_ "github.com/posnet/posnet/hack/testing/cleanenv"
 	"github.com/posnet/posnet/hack/testing/require"
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 type files map[string]string

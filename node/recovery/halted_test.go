@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/stake"
 )
 

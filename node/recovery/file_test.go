@@ -14,8 +14,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/posnet/posnet/hack/testing/hostile"
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // The frozen file has a record that carries a block, a replaced record, and a newest one with an heir. Owners keep such

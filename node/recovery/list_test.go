@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 func TestWhichRecordMayFollowAnother(t *testing.T) {

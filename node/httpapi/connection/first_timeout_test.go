@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 func TestTheFirstTimeoutIsThreeSecondsUnlessATestSetsIt(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // The directory has the Secret that the operator of 0.5.0 wrote for a client, and the server name that it adds for its

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // reportsOf are the reports of validators that hear each other, and no others.

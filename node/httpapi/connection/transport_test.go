@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/tlstest"
-	"github.com/posnet/posnet/internal/connection"
+	"github.com/posnet/posnet/node/httpapi/connection"
 )
 
 // echo is a server that answers with the body of the request. It makes a handshake for each.
