@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/pkg/telemetry"
 )
 
@@ -169,7 +170,7 @@ func mountSecret(t *testing.T, dir string, c testCertificate) {
 }
 
 // certificateExpiry returns the value of the metric, and whether it exists.
-func certificateExpiry(t *testing.T, m *telemetry.Metrics) (seconds int64, exists bool) {
+func certificateExpiry(t *testing.T, m *metrics.Metrics) (seconds int64, exists bool) {
 	t.Helper()
 	families, err := m.Registry.Gather()
 	if err != nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/catchup"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // applier passes the blocks that catch-up fetches to the replica.
@@ -21,7 +21,7 @@ type applier struct {
 	halt    *halt
 	genesis chain.Hash
 	trust   *snapshot.Trust // the block of --trust-height and --trust-hash, or nil
-	metrics *telemetry.CatchupMetrics
+	metrics *metrics.Catchup
 	log     *slog.Logger
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/join"
 	"github.com/posnet/posnet/node/internal/lag"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/internal/warnings"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
@@ -41,7 +42,7 @@ var resuming = telemetry.Reason{
 
 // halt records why a node does not vote until a person acts. Any goroutine may use it.
 type halt struct {
-	metrics *telemetry.ValidatorMetrics
+	metrics *metrics.Validator
 	why     atomic.Pointer[telemetry.Reason]
 }
 

@@ -52,7 +52,7 @@ func TestExtraMetricsBringBackWhatTheFirstVersionSent(t *testing.T) {
 		"build_info", "consensus_block_interval_seconds", "consensus_height", "http_request_duration_seconds",
 		"http_requests", "log_messages", "mempool_bytes", "peer_bans", "consensus_finality_seconds", "fsync_seconds",
 	}
-	exposed := readFile(t, "../../pkg/telemetry/testdata/metrics.golden")
+	exposed := readFile(t, "../../node/internal/metrics/testdata/metrics.golden")
 	listed := []string{"posnet_votes_missed_total"} // is sent anyway, and must not count twice
 	for _, name := range lost {
 		found := regexp.MustCompile(`(?m)^(posnet_` + name + `(_total)?)\{`).FindStringSubmatch(exposed)

@@ -59,7 +59,7 @@ of the Deployment ~NAME-backup~.
 func TestTheReferenceOfMetricsIsUpToDate(t *testing.T) {
 	t.Parallel()
 	const page = "docs/metrics.md"
-	nodes := metricsTable(t, "pkg/telemetry/testdata/metrics.golden")
+	nodes := metricsTable(t, "node/internal/metrics/testdata/metrics.golden")
 	operator := metricsTable(t, "controllers/testdata/metrics.golden")
 	exporter := metricsTable(t, "internal/books/exporter/testdata/metrics.golden")
 	follower := metricsTable(t, "internal/books/follower/testdata/metrics.golden")

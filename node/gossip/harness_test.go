@@ -17,8 +17,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -69,7 +69,7 @@ type receivedFrame struct {
 type node struct {
 	*Network
 	key     keys.PrivateKey
-	metrics *telemetry.Metrics
+	metrics *metrics.Metrics
 
 	mu     sync.Mutex
 	frames []receivedFrame
@@ -98,7 +98,7 @@ func start(t testing.TB, change func(*Config)) *node {
 
 func startAs(t testing.TB, key keys.PrivateKey, change func(*Config)) *node {
 	t.Helper()
-	n := &node{key: key, metrics: telemetry.NewMetrics(), pool: map[string]bool{}, asked: map[string]int{}}
+	n := &node{key: key, metrics: metrics.New(), pool: map[string]bool{}, asked: map[string]int{}}
 	cfg := Config{
 		Key: key, Genesis: testGenesis, ListenIP: "127.0.0.1", Metrics: n.metrics.Peers,
 		OnFrame: n.onFrame, OnPeer: n.onPeer, Admit: n.admitAll,

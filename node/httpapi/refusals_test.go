@@ -9,15 +9,15 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/pkg/telemetry"
+	"github.com/posnet/posnet/node/internal/metrics"
 )
 
 func TestOnlyRequestsThatKeepAClientOutCountAsRefusals(t *testing.T) {
 	t.Parallel()
 	const token, old = "a-token-that-is-long-enough", "Bearer a-token-that-was-replaced"
 	const peers, auth = httpapi.BasePath + "/peers", "Authorization"
-	metrics := &telemetry.NewMetrics().HTTP
-	w := newWorld(t, httpapi.Options{Metrics: metrics, Tokens: httpapitest.Tokens(token)})
+	counted := &metrics.New().HTTP
+	w := newWorld(t, httpapi.Options{Metrics: counted, Tokens: httpapitest.Tokens(token)})
 
 	for name, c := range map[string]struct {
 		path    string
@@ -35,7 +35,7 @@ func TestOnlyRequestsThatKeepAClientOutCountAsRefusals(t *testing.T) {
 		"the operator tries its token": {peers, []string{auth, old, "User-Agent", "posnet-operator"}, 401, 0},
 		"a block that is yet to come":  {httpapi.BasePath + "/blocks/99", []string{auth, "Bearer " + token}, 404, 0},
 	} {
-		refusals := metrics.Refusals.WithLabelValues(strconv.Itoa(c.code))
+		refusals := counted.Refusals.WithLabelValues(strconv.Itoa(c.code))
 		before := testutil.ToFloat64(refusals)
 		code := w.plain(http.MethodGet, c.path, c.header...).Code
 		counted := testutil.ToFloat64(refusals) - before
@@ -47,12 +47,12 @@ func TestOnlyRequestsThatKeepAClientOutCountAsRefusals(t *testing.T) {
 
 func TestARequestAboveTheRateLimitCountsAsARefusal(t *testing.T) {
 	t.Parallel()
-	metrics := &telemetry.NewMetrics().HTTP
-	w := newWorld(t, httpapi.Options{Metrics: metrics, Limits: httpapi.Limits{Rate: 1e-6, Burst: 1}})
+	counted := &metrics.New().HTTP
+	w := newWorld(t, httpapi.Options{Metrics: counted, Limits: httpapi.Limits{Rate: 1e-6, Burst: 1}})
 	for range 3 {
 		w.plain(http.MethodGet, httpapi.BasePath+"/peers")
 	}
-	if got := testutil.ToFloat64(metrics.Refusals.WithLabelValues("429")); got != 2 {
+	if got := testutil.ToFloat64(counted.Refusals.WithLabelValues("429")); got != 2 {
 		t.Errorf("%v refusals, want 2", got)
 	}
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/pkg/telemetry"
+	"github.com/posnet/posnet/node/internal/metrics"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -192,8 +192,8 @@ func TestAPanicIsAnInternalErrorAndInTheLog(t *testing.T) {
 func TestAccessLogHasTheOriginalsFieldsAndPingsAreQuiet(t *testing.T) {
 	t.Parallel()
 	var log bytes.Buffer
-	metrics := &telemetry.NewMetrics().HTTP
-	w := newWorld(t, httpapi.Options{Logger: slog.New(slog.NewJSONHandler(&log, nil)), Metrics: metrics})
+	counted := &metrics.New().HTTP
+	w := newWorld(t, httpapi.Options{Logger: slog.New(slog.NewJSONHandler(&log, nil)), Metrics: counted})
 	w.plain(http.MethodGet, "/ping/")
 	w.plain(http.MethodGet, "/api/v1/blocks/7?limit=3", "X-Request-Id", "mine-1")
 	w.plain(http.MethodGet, "/wp-admin", "X-Request-Id", "bad id\n")
@@ -215,7 +215,7 @@ func TestAccessLogHasTheOriginalsFieldsAndPingsAreQuiet(t *testing.T) {
 		t.Errorf("http %v, duration %v", got, lines[0]["duration"])
 	}
 	for _, labels := range [][]string{{"GET", "/ping", "200"}, {"GET", "/api/v1/blocks/:id", "404"}, {"GET", "none", "404"}} {
-		if n := testutil.ToFloat64(metrics.Requests.WithLabelValues(labels...)); n != 1 {
+		if n := testutil.ToFloat64(counted.Requests.WithLabelValues(labels...)); n != 1 {
 			t.Errorf("%v is counted %v times", labels, n)
 		}
 	}

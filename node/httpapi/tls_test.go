@@ -18,7 +18,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/tlstest"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/pkg/telemetry"
+	"github.com/posnet/posnet/node/internal/metrics"
 )
 
 // secureWorld is an API with a certificate.
@@ -26,7 +26,7 @@ type secureWorld struct {
 	*world
 	certificate *tlstest.Certificate
 	plain       atomic.Int64 // a [httpapi.PlainHTTP]
-	metrics     *telemetry.HTTPMetrics
+	metrics     *metrics.HTTP
 	failures    prometheus.Counter
 }
 
@@ -34,7 +34,7 @@ func newSecureWorld(t *testing.T, plain httpapi.PlainHTTP, opts httpapi.Options)
 	t.Helper()
 	w := &secureWorld{
 		certificate: tlstest.New(t, tlstest.Options{}),
-		metrics:     &telemetry.NewMetrics().HTTP,
+		metrics:     &metrics.New().HTTP,
 		failures:    prometheus.NewCounter(prometheus.CounterOpts{Name: "failures"}),
 	}
 	w.plain.Store(int64(plain))

@@ -1,5 +1,5 @@
-// Package telemetry has what a posnet process reports about itself: one structured log, one set of metrics, and the private HTTP port that
-// serves both.
+// Package telemetry has what a posnet process reports about itself: its version, one structured log, and the private HTTP port that
+// serves the log and the metrics.
 //
 // # The log
 //
@@ -15,13 +15,6 @@
 //
 // The pipeline knows nothing of a chain: the operator uses the same one (docs/decisions/README.md#2-shared-logging), through
 // [Logging.Logr] where a library wants a logr.Logger.
-//
-// # The metrics
-//
-// [NewMetrics] makes every metric of a node in a registry of its own. Names start with posnet_, units are base units
-// (seconds, bytes), and no label carries a value that a peer or a client could choose: they must not be able to fill the memory of a
-// Prometheus. The exception is the owner that a validator claims, of which the set bounds the number.
-// Packages that may not import this one (everything pure or durable) take a func; node connects it to a metric.
 //
 // # The private port
 //

@@ -27,7 +27,9 @@ func NewMessageCounter() *prometheus.CounterVec {
 		Name: "posnet_log_messages_total",
 		Help: "Log lines written, by level (debug, info, warn, error).",
 	}, []string{"level"})
-	startAtZero(c.WithLabelValues, "debug", "info", "warn", "error")
+	for _, level := range []string{"debug", "info", "warn", "error"} {
+		c.WithLabelValues(level)
+	}
 	return c
 }
 

@@ -44,7 +44,7 @@ const (
 func allSent(t *testing.T) map[string]*sent {
 	t.Helper()
 	metrics := map[string]*sent{}
-	arrives(t, metrics, nodes, "pkg/telemetry/testdata/metrics.golden")
+	arrives(t, metrics, nodes, "node/internal/metrics/testdata/metrics.golden")
 	arrives(t, metrics, operator, "controllers/testdata/metrics.golden")
 	arrives(t, metrics, "examples/export/deployment.yaml", "internal/books/exporter/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/export-annotations.yaml", "internal/books/exporter/testdata/metrics.golden")

@@ -20,7 +20,7 @@ var lists = []struct {
 	path   string
 	target []string
 }{
-	{"pkg/telemetry/testdata/metrics.golden", nodeTarget},
+	{"node/internal/metrics/testdata/metrics.golden", nodeTarget},
 	{"controllers/testdata/metrics.golden", operatorTarget},
 	{"internal/books/exporter/testdata/metrics.golden", booksTarget},
 	{"internal/books/follower/testdata/metrics.golden", booksTarget},

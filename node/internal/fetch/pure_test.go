@@ -19,7 +19,7 @@ func TestTheEnginesKnowNoClockAndNoGoroutine(t *testing.T) {
 	for dir, p := range map[string]struct{ impure, imports []string }{
 		".":          {impure: []string{"driver.go"}},
 		"../catchup": {impure: []string{"catchup.go"}},
-		"../snapshot": {impure: []string{"join.go", "source.go"}, imports: []string{
+		"../../snapshot": {impure: []string{"join.go", "source.go"}, imports: []string{
 			`"bytes"`, `"maps"`, `"github.com/posnet/posnet/node/chain"`, `"github.com/posnet/posnet/node/consensus"`,
 			`"github.com/posnet/posnet/node/keys"`, `"github.com/posnet/posnet/node/ledger"`, `"github.com/posnet/posnet/node/stake"`,
 			`"github.com/posnet/posnet/node/recovery"`,

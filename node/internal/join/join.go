@@ -22,11 +22,11 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // ErrReplaceState ends a node that must start again at once, with [Config.ReplaceState].
@@ -61,7 +61,7 @@ type Config struct {
 	Network func() gossip.Config
 	// OnProgress is called whenever the download advances.
 	OnProgress func(snapshot.Stats)
-	Metrics    telemetry.CatchupMetrics
+	Metrics    metrics.Catchup
 	Log        *slog.Logger
 }
 

@@ -4,20 +4,20 @@ import (
 	"errors"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/pkg/telemetry"
+	"github.com/posnet/posnet/node/internal/metrics"
 )
 
 // NewMetrics returns the metrics of a node, with series for each refusal code.
-func NewMetrics() *telemetry.Metrics {
+func NewMetrics() *metrics.Metrics {
 	var reasons []string
 	for _, code := range chain.RefusalCodes() {
 		reasons = append(reasons, string(code))
 	}
-	return telemetry.NewMetrics(reasons...)
+	return metrics.New(reasons...)
 }
 
 // Admissions counts the transactions that clients and peers offer to the pool. Any goroutine may use it.
-type Admissions struct{ Metrics *telemetry.MempoolMetrics }
+type Admissions struct{ Metrics *metrics.Mempool }
 
 // Accepted counts transactions that the pool has accepted.
 func (a Admissions) Accepted(transactions int) { a.Metrics.Accepted.Add(float64(transactions)) }

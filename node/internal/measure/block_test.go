@@ -9,19 +9,19 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/lag"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/stake"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 func TestRewardsCountWhatABlockHasEarned(t *testing.T) {
 	t.Parallel()
-	metrics := telemetry.NewMetrics()
-	NewRecorder(Config{Metrics: metrics}).recordRewards(&ledger.Outcome{Income: 1000, Params: chain.Params{BlockReward: 50_000}})
+	counted := metrics.New()
+	NewRecorder(Config{Metrics: counted}).recordRewards(&ledger.Outcome{Income: 1000, Params: chain.Params{BlockReward: 50_000}})
 
-	rewards := metrics.Validator.Rewards
+	rewards := counted.Validator.Rewards
 	total := testutil.ToFloat64(rewards.WithLabelValues("forger")) + testutil.ToFloat64(rewards.WithLabelValues("stakers"))
 	if total != 1000 {
 		t.Fatalf("the rewards are %v, want the block's income of 1000", total)
@@ -93,7 +93,7 @@ func TestABlockCountsOnceIfTheNodeHasForgedOrSignedItSinceItsStart(t *testing.T)
 		}
 		block := &chain.Block{Header: chain.Header{Height: c.height, Forger: c.forger}}
 
-		r := NewRecorder(Config{Metrics: telemetry.NewMetrics(), Self: self, SignedAtStart: atStart})
+		r := NewRecorder(Config{Metrics: metrics.New(), Self: self, SignedAtStart: atStart})
 		r.recordCertificate(&replica.FinalBlock{Block: block, Certificate: certificate, Set: set})
 		if got := r.SignedBlocks(); got != c.want {
 			t.Errorf("%s: it counts %d blocks, want %d", name, got, c.want)

@@ -13,16 +13,16 @@ import (
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/lag"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/mempool"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Config is what a [Recorder] needs.
 type Config struct {
-	Metrics *telemetry.Metrics
+	Metrics *metrics.Metrics
 	Log     *slog.Logger
 
 	Self          chain.Address      // the address of this node's validator

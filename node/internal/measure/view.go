@@ -5,9 +5,9 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/staking"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Published sets the gauges from a view that the event loop has just published.
@@ -82,10 +82,10 @@ func (r *Recorder) recordPool() {
 }
 
 // sample reads the lag, the owners, the peers and the watched accounts, on the goroutine of a scrape.
-func (r *Recorder) sample() (s telemetry.Sample) {
+func (r *Recorder) sample() (s metrics.Sample) {
 	s.LagBlocks = r.cfg.Progress().Blocks()
 	for _, o := range r.cfg.Owners() {
-		s.Owners = append(s.Owners, telemetry.OwnerStake{
+		s.Owners = append(s.Owners, metrics.OwnerStake{
 			Name:   o.Name,
 			Total:  uint64(o.Stake),
 			Online: uint64(o.OnlineStake),
@@ -97,7 +97,7 @@ func (r *Recorder) sample() (s telemetry.Sample) {
 		}
 	}
 	if p := r.cfg.Privacy(); p != nil {
-		s.Admissions = &telemetry.Admissions{
+		s.Admissions = &metrics.Admissions{
 			Members:    p.Members,
 			Guests:     p.Guests,
 			Strangers:  p.Strangers,
@@ -109,11 +109,11 @@ func (r *Recorder) sample() (s telemetry.Sample) {
 }
 
 // watchedAccounts leaves out an account that cannot be read, as while the node shuts down.
-func (r *Recorder) watchedAccounts() (accounts []telemetry.WatchedAccount) {
+func (r *Recorder) watchedAccounts() (accounts []metrics.WatchedAccount) {
 	for _, address := range r.cfg.Watched() {
 		account, err := r.cfg.Account(context.Background(), address, false)
 		if err == nil {
-			accounts = append(accounts, telemetry.WatchedAccount{
+			accounts = append(accounts, metrics.WatchedAccount{
 				Address: address.String(), Balance: uint64(account.Balance), MinFee: uint64(*account.MinFee),
 			})
 		}

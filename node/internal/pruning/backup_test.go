@@ -9,8 +9,8 @@ import (
 
 	"github.com/posnet/posnet/node/archive/progress"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 const backedUpTip = 200
@@ -34,9 +34,9 @@ func newBackedUp(t *testing.T, mark *progress.Mark) *backedUp {
 	t.Cleanup(func() { _ = db.Close() })
 
 	b := &backedUp{mark: mark}
-	metrics, log := telemetry.NewMetrics(), slog.New(slog.NewTextHandler(&b.log, nil))
+	counted, log := metrics.New(), slog.New(slog.NewTextHandler(&b.log, nil))
 	b.Pruner = &Pruner{
-		Dir: dir, Store: db, Metrics: metrics, Log: log,
+		Dir: dir, Store: db, Metrics: counted, Log: log,
 		Keep: func() (uint64, bool) { return 10, true }, Size: func() uint64 { return 0 },
 		Height: func() uint64 { return backedUpTip }, Pinned: func() uint64 { return 0 },
 		Backup: &Backup{

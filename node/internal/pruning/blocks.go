@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/pkg/pause"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 const (
@@ -34,7 +34,7 @@ const CheckInterval = 2 * time.Second
 type Pruner struct {
 	Dir     string // the data directory
 	Store   *store.Store
-	Metrics *telemetry.Metrics
+	Metrics *metrics.Metrics
 	Log     *slog.Logger
 
 	Keep   func() (blocks uint64, ok bool) // how many of the newest blocks stay; false: all do

@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/posnet/posnet/pkg/telemetry"
+	"github.com/posnet/posnet/node/internal/metrics"
 )
 
 func TestTheMetricsShowTheStateAndTheSpaceThatItMayTake(t *testing.T) {
@@ -20,7 +20,7 @@ func TestTheMetricsShowTheStateAndTheSpaceThatItMayTake(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &Pruner{
-		Dir: dir, Store: db, Metrics: telemetry.NewMetrics(), Log: slog.New(slog.DiscardHandler),
+		Dir: dir, Store: db, Metrics: metrics.New(), Log: slog.New(slog.DiscardHandler),
 		Keep: func() (uint64, bool) { return 0, false }, Size: func() uint64 { return limit },
 	}
 	m := &p.Metrics.Storage

@@ -10,10 +10,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/node/ledger/tree"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // noisy is a store with blocks of 64 KiB that do not compress.
@@ -53,7 +53,7 @@ func TestNoBlockIsRemovedWhileTheSpaceOfTheStateIsReclaimed(t *testing.T) {
 	dir := t.TempDir()
 	db := noisy(t, dir, top)
 	p := &Pruner{
-		Dir: dir, Store: db, Metrics: telemetry.NewMetrics(), Log: slog.New(slog.DiscardHandler),
+		Dir: dir, Store: db, Metrics: metrics.New(), Log: slog.New(slog.DiscardHandler),
 		Keep: func() (uint64, bool) { return keep, true }, Size: func() uint64 { return 1 << 20 },
 		Height: func() uint64 { return top }, Pinned: func() uint64 { return 0 },
 	}
@@ -84,7 +84,7 @@ func TestAStateOnOfferCostsNoBlocks(t *testing.T) {
 	}
 	used, _, _ := DiskSpace(dir)
 	p := &Pruner{
-		Dir: dir, Store: db, Metrics: telemetry.NewMetrics(), Log: slog.New(slog.DiscardHandler),
+		Dir: dir, Store: db, Metrics: metrics.New(), Log: slog.New(slog.DiscardHandler),
 		Keep: func() (uint64, bool) { return keep, true }, Size: func() uint64 { return used / 72 * 100 },
 		Height: func() uint64 { return top }, Pinned: offered.Oldest,
 	}

@@ -1,12 +1,12 @@
-package telemetry
+package metrics
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// ConsensusMetrics is about the chain as this node sees it decided.
-type ConsensusMetrics struct {
+// Consensus is about the chain as this node sees it decided.
+type Consensus struct {
 	ChainHeight   prometheus.Gauge
 	Height        prometheus.Gauge
 	Round         prometheus.Gauge
@@ -31,8 +31,8 @@ type ConsensusMetrics struct {
 	RecoveryHeight  prometheus.Gauge
 }
 
-func newConsensusMetrics(factory promauto.Factory) ConsensusMetrics {
-	m := ConsensusMetrics{
+func newConsensus(factory promauto.Factory) Consensus {
+	m := Consensus{
 		ChainHeight: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_chain_height",
 			Help: "Height of the last final block that is durable on this node.",
@@ -136,8 +136,8 @@ func newConsensusMetrics(factory promauto.Factory) ConsensusMetrics {
 	return m
 }
 
-// RuleMetrics is about the rules of the chain, and stake under them.
-type RuleMetrics struct {
+// Rules is about the rules of the chain, and stake under them.
+type Rules struct {
 	Version       prometheus.Gauge
 	Known         prometheus.Gauge
 	UpgradeHeight prometheus.Gauge
@@ -146,8 +146,8 @@ type RuleMetrics struct {
 	Leaving       prometheus.Gauge
 }
 
-func newRuleMetrics(factory promauto.Factory) RuleMetrics {
-	return RuleMetrics{
+func newRules(factory promauto.Factory) Rules {
+	return Rules{
 		Version: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_protocol_version",
 			Help: "Version of the protocol that the chain has.",

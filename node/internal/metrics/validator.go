@@ -1,4 +1,4 @@
-package telemetry
+package metrics
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
@@ -10,8 +10,8 @@ import (
 // stopReasons are the known reasons why a node stops signing.
 var stopReasons = []string{stopreason.DoubleIdentity, stopreason.StateDiverged, stopreason.UpgradeNeeded}
 
-// ValidatorMetrics is about this node's own validator; all zero on a full node.
-type ValidatorMetrics struct {
+// Validator is about this node's own validator; all zero on a full node.
+type Validator struct {
 	Active          prometheus.Gauge
 	Jailed          prometheus.Gauge
 	Signing         prometheus.Gauge
@@ -26,8 +26,8 @@ type ValidatorMetrics struct {
 	Stops           *prometheus.GaugeVec
 }
 
-func newValidatorMetrics(factory promauto.Factory) ValidatorMetrics {
-	m := ValidatorMetrics{
+func newValidator(factory promauto.Factory) Validator {
+	m := Validator{
 		Active: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_validator_active",
 			Help: "1 while this node's validator is in the current set, else 0.",
@@ -91,6 +91,6 @@ func newValidatorMetrics(factory promauto.Factory) ValidatorMetrics {
 }
 
 // Stopped reports that this node has stopped signing permanently; reason is the one that its API gives.
-func (m ValidatorMetrics) Stopped(reason string) {
+func (m Validator) Stopped(reason string) {
 	m.Stops.WithLabelValues(known(reason, stopReasons)).Set(1)
 }

@@ -1,4 +1,4 @@
-package telemetry
+package metrics
 
 import (
 	"time"
@@ -10,8 +10,8 @@ import (
 // syncedFiles are the known files that a node syncs.
 var syncedFiles = []string{"wal", "signer", "store"}
 
-// StorageMetrics is about the disk and the work of a block.
-type StorageMetrics struct {
+// Storage is about the disk and the work of a block.
+type Storage struct {
 	Fsyncs   *prometheus.HistogramVec
 	Commit   prometheus.Histogram
 	Execute  prometheus.Histogram
@@ -25,8 +25,8 @@ type StorageMetrics struct {
 	StateRecords prometheus.Gauge
 }
 
-func newStorageMetrics(factory promauto.Factory) StorageMetrics {
-	m := StorageMetrics{
+func newStorage(factory promauto.Factory) Storage {
+	m := Storage{
 		Fsyncs: factory.NewHistogramVec(withNativeBuckets(prometheus.HistogramOpts{
 			Name:    "posnet_fsync_seconds",
 			Help:    "Seconds that a sync to disk took, by what was synced (wal, signer, store).",
@@ -79,6 +79,6 @@ func newStorageMetrics(factory promauto.Factory) StorageMetrics {
 }
 
 // Fsync observes one sync to disk; file is "wal", "signer" or "store".
-func (m StorageMetrics) Fsync(file string, took time.Duration) {
+func (m Storage) Fsync(file string, took time.Duration) {
 	m.Fsyncs.WithLabelValues(known(file, syncedFiles)).Observe(took.Seconds())
 }

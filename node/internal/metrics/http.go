@@ -1,4 +1,4 @@
-package telemetry
+package metrics
 
 import (
 	"cmp"
@@ -22,16 +22,16 @@ var refusalCodes = []int{
 	http.StatusUnauthorized, http.StatusForbidden, http.StatusUpgradeRequired, http.StatusTooManyRequests,
 }
 
-// HTTPMetrics is about the public API.
-type HTTPMetrics struct {
+// HTTP is about the public API.
+type HTTP struct {
 	Streams  prometheus.Gauge
 	Requests *prometheus.CounterVec
 	Refusals *prometheus.CounterVec
 	Duration *prometheus.HistogramVec
 }
 
-func newHTTPMetrics(factory promauto.Factory) HTTPMetrics {
-	m := HTTPMetrics{
+func newHTTP(factory promauto.Factory) HTTP {
+	m := HTTP{
 		Streams: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_http_event_streams",
 			Help: "Event streams open on the API.",
@@ -60,21 +60,21 @@ func newHTTPMetrics(factory promauto.Factory) HTTPMetrics {
 }
 
 // Refusal counts an answer to a client if its status code is a refusal.
-func (m HTTPMetrics) Refusal(code int) {
+func (m HTTP) Refusal(code int) {
 	if slices.Contains(refusalCodes, code) {
 		m.Refusals.WithLabelValues(strconv.Itoa(code)).Inc()
 	}
 }
 
-// Request counts and times an answered request, with the labels of [HTTPMetrics.Answers].
-func (m HTTPMetrics) Request(method, route string, code int, took time.Duration) {
+// Request counts and times an answered request, with the labels of [HTTP.Answers].
+func (m HTTP) Request(method, route string, code int, took time.Duration) {
 	m.Answers(method, route, code).Inc()
 	m.Duration.WithLabelValues(cmp.Or(route, "none")).Observe(took.Seconds())
 }
 
 // Answers is the counter of answered requests. route is the pattern that they matched ("/api/v1/blocks/:id"), never
 // their path; an empty one (nothing matched) counts as "none".
-func (m HTTPMetrics) Answers(method, route string, code int) prometheus.Counter {
+func (m HTTP) Answers(method, route string, code int) prometheus.Counter {
 	return m.Requests.WithLabelValues(known(method, methods), cmp.Or(route, "none"), strconv.Itoa(code))
 }
 

@@ -1,12 +1,12 @@
-package telemetry
+package metrics
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// MempoolMetrics is about transactions that wait for a block.
-type MempoolMetrics struct {
+// Mempool is about transactions that wait for a block.
+type Mempool struct {
 	Transactions prometheus.Gauge
 	Bytes        prometheus.Gauge
 	MaxTxs       prometheus.Gauge
@@ -20,8 +20,8 @@ type MempoolMetrics struct {
 	reasons []string // the values of the label of Rejects and Drops, besides "other"
 }
 
-func newMempoolMetrics(factory promauto.Factory, reasons []string) MempoolMetrics {
-	m := MempoolMetrics{
+func newMempool(factory promauto.Factory, reasons []string) Mempool {
+	m := Mempool{
 		Transactions: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_mempool_transactions",
 			Help: "Transactions waiting in this node's pool.",
@@ -71,11 +71,11 @@ func newMempoolMetrics(factory promauto.Factory, reasons []string) MempoolMetric
 }
 
 // Rejected counts a refusal; reason is the chain.RefusalCode.
-func (m MempoolMetrics) Rejected(reason string) {
+func (m Mempool) Rejected(reason string) {
 	m.Rejects.WithLabelValues(known(reason, m.reasons)).Inc()
 }
 
 // Dropped counts a transaction that has left the pool without a block; reason is the chain.RefusalCode.
-func (m MempoolMetrics) Dropped(reason string) {
+func (m Mempool) Dropped(reason string) {
 	m.Drops.WithLabelValues(known(reason, m.reasons)).Inc()
 }

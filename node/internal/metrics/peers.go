@@ -1,4 +1,4 @@
-package telemetry
+package metrics
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
@@ -13,8 +13,8 @@ var (
 	peerKinds = []string{"transaction", "proposal", "seal", "missing", "vote", "vote_state", "evidence", "block", "snapshot"}
 )
 
-// PeerMetrics is about connections and what goes over them.
-type PeerMetrics struct {
+// Peers is about connections and what goes over them.
+type Peers struct {
 	Connected *prometheus.GaugeVec
 	Bans      *prometheus.CounterVec
 	Messages  *prometheus.CounterVec
@@ -22,8 +22,8 @@ type PeerMetrics struct {
 	Drops     *prometheus.CounterVec
 }
 
-func newPeerMetrics(factory promauto.Factory) PeerMetrics {
-	m := PeerMetrics{
+func newPeers(factory promauto.Factory) Peers {
+	m := Peers{
 		Connected: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "posnet_peers",
 			Help: "Connected peers, by who dialled (inbound, outbound).",
@@ -58,37 +58,37 @@ func newPeerMetrics(factory promauto.Factory) PeerMetrics {
 }
 
 // SetConnected sets how many peers are connected in each direction.
-func (m PeerMetrics) SetConnected(inbound, outbound int) {
+func (m Peers) SetConnected(inbound, outbound int) {
 	m.Connected.WithLabelValues("inbound").Set(float64(inbound))
 	m.Connected.WithLabelValues("outbound").Set(float64(outbound))
 }
 
 // Banned counts a ban.
-func (m PeerMetrics) Banned(reason string) {
+func (m Peers) Banned(reason string) {
 	m.Bans.WithLabelValues(known(reason, banReasons)).Inc()
 }
 
 // Message counts one message of size bytes; direction is "in" or "out".
-func (m PeerMetrics) Message(kind, direction string, size int) {
+func (m Peers) Message(kind, direction string, size int) {
 	kind = known(kind, peerKinds)
 	m.Messages.WithLabelValues(kind, direction).Inc()
 	m.Bytes.WithLabelValues(kind, direction).Add(float64(size))
 }
 
 // Dropped counts a message that did not fit into a queue.
-func (m PeerMetrics) Dropped(kind, direction string) {
+func (m Peers) Dropped(kind, direction string) {
 	m.Drops.WithLabelValues(known(kind, peerKinds), direction).Inc()
 }
 
-// CatchupMetrics is about a node that is behind.
-type CatchupMetrics struct {
+// Catchup is about a node that is behind.
+type Catchup struct {
 	Blocks   prometheus.Counter
 	Snapshot prometheus.Gauge
 	Base     prometheus.Gauge
 }
 
-func newCatchupMetrics(factory promauto.Factory) CatchupMetrics {
-	return CatchupMetrics{
+func newCatchup(factory promauto.Factory) Catchup {
+	return Catchup{
 		Blocks: factory.NewCounter(prometheus.CounterOpts{
 			Name: "posnet_catchup_blocks_total",
 			Help: "Blocks fetched from peers, verified and applied.",

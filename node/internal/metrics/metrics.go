@@ -1,4 +1,4 @@
-package telemetry
+package metrics
 
 import (
 	"slices"
@@ -6,6 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // Metrics is every metric of a node, in a registry of its own: two nodes in one process (a devnet in a test) do not
@@ -14,36 +16,36 @@ import (
 type Metrics struct {
 	Registry *prometheus.Registry
 
-	Consensus ConsensusMetrics
-	Validator ValidatorMetrics
-	Rules     RuleMetrics
-	Mempool   MempoolMetrics
-	Peers     PeerMetrics
-	Catchup   CatchupMetrics
-	Storage   StorageMetrics
-	HTTP      HTTPMetrics
+	Consensus Consensus
+	Validator Validator
+	Rules     Rules
+	Mempool   Mempool
+	Peers     Peers
+	Catchup   Catchup
+	Storage   Storage
+	HTTP      HTTP
 
 	sampler sampler
 }
 
-// NewMetrics makes and registers the metrics of one node, with those of the Go runtime and of the process.
+// New makes and registers the metrics of one node, with those of the Go runtime and of the process.
 // reasons are the refusal codes of the chain, which this package may not import.
-func NewMetrics(reasons ...string) *Metrics {
+func New(reasons ...string) *Metrics {
 	registry := prometheus.NewRegistry()
 	factory := promauto.With(registry)
 	m := &Metrics{
 		Registry:  registry,
-		Consensus: newConsensusMetrics(factory),
-		Validator: newValidatorMetrics(factory),
-		Rules:     newRuleMetrics(factory),
-		Mempool:   newMempoolMetrics(factory, reasons),
-		Peers:     newPeerMetrics(factory),
-		Catchup:   newCatchupMetrics(factory),
-		Storage:   newStorageMetrics(factory),
-		HTTP:      newHTTPMetrics(factory),
+		Consensus: newConsensus(factory),
+		Validator: newValidator(factory),
+		Rules:     newRules(factory),
+		Mempool:   newMempool(factory, reasons),
+		Peers:     newPeers(factory),
+		Catchup:   newCatchup(factory),
+		Storage:   newStorage(factory),
+		HTTP:      newHTTP(factory),
 	}
 
-	build := Build()
+	build := telemetry.Build()
 	factory.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "posnet_build_info",
 		Help: "Always 1; the labels say what this binary is.",

@@ -1,4 +1,4 @@
-package telemetry_test
+package metrics_test
 
 import (
 	"fmt"
@@ -10,17 +10,18 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/posnet/posnet/hack/testing/golden"
+	"github.com/posnet/posnet/node/internal/metrics"
 	"github.com/posnet/posnet/pkg/telemetry"
 )
 
 // touch makes one series of every metric, with the labels it is used with.
-func touch(m *telemetry.Metrics) {
+func touch(m *metrics.Metrics) {
 	m.Peers.Message("vote", "in", 120)
 	m.Peers.Dropped("vote", "out")
-	m.SampleFrom(func() telemetry.Sample {
-		return telemetry.Sample{
-			Owners: []telemetry.OwnerStake{{Name: "acme"}}, Admissions: &telemetry.Admissions{},
-			Accounts: []telemetry.WatchedAccount{{Address: "pos1", MinFee: 1}},
+	m.SampleFrom(func() metrics.Sample {
+		return metrics.Sample{
+			Owners: []metrics.OwnerStake{{Name: "acme"}}, Admissions: &metrics.Admissions{},
+			Accounts: []metrics.WatchedAccount{{Address: "pos1", MinFee: 1}},
 		}
 	})
 	m.HTTP.Request("GET", "/api/v1/status", 200, time.Millisecond)
@@ -29,7 +30,7 @@ func touch(m *telemetry.Metrics) {
 
 func TestMetricNamesFollowTheConventions(t *testing.T) {
 	t.Parallel()
-	m := telemetry.NewMetrics()
+	m := metrics.New()
 	touch(m)
 	problems, err := testutil.GatherAndLint(m.Registry)
 	if err != nil {
@@ -45,7 +46,7 @@ func TestMetricNamesFollowTheConventions(t *testing.T) {
 // The list is what dashboards and alerts may rely on: a name that changes here breaks somebody's pager.
 func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 	t.Parallel()
-	m := telemetry.NewMetrics()
+	m := metrics.New()
 	touch(m)
 	m.Registry.MustRegister(telemetry.NewMessageCounter())
 	families, err := m.Registry.Gather()
@@ -69,7 +70,7 @@ func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 
 func TestNoLabelTakesAValueThatAStrangerChose(t *testing.T) {
 	t.Parallel()
-	m := telemetry.NewMetrics()
+	m := metrics.New()
 	touch(m)
 	before := series(t, m)
 	for i := range 100 {
@@ -90,10 +91,10 @@ func TestNoLabelTakesAValueThatAStrangerChose(t *testing.T) {
 
 func TestTheSeriesOfAnOwnerEndWhenItIsGone(t *testing.T) {
 	t.Parallel()
-	m := telemetry.NewMetrics()
+	m := metrics.New()
 	before := series(t, m)
-	for _, owners := range [][]telemetry.OwnerStake{{{Name: "acme"}, {}}, {{Name: "globex"}}, nil} {
-		m.SampleFrom(func() telemetry.Sample { return telemetry.Sample{Owners: owners} })
+	for _, owners := range [][]metrics.OwnerStake{{{Name: "acme"}, {}}, {{Name: "globex"}}, nil} {
+		m.SampleFrom(func() metrics.Sample { return metrics.Sample{Owners: owners} })
 		if got := series(t, m) - before; got != 2*len(owners) {
 			t.Errorf("%d series for the owners %v", got, owners)
 		}
@@ -102,16 +103,30 @@ func TestTheSeriesOfAnOwnerEndWhenItIsGone(t *testing.T) {
 
 func TestAWatchedAccountShowsItsFeesUnlessThereAreNone(t *testing.T) {
 	t.Parallel()
-	m := telemetry.NewMetrics()
-	accounts := []telemetry.WatchedAccount{{Address: "a", Balance: 2500, MinFee: 1000}, {Address: "b"}}
-	m.SampleFrom(func() telemetry.Sample { return telemetry.Sample{Accounts: accounts} })
+	m := metrics.New()
+	accounts := []metrics.WatchedAccount{{Address: "a", Balance: 2500, MinFee: 1000}, {Address: "b"}}
+	m.SampleFrom(func() metrics.Sample { return metrics.Sample{Accounts: accounts} })
 
 	if n, err := testutil.GatherAndCount(m.Registry, "posnet_account_balance", "posnet_account_fees_left"); n != 3 {
 		t.Errorf("got %d series and %v, want two balances, and the fees of the first account", n, err)
 	}
 }
 
-func series(t *testing.T, m *telemetry.Metrics) int {
+func TestANewNodeExportsItsBuildItsProcessAndEachRefusalCode(t *testing.T) {
+	t.Parallel()
+	m := metrics.New("bad_nonce")
+	for _, name := range []string{"posnet_build_info", "go_goroutines", "process_open_fds"} {
+		if n, err := testutil.GatherAndCount(m.Registry, name); n != 1 {
+			t.Errorf("%s: got %d series and %v, want one", name, n, err)
+		}
+	}
+
+	if added := series(t, m) - series(t, metrics.New()); added != 2 {
+		t.Errorf("a refusal code adds %d series, want those of rejected and of dropped transactions", added)
+	}
+}
+
+func series(t *testing.T, m *metrics.Metrics) int {
 	t.Helper()
 	n, err := testutil.GatherAndCount(m.Registry)
 	if err != nil {
@@ -122,7 +137,7 @@ func series(t *testing.T, m *telemetry.Metrics) int {
 
 func TestTwoNodesInOneProcessDoNotMeet(t *testing.T) {
 	t.Parallel()
-	a, b := telemetry.NewMetrics(), telemetry.NewMetrics()
+	a, b := metrics.New(), metrics.New()
 	a.Consensus.ChainHeight.Set(7)
 	a.Peers.SetConnected(1, 2)
 	if got := testutil.ToFloat64(b.Consensus.ChainHeight); got != 0 {
