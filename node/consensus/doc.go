@@ -10,7 +10,42 @@
 // reads no clock, opens no file, sends nothing and keeps no goroutine, so a
 // simulator drives exactly the code that runs in production.
 //
-// # How the driver performs effects
+// # The loop that drives it
+//
+// The driver owns the disk, the signer, the timers and the network. Package replica is the real one. Without its errors, and
+// its batching of writes, it is this loop:
+//
+//	core := consensus.New(cfg)
+//	queue := []Event{Begin{Rules: rules, Recovered: fromTheLog}}
+//	for {
+//		if len(queue) == 0 {
+//			queue = append(queue, <-inbox) // a verified message, TimedOut or Work
+//		}
+//		event := queue[0]
+//		queue = queue[1:]
+//
+//		for _, effect := range core.Step(event) {
+//			switch e := effect.(type) {
+//			case Persist:
+//				appendAndSync(e.Record)
+//			case SignVote:
+//				queue = append(queue, VoteReceived{signAndBroadcast(e)})
+//			case SignProposal:
+//				queue = append(queue, ProposalReceived{signAndBroadcast(e)})
+//			case Build:
+//				queue = append(queue, Built{e.Height, e.Round, buildFromThePool()})
+//			case Execute:
+//				queue = append(queue, Executed{core.Height(), e.Hash, execute(e.Block)})
+//			case SetTimer:
+//				after(e.After, func() { inbox <- TimedOut{e.Timer} })
+//			case Decide:
+//				commit(e.Block, e.Certificate)
+//				queue = append(queue, Begin{Rules: rulesOfTheNextHeight()})
+//			case Send, Report, Halt:
+//				// Send a peer what it lacks, publish evidence, or stop signing.
+//			}
+//		}
+//	}
 //
 // The driver performs effects strictly in order. After a [Persist] it continues
 // only when the record is durable: what follows may leave the node and must
