@@ -30,7 +30,7 @@ func TestTheTreeFollowsItsDesign(t *testing.T) {
 		t.Fatal(err)
 	}
 	report(t, sizes)
-	elapsed, err := archtest.CheckElapsed(os.DirFS(root), "node", "cmd", "controllers", "internal")
+	elapsed, err := archtest.CheckElapsed(os.DirFS(root), "node", "cmd", "controllers", "internal", "pkg")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -53,7 +53,7 @@ func mentioned(n ast.Node) []string {
 func readCode(t *testing.T, root string) map[string]*code {
 	t.Helper()
 	all := map[string]*code{}
-	for _, top := range []string{"node", "api", "internal", "controllers/chainclient", "cmd/posnet", "cmd/posnet-lab"} {
+	for _, top := range []string{"pkg", "node", "api", "internal", "controllers/chainclient", "cmd/posnet", "cmd/posnet-lab"} {
 		err := filepath.WalkDir(filepath.Join(root, top), func(name string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() || !strings.HasSuffix(name, ".go") {
 				return err

@@ -56,7 +56,7 @@ func logKeysOf(t *testing.T, patterns ...string) archtest.LogKeys {
 func TestEachLogKeyHasOneType(t *testing.T) {
 	t.Parallel()
 	// Package client is left out, because it writes to the log of the application that uses it.
-	keys := logKeysOf(t, "./cmd/...", "./controllers/...", "./internal/...", "./node/...")
+	keys := logKeysOf(t, "./cmd/...", "./controllers/...", "./internal/...", "./node/...", "./pkg/...")
 	if len(keys) < 100 {
 		t.Fatalf("only %d keys were found: the test looks at nothing", len(keys))
 	}

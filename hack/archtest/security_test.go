@@ -12,7 +12,7 @@ func TestTheSecurityPageNamesTestsThatExist(t *testing.T) {
 	t.Parallel()
 	tree := os.DirFS(moduleRoot(t))
 	var sources strings.Builder
-	for _, dir := range []string{"charts", "cmd", "controllers", "hack", "internal", "node"} {
+	for _, dir := range []string{"charts", "cmd", "controllers", "hack", "internal", "node", "pkg"} {
 		err := fs.WalkDir(tree, dir, func(name string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(name, "_test.go") {
 				return err

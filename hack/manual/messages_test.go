@@ -54,7 +54,7 @@ func productFiles(t *testing.T) (files []string) {
 		return nil
 	}
 
-	roots := []string{"api", "charts", "client", "cmd", "config", "controllers", "examples", "internal", "node"}
+	roots := []string{"api", "charts", "client", "cmd", "config", "controllers", "examples", "internal", "node", "pkg"}
 	for _, root := range roots {
 		if err := fs.WalkDir(os.DirFS(repository), root, visit); err != nil {
 			t.Fatal(err)
