@@ -19,29 +19,49 @@ const (
 	prereadLife = 2 * time.Second
 )
 
-// UnusedTickets reads an account, and which of some of its tickets are neither used nor pending. An expiry counts only if
-// it was read before the tickets, so the account is that of the first request.
+// UnusedTickets reads an account, and which of some of its tickets are neither used nor pending.
 func UnusedTickets(
 	ctx context.Context, nodes *client.Client, address chain.Address, tickets []uint64,
 ) (account *api.Account, unused map[uint64]bool, _ error) {
-	unused = map[uint64]bool{}
-	for some := range slices.Chunk(tickets, ticketsPerRequest) {
-		batch, err := nodes.Tickets(ctx, address, some)
-		if err != nil {
-			return nil, nil, err
-		}
-		if account == nil {
-			account = &batch.Account
-		}
-		for _, ticket := range batch.Unused {
-			unused[ticket] = true
-		}
-	}
-	return account, unused, nil
+	read, err := readTickets(ctx, nodes.Tickets, address, tickets)
+	return read.account, read.unused, err
 }
 
-// Preread has what each deal of a run would ask the nodes again: the sender, the unused tickets, and the issuers of assets.
-// It is for calls that compare, propose or approve. A call that sends must not have one. One goroutine owns it.
+// ticketsRead is what some batches say about an account's tickets. A ticket that is in neither map must be read by itself.
+type ticketsRead struct {
+	account *api.Account // of the first batch, because an expiry counts only if it was read before the tickets
+	unused  map[uint64]bool
+	used    map[uint64]api.Ticket // only those with their transaction: for any other, another node may have the block
+}
+
+// batchReader is [client.Client.Tickets] or [client.Client.TicketRecords].
+type batchReader func(context.Context, chain.Address, []uint64) (*api.TicketBatch, error)
+
+func readTickets(ctx context.Context, ask batchReader, address chain.Address, tickets []uint64) (ticketsRead, error) {
+	read := ticketsRead{unused: map[uint64]bool{}, used: map[uint64]api.Ticket{}}
+	for some := range slices.Chunk(tickets, ticketsPerRequest) {
+		batch, err := ask(ctx, address, some)
+		if err != nil {
+			return ticketsRead{}, err
+		}
+		if read.account == nil {
+			read.account = &batch.Account
+		}
+		for _, ticket := range batch.Unused {
+			read.unused[ticket] = true
+		}
+		for _, record := range batch.Records {
+			if record.UsedBy != nil && record.UsedBy.Transaction != nil {
+				read.used[record.Ticket] = record
+			}
+		}
+	}
+	return read, nil
+}
+
+// Preread reads at once what the deals of a run would ask the nodes one by one: the sender, the tickets, and the issuers of
+// assets. Calls that compare, propose or approve may share one. A call that sends needs a new one of its own, so that it acts
+// on the chain as it is then, and stops using it when it sends. One goroutine owns it.
 type Preread struct {
 	nodes   *client.Client
 	address chain.Address
@@ -51,8 +71,7 @@ type Preread struct {
 
 	readAt  time.Time
 	losses  api.LossMark // from before that read
-	sender  *api.Account // nil if that has failed
-	unused  map[uint64]bool
+	read    ticketsRead  // empty if that has failed
 	issuers map[chain.AssetID]chain.Address
 }
 
@@ -84,11 +103,11 @@ func (p *Preread) account(ctx context.Context, address chain.Address) *api.Accou
 	if losses, _ := p.nodes.LossMark(); losses != p.losses || time.Since(p.readAt) > prereadLife {
 		// After a failure, each call reads what it needs, and reports the error. A proxy may refuse batches.
 		var err error
-		p.sender, p.unused, err = UnusedTickets(ctx, p.nodes, p.address, p.tickets)
+		p.read, err = readTickets(ctx, p.nodes.TicketRecords, p.address, p.tickets)
 		p.hasFailed = err != nil
 		p.readAt, p.losses, p.issuers = time.Now(), losses, map[chain.AssetID]chain.Address{}
 	}
-	return p.sender
+	return p.read.account
 }
 
 func (p *Preread) issuerOf(ctx context.Context, id chain.AssetID) (chain.Address, error) {
@@ -111,10 +130,16 @@ func (c *call) readAccount(ctx context.Context, address chain.Address) (*api.Acc
 	return c.nodes.Account(ctx, address, false)
 }
 
-// lookUpTicket returns the state of a ticket, from the call's [Preread] if that has it as unused.
+// lookUpTicket returns the state of a ticket, from the call's [Preread] if that has it.
 func (c *call) lookUpTicket(ctx context.Context, address chain.Address, ticket uint64) (*api.Ticket, error) {
-	if sender := c.order.Preread.account(ctx, address); sender != nil && c.order.Preread.unused[ticket] {
-		return &api.Ticket{Account: address, Ticket: ticket, Status: api.TicketUnused, Height: sender.Height}, nil
+	if sender := c.order.Preread.account(ctx, address); sender != nil {
+		read := c.order.Preread.read
+		if read.unused[ticket] {
+			return &api.Ticket{Account: address, Ticket: ticket, Status: api.TicketUnused, Height: sender.Height}, nil
+		}
+		if record, isUsed := read.used[ticket]; isUsed {
+			return &record, nil
+		}
 	}
 	return c.nodes.LookUpTicket(ctx, address, ticket)
 }

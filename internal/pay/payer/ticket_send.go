@@ -41,6 +41,8 @@ func (t *ticket) sendAndReport(
 func (t *ticket) storeAndSend(
 	ctx context.Context, signed *chain.SignedTx, state settlement.State, wait bool,
 ) (last *api.Outcome, _ error) {
+	t.call.order.Preread = nil // a refusal or a conflict makes the call read the ticket again, and that answer must be new
+
 	before := t.Ticket
 	t.State = state
 	t.Awaited = t.call.order.Wait

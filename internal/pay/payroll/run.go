@@ -40,7 +40,7 @@ type Run struct {
 	paidAt *api.Time // of the last deal that was final before the run
 	unsent Unsent
 
-	// preread serves the checks and the proposal. It is in no deal's order, so paying reads the chain for each deal.
+	// preread serves the checks and the proposal. Paying reads the chain again for each deal.
 	preread *payer.Preread
 
 	isCompared bool // the deals have their states on the chain
@@ -123,6 +123,7 @@ func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
 	for _, deal := range p.Unpaid() {
 		order := deal.order
 		order.Wait = true
+		order.Preread = p.job.Engine.Preread(p.from, deal.Name)
 		err := p.withTimeout(ctx, func(ctx context.Context) error {
 			result := p.job.Engine.Pay(ctx, order)
 			if result.Outcome == payer.Paid {

@@ -69,10 +69,11 @@ func (t *Tracker) CancelName(ctx context.Context, name string, files []*approval
 		ticket, _ := chain.TicketFor(genesis, other) // none of the names is empty
 		targets = append(targets, &approval.File{Genesis: genesis, Name: other, Tx: chain.Tx{From: sender, Nonce: ticket}})
 	}
+	targets = append(targets, files...)
 
-	terms = payer.Terms{Fee: terms.Fee, Expiry: terms.Expiry}
+	terms = payer.Terms{Fee: terms.Fee, Expiry: terms.Expiry, Preread: t.prereadOf(targets)}
 	var cancellations []*approval.File
-	for _, target := range append(targets, files...) {
+	for _, target := range targets {
 		if slices.ContainsFunc(cancellations, func(c *approval.File) bool { return c.Tx.Nonce == target.Tx.Nonce }) {
 			continue
 		}

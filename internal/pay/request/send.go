@@ -79,6 +79,9 @@ func (o *Opened) sendDeal(ctx context.Context, i int, terms payer.Terms) error {
 
 	file := o.request.files[i]
 	terms.InPayroll = o.request.inPayroll(file)
+	if len(o.request.files) > 1 {
+		terms.Preread = o.tracker.prereadOf(o.request.files[i : i+1])
+	}
 	p, err := o.tracker.engine.Open(ctx, file, labelOf(file), "", terms)
 	if err != nil {
 		return err

@@ -69,11 +69,7 @@ func (o *Opened) Prepare(ctx context.Context, path, name string, terms payer.Ter
 	terms.Review = nil // the description has its warnings
 	s := &Signing{opened: o}
 	if files := o.request.files; len(files) > 1 {
-		var names []string
-		for _, file := range files {
-			names = append(names, file.Name)
-		}
-		s.preread = o.tracker.engine.Preread(o.request.Sender(), names...)
+		s.preread = o.tracker.prereadOf(files)
 	}
 	terms.Preread = s.preread
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -108,6 +109,15 @@ func (t *Tracker) open(ctx context.Context, ahead *reader, r *Request, copies []
 		return nil, err
 	}
 	return o, nil
+}
+
+// prereadOf returns a [payer.Preread] for the tickets of some files of one sender.
+func (t *Tracker) prereadOf(files []*approval.File) *payer.Preread {
+	var names []string
+	for _, file := range files {
+		names = append(names, file.Name)
+	}
+	return t.engine.Preread(files[0].Tx.From, names...)
 }
 
 // timed runs one step within the time limit.

@@ -54,3 +54,41 @@ func TestALongRunTakesAFewRoundTripsAndNotSomeForEachDeal(t *testing.T) {
 		}
 	}
 }
+
+// Deals are sent in order, so each needs its own read of the chain. One batch has its account, its ticket and its aliases.
+func TestSendingARunReadsEachDealWithOneRequest(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	var alone, batches atomic.Int64
+	o.node = proxytest.Start(t, o.node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		switch {
+		case strings.HasSuffix(r.URL.Path, "/tickets"):
+			batches.Add(1)
+		case strings.Contains(r.URL.Path, "/accounts/"):
+			alone.Add(1)
+		}
+		forward.ServeHTTP(w, r)
+	})
+	const deals = 20
+	o.wages(0, strings.Repeat(o.Worker.Address.String()+";0,01;"+httpapitest.Euro+"\n", deals*chain.MaxParts))
+	const ownRun = "deal --parts @wages.csv --key-file @bank --outbox @box" + equalWages
+	o.tx(0, wholeRun+" --whole --out @run")
+	o.tx(0, ownRun+" --once july --whole --out @unwanted")
+
+	for _, c := range []struct {
+		line       string
+		newBatches int64 // at least
+	}{
+		{"approve @run --wait" + asBob, deals},
+		{ownRun + " --once june", deals},
+		{ownRun + " --once june", 0},
+		{"cancel @unwanted --key-file @bank --outbox @box", deals},
+	} {
+		alone.Store(0)
+		batches.Store(0)
+		o.tx(0, c.line)
+		if alone.Load() >= deals || batches.Load() < c.newBatches {
+			t.Errorf("%s reads %d batches and %d single accounts or tickets for %d deals", c.line, batches.Load(), alone.Load(), deals)
+		}
+	}
+}
