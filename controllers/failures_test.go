@@ -211,7 +211,7 @@ func TestAQuotaIsReportedAllTheTime(t *testing.T) {
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonPodsNotCreated, "")
 }
 
-// docs/volumes.md: "make the volumes from the copies, and the claims data-web-0 and so on"; then the PoSNetwork.
+// docs/backup.md: "make the volumes from the copies, and the claims data-web-0 and so on"; then the PoSNetwork.
 func TestClaimsMadeOfSnapshotsAreKept(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{}`)

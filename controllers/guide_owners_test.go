@@ -23,7 +23,7 @@ func TestOwnersWhoBeginTogetherAsTheManualSaysAskForVersion3(t *testing.T) {
 	identities, err := invitation.ParseIdentities([]byte(file.Data[invitation.IdentityKey]))
 	w.must(err)
 
-	page, err := os.ReadFile("../docs/membership.md")
+	page, err := os.ReadFile("../docs/owners.md")
 	w.must(err)
 	patch := regexp.MustCompile(`upgrade: \{version.*?\}`).Find(page)
 	w.edit(func(n *v1alpha1.PoSNetwork) { w.must(yaml.Unmarshal(patch, &n.Spec)) })

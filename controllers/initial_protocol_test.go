@@ -82,7 +82,7 @@ func TestOnlyTheInvitationOfANewChainMakesNodesWantVersion3(t *testing.T) {
 	}
 }
 
-// This is the remedy of docs/membership.md for an owner whose chain has begun with version 2 after all.
+// This is the remedy of docs/owners.md for an owner whose chain has begun with version 2 after all.
 func TestAnInvitedNetworkStopsWantingVersion3WithoutItsAnnotation(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, joinSpec)

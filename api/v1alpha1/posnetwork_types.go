@@ -140,8 +140,8 @@ type PoSNetworkSpec struct {
 	// +listMapKey=name
 	Desks []DeskSpec `json:"desks,omitempty"`
 
-	// restore fills empty volumes from a backup, instead of beginning a new chain: see docs/recovery.md. The chain then
-	// continues with a recovery. It acts once, and may stay in the spec afterwards.
+	// restore fills empty volumes from a backup, instead of beginning a new chain: see docs/backup.md#restore. The chain
+	// then continues with a recovery. It acts once, and may stay in the spec afterwards.
 	Restore *RestoreSpec `json:"restore,omitempty"`
 
 	// allocations are the opening balances of additional accounts. Immutable.

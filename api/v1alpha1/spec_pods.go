@@ -242,7 +242,7 @@ type MetadataSpec struct {
 
 // EnvVar is an environment variable.
 type EnvVar struct {
-	// name of the variable, such as POSNET_CACHE_MIB: every flag of `posnet node` has one.
+	// name of the variable. For the pods of nodes, every flag of `posnet node` has one, such as POSNET_CACHE_MIB.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name"`

@@ -18,27 +18,29 @@ import (
 	"github.com/posnet/posnet/hack/testing/require"
 )
 
-// All commands of the guide run in one shell. Only the ports and the address of the database differ, and Bob has an
-// outbox of his own, as on another machine.
-func TestTheGuideToInvoicesWorks(t *testing.T) {
+// The private chain of Getting started, and the scene that continues it, run in one shell. Only the ports and the address of the
+// database differ, and Bob has an outbox of his own, as on another machine.
+func TestFourCompaniesSettleInvoicesOnThePrivateChainOfTheGuide(t *testing.T) {
 	t.Parallel()
 	database := pgtest.New(t)
 	require.Programs(t, "bash", "jq")
 	ports := process.Ports(t, 8)
+	const start, scene = "getting-started.md", "../cmd/posnet/testdata/invoices.md"
+	blocks := append([]string{blockWith(t, start, "companies=("), blockWith(t, start, "--owner")}, codeBlocks(t, scene, "sh")...)
 	script := strings.NewReplacer(
 		"8010", strconv.Itoa(ports),
 		"8050", strconv.Itoa(ports+4),
 		"--out again.json", "--out again.json --outbox bob-outbox",
 		"postgres://user:password@localhost/books", "'"+database.URL()+"'",
-	).Replace(strings.Join(codeBlocks(t, "invoices.md", "sh"), "\n"))
+	).Replace(strings.Join(blocks, "\n"))
 
 	psql := database.Psql(t.Context()).Path
 	said := runWithJobs(t, script, posnetDir(t), filepath.Dir(psql))
 
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	texts := codeBlocks(t, "invoices.md", "text")
+	texts := codeBlocks(t, scene, "text")
 	clitest.Shows(t, words(said), "closing balance 6349.50", words(texts[len(texts)-1]))
-	printsAsShown(t, said, "invoices.md")
+	printsAsShown(t, said, scene)
 
 	balances := database.Must(t, "SELECT units FROM posnet.balances WHERE asset <> 'POS' ORDER BY asset, units")
 	if got, want := strings.Join(balances, " "), "-1000000 57050 308000 634950 -5 5"; got != want {

@@ -17,7 +17,7 @@ func TestAnIssuersKeyAndAValidatorAreReplacedAsTheGuideSays(t *testing.T) {
 		t.Skip("starts a devnet")
 	}
 	const page = "lost-keys.md"
-	_, typed := guide(t, page)
+	typed := shellOnDevnet(t)
 	run := func(script string) string {
 		t.Helper()
 		out, err := typed(script).CombinedOutput()

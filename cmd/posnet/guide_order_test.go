@@ -21,7 +21,7 @@ func TestClientsPayAfterAllGuidesHaveRunOnOneDevnet(t *testing.T) {
 		t.Skip("starts a devnet: run make clients-test")
 	}
 	const start = "getting-started.md"
-	forPayers := []string{"paying.md", "books.md", "proofs.md", "approvals.md"}
+	forPayers := []string{"paying.md", "books.md", "approvals.md"}
 
 	script := []string{
 		`shop() { exec '` + goShop(t).program[0] + `' --nodes "$POSNET_NODE" "$@"; }`,
@@ -38,11 +38,10 @@ func TestClientsPayAfterAllGuidesHaveRunOnOneDevnet(t *testing.T) {
   balances=$(posnet query balances $name.pem -o json)
   echo "$name has $(jq -r --arg a "$EUR" '.balances[] | select(.asset == $a) | .amount' <<<"$balances")"
 done`)
-	tutorial, typed := guide(t, "payments.md")
-	script = append(script, tutorial...)
+	script = append(script, scriptsOf(manualPage(t, "payments.md"))...)
 	script = append(script, "wait", `echo "the clients use $POSNET_NODE $EUR"`)
 
-	shell := typed(strings.Join(script, "\n"))
+	shell := shellOnDevnet(t)(strings.Join(script, "\n"))
 	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	printed, err := shell.CombinedOutput()
 	if shell.Process != nil {
@@ -64,7 +63,7 @@ done`)
 	clientExamplesPay(t, shell.Dir, used[1], used[2])
 }
 
-// shopSoldAsShown checks the whole log of the shop in Accept payments, and its balance after three orders.
+// shopSoldAsShown checks the whole log of the shop in docs/payments.md, and its balance after three orders.
 func shopSoldAsShown(t *testing.T, out string) {
 	t.Helper()
 	texts := codeBlocks(t, "payments.md", "text")
@@ -76,46 +75,54 @@ func shopSoldAsShown(t *testing.T, out string) {
 	}
 }
 
-// clientExamplesPay runs the first example of each client's README in dir, with only the nodes and the asset replaced.
+// clientExamplesPay runs the first two examples of each client's README in dir, with only the nodes and the asset replaced. The
+// first pays an order with one key, and the second an invoice from an account with several.
 func clientExamplesPay(t *testing.T, dir, node, asset string) {
 	t.Helper()
 	clients, err := filepath.Abs("../../clients")
 	mustSucceed(t, err)
 	edits := strings.NewReplacer("http://127.0.0.1:8050", node, "http://127.0.0.1:8051", node, "EURB.812.3", asset)
 
-	save := func(t *testing.T, client, language, name string) string {
-		example := codeBlocks(t, "../"+client+"/README.md", language)[0]
-		file := filepath.Join(dir, name)
-		mustSucceed(t, os.WriteFile(file, []byte(edits.Replace(example)), 0o600))
-		return file
-	}
-	pays := func(t *testing.T, order, program string, args ...string) {
-		example := exec.CommandContext(t.Context(), program, args...)
-		example.Dir = dir
-		example.Env = append(os.Environ(), "PYTHONPATH="+filepath.Join(clients, "python"))
-		out, err := example.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%v: %s", err, out)
+	// check saves each example as a file of that name, and runs the command that prepare returns for it.
+	check := func(t *testing.T, client, language, name, serial string, prepare func(file string) []string) {
+		examples := codeBlocks(t, "../"+client+"/README.md", language)
+		for i, want := range [][]string{
+			{"paid in block", "received 12.5 for", "order-500" + serial},
+			{"paid in block", "it pays 2000 base units", "invoice-600" + serial},
+		} {
+			file := filepath.Join(dir, name)
+			mustSucceed(t, os.WriteFile(file, []byte(edits.Replace(examples[i])), 0o600))
+
+			command := prepare(file)
+			example := exec.CommandContext(t.Context(), command[0], command[1:]...)
+			example.Dir = dir
+			example.Env = append(os.Environ(), "PYTHONPATH="+filepath.Join(clients, "python"))
+			out, err := example.CombinedOutput()
+			if err != nil {
+				t.Fatalf("example %d: %v: %s", i+1, err, out)
+			}
+			clitest.Shows(t, string(out), want...)
 		}
-		clitest.Shows(t, string(out), "paid in block", "received 12.5 for", order)
 	}
 
 	t.Run("Go", func(t *testing.T) {
-		program := filepath.Join(dir, "pay")
-		build := exec.CommandContext(t.Context(), "go", "build", "-o", program, save(t, "client", "go", "main.go"))
-		if out, err := build.CombinedOutput(); err != nil {
-			t.Fatalf("build the example: %v: %s", err, out)
-		}
-		pays(t, "order-5001", program)
+		check(t, "client", "go", "main.go", "1", func(file string) []string {
+			program := filepath.Join(dir, "pay")
+			if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, file).CombinedOutput(); err != nil {
+				t.Fatalf("build the example: %v: %s", err, out)
+			}
+			return []string{program}
+		})
 	})
 	t.Run("TypeScript", func(t *testing.T) {
 		requireTypeScriptClient(t)
 		scope := filepath.Join(dir, "node_modules", "@posnet")
 		mustSucceed(t, os.MkdirAll(scope, 0o700))
 		mustSucceed(t, os.Symlink(filepath.Join(clients, "typescript"), filepath.Join(scope, "client")))
-		pays(t, "order-5002", "node", save(t, "clients/typescript", "js", "pay.mjs"))
+		check(t, "clients/typescript", "js", "pay.mjs", "2", func(file string) []string { return []string{"node", file} })
 	})
 	t.Run("Python", func(t *testing.T) {
-		pays(t, "order-5003", pythonOfClients(t), "-B", save(t, "clients/python", "python", "example.py"))
+		python := pythonOfClients(t)
+		check(t, "clients/python", "python", "example.py", "3", func(file string) []string { return []string{python, "-B", file} })
 	})
 }

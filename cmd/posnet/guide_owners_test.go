@@ -46,12 +46,12 @@ func TestOwnersWhoBeginTogetherRunTheFirstExample(t *testing.T) {
 	initech, globex := newHost(t), newHost(t)
 	asGlobex := strings.NewReplacer("initech", "globex")
 
-	identity := lineFrom(t, page, "posnet init")
+	identity := lineFrom(t, page, "posnet init --data-dir n0")
 	initech.run(identity + "\ncp initech.json " + globex.dir)
 	globex.run(asGlobex.Replace(identity) + "\ncp globex.json " + initech.dir)
 
 	// On the page, Globex has four pods. Here its one node gets the same share, so that both owners must vote.
-	create := strings.Replace(blockWith(t, page, "posnet genesis create"), "globex.json=1000", "globex.json=4000", 1)
+	create := strings.Replace(blockWith(t, page, "posnet genesis create --time"), "globex.json=1000", "globex.json=4000", 1)
 	if ours, theirs := initech.run(create), globex.run(create); ours != theirs {
 		t.Fatalf("the owners see different fingerprints:\n%s\n%s", ours, theirs)
 	}

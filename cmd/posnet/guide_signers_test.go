@@ -32,7 +32,7 @@ func TestTheRecipesForKeyServicesWorkWithStandIns(t *testing.T) {
 		}
 	}
 
-	scripts, typed := guide(t, "signers.md")
+	scripts, typed := codeBlocks(t, "approvals.md", "bash"), shellOnDevnet(t)
 	recipeOf := func(program string) string {
 		return scripts[slices.IndexFunc(scripts, func(s string) bool { return strings.Contains(s, "\n"+program+" ") })]
 	}

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,7 +29,7 @@ func TestClientsSignWithOpenSSLAndAnHSMAsTheGuideSays(t *testing.T) {
 		t.Skip("starts a devnet")
 	}
 	require.Programs(t, "openssl")
-	scripts, typed := guide(t, "signers.md")
+	scripts, typed := codeBlocks(t, "approvals.md", "bash"), shellOnDevnet(t)
 	run := func(t *testing.T, script string) string {
 		out, err := typed("export SHOP=net/faucet.pem\n" + script).CombinedOutput()
 		if err != nil {
@@ -55,7 +56,8 @@ softhsm2-util --init-token --free --label company --pin $PIN --so-pin 5678
 
 func TestTheGuideToStakingWorks(t *testing.T) {
 	t.Parallel()
-	scripts, typed := guide(t, "staking.md")
+	_, section, _ := strings.Cut(manualPage(t, "owners.md"), "\n## Stake\n")
+	scripts, typed := scriptsOf(section), shellOnDevnet(t)
 	var said strings.Builder
 	for _, script := range scripts {
 		if strings.HasPrefix(script, "posnet node") {
@@ -105,13 +107,13 @@ func runsOn(t *testing.T, node *exec.Cmd) {
 	t.Fatalf("the node ended: %s", said)
 }
 
-// guide starts a devnet, and returns what a page has its readers type there, and how to.
-func guide(t *testing.T, page string) (scripts []string, typed func(script string) *exec.Cmd) {
+// shellOnDevnet starts a devnet, and returns how to run a script of the manual on it.
+func shellOnDevnet(t *testing.T) func(script string) *exec.Cmd {
 	t.Helper()
 	require.Programs(t, "bash", "curl", "jq")
 	dir, bin := t.TempDir(), posnetDir(t)
 	d := startDevnet(t, filepath.Join(dir, "net"), 4)
-	typed = func(script string) *exec.Cmd {
+	return func(script string) *exec.Cmd {
 		script = strings.NewReplacer("http://127.0.0.1:8050", d.urls[0],
 			"--api-port 8060 --node-port 8020 --private-port 9474", "--api-port 0 --node-port 0 --private-port -1",
 			"--peers 127.0.0.1:8050", "--peers "+strings.TrimPrefix(d.urls[0], "http://")).Replace(script)
@@ -122,22 +124,30 @@ func guide(t *testing.T, page string) (scripts []string, typed func(script strin
 		c.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "POSNET_NODE="+d.urls[0], "XDG_STATE_HOME="+dir)
 		return c
 	}
-	for _, script := range codeBlocks(t, page, "sh") {
-		if !strings.HasPrefix(script, "posnet devnet") { // which runs already
-			scripts = append(scripts, script)
-		}
-	}
-	return scripts, typed
 }
 
-// codeBlocks returns the blocks of a page of the manual that are in one language.
-func codeBlocks(t *testing.T, page, language string) (blocks []string) {
+// scriptsOf returns what some text of the manual has its readers type on a devnet that runs already.
+func scriptsOf(text string) []string {
+	return slices.DeleteFunc(blocksOf(text, "sh"), func(script string) bool { return strings.HasPrefix(script, "posnet devnet") })
+}
+
+func manualPage(t *testing.T, page string) string {
 	t.Helper()
 	text, err := os.ReadFile("../../docs/" + page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, rest := range strings.Split(string(text), "\n```"+language+"\n")[1:] {
+	return string(text)
+}
+
+// codeBlocks returns the blocks of a page of the manual that are in one language.
+func codeBlocks(t *testing.T, page, language string) []string {
+	t.Helper()
+	return blocksOf(manualPage(t, page), language)
+}
+
+func blocksOf(text, language string) (blocks []string) {
+	for _, rest := range strings.Split(text, "\n```"+language+"\n")[1:] {
 		block, _, _ := strings.Cut(rest, "\n```")
 		blocks = append(blocks, block)
 	}

@@ -160,7 +160,7 @@ func TestProcessFourCommandsRestoreAChainOnMachines(t *testing.T) {
 
 func TestProcessNewKeysContinueFromACopyOfTheDatabase(t *testing.T) {
 	t.Parallel()
-	steps := runbook(t, "restoring.md", "Restore from a copy of a volume", 3)
+	steps := runbook(t, "backup.md", "Restore from a copy of a volume", 3)
 	copyDatabase, start, plan := steps[0], steps[1], steps[2]
 	o := newOwners(t, 2)
 	o.run(payPOS)

@@ -4,30 +4,34 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/cmd/posnet/internal/plugin"
 	"github.com/posnet/posnet/hack/testing/golden"
 )
 
 // docs/cli.md is written from the commands themselves; hack/scripts/generate.sh runs this with -update.
 func TestTheReferenceOfTheCommandsIsUpToDate(t *testing.T) {
 	t.Parallel()
-	golden.Check(t, "../../docs/cli.md", reference(commands.New()))
+	golden.Check(t, "../../docs/cli.md", reference(commands.New(), plugin.Select("kubectl-posnet", nil)))
 }
 
 // quoted is code in the page: a raw string has no backquotes.
 var quoted = regexp.MustCompile(`'([^'\n]+)'`)
 
-func reference(root *cobra.Command) []byte {
+func reference(root, kubectl *cobra.Command) []byte {
 	var b bytes.Buffer
 	b.WriteString(`# Command line
 
 'posnet COMMAND --help' shows flags and examples. 'make generate' writes this page.
 'bench', 'sample' and 'sim' need the program 'posnet-lab', next to 'posnet' or on 'PATH'. 'make build' builds both.
+The [plugin of kubectl](#kubectl-posnet) is at the end of this page.
 
 ## Exit codes
 
@@ -40,16 +44,16 @@ With '-o json', errors are also written as JSON.
 |---|---|
 | 'POSNET_NODE' | the default of '--node' |
 | 'POSNET_API_TOKEN' | the [token](api.md#tokens) for the nodes |
-| 'POSNET_CONNECTION_DIR' | a [directory](connections.md#the-connection-directory) with nodes, token, genesis hash and CAs |
+| 'POSNET_CONNECTION_DIR' | a [directory](applications.md#the-connection-directory) with nodes, token, genesis hash and CAs |
 | 'POSNET_KEY_FILE' | the default of '--key-file' |
 | 'POSNET_ASSET' | the [default asset](#the-default-asset) of payments and statements |
 | 'POSNET_FAUCET_KEY' | the key file of the faucet |
-| 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key in a KMS or HSM](signers.md) |
-| 'POSNET_ADDRESS_BOOK' | the default of '--address-book', an [address book](files.md#address-book) |
+| 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key in a KMS or HSM](approvals.md#keys-in-a-kms-or-hsm) |
+| 'POSNET_ADDRESS_BOOK' | the default of '--address-book', an [address book](formats.md#address-book) |
 | 'POSNET_DESK_TOKEN', 'POSNET_DESKS' | the token for a [desk](desk.md), and the desks whose links may get it |
 | 'NO_COLOR' | no colour at a terminal, if it is not empty. On Windows, results have none |
 
-'posnet node' and 'posnet doctor' also take [their flags from variables](files.md#settings).
+'posnet node' and 'posnet doctor' also take [their flags from variables](nodes.md#settings).
 
 ## The default asset
 
@@ -111,7 +115,51 @@ Help never shows the value of a variable.
 			}
 		}
 	}
-	return quoted.ReplaceAll(b.Bytes(), []byte("`$1`"))
+	b.WriteString(`
+## posnet-operator
+
+The operator is configured by the [values of its chart](../charts/posnet/README.md). 'posnet-operator --help' lists its flags. Each has a
+variable, such as 'POSNET_OPERATOR_POLL_INTERVAL' for '--poll-interval'.
+
+## kubectl posnet
+
+The plugin is the program 'posnet' under the name 'kubectl-posnet', on 'PATH'. It runs 'kubectl', so it needs no port forwarding and no
+token, but these [permissions](operations.md#permissions-of-the-plugin). NETWORK is optional if the namespace has only one.
+All its commands have these flags:
+`)
+	page := bytes.NewBuffer(quoted.ReplaceAll(b.Bytes(), []byte("`$1`")))
+	tabulate(page, kubectl.PersistentFlags())
+	describeEach(page, kubectl)
+	return page.Bytes()
+}
+
+// describeEach writes a section for each command below c, with its usage and its own flags.
+func describeEach(b *bytes.Buffer, c *cobra.Command) {
+	for _, sub := range c.Commands() {
+		switch {
+		case sub.HasSubCommands():
+			describeEach(b, sub)
+		case sub.IsAvailableCommand():
+			fmt.Fprintf(b, "\n### %s\n\n`%s %s`: %s.\n", sub.CommandPath(), c.CommandPath(), sub.Use, sub.Short)
+			tabulate(b, sub.LocalFlags())
+		}
+	}
+}
+
+// tabulate writes a table of the flags, if there are any.
+func tabulate(b *bytes.Buffer, flags *pflag.FlagSet) {
+	header := "\n| flag | meaning |\n|---|---|\n"
+	flags.VisitAll(func(f *pflag.Flag) {
+		if f.Hidden || f.Name == "help" {
+			return
+		}
+		value, meaning := pflag.UnquoteUsage(f)
+		if !slices.Contains([]string{"", "0", "0s", "false", "[]"}, f.DefValue) {
+			meaning += " (default: " + f.DefValue + ")"
+		}
+		fmt.Fprintf(b, "%s| `%s` | %s |\n", header, strings.TrimSpace("--"+f.Name+" "+strings.ToUpper(value)), meaning)
+		header = ""
+	})
 }
 
 // list writes a line for a command and for each below it.

@@ -1,4 +1,4 @@
-# Saves what the network web in the namespace shop cannot make again, every night: docs/volumes.md#back-up-keys-and-volumes
+# Saves what the network web in the namespace shop cannot make again, every night: docs/backup.md#back-up-keys-and-volumes
 # says what to do with it. Replace shop, web and the image, which is that of the operator, and kubectl apply -f this file.
 apiVersion: v1
 kind: Namespace

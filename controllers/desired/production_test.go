@@ -84,16 +84,18 @@ func TestTheRouteOfTheProductionPageLeadsToTheAPI(t *testing.T) {
 	}
 }
 
-// productionExamples are the YAML blocks of docs/production.md and of the desk's reference: parts of PoSNetworks, and two HTTPRoutes.
+// productionExamples are the YAML blocks of docs/production.md, which are parts of PoSNetworks and an HTTPRoute, and the HTTPRoute of
+// docs/desk.md.
 func productionExamples(t *testing.T) (specs, routes []string) {
 	t.Helper()
-	page := readFile(t, "../../docs/production.md") + readFile(t, "../../docs/desk-reference.md")
-	for _, block := range strings.Split(page, "```yaml\n")[1:] {
-		block, _, _ = strings.Cut(block, "```")
-		if strings.Contains(block, "kind: HTTPRoute\n") {
-			routes = append(routes, block)
-		} else {
-			specs = append(specs, block)
+	for _, page := range []string{"production.md", "desk.md"} {
+		for _, block := range strings.Split(readFile(t, "../../docs/"+page), "```yaml\n")[1:] {
+			switch block, _, _ = strings.Cut(block, "```"); {
+			case strings.Contains(block, "kind: HTTPRoute\n"):
+				routes = append(routes, block)
+			case !strings.Contains(block, "pos1…"): // the reader puts an address there
+				specs = append(specs, block)
+			}
 		}
 	}
 	if len(specs) == 0 || len(routes) != 2 {

@@ -41,13 +41,12 @@ func TestTheReferenceOfPoSNetworkIsUpToDate(t *testing.T) {
 	fmt.Fprintf(&b, `# PoSNetwork
 
 %s
-Everything has a default: `+"`spec: {}`"+` is a network of four equal validators. [Operations](operations.md) says what may change
+Everything has a default: `+"`spec: {}`"+` is a network of four equal validators. [Operations](operations.md#change-something) says what may change
 later, and how; [config/samples](../config/samples) has examples.
 
 Quote amounts of POS that have decimals: `+"`minFee: \"0.01\"`"+`. Whole amounts and resources need no quotes: `+"`stake: 1000`, `cpu: 0.5`"+`.
 
 This page is generated: `+"`make generate`"+` writes it from the schema, which `+"`kubectl explain posnet.spec`"+` shows too.
-Under Flux or Argo CD, commit a change of the spec, or first [suspend the sync](operations.md#gitops).
 
 ## spec
 

@@ -91,11 +91,11 @@ func TestTheManualListsTheExposedTypes(t *testing.T) {
 		want = append(want, fmt.Sprintf("| `%s` | `%s` |", dir, strings.Join(names, "`, `")))
 	}
 
-	manual, err := os.ReadFile(tree.path("docs/compatibility.md"))
+	manual, err := os.ReadFile(tree.path("docs/upgrading.md"))
 	must(t, err)
 	_, section, _ := strings.Cut(string(manual), "### Exposed types")
 	section, _, _ = strings.Cut(section, "\n#")
 	if got := regexp.MustCompile("(?m)^\\| `.*").FindAllString(section, -1); !slices.Equal(got, want) {
-		t.Errorf("the table of exposed types in docs/compatibility.md needs these rows:\n%s", strings.Join(want, "\n"))
+		t.Errorf("the table of exposed types in docs/upgrading.md needs these rows:\n%s", strings.Join(want, "\n"))
 	}
 }

@@ -30,7 +30,7 @@ var isBreak = map[string]bool{
 	checker.RequestParameterDefaultValueRemovedId: true,
 	checker.RequestPropertyDefaultValueChangedId:  true,
 	checker.RequestPropertyDefaultValueRemovedId:  true,
-	// docs/compatibility.md tells programs to expect new values.
+	// docs/upgrading.md tells programs to expect new values.
 	checker.ResponsePropertyEnumValueAddedId: false,
 }
 

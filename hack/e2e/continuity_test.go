@@ -59,7 +59,7 @@ func TestANetworkContinuesInAnotherNamespace(t *testing.T) {
 	t.Cleanup(func() {
 		_ = e.api.Delete(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: moved.namespace}})
 	})
-	moved.typed(dir, scripts(t, "volumes.md", "## Restore a namespace")[0])
+	moved.typed(dir, scripts(t, "backup.md", "## Restore a namespace")[0])
 	moved.becomesStable()
 	moved.paysAndShowsHeight()
 	if after := moved.sameBlock(paidAt, 1).Hash; after != before {

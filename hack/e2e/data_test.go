@@ -141,13 +141,13 @@ func appliedWhileDeleting(n *network) {
 	finalizers()
 }
 
-// backUpAndDeleteNamespace leaves only the volumes, and the backup file of docs/volumes.md in dir.
+// backUpAndDeleteNamespace leaves only the volumes, and the backup file of docs/backup.md in dir.
 func (n *network) backUpAndDeleteNamespace(dir string) {
 	sample, err := os.ReadFile(filepath.Join(repository, "config/samples/backup.yaml"))
 	must(n.t, err)
 	own := strings.NewReplacer("shop", n.namespace, "web", n.name, "localhost/posnet:dev", n.image)
 	must(n.t, os.WriteFile(filepath.Join(dir, "backup.yaml"), []byte(own.Replace(string(sample))), 0o600))
-	for _, script := range scripts(n.t, "volumes.md", "## Back up keys and volumes") {
+	for _, script := range scripts(n.t, "backup.md", "## Back up keys and volumes") {
 		n.typed(dir, script)
 	}
 	n.deleteNamespaceAndKeepVolume()
@@ -179,11 +179,11 @@ func (n *network) deleteNamespace() {
 	})
 }
 
-// namespaceRestored runs what docs/volumes.md gives for a namespace that was deleted.
+// namespaceRestored runs what docs/backup.md gives for a namespace that was deleted.
 func namespaceRestored(n *network) {
 	dir := n.t.TempDir()
 	n.backUpAndDeleteNamespace(dir)
-	n.typed(dir, scripts(n.t, "volumes.md", "## Restore a namespace")[0])
+	n.typed(dir, scripts(n.t, "backup.md", "## Restore a namespace")[0])
 }
 
 // returnedWithoutFile applies the spec to an empty namespace, as GitOps does, and then follows the status.
@@ -195,7 +195,7 @@ func returnedWithoutFile(n *network) {
 	n.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonOldVolumes)
 
 	own := strings.NewReplacer("shop", n.namespace, "web", n.name)
-	for _, script := range scripts(n.t, "volumes.md", "### Return without a saved file") {
+	for _, script := range scripts(n.t, "backup.md", "### Return without a saved file") {
 		n.typed(dir, own.Replace(script))
 	}
 	n.apply(n.t, n.namespace, small(n.t, v1alpha1.RetainData))

@@ -102,7 +102,7 @@ func (d *companyDrill) manual(heading string) []string {
 
 // watchSteps returns the scripts for an operator with watchNamespaces.
 func (d *companyDrill) watchSteps() (beforeRehearsal, afterRehearsal, forRestore string) {
-	steps := d.adapted(scripts(d.t, "restoring.md", "### With watchNamespaces"))
+	steps := d.adapted(scripts(d.t, "backup.md", "### With watchNamespaces"))
 	return steps[0], steps[1], steps[2]
 }
 

@@ -183,7 +183,7 @@ func (w *statusWatch) sample(ctx context.Context) {
 	}
 }
 
-// segmentName has the last block of a segment: see docs/archive.md.
+// segmentName has the last block of a segment: see docs/formats.md.
 var segmentName = regexp.MustCompile(`/blocks/.*/\d+-(\d+)-\w+$`)
 
 func (w *statusWatch) checkBackup(ctx context.Context, backup *v1alpha1.BackupStatus) (found []string) {

@@ -18,7 +18,7 @@ const repository = "../.."
 const metricsPage = `# Metrics
 
 [Monitoring](monitoring.md) explains how to scrape these metrics, and what Datadog calls them. Their names, types and
-labels are [stable](compatibility.md). All programs also export the usual metrics of the Go runtime and the process.
+labels are [stable](upgrading.md). All programs also export the usual metrics of the Go runtime and the process.
 
 This page is generated: ~make generate~ writes it from the programs' help texts.
 

@@ -129,8 +129,7 @@ helm package "$chart" --version "$version" --app-version "$version" --destinatio
 kubectl kustomize config/default | sed "s|localhost/posnet:dev|$REGISTRY/posnet:$VERSION|" >"$out/install.yaml"
 render compose.yaml >"$out/compose.yaml"
 install -m 644 config/samples/demo.yaml "$out"
-section="$version"
-if [[ "$version" == *-* ]]; then section=Unreleased; fi
+section="$(grep -m 1 '^## ' CHANGELOG.md | cut -d ' ' -f 2)" # for a release, release-version.sh has checked that it is its own
 {
   cat "$work/install.md"
   printf '\n## Changes'

@@ -1,5 +1,5 @@
 // Package archive is the format of a chain's continuous backup: which objects a bucket has, and what is in them. Package
-// writer fills an archive from nodes, and package replay executes one. docs/archive.md specifies the format.
+// writer fills an archive from nodes, and package replay executes one. docs/formats.md specifies the format.
 //
 //	names of objects, and the branches of a recovered chain   names.go, branch.go
 //	compression and encryption                                seal.go, encrypted.go

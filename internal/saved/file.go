@@ -19,7 +19,7 @@ const (
 )
 
 // File is all that a network needs outside its cluster, apart from its continuous backup.
-// docs/restoring.md specifies it.
+// docs/formats.md#saved-file specifies it.
 type File struct {
 	Kind    string    `json:"kind"`
 	Version int       `json:"version"`

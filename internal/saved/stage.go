@@ -65,7 +65,7 @@ func (c *Cluster) deletion(name string) []string {
 func (c *Cluster) deleteCommands(name string) string {
 	return "  " + strings.Join(c.deletion(name), "\n  ") + "\nIf you have made claims such as " + firstClaim(name).Name +
 		" yourself, without that label, delete them by name. Retained volumes stay until you delete them: " +
-		"see docs/volumes.md#delete-retained-volumes"
+		"see docs/backup.md#delete-retained-volumes"
 }
 
 // findStage refuses a network that lives, here or in another namespace.

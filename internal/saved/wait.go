@@ -24,7 +24,7 @@ const (
 
 // watchAdvice takes the namespace. The operator's Role is deleted with a namespace, and only Helm creates it again.
 const watchAdvice = "the operator does not answer: check that it runs. If it has watchNamespaces, add %s to them " +
-	"and upgrade its Helm release, also if this namespace is listed already; see docs/restoring.md#with-watchnamespaces"
+	"and upgrade its Helm release, also if this namespace is listed already; see docs/backup.md#with-watchnamespaces"
 
 // progress is what a wait has found in a current status.
 type progress struct {

@@ -40,7 +40,7 @@ func (t *SignedTx) CheckVersion(version uint64, size int) error {
 }
 
 func (t *SignedTx) checkBeforeV3(version uint64, size int) error {
-	const needsUpgrade = `%s needs protocol version 3, and this network has version %d: see docs/operations.md, "Upgrade the protocol"`
+	const needsUpgrade = `%s needs protocol version 3, and this network has version %d: see docs/upgrading.md#upgrade-the-protocol`
 
 	switch {
 	case t.Tx.Kind >= TxDeal:

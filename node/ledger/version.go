@@ -69,4 +69,4 @@ func needsVersion(kind chain.TxKind, version uint64) error {
 		kind, kind.Version(), version, upgradeHint)
 }
 
-const upgradeHint = `see docs/operations.md, "Upgrade the protocol"`
+const upgradeHint = `see docs/upgrading.md#upgrade-the-protocol`

@@ -42,7 +42,7 @@ func TestEveryHistoryGivesAProof(t *testing.T) {
 	})
 }
 
-// The size that docs/decisions/README.md#23-proofs gives.
+// The size that docs/performance.md#the-size-of-a-proof gives.
 func TestAProofStaysSmall(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

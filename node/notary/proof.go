@@ -1,7 +1,7 @@
 // Package notary proves, with nothing but the genesis hash of a chain, that a file existed when a block was made.
 //
 // The file's hash is the memo of a transaction. A [Proof] leads from the genesis to the validators of that block, whose
-// certificate makes it final. It is a file for decades: [Proof.Check] needs no node, no account and no clock. docs/proofs.md
+// certificate makes it final. It is a file for decades: [Proof.Check] needs no node, no account and no clock. docs/books.md
 // describes it for other programs.
 //
 // After a recovery, a proof leads from the members of its record instead. The reader must trust that record as well.

@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/node/sim/disk"
 )
 
-// docs/safety.md says why each of them is needed.
+// docs/protocol.md#the-syncs-of-a-block says why each of them is needed.
 func TestAForgerSyncsSixTimesForABlock(t *testing.T) {
 	t.Parallel()
 	d := disk.New()

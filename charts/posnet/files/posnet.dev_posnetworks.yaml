@@ -372,8 +372,8 @@ spec:
                           description: EnvVar is an environment variable.
                           properties:
                             name:
-                              description: 'name of the variable, such as POSNET_CACHE_MIB:
-                                every flag of `posnet node` has one.'
+                              description: name of the variable. For the pods of nodes,
+                                every flag of `posnet node` has one, such as POSNET_CACHE_MIB.
                               maxLength: 253
                               minLength: 1
                               type: string
@@ -637,8 +637,9 @@ spec:
                             description: EnvVar is an environment variable.
                             properties:
                               name:
-                                description: 'name of the variable, such as POSNET_CACHE_MIB:
-                                  every flag of `posnet node` has one.'
+                                description: name of the variable. For the pods of
+                                  nodes, every flag of `posnet node` has one, such
+                                  as POSNET_CACHE_MIB.
                                 maxLength: 253
                                 minLength: 1
                                 type: string
@@ -836,8 +837,9 @@ spec:
                             description: EnvVar is an environment variable.
                             properties:
                               name:
-                                description: 'name of the variable, such as POSNET_CACHE_MIB:
-                                  every flag of `posnet node` has one.'
+                                description: name of the variable. For the pods of
+                                  nodes, every flag of `posnet node` has one, such
+                                  as POSNET_CACHE_MIB.
                                 maxLength: 253
                                 minLength: 1
                                 type: string
@@ -1824,8 +1826,8 @@ spec:
                       description: EnvVar is an environment variable.
                       properties:
                         name:
-                          description: 'name of the variable, such as POSNET_CACHE_MIB:
-                            every flag of `posnet node` has one.'
+                          description: name of the variable. For the pods of nodes,
+                            every flag of `posnet node` has one, such as POSNET_CACHE_MIB.
                           maxLength: 253
                           minLength: 1
                           type: string
@@ -1922,8 +1924,8 @@ spec:
                 type: object
               restore:
                 description: |-
-                  restore fills empty volumes from a backup, instead of beginning a new chain: see docs/recovery.md. The chain then
-                  continues with a recovery. It acts once, and may stay in the spec afterwards.
+                  restore fills empty volumes from a backup, instead of beginning a new chain: see docs/backup.md#restore. The chain
+                  then continues with a recovery. It acts once, and may stay in the spec afterwards.
                 properties:
                   before:
                     description: |-
@@ -1990,8 +1992,8 @@ spec:
                           description: EnvVar is an environment variable.
                           properties:
                             name:
-                              description: 'name of the variable, such as POSNET_CACHE_MIB:
-                                every flag of `posnet node` has one.'
+                              description: name of the variable. For the pods of nodes,
+                                every flag of `posnet node` has one, such as POSNET_CACHE_MIB.
                               maxLength: 253
                               minLength: 1
                               type: string
@@ -2608,8 +2610,9 @@ spec:
                             description: EnvVar is an environment variable.
                             properties:
                               name:
-                                description: 'name of the variable, such as POSNET_CACHE_MIB:
-                                  every flag of `posnet node` has one.'
+                                description: name of the variable. For the pods of
+                                  nodes, every flag of `posnet node` has one, such
+                                  as POSNET_CACHE_MIB.
                                 maxLength: 253
                                 minLength: 1
                                 type: string

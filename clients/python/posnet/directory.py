@@ -1,4 +1,4 @@
-"""The connection directory, which is normally a mounted Secret. docs/connections.md describes it."""
+"""The connection directory, which is normally a mounted Secret. docs/applications.md describes it."""
 
 from __future__ import annotations
 

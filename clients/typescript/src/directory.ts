@@ -1,4 +1,4 @@
-// The connection directory, which is normally a mounted Secret. docs/connections.md describes it.
+// The connection directory, which is normally a mounted Secret. docs/applications.md describes it.
 import { builtin } from "./runtime.js";
 import { from, readText, Setting, type SettingFile } from "./setting.js";
 import { tokenFormat } from "./token.js";

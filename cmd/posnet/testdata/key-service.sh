@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Stands in for the command line of the key service whose name it has. It knows only the commands of docs/signers.md,
+# Stands in for the command line of the key service whose name it has. It knows only the commands of docs/approvals.md,
 # signs with OpenSSL, and prints the formats that the service documents.
 set -euo pipefail
 

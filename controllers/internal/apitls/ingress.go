@@ -33,7 +33,7 @@ func (r Report) WithIngress(n *v1alpha1.PoSNetwork, secretMissing bool) Report {
 	case api.TLSSecret != "" && !api.AllowHTTP && !ingressUsesHTTPS(n):
 		return warning(v1alpha1.ReasonIngressNeedsHTTPS,
 			"the API refuses plain HTTP from the ingress controller: set spec.api.allowHTTP, "+
-				"or the annotation with which that controller uses HTTPS; see docs/production.md#tls-behind-an-ingress")
+				"or the annotation with which that controller uses HTTPS; see docs/applications.md#tls-behind-an-ingress")
 	case secretMissing:
 		return warning(v1alpha1.ReasonIngressCertificateMissing,
 			"Secret %s does not exist, so the Ingress has no certificate of its own for %s: "+

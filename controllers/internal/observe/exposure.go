@@ -43,7 +43,7 @@ func (r *Reader) observeExposure(ctx context.Context, o *view.Observation) error
 	switch {
 	case openByDefault:
 		o.Unprotected = problem.New(v1alpha1.ReasonPrivacyUnstated, "the network has an address outside the cluster, and is not "+
-			"private: set spec.private to false, which restarts nothing, or see docs/membership.md#make-an-existing-chain-private")
+			"private: set spec.private to false, which restarts nothing, or see docs/owners.md#make-an-existing-chain-private")
 		if fields != "" {
 			o.Unprotected.Message = fmt.Sprintf("what %s would open waits, because %s", fields, o.Unprotected.Message)
 		}

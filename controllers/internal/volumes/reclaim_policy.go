@@ -89,7 +89,7 @@ func (s *Syncer) SyncReclaimPolicies(ctx context.Context, in *Input) (Reclaiming
 		checks[c.Name] = check
 		if check.refused && retain {
 			result.Impossible = "the operator may not read or change PersistentVolumes, so it cannot make them outlive " +
-				"their claims and the namespace: see docs/volumes.md#retain-the-volumes"
+				"their claims and the namespace: see docs/backup.md#retain-the-volumes"
 		}
 	}
 	s.Memory.policies = checks

@@ -33,7 +33,7 @@ func (s *Syncer) AdmitGenesis(ctx context.Context, in *Input) (problem.List, err
 	return problem.List{problem.New(v1alpha1.ReasonOldVolumes,
 		"an earlier network of this name has left %s, so no new chain begins; to continue its chain, "+
 			"run kubectl posnet restore FILE --identity backup.key --volumes --namespace=%s "+
-			"(it first says what to delete), or without a saved file see docs/volumes.md#return-without-a-saved-file; %s",
+			"(it first says what to delete), or without a saved file see docs/backup.md#return-without-a-saved-file; %s",
 		policy.FirstOf(remains, 3, ", ", "the PersistentVolumes %s"), in.Network.Namespace, desired.BeginAnewAdvice(in.Network))}, nil
 }
 

@@ -423,6 +423,6 @@ func TestTheManualFindsLostPaymentsThatWereNotRepeated(t *testing.T) {
 	f.hireAccountant()
 
 	f.shows(lostSQL, "same|02|2|t", "forgotten|02|2|f", "resigned|02|2|f")
-	query := strings.TrimSuffix(queriesOf(t, "losses.md", "Lost payments that were not repeated")[0], ";")
+	query := strings.TrimSuffix(queriesOf(t, "export.md", "Lost payments that were not repeated")[0], ";")
 	equalLines(t, f.asAccountant(`SELECT first_lost_height, kind, amount, memo FROM (`+query+`) AS lost`), "2|received|1.000000|forgotten")
 }

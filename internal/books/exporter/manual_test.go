@@ -92,7 +92,7 @@ func TestTheManualsStatementAndBalancesAddUp(t *testing.T) {
 	f.settle()
 	f.hireAccountant()
 
-	statement := queriesOf(t, "books-reference.md", "A month's statement")[0]
+	statement := queriesOf(t, "export.md", "A month's statement")[0]
 	equalLines(t, f.asAccountant(statement, "account="+shop.String(), "asset=POS", "month=2026-02-01"),
 		"2026-02-01 00:00:00+00|opening balance||||10.000000",
 		"2026-02-01 00:00:00+00|received|"+faucet.String()+"|at midnight|2.500000|12.500000",
@@ -102,7 +102,7 @@ func TestTheManualsStatementAndBalancesAddUp(t *testing.T) {
 
 	balances := []string{shop.String() + "|POS|8.499000", supplier.String() + "|POS|4.000000"}
 	slices.Sort(balances)
-	atDate := queriesOf(t, "books-reference.md", "Balances at a date")[0]
+	atDate := queriesOf(t, "export.md", "Balances at a date")[0]
 	equalLines(t, f.asAccountant(atDate, "date=2026-03-01"), balances...)
 }
 

@@ -18,7 +18,7 @@
 //   - An error carries an outcome if it says whether the payment may have happened: [AsRefused], [AsFailed] and
 //     [AsUnknown] attach one. To classify an error is to attach the right one if it has none.
 //
-// docs/glossary.md has the other terms of the project.
+// docs/concepts.md#glossary has the other terms of the project.
 //
 // # Why nothing is paid twice
 //

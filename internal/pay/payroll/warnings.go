@@ -9,7 +9,7 @@ import (
 // Kind is the name by which a person accepts some warnings.
 type Kind string
 
-// The kinds of warnings. docs/desk-reference.md describes them.
+// The kinds of warnings. docs/payment-files.md describes them.
 const (
 	KindStatus      Kind = "status"
 	KindDate        Kind = "date"

@@ -1,5 +1,5 @@
 // Package wire has the answers of GET /raw/blocks and GET /raw/state, from which an archive is written. They are
-// canonical CBOR, and docs/archive.md specifies them. Nothing in them is verified.
+// canonical CBOR, and docs/formats.md specifies them. Nothing in them is verified.
 package wire
 
 import (

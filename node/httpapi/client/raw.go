@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// RawBlocks is a range of encoded blocks from a height on, as docs/archive.md specifies it.
+// RawBlocks is a range of encoded blocks from a height on, as docs/formats.md specifies it.
 func (c *Client) RawBlocks(ctx context.Context, from uint64) ([]byte, error) {
 	return c.raw(ctx, "/raw/blocks", url.Values{"from": {strconv.FormatUint(from, 10)}})
 }
