@@ -2,7 +2,7 @@
 
     net = await aio.call(posnet.connect, ["http://127.0.0.1:8050"])
     receipt = await aio.call(net.pay, key, "order-4711", to=shop, asset="POS", amount=1_500_000, memo="order-4711")
-    async for page in aio.iterate(net.follow_entries(shop)):
+    async for page in aio.iterate(net.follow_entries(shop, assets=["POS"])):
         ...
 
 Each call has its own thread, so concurrent payments share their requests. No thread keeps the process from exiting.
