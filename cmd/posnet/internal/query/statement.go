@@ -100,6 +100,9 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	if period.EndsBy(s.Start.Time) {
 		cli.Warn(cmd, "the period ends before the chain began: the statement shows the balance in the genesis")
 	}
+	if f.writesFile() && s.Provisional && !period.Until.IsZero() { // the table and the JSON say so themselves
+		cli.Warn(cmd, "the period has not ended on the chain, so its closing balance may still change: write this file again afterwards")
+	}
 	if err := f.write(cmd.OutOrStdout(), s, book); err != nil {
 		return err
 	}

@@ -108,3 +108,18 @@ func TestAStatementExplainsWhyItCannotBeMade(t *testing.T) {
 	}
 	b.behind(withoutEntries).refused("update it", "statement", b.customer)
 }
+
+func TestAFileOfAPeriodThatHasNotEndedComesWithAWarning(t *testing.T) {
+	t.Parallel()
+	b := newBooks(t)
+	const warning = "its closing balance may still change"
+
+	for _, format := range []string{"csv", "xlsx"} {
+		clitest.Shows(t, b.query("statement", b.customer, "--until", "2999-01-01", "-o", format), warning)
+		for _, period := range [][]string{{"--month", "2025-12"}, {"--since", "2026-01-01"}} {
+			if output := b.query(append([]string{"statement", b.customer, "-o", format}, period...)...); strings.Contains(output, warning) {
+				t.Errorf("%s, %s: the period has ended, or has no end, and the command warns", format, period)
+			}
+		}
+	}
+}
