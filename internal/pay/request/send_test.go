@@ -220,6 +220,27 @@ func TestOneApprovalCancelsTheRestOfARun(t *testing.T) {
 	c.hasPaid(200)
 }
 
+func TestACancellationStopsTheRestIfADealIsPaidWhileItIsSigned(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	r := c.approved(c.run("may", c.rows(1, 301)), c.Alice, c.Bob)
+	unsigned, err := c.tracker.ProposeCancellation(t.Context(), r, payer.Terms{})
+	c.must(err)
+	o := c.open(c.approved(unsigned, c.Alice))
+
+	c.sendUntil(r, 1)
+	signing, err := o.Prepare(t.Context(), "stop.json", "", payer.Terms{Signer: payer.KeySigner(c.Bob.Key, c.Acme.Address)})
+	c.must(err)
+	c.must(signing.Approve(t.Context()))
+	if !o.IsSendable() {
+		t.Fatalf("the cancellation has all approvals, and is %s: %v", o.Status, o.Err())
+	}
+
+	c.must(o.Send(t.Context(), payer.Terms{}, nil))
+	c.is(r, request.Cancelled, 100)
+	c.hasPaid(100)
+}
+
 func TestAPaidRunCannotBeCancelled(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)

@@ -89,8 +89,14 @@ func (o *Opened) Prepare(ctx context.Context, path, name string, terms payer.Ter
 		if err != nil {
 			return nil, o.Classify(err)
 		}
-		if maySign && isUnsent(p.Progress().Status) { // another process may have sent it meanwhile
+		switch {
+		case !maySign:
+		case isUnsent(p.Progress().Status):
 			s.proposals = append(s.proposals, p)
+		default:
+			// Another process has sent it, or used its ticket, since the state was read. It needs no approval any more, and must
+			// not hold up the others, such as the rest of a cancellation that races its run.
+			o.Deals[i].recordOpened(p)
 		}
 	}
 
