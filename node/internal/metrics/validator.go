@@ -38,7 +38,7 @@ func newValidator(factory promauto.Factory) Validator {
 		}),
 		Signing: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_validator_signing",
-			Help: "1 while this node may sign; 0 on a full node, before the vote states are exchanged, and when the " +
+			Help: "1 while this node may sign; 0 on a follower, before the vote states are exchanged, and when the " +
 				"disk is full.",
 		}),
 		Stake: factory.NewGauge(prometheus.GaugeOpts{
