@@ -57,7 +57,7 @@ type Terms struct {
 	// to approve. The value is what messages call the proposal, such as the path of its file.
 	ProposeAs string
 
-	// Preread, if set, spares the deals of a run most of their requests. A call that sends must not share it with another.
+	// Preread, if set, spares the deals of a run most of their requests. A call that sends needs it anew: see [Preread.For].
 	Preread *Preread
 
 	// Review is called with a transaction and its sender before it is signed for the first time. An error stops the call.

@@ -60,10 +60,11 @@ func readTickets(ctx context.Context, ask batchReader, address chain.Address, ti
 }
 
 // Preread reads at once what the deals of a run would ask the nodes one by one: the sender, the tickets, and the issuers of
-// assets. Calls that compare, propose or approve may share one. A call that sends needs a new one of its own, so that it acts
-// on the chain as it is then, and stops using it when it sends. One goroutine owns it.
+// assets. Calls that compare, propose or approve may share one. A call that sends gets it through [Preread.For], so that it
+// acts on the chain as it is then, and stops using it when it sends. One goroutine owns it.
 type Preread struct {
 	nodes   *client.Client
+	genesis chain.Hash
 	address chain.Address
 	tickets []uint64
 
@@ -77,10 +78,16 @@ type Preread struct {
 
 // Preread returns one for the deals with some names. It asks the nodes when it is first used.
 func (e *Engine) Preread(account chain.Address, deals ...string) *Preread {
-	p := &Preread{nodes: e.config.Nodes, address: account}
+	return (&Preread{nodes: e.config.Nodes, genesis: e.genesis, address: account}).For(deals...)
+}
+
+// For forgets all that p has read, and returns p for the deals with these names. If the batch has failed, it is not tried again.
+func (p *Preread) For(deals ...string) *Preread {
+	p.Expire()
+	p.tickets = nil
 	for _, deal := range deals {
 		for _, name := range append(settlement.DealAliases(deal), deal) {
-			if ticket, err := chain.TicketFor(e.genesis, name); err == nil {
+			if ticket, err := chain.TicketFor(p.genesis, name); err == nil {
 				p.tickets = append(p.tickets, ticket)
 			}
 		}

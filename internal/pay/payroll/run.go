@@ -123,7 +123,7 @@ func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
 	for _, deal := range p.Unpaid() {
 		order := deal.order
 		order.Wait = true
-		order.Preread = p.job.Engine.Preread(p.from, deal.Name)
+		order.Preread = p.preread.For(deal.Name)
 		err := p.withTimeout(ctx, func(ctx context.Context) error {
 			result := p.job.Engine.Pay(ctx, order)
 			if result.Outcome == payer.Paid {

@@ -16,6 +16,10 @@ import (
 // The error is nil only if the request is final. It carries its outcome, and [Opened.State] says how far the request has come.
 func (o *Opened) Send(ctx context.Context, terms payer.Terms, final func(number int)) error {
 	terms.Review, terms.Preread = nil, nil
+	if len(o.request.files) > 1 {
+		terms.Preread = o.tracker.engine.Preread(o.request.Sender())
+	}
+
 	noCache := func(chain.Hash) (Deal, bool) { return Deal{}, false } // rule 3 must not rest on the cache
 	if err := o.read(ctx, noCache, nil); err != nil {
 		return o.Classify(err)
@@ -79,8 +83,8 @@ func (o *Opened) sendDeal(ctx context.Context, i int, terms payer.Terms) error {
 
 	file := o.request.files[i]
 	terms.InPayroll = o.request.inPayroll(file)
-	if len(o.request.files) > 1 {
-		terms.Preread = o.tracker.prereadOf(o.request.files[i : i+1])
+	if terms.Preread != nil {
+		terms.Preread = terms.Preread.For(file.Name)
 	}
 	p, err := o.tracker.engine.Open(ctx, file, labelOf(file), "", terms)
 	if err != nil {

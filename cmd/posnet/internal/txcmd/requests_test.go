@@ -92,3 +92,29 @@ func TestSendingARunReadsEachDealWithOneRequest(t *testing.T) {
 		}
 	}
 }
+
+// A batch that fails may also hang, so a run does not try it again for each deal.
+func TestARunIsSentThroughAProxyThatRefusesBatches(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	var batches atomic.Int64
+	o.node = proxytest.Start(t, o.node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if strings.HasSuffix(r.URL.Path, "/tickets") {
+			batches.Add(1)
+			http.Error(w, "forbidden", http.StatusForbidden)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	})
+	const deals = 10
+	o.wages(0, strings.Repeat(o.Worker.Address.String()+";0,01;"+httpapitest.Euro+"\n", deals*chain.MaxParts))
+	o.tx(0, wholeRun+" --whole --out @run")
+
+	for _, line := range []string{"approve @run --wait" + asBob, "deal --parts @wages.csv --key-file @bank --once june" + equalWages} {
+		batches.Store(0)
+		o.tx(0, line, "1000 of 1000")
+		if batches.Load() >= deals {
+			t.Errorf("%s tries %d batches for %d deals", line, batches.Load(), deals)
+		}
+	}
+}
