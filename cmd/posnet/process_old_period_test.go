@@ -60,7 +60,7 @@ posnet tx unstake $VALIDATOR 10 --key-file faucet.pem --wait`)
 
 	o.export(db, "original").await(patience, fmt.Sprint("complete AND height >= ", end))
 	o.set("POSNET_EXPORT_TO", db.URL())
-	o.background("posnet export --genesis-hash $HASH --schema restored --node "+restored.URL(), "export.log")
+	o.background(fmt.Sprintf("posnet export --genesis-hash $HASH --schema restored --from %d --node %s", snapshot+1, restored.URL()), "export.log")
 	o.awaitText("export.log", "the books match the chain in their balances")
 	rows := func(schema string) []string {
 		const query = `SELECT * FROM %s.entries WHERE time >= '%s' AND time < '%s' ORDER BY id`
