@@ -148,19 +148,20 @@ func TestAnExportAsksTheNextNodeForPrunedBlocksAndThenStops(t *testing.T) {
 	f.shows(entriesSQL, archive.entries(1)...)
 }
 
-func TestANewExportBeginsAtTheFirstBlockThatANodeHas(t *testing.T) {
+func TestANewExportBeginsLateOnlyIfItIsToldTo(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.node.trade()
 	f.node.Prune(5)
 
+	f.stops("with --from 5")
 	f.scope.From = 2
 	f.stops("begin at block 5")
 	f.scope.From = 11
 	f.stops("the chain ends at block 10")
 	f.shows(`SELECT nspname FROM pg_namespace WHERE nspname = 'posnet'`)
 
-	f.scope.From = 0
+	f.scope.From = 5
 	f.settle()
 	f.matchesChain(5)
 }
@@ -187,6 +188,7 @@ func TestBooksThatOpenedLateSaySo(t *testing.T) {
 	f.log = slog.New(slog.NewTextHandler(&log, nil))
 	f.node.trade()
 	f.node.Prune(5)
+	f.scope.From = 5
 	f.settle()
 
 	f.shows(`SELECT complete, opened_late, from_height FROM posnet.export`, "t|t|5")

@@ -103,7 +103,7 @@ func TestADumpIsKeptOutOfBooksThatWereBegunMeanwhile(t *testing.T) {
 		from, first uint64
 		format      []string
 	}{
-		"from the first block that the node has": {first: 11},
+		"from the first block that the node has": {from: 11, first: 11},
 		"from a given block, with statements":    {from: 11, first: 11, format: []string{"--inserts"}},
 		"from block 1":                           {from: 1, first: 1},
 	} {
