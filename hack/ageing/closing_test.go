@@ -32,6 +32,7 @@ func (w *world) closeBooks(a *account) closing {
 		instant: time.UnixMilli(int64(w.books.Time) + 1).UTC().Format(time.RFC3339Nano),
 		height:  w.books.Height, want: w.referenceRows(),
 	}
+	lastBlock := time.UnixMilli(int64(w.books.Time)).UTC().Format(time.RFC3339Nano) // the node may lack the blocks before it
 	balances := map[string]uint64{
 		api.AssetPOS:    w.posOf(a.address).balance,
 		w.euro.String(): w.books.Holdings[books.Holder{Account: a.address, Asset: w.euro.ID}].Amount.Uint64(),
@@ -39,7 +40,8 @@ func (w *world) closeBooks(a *account) closing {
 	w.send(w.issuer, "transfer", a.address.String(), "500", "--asset", w.euro.String())
 
 	for asset, want := range balances {
-		out, err := w.ask(w.node, "query", "statement", a.address.String(), "--asset", asset, "--until", c.instant, "-o", "json")
+		out, err := w.ask(w.node, "query", "statement", a.address.String(), "--asset", asset,
+			"--since", lastBlock, "--until", c.instant, "-o", "json")
 		must(w.t, err)
 		var statement struct{ Closing api.SignedUnits }
 		must(w.t, json.Unmarshal([]byte(out), &statement))
