@@ -2,7 +2,7 @@
 # manager, no user but 65532. The root file system can be read-only: a node writes to its volume and /tmp only.
 
 # The workflows take their version of Go from this line.
-FROM --platform=$BUILDPLATFORM golang:1.26.12-bookworm AS toolchain
+FROM --platform=$BUILDPLATFORM golang:1.27.5-bookworm AS toolchain
 
 FROM toolchain AS build
 ARG GOPROXY

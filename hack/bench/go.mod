@@ -1,6 +1,6 @@
 module github.com/posnet/posnet/hack/bench
 
-go 1.26.6
+go 1.27.0
 
 tool github.com/cometbft/cometbft/cmd/cometbft
 

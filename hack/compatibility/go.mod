@@ -1,11 +1,11 @@
 module github.com/posnet/posnet/hack/compatibility
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/getkin/kin-openapi v0.154.0
-	github.com/oasdiff/oasdiff v1.39.0
-	golang.org/x/exp v0.0.0-20261113113407-e3970619a1a4
+	github.com/oasdiff/oasdiff v1.46.0
+	golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f
 	sigs.k8s.io/yaml v1.6.0
 )
 
@@ -13,11 +13,11 @@ require (
 	cloud.google.com/go v0.123.0 // indirect
 	github.com/go-openapi/jsonpointer v1.0.2 // indirect
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // indirect
-	github.com/tidwall/gjson v1.20.0 // indirect
+	github.com/tidwall/gjson v1.20.6 // indirect
 	github.com/tidwall/match v1.2.0 // indirect
-	github.com/tidwall/pretty v1.2.2 // indirect
-	github.com/tidwall/sjson v1.2.5 // indirect
-	github.com/wI2L/jsondiff v0.7.1 // indirect
+	github.com/tidwall/pretty v1.3.1 // indirect
+	github.com/tidwall/sjson v1.2.11 // indirect
+	github.com/wI2L/jsondiff v0.7.2 // indirect
 	github.com/yargevad/filepathx v1.0.0 // indirect
 	go.yaml.in/yaml/v2 v2.4.2 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect

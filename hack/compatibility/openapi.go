@@ -48,12 +48,12 @@ func compareOpenAPI(_ context.Context, released, current []byte) ([]string, erro
 		return nil, err
 	}
 
-	report, sources, err := diff.GetWithOperationsSourcesMap(diff.NewConfig(), before, after)
+	report, err := diff.GetFromSpecInfo(diff.NewConfig(), before, after)
 	if err != nil {
 		return nil, err
 	}
 	config := checker.NewConfig(checker.GetAllChecks())
-	changes := checker.CheckBackwardCompatibilityUntilLevel(config, report, sources, checker.INFO)
+	changes := checker.CheckBackwardCompatibilityUntilLevel(config, report, checker.INFO)
 
 	var differences []string
 	english := checker.NewDefaultLocalizer()

@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 
 # The newest Go with which the tests have passed. The README names its minor version.
-TESTED_GO=1.27.1
+TESTED_GO=1.27.5
 
 # select_go replaces a newer Go by the tested one: a dependency of Pebble does not compile with a Go that it does not know.
 select_go() {

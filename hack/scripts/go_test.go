@@ -18,8 +18,10 @@ func TestAllModulesAndTheREADMENameTheSameGo(t *testing.T) {
 	}
 
 	tested, _ := succeeds(t, `echo "go$TESTED_GO"`, nil)
-	newest := strings.TrimPrefix(version.Lang(tested), "go")
-	contains(t, read(t, repository+"/README.md"), oldest+" to "+newest+".x")
+	if version.Lang(tested) != version.Lang("go"+oldest) {
+		t.Errorf("the modules need Go %s, but are tested with %s", oldest, tested)
+	}
+	contains(t, read(t, repository+"/README.md"), "(https://go.dev/dl) "+strings.TrimPrefix(version.Lang(tested), "go")+".")
 }
 
 func TestAGoThatIsNewerThanTheTestedOneIsReplaced(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 )
 
 // patchedGo is the oldest Go that has the security fixes that releases need.
-const patchedGo = "go1.26.12"
+const patchedGo = "go1.27.5"
 
 type step struct{ Uses, Run string }
 

@@ -1,6 +1,6 @@
 module github.com/posnet/posnet/hack/localkube/kube
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/coredns/coredns v1.14.7
