@@ -1,3 +1,5 @@
+import fs from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import type { TestContext } from "node:test";
 
 interface Timer {
@@ -55,9 +57,11 @@ export class FakeClock {
   async run(t: TestContext): Promise<void> {
     const state = { hasEnded: false };
     t.after(() => (state.hasEnded = true));
+    const reads = watchReads(t);
 
     for (await settle(); !state.hasEnded; await settle()) {
-      const awaitsFiles = process.getActiveResourcesInfo().some((resource) => /^FSReq|CloseReq/.test(resource));
+      const hasRequests = process.getActiveResourcesInfo().some((resource) => /^FSReq|CloseReq/.test(resource));
+      const awaitsFiles = hasRequests || reads.size > 0;
       if (this.#next && !awaitsFiles) await this.#fire(this.#next);
     }
   }
@@ -78,6 +82,24 @@ export class FakeClock {
     timer.run();
     await settle();
   }
+}
+
+/** The calls of `readFile` that are in progress, until the test ends. Node does not list them as active resources. */
+function watchReads(t: TestContext): ReadonlySet<unknown> {
+  const { readFile } = fs;
+  const install = (replacement: unknown) => {
+    Object.assign(fs, { readFile: replacement });
+    syncBuiltinESMExports();
+  };
+  t.after(() => install(readFile));
+
+  const reads = new Set<unknown>();
+  install((...args: Parameters<typeof readFile>) => {
+    const read = readFile(...args).finally(() => reads.delete(read));
+    reads.add(read);
+    return read;
+  });
+  return reads;
 }
 
 /** Runs all that waits neither for a timer nor for the operating system. */
