@@ -1,7 +1,8 @@
 // Sends a request with the authorities of ca.crt in addition to those of the process.
 //
-// Node's fetch takes no authorities, and Node 20 cannot list those that the process trusts. A request therefore has two
-// ways: node:https, which trusts only ca.crt, and fetch. No byte of it is sent on a way that refuses the certificate.
+// Node's fetch takes no authorities, and tls.getCACertificates omits those of OpenSSL's store, which the process trusts
+// under --use-openssl-ca. A request therefore has two ways: node:https, which trusts only ca.crt, and fetch. No byte of it
+// is sent on a way that refuses the certificate.
 import { builtin, hasBuiltins, hasProcess, type IncomingMessage, isWorkerd } from "./runtime.js";
 import type { Setting } from "./setting.js";
 

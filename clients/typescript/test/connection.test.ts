@@ -221,10 +221,13 @@ test("the authorities of the process count beside ca.crt", needsOpenSSL, async (
   const node = await FakeServer.start(t, ofProcess);
   const directory = directoryWith(t, { url: node.url, "ca.crt": ofDirectory.cert, extra: ofProcess.cert });
 
-  const env = { ...process.env, POSNET_CONNECTION_DIR: directory, NODE_EXTRA_CA_CERTS: join(directory, "extra") };
+  const extra = join(directory, "extra");
   const program = 'import("@posnet/client").then(({ connect }) => connect())';
-  await promisify(execFile)(process.execPath, ["--eval", program], { env });
-  assert.notEqual(node.tokens.length, 0);
+  for (const trust of [{ NODE_EXTRA_CA_CERTS: extra }, { NODE_OPTIONS: "--use-openssl-ca", SSL_CERT_FILE: extra }]) {
+    const env = { ...process.env, POSNET_CONNECTION_DIR: directory, ...trust };
+    await promisify(execFile)(process.execPath, ["--eval", program], { env });
+    assert.notEqual(node.tokens.splice(0).length, 0);
+  }
 });
 
 test("a silent connection and a stalled body end at the deadline", needsOpenSSL, async (t) => {
