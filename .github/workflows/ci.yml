@@ -29,6 +29,9 @@ jobs:
           cache-dependency-path: |
             go.sum
             hack/tools/go.sum
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - uses: actions/cache@v5
         with:
           path: ~/.cache/posnet/tools
@@ -60,7 +63,7 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-node@v7
         with:
-          node-version: 20 # the oldest that the TypeScript client supports
+          node-version: 26 # the oldest that the TypeScript client supports
       - name: Install system packages
         run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh
       - run: make test KINDS="${{ matrix.kinds }}" SUDO=1 # sudo is for the tests in network namespaces
@@ -73,6 +76,9 @@ jobs:
       - uses: ./.github/actions/setup-go
         with:
           cache-dependency-path: hack/monitoring/go.sum
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - name: Evaluate the alerts and the dashboards' queries with promtool
         run: make monitoring-test
 

@@ -25,7 +25,7 @@ jobs:
           cache: false # nothing that another run left gets into a release
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - name: No known vulnerability is published
         run: make vuln
@@ -114,7 +114,7 @@ jobs:
           path: release
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       - name: npm # the trusted publisher must be allowed to publish directly, not only to stage
         env:
           CHANNEL: ${{ needs.build.outputs.channel }}

@@ -11,12 +11,12 @@ left_out() {
 }
 
 # has_node succeeds if npm is there, with a Node.js that the TypeScript client supports.
-has_node() { have node npm && version_at_least 20 19 "$(node --version)"; }
+has_node() { have node npm && version_at_least 26 0 "$(node --version)"; }
 
 # typescript_ready installs what the TypeScript client is built with, unless it is there, or fails if nobody can.
 typescript_ready() {
   if ! has_node; then
-    left_out "the TypeScript client needs Node.js 20.19 or newer with npm: install them, or leave it to CI"
+    left_out "the TypeScript client needs Node.js 26 or newer with npm: install them, or leave it to CI"
     return 1
   fi
   if [[ "$TYPESCRIPT/package-lock.json" -nt "$TYPESCRIPT/node_modules/.package-lock.json" ]]; then

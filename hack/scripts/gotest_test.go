@@ -136,10 +136,10 @@ func TestTheSettingsOfTheTerminalDoNotReachTheTests(t *testing.T) {
 func TestAnInterpreterThatIsTooOldCountsAsMissing(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ ready, program, version, want string }{
-		{"typescript_ready", "node", "v18.20.4", "needs Node.js 20.19"},
-		{"typescript_ready", "node", "v20.9.0", "needs Node.js 20.19"},
-		{"typescript_ready", "node", "v20.19.0", "ready"},
-		{"typescript_ready", "node", "v24.1.0", "ready"},
+		{"typescript_ready", "node", "v8.17.0", "needs Node.js 26"},
+		{"typescript_ready", "node", "v25.9.0", "needs Node.js 26"},
+		{"typescript_ready", "node", "v26.0.0", "ready"},
+		{"typescript_ready", "node", "v27.1.0", "ready"},
 		{"python_ready", "python3", "Python 3.8.10", "needs python3 3.9"},
 		{"python_ready", "python3", "Python 3.11.2", "ready"},
 	} {

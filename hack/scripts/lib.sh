@@ -88,7 +88,7 @@ need_modern_bash() {
   fi
 }
 
-# version_at_least MAJOR MINOR TEXT succeeds if the first version in the text, such as v20.19.1 or go1.27rc1, is not older.
+# version_at_least MAJOR MINOR TEXT succeeds if the first version in the text, such as v26.1.0 or go1.27rc1, is not older.
 version_at_least() {
   [[ "$3" =~ ([0-9]+)\.([0-9]+) ]] || return 1
   ((BASH_REMATCH[1] > $1 || (BASH_REMATCH[1] == $1 && BASH_REMATCH[2] >= $2)))

@@ -32,10 +32,10 @@ if [[ -n "$whole_tree" ]]; then
   if has_node; then
     # The package has no dependencies, so its version pins everything. npm keeps it in its own cache.
     REDOCLY_TELEMETRY=off REDOCLY_SUPPRESS_UPDATE_NOTICE=true \
-      npm exec --yes --ignore-scripts --prefer-offline --no-update-notifier -- @redocly/cli@2.83.0 \
+      npm exec --yes --ignore-scripts --prefer-offline --no-update-notifier -- @redocly/cli@2.101.1 \
       lint --config node/httpapi/redocly.yaml --format stylish node/httpapi/openapi.yaml >&2
   else
-    left_out "Redocly needs Node.js 20.19 or newer with npm: install them, or leave it to CI"
+    left_out "Redocly needs Node.js 26 or newer with npm: install them, or leave it to CI"
   fi
 
   phase "ruff and mypy"

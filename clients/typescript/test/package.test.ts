@@ -27,7 +27,7 @@ test("require gives the same classes as import", (t) => {
 test("a loader that cannot require ES modules gets all exports", (t) => {
   const program = `console.log(JSON.stringify(["", "/node"].map((entry) => Object.keys(require("@posnet/client" + entry)).sort())))`;
   const options = { cwd: project(t), encoding: "utf8" } as const;
-  const printed = execFileSync(process.execPath, ["--no-experimental-require-module", "-e", program], options);
+  const printed = execFileSync(process.execPath, ["--no-require-module", "-e", program], options);
   assert.deepEqual(JSON.parse(printed), [Object.keys(main), Object.keys(forNode)]);
 });
 

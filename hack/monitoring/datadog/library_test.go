@@ -102,9 +102,9 @@ func unpackLibrary(t *testing.T) string {
 			t.Skipf("missing here: needs %s on PATH", program)
 		}
 	}
-	const checkVersion = "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)"
+	const checkVersion = "process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)"
 	if exec.CommandContext(t.Context(), "node", "-e", checkVersion).Run() != nil && os.Getenv("CI") == "" {
-		t.Skip("missing here: needs node 20.19 or newer on PATH")
+		t.Skip("missing here: needs node 26.0 or newer on PATH")
 	}
 
 	modules := t.TempDir()

@@ -20,7 +20,7 @@ var minimums = map[string]struct {
 	"bash":    {"4.4", "--version", " "}, // the word before it depends on the locale
 	"initdb":  {"14.0", "--version", "(PostgreSQL) "},
 	"jq":      {"1.6", "--version", "jq-"},
-	"node":    {"20.19", "--version", "v"},
+	"node":    {"26.0", "--version", "v"},
 	"openssl": {"3.0", "version", "OpenSSL "}, // not LibreSSL, which has other commands
 }
 

@@ -11,10 +11,10 @@ func TestAProgramThatIsTooOldCountsAsMissing(t *testing.T) {
 		name, prints string
 		usable       bool
 	}{
-		{"node", "v18.20.4", false},
-		{"node", "v20.9.0", false},
-		{"node", "v20.19.0", true},
-		{"node", "v24.1.0", true},
+		{"node", "v8.17.0", false},
+		{"node", "v25.9.0", false},
+		{"node", "v26.0.0", true},
+		{"node", "v27.1.0", true},
 		{"openssl", "OpenSSL 1.1.1w  11 Sep 2023", false},
 		{"openssl", "LibreSSL 3.3.6", false},
 		{"openssl", "OpenSSL 4.0.0", true},
