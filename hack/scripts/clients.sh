@@ -63,19 +63,19 @@ count_tests() {
       printf "{\"Action\":\"%s\",\"Package\":\"%s\",\"Test\":\"%s\"%s}\n", action, client, test, more
     }
     function numbered(action, n) { while (n-- > 0) event(action, client " " ++tests) }
-    /^ *ok [0-9]+ - .* # SKIP|^ *﹣ .* # / {
+    /^ *﹣ .* # / {
       gsub(/["\\\/]/, "")
       name = reason = $0
-      sub(/^ *(ok [0-9]+ -|﹣) /, "", name)
+      sub(/^ *﹣ /, "", name)
       sub(/( \([0-9.]+ms\))? # .*/, "", name)
-      sub(/.* # (SKIP ?)?/, "", reason)
+      sub(/.* # (SKIP)?/, "", reason)
       event("output", name, ",\"Output\":\"    " client ":0: " reason "\"")
       event("skip", name)
       skip--
     }
-    /^(#|ℹ) pass [0-9]+$/ { pass += $3 }
-    /^(#|ℹ) (fail|cancelled) [0-9]+$/ { fail += $3 }
-    /^(#|ℹ) skipped [0-9]+$/ { skip += $3 }
+    /^ℹ pass [0-9]+$/ { pass += $3 }
+    /^ℹ (fail|cancelled) [0-9]+$/ { fail += $3 }
+    /^ℹ skipped [0-9]+$/ { skip += $3 }
     /^Ran [0-9]+ tests? in / { pass += $2 }
     /^FAILED / { pass--; fail++ }
     /^(OK|FAILED) .*skipped=/ { sub(/.*skipped=/, ""); pass -= $0; skip += $0 }

@@ -14,8 +14,8 @@ COMMAND="${COMMAND:-make test}"
 SKIPPED_LIST="${SKIPPED_LIST:-$1/skipped.txt}"
 
 # The lines with which gotestsum, Node.js and Python begin and end the report of a failure.
-FAILURE_BEGINS='^ *(=== FAIL:|not ok|✖|FAIL:|ERROR:) [^ ]|^=== Errors'
-FAILURE_ENDS='^(DONE |Ran [0-9]|  [.][.][.]$)'
+FAILURE_BEGINS='^ *(=== FAIL:|✖|FAIL:|ERROR:) [^ ]|^=== Errors'
+FAILURE_ENDS='^(DONE |Ran [0-9]| *(✔|﹣|ℹ) )'
 
 # events prints the action, package, test and message of each result and each message of a test, separated by tabs.
 # It does without jq, which make test does not require.

@@ -81,10 +81,11 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 		},
 		"tests of both clients failed": {
 			files: map[string]string{
-				"clients.json":   event("fail", "typescript", "1") + event("fail", "python", "1"),
-				"clients.failed": "not ok 1 - pays\n  error: why\n  ...\nok 2 - reads\nFAIL: test_pays\nAssertionError\nRan 2 tests in 1s\nFAILED",
+				"clients.json": event("fail", "typescript", "1") + event("fail", "python", "1"),
+				"clients.failed": "✖ pays (1ms)\n✔ reads (1ms)\nℹ fail 1\n\n✖ failing tests:\n\n✖ pays (1ms)\n  Error: why\n" +
+					"FAIL: test_pays\nAssertionError\nRan 2 tests in 1s\nFAILED",
 			},
-			want: "--- clients\nnot ok 1 - pays\n  error: why\nFAIL: test_pays\nAssertionError\n" +
+			want: "--- clients\n✖ pays (1ms)\n✖ failing tests:\n✖ pays (1ms)\n  Error: why\nFAIL: test_pays\nAssertionError\n" +
 				"failed: clients. To repeat:\n  make test KINDS=clients\n" + repeatAll + "total: 0 passed, 2 failed, 0 skipped\n",
 			fails: true,
 		},
@@ -122,9 +123,8 @@ tail -n 1 summary`
 
 	const heading, total = "skipped tests and subtests, by reason:\n", "\ntotal: 2 passed, 0 failed, 1 skipped"
 	for log, want := range map[string]string{
-		"ok 1 - pays\nok 3 - a \"page\" # SKIP no browser\n# pass 2\n# fail 0\n# skipped 1": "  no browser\n    a page",
-		"✔ pays (1ms)\n﹣ a page (0.2ms) # no browser\nℹ pass 2\nℹ fail 0\nℹ skipped 1":      "  no browser\n    a page",
-		"Ran 3 tests in 1s\n\nOK (skipped=1)":                                               "  no reason given\n    client 3",
+		"✔ pays (1ms)\n﹣ a page (0.2ms) # no browser\nℹ pass 2\nℹ fail 0\nℹ skipped 1": "  no browser\n    a page",
+		"Ran 3 tests in 1s\n\nOK (skipped=1)":                                          "  no reason given\n    client 3",
 	} {
 		if out, _ := succeeds(t, commands, []string{"LOG=" + log}); out != heading+want+total {
 			t.Errorf("for the log\n%s\ngot\n%s\nwant\n%s", log, out, heading+want+total)
