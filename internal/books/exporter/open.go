@@ -134,7 +134,8 @@ func (s *session) probe(height uint64, previous chain.Hash) api.EntryQuery {
 	return query
 }
 
-// timeBefore is the time of the opening balances: that of the genesis, or the millisecond before the first block.
+// timeBefore is the time of the opening balances: that of the genesis, or of the block before the first. If no node has that
+// block, it is the millisecond before the first.
 func (s *session) timeBefore(ctx context.Context, first uint64) (api.Timestamp, error) {
 	if first == 1 {
 		genesis, _, err := s.node.Genesis(ctx)
@@ -142,6 +143,12 @@ func (s *session) timeBefore(ctx context.Context, first uint64) (api.Timestamp, 
 			return api.Timestamp{}, err
 		}
 		return api.TimeOfMillis(genesis.Time), nil
+	}
+
+	// A period may begin between the two blocks, and must then open with these balances. A node that began with a snapshot has
+	// the block of the snapshot.
+	if last, err := s.node.Block(ctx, strconv.FormatUint(first-1, 10)); err == nil {
+		return last.Time, nil
 	}
 
 	block, err := s.node.Block(ctx, strconv.FormatUint(first, 10))
