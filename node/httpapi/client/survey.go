@@ -130,7 +130,9 @@ func (c *Client) reportHeight(ctx context.Context) (answered bool) {
 	v := c.visit
 	status, err := c.Status(ctx)
 	v.node.silence.noteTimeout(ctx, began, err)
-	v.node.failed.Store(!v.described && ctx.Err() == nil)
+	if ctx.Err() == nil { // after a timeout, which may have been very short, a node that has failed must still be asked again
+		v.node.failed.Store(!v.described)
+	}
 	_ = v.verify("/status", status, err) // called for its effect: it raises the highest height seen
 	return err == nil || v.described
 }

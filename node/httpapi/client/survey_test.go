@@ -161,6 +161,21 @@ func TestANodeWhoseStatusHasFailedIsAskedAgainUntilItAnswers(t *testing.T) {
 	})
 }
 
+func TestASurveyThatRunsOutOfTimeDoesNotForgetAFailedNode(t *testing.T) {
+	t.Parallel()
+	recovered := &branch{losses: oneLoss}
+	withNodePair(t, healthy, atFirst(2, down, atFirst(2, switchedOff, recovered.answer)), func(p *nodePair) {
+		p.surveyTakes(0)
+		nearlyOver, cancel := context.WithTimeout(p.t.Context(), 10*time.Millisecond)
+		defer cancel()
+		p.FindNewest(nearlyOver)
+		p.knowsOfLoss(false)
+
+		p.AskFailedNodes(p.t.Context())
+		p.knowsOfLoss(true)
+	})
+}
+
 func TestAFailedNodeThatFallsSilentIsAwaitedBrieflyAndOnce(t *testing.T) {
 	t.Parallel()
 	withNodePair(t, healthy, atFirst(2, down, switchedOff), func(p *nodePair) {
