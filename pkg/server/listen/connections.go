@@ -26,6 +26,7 @@ type connection struct {
 	of     *Connections
 	client netip.Prefix
 	idle   atomic.Int64 // since when it is idle, in Unix nanoseconds; 0: it has a request
+	used   atomic.Bool  // it has had a request
 	once   sync.Once
 
 	stuckReports int // how many reports in a row of a stuck node it has outlasted; guarded by of.mu
@@ -82,6 +83,18 @@ func (l *Connections) closeIdle(client *netip.Prefix) {
 	}
 }
 
+// CloseUnused closes the connections that have had no request yet, such as a client's spare ones. Register it with
+// [http.Server.RegisterOnShutdown]: the server would wait five seconds for each, although it serves no new request.
+func (l *Connections) CloseUnused() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for c := range l.open {
+		if !c.used.Load() {
+			_ = c.Conn.Close() // the server notices that, and releases its slot
+		}
+	}
+}
+
 // blockedReports is at which report of a stuck node a request counts as blocked. Those that only wait end at the first.
 const blockedReports = 3
 
@@ -124,13 +137,14 @@ func WatchConnection(conn net.Conn, state http.ConnState) {
 
 	c, ok := conn.(*connection)
 	switch {
-	case !ok:
+	case !ok, state == http.StateNew:
 	case state == http.StateIdle:
 		c.idle.Store(time.Now().UnixNano())
 		if c.of.slots.Full() {
 			_ = c.Close() // makes room for waiting connections
 		}
 	default:
+		c.used.Store(true)
 		c.idle.Store(0)
 	}
 }
