@@ -66,7 +66,8 @@ func CanCompile(cache string) error {
 func judgeCompiler(compiler string, space int64) error {
 	switch {
 	case compiler == "":
-		return errors.New("there is no go to compile Kubernetes with: install micromamba (https://mamba.readthedocs.io), or Go 1.27 or later from https://go.dev/dl, and put it in root's PATH")
+		return errors.New("there is no go to compile Kubernetes with: install micromamba (https://mamba.readthedocs.io), " +
+			"or Go 1.27 or later from https://go.dev/dl, and put it in root's PATH")
 	case space < BuildSpace:
 		return fmt.Errorf("compiling Kubernetes needs %s and the cache's disk has %s free: "+
 			"install micromamba (https://mamba.readthedocs.io), make room, or point XDG_CACHE_HOME and GOCACHE elsewhere",
