@@ -138,8 +138,8 @@ func TestBrokenTransactionsAreRefusedWithTheFieldAtFault(t *testing.T) {
 	for name, c := range map[string]struct{ body, code, says string }{
 		"nothing":                {"", "bad_request", "empty"},
 		"not JSON":               {"{\n  \"tx\": oops}", "bad_request", "line 2, column 9"},
-		"cut off":                {`{"tx":`, "bad_request", "ends too early"},
-		"two values":             {`{} {}`, "bad_request", "follows"},
+		"cut off":                {`{"tx":`, "bad_request", "unexpected end of JSON input at line 1, column 6"},
+		"two values":             {`{} {}`, "bad_request", "after top-level value at line 1, column 4"},
 		"text after the value":   {"{}\n end", "bad_request", "line 2, column 2"},
 		"an array":               {`[]`, "bad_request", "array"},
 		"unknown field":          {`{"pickle":"gASV"}`, "bad_request", "pickle"},

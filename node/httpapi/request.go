@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/hex"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -81,32 +82,27 @@ func readBody(c echo.Context, most int64) ([]byte, error) {
 	return body, nil
 }
 
-// decodeJSON reads exactly one JSON value; its errors name the position.
+// jsonRules are those of a [json.Decoder] that disallows unknown fields. That would copy the body, and read it once more.
+var jsonRules = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsonv2.RejectUnknownMembers(true))
+
+// decodeJSON reads exactly one JSON value; its errors name the position or the field.
 func decodeJSON(body []byte, v any) error {
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.DisallowUnknownFields()
-	err := d.Decode(v)
-	var (
-		syntax *json.SyntaxError
-		kind   *json.UnmarshalTypeError
-	)
-	switch {
-	case err == nil:
-	case len(bytes.TrimSpace(body)) == 0:
+	err := jsonv2.Unmarshal(body, v, jsonRules)
+	if err == nil {
+		return nil
+	}
+
+	if len(bytes.TrimSpace(body)) == 0 {
 		return fail(api.CodeBadRequest, "the request body is empty; send JSON")
-	case errors.As(err, &syntax):
+	}
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fail(api.CodeBadRequest, fmt.Sprintf("the body is not JSON: %v at %s", err, position(body, syntax.Offset)))
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		return fail(api.CodeBadRequest, fmt.Sprintf("the body is not JSON: it ends too early, at %s", position(body, int64(len(body)))))
-	case errors.As(err, &kind):
-		return fail(api.CodeBadRequest, fmt.Sprintf("%s: a JSON %s does not fit here, at %s", cmp.Or(kind.Field, "the body"), kind.Value, position(body, kind.Offset)))
-	default: // an unknown field, or a value that explains itself
-		return fail(api.CodeBadRequest, fmt.Sprintf("the body does not fit: %v (near %s)", err, position(body, d.InputOffset())))
 	}
-	if rest := bytes.TrimLeft(body[d.InputOffset():], " \t\r\n"); len(rest) > 0 {
-		return fail(api.CodeBadRequest, "something follows the JSON value, at "+position(body, int64(len(body)-len(rest)+1)))
+	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		field, at := cmp.Or(kind.Field, "the body"), position(body, kind.Offset)
+		return fail(api.CodeBadRequest, fmt.Sprintf("%s: a JSON %s does not fit here, at %s", field, kind.Value, at))
 	}
-	return nil
+	return fail(api.CodeBadRequest, "the body does not fit: "+err.Error()) // an unknown field, or a value that explains itself
 }
 
 // position converts an offset to line and column.
