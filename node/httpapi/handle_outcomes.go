@@ -21,7 +21,7 @@ func (s *Server) PutTransactions(c echo.Context, p api.PutTransactionsParams) er
 	if err != nil {
 		return err
 	}
-	releaseBatch, err := s.acquireBatch(c)
+	releaseBatch, err := s.acquireBatch(c, s.slotsOfPut(c))
 	if err != nil {
 		return err
 	}
@@ -55,6 +55,17 @@ func (s *Server) PutTransactions(c echo.Context, p api.PutTransactionsParams) er
 		outcomes[o.Status]++
 	}
 	return c.JSON(http.StatusOK, batch.answer())
+}
+
+// slotsOfPut returns the share of slotsPerBatch that a PUT takes, by the size of its body. One slot also covers its
+// signatures and its answer, because maxPutBatch is less than that share of maxBatch.
+//
+// A busy client sends a small PUT every few milliseconds. If each counted as the largest batch, a short delay in the
+// node would use up the client's slots, and Retry-After would then stop all its payments for a second.
+func (s *Server) slotsOfPut(c echo.Context) int {
+	limit := s.opts.Limits.Batch
+	roundedUp := (s.batchSize(c)*slotsPerBatch + limit - 1) / limit
+	return max(1, int(roundedUp))
 }
 
 // acquireBatchWaiter takes the slots of a request that waits for so many transactions.

@@ -25,13 +25,19 @@ type sender struct {
 // announce sends the head of a batch and waits for the first answer of the server: 100 when it has begun to read the body.
 func announce(t *testing.T, from, addr string, size int) (sender, int) {
 	t.Helper()
+	return announceRequest(t, from, addr, "POST "+httpapi.BasePath+"/transaction/batch/",
+		fmt.Sprintf("Content-Type: application/cbor-seq\r\nContent-Length: %d", size))
+}
+
+// announceRequest is announce for any method, path and headers.
+func announceRequest(t *testing.T, from, addr, request, headers string) (sender, int) {
+	t.Helper()
 	c, err := (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}).DialContext(t.Context(), "tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	fmt.Fprintf(c, "POST %s/transaction/batch/ HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Type: application/cbor-seq\r\nContent-Length: %d\r\n\r\n",
-		httpapi.BasePath, size)
+	fmt.Fprintf(c, "%s HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\n%s\r\n\r\n", request, headers)
 	s := sender{c, bufio.NewReader(c)}
 	line, err := s.answers.ReadString('\n')
 	if err != nil {
@@ -119,6 +125,47 @@ func TestBatchesThatAreHeldBackAreFew(t *testing.T) {
 	}
 	held[0].answer(t).is(200, nil)
 	w.batch("application/cbor-seq", raw).is(200, nil)
+}
+
+func TestAPutTakesSlotsByTheSizeOfItsBody(t *testing.T) {
+	t.Parallel()
+	const put = "PUT " + httpapi.BasePath + "/transactions"
+	for header, want := range map[string]struct{ first, second int }{
+		"Content-Length: 1000":       {48, 16},
+		"Content-Length: 524288":     {48, 16},
+		"Content-Length: 524289":     {24, 8},
+		"Content-Length: 4194304":    {6, 2},
+		"Transfer-Encoding: chunked": {6, 2},
+	} {
+		t.Run(header, func(t *testing.T) {
+			t.Parallel()
+			neighbour := secondClient(t)
+			w := newWorld(t, httpapi.Options{Limits: httpapi.Limits{BatchTime: time.Hour, Rate: -1}})
+			addr := w.listen(t)
+
+			hold := func(client string, count int) {
+				for i := range count {
+					if _, code := announceRequest(t, client, addr, put, header); code != 100 {
+						t.Fatalf("batch %d of %s is answered with %d, want room for %d", i+1, client, code, count)
+					}
+				}
+				if _, code := announceRequest(t, client, addr, put, header); code != 503 {
+					t.Fatalf("batch %d of %s is answered with %d, want 503", count+1, client, code)
+				}
+			}
+			hold(here, want.first)
+			hold(neighbour, want.second)
+		})
+	}
+}
+
+func TestAPutReturnsAllItsSlots(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, httpapi.Options{Limits: httpapi.Limits{Batches: 1, Batch: 1000}})
+	w.putBatch("", w.Transfer(1, 5)).hasOutcomes("pending")
+	w.ask(http.MethodPut, putBatchPath, strings.Repeat("x", 600), false).fails(api.CodeBadRequest)
+
+	w.batch("application/cbor-seq", sequence(w.Transfer(2, 5))).is(200, nil) // it needs every slot
 }
 
 func TestABatchThatDoesNotArriveGivesItsPlaceUp(t *testing.T) {
