@@ -57,15 +57,17 @@ func (s *Server) PutTransactions(c echo.Context, p api.PutTransactionsParams) er
 	return c.JSON(http.StatusOK, batch.answer())
 }
 
-// slotsOfPut returns the share of slotsPerBatch that a PUT takes, by the size of its body. One slot also covers its
-// signatures and its answer, because maxPutBatch is less than that share of maxBatch.
+// bytesPerSlot is how much of the body of a PUT takes one slot. It holds fewer than maxPutBatch/slotsPerBatch signed
+// transactions, so small PUTs cannot queue more work than full ones.
+const bytesPerSlot = 32 << 10
+
+// slotsOfPut returns how many slots a PUT takes, by the size of its body.
 //
-// A busy client sends a small PUT every few milliseconds. If each counted as the largest batch, a short delay in the
-// node would use up the client's slots, and Retry-After would then stop all its payments for a second.
+// A busy client sends a small PUT every few milliseconds. If each counted as a full batch, a short delay in the node
+// would use up the client's slots, and Retry-After would then stop all its payments for a second.
 func (s *Server) slotsOfPut(c echo.Context) int {
-	limit := s.opts.Limits.Batch
-	roundedUp := (s.batchSize(c)*slotsPerBatch + limit - 1) / limit
-	return max(1, int(roundedUp))
+	roundedUp := (s.batchSize(c) + bytesPerSlot - 1) / bytesPerSlot
+	return int(min(max(1, roundedUp), slotsPerBatch))
 }
 
 // acquireBatchWaiter takes the slots of a request that waits for so many transactions.

@@ -24,8 +24,8 @@ type Limits struct {
 	// Batch is the most bytes of a batch of transactions. Default 4 MiB, some 20 000 transfers.
 	Batch int64
 	// Batches is how many batches are handled at once, from before their bodies are read until they are answered; the
-	// next is refused with Retry-After. Each takes up to four times Batch in memory. A PUT counts by the size of its
-	// body, in eighths of Batch. Default 8.
+	// next is refused with Retry-After. Each takes up to four times Batch in memory. A small PUT counts as a part of a
+	// batch. Default 8.
 	Batches int
 	// BatchTime is how long the body of a batch may take to arrive. Default 10 s.
 	BatchTime time.Duration

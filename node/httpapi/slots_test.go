@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -127,13 +128,15 @@ func TestBatchesThatAreHeldBackAreFew(t *testing.T) {
 	w.batch("application/cbor-seq", raw).is(200, nil)
 }
 
+const putRequest = "PUT " + httpapi.BasePath + "/transactions"
+
 func TestAPutTakesSlotsByTheSizeOfItsBody(t *testing.T) {
 	t.Parallel()
-	const put = "PUT " + httpapi.BasePath + "/transactions"
 	for header, want := range map[string]struct{ first, second int }{
 		"Content-Length: 1000":       {48, 16},
-		"Content-Length: 524288":     {48, 16},
-		"Content-Length: 524289":     {24, 8},
+		"Content-Length: 32768":      {48, 16},
+		"Content-Length: 32769":      {24, 8},
+		"Content-Length: 262144":     {6, 2},
 		"Content-Length: 4194304":    {6, 2},
 		"Transfer-Encoding: chunked": {6, 2},
 	} {
@@ -145,11 +148,11 @@ func TestAPutTakesSlotsByTheSizeOfItsBody(t *testing.T) {
 
 			hold := func(client string, count int) {
 				for i := range count {
-					if _, code := announceRequest(t, client, addr, put, header); code != 100 {
+					if _, code := announceRequest(t, client, addr, putRequest, header); code != 100 {
 						t.Fatalf("batch %d of %s is answered with %d, want room for %d", i+1, client, code, count)
 					}
 				}
-				if _, code := announceRequest(t, client, addr, put, header); code != 503 {
+				if _, code := announceRequest(t, client, addr, putRequest, header); code != 503 {
 					t.Fatalf("batch %d of %s is answered with %d, want 503", count+1, client, code)
 				}
 			}
@@ -159,11 +162,33 @@ func TestAPutTakesSlotsByTheSizeOfItsBody(t *testing.T) {
 	}
 }
 
+// What one client can queue delays the others, and a shutdown.
+func TestSmallPutsQueueNoMoreTransactionsThanFullOnes(t *testing.T) {
+	t.Parallel()
+	const inFullPuts = 6 * 1000
+	for _, count := range []int{1, 100, 126, 251, 500, 1000} {
+		w := newWorld(t, httpapi.Options{Limits: httpapi.Limits{BatchTime: time.Hour, Rate: -1}})
+		addr := w.listen(t)
+		body := putBatchBody(slices.Repeat([][]byte{w.Transfer(1, 1)}, count)...)
+
+		queued := 0
+		for queued <= inFullPuts {
+			if _, code := announceRequest(t, here, addr, putRequest, fmt.Sprint("Content-Length: ", len(body))); code != 100 {
+				break
+			}
+			queued += count
+		}
+		if queued == 0 || queued > inFullPuts {
+			t.Errorf("a client can queue %d transactions in PUTs of %d, want up to %d", queued, count, inFullPuts)
+		}
+	}
+}
+
 func TestAPutReturnsAllItsSlots(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, httpapi.Options{Limits: httpapi.Limits{Batches: 1, Batch: 1000}})
+	w := newWorld(t, httpapi.Options{Limits: httpapi.Limits{Batches: 1}})
 	w.putBatch("", w.Transfer(1, 5)).hasOutcomes("pending")
-	w.ask(http.MethodPut, putBatchPath, strings.Repeat("x", 600), false).fails(api.CodeBadRequest)
+	w.ask(http.MethodPut, putBatchPath, strings.Repeat("x", 100<<10), false).fails(api.CodeBadRequest)
 
 	w.batch("application/cbor-seq", sequence(w.Transfer(2, 5))).is(200, nil) // it needs every slot
 }
