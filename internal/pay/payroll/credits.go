@@ -19,6 +19,8 @@ const creditNoteWords = `(credit.?(note|memo|nota|factuur)|(vendor|supplier|bill
 var (
 	// creditNote allows one word before it, and so does not match "Invoice 17 less credit note 3".
 	creditNote = regexp.MustCompile(`(?i)^(\S+ )?\PL*` + creditNoteWords)
+	// creditNoteParts has a part of each alternative of creditNoteWords.
+	creditNoteParts = strings.Fields("cr cn kredit refund chrift korrektur torno avoir abono rectific hyvity dobropi koryg jóváír")
 	// shownCredit matches an amount that a workbook formats as a credit.
 	shownCredit = regexp.MustCompile(`(?i)(\d ?[-−]|\bcr)$`)
 
@@ -37,13 +39,17 @@ var (
 
 const mayBeOwed = "may be money that the payee owes, such as a credit note, but is paid to the payee"
 
+func isCreditNote(text string) bool {
+	return containsPart(text, creditNoteParts) && creditNote.MatchString(text)
+}
+
 // checkCredit warns of a payment whose memo or unused fields call it a credit note.
 func (p *parser) checkCredit(r record) {
 	for i, value := range r.fields {
 		switch c := p.layout.columns[i]; {
-		case c.role == roleAmount && shownCredit.MatchString(value), c.role == roleMemo && creditNote.MatchString(value):
+		case c.role == roleAmount && shownCredit.MatchString(value), c.role == roleMemo && isCreditNote(value):
 			p.warn(KindCredit, r.line, "this reads like a credit note, but its amount is paid to the payee")
-		case p.layout.isQuestioned(c) && hasLetter(value) && creditNote.MatchString(value):
+		case p.layout.isQuestioned(c) && isCreditNote(value):
 			p.warnOfColumn(KindCredit, c, r.line, "the column "+c.String()+" reads like a credit note, but the amount is paid to the payee")
 		}
 	}
@@ -76,7 +82,7 @@ func (c *column) opposedGroups() []*group {
 	}
 	a, b := strings.ToLower(usual.value), strings.ToLower(rare.value)
 	isPair := slices.Contains(directions, a+"/"+b) || slices.Contains(directions, b+"/"+a)
-	if len(c.groups) == 2 && (isPair || creditNote.MatchString(c.name)) {
+	if len(c.groups) == 2 && (isPair || isCreditNote(c.name)) {
 		if len(rare.lines) == len(usual.lines) {
 			return c.groups
 		}

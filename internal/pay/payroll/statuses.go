@@ -61,12 +61,16 @@ var (
 
 func (v cell) says(pattern *regexp.Regexp) bool { return pattern.MatchString(v.plain) }
 
-// holds reports whether a value stops its row in any column. Most values are codes or names, and lack the parts that
-// every match has, which are much faster to look for.
+// holds reports whether a value stops its row in any column.
 func (v cell) holds() bool {
-	lower := strings.ToLower(v.value)
-	has := func(part string) bool { return strings.Contains(lower, part) }
-	return (slices.ContainsFunc(holdParts, has) && hold.MatchString(v.value)) || (!hasDigit(v.plain) && v.says(paidStatus))
+	return (containsPart(v.value, holdParts) && hold.MatchString(v.value)) || (!hasDigit(v.plain) && v.says(paidStatus))
+}
+
+// containsPart reports whether a text has one of some lower-case parts, in any case. It spares most cells a regular
+// expression: they are codes or names, and lack the parts that every match has, which are much faster to look for.
+func containsPart(text string, parts []string) bool {
+	lower := strings.ToLower(text)
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(lower, part) })
 }
 
 // plainWords returns the words of a value, in lower case and without punctuation or a currency.
