@@ -140,6 +140,7 @@ func TestBrokenTransactionsAreRefusedWithTheFieldAtFault(t *testing.T) {
 		"not JSON":               {"{\n  \"tx\": oops}", "bad_request", "line 2, column 9"},
 		"cut off":                {`{"tx":`, "bad_request", "unexpected end of JSON input at line 1, column 6"},
 		"two values":             {`{} {}`, "bad_request", "after top-level value at line 1, column 4"},
+		"a repeated field":       {`{"transaction":"00","transaction":"01"}`, "bad_request", "duplicate"},
 		"text after the value":   {"{}\n end", "bad_request", "line 2, column 2"},
 		"an array":               {`[]`, "bad_request", "array"},
 		"unknown field":          {`{"pickle":"gASV"}`, "bad_request", "pickle"},

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/hex"
 	"encoding/json"
+	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
@@ -82,8 +83,8 @@ func readBody(c echo.Context, most int64) ([]byte, error) {
 	return body, nil
 }
 
-// jsonRules are those of a [json.Decoder] that disallows unknown fields. That would copy the body, and read it once more.
-var jsonRules = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsonv2.RejectUnknownMembers(true))
+// jsonRules are those of encoding/json, but refuse what it would drop: an unknown field, or the first of a repeated one.
+var jsonRules = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsonv2.RejectUnknownMembers(true), jsontext.AllowDuplicateNames(false))
 
 // decodeJSON reads exactly one JSON value; its errors name the position or the field.
 func decodeJSON(body []byte, v any) error {
