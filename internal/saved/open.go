@@ -24,6 +24,7 @@ func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait tim
 		return nil, err
 	}
 	access := found[accessOf(name)]
+	wasRestored := n.Spec.has("restore") || n.Status.Restore.Hold != "" || n.isRehearsal() || isAccess(access)
 
 	// NAME-restore goes last, so that an interrupted run still finds the old tokens.
 	if isAccess(access) && !newToken {
@@ -46,9 +47,13 @@ func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait tim
 			return nil, err
 		}
 	}
-	return &Result{
-		Network: name, Namespace: n.Metadata.Namespace, State: stateOpen, Height: n.Status.Height, Next: c.afterOpening(n),
-	}, nil
+	result := &Result{Network: name, Namespace: n.Metadata.Namespace, State: stateOpen, Height: n.Status.Height}
+	if wasRestored {
+		result.Next = c.afterOpening(n)
+	} else {
+		c.Note(name + " is open already: it has no spec.restore, and nothing was changed")
+	}
+	return result, nil
 }
 
 func (c *Cluster) endHold(ctx context.Context, n *Object) error {

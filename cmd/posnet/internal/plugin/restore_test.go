@@ -177,6 +177,24 @@ func TestAChainThatIsNotFitIsNotOpened(t *testing.T) {
 	}
 }
 
+func TestOpeningReportsALossOnlyAfterARestore(t *testing.T) {
+	t.Parallel()
+	healthy := newCompany(t)
+	delete(healthy.network.Spec, "restore")
+	output := healthy.must("open", "-n", "shop")
+	clitest.Shows(t, output, "web is open already")
+	if strings.Contains(output, "undo") || strings.Contains(output, "tx lost") || len(healthy.writes) > 0 {
+		t.Errorf("without a restore, the command has done %q, and says:\n%s", healthy.writes, output)
+	}
+
+	restored := newCompany(t).lose()
+	restored.restore()
+	restored.finishRecovery()
+	delete(restored.restored().Spec, "restore") // as GitOps does, after which the operator opens the network
+	restored.restored().Status.Restore.Hold = ""
+	clitest.Shows(t, restored.must("open", "-n", "shop"), "are undone", "posnet tx lost")
+}
+
 func TestAnInterruptionAtAnyWriteLosesNoToken(t *testing.T) {
 	t.Parallel()
 	for _, start := range []func(*company){func(c *company) { c.lose() }, (*company).loseVolumes, (*company).applyByGitOps} {
