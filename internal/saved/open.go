@@ -24,7 +24,6 @@ func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait tim
 		return nil, err
 	}
 	access := found[accessOf(name)]
-	wasRestored := n.Spec.has("restore") || n.Status.Restore.Hold != "" || n.isRehearsal() || isAccess(access)
 
 	// NAME-restore goes last, so that an interrupted run still finds the old tokens.
 	if isAccess(access) && !newToken {
@@ -47,13 +46,9 @@ func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait tim
 			return nil, err
 		}
 	}
-	result := &Result{Network: name, Namespace: n.Metadata.Namespace, State: stateOpen, Height: n.Status.Height}
-	if wasRestored {
-		result.Next = c.afterOpening(n)
-	} else {
-		c.Note(name + " is open already: it has no spec.restore, and nothing was changed")
-	}
-	return result, nil
+	return &Result{
+		Network: name, Namespace: n.Metadata.Namespace, State: stateOpen, Height: n.Status.Height, Next: c.afterOpening(n, access),
+	}, nil
 }
 
 func (c *Cluster) endHold(ctx context.Context, n *Object) error {
@@ -126,12 +121,17 @@ func untilServed(s *Status) progress {
 }
 
 // afterOpening says what the owner has to know, and returns the commands that come next.
-func (c *Cluster) afterOpening(n *Object) []string {
+func (c *Cluster) afterOpening(n, access *Object) []string {
 	name := n.Metadata.Name
 	if n.isRehearsal() {
 		c.Warn(RehearsalWarning)
 		c.Note("when you have checked the rehearsal, delete it: its namespace has the treasury's key")
 		return c.deletion(name)
+	}
+	// GitOps may have removed spec.restore, but every restore needs a recovery, whose record stays.
+	if access == nil && !n.Spec.has("restore") && !n.Spec.has("recovery") && n.Status.Recovery.Fingerprint == "" {
+		c.Note(name + " shows no restore and no recovery, so there was nothing to open")
+		return nil
 	}
 
 	c.Note("payments that the backup lacked are undone: each payer lists its own, and repeats them with --repeat; " +

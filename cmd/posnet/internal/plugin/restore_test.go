@@ -182,7 +182,7 @@ func TestOpeningReportsALossOnlyAfterARestore(t *testing.T) {
 	healthy := newCompany(t)
 	delete(healthy.network.Spec, "restore")
 	output := healthy.must("open", "-n", "shop")
-	clitest.Shows(t, output, "web is open already")
+	clitest.Shows(t, output, "nothing to open")
 	if strings.Contains(output, "undo") || strings.Contains(output, "tx lost") || len(healthy.writes) > 0 {
 		t.Errorf("without a restore, the command has done %q, and says:\n%s", healthy.writes, output)
 	}
@@ -191,8 +191,11 @@ func TestOpeningReportsALossOnlyAfterARestore(t *testing.T) {
 	restored.restore()
 	restored.finishRecovery()
 	delete(restored.restored().Spec, "restore") // as GitOps does, after which the operator opens the network
-	restored.restored().Status.Restore.Hold = ""
-	clitest.Shows(t, restored.must("open", "-n", "shop"), "are undone", "posnet tx lost")
+	status := &restored.restored().Status
+	status.Restore.Hold, status.Recovery.Fingerprint = "", "f1"
+	for range 2 { // the first run deletes the Secret of the restore
+		clitest.Shows(t, restored.must("open", "-n", "shop"), "are undone", "posnet tx lost")
+	}
 }
 
 func TestAnInterruptionAtAnyWriteLosesNoToken(t *testing.T) {
