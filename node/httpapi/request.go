@@ -96,6 +96,9 @@ func decodeJSON(body []byte, v any) error {
 	if len(bytes.TrimSpace(body)) == 0 {
 		return fail(api.CodeBadRequest, "the request body is empty; send JSON")
 	}
+	if problem := explainField(body, v); problem != "" {
+		return fail(api.CodeBadRequest, problem)
+	}
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fail(api.CodeBadRequest, fmt.Sprintf("the body is not JSON: %v at %s", err, position(body, syntax.Offset)))
 	}
@@ -103,7 +106,19 @@ func decodeJSON(body []byte, v any) error {
 		field, at := cmp.Or(kind.Field, "the body"), position(body, kind.Offset)
 		return fail(api.CodeBadRequest, fmt.Sprintf("%s: a JSON %s does not fit here, at %s", field, kind.Value, at))
 	}
-	return fail(api.CodeBadRequest, "the body does not fit: "+err.Error()) // an unknown field, or a value that explains itself
+	return fail(api.CodeBadRequest, "the body does not fit: "+err.Error()) // a value that explains itself
+}
+
+// explainField names a repeated or unknown field of a refused body, with its position. The errors of encoding/json lack them.
+func explainField(body []byte, v any) string {
+	err := jsonv2.Unmarshal(body, v, jsonRules, json.ReportErrorsWithLegacySemantics(false))
+	if e, ok := errors.AsType[*jsontext.SyntacticError](err); ok && errors.Is(e, jsontext.ErrDuplicateName) {
+		return fmt.Sprintf("the body repeats the field %q at %s", e.JSONPointer.LastToken(), position(body, e.ByteOffset+1))
+	}
+	if e, ok := errors.AsType[*jsonv2.SemanticError](err); ok && errors.Is(e, jsonv2.ErrUnknownName) {
+		return fmt.Sprintf("the body has the unknown field %q at %s", e.JSONPointer.LastToken(), position(body, e.ByteOffset+1))
+	}
+	return ""
 }
 
 // position converts an offset to line and column.
