@@ -167,7 +167,7 @@ func TestThePairOfCancellationsOfRelease0100StillWorks(t *testing.T) {
 	t.Parallel()
 	for _, second := range []string{"@stop-second.json", "@again.json"} {
 		o := newOffice(t)
-		o.must(os.CopyFS(o.dir, os.DirFS(filepath.Join(released, "cancellations"))))
+		o.must(os.CopyFS(o.dir, os.DirFS(filepath.Join(release0100, "cancellations"))))
 		o.tx(0, "approve @stop.json"+asCarol, "final")
 		o.tx(0, "cancel may --ticket"+asBob, "the cancellation of may is incomplete")
 		o.tx(0, "cancel may --ticket --out @again.json"+asBob, "incomplete")

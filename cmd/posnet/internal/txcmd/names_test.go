@@ -211,7 +211,7 @@ func TestAPayrollContinuesUnderTheSpellingThatItBeganWith(t *testing.T) {
 
 func TestEveryNameGetsItsTicketWhateverTheOutboxAndTheFlag(t *testing.T) {
 	t.Parallel()
-	o := newReleasedOffice(t)
+	o := newReleasedOffice(t, release0100)
 	const pay = "transfer @worker 5 --asset POS --key-file @bank --wait "
 
 	for line, wantsTicket := range map[string]bool{
@@ -235,7 +235,7 @@ func TestEveryNameGetsItsTicketWhateverTheOutboxAndTheFlag(t *testing.T) {
 
 func TestANameWithAStoredNonceGetsNoTicketOnAnyPath(t *testing.T) {
 	t.Parallel()
-	o := newReleasedOffice(t)
+	o := newReleasedOffice(t, release0100)
 	o.wages(1, "")
 	const rest = " --once n-pending --key-file @bank --outbox @nonces"
 
