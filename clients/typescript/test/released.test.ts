@@ -28,6 +28,7 @@ const outboxes: Record<string, [Body, Body]> = {
     transfer(pending, 7990418967329631n, 1799155762624n),
   ],
   "0.10.0/nonces": [transfer(paid, 1n, 1799155229520n), transfer(pending, 2n, 1799154923019n)],
+  "0.11.0": [transfer(paid, 8477887186074760n, 1799462151906n), transfer(pending, 7990418967329631n, 1799462299145n)],
 };
 
 for (const [kind, [final, waiting]] of Object.entries(outboxes)) {
