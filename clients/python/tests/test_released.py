@@ -140,3 +140,27 @@ class Released(unittest.TestCase):
 
         self.assertEqual([next(follower).id for follower in (first, second, first)], [tx.id for tx in payments])
         self.assertEqual(self.db.execute("SELECT count(*) FROM received").fetchone(), (4,))
+
+    def test_receive_continues_in_the_tables_of_release_0_11_0(self) -> None:
+        shop = "pos1fmd02f6lpkzamvelxw6z52n3kyyj9ruj7erfzdemkn8h52lfw2lqarfute"
+        self.path = self.directory / "received.db"
+        with contextlib.closing(sqlite3.connect(self.path)) as db:
+            db.executescript((CLIENT / "tests/released-0.11.0-received.sql").read_text(encoding="utf-8"))
+        db = self.open()
+
+        payment = replace(self.stored("order-1"), to=shop, amount=6, memo=b"order-6")
+        data = {**row(payment), "time": "2026-01-01T00:00:00Z"}
+        after = "7.0.f1b73740"
+        paths = []
+
+        def page(path: str) -> Any:
+            paths.append(path)
+            return {"events": [{"event": "tx", "id": after, "data": data}], "next": after}
+
+        self.node.events = page
+        self.assertEqual(next(posnet.receive(self.connect(), db, shop, asset="POS")).id, payment.id)
+
+        self.assertIn("cursor=5.0.f1b73740-be3d552f", paths[0])
+        received = db.execute("SELECT memo, amount FROM received ORDER BY rowid").fetchall()
+        self.assertEqual(received, [(f"order-{number}", str(number)) for number in (1, 3, 4, 6)])
+        self.assertEqual(db.execute("SELECT account, cursor FROM position").fetchall(), [(shop, after)])

@@ -34,6 +34,10 @@ OUTBOXES = {
         PAID: transfer(5, "café", 3, 1799155791238),
         PENDING: transfer(7, "tea", 4, 1799155310183),
     },
+    "released-0.11.0.sql": {
+        PAID: transfer(5, "café", 5261114481537452, 1799462744063),
+        PENDING: transfer(7, "tea", 7560822490419270, 1799462039753),
+    },
 }
 
 
