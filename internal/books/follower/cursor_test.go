@@ -55,6 +55,22 @@ func TestStoredCursorFilesAreRead(t *testing.T) {
 			QuietFrom:   3,
 			UnsureAbove: 1,
 		},
+		"cursor-between-pages-0.11.0.json": {
+			GenesisHash: solo,
+			Cursor:      "3.0.f1b73740",
+			BlockHash:   hash("2449b497e2823f1b77bc7d400c8494ae6504e21d8b8949cd833c717dd617f3ad"),
+			QuietFrom:   3,
+			OtherAssets: true,
+		},
+		"cursor-within-page-0.11.0.json": {
+			GenesisHash: solo,
+			Cursor:      "2.1.f1b73740",
+			PageEnd:     "3.0.f1b73740",
+			BlockHash:   hash("2449b497e2823f1b77bc7d400c8494ae6504e21d8b8949cd833c717dd617f3ad"),
+			QuietFrom:   3,
+			UnsureAbove: 1,
+			OtherAssets: true,
+		},
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name))
 		must(t, err)
