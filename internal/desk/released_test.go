@@ -146,16 +146,33 @@ func TestTheUnusedColumnsOfRelease090Open(t *testing.T) {
 	}
 }
 
-// openRunOfRelease0100 starts a desk on a directory that the desk of release 0.10.0 wrote in an [office], and returns one
-// of its runs. The node failed after the first deal of "april", which is in the stored block. "may" has Alice's approval.
-// Each has a withheld column. Never change these files.
-func openRunOfRelease0100(t *testing.T, id string) (*office, *desk.Entry) {
+// releasedRuns are directories that the desk of a release wrote in an [office], each with two runs. The node failed after
+// the first deal of "april", which is in the stored block. "may" has Alice's approval. Each has a withheld column. Never
+// change these files.
+var releasedRuns = map[string]struct {
+	april, may string // the IDs
+	entered    string
+}{
+	"0.10.0": {
+		april:   "70b407b2764ae9c0e9affec53fe45e1048fc28011c64794097750b62635ce6d3",
+		may:     "c6daccc6891f8f56ee4fc9c08ec536d943666053e0a4f84404e57604d262f29e",
+		entered: "Entered 2027-01-05 12:15 UTC by clerk",
+	},
+	"0.11.0": {
+		april:   "aa756d124bb4d1ea133e1e772891d2ddabc1544d3d1f6a053544fae0c2b88eda",
+		may:     "77d2b82c49a3e02d64035831037a5047f63defc088771cf5715fe25dcf4e2f91",
+		entered: "Entered 2027-01-09 01:33 UTC by clerk",
+	},
+}
+
+// openReleasedRun starts a desk on one of the [releasedRuns], and returns one of its runs.
+func openReleasedRun(t *testing.T, release, id string) (*office, *desk.Entry) {
 	t.Helper()
 	o := newOffice(t)
-	blocks, err := os.ReadFile("testdata/0.10.0-blocks.txt")
+	blocks, err := os.ReadFile("testdata/" + release + "-blocks.txt")
 	o.must(err)
 	o.solo.ForgeStored(blocks)
-	o.must(os.CopyFS(o.dir, os.DirFS("testdata/0.10.0")))
+	o.must(os.CopyFS(o.dir, os.DirFS("testdata/"+release)))
 	o.restart()
 	o.SetClockAhead(90 * day) // past every period of the desk, whatever the age of the fixture
 
@@ -185,40 +202,50 @@ func (o *office) hasRows(e *desk.Entry, want ...string) {
 	}
 }
 
-func TestAHalfPaidRunOfRelease0100IsFinishedWithItsStoredApprovals(t *testing.T) {
+func TestAHalfPaidRunOfAReleaseIsFinishedWithItsStoredApprovals(t *testing.T) {
 	t.Parallel()
-	o, e := openRunOfRelease0100(t, "70b407b2764ae9c0e9affec53fe45e1048fc28011c64794097750b62635ce6d3")
-	if e.Name != "april" || e.Status != request.Complete || e.PaidRows != 100 {
-		t.Errorf("got %+v, want april with all approvals and 100 paid rows", e.Item)
-	}
-	var rows []string
-	for row := range 101 {
-		rows = append(rows, fmt.Sprint("1 row ", row+1))
-	}
-	o.hasRows(e, rows...)
-	o.reads(e.Link, "Entered 2027-01-05 12:15 UTC by clerk", "Bank withheld by the author",
-		"Approved by "+o.Alice.Address.String(), "Approved by "+o.Bob.Address.String())
-	o.hasPaid(100)
+	for release, runs := range releasedRuns {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			o, e := openReleasedRun(t, release, runs.april)
+			if e.Name != "april" || e.Status != request.Complete || e.PaidRows != 100 {
+				t.Errorf("got %+v, want april with all approvals and 100 paid rows", e.Item)
+			}
+			var rows []string
+			for row := range 101 {
+				rows = append(rows, fmt.Sprint("1 row ", row+1))
+			}
+			o.hasRows(e, rows...)
+			o.reads(e.Link, runs.entered, "Bank withheld by the author",
+				"Approved by "+o.Alice.Address.String(), "Approved by "+o.Bob.Address.String())
+			o.hasPaid(100)
 
-	o.settle()
-	o.is(e, request.Final)
-	o.hasPaid(101)
-	o.lists("may", "april")
+			o.settle()
+			o.is(e, request.Final)
+			o.hasPaid(101)
+			o.lists("may", "april")
+		})
+	}
 }
 
-func TestAWaitingRunOfRelease0100KeepsItsColumnsAndIsPaidAfterOneMoreApproval(t *testing.T) {
+func TestAWaitingRunOfAReleaseKeepsItsColumnsAndIsPaidAfterOneMoreApproval(t *testing.T) {
 	t.Parallel()
-	o, e := openRunOfRelease0100(t, "c6daccc6891f8f56ee4fc9c08ec536d943666053e0a4f84404e57604d262f29e")
-	if e.Name != "may" || e.Status != request.Incomplete || e.PaidRows != 0 {
-		t.Errorf("got %+v, want may without all approvals", e.Item)
-	}
-	o.hasRows(e, "300 invoice 1", "100 invoice 2", "500 invoice 3")
-	o.reads(e.Link, "Entered 2027-01-05 12:15 UTC by clerk", "Approved by "+o.Alice.Address.String(),
-		"Matches: 9.00 in 3 payments", `the column "Status" is not used`, "Go to row 2", "Status withheld by the author",
-		"Note urgent 1 3.00 by Friday 1 1.00 (empty) 1 5.00", "From the file: Note: urgent", "From the file: Note: by Friday")
+	for release, runs := range releasedRuns {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			o, e := openReleasedRun(t, release, runs.may)
+			if e.Name != "may" || e.Status != request.Incomplete || e.PaidRows != 0 {
+				t.Errorf("got %+v, want may without all approvals", e.Item)
+			}
+			o.hasRows(e, "300 invoice 1", "100 invoice 2", "500 invoice 3")
+			o.reads(e.Link, runs.entered, "Approved by "+o.Alice.Address.String(),
+				"Matches: 9.00 in 3 payments", `the column "Status" is not used`, "Go to row 2", "Status withheld by the author",
+				"Note urgent 1 3.00 by Friday 1 1.00 (empty) 1 5.00", "From the file: Note: urgent", "From the file: Note: by Friday")
 
-	o.approve(e, o.Bob)
-	o.settle()
-	o.is(e, request.Final)
-	o.hasPaid(101 + 900) // the desk has also finished april
+			o.approve(e, o.Bob)
+			o.settle()
+			o.is(e, request.Final)
+			o.hasPaid(101 + 900) // the desk has also finished april
+		})
+	}
 }
