@@ -16,8 +16,8 @@ import (
 
 // The code of these releases has saved a network whose Secrets have no real keys, as testdata/RELEASE.age. The file
 // RELEASE-cluster.json has the network with its marker, and its objects. That of 0.7.0 also has the Secret web-restore of
-// a restore. Never change these files.
-var releases = []string{"0.7.0", "0.10.0"}
+// a restore, and that of 0.11.0 a desk and a webhook with their claims. Never change these files.
+var releases = []string{"0.7.0", "0.10.0", "0.11.0"}
 
 // clusterWith answers kubectl get, by name or by the label of a network.
 func clusterWith(objects []*Object) *Cluster {
@@ -56,11 +56,12 @@ func TestASaveOfAReleaseIsStillCurrent(t *testing.T) {
 	}
 }
 
-func TestASaveOfRelease0100IsReadWhole(t *testing.T) {
-	t.Parallel()
+// releasedSample is what the saves from 0.10.0 on have in common.
+func releasedSample(t *testing.T, release string, savedAt time.Time) *File {
+	t.Helper()
 	want := sample(t)
-	want.SavedAt = time.Date(2027, time.January, 5, 12, 13, 33, 0, time.UTC)
-	want.Treasury, want.Image = "pos1treasury", "posnet:0.10.0"
+	want.SavedAt = savedAt
+	want.Treasury, want.Image = "pos1treasury", "posnet:"+release
 	want.NamespaceLabels = map[string]string{"team": "payments"}
 
 	treasury, genesis, claim := want.Objects[0], want.Objects[1], want.Objects[2]
@@ -70,8 +71,34 @@ func TestASaveOfRelease0100IsReadWhole(t *testing.T) {
 		Data: map[string]string{"tokens.json": "eyJwYXlyb2xsIjp7ImN1cnJlbnQiOnt9fX0="},
 	}
 	want.Objects = []*Object{tokens, treasury, claim, genesis}
+	return want
+}
 
+func TestASaveOfRelease0100IsReadWhole(t *testing.T) {
+	t.Parallel()
+	want := releasedSample(t, "0.10.0", time.Date(2027, time.January, 5, 12, 13, 33, 0, time.UTC))
 	if got, _ := readReleased(t, "0.10.0"); !sameJSON(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestASaveOfRelease0110IsReadWholeAndNamesItsVolumes(t *testing.T) {
+	t.Parallel()
+	got, objects := readReleased(t, "0.11.0")
+	want := releasedSample(t, "0.11.0", time.Date(2027, time.January, 9, 1, 34, 19, 0, time.UTC))
+	want.Network.Spec = objects[0].Spec
+
+	claim := func(component, volume string) *Object {
+		labels := map[string]string{"posnet.dev/network": "web", "app.kubernetes.io/component": component}
+		return &Object{
+			APIVersion: "v1", Kind: "PersistentVolumeClaim", Metadata: Metadata{Name: "web-" + component, Labels: labels},
+			Spec: Fields{"volumeName": volume},
+		}
+	}
+	beforeGenesis := len(want.Objects) - 1
+	want.Objects = slices.Insert(want.Objects, beforeGenesis, claim("desk-finance", "pv-2"), claim("webhook-erp", "pv-3"))
+
+	if !sameJSON(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
