@@ -10,6 +10,7 @@ import (
 	"io"
 	"io/fs"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -127,6 +129,54 @@ func continueReleased(t *testing.T, archive string) {
 	network.get(0, "transactions/"+id+"/proof", p)
 	if _, err := p.Check(genesis.Hash(), file); err != nil {
 		t.Errorf("a proof of a new transaction: %v", err)
+	}
+}
+
+// Release 0.11.0 wrote open-0.11.0.tar.gz and private-0.11.0.tar.gz much as [makeReleasedPrivate] does, but its node got
+// neither --private-chain nor --upgrade: only the file of posnet genesis create, which is kept as created-genesis.json. The
+// faucet has paid the names "paid" and "last" and the run "may" of 101 rows, and has cancelled "cancelled". The open chain
+// has only one transfer besides. Never change them.
+func TestTheNamesAndRunsInTheDirectoriesOfRelease0110StayUsed(t *testing.T) {
+	t.Parallel()
+	for kind, withoutToken := range map[string]int{"open": http.StatusOK, "private": http.StatusUnauthorized} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			unpackReleased(t, "testdata/"+kind+"-0.11.0.tar.gz", dir)
+			placeReleasedKeys(t, dir, false)
+			network := &testNet{t: t, dirs: []string{dir}, nodes: make([]*testNode, 1)}
+			network.start(0)
+			port := network.nodes[0].ports.API
+			if got := statusOfGet(t, port, "/api/v1/status", ""); got != withoutToken {
+				t.Errorf("a request without a token has the status %d, want %d", got, withoutToken)
+			}
+
+			text, err := os.ReadFile(filepath.Join(dir, "created-genesis.json"))
+			require.NoError(t, err)
+			genesis, err := chain.ParseGenesis(text)
+			require.NoError(t, err)
+			if genesis.Private != (kind == "private") || genesis.Protocol != chain.Version3 {
+				t.Errorf("the genesis file is read as private: %t, with version %d", genesis.Private, genesis.Protocol)
+			}
+
+			var answers map[string]any // of the release, by path
+			text, err = os.ReadFile(filepath.Join(dir, "recorded.json"))
+			require.NoError(t, errors.Join(err, json.Unmarshal(text, &answers)))
+			for path, want := range answers {
+				includes(t, path, answerOf(t, port, path, releasedToken), want)
+			}
+
+			faucet := chain.Address(releasedKey("faucet").Public())
+			for name, status := range map[string]string{
+				"paid": "used", "last": "used", "cancelled": "used", "cancelled#1": "used",
+				"may#1": "used", "may#2": "used", "may#3": "unused",
+			} {
+				ticket, err := chain.TicketFor(genesis.Hash(), name)
+				require.NoError(t, err)
+				got := answerOf(t, port, fmt.Sprintf("accounts/%s/tickets/%d", faucet, ticket), releasedToken)
+				includes(t, "the ticket of "+name, got, map[string]any{"status": status})
+			}
+		})
 	}
 }
 
