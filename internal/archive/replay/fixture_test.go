@@ -3,23 +3,30 @@ package replay
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"flag"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"os"
 	"slices"
 	"testing"
 
 	"filippo.io/age"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
+	"github.com/posnet/posnet/internal/archive"
+	"github.com/posnet/posnet/internal/desk/history"
+	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/recovery"
 )
 
 var newFixture = flag.String("new-fixture", "", "write an archive of the present format to this new `file`")
 
 // fixtures are archives that every later release must read. Never change one: add one for a new format. Each is of a
-// private chain, and has a recovery whose file is recovery.json.
+// private chain. Those before 0.11.0 have a recovery, whose file is recovery.json.
 var fixtures = []struct {
 	file, genesis, lastBlock          string
 	firstHeight, height, transactions uint64 // that a verification reports
@@ -48,7 +55,31 @@ var fixtures = []struct {
 
 		firstHeight: 1, height: 15, transactions: 4,
 	},
+	// posnet archive write of release 0.11.0 wrote this one, of that release's private data directory in node/integration.
+	{
+		file:      "testdata/0.11.0.zip",
+		genesis:   genesisOfRelease0110,
+		lastBlock: "811a5f8726ccff887a0194320fc2f62ddb00382b088927c74cf70111241b85fa",
+
+		firstHeight: 1, height: 18, transactions: 18,
+	},
+	{
+		file:      movedArchive,
+		genesis:   genesisOfRelease0110,
+		lastBlock: "9054057746da131646767bdf4bf95240fe109169653618d76c7dab3813ea0ada",
+
+		firstHeight: 22, height: 22,
+	},
 }
+
+const (
+	genesisOfRelease0110 = "be10a7b3927f19c34db67a918431ae5d1e9577e5fa593a70130e0345cbf0cf64"
+
+	// movedArchive follows 0.11.0.zip, as after a move of the backup. The node was restored from that archive's snapshot, so
+	// it lacked the blocks before 18. A desk then paid the run "june" and cancelled "july", and the faucet paid once more.
+	// Only then did posnet archive write of that release begin here, with --desks-file.
+	movedArchive = "testdata/0.11.0-moved.zip"
+)
 
 func TestArchivesOfEveryFormatAreVerifiedAndRestored(t *testing.T) {
 	t.Parallel()
@@ -58,9 +89,11 @@ func TestArchivesOfEveryFormatAreVerifiedAndRestored(t *testing.T) {
 
 	for _, f := range fixtures {
 		r := reader{t: t, bucket: readFixture(t, f.file), identities: []age.Identity{archivetest.Identity(t, "fixture")}}
-		var err error
-		r.recoveries, err = recovery.Parse(r.bucket.Objects["recovery.json"])
-		must(t, err)
+		if text, isRecovered := r.bucket.Objects["recovery.json"]; isRecovered {
+			var err error
+			r.recoveries, err = recovery.Parse(text)
+			must(t, err)
+		}
 		must(t, r.genesis.UnmarshalText([]byte(f.genesis)))
 
 		verified := r.verify()
@@ -75,6 +108,58 @@ func TestArchivesOfEveryFormatAreVerifiedAndRestored(t *testing.T) {
 				t.Errorf("%s: got %+v", f.file, o.result)
 			}
 			o.warns("")
+		}
+	}
+}
+
+func openMovedArchive(t *testing.T) *archive.Archive {
+	t.Helper()
+	cfg := archive.Config{
+		Bucket: readFixture(t, movedArchive), Keys: archive.Keys{Identities: []age.Identity{archivetest.Identity(t, "fixture")}},
+		Strict: true, Log: slog.New(slog.DiscardHandler),
+	}
+	must(t, cfg.Genesis.UnmarshalText([]byte(genesisOfRelease0110)))
+	a, err := archive.New(cfg)
+	must(t, err)
+	return a
+}
+
+func TestTheBlocksBeforeTheLateStartOfRelease0110AreRead(t *testing.T) {
+	t.Parallel()
+	a := openMovedArchive(t)
+	must(t, a.CheckEarlier(t.Context()))
+
+	extent, err := a.Extent(t.Context())
+	must(t, err)
+	if extent.First != 22 || extent.Gap != nil || extent.Unstored == nil || extent.Unstored.Last != 17 {
+		t.Errorf("got %+v without the blocks %+v, want a start at 22, no gap, and the blocks from 18 on", extent, extent.Unstored)
+	}
+}
+
+func TestTheDeskRecordsInTheArchiveOfRelease0110AreRestored(t *testing.T) {
+	t.Parallel()
+	a := openMovedArchive(t)
+	directory, err := store.Open(vfs.Default, t.TempDir(), a.GenesisHash())
+	must(t, err)
+	unread, err := a.ReadRecords(t.Context(), "finance", func(file []byte) error {
+		_, err := history.Import(directory, file)
+		return err
+	})
+	must(t, errors.Join(append(unread, err)...))
+
+	for id, want := range map[string]struct {
+		name         string
+		cancellation bool
+	}{
+		"cabbdcdefac7398af806bf8c7b3c417eadba445271cd76ce8a533a760208e9c4": {name: "june"},
+		"cf0b4bd144927664f4e63816ae11123211599d91c05cf57271fb2f42c5165cf5": {name: "july", cancellation: true},
+	} {
+		var hash chain.Hash
+		must(t, hash.UnmarshalText([]byte(id)))
+		got, err := history.New(directory).Load(hash)
+		must(t, err)
+		if got.Name != want.name || got.Cancellation != want.cancellation || got.Status != "final" || len(got.Approvals) != 2 {
+			t.Errorf("got %+v, want %+v, final and with two approvals", got, want)
 		}
 	}
 }
