@@ -23,7 +23,7 @@ const (
 	withDesk       = `desks: [{name: finance, accounts: [` + acme + `]}]`
 )
 
-// reportDesks makes the writer one of this release, with these problems by desk.
+// reportDesks makes the writer report these problems, by desk.
 func (w *backedUpCluster) reportDesks(problems map[string]string) {
 	w.change = func(s *progress.Status) { s.Desks = problems }
 }
@@ -34,20 +34,10 @@ func (w *backedUpCluster) desksOfWriter() string {
 	return string(reader.Data[progress.DesksFile])
 }
 
-func TestTheWriterReadsTheDeskWithAReadOnlyTokenOnceItsImageCan(t *testing.T) {
+func TestTheWriterReadsTheDeskWithAReadOnlyToken(t *testing.T) {
 	t.Parallel()
 	w := newBackedUpCluster(t, `{validators: {replicas: 1}, networkPolicy: {apiFrom: []}, `+withDesk+`}`)
 	w.declare("s3://books/web")
-	w.settle()
-	w.wait(time.Minute)
-	w.wait(0)
-	w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionFalse, v1alpha1.ReasonRecordsMissing, "the image is too old")
-	w.wantArchived(5)
-	if w.desksOfWriter() != "" || w.setting(desired.KeepBlocksKey) != "100" {
-		t.Errorf("the old writer gets %q, and nodes keep %q blocks", w.desksOfWriter(), w.setting(desired.KeepBlocksKey))
-	}
-
-	w.reportDesks(map[string]string{"finance": ""})
 	w.settle()
 	w.wait(time.Minute)
 	w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "")
@@ -112,8 +102,7 @@ func (w *fakeCluster) endRecordsPod(end *corev1.ContainerState) {
 func TestARestoredDeskStartsOnlyWithItsRecords(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string]func(*restorable){
-		"they are restored":    func(w *restorable) { w.records = nil },
-		"the image is too old": func(w *restorable) { w.records = surveyEnd(1, "posnet: unknown flag: --desk") },
+		"they are restored": func(w *restorable) { w.records = nil },
 		"the owner gives them up": func(w *restorable) {
 			claim := &corev1.PersistentVolumeClaim{}
 			w.get(deskName, claim)

@@ -104,6 +104,10 @@ func (w *backedUpCluster) Writer(context.Context, string) (progress.Status, erro
 		URL: containerOf(&pod.Spec, "backup").Args[2], Listed: true, Problem: w.problem, StartedAt: w.clock, CompleteAt: w.clock,
 		FirstHeight: max(1, w.begunAt), Height: w.stored, Hash: chain.Sum(nil), Time: time.Unix(1_700_000_000, 0),
 	}
+	s.Desks = map[string]string{}
+	for _, desk := range w.network().Spec.Desks {
+		s.Desks[desk.Name] = ""
+	}
 	if w.change != nil {
 		w.change(&s)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/volumes"
 )
 
-// reportPrunable makes all nodes report disks of 10Gi as this release does, with so many Gi used and prunable.
+// reportPrunable makes all nodes report disks of 10Gi, with so many Gi used and prunable.
 func (w *fakeCluster) reportPrunable(used, prunable int64) {
 	for ordinal := range desired.Replicas(w.network()) {
 		w.fill(ordinal, used, 10, 0)
@@ -79,7 +79,7 @@ func TestNodesMayUseAllThatTheirVolumesHaveGot(t *testing.T) {
 	}
 }
 
-func TestNodesOfTheLastReleasePruneOnlyWhileTheBackupIsCurrent(t *testing.T) {
+func TestNodesMayPruneWhatTheBackupHasEvenWhileItFails(t *testing.T) {
 	t.Parallel()
 	w := newBackedUpCluster(t, `{}`)
 	wantKept := func(when, want string) {
@@ -91,55 +91,26 @@ func TestNodesOfTheLastReleasePruneOnlyWhileTheBackupIsCurrent(t *testing.T) {
 			t.Errorf("%s, nodes keep %q blocks, want %q", when, got, want)
 		}
 	}
-	for ordinal := range int32(4) {
-		w.fill(ordinal, 7, 10, 0)
-	}
+	w.reportPrunable(7, 6)
 
 	w.declare("s3://books/web")
-	wantKept("before the writer has reported", "")
+	wantKept("before the writer has reported", "100")
+	if got := w.archived(); got != desired.NothingArchived {
+		t.Errorf("before the writer has reported, nodes are told that %q is archived", got)
+	}
 	w.settle()
 	wantKept("while the backup is current", "100")
 	w.wantWarning("")
 
 	w.problem = "access denied"
-	wantKept("while it fails", "")
+	w.reportPrunable(7, 0)
+	wantKept("while it fails", "100")
+	w.wantArchived(5)
 	w.wantCondition(v1alpha1.ConditionStorageSufficient, metav1.ConditionFalse, v1alpha1.ReasonVolumeFilling, "repair the backup")
-
-	// Newer nodes wait by themselves, so they may still remove the blocks that the backup has.
-	w.reportPrunable(7, 3)
-	delete(w.room, 3) // a pod that restarts is like the others with its image
-	wantKept("with nodes that wait for the backup", "100")
 
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Backup = nil })
 	wantKept("without a backup", "")
 	if got := w.archived(); got != desired.NothingArchived {
 		t.Errorf("a node that has yet to read that is told that %q is archived", got)
-	}
-}
-
-func TestNodesOfTheLastReleaseKeepTheBlocksBeforeALateBackup(t *testing.T) {
-	t.Parallel()
-	w := newBackedUpCluster(t, `{}`)
-	w.first, w.begunAt = 2, 4
-	for ordinal := range int32(4) {
-		w.fill(ordinal, 7, 10, 0)
-	}
-	w.declare("s3://books/web")
-	w.settle()
-
-	for _, step := range []struct {
-		first uint64
-		kept  string
-	}{{2, ""}, {4, "100"}} {
-		w.first = step.first
-		w.wait(time.Minute)
-		w.wait(time.Minute)
-		w.wait(0)
-		if got := w.setting(desired.KeepBlocksKey); got != step.kept {
-			t.Errorf("from block %d on, nodes keep %q blocks, want %q", step.first, got, step.kept)
-		}
-		if step.kept == "" {
-			w.wantCondition(v1alpha1.ConditionStorageSufficient, metav1.ConditionFalse, v1alpha1.ReasonVolumeFilling, "a newer release")
-		}
 	}
 }

@@ -69,14 +69,14 @@ func TestTheNetworkOfEachReleaseIsTakenOverWholeAndNoPodRestarts(t *testing.T) {
 			case !w.get(was.GetName(), now) || now.GetUID() != was.GetUID():
 				t.Errorf("%T %s is gone", was, was.GetName())
 			case isCompanion && renewsCompanions:
+			case was.GetName() == writerName+"-reader" && release != "0.11.0": // it gains the list of desks
 			case !equality.Semantic.DeepEqual(lastingPart(now), lastingPart(was)):
 				t.Errorf("%T %s of %s has changed from\n%+v\nto\n%+v", was, was.GetName(), release, lastingPart(was), lastingPart(now))
 			}
 		}
 		w.wantSameChain(before)
 		if w.network().Spec.Backup != nil {
-			w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionFalse, v1alpha1.ReasonRecordsMissing,
-				"blocks are stored, but no records of the desks, because the image is too old")
+			w.wantCondition(v1alpha1.ConditionBackedUp, metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "")
 			w.wantBooks(v1alpha1.ReasonCurrent, "")
 		}
 	})
@@ -140,11 +140,7 @@ func TestTheNetworkOfEachReleaseFollowsItsSpec(t *testing.T) {
 			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Storage.KeepBlocks = new(int64(100)) })
 			w.round()
 		}
-		kept := "100"
-		if release == "0.5.0" || release == "0.6.0" { // its writer is being replaced, and old nodes prune only while the backup is current
-			kept = ""
-		}
-		w.wantKeptBlocks("in the end", kept)
+		w.wantKeptBlocks("in the end", "100")
 
 		w.scaleTo(5)
 		w.untilStaked(w.r, stakes)

@@ -28,9 +28,6 @@ func TestLiveSettingsAreWhatNodesRead(t *testing.T) {
 		"no backup": {`{}`, func(*desired.Input) {}, map[string]string{"log-level": "info", "disk-size": "10737418240", "archived": "0"}},
 		"a backup": {`{storage: {size: 500M}, backup: {claimName: books}}`, withArchive,
 			map[string]string{"log-level": "info", "disk-size": "500000000", "keep-blocks": "100", "archived": "7:" + hash}},
-		"pruning is withheld": {`{storage: {keepBlocks: 500}, backup: {claimName: books}}`,
-			func(in *desired.Input) { withArchive(in); in.WithholdsPruning = true },
-			map[string]string{"log-level": "info", "disk-size": "10737418240", "archived": "7:" + hash}},
 		"as declared": {`{logLevel: debug, storage: {keepBlocks: 50000, archives: 2}}`, func(*desired.Input) {},
 			map[string]string{"log-level": "debug", "disk-size": "10737418240", "keep-blocks": "50000", "archives": "2"}},
 		"accounts have names": {`{accountNames: [{address: pos1a, name: "Shop #2"}, {address: pos1b, name: Müller}]}`, func(*desired.Input) {},
@@ -57,7 +54,7 @@ func TestDisksAreNoMatterOfThePods(t *testing.T) {
 		t.Fatal(err)
 	}
 	in := input(network(t, "demo", `{storage: {maxSize: 1Ti, keepBlocks: 50000, archives: 2}}`))
-	in.WithholdsPruning, in.VolumeSize, in.TrustedBlock = true, 15<<30, desired.TrustedBlock{Height: 1}
+	in.VolumeSize, in.TrustedBlock = 15<<30, desired.TrustedBlock{Height: 1}
 	set, err := desired.StatefulSet(in)
 	if err != nil {
 		t.Fatal(err)

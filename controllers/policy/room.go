@@ -29,8 +29,8 @@ type RoomFacts struct {
 	Archives   int32
 	// HasBackup means that the spec declares one, and BackupIsCurrent that it has the recent blocks.
 	HasBackup, BackupIsCurrent bool
-	// IsWithheld means that nodes may not prune with their present image, and HasPruned that none has block 1.
-	IsWithheld, HasPruned bool
+	// HasPruned means that no node has block 1.
+	HasPruned bool
 }
 
 // Crowded are the disks that will be full unless they grow.
@@ -120,8 +120,6 @@ func (f RoomFacts) pruningAdvice(disks []Disk) []string {
 		return nil // they are to keep all blocks
 	case f.HasBackup && !f.BackupIsCurrent:
 		return []string{"repair the backup, for which pruning waits: see the condition BackedUp"}
-	case f.IsWithheld:
-		return []string{"export the books, and set spec.image to a newer release, whose backup stores the blocks before its start"}
 	case f.KeepBlocks == 0:
 		backup := "set spec.backup, and nodes remove their oldest blocks once it has them"
 		if f.HasPruned {

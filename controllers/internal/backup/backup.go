@@ -77,7 +77,7 @@ func (m *Memory) Sync(ctx context.Context, in Input, companions companion.Compan
 	var f facts
 	f.unprotected = in.Private && len(spec.Recipients) == 0 && !spec.Unencrypted
 	if in.Genesis != "" && !f.unprotected {
-		f.writer = companions.Run(ctx, m.withDesks(&in, writer(&in)))
+		f.writer = companions.Run(ctx, writer(&in))
 	}
 	if f.writer.Host != "" {
 		f.report, f.writer.Waits = ask(ctx, &in, writers, f.writer.Host)

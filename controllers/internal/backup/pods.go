@@ -79,6 +79,7 @@ func writer(in *Input) companion.Spec {
 	spec := archiveCommand(in, "write", false)
 	spec.Name = writerName
 	spec.ReadsAPI = true
+	spec.Desks = in.Desks
 	spec.MetricsPort = "backup-metrics"
 	spec.Metrics = writerMetrics
 	spec.Resources = writerResources()

@@ -7,20 +7,12 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/archive/progress"
 )
 
 // maxRecordDelay is for how long records of a desk may be missing, as while it restarts or its tokens change.
 const maxRecordDelay = 3 * time.Minute
-
-// withDesks has a writer store the records of the desks. One of release 0.10.0 cannot, and is not restarted for them.
-func (m *Memory) withDesks(in *Input, writer companion.Spec) companion.Spec {
-	writer.Desks = in.Desks
-	writer.KnowsDesks = m.report != nil && m.report.Desks != nil
-	return writer
-}
 
 // checkRecords says why the backup lacks records of the desks. It is empty if it does not, or has only for a short time.
 // report may be nil.
@@ -32,8 +24,6 @@ func (m *Memory) checkRecords(in *Input, report *progress.Status) string {
 	case len(spec.Recipients) == 0 && !spec.Unencrypted:
 		return "no records of the desks, which are private: set spec.backup.recipients, " +
 			"or accept with spec.backup.unencrypted that every reader of the backup sees them"
-	case report.Desks == nil:
-		return "no records of the desks, because the image is too old: set spec.image to a newer release"
 	}
 
 	var missing []string

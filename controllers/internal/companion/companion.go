@@ -70,10 +70,8 @@ type Spec struct {
 	ReadsAPI bool
 	// Submits gives it a token with which it may submit transactions, instead of a read-only one.
 	Submits bool
-	// Desks are listed in its connection directory, each with a read-only token. The first of them may restart its pod, so
-	// that waits until it KnowsDesks.
-	Desks      []Desk
-	KnowsDesks bool
+	// Desks are listed in its connection directory, each with a read-only token.
+	Desks []Desk
 	// MetricsPort names the port [desired.PrivatePort], at which it serves /metrics, /healthz and /readyz; empty: none.
 	// With one, it gets --metrics-address and --log-format.
 	MetricsPort string

@@ -73,7 +73,7 @@ func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error)
 	if err := r.addToken(ctx, &c, spec, stored); err != nil {
 		return c, err
 	}
-	err = r.addDesks(ctx, &c, spec, stored)
+	err = r.addDesks(ctx, &c, spec)
 	return c, err
 }
 
@@ -104,9 +104,8 @@ func (r *Runner) addToken(ctx context.Context, c *connection, spec *Spec, stored
 }
 
 // addDesks adds [Spec].Desks. It leaves out one whose Secret has no token, which cannot run either.
-func (r *Runner) addDesks(ctx context.Context, c *connection, spec *Spec, stored *corev1.Secret) error {
-	_, wasListed := stored.Data[progress.DesksFile]
-	if len(spec.Desks) == 0 || (!wasListed && !spec.KnowsDesks) {
+func (r *Runner) addDesks(ctx context.Context, c *connection, spec *Spec) error {
+	if len(spec.Desks) == 0 {
 		return nil
 	}
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -34,9 +33,8 @@ func restoreRecords(
 	}
 
 	state := runner.Run(ctx, restorer(in, desk))
-	imageIsTooOld := strings.Contains(state.Problem, "unknown flag: --desk") // so was its writer, which has stored no records
 	switch {
-	case (state.Done || imageIsTooOld) && !in.Network.Spec.Paused:
+	case state.Done && !in.Network.Spec.Paused:
 		next := claim.DeepCopy()
 		delete(next.Annotations, AwaitsRecordsAnnotation)
 		return companion.State{Waits: "it starts next"}.With(runner.Cluster.Patch(ctx, claim, next))

@@ -62,7 +62,7 @@ func (in *Input) keepsItsBlocks(ordinal int32, height uint64) string {
 	case desired.KeepBlocks(in.Network) == 0:
 		return "set spec.backup, and it rejoins once the backup has them; or set spec.storage.keepBlocks, and it deletes " +
 			"what may be their only copy, as every node then does with its oldest blocks when its volume fills"
-	case spec.Backup != nil && !in.BackupIsCurrent() && (in.WithholdsPruning() || in.BackupHeight() < height):
+	case spec.Backup != nil && !in.BackupIsCurrent() && in.BackupHeight() < height:
 		return "it rejoins once the backup has them, so repair that: see the condition BackedUp"
 	}
 	return ""

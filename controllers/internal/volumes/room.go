@@ -19,9 +19,6 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// prunedBelow is how full, in percent, the disk of a node is at most while pruning makes room.
-const prunedBelow = 75
-
 // diskOf is the disk that the node of a pod reports.
 func (in *Input) diskOf(ordinal int32, node *chainclient.Node) policy.Disk {
 	reported, claim := node.Disk, in.Claim(ordinal)
@@ -40,13 +37,9 @@ func (in *Input) diskOf(ordinal int32, node *chainclient.Node) policy.Disk {
 		disk.FullIn = int64(*seconds)
 	}
 
-	prunes := desired.KeepBlocks(in.Network) > 0 && ordinal >= in.Network.Spec.Storage.Archives && !in.WithholdsPruning()
-	switch {
-	case reported.PrunableBytes != nil && reported.StateBytes != nil:
+	if reported.PrunableBytes != nil && reported.StateBytes != nil {
 		disk.State = int64(min(*reported.StateBytes, reported.UsedBytes))
 		disk.Prunable = int64(min(*reported.PrunableBytes, reported.UsedBytes))
-	case prunes && disk.Used <= disk.Size/100*prunedBelow: // all that a node of release 0.10.0 tells
-		disk.Prunable = disk.Used
 	}
 	return disk
 }
@@ -62,7 +55,6 @@ func (s *Syncer) roomFacts(in *Input, volumes policy.VolumeDecision) policy.Room
 		Archives:        n.Spec.Storage.Archives,
 		HasBackup:       n.Spec.Backup != nil,
 		BackupIsCurrent: in.BackupIsCurrent(),
-		IsWithheld:      in.WithholdsPruning(),
 		HasPruned:       !slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return v.Node != nil && v.Node.FirstHeight == 1 }),
 	}
 }

@@ -54,8 +54,7 @@ type Status struct {
 	// OtherChains are the genesis hashes of the other chains that have an archive at the same location.
 	OtherChains []chain.Hash `json:"otherChains,omitempty"`
 
-	// Desks has each desk that the writer was given, by name: why records of it are missing, or "" if none are. It is nil
-	// only in the status of release 0.10.0, whose writer stores no records.
+	// Desks has each desk that the writer was given, by name: why records of it are missing, or "" if none are.
 	Desks map[string]string `json:"desks"`
 }
 
