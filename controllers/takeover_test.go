@@ -26,15 +26,16 @@ import (
 
 // testdata/VERSION/cluster.jsonl has the objects that the operator of a release has made in its own fake cluster, one a
 // line, with the defaults of its CRD. The network is private from 0.4.0 on, and has a backup, an export, a webhook and a
-// desk from 0.5.0 on. The files omit what Kubernetes derives from a pod template, and the private keys: each was made from
-// a seed of 32 equal bytes. Never change them.
+// desk from 0.5.0 on. From 0.11.0 on, its claims are bound to PersistentVolumes with the reclaim policy Delete, which the
+// operator has then retained. The files omit what Kubernetes derives from a pod template, and the private keys: each was
+// made from a seed of 32 equal bytes. Never change them.
 
 // forEachRelease runs a test on the stored objects of each operator.
 func forEachRelease(t *testing.T, test func(t *testing.T, release string, w *storedCluster)) {
 	t.Helper()
 	files, err := filepath.Glob("testdata/*/cluster.jsonl")
 	require.NoError(t, err)
-	if len(files) < 10 {
+	if len(files) < 11 {
 		t.Fatalf("a release is missing in %v", files)
 	}
 	for _, file := range files {
@@ -66,7 +67,7 @@ func TestTheNetworkOfEachReleaseIsTakenOverWholeAndNoPodRestarts(t *testing.T) {
 			now := was.DeepCopyObject().(client.Object)
 			_, isCompanion := was.(*appsv1.Deployment)
 			switch {
-			case !w.get(was.GetName(), now) || now.GetUID() != was.GetUID():
+			case w.api.Get(t.Context(), client.ObjectKeyFromObject(was), now) != nil || now.GetUID() != was.GetUID():
 				t.Errorf("%T %s is gone", was, was.GetName())
 			case isCompanion && renewsCompanions:
 			case was.GetName() == writerName+"-reader" && release != "0.11.0": // it gains the list of desks
@@ -94,6 +95,8 @@ func lastingPart(o client.Object) any {
 	case *batchv1.CronJob:
 		return typed.Spec.Schedule
 	case *corev1.PersistentVolumeClaim:
+		return typed.Spec
+	case *corev1.PersistentVolume:
 		return typed.Spec
 	case *corev1.Secret:
 		return typed.Data
@@ -153,6 +156,52 @@ func TestTheNetworkOfEachReleaseFollowsItsSpec(t *testing.T) {
 			t.Errorf("the claim requests %s, want 2Gi", size)
 		}
 	})
+}
+
+// retainedVolumes returns the names of the PersistentVolumes of release 0.11.0.
+func (w *storedCluster) retainedVolumes() (names []string) {
+	w.t.Helper()
+	for _, o := range w.loaded {
+		if _, isVolume := o.(*corev1.PersistentVolume); isVolume {
+			names = append(names, o.GetName())
+		}
+	}
+	if len(names) != 6 {
+		w.t.Fatalf("got the volumes %q, want those of four validators, a desk and a webhook", names)
+	}
+	return names
+}
+
+func TestTheVolumesThatRelease0110HasRetainedGetTheirFormerPolicyBack(t *testing.T) {
+	t.Parallel()
+	w := loadCluster(t, "testdata/0.11.0/cluster.jsonl")
+	w.takeOver()
+	w.wantPolicy(retainPolicy, w.retainedVolumes()...)
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Storage.Retention = v1alpha1.DeleteData })
+	w.round()
+	w.wantPolicy(deletePolicy, w.retainedVolumes()...)
+}
+
+func TestNoChainBeginsBesideTheVolumesThatRelease0110HasRetained(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("testdata/0.11.0/cluster.jsonl")
+	require.NoError(t, err)
+
+	// The namespace was deleted, and the manifest is applied again.
+	w := newFakeCluster(t, `{}`)
+	w.next = 1000 // later than every stored UID
+	for _, o := range decodeLines(t, text) {
+		if volume, isVolume := o.(*corev1.PersistentVolume); isVolume {
+			w.must(w.api.Create(t.Context(), volume))
+			volume.Status.Phase = corev1.VolumeReleased
+			w.must(w.api.Status().Update(t.Context(), volume))
+		}
+	}
+
+	w.runFor(w.operator(), 5, time.Second)
+	w.wantGeneses(0)
+	w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonOldVolumes, "pvc-00000000-0000-0000-0000-000000000002")
 }
 
 // storedCluster runs a network that another operator has made.
