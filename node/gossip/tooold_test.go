@@ -1,10 +1,11 @@
 package gossip
 
 import (
-	"io"
 	"log/slog"
 	"slices"
 	"testing"
+
+	"github.com/libp2p/go-libp2p/core/network"
 )
 
 // startTooOld starts a node that announces only the first consensus protocol.
@@ -12,6 +13,7 @@ func startTooOld(t *testing.T) *node {
 	t.Helper()
 	n := start(t, nil)
 	n.host.RemoveStreamHandler(n.protos.consensus)
+	n.host.SetStreamHandler(n.protos.firstConsensus, func(s network.Stream) { _ = s.Reset() })
 	return n
 }
 
@@ -25,7 +27,7 @@ func TestAPeerThatIsTooOldIsRefusedOnceAndConnectsAfterItsUpgrade(t *testing.T) 
 		eventually(t, "it has connected", func() bool { return old.dial(t.Context(), n.host.Peerstore().PeerInfo(n.ID())) == nil })
 		eventually(t, "it is disconnected", func() bool { return log.count("too old") > 0 && !old.isConnected(n.ID()) })
 	}
-	if got := log.count("goes through 0.10.0"); got != 1 {
+	if got := log.count("goes through 0.10.0 and 0.11.0"); got != 1 {
 		t.Errorf("the log names the remedy %d times, want once", got)
 	}
 	if len(n.Peers()) > 0 || n.gate.Bans.Banned(old.ID()) {
@@ -45,20 +47,5 @@ func TestASeedThatIsTooOldIsReportedWithTheRemedy(t *testing.T) {
 		report := hourlyReports(start(t, func(c *Config) { c.Seeds = []string{seed} }))
 		want := []string{seed + " " + errTooOld.Error()}
 		eventually(t, "that is the error of "+seed, func() bool { return slices.Equal(report(), want) })
-	}
-}
-
-func TestTheFirstConsensusProtocolIsAnnouncedAndCarriesNothing(t *testing.T) {
-	t.Parallel()
-	n := start(t, nil)
-	peer := connectAttacker(t, n, nil)
-	if announced, _ := peer.Peerstore().FirstSupportedProtocol(n.ID(), n.protos.firstConsensus); announced == "" {
-		t.Fatal("it is not announced")
-	}
-
-	s := peer.open(t, n.protos.firstConsensus)
-	n.Broadcast(FrameVote, []byte("vote"))
-	if got, err := io.ReadAll(s); len(got) > 0 || err == nil {
-		t.Errorf("got %q and %v, want a reset", got, err)
 	}
 }
