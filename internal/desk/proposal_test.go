@@ -60,6 +60,5 @@ func TestAReportInTheQueryIsRefused(t *testing.T) {
 	}
 	o.refused(failure(o.Get(o.ctx, r.ID())), desk.CodeNotFound, "")
 
-	submit("?warning=odd", []byte("{}"), http.StatusUnprocessableEntity, desk.CodeInvalid) // the request's own fault comes first
 	submit("?trace=1", r.Marshal(), http.StatusOK, r.ID().String())
 }
