@@ -15,7 +15,7 @@ import (
 )
 
 // No client gives a name an ordinary nonce, but outboxes hold such payments from releases up to 0.10.0. This file writes them in
-// each client's format, for names of lower-case letters, digits and hyphens. The tests in hack/released let the release write them.
+// each client's format, for names of lower-case letters, digits and hyphens. Each client's fixtures have real ones.
 
 // stored leaves an order in the outbox with nonce 1, unless a change says otherwise. No node has the transaction, but the audit
 // delivers it.

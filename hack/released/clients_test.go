@@ -106,20 +106,16 @@ func (u *user) rowsOf(action string) int {
 
 // pay pays the name in its form. A library pays the first rows of a run as a deal with the run's name.
 func (u *user) pay() answer {
-	// Without the option, the release gives a name its ticket only with an outbox that it has marked.
-	ticket := u.client.isReleased && u.form == withTicket
 	first := u.rows[0]
 	switch {
 	case u.isCommandLine() && u.form == asRun:
 		return u.payRun()
 	case u.isCommandLine():
-		return u.tx("paid", append(u.transfer(), fmt.Sprint("--ticket=", ticket), "--wait")...)
+		return u.tx("paid", append(u.transfer(), "--wait")...)
 	case u.form == asRun:
 		return u.request(fields{"op": "deal", "parts": u.firstDeal()})
 	}
-	return u.request(fields{
-		"op": "pay", "to": first.To, "asset": first.Asset, "amount": fmt.Sprint(first.Amount), "memo": first.Memo, "ticket": ticket,
-	})
+	return u.request(fields{"op": "pay", "to": first.To, "asset": first.Asset, "amount": fmt.Sprint(first.Amount), "memo": first.Memo})
 }
 
 func (u *user) transfer() []string {
@@ -182,7 +178,7 @@ func (u *user) approve() answer {
 
 func (u *user) cancel() answer {
 	if u.isCommandLine() {
-		return u.tx("cancelled", "cancel", paymentName, fmt.Sprint("--ticket=", u.form != withoutTicket), "--wait")
+		return u.tx("cancelled", "cancel", paymentName, "--ticket", "--wait")
 	}
 	return u.request(fields{"op": "cancel"})
 }

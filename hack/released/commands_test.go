@@ -117,7 +117,7 @@ var uses = []use{
 	{line: "tx stake KEY 1 --key-file KEY --wait"},
 	{line: "tx enter --key-file KEY --wait"},
 	{line: "tx decide minFee=NEW_FEE --key-file VALIDATOR_KEY --wait"},
-	{line: "tx cancel order --key-file KEY --wait", refusal: "is final since block"},
+	{line: "tx cancel order --key-file KEY --wait", refusal: "is paid since block"},
 	{line: "notarise NEW_FILE --key-file KEY"},
 	{line: "verify NOTARISED PROOF --genesis-hash GENESIS_HASH"},
 	{line: "genesis show GENESIS"},

@@ -13,9 +13,8 @@ import (
 type form string
 
 const (
-	withTicket    form = "payment with a ticket"
-	withoutTicket form = "payment without a ticket"
-	asRun         form = "run"
+	withTicket form = "payment with a ticket"
+	asRun      form = "run"
 )
 
 // A state is where the first program leaves a name.
@@ -27,11 +26,11 @@ type state struct {
 
 var states = []state{
 	{"waiting", []form{withTicket, asRun}, func(*trial) {}}, // every trial begins with an approval file
-	{"pending", []form{withTicket, withoutTicket, asRun}, (*trial).leavePending},
+	{"pending", []form{withTicket, asRun}, (*trial).leavePending},
 	{"half paid", []form{asRun}, (*trial).leaveHalfPaid},
-	{"paid", []form{withTicket, withoutTicket, asRun}, (*trial).leavePaid},
-	{"cancelled", []form{withTicket, withoutTicket, asRun}, (*trial).leaveCancelled},
-	{"lost", []form{withTicket, withoutTicket, asRun}, (*trial).leavePaid},
+	{"paid", []form{withTicket, asRun}, (*trial).leavePaid},
+	{"cancelled", []form{withTicket, asRun}, (*trial).leaveCancelled},
+	{"lost", []form{withTicket, asRun}, (*trial).leavePaid},
 }
 
 // The actions of the second program. Each comes first in one trial, since it changes the state that the others find.
@@ -53,13 +52,13 @@ func trialsOf(s state, before, after map[string]client) (trials []*trial) {
 			if f == asRun {
 				first = before[commandLine] // the libraries have no runs
 			}
-			if !exists || (f == withoutTicket && !first.isReleased) {
+			if !exists {
 				continue
 			}
 
 			for _, keepsOutbox := range []bool{true, false} {
-				// An outbox has the format of one client, and only it knows a payment without a ticket.
-				if (keepsOutbox && first.language != language) || (!keepsOutbox && f == withoutTicket) {
+				// An outbox has the format of one client.
+				if keepsOutbox && first.language != language {
 					continue
 				}
 				for i := range actions {
@@ -71,7 +70,7 @@ func trialsOf(s state, before, after map[string]client) (trials []*trial) {
 			}
 		}
 	}
-	return slices.DeleteFunc(trials, func(tr *trial) bool { return !tr.can(tr.actions[0]) })
+	return trials
 }
 
 // play runs the trials of one state on a chain of their own, each with its own account.
@@ -111,11 +110,6 @@ func (tr *trial) String() string {
 	return fmt.Sprintf("%s/%s %s the outbox/%s first", tr.second.language, tr.form, outbox, tr.actions[0])
 }
 
-// can reports whether the rules protect an action. A library takes no outbox for a file, so it cannot know an ordinary nonce.
-func (tr *trial) can(action string) bool {
-	return action != "approve" || tr.form != withoutTicket || tr.second.language == commandLine
-}
-
 // proceed lets the second program look the name up and take its actions. Then the first program returns and pays again.
 func (tr *trial) proceed() {
 	if !tr.isLeft {
@@ -130,9 +124,6 @@ func (tr *trial) proceed() {
 	tr.checkLookup(second.lookUp())
 	limit := len(tr.rows) // of the rows that may be paid in the end
 	for i, action := range tr.actions {
-		if !tr.can(action) {
-			continue
-		}
 		told := second.act(action)
 		tr.gateway.release()
 
@@ -163,13 +154,8 @@ func (tr *trial) proceed() {
 	}
 }
 
-// checkLookup compares the status with the state. The release's libraries call a half-paid run paid.
+// checkLookup compares the status with the state.
 func (tr *trial) checkLookup(told answer) {
-	isKnown := tr.form != withoutTicket || tr.second.language == commandLine
-	if tr.second.isReleased || !isKnown {
-		return
-	}
-
 	want := map[string][]string{
 		"waiting":   {"unused", "waiting for approval"},
 		"pending":   {"pending"},
@@ -220,15 +206,6 @@ func (tr *trial) leaveHalfPaid() {
 }
 
 func (tr *trial) leaveCancelled() {
-	if tr.form == withoutTicket {
-		tr.leavePending()
-		tr.gateway.forget()
-		if tr.first.language != commandLine { // a library cannot cancel an ordinary nonce
-			tr.cancelByHand()
-			return
-		}
-	}
-
 	if told := tr.user(tr.first, tr.outbox).cancel(); told.Result != "cancelled" {
 		tr.t.Fatalf("the cancellation is %s, want cancelled", told.Result)
 	}

@@ -72,20 +72,6 @@ func (tr *trial) propose() {
 		outbox = tr.outbox
 	}
 	tr.file = tr.user(tr.first, outbox).propose()
-
-	if tr.form == withoutTicket {
-		tr.ageOutbox()
-	}
-}
-
-// ageOutbox makes the outbox look older than tickets, so that the release gives a new name an ordinary nonce.
-func (tr *trial) ageOutbox() {
-	if tr.first.language != python {
-		must(tr.t, os.Mkdir(filepath.Join(tr.outbox, "done"), 0o700))
-		return
-	}
-	const create = `import sqlite3, sys; sqlite3.connect(sys.argv[1]).execute("CREATE TABLE outbox (name TEXT PRIMARY KEY, signed TEXT)")`
-	run(tr.t, "", tr.first.command[0], "-c", create, filepath.Join(tr.outbox, "posnet.db"))
 }
 
 // firstSent is the transaction that the first program has sent first.
@@ -104,17 +90,9 @@ func (tr *trial) firstSent() *chain.Tx {
 
 // checkForm ends a trial that would not test what its name says.
 func (tr *trial) checkForm() {
-	if nonce := tr.firstSent().Nonce; chain.IsTicket(nonce) == (tr.form == withoutTicket) {
+	if nonce := tr.firstSent().Nonce; !chain.IsTicket(nonce) {
 		tr.t.Fatalf("the %s has nonce %d", tr.form, nonce)
 	}
-}
-
-func (tr *trial) cancelByHand() {
-	tx := *tr.firstSent()
-	tx.To, tx.Amount, tx.Memo, tx.Fee = tx.From, 1, nil, 2*tx.Fee
-	signed := &chain.SignedTx{Tx: tx, Signature: tr.payer.Sign(chain.TxMessage(tr.world.genesis, &tx))}
-	body := fmt.Appendf(nil, `{"transaction":"%x"}`, chain.Encode(signed))
-	tr.world.deliver(submission{http.MethodPut, "/transactions/" + tx.ID().String(), body})
 }
 
 // paidRows counts the rows that the chain has, and fails the test if it has one twice.

@@ -157,17 +157,14 @@ func (g *gateway) dropSecond(kill func()) {
 	g.kill, g.passing = kill, 1
 }
 
-// forget ends a hold without giving its transaction to the validator.
-func (g *gateway) forget() (wasHeld bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	wasHeld, g.held = g.held, false
-	return wasHeld
-}
-
 // release ends a hold, and lets its transaction become final.
 func (g *gateway) release() {
-	if g.forget() {
+	g.mu.Lock()
+	wasHeld := g.held
+	g.held = false
+	g.mu.Unlock()
+
+	if wasHeld {
 		g.deliverAll()
 	}
 }
