@@ -61,8 +61,11 @@ type PeerState struct {
 	Peer      string // opaque to the core; comes back in Send
 	Validator int    // position in the set of the height, as its node key proves; -1: not a validator
 	State     chain.VoteState
-	Now       uint64 // Unix milliseconds: what has only just arrived here is not sent yet
+	Now       uint64 // Unix milliseconds: what may still be on its way to the peer is not sent
 }
+
+// PeerConnected reports a new connection to a peer. What the peer was sent before is no longer on its way.
+type PeerConnected struct{ Peer string }
 
 // KeyUsedElsewhere reports a valid vote or proposal signed with this node's key
 // that its signer has no record of: another process signs with the key.
@@ -80,6 +83,7 @@ func (Built) event()            {}
 func (Work) event()             {}
 func (TimedOut) event()         {}
 func (PeerState) event()        {}
+func (PeerConnected) event()    {}
 
 // Effect is something the driver must do. Exactly the types below.
 type Effect interface{ effect() }

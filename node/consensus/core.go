@@ -48,6 +48,7 @@ type Core struct {
 	mayVote   bool                   // the startup listening phase is over
 	responded map[chain.Address]bool // validators whose vote states arrived during that phase
 	halted    bool
+	sent      map[string]sentTo // by peer: the copies of this height that may be on their way
 
 	out []Effect // of the running Step
 }
@@ -65,7 +66,7 @@ type roundState struct {
 
 // New makes a core that waits for its first [Begin].
 func New(cfg Config) *Core {
-	return &Core{cfg: cfg, me: -1, step: StepDecided, responded: map[chain.Address]bool{}}
+	return &Core{cfg: cfg, me: -1, step: StepDecided, responded: map[chain.Address]bool{}, sent: map[string]sentTo{}}
 }
 
 // Height is the height being decided, 0 before the first [Begin].
@@ -134,6 +135,8 @@ func (c *Core) handle(e Event) {
 		c.onTimeout(e.Timer)
 	case PeerState:
 		c.onPeerState(e)
+	case PeerConnected:
+		delete(c.sent, e.Peer)
 	case KeyUsedElsewhere:
 		c.halt(stopreason.DoubleIdentity, "a "+e.Message+" is signed with this validator's key, but not by this process: "+
 			"another one runs, or this data directory is an old copy. Stop any other. Once this node has reached that height, "+
@@ -152,6 +155,7 @@ func (c *Core) begin(b Begin) {
 	c.rounds = map[uint64]*roundState{}
 	c.blocks = map[chain.Hash]*candidate{}
 	c.future = make([][]uint64, b.Set.Len())
+	clear(c.sent)
 	c.me = -1
 	if i, ok := OwnIndex(b.Set, c.cfg.Self, c.cfg.Key); ok {
 		c.me = i

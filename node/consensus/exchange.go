@@ -6,10 +6,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// maxVotesSent caps the votes sent to a peer at once; its next vote state shows
-// what is still missing.
-const maxVotesSent = 512
-
 // State is what this node reports to its peers about the height: see [chain.VoteState].
 func (c *Core) State() chain.VoteState {
 	s := chain.VoteState{Height: c.rules.Height, Round: c.round}
@@ -52,6 +48,12 @@ func (c *Core) HighestPrevotes() []chain.SignedVote {
 func (c *Core) LacksProposal(round uint64) bool {
 	r := c.rounds[round]
 	return r == nil || r.proposal == nil || c.lacksQuorumBlock(r)
+}
+
+// LacksQuorumBlock reports whether a quorum of a round has voted for a block that this node does not hold.
+func (c *Core) LacksQuorumBlock(round uint64) bool {
+	r := c.rounds[round]
+	return r != nil && c.lacksQuorumBlock(r)
 }
 
 // lacksQuorumBlock reports whether a quorum of a round voted for a block that this
@@ -138,23 +140,6 @@ func (c *Core) claimsUnknownOwn(s *chain.VoteState) bool {
 	return false
 }
 
-// isInTransit reports whether a message that arrived here a moment ago is left out
-// of an answer: its sender sent it to all, so it is probably on its way to the peer
-// as well, and with n validators each resending it to each that is n² copies. The
-// delay is constant while timeouts grow with the round, so from some round on a
-// message that was lost arrives within half of a timeout, which liveness needs.
-func (c *Core) isInTransit(received, now uint64) bool {
-	return received <= now && now-received < c.ResendAfter()
-}
-
-// ResendAfter is how many milliseconds a message counts as in transit. It is a third
-// of the shortest step: of the timeout of proposals, and of those of votes, which are
-// half as long by default.
-func (c *Core) ResendAfter() uint64 {
-	p := &c.rules.Params
-	return min(p.ProposeTimeout, 2*p.PrevoteTimeout, 2*p.PrecommitTimeout) / 3
-}
-
 // answer sends a peer at our height the votes and one proposal it lacks, the
 // most useful first: what is final, what it and we are voting on, the rounds
 // that prove a valid value, then every later round.
@@ -163,18 +148,30 @@ func (c *Core) answer(e PeerState) {
 	for _, r := range e.State.Rounds {
 		theirs[r.Round] = r
 	}
-	out := Send{Peer: e.Peer}
-	var proposal *Proposal
-	for _, r := range c.usefulRounds(e.State.Round) {
+
+	out, resend := Send{Peer: e.Peer}, c.newResender(e)
+	proofs := c.proofRounds(e.State.Round)
+	hasChosen := false // the most useful proposal, which is the only one that the peer may get
+	for _, r := range c.usefulRounds(e.State.Round, proofs) {
 		rs, their := c.rounds[r], theirs[r]
-		if proposal == nil && !their.Proposal {
-			proposal = rs.proposal
+		if p, id := rs.proposal, (messageID{round: r}); p != nil && !their.Proposal {
+			if resend.isDue(id, p.received, transferTime(p)) && !hasChosen {
+				resend.noteCopy(id)
+				out.Proposal = p.Signed()
+			}
+			hasChosen = true
 		}
-		out.Votes = c.missing(out.Votes, rs.prevotes, their.Prevotes, e.Now)
-		out.Votes = c.missing(out.Votes, rs.precommits, their.Precommits, e.Now)
+
+		// Without the prevotes of a re-proposal the peer cannot vote for it, and it may have discarded earlier copies.
+		prevotes := resend
+		if proofs[int64(r)] {
+			prevotes = resend.withoutMemory()
+		}
+		out.Votes = prevotes.appendMissing(out.Votes, rs.prevotes, their.Prevotes)
+		out.Votes = resend.appendMissing(out.Votes, rs.precommits, their.Precommits)
 	}
-	if proposal != nil && !c.isInTransit(proposal.received, e.Now) {
-		out.Proposal = proposal.Signed()
+
+	if out.Proposal != nil {
 		c.attachPrevotes(&out)
 	}
 	if out.Proposal != nil || len(out.Votes) > 0 {
@@ -196,15 +193,20 @@ func (c *Core) attachPrevotes(out *Send) {
 	}
 }
 
-// usefulRounds are the rounds that help a peer in round at, the most useful first.
-func (c *Core) usefulRounds(at uint64) []uint64 {
-	all := c.sortedRounds()
-	proof := map[int64]bool{c.validRound: true}
-	for _, r := range all {
+// proofRounds are the rounds whose prevotes justify a re-proposal of round at, or of a later one.
+func (c *Core) proofRounds(at uint64) map[int64]bool {
+	proofs := map[int64]bool{}
+	for _, r := range c.sortedRounds() {
 		if p := c.rounds[r].proposal; p != nil && r >= at {
-			proof[p.signed.ValidRound] = true
+			proofs[p.signed.ValidRound] = true
 		}
 	}
+	return proofs
+}
+
+// usefulRounds are the rounds that help a peer in round at, the most useful first.
+func (c *Core) usefulRounds(at uint64, proofs map[int64]bool) []uint64 {
+	all := c.sortedRounds()
 	rank := func(r uint64) int {
 		_, final := c.rounds[r].precommits.quorumBlock()
 		switch {
@@ -214,7 +216,7 @@ func (c *Core) usefulRounds(at uint64) []uint64 {
 			return 1
 		case r == c.round && r > at:
 			return 2
-		case proof[int64(r)]:
+		case proofs[int64(r)] || int64(r) == c.validRound:
 			return 3
 		case r > at:
 			return 4
@@ -226,24 +228,6 @@ func (c *Core) usefulRounds(at uint64) []uint64 {
 		for _, r := range slices.Backward(all) {
 			if rank(r) == want {
 				out = append(out, r)
-			}
-		}
-	}
-	return out
-}
-
-// missing appends the votes that a peer lacks, given the bitmap of those it has.
-func (c *Core) missing(out []chain.SignedVote, t *tally, have []byte, now uint64) []chain.SignedVote {
-	for i, held := range t.votes {
-		if i/8 < len(have) && have[i/8]&(1<<(i%8)) != 0 {
-			continue
-		}
-		for _, v := range held {
-			if len(out) == maxVotesSent {
-				return out
-			}
-			if !c.isInTransit(v.received, now) {
-				out = append(out, v.signed)
 			}
 		}
 	}

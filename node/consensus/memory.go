@@ -41,6 +41,7 @@ func (c *Core) MemoryUse() MemoryUse {
 		{"rounds of the height", len(c.rounds), rounds},
 		{"blocks of the height", len(c.blocks), maxBlocks},
 		{"votes of the height", votes, 2 * rounds * validators * maxVotes},
+		{"peers that were answered", len(c.sent), maxAnswered},
 	}
 }
 

@@ -90,6 +90,9 @@ func (c *Core) onProposal(p Proposal) {
 	}
 	if c.addBlock(hash, &p) {
 		r.proposal, r.proposer = &p, winner
+		if winner == c.me {
+			c.noteBroadcast(&p)
+		}
 	} else {
 		c.dropIfEmpty(p.signed.Round)
 	}

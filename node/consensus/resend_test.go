@@ -24,6 +24,7 @@ func TestAPeerIsSentWhatShouldHaveReachedIt(t *testing.T) {
 		c.Step(VoteReceived{v})
 	}
 	answer := func(round, now uint64) (proposal bool, votes []string) {
+		c.Step(PeerConnected{Peer: "p"})
 		for _, e := range c.Step(PeerState{Peer: "p", Validator: -1, State: chain.VoteState{Height: w.height, Round: round}, Now: now}) {
 			if s, ok := e.(Send); ok {
 				proposal = s.Proposal != nil && s.Proposal.Round == round
@@ -49,6 +50,107 @@ func TestAPeerIsSentWhatShouldHaveReachedIt(t *testing.T) {
 	c.Step(ProposalReceived{again})
 	check("a block that is proposed again, at once", 1, second, false, "v0", "v1", "v2", "v3")
 	check("a block that is proposed again, later, with its proof", 1, second+delay, true, "v0", "v1", "v2", "v3")
+}
+
+// asker is a peer whose vote state lacks all messages of a core, which came at time 0.
+type asker struct {
+	core  *Core
+	state chain.VoteState
+	now   uint64
+}
+
+func newAsker(t *testing.T, blockBytes int) (*asker, *world) {
+	t.Helper()
+	w := newWorld(t, []uint64{1, 1, 1, 1}, []int{1, 2})
+	c := votingCore(w, w.set.Winner(w.seed, w.height, DeclinedRounds))
+	p, v := w.proposal("A", 0, -1), w.vote(chain.Prevote, (c.me+1)%4, 0, chain.Hash{})
+	p.signed.Block, p.received, v.received = make([]byte, blockBytes), 0, 0
+	c.Step(ProposalReceived{p})
+	c.Step(VoteReceived{v})
+	return &asker{core: c, state: chain.VoteState{Height: w.height}}, w
+}
+
+// within sends the vote state every millisecond, and returns the times of the answers with the proposal, and with votes.
+func (a *asker) within(millis uint64) (proposals, votes []uint64) {
+	for end := a.now + millis; a.now < end; a.now++ {
+		for _, e := range a.core.Step(PeerState{Peer: "p", Validator: -1, State: a.state, Now: a.now}) {
+			s, _ := e.(Send)
+			if s.Proposal != nil {
+				proposals = append(proposals, a.now)
+			}
+			if len(s.Votes) > 0 {
+				votes = append(votes, a.now)
+			}
+		}
+	}
+	return proposals, votes
+}
+
+func wantTimes(t *testing.T, what string, got []uint64, want ...uint64) {
+	t.Helper()
+	if !slices.Equal(got, want) {
+		t.Errorf("%s sent at %v, want %v", what, got, want)
+	}
+}
+
+func TestTheWaitBetweenCopiesDoublesUpToACap(t *testing.T) {
+	t.Parallel()
+	const transfer = 2000
+	a, _ := newAsker(t, transfer*slowLink)
+	d := a.core.ResendAfter()
+	proposals, votes := a.within(48 * d)
+	wantTimes(t, "the vote was", votes, d, 3*d, 7*d, 15*d, 31*d, 47*d)
+	wantTimes(t, "the proposal was", proposals, d, 3*d+transfer, 7*d+2*transfer)
+
+	a, _ = newAsker(t, chain.MaxBlockBytes)
+	proposals, _ = a.within(maxTransfer + 4*d)
+	wantTimes(t, "the largest proposal was", proposals, d, 3*d+maxTransfer)
+}
+
+func TestTheWaitBeginsAgainOnANewConnection(t *testing.T) {
+	t.Parallel()
+	a, _ := newAsker(t, 1<<20)
+	d := a.core.ResendAfter()
+	a.within(16 * d)
+	a.core.Step(PeerConnected{Peer: "p"})
+	proposals, votes := a.within(3 * d)
+	wantTimes(t, "the vote was", votes, 16*d, 18*d)
+	wantTimes(t, "the proposal was", proposals, 16*d)
+}
+
+func TestTheFirstAnswerAfterADeclinedProposalIsNotHeldBack(t *testing.T) {
+	t.Parallel()
+	a, _ := newAsker(t, 1<<20)
+	a.within(1000)
+	a.state.Rounds = []chain.RoundState{{Proposal: true}}
+	a.within(1)
+	a.state.Rounds = nil
+	proposals, _ := a.within(1000)
+	wantTimes(t, "the proposal was", proposals, 1001)
+}
+
+func TestTheBroadcastOfAForgerIsACopyWherePeersDoNotDecline(t *testing.T) {
+	t.Parallel()
+	const transfer = 1000
+	a, w := newAsker(t, 0)
+	a.state.Round = DeclinedRounds
+	a.within(1) // now the core knows the peer
+
+	own := w.proposal("B", DeclinedRounds, -1)
+	own.signed.Block, own.received = make([]byte, transfer*slowLink), 0
+	a.core.Step(ProposalReceived{own})
+	proposals, _ := a.within(2 * transfer)
+	wantTimes(t, "the proposal was", proposals, 2*a.core.ResendAfter()+transfer)
+}
+
+func TestThePrevotesOfAReproposalAreNeverHeldBack(t *testing.T) {
+	t.Parallel()
+	a, w := newAsker(t, 0)
+	a.core.Step(ProposalReceived{w.proposal("A", 1, 0)})
+	a.state = chain.VoteState{Height: w.height, Round: 1, Rounds: []chain.RoundState{{Proposal: true}, {Round: 1, Proposal: true}}}
+	a.now = a.core.ResendAfter()
+	_, votes := a.within(3)
+	wantTimes(t, "the prevote was", votes, a.now-3, a.now-2, a.now-1)
 }
 
 // A round without a large block did not fail because of one.

@@ -54,6 +54,7 @@ type scenario struct {
 	order *order
 	slow  map[chain.Hash]bool
 	out   strings.Builder
+	asked uint64 // counts vote states; before each, all copies have had the time to arrive
 }
 
 func startScenario(t *testing.T, d *datadriven.TestData) *scenario {
@@ -227,7 +228,8 @@ func (s *scenario) peer(t *testing.T, d *datadriven.TestData) PeerState {
 	if strings.HasPrefix(name, "v") {
 		v = index(t, name)
 	}
-	return PeerState{Peer: name, Validator: v, State: st, Now: longAfter}
+	s.asked++
+	return PeerState{Peer: name, Validator: v, State: st, Now: longAfter + s.asked*maxTransfer}
 }
 
 func (s *scenario) recovery(t *testing.T, d *datadriven.TestData) *Recovery {
