@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -47,14 +48,16 @@ func TestAForgerThatTrailsIsAwaitedOnlyWhileThatLetsItReturn(t *testing.T) {
 		fetched []uint64
 		want    string
 	}{
-		"it is stuck":                     {[]uint64{0, 0, 0, 0}, "----"},
-		"it gains quickly":                {[]uint64{100, 100, 100, 100}, "----"},
-		"it hardly gains":                 {[]uint64{grown + 1, grown + 1, grown + 1, grown + 1}, "-www"},
-		"it gains once it is awaited":     {[]uint64{5, 5, 100, 100, 100}, "-wwww"},
-		"it begins to fetch late":         {[]uint64{0, 0, 0, 5, 100}, "---ww"},
-		"it does not gain even then":      {[]uint64{5, 5, 5, 5, 5, 5}, "-ww---"},
-		"it gets stuck while it is aided": {[]uint64{5, 5, 100, 100, 0, 0}, "-www--"},
-		"it returns, and is level":        {[]uint64{5, 5, 20_000}, "-ww"},
+		"it is stuck":                       {[]uint64{0, 0, 0, 0}, "----"},
+		"it gains quickly":                  {[]uint64{100, 100, 100, 100}, "----"},
+		"it hardly gains":                   {[]uint64{grown + 1, grown + 1, grown + 1, grown + 1}, "-www"},
+		"it gains once it is awaited":       {[]uint64{5, 5, 100, 100, 100}, "-wwww"},
+		"it begins to fetch late":           {[]uint64{0, 0, 0, 5, 100}, "---ww"},
+		"it does not gain even then":        {[]uint64{5, 5, 5, 5, 5, 5}, "-ww---"},
+		"it gets stuck while it is aided":   {[]uint64{5, 5, 100, 100, 0, 0}, "-www--"},
+		"one interval is bad":               {[]uint64{5, 5, 100, 100, 5, 5, 100, 100}, "-www-www"},
+		"the first aided intervals are bad": {[]uint64{5, 5, 1, 1, 20, 20, 100, 100}, "-ww--www"},
+		"it returns, and is level":          {[]uint64{5, 5, 20_000}, "-ww"},
 	} {
 		r, got := newRace(t), ""
 		for _, fetched := range c.fetched {
@@ -78,6 +81,18 @@ func TestAHopelessForgerIsAwaitedAgainOnlyAtThePeriodicRetry(t *testing.T) {
 		got += r.interval(5)
 	}
 	if want := "-ww" + strings.Repeat("-", intervals-4) + "ww---"; got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestAidThatHasHelpedOnceIsTriedEverMoreRarely(t *testing.T) {
+	t.Parallel()
+	const intervals = retryMillis / chaseMillis
+	r, got := newRace(t), ""
+	for _, fetched := range append([]uint64{5, 5, 100, 100}, slices.Repeat([]uint64{5}, intervals)...) {
+		got += r.interval(fetched)
+	}
+	if want := "-www-ww----ww--ww" + strings.Repeat("-", intervals-18) + "ww---"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
