@@ -92,13 +92,16 @@ func (l *loop) enqueue(f peers.Frame) bool {
 func (l *loop) handle(f peers.Frame) {
 	defer l.release(f)
 
-	if f.Closed {
+	switch {
+	case f.Closed:
 		l.replica.PeerDown(f.Key)
-		return
-	}
-	err := l.replica.HandleFrame(f.Peer, f.Key, f.Kind, f.Payload)
-	if err != nil && f.Refused != nil {
-		f.Refused(err)
+	case f.BlockBegins:
+		l.replica.BlockBegins(f.Key)
+	default:
+		err := l.replica.HandleFrame(f.Peer, f.Key, f.Kind, f.Payload)
+		if err != nil && f.Refused != nil {
+			f.Refused(err)
+		}
 	}
 }
 

@@ -54,7 +54,7 @@
 //
 //	frames         Network.queue
 //	answers        serve, and admittedWriter for each part of a long answer
-//	transactions   meshStream and Network.syncPool; mesh.inspect drops those that a stranger sends
+//	transactions   meshStream and Network.comparePool; mesh.inspect drops those that a stranger sends
 //	circuits       relay.Config.Serves, for both ends and each buffer
 //
 // The gate refuses a stranger unless this node needs it (Network.mayConnect): it is a seed, it carries a circuit of this
@@ -66,8 +66,8 @@
 //
 // # Everything a peer sends is hostile
 //
-// Sizes are capped before memory is allocated, and memory grows only with what arrived. Every read and write has a deadline,
-// except the wait for the next frame. Queues are bounded in items and bytes, requests in rate and number. A peer that sends
+// Sizes are capped before memory is allocated, and memory grows only with what arrived. Every read and write ends when its bytes
+// stop, except the wait for the next frame. Queues are bounded in items and bytes, requests in rate and number. A peer that sends
 // too fast is read more slowly; one that reads too slowly loses frames from its own queue only. Payloads are verified by the
 // packages that receive them. Offences are recorded by peer id and ban it for some minutes; as new peer ids cost nothing,
 // bans only reduce noise, and the protection is in the bounds.

@@ -50,6 +50,11 @@ var frameNames = map[FrameKind]string{
 // String is the label in metrics.
 func (k FrameKind) String() string { return frameNames[k] }
 
+// hasBlock reports whether frames of a kind carry a proposed block, or a part of one.
+func (k FrameKind) hasBlock() bool {
+	return k == FrameProposal || k == FrameDraft || k == FrameShortDraft || k == FrameTxAnswer
+}
+
 // frameLimits is the maximum size of a payload by kind. Other kinds are unknown.
 var frameLimits = map[FrameKind]int{
 	frameHello: processIDBytes, FrameProposal: chain.MaxProposalBytes, FrameVote: MaxVoteBytes,

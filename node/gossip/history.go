@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"golang.org/x/sync/semaphore"
@@ -27,10 +26,9 @@ const (
 	maxAnswerBytes    = 4 << 20 // of an answer with more than one block or header
 	maxHeaderBytes    = 1 << 10
 	maxSetBytes       = 1 << 20
-	maxHeaderReads    = 16 << 20         // bytes read from the store for one answer
-	maxHeaderRequests = 4                // at the same time
-	maxPartRequests   = 8                // at the same time
-	snapshotTimeout   = 60 * time.Second // for one answer
+	maxHeaderReads    = 16 << 20 // bytes read from the store for one answer
+	maxHeaderRequests = 4        // at the same time
+	maxPartRequests   = 8        // at the same time
 )
 
 // BlockSource is the store of decided blocks.
@@ -127,16 +125,14 @@ func (n *Network) serveHistory() {
 	}))
 }
 
-// limited allows an answer to at most so many peers at the same time, and to each for snapshotTimeout: a slow reader occupies a place.
+// limited allows an answer to at most so many peers at the same time.
 func limited[T any](requests int64, answer func(*T, *bufio.Writer) error) handler[T] {
 	slots := semaphore.NewWeighted(requests)
-	return func(s network.Stream, ask *T, w *bufio.Writer) error {
+	return func(_ network.Stream, ask *T, w *bufio.Writer) error {
 		if !slots.TryAcquire(1) {
 			return errors.New("too many nodes are syncing from this one")
 		}
 		defer slots.Release(1)
-		timeout := time.AfterFunc(snapshotTimeout, func() { _ = s.Reset() })
-		defer timeout.Stop()
 		return answer(ask, w)
 	}
 }

@@ -9,11 +9,12 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/gossip/internal/deadline"
 	"github.com/posnet/posnet/node/internal/copies"
 )
 
-// frameTimeout is how long a frame may take from its first byte to its last, for each started MiB.
-const frameTimeout = 10 * time.Second
+// helloTimeout is how long a new stream may stay silent.
+const helloTimeout = 10 * time.Second
 
 func (n *Network) acceptConsensus(s network.Stream) {
 	defer func() { _ = s.Reset() }()
@@ -30,23 +31,18 @@ func (n *Network) acceptConsensus(s network.Stream) {
 
 // readFrames passes the peer's frames to OnFrame until the stream ends. The first one is a hello.
 func (n *Network) readFrames(l *link, s network.Stream) error {
-	r := bufio.NewReaderSize(s, 4096)
-	begin := time.Now().Add(frameTimeout)
+	in := &deadline.Reader{Stream: s, Timeout: helloTimeout}
+	r := bufio.NewReaderSize(in, 4096)
 	var process copies.Process
 	for first := true; ; first = false {
-		if err := s.SetReadDeadline(begin); err != nil {
-			return err
-		}
 		if _, err := r.Peek(1); err != nil {
 			return err
 		}
 		if err := l.frames.Wait(l.ctx); err != nil {
 			return err
 		}
-		if err := s.SetReadDeadline(time.Now().Add(frameTimeout)); err != nil {
-			return err
-		}
-		kind, body, err := l.readFrame(s, r)
+		in.Timeout = n.cfg.stallTimeout
+		kind, body, err := n.readFrame(l, r)
 		if err != nil {
 			return err
 		}
@@ -74,7 +70,7 @@ func (n *Network) readFrames(l *link, s network.Stream) error {
 		default:
 			n.deliver(l.id, kind, body)
 		}
-		begin = time.Time{} // no deadline between frames
+		in.Timeout = 0 // no deadline between frames
 	}
 }
 
@@ -88,19 +84,17 @@ func (n *Network) deliver(from PeerID, kind FrameKind, payload []byte) {
 	n.cfg.Metrics.Message(kind.String(), "in", len(payload))
 }
 
-func (l *link) readFrame(s network.Stream, r *bufio.Reader) (FrameKind, []byte, error) {
+func (n *Network) readFrame(l *link, r *bufio.Reader) (FrameKind, []byte, error) {
 	kind, size, err := readHead(r)
 	if err != nil {
 		return 0, nil, err
 	}
+	if kind.hasBlock() && size > r.Buffered() && n.cfg.OnBlockBegins != nil {
+		n.cfg.OnBlockBegins(l.id)
+	}
+
 	if err := l.bytes.WaitN(l.ctx, size); err != nil {
 		return 0, nil, err
-	}
-	if size > chunk {
-		slow := frameTimeout * time.Duration(1+size>>20)
-		if err := s.SetReadDeadline(time.Now().Add(slow)); err != nil {
-			return 0, nil, err
-		}
 	}
 	body, err := readBody(r, size)
 	return kind, body, err

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip/internal/address"
 	"github.com/posnet/posnet/node/gossip/internal/deadline"
+	"github.com/posnet/posnet/node/internal/fetch"
 )
 
 // Limits for the requests of peers. The size of an answer is limited by its protocol.
@@ -129,8 +130,8 @@ func writeParts(w *bufio.Writer, parts ...[]byte) error {
 }
 
 // ask sends a request whose reply is up to count groups of parts, with a size limit for each part of a group. More than
-// one group may have maxAnswerBytes together. When the reply breaks off or ctx ends, the complete groups are returned
-// with the error.
+// one group may have maxAnswerBytes together. The reply may take any time while its bytes arrive. When it breaks off or
+// ctx ends, the complete groups are returned with the error.
 func (n *Network) ask(ctx context.Context, id PeerID, proto protocol.ID, request any, count int, limits ...int) ([][][]byte, error) {
 	s, err := n.openStream(ctx, id, proto)
 	if err != nil {
@@ -146,18 +147,19 @@ func (n *Network) ask(ctx context.Context, id PeerID, proto protocol.ID, request
 		return nil, fmt.Errorf("ask peer: %w", err)
 	}
 
-	groups, err := readGroups(s, count, limits)
+	in := &deadline.Reader{Stream: s, Timeout: n.cfg.stallTimeout, OnBytes: func(count int) { fetch.CountBytes(ctx, count) }}
+	groups, err := readGroups(in, count, limits)
 	n.reportInvalid(id, err)
 	return groups, err
 }
 
 // readGroups reads the reply for [Network.ask].
-func readGroups(s network.Stream, count int, limits []int) (groups [][][]byte, err error) {
-	r := bufio.NewReaderSize(s, 4096)
+func readGroups(in io.Reader, count int, limits []int) (groups [][][]byte, err error) {
+	r := bufio.NewReaderSize(in, 4096)
 	for size := 0; len(groups) < count; {
 		group := make([][]byte, len(limits))
 		for i, limit := range limits {
-			group[i], err = readPart(s, r, limit)
+			group[i], err = readPart(r, limit)
 			if i == 0 && errors.Is(err, io.EOF) {
 				return groups, nil
 			}
@@ -186,21 +188,14 @@ func (n *Network) askOne(ctx context.Context, id PeerID, proto protocol.ID, requ
 	return groups[0][0], nil
 }
 
-// readPart reads the next part of a reply, of at most limit bytes, within requestTimeout for each started MiB. It
-// returns io.EOF at the end of the reply.
-func readPart(s network.Stream, r *bufio.Reader, limit int) ([]byte, error) {
-	if err := s.SetReadDeadline(time.Now().Add(requestTimeout)); err != nil {
-		return nil, err
-	}
+// readPart reads the next part of a reply, of at most limit bytes. It returns io.EOF at the end of the reply.
+func readPart(r *bufio.Reader, limit int) ([]byte, error) {
 	size, err := readUvarint(r)
 	if err != nil {
 		return nil, err
 	}
 	if size > uint64(limit) {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d are allowed", errOversized, size, limit)
-	}
-	if err := s.SetReadDeadline(time.Now().Add(requestTimeout * time.Duration(1+size>>20))); err != nil {
-		return nil, err
 	}
 	return readBody(r, int(size))
 }

@@ -56,6 +56,9 @@ func (s *Simulation) spread(sent Gossip) {
 	unchanged := g.Delay == sent.Delay && bytes.Equal(g.Raw, sent.Raw)
 	switch {
 	case g.Lost:
+	case g.To.link != nil && g.From != g.To:
+		offer := func() { g.To.offer(&arrival{raw: g.Raw}, g.Delay) }
+		g.To.link.send(g.From, parcel{left: len(g.Raw) + headerBytes, arrived: offer})
 	case unchanged && s.cfg.Link == 0:
 		g.To.offer(g.To.arrivals.expect(g.Raw), g.Delay)
 	default:

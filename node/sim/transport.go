@@ -66,7 +66,11 @@ func (s *Simulation) dispatch(m *Message) {
 		}
 		from.lastArrival = max(from.lastArrival, s.Now+delay)
 		s.After(delay, func() {
-			if to.address == address && to.connects(fingerprint) {
+			switch {
+			case to.address != address || !to.connects(fingerprint):
+			case to.link != nil:
+				to.link.sendFrame(from, to, kind, len(payload), func() { to.receive(from, kind, payload, damaged) })
+			default:
 				to.receive(from, kind, payload, damaged)
 			}
 		})
@@ -141,6 +145,7 @@ func (n *Node) measureLag(v *replica.View) lag.Progress {
 }
 
 func (n *Node) enginePorts(life int) catchup.Ports {
+	downloads := map[catchup.RequestID]*download{} // of the requests without an answer
 	return catchup.Ports{
 		Height: func() uint64 { return n.Replica.View().Height },
 		Peers: func() (peers []catchup.Peer) {
@@ -151,8 +156,9 @@ func (n *Node) enginePorts(life int) catchup.Ports {
 			}
 			return peers
 		},
-		Ask:    func(q catchup.Request) { n.ask(life, q) },
-		Cancel: func(catchup.RequestID) {},
+		Ask:      func(q catchup.Request) { n.ask(life, q, downloads) },
+		Cancel:   func(id catchup.RequestID) { downloads[id].cancelled = true },
+		Received: func(id catchup.RequestID) int { return downloads[id].received },
 		Apply: func(blocks []catchup.Block) error {
 			var own []replica.Fetched
 			for _, b := range blocks[:min(len(blocks), maxExecutions/4)] {
@@ -201,8 +207,9 @@ func (n *Node) planEngine(life int) {
 // maxServed is how many blocks one response has; the real transport limits bytes.
 const maxServed = 32
 
-func (n *Node) ask(life int, q catchup.Request) {
-	by := n.byName[q.Peer]
+func (n *Node) ask(life int, q catchup.Request, downloads map[catchup.RequestID]*download) {
+	by, d := n.byName[q.Peer], &download{size: headerBytes}
+	downloads[q.ID] = d
 	n.After(n.hop(), func() {
 		f := &Fetch{By: by, To: n, Request: q, Delay: n.hop()}
 		if by.Up() && by.connects(n.Recoveries.Fingerprint()) {
@@ -217,10 +224,20 @@ func (n *Node) ask(life int, q catchup.Request) {
 		if f.Lost {
 			f.Blocks, f.Err, f.Delay = nil, errors.New("no answer came"), 20_000
 		}
-		n.schedule(life, f.Delay, func() {
+
+		answer := func() {
+			delete(downloads, q.ID)
 			n.note('f', n.Index, []byte{byte(by.Index), byte(len(f.Blocks))})
 			n.stepEngine(life, func(at time.Duration) error { return n.engine.Answered(at, q.ID, f.Blocks, f.Err) })
-		})
+		}
+		if n.link == nil {
+			n.schedule(life, f.Delay, answer)
+			return
+		}
+		for _, b := range f.Blocks {
+			d.size += len(b.Block) + len(b.Certificate)
+		}
+		n.After(f.Delay, func() { n.link.sendAnswer(by, d, func() { n.event(life, answer) }) })
 	})
 }
 

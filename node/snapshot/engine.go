@@ -22,9 +22,10 @@ const (
 	loadInterval    = 20 * time.Millisecond  // while chunks come
 	requestInterval = 60 * time.Millisecond  // between two requests to one peer, which serves twenty a second
 	hedgeAfter      = 5 * time.Second        // another peer is asked too for what is needed next
-	requestTimeout  = 10 * time.Second
-	partTimeout     = 45 * time.Second // of a request for a chunk or a block
-	firstCoolDown   = time.Second      // of a peer that failed
+	requestTimeout  = 10 * time.Second       // in which a peer that is asked must send some bytes
+	partTimeout     = 45 * time.Second       // the same for a chunk or a block
+	keepInterval    = pinIdle / 3            // after which a peer is asked again for its manifest, so that it keeps the state
+	firstCoolDown   = time.Second            // of a peer that failed
 	maxCoolDown     = time.Minute
 
 	offerInterval   = time.Second             // between two offers of a peer
@@ -36,6 +37,9 @@ const (
 
 // stallTimeout is how long a phase may go without progress before another height is tried. For headers see [Engine.checkProgress].
 var stallTimeout = map[Phase]time.Duration{FetchingManifest: 3 * time.Minute, FetchingChunks: 2 * time.Minute}
+
+// progressBytes is how much more of the next chunk, or of the block, must have arrived to count as progress.
+const progressBytes = 64 << 10
 
 // Phase is what an engine is at.
 type Phase uint8
@@ -75,6 +79,7 @@ type Engine struct {
 	phase       Phase
 	entered     time.Duration // when the phase began
 	progress    time.Duration // when there last was some
+	arrived     int           // bytes of the next chunk, or of the block, that have counted as progress
 	lastProblem string        // the current obstacle, for people
 
 	firstOffer     time.Duration            // when the first one came that counts; none: never
@@ -105,7 +110,7 @@ func NewEngine(cfg Config) *Engine {
 		cfg: cfg, firstOffer: never, failedHeights: map[uint64]time.Duration{},
 		rejected: map[chain.Hash]bool{}, mismatched: map[string]bool{},
 	}
-	e.tracker = fetch.NewTracker[*peerScore, *Request](e.newScore, cfg.Ports.Cancel)
+	e.tracker = fetch.NewTracker[*peerScore, *Request](e.newScore, cfg.Ports.Cancel, cfg.Ports.Received)
 	return e
 }
 
@@ -118,8 +123,7 @@ func (e *Engine) Tick(now time.Duration) error {
 	return e.step()
 }
 
-// Answered brings the answer to a request. It is ignored if the request was cancelled, or if it came too late, which counts as a
-// failure of the peer.
+// Answered brings the answer to a request. It is ignored if the request was cancelled.
 func (e *Engine) Answered(came time.Duration, id RequestID, a Answer, err error) error {
 	e.now = max(e.now, came)
 	if e.err == nil && e.phase != Done {
@@ -135,9 +139,10 @@ func (e *Engine) step() error {
 		return e.err
 	}
 	e.peers = e.cfg.Ports.Peers()
-	for _, q := range e.tracker.Cancel(func(q *Request) bool { return e.now >= q.Deadline }) {
+	for _, q := range e.tracker.Expire(e.now) {
 		e.coolDown(e.score(q.Peer))
 	}
+	e.noteArrival()
 	if e.phase == VerifyingHeaders {
 		e.checkProgress()
 	} else if limit, ok := stallTimeout[e.phase]; ok && e.now-e.progress > limit {
@@ -161,9 +166,21 @@ func (e *Engine) step() error {
 	return e.err
 }
 
+// noteArrival counts the bytes of what is needed next as progress: on a thin link, one chunk takes longer than a phase may stall.
+// Each part of it counts once, however often a peer begins again.
+func (e *Engine) noteArrival() {
+	for _, q := range e.tracker.Requests {
+		isNext := q.Kind == AskBlock || (q.Kind == AskChunk && q.Index == uint64(e.load.imported))
+		if isNext && !q.Cancelled && q.Received >= e.arrived+progressBytes {
+			e.progress, e.arrived = e.now, q.Received
+		}
+	}
+}
+
 // enter begins a phase.
 func (e *Engine) enter(p Phase) {
 	e.phase, e.entered, e.progress, e.lastProblem = p, e.now, e.now, ""
+	e.arrived = 0
 	e.next = e.now
 }
 

@@ -186,11 +186,7 @@ func (e *Engine) advance(c cursor) {
 		e.highest = c
 	}
 	e.cursor, e.lastProblem = c, ""
-	for _, q := range e.tracker.Cancel(asksFor(AskHeaders, 0)) { // they ask for what is here
-		if e.now-q.Asked >= hedgeAfter {
-			e.coolDown(e.score(q.Peer))
-		}
-	}
+	e.cancelRivals(AskHeaders, 0)
 }
 
 // cursor is a verified place on the chain. It moves from header to header, from the trusted block to that of the state.

@@ -18,7 +18,8 @@ type JoinConfig struct {
 	Recoveries *recovery.List // that the node has adopted, or nil
 	Trust      Trust
 	Peers      func() []Peer
-	// Fetch asks a peer and waits for its answer; it returns soon after ctx ends. It is called concurrently.
+	// Fetch asks a peer and waits for its answer; it reports its progress with [fetch.CountBytes], and returns soon after
+	// ctx ends. It is called concurrently.
 	Fetch func(ctx context.Context, r Request) (Answer, error)
 	Blame func(peer string, err error)
 	// Sink begins to import a state; its methods return soon after ctx ends.
@@ -36,7 +37,7 @@ func Join(ctx context.Context, cfg JoinConfig) (Result, error) {
 	d := fetch.NewDriver[Answer](ctx, MaxRequests)
 	defer d.Close()
 	engine := NewEngine(Config{Genesis: cfg.Genesis, Recoveries: cfg.Recoveries, Trust: cfg.Trust, Ports: Ports{
-		Peers: cfg.Peers, Cancel: d.Cancel, Blame: cfg.Blame,
+		Peers: cfg.Peers, Cancel: d.Cancel, Received: d.Received, Blame: cfg.Blame,
 		Ask: func(r Request) {
 			d.Ask(r.ID, func(ctx context.Context) (Answer, error) { return cfg.Fetch(ctx, r) })
 		},

@@ -38,14 +38,16 @@ func (e *Engine) score(peer string) *peerScore { return e.tracker.Score(peer, e.
 // mayAsk reports whether a peer may be asked now.
 func (e *Engine) mayAsk(s *peerScore) bool { return s.Free(e.now) && e.now >= s.asked+requestInterval }
 
-// pick chooses the peer to ask for something, of those that are able to bring it: none while one is being asked and not late, or two are.
+// pick chooses the peer to ask for something, of those that are able to bring it: none while those that are being asked may still
+// bring it in time.
 func (e *Engine) pick(k Kind, index uint64, able func(*peerScore) bool) (peer string, ok bool) {
 	others := e.tracker.Wanted(asksFor(k, index))
-	if len(others) > 1 || len(others) == 1 && e.now-others[0].Asked < hedgeAfter {
+	if len(others) > 0 && !e.needsHedge(others) {
 		return "", false
 	}
 	free := func(s *peerScore) bool {
-		return s.Free(e.now) && (len(others) == 0 || others[0].Peer != s.Peer) && able(s)
+		isAsked := slices.ContainsFunc(others, func(q *Request) bool { return q.Peer == s.Peer })
+		return s.Free(e.now) && !isAsked && able(s)
 	}
 	// A quick peer is waited for rather than new names tried, of which there may be any number. Chunks need all the peers there are.
 	quick := k != AskChunk && slices.ContainsFunc(e.peers, func(p Peer) bool { s := e.score(p.ID); return s.quick && free(s) })
@@ -56,6 +58,30 @@ func (e *Engine) pick(k Kind, index uint64, able func(*peerScore) bool) (peer st
 		return nil
 	})
 	return p.ID, ok
+}
+
+// needsHedge reports whether the requests for something are late, and one more peer should be asked. It ends those that are in the way.
+func (e *Engine) needsHedge(rivals []*Request) bool {
+	isSilent := !slices.ContainsFunc(rivals, func(q *Request) bool { return q.Received > 0 })
+	if e.now-rivals[0].Asked < hedgeAfter || (isSilent && len(rivals) > 1) {
+		return false
+	}
+	slower, askAnother := e.tracker.Compare(rivals, e.now)
+	for _, q := range slower {
+		e.coolDown(e.score(q.Peer))
+	}
+	return askAnother
+}
+
+// cancelRivals ends the requests for something that has arrived. Peers that had the time to bring it cool down.
+func (e *Engine) cancelRivals(k Kind, index uint64) {
+	for _, q := range e.tracker.Cancel(asksFor(k, index)) {
+		if e.now-q.Asked >= hedgeAfter {
+			s := e.score(q.Peer)
+			s.Failures += 3 // the first cool-downs are shorter than the time that each of its requests costs
+			e.coolDown(s)
+		}
+	}
 }
 
 // asksFor matches the requests of a kind, and of an index where they have one.
@@ -115,13 +141,14 @@ func (e *Engine) answered(came time.Duration, id RequestID, a Answer, err error)
 		return
 	}
 	empty := a.Part == nil && len(a.Headers) == 0
-	if err != nil || empty || came >= q.Deadline {
+	if err != nil || empty {
 		e.coolDown(s)
 		if q.Kind != AskOffer {
 			s.offer = nil // it may be out of date
 		}
 		return
 	}
+	isRepeated := q.Kind == AskManifest && s.gaveManifest
 	switch q.Kind {
 	case AskOffer:
 		s.offer, err = DecodeOffer(a.Part)
@@ -142,7 +169,7 @@ func (e *Engine) answered(came time.Duration, id RequestID, a Answer, err error)
 	case q.Kind == AskHeaders:
 		s.quick = came-q.Asked <= quickAnswer
 		fallthrough
-	case q.Kind != AskOffer: // an offer proves nothing
+	case q.Kind != AskOffer && !isRepeated: // an offer proves nothing, nor does a manifest again
 		s.Failures = 0
 	}
 }

@@ -88,8 +88,9 @@ var ErrFalse = errors.New("it gave a manifest of another state")
 type Ports struct {
 	Peers func() []Peer // the connected ones, no peer twice
 	// Ask sends a request and returns at once. Every request must be answered later, exactly once.
-	Ask    func(Request)
-	Cancel func(RequestID)              // the answer is no longer wanted: it should come soon
-	Blame  func(peer string, err error) // the peer brought something that no honest peer brings
-	Sink   func() (Sink, error)         // begins to import a state
+	Ask      func(Request)
+	Cancel   func(RequestID)              // the answer is no longer wanted: it should come soon
+	Received func(RequestID) int          // how many bytes have arrived for a request without an answer
+	Blame    func(peer string, err error) // the peer brought something that no honest peer brings
+	Sink     func() (Sink, error)         // begins to import a state
 }

@@ -67,13 +67,19 @@ func (e *Engine) awaitingManifests() bool {
 }
 
 // askManifests asks the peers that offer the height and have not sent its manifest.
+//
+// It also asks those that have had no request for a while, as during a long transfer: they would release the state. Only the
+// request matters then, so it does not wait until the peer is free, or for the last answer.
 func (e *Engine) askManifests() {
 	for _, p := range e.peers {
 		s := e.score(p.ID)
-		if !e.offers(s) || s.gaveManifest || s.manifestAfter > e.now || !e.mayAsk(s) {
-			continue
+		isPending := func(q *Request) bool { return q.Kind == AskManifest && q.Peer == p.ID }
+		isMissing := e.offers(s) && !s.gaveManifest && s.manifestAfter <= e.now
+		isIdle := s.gaveManifest && e.now >= s.asked+keepInterval
+		if isIdle {
+			e.tracker.Cancel(isPending)
 		}
-		if len(e.tracker.Wanted(func(q *Request) bool { return q.Kind == AskManifest && q.Peer == p.ID })) == 0 {
+		if isIdle || (isMissing && e.mayAsk(s) && len(e.tracker.Wanted(isPending)) == 0) {
 			e.ask(p.ID, Request{Kind: AskManifest, Height: e.height})
 		}
 	}
@@ -143,6 +149,7 @@ func (e *Engine) block(raw []byte) error {
 		ids[i] = t.Tx.ID()
 	}
 	e.decoded, e.result.Block, e.result.TxIDs, e.progress = b, raw, ids, e.now
+	e.cancelRivals(AskBlock, 0)
 	return nil
 }
 
@@ -223,7 +230,7 @@ func (e *Engine) importNext() error {
 	if err != nil { // its hash is the one in the manifest, which therefore is false
 		return e.rejectState(err)
 	}
-	l.last, e.progress = last, e.now
+	l.last, e.progress, e.arrived = last, e.now, 0
 	l.imported++
 	return nil
 }
@@ -254,7 +261,7 @@ func (e *Engine) chunk(q *Request, raw []byte) error {
 	}
 	e.load.held[i] = raw
 	e.score(q.Peer).penalty.Failures = 0 // what it offers is real
-	e.tracker.Cancel(asksFor(AskChunk, q.Index))
+	e.cancelRivals(AskChunk, q.Index)
 	return nil
 }
 

@@ -31,6 +31,8 @@ type arrival struct {
 	at time.Duration
 	id RequestID
 	a  Answer
+
+	sentFrom time.Duration // when its bytes begin to arrive; 0: all at its end
 }
 
 // fake is a peer. What an answer function does not answer, the honest one does.
@@ -42,6 +44,8 @@ type fake struct {
 	lie    func(Request, Answer) (Answer, bool) // nil: honest. false: it never answers
 	gone   func(now time.Duration) bool
 	late   func(Request) time.Duration // nil: not at all
+
+	sendsEvenly bool // the bytes of an answer arrive from its request on
 }
 
 func (c *testChain) height() uint64 { return uint64(len(c.headers) - 1) }
@@ -62,7 +66,7 @@ func newWorld(t testing.TB, c *testChain, trust Trust) *world {
 			}
 			return out
 		},
-		Ask: w.ask,
+		Ask: w.ask, Received: w.received,
 		Cancel: func(id RequestID) {
 			if _, ok := w.open[id]; !ok {
 				t.Errorf("request %d was cancelled and is not under way", id)
@@ -81,7 +85,8 @@ func (w *world) ask(r Request) {
 	w.open[r.ID] = false
 	busy := map[string]int{}
 	for _, q := range w.e.tracker.Requests {
-		if q.Kind != AskOffer {
+		keepsState := q.Kind == AskManifest && w.e.score(q.Peer).gaveManifest
+		if q.Kind != AskOffer && !keepsState {
 			busy[q.Peer]++
 		}
 	}
@@ -100,7 +105,21 @@ func (w *world) ask(r Request) {
 			at = w.now + time.Hour
 		}
 	}
-	w.events = append(w.events, arrival{at, r.ID, a})
+	v := arrival{at: at, id: r.ID, a: a}
+	if p.sendsEvenly {
+		v.sentFrom = w.now
+	}
+	w.events = append(w.events, v)
+}
+
+// received counts the bytes of an answer as if it were a chunk of the usual size.
+func (w *world) received(id RequestID) int {
+	for _, v := range w.events {
+		if v.id == id && v.sentFrom > 0 && w.now < v.at {
+			return int(2 << 20 * float64(w.now-v.sentFrom) / float64(v.at-v.sentFrom))
+		}
+	}
+	return 0
 }
 
 // honest is what a peer that has the chain answers.

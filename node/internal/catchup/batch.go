@@ -17,6 +17,7 @@ type batch struct {
 	blocks  []Block       // once they are here: as many as count
 	by      string        // the peer that brought them
 	came    time.Duration // when
+	size    int           // how many bytes of that answer were seen to arrive
 	used    int           // how many of them were applied already
 }
 
@@ -65,6 +66,10 @@ func (e *Engine) finish(b *batch) {
 	if b.used == 0 {
 		return
 	}
+
+	// A request for more than b remains useful, unless its answer is still in the midst of b: a new one is then shorter.
+	e.tracker.Cancel(func(q *Request) bool { return q.From < b.end() && q.Received > 0 && q.Received < b.size })
+
 	s := e.tracker.Score(b.by, e.now)
 	s.Priority += int64(b.used)
 	s.Failures = 0
@@ -85,13 +90,28 @@ func (e *Engine) request() {
 			e.batches = append(e.batches, &batch{from: next, count: BatchBlocks})
 		}
 		b := e.batches[i]
-		late := i == 0 && e.now >= b.hedgeAt
-		if !b.here() && (late || len(e.requestsFor(b)) == 0) && !e.ask(b) && added {
+		wanted := !b.here() && (len(e.requestsFor(b)) == 0 || (i == 0 && e.needsHedge(b)))
+		if wanted && !e.ask(b) && added {
 			e.drop(i)
 			return
 		}
 		next = b.end()
 	}
+}
+
+// needsHedge reports whether b is late, and one more peer should be asked for it. It ends the requests that are in the way.
+func (e *Engine) needsHedge(b *batch) bool {
+	if e.now < b.hedgeAt {
+		return false
+	}
+	slower, askAnother := e.tracker.Compare(e.requestsFor(b), e.now)
+	for _, q := range slower {
+		e.coolDown(q.Peer, errNoFaster)
+	}
+	if !askAnother {
+		b.hedgeAt = e.now + checkInterval
+	}
+	return askAnother
 }
 
 // ask asks one more peer for b, if there is one that may be asked.
@@ -148,8 +168,9 @@ func (e *Engine) abandon(b *batch) []*Request {
 
 var (
 	errNothing   = errors.New("it brought nothing")
-	errTimeout   = fmt.Errorf("no answer within %v", requestTimeout)
+	errTimeout   = fmt.Errorf("nothing has arrived for %v", requestTimeout)
 	errAllFailed = errors.New("all other peers have failed too")
+	errNoFaster  = errors.New("another peer has brought more, and is about as fast")
 	errSlower    = errors.New("another peer was faster by far")
 )
 
@@ -158,8 +179,6 @@ func (e *Engine) answered(came time.Duration, id RequestID, blocks []Block, err 
 	q, ok := e.tracker.Close(id, e.now)
 	switch size := bytesOf(blocks); {
 	case !ok || q.Cancelled:
-	case came >= q.Deadline:
-		e.timedOut(q)
 	case len(blocks) > q.Count:
 		e.blame(q.Peer, fmt.Errorf("it brought %d blocks, not the %d asked for", len(blocks), q.Count))
 	case size > MaxAnswerBytes:
@@ -168,11 +187,6 @@ func (e *Engine) answered(came time.Duration, id RequestID, blocks []Block, err 
 		e.pace.answered(len(blocks), came-q.Asked)
 		e.accept(q, blocks, err)
 	}
-}
-
-func (e *Engine) timedOut(q *Request) {
-	e.pace.timedOut(q.Count)
-	e.coolDown(q.Peer, errTimeout)
 }
 
 // accept puts an answer in its place.
@@ -193,7 +207,7 @@ func (e *Engine) accept(q *Request, blocks []Block, err error) {
 	}
 	blocks = blocks[known:]
 	e.split(b, len(blocks))
-	b.blocks, b.by, b.came = slices.Clone(blocks), q.Peer, e.now
+	b.blocks, b.by, b.came, b.size = slices.Clone(blocks), q.Peer, e.now, q.Received
 	e.drop(Window)
 }
 

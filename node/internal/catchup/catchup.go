@@ -19,7 +19,8 @@ type Config struct {
 	Target func() (height uint64, behind bool)
 	Peers  func() []Peer
 	// Fetch asks a peer for blocks from a height on; it may bring fewer than max, and along with an error those that came complete. It
-	// returns soon after ctx ends. It is called concurrently, at most [fetch.PerPeer] times for one peer and [MaxRequests] times in all.
+	// reports its progress with [fetch.CountBytes], and returns soon after ctx ends. It is called concurrently, at most [fetch.PerPeer]
+	// times for one peer and [MaxRequests] times in all.
 	Fetch   func(ctx context.Context, peer string, from uint64, max int) ([]Block, error)
 	Apply   func(ctx context.Context, blocks []Block) error // fetching continues meanwhile
 	Hostile func(error) bool
@@ -66,7 +67,7 @@ func (c *Catchup) Run(ctx context.Context) error {
 	d := fetch.NewDriver[[]Block](ctx, MaxRequests)
 	defer d.Close()
 	engine, err := NewEngine(Ports{
-		Height: c.cfg.Height, Peers: c.cfg.Peers, Cancel: d.Cancel,
+		Height: c.cfg.Height, Peers: c.cfg.Peers, Cancel: d.Cancel, Received: d.Received,
 		Ask: func(r Request) {
 			d.Ask(r.ID, func(ctx context.Context) ([]Block, error) { return c.cfg.Fetch(ctx, r.Peer, r.From, r.Count) })
 		},

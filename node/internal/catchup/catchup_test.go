@@ -10,6 +10,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/posnet/posnet/node/internal/fetch"
+	"github.com/posnet/posnet/pkg/pause"
 )
 
 // node is a node that is behind, with peers that are honest and take a second for an answer. Time in it is synctest's: it
@@ -22,7 +25,6 @@ type node struct {
 	slow    time.Duration // one block takes to be applied
 	broken  uint64        // applying this height fails for a reason of our own
 	stalls  bool          // no peer answers
-	lazy    time.Duration // all answers but those with the first block take so much longer
 	fetches int           // under way
 	fetched int           // in all
 	most    int           // of these, and of those that waited while something was applied
@@ -55,10 +57,8 @@ func (n *node) config() Config {
 func (n *node) fetch(ctx context.Context, _ string, from uint64, count int) ([]Block, error) {
 	n.mu.Lock()
 	n.fetches++
+	n.fetched++
 	after := time.After(time.Second)
-	if n.fetched++; from > 1 {
-		after = time.After(time.Second + n.lazy)
-	}
 	n.mu.Unlock()
 	if n.stalls {
 		after = nil
@@ -142,14 +142,31 @@ func TestAnAnswerIsNotLateBecauseABlockTakesLong(t *testing.T) {
 			t.Fatalf("want three answers to wait while the first block is applied, and no further request; %d waited, %d were asked", n.most, n.fetched)
 		}
 	})
-	// But one that was late is late, however long the block took.
+}
+
+func TestTheBytesThatAFetchReportsKeepItsRequestAlive(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		n := &node{tip: 4 * firstBlocks, slow: 2 * requestTimeout, broken: 3, lazy: requestTimeout}
-		if err := n.run(t.Context(), t); err == nil || n.height != 2 {
-			t.Fatalf("want an end at height 2, got %d, %v", n.height, err)
+		n := &node{tip: firstBlocks, broken: firstBlocks}
+		cfg := n.config()
+		cfg.Fetch = func(ctx context.Context, _ string, from uint64, count int) ([]Block, error) {
+			for range 100 {
+				if !pause.For(ctx, requestTimeout/2) {
+					return nil, ctx.Err()
+				}
+				fetch.CountBytes(ctx, 1000)
+			}
+			return blocks(from, from+uint64(count)-1), nil
 		}
-		if n.fetched <= 4 {
-			t.Fatalf("want the late batches to be asked for again, there were %d requests", n.fetched)
+		c, err := New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		ctx, cancel := context.WithTimeout(t.Context(), 51*requestTimeout)
+		defer cancel()
+		if err := c.Run(ctx); n.height != firstBlocks-1 {
+			t.Fatalf("it ended at height %d: %v", n.height, err)
 		}
 	})
 }

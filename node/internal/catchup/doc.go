@@ -23,7 +23,8 @@
 // brings only a part, the others still count for what remains, so no peer slows a node down by bringing one block at a time just before
 // another peer would.
 //
-// On a thin link, the batches become smaller until they arrive in time, and hedged requests wait longer: see pace.go.
+// A request lasts as long as its bytes arrive. On a thin link, the batches become smaller, and hedged requests wait longer (pace.go). One
+// that is no faster than the first is cancelled ([fetch.Tracker.Compare]).
 //
 // A peer that joined by snapshot has no blocks below some height, and reports that: it is not asked for them. A peer that is a single block
 // ahead is asked only if consensus does not bring that block in a moment.

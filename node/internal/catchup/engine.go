@@ -46,6 +46,8 @@ type Ports struct {
 	Ask func(Request)
 	// Cancel is called when an answer is no longer wanted: it should come soon, and its contents are ignored.
 	Cancel func(RequestID)
+	// Received returns how many bytes have arrived for a request without an answer.
+	Received func(RequestID) int
 	// Apply verifies the first of some consecutive blocks and its certificate, and commits it before it returns. It ignores a block
 	// that is not the next. It may commit more of them with the same sync, but an error is always about the first.
 	Apply func([]Block) error
@@ -69,7 +71,7 @@ const (
 	// MaxRequests is the most requests without an answer, cancelled ones among them.
 	MaxRequests = 4 * Window
 
-	requestTimeout = 15 * time.Second
+	requestTimeout = 15 * time.Second       // in which a peer that is asked must send some bytes
 	hedgeAfter     = 2 * time.Second        // another peer is asked too for what is needed next
 	checkInterval  = time.Second            // how often to look for peers that are ahead, without a hint
 	consensusGrace = 150 * time.Millisecond // for consensus to bring a single block
@@ -106,14 +108,16 @@ type Engine struct {
 
 // NewEngine makes an Engine that wants its first Tick at once. It fails when a port is missing.
 func NewEngine(p Ports) (*Engine, error) {
-	if p.Height == nil || p.Peers == nil || p.Ask == nil || p.Cancel == nil || p.Apply == nil || p.Hostile == nil || p.Blame == nil {
+	canFetch := p.Peers != nil && p.Ask != nil && p.Cancel != nil && p.Received != nil
+	if !canFetch || p.Height == nil || p.Apply == nil || p.Hostile == nil || p.Blame == nil {
 		return nil, errors.New("catchup: every port is needed")
 	}
 	if p.Skipped == nil {
 		p.Skipped = func(string, time.Duration, error) {}
 	}
 	newScore := func() *fetch.Score { return new(fetch.Score) }
-	return &Engine{ports: p, tracker: fetch.NewTracker[*fetch.Score, *Request](newScore, p.Cancel), pace: pace{blocks: firstBlocks}}, nil
+	tracker := fetch.NewTracker[*fetch.Score, *Request](newScore, p.Cancel, p.Received)
+	return &Engine{ports: p, tracker: tracker, pace: pace{blocks: firstBlocks}}, nil
 }
 
 // Next is when the engine wants a Tick if nothing else comes before; it may be now. An earlier Tick does no harm.
@@ -135,9 +139,8 @@ func (e *Engine) Hint(now time.Duration, height uint64) error {
 }
 
 // Answered brings the answer to a request: blocks from the height asked for on, fewer than wanted if the peer has no more or the answer is
-// full, and along with an error those that came complete. It ignores an answer that is no longer wanted, or the second one to a request; one
-// that came after the deadline is a failure of the peer. came is when it arrived, which may be earlier than now if the driver was busy. Its
-// error is that of [Engine.Tick].
+// full, and along with an error those that came complete. It ignores an answer that is no longer wanted, or the second one to a request.
+// came is when it arrived, which may be earlier than now if the driver was busy. Its error is that of [Engine.Tick].
 func (e *Engine) Answered(came time.Duration, id RequestID, blocks []Block, err error) error {
 	e.now = max(e.now, came)
 	if e.err == nil {
@@ -152,8 +155,9 @@ func (e *Engine) step() error {
 		return e.err
 	}
 	e.peers = nil
-	for _, q := range e.tracker.Cancel(func(q *Request) bool { return e.now >= q.Deadline }) {
-		e.timedOut(q)
+	for _, q := range e.tracker.Expire(e.now) {
+		e.pace.timedOut(q.Count)
+		e.coolDown(q.Peer, errTimeout)
 	}
 	e.shortenCommonRest()
 	if !e.active {

@@ -143,7 +143,7 @@ func TestALateAnswerIsHastenedAndAtLastGivenUp(t *testing.T) {
 	}
 }
 
-func TestAnAnswerAfterTheDeadlineIsIgnored(t *testing.T) {
+func TestAnAnswerToAnExpiredRequestIsIgnored(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, map[string]*fake{"a": {claims: 100, answer: func(from uint64, count int) reply {
 		return reply{never: true, stubborn: time.Second, blocks: blocks(from, from+uint64(count)-1)}
@@ -153,7 +153,7 @@ func TestAnAnswerAfterTheDeadlineIsIgnored(t *testing.T) {
 		t.Fatalf("height %d by %d requests", w.height, w.peers["a"].asked)
 	}
 
-	// What counts is when it came, not when the driver had time to say so.
+	// An answer counts although the driver had no time to say so before the deadline.
 	w = newWorld(t, map[string]*fake{"a": {claims: 100, answer: stalls}})
 	w.step()
 	asked := w.now
@@ -162,13 +162,6 @@ func TestAnAnswerAfterTheDeadlineIsIgnored(t *testing.T) {
 	w.play(w.reached(100))
 	if len(w.coolingDown) > 0 {
 		t.Fatalf("it was in time, and cools down: %v", w.coolingDown)
-	}
-
-	w = newWorld(t, map[string]*fake{"a": {claims: 100, answer: stalls}})
-	w.step()
-	w.must(w.e.Answered(w.now+requestTimeout, 1, blocks(1, 100), nil))
-	if w.playFor(time.Second); w.height > 0 || w.coolingDown["a"] == 0 {
-		t.Fatalf("it was too late, and height %d is reached; cooling down %v", w.height, w.coolingDown)
 	}
 
 	// Time does not go back: a cool-down begins when the engine knows of the failure.

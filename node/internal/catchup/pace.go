@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// The requests of a node share its link. If that is thin, full batches all miss their deadline, and none of their blocks
-// counts. Hedged requests then only bring the same blocks twice. So both follow the speed of the last answer. Any peer's
+// The requests of a node share its link. If that is thin, full batches take long, and none of their blocks counts
+// meanwhile. Hedged requests then only bring the same blocks twice. So both follow the speed of the last answer. Any peer's
 // quick answer restores them at once, so a slow peer cannot hold them down.
 
 const (

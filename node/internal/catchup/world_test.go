@@ -72,6 +72,7 @@ type question struct {
 	peer      string
 	reply     reply
 	cancelled bool
+	received  int // bytes
 }
 
 func newWorld(f failer, peers map[string]*fake) *world {
@@ -83,7 +84,8 @@ func newWorld(f failer, peers map[string]*fake) *world {
 	w.e, err = NewEngine(Ports{
 		Height: func() uint64 { return w.height },
 		Peers:  w.list, Ask: w.ask, Cancel: w.cancel, Apply: w.applySome,
-		Hostile: func(err error) bool { return errors.Is(err, errWrong) },
+		Received: func(id RequestID) int { return w.open[id].received },
+		Hostile:  func(err error) bool { return errors.Is(err, errWrong) },
 		Blame: func(peer string, err error) {
 			w.blamed = append(w.blamed, peer)
 			w.Logf("%v: blamed %s at height %d: %v", w.now, peer, w.height, err)

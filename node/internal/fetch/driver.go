@@ -3,6 +3,7 @@ package fetch
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -18,8 +19,24 @@ type Driver[A any] struct {
 	ctx     context.Context
 	start   time.Time
 	answers chan answer[A]
-	cancels map[RequestID]context.CancelFunc // of requests without an answer
+	pending map[RequestID]*pending // the requests without an answer
 	asking  sync.WaitGroup
+}
+
+type pending struct {
+	cancel   context.CancelFunc
+	received atomic.Int64 // bytes
+}
+
+// pendingKey finds a request in its context.
+type pendingKey struct{}
+
+// CountBytes tells the engine that bytes of an answer have arrived. ctx is the one that [Driver.Ask] has passed; any other is
+// ignored.
+func CountBytes(ctx context.Context, count int) {
+	if p, isRequest := ctx.Value(pendingKey{}).(*pending); isRequest {
+		p.received.Add(int64(count))
+	}
 }
 
 type answer[A any] struct {
@@ -32,7 +49,7 @@ type answer[A any] struct {
 // NewDriver makes a Driver for at most maxRequests requests at the same time. The caller must close it.
 func NewDriver[A any](ctx context.Context, maxRequests int) *Driver[A] {
 	return &Driver[A]{
-		ctx: ctx, start: time.Now(), cancels: map[RequestID]context.CancelFunc{},
+		ctx: ctx, start: time.Now(), pending: map[RequestID]*pending{},
 		answers: make(chan answer[A], maxRequests), // so no sender waits to put one in
 	}
 }
@@ -40,18 +57,23 @@ func NewDriver[A any](ctx context.Context, maxRequests int) *Driver[A] {
 // Now is the engine's time.
 func (d *Driver[A]) Now() time.Duration { return time.Since(d.start) }
 
-// Ask calls ask in a goroutine; the engine gets what it returns. ask must return soon after its context ends.
+// Ask calls ask in a goroutine; the engine gets what it returns. ask must return soon after its context ends, and report
+// its progress with [CountBytes].
 func (d *Driver[A]) Ask(id RequestID, ask func(context.Context) (A, error)) {
 	ctx, cancel := context.WithCancel(d.ctx)
-	d.cancels[id] = cancel
+	p := &pending{cancel: cancel}
+	d.pending[id] = p
 	d.asking.Go(func() {
-		value, err := ask(ctx)
+		value, err := ask(context.WithValue(ctx, pendingKey{}, p))
 		d.answers <- answer[A]{id, d.Now(), value, err}
 	})
 }
 
 // Cancel ends a request without an answer early.
-func (d *Driver[A]) Cancel(id RequestID) { d.cancels[id]() }
+func (d *Driver[A]) Cancel(id RequestID) { d.pending[id].cancel() }
+
+// Received returns how many bytes have arrived for a request without an answer.
+func (d *Driver[A]) Received(id RequestID) int { return int(d.pending[id].received.Load()) }
 
 // Step waits until something happens and gives it to the engine: an answer, a wake-up, or the time of its next tick. It returns the
 // engine's error, or that of the context.
@@ -77,15 +99,15 @@ func (d *Driver[A]) Step(e Engine[A], wake <-chan struct{}) error {
 }
 
 func (d *Driver[A]) answered(e Engine[A], a answer[A]) error {
-	d.cancels[a.id]() // frees what the context holds
-	delete(d.cancels, a.id)
+	d.Cancel(a.id) // frees what the context holds
+	delete(d.pending, a.id)
 	return e.Answered(a.came, a.id, a.value, a.err)
 }
 
 // Close ends all requests and waits for their goroutines.
 func (d *Driver[A]) Close() {
-	for _, cancel := range d.cancels {
-		cancel()
+	for _, p := range d.pending {
+		p.cancel()
 	}
 	d.asking.Wait()
 }

@@ -22,8 +22,13 @@ type Call struct {
 	ID        RequestID
 	Peer      string
 	Asked     time.Duration // when
-	Deadline  time.Duration // an answer after it is a failure
+	Deadline  time.Duration // the request has failed if no bytes arrive until then; see [Tracker.Expire]
+	Received  int           // bytes of the answer so far
 	Cancelled bool          // the answer is not wanted any more
+
+	timeout   time.Duration // from the last bytes to the deadline
+	compared  int           // Received at the last comparison; see [Tracker.Compare]
+	compareAt time.Duration // the next comparison is not earlier
 }
 
 func (c *Call) call() *Call { return c }
@@ -88,13 +93,14 @@ type Tracker[S scored, R called] struct {
 
 	newScore func() S
 	cancel   func(RequestID)
+	received func(RequestID) int
 	last     RequestID
 }
 
 // NewTracker makes a Tracker. newScore makes the score of an unknown peer; cancel is called for each request whose answer is not
-// wanted any more.
-func NewTracker[S scored, R called](newScore func() S, cancel func(RequestID)) Tracker[S, R] {
-	return Tracker[S, R]{Scores: map[string]S{}, newScore: newScore, cancel: cancel}
+// wanted any more; received returns how many bytes of an answer have arrived.
+func NewTracker[S scored, R called](newScore func() S, cancel func(RequestID), received func(RequestID) int) Tracker[S, R] {
+	return Tracker[S, R]{Scores: map[string]S{}, newScore: newScore, cancel: cancel, received: received}
 }
 
 // Peek is the score of a peer. A new one is not kept, so that peers that only claim something take no memory.
@@ -135,10 +141,10 @@ func (t *Tracker[S, R]) makeRoom() {
 	delete(t.Scores, victim)
 }
 
-// Open records a request to a peer, and sets its ID and its deadline.
+// Open records a request to a peer, and sets its ID. timeout is how long the peer may send nothing.
 func (t *Tracker[S, R]) Open(r R, peer string, now, timeout time.Duration) {
 	t.last++
-	*r.call() = Call{ID: t.last, Peer: peer, Asked: now, Deadline: now + timeout}
+	*r.call() = Call{ID: t.last, Peer: peer, Asked: now, Deadline: now + timeout, timeout: timeout}
 	t.Requests = append(t.Requests, r)
 	t.Score(peer, now).score().Busy++
 }

@@ -15,7 +15,7 @@ type request struct {
 }
 
 func newTracker(cancel func(RequestID)) Tracker[*Score, *request] {
-	return NewTracker[*Score, *request](func() *Score { return new(Score) }, cancel)
+	return NewTracker[*Score, *request](func() *Score { return new(Score) }, cancel, func(RequestID) int { return 0 })
 }
 
 func TestReliablePeersAreAskedFirstAndFailedOnesCoolDown(t *testing.T) {

@@ -51,6 +51,8 @@ type Frame struct {
 	// Closed marks the end of the peer's frames, and is no message: the last connection to it has closed. It waits in the
 	// same queue, because a frame that is handled after it shows that the peer is back.
 	Closed bool
+	// BlockBegins is no message either: the peer's next frame has begun to arrive, and has a block.
+	BlockBegins bool
 }
 
 // NewNetwork creates the network of a node. It connects to no peer until it is started: what the replica sends while
@@ -63,7 +65,9 @@ func NewNetwork(cfg Config) (*gossip.Network, error) {
 	config.Prefer = frames.isValidator
 	config.IsFarBehind = func(key chain.PublicKey) bool { return slices.Contains(cfg.View().FarBehind, key) }
 	config.OnFrame = frames.onFrame
+	config.OnBlockBegins = frames.onBlockBegins
 	config.OnPeer = frames.onPeer
+	config.OnStreamLost = func(id gossip.PeerID) { cfg.Connected(string(id)) }
 	config.Admit = txs.admit
 	config.Pending = txs.pending
 	config.Blocks = cfg.Blocks
@@ -107,6 +111,13 @@ func (h *frameHandler) onPeer(id gossip.PeerID, up bool) {
 	if key, err := gossip.KeyOf(id); err == nil {
 		// If there is no room, the node waits once for that forger.
 		h.deliver(Frame{Peer: string(id), Key: key, Validator: h.isValidator(key), Closed: true})
+	}
+}
+
+func (h *frameHandler) onBlockBegins(from gossip.PeerID) {
+	if key, err := gossip.KeyOf(from); err == nil && h.isValidator(key) {
+		// If there is no room, the node does not wait for that block.
+		h.deliver(Frame{Peer: string(from), Key: key, Validator: true, BlockBegins: true})
 	}
 }
 
