@@ -121,6 +121,10 @@ func TestOutageScenesKeepThePromises(t *testing.T) {
 			t.Errorf("%s: payments paused for %d ms", s.name, got.pause)
 		}
 
+		if s.worksOff && (got.pause > 15*second || got.p50 > 5*second) {
+			t.Errorf("%s: payments paused for %d ms, and p50 is %d ms", s.name, got.pause, got.p50)
+		}
+
 		allOnline := fmt.Sprintf("%d-%d", s.validators, s.validators)
 		if s.keepsPace && (got.tolerant != 100 || got.online != allOnline) {
 			t.Errorf("%s: %s validators were online, and the chain was fault tolerant at %d %%", s.name, got.online, got.tolerant)

@@ -32,6 +32,7 @@ type scene struct {
 	needsSeven bool // four validators would halt
 	inShort    bool // this form runs with -short: it is near, and has no more validators than it needs
 
+	worksOff     bool // the backlog of a halt, so that most payments are quick again
 	keepsPace    bool // all validators do, so every node must call them online
 	hasSpare     bool // a validator has returned before another dies, so payments hardly pause
 	isNotAwaited bool // its troubled validators cannot forge, and no first or periodic wait is measured
@@ -52,6 +53,11 @@ var scenes = []scene{
 	{name: "one is heard late by two", outage: outage{plan: heardLate(2)}, keepsPace: true},
 	{name: "one restarts on a thin link", outage: onThinLink(thinLink, 1*minute), keepsPace: true},
 	{name: "one is on a hopeless link", outage: onThinLink(hopelessLink, 2*minute), isNotAwaited: true},
+	{name: "backlog of a halt, 192 kbit/s", outage: haltWithBacklog(kbit192, 50, 0), worksOff: true},
+	{name: "backlog of a halt, 512 kbit/s", outage: haltWithBacklog(kbit512, 50, 0), worksOff: true},
+	{name: "backlog at 100 a second, 1 Mbit/s", outage: haltWithBacklog(kbit1000, 10, 0), worksOff: true},
+	{name: "full blocks, 512 kbit/s, no spare", outage: missFullBlocks(kbit512, 90*second), hasSpare: true},
+	{name: "full blocks, 1 Mbit/s, no spare", outage: missFullBlocks(kbit1000, 60*second), hasSpare: true},
 
 	{name: "one is dead, one is slow", outage: outage{plan: together(slowDisk, die(1))}},
 	{name: "one catches up slowly, one dies", outage: outage{plan: together(catchUpSlowly, later(settled, die(1)))}},
