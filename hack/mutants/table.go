@@ -280,7 +280,7 @@ var table = slices.Concat(
 			"A peer may answer with any number of blocks: memory runs out."},
 		Bug{"larger-answer-than-the-cap", "node/internal/catchup", `a > MaxAnswerBytes`, `a > MaxAnswerBytes<<20`,
 			"A peer may answer with any number of bytes: memory runs out."},
-		Bug{"statements-without-bound", "node/explorer Explorer.beginLongRead", `!a.TryAcquire(b)`, no,
+		Bug{"statements-without-bound", "node/explorer readsManyEntries", `!a.isLatest()`, no,
 			"The explorer reads any number of long statements at once: memory runs out."},
 	),
 	breaks("No innocent validator is accused",

@@ -168,11 +168,6 @@ func (e *Explorer) addEntries(c echo.Context, judge *assetJudge, body *accountPa
 	ctx, f := c.Request().Context(), body.Filter
 	limit := latestEntries
 	if !f.isLatest() {
-		release, err := e.beginLongRead(c)
-		if err != nil {
-			return err
-		}
-		defer release()
 		limit = e.maxEntries
 	}
 
@@ -190,11 +185,8 @@ func (e *Explorer) addEntries(c echo.Context, judge *assetJudge, body *accountPa
 	return err
 }
 
-// beginLongRead limits how many requests read many entries at the same time.
-func (e *Explorer) beginLongRead(c echo.Context) (release func(), err error) {
-	client := clientOf(c)
-	if !e.longReads.TryAcquire(client) {
-		return nil, httpapi.Fail(api.CodeUnavailable, "the node is reading other statements: try again in a moment")
-	}
-	return func() { e.longReads.Release(client) }, nil
+// readsManyEntries reports whether a request for an account's page is for more than its latest entries.
+func readsManyEntries(c echo.Context) bool {
+	f, err := pageFilterOf(c)
+	return err == nil && f.Mistake == nil && !f.isLatest()
 }

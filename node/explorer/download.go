@@ -3,6 +3,7 @@ package explorer
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 
 	"github.com/labstack/echo/v4"
@@ -15,6 +16,14 @@ import (
 // filePath follows the path of an account.
 func filePath(format statement.Format) string { return "/statement." + string(format) }
 
+// downloadPage is the route of the statement in a format.
+func (e *Explorer) downloadPage(format statement.Format) httpapi.Page {
+	return httpapi.Page{
+		Method: http.MethodGet, Path: "/accounts/:address" + filePath(format), Costs: 64,
+		IsLongRead: func(echo.Context) bool { return true }, Serve: e.download(format),
+	}
+}
+
 // download answers with the file of a whole statement, and never with the part that fits into the limit.
 func (e *Explorer) download(format statement.Format) echo.HandlerFunc {
 	return func(c echo.Context) error {
@@ -25,11 +34,6 @@ func (e *Explorer) download(format statement.Format) echo.HandlerFunc {
 		if f.Mistake != nil {
 			return httpapi.Fail(api.CodeBadParameter, f.Mistake.Error())
 		}
-		release, err := e.beginLongRead(c)
-		if err != nil {
-			return err
-		}
-		defer release()
 
 		s, err := e.readStatement(c.Request().Context(), e.backend.Chain(), f, e.maxEntries, 0)
 		_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)

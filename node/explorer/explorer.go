@@ -49,9 +49,8 @@ type Explorer struct {
 	faucet   *faucet       // nil: none
 	proofs   *listen.Slots // for checking proofs at the same time
 
-	longReads  *listen.Slots // for statements and searches at the same time
-	maxEntries int           // that one of them reads
-	periodRows int           // that the page of a period has
+	maxEntries int // that a statement or a search reads
+	periodRows int // that the page of a period has
 }
 
 var _ httpapi.Site = (*Explorer)(nil)
@@ -100,7 +99,6 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 		files:      map[string]staticFile{},
 		proofs:     listen.NewSlots(4, 2),
 		genesis:    sync.OnceValues(func() (*chain.Genesis, error) { return chain.ParseGenesis(backend.Genesis()) }),
-		longReads:  listen.NewSlots(2, 1),
 		maxEntries: maxEntries,
 		periodRows: periodRows,
 	}
@@ -143,9 +141,9 @@ func (e *Explorer) Pages() []httpapi.Page {
 		{Method: http.MethodGet, Path: "/blocks", Costs: pageBlocks, Serve: e.blocks},
 		{Method: http.MethodGet, Path: "/blocks/:id", Costs: 4, Serve: e.block},
 		{Method: http.MethodGet, Path: "/transactions/:id", Costs: 1, Serve: e.transaction},
-		{Method: http.MethodGet, Path: "/accounts/:address", Costs: 16, Serve: e.account},
-		{Method: http.MethodGet, Path: "/accounts/:address" + filePath(statement.CSV), Costs: 64, Serve: e.download(statement.CSV)},
-		{Method: http.MethodGet, Path: "/accounts/:address" + filePath(statement.Workbook), Costs: 64, Serve: e.download(statement.Workbook)},
+		{Method: http.MethodGet, Path: "/accounts/:address", Costs: 16, IsLongRead: readsManyEntries, Serve: e.account},
+		e.downloadPage(statement.CSV),
+		e.downloadPage(statement.Workbook),
 		{Method: http.MethodGet, Path: "/assets/:name", Costs: 16, Serve: e.showAsset},
 		{Method: http.MethodGet, Path: "/validators", Costs: 4, Serve: e.validators},
 		{Method: http.MethodGet, Path: "/peers", Costs: 4, Serve: e.peers},

@@ -10,7 +10,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -281,19 +284,33 @@ func TestANodeWithoutHistoryStillShowsTheBalance(t *testing.T) {
 	shows(t, h, accountPath(w.Faucet.Public()), http.StatusOK, "1,000 POS", ">this node keeps no history")
 }
 
-func TestAClientReadsOneLongStatementAtATime(t *testing.T) {
+func TestLongReadsOfOneAddressWaitForEachOtherAndKeepTheirTime(t *testing.T) {
 	t.Parallel()
-	w := newQuarter(t)
-	h := w.Serve(t, httpapi.Options{}).Handler()
-	account := accountPath(w.Spare)
+	synctest.Test(t, func(t *testing.T) {
+		w := newQuarter(t)
+		h := w.Serve(t, httpapi.Options{}).Handler()
+		account := accountPath(w.Spare)
 
-	w.entries = func(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error) {
-		w.entries = nil
-		shows(t, h, account+"?memo=order", http.StatusServiceUnavailable, "reading other statements")
-		shows(t, h, account+"/statement.csv", http.StatusServiceUnavailable, "reading other statements")
-		shows(t, h, account, http.StatusOK, "Closing balance")
-		return w.Solo.Entries(ctx, q)
-	}
-	shows(t, h, account+"?month=2026-01", http.StatusOK, "Closing balance")
-	shows(t, h, account+"?memo=order", http.StatusOK, "4711")
+		var reading atomic.Int32
+		w.entries = func(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error) {
+			if reading.Add(1) > 1 {
+				t.Error("one address has two long reads at the same time")
+			}
+			defer reading.Add(-1)
+			time.Sleep(7 * time.Second) // of the bubble's clock; four such reads exceed the time of one request
+			return w.Solo.Entries(ctx, q)
+		}
+
+		var requests sync.WaitGroup
+		for _, path := range []string{"/statement.csv", "/statement.xlsx", "?month=2026-01", "?memo=order"} {
+			requests.Go(func() {
+				if got := view(h, account+path); got.Code != http.StatusOK {
+					t.Errorf("%s: status %d: %s", path, got.Code, got.Body)
+				}
+			})
+		}
+		synctest.Wait()
+		shows(t, h, "/blocks", http.StatusOK)
+		requests.Wait()
+	})
 }

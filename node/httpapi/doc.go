@@ -11,6 +11,9 @@
 // of waiters, requests per client and connections ([Limits]). Every error has
 // one shape and a stable code, panics included.
 //
+// A handler writes to memory, and never waits for its client. Its answer is sent
+// after it has returned, and counts in the lane of its route until then (lanes.go).
+//
 // # Who may ask
 //
 // With [Options.Tokens], a route needs a token unless authorize.go lists it as

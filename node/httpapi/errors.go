@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/pkg/server/listen"
 	"github.com/posnet/posnet/pkg/telemetry"
 )
 
@@ -83,6 +84,9 @@ func asAPIError(err error) *apiError {
 		return cursorAhead("blockHash: "+other.Error(), err).with("height", other.Height).with("blockHash", other.Hash)
 	case errors.Is(err, ErrBadCursor):
 		return fail(api.CodeBadParameter, "cursor: pass the `next` of a page of this same list, or nothing")
+	case errors.Is(err, listen.ErrNoRoom):
+		return fail(api.CodeTooManyWaiters, "this node is busy with other requests, or with answers that are not read yet: "+
+			"read or close yours, and ask again in a moment")
 	case errors.Is(err, ErrUnavailable):
 		return fail(api.CodeUnavailable, err.Error())
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):

@@ -132,12 +132,6 @@ func (s *Server) GetDraw(c echo.Context, p api.GetDrawParams) error {
 
 // GetBlockProof serves the blocks that lead from the genesis to a block.
 func (s *Server) GetBlockProof(c echo.Context) error {
-	release, err := acquire(c, s.rawBlockSlots, "this node reads as many blocks as it can; ask again in a moment")
-	if err != nil {
-		return err
-	}
-	defer release()
-
 	head, err := s.headParam(c)
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// smallPage is the highest limit of a page of entries that needs no slot for large answers, and of a page in a stream.
+	// smallPage is the highest limit of a page of entries that is no large answer, and of a page in a stream.
 	smallPage = 500
 	// rowsPerRequest is how many entries or balances count as one request to the rate limit. The default limit then
 	// allows several times the entries of a chain at its peak.
@@ -70,27 +70,29 @@ func (s *Server) awaitEntries(c echo.Context, q api.EntryQuery, wait time.Durati
 
 // answerEntries reads a page and sends it. With mayWait, it returns an empty page instead if entries can still follow.
 func (s *Server) answerEntries(c echo.Context, q api.EntryQuery, mayWait bool) (held *api.EntryPage, err error) {
+	in := ordinary
 	if q.Limit > smallPage {
-		release, err := acquire(c, s.rawBlockSlots, "too many large answers are being sent; retry, or lower the limit")
+		in = large
+	}
+
+	err = s.inLane(c, in, func() error {
+		reader := s.backend.Chain()
+		tip := reader.Tip()
+		page, err := reader.Entries(c.Request().Context(), q)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		defer release()
-	}
 
-	reader := s.backend.Chain()
-	tip := reader.Tip()
-	page, err := reader.Entries(c.Request().Context(), q)
-	if err != nil {
-		return nil, err
-	}
-
-	reachedUntil := !page.More && page.Height < tip
-	if mayWait && len(page.Entries) == 0 && !reachedUntil {
-		return page, nil
-	}
-	s.charge(c, len(page.Entries)/rowsPerRequest+countBlocks(page.Entries)/historyRowsPerRequest)
-	return nil, c.JSONBlob(http.StatusOK, encodeEntryPage(page))
+		reachedUntil := !page.More && page.Height < tip
+		if mayWait && len(page.Entries) == 0 && !reachedUntil {
+			page.Entries = nil // frees its capacity during the wait
+			held = page
+			return nil
+		}
+		s.charge(c, len(page.Entries)/rowsPerRequest+countBlocks(page.Entries)/historyRowsPerRequest)
+		return c.JSONBlob(http.StatusOK, encodeEntryPage(page))
+	})
+	return held, err
 }
 
 // countBlocks returns how many blocks the entries of a page are from.
@@ -130,26 +132,37 @@ func (s *Server) streamEntries(c echo.Context, q api.EntryQuery) error {
 		q.Cursor = api.CursorNow
 	}
 
-	first, err := s.backend.Chain().Entries(c.Request().Context(), q) // so that a bad cursor is an ordinary error
-	if err != nil {
-		return err
-	}
-	return s.stream(c, func(w *eventWriter) error { return s.followEntries(c.Request().Context(), w, q, first) })
+	return s.stream(c, func(w *eventWriter) error { return s.followEntries(c, w, q) })
 }
 
-func (s *Server) followEntries(ctx context.Context, w *eventWriter, q api.EntryQuery, page *api.EntryPage) error {
+func (s *Server) followEntries(c echo.Context, w *eventWriter, q api.EntryQuery) error {
+	ctx := c.Request().Context()
 	var nextBeat time.Time
 	for {
-		if len(page.Entries) > 0 || !time.Now().Before(nextBeat) {
-			if err := w.entries(page); err != nil {
+		var page *api.EntryPage
+		isDue := false
+		err := s.inLane(c, ordinary, func() (err error) {
+			page, err = s.backend.Chain().Entries(c.Request().Context(), q)
+			if err != nil {
 				return err
 			}
+			isDue = len(page.Entries) > 0 || !time.Now().Before(nextBeat)
+			if isDue {
+				err = w.entries(page)
+			}
+			page.Entries = nil // frees them while the client reads, and during the wait
+			return err
+		})
+		if err == nil && isDue {
+			err = w.control.Flush()
 			nextBeat = time.Now().Add(heartbeat)
 		}
-		page.Entries = nil // frees them during the wait
+		if err != nil {
+			return err
+		}
 
 		beat, cancel := context.WithDeadline(ctx, nextBeat)
-		next, err := s.waitEntries(beat, q, page)
+		q, err = s.waitEntries(beat, q, page)
 		cancel()
 		if ctx.Err() != nil || s.closing.Err() != nil || errors.Is(err, errStalled) {
 			return context.Canceled
@@ -157,25 +170,16 @@ func (s *Server) followEntries(ctx context.Context, w *eventWriter, q api.EntryQ
 		if err != nil && !errors.Is(err, context.DeadlineExceeded) {
 			return err
 		}
-
-		page, err = s.backend.Chain().Entries(ctx, next)
-		if err != nil {
-			return err
-		}
 	}
 }
 
-// entries sends a page as one event, so that a client that resumes gets no part of a transaction twice.
+// entries writes a page as one event, so that a client that resumes gets no part of a transaction twice.
 func (w *eventWriter) entries(page *api.EntryPage) error {
 	event := api.Event{Id: page.Next, Event: "entries", Data: encodeEntryPage(page)}
 	if len(page.Entries) == 0 {
 		event.Event = "position"
 	}
-
-	if err := w.event(event); err != nil {
-		return err
-	}
-	return w.control.Flush()
+	return w.event(event)
 }
 
 // ListBalances serves a page of the balances of some accounts, or of all.

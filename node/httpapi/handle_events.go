@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/pkg/server/listen"
 )
 
 const (
@@ -61,14 +62,13 @@ func (s *Server) ListEvents(c echo.Context, p api.ListEventsParams) error {
 		if last := c.Request().Header.Get(lastEventID); last != "" {
 			q.Cursor = last
 		}
-		return s.streamEvents(c, q)
+		return s.stream(c, func(w *eventWriter) error { return s.follow(c, w, q) })
 	}
 	wait, err := s.waitTime(p.Wait, p.Timeout)
 	if err != nil {
 		return err
 	}
-	read := c.Request().Context()
-	ctx := read
+	ctx := c.Request().Context()
 	if wait > 0 {
 		release, err := s.acquireWaiter(c)
 		if err != nil {
@@ -80,15 +80,34 @@ func (s *Server) ListEvents(c echo.Context, p api.ListEventsParams) error {
 		defer cancel()
 	}
 	for {
-		page, err := s.backend.Chain().Events(read, q)
-		if err != nil {
+		var empty *EventPage
+		err := s.inLane(c, q.lane(), func() error {
+			page, err := s.backend.Chain().Events(c.Request().Context(), q)
+			if err != nil {
+				return err
+			}
+			if len(page.Events) == 0 && wait > 0 {
+				empty = page
+				return nil
+			}
+			return s.answerEvents(c, page)
+		})
+		if empty == nil {
 			return err
 		}
-		if len(page.Events) > 0 || wait == 0 || s.waitEvents(ctx, q, page) != nil {
-			return s.answerEvents(c, page)
+		if s.waitEvents(ctx, q, empty) != nil {
+			return s.answerEvents(c, empty)
 		}
-		q.Cursor = page.Next
+		q.Cursor = empty.Next
 	}
+}
+
+// lane returns the lane of the query's pages. Only those of all accounts have deals, or more transactions than Limit.
+func (q *EventQuery) lane() lane {
+	if q.AllAccounts {
+		return large
+	}
+	return ordinary
 }
 
 func (s *Server) answerEvents(c echo.Context, page *EventPage) error {
@@ -160,16 +179,8 @@ func eventQuery(p *api.ListEventsParams) (q EventQuery, err error) {
 	return q, nil
 }
 
-// streamEvents sends events until the client disconnects, the node stops, or either stalls.
-func (s *Server) streamEvents(c echo.Context, q EventQuery) error {
-	first, err := s.backend.Chain().Events(c.Request().Context(), q) // so that a bad cursor is an ordinary error
-	if err != nil {
-		return err
-	}
-	return s.stream(c, func(w *eventWriter) error { return s.follow(c.Request().Context(), w, q, first) })
-}
-
-// stream makes the response a stream, to which send writes, if there is a slot for it.
+// stream makes the response a stream, to which send writes, if there is a slot for it. An error before the first
+// write, such as a bad cursor, is an ordinary error.
 func (s *Server) stream(c echo.Context, send func(*eventWriter) error) error {
 	w := newEventWriter(c)
 	release, err := acquire(c, s.streamSlots, "too many streams of events are open")
@@ -181,6 +192,9 @@ func (s *Server) stream(c echo.Context, send func(*eventWriter) error) error {
 	defer s.opts.Metrics.Streams.Dec()
 	_ = w.control.SetReadDeadline(time.Time{}) // fails without a connection, in tests
 	err = send(w)
+	if errors.Is(err, listen.ErrNoRoom) {
+		return w.retryAfter(streamRetry)
+	}
 	_, writeFailed := errors.AsType[*net.OpError](err)
 	if errors.Is(err, context.Canceled) || writeFailed {
 		return nil // the client has disconnected
@@ -188,12 +202,59 @@ func (s *Server) stream(c echo.Context, send func(*eventWriter) error) error {
 	return err
 }
 
-func (s *Server) follow(ctx context.Context, w *eventWriter, q EventQuery, page *EventPage) error {
-	if err := w.position(page); err != nil {
-		return err
-	}
-	wrote := time.Now()
+// follow sends events until the client disconnects, the node stops, or either stalls.
+func (s *Server) follow(c echo.Context, w *eventWriter, q EventQuery) error {
+	ctx := c.Request().Context()
+	var wrote time.Time // zero before the first page
 	for {
+		page, hasWritten, err := s.sendEvents(c, w, q, wrote.IsZero())
+		if err != nil {
+			return err
+		}
+		if hasWritten {
+			wrote = time.Now()
+		}
+
+		for {
+			beat, cancel := context.WithDeadline(ctx, wrote.Add(heartbeat))
+			err := s.waitEvents(beat, q, page)
+			cancel()
+			if ctx.Err() != nil || s.closing.Err() != nil || errors.Is(err, errStalled) {
+				return context.Canceled
+			}
+			if err == nil {
+				break
+			}
+			if !errors.Is(err, context.DeadlineExceeded) {
+				return err
+			}
+
+			if err := w.position(page); err != nil {
+				return err
+			}
+			if err := w.control.Flush(); err != nil {
+				return err
+			}
+			wrote = time.Now()
+		}
+		q.Cursor = page.Next
+	}
+}
+
+// sendEvents sends the next page of a stream, and before the first its position. It returns the page without its events.
+func (s *Server) sendEvents(c echo.Context, w *eventWriter, q EventQuery, isFirst bool) (page *EventPage, hasWritten bool, err error) {
+	err = s.inLane(c, q.lane(), func() (err error) {
+		page, err = s.backend.Chain().Events(c.Request().Context(), q)
+		if err != nil {
+			return err
+		}
+		hasWritten = isFirst || len(page.Events) > 0
+
+		if isFirst {
+			if err := w.position(page); err != nil {
+				return err
+			}
+		}
 		for i := range page.Events {
 			e, err := s.describeEvent(&page.Events[i])
 			if err != nil {
@@ -203,30 +264,13 @@ func (s *Server) follow(ctx context.Context, w *eventWriter, q EventQuery, page 
 				return err
 			}
 		}
-		if len(page.Events) > 0 {
-			if err := w.control.Flush(); err != nil {
-				return err
-			}
-			wrote = time.Now()
-		}
-		page.Events = nil // frees their transactions
-		beat, cancel := context.WithDeadline(ctx, wrote.Add(heartbeat))
-		err := s.waitEvents(beat, q, page)
-		cancel()
-		switch {
-		case ctx.Err() != nil || s.closing.Err() != nil || errors.Is(err, errStalled):
-			return context.Canceled
-		case err == nil:
-			q.Cursor = page.Next
-			page, err = s.backend.Chain().Events(ctx, q)
-		case errors.Is(err, context.DeadlineExceeded): // no events
-			err = w.position(page)
-			wrote = time.Now()
-		}
-		if err != nil {
-			return err
-		}
+		page.Events = nil // frees their transactions while the client reads, and during the wait
+		return nil
+	})
+	if err == nil && hasWritten {
+		err = w.control.Flush()
 	}
+	return page, hasWritten, err
 }
 
 func (s *Server) describeEvent(e *Event) (out api.Event, err error) {
@@ -251,11 +295,7 @@ type eventWriter struct {
 	control *http.ResponseController
 }
 
-// newEventWriter makes the response a stream of events.
 func newEventWriter(c echo.Context) *eventWriter {
-	h := c.Response().Header()
-	h.Set(echo.HeaderContentType, eventStream)
-	h.Set("X-Accel-Buffering", "no") // for nginx
 	return &eventWriter{out: c.Response(), control: http.NewResponseController(c.Response())}
 }
 
@@ -264,8 +304,13 @@ func (w *eventWriter) retryAfter(delay time.Duration) error {
 	return w.write("retry: %d\n\n", delay.Milliseconds())
 }
 
+// write makes the response a stream of events, and writes to it.
 func (w *eventWriter) write(format string, args ...any) error {
-	_ = w.control.SetWriteDeadline(time.Now().Add(streamStall)) // fails without a connection, in tests
+	if !w.out.Committed {
+		w.out.Header().Set(echo.HeaderContentType, eventStream)
+		w.out.Header().Set("X-Accel-Buffering", "no") // for nginx
+	}
+	extendStream(w.control)
 	_, err := fmt.Fprintf(w.out, format, args...)
 	return err
 }
@@ -274,14 +319,11 @@ func (w *eventWriter) event(e api.Event) error {
 	return w.write("id: %s\nevent: %s\ndata: %s\n\n", e.Id, e.Event, e.Data)
 }
 
-// position sends the position of the stream.
+// position writes the position of the stream.
 func (w *eventWriter) position(page *EventPage) error {
 	at := page.Next
 	if len(page.Events) > 0 {
 		at = page.Begin
 	}
-	if err := w.event(api.Event{Id: at, Event: "position", Data: fmt.Appendf(nil, `{"height":%d}`, page.Height)}); err != nil {
-		return err
-	}
-	return w.control.Flush()
+	return w.event(api.Event{Id: at, Event: "position", Data: fmt.Appendf(nil, `{"height":%d}`, page.Height)})
 }

@@ -57,11 +57,6 @@ func (s *Server) sendRaw(c echo.Context, read func(Feed) ([]byte, error)) error 
 	if s.opts.Feed == nil {
 		return fail(api.CodeUnavailable, "this node serves no raw blocks or states")
 	}
-	release, err := acquire(c, s.rawBlockSlots, "this node sends as many whole blocks as it can; ask again in a moment")
-	if err != nil {
-		return err
-	}
-	defer release() // after the client has received the answer
 
 	answer, err := read(s.opts.Feed())
 	if err != nil {

@@ -111,11 +111,6 @@ func (s *Server) GetTransactionProof(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	release, err := acquire(c, s.rawBlockSlots, "this node reads as many blocks as it can; ask again in a moment")
-	if err != nil {
-		return err
-	}
-	defer release()
 	ctx := c.Request().Context()
 	tx, err := s.findTx(ctx, id)
 	if err != nil {

@@ -23,15 +23,16 @@ type Limits struct {
 	Body int64
 	// Batch is the most bytes of a batch of transactions. Default 4 MiB, some 20 000 transfers.
 	Batch int64
-	// Batches is how many batches are handled at once, from before their bodies are read until they are answered; the
-	// next is refused with Retry-After. Each takes up to four times Batch in memory. A small PUT counts as a part of a
-	// batch. Default 8.
+	// Batches is how many batches are handled at once, from before their bodies are read until their answers are
+	// built; the next is refused with Retry-After. Each takes up to four times Batch in memory. A small PUT counts as
+	// a part of a batch. Default 8.
 	Batches int
 	// BatchTime is how long the body of a batch may take to arrive. Default 10 s.
 	BatchTime time.Duration
-	// RawBlocks is how many raw blocks and large pages of entries are sent at once, up to 8 MiB in memory each; the
-	// next is refused with Retry-After. Default 16.
-	RawBlocks int
+	// Unsent is how many bytes of large answers may wait for their clients. The next request waits until some are
+	// written, and is refused with Retry-After if none are. The other lanes have as many, or half: see newLanes.
+	// Default 32 MiB.
+	Unsent int
 	// Wait is the longest `wait=final`. Default and maximum 60 s.
 	Wait time.Duration
 	// Waiters is how many requests may wait at once; the next is refused with
@@ -79,7 +80,7 @@ func (l Limits) withDefaults() Limits {
 	l.Batch = positiveOr(l.Batch, 4<<20)
 	l.Batches = positiveOr(l.Batches, 8)
 	l.BatchTime = positiveOr(l.BatchTime, 10*time.Second)
-	l.RawBlocks = positiveOr(l.RawBlocks, 16)
+	l.Unsent = positiveOr(l.Unsent, 32<<20)
 	l.Wait = min(positiveOr(l.Wait, maxWait), maxWait)
 	l.Connections = positiveOr(l.Connections, MaxConnections)
 	l.Waiters = positiveOr(l.Waiters, min(1024, (l.Connections+1)/2))

@@ -29,7 +29,9 @@ func (s *Server) access(next echo.HandlerFunc) echo.HandlerFunc {
 		c.Response().Header().Set(echo.HeaderXRequestID, id)
 		c.Response().Header().Set(echo.HeaderXContentTypeOptions, "nosniff")
 		c.Response().Header().Set(echo.HeaderCacheControl, "no-store") // handlers of static files replace it
-		ctx, cancel := context.WithTimeout(telemetry.WithAttrs(c.Request().Context(), slog.String("request_id", id)), s.timeoutOf(c))
+		untimed := telemetry.WithAttrs(c.Request().Context(), slog.String("request_id", id))
+		c.Set(untimedContext, untimed)
+		ctx, cancel := context.WithTimeout(untimed, s.timeoutOf(c))
 		defer cancel()
 		c.SetRequest(c.Request().WithContext(ctx))
 		if err := next(c); err != nil {

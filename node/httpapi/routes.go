@@ -20,7 +20,9 @@ type route struct{ method, pattern string }
 type endpoint struct {
 	method, path string // in Echo's form; [normalizeRequest] removes trailing slashes
 	// cost is how many requests a call counts for at the rate limit, or bySize. A test fails if it is missing.
-	cost  int
+	cost int
+	// lane chooses the budget in which the answer to a GET counts. Nil: it is ordinary.
+	lane  func(echo.Context) lane
 	serve echo.HandlerFunc
 }
 
@@ -33,41 +35,62 @@ const bySize = -1
 func (s *Server) endpoints() []endpoint {
 	const v1 = BasePath
 	return []endpoint{
-		{method: http.MethodGet, path: "/ping", cost: 1, serve: s.Ping},
-		{method: http.MethodGet, path: v1 + "/ping", cost: 1, serve: s.Ping},
+		{method: http.MethodGet, path: "/ping", cost: 1, lane: always(essential), serve: s.Ping},
+		{method: http.MethodGet, path: v1 + "/ping", cost: 1, lane: always(essential), serve: s.Ping},
 		{method: http.MethodGet, path: v1 + "/openapi.json", cost: 1, serve: s.GetOpenAPI},
-		{method: http.MethodGet, path: v1 + "/node", cost: 1, serve: s.GetNode},
+		{method: http.MethodGet, path: v1 + "/node", cost: 1, lane: always(essential), serve: s.GetNode},
 		{method: http.MethodPost, path: v1 + "/node/attest", cost: 1, serve: s.Attest},
 		{method: http.MethodGet, path: v1 + "/genesis", cost: 1, serve: withQuery(s.GetGenesis)},
-		{method: http.MethodGet, path: v1 + "/status", cost: 1, serve: s.GetStatus},
+		{method: http.MethodGet, path: v1 + "/status", cost: 1, lane: always(essential), serve: s.GetStatus},
 		{method: http.MethodGet, path: v1 + "/peers", cost: 1, serve: s.ListPeers},
-		{method: http.MethodGet, path: v1 + "/recovery", cost: 1, serve: withQuery(s.GetRecovery)},
+		{
+			method: http.MethodGet, path: v1 + "/recovery", cost: 1,
+			lane: ifGiven("stakers", large, ordinary), serve: withQuery(s.GetRecovery),
+		},
 		{method: http.MethodGet, path: v1 + "/blockchain", cost: 1, serve: withQuery(s.ListBlocks)},
-		{method: http.MethodGet, path: v1 + "/blocks/:id", cost: 1, serve: withQuery(s.GetBlock)},
-		{method: http.MethodGet, path: v1 + "/blocks/:id/raw", cost: 1, serve: withQuery(s.GetRawBlock)},
+		{method: http.MethodGet, path: v1 + "/blocks/:id", cost: 1, lane: always(large), serve: withQuery(s.GetBlock)},
+		{method: http.MethodGet, path: v1 + "/blocks/:id/raw", cost: 1, lane: always(byHandler), serve: withQuery(s.GetRawBlock)},
 		{method: http.MethodGet, path: v1 + "/blocks/:id/draw", cost: 1, serve: withQuery(s.GetDraw)},
-		{method: http.MethodGet, path: v1 + "/blocks/:id/proof", cost: 1, serve: s.GetBlockProof},
-		{method: http.MethodGet, path: v1 + "/raw/blocks", cost: 1, serve: withQuery(s.GetRawBlocks)},
-		{method: http.MethodGet, path: v1 + "/raw/state", cost: 1, serve: withQuery(s.GetRawState)},
-		{method: http.MethodGet, path: v1 + "/events", cost: 1, serve: withQuery(s.ListEvents)},
-		{method: http.MethodGet, path: v1 + "/accounts/:address", cost: 1, serve: withQuery(s.GetAccount)},
+		{method: http.MethodGet, path: v1 + "/blocks/:id/proof", cost: 1, lane: always(large), serve: s.GetBlockProof},
+		{method: http.MethodGet, path: v1 + "/raw/blocks", cost: 1, lane: always(large), serve: withQuery(s.GetRawBlocks)},
+		{method: http.MethodGet, path: v1 + "/raw/state", cost: 1, lane: always(large), serve: withQuery(s.GetRawState)},
+		{method: http.MethodGet, path: v1 + "/events", cost: 1, lane: always(byHandler), serve: withQuery(s.ListEvents)},
+		{
+			method: http.MethodGet, path: v1 + "/accounts/:address", cost: 1,
+			lane: always(essential), serve: withQuery(s.GetAccount),
+		},
 		{method: http.MethodGet, path: v1 + "/accounts/:address/stake", cost: 1, serve: s.GetAccountStake},
-		{method: http.MethodGet, path: v1 + "/accounts/:address/transactions", cost: bySize, serve: withQuery(s.ListAccountTransactions)},
-		{method: http.MethodGet, path: v1 + "/accounts/:address/tickets", cost: bySize, serve: withQuery(s.GetTickets)},
-		{method: http.MethodGet, path: v1 + "/accounts/:address/tickets/:ticket", cost: 1, serve: withQuery(s.GetTicket)},
-		{method: http.MethodGet, path: v1 + "/assets/:asset", cost: 1, serve: withQuery(s.GetAsset)},
-		{method: http.MethodGet, path: v1 + "/entries", cost: bySize, serve: withQuery(s.ListEntries)},
+		{
+			method: http.MethodGet, path: v1 + "/accounts/:address/transactions", cost: bySize,
+			lane: ifGiven("kinds", large, ordinary), serve: withQuery(s.ListAccountTransactions),
+		},
+		{
+			method: http.MethodGet, path: v1 + "/accounts/:address/tickets", cost: bySize,
+			lane: ifGiven("records", records, essential), serve: withQuery(s.GetTickets),
+		},
+		{
+			method: http.MethodGet, path: v1 + "/accounts/:address/tickets/:ticket", cost: 1,
+			lane: always(essential), serve: withQuery(s.GetTicket),
+		},
+		{method: http.MethodGet, path: v1 + "/assets/:asset", cost: 1, lane: always(essential), serve: withQuery(s.GetAsset)},
+		{method: http.MethodGet, path: v1 + "/entries", cost: bySize, lane: always(byHandler), serve: withQuery(s.ListEntries)},
 		{method: http.MethodGet, path: v1 + "/balances", cost: bySize, serve: withQuery(s.ListBalances)},
 		{method: http.MethodGet, path: v1 + "/validators", cost: 1, serve: withQuery(s.ListValidators)},
 		{method: http.MethodGet, path: v1 + "/stake", cost: 1, serve: withQuery(s.ListStake)},
-		{method: http.MethodGet, path: v1 + "/params", cost: 1, serve: s.GetParams},
+		{method: http.MethodGet, path: v1 + "/params", cost: 1, lane: always(essential), serve: s.GetParams},
 		{method: http.MethodPost, path: v1 + "/transaction/create", cost: 1, serve: withQuery(s.CreateTransaction)},
 		{method: http.MethodPost, path: v1 + "/transaction/batch", cost: bySize, serve: s.CreateTransactions},
-		{method: http.MethodGet, path: v1 + "/transaction/transaction_pool", cost: 1, serve: withQuery(s.ListPool)},
+		{
+			method: http.MethodGet, path: v1 + "/transaction/transaction_pool", cost: 1,
+			lane: always(large), serve: withQuery(s.ListPool),
+		},
 		{method: http.MethodPut, path: v1 + "/transactions", cost: bySize, serve: withQuery(s.PutTransactions)},
-		{method: http.MethodGet, path: v1 + "/transactions/:id", cost: 1, serve: withQuery(s.GetTransaction)},
+		{
+			method: http.MethodGet, path: v1 + "/transactions/:id", cost: 1,
+			lane: always(essential), serve: withQuery(s.GetTransaction),
+		},
 		{method: http.MethodPut, path: v1 + "/transactions/:id", cost: 1, serve: withQuery(s.PutTransaction)},
-		{method: http.MethodGet, path: v1 + "/transactions/:id/proof", cost: 1, serve: s.GetTransactionProof},
+		{method: http.MethodGet, path: v1 + "/transactions/:id/proof", cost: 1, lane: always(large), serve: s.GetTransactionProof},
 		{method: http.MethodGet, path: v1 + "/docs", cost: 1, serve: s.serveDocs},
 		{method: http.MethodGet, path: v1 + "/docs/*", cost: 1, serve: s.serveDocs},
 	}
@@ -76,7 +99,7 @@ func (s *Server) endpoints() []endpoint {
 // addRoutes adds the endpoints, and the pages for people.
 func (s *Server) addRoutes() {
 	for _, e := range s.endpoints() {
-		s.echo.Add(e.method, e.path, s.withCost(e.cost, e.serve))
+		s.echo.Add(e.method, e.path, s.withCost(e.cost, s.withLane(e.method, e.lane, e.serve)))
 	}
 	s.addSite()
 	for _, r := range s.echo.Routes() {

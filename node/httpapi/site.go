@@ -26,7 +26,17 @@ type Page struct {
 	Costs int
 	// OnlyReads lets read-only tokens and HTTP Basic authentication use a page whose method is not GET.
 	OnlyReads bool
-	Serve     echo.HandlerFunc
+	// IsLongRead reports whether a GET may take seconds, or have an answer of megabytes. Few of those are served at once,
+	// and the others wait. Nil: none does.
+	IsLongRead func(echo.Context) bool
+	Serve      echo.HandlerFunc
+}
+
+func (p *Page) lane(c echo.Context) lane {
+	if p.IsLongRead != nil && p.IsLongRead(c) {
+		return longReads
+	}
+	return ordinary
 }
 
 // Fail is an error that is answered with a code of package api, its status, and the message.
@@ -37,7 +47,7 @@ func (s *Server) addSite() {
 	home := toDocs
 	if s.opts.Site != nil {
 		for _, p := range s.opts.Site.Pages() {
-			serve := s.withCost(p.Costs, p.Serve)
+			serve := s.withCost(p.Costs, s.withLane(p.Method, p.lane, p.Serve))
 			if p.Path != "/" {
 				s.echo.Add(p.Method, p.Path, serve)
 				continue

@@ -247,40 +247,6 @@ func TestWrongSignaturesInABatchAreCounted(t *testing.T) {
 	w.get("/status/").fails(api.CodeRateLimited)
 }
 
-// stuck is a client that does not read its answer until it is released.
-type stuck struct {
-	*httptest.ResponseRecorder
-	begun, going chan struct{}
-}
-
-func (s stuck) Write(b []byte) (int, error) {
-	close(s.begun)
-	<-s.going
-	return s.ResponseRecorder.Write(b)
-}
-
-func TestWholeBlocksOnTheirWayAreFew(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, httpapi.Options{Limits: httpapi.Limits{RawBlocks: 1}})
-	if _, err := w.Submit(t.Context(), w.Transfer(1, 5)); err != nil {
-		t.Fatal(err)
-	}
-	w.Forge()
-	slow := stuck{httptest.NewRecorder(), make(chan struct{}), make(chan struct{})}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		w.server.Handler().ServeHTTP(slow, httptest.NewRequest(http.MethodGet, httpapi.BasePath+"/blocks/1/raw", nil))
-	}()
-	<-slow.begun
-	w.get("/blocks/1/raw").fails(api.CodeTooManyWaiters)
-	close(slow.going)
-	<-done
-	if rec := w.plain(http.MethodGet, httpapi.BasePath+"/blocks/1/raw"); rec.Code != 200 || rec.Body.Len() != slow.Body.Len() {
-		t.Errorf("status %d, %d bytes, want the %d that the slow one got", rec.Code, rec.Body.Len(), slow.Body.Len())
-	}
-}
-
 func TestOfAFloodOneBatchAtATimeIsLookedThrough(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, httpapi.Options{Limits: httpapi.Limits{BatchTime: time.Hour}})

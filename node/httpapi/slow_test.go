@@ -16,22 +16,30 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 )
 
-// reader is a client of a stream that takes one write at a time, when the test lets it.
+// reader is a client of a stream that takes one event at a time, when the test lets it.
 type reader struct {
-	header http.Header
-	writes chan string
-	gone   context.Context
+	header  http.Header
+	writes  chan string
+	gone    context.Context
+	partial string // the beginning of the next event
 }
 
 func (r *reader) Header() http.Header { return r.header }
 func (r *reader) WriteHeader(int)     {}
 func (r *reader) Flush()              {}
 func (r *reader) Write(b []byte) (int, error) {
-	select {
-	case r.writes <- string(b):
-		return len(b), nil
-	case <-r.gone.Done():
-		return 0, r.gone.Err()
+	r.partial += string(b)
+	for {
+		event, rest, isWhole := strings.Cut(r.partial, "\n\n")
+		if !isWhole {
+			return len(b), nil
+		}
+		r.partial = rest
+		select {
+		case r.writes <- event + "\n\n":
+		case <-r.gone.Done():
+			return 0, r.gone.Err()
+		}
 	}
 }
 
