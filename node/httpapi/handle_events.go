@@ -160,7 +160,7 @@ func eventQuery(p *api.ListEventsParams) (q EventQuery, err error) {
 	case "*":
 		q.AllAccounts = true
 	default:
-		for _, a := range strings.Split(accounts, ",") {
+		for a := range strings.SplitSeq(accounts, ",") {
 			addr, err := chain.ParseAddress(a)
 			if err != nil {
 				return q, fail(api.CodeBadParameter, "accounts: "+err.Error())
@@ -168,10 +168,11 @@ func eventQuery(p *api.ListEventsParams) (q EventQuery, err error) {
 			if !slices.Contains(q.Accounts, addr) {
 				q.Accounts = append(q.Accounts, addr)
 			}
+			if len(q.Accounts) > maxEventAccounts {
+				const tooMany = "accounts: at most %d in one request; a shop needs one account, with the order's number in the memo"
+				return q, fail(api.CodeBadParameter, fmt.Sprintf(tooMany, maxEventAccounts))
+			}
 		}
-	}
-	if len(q.Accounts) > maxEventAccounts {
-		return q, fail(api.CodeBadParameter, fmt.Sprintf("accounts: at most %d in one request; a shop needs one account, with the order's number in the memo", maxEventAccounts))
 	}
 	if p.Blocks != nil {
 		q.Blocks = *p.Blocks

@@ -27,7 +27,7 @@ func (s *Server) Attest(c echo.Context) error {
 		return err
 	}
 	var req api.AttestRequest
-	if err := decodeJSON(body, &req); err != nil {
+	if err := decodeJSON(body, &req, noLists); err != nil {
 		return err
 	}
 	nonce, err := hex.DecodeString(req.Nonce)

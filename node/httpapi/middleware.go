@@ -29,12 +29,16 @@ func (s *Server) access(next echo.HandlerFunc) echo.HandlerFunc {
 		c.Response().Header().Set(echo.HeaderXRequestID, id)
 		c.Response().Header().Set(echo.HeaderXContentTypeOptions, "nosniff")
 		c.Response().Header().Set(echo.HeaderCacheControl, "no-store") // handlers of static files replace it
+		err := checkQuery(c.Request())                                 // before timeoutOf parses it
 		untimed := telemetry.WithAttrs(c.Request().Context(), slog.String("request_id", id))
 		c.Set(untimedContext, untimed)
 		ctx, cancel := context.WithTimeout(untimed, s.timeoutOf(c))
 		defer cancel()
 		c.SetRequest(c.Request().WithContext(ctx))
-		if err := next(c); err != nil {
+		if err == nil {
+			err = next(c)
+		}
+		if err != nil {
 			abandoned := isAbandoned(c, err)
 			c.Error(err)
 			if abandoned {

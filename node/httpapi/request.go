@@ -87,7 +87,10 @@ func readBody(c echo.Context, most int64) ([]byte, error) {
 var jsonRules = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsonv2.RejectUnknownMembers(true), jsontext.AllowDuplicateNames(false))
 
 // decodeJSON reads exactly one JSON value; its errors name the position or the field.
-func decodeJSON(body []byte, v any) error {
+func decodeJSON(body []byte, v any, lists listLimit) error {
+	if err := checkShape(body, lists); err != nil {
+		return err
+	}
 	err := jsonv2.Unmarshal(body, v, jsonRules)
 	if err == nil {
 		return nil
@@ -153,7 +156,7 @@ func decodeTransaction(body []byte) ([]byte, error) {
 		Signature   json.RawMessage
 		Approvals   []rawApproval
 	}
-	if err := decodeJSON(body, &req); err != nil {
+	if err := decodeJSON(body, &req, approvalLimit); err != nil {
 		return nil, err
 	}
 	switch {

@@ -10,12 +10,13 @@ import (
 // rawApproval is api.Approval before its values are read.
 type rawApproval struct{ Account, Key, Signature json.RawMessage }
 
+// approvalLimit is the limit of the only list in a transaction's JSON.
+var approvalLimit = listLimit{most: chain.MaxApprovals, refusal: func() error {
+	return malformed("approvals: at most %d are allowed, and a transaction has no other list", chain.MaxApprovals)
+}}
+
 // readApprovals reads approvals, and sorts them as their encoding requires.
 func readApprovals(given []rawApproval) (approvals []chain.Approval, err error) {
-	if len(given) > chain.MaxApprovals {
-		return nil, malformed("approvals: there are %d, and at most %d are allowed", len(given), chain.MaxApprovals)
-	}
-
 	for i, raw := range given {
 		approval, err := raw.read(fmt.Sprintf("approvals[%d].", i))
 		if err != nil {
