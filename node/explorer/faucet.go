@@ -57,7 +57,7 @@ func (e *Explorer) useFaucet(c echo.Context) error {
 		return err
 	}
 
-	typed := strings.TrimSpace(c.FormValue("to"))
+	typed := httpapi.ShortenTyped(strings.TrimSpace(c.FormValue("to")))
 	refuse := func(status int, problem string) error {
 		return e.show(c, status, "faucet.html", page{Title: "Test tokens", Body: faucetForm{To: typed, Problem: problem}})
 	}

@@ -66,7 +66,7 @@ func (e *Explorer) checkProof(c echo.Context) error {
 		out.Fact, err = p.CheckWith(genesis, trusted, file)
 	}
 	if err != nil {
-		out.Refused = err.Error()
+		out.Refused = httpapi.ShortenMessage(err.Error())
 		return e.show(c, http.StatusBadRequest, "proofs.html", page{Title: "Not proven", Body: out})
 	}
 	return e.show(c, http.StatusOK, "proofs.html", page{Title: "The file existed", Body: out})

@@ -21,7 +21,7 @@ type apiError struct{ body api.ErrorBody }
 func (e *apiError) Error() string { return e.body.Message }
 
 func fail(code, message string) *apiError {
-	return &apiError{api.ErrorBody{Code: code, Message: message}}
+	return &apiError{api.ErrorBody{Code: code, Message: ShortenMessage(message)}}
 }
 
 // with adds a detail for programs.
@@ -140,6 +140,7 @@ func (s *Server) writeError(err error, c echo.Context) {
 	case status == http.StatusUnauthorized, status == http.StatusUpgradeRequired: // each asset of a page would be refused too
 		err = c.String(status, e.body.Message)
 	default:
+		shortenParameters(c)
 		err = s.opts.Site.ShowError(c, status, e.body.Message)
 	}
 	if err != nil {

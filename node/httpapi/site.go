@@ -47,7 +47,11 @@ func (s *Server) addSite() {
 	home := toDocs
 	if s.opts.Site != nil {
 		for _, p := range s.opts.Site.Pages() {
-			serve := s.withCost(p.Costs, s.withLane(p.Method, p.lane, p.Serve))
+			counted := s.withCost(p.Costs, s.withLane(p.Method, p.lane, p.Serve))
+			serve := func(c echo.Context) error {
+				shortenParameters(c)
+				return counted(c)
+			}
 			if p.Path != "/" {
 				s.echo.Add(p.Method, p.Path, serve)
 				continue

@@ -46,7 +46,7 @@ var levels = map[string]slog.Level{"debug": slog.LevelDebug, "info": slog.LevelI
 func ParseLevel(s string) (slog.Level, error) {
 	level, ok := levels[strings.ToLower(s)]
 	if !ok {
-		return 0, fmt.Errorf("log level %q: want debug, info, warn or error", s)
+		return 0, fmt.Errorf("log level %.40q: want debug, info, warn or error", s)
 	}
 	return level, nil
 }
