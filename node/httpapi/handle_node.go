@@ -22,7 +22,7 @@ func (s *Server) GetNode(c echo.Context) error { return c.JSON(http.StatusOK, s.
 
 // Attest proves the node's identity to the genesis ceremony.
 func (s *Server) Attest(c echo.Context) error {
-	body, err := readBody(c, s.opts.Limits.Body)
+	body, err := s.readSingleBody(c)
 	if err != nil {
 		return err
 	}

@@ -62,6 +62,9 @@ type Limits struct {
 // MaxConnections is the default of [Limits].Connections.
 const MaxConnections = 4096
 
+// maxLongBodies is how many bodies above smallBytes are read at once, other than batches. The next waits.
+const maxLongBodies = 256
+
 // Page sizes. They are part of the specification.
 const (
 	defaultPage    = 20

@@ -63,16 +63,31 @@ func bodyTooLarge(most int64) error {
 	return fail(api.CodeBodyTooLarge, fmt.Sprintf("the request body is larger than %d bytes", most))
 }
 
-// readBody reads a body of at most so many bytes. Any content type is read as JSON, so
-// that a plain `curl -d` works; there are no cookies that could be abused.
-func readBody(c echo.Context, most int64) ([]byte, error) {
-	if err := LimitBody(c, most); err != nil {
+// readSingleBody reads a body that is not a batch. Whatever exceeds smallBytes is read in a turn, because the client
+// decides how long a part of a body stays in memory. So such bodies never keep a transfer waiting.
+func (s *Server) readSingleBody(c echo.Context) ([]byte, error) {
+	if err := LimitBody(c, s.opts.Limits.Body); err != nil {
 		return nil, err
 	}
+	start, err := readBody(c, io.LimitReader(c.Request().Body, smallBytes))
+	if err != nil || len(start) < smallBytes {
+		return start, err
+	}
 
-	body, err := io.ReadAll(c.Request().Body)
-	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-		return nil, bodyTooLarge(most)
+	client := clientOf(c)
+	if err := s.longBodies.Begin(c.Request().Context(), client); err != nil {
+		return nil, err
+	}
+	defer s.longBodies.End(client, 0)
+	return readBody(c, io.MultiReader(bytes.NewReader(start), c.Request().Body))
+}
+
+// readBody reads from a body after [LimitBody]. Any content type is read as JSON, so that a plain `curl -d` works;
+// there are no cookies that could be abused.
+func readBody(c echo.Context, from io.Reader) ([]byte, error) {
+	body, err := io.ReadAll(from)
+	if limit, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+		return nil, bodyTooLarge(limit.Limit)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return nil, fail(api.CodeTimeout, "the request body did not arrive in time: send it again, or less at once")
@@ -141,7 +156,7 @@ type rawTx struct {
 // readTransaction reads either form of a transaction into its encoding. It does
 // not validate the transaction; submitting does.
 func (s *Server) readTransaction(c echo.Context) ([]byte, error) {
-	body, err := readBody(c, s.opts.Limits.Body)
+	body, err := s.readSingleBody(c)
 	if err != nil {
 		return nil, err
 	}
