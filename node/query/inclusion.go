@@ -12,13 +12,20 @@ import (
 
 // Inclusion implements httpapi.Chain.
 func (c *Chain) Inclusion(_ context.Context, tx *httpapi.Tx) (chain.Hash, *api.InclusionProof, error) {
+	// The tree comes first: a request that waits for another's tree must not hold a block meanwhile.
+	tree, err := c.trees.get(tx.Height, func() (*txTree, int, error) {
+		block, err := c.block(c.from.Store, tx.Height)
+		if err != nil {
+			return nil, 0, c.absent(tx.Height, err)
+		}
+		return treeOf(block)
+	})
+	if err != nil {
+		return chain.Hash{}, nil, err
+	}
 	block, err := c.block(c.from.Store, tx.Height)
 	if err != nil {
 		return chain.Hash{}, nil, c.absent(tx.Height, err)
-	}
-	tree, err := c.trees.get(tx.Height, func() (*txTree, int, error) { return treeOf(block) })
-	if err != nil {
-		return chain.Hash{}, nil, err
 	}
 
 	return tree.block, &api.InclusionProof{
