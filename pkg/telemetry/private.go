@@ -36,11 +36,29 @@ const probeTimeout = 900 * time.Millisecond
 // heard the others since its start) and /logs. log is for errors while gathering metrics.
 func PrivateHandler(metrics prometheus.Gatherer, live, ready Probe, logs *Ring, log *slog.Logger) http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", metricsHandler(metrics, log))
+	mux.Handle("GET /metrics", fewAtOnce(metricsHandler(metrics, log)))
 	mux.Handle("GET /healthz", probeHandler(live))
 	mux.Handle("GET /readyz", probeHandler(ready))
-	mux.Handle("GET /logs", logs)
+	mux.Handle("GET /logs", fewAtOnce(logs))
 	return mux
+}
+
+// maxAnswers is how many scrapes are answered at once, and how many requests for logs.
+const maxAnswers = 8
+
+// fewAtOnce refuses requests while too many answers of a handler are not written yet. Probes have no such limit.
+func fewAtOnce(next http.Handler) http.Handler {
+	slots := listen.NewSlots(maxAnswers, listen.MaxPerClient(maxAnswers))
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		client := listen.ClientOf(r.RemoteAddr)
+		if !slots.TryAcquire(client) {
+			w.Header().Set("Retry-After", "1")
+			writeProblem(w, http.StatusServiceUnavailable, "too_many_waiters", "too many answers are not read yet: ask again")
+			return
+		}
+		defer slots.Release(client)
+		next.ServeHTTP(w, r)
+	})
 }
 
 func probeHandler(probe Probe) http.Handler {
@@ -70,10 +88,9 @@ func metricsHandler(g prometheus.Gatherer, log *slog.Logger) http.Handler {
 		return families, nil
 	})
 	return promhttp.HandlerFor(gather, promhttp.HandlerOpts{
-		ErrorLog:            cutOff{log},
-		ErrorHandling:       promhttp.HTTPErrorOnError, // ends the answer at the first metric that cannot be written
-		MaxRequestsInFlight: 8,
-		Timeout:             10 * time.Second,
+		ErrorLog:      cutOff{log},
+		ErrorHandling: promhttp.HTTPErrorOnError, // ends the answer at the first metric that cannot be written
+		Timeout:       10 * time.Second,
 	})
 }
 

@@ -47,6 +47,43 @@ func TestThePrivatePortServesMetricsAndLogs(t *testing.T) {
 }
 
 // In OpenMetrics two metrics of the Go runtime have one name, and Prometheus asks for OpenMetrics first.
+// unread is a client that reads nothing until its channel is closed.
+type unread struct {
+	*httptest.ResponseRecorder
+	leaves <-chan struct{}
+}
+
+func (u unread) Write([]byte) (int, error) {
+	<-u.leaves
+	return 0, http.ErrAbortHandler
+}
+
+func TestUnreadScrapesAndLogsAreFewAndLeaveRoomForProbes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		h, log := privatePort(well, well)
+		log.Logger.Warn("seen")
+		for _, path := range []string{"/logs", "/metrics"} {
+			for range 6 {
+				go h.ServeHTTP(unread{httptest.NewRecorder(), t.Context().Done()}, httptest.NewRequest(http.MethodGet, path, nil))
+			}
+			synctest.Wait()
+			if res := get(t, h, path); res.Code != http.StatusServiceUnavailable {
+				t.Errorf("%s: status %d after six unread answers", path, res.Code)
+			}
+
+			res, other := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, path, nil)
+			other.RemoteAddr = "192.0.2.2:1"
+			if h.ServeHTTP(res, other); res.Code != http.StatusOK {
+				t.Errorf("%s: another address gets status %d", path, res.Code)
+			}
+		}
+		if res := get(t, h, "/readyz"); res.Code != http.StatusOK {
+			t.Errorf("a probe gets status %d", res.Code)
+		}
+	})
+}
+
 func TestNoMetricIsThereTwice(t *testing.T) {
 	t.Parallel()
 	h, _ := privatePort(well, well)
