@@ -35,10 +35,22 @@ type connection struct {
 // Limit keeps at most so many connections of l open, and [MaxPerClient] of them for one client.
 func Limit(l net.Listener, most int) *Connections {
 	return &Connections{
-		Listener: netutil.LimitListener(l, most),
+		Listener: netutil.LimitListener(fewUnsent{l}, most),
 		slots:    NewSlots(most, MaxPerClient(most)),
 		open:     map[*connection]struct{}{},
 	}
+}
+
+// fewUnsent applies [limitUnsent] to each connection. They do not always inherit the option from their listener.
+type fewUnsent struct{ net.Listener }
+
+// Accept implements net.Listener.
+func (l fewUnsent) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err == nil {
+		limitUnsent(c)
+	}
+	return c, err
 }
 
 // Accept implements net.Listener.
