@@ -26,6 +26,8 @@ const (
 	longReads
 	// essential answers are those that payers and probes need. They are small, and never wait for a turn.
 	essential
+	// batchResults never wait for a turn either. They may explain 10,000 refusals, and so must not crowd the essential ones.
+	batchResults
 
 	laneCount
 
@@ -34,7 +36,7 @@ const (
 	byHandler = laneCount
 )
 
-// smallBytes is the size up to which a request's body, or an essential answer, needs no room. The limit on
+// smallBytes is the size up to which a request's body, or an answer without a turn, needs no room. The limit on
 // connections bounds those, and each connection has as many bytes of buffers anyway.
 const smallBytes = 8 << 10
 
@@ -46,11 +48,12 @@ func newLanes(l Limits) [laneCount]*listen.Budget {
 	// The queue of large answers has room for the streams and long polls that one block wakes, and leaves most
 	// connections to others.
 	return [laneCount]*listen.Budget{
-		ordinary:  listen.NewBudget(16, max(1, l.Unsent/2), l.Connections),
-		large:     listen.NewBudget(4, l.Unsent, l.Waiters+l.Streams),
-		records:   listen.NewBudget(4, max(1, l.Unsent/2), l.Waiters),
-		longReads: listen.NewBudget(2, l.Unsent, 64),
-		essential: listen.NewBudget(0, l.Unsent, 0),
+		ordinary:     listen.NewBudget(16, max(1, l.Unsent/2), l.Connections),
+		large:        listen.NewBudget(4, l.Unsent, l.Waiters+l.Streams),
+		records:      listen.NewBudget(4, max(1, l.Unsent/2), l.Waiters),
+		longReads:    listen.NewBudget(2, l.Unsent, 64),
+		essential:    listen.NewBudget(0, l.Unsent, 0),
+		batchResults: listen.NewBudget(0, max(1, l.Unsent/4), 0),
 	}
 }
 
@@ -67,12 +70,13 @@ func ifGiven(parameter string, with, without lane) func(echo.Context) lane {
 	}
 }
 
-// withLane makes the answers of a route count. Without laneOf they are ordinary.
+// withLane makes the answers of a route count. Without laneOf, those to GET are ordinary, and others essential.
 func (s *Server) withLane(method string, laneOf func(echo.Context) lane, serve echo.HandlerFunc) echo.HandlerFunc {
 	switch {
+	case laneOf != nil:
 	case method != http.MethodGet: // it must not have a turn while its body arrives, which is up to the client
 		laneOf = always(essential)
-	case laneOf == nil:
+	default:
 		laneOf = always(ordinary)
 	}
 	return func(c echo.Context) error {
@@ -86,11 +90,11 @@ func (s *Server) withLane(method string, laneOf func(echo.Context) lane, serve e
 // inLane calls build, which writes to the response, and sends that after build has returned. So a slow client holds
 // only the bytes that it has not received, and those count. If build fails, nothing is sent.
 //
-// build must take its context from c, and must not wait for the client or the chain unless the lane is essential.
+// build must take its context from c, and must not wait for the client or the chain if the lane has turns.
 func (s *Server) inLane(c echo.Context, l lane, build func() error) error {
 	budget := s.lanes[l]
-	if l == essential {
-		return sendEssential(c, budget, build)
+	if l == essential || l == batchResults {
+		return sendWithoutTurn(c, budget, build)
 	}
 
 	client := clientOf(c)
@@ -113,8 +117,8 @@ func (s *Server) inLane(c echo.Context, l lane, build func() error) error {
 	return answer.send(wantsStream(c.Request()), func(written int) { budget.Release(client, written) })
 }
 
-// sendEssential is [Server.inLane] without a turn. A small answer is always sent.
-func sendEssential(c echo.Context, budget *listen.Budget, build func() error) error {
+// sendWithoutTurn is [Server.inLane] for the lanes that have no turns. A small answer is always sent.
+func sendWithoutTurn(c echo.Context, budget *listen.Budget, build func() error) error {
 	answer := holdAnswer(c.Response())
 	if err := answer.capture(build); err != nil {
 		return err

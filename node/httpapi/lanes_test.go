@@ -270,6 +270,18 @@ func TestALongAnswerToASubmissionThatFindsNoRoomLeavesTheOutcomeOpen(t *testing.
 	})
 }
 
+func TestUnreadRefusalsOfABatchLeaveRoomForOutcomes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, payment := newCrampedWorld(t)
+		refused := strings.Repeat(`{"transaction":"00"}`+"\n", 1000)
+		w.begin(careless, http.MethodPost, httpapi.BasePath+"/transaction/batch", refused)
+
+		w.batch("application/x-ndjson", refused).fails(api.CodeUnavailable)
+		w.putBatch("", slices.Repeat([][]byte{payment}, 200)...).is(http.StatusOK, nil)
+	})
+}
+
 func TestAShutdownEndsTheWaitForRoom(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

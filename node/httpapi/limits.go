@@ -30,7 +30,7 @@ type Limits struct {
 	// BatchTime is how long the body of a batch may take to arrive. Default 10 s.
 	BatchTime time.Duration
 	// Unsent is how many bytes of large answers may wait for their clients. The next request waits until some are
-	// written, and is refused with Retry-After if none are. The other lanes have as many, or half: see newLanes.
+	// written, and is refused with Retry-After if none are. The other lanes have as many, or fewer: see newLanes.
 	// Default 32 MiB.
 	Unsent int
 	// Wait is the longest `wait=final`. Default and maximum 60 s.

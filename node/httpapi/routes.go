@@ -21,7 +21,7 @@ type endpoint struct {
 	method, path string // in Echo's form; [normalizeRequest] removes trailing slashes
 	// cost is how many requests a call counts for at the rate limit, or bySize. A test fails if it is missing.
 	cost int
-	// lane chooses the budget in which the answer to a GET counts. Nil: it is ordinary.
+	// lane chooses the budget in which the answer counts. Nil: ordinary for a GET, and otherwise essential.
 	lane  func(echo.Context) lane
 	serve echo.HandlerFunc
 }
@@ -79,7 +79,7 @@ func (s *Server) endpoints() []endpoint {
 		{method: http.MethodGet, path: v1 + "/stake", cost: 1, serve: withQuery(s.ListStake)},
 		{method: http.MethodGet, path: v1 + "/params", cost: 1, lane: always(essential), serve: s.GetParams},
 		{method: http.MethodPost, path: v1 + "/transaction/create", cost: 1, serve: withQuery(s.CreateTransaction)},
-		{method: http.MethodPost, path: v1 + "/transaction/batch", cost: bySize, serve: s.CreateTransactions},
+		{method: http.MethodPost, path: v1 + "/transaction/batch", cost: bySize, lane: always(batchResults), serve: s.CreateTransactions},
 		{
 			method: http.MethodGet, path: v1 + "/transaction/transaction_pool", cost: 1,
 			lane: always(large), serve: withQuery(s.ListPool),
