@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -9,6 +10,17 @@ import (
 
 // chunkBytes is the size of the parts in which an answer is kept, written and freed.
 const chunkBytes = 64 << 10
+
+// spareChunks saves the garbage collector most of the cost of large answers.
+var spareChunks = sync.Pool{New: func() any { return new([chunkBytes]byte) }}
+
+// newChunk returns an empty chunk for an answer of which so many bytes are known. Most answers are short.
+func newChunk(known int) []byte {
+	if known < chunkBytes {
+		return make([]byte, 0, known)
+	}
+	return spareChunks.Get().(*[chunkBytes]byte)[:0]
+}
 
 // heldAnswer is what a handler has written, until it is sent.
 type heldAnswer struct {
@@ -66,6 +78,9 @@ func (a *heldAnswer) send(isStream bool, release func(bytes int)) error {
 			return err
 		}
 		a.chunks[i] = nil
+		if cap(chunk) == chunkBytes {
+			spareChunks.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
+		}
 		a.size -= len(chunk)
 		release(len(chunk))
 	}
@@ -84,7 +99,7 @@ func (a *heldAnswer) WriteHeader(status int) { a.status = status }
 func (a *heldAnswer) Write(b []byte) (int, error) {
 	for rest := b; len(rest) > 0; {
 		if a.size%chunkBytes == 0 {
-			a.chunks = append(a.chunks, make([]byte, 0, min(a.size+len(rest), chunkBytes))) // most answers are short
+			a.chunks = append(a.chunks, newChunk(a.size+len(rest)))
 		}
 		last := &a.chunks[len(a.chunks)-1]
 		n := min(len(rest), chunkBytes-len(*last))

@@ -1,7 +1,9 @@
 package httpapi_test
 
 import (
+	"bytes"
 	"context"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"net/http"
@@ -280,6 +282,19 @@ func TestUnreadRefusalsOfABatchLeaveRoomForOutcomes(t *testing.T) {
 		w.batch("application/x-ndjson", refused).fails(api.CodeUnavailable)
 		w.putBatch("", slices.Repeat([][]byte{payment}, 200)...).is(http.StatusOK, nil)
 	})
+}
+
+func TestAnAnswerOfAnyLengthArrivesUnchanged(t *testing.T) {
+	t.Parallel()
+	const chunk = 64 << 10
+	for _, size := range []int{0, 1, chunk - 1, chunk, chunk + 1, 3 * chunk, 3*chunk + 7} {
+		want := make([]byte, size)
+		rand.Read(want)
+		w := newWorld(t, httpapi.Options{Feed: func() httpapi.Feed { return rawFeed(want) }})
+		if got := w.plain(http.MethodGet, httpapi.BasePath+"/raw/state"); got.Code != http.StatusOK || !bytes.Equal(got.Body.Bytes(), want) {
+			t.Errorf("%d bytes arrive with status %d as %d others", size, got.Code, got.Body.Len())
+		}
+	}
 }
 
 func TestAShutdownEndsTheWaitForRoom(t *testing.T) {
