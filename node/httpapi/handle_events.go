@@ -243,7 +243,9 @@ func (s *Server) follow(c echo.Context, w *eventWriter, q EventQuery) error {
 }
 
 // sendEvents sends the next page of a stream, and before the first its position. It returns the page without its events.
-func (s *Server) sendEvents(c echo.Context, w *eventWriter, q EventQuery, isFirst bool) (page *EventPage, hasWritten bool, err error) {
+func (s *Server) sendEvents(
+	c echo.Context, w *eventWriter, q EventQuery, isFirst bool,
+) (page *EventPage, hasWritten bool, err error) {
 	err = s.inLane(c, q.lane(), func() (err error) {
 		page, err = s.backend.Chain().Events(c.Request().Context(), q)
 		if err != nil {

@@ -134,7 +134,8 @@ func TestTheAnswerOfEveryRouteAndPageCountsUntilItIsWritten(t *testing.T) {
 				return r.Code
 			}
 			want := http.StatusServiceUnavailable
-			if path, isAPI := strings.CutPrefix(route, httpapi.BasePath); route == "/ping" || (isAPI && slices.Contains(needsNoRoom, path)) {
+			path, isAPI := strings.CutPrefix(route, httpapi.BasePath)
+			if route == "/ping" || (isAPI && slices.Contains(needsNoRoom, path)) {
 				want = http.StatusOK
 			}
 
@@ -204,7 +205,9 @@ func TestIdleStreamsAndLongPollsHoldNoRoom(t *testing.T) {
 		w, _ := newCrampedWorld(t)
 		var followers []*idleReader
 		for range 20 { // more than the turns of any lane
-			for _, path := range []string{"/events?", "/events?accounts=*&", "/entries?cursor=now&", "/entries?cursor=now&limit=5000&", "/blocks/3/raw?"} {
+			for _, path := range []string{
+				"/events?", "/events?accounts=*&", "/entries?cursor=now&", "/entries?cursor=now&limit=5000&", "/blocks/3/raw?",
+			} {
 				followers = append(followers, w.beginGet(careless, path+"wait=final"))
 			}
 		}
@@ -291,7 +294,8 @@ func TestAnAnswerOfAnyLengthArrivesUnchanged(t *testing.T) {
 		want := make([]byte, size)
 		rand.Read(want)
 		w := newWorld(t, httpapi.Options{Feed: func() httpapi.Feed { return rawFeed(want) }})
-		if got := w.plain(http.MethodGet, httpapi.BasePath+"/raw/state"); got.Code != http.StatusOK || !bytes.Equal(got.Body.Bytes(), want) {
+		got := w.plain(http.MethodGet, httpapi.BasePath+"/raw/state")
+		if got.Code != http.StatusOK || !bytes.Equal(got.Body.Bytes(), want) {
 			t.Errorf("%d bytes arrive with status %d as %d others", size, got.Code, got.Body.Len())
 		}
 	}

@@ -79,7 +79,10 @@ func (s *Server) endpoints() []endpoint {
 		{method: http.MethodGet, path: v1 + "/stake", cost: 1, serve: withQuery(s.ListStake)},
 		{method: http.MethodGet, path: v1 + "/params", cost: 1, lane: always(essential), serve: s.GetParams},
 		{method: http.MethodPost, path: v1 + "/transaction/create", cost: 1, serve: withQuery(s.CreateTransaction)},
-		{method: http.MethodPost, path: v1 + "/transaction/batch", cost: bySize, lane: always(batchResults), serve: s.CreateTransactions},
+		{
+			method: http.MethodPost, path: v1 + "/transaction/batch", cost: bySize,
+			lane: always(batchResults), serve: s.CreateTransactions,
+		},
 		{
 			method: http.MethodGet, path: v1 + "/transaction/transaction_pool", cost: 1,
 			lane: always(large), serve: withQuery(s.ListPool),
