@@ -25,6 +25,7 @@ func (p *process) openStore(ctx context.Context, genesis chain.Hash) (*store.Sto
 		MaxOpenFiles:   p.files.store,
 		MemTableBytes:  memTableBytes(&p.identity.Public.Address),
 		TreeBufferSeed: binary.BigEndian.Uint64(p.identity.Public.Address[:]),
+		AwaitRoom:      true,
 		OnFatal: func(err error) {
 			p.log.Error("the disk failed: the process ends, and the next start continues from what is durable", "error", err)
 		},

@@ -104,7 +104,7 @@ func (c *chainNode) conditions(v *replica.View) conditions {
 	return conditions{
 		halted:       c.halt.reason(),
 		stuck:        c.loop.stuck(),
-		diskFull:     v.DiskFull,
+		diskFull:     v.DiskFull || c.store.AwaitsRoom(), // the view is outdated while a commit waits
 		wrongKey:     c.account.problem(),
 		awaitsChain:  v.AwaitsChain,
 		catchingUp:   describeCatchingUp(c.lag.progress()),

@@ -26,7 +26,8 @@
 // Applications Recover from fsync Failures?", USENIX ATC 2020). Such an error is [ErrFatal]: the store refuses everything from then on,
 // Options.OnFatal is called, and the process must end and start again from what the disk really has.
 //
-// A full disk is noticed before a commit begins: below [MinFree], Commit returns [ErrNoSpace], having written nothing, and may be repeated.
+// A full disk is noticed before a commit begins: below [MinFree] or [MinFreeInodes], Commit returns [ErrNoSpace], having
+// written nothing, and may be repeated.
 //
 // # What it does not do
 //

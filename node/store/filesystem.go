@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -19,6 +20,7 @@ import (
 type databaseFS struct {
 	vfs.FS
 	full *fullDisk
+	log  *slog.Logger
 }
 
 // Create implements [vfs.FS]. It makes the names of a new manifest and of a new marker durable at once. Pebble makes the manifest, makes the
@@ -27,10 +29,15 @@ type databaseFS struct {
 // all, and then Pebble assumes a new database and deletes what is there. A process makes only a few manifests.
 func (f databaseFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	base := f.PathBase(name)
-	if strings.HasSuffix(base, ".sst") || strings.HasSuffix(base, ".blob") {
+	isTable := strings.HasSuffix(base, ".sst") || strings.HasSuffix(base, ".blob")
+	if isTable {
 		f.full.pause()
 	}
+
 	file, err := f.FS.Create(name, category)
+	if volume.IsFull(err) && !isTable && f.full.mayWait.Load() { // Pebble tries tables again by itself
+		file, err = f.createWhenRoom(name, category, err)
+	}
 	if err != nil || !strings.HasPrefix(base, "MANIFEST-") && !strings.HasPrefix(base, "marker.") {
 		return file, err
 	}
@@ -38,6 +45,21 @@ func (f databaseFS) Create(name string, category vfs.DiskWriteCategory) (vfs.Fil
 		return nil, errors.Join(err, file.Close())
 	}
 	return file, nil
+}
+
+// createWhenRoom repeats a Create that has failed with the error of a full disk, until it no longer does.
+func (f databaseFS) createWhenRoom(name string, category vfs.DiskWriteCategory, full error) (vfs.File, error) {
+	f.full.waiting.Add(1)
+	defer f.full.waiting.Add(-1)
+	f.log.Error("disk full: the database waits for room for a new file", "error", full)
+
+	for {
+		file, err := f.FS.Create(name, category)
+		if !volume.IsFull(err) {
+			return file, err
+		}
+		time.Sleep(fullPause)
+	}
 }
 
 // Link implements [vfs.FS]. Pebble copies a file that it cannot link, except after EPERM, which Linux returns where there are no hard links.
@@ -64,6 +86,9 @@ type fullDisk struct {
 	flush      atomic.Bool               // the last flush did: commits would gather in memory, and then hang
 	compaction atomic.Bool
 	commit     atomic.Uint64 // how many bytes the last commit needed, whether or not it found them
+
+	mayWait atomic.Bool  // the store is open, and has [Options.AwaitRoom]
+	waiting atomic.Int32 // files that wait for room
 }
 
 // pause delays a job that begins soon after another found the disk full.

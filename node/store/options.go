@@ -59,11 +59,18 @@ type Options struct {
 	// OnFatal, when set, is called once, from any goroutine, with the first error that is ErrFatal. It must not call the store. A failure
 	// in one of Pebble's own goroutines may end the process right after.
 	OnFatal func(error)
+	// AwaitRoom makes a write wait if it needs a new log or manifest, and the disk has no room for that file. Pebble cannot
+	// continue without it, and would end the process. The reserve prevents that, unless it is taken during the write, the
+	// write only deletes, or a quota hides the limit.
+	AwaitRoom bool
 }
 
 // MinFree is the free space of the disk below which Commit refuses with ErrNoSpace, and below half of which Open does. Pebble needs room to
 // flush and compact what is already acknowledged.
 const MinFree = 64 << 20
+
+// MinFreeInodes is the same reserve in files, on a file system that limits their number.
+const MinFreeInodes = 64
 
 // WithCaches bounds the caches by so many bytes together, in the shares that the defaults have of 64 MiB: half for the state tree,
 // three eighths for state values, an eighth for blocks of files. Up to 256 MiB of the tree may also wait to be written: more would

@@ -70,9 +70,9 @@ type Tip struct {
 // Open opens the data directory dir of fs, and makes it if it is missing. A new directory has no genesis yet: [Store.Initialized] is false,
 // and Initialize is the only write that it accepts.
 //
-// It fails with ErrOtherGenesis, ErrFormat, ErrLocked or ErrCorrupt, and with ErrNoSpace when less than half of [MinFree] is free:
-// Pebble writes while it opens, and a full disk would end the process in the middle of that. A start after a crash replays at most a few
-// times Options.MemTableBytes, which takes well under a second each.
+// It fails with ErrOtherGenesis, ErrFormat, ErrLocked or ErrCorrupt, and with ErrNoSpace when less than half of
+// [MinFree] or [MinFreeInodes] is free: Pebble writes while it opens, and a full disk would end the process in the middle
+// of that. A start after a crash replays at most a few times Options.MemTableBytes, which takes well under a second each.
 func Open(fs vfs.FS, dir string, opts Options) (*Store, error) {
 	opts = opts.withDefaults()
 	s := &Store{opts: opts, fs: fs, dir: dir, log: opts.Logger, state: newStateCache(opts.StateCacheBytes), buffer: newTreeBuffer(&opts)}
@@ -85,6 +85,7 @@ func Open(fs vfs.FS, dir string, opts Options) (*Store, error) {
 	if err := s.load(); err != nil {
 		return nil, errors.Join(err, s.db.Close())
 	}
+	s.full.mayWait.Store(opts.AwaitRoom) // only now: the caller of Open can wait for ErrNoSpace to end, and be cancelled
 	return s, nil
 }
 
@@ -92,7 +93,7 @@ func (s *Store) openPebble() (err error) {
 	doing := "open the data directory " + s.dir
 	defer func() { err = recoverFatal(recover(), err) }()
 	p := s.opts.pebble(s)
-	p.FS = databaseFS{s.fs, &s.full}
+	p.FS = databaseFS{s.fs, &s.full, s.log}
 	s.db, err = pebble.Open(s.dir, p)
 	switch {
 	case errors.Is(err, volume.ErrInUse):

@@ -25,7 +25,8 @@ const noPeerHasChain = "the chain has begun (--chain-begun), and no peer has sen
 	"them. Remove the setting only if this genesis has never had a block"
 
 // DiskFull is what a node without room tells its owner and its payers.
-const DiskFull = "no room on the disk of the data directory: the node signs and commits nothing until there is"
+const DiskFull = "no room on the disk of the data directory, in bytes or inodes: " +
+	"the node signs and commits nothing until there is"
 
 // Config is what a [Monitor] needs.
 type Config struct {

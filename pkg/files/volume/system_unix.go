@@ -46,3 +46,12 @@ func MaxOpenFiles() uint64 {
 	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit)
 	return limit.Max // Go programs raise the soft limit to the hard one when they start
 }
+
+// countInodes returns what the file system of dir reports, or zeros.
+func countInodes(dir string) (free, total uint64) {
+	var stat syscall.Statfs_t
+	if syscall.Statfs(dir, &stat) != nil {
+		return 0, 0
+	}
+	return stat.Ffree, stat.Files
+}

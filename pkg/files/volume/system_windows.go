@@ -17,3 +17,6 @@ func LockHolder(string) int { return 0 }
 
 // MaxOpenFiles returns the fixed limit of handles per process.
 func MaxOpenFiles() uint64 { return 1 << 24 }
+
+// countInodes returns zeros: there are no such counts.
+func countInodes(string) (free, total uint64) { return 0, 0 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/wal"
+	"github.com/posnet/posnet/pkg/files/volume"
 )
 
 const (
@@ -36,6 +37,10 @@ func (s *subject) dataDir() string {
 
 // checkRoom prefers the figures of the running node, since its settings may have changed after its start.
 func checkRoom(s *subject) Finding {
+	if free, known := volume.FreeInodes(s.files, s.dataDir()); known && free < store.MinFreeInodes {
+		return fault("delete other files on that disk, or enlarge it",
+			"%d inodes free: a node signs nothing with less than %d", free, store.MinFreeInodes)
+	}
 	if n := s.self().node; n != nil && n.Disk != nil {
 		f := judgeRoom(n.Disk.UsedBytes, n.Disk.FreeBytes, n.Disk.SizeBytes)
 		if waits := n.Disk.WaitsForBackup; waits != nil && *waits && n.Disk.FreeBytes >= store.MinFree {
