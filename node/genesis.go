@@ -35,7 +35,8 @@ func loadGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Genes
 		return nil, fmt.Errorf("%s has no genesis: give one with --genesis FILE or --invitation FILE", c.DataDir)
 	}
 	if !c.PrivateChain && !c.ForgetPrivacy && c.AsksForPrivacy(c.Genesis) {
-		return nil, errBecomesPrivate // before the copy is stored, which has no mark
+		// Before the copy is stored, which has no mark.
+		return nil, fmt.Errorf("%w: its genesis has arrived, and is that of a private chain", errBecomesPrivate)
 	}
 
 	if datadir.Has(c.DataDir, datadir.GenesisFile) {

@@ -24,10 +24,10 @@ import (
 // addNetwork creates the network and the catch-up, which pass frames and blocks to the loop.
 func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 	key, mode := peerkey.Choose(p.identity.Peer, p.identity.Signer, lastErr)
-	config := p.gossipConfig(c.genesisHash)
-	config.Key, config.MaySign = key, mode == peerkey.Own
 	c.copies = &warnings.Copies{Uptime: uptime}
 	view, hasHalted := c.loop.view, c.copies.ChainHasHalted
+	config := p.gossipConfig(c.genesisHash, func() bool { return view().Height > 0 })
+	config.Key, config.MaySign = key, mode == peerkey.Own
 	config.Progress = func() (uint64, bool) { return view().Height, hasHalted() }
 	config.OnCopies = c.copies.Note
 	if p.cfg.PrivateChain {
@@ -102,7 +102,7 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 }
 
 // gossipConfig has the key, addresses and seeds of the node, for the download of a snapshot and for the running chain.
-func (p *process) gossipConfig(genesis chain.Hash) gossip.Config {
+func (p *process) gossipConfig(genesis chain.Hash, hasBlocks func() bool) gossip.Config {
 	file := filepath.Join(p.cfg.DataDir, datadir.KnownPeersFile)
 	known, err := textfile.Read(file, gossip.MaxKnownPeersBytes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -120,6 +120,7 @@ func (p *process) gossipConfig(genesis chain.Hash) gossip.Config {
 		Live:           p.live.Gossip,
 		KnownPeers:     known,
 		SaveKnownPeers: func(b []byte) error { return durable.Replace(file, b) },
+		Undecided:      func() bool { return !hasBlocks() && !p.isPrivacyStated() },
 		Log:            p.log,
 		Metrics:        p.metrics.Peers,
 	}

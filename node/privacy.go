@@ -1,15 +1,21 @@
 package node
 
 import (
+	"context"
 	"errors"
+	"fmt"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/internal/datadir"
+	"github.com/posnet/posnet/node/internal/warnings"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/store"
 )
 
 // IsPrivate reports whether the node serves only members and guests: by its settings, or by its data directory.
+// It does not open the database, whose mark a node adds to the directory when it starts.
 func (c *Config) IsPrivate() bool {
 	remembered, _ := datadir.IsPrivate(c.DataDir) // recordPrivacy reports the error
 	return c.PrivateChain || (remembered && !c.ForgetPrivacy)
@@ -32,7 +38,24 @@ func recordPrivacy(c *Config) error {
 	return datadir.MarkOpen(c.DataDir, c.Log.Logger)
 }
 
-// markPrivacy makes releases without private chains refuse the database of one. A full disk does not stop the start.
+// openStoreOfChain opens the database in order to serve or replace it. If it is marked private, that ends the run of an
+// open node, unless its owner has opened it: a database that was copied comes without the record of its data directory.
+func (p *process) openStoreOfChain(ctx context.Context, genesis chain.Hash) (*store.Store, error) {
+	db, err := p.openStore(ctx, genesis)
+	if err != nil {
+		return nil, err
+	}
+	if !db.IsPrivate() || p.cfg.PrivateChain || p.cfg.ForgetPrivacy {
+		return db, nil
+	}
+
+	if err := db.Close(); err != nil {
+		return nil, err
+	}
+	return nil, fmt.Errorf("%w: its database is that of a private chain", errBecomesPrivate)
+}
+
+// markPrivacy records in the database whether the chain is private. A full disk does not stop the start.
 func (p *process) markPrivacy(db *store.Store) error {
 	err := db.MarkPrivate(p.cfg.PrivateChain)
 	if errors.Is(err, store.ErrNoSpace) {
@@ -42,8 +65,8 @@ func (p *process) markPrivacy(db *store.Store) error {
 	return err
 }
 
-// errBecomesPrivate ends a run that has waited as an open node for a genesis that is private.
-var errBecomesPrivate = errors.New("the genesis has arrived, and is that of a private chain")
+// errBecomesPrivate ends a run that has begun as an open node, and then finds a genesis or a database that is private.
+var errBecomesPrivate = errors.New("the node becomes private")
 
 // AsksForPrivacy reports whether a genesis file or an invitation is that of a private chain. The node reports an unreadable one.
 func (c *Config) AsksForPrivacy(path string) bool {
@@ -59,6 +82,20 @@ func (c *Config) AsksForPrivacy(path string) bool {
 func (c *Config) HasPrivateGenesis() bool {
 	g, err := datadir.Genesis(c.DataDir)
 	return err == nil && g != nil && g.Private
+}
+
+// isPrivacyStated reports whether the node was told that it is private or that it is open. Otherwise it takes its first
+// blocks only from open peers.
+func (p *process) isPrivacyStated() bool {
+	return p.cfg.PrivateChain || p.cfg.ForgetPrivacy || p.live.IsStatedOpen()
+}
+
+// noteIgnoredPeers reports private peers during the download of a snapshot, when no [warnings.Monitor] runs yet.
+func (p *process) noteIgnoredPeers(count int) {
+	wasIgnoring := p.status.downloadIgnoresPeers.Swap(count > 0)
+	if count > 0 && !wasIgnoring {
+		p.log.Warn(warnings.PrivatePeersIgnored, "reason", api.WarningPeersArePrivate, "detail", warnings.PeersArePrivate)
+	}
 }
 
 // logAdmission logs what a newcomer sends to the owner that admits it. key is the node key with which it connects.

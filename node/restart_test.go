@@ -96,7 +96,7 @@ func TestAStoppedNodeDownloadsASnapshotWithATemporaryKey(t *testing.T) {
 	p := newProcess(*cfg, live, id)
 	usesOwnKeyAfter := func(mode peerkey.Mode) bool {
 		lastErr := (&peerkey.Watcher{Mode: mode}).CarryOver(join.ErrReplaceState)
-		key := p.downloadNetwork(chain.Hash{}, lastErr).Key
+		key := p.downloadNetwork(chain.Hash{}, false, lastErr).Key
 		return key.Public() == id.Peer.Public()
 	}
 	if !usesOwnKeyAfter(peerkey.Own) {

@@ -51,10 +51,21 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 	}()
 	go func() { cancel(p.adopter.WatchInvitation(ctx, func() bool { return true })) }()
 
+	hasBlocks := false
+	openDatabase := func() (*store.Store, error) {
+		db, err := p.openStoreOfChain(ctx, genesis.Hash())
+		if err != nil {
+			return nil, err
+		}
+		tip, _ := db.Tip() // join.Run reports the error
+		hasBlocks = tip.Height > 0
+		return db, nil
+	}
+
 	trustedTime, err := join.Run(ctx, join.Config{
 		Genesis:          genesis,
-		DataDir:          p.cfg.DataDir,
 		DatabaseDir:      dir,
+		OpenDatabase:     openDatabase,
 		Recoveries:       p.adopter.Adopted(),
 		Trust:            *trust,
 		CurrentTrust:     p.live.TrustedBlock,
@@ -63,7 +74,7 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 		Self:             &p.identity.Public,
 		SignStateMissing: func() bool { return p.identity.signStateMissing(p.cfg.DataDir) },
 		StopSigning:      p.stopSigningForSnapshot(),
-		Network:          func() gossip.Config { return p.downloadNetwork(genesis.Hash(), lastErr) },
+		Network:          func() gossip.Config { return p.downloadNetwork(genesis.Hash(), hasBlocks, lastErr) },
 		OnProgress:       func(s snapshot.Stats) { p.status.download.Store(&s) },
 		Metrics:          p.metrics.Catchup,
 		Log:              p.log,
@@ -96,9 +107,10 @@ func regainForDownload(lastErr error) error {
 
 // downloadNetwork returns [join.Config].Network. A copy of a validator must not take the connections of its original
 // during the download either.
-func (p *process) downloadNetwork(genesis chain.Hash, lastErr error) gossip.Config {
-	config := p.gossipConfig(genesis)
+func (p *process) downloadNetwork(genesis chain.Hash, hasBlocks bool, lastErr error) gossip.Config {
+	config := p.gossipConfig(genesis, func() bool { return hasBlocks })
 	config.Key, _ = peerkey.Choose(p.identity.Peer, p.identity.Signer, lastErr)
+	config.OnIgnored = p.noteIgnoredPeers
 	if p.cfg.PrivateChain {
 		config.Privacy = &gossip.Privacy{ // without a state, it knows no member
 			Standing:  func(chain.PublicKey) gossip.Standing { return gossip.StandingBarred },

@@ -36,6 +36,8 @@ type status struct {
 	download atomic.Pointer[snapshot.Stats]   // the progress of a snapshot, or nil if no download has begun
 	chain    atomic.Pointer[chainNode]        // nil until the network is started
 	stopping atomic.Bool                      // the servers are shutting down
+
+	downloadIgnoresPeers atomic.Bool // some peers of the download are private, and the node takes nothing from them
 }
 
 var _ httpapi.Backend = (*status)(nil)

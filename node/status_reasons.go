@@ -74,6 +74,9 @@ func (s *status) startDelay() (*telemetry.Reason, *api.Download) {
 	if seeking && s.cfg.PrivateChain {
 		problems = append(problems, admissionAdvice(s.peerID))
 	}
+	if seeking && !stats.TooOld && s.downloadIgnoresPeers.Load() {
+		problems = []string{warnings.PeersArePrivate} // the download does not know these peers, and would say that it has none
+	}
 	download := &api.Download{Seeking: seeking, Progress: join.Describe(stats), Problem: strings.Join(problems, "; ")}
 
 	why := &telemetry.Reason{Code: api.ReasonJoiningBySnapshot, Message: download.Progress}
@@ -174,6 +177,9 @@ func (c *chainNode) unheard(v *replica.View) string {
 	causes := c.net.SeedErrors() // that of a seed that refuses this node has the advice too
 	if others := warnings.OtherRecoveries(c.net.OtherRecoveries()); others != "" {
 		causes = []string{others}
+	}
+	if ignored := warnings.IgnoredPeers(c.net.Peers()); ignored != "" {
+		causes = append(causes, ignored)
 	}
 	mayBeStranger := c.search != nil && !v.Validator
 	if mayBeStranger && len(causes) == 0 {

@@ -64,6 +64,8 @@
 //
 // A new protocol needs a row in the test that a stranger receives nothing, which fails without one.
 //
+// A new node that may be meant to be private takes nothing from private peers: see undecided.go.
+//
 // # Everything a peer sends is hostile
 //
 // Sizes are capped before memory is allocated, and memory grows only with what arrived. Every read and write ends when its bytes

@@ -67,7 +67,7 @@ func (n *Network) readFrames(l *link, s network.Stream) error {
 			l.clique.store(chain.Hash(body))
 		case kind == frameClique:
 			return errMalformed
-		default:
+		case n.takesFromOnceKnown(l.ctx, l):
 			n.deliver(l.id, kind, body)
 		}
 		in.Timeout = 0 // no deadline between frames
@@ -126,6 +126,7 @@ func (n *Network) onHello(l *link, processID [processIDBytes]byte, s network.Str
 	if before == processID {
 		return
 	}
+	n.forgetList(l)
 	n.background(requestTimeout, func(ctx context.Context) {
 		for _, c := range n.host.Network().ConnsToPeer(l.id) {
 			if c.ID() != s.Conn().ID() {

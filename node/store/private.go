@@ -6,8 +6,15 @@ import "github.com/cockroachdb/pebble/v2"
 // anyone, and refuse a format of two bytes.
 const privateMark = 'p'
 
-// MarkPrivate records whether the chain is private, so that releases without private chains refuse the directory. It
-// writes only a change, and fails with ErrNoSpace on a nearly full disk.
+// IsPrivate reports what [Store.MarkPrivate] has recorded last.
+func (s *Store) IsPrivate() bool {
+	s.write.Lock()
+	defer s.write.Unlock()
+	return s.private
+}
+
+// MarkPrivate records whether the chain is private, so that a copy of the directory says so too, and releases without
+// private chains refuse it. It writes only a change, and fails with ErrNoSpace on a nearly full disk.
 func (s *Store) MarkPrivate(private bool) error {
 	s.write.Lock()
 	defer s.write.Unlock()

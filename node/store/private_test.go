@@ -25,7 +25,7 @@ func TestOnlyAPrivateDirectoryHasAFormatThatOlderReleasesRefuse(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := get(s.db, formatKey); err != nil || !bytes.Equal(got, c.want) {
+		if got, err := get(s.db, formatKey); err != nil || !bytes.Equal(got, c.want) || s.IsPrivate() != c.private {
 			t.Errorf("private is %t, and the format %x (%v)", c.private, got, err)
 		}
 	}

@@ -100,6 +100,9 @@ const (
 	WarningNoPeers = "NoPeers"
 	// WarningPeerNotPrivate means that a private node admits a peer that serves the chain to any peer.
 	WarningPeerNotPrivate = "PeerNotPrivate"
+	// WarningPeersArePrivate means that the node has no blocks, was told neither to be private nor to be open, and takes
+	// nothing from its private peers.
+	WarningPeersArePrivate = "PeersArePrivate"
 	// WarningRecoveryDiffers means that a seed or a validator has not adopted the same recovery as the node.
 	WarningRecoveryDiffers = "RecoveryDiffers"
 	// WarningRestored means that the node was restored from an archive, and has not found the chain's validators since.

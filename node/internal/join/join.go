@@ -14,11 +14,8 @@ package join
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"os"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
@@ -35,8 +32,10 @@ var ErrReplaceState = errors.New("the node must start again with a snapshot of i
 // Config is what [Run] needs.
 type Config struct {
 	Genesis     *chain.Genesis
-	DataDir     string // the node's data directory, which messages name
-	DatabaseDir string // the database within it, which must not be open
+	DatabaseDir string // of the node's database, which must not be open
+
+	// OpenDatabase opens that database. It is called before anything else, if the database exists.
+	OpenDatabase func() (*store.Store, error)
 
 	// Recoveries are those that the node has adopted, or nil.
 	Recoveries *recovery.List
@@ -92,9 +91,9 @@ func prepare(ctx context.Context, cfg *Config) (needed bool, proofRecords []stor
 		return cfg.needsSnapshot(0), nil, nil
 	}
 
-	db, err := store.Open(vfs.Default, cfg.DatabaseDir, store.Options{Genesis: cfg.Genesis.Hash(), Logger: cfg.Log})
+	db, err := cfg.OpenDatabase()
 	if err != nil {
-		return false, nil, fmt.Errorf("open the database in %s: %w", cfg.DataDir, err)
+		return false, nil, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 

@@ -29,10 +29,12 @@ func newNetwork(config gossip.Config, log *slog.Logger) (network, error) {
 	return network{net: net, log: log}, err
 }
 
-// list returns the connected peers.
+// list returns the connected peers from which the node may take a snapshot.
 func (n network) list() (peers []snapshot.Peer) {
 	for _, p := range n.net.Peers() {
-		peers = append(peers, snapshot.Peer{ID: string(p.ID), Key: p.Key})
+		if !p.Ignored {
+			peers = append(peers, snapshot.Peer{ID: string(p.ID), Key: p.Key})
+		}
 	}
 	return peers
 }

@@ -32,6 +32,7 @@ func (s *Settings) filesInDir(cfg *Config) []*settingFile {
 			return &u, err
 		}),
 		s.begunFile(cfg.ChainBegun),
+		newSettingFile("stated-open", s.statedOpen.Load, s.statedOpen.Store, strconv.ParseBool),
 		s.recoveryFile(),
 		s.invitedRecoveryFile(),
 		newSettingFile("register", s.register.Load, s.register.Store, strconv.ParseBool),

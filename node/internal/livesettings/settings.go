@@ -72,6 +72,7 @@ type Settings struct {
 	trusted    atomic.Pointer[snapshot.Trust]    // the block that may replace the node's state; nil: none
 	upgrade    atomic.Pointer[replica.Upgrade]   // the version of the protocol that the node votes for
 	begun      atomic.Bool                       // see [Config.ChainBegun]
+	statedOpen atomic.Bool                       // see [Settings.IsStatedOpen]
 	register   atomic.Bool                       // register the account as a validator
 	peers      atomic.Pointer[[]string]          // seeds, in addition to those of the flag
 	guests     atomic.Pointer[[]chain.PublicKey] // those of the flag and of the file

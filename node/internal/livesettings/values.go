@@ -68,3 +68,7 @@ func (s *Settings) TrustedBlock() *snapshot.Trust { return s.trusted.Load() }
 
 // ShouldRegister reports whether the node is to register its account as a validator.
 func (s *Settings) ShouldRegister() bool { return s.register.Load() }
+
+// IsStatedOpen reports whether the owner has declared that the node is open, which an operator passes on without a
+// restart. Unlike --private-chain=false, it never opens a private node.
+func (s *Settings) IsStatedOpen() bool { return s.statedOpen.Load() }

@@ -44,6 +44,7 @@ var kinds = map[string]incidentKind{
 	api.WarningTrustTooOld:  {slog.LevelWarn, warnAfter, "trusted block too old", "trusted block no longer too old"},
 	api.WarningPeerNotPrivate: {slog.LevelWarn, warnAfter,
 		"private chain exposed by a peer", "no connected peer exposes the private chain"},
+	api.WarningPeersArePrivate: {slog.LevelWarn, warnAfter, PrivatePeersIgnored, "private peers no longer ignored"},
 }
 
 // observation is what a node knows at one check.
@@ -154,7 +155,8 @@ func isResolved(reason string, height uint64, o *observation) bool {
 		return o.isCurrent() && v.Validator
 	case api.ReasonListening:
 		return v.HeardQuorum
-	case api.WarningNoPeers, api.WarningClocksDiffer, api.WarningRecoveryDiffers, api.WarningPeerNotPrivate:
+	case api.WarningNoPeers, api.WarningClocksDiffer, api.WarningRecoveryDiffers, api.WarningPeerNotPrivate,
+		api.WarningPeersArePrivate:
 		return !o.alone
 	}
 	return o.isCurrent()

@@ -128,6 +128,7 @@ func (m *Monitor) check() []api.Warning {
 		add(api.WarningStopped, stop.Code+": "+stop.Message)
 	}
 	add(api.ReasonWrongAccountKey, m.cfg.WrongKey())
+	add(api.WarningPeersArePrivate, IgnoredPeers(m.cfg.Network.Peers())) // before the warnings that it causes
 	m.cfg.Copies.halted.Store(m.halted(v) != "")
 	add(api.WarningTwoCopies, m.cfg.Copies.describe(v))
 	if v.DiskFull {

@@ -21,6 +21,16 @@ func TestAnOpenNodeWithAPrivateSeedIsWarned(t *testing.T) {
 	expect(t, checkSeeds, newMachine(), cfg, OK, "found 1 other node")
 }
 
+func TestANewNodeThatIgnoresPrivatePeersIsReported(t *testing.T) {
+	t.Parallel()
+	cfg := newConfig(t)
+	_, peer, _ := cfg.KeyFiles()
+	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{
+		PeerID: idOf(t, peer), Reason: api.ReasonAwaitingChain, Warnings: []api.Warning{{Reason: api.WarningPeersArePrivate}},
+	}})
+	expect(t, checkNode, newMachine(), cfg, Warning, "takes none from its private peers")
+}
+
 func TestAPeerThatIsNotPrivateIsReported(t *testing.T) {
 	t.Parallel()
 	cfg := newConfig(t)

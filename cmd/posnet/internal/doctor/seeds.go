@@ -111,8 +111,7 @@ func (s *subject) askSeed(at string, service bool) seedAnswer {
 		a.Finding = s.reachPeers(at, n)
 	}
 	if a.Result == OK && n.Private && !s.cfg.IsPrivate() {
-		a.Finding = warn("add --private-chain, or this node serves the chain to anyone once it is admitted",
-			"%s is private, and this node is not", at)
+		a.Finding = warn(privacyAdvice, "%s is private, and this node is not", at)
 	}
 	return a
 }

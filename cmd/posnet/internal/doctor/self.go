@@ -83,6 +83,8 @@ func checkNode(s *subject) Finding {
 		return fault("posnet doctor --repair has the node fetch it again from the others; its keys and sign-state stay", "%s", n.Message)
 	case n != nil && n.Reason == api.ReasonWrongAccountKey:
 		return fault(wrongAccountKeyAdvice, "%s", n.Message)
+	case n != nil && slices.ContainsFunc(n.Warnings, ignoresPrivatePeers):
+		return warn(privacyAdvice, "it runs without blocks, and takes none from its private peers")
 	case n != nil && n.Reason == api.ReasonAwaitingChain:
 		return warn("connect it to a node that has the chain, or bring back its original data directory; keep --chain-begun",
 			"it runs: %s: %s", n.Reason, n.Message)
@@ -105,6 +107,12 @@ func checkNode(s *subject) Finding {
 	}
 	return ok("none runs with %s", s.cfg.DataDir)
 }
+
+// privacyAdvice is for an open node with private peers.
+const privacyAdvice = "set --private-chain (spec.private: true), or --private-chain=false (spec.private: false) " +
+	"if this node may serve the chain to anyone"
+
+func ignoresPrivatePeers(w api.Warning) bool { return w.Reason == api.WarningPeersArePrivate }
 
 // repair has the node replace its damaged data, if another node has the chain.
 func (s *subject) repair() error {

@@ -65,7 +65,8 @@ func peerFlags(cfg *node.Config) *pflag.FlagSet {
 	f.StringVar(&cfg.PeerService, "peer-service", "",
 		"`host:apiPort` that leads to any node of the network, asked while there are too few peers")
 	f.BoolVar(&cfg.PrivateChain, "private-chain", false,
-		"serve only members and guests, and require API tokens; remembered until it is set to false")
+		"serve only members and guests, and require API tokens; remembered until it is set to false; "+
+			"a new node needs either value to follow private peers")
 	f.StringSliceVar(&cfg.Guests, "guests", nil, "peer `ids` of newcomers and followers to admit to a private chain")
 	f.Uint64Var(&cfg.TrustHeight, "trust-height", 0,
 		"`height` of a trusted block, from which a node without a state joins by snapshot")

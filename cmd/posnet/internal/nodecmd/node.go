@@ -195,7 +195,7 @@ func (s *Settings) applyInvitation(flags *pflag.FlagSet, cfg *node.Config) error
 }
 
 // applyPrivacy follows --private-chain if that is given, and otherwise the invitation or the genesis. The node itself follows
-// a file that it awaits.
+// a file that it awaits, and its database.
 func (s *Settings) applyPrivacy(flags *pflag.FlagSet, cfg *node.Config) {
 	if flags.Changed("private-chain") {
 		cfg.ForgetPrivacy = !cfg.PrivateChain
