@@ -104,6 +104,17 @@ func TestAChainThatNoPodHasIsLost(t *testing.T) {
 	w.wantNoProblem()
 }
 
+func TestPodsThatIgnorePrivatePeersHaveNotLostTheChain(t *testing.T) {
+	t.Parallel()
+	w := newBegunChain(t)
+	w.report(func(n *chainclient.Node) {
+		withoutBlocks(n)
+		n.Warnings = []api.Warning{{Reason: api.WarningPeersArePrivate}}
+	}, 0, 1, 2, 3)
+	w.runFor(w.r, 3, continuity.LossTimeout)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeTrouble, "spec.private is true or false")
+}
+
 func TestOneNewPodThatAwaitsTheChainIsNoProblem(t *testing.T) {
 	t.Parallel()
 	w := newBegunChain(t)

@@ -121,6 +121,22 @@ func TestANetworkBecomesPrivateAndStaysSoUntilItIsOpened(t *testing.T) {
 	w.wantGuests("with private: false")
 }
 
+func TestRunningPodsLearnThatTheirNetworkIsStatedOpen(t *testing.T) {
+	t.Parallel()
+	w, r := newUnstatedCluster(t, `{}`)
+	pods := w.podIdentities()
+	if got := w.setting(desired.StatedOpenKey); got != "" {
+		t.Errorf("without spec.private the setting is %q", got)
+	}
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Private = new(false) })
+	w.untilRolledOut(r)
+	w.wantSamePods(pods)
+	if got := w.setting(desired.StatedOpenKey); got != "true" {
+		t.Errorf("with private: false the setting is %q", got)
+	}
+}
+
 func TestRetainedDataStaysPrivateWithItsTokens(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{private: true, validators: {replicas: 1}}`)

@@ -21,14 +21,19 @@ const (
 
 // privacyEnv is the environment of a node that is private, or that must forget that it was.
 func privacyEnv(in Input) []corev1.EnvVar {
-	declared := in.Network.Spec.Private
 	switch {
 	case in.Private:
 		return []corev1.EnvVar{{Name: privateEnv, Value: "true"}} // or spec.podTemplate.env could override the configuration
-	case declared != nil && !*declared:
+	case isStatedOpen(in):
 		return []corev1.EnvVar{{Name: privateEnv, Value: "false"}}
 	}
 	return nil
+}
+
+// isStatedOpen reports whether the owner has declared the network open, and has not merely omitted spec.private.
+func isStatedOpen(in Input) bool {
+	declared := in.Network.Spec.Private
+	return declared != nil && !*declared
 }
 
 // IsPrivate reports whether pods of this spec run private nodes.

@@ -30,6 +30,10 @@ func (in *Input) NodeProblems(diskAdvice string, explainedStops map[int32]policy
 			found.Add(v1alpha1.ReasonDiskFull,
 				"validator %d has a full disk (volume claim %s), and does not vote until there is free space: %s",
 				v.Ordinal, desired.ClaimName(in.Network.Name, v.Ordinal), diskAdvice)
+		case v.IgnoresPrivatePeers():
+			waits := problem.New(v1alpha1.ReasonNodeTrouble, "validator %d: %s", v.Ordinal, v.Message())
+			waits.MayPass = true // an open peer may be about to send its blocks
+			found = append(found, waits)
 		case v.HasReason(api.ReasonListening), v.AwaitsChain(), v.AwaitsRecovery(), v.JoinsBySnapshot(), v.Hangs():
 			// These usually end by themselves. Other diagnoses report them if they last.
 		case v.InState(api.StateRunning) && v.Node.Reason != "":

@@ -110,12 +110,13 @@ func lossFacts(o *view.Observation) continuity.LossFacts {
 		onNewVolume := signed && claim != nil && claim.UID != signer.Claim
 		fetches := v.InState(api.StateCatchingUp) || v.JoinsBySnapshot()
 		emptied := v.AwaitsChain() || onNewVolume && (fetches || v.StoppedAsDouble())
+		loading := fetches || v.InState(api.StateStarting) || v.IgnoresPrivatePeers() // those peers may have the chain
 
 		facts.Pods = append(facts.Pods, continuity.Pod{
 			Ordinal: v.Ordinal,
 			First:   v.Node.FirstHeight,
 			Height:  v.Node.Height,
-			Loading: fetches || v.InState(api.StateStarting),
+			Loading: loading,
 			Emptied: emptied && !o.Recovery.UnderWay(), // the record does without its vote
 			Stake:   stake[v.Node.Address],
 		})
