@@ -9,6 +9,7 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
+	"github.com/posnet/posnet/hack/testing/browsertest"
 	"github.com/posnet/posnet/node/httpapi"
 )
 
@@ -17,8 +18,7 @@ func TestAStatementUnderThePointerShowsOneBlockOnASlowNetwork(t *testing.T) {
 	w := newWorld(t, 25)
 	pay(t, w, 1, "first")
 	w.Forge()
-	s := open(t, w)
-	s.SlowDown()
+	s := openHandler(t, browsertest.SlowDown(w.Serve(t, httpapi.Options{}).Handler()))
 	s.visit(accountPath(w.Spare))
 	s.until(`document.querySelector("[role=status]").textContent === "Live"`)
 	s.do(chromedp.Evaluate[chromedp.Void](`document.querySelector(".entries td a").focus()`))

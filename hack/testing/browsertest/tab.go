@@ -151,14 +151,6 @@ func (tab *Tab) TakeProblems() []string {
 	return problems
 }
 
-// SlowDown delays each of the tab's requests, as a mobile network does.
-func (tab *Tab) SlowDown() {
-	tab.t.Helper()
-	Call(tab, network.EmulateNetworkConditionsByRule, network.EmulateNetworkConditionsByRuleParams{
-		MatchedNetworkConditions: []*network.Conditions{{Latency: 300, DownloadThroughput: -1, UploadThroughput: -1}},
-	})
-}
-
 // Visit loads a path of the site.
 func (tab *Tab) Visit(path string) {
 	tab.t.Helper()

@@ -26,10 +26,16 @@ type person struct {
 
 func (o *office) person() *person {
 	o.t.Helper()
-	p := &person{Tab: browsertest.Open(o.t, o.url), o: o}
+	return o.personAt(o.url)
+}
+
+// personAt is a person who reaches the desk at a URL, such as that of a proxy.
+func (o *office) personAt(url string) *person {
+	o.t.Helper()
+	p := &person{Tab: browsertest.Open(o.t, url), o: o}
 	browsertest.Call(p.Tab, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
 	// The browser answers the challenge with the password of the URL, and remembers it as one from its dialog.
-	p.Do(chromedp.Navigate(strings.Replace(o.url, "//", "//any:"+token+"@", 1) + "/passkey"))
+	p.Do(chromedp.Navigate(strings.Replace(url, "//", "//any:"+token+"@", 1) + "/passkey"))
 	return p
 }
 

@@ -18,14 +18,24 @@ import (
 	"github.com/posnet/posnet/internal/pay/request"
 )
 
+// slowProxy returns a URL at which the desk answers late.
+func (o *office) slowProxy() string {
+	o.t.Helper()
+	desk, err := url.Parse(o.url)
+	o.must(err)
+	proxy := httptest.NewServer(browsertest.SlowDown(httputil.NewSingleHostReverseProxy(desk)))
+	o.t.Cleanup(proxy.Close)
+	return strings.Replace(proxy.URL, "127.0.0.1", "localhost", 1)
+}
+
 func TestADoubleClickOrAStalePageShowsThatTheLastApprovalHasPaid(t *testing.T) {
 	o := slowOffice(t)
-	bob, stale := o.person(), o.person()
+	slow := o.slowProxy()
+	bob, stale := o.personAt(slow), o.personAt(slow)
 	page := o.invoice("invoice-17")
 	for _, p := range []*person{bob, stale} {
 		p.Visit(page)
 		p.choosesFile("bob.pem")
-		p.SlowDown()
 	}
 
 	bob.Follow(chromedp.Evaluate[chromedp.Void](`
