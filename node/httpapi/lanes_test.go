@@ -101,8 +101,8 @@ var needsNoRoom = []string{
 func (w *world) sampleURLs(payment []byte) (byRoute map[string]string) {
 	values := strings.NewReplacer(
 		"/transactions/:id", "/transactions/"+idOf(payment), ":id", "2", ":address", chain.Address(w.Faucet.Public()).String(),
-		"/tickets/:ticket", fmt.Sprint("/tickets/", uint64(chain.FirstTicket)),
-		"/tickets", fmt.Sprint("/tickets?tickets=", uint64(chain.FirstTicket)),
+		"/tickets/:ticket", fmt.Sprint("/tickets/", chain.FirstTicket),
+		"/tickets", fmt.Sprint("/tickets?tickets=", chain.FirstTicket),
 		"/raw/blocks", "/raw/blocks?from=1", "/docs/*", "/docs/openapi.json", "/search", "/search?q=",
 	)
 

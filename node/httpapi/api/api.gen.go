@@ -1356,7 +1356,7 @@ type Warning struct {
 	// Message The same for a person.
 	Message string `json:"message"`
 
-	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `DiskFull`, `Listening`, `ClocksDiffer`, `NoPeers`, `LoopStuck` (the node hangs, usually on its disk or its log), `CannotSign`, `WrongAccountKey`, `Stopped` (the node signs no more), `Jailed`, `TwoCopies` (a validator runs twice), `NotAdmitted` (to a private chain), `Restored` (the node was restored from an archive, and the chain's validators are missing), `Recovering`, `SkippingBlocks` (a recovery makes its empty blocks), `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
+	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `DiskFull`, `Listening`, `ClocksDiffer`, `NoPeers`, `LoopStuck` (the node hangs, usually on its disk or its log), `CannotSign`, `WrongAccountKey`, `Stopped` (the node signs no more), `Jailed`, `TwoCopies` (a validator runs twice), `NotAdmitted` (to a private chain), `Restored` (the node was restored from an archive, and the chain's validators are missing), `Recovering`, `SkippingBlocks` (a recovery makes its empty blocks), `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or `PeerNotPrivate` (a peer that this private node admits serves any peer), `PeersArePrivate` (this node has no blocks, and takes none from private peers until it is told whether it is private). There may be more in future.
 	Reason string `json:"reason"`
 }
 
