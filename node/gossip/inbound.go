@@ -89,7 +89,7 @@ func (n *Network) readFrame(l *link, r *bufio.Reader) (FrameKind, []byte, error)
 	if err != nil {
 		return 0, nil, err
 	}
-	if kind.hasBlock() && size > r.Buffered() && n.cfg.OnBlockBegins != nil {
+	if kind.hasBlock() && size > r.Buffered() {
 		n.cfg.OnBlockBegins(l.id)
 	}
 
