@@ -4,12 +4,15 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"io"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/fetch"
 )
 
@@ -76,4 +79,35 @@ func TestTheBytesOfAnAnswerAreCountedAsTheyArrive(t *testing.T) {
 	defer d.Close()
 	d.Ask(1, func(ctx context.Context) ([]CertifiedBlock, error) { return n.FetchBlocks(ctx, v.ID(), 1, 1) })
 	eventually(t, "the bytes are counted", func() bool { return d.Received(1) == 1005 })
+}
+
+func TestABacklogIsFetchedFromOnePeerOnly(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	var sent atomic.Int32
+	offerBacklog := func(s network.Stream) {
+		defer func() { _ = s.Close() }()
+		var ask poolAsk
+		raw, _ := io.ReadAll(s)
+		if chain.Decode(raw, &ask, maxRequestBytes) == nil && len(ask.Have) == 0 {
+			sent.Add(1)
+			batch := batches([][]byte{[]byte("tx of the backlog")})[0]
+			writeAll(s, append(binary.AppendUvarint(nil, uint64(len(batch))), batch...))
+		}
+	}
+
+	// While another comparison runs, both peers connect.
+	n.poolTurn.TryAcquire(1)
+	var comparing sync.WaitGroup
+	for range 2 {
+		v := connectAttacker(t, n, func(v *attacker) { v.SetStreamHandler(v.protos.pool, offerBacklog) })
+		eventually(t, "the peer is connected", func() bool { return n.link(v.ID()) != nil })
+		comparing.Go(func() { _, _ = n.syncPool(t.Context(), v.ID(), false) })
+	}
+	n.poolTurn.Release(1)
+
+	comparing.Wait()
+	if !n.has("tx of the backlog") || sent.Load() != 1 {
+		t.Errorf("the backlog was sent %d times", sent.Load())
+	}
 }
