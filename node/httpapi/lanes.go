@@ -20,8 +20,12 @@ const (
 	ordinary lane = iota
 	// large answers have up to 16 MiB: see [MaxPageBytes].
 	large
-	// records are large answers too, but payers read their outcomes from them.
+	// largeStreams are the large pages of streams. One that catches up over a slow link holds a page all the time.
+	largeStreams
+	// records may be large too, but payers need them: the genesis when they connect, and their outcomes.
 	records
+	// documentation has files of megabytes, and needs no token. A stranger must not take the room of those who have one.
+	documentation
 	// longReads are the pages with [Page.IsLongRead]. They also take seconds to build.
 	longReads
 	// essential answers are those that payers and probes need. They are small, and never wait for a turn.
@@ -48,12 +52,14 @@ func newLanes(l Limits) [laneCount]*listen.Budget {
 	// The queue of large answers has room for the streams and long polls that one block wakes, and leaves most
 	// connections to others.
 	return [laneCount]*listen.Budget{
-		ordinary:     listen.NewBudget(16, max(1, l.Unsent/2), l.Connections),
-		large:        listen.NewBudget(4, l.Unsent, l.Waiters+l.Streams),
-		records:      listen.NewBudget(4, max(1, l.Unsent/2), l.Waiters),
-		longReads:    listen.NewBudget(2, l.Unsent, 64),
-		essential:    listen.NewBudget(0, l.Unsent, 0),
-		batchResults: listen.NewBudget(0, max(1, l.Unsent/4), 0),
+		ordinary:      listen.NewBudget(16, max(1, l.Unsent/2), l.Connections),
+		large:         listen.NewBudget(4, l.Unsent, l.Waiters+l.Streams),
+		largeStreams:  listen.NewBudget(2, max(1, l.Unsent/2), l.Streams),
+		documentation: listen.NewBudget(2, max(1, l.Unsent/2), 256),
+		records:       listen.NewBudget(4, max(1, l.Unsent/2), l.Waiters),
+		longReads:     listen.NewBudget(2, l.Unsent, 64),
+		essential:     listen.NewBudget(0, l.Unsent, 0),
+		batchResults:  listen.NewBudget(0, max(1, l.Unsent/4), 0),
 	}
 }
 
@@ -92,6 +98,9 @@ func (s *Server) withLane(method string, laneOf func(echo.Context) lane, serve e
 //
 // build must take its context from c, and must not wait for the client or the chain if the lane has turns.
 func (s *Server) inLane(c echo.Context, l lane, build func() error) error {
+	if l == large && wantsStream(c.Request()) {
+		l = largeStreams
+	}
 	budget := s.lanes[l]
 	if l == essential || l == batchResults {
 		return sendWithoutTurn(c, budget, build)

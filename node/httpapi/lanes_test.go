@@ -159,7 +159,9 @@ func TestUnreadAnswersLeaveRoomForPaymentsAndProbes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, payment := newCrampedWorld(t)
 		records := ticketsPath(w.Faucet.Public(), 0) + "&records=true"
-		for _, url := range w.sampleURLs(payment) {
+		urls := w.sampleURLs(payment)
+		delete(urls, httpapi.BasePath+"/genesis") // payers share that room only with each other
+		for _, url := range urls {
 			w.begin(careless, http.MethodGet, url, "")
 			w.begin(another, http.MethodGet, url, "")
 		}
@@ -170,7 +172,7 @@ func TestUnreadAnswersLeaveRoomForPaymentsAndProbes(t *testing.T) {
 		w.batch("application/cbor-seq", sequence(w.withTicket(2))).is(http.StatusOK, nil)
 		w.post("/transaction/create", fmt.Sprintf(`{"transaction":"%x"}`, w.withTicket(3))).is(http.StatusAccepted, nil)
 		w.ask(http.MethodPut, putBatchPath+"/"+idOf(payment), fmt.Sprintf(`{"transaction":"%x"}`, payment), true).is(http.StatusOK, nil)
-		for _, path := range []string{"/status", "/ping", "/transactions/" + idOf(payment), records} {
+		for _, path := range []string{"/status", "/ping", "/genesis", "/transactions/" + idOf(payment), records} {
 			w.get(path).is(http.StatusOK, nil)
 		}
 		if got := w.plain(http.MethodGet, "/", "User-Agent", "GoogleHC/1.0").Code; got != http.StatusOK {
@@ -196,6 +198,29 @@ func TestUnreadLargeAnswersLeaveRoomForOrdinaryOnes(t *testing.T) {
 			w.get(path).is(http.StatusOK, nil)
 		}
 		w.read(w.plain(http.MethodGet, account)).is(http.StatusOK, nil)
+	})
+}
+
+func TestUnreadPublicAnswersLeaveRoomForCallersWithAToken(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := newCrampedWorld(t)
+		for _, path := range []string{"/docs/swagger-ui-bundle.js", "/openapi.json", "/docs/", "/node", "/ping"} {
+			w.beginGet(careless, path)
+			w.beginGet(another, path)
+		}
+		for _, path := range []string{"/genesis", "/validators", "/entries", "/blocks/2"} {
+			w.get(path).is(http.StatusOK, nil)
+		}
+	})
+}
+
+func TestASlowStreamLeavesRoomForLargeAnswers(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := newCrampedWorld(t)
+		w.beginGet(careless, "/events?accounts=*", "Accept", "text/event-stream")
+		w.get("/blocks/2").is(http.StatusOK, nil)
 	})
 }
 
@@ -240,9 +265,12 @@ func TestAStreamCountsWhileItWrites(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w, _ := newCrampedWorld(t)
 			unread := w.beginGet(careless, path, "Accept", "text/event-stream")
-			w.get(path).fails(api.CodeTooManyWaiters)
+			if isLarge := strings.HasSuffix(path, "*"); !isLarge { // large streams have room of their own
+				w.get(path).fails(api.CodeTooManyWaiters)
+			}
+			time.Sleep(listen.StallTime) // of the bubble's clock
 
-			// A browser would give up for good after an error.
+			// A browser would never reconnect after an error.
 			second := w.beginGet(careless, path, "Accept", "text/event-stream").read()
 			if second.Body.String() != "retry: 5000\n\n" || second.Header().Get("Content-Type") != "text/event-stream" {
 				t.Errorf("%s: a second stream gets status %d: %s", path, second.Code, second.Body)

@@ -37,10 +37,10 @@ func (s *Server) endpoints() []endpoint {
 	return []endpoint{
 		{method: http.MethodGet, path: "/ping", cost: 1, lane: always(essential), serve: s.Ping},
 		{method: http.MethodGet, path: v1 + "/ping", cost: 1, lane: always(essential), serve: s.Ping},
-		{method: http.MethodGet, path: v1 + "/openapi.json", cost: 1, serve: s.GetOpenAPI},
+		{method: http.MethodGet, path: v1 + "/openapi.json", cost: 1, lane: always(documentation), serve: s.GetOpenAPI},
 		{method: http.MethodGet, path: v1 + "/node", cost: 1, lane: always(essential), serve: s.GetNode},
 		{method: http.MethodPost, path: v1 + "/node/attest", cost: 1, serve: s.Attest},
-		{method: http.MethodGet, path: v1 + "/genesis", cost: 1, serve: withQuery(s.GetGenesis)},
+		{method: http.MethodGet, path: v1 + "/genesis", cost: 1, lane: always(records), serve: withQuery(s.GetGenesis)},
 		{method: http.MethodGet, path: v1 + "/status", cost: 1, lane: always(essential), serve: s.GetStatus},
 		{method: http.MethodGet, path: v1 + "/peers", cost: 1, serve: s.ListPeers},
 		{
@@ -94,8 +94,8 @@ func (s *Server) endpoints() []endpoint {
 		},
 		{method: http.MethodPut, path: v1 + "/transactions/:id", cost: 1, serve: withQuery(s.PutTransaction)},
 		{method: http.MethodGet, path: v1 + "/transactions/:id/proof", cost: 1, lane: always(large), serve: s.GetTransactionProof},
-		{method: http.MethodGet, path: v1 + "/docs", cost: 1, serve: s.serveDocs},
-		{method: http.MethodGet, path: v1 + "/docs/*", cost: 1, serve: s.serveDocs},
+		{method: http.MethodGet, path: v1 + "/docs", cost: 1, lane: always(documentation), serve: s.serveDocs},
+		{method: http.MethodGet, path: v1 + "/docs/*", cost: 1, lane: always(documentation), serve: s.serveDocs},
 	}
 }
 
