@@ -58,7 +58,7 @@ func (c *Chain) block(from blockSource, height uint64) (*chain.Block, error) {
 		return newest, nil
 	}
 	stored, err := c.blocks.get(height, func() (storedBlock, int, error) {
-		stored, err := readStored(from, height)
+		stored, err := c.readStored(from, height)
 		if err != nil {
 			return stored, 0, err
 		}
@@ -67,13 +67,23 @@ func (c *Chain) block(from blockSource, height uint64) (*chain.Block, error) {
 	return stored.Block, err
 }
 
+// maxDecoding is how many blocks are read at once. Each takes several times its size, also for a lookup with a small answer.
+const maxDecoding = 8
+
+// readStored waits for a turn, and reads a block.
+func (c *Chain) readStored(from blockSource, height uint64) (storedBlock, error) {
+	c.decoding <- struct{}{}
+	defer func() { <-c.decoding }()
+	return readStored(from, height)
+}
+
 // head is [Chain.block] for those who need no transaction. It leaves the cache of blocks to the others.
 func (c *Chain) head(from blockSource, height uint64) (*httpapi.BlockHead, error) {
 	return c.heads.get(height, func() (*httpapi.BlockHead, int, error) {
 		if stored, found := c.blocks.find(height); found {
 			return stored.head(), headBytes, nil
 		}
-		stored, err := readStored(from, height)
+		stored, err := c.readStored(from, height)
 		if err != nil {
 			return nil, 0, err
 		}
