@@ -57,6 +57,9 @@ func (p *process) openStoreOfChain(ctx context.Context, genesis chain.Hash) (*st
 
 // markPrivacy records in the database whether the chain is private. A full disk does not stop the start.
 func (p *process) markPrivacy(db *store.Store) error {
+	if db.IsPrivate() && !p.cfg.PrivateChain {
+		p.log.Warn("private database opened by --private-chain=false: the node serves its blocks to anyone")
+	}
 	err := db.MarkPrivate(p.cfg.PrivateChain)
 	if errors.Is(err, store.ErrNoSpace) {
 		p.log.Warn("disk full: the next start records in the database whether the chain is private")

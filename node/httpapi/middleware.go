@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -165,11 +166,11 @@ func (s *Server) needChain() error {
 	if s.open.Load() {
 		return nil
 	}
-	switch s.backend.Node().State {
+	switch node := s.backend.Node(); node.State {
 	case api.StateAwaitingGenesis:
 		return fail(api.CodeAwaitingGenesis, "this node has no genesis yet: its network's ceremony is not over, or no --genesis was given")
 	case api.StateStarting:
-		return fail(api.CodeUnavailable, "this node is starting: ask again in a moment; GET "+BasePath+"/node shows its state")
+		return fail(api.CodeUnavailable, "this node is starting: "+cmp.Or(node.Message, "ask again in a moment"))
 	}
 	s.open.Store(true)
 	return nil

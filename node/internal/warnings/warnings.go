@@ -167,8 +167,9 @@ func (m *Monitor) check() []api.Warning {
 
 // halted describes the halt of the chain, or returns "" if the next block is not overdue.
 func (m *Monitor) halted(v *replica.View) string {
-	alone := len(m.cfg.Network.Peers()) == 0
-	if alone && !v.HeardQuorum {
+	peers := m.cfg.Network.Peers()
+	alone := len(peers) == 0
+	if (alone || IgnoredPeers(peers) != "") && !v.HeardQuorum {
 		return "" // the node cannot know whether the chain has halted
 	}
 

@@ -88,7 +88,7 @@ func cannotWrite(err error) Finding {
 	case errors.Is(err, fs.ErrPermission):
 		return fault(fmt.Sprintf("give the directory to the user of the node (this is user %d; in a pod, securityContext.fsGroup), or run as that user", os.Getuid()), "%v", err)
 	case vfs.IsNoSpaceError(err):
-		return fault(doRoom, "%v", err)
+		return fault("make room on the disk, in bytes or inodes: see the check of its room", "%v", err)
 	}
 	return fault("mount it for writing, or choose another --data-dir; the kernel's log (dmesg) reports a broken disk", "%v", err)
 }
