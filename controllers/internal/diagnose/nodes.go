@@ -30,7 +30,7 @@ func (in *Input) NodeProblems(diskAdvice string, explainedStops map[int32]policy
 			found.Add(v1alpha1.ReasonDiskFull,
 				"validator %d has a full disk (volume claim %s), and does not vote until there is free space: %s",
 				v.Ordinal, desired.ClaimName(in.Network.Name, v.Ordinal), diskAdvice)
-		case v.IgnoresPrivatePeers():
+		case view.IgnoresPrivatePeers(v.Node):
 			waits := problem.New(v1alpha1.ReasonNodeTrouble, "validator %d: %s", v.Ordinal, v.Message())
 			waits.MayPass = true // an open peer may be about to send its blocks
 			found = append(found, waits)

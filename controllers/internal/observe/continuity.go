@@ -110,7 +110,7 @@ func lossFacts(o *view.Observation) continuity.LossFacts {
 		onNewVolume := signed && claim != nil && claim.UID != signer.Claim
 		fetches := v.InState(api.StateCatchingUp) || v.JoinsBySnapshot()
 		emptied := v.AwaitsChain() || onNewVolume && (fetches || v.StoppedAsDouble())
-		loading := fetches || v.InState(api.StateStarting) || v.IgnoresPrivatePeers() // those peers may have the chain
+		loading := fetches || v.InState(api.StateStarting) || view.IgnoresPrivatePeers(v.Node) // those peers may have the chain
 
 		facts.Pods = append(facts.Pods, continuity.Pod{
 			Ordinal: v.Ordinal,
