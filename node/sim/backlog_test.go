@@ -3,8 +3,6 @@
 package sim_test
 
 import (
-	"cmp"
-	"flag"
 	"fmt"
 	"testing"
 
@@ -22,11 +20,9 @@ const (
 	kbit1000 = 125
 )
 
-var thinScenesLast = flag.Duration("thin-scenes-last", 0, "how long the scenes on thin links are measured, instead of half a minute")
-
 // measuredFrom measures an outage from some time on.
 func measuredFrom(from uint64, o outage) outage {
-	o.from, o.to = from, from+cmp.Or(uint64(thinScenesLast.Milliseconds()), sceneEnd-settled)
+	o.from, o.to = from, from+sceneEnd-settled
 	return o
 }
 

@@ -5,6 +5,7 @@ package sim_test
 import (
 	"cmp"
 	"errors"
+	"flag"
 	"fmt"
 
 	"github.com/posnet/posnet/node/sim"
@@ -16,6 +17,9 @@ const (
 	settled  = 15 * second
 	sceneEnd = settled + 30*second
 )
+
+// scenesLast shows what builds up only slowly. The table then differs, and the failure of its test has the figures.
+var scenesLast = flag.Duration("scenes-last", 0, "measure every scene for so long, such as 10m")
 
 // The one-way delays between the validators of a scene.
 const (
@@ -94,6 +98,9 @@ func (s scene) with(validators int, link uint64) scene {
 	s.name = fmt.Sprintf("%d at %d ms: %s", validators, link, s.name)
 	s.inShort = link == near && (validators == 4 || s.needsSeven)
 	s.from, s.to = cmp.Or(s.from, settled), cmp.Or(s.to, sceneEnd)
+	if *scenesLast > 0 {
+		s.to = s.from + uint64(scenesLast.Milliseconds())
+	}
 
 	if s.plan == nil {
 		s.plan = together()

@@ -10,6 +10,9 @@
 // Every request is answered exactly once, also a cancelled one, and counts as pending until then. That bounds the goroutines and the
 // memory that slow peers can hold.
 //
+// A request lasts as long as its bytes arrive ([Tracker.Expire]). A peer that trickles is found by comparing it with another
+// ([Tracker.Compare]).
+//
 // # Peers
 //
 // A [Tracker] is the memory of an engine: which requests have no answer yet, and a [Score] for each peer. [Choose] prefers
