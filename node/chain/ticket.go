@@ -1,9 +1,6 @@
 package chain
 
-import (
-	"encoding/binary"
-	"errors"
-)
+import "errors"
 
 // From version 3 on, the nonces from FirstTicket to LastTicket are tickets: an account can use each once, in any order. All of them are
 // exact as numbers in JSON.
@@ -20,7 +17,5 @@ func TicketFor(genesis Hash, name string) (uint64, error) {
 	if name == "" {
 		return 0, errors.New("a ticket needs the name of its payment, and the name is empty")
 	}
-
-	hash := Sum([]byte("posnet/ticket/v1"), genesis[:], []byte(name))
-	return FirstTicket + binary.BigEndian.Uint64(hash[:])%FirstTicket, nil
+	return NameTag(genesis, name).Ticket(), nil
 }

@@ -12,11 +12,13 @@ import (
 type Upgrade struct{ Version, Height uint64 }
 
 func (r *Replica) wantedVersion() uint64 {
-	version := r.tip.version
-	if r.tip.height == 0 && r.cfg.Genesis.Protocol > version {
+	version, u := r.tip.version, r.cfg.Upgrade()
+	isDue := u.Version <= chain.HeaderVersion && r.tip.height+1 >= u.Height
+	isNewChain := r.tip.height == 0 && version == 2 // it may begin with any later version
+	switch {
+	case r.tip.height == 0 && r.cfg.Genesis.Protocol > version:
 		return r.cfg.Genesis.Protocol
-	}
-	if u := r.cfg.Upgrade(); u.Version == version+1 && u.Version <= chain.HeaderVersion && r.tip.height+1 >= u.Height {
+	case isDue && (u.Version == version+1 || (isNewChain && u.Version > version)):
 		return u.Version
 	}
 	return version
