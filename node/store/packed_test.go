@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 )
 
 // A small block takes less than its encoding, and comes back to the byte. Any other is stored as it is.
@@ -165,5 +166,25 @@ func TestBlocksOfEveryVersionArePacked(t *testing.T) {
 		if err != nil || !bytes.Equal(got, raw) {
 			t.Errorf("a block of version %d differs after packing (%v)", version, err)
 		}
+	}
+}
+
+func TestABlockWithANameIsPacked(t *testing.T) {
+	t.Parallel()
+	s := dictionary{genesis: genesisHash}
+	_, b := s.pack(block(3), 3)
+	name := chain.Name{Tag: chain.Tag{1}, Content: chain.Tag{2}, Deals: 1, Also: chain.LastTicket}
+	nameless := chain.Tx{Kind: chain.TxTransfer, From: chain.Address{1}, To: chain.Address{2}, Amount: 1, Nonce: 1, ValidUntil: 9}
+	named := nameless
+	named.Nonce, named.Name = name.Tag.Ticket(), name.Encode()
+
+	txs := []*chain.SignedTx{{Tx: nameless}, {Tx: named}}
+	b.Txs = [][]byte{chain.Encode(txs[0]), chain.Encode(txs[1])}
+	b.Header.Version, b.Header.TxRoot, b.Header.Results = chain.Version4, chain.MerkleRoot(b.Txs), ledger.ResultsRoot(txs)
+	raw := chain.Encode(b)
+
+	stored, packed := s.pack(raw, 3)
+	if got, err := s.expand(stored, 3); packed == nil || err != nil || !bytes.Equal(got, raw) {
+		t.Errorf("the block is not packed, or differs afterwards (%v)", err)
 	}
 }
