@@ -19,6 +19,13 @@
 // overdrawn. It checks agreement again for accounts with new keys, and receivers for assets with a freeze. It checks all fees
 // when the minimum rises, and asks [Config.Check] again. So a node that never forges drops what the forgers would refuse.
 //
+// # Names and invoices
+//
+// Two transactions are rivals if the ledger may refuse one after the other: they give one invoice different owners, use one name
+// without being deals of one run, or one is nameless and uses a ticket that the other's name needs. The first to arrive stays, and the
+// second gets pool_full, since the first may never become final. Only a cancellation expels others: the waiting deals of its name.
+// After a block, the rivals of its transactions are checked against the new state.
+//
 // # Limits and eviction
 //
 // The pool is bounded in transactions and bytes, and each sender in transactions. A transaction's price is its fee per weight. A
@@ -26,15 +33,16 @@
 // executable last one or ticket with the lowest price. The new transaction must be executable itself, have a higher price than
 // each executable one that it evicts, and pay more than their prices together, so evicting costs more than waiting. Evicting from
 // the end of an account never opens a gap.
-// A waiting transaction is replaced by one of the same account and nonce or ticket that pays at least a tenth more.
+// A waiting transaction is replaced by one of the same account and nonce or ticket that pays at least a tenth more, unless the
+// two have different names.
 //
 // Selection is by price, then by arrival: the same arrivals give the same selection.
 //
 // # Cost of a hostile transaction
 //
-// Cheapest check first: size and canonical encoding, duplicate, fee and expiry, room, nonce, who must agree, the fee of a
-// replacement and balances. Only then come public keys and signatures (ZIP-215, in batches in [Pool.AddAll]), and last the
-// receivers of a deal. A client without a funded account never reaches the signature check.
+// Cheapest check first: size and canonical encoding, duplicate, fee and expiry, room, nonce, who must agree, invoices, rivals,
+// the fee of a replacement and balances. Only then come public keys and signatures (ZIP-215, in batches in [Pool.AddAll]), and last
+// the receivers of a deal. A client without a funded account never reaches the signature check.
 //
 // The id does not cover approvals, which a relay can alter. So the pool remembers no refusal, and vouches only for exact bytes.
 //
