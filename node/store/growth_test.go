@@ -97,7 +97,8 @@ func TestTheSizeOfTheStateIsWhatItsTablesTakeWithoutBlocks(t *testing.T) {
 }
 
 // BenchmarkRecordSize reports the bytes that a record of each kind takes: in a snapshot, on the disk of a node that has just
-// joined, and at most on that of a node that adds tickets in blocks of 100, from half of the records on.
+// joined, and at most on that of a node that adds tickets, or the names and invoices of single payments, in blocks of 100, from half
+// of the records on. It also reports the bytes that a payment takes in a block.
 //
 //	go test ./node/store -run '^$' -bench RecordSize -benchtime 1x
 func BenchmarkRecordSize(b *testing.B) {
@@ -105,7 +106,9 @@ func BenchmarkRecordSize(b *testing.B) {
 	for _, kind := range []struct {
 		name   string
 		record func(uint64) KV
-	}{{"account", accountRecord}, {"holding", holdingRecord}, {"ticket", ticketRecord}} {
+	}{
+		{"account", accountRecord}, {"holding", holdingRecord}, {"ticket", ticketRecord}, {"name", nameRecord}, {"invoice", invoiceRecord},
+	} {
 		b.Run(kind.name, func(b *testing.B) {
 			for b.Loop() {
 				all := sampleRecords(kind.record, records)
@@ -122,6 +125,46 @@ func BenchmarkRecordSize(b *testing.B) {
 			b.ReportMetric(peakBytesPerRecord(b, sampleRecords(ticketRecord, records)), "B-peak")
 		}
 	})
+	b.Run("running-named", func(b *testing.B) {
+		for b.Loop() {
+			b.ReportMetric(peakBytesPerRecord(b, sampleRecords(nameOrInvoiceRecord, records)), "B-peak")
+		}
+	})
+	b.Run("block", func(b *testing.B) {
+		for b.Loop() {
+			reportPaymentSizes(b)
+		}
+	})
+}
+
+// reportPaymentSizes reports the encoded bytes of payments with a memo of 12 bytes, without a name and with one: a transfer of POS,
+// a payment of an asset with one approval, and a row in a deal of 100 with two approvals.
+func reportPaymentSizes(b *testing.B) {
+	const memo = "INV-2026-042"
+	from, tag := sampleAddress(0), chain.TagOf([]byte(memo))
+	row := chain.Part{From: from, To: sampleAddress(1), Asset: chain.AssetAt(1000, 0), Amount: 1e6, Memo: []byte(memo)}
+	single := chain.Name{Tag: tag, Content: tag, Deals: 1, Reference: tag, Also: chain.LastTicket}
+	deal := func(rows, approvals int) chain.SignedTx {
+		payload := chain.DealPayload(slices.Repeat([]chain.Part{row}, rows))
+		return chain.SignedTx{Tx: chain.Tx{Kind: chain.TxDeal, Payload: payload}, Approvals: make([]chain.Approval, approvals)}
+	}
+
+	for _, c := range []struct {
+		unit   string
+		signed chain.SignedTx
+		name   chain.Name
+	}{
+		{"transfer", chain.SignedTx{Tx: chain.Tx{Kind: chain.TxTransfer, To: row.To, Amount: row.Amount, Memo: row.Memo}}, single},
+		{"payment", deal(1, 1), single},
+		{"row", deal(100, 2), chain.Name{Tag: tag, Content: tag, Deals: 100}},
+	} {
+		tx := &c.signed.Tx
+		tx.From, tx.Nonce, tx.Fee, tx.ValidUntil = from, tag.Ticket(), 1000*c.signed.Weight(), 1_800_000_000_000
+		payments := float64(len(tx.Payments()))
+		b.ReportMetric(float64(len(chain.Encode(&c.signed)))/payments, "B-"+c.unit)
+		tx.Name = c.name.Encode()
+		b.ReportMetric(float64(len(chain.Encode(&c.signed)))/payments, "B-named-"+c.unit)
+	}
 }
 
 // peakBytesPerRecord commits records, and prunes the tree as a node does by default.
@@ -161,6 +204,26 @@ func ticketRecord(i uint64) KV {
 	id := sum("tx", i)
 	ticket, _ := chain.TicketFor(id, "invoice") // the name is not empty
 	return KV{Key: ledger.TicketKey(sampleAddress(i%100_000), ticket), Value: chain.Encode(ledger.Ticket{ID: id, Height: 1e6 + i})}
+}
+
+// nameRecord is that of a single payment of one of 100,000 payers.
+func nameRecord(i uint64) KV {
+	id := sum("tx", i)
+	name := chain.NameTag(id, "invoice")
+	record := ledger.Ticket{ID: id, Height: 1e6 + i, Name: name, Content: chain.TagOf(id[:])}
+	return KV{Key: ledger.TicketKey(sampleAddress(i%100_000), name.Ticket()), Value: chain.Encode(record)}
+}
+
+func invoiceRecord(i uint64) KV {
+	invoice := sum("invoice", i)
+	return KV{Key: ledger.InvoiceKey(invoice), Value: chain.Encode(ledger.Invoice{Height: 1e6 + i, Owner: chain.TagOf(invoice[:])})}
+}
+
+func nameOrInvoiceRecord(i uint64) KV {
+	if i%2 == 0 {
+		return nameRecord(i)
+	}
+	return invoiceRecord(i)
 }
 
 func sampleRecords(record func(uint64) KV, n uint64) (all []KV) {

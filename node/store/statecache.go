@@ -13,7 +13,8 @@ import (
 // stateCache holds the values of accounts at the tip that were recently written or read: an account is read when its transaction
 // arrives, when that is executed and when the pool is updated, and a read of the database costs more than checking the signature. Of the
 // rest of the state a block reads only a few values, except for holdings and assets, which each part of a deal reads,
-// and tickets, of which the same unused one is read by the API, the pool and the execution.
+// and tickets, of which the same unused one is read by the API, the pool and the execution. An invoice counts as a ticket: see
+// [ledger.InvoiceSlot]. The longer key of a name whose ticket another name has used is too rare to be cached.
 type stateCache struct {
 	mu     sync.Mutex
 	height uint64 // of the tip whose values these are
@@ -39,7 +40,7 @@ const (
 	ticketKeySize  = 1 + 32 + 8
 
 	cachedAssets  = 4096    // of at most 200 bytes each
-	cachedTickets = 1 << 15 // at most, of 58 bytes each: more than a pool holds
+	cachedTickets = 1 << 18 // at most, of 58 bytes each: more than the tickets and invoices of a pool that is full of deals
 )
 
 type (

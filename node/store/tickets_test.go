@@ -92,6 +92,35 @@ func TestAUsedTicketIsNeverTakenForUnused(t *testing.T) {
 	})
 }
 
+func TestInvoicesAreCachedLikeTicketsAndTheKeysOfCollidedNamesAreNot(t *testing.T) {
+	t.Parallel()
+	s := mustOpen(t, vfs.NewMem(), Options{})
+	defer mustClose(t, s)
+	ticket, invoice := ticketNumber(0), chain.Hash{7}
+	collided := ledger.CollidedTicketKey(ticket.Account, ticket.Nonce, chain.Tag{1})
+	asked := []ledger.TicketOf{ticket, ledger.InvoiceSlot(invoice), ticketNumber(1), ticketNumber(2)}
+	want := func(key []byte, exists, cached bool) {
+		t.Helper()
+		_, known := s.state.get(key, anyHeight)
+		if _, err := s.State(key); (err == nil) != exists || known != cached {
+			t.Errorf("%x: reading gave %v, and the cache knew it: %t", key, err, known)
+		}
+	}
+
+	// The key of a ticket is the beginning of the longer one, and neither answers for the other.
+	mustInitialize(t, s, []KV{{Key: collided, Value: []byte("used")}})
+	s.PreloadTickets(asked)
+	want(ledger.InvoiceKey(invoice), false, true)
+	want(keyOfTicket(ticket), false, true)
+	want(collided, true, false)
+
+	mustCommitState(t, s, 1, []KV{{Key: ledger.InvoiceKey(invoice), Value: []byte("paid")}})
+	s.PreloadTickets(asked)
+	want(ledger.InvoiceKey(invoice), true, false)
+	want(ledger.CollidedTicketKey(ticket.Account, ticket.Nonce, chain.Tag{2}), false, false)
+	want(keyOfTicket(ticket), false, true)
+}
+
 func TestFiltersAnswerForUnusedTicketsWhileTheyFitTheCache(t *testing.T) {
 	t.Parallel()
 	const used, asked = 500, 100
