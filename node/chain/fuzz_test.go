@@ -10,7 +10,7 @@ import (
 // readers are the decoders of this package that take binary encodings.
 func readers() []hostile.Reader {
 	var out []hostile.Reader
-	for _, s := range slices.Concat(samples(), samplesV3(), recoverySamples()) {
+	for _, s := range slices.Concat(samples(), samplesV3(), samplesV4(), recoverySamples()) {
 		r := hostile.Reader{Name: s.name, Read: s.read, Write: Encode, Use: exercise, Samples: [][]byte{Encode(s.value)}}
 		out = append(out, r)
 	}
@@ -60,6 +60,10 @@ func textReaders() []hostile.Reader {
 			Read: func(b []byte) (any, error) { return ParseAddress(string(b)) },
 		},
 		hostile.Reader{
+			Name: "ParseTag", Spoil: hostile.SpoilBytes, Samples: [][]byte{[]byte(Tag{0xab}.String())},
+			Read: func(b []byte) (any, error) { return ParseTag(string(b)) },
+		},
+		hostile.Reader{
 			Name: "ParsePOS", Spoil: hostile.SpoilBytes, Samples: [][]byte{[]byte("1.000001")},
 			Read: func(b []byte) (any, error) { return ParsePOS(string(b)) },
 		})
@@ -95,6 +99,11 @@ func exercise(v any) {
 		_ = v.Weight()
 		_ = v.Tx.Accounts()
 		_ = v.CheckVersion(Version3, 0)
+		_ = v.CheckVersion(Version4, 0)
+		name, _ := v.Tx.ReadName()
+		for _, payment := range v.Tx.Payments() {
+			_, _ = payment.Invoice(&name)
+		}
 		if agreement, err := v.Tx.Agreement(sampleDirectory()); err == nil {
 			_ = agreement.Check(v.Signers())
 		}

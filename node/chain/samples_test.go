@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -179,7 +180,7 @@ func h(v Hash) []byte { return v[:] }
 
 func TestDecodingGivesBackWhatWasEncoded(t *testing.T) {
 	t.Parallel()
-	for _, s := range append(samples(), samplesV3()...) {
+	for _, s := range slices.Concat(samples(), samplesV3(), samplesV4()) {
 		got, err := s.read(Encode(s.value))
 		if err != nil {
 			t.Errorf("%s: %v", s.name, err)
