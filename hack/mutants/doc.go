@@ -8,7 +8,7 @@
 //	make mutants                               all of them; exit code 1 if one survives or does not fit
 //	go run ./hack/mutants -list                what is planted and where, without running a test: shows in a second which rows do not fit
 //	go run ./hack/mutants -run lock -v         those whose id or promise matches, with the output of the test that noticed
-//	go run ./hack/mutants -run ^v3-            those of protocol version 3, each judged by a few tests
+//	go run ./hack/mutants -run ^v3-            those of protocol version 3 (or ^v4-), each judged by a few tests
 //	go run ./hack/mutants -run ^recovery-      the rules of a recovery, each judged by simulated disasters
 //	go run ./hack/mutants -run lock -sim 300   seeds 1 to 300 of the simulator judge, instead of tests
 //

@@ -510,6 +510,7 @@ var table = slices.Concat(
 			"Removed blocks that changed the validators leave nothing: no later file can be proven."},
 	),
 	version3,
+	version4,
 	recoveries,
 	archives,
 	savedNetworks,
