@@ -275,3 +275,21 @@ func TestLargeDealsLeaveRoomForTheLeastNumberOfTransactions(t *testing.T) {
 		t.Errorf("got the nonces %v, want %v", nonces(got), nonces(want))
 	}
 }
+
+func TestLargeDealsLeaveRoomForTransfersWithNames(t *testing.T) {
+	t.Parallel()
+	m := marketOfVersion4(t, plenty, mempool.Config{})
+	large := deal(acme, slices.Repeat([]chain.Part{part(acme, mill, chain.POS, 1)}, chain.MaxParts)...)
+	want := []*mempool.Tx{m.add(large)}
+	m.add(large)
+	for _, name := range []string{"a", "b"} {
+		tx := transfer(acme, mill, m.ticket(name), 1, 10)
+		tx.Memo, tx.Name = slices.Repeat([]byte(name), chain.MaxMemoBytes), m.single(name, bill(mill, "")).Name
+		want = append(want, m.add(tx))
+	}
+
+	limits := mempool.Limits{Txs: 10, Bytes: 2*len(want[0].Raw) + len(want[1].Raw), Weight: 1000, MinTxs: 3}
+	if got := m.pool.SelectWithin(limits); !slices.Equal(got, want) {
+		t.Errorf("got the nonces %v, want %v", nonces(got), nonces(want))
+	}
+}

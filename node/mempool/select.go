@@ -45,8 +45,8 @@ func (p *Pool) SelectWithin(limits Limits) []*Tx {
 	return best
 }
 
-// transferBytes is enough for any plain transfer in a block.
-const transferBytes = 200 + chain.MaxMemoBytes
+// transferBytes is enough for any plain transfer in a block, with a memo and a name.
+const transferBytes = 200 + chain.MaxMemoBytes + 70
 
 // selectReserving keeps reserve bytes for each transaction that is still missing to MinTxs.
 func (p *Pool) selectReserving(left Limits, reserve int) []*Tx {
