@@ -41,6 +41,9 @@ type ReferenceLedger struct {
 	Assets   map[chain.AssetID]Asset
 	Holdings map[Holder]Holding
 
+	// From version 4 on.
+	Invoices map[chain.Hash]InvoiceUse
+
 	genesis  chain.Hash
 	periods  uint64 // of ten seconds, for which the block at hand mints
 	fees     Int    // of the transactions of the block at hand
@@ -109,7 +112,7 @@ func Open(g *chain.Genesis) (*ReferenceLedger, error) {
 		Accounts: map[chain.Address]*Account{}, Validators: map[chain.Address]*Validator{},
 		Bonds: map[Bonding]*Bond{}, Members: map[chain.Address]bool{}, MarkTime: g.Time,
 		Keys: map[chain.Address]chain.Keys{}, Tickets: map[Ticket]TicketUse{},
-		Assets: map[chain.AssetID]Asset{}, Holdings: map[Holder]Holding{},
+		Assets: map[chain.AssetID]Asset{}, Holdings: map[Holder]Holding{}, Invoices: map[chain.Hash]InvoiceUse{},
 	}
 	if g.Params.Staking != (chain.StakingParams{}) {
 		b.Version = 2
@@ -199,7 +202,7 @@ func (b *ReferenceLedger) draw(h *chain.Header) error {
 func (b *ReferenceLedger) open(h *chain.Header) {
 	upgraded := b.Version == 1 && h.Version == 2
 	b.periods = 0
-	if b.Version >= 3 { // and so the parent is a block of version 3
+	if b.Version >= 3 { // and so the parent is a block of version 3 or later
 		b.periods = h.Time/10_000 - b.Time/10_000
 	}
 

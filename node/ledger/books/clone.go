@@ -20,6 +20,7 @@ func (b *ReferenceLedger) Clone() *ReferenceLedger {
 	c.Tickets = maps.Clone(b.Tickets)
 	c.Assets = maps.Clone(b.Assets)
 	c.Holdings = maps.Clone(b.Holdings)
+	c.Invoices = maps.Clone(b.Invoices)
 	return &c
 }
 

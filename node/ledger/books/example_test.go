@@ -15,16 +15,22 @@ import (
 	"github.com/posnet/posnet/node/stake"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the worked example of version 3 into docs/protocol.md")
+var rewrite = flag.Bool("rewrite", false, "write the worked examples of versions 3 and 4 into docs/protocol.md")
 
-const (
-	protocolPage = "../../../docs/protocol.md"
-	exampleBegin = "<!-- example of version 3: written by `go test ./node/ledger/books -run WorkedExample -rewrite` -->\n```text\n"
-	exampleEnd   = "```\n<!-- end of the example of version 3 -->\n"
-)
+const protocolPage = "../../../docs/protocol.md"
 
-func TestWorkedExampleOfVersion3(t *testing.T) {
+func TestWorkedExamplesOfVersions3And4(t *testing.T) {
 	t.Parallel()
+	checkExample(t, 3, exampleOfVersion3(t))
+	checkExample(t, 4, exampleOfVersion4(t))
+}
+
+func checkExample(t *testing.T, version int, text string) {
+	t.Helper()
+	const command = "go test ./node/ledger/books -run WorkedExample -rewrite"
+	exampleBegin := fmt.Sprintf("<!-- example of version %d: written by `%s` -->\n```text\n", version, command)
+	exampleEnd := fmt.Sprintf("```\n<!-- end of the example of version %d -->\n", version)
+
 	page, err := os.ReadFile(protocolPage)
 	if err != nil {
 		t.Fatal(err)
@@ -35,7 +41,6 @@ func TestWorkedExampleOfVersion3(t *testing.T) {
 		t.Fatalf("%s has no place for the example", protocolPage)
 	}
 
-	text := workedExample(t)
 	if *rewrite {
 		if err := os.WriteFile(protocolPage, []byte(before+exampleBegin+text+exampleEnd+after), 0o644); err != nil {
 			t.Fatal(err)
@@ -45,9 +50,13 @@ func TestWorkedExampleOfVersion3(t *testing.T) {
 	}
 }
 
-func workedExample(t *testing.T) string {
+func exampleOfVersion3(t *testing.T) string {
 	t.Helper()
-	e := newExample(t)
+	e := newExample(t, 3)
+	e.WriteString("Genesis\n")
+	e.hex("genesis hash", e.books.genesis[:])
+	e.hex("state root 0", stateRoot(e.books.State()))
+
 	a, b, c := address(0x10), address(0x20), address(0x30)
 	euro := chain.AssetAt(1, 0)
 
@@ -81,6 +90,66 @@ func workedExample(t *testing.T) string {
 	return e.String()
 }
 
+func exampleOfVersion4(t *testing.T) string {
+	t.Helper()
+	e := newExample(t, 4)
+	a, b, c := address(0x10), address(0x20), address(0x30)
+
+	tags := map[string]Tag{}
+	e.WriteString("Names\n")
+	for _, text := range []string{"bill-7", "bill-7#1", "may", "may#1", "may#2"} {
+		tags[text] = tagOf([]byte("posnet/ticket/v1"), e.books.genesis[:], []byte(text))
+		fmt.Fprintf(e, "  %-22s tag %x, ticket %d\n", text, tags[text], tags[text].ticket())
+	}
+	encode := func(n name) []byte {
+		return chain.Encode([]any{n.tag.encode(), n.content.encode(), n.deals, n.reference.encode(), n.also, n.again})
+	}
+	filled := func(with byte) Tag { return Tag(bytes.Repeat([]byte{with}, 16)) }
+
+	e.named(`A pays B 1 POS with the memo "00 INV 7", as the single bill-7`, chain.Tx{
+		Kind: chain.TxTransfer, From: a, Nonce: tags["bill-7"].ticket(), To: b, Amount: chain.UnitsPerPOS, Memo: []byte("00 INV 7"),
+		Name: encode(name{tag: tags["bill-7"], content: filled(0x11), deals: 1, also: tags["bill-7#1"].ticket()}),
+	})
+	e.named(`Deal 2 of 2 of the run may: A pays B 1 POS for "inv7" again, and C 2 POS for "rent"`, chain.Tx{
+		Kind: chain.TxDeal, From: a, Nonce: tags["may#2"].ticket(),
+		Payload: chain.DealPayload([]chain.Part{
+			{From: a, To: b, Amount: chain.UnitsPerPOS, Memo: []byte("inv7")},
+			{From: a, To: c, Amount: 2 * chain.UnitsPerPOS, Memo: []byte("rent")},
+		}),
+		Name: encode(name{tag: tags["may"], content: filled(0x22), deals: 2, again: []byte{0}}),
+	})
+	e.block(15_000)
+
+	e.named("A cancels the rest of may", chain.Tx{
+		Kind: chain.TxTransfer, From: a, Nonce: tags["may"].ticket(), To: a, Amount: 1,
+		Name: encode(name{tag: tags["may"], also: tags["may#1"].ticket()}),
+	})
+	e.block(26_000)
+	return e.String()
+}
+
+// named is [example.tx] for a transaction of A with a name. It adds what the chain derives from its payments.
+func (e *example) named(title string, tx chain.Tx) {
+	e.tx(title, tx, by{0x10, 0x10})
+	e.hex("name", tx.Name)
+
+	n, err := nameOf(&tx)
+	if err != nil {
+		e.t.Fatal(err)
+	}
+	payments, err := paymentsOf(&tx)
+	if err != nil {
+		e.t.Fatal(err)
+	}
+	for i, p := range payments {
+		if invoice, ok := invoiceOf(p, n); ok {
+			reference := tagOf([]byte("posnet/invoice/v1"), plainForm(p.Memo))
+			fmt.Fprintf(e, "  %-22s plain form %q, reference %x\n", fmt.Sprint("payment ", i), plainForm(p.Memo), reference)
+			e.hex("  invoice", invoice[:])
+		}
+	}
+}
+
 func key(seed byte) keys.PrivateKey { return keys.FromSeed([32]byte(bytes.Repeat([]byte{seed}, 32))) }
 
 func address(seed byte) chain.Address { return key(seed).Public() }
@@ -92,14 +161,15 @@ type by struct{ account, key byte }
 type example struct {
 	strings.Builder
 	t       *testing.T
+	version uint64 // of every block
 	books   *ReferenceLedger
 	vrfKeys map[chain.Address]keys.PrivateKey
 	txs     [][]byte // of the next block
 }
 
-func newExample(t *testing.T) *example {
+func newExample(t *testing.T, version uint64) *example {
 	t.Helper()
-	e := &example{t: t, vrfKeys: map[chain.Address]keys.PrivateKey{}}
+	e := &example{t: t, version: version, vrfKeys: map[chain.Address]keys.PrivateKey{}}
 	g := &chain.Genesis{ChainID: "example", Time: 1_700_000_000_000, Params: chain.DefaultParams()}
 	g.Params.Staking.AbsentLimit = 1000 // as in the published example
 	g.Params.BlockReward = chain.UnitsPerPOS
@@ -118,10 +188,6 @@ func newExample(t *testing.T) *example {
 	if err != nil {
 		t.Fatal(err)
 	}
-
-	e.WriteString("Genesis\n")
-	e.hex("genesis hash", e.books.genesis[:])
-	e.hex("state root 0", stateRoot(e.books.State()))
 	return e
 }
 
@@ -145,7 +211,7 @@ func (e *example) tx(title string, tx chain.Tx, approvals ...by) {
 	e.hex("encoding", raw)
 }
 
-// block adds a block of version 3, so many milliseconds after its parent.
+// block adds a block, so many milliseconds after its parent.
 func (e *example) block(after uint64) {
 	b := e.books
 	height := b.Height + 1
@@ -154,12 +220,16 @@ func (e *example) block(after uint64) {
 	proof := keys.VRFProve(e.vrfKeys[forger], stake.VRFInput(b.genesis, b.Seed, height))
 
 	before := b.State()
-	header := chain.Header{Version: 3, Height: height, Time: b.Time + after, Forger: forger, VRFProof: proof[:]}
+	header := chain.Header{Version: e.version, Height: height, Time: b.Time + after, Forger: forger, VRFProof: proof[:]}
 	if err := b.Add(&chain.Block{Header: header, Txs: e.txs}); err != nil {
 		e.t.Fatal(err)
 	}
 
-	fmt.Fprintf(e, "\nBlock %d, of time %d, with these %d transactions. It leaves a pot of %s\n", height, b.Time, len(e.txs), b.Pot)
+	held := "this transaction"
+	if len(e.txs) > 1 {
+		held = fmt.Sprintf("these %d transactions", len(e.txs))
+	}
+	fmt.Fprintf(e, "\nBlock %d, of time %d, with %s. It leaves a pot of %s\n", height, b.Time, held, b.Pot)
 	e.hex("forger", forger[:])
 	state := b.State()
 	for _, name := range slices.Sorted(maps.Keys(state)) {

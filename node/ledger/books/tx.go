@@ -9,7 +9,7 @@ import (
 
 // apply applies the transaction with this index in its block, with the checks in the order of section 5.
 func (b *ReferenceLedger) apply(raw []byte, index int) error {
-	signed, err := chain.DecodeTx(raw)
+	signed, n, err := decode(raw)
 	if err != nil {
 		return err
 	}
@@ -21,7 +21,7 @@ func (b *ReferenceLedger) apply(raw []byte, index int) error {
 	if keys.CheckPublicKey(t.From) != nil {
 		return chain.Refuse(chain.RefusedBadKey, "the sender is not a valid key")
 	}
-	if err := b.useNonce(t); err != nil {
+	if err := b.useNonce(t, n); err != nil {
 		return err
 	}
 	if err := b.checkFee(signed); err != nil {
@@ -33,12 +33,35 @@ func (b *ReferenceLedger) apply(raw []byte, index int) error {
 	if err := b.checkAgreement(signed); err != nil {
 		return err
 	}
+	if err := b.payInvoices(t, n); err != nil {
+		return err
+	}
 
 	if err := b.charge(t.From, N(t.Amount).Plus(N(t.Fee))); err != nil {
 		return err
 	}
 	b.fees = b.fees.Plus(N(t.Fee))
 	return b.effect(t, index)
+}
+
+// decode makes the checks of form that are the same in all versions. Package chain makes them for the transaction without
+// its name, so that the rules for names are not taken from there.
+func decode(raw []byte) (*chain.SignedTx, name, error) {
+	var signed chain.SignedTx
+	if err := chain.Decode(raw, &signed, 16_384); err != nil {
+		return nil, name{}, err
+	}
+	bare := signed
+	bare.Tx.Name = nil
+	if _, err := chain.DecodeTx(chain.Encode(&bare)); err != nil {
+		return nil, name{}, err
+	}
+
+	n, err := nameOf(&signed.Tx)
+	if err != nil {
+		return nil, name{}, chain.Refuse(chain.RefusedMalformed, "name: %v", err)
+	}
+	return &signed, n, nil
 }
 
 // checkForm makes the checks of form that depend on the version.
@@ -55,6 +78,8 @@ func (b *ReferenceLedger) checkForm(s *chain.SignedTx, size int) error {
 		return chain.Refuse(chain.RefusedMalformed, "nonce %d is above all tickets", t.Nonce)
 	case b.isTicket(t.Nonce) && t.ValidUntil == 0:
 		return chain.Refuse(chain.RefusedMalformed, "it has a ticket and does not expire")
+	case b.Version < 4 && len(t.Name) > 0:
+		return chain.Refuse(chain.RefusedUnknownKind, "version %d has no names", b.Version)
 	}
 	return nil
 }
