@@ -99,6 +99,9 @@ func exampleOfVersion4(t *testing.T) string {
 	e.WriteString("Names\n")
 	for _, text := range []string{"bill-7", "bill-7#1", "may", "may#1", "may#2"} {
 		tags[text] = tagOf([]byte("posnet/ticket/v1"), e.books.genesis[:], []byte(text))
+		if got := chain.NameTag(e.books.genesis, text); Tag(got) != tags[text] {
+			t.Errorf("the tag of %s is %x, and package chain gives %s", text, tags[text], got)
+		}
 		fmt.Fprintf(e, "  %-22s tag %x, ticket %d\n", text, tags[text], tags[text].ticket())
 	}
 	encode := func(n name) []byte {

@@ -68,6 +68,8 @@ func decode(raw []byte) (*chain.SignedTx, name, error) {
 func (b *ReferenceLedger) checkForm(s *chain.SignedTx, size int) error {
 	t := &s.Tx
 	switch old := b.Version < 3; {
+	case b.Version < 4 && len(t.Name) > 0:
+		return chain.Refuse(chain.RefusedUnknownKind, "version %d has no names", b.Version)
 	case old && (t.Kind >= 7 || len(s.Approvals) > 0):
 		return chain.Refuse(chain.RefusedUnknownKind, "version %d has neither approvals nor kinds from 7 on", b.Version)
 	case old && size > 2048:
@@ -78,8 +80,6 @@ func (b *ReferenceLedger) checkForm(s *chain.SignedTx, size int) error {
 		return chain.Refuse(chain.RefusedMalformed, "nonce %d is above all tickets", t.Nonce)
 	case b.isTicket(t.Nonce) && t.ValidUntil == 0:
 		return chain.Refuse(chain.RefusedMalformed, "it has a ticket and does not expire")
-	case b.Version < 4 && len(t.Name) > 0:
-		return chain.Refuse(chain.RefusedUnknownKind, "version %d has no names", b.Version)
 	}
 	return nil
 }
