@@ -166,7 +166,8 @@ func reaches(s *chain.SignedTx, account chain.Address, keys chain.Keys, admin bo
 func (h *history) holdForAssets(before *books.ReferenceLedger, out *Outcome) {
 	height := h.system.Height
 	for _, s := range out.Txs {
-		nonce := books.Ticket{Account: s.Tx.From, Nonce: s.Tx.Nonce}
+		name, _ := s.Tx.ReadName()
+		nonce := books.Ticket{Account: s.Tx.From, Nonce: s.Tx.Nonce, Tag: books.Tag(name.Tag)}
 		if h.used[nonce] {
 			h.Fatalf("block %d uses %v again", height, nonce)
 		}

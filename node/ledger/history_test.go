@@ -27,9 +27,14 @@ type history struct {
 	actors  []person // those of them who do things
 	upgrade uint64   // the height from which on blocks have version 2
 	third   uint64   // the same for version 3; 0: never
+	fourth  uint64   // the same for version 4
 	paces   int      // how many kinds of pause between two blocks there are
 	motion  chain.Tx // the last decision that was proposed
 	promises
+
+	// Only the histories of version 4 set these.
+	halted   uint64          // the last block before a recovery in that version; 0: there is none
+	outcomes map[string]bool // that have occurred
 }
 
 // TestLedgerAndBooksAgreeOnEveryHistory compares every value of the state after every block, and what people may rely on
@@ -125,7 +130,9 @@ func beginHistory(t *rapid.T) *history {
 		t.Fatalf("books: %v", err)
 	}
 	h.paces = rapid.SampledFrom([]int{5, 10}).Draw(t, "paces") // much at once leaves, or it does in turn
-	h.promises = promises{times: map[uint64]uint64{0: h.genesis.Time}, unbonding: map[uint64]uint64{}, used: map[books.Ticket]bool{}}
+	h.promises = promises{
+		times: map[uint64]uint64{0: h.genesis.Time}, unbonding: map[uint64]uint64{}, used: map[books.Ticket]bool{}, audit: books.NewAudit(),
+	}
 	h.compare()
 	return h
 }
@@ -141,11 +148,14 @@ func (h *history) next() {
 		b.Evidence = append(b.Evidence, chain.Encode(h.contradiction(h.anybody("guilty"), b.Header.Height-old)))
 	}
 	for range rapid.IntRange(0, 5).Draw(h.T, "transactions") {
-		if h.third != 0 {
+		switch {
+		case h.fourth != 0 && !h.rarely("of an earlier version", 4):
+			b.Txs = append(b.Txs, h.anythingOfVersion4(b), h.anythingOfVersion4(b))
+		case h.third != 0:
 			b.Txs = append(b.Txs, h.anythingOfVersion3(b))
-			continue
+		default:
+			b.Txs = append(b.Txs, chain.Encode(&chain.SignedTx{Tx: h.anything(b), Signature: unverified}))
 		}
-		b.Txs = append(b.Txs, chain.Encode(&chain.SignedTx{Tx: h.anything(b), Signature: unverified}))
 	}
 	h.add(b)
 }
@@ -161,6 +171,9 @@ func (h *history) header(wait, round uint64) *chain.Block {
 	}
 	if h.third != 0 && b.Header.Height >= h.third {
 		b.Header.Version = 3
+	}
+	if h.fourth != 0 && b.Header.Height >= h.fourth {
+		b.Header.Version = 4
 	}
 	set := h.books.SetOf(b.Header.Height)
 	b.Header.Forger = set.At(set.Winner(h.system.Seed, b.Header.Height, round)).Address
@@ -216,6 +229,7 @@ func (h *history) inputOf(b *chain.Block) Input {
 func (h *history) add(b *chain.Block) {
 	evidence, txs := b.Evidence, b.Txs
 	b.Evidence, b.Txs = nil, nil
+	txs = slices.DeleteFunc(txs, func(tx []byte) bool { return h.refusesAsMalformed(*b, tx) })
 	for _, e := range evidence {
 		with := *b
 		with.Evidence = append(slices.Clone(b.Evidence), e)
@@ -229,24 +243,27 @@ func (h *history) add(b *chain.Block) {
 			h.excuse(h, e, b.Header.Height)
 		}
 	}
-	refused := map[int]chain.RefusalCode{}
+	refused := map[int]error{}
 	b.Txs = txs
 	in := h.inputOf(b)
-	in.Refused = func(i int, err error) { refused[i] = code(err) }
+	in.Refused = func(i int, err error) { refused[i] = err }
 	chosen, err := h.apply(in)
 	if err != nil {
 		h.Fatalf("block %d: %v", b.Header.Height, err)
 	}
 	b.Txs = nil
+	latest := h.books
 	for i, tx := range txs {
 		with := *b
 		with.Txs = append(slices.Clone(b.Txs), tx)
-		err := h.books.Clone().Add(&with)
-		if why, bad := refused[i]; bad != (err != nil) || code(err) != why {
-			h.Fatalf("block %d, transaction %d: the ledger says %q, the books %v", b.Header.Height, i, why, err)
+		tried := h.books.Clone()
+		err := tried.Add(&with)
+		if !isSameRefusal(refused[i], err) {
+			h.Fatalf("block %d, transaction %d: the ledger says %v, the books %v", b.Header.Height, i, refused[i], err)
 		}
+		h.noteOutcome(latest, tx, err)
 		if err == nil {
-			b.Txs = with.Txs
+			b.Txs, latest = with.Txs, tried
 		}
 	}
 	out, err := h.apply(h.inputOf(b))
@@ -264,6 +281,30 @@ func (h *history) add(b *chain.Block) {
 	h.explain(before, b, out)
 	h.addUp(before, b, out)
 	h.holdForAssets(before, out)
+}
+
+// refusesAsMalformed reports whether a transaction cannot be decoded, and requires that both then refuse a block with it.
+// The ledger does not leave such a transaction out, because no pool offers one to a forger.
+func (h *history) refusesAsMalformed(b chain.Block, tx []byte) bool {
+	if _, err := chain.DecodeTx(tx); err == nil {
+		return false
+	}
+
+	b.Txs = [][]byte{tx}
+	_, err := h.apply(h.inputOf(&b))
+	other := h.books.Clone().Add(&b)
+	if err == nil || code(other) != chain.RefusedMalformed {
+		h.Fatalf("block %d, a malformed transaction: the ledger says %v, the books %v", b.Header.Height, err, other)
+	}
+	h.noteOutcome(h.books, tx, other)
+	return true
+}
+
+// isSameRefusal compares the codes of two errors, which may be nil, and what they say about a paid invoice.
+func isSameRefusal(a, b error) bool {
+	partOfA, paidAtOfA := paidInvoice(a)
+	partOfB, paidAtOfB := paidInvoice(b)
+	return (a == nil) == (b == nil) && code(a) == code(b) && partOfA == partOfB && paidAtOfA == paidAtOfB
 }
 
 func code(err error) chain.RefusalCode {

@@ -10,7 +10,8 @@ type promises struct {
 	times     map[uint64]uint64     // of blocks, by height
 	unbonding map[uint64]uint64     // the least time in force in a block
 	faults    []fault               // that were punished
-	used      map[books.Ticket]bool // nonces and tickets
+	used      map[books.Ticket]bool // nonces and tickets, each with the tag of its name
+	audit     *books.Audit
 }
 
 // fault is a contradiction in a height, for which a validator was punished in a block.
@@ -46,6 +47,9 @@ func (p *promises) hold(h *history, before *books.ReferenceLedger, b *chain.Bloc
 		h.Fatalf("block %d: %s burnt, and %s came into the world", height, burnt, minted)
 	}
 	p.count(h)
+	if err := p.audit.Add(b); err != nil {
+		h.Fatalf("%v", err)
+	}
 }
 
 // due is what a block mints if the largest supply allows it.
