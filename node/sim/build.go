@@ -32,6 +32,9 @@ func (s *Simulation) build() (err error) {
 			fund(s.traders[i], 1<<46)
 		}
 	}
+	if s.cfg.Version4 == 1 && g.Params.Version() == 2 {
+		g.Protocol = chain.Version4
+	}
 	if s.cfg.Authority {
 		g.Params.Authority = s.Client(0).Public()
 	}

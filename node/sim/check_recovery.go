@@ -134,6 +134,7 @@ func (n *Node) forgetFrom(height uint64) {
 	n.history.blocks = slices.DeleteFunc(n.history.blocks, func(d replica.FinalBlock) bool { return d.Block.Header.Height >= height })
 
 	n.Books, _ = books.Open(n.Genesis) // it has succeeded before
+	n.audit, n.Paid = books.NewAudit(), nil
 	n.lottery = lottery{won: map[chain.Address]share{}}
 	for _, d := range n.history.blocks {
 		n.lottery.check(n, d)

@@ -76,6 +76,7 @@ func (s *Simulation) firstDecision(d replica.FinalBlock) {
 	}
 	for _, tx := range d.Outcome.Txs {
 		s.result.Kinds[tx.Tx.Kind.String()]++
+		s.countName(&tx.Tx)
 	}
 	if h.Version == 2 && s.version2From == 0 {
 		s.version2From = h.Height
@@ -202,6 +203,7 @@ func (n *Node) signerOf(p *chain.SignedProposal) *Node {
 func (n *Node) checkBooks(d replica.FinalBlock) {
 	b, height := n.Books, d.Block.Header.Height
 	if height == b.Height+1 {
+		n.checkNames(d.Block)
 		before := *b
 		if err := b.Add(d.Block); err != nil {
 			n.ReportViolation("books: %v", err)

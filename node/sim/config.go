@@ -41,6 +41,9 @@ type Config struct {
 	// Version3 is the height from which nodes that have version 2 request version 3; 0: never. UpgradeWithin applies.
 	// Traders then send its kinds of transaction, one for each transfer on average.
 	Version3 uint64
+	// Version4 is the height from which the nodes of a chain of version 3 request version 4; 0: never. It needs Version3. With 1,
+	// a genesis of version 2 asks for version 4 in block 1. Rival programs then pay the same bills through different nodes.
+	Version4 uint64
 	// Authority lets the first of the clients decide alone.
 	Authority bool
 	// Log, when set, is called with a line for each event.
@@ -101,6 +104,7 @@ type Totals struct {
 	Kinds       map[string]int `json:"kinds"`    // final transactions by kind
 	Unbonded    int            `json:"unbonded"` // how often stake that left was paid
 	Recoveries  RecoveryTotals `json:"recoveries"`
+	Names       NameTotals     `json:"names"`
 	SimSeconds  float64        `json:"simSeconds"`
 	WallSeconds float64        `json:"wallSeconds"`
 	Fired       map[string]int `json:"fired"` // how often each fault was injected

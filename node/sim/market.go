@@ -49,12 +49,14 @@ func (m *market) order() {
 	}
 }
 
-// attempt signs with a new fee and expiry, and with the present keys.
-func (m *market) attempt(tx chain.Tx) {
-	signers := m.Signers(&tx)
-	tx.Fee = (m.Books.Next.MinFee + m.r.Uint64N(2)*500) * tx.Weight(len(signers))
-	tx.ValidUntil = m.Now + Between(m.r, 3000, 20_000)
-	m.Submit(chain.Encode(m.Approve(tx, signers...)), m.r)
+func (m *market) attempt(tx chain.Tx) { m.Submit(m.signAnew(tx, m.r), m.r) }
+
+// signAnew signs with a new fee and expiry, and with the present keys.
+func (s *Simulation) signAnew(tx chain.Tx, r *rand.Rand) []byte {
+	signers := s.Signers(&tx)
+	tx.Fee = (s.Books.Next.MinFee + r.Uint64N(2)*500) * tx.Weight(len(signers))
+	tx.ValidUntil = s.Now + Between(r, 3000, 20_000)
+	return chain.Encode(s.Approve(tx, signers...))
 }
 
 func (m *market) anyTx() chain.Tx {

@@ -25,6 +25,7 @@ type Simulation struct {
 	Nodes       []*Node                // validators, then followers, then twins
 	Books       *books.ReferenceLedger // the state after the last block that an honest node has decided
 	Faulty      bool                   // the faults still last
+	Paid        *chain.Tx              // the last final payment whose name owns all its invoices, or nil
 
 	// Shared is for faults that work together. It is nil until one of them sets it.
 	Shared any
@@ -51,6 +52,7 @@ type Simulation struct {
 	traders      [Traders]keys.PrivateKey
 	paidAt       map[string]uint64 // the height of each final order of a trader, by its memo
 	version2From uint64            // the first height of version 2; 0: none is decided
+	audit        *books.Audit      // of the blocks in Books
 }
 
 // Run simulates a network: first with faults, until every honest node has decided cfg.Heights blocks, then without, for
@@ -60,7 +62,7 @@ func Run(cfg Config) (result Result, err error) {
 		timeline: &timeline{Now: epoch, random: Stream(cfg.Seed, "world"), trace: sha256.New(), events: map[uint64][]func(){}},
 		cfg:      cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), Faulty: true,
 		blocks: map[uint64]chain.Hash{}, mentions: map[string]*mention{}, slots: map[slot]chain.Hash{}, lottery: lottery{won: map[chain.Address]share{}},
-		paidAt: map[string]uint64{},
+		paidAt: map[string]uint64{}, audit: books.NewAudit(),
 		result: Result{Seed: cfg.Seed, Profile: cfg.Profile, Nodes: cfg.Nodes, Totals: Totals{Fired: map[string]int{}, Kinds: map[string]int{}}, Faults: []string{}, Violations: []string{}},
 	}
 	began := time.Now()
@@ -88,6 +90,7 @@ func Run(cfg Config) (result Result, err error) {
 	}
 	s.load = newLoad(s)
 	s.openMarket()
+	s.openBilling()
 	for _, n := range slices.Clone(s.Nodes) {
 		if n.wait > 0 { // a follower
 			n.After(n.wait, func() { n.wait = 0; n.restart() })

@@ -159,6 +159,8 @@ func (n *Node) upgrade() replica.Upgrade {
 	hasVersion2 := n.Genesis.Params.Version() >= 2 || n.version2From > 0 && n.Height >= n.version2From
 	switch {
 	case n.Faulty && n.Now < n.upgradeAt:
+	case n.cfg.Version4 > 0 && n.Books.Version >= chain.Version3:
+		return replica.Upgrade{Version: chain.Version4, Height: n.cfg.Version4}
 	case n.cfg.Version3 > 0 && hasVersion2:
 		return replica.Upgrade{Version: chain.Version3, Height: n.cfg.Version3}
 	case n.cfg.Upgrade > 0:

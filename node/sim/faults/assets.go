@@ -7,7 +7,7 @@ import (
 
 // assets are the faults that need version 3.
 var assets = group(assetsGroup,
-	recurring("thieves", "clients forge approvals, misuse a pay key, replay tickets and move frozen units", 50, 1000,
+	recurring("thieves", "clients forge approvals, misuse a pay key, replay tickets, pay twice and move frozen units", 50, 1000,
 		func(f *injector) uint64 {
 			if raw := f.anyTheft(f.Simulation); raw != nil {
 				f.Submit(raw, f.Rand)
@@ -66,6 +66,9 @@ func (r random) anyTheft(s *sim.Simulation) []byte {
 	}
 
 	theft, bank := oneOf(r, thefts...), s.Trader(sim.Bank)
+	if s.Paid != nil && r.chance(0.3) {
+		theft = oneOf(r, secondPayments...)
+	}
 	signed := theft.sign(&thief{
 		Simulation: s, asset: issued[0], bank: bank, suspect: s.Trader(sim.Suspect),
 		stolen: chain.Signer{Account: bank, Key: s.Books.KeysOf(bank).Keys[0]},

@@ -87,6 +87,7 @@ func (p Profile) Scenario(seed uint64) sim.Config {
 	}
 	cfg := p.ScenarioBeforeVersion3(seed)
 	planVersion3(&cfg)
+	planVersion4(&cfg)
 	return cfg
 }
 
@@ -190,6 +191,19 @@ func planVersion3(cfg *sim.Config) {
 	if needed { // assets must exist before they can be attacked
 		cfg.FaultLeast = max(cfg.FaultLeast, 15_000)
 		cfg.TxEvery = cfg.FaultLeast / sim.Between(r, 30, 80)
+	}
+}
+
+// planVersion4 lets two thirds of the runs that reach version 3 begin with version 4, or switch to it later.
+func planVersion4(cfg *sim.Config) {
+	r := source(cfg.Seed, "version 4")
+	if cfg.Version3 == 0 || r.IntN(3) == 0 {
+		return
+	}
+
+	cfg.Version4 = cfg.Version3 + sim.Between(r, 1, 10)
+	if cfg.Version3 == 1 && r.IntN(3) > 0 {
+		cfg.Version4 = 1
 	}
 }
 

@@ -30,6 +30,7 @@ func recoveryScenario(seed uint64) sim.Config {
 	if r.chance(0.15) {
 		cfg.Version3 = r.between(1, 6)
 	}
+	planVersion4(&cfg)
 	if r.chance(0.7) { // otherwise shares of exactly a third and two thirds occur
 		for range cfg.Nodes {
 			cfg.Weights = append(cfg.Weights, r.lasting(150_000, 1_500_000))

@@ -52,7 +52,11 @@ func TestOwnersRecoverTheChain(t *testing.T) {
 // The old chain continues while one survivor has a block under a record, so that it can never follow again.
 func TestAPlanDropsASurvivorOfAnotherBranch(t *testing.T) {
 	t.Parallel()
-	mustRecover(t, 2965)
+	const seed = 2965
+	if recoveryScenario(seed).Version4 != 0 {
+		t.Fatal("the seed has become another run than the one that failed")
+	}
+	mustRecover(t, seed)
 }
 
 func TestARecoveryIsTheSameInEveryRun(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/node/sim"
 )
 
-// thief makes one transaction that breaks a rule of version 3.
+// thief makes one transaction that breaks a rule of version 3 or 4.
 type thief struct {
 	*sim.Simulation
 	asset         chain.AssetID // of the bank, which can freeze it
@@ -16,10 +16,12 @@ type thief struct {
 	tx            chain.Tx     // of the bank, with a ticket and the memo of an attack
 }
 
-var thefts = []struct {
+type theft struct {
 	name string
 	sign func(*thief) *chain.SignedTx // nil: the state does not allow the attempt
-}{
+}
+
+var thefts = []theft{
 	{"a part without its giver's approval", func(t *thief) *chain.SignedTx {
 		return t.Approve(t.deal(1, chain.Part{From: t.suspect, To: t.bank, Amount: 1}), t.stolen)
 	}},
@@ -79,6 +81,30 @@ var thefts = []struct {
 		}
 		return t.agreed(t.payment(chain.MaxParts))
 	}},
+}
+
+// secondPayments need [sim.Simulation].Paid. They are a list of their own, so that they change no run without names.
+var secondPayments = []theft{
+	{"a paid invoice without a name", func(t *thief) *chain.SignedTx { return t.agreed(t.repeat()) }},
+	{"a paid invoice under a new name", func(t *thief) *chain.SignedTx {
+		tx := t.repeat()
+		tx.Name = (&chain.Name{Tag: chain.TagOf(chain.Uint64(tx.Nonce)), Content: chain.Tag{1}, Deals: 1}).Encode()
+		return t.agreed(tx)
+	}},
+	{"another content under a used name", func(t *thief) *chain.SignedTx {
+		tx := t.repeat()
+		used, _ := t.Paid.ReadName() // it is final, and so well-formed
+		tx.Name = (&chain.Name{Tag: used.Tag, Content: chain.Tag{1}, Deals: 1}).Encode()
+		return t.agreed(tx)
+	}},
+}
+
+// repeat is a nameless deal with the payments of a final transaction that has a name.
+func (t *thief) repeat() chain.Tx {
+	tx := t.tx
+	tx.Kind, tx.From = chain.TxDeal, t.Paid.From
+	tx.Payload = chain.DealPayload(t.Paid.Payments())
+	return tx
 }
 
 func (t *thief) agreed(tx chain.Tx) *chain.SignedTx { return t.Approve(tx, t.Signers(&tx)...) }

@@ -104,6 +104,7 @@ func (c *campaign) add(cfg sim.Config, r sim.Result) {
 	c.SimSeconds += r.SimSeconds
 	c.Unbonded += r.Unbonded
 	c.Recoveries.Add(r.Recoveries)
+	c.Names.Add(r.Names)
 	c.Versions[r.Version]++
 	for kind, n := range r.Kinds {
 		c.Kinds[kind] += n
@@ -148,6 +149,7 @@ func showCampaign(w io.Writer, c *campaign) {
 		c.Kinds["stake"], c.Kinds["adjust"], c.Unbonded, c.Kinds["register"], c.Kinds["enter"], c.Kinds["decide"], c.Versions[1]))
 	cli.Row(w, "assets", fmt.Sprintf("%d issued, %d deals, %d changes of keys, %d freezes, %d takes; %d chains ended with version 3",
 		c.Kinds["issue"], c.Kinds["deal"], c.Kinds["keys"], c.Kinds["freeze"], c.Kinds["take"], c.Versions[3]))
+	cli.Row(w, "names", fmt.Sprintf("%s; %d chains ended with version 4", describeNames(c.Names), c.Versions[4]))
 	showRecoveries(w, c.Recoveries)
 	cli.Row(w, "happened", fmt.Sprintf("%d crashes, %d events", c.Crashes, c.Events))
 	cli.Row(w, "time", fmt.Sprintf("%.0f s simulated in %.0f s", c.SimSeconds, c.WallSeconds))

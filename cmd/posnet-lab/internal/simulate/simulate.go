@@ -210,6 +210,9 @@ func showRun(w io.Writer, cfg sim.Config, r sim.Result) {
 		cli.Row(w, "", fmt.Sprintf("%d were wanted: the faulty part ended after %.0f s", wanted, float64(cfg.FaultTime)/1000))
 	}
 	cli.Row(w, "final", fmt.Sprintf("%d transactions, %d pieces of evidence", r.Transfers, r.Evidence))
+	if r.Names.Sent > 0 {
+		cli.Row(w, "names", describeNames(r.Names))
+	}
 	showRecoveries(w, r.Recoveries)
 	cli.Row(w, "happened", fmt.Sprintf("%d crashes, %d messages, %d events", r.Crashes, r.Messages, r.Events))
 	cli.Row(w, "time", fmt.Sprintf("%.1f s simulated in %.2f s: %.0f heights a second, %.0f times real time",
@@ -221,6 +224,11 @@ func showRun(w io.Writer, cfg sim.Config, r sim.Result) {
 	if len(r.Violations) == 0 {
 		cli.Row(w, "promises", "all kept")
 	}
+}
+
+func describeNames(t sim.NameTotals) string {
+	return fmt.Sprintf("%d rival transactions sent; %d single payments, %d deals of runs and %d cancellations final, %d of them with again",
+		t.Sent, t.Singles, t.Deals, t.Cancellations, t.Again)
 }
 
 func showRecoveries(w io.Writer, t sim.RecoveryTotals) {
