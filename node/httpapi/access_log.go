@@ -159,7 +159,7 @@ func (s *Server) handshakeFailed(client net.Addr, err error) {
 // longParameters are those whose values are as long as tokens. A test compares them with openapi.yaml.
 var longParameters = map[string]bool{
 	"accounts": true, "asset": true, "blockHash": true, "cursor": true, "from": true, "kinds": true,
-	"notBefore": true, "since": true, "tickets": true, "until": true,
+	"name": true, "notBefore": true, "since": true, "tickets": true, "until": true,
 }
 
 // loggedURL returns the path and the query of a request, without user info and without what may be a token in a

@@ -99,7 +99,8 @@ func TestReadOnlyTokensAndBasicAuthenticationReadEverythingAndSubmitNothing(t *t
 
 	var submitting []string
 	for _, r := range w.server.Routes() {
-		onlyReads := r.Method == http.MethodGet || r.Path == "/proofs" || r.Path == "/api/v1/node/attest"
+		onlyReads := r.Method == http.MethodGet || r.Path == "/proofs" || r.Path == "/api/v1/node/attest" ||
+			r.Path == httpapi.BasePath+invoicesPath
 		if !onlyReads {
 			submitting = append(submitting, r.Method+" "+r.Path)
 		}

@@ -102,10 +102,12 @@ type Chain interface {
 	// AssetsNamed lists at most limit assets with a short name in any case, oldest first. It searches only the first
 	// 20,000 assets of the chain.
 	AssetsNamed(ctx context.Context, name string, limit int) ([]api.Asset, error)
-	// Ticket is the state of an account's ticket at the last final height. proof: fill Proof.
-	Ticket(ctx context.Context, account chain.Address, ticket uint64, proof bool) (*Ticket, error)
-	// UnusedTickets lists those of an account's tickets that are neither used nor pending, in their order. It reads no block.
-	UnusedTickets(ctx context.Context, account chain.Address, tickets []uint64) ([]uint64, error)
+	// Ticket is the state of an account's ticket at the last final height, for a name unless that is zero. proof: fill the proofs.
+	Ticket(ctx context.Context, account chain.Address, ticket uint64, name chain.Tag, proof bool) (*Ticket, error)
+	// UnusedTickets lists those of an account's tickets that Ticket shows as neither used nor pending, in their order. It reads no block.
+	UnusedTickets(ctx context.Context, account chain.Address, tickets []uint64, name chain.Tag) ([]uint64, error)
+	// Invoices is the state of some invoices at the last final height. owner is a [chain.InvoiceOwner], or zero. It reads no block.
+	Invoices(ctx context.Context, invoices []chain.Hash, owner chain.Tag) (*api.InvoiceBatch, error)
 	// Peers lists the connected peers.
 	Peers() []api.Peer
 
@@ -124,7 +126,8 @@ type Chain interface {
 	// BlockProof proves the final block of a height. It has the errors of Proof.
 	BlockProof(ctx context.Context, height uint64) (*notary.Path, error)
 	// Outcome is the status of a signed transaction, which this node may never have seen: pending means only that it can still happen. The
-	// error is a [BeforeHistory] when its nonce was used before this node's history.
+	// error is a [BeforeHistory] when its nonce was used before this node's history, and a [*chain.Refusal] when an invoice
+	// that it pays has another owner, so that it can never be final.
 	Outcome(ctx context.Context, tx *chain.SignedTx) (*Outcome, error)
 	// MissingNonces lists, ascending, the nonces between the account and a pending transaction for which there is neither a final nor a
 	// pending one; nil if there are none.
@@ -169,6 +172,7 @@ type TxRef struct {
 	ID    chain.Hash
 	From  chain.Address
 	Nonce uint64
+	Name  chain.Tag // zero if it is nameless
 }
 
 // Finality says which of some transactions are final.
@@ -311,7 +315,7 @@ type Outcome struct {
 	Status string // such as [api.OutcomeFinal]
 	Height uint64
 	By     *Tx
-	UsedBy *UsedBy // the record of its ticket, if that is used
+	UsedBy *UsedBy // the record of its ticket or name, if that is used
 }
 
 // Tx is a transaction and its place.

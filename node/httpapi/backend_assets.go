@@ -1,8 +1,8 @@
 package httpapi
 
 import (
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/ledger"
 )
 
 // NoAsset means that there is no asset of a name or a number. It is [ErrNotFound].
@@ -27,11 +27,12 @@ type Ticket struct {
 	UsedBy  *UsedBy // nil: it is unused
 	Pending *Tx     // that waits with the unused ticket; nil: none
 	Proof   *api.AccountProof
+	// CollisionProof is that of the name's own record, if Proof shows the record of another name.
+	CollisionProof *api.AccountProof
 }
 
 // UsedBy is the record of a used ticket.
 type UsedBy struct {
-	ID     chain.Hash
-	Height uint64
-	Tx     *Tx // nil: this node does not have its block
+	ledger.Ticket
+	Tx *Tx // nil: this node does not have its block, or its nonce is not the ticket in question
 }

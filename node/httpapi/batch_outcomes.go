@@ -53,14 +53,37 @@ func newBatchOutcomes(height uint64, raws [][]byte, results []Submitted) *batchO
 	return b
 }
 
-// refOf reads the sender and the nonce of a transaction that the pool has decoded, so no step can fail.
+// refOf reads the sender, the nonce and the name of a transaction that the pool has decoded, so no step can fail.
 func refOf(id chain.Hash, raw []byte) TxRef {
 	_, body, _ := chain.CutArray(raw)
-	_, fields, _ := chain.CutArray(body)
+	count, fields, _ := chain.CutArray(body)
 	_, fields, _ = chain.CutUint(fields) // the kind
 	from, fields, _ := chain.CutBytes(fields, len(chain.Address{}))
 	nonce, _, _ := chain.CutUint(fields)
-	return TxRef{ID: id, From: chain.Address(from), Nonce: nonce}
+	ref := TxRef{ID: id, From: chain.Address(from), Nonce: nonce}
+	if count > namelessFields {
+		ref.Name = nameOf(fields)
+	}
+	return ref
+}
+
+// namelessFields is the number of fields of an encoded transaction without a name.
+const namelessFields = 9
+
+// nameOf reads the tag of the name from the fields of a transaction, which begin with its nonce.
+func nameOf(fields []byte) chain.Tag {
+	_, fields, _ = chain.CutUint(fields)
+	_, fields, _ = chain.CutBytes(fields, len(chain.Address{}))
+	for range 3 { // amount, fee and expiry
+		_, fields, _ = chain.CutUint(fields)
+	}
+
+	var tx chain.Tx
+	for _, field := range []*[]byte{&tx.Memo, &tx.Payload, &tx.Name} {
+		*field, fields, _ = chain.CutBytes(fields, len(fields))
+	}
+	name, _ := tx.ReadName()
+	return name.Tag
 }
 
 // outcomeOf converts the error of a submission, which is nil or a refusal. The outcome has no id.
@@ -69,7 +92,12 @@ func outcomeOf(err error) api.BatchOutcome {
 	if !refused || refusal.Code == chain.RefusedDuplicate {
 		return api.BatchOutcome{Status: api.OutcomePending}
 	}
-	return api.BatchOutcome{Status: api.OutcomeRefused, Code: string(refusal.Code), Message: refusal.Message}
+
+	out := api.BatchOutcome{Status: api.OutcomeRefused, Code: string(refusal.Code), Message: refusal.Message}
+	if refusal.Details != nil {
+		out.Details = &refusalError(refusal).body.Details
+	}
+	return out
 }
 
 // has reports whether a transaction has a status.

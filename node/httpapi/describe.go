@@ -50,6 +50,9 @@ func describeFields(signed *chain.SignedTx) api.Tx {
 	if len(t.Payload) > 0 {
 		out.Payload = (*api.Hex)(&t.Payload)
 	}
+	if len(t.Name) > 0 {
+		out.Name = (*api.Hex)(&t.Name)
+	}
 
 	if len(signed.Approvals) > 0 {
 		approvals := make([]api.Approval, len(signed.Approvals))

@@ -43,6 +43,9 @@ func refusalError(refusal *chain.Refusal) *apiError {
 	if part := refusal.Details.Part; part != nil {
 		e = e.with(api.DetailPart, *part)
 	}
+	if height := refusal.Details.PaidAt; height > 0 {
+		e = e.with(api.DetailPaidAt, height)
+	}
 	if missing := refusal.Details.Missing; len(missing) > 0 {
 		e = e.with(api.DetailMissing, missing)
 	}

@@ -72,6 +72,9 @@ func (s *Server) settle(ctx context.Context, id chain.Hash, tx *chain.SignedTx, 
 	wasTaken := false
 	for {
 		out, err := s.backend.Chain().Outcome(ctx, tx)
+		if isRefusal(err) { // it can never be final, so it does not matter whether a node has taken it
+			return nil, s.refuseEarly(err)
+		}
 		if err != nil || out.Status != api.OutcomePending {
 			return out, err
 		}
@@ -79,7 +82,7 @@ func (s *Server) settle(ctx context.Context, id chain.Hash, tx *chain.SignedTx, 
 		if s.isOvertaken(ctx, tx, err) {
 			continue
 		}
-		if _, refused := errors.AsType[*chain.Refusal](err); refused && wasTaken {
+		if isRefusal(err) && wasTaken {
 			return out, nil // peers may still have it, and a refusal tells the client that no node has
 		}
 		if err != nil {
@@ -101,6 +104,11 @@ func (s *Server) settle(ctx context.Context, id chain.Hash, tx *chain.SignedTx, 
 			return out, err
 		}
 	}
+}
+
+func isRefusal(err error) bool {
+	_, refused := errors.AsType[*chain.Refusal](err)
+	return refused
 }
 
 // take submits a transaction that the pool may have lost. If its status has just been decided, or if another transaction with its nonce waits
@@ -134,7 +142,7 @@ func (s *Server) isOvertaken(ctx context.Context, tx *chain.SignedTx, submitErr 
 
 	out, err := s.backend.Chain().Outcome(ctx, tx)
 	if err != nil {
-		return false
+		return isRefusal(err)
 	}
 	return out.Status != api.OutcomePending || out.By != nil && refusal.Code == chain.RefusedFee
 }
@@ -147,7 +155,7 @@ func (s *Server) waitForNews(ctx context.Context, id chain.Hash, taken bool, hei
 	} else {
 		err = s.backend.Chain().WaitBlock(ctx, height+1)
 	}
-	if _, dropped := errors.AsType[*chain.Refusal](err); dropped {
+	if isRefusal(err) { // the pool has dropped it
 		err = s.pauseAfterDrop(ctx, height)
 	}
 

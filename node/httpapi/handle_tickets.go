@@ -28,21 +28,28 @@ func (s *Server) GetTicket(c echo.Context, p api.GetTicketParams) error {
 	if !ok {
 		return fail(api.CodeBadParameter, "ticket: it is a whole number from 2^52 to 2^53 - 1, in decimal digits")
 	}
-
-	ctx := c.Request().Context()
-	ticket, err := s.backend.Chain().Ticket(ctx, account, nonce, p.Proof != nil && *p.Proof)
+	name, err := nameParam(p.Name)
 	if err != nil {
 		return err
 	}
 
-	out, err := s.describeTicket(ctx, account, nonce, ticket)
+	ctx := c.Request().Context()
+	ticket, err := s.backend.Chain().Ticket(ctx, account, nonce, name, p.Proof != nil && *p.Proof)
+	if err != nil {
+		return err
+	}
+
+	out, err := s.describeTicket(ctx, account, nonce, name, ticket)
 	return respond(c, out, err)
 }
 
 func (s *Server) describeTicket(
-	ctx context.Context, account chain.Address, nonce uint64, ticket *Ticket,
+	ctx context.Context, account chain.Address, nonce uint64, name chain.Tag, ticket *Ticket,
 ) (out *api.Ticket, err error) {
-	out = &api.Ticket{Account: account, Ticket: nonce, Status: api.TicketUnused, Height: ticket.Height, Proof: ticket.Proof}
+	out = &api.Ticket{
+		Account: account, Ticket: nonce, Name: name.String(), Status: api.TicketUnused, Height: ticket.Height,
+		Proof: ticket.Proof, CollisionProof: ticket.CollisionProof,
+	}
 	switch {
 	case ticket.UsedBy != nil:
 		out.Status = api.TicketUsed
@@ -64,6 +71,10 @@ func (s *Server) GetTickets(c echo.Context, p api.GetTicketsParams) error {
 	if err != nil {
 		return err
 	}
+	name, err := nameParam(p.Name)
+	if err != nil {
+		return err
+	}
 	if err := s.checkRate(c, (len(tickets)-1)/perToken); err != nil {
 		return err
 	}
@@ -79,15 +90,17 @@ func (s *Server) GetTickets(c echo.Context, p api.GetTicketsParams) error {
 		return c.JSON(http.StatusOK, &out)
 	}
 
-	out.Unused, err = s.backend.Chain().UnusedTickets(ctx, address, tickets)
+	out.Unused, err = s.backend.Chain().UnusedTickets(ctx, address, tickets, name)
 	if err == nil && p.Records != nil && *p.Records {
-		out.Records, err = s.ticketRecords(ctx, address, tickets, out.Unused)
+		out.Records, err = s.ticketRecords(ctx, address, name, tickets, out.Unused)
 	}
 	return respond(c, &out, err)
 }
 
 // ticketRecords describes each of the tickets that are not unused, until their transactions fill a page.
-func (s *Server) ticketRecords(ctx context.Context, account chain.Address, tickets, unused []uint64) ([]api.Ticket, error) {
+func (s *Server) ticketRecords(
+	ctx context.Context, account chain.Address, name chain.Tag, tickets, unused []uint64,
+) ([]api.Ticket, error) {
 	var records []api.Ticket
 	size := 0
 	for i, nonce := range tickets {
@@ -95,11 +108,11 @@ func (s *Server) ticketRecords(ctx context.Context, account chain.Address, ticke
 			continue
 		}
 
-		ticket, err := s.backend.Chain().Ticket(ctx, account, nonce, false)
+		ticket, err := s.backend.Chain().Ticket(ctx, account, nonce, name, false)
 		if err != nil {
 			return nil, err
 		}
-		record, err := s.describeTicket(ctx, account, nonce, ticket)
+		record, err := s.describeTicket(ctx, account, nonce, name, ticket)
 		if err != nil {
 			return nil, err
 		}
@@ -122,6 +135,18 @@ func encodedSize(ticket *Ticket) int {
 		return len(ticket.UsedBy.Tx.Raw)
 	}
 	return 0
+}
+
+// nameParam reads ?name=. The tag is zero if there is none.
+func nameParam(given *string) (chain.Tag, error) {
+	if given == nil {
+		return chain.Tag{}, nil
+	}
+	tag, err := chain.ParseTag(*given)
+	if err != nil { // err would repeat the value, which may be the private text of the name
+		return tag, fail(api.CodeBadParameter, "name: send the tag of the name, which has 32 hexadecimal digits, and not its text")
+	}
+	return tag, nil
 }
 
 func parseTicket(digits string) (ticket uint64, ok bool) {
@@ -150,7 +175,7 @@ func parseTickets(list string) ([]uint64, error) {
 
 // describeUser converts the record of a used ticket.
 func (s *Server) describeUser(ctx context.Context, user *UsedBy) (out *api.UsedBy, err error) {
-	out = &api.UsedBy{Id: user.ID, Height: user.Height}
+	out = &api.UsedBy{Id: user.ID, Height: user.Height, Tag: user.Name.String(), Content: user.Content.String(), Unpaid: user.Unpaid}
 	if user.Tx == nil {
 		return out, nil
 	}

@@ -150,7 +150,7 @@ func position(b []byte, offset int64) string {
 // rawTx is api.TxFields before its values are read, so that each error can name
 // its field.
 type rawTx struct {
-	Kind, From, Nonce, To, Amount, Fee, ValidUntil, Memo, MemoHex, Payload json.RawMessage
+	Kind, From, Nonce, To, Amount, Fee, ValidUntil, Memo, MemoHex, Payload, Name json.RawMessage
 }
 
 // readTransaction reads either form of a transaction into its encoding. It does
@@ -198,6 +198,7 @@ func (r *rawTx) encode(signature json.RawMessage, approvals []rawApproval) ([]by
 		memo        string
 		memoHex     api.Bytes
 		payload     api.Bytes
+		name        api.Bytes
 	)
 	for _, f := range []struct {
 		name     string
@@ -215,6 +216,7 @@ func (r *rawTx) encode(signature json.RawMessage, approvals []rawApproval) ([]by
 		{"tx.memo", r.Memo, &memo, false},
 		{"tx.memoHex", r.MemoHex, &memoHex, false},
 		{"tx.payload", r.Payload, &payload, false},
+		{"tx.name", r.Name, &name, false},
 		{"signature", signature, &t.Signature, len(approvals) == 0},
 	} {
 		if f.raw == nil {
@@ -231,7 +233,7 @@ func (r *rawTx) encode(signature json.RawMessage, approvals []rawApproval) ([]by
 		return nil, malformed("send `memo` or `memoHex`, not both")
 	}
 	t.Tx.Memo = append([]byte(memo), memoHex...)
-	t.Tx.Amount, t.Tx.Fee, t.Tx.Payload = uint64(amount), uint64(fee), payload
+	t.Tx.Amount, t.Tx.Fee, t.Tx.Payload, t.Tx.Name = uint64(amount), uint64(fee), payload, name
 
 	var err error
 	t.Approvals, err = readApprovals(approvals)

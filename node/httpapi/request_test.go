@@ -59,6 +59,8 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 				w.ask(method, httpapi.BasePath+path, body, true).is(202, nil)
 			case path == "/transaction/batch/":
 				w.batch("application/cbor-seq", sequence(w.Transfer(4, 7))).is(200, nil)
+			case path == invoicesPath:
+				w.readInvoices(api.InvoiceQuery{Invoices: []chain.Hash{{1}}}).is(200, nil)
 			case path == "/transactions":
 				w.putBatch("", w.Transfer(6, 7)).is(200, nil)
 			case method == http.MethodPut && path == "/transactions/{id}":

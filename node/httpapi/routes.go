@@ -22,8 +22,10 @@ type endpoint struct {
 	// cost is how many requests a call counts for at the rate limit, or bySize. A test fails if it is missing.
 	cost int
 	// lane chooses the budget in which the answer counts. Nil: ordinary for a GET, and otherwise essential.
-	lane  func(echo.Context) lane
-	serve echo.HandlerFunc
+	lane func(echo.Context) lane
+	// onlyReads lets read-only tokens use a route whose method is not GET.
+	onlyReads bool
+	serve     echo.HandlerFunc
 }
 
 // bySize is the cost of a route whose work grows with the size of its request or its answer. A call counts as one
@@ -72,6 +74,7 @@ func (s *Server) endpoints() []endpoint {
 			method: http.MethodGet, path: v1 + "/accounts/:address/tickets/:ticket", cost: 1,
 			lane: always(essential), serve: withQuery(s.GetTicket),
 		},
+		{method: http.MethodPost, path: v1 + "/invoices/read", cost: bySize, onlyReads: true, serve: s.ReadInvoices},
 		{method: http.MethodGet, path: v1 + "/assets/:asset", cost: 1, lane: always(essential), serve: withQuery(s.GetAsset)},
 		{method: http.MethodGet, path: v1 + "/entries", cost: bySize, lane: always(byHandler), serve: withQuery(s.ListEntries)},
 		{method: http.MethodGet, path: v1 + "/balances", cost: bySize, serve: withQuery(s.ListBalances)},
@@ -101,13 +104,16 @@ func (s *Server) endpoints() []endpoint {
 
 // addRoutes adds the endpoints, and the pages for people.
 func (s *Server) addRoutes() {
+	onlyReads := map[route]bool{}
 	for _, e := range s.endpoints() {
+		onlyReads[route{e.method, e.path}] = e.onlyReads
 		s.echo.Add(e.method, e.path, s.withCost(e.cost, s.withLane(e.method, e.lane, e.serve)))
 	}
 	s.addSite()
 	for _, r := range s.echo.Routes() {
-		s.routes[route{r.Method, r.Path}] = true
-		s.submitting[route{r.Method, r.Path}] = r.Method != http.MethodGet && !s.pageOnlyReads(r.Method, r.Path)
+		added := route{r.Method, r.Path}
+		s.routes[added] = true
+		s.submitting[added] = r.Method != http.MethodGet && !onlyReads[added] && !s.pageOnlyReads(r.Method, r.Path)
 		s.opts.Metrics.Answers(r.Method, r.Path, http.StatusInternalServerError) // from zero on, so that a rate sees the first failure
 	}
 }

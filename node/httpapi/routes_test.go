@@ -107,6 +107,7 @@ func TestEveryRouteThatCostsBySizeChargesMoreForALargeRequest(t *testing.T) {
 		"GET /accounts/:address/tickets":      func() answer { return w.get(ticketsPath(payer, tickets...)) },
 		"GET /entries":                        func() answer { return w.get("/entries") },
 		"GET /balances":                       func() answer { return w.get("/balances") },
+		"POST /invoices/read":                 func() answer { return w.readInvoices(api.InvoiceQuery{Invoices: make([]chain.Hash, count)}) },
 		"POST /transaction/batch":             func() answer { return w.batch("application/cbor-seq", sequence(payments...)) },
 		"PUT /transactions":                   func() answer { return w.putBatch("", payments...) },
 	}
@@ -160,6 +161,7 @@ func TestTheGoClientCallsEveryOperation(t *testing.T) {
 	c.History(ctx, w.Spare, nil)
 	c.Tickets(ctx, w.Spare, []uint64{chain.FirstTicket})
 	c.Ticket(ctx, w.Spare, chain.FirstTicket, false)
+	c.Invoices(ctx, []chain.Hash{{1}}, w.Spare, chain.Tag{})
 	c.AssetByNumber(ctx, 1, false)
 	c.Entries(ctx, api.EntryQuery{})
 	c.Balances(ctx, api.BalanceQuery{})

@@ -40,7 +40,7 @@ func (c *Chain) FindFinal(ctx context.Context, txs []httpapi.TxRef) (*httpapi.Fi
 
 // blockOfTicket returns the height at which a transaction has used its ticket, or 0.
 func blockOfTicket(state ledger.Reader, tx *httpapi.TxRef) (uint64, error) {
-	record, err := ledger.ReadTicket(state, tx.From, tx.Nonce)
+	_, record, err := ledger.FindTicket(state, tx.From, tx.Nonce, tx.Name)
 	if err != nil || record == nil || record.ID != tx.ID {
 		return 0, err
 	}

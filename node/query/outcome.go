@@ -32,7 +32,7 @@ func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome
 		return nil, err
 	}
 	if account.Nonce < nonce {
-		return c.openOutcome(m, &tx.Tx), nil
+		return c.openOutcome(m, &tx.Tx)
 	}
 
 	out := &httpapi.Outcome{Height: m.Height}
@@ -56,15 +56,24 @@ func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome
 	return out, err
 }
 
-// openOutcome is the outcome of a transaction whose nonce or ticket is unused.
-func (c *Chain) openOutcome(state *staking.StateView, tx *chain.Tx) *httpapi.Outcome {
+// openOutcome is the outcome of a transaction whose nonce or ticket is unused, or the refusal for a paid invoice.
+//
+// The expiry comes first. A client that has seen its transaction accepted may trust no refusal of it. It signs again
+// after the expiry, and trusts the refusal of the new transaction.
+func (c *Chain) openOutcome(state *staking.StateView, tx *chain.Tx) (*httpapi.Outcome, error) {
 	out := &httpapi.Outcome{Height: state.Height, Status: api.OutcomePending}
 	if state.Params.Expired(tx.ValidUntil, state.Height+1, state.Time+1) {
 		out.Status = api.OutcomeExpired
-	} else if rival := c.from.Pool().WithNonce(tx.From, tx.Nonce); rival != nil && rival.ID != tx.ID() {
+		return out, nil
+	}
+	if err := checkInvoices(state.State, tx); err != nil {
+		return nil, err
+	}
+
+	if rival := c.from.Pool().WithNonce(tx.From, tx.Nonce); rival != nil && rival.ID != tx.ID() {
 		out.By = &httpapi.Tx{Raw: rival.Raw}
 	}
-	return out
+	return out, nil
 }
 
 // sentWithNonce finds the final transaction of an account with an ordinary nonce that is used.

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -106,10 +107,39 @@ func (c *Chain) WaitFinal(ctx context.Context, id chain.Hash) error {
 	}
 	select {
 	case err := <-outcome:
+		if dropped, ok := errors.AsType[*droppedError](err); ok {
+			return c.explainDrop(dropped)
+		}
 		return err
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// droppedError ends the wait for a transaction that the pool has dropped.
+type droppedError struct {
+	tx  *chain.Tx
+	why chain.RefusalCode
+}
+
+func (e *droppedError) Error() string {
+	return fmt.Sprintf("transaction %s left the pool without being in a block: %s", e.tx.ID(), e.why)
+}
+
+// explainDrop returns the refusal of a dropped transaction. The pool gives only a code, so the part and the height of a
+// paid invoice are read here, where no lock of the pool is held.
+func (c *Chain) explainDrop(dropped *droppedError) error {
+	if dropped.why == chain.RefusedInvoicePaid || dropped.why == chain.RefusedNotEntitled {
+		view, err := c.from.Store.View()
+		if err != nil {
+			return err
+		}
+		defer view.Close()
+		if err := checkInvoices(view.StateReader(), dropped.tx); err != nil {
+			return err
+		}
+	}
+	return chain.Refuse(dropped.why, "%s", dropped)
 }
 
 // Pool implements httpapi.Chain.

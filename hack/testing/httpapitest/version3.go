@@ -24,6 +24,13 @@ func (s *Solo) Upgrade() {
 	s.Forge()
 }
 
+// UpgradeToVersion4 forges the first block of protocol version 4. The chain has version 3, or no block yet.
+func (s *Solo) UpgradeToVersion4() {
+	s.t.Helper()
+	s.Version = chain.Version4
+	s.Forge()
+}
+
 // Signer is a key that approves for an account. Without an account it approves for its own.
 type Signer struct {
 	Account chain.Address

@@ -225,6 +225,9 @@ type BatchOutcome struct {
 	// Code Why it was refused. Only with `refused`.
 	Code ErrorCode `json:"code,omitempty"`
 
+	// Details As in an error.
+	Details *map[string]any `json:"details,omitempty"`
+
 	// Height Of its block. Only with `final`.
 	Height uint64 `json:"height,omitempty"`
 	Id     *Hash  `json:"id,omitempty"`
@@ -589,6 +592,38 @@ type InclusionProof struct {
 	TxRoot      Hash   `json:"txRoot"`
 }
 
+// Invoice defines model for Invoice.
+type Invoice struct {
+	Invoice Hash `json:"invoice"`
+
+	// Owned Whether it belongs to the name of the request.
+	Owned bool `json:"owned"`
+
+	// PaidAt The height of the block that first paid it, or 0 if it has no record.
+	PaidAt uint64 `json:"paidAt"`
+}
+
+// InvoiceBatch defines model for InvoiceBatch.
+type InvoiceBatch struct {
+	// Height The height this was read at.
+	Height uint64 `json:"height"`
+
+	// Invoices In the order of the request.
+	Invoices []Invoice `json:"invoices"`
+}
+
+// InvoiceQuery Send `from` and `name` together, or neither.
+type InvoiceQuery struct {
+	// From The sender of the transactions with that name.
+	From *Address `json:"from,omitempty"`
+
+	// Invoices Each is the hash of payer, payee, asset and reference that docs/protocol.md specifies.
+	Invoices []Hash `json:"invoices"`
+
+	// Name The tag of the name.
+	Name Tag `json:"name,omitempty"`
+}
+
 // Issue The asset that an issue creates.
 type Issue struct {
 	// Control `none`: the issuer cannot touch holdings; `freeze`: it can freeze and take them; `allowlist`: they also start frozen.
@@ -781,7 +816,7 @@ type Outcome struct {
 	Status      string       `json:"status"`
 	Transaction *Transaction `json:"transaction,omitempty"`
 
-	// UsedBy The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
+	// UsedBy The record of a used ticket, with the final transaction that wrote it. `transaction` is absent if this node does not have its block, or if it has another nonce than the ticket in question: a deal of a run also writes the record of its name, and a cancellation that of the run's first deal.
 	UsedBy *UsedBy `json:"usedBy,omitempty"`
 }
 
@@ -1109,12 +1144,21 @@ type Status struct {
 	Warnings Warnings `json:"warnings,omitempty"`
 }
 
+// Tag The first 16 bytes of a SHA-256 digest, in hexadecimal.
+type Tag = string
+
 // Ticket The state of one ticket of one account.
 type Ticket struct {
 	Account Address `json:"account"`
 
+	// CollisionProof If `proof` shows the record of another name, the proof of the record for `name`, or that there is none.
+	CollisionProof *AccountProof `json:"collisionProof,omitempty"`
+
 	// Height The height this was read at.
-	Height  uint64       `json:"height"`
+	Height uint64 `json:"height"`
+
+	// Name The parameter `name` of the request.
+	Name    Tag          `json:"name,omitempty"`
 	Pending *Transaction `json:"pending,omitempty"`
 
 	// Proof Shows the record of an account, its keys, a holding, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
@@ -1125,7 +1169,7 @@ type Ticket struct {
 	Status string `json:"status"`
 	Ticket uint64 `json:"ticket"`
 
-	// UsedBy The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
+	// UsedBy The record of a used ticket, with the final transaction that wrote it. `transaction` is absent if this node does not have its block, or if it has another nonce than the ticket in question: a deal of a run also writes the record of its name, and a cancellation that of the run's first deal.
 	UsedBy *UsedBy `json:"usedBy,omitempty"`
 }
 
@@ -1199,7 +1243,10 @@ type Tx struct {
 	// Memo Text; empty if the memo is not UTF-8 (then see `memoHex`).
 	Memo    string `json:"memo"`
 	MemoHex *Hex   `json:"memoHex,omitempty"`
-	Nonce   uint64 `json:"nonce"`
+
+	// Name The encoded `Name` of docs/protocol.md, if it has one (protocol 4). The id covers it.
+	Name  *Hex   `json:"name,omitempty"`
+	Nonce uint64 `json:"nonce"`
 
 	// Params The parameters of a chain, as in its genesis file; amounts are numbers of base units here. A chain of protocol 1 has no `staking`.
 	Params *Params `json:"params,omitempty"`
@@ -1237,8 +1284,11 @@ type TxFields struct {
 	Memo string `json:"memo,omitempty"`
 
 	// MemoHex Instead of `memo`, any bytes.
-	MemoHex Bytes  `json:"memoHex,omitempty"`
-	Nonce   uint64 `json:"nonce"`
+	MemoHex Bytes `json:"memoHex,omitempty"`
+
+	// Name The encoded `Name` of docs/protocol.md. From protocol 4 on.
+	Name  Bytes  `json:"name,omitempty"`
+	Nonce uint64 `json:"nonce"`
 
 	// Payload What a transaction of another kind than transfer, stake or enter is about, encoded.
 	Payload Bytes   `json:"payload,omitempty"`
@@ -1254,12 +1304,21 @@ type TxKind = chain.TxKind
 // TxStatus defines model for TxStatus.
 type TxStatus string
 
-// UsedBy The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
+// UsedBy The record of a used ticket, with the final transaction that wrote it. `transaction` is absent if this node does not have its block, or if it has another nonce than the ticket in question: a deal of a run also writes the record of its name, and a cancellation that of the run's first deal.
 type UsedBy struct {
+	// Content Identifies all that is paid under the name. A record with a `tag` and without `content` is cancelled.
+	Content Tag `json:"content,omitempty"`
+
 	// Height Of its block.
-	Height      uint64       `json:"height"`
-	Id          Hash         `json:"id"`
+	Height uint64 `json:"height"`
+	Id     Hash   `json:"id"`
+
+	// Tag Of its name. Absent if it had none.
+	Tag         Tag          `json:"tag,omitempty"`
 	Transaction *Transaction `json:"transaction,omitempty"`
+
+	// Unpaid In the record of a run's name, how many of its deals are not paid. Absent if 0.
+	Unpaid uint64 `json:"unpaid,omitempty"`
 }
 
 // Validator A registered validator.
@@ -1378,6 +1437,9 @@ type Cursor = string
 // Limit defines model for Limit.
 type Limit = int
 
+// Name defines model for Name.
+type Name = string
+
 // Wait defines model for Wait.
 type Wait = string
 
@@ -1433,10 +1495,16 @@ type GetTicketsParams struct {
 
 	// Records Add the state of each ticket that is used or pending.
 	Records *bool `form:"records,omitempty" json:"records,omitempty"`
+
+	// Name The tag of a name, 32 hexadecimal digits (protocol 4). The answer is then about the records for that name, and leaves out what another name with the same ticket has done. Without it, the answer is about the transaction that used the ticket first.
+	Name *Name `form:"name,omitempty" json:"name,omitempty"`
 }
 
 // GetTicketParams defines parameters for GetTicket.
 type GetTicketParams struct {
+	// Name The tag of a name, 32 hexadecimal digits (protocol 4). The answer is then about the records for that name, and leaves out what another name with the same ticket has done. Without it, the answer is about the transaction that used the ticket first.
+	Name *Name `form:"name,omitempty" json:"name,omitempty"`
+
 	// Proof Add a proof of the record, or that there is none, against the state root of a final block.
 	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
 }
@@ -1670,6 +1738,9 @@ type ListValidatorsParams struct {
 	// Height The height whose set is wanted; without it, the height that is being decided.
 	Height *int64 `form:"height,omitempty" json:"height,omitempty"`
 }
+
+// ReadInvoicesJSONRequestBody defines body for ReadInvoices for application/json ContentType.
+type ReadInvoicesJSONRequestBody = InvoiceQuery
 
 // AttestJSONRequestBody defines body for Attest for application/json ContentType.
 type AttestJSONRequestBody = AttestRequest

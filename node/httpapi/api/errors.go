@@ -48,6 +48,7 @@ const (
 const (
 	DetailMissing = "missing" // a list of [MissingApprovals]
 	DetailPart    = "part"    // the position of the refused part in its deal, from 0
+	DetailPaidAt  = "paidAt"  // the height of the block that has paid the invoice of that part
 )
 
 // StatusOf is the HTTP status that each code is served with. The table in
@@ -76,6 +77,7 @@ var statuses = map[string]int{
 	string(chain.RefusedNotAgreed):    422,
 	string(chain.RefusedNoAsset):      422,
 	string(chain.RefusedFrozen):       422,
+	string(chain.RefusedInvoicePaid):  422,
 	string(chain.RefusedNonceUsed):    409,
 	string(chain.RefusedNonceGap):     409,
 	string(chain.RefusedDuplicate):    409,

@@ -19,6 +19,10 @@ func RefusedPart(err error) (index int, ok bool) {
 	return index, ok && index >= 0
 }
 
+// PaidAt returns the height of the block that has paid the invoice for which a transaction was refused; false for any
+// other error. If [Client.Put] says so, the transaction is not final, and never can be. [RefusedPart] names the payment.
+func PaidAt(err error) (height uint64, ok bool) { return detail[uint64](err, api.DetailPaidAt) }
+
 // detail returns a detail of an error of the API, if that has it in the expected form.
 func detail[T any](err error, name string) (value T, ok bool) {
 	answer, ok := errors.AsType[*Error](err)

@@ -3,7 +3,9 @@ package client
 import (
 	"context"
 	"errors"
+	"maps"
 	"net/http"
+	"net/url"
 	"strconv"
 
 	"github.com/posnet/posnet/node/chain"
@@ -14,25 +16,39 @@ import (
 // the node's pool, or used. If a node has pruned the transaction that used it, a client of several nodes asks the
 // others, and waits for those that are down.
 func (c *Client) Ticket(ctx context.Context, account chain.Address, ticket uint64, proof bool) (*api.Ticket, error) {
-	return c.ticket(ctx, question[api.Ticket]{}, account, ticket, proof)
+	return c.ticket(ctx, question[api.Ticket]{}, account, ticket, chain.Tag{}, proof)
+}
+
+// TicketOfName is [Client.LookUpTicket] for the name with a tag: it leaves out what another name with the same ticket
+// has done. The record says what has become of the name, also if it has no transaction.
+func (c *Client) TicketOfName(
+	ctx context.Context, account chain.Address, ticket uint64, name chain.Tag, proof bool,
+) (*api.Ticket, error) {
+	return c.ticket(ctx, question[api.Ticket]{acceptsPruned: true}, account, ticket, name, proof)
 }
 
 // LookUpTicket is [Client.Ticket] for a caller that can do without a pruned transaction: it waits for no node that is down.
 func (c *Client) LookUpTicket(ctx context.Context, account chain.Address, ticket uint64) (*api.Ticket, error) {
-	return c.ticket(ctx, question[api.Ticket]{acceptsPruned: true}, account, ticket, false)
+	return c.ticket(ctx, question[api.Ticket]{acceptsPruned: true}, account, ticket, chain.Tag{}, false)
 }
 
 func (c *Client) ticket(
-	ctx context.Context, q question[api.Ticket], account chain.Address, ticket uint64, proof bool,
+	ctx context.Context, q question[api.Ticket], account chain.Address, ticket uint64, name chain.Tag, proof bool,
 ) (*api.Ticket, error) {
 	path := "/accounts/" + account.String() + "/tickets/" + strconv.FormatUint(ticket, 10)
+	query := url.Values{}
+	maps.Copy(query, withProof(proof))
+	if !name.IsZero() {
+		query.Set("name", name.String())
+	}
 
 	var pruned *api.Ticket
 	q.ask = func(ctx context.Context, node *Client) (*api.Ticket, error) {
 		out := new(api.Ticket)
-		if err := node.request(ctx, http.MethodGet, path, withProof(proof), nil, out); err != nil {
+		if err := node.request(ctx, http.MethodGet, path, query, nil, out); err != nil {
 			return nil, err
 		}
+		out.Name = name.String() // the proofs must hold for the name that was asked for
 		if !plausibleTicket(out, account, ticket) {
 			return nil, &unexpectedResponse{address: node.Address(), code: http.StatusOK, text: "GET of a ticket without its state"}
 		}
@@ -62,7 +78,11 @@ func plausibleTicket(t *api.Ticket, account chain.Address, ticket uint64) bool {
 	case api.TicketPending:
 		return t.UsedBy == nil && t.Pending != nil && t.Pending.Tx.From == account && t.Pending.Tx.Nonce == ticket
 	case api.TicketUsed:
-		return t.UsedBy != nil && hasUsed(t.UsedBy, account, ticket)
+		if t.UsedBy == nil {
+			return false
+		}
+		isOfOtherName := t.Name != "" && t.UsedBy.Tag != "" && t.UsedBy.Tag != t.Name
+		return !isOfOtherName && hasUsed(t.UsedBy, account, ticket)
 	}
 	return false
 }

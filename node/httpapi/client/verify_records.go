@@ -59,11 +59,10 @@ func (v *Verifier) VerifyAsset(set *stake.Set, a *api.Asset) error {
 
 // VerifyTicket checks a node's answer about a ticket, the nonce that is derived from a payment's name. The state of a
 // final block must show what the answer says: that the ticket is unused, or that the transaction with the given ID used
-// it at the given height. set must be the validator set at the proof's height. [VerifyTransaction] checks the transaction
-// itself.
+// it at the given height, with the given tag, content and unpaid deals. set must be the validator set at the proof's
+// height. [VerifyTransaction] checks the transaction itself.
 func (v *Verifier) VerifyTicket(set *stake.Set, t *api.Ticket) error {
-	var record ledger.Ticket
-	found, err := v.verifyRecord(set, t.Proof, ledger.TicketKey(t.Account, t.Ticket), &record)
+	record, found, err := v.provenTicket(set, t)
 	if err != nil {
 		return fmt.Errorf("ticket %d of %s: %w", t.Ticket, t.Account, err)
 	}
@@ -71,10 +70,37 @@ func (v *Verifier) VerifyTicket(set *stake.Set, t *api.Ticket) error {
 	saysUsed := t.Status == api.TicketUsed
 	namesUser := t.UsedBy != nil
 	sameStatus := saysUsed == found && namesUser == found && t.Height == t.Proof.Height
-	if !sameStatus || found && (t.UsedBy.Id != record.ID || t.UsedBy.Height != record.Height) {
+	if !sameStatus || (found && !showsRecord(t.UsedBy, &record)) {
 		return fmt.Errorf("ticket %d of %s is not what its proof shows", t.Ticket, t.Account)
 	}
 	return nil
+}
+
+// provenTicket returns the record that the proofs of an answer show for its name. It follows [ledger.FindTicket].
+func (v *Verifier) provenTicket(set *stake.Set, t *api.Ticket) (record ledger.Ticket, found bool, err error) {
+	var name chain.Tag
+	if t.Name != "" {
+		if name, err = chain.ParseTag(t.Name); err != nil {
+			return record, false, err
+		}
+	}
+
+	found, err = v.verifyRecord(set, t.Proof, ledger.TicketKey(t.Account, t.Ticket), &record)
+	if !found || !record.IsOfOtherName(name) {
+		return record, found, err
+	}
+
+	// At an earlier height, the name's own record may not have been written yet.
+	if t.CollisionProof == nil || t.CollisionProof.Height != t.Proof.Height {
+		return record, false, errors.New("another name has used it, and the record for this name is not proven at the same height")
+	}
+	found, err = v.verifyRecord(set, t.CollisionProof, ledger.CollidedTicketKey(t.Account, t.Ticket, name), &record)
+	return record, found, err
+}
+
+func showsRecord(shown *api.UsedBy, record *ledger.Ticket) bool {
+	sameName := shown.Tag == record.Name.String() && shown.Content == record.Content.String() && shown.Unpaid == record.Unpaid
+	return shown.Id == record.ID && shown.Height == record.Height && sameName
 }
 
 // VerifyHolding checks the proofs of a.Holding for the asset with a full name, such as EURB.812.3, and returns the

@@ -1,7 +1,9 @@
 package availability
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -70,6 +72,9 @@ func (c *Chain) Tx(ctx context.Context, id chain.Hash) (*httpapi.Tx, error) {
 // Outcome implements httpapi.Chain.
 func (c *Chain) Outcome(ctx context.Context, tx *chain.SignedTx) (*httpapi.Outcome, error) {
 	outcome, err := c.Chain.Outcome(ctx, tx)
+	if _, isRefused := errors.AsType[*chain.Refusal](err); isRefused { // for a paid invoice, which ends it too
+		return nil, cmp.Or(c.stale(), err)
+	}
 	if err != nil || outcome.Status == api.OutcomePending {
 		return outcome, err
 	}
@@ -77,12 +82,21 @@ func (c *Chain) Outcome(ctx context.Context, tx *chain.SignedTx) (*httpapi.Outco
 }
 
 // Ticket implements httpapi.Chain.
-func (c *Chain) Ticket(ctx context.Context, account chain.Address, nonce uint64, proof bool) (*httpapi.Ticket, error) {
-	ticket, err := c.Chain.Ticket(ctx, account, nonce, proof)
+func (c *Chain) Ticket(ctx context.Context, account chain.Address, nonce uint64, name chain.Tag, proof bool) (*httpapi.Ticket, error) {
+	ticket, err := c.Chain.Ticket(ctx, account, nonce, name, proof)
 	if err != nil || ticket.UsedBy == nil {
 		return ticket, err
 	}
 	return unlessStale(c, ticket)
+}
+
+// Invoices implements httpapi.Chain.
+func (c *Chain) Invoices(ctx context.Context, invoices []chain.Hash, owner chain.Tag) (*api.InvoiceBatch, error) {
+	read, err := c.Chain.Invoices(ctx, invoices, owner)
+	if err != nil || !slices.ContainsFunc(read.Invoices, func(i api.Invoice) bool { return i.PaidAt > 0 }) {
+		return read, err
+	}
+	return unlessStale(c, read)
 }
 
 // FindFinal implements httpapi.Chain.

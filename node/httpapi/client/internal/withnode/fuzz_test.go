@@ -49,6 +49,10 @@ func calls(genesis chain.Hash, set *stake.Set) map[string]func(context.Context, 
 			_, err := c.Tickets(ctx, a, []uint64{chain.FirstTicket, chain.FirstTicket + 1})
 			return err
 		},
+		"invoices": func(ctx context.Context, c *client.Client) error {
+			_, err := c.Invoices(ctx, []chain.Hash{{1}}, a, chain.Tag{1})
+			return err
+		},
 		"batch": func(ctx context.Context, c *client.Client) error {
 			_, err := c.PutBatch(ctx, [][]byte{{1}}, 0)
 			return err
