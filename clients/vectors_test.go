@@ -41,6 +41,8 @@ type vectors struct {
 	NewNames           []newNameVector   `json:"newNames"`
 	NamedApprovalFiles []namedFileVector `json:"namedApprovalFiles"`
 
+	WithNames []approvedVector `json:"transactionsWithNames"` // the field of protocol version 4
+
 	AssetAmounts    []assetAmount    `json:"assetAmounts"`
 	BadAssetAmounts []badAssetAmount `json:"badAssetAmounts"`
 	PrintedAmounts  []assetAmount    `json:"printedAmounts"`
@@ -84,6 +86,7 @@ type txFields struct {
 	ValidUntil uint64        `json:"validUntil,string"`
 	Memo       hexBytes      `json:"memoHex"`
 	Payload    hexBytes      `json:"payload"`
+	Name       hexBytes      `json:"name,omitempty"`
 }
 
 type badSignature struct {
@@ -147,6 +150,7 @@ func makeVectors(t *testing.T) *vectors {
 	v.FileAliases = aliases(settlement.FileAliases)
 	v.NewNames = newNames()
 	v.NamedApprovalFiles = namedApprovalFiles(t)
+	v.WithNames = transactionsWithNames(t)
 	v.AssetAmounts = assetAmounts(t)
 	v.BadAssetAmounts = badAssetAmounts(t)
 	v.PrintedAmounts = printedAmounts(t)
@@ -245,7 +249,7 @@ func transactions(t *testing.T, from keys.PrivateKey, to chain.Address) (all []t
 		}
 		all = append(all, txVector{
 			Name: c.name, Encoding: chain.Encode(&tx), ID: tx.ID(), Message: message, Signature: signed.Signature, Signed: raw,
-			Tx: txFields{tx.Kind, tx.From, tx.Nonce, tx.To, tx.Amount, tx.Fee, tx.ValidUntil, tx.Memo, tx.Payload},
+			Tx: txFields{tx.Kind, tx.From, tx.Nonce, tx.To, tx.Amount, tx.Fee, tx.ValidUntil, tx.Memo, tx.Payload, tx.Name},
 		})
 	}
 	return all

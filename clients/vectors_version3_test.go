@@ -146,7 +146,7 @@ func approved(t *testing.T, name string, tx chain.Tx, approvers ...approver) app
 
 	v := approvedVector{
 		Name: name, Encoding: chain.Encode(&tx), ID: tx.ID(), Weight: tx.Weight(len(approvers)),
-		Tx:     txFields{tx.Kind, tx.From, tx.Nonce, tx.To, tx.Amount, tx.Fee, tx.ValidUntil, tx.Memo, tx.Payload},
+		Tx:     txFields{tx.Kind, tx.From, tx.Nonce, tx.To, tx.Amount, tx.Fee, tx.ValidUntil, tx.Memo, tx.Payload, tx.Name},
 		Signed: file.Signed(), File: string(file.Marshal()), Approvals: []approvalVector{},
 	}
 	parts, _ := tx.Parts() // a transfer has none

@@ -139,6 +139,9 @@ func TxOf(described *api.Tx) *chain.Tx {
 	if described.Payload != nil {
 		tx.Payload = *described.Payload
 	}
+	if described.Name != nil {
+		tx.Name = *described.Name
+	}
 	return tx
 }
 

@@ -19,6 +19,7 @@ _REFUSALS = {
     "fee_too_low",
     "frozen",
     "insufficient_balance",
+    "invoice_paid",
     "key_in_use",
     "last_validator",
     "malformed",

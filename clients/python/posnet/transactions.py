@@ -46,6 +46,7 @@ class Transaction:
     valid_until: int = 0
     memo: bytes = b""
     payload: bytes = b""
+    name: bytes = b""  # the encoded Name of docs/protocol.md, from protocol version 4 on
 
     @classmethod
     def from_json(cls, tx: Mapping[str, Any]) -> Transaction:
@@ -60,6 +61,7 @@ class Transaction:
             valid_until=number(tx.get("validUntil", 0)),
             memo=memo_of(tx),
             payload=bytes.fromhex(tx.get("payload", "")),
+            name=bytes.fromhex(tx.get("name", "")),
         )
 
     def to_json(self) -> dict[str, Any]:
@@ -76,6 +78,8 @@ class Transaction:
         }
         if self.payload:
             tx["payload"] = self.payload.hex()
+        if self.name:
+            tx["name"] = self.name.hex()
         return tx
 
     def encode(self) -> bytes:
@@ -85,7 +89,10 @@ class Transaction:
     @classmethod
     def decode(cls, encoding: bytes) -> Transaction:
         """The reverse of `encode`. Raises ValueError if the encoding is not canonical."""
-        code, sender, nonce, to, amount, fee, valid_until, memo, payload = cbor.as_list(cbor.decode(encoding), 9)
+        items = cbor.as_list(cbor.decode(encoding))
+        has_name = len(items) == 10 and items[9] != b""  # an empty name is not encoded
+        encoded_name = cbor.as_bytes(items.pop()) if has_name else b""
+        code, sender, nonce, to, amount, fee, valid_until, memo, payload = cbor.as_list(items, 9)
         kind = next((name for name in KINDS if KINDS[name] == code), None)
         if kind is None:
             raise ValueError("the kind of transaction is unknown: update this client")
@@ -100,6 +107,7 @@ class Transaction:
             valid_until=cbor.as_int(valid_until),
             memo=cbor.as_bytes(memo),
             payload=cbor.as_bytes(payload),
+            name=encoded_name,
         )
 
     @property
@@ -164,7 +172,8 @@ class Signed:
 
 def _fields(tx: Transaction) -> cbor.Item:
     sender, to = parse_address(tx.sender), parse_address(tx.to)
-    return [KINDS[tx.kind], sender, tx.nonce, to, tx.amount, tx.fee, tx.valid_until, tx.memo, tx.payload]
+    name = [tx.name] if tx.name else []
+    return [KINDS[tx.kind], sender, tx.nonce, to, tx.amount, tx.fee, tx.valid_until, tx.memo, tx.payload, *name]
 
 
 def _approval_fields(approval: Approval) -> cbor.Item:

@@ -13,6 +13,7 @@ export const transactionRefusals: readonly string[] = [
   "malformed", "too_large", "wrong_signature", "bad_nonce", "nonce_gap", "insufficient_balance", "fee_too_low",
   "expired", "pool_full", "not_a_validator", "already_registered", "key_in_use", "bad_key", "bad_proof", "supply",
   "last_validator", "no_entry", "not_entitled", "bad_params", "unknown_kind", "not_agreed", "no_asset", "frozen",
+  "invoice_paid",
 ];
 
 /** The codes with which a node rejects a request before it reads the transaction. */

@@ -36,6 +36,8 @@ export interface Body {
   validUntil: bigint;
   memo: Uint8Array;
   payload?: Uint8Array;
+  /** The encoded `Name` of docs/protocol.md, from protocol version 4 on. The ID covers it. */
+  name?: Uint8Array;
 }
 
 /** The canonical encoding of the unsigned body. */
@@ -61,12 +63,15 @@ function itemsOf(tx: Body): cbor.Item[] {
     tx.validUntil,
     tx.memo,
     tx.payload ?? new Uint8Array(),
+    ...(tx.name?.length ? [tx.name] : []),
   ];
 }
 
 /** The reverse of `encode`. It throws if the encoding is not canonical. */
 export function decodeBody(encoding: Uint8Array): Body {
-  const [number, from, nonce, to, amount, fee, until, memo, payload] = cbor.list(cbor.decode(encoding), 9);
+  const items = cbor.list(cbor.decode(encoding));
+  const hasName = items.length === 10 && cbor.bytes(items[9]).length > 0; // an empty name is not encoded
+  const [number, from, nonce, to, amount, fee, until, memo, payload, name] = cbor.list(items, hasName ? 10 : 9);
   const kind = (Object.keys(kinds) as Body["kind"][]).find((name) => kinds[name] === number);
   if (!kind) throw new TypeError("the kind of transaction is unknown: update this client");
 
@@ -80,6 +85,7 @@ export function decodeBody(encoding: Uint8Array): Body {
     validUntil: cbor.integer(until),
     memo: cbor.bytes(memo),
     payload: cbor.bytes(payload),
+    ...(hasName ? { name: cbor.bytes(name) } : {}),
   };
 }
 
@@ -123,6 +129,7 @@ export function bodyOf(tx: api.TxFields & { validUntilString?: string }): Body {
     validUntil: BigInt(tx.validUntilString ?? tx.validUntil ?? 0),
     memo: tx.memoHex ? hexToBytes(tx.memoHex) : utf8ToBytes(tx.memo ?? ""),
     payload: hexToBytes(tx.payload ?? ""),
+    ...(tx.name ? { name: hexToBytes(tx.name) } : {}),
   };
 }
 
@@ -138,6 +145,7 @@ export function fieldsOf(tx: Body): api.TxFields {
     amount: String(tx.amount),
     memo: new TextDecoder("utf-8", { ignoreBOM: true }).decode(tx.memo),
     ...(tx.payload?.length ? { payload: bytesToHex(tx.payload) } : {}),
+    ...(tx.name?.length ? { name: bytesToHex(tx.name) } : {}),
   };
 }
 

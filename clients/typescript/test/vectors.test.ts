@@ -7,9 +7,11 @@ import { bytesToHex, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { formatAddress, parseAddress } from "../dist/address.js";
 import { formatUnits, parseUnits, pos, units } from "../dist/amount.js";
+import { ApprovalFile } from "../dist/approval-file.js";
 import { transactionRefusals } from "../dist/endpoint.js";
 import { Key, verify } from "../dist/key.js";
-import { type Body, encode, idOf, messageOf, validUntil } from "../dist/transaction.js";
+import { readUsedBy } from "../dist/ticket.js";
+import { type Body, bodyOf, decodeBody, encode, fieldsOf, idOf, messageOf, validUntil } from "../dist/transaction.js";
 
 const vectors = JSON.parse(readFileSync(new URL("../../vectors.json", import.meta.url), "utf8"));
 const seedOf = (text: string) => sha256(utf8ToBytes(text));
@@ -67,6 +69,21 @@ test("transactions are encoded, named and signed as the chain does it", () => {
   for (const v of vectors.badSignatures) {
     assert.equal(verify(formatAddress(hexToBytes(v.publicKey)), hexToBytes(v.message), hexToBytes(v.signature)), false, v.why);
   }
+});
+
+test("a name is kept in every form of a transaction", () => {
+  for (const v of vectors.transactionsWithNames) {
+    const tx = bodyOf(v.tx);
+    assert.equal(idOf(tx), v.id);
+    assert.deepEqual(bodyOf(fieldsOf(tx)), tx);
+    assert.equal(bytesToHex(ApprovalFile.parse(v.file).signed()), v.signed);
+
+    const record = { id: v.id, height: 7, transaction: { id: v.id, status: "final" as const, tx: v.tx } };
+    assert.deepEqual(readUsedBy(record, tx).body, tx);
+  }
+
+  const withEmptyName = `8a${vectors.transactions[0].encoding.slice(2)}40`;
+  assert.throws(() => decodeBody(hexToBytes(withEmptyName)));
 });
 
 test("key files that are no private key are refused with what to do", () => {
