@@ -124,6 +124,7 @@ func (w *world) payInvoice7() uint64 { return w.include(w.name("first").Single(w
 
 func (w *world) wantPaidAt(route string, got api.ErrorBody, code chain.RefusalCode, height uint64) {
 	w.t.Helper()
+	delete(got.Details, "id")
 	want := map[string]any{api.DetailPart: 1.0, api.DetailPaidAt: float64(height)}
 	if got.Code != string(code) || !reflect.DeepEqual(got.Details, want) {
 		w.t.Errorf("%s: got %+v, want %s with %v", route, got, code, want)
@@ -189,7 +190,6 @@ func TestAWaitEndsWithTheRefusalWhenABlockPaysTheInvoice(t *testing.T) {
 			eachRivalOfAnInvoice(t, func(w *world, rival []byte, code chain.RefusalCode) {
 				w.serveBackend(overtaken{w.Solo, w}, httpapi.Options{})
 				refusal := wait(w, rival).fails(string(code))
-				delete(refusal.Details, "id")
 				w.wantPaidAt(route, refusal, code, w.Tip())
 			})
 		})
