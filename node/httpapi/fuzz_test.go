@@ -102,6 +102,7 @@ var targets = []string{
 	"/assets/EURB.3.0?proof=true", "/assets/196608", "/accounts/%s/tickets/4503599627370496?proof=true",
 	"/accounts/%s/transactions?kinds=all", "/balances?asset=*&cursor=%s~196608", "/entries?asset=EURB.3.0,BOLT.4.0",
 	"/accounts/%s/tickets?tickets=4503599627370496,4503599627370497",
+	"/accounts/%s/tickets/4503599627370496?proof=true&name=9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d3f",
 }
 
 // FuzzTargets asks for any path and query: never a fault of the server, and what
@@ -161,6 +162,15 @@ func FuzzPutBatch(f *testing.F) {
 		sane(t, string(b), ask(http.MethodPut, "/transactions", string(b)))
 		sane(t, string(b), ask(http.MethodPut, "/transactions", putBatchBody(b)))
 	})
+}
+
+// FuzzReadInvoices sends any body to the read of invoices: never a fault of the server.
+func FuzzReadInvoices(f *testing.F) {
+	w, ask := requests(f, "")
+	f.Add(fmt.Sprintf(`{"invoices":["%s"],"from":"%s","name":"%s"}`, chain.Hash{1}, w.Spare, chain.Tag{2}))
+	f.Add(`{"invoices":[null],"from":null,"name":""}`)
+	f.Add(`[]`)
+	f.Fuzz(func(t *testing.T, body string) { sane(t, body, ask(http.MethodPost, invoicesPath, body)) })
 }
 
 // FuzzAttest is the challenge of the ceremony: the only other body.
