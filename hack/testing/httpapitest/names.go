@@ -27,9 +27,9 @@ func (n Name) Single(tx chain.Tx, again ...byte) chain.Tx {
 	return tx
 }
 
-// Deal makes tx a deal, counted from 1, of a run of so many deals.
-func (n Name) Deal(tx chain.Tx, deal, deals int) chain.Tx {
-	name := chain.Name{Tag: n.Tag(), Content: chain.TagOf([]byte("run")), Deals: uint64(deals)}
+// Deal makes tx a deal, counted from 1, of a run of so many deals. again is as in [Name.Single].
+func (n Name) Deal(tx chain.Tx, deal, deals int, again ...byte) chain.Tx {
+	name := chain.Name{Tag: n.Tag(), Content: chain.TagOf([]byte("run")), Deals: uint64(deals), Again: again}
 	tx.Nonce, tx.Name = n.DealTicket(deal), name.Encode()
 	return tx
 }

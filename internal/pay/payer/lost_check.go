@@ -80,6 +80,9 @@ func (c *call) checkLostTicket(ctx context.Context, sender *api.Account, l *Lost
 	if err := c.askChain(ctx, s, l.record); err != nil {
 		return false, err
 	}
+	if err := c.narrowToName(ctx, s, l.Tx); err != nil {
+		return false, err
+	}
 	if used := s.onChain.UsedBy; used != nil {
 		return l.checkUse(used), nil
 	}
@@ -111,6 +114,26 @@ func (c *call) checkLostTicket(ctx context.Context, sender *api.Account, l *Lost
 		l.Status = LostSuperseded
 	}
 	return true, nil
+}
+
+// narrowToName removes the record of a ticket from a status, if that does not stand in the way of a transaction with a
+// name, such as the archive may have. Another name may have the same ticket, and a run can be cancelled while it has
+// unpaid deals.
+func (c *call) narrowToName(ctx context.Context, s *NameStatus, tx *chain.Tx) error {
+	name, _ := tx.ReadName() // it is checked
+	if s.onChain.UsedBy == nil || name.Tag.IsZero() {
+		return nil
+	}
+
+	own, err := c.nodes.TicketOfName(ctx, tx.From, tx.Nonce, name.Tag, false)
+	if err != nil {
+		return err
+	}
+	if name.Cancels() && own.UsedBy.IsOpenRun() {
+		own.UsedBy = nil
+	}
+	s.onChain = own
+	return nil
 }
 
 // checkUse is the part of checkLostTicket for a ticket that a block of the present chain has used. The transaction is not

@@ -79,7 +79,7 @@ func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (r
 		if t.status.isCancellation() && t.pending() != nil {
 			signed = t.pending()
 		} else if !suffices {
-			if signed, err = t.signCancellation(ctx); err != nil {
+			if signed, err = t.signLostCancellation(ctx, l.Tx); err != nil {
 				return nil, AsRefused(err)
 			}
 		}
@@ -108,6 +108,14 @@ func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (r
 	return func(ctx context.Context, wait bool) (*Sent, error) {
 		return t.sendAndReport(ctx, signed, doesSameAs(l.Tx), wait)
 	}, nil
+}
+
+// signLostCancellation signs a cancellation again. One with a name keeps it: a nameless one would not stop the name's run.
+func (t *ticket) signLostCancellation(ctx context.Context, lost *chain.Tx) (*chain.SignedTx, error) {
+	if len(lost.Name) > 0 {
+		return t.call.signAgain(ctx, t.sender, lost)
+	}
+	return t.signCancellation(ctx)
 }
 
 // refuseAfterUnpaidDeal refuses to repeat a deal of a payroll until the deal before it is final, with the payments that

@@ -26,6 +26,8 @@ type survivor struct {
 	puts     atomic.Int64
 	// laterPages counts the requests that continue a list.
 	laterPages atomic.Int64
+	// begin, if set, replaces the first block of protocol version 3.
+	begin func(*httpapitest.Solo)
 }
 
 const (
@@ -44,7 +46,12 @@ func newSurvivor(t *testing.T) *survivor {
 
 // start serves a chain of one block, and connects to it.
 func (s *survivor) start() {
-	solo := httpapitest.NewVersion3(s.t)
+	solo := httpapitest.New(s.t)
+	if s.begin != nil {
+		s.begin(solo)
+	} else {
+		solo.Upgrade()
+	}
 	solo.Losses = s.losses
 	server, err := httpapi.New(solo, httpapi.Options{})
 	s.must(err)
