@@ -67,6 +67,7 @@ type fakeCluster struct {
 	noImage  map[string]bool
 	refused  string // the image of pods that the API server refuses
 	tooOld   string // the image of nodes that send no X-Losses
+	knows3   string // the image of release 0.11.0, whose nodes know the protocol up to version 3
 	needs    map[int32]string
 	quota    int32
 	unplaced map[int32]bool

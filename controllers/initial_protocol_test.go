@@ -54,17 +54,17 @@ func (w *fakeCluster) storeOldGenesis(version uint64) {
 	w.must(w.api.Create(w.t.Context(), desired.GenesisConfigMap(n, file, g.Hash().String())))
 }
 
-func TestNodesReadOfVersion3AsSoonAsThereIsAGenesis(t *testing.T) {
+func TestNodesReadOfVersion4AsSoonAsThereIsAGenesis(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{initialProtocol: 2}`) // it has no effect
 	for i := 0; i < 10 && len(w.stored) == 0; i++ {
 		w.kubernetes()
 		w.must(w.reconcile(w.operator()))
 	}
-	w.wantLiveUpgrade("3@1")
+	w.wantLiveUpgrade("4@1")
 
 	w.untilReady(w.operator())
-	w.wantLiveUpgrade("3@1")
+	w.wantLiveUpgrade("4@1")
 }
 
 func TestOnlyTheInvitationOfANewChainMakesNodesWantVersion3(t *testing.T) {
@@ -79,6 +79,59 @@ func TestOnlyTheInvitationOfANewChainMakesNodesWantVersion3(t *testing.T) {
 		})
 		w.rounds(r, 3)
 		w.wantLiveUpgrade(upgrade)
+	}
+}
+
+func TestANewNetworkWithTheImageOfTheLastReleaseBeginsWithVersion3(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{image: {tag: old}}`)
+	w.knows3 = "posnet:old"
+	r := w.operator()
+	w.untilReady(r)
+	w.rounds(r, 2)
+
+	w.wantLiveUpgrade("3@1")
+	w.wantProtocol(3, "version 4 is possible once the image")
+	w.wantWarning("")
+}
+
+// Its nodes would ignore the version that they do not know, and vote for version 2.
+func TestAnInvitationOfVersion4WaitsForImagesThatSupportIt(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, joinSpec)
+	w.knows3 = "posnet:old"
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "old" })
+	r := w.operator()
+	file, err := w.chainOfOthers().MarshalFile()
+	w.must(err)
+	w.applyConfigMap(testName, map[string]string{
+		invitation.GenesisKey: string(file), invitation.PeersKey: seed, invitation.ProtocolKey: "4",
+	})
+	w.rounds(r, 5)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonInvalidSpec, "needs version 4 of the protocol")
+	genesis := &corev1.ConfigMap{}
+	if w.get(desired.GenesisName(testName), genesis) {
+		t.Fatal("the nodes have got the genesis")
+	}
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "new" })
+	for range 10 {
+		w.must(w.reconcile(r))
+		w.kubernetes()
+	}
+	w.wantLiveUpgrade("4@1")
+	if w.get(desired.GenesisName(testName), genesis); genesis.Annotations[desired.InitialProtocolAnnotation] != "4" {
+		t.Errorf("the genesis has the annotations %v", genesis.Annotations)
+	}
+}
+
+func TestPodsThatWaitForTheGenesisOfAnExistingChainWantNoVersion(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{recovery: {configMap: records, fingerprint: "`+chain.Hash{1}.String()+`"}}`)
+	r := w.operator()
+	for range 5 {
+		w.rounds(r, 1)
+		w.wantLiveUpgrade("")
 	}
 }
 
@@ -135,7 +188,7 @@ func TestAChainGetsVersion3OnlyByAnUpgradeOnceItExists(t *testing.T) {
 
 	w.clock = w.clock.Add(20 * time.Minute)
 	w.rounds(r, 3)
-	w.wantProtocol(3, "the newest")
+	w.wantProtocol(3, "the nodes support version 4")
 	if len(w.evicted) != 0 {
 		t.Errorf("%v were evicted", w.evicted)
 	}

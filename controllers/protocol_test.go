@@ -28,7 +28,7 @@ func (w *fakeCluster) wantProtocol(version int64, message string) {
 	}
 }
 
-func TestAChainBeginsWithVersion3(t *testing.T) {
+func TestAChainBeginsWithVersion4(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{}`)
 	w.untilReady(w.operator())
@@ -38,7 +38,7 @@ func TestAChainBeginsWithVersion3(t *testing.T) {
 		t.Errorf("the parameters are %+v, want those of version 2 and the treasury %s as authority", p, treasury.Data[desired.AddressKey])
 	}
 	w.rounds(w.operator(), 2)
-	w.wantProtocol(3, "the newest that the nodes support")
+	w.wantProtocol(4, "the newest that the nodes support")
 }
 
 func TestANewChainWaitsForImagesThatKnowVersion3(t *testing.T) {

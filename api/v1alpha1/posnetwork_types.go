@@ -104,7 +104,8 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Params ParamsSpec `json:"params,omitempty"`
 
-	// initialProtocol has no effect: a new chain begins with version 3 of the protocol, and one that exists keeps its version.
+	// initialProtocol has no effect: a new chain begins with the newest version of the protocol that its pods support, and
+	// one that exists keeps its version.
 	// +kubebuilder:validation:Minimum=2
 	// +kubebuilder:validation:Maximum=3
 	InitialProtocol int64 `json:"initialProtocol,omitempty"`

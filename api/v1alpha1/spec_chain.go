@@ -81,9 +81,9 @@ const (
 // UpgradeSpec moves a chain to a newer version of the protocol.
 type UpgradeSpec struct {
 	// version of the protocol. The nodes switch to it at one height, without a restart; it cannot be undone.
-	// A chain of version 1 must reach version 2 before version 3.
+	// A running chain cannot skip a version: one of version 2 must reach version 3 before version 4.
 	// +kubebuilder:validation:Minimum=2
-	// +kubebuilder:validation:Maximum=3
+	// +kubebuilder:validation:Maximum=4
 	Version int64 `json:"version"`
 
 	// height of the first block with that version. Default: about a minute ahead, and at least 50 blocks. If the chain has validators

@@ -992,8 +992,9 @@ spec:
                   rule: '!has(self.repository) || !self.repository.matches('':[^/]*$'')
                     || (has(self.tag) && self.tag.startsWith(''sha256:''))'
               initialProtocol:
-                description: 'initialProtocol has no effect: a new chain begins with
-                  version 3 of the protocol, and one that exists keeps its version.'
+                description: |-
+                  initialProtocol has no effect: a new chain begins with the newest version of the protocol that its pods support, and
+                  one that exists keeps its version.
                 format: int64
                 maximum: 3
                 minimum: 2
@@ -2411,9 +2412,9 @@ spec:
                   version:
                     description: |-
                       version of the protocol. The nodes switch to it at one height, without a restart; it cannot be undone.
-                      A chain of version 1 must reach version 2 before version 3.
+                      A running chain cannot skip a version: one of version 2 must reach version 3 before version 4.
                     format: int64
-                    maximum: 3
+                    maximum: 4
                     minimum: 2
                     type: integer
                 required:

@@ -34,10 +34,7 @@ func (s *Syncer) holdCeremony(ctx context.Context, in *Input, secret []byte) (Ge
 	n := in.Network
 	version, oldest := view.ProtocolOf(in.Pods)
 	if version < chain.Version3 && in.ceremonyBlockers() == "" {
-		tooOld := problem.New(v1alpha1.ReasonInvalidSpec,
-			"a new chain needs version 3 of the protocol, which the image of %s does not support: "+
-				"set spec.image to a newer release, and the chain begins", policy.Names(oldest))
-		return GenesisResult{Waits: "the image is too old for a new chain", Problems: problem.List{tooOld}}, nil
+		return imageTooOld(chain.Version3, oldest), nil
 	}
 
 	identities, pending := s.collectIdentities(ctx, in, secret)

@@ -35,6 +35,9 @@ func (s *Syncer) joinChain(
 	case !d.Exists() && in.wouldStartOpen():
 		return GenesisResult{Waits: waitsForPrivatePods}, nil
 	case !d.Exists():
+		if pending, supported := in.supportsInvitation(); !supported {
+			return pending, nil
+		}
 		confirmed, err := s.confirmNoGenesis(ctx, in.Network)
 		if err != nil || !confirmed {
 			return GenesisResult{}, err

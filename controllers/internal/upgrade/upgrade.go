@@ -48,9 +48,9 @@ type PaceSample struct {
 }
 
 // upgradePending reports whether spec.upgrade asks for a newer version of the protocol than the chain has.
-func (in *Input) upgradePending(beginsWithVersion3 bool) bool {
+func (in *Input) upgradePending(initial uint64) bool {
 	want := in.Network.Spec.Upgrade
-	if want == nil || want.Version <= chain.Version3 && beginsWithVersion3 {
+	if want == nil || uint64(want.Version) <= initial {
 		return false
 	}
 	return in.GenesisDecision().Exists() && in.Validators.Protocol() < uint64(want.Version)
@@ -58,10 +58,10 @@ func (in *Input) upgradePending(beginsWithVersion3 bool) bool {
 
 // Decide chooses the height from which nodes vote for a newer version of the protocol. Once scheduled it stays,
 // even if some are offline: nodes that vote for different versions would halt the chain. It is kept in the ConfigMap
-// from which they read it.
-func (in *Input) Decide(pace PaceSample, beginsWithVersion3 bool, now time.Time) (d Decision, found problem.List) {
+// from which they read it. initial is the version that the nodes are told to give the first block, or 0.
+func (in *Input) Decide(pace PaceSample, initial uint64, now time.Time) (d Decision, found problem.List) {
 	d.Pace = pace
-	if !in.upgradePending(beginsWithVersion3) {
+	if !in.upgradePending(initial) {
 		return d, nil
 	}
 	want := in.Network.Spec.Upgrade
@@ -75,7 +75,7 @@ func (in *Input) Decide(pace PaceSample, beginsWithVersion3 bool, now time.Time)
 		return d, nil
 	}
 
-	switch why, passes := in.upgradeRefused(want); {
+	switch why, passes := in.upgradeRefused(want, initial); {
 	case passes:
 		d.Waits = why
 	case why != "":
@@ -112,7 +112,7 @@ func ScheduledHeight(value string, version int64) uint64 {
 // upgradeRefused is why the chain must not move to a version now, and whether that passes by itself; empty: it can.
 // Nodes without support stop at its first height, so all pods need it, and five sixths of all stake: then finality
 // survives if some are offline then.
-func (in *Input) upgradeRefused(want *v1alpha1.UpgradeSpec) (why string, passes bool) {
+func (in *Input) upgradeRefused(want *v1alpha1.UpgradeSpec, initial uint64) (why string, passes bool) {
 	var changing, tooOld []int32
 	supporting, total := uint64(0), in.Chain.Validators.TotalStake
 	for _, v := range in.Pods {
@@ -125,13 +125,19 @@ func (in *Input) upgradeRefused(want *v1alpha1.UpgradeSpec) (why string, passes 
 			supporting += in.Validators.Get(v.Node.Address).Stake
 		}
 	}
+
+	current := in.Validators.Protocol()
+	isNewChain := in.Chain.Status.Height == 0 && current == 2 // block 1 may have any later version
+	isForFirstBlock := isNewChain && want.Height == 1
 	switch wanted := int(desired.Replicas(in.Network)); {
 	case len(changing) > 0:
 		return "waiting for " + policy.Names(changing) + " to answer on the newest template", true
 	case len(in.Pods) < wanted:
 		return fmt.Sprintf("only %d of %d pods exist", len(in.Pods), wanted), true
-	case in.Validators.Protocol()+1 < uint64(want.Version):
-		return fmt.Sprintf("it cannot skip a version: set spec.upgrade.version to %d first", in.Validators.Protocol()+1), false
+	case isNewChain && initial > 0 && !isForFirstBlock: // nodes read only one upgrade, and need the initial one
+		return "waiting for the first block", true
+	case current+1 < uint64(want.Version) && !isForFirstBlock:
+		return fmt.Sprintf("it cannot skip a version: set spec.upgrade.version to %d first", current+1), false
 	case len(tooOld) > 0:
 		return fmt.Sprintf("the image of %s does not support version %d: give them a newer one",
 			policy.Names(tooOld), want.Version), false

@@ -1,6 +1,7 @@
 package devnet
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -31,11 +32,12 @@ func (d *devnet) check() error {
 	if err != nil {
 		return fmt.Errorf("--upgrade: %w", err)
 	}
-	if _, err := os.Stat(filepath.Join(d.data, "genesis.json")); d.data != "" && err == nil {
+	if d.exists() {
 		return errors.Join(d.checkExisting(), d.checkPorts(max(1, countNodes(d.data))))
 	}
 	if upgrade.Height > 1 {
-		return fmt.Errorf("--upgrade %s: a new network has protocol version 3 from its first block: leave the flag out", d.upgrade)
+		return fmt.Errorf("--upgrade %s: a new network has protocol version %d from its first block: leave the flag out",
+			d.upgrade, chain.HeaderVersion)
 	}
 	most := (chain.MaxSupply - 2*devnetBalance) / uint64(d.nodes)
 	if d.stake == 0 || d.stake > most {
@@ -49,6 +51,12 @@ func (d *devnet) check() error {
 		return err
 	}
 	return d.checkPorts(d.nodes)
+}
+
+// exists reports whether --data has a network.
+func (d *devnet) exists() bool {
+	_, err := os.Stat(filepath.Join(d.data, "genesis.json"))
+	return d.data != "" && err == nil
 }
 
 // checkExisting refuses flags that contradict an existing network, whose nodes and rules are fixed by its genesis.
@@ -70,10 +78,12 @@ func (d *devnet) checkExisting() error {
 	rules := pflag.NewFlagSet("", pflag.ContinueOnError)
 	genesis.AddParamFlags(rules, &g.Params)
 	rules.VisitAll(func(f *pflag.Flag) { is[f.Name] = f.Value.String() })
-	if !beganWithVersion3(d.data) {
-		is["protocol"] = strconv.FormatUint(g.Params.Version(), 10)
+	initial := cmp.Or(initialProtocol(d.data), g.Params.Version())
+	is["protocol"] = strconv.FormatUint(initial, 10)
+	if asked, _ := d.flags.GetUint64("protocol"); asked == chain.Version3 && initial > asked {
+		delete(is, "protocol") // the command that made the network works again
 	}
-	all := []error{d.checkDemo(&g.Params, beganWithVersion3(d.data))}
+	all := []error{d.checkDemo(&g.Params, beganWithAssets(d.data))}
 	d.flags.Visit(func(f *pflag.Flag) {
 		if has, fixed := is[f.Name]; fixed && has != f.Value.String() {
 			all = append(all, fmt.Errorf("--%s %s: the network that is kept in %s has %s, which stays; leave the flag out, or name another --data",

@@ -25,9 +25,9 @@ func TestDevnetRefusesWhatCannotWorkBeforeItWritesAnything(t *testing.T) {
 		{"--set-delay 1: it must be from 2", "--set-delay 1"},
 		{"--demo needs a network with protocol version 3", "--demo --seed-roles"},
 		{"--demo needs a network with protocol version 3", "--demo --min-txs 2"},
-		{"--protocol 1: every new chain has protocol version 3", "--seed-roles --protocol 1"},
-		{"--protocol 2: every new chain has protocol version 3", "--protocol 2"},
-		{"--upgrade 3@1000: a new network has protocol version 3", "--upgrade 3@1000"},
+		{"--protocol 1: every new chain has protocol version 4", "--seed-roles --protocol 1"},
+		{"--protocol 2: every new chain has protocol version 4", "--protocol 2"},
+		{"--upgrade 3@1000: a new network has protocol version 4", "--upgrade 3@1000"},
 		{"--api-port 0", "--protocol 3 --upgrade 3@1 --api-port 0"}, // only the port is refused
 		{"--desk-port 8060: give one", "--demo --nodes 11"},
 		{"--api-port 0", "--api-port 0"},

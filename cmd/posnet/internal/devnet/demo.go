@@ -37,9 +37,9 @@ func (d *devnet) useDemoDir() error {
 }
 
 // checkDemo refuses a chain without assets, or one on which a single payment does not become final at once.
-func (d *devnet) checkDemo(p *chain.Params, hasVersion3 bool) error {
-	if d.demo && (!hasVersion3 || p.MinTxs != 1 || p.MaxIdle == 0) {
-		return errors.New("--demo needs a network with protocol version 3, --min-txs 1 and a --max-idle above 0: " +
+func (d *devnet) checkDemo(p *chain.Params, hasAssets bool) error {
+	if d.demo && (!hasAssets || p.MinTxs != 1 || p.MaxIdle == 0) {
+		return errors.New("--demo needs a network with protocol version 3 or later, --min-txs 1 and a --max-idle above 0: " +
 			"leave out the flags that change these, or name another --data")
 	}
 	return nil

@@ -87,6 +87,9 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			d.out = cmd.OutOrStdout()
+			if !d.exists() {
+				genesis.WarnOfProtocolFlag(cmd)
+			}
 			if d.seedRoles {
 				d.setSeedRoles()
 			}
@@ -106,7 +109,7 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 	f.Var((*cli.AmountFlag)(&d.stake), "stake", "`POS` each validator begins with at stake")
 	f.BoolVar(&d.seedRoles, "seed-roles", false, "run the three nodes and the rules that 'posnet sample' is written for")
 	f.BoolVar(&d.logs, "logs", false, "show the nodes' log lines, each with its node's name")
-	f.StringVar(&d.upgrade, "upgrade", "", "`VERSION@HEIGHT`, such as 3@1000: move a chain that is kept to the next version of the protocol from that height on")
+	f.StringVar(&d.upgrade, "upgrade", "", "`VERSION@HEIGHT`, such as 4@1000: move a chain that is kept to the next version of the protocol from that height on")
 	cli.IPVar(f, &d.ip, "ip", "127.0.0.1",
 		"`address` to listen on: 127.0.0.1, or 0.0.0.0 in a container, which exposes all ports and the faucet")
 	f.IntVar(&d.apiPort, "api-port", 8050, "first `port` of the APIs")
@@ -308,7 +311,7 @@ func (d *devnet) ready(ctx context.Context) ([]*api.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	needsBlock := beganWithVersion3(d.dir) && g.Params.MaxIdle > 0 // nodes accept the new kinds only after block 1
+	needsBlock := beganWithAssets(d.dir) && g.Params.MaxIdle > 0 // nodes accept the new kinds only after block 1
 	own, nodes := g.Hash(), make([]*api.Node, d.nodes)
 	for i := range nodes {
 		c, err := client.Options{Isolated: true}.New(d.url(i))
@@ -366,7 +369,7 @@ func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
 	if !inPairs { // it sends one transfer at a time, and a block needs two
 		add(nil, "bench", "--key-file", d.faucet(), "--target", strings.Join(urls, ","))
 	}
-	if beganWithVersion3(d.dir) && !inPairs {
+	if beganWithAssets(d.dir) && !inPairs {
 		add(at, "desk", "--accounts", d.faucet())
 	}
 	dir := terminal.Line(d.dir)

@@ -24,14 +24,18 @@ func TestADevnetKeepsTheProtocolThatItBeganWith(t *testing.T) {
 		}
 	}
 
-	open("3@1")
-	clitest.Refused(t, NewCommand(), "has 3, which stays", "--data", dir, "--protocol", "2")
+	open("4@1")
+	clitest.Refused(t, NewCommand(), "has 4, which stays", "--data", dir, "--protocol", "2")
 
-	// A stored network of version 2 differs only in this file.
-	require.NoError(t, os.Remove(filepath.Join(dir, version3File)))
+	// Stored networks of versions 3 and 2 differ only in this file.
+	require.NoError(t, os.Rename(filepath.Join(dir, "protocol-4"), filepath.Join(dir, "protocol-3")))
+	open("3@1")
+	clitest.Refused(t, NewCommand(), "has 3, which stays", "--data", dir, "--protocol", "4")
+
+	require.NoError(t, os.Remove(filepath.Join(dir, "protocol-3")))
 	open("")
 	clitest.Refused(t, NewCommand(), "has 2, which stays", "--data", dir, "--protocol", "3")
-	clitest.Refused(t, NewCommand(), "--demo needs a network with protocol version 3", "--data", dir, "--demo")
+	clitest.Refused(t, NewCommand(), "--demo needs a network with protocol version 3 or later", "--data", dir, "--demo")
 
 	_, err := clitest.Run(t, NewCommand(), "--data", dir, "--protocol", "2", "--upgrade", "3@1000", "--api-port", "0")
 	if err == nil || !strings.HasPrefix(err.Error(), "--api-port 0") {
@@ -39,10 +43,12 @@ func TestADevnetKeepsTheProtocolThatItBeganWith(t *testing.T) {
 	}
 }
 
-func TestADevnetOfAReleaseKeepsVersion3(t *testing.T) {
+func TestADevnetOfAReleaseKeepsVersion3UntilItIsUpgraded(t *testing.T) {
 	t.Parallel()
-	d := &devnet{dir: "testdata/0.4.0"}
-	if got := d.nodeUpgrade(); got != "3@1" {
-		t.Errorf("its nodes get the upgrade %q, want 3@1", got)
+	for flag, want := range map[string]string{"": "3@1", "3@500": "3@1", "4@500": "4@500"} {
+		d := &devnet{dir: "testdata/0.4.0", upgrade: flag}
+		if got := d.nodeUpgrade(); got != want {
+			t.Errorf("with --upgrade %q, its nodes get %q, want %q", flag, got, want)
+		}
 	}
 }

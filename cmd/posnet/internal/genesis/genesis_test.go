@@ -41,11 +41,11 @@ func TestNetworkIsSetUpByHand(t *testing.T) {
 	hash := strings.TrimSpace(clitest.Must(t, commands.New(), "genesis", "hash", at("genesis.json")))
 	clitest.Shows(t, out, hash, "after the first block, which needs 2 transfers")
 	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", at("genesis.json")), hash, "1000.5 POS", "25 POS", "0.002 POS", "protocol version", "unbonding", "7d")
-	if g.Protocol != chain.Version3 {
+	if g.Protocol != chain.Version4 {
 		t.Errorf("nodes read the protocol %d", g.Protocol)
 	}
 	for _, older := range []string{"1", "2"} {
-		clitest.Refused(t, commands.New(), "every new chain has protocol version 3", "genesis", "create", "--protocol", older)
+		clitest.Refused(t, commands.New(), "every new chain has protocol version 4", "genesis", "create", "--protocol", older)
 	}
 	clitest.Refused(t, commands.New(), "--min-txs 0: it must be from 1", "genesis", "create", "--min-txs", "0")
 	clitest.Refused(t, commands.New(), "--unbonding 0s: it must be from 1ms to 90d", "genesis", "create", "--unbonding", "0")

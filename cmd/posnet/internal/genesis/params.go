@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -23,14 +24,14 @@ func AddParamFlags(f *pflag.FlagSet, p *chain.Params) {
 	f.Var((*cli.AmountFlag)(&p.Staking.MinStake), "min-stake", "`POS` that a validator needs to be in the set")
 	f.Uint64Var(&p.Staking.AbsentLimit, "absent-limit", p.Staking.AbsentLimit,
 		"missed `turns` in a row after which a validator leaves the set; 0: never")
-	f.Uint64("protocol", chain.Version3, "`version` of the protocol that the chain begins with")
+	f.Uint64("protocol", chain.HeaderVersion, "`version` of the protocol that the chain begins with")
 	f.Lookup("protocol").Hidden = true // a new chain has no choice
 }
 
 // CheckParamFlags refuses rules that a new chain cannot have, and names their flags.
 func CheckParamFlags(f *pflag.FlagSet, p *chain.Params) error {
-	if version, _ := f.GetUint64("protocol"); version != chain.Version3 {
-		return fmt.Errorf("--protocol %d: every new chain has protocol version 3: leave the flag out", version)
+	if version, _ := f.GetUint64("protocol"); version < chain.Version3 || version > chain.HeaderVersion {
+		return fmt.Errorf("--protocol %d: every new chain has protocol version %d: leave the flag out", version, chain.HeaderVersion)
 	}
 
 	err := p.CheckSettings()
@@ -38,6 +39,15 @@ func CheckParamFlags(f *pflag.FlagSet, p *chain.Params) error {
 		return fmt.Errorf("--%s %s: it must be from %s to %s", paramFlags[bad.Name], bad.Value, bad.Min, bad.Max)
 	}
 	return err
+}
+
+// WarnOfProtocolFlag says that a new chain ignores --protocol 3. The flag is accepted because the manual of release
+// 0.11.0 has it, for what was then the newest version.
+func WarnOfProtocolFlag(cmd *cobra.Command) {
+	if version, _ := cmd.Flags().GetUint64("protocol"); version == chain.Version3 {
+		cli.Warn(cmd, fmt.Sprintf("--protocol %d has no effect: every new chain has protocol version %d, which all its nodes must support",
+			version, chain.HeaderVersion))
+	}
 }
 
 // paramFlags maps the name of a parameter to its flag in [AddParamFlags].

@@ -19,20 +19,38 @@ import (
 
 var statesVersion3 = regexp.MustCompile(`(?m)^protocol version +3$`)
 
-func TestProtocol3KeepsTheHashAndChangesTheFingerprint(t *testing.T) {
+const protocol3Fixtures = "testdata/protocol-3/"
+
+// withProtocol is a file of protocol3Fixtures that states another version.
+func withProtocol(name, version string) []byte {
+	return regexp.MustCompile(`(protocol"?: "?)3`).ReplaceAll(must(os.ReadFile(protocol3Fixtures+name)), []byte("${1}"+version))
+}
+
+// The command is that of the manual of release 0.11.0.
+func TestANewChainHasVersion4WhichKeepsTheHashAndChangesTheFingerprint(t *testing.T) {
 	t.Parallel()
-	const fixtures = "testdata/protocol-3/"
 	dir := t.TempDir()
 	one, list := released+"identity.json", released+"identities.json"
-	said := clitest.Must(t, commands.New(), "genesis", "create", "--protocol", "3", "--time", "2026-01-05", "--chain-id", "trade",
+	said, warned := streams(t, "genesis", "create", "--protocol", "3", "--time", "2026-01-05", "--chain-id", "trade",
 		"--private-chain=false", "--invitation", filepath.Join(dir, "trade.yaml"), "--out", filepath.Join(dir, "genesis.json"), "--absent-limit", "1000",
 		"--validator", one+"=2000", "--account", one+"=10", "--validator", list+"=1000", "--account", list+"=10")
-	clitest.Shows(t, said, releasedGenesisHash, "fingerprint 333d-1318-1116-766a-51e6")
+	clitest.Shows(t, string(said), releasedGenesisHash, "fingerprint 8e1f-b05f-aeec-d200-66f0")
+	clitest.Shows(t, warned, "--protocol 3 has no effect")
 
 	for _, name := range []string{"trade.yaml", "genesis.json"} {
-		if made := must(os.ReadFile(filepath.Join(dir, name))); string(made) != string(must(os.ReadFile(fixtures+name))) {
+		if made := must(os.ReadFile(filepath.Join(dir, name))); string(made) != string(withProtocol(name, "4")) {
 			t.Errorf("the format of %s has changed:\n%s", name, made)
 		}
+	}
+}
+
+func TestFilesWithProtocol3KeepTheirVersionAndFingerprint(t *testing.T) {
+	t.Parallel()
+	const fixtures = protocol3Fixtures
+	dir := t.TempDir()
+	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", fixtures+"trade.yaml"), "333d-1318-1116-766a-51e6")
+
+	for _, name := range []string{"trade.yaml", "genesis.json"} {
 		if g := must(genesis.Read(fixtures + name)); g.Protocol != chain.Version3 {
 			t.Errorf("nodes read the protocol %d in %s", g.Protocol, name)
 		}
@@ -40,9 +58,8 @@ func TestProtocol3KeepsTheHashAndChangesTheFingerprint(t *testing.T) {
 			t.Errorf("%s is shown as\n%s", name, shown)
 		}
 
-		edited := regexp.MustCompile(`(protocol"?: "?)3`).ReplaceAll(must(os.ReadFile(fixtures+name)), []byte("${1}4"))
-		os.WriteFile(filepath.Join(dir, name), edited, 0o600)
-		clitest.Refused(t, commands.New(), "protocol 4: leave it out", "genesis", "show", filepath.Join(dir, name))
+		os.WriteFile(filepath.Join(dir, name), withProtocol(name, "5"), 0o600)
+		clitest.Refused(t, commands.New(), "protocol 5: leave it out", "genesis", "show", filepath.Join(dir, name))
 	}
 }
 
