@@ -30,7 +30,12 @@ type recoverable struct {
 
 func newRecoverable(t *testing.T, spec string) *recoverable {
 	t.Helper()
-	w := &recoverable{fakeCluster: newFakeCluster(t, spec), reports: map[int32]func(*chainclient.Node){}}
+	return recoverableOf(newFakeCluster(t, spec))
+}
+
+func recoverableOf(cluster *fakeCluster) *recoverable {
+	cluster.t.Helper()
+	w := &recoverable{fakeCluster: cluster, reports: map[int32]func(*chainclient.Node){}}
 	w.restartOperator()
 	w.untilReady(w.r)
 	w.run(2, HeightInterval)

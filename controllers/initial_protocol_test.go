@@ -177,7 +177,7 @@ func TestAChainGetsVersion3OnlyByAnUpgradeOnceItExists(t *testing.T) {
 		w.rounds(r, 1)
 		w.wantLiveUpgrade("")
 	}
-	w.wantProtocol(2, "the nodes support version 3")
+	w.wantProtocol(2, "set spec.upgrade.version to 3")
 
 	height := w.height() + 50
 	w.edit(func(n *v1alpha1.PoSNetwork) {

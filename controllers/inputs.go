@@ -136,6 +136,7 @@ func upgradeInput(o *view.Observation) *upgrade.Input {
 		PodTemplate:      o.PodTemplate(),
 		Chain:            o.Chain,
 		ScheduledUpgrade: o.ScheduledUpgrade,
+		Resuming:         o.Restore.Active || o.Recovery.UnderWay() || o.Liveness().SkipsBlocks(),
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/upgrade"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -104,16 +105,16 @@ func TestStatusShowsHowFarAnUpgradeOfTheProtocolIs(t *testing.T) {
 	}
 	ready, wants := &api.Protocol{Known: 2, Version: 1}, &api.Protocol{Known: 2, Version: 1, Upgrade: 500}
 	for want, pods := range map[string][]*view.Pod{
-		"spec.upgrade switches the chain to it":              {pod(0, ready), pod(1, ready)},
+		"set spec.upgrade.version to 2; with":                {pod(0, ready), pod(1, ready)},
 		"only validator 1 would switch to version 2":         {pod(0, ready), pod(1, wants)},
 		"the nodes switch to version 2 at height 500":        {pod(0, wants), pod(1, wants)},
 		"is possible once the image of validator 0 is newer": {pod(0, nil), pod(1, ready)},
 	} {
-		if got := protocolStatus(pods, ""); got == nil || got.Version != 1 || !strings.Contains(got.Message, want) {
+		if got := protocolStatus(pods, upgrade.Decision{}); got == nil || got.Version != 1 || !strings.Contains(got.Message, want) {
 			t.Errorf("status is %+v, want %q", got, want)
 		}
 	}
-	if got := protocolStatus((view.Pods{{}, {Node: &api.Node{}}}).WithGenesis(), ""); got != nil {
+	if got := protocolStatus((view.Pods{{}, {Node: &api.Node{}}}).WithGenesis(), upgrade.Decision{}); got != nil {
 		t.Errorf("status is %+v before there is a chain", got)
 	}
 }

@@ -40,7 +40,11 @@ func lostCluster(t *testing.T) *restorable {
 
 func lostClusterWith(t *testing.T, spec string) *restorable {
 	t.Helper()
-	old := newRecoverable(t, `{}`)
+	return lostClusterOf(t, newRecoverable(t, `{}`), spec)
+}
+
+func lostClusterOf(t *testing.T, old *recoverable, spec string) *restorable {
+	t.Helper()
 	w := restorableOf(&recoverable{fakeCluster: newFakeCluster(t, spec)}, old)
 	w.ledger = old.ledger
 	w.must(w.api.Create(t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "books"}}))

@@ -90,7 +90,7 @@ func (r *Reconciler) writeStatus(
 }
 
 // statusChanged reports whether next is worth a write. The height changes all the time, so a greater one alone counts
-// only every HeightInterval. Of the protocol, only a higher version counts: a newer operator may describe it otherwise.
+// only every HeightInterval. Of the protocol, only another version counts: a newer operator may describe it otherwise.
 func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 	frozen := next.DeepCopy()
 	frozen.Height, frozen.HeightTime, frozen.Protocol = old.Height, old.HeightTime, old.Protocol
@@ -100,7 +100,7 @@ func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 	if !equality.Semantic.DeepEqual(old, frozen) {
 		return true
 	}
-	if old.Protocol != nil && next.Protocol != nil && next.Protocol.Version > old.Protocol.Version {
+	if old.Protocol != nil && next.Protocol != nil && next.Protocol.Version != old.Protocol.Version {
 		return true
 	}
 	if next.Height == old.Height {
@@ -146,7 +146,6 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	if o.Recovery.List != nil || d.scale.Replicas > 0 { // otherwise the reconcile has ended before it read the records
 		next.Recovery = o.Recovery.Status()
 	}
-	next.Protocol = cmp.Or(protocolStatus(o.Pods.WithGenesis(), d.upgrade.Waits), next.Protocol)
 
 	facts := conditionFacts(o, d, out, found)
 	next.Progress, facts.Wait.Overdue = r.checkProgress(o, d, facts)
@@ -163,6 +162,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	r.Config.installation().AdviseCompanionsOnDomain(d.workload.Input.ClusterDomain, next)
 	r.fillCertificates(n, &o.TLS, next)
 	next.Restore = o.Restore.Status
+	r.fillProtocol(o, d.upgrade, next)
 	next.Reason = withRestoreReason(policy.Reason(next.Conditions), next.Restore)
 	warnings.Fill(next, now)
 	return next

@@ -156,7 +156,8 @@ func TestTheOriginalKeyOfTheTreasuryWorksAsOneOfSeveral(t *testing.T) {
 func TestANetworkThatHasJoinedKeepsItsTreasuryWithANewKey(t *testing.T) {
 	t.Parallel()
 	w, r, _ := joined(t)
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Upgrade = &v1alpha1.UpgradeSpec{Version: 3, Height: 1} })
+	height := int64(w.height() + 1)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Upgrade = &v1alpha1.UpgradeSpec{Version: 3, Height: height} })
 	w.rounds(r, 3)
 	treasury, next := w.treasuryAddress().String(), w.newKey()
 	w.changeTreasuryKeys(w.storedTreasuryKey(), 1, next)

@@ -108,7 +108,7 @@ type DeskStatus struct {
 	// awaitsRecords means that a restore has yet to bring its records back. Keep the backup's key in the cluster until then.
 	AwaitsRecords bool `json:"awaitsRecords,omitempty"`
 
-	// message is why the state is not Serving.
+	// message is why the state is not Serving, or how the desk waits for a switch of the protocol.
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message,omitempty"`
 }

@@ -87,7 +87,7 @@ type UpgradeSpec struct {
 	Version int64 `json:"version"`
 
 	// height of the first block with that version. Default: about a minute ahead, and at least 50 blocks. If the chain has validators
-	// outside this PoSNetwork, set the same height everywhere.
+	// outside this PoSNetwork, set the same height everywhere. It must then be ahead of the chain, unless that has halted.
 	// +kubebuilder:validation:Minimum=1
 	Height int64 `json:"height,omitempty"`
 }
@@ -157,7 +157,7 @@ type ParamsSpec struct {
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="minFee is part of the genesis and cannot change"
 	MinFee POS `json:"minFee,omitempty"`
 
-	// blockReward is minted for forgers and their stakers: every ten seconds in protocol version 3, and with each block before.
+	// blockReward is minted for forgers and their stakers: every ten seconds from protocol version 3 on, and with each block before.
 	// In versions 1 and 2, leave it at "0": a staker could mint rewards by sending cheap transfers to itself.
 	// +kubebuilder:default="0"
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="blockReward is part of the genesis and cannot change"

@@ -11,8 +11,8 @@ type PoSNetworkStatus struct {
 
 	// conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
 	// BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks;
-	// DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected, StorageSufficient and
-	// LedgerProtected while they are False.
+	// DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected, StorageSufficient,
+	// LedgerProtected and ProtocolCurrent while they are False.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`

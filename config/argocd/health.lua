@@ -48,10 +48,10 @@ end
 
 -- The conditions of what the spec declares beside the chain. False is a failure, unless the reason is one of the following.
 local declared = {"BackedUp", "BooksCurrent", "DesksReady", "ClientsReady", "CertificatesReady", "StorageSynced", "DrainsProtected",
-  "StorageSufficient", "LedgerProtected"}
+  "StorageSufficient", "LedgerProtected", "ProtocolCurrent"}
 -- The owner has chosen these, or may leave them as they are.
 local harmless = {NotConfigured = true, Rehearsal = true, Paused = true, StorageDiffers = true, DrainsUnprotected = true,
-  PrivacyUnstated = true}
+  PrivacyUnstated = true, ProtocolOutdated = true}
 -- These end by themselves.
 local passing = {UpdatingTokens = true, AwaitsProtection = true}
 
@@ -73,7 +73,7 @@ if #failures > 0 then
 elseif #waits > 0 and health.status == "Healthy" then
   health = {status = progressing, message = table.concat(waits, "; ")}
 end
--- It also has what is no failure, such as StakeDiffers and OtherChain.
+-- It also has what is no failure, such as StakeDiffers, OtherChain and ProtocolOutdated.
 if (status.warning or "") ~= "" then
   health.message = health.message .. " (warning: " .. status.warning .. ")"
 end

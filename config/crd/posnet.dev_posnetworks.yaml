@@ -1378,7 +1378,7 @@ spec:
                   blockReward:
                     default: "0"
                     description: |-
-                      blockReward is minted for forgers and their stakers: every ten seconds in protocol version 3, and with each block before.
+                      blockReward is minted for forgers and their stakers: every ten seconds from protocol version 3 on, and with each block before.
                       In versions 1 and 2, leave it at "0": a staker could mint rewards by sending cheap transfers to itself.
                     maxLength: 20
                     pattern: ^(0|[1-9][0-9]{0,12})(\.[0-9]{1,6})?$
@@ -2405,7 +2405,7 @@ spec:
                   height:
                     description: |-
                       height of the first block with that version. Default: about a minute ahead, and at least 50 blocks. If the chain has validators
-                      outside this PoSNetwork, set the same height everywhere.
+                      outside this PoSNetwork, set the same height everywhere. It must then be ahead of the chain, unless that has halted.
                     format: int64
                     minimum: 1
                     type: integer
@@ -2853,8 +2853,8 @@ spec:
                 description: |-
                   conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
                   BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks;
-                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected, StorageSufficient and
-                  LedgerProtected while they are False.
+                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret; DrainsProtected, StorageSufficient,
+                  LedgerProtected and ProtocolCurrent while they are False.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2928,7 +2928,8 @@ spec:
                         then.
                       type: boolean
                     message:
-                      description: message is why the state is not Serving.
+                      description: message is why the state is not Serving, or how
+                        the desk waits for a switch of the protocol.
                       maxLength: 1024
                       type: string
                     name:

@@ -58,22 +58,31 @@ func TestAReleasedChainMovesToVersion2(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(live, "upgrade"), []byte("3@1"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	network.reachesProtocol(0, chain.Version3)
+	network.reachesProtocol(0, version)
 	network.payWithTicket(0, 1)
 }
 
 // Four owners agree on a height. One of them is offline then, and never sets it.
-func TestAChainOfFourOwnersMovesToVersion3(t *testing.T) {
+func TestAChainOfFourOwnersMovesToTheNextVersion(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("runs four nodes")
 	}
+	for _, version := range []uint64{chain.Version3, chain.Version4} {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { fourOwnersMoveTo(t, version) })
+	}
+}
+
+func fourOwnersMoveTo(t *testing.T, version uint64) {
 	const height, late = 3, 3
 	network := newTestNet(t, 4, func(p *chain.Params) { p.MaxIdle = 0 }) // one block for each transfer
+	if version > chain.Version3 {
+		network.beginWith(version - 1)
+	}
 	network.tune = func(i int, cfg *node.Config) {
 		cfg.Owner = fmt.Sprint("owner-", i)
 		if i != late {
-			cfg.Upgrade = fmt.Sprint("3@", height)
+			cfg.Upgrade = fmt.Sprintf("%d@%d", version, height)
 		}
 	}
 	for i := range 4 {
@@ -84,16 +93,16 @@ func TestAChainOfFourOwnersMovesToVersion3(t *testing.T) {
 	network.stop(late)
 	network.transfer(0, 2)
 	network.transfer(0, 3)
-	network.reachesProtocol(0, chain.Version3)
+	network.reachesProtocol(0, version)
 	network.payWithTicket(0, 1)
 
 	// Without the first owner, the quorum needs the late one.
 	network.start(late)
-	network.reachesProtocol(late, chain.Version3)
+	network.reachesProtocol(late, version)
 	network.stop(0)
 	network.payWithTicket(late, 2)
 
-	for at, want := range map[uint64]uint64{height - 1: 2, height: 3} {
+	for at, want := range map[uint64]uint64{height - 1: version - 1, height: version} {
 		var b struct{ Header struct{ Version uint64 } }
 		network.get(late, fmt.Sprint("blocks/", at), &b)
 		if b.Header.Version != want {
@@ -111,7 +120,7 @@ func (network *testNet) reachesProtocol(i int, version uint64) {
 	})
 }
 
-// payWithTicket waits until a transfer is final that only protocol version 3 accepts.
+// payWithTicket waits until a transfer is final that needs protocol version 3 or later.
 func (network *testNet) payWithTicket(i int, ticket uint64) {
 	network.t.Helper()
 	network.sign(i, chain.Tx{
@@ -120,17 +129,29 @@ func (network *testNet) payWithTicket(i int, ticket uint64) {
 	}, "?wait=final")
 }
 
-func TestAGenesisFileAloneGivesAChainVersion3(t *testing.T) {
-	t.Parallel()
-	network := newTestNet(t, 1, func(p *chain.Params) { p.MaxIdle = 0 })
-	network.genesis.Protocol = chain.Version3
+// beginWith makes the genesis file ask for a version.
+func (network *testNet) beginWith(version uint64) {
+	network.t.Helper()
+	network.genesis.Protocol = version
 	file, err := network.genesis.MarshalFileWithProtocol()
 	if err == nil {
 		err = os.WriteFile(network.file, file, 0o600)
 	}
 	if err != nil {
-		t.Fatal(err)
+		network.t.Fatal(err)
 	}
+}
+
+func TestAGenesisFileAloneGivesAChainItsVersion(t *testing.T) {
+	t.Parallel()
+	for _, version := range []uint64{chain.Version3, chain.Version4} {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { beginsByItsFile(t, version) })
+	}
+}
+
+func beginsByItsFile(t *testing.T, version uint64) {
+	network := newTestNet(t, 1, func(p *chain.Params) { p.MaxIdle = 0 })
+	network.beginWith(version)
 
 	network.start(0)
 	var served chain.Genesis
@@ -142,5 +163,5 @@ func TestAGenesisFileAloneGivesAChainVersion3(t *testing.T) {
 	network.file = "" // only the first start needs it
 	network.start(0)
 	network.transfer(0, 1)
-	network.reachesProtocol(0, chain.Version3)
+	network.reachesProtocol(0, version)
 }

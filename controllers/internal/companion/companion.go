@@ -18,7 +18,7 @@
 //
 // A Deployment or a CronJob that works keeps its template while the declared pod cannot start. The other objects are
 // applied all the same, and [Spec].Stopped always takes effect. A Deployment that works also keeps its image and its
-// choice of machines while those of the nodes are [Runner].Untried.
+// choice of machines while those of the nodes are [Runner].Untried. Any Deployment keeps its image with [Spec].KeepsImage.
 //
 // A platform may add containers to a pod. Only the companion's own counts, which has its name; see sidecars.go.
 //
@@ -92,6 +92,8 @@ type Spec struct {
 	Beside string
 	// Stopped keeps its objects, and starts no pod.
 	Stopped bool
+	// KeepsImage leaves an existing Deployment the image that it has, instead of that of the nodes.
+	KeepsImage bool
 }
 
 // Desk is an approval desk that a companion reads.
@@ -119,6 +121,8 @@ type State struct {
 	Host string
 	// Ready means that the container of that pod passes its readiness probe.
 	Ready bool
+	// KeptImage is the image that it has instead of that of the nodes, because of [Spec].KeepsImage; otherwise empty.
+	KeptImage string
 
 	// Done means that a companion with [Spec].Once has succeeded. Output is then what it has written to [OutputFile].
 	Done   bool

@@ -43,6 +43,7 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 	case applyErr == nil && p.lacks == "": // without its ConfigMap, the Pod would never be removed
 		state, err = r.runOnce(ctx, &spec, p.pod)
 	}
+	state.KeptImage = p.keptImage
 	if p.lacks != "" {
 		state.Problem, state.neverStarted = p.lacks, false
 	}
@@ -80,6 +81,7 @@ func (s State) With(err error) State {
 type plan struct {
 	pod        *corev1.PodTemplateSpec
 	placement  []byte // of that pod, see [placementAnnotation]
+	keptImage  string // see [State].KeptImage
 	connection connection
 	lacks      string // the first valid setting, object or key that its pod needs and does not have, with the remedy
 	works      bool   // that pod would not start, and the Deployment or the CronJob works as it is
@@ -92,7 +94,11 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 	if err != nil {
 		return p, err
 	}
-	p.pod, err = r.provenTemplate(ctx, spec, p.connection.nodes)
+	p.keptImage, err = r.keptImage(ctx, spec)
+	if err != nil {
+		return p, err
+	}
+	p.pod, err = r.provenTemplate(ctx, spec, p.connection.nodes, p.keptImage)
 	if err != nil {
 		return p, err
 	}

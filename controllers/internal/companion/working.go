@@ -1,6 +1,7 @@
 package companion
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -69,11 +70,32 @@ func (r *Runner) isWorking(ctx context.Context, spec *Spec) (bool, error) {
 	return slices.ContainsFunc(pods, func(p corev1.Pod) bool { return ownContainer(&p).State.Running != nil }), err
 }
 
+// keptImage is the declared image of a Deployment with [Spec].KeepsImage, stopped or not. It is empty if that is the
+// image of the nodes, or if there is no Deployment.
+func (r *Runner) keptImage(ctx context.Context, spec *Spec) (string, error) {
+	if !spec.KeepsImage {
+		return "", nil
+	}
+	live, n := &appsv1.Deployment{}, r.Nodes.Network
+	found, err := r.Cluster.Get(ctx, ObjectName(n.Name, spec.Name), live)
+	if err != nil || !found || !metav1.IsControlledBy(live, n) {
+		return "", err
+	}
+
+	kept, err := r.declaredPlacement(ctx, spec, &live.Spec.Template.Spec)
+	if err != nil || kept.Image == r.Nodes.Image {
+		return "", err
+	}
+	return kept.Image, nil
+}
+
 // provenTemplate is [podTemplate] with the image and the choice of machines of a Deployment that works, until a node has
-// started with the new ones.
-func (r *Runner) provenTemplate(ctx context.Context, spec *Spec, nodes []string) (*corev1.PodTemplateSpec, error) {
+// started with the new ones. keptImage may be empty.
+func (r *Runner) provenTemplate(ctx context.Context, spec *Spec, nodes []string, keptImage string) (*corev1.PodTemplateSpec, error) {
+	in := r.Nodes
+	in.Image = cmp.Or(keptImage, in.Image)
 	if !r.Untried || spec.Schedule != "" || spec.Once {
-		return podTemplate(r.Nodes, spec, nodes)
+		return podTemplate(in, spec, nodes)
 	}
 	live, err := r.findActive(ctx, spec)
 	if err != nil {
@@ -85,14 +107,13 @@ func (r *Runner) provenTemplate(ctx context.Context, spec *Spec, nodes []string)
 	}
 	fails := slices.ContainsFunc(pods, func(p corev1.Pod) bool { return podState(&p, r.Now).Problem != "" })
 	if live == nil || fails { // the change may be its remedy
-		return podTemplate(r.Nodes, spec, nodes)
+		return podTemplate(in, spec, nodes)
 	}
 
 	kept, err := r.declaredPlacement(ctx, spec, live.pod)
 	if err != nil {
 		return nil, err
 	}
-	in := r.Nodes
 	in.Image = kept.Image
 	pod, err := podTemplate(in, spec, nodes)
 	if err != nil {

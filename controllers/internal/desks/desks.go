@@ -38,7 +38,10 @@ type Input struct {
 	Stopped bool
 	// Held says why no desk may run after a restore; empty if they may.
 	Held string
-	Now  time.Time
+	// AheadOfChain means that the chain lacks version 4 of the protocol, and that the nodes' image may support it. A desk
+	// with such an image takes no new request, so an existing one keeps its image.
+	AheadOfChain bool
+	Now          time.Time
 }
 
 // Result is for the status of a network.
@@ -150,6 +153,7 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 		Port:        port,
 		Ingress:     desk.Ingress,
 		Stopped:     in.Stopped || in.Held != "",
+		KeepsImage:  in.AheadOfChain,
 	}
 	if desk.Service != nil {
 		spec.ServiceAnnotations = desk.Service.Annotations

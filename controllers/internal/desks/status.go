@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -37,11 +38,15 @@ func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State, awaitsRec
 		s.State = v1alpha1.DeskFailing
 		s.Message = companion.CannotRun + companion.WithFields(state.Problem, "spec.desks[].", fields)
 	case state.Ready:
-		s.State = v1alpha1.DeskServing
+		s.State, s.Message = v1alpha1.DeskServing, switchNote(in, desk, state)
 		return s
 	default:
 		unready := fmt.Sprintf("its pod is not ready, and kubectl logs deployment/%s shows why", objectName(in, desk))
 		s.State, s.Message = v1alpha1.DeskStarting, cmp.Or(state.Waits, unready)
+	}
+
+	if state.KeptImage != "" { // which may be the cause
+		s.Message += "; " + switchNote(in, desk, state)
 	}
 
 	if mayWait := in.Genesis == "" || in.Network.Spec.Paused; mayWait {
@@ -52,6 +57,19 @@ func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State, awaitsRec
 		s.State = v1alpha1.DeskFailing
 	}
 	return s
+}
+
+// switchNote says how a desk waits for version 4 of the protocol; empty if it does not.
+func switchNote(in *Input, desk *v1alpha1.DeskSpec, state companion.State) string {
+	switch {
+	case state.KeptImage != "":
+		return fmt.Sprintf("it keeps the image %s until the chain has version 4 of the protocol, or Deployment %s is deleted",
+			state.KeptImage, objectName(in, desk))
+	case in.AheadOfChain && apimeta.IsStatusConditionFalse(in.Network.Status.Conditions, v1alpha1.ConditionProtocolCurrent):
+		return "it serves existing requests, but new ones need version 4 of the protocol: " +
+			"set spec.upgrade.version, as the condition ProtocolCurrent says"
+	}
+	return ""
 }
 
 // unreadySince is the time in the last status, or else the present one.

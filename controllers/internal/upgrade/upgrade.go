@@ -22,6 +22,8 @@ type Input struct {
 	PodTemplate      *view.PodTemplate
 	Chain            *view.Chain
 	ScheduledUpgrade string
+	// Resuming means that a restore or a recovery is under way, up to its last empty block.
+	Resuming bool
 }
 
 const (
@@ -33,6 +35,9 @@ const (
 	// paceInterval is over which the pace of the chain is measured.
 	paceInterval = 10 * time.Second
 )
+
+// choosingHeight is what scheduling waits for while the pace of the chain is measured.
+const choosingHeight = "the operator chooses a height"
 
 // Decision is when the chain switches to the version of the protocol in spec.upgrade.
 type Decision struct {
@@ -74,19 +79,27 @@ func (in *Input) Decide(pace PaceSample, initial uint64, now time.Time) (d Decis
 	if in.Chain == nil {
 		return d, nil
 	}
+	// The stake is still that of lost validators. And empty blocks come so fast that their pace would put the switch days
+	// ahead, with no pod replaced until then. An agreed height cannot wait, since other owners switch there.
+	if in.Resuming && want.Height == 0 {
+		return Decision{Waits: "the restore or recovery ends first"}, nil
+	}
 
 	switch why, passes := in.upgradeRefused(want, initial); {
 	case passes:
 		d.Waits = why
 	case why != "":
+		d.Waits = why
 		found.Add(v1alpha1.ReasonUpgradeRefused,
 			"the chain stays at version %d of the protocol: %s; see docs/upgrading.md#upgrade-the-protocol",
 			in.Validators.Protocol(), why)
 	case want.Height > 0:
 		d.Schedule = view.UpgradeSchedule(want.Version, uint64(want.Height))
 	case pace.at.IsZero() || now.Sub(pace.at) > time.Hour:
-		d.Pace = PaceSample{height: in.Chain.Status.Height, at: now} // start to measure
-	case now.Sub(pace.at) >= paceInterval:
+		d.Waits, d.Pace = choosingHeight, PaceSample{height: in.Chain.Status.Height, at: now}
+	case now.Sub(pace.at) < paceInterval:
+		d.Waits = choosingHeight
+	default:
 		d.Schedule = view.UpgradeSchedule(want.Version, pace.heightAfterNotice(in.Chain.Status.Height, now))
 	}
 	return d, found
@@ -145,6 +158,10 @@ func (in *Input) upgradeRefused(want *v1alpha1.UpgradeSpec, initial uint64) (why
 		return fmt.Sprintf("pods with %s of %s POS support version %d, and 5/6 must; "+
 			"if the validators of others support it, agree with their owners on a height and set spec.upgrade.height",
 			view.POS(supporting), view.POS(total), want.Version), false
+	case uint64(want.Height) <= in.Chain.Status.Height && 6*supporting < 5*total && !in.Chain.Halted:
+		// It is probably left from an earlier switch. These pods alone would vote against every block from now on.
+		return fmt.Sprintf("height %d has passed without that switch: "+
+			"agree with the other owners on a new height, and set spec.upgrade.height", want.Height), false
 	}
 	return "", false
 }

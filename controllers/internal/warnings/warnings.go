@@ -25,6 +25,7 @@ var declaredConditions = []string{
 	v1alpha1.ConditionBackedUp, v1alpha1.ConditionBooksCurrent, v1alpha1.ConditionDesksReady, v1alpha1.ConditionClientsReady,
 	v1alpha1.ConditionCertificatesReady, v1alpha1.ConditionStorageSynced, v1alpha1.ConditionStakeSynced,
 	v1alpha1.ConditionDrainsProtected, v1alpha1.ConditionStorageSufficient, v1alpha1.ConditionLedgerProtected,
+	v1alpha1.ConditionProtocolCurrent,
 }
 
 // backupFailureNames replace the reasons of BackedUp that do not say what they are about.

@@ -66,7 +66,7 @@ func ParseUpgrade(value string) (replica.Upgrade, error) {
 	height, heightErr := strconv.ParseUint(heightText, 10, 64)
 	if versionErr != nil || heightErr != nil || version < 2 || height == 0 {
 		return replica.Upgrade{}, fmt.Errorf("%q is not an upgrade: "+
-			"write it like 3@1000, the version and the first height that has it", value)
+			"write it like 4@1000, the version and the first height that has it", value)
 	}
 	if version > chain.HeaderVersion {
 		return replica.Upgrade{}, fmt.Errorf("this release knows the protocol up to version %d, not %d: "+
