@@ -58,7 +58,7 @@ func TestAReleasedChainMovesToVersion2(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(live, "upgrade"), []byte("3@1"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	network.reachesProtocol(0, version)
+	network.reachesProtocol(0, chain.Version3)
 	network.payWithTicket(0, 1)
 }
 

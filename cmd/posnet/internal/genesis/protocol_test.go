@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
 )
 
@@ -91,5 +92,31 @@ func TestAnInvitationStatesThePresentVersionOfItsChain(t *testing.T) {
 	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", file), in.Fingerprint(), "2, unless the validators have upgraded it")
 	if in.Genesis.Protocol != 0 {
 		t.Errorf("nodes read the protocol %d", in.Genesis.Protocol)
+	}
+}
+
+func TestAnInvitationBeforeTheFirstBlockNeverGuessesTheVersion(t *testing.T) {
+	t.Parallel()
+	solo, node, _ := clitest.Served(t)
+	for reported, want := range map[api.Protocol]uint64{
+		{Version: 2, Upgrade: 1, Known: chain.Version3}: chain.Version3,
+		{Version: 2, Upgrade: 1, Known: chain.Version4}: 0,
+	} {
+		beginning := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+			if !strings.HasSuffix(r.URL.Path, "/node") {
+				forward.ServeHTTP(w, r)
+				return
+			}
+			info := solo.Node()
+			info.Protocol = &reported
+			w.Header().Set("Content-Type", "application/json")
+			json.NewEncoder(w).Encode(info)
+		})
+
+		text, warned := streams(t, "invite", "--node", beginning, "--peer", "seed:8050")
+		got := must(invitation.Parse(text)).Genesis.Protocol
+		if got != want || strings.Contains(warned, "does not state its protocol version") != (want == 0) {
+			t.Errorf("for %+v, the invitation has the protocol %d, want %d; the warnings are\n%s", reported, got, want, warned)
+		}
 	}
 }
