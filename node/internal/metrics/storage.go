@@ -69,7 +69,7 @@ func newStorage(factory promauto.Factory) Storage {
 		}),
 		StateRecords: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_state_records",
-			Help: "Records in the state, such as accounts, holdings and used tickets; 0 until they are counted.",
+			Help: "Records in the state, such as accounts, holdings, used tickets and paid invoices; 0 until they are counted.",
 		}),
 	}
 
