@@ -26,10 +26,14 @@ import (
 // needsLocalCluster skips the test unless the Nodes share a network with this machine.
 func needsLocalCluster(t *testing.T) {
 	t.Helper()
-	isKindOnLinux := os.Getenv("POSNET_E2E_KIND") != "" && runtime.GOOS == "linux"
-	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" && !isKindOnLinux {
+	if !isLocalCluster() {
 		t.Skip("needs a cluster on this machine: CLUSTER=embedded, or CLUSTER=kind on Linux")
 	}
+}
+
+func isLocalCluster() bool {
+	isKindOnLinux := os.Getenv("POSNET_E2E_KIND") != "" && runtime.GOOS == "linux"
+	return os.Getenv("POSNET_E2E_LOCALKUBE") != "" || isKindOnLinux
 }
 
 // nodeIP is the address of the control plane, which is the only Node without a zone. No test stops it.
