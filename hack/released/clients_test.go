@@ -74,6 +74,7 @@ type user struct {
 	*trial
 	client client
 	box    string
+	name   string // of the payment
 	ctx    context.Context
 	kill   context.CancelFunc
 
@@ -84,7 +85,7 @@ type user struct {
 
 func (tr *trial) user(c client, outbox string) *user {
 	ctx, kill := context.WithCancel(tr.t.Context())
-	return &user{trial: tr, client: c, box: outbox, ctx: ctx, kill: kill}
+	return &user{trial: tr, client: c, box: outbox, name: paymentName, ctx: ctx, kill: kill}
 }
 
 func (u *user) isCommandLine() bool { return u.client.language == commandLine }
@@ -120,7 +121,7 @@ func (u *user) pay() answer {
 
 func (u *user) transfer() []string {
 	first := u.rows[0]
-	return []string{"transfer", first.To, chain.FormatPOS(first.Amount), "--asset", first.Asset, "--memo", first.Memo, "--once", paymentName}
+	return []string{"transfer", first.To, chain.FormatPOS(first.Amount), "--asset", first.Asset, "--memo", first.Memo, "--once", u.name}
 }
 
 func (u *user) payRun() answer { return u.tx("paid", append(u.runOf(u.rows), "--wait")...) }
@@ -130,7 +131,7 @@ func (u *user) runOf(rows []row) []string {
 	for _, r := range rows {
 		csv += fmt.Sprintf("%s,%s,%s,%s\n", r.To, chain.FormatPOS(r.Amount), r.Asset, r.Memo)
 	}
-	return []string{"deal", "--parts", u.write("rows.csv", csv), "--once", paymentName}
+	return []string{"deal", "--parts", u.write("rows.csv", csv), "--once", u.name}
 }
 
 func (u *user) write(name, text string) (path string) {
@@ -178,14 +179,14 @@ func (u *user) approve() answer {
 
 func (u *user) cancel() answer {
 	if u.isCommandLine() {
-		return u.tx("cancelled", "cancel", paymentName, "--ticket", "--wait")
+		return u.tx("cancelled", "cancel", u.name, "--ticket", "--wait")
 	}
 	return u.request(fields{"op": "cancel"})
 }
 
 func (u *user) lookUp() answer {
 	if u.isCommandLine() {
-		return u.command("ok", "query", "payment", u.account().String(), paymentName)
+		return u.command("ok", "query", "payment", u.account().String(), u.name)
 	}
 	return u.request(fields{"op": "lookup"})
 }
@@ -204,6 +205,7 @@ func (u *user) command(success string, args ...string) (told answer) {
 	out, _ := cmd.Output()
 
 	_ = json.Unmarshal(out, &told) // the exit code decides
+	told.Message += stderr.String()
 	switch code := cmd.ProcessState.ExitCode(); {
 	case code == 0:
 		told.Result = success
@@ -237,7 +239,7 @@ func (u *user) request(request fields) (told answer) {
 		u.startDriver()
 	}
 	request["id"] = 1
-	request["name"] = paymentName
+	request["name"] = u.name
 	must(u.t, json.NewEncoder(u.requests).Encode(request))
 
 	if err := u.answers.Decode(&told); err != nil && u.ctx.Err() == nil {

@@ -37,13 +37,7 @@ type world struct {
 
 func startWorld(t *testing.T, accounts int) *world {
 	w := new(world)
-	var funding []string
-	for range accounts {
-		key, err := keys.Generate(nil)
-		must(t, err)
-		w.payers = append(w.payers, key)
-		funding = append(funding, "--account", chain.Address(key.Public()).String()+"=100")
-	}
+	funding := w.fund(t, accounts)
 
 	quiet := []string{"--log-level", "warn", "--api-rate", "-1"}
 	w.Network = process.NewNetwork(t, process.Config{Program: os.Getenv("POSNET"), Validators: 1, GenesisFlags: funding, NodeFlags: quiet})
@@ -60,6 +54,17 @@ func startWorld(t *testing.T, accounts int) *world {
 	w.Start(w.cutOff)
 	w.reach(w.cutOff, 1)
 	return w
+}
+
+// fund generates the payers, and returns the flags that give them a balance in the genesis.
+func (w *world) fund(t *testing.T, accounts int) (funding []string) {
+	for range accounts {
+		key, err := keys.Generate(nil)
+		must(t, err)
+		w.payers = append(w.payers, key)
+		funding = append(funding, "--account", chain.Address(key.Public()).String()+"=100")
+	}
+	return funding
 }
 
 func (w *world) reach(n *process.Node, height uint64) (status api.Status) {
