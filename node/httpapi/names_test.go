@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/explorer"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -95,6 +97,20 @@ func TestATransactionWithANameIsSubmittedAndShownAsJSON(t *testing.T) {
 	nameless.From = w.Faucet.Public()
 	if state, err := settlement.JudgeTicket(&nameless, shown); state != settlement.Final {
 		t.Errorf("for a client without names, the same payment is %q, %v", state, err)
+	}
+}
+
+func TestTheExplorerShowsATransactionWithANameUnderItsID(t *testing.T) {
+	t.Parallel()
+	w := newVersion4World(t)
+	w.serve(httpapi.Options{Site: explorer.New(w.Solo, explorer.Options{})})
+	raw := w.approve(w.name("INV-7").Single(w.bill("bolts")))
+	id := chain.Sum(chain.BodyOf(raw)).String()
+
+	for _, path := range []string{fmt.Sprint("/blocks/", w.Commit(raw)), "/transactions/" + id} {
+		if page := w.plain(http.MethodGet, path); page.Code != http.StatusOK || !strings.Contains(page.Body.String(), id) {
+			t.Errorf("%s has the status %d, or lacks the ID %s", path, page.Code, id)
+		}
 	}
 }
 

@@ -31,7 +31,7 @@ func run(ctx context.Context, url, digits string) error {
 	}
 	defer node.Close()
 
-	raw, err := node.RawBlock(ctx, height, chain.MaxBlockBytes)
+	raw, err := node.RawBlock(ctx, height, 0)
 	if err != nil {
 		return err
 	}
