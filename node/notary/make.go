@@ -47,7 +47,10 @@ func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, pla
 		Transaction: placed,
 	}
 	p.Recovery, p.Blocks = path.Recovery, path.Blocks
-	if !p.Recovery.IsZero() {
+	switch {
+	case len(tx.Tx.Name) > 0:
+		p.Format = NamedFormat
+	case !p.Recovery.IsZero():
 		p.Format = RecoveredFormat
 	}
 	return p, nil

@@ -23,6 +23,8 @@ const (
 	Format = "posnet-proof-1"
 	// RecoveredFormat is that of a proof that names a recovery. Older readers would call such a proof forged.
 	RecoveredFormat = "posnet-proof-2"
+	// NamedFormat is that of a proof whose transaction has a name, with or without a recovery. Older readers would call it damaged.
+	NamedFormat = "posnet-proof-3"
 )
 
 // MaxBytes caps a proof.
@@ -86,7 +88,7 @@ func Parse(b []byte) (*Proof, error) {
 	}
 	p := new(Proof)
 	err := json.Unmarshal(b, p)
-	isKnown := p.Format == Format || p.Format == RecoveredFormat
+	isKnown := p.Format == Format || p.Format == RecoveredFormat || p.Format == NamedFormat
 	switch {
 	case !isKnown && (err == nil || p.Format != ""):
 		return nil, fmt.Errorf("this is no proof that this program can read: its format is %.40q, not %q", p.Format, Format)

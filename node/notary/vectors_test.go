@@ -169,6 +169,10 @@ func vectors(t *testing.T) (all []vector) {
 		same[i].Keys = same[0].Keys
 	}
 	invent("one validator of the chain under four names", w, same, 0, 1, 2, 3)
+
+	named := newWorld(t, "with-a-name", members(0, 25, 25, 25, 25))
+	named.block(nil, named.named(Memo(file)))
+	good("the transaction has a name", named, named.mustProve(1), Fact{Height: 1, Signers: 3, Validators: 4, Signed: 75, Total: 100})
 	return all
 }
 

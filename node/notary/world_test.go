@@ -83,6 +83,16 @@ func (w *world) memo(text string) []byte {
 	return chain.Encode(&chain.SignedTx{Tx: tx, Signature: key.Sign(chain.TxMessage(w.hash, &tx))})
 }
 
+// named is [world.memo] with a name.
+func (w *world) named(text string) []byte {
+	key, tag := testKey("account", 0), chain.NameTag(w.hash, text)
+	name := chain.Name{Tag: tag, Content: chain.Tag{1}, Deals: 1, Also: chain.FirstTicket}
+	return chain.SignTx(w.hash, &chain.Tx{
+		Kind: chain.TxTransfer, From: key.Public(), Nonce: tag.Ticket(), To: key.Public(), Amount: 1, Fee: 1000, ValidUntil: 9,
+		Memo: []byte(text), Name: name.Encode(),
+	}, key.Sign)
+}
+
 // block makes a final block, after which other validators act; nil: the same.
 func (w *world) block(next []stake.Validator, txs ...[]byte) {
 	w.t.Helper()

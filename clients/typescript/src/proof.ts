@@ -79,7 +79,7 @@ export function checkProof(text: string, genesisHash: string, fileHash: string, 
   const tx = base64(proof.transaction?.bytes);
   if (merkleRoot(tx, proof.transaction) !== last.txRoot) throw new Error("this proof is forged or damaged: its transaction is not in its block");
   const [body] = list(decode(tx)); // the signature and any approvals follow
-  const memo = bytes(list(body, 9)[7]);
+  const memo = bytes(list(body, list(body).length === 10 ? 10 : 9)[7]); // the tenth field is a name
   if (bytesToHex(memo) !== bytesToHex(utf8ToBytes(file))) throw new Error("this proof was changed: its transaction names another file");
   const time = new Date(Number(last.time)).toISOString();
   if (proof.time !== time) throw new Error(`this proof was changed: the time of its block is ${time}, not ${quote(proof.time)}`);
@@ -137,6 +137,8 @@ interface Block {
   signers: Set<string>;
 }
 
+const formats: unknown[] = ["posnet-proof-1", "posnet-proof-2", "posnet-proof-3"];
+
 function parse(text: string): Proof {
   let proof: Proof | null;
   try {
@@ -144,7 +146,7 @@ function parse(text: string): Proof {
   } catch {
     throw damaged();
   }
-  if (proof?.format !== "posnet-proof-1" && proof?.format !== "posnet-proof-2") {
+  if (!proof || !formats.includes(proof.format)) {
     throw new Error(`this is no proof that this program can read: its format is ${quote(proof?.format)}`);
   }
   if (!Array.isArray(proof.blocks)) throw new Error("this proof is cut off: it has no blocks");
