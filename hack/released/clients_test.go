@@ -143,7 +143,7 @@ func (u *user) write(name, text string) (path string) {
 // propose returns the text of an approval file.
 func (u *user) propose() string {
 	if !u.isCommandLine() {
-		told := u.request(fields{"op": "propose", "parts": u.rows})
+		told := u.request(fields{"op": "propose", "parts": u.firstDeal()})
 		if told.File == "" {
 			u.t.Fatal("the proposal has failed")
 		}

@@ -137,7 +137,7 @@ var uses = []use{
 	{line: "tx keys KEY --need 1 --key-file KEY --wait"},
 }
 
-func TestReleasedCommandsWorkOnVersion3(t *testing.T) {
+func TestReleasedCommandsWorkOnANewNetwork(t *testing.T) {
 	r := lastRelease(t)
 	v := startVersion3(t)
 

@@ -240,7 +240,9 @@ func TestTheReleasedExportKeepsWorkingAcrossTheSwitch(t *testing.T) {
 
 func TestProofsVerifyAcrossTheSwitch(t *testing.T) {
 	c := startCrossing(t)
-	withProof := func(file string) []string { return []string{file, file + ".proof.json", "--genesis-hash", c.genesis.String()} }
+	withProof := func(file string) []string {
+		return []string{file, file + ".proof.json", "--genesis-hash", c.genesis.String()}
+	}
 	before, after, named := newFile(t), newFile(t), newFile(t)
 	c.works(c.released, "notarise", before, "--key-file", c.keyFile)
 	c.cross()
@@ -252,7 +254,7 @@ func TestProofsVerifyAcrossTheSwitch(t *testing.T) {
 
 	c.notariseWithName(named)
 	c.works(c.current, "verify", withProof(named)...)
-	c.isTooOld("transaction", "verify", withProof(named)...)
+	c.isTooOld("this is no proof that this program can read", "verify", withProof(named)...)
 }
 
 // notariseWithName writes the proof of a file, with a transaction that has a name.

@@ -115,22 +115,27 @@ func (w *world) commit(t *testing.T, from keys.PrivateKey, tx chain.Tx) *api.Tra
 	return outcome.Transaction
 }
 
-func TestReleasedClientsKeepPayingAcrossTheSwitchToVersion4(t *testing.T) {
+func TestReleasedClientsAndProtocolVersion4(t *testing.T) {
 	r := lastRelease(t)
-	clients := r.clients(t)
+	clients := slices.Collect(maps.Values(r.clients(t))) // it builds them
+	t.Run("they keep paying across the switch", func(t *testing.T) { r.payAcrossTheSwitch(t, clients) })
+	t.Run("they never repeat what a name has paid", func(t *testing.T) { r.meetVersion4(t, clients) })
+	t.Run("they say why a stored payment has lost its invoice", func(t *testing.T) { r.loseTheInvoice(t, clients) })
+}
+
+func (r release) payAcrossTheSwitch(t *testing.T, clients []client) {
 	s := r.startSwitching(t, len(clients))
 
 	// The last client to make its first payment asks for the switch, so it meets payments that are under way.
 	var begun atomic.Int64
-	users := slices.Collect(maps.Values(clients))
 	var payers sync.WaitGroup
-	for i, c := range users {
+	for i, c := range clients {
 		payers.Go(func() {
 			t.Run(c.language, func(t *testing.T) {
 				tr := &trial{t: t, form: withTicket}
 				tr.prepare(t, s.world, s.payers[i])
 				payRent(t, s, tr.user(c, tr.outbox), func() {
-					if begun.Add(1) == int64(len(users)) {
+					if begun.Add(1) == int64(len(clients)) {
 						must(t, s.askForVersion4())
 					}
 				})

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
@@ -31,7 +32,9 @@ var uses4 = []use4{
 		return []chain.Tx{tr.world.name(paymentName).Cancellation(tr.account())}
 	}},
 	{name: "invoice", cancellable: true, txs: func(tr *trial) []chain.Tx {
-		return []chain.Tx{tr.world.name("another name").Single(tr.dealOf(tr.rows[:1]))}
+		discounted := tr.rows[0] // the command line's own search finds only an equal amount
+		discounted.Amount--
+		return []chain.Tx{tr.world.name("another name").Single(tr.dealOf([]row{discounted}))}
 	}},
 }
 
@@ -59,10 +62,9 @@ func (tr *trial) dealOfRun(deal int) chain.Tx {
 var blamesTheNode = regexp.MustCompile(`(?i)posnet node\?|unexpected|malformed|not valid|invalid|another sender|without its state|` +
 	`without an outcome|unreachable|in time|deadline`)
 
-// The current clients send no names either, and so take part.
-func TestClientsWithoutNamesNeverRepeatWhatVersion4HasPaid(t *testing.T) {
-	r := lastRelease(t)
-	clients := slices.AppendSeq(slices.Collect(maps.Values(r.clients(t))), maps.Values(currentClients(t)))
+// meetVersion4 lets each client meet each use. The current clients send no names either, and so take part.
+func (r release) meetVersion4(t *testing.T, released []client) {
+	clients := slices.AppendSeq(slices.Clone(released), maps.Values(currentClients(t)))
 	s := r.startSwitching(t, len(clients)*len(uses4))
 	s.switchToVersion4(t)
 
@@ -120,5 +122,30 @@ func (tr *trial) meet(use use4) {
 		tr.t.Error("the name is reported as cancelled")
 	case use.name == "half-paid run" && tr.world.put(tr.t, tr.payer, tr.dealOfRun(2)).Status != api.OutcomeReplaced:
 		tr.t.Error("the run is reported as cancelled, and continues")
+	}
+}
+
+// loseTheInvoice lets a name pay the invoice of a payment that a client has stored, and may have sent, before it was killed.
+func (r release) loseTheInvoice(t *testing.T, clients []client) {
+	s := r.startSwitching(t, len(clients))
+	s.switchToVersion4(t)
+
+	for i, c := range clients {
+		t.Run(c.language, func(t *testing.T) {
+			t.Parallel()
+			tr := &trial{t: t, form: withTicket}
+			tr.prepare(t, s.world, s.payers[i])
+			killed := tr.user(c, tr.outbox)
+			tr.gateway.dropFirst(killed.kill)
+			killed.pay()
+			s.commit(t, tr.payer, s.name("another name").Single(tr.dealOf(tr.rows)))
+
+			told := tr.user(c, tr.outbox).pay()
+			if told.Result == "paid" || !strings.Contains(told.Message, "the invoice was already paid") {
+				t.Errorf("the payment is %s: %s", told.Result, told.Message)
+			}
+			tr.gateway.deliverAll()
+			tr.paidRows()
+		})
 	}
 }

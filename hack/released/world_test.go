@@ -156,6 +156,12 @@ func (g *gateway) hold(kill func()) {
 	g.held, g.kill = true, kill
 }
 
+func (g *gateway) dropFirst(kill func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.kill = kill
+}
+
 func (g *gateway) dropSecond(kill func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
