@@ -113,10 +113,10 @@ func (s *status) describeRunning(info *api.Node, c *chainNode) {
 
 	info.Protocol.Version = v.Protocol
 	if u := s.live.Upgrade(); u.Version > info.Protocol.Version {
-		info.Protocol.Upgrade = u.Height
+		info.Protocol.Upgrade, info.Protocol.Wanted = u.Height, u.Version
 	}
 	if v.Height == 0 && c.genesis.Protocol > v.Protocol {
-		info.Protocol.Upgrade = 1
+		info.Protocol.Upgrade, info.Protocol.Wanted = 1, c.genesis.Protocol
 	}
 
 	if wrong := c.account.wrong.Load(); wrong != nil {

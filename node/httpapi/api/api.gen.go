@@ -973,6 +973,9 @@ type Protocol struct {
 
 	// Version That of the chain; absent before genesis.
 	Version uint64 `json:"version,omitempty"`
+
+	// Wanted The version that it wants from that height on. Block 1 may skip one.
+	Wanted uint64 `json:"wanted,omitempty"`
 }
 
 // PublicKey defines model for PublicKey.

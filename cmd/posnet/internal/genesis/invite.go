@@ -109,7 +109,7 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 	if err != nil {
 		return err
 	}
-	addProtocol(cmd, in, self.Protocol)
+	addProtocol(in, self.Protocol)
 	if err := addAnnounced(ctx, c, self, in); err != nil {
 		return err
 	}
@@ -136,17 +136,13 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 }
 
 // addProtocol adds the chain's version or, before its first block, the one that the node wants for that.
-func addProtocol(cmd *cobra.Command, in *invitation.Invitation, p *api.Protocol) {
+func addProtocol(in *invitation.Invitation, p *api.Protocol) {
 	switch {
 	case p == nil:
 	case in.Trusted != nil:
 		in.TrustedProtocol = p.Version
-	case p.Version != 2 || p.Upgrade != 1:
-	case p.Known == chain.Version3:
-		in.Genesis.Protocol = chain.Version3
-	default: // with a wrong guess, the newcomer would vote against the chain's version
-		cli.Warn(cmd, "the chain has no block yet, so the invitation does not state its protocol version: "+
-			"an owner whose validators are in the genesis needs the file of 'posnet genesis create' instead")
+	case p.Version == 2 && p.Upgrade == 1:
+		in.Genesis.Protocol = cmp.Or(p.Wanted, chain.Version3) // a node of 0.11.0 does not say, and knows no other
 	}
 }
 

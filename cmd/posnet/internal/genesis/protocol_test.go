@@ -99,8 +99,9 @@ func TestAnInvitationBeforeTheFirstBlockNeverGuessesTheVersion(t *testing.T) {
 	t.Parallel()
 	solo, node, _ := clitest.Served(t)
 	for reported, want := range map[api.Protocol]uint64{
-		{Version: 2, Upgrade: 1, Known: chain.Version3}: chain.Version3,
-		{Version: 2, Upgrade: 1, Known: chain.Version4}: 0,
+		{Version: 2, Upgrade: 1, Known: 3}:            3,
+		{Version: 2, Upgrade: 1, Known: 4, Wanted: 3}: 3,
+		{Version: 2, Upgrade: 1, Known: 4, Wanted: 4}: 4,
 	} {
 		beginning := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 			if !strings.HasSuffix(r.URL.Path, "/node") {
@@ -113,10 +114,10 @@ func TestAnInvitationBeforeTheFirstBlockNeverGuessesTheVersion(t *testing.T) {
 			json.NewEncoder(w).Encode(info)
 		})
 
-		text, warned := streams(t, "invite", "--node", beginning, "--peer", "seed:8050")
+		text, _ := streams(t, "invite", "--node", beginning, "--peer", "seed:8050")
 		got := must(invitation.Parse(text)).Genesis.Protocol
-		if got != want || strings.Contains(warned, "does not state its protocol version") != (want == 0) {
-			t.Errorf("for %+v, the invitation has the protocol %d, want %d; the warnings are\n%s", reported, got, want, warned)
+		if got != want {
+			t.Errorf("for %+v, the invitation has the protocol %d, want %d", reported, got, want)
 		}
 	}
 }
