@@ -162,7 +162,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	r.Config.installation().AdviseCompanionsOnDomain(d.workload.Input.ClusterDomain, next)
 	r.fillCertificates(n, &o.TLS, next)
 	next.Restore = o.Restore.Status
-	r.fillProtocol(o, d.upgrade, next)
+	r.fillProtocol(o.Network, o.Pods.WithGenesis(), d.upgrade, next)
 	next.Reason = withRestoreReason(policy.Reason(next.Conditions), next.Restore)
 	warnings.Fill(next, now)
 	return next

@@ -14,9 +14,9 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// fillProtocol sets status.protocol and the condition ProtocolCurrent. It needs status.restore and status.recovery.
-func (r *Reconciler) fillProtocol(o *view.Observation, d upgrade.Decision, next *v1alpha1.PoSNetworkStatus) {
-	running := o.Pods.WithGenesis()
+// fillProtocol sets status.protocol and the condition ProtocolCurrent, by the pods that report a genesis. It needs
+// status.restore and status.recovery.
+func (r *Reconciler) fillProtocol(network *v1alpha1.PoSNetwork, running []*view.Pod, d upgrade.Decision, next *v1alpha1.PoSNetworkStatus) {
 	status := protocolStatus(running, d)
 	if status == nil {
 		return
@@ -24,7 +24,7 @@ func (r *Reconciler) fillProtocol(o *view.Observation, d upgrade.Decision, next 
 	next.Protocol = status
 
 	fill := func(message string) {
-		r.fillFault(o.Network, next, true, v1alpha1.ConditionProtocolCurrent, v1alpha1.ReasonProtocolOutdated, message)
+		r.fillFault(network, next, true, v1alpha1.ConditionProtocolCurrent, v1alpha1.ReasonProtocolOutdated, message)
 	}
 	if known, _ := view.ProtocolOf(running); known <= uint64(status.Version) {
 		fill("")
@@ -33,7 +33,7 @@ func (r *Reconciler) fillProtocol(o *view.Observation, d upgrade.Decision, next 
 
 	// A silent pod may have an older image, and a pod that catches up has the version of its own last block.
 	hasTip := func(v *view.Pod) bool { return v.Node.State == api.StateRunning && v.Node.Height > 0 }
-	if len(running) < int(desired.Replicas(o.Network)) || !slices.ContainsFunc(running, hasTip) {
+	if len(running) < int(desired.Replicas(network)) || !slices.ContainsFunc(running, hasTip) {
 		return
 	}
 	message := fmt.Sprintf("the chain has version %d of the protocol", status.Version)
