@@ -31,6 +31,9 @@ var uses4 = []use4{
 	{name: "cancellation", cancellable: true, txs: func(tr *trial) []chain.Tx {
 		return []chain.Tx{tr.world.name(paymentName).Cancellation(tr.account())}
 	}},
+	{name: "cancelled run", cancellable: true, txs: func(tr *trial) []chain.Tx {
+		return []chain.Tx{tr.dealOfRun(1), tr.world.name(paymentName).Cancellation(tr.account())}
+	}},
 	{name: "invoice", cancellable: true, txs: func(tr *trial) []chain.Tx {
 		discounted := tr.rows[0] // the command line's own search finds only an equal amount
 		discounted.Amount--
