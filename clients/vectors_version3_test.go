@@ -131,17 +131,14 @@ func approved(t *testing.T, name string, tx chain.Tx, approvers ...approver) app
 	tx.ValidUntil = 1_767_229_200_123
 	tx.Fee = 1000 * tx.Weight(len(approvers))
 
-	file, err := approval.New(genesis, &tx)
-	if err != nil {
-		t.Fatal(err)
-	}
+	file := &approval.File{Genesis: genesis, Tx: tx}
 	for _, by := range approvers {
 		if err := file.Sign(t.Context(), by.account, by.key.Public(), settlement.KeySigner(by.key)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := approval.Parse(file.Marshal()); err != nil {
-		t.Errorf("%s: %v", name, err)
+	if _, err := approval.Parse(file.Marshal()); (err != nil) != (len(tx.Name) > 0) {
+		t.Errorf("%s: got %v, want an error only for the field name", name, err)
 	}
 
 	v := approvedVector{

@@ -99,7 +99,7 @@ func decode(data []byte) (*File, error) {
 	return f, nil
 }
 
-// check refuses a file that no chain could accept, whatever approvals are added.
+// check refuses a file that no chain could accept, whatever approvals are added, or that hides something from its approvers.
 func (f *File) check() error {
 	switch {
 	case f.Genesis.IsZero():
@@ -108,6 +108,8 @@ func (f *File) check() error {
 		return errors.New("the transaction has no ticket, and would block the account's other transactions while it waits")
 	case f.Tx.ValidUntil == 0:
 		return errors.New("the transaction has no expiry")
+	case len(f.Tx.Name) > 0: // its reference could make a payment without a memo claim any invoice of the payer
+		return errors.New("the transaction has the field name of protocol version 4, which this program cannot check")
 	}
 	if _, err := chain.DecodeTx(f.Signed()); err != nil {
 		return err

@@ -42,6 +42,8 @@ class ApprovalFile:
             raise ValueError("the transaction has no ticket")
         if not self.tx.valid_until:
             raise ValueError("the transaction has no expiry")
+        if self.tx.name:  # its reference could make a payment without a memo claim any invoice of the payer
+            raise ValueError("the transaction has the field name of protocol version 4, which this client cannot check")
         check_form(self.tx)
 
         ranks = [approval.rank() for approval in self.approvals]

@@ -36,6 +36,8 @@ export class ApprovalFile {
     if (!/^[0-9a-f]{64}$/.test(genesisHash)) throw new TypeError("the genesis hash is invalid");
     if (!isTicket(tx.nonce)) throw new TypeError("the transaction has no ticket");
     if (tx.validUntil === 0n) throw new TypeError("the transaction has no expiry");
+    // Its reference could make a payment without a memo claim any invoice of the payer.
+    if (tx.name?.length) throw new TypeError("the transaction has the field name of protocol version 4, which this client cannot check");
     if (approvals.length > mostApprovals) throw new TypeError(`at most ${mostApprovals} approvals are allowed`);
     checkBody(tx);
     paymentsOf(tx); // throws for a malformed deal

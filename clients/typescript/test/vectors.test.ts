@@ -76,7 +76,8 @@ test("a name is kept in every form of a transaction", () => {
     const tx = bodyOf(v.tx);
     assert.equal(idOf(tx), v.id);
     assert.deepEqual(bodyOf(fieldsOf(tx)), tx);
-    assert.equal(bytesToHex(ApprovalFile.parse(v.file).signed()), v.signed);
+    assert.deepEqual(decodeBody(hexToBytes(v.encoding)), tx);
+    assert.throws(() => ApprovalFile.parse(v.file), /field name/);
 
     const record = { id: v.id, height: 7, transaction: { id: v.id, status: "final" as const, tx: v.tx } };
     assert.deepEqual(readUsedBy(record, tx).body, tx);

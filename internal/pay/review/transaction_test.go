@@ -7,11 +7,10 @@ import (
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/pay/amounts"
-	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 )
 
-func TestAnApproverSeesWhichPaymentsAreMadeAgain(t *testing.T) {
+func TestAReviewSaysWhichPaymentsAreMadeAgain(t *testing.T) {
 	t.Parallel()
 	name := httpapitest.Name{Genesis: chain.Hash{1}, Text: "March"}
 	bill := chain.Part{From: httpapitest.Key(1).Public(), To: httpapitest.Key(2).Public(), Amount: 5, Memo: []byte("INV-7")}
@@ -20,11 +19,7 @@ func TestAnApproverSeesWhichPaymentsAreMadeAgain(t *testing.T) {
 	tx := name.Single(httpapitest.Deal(bill, rent), 1)
 	tx.From, tx.ValidUntil = bill.From, 100
 
-	written, err := approval.New(name.Genesis, &tx)
-	require.NoError(t, err)
-	file, err := approval.Parse(written.Marshal())
-	require.NoError(t, err)
-	shown, err := Of(t.Context(), nil, amounts.NewCatalog(nil), nil, &file.Tx)
+	shown, err := Of(t.Context(), nil, amounts.NewCatalog(nil), nil, &tx)
 	require.NoError(t, err)
 
 	var warnings []string
