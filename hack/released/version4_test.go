@@ -109,6 +109,8 @@ func (tr *trial) meet(use use4) {
 
 	if told := try("the lookup", withTicket, (*user).lookUp); (told.Status == "unused") != (use.name == "invoice") {
 		tr.t.Errorf("the status of the name is %q", told.Status)
+	} else if told.Status == "paid" && strings.Contains(use.name, "cancel") {
+		tr.t.Error("a cancelled name is reported as paid")
 	}
 	if told := try("the payment", withTicket, (*user).pay); told.Result == "paid" && use.name != "single payment" {
 		tr.t.Error("the payment is reported as paid")

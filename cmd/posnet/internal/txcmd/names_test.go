@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -301,4 +302,19 @@ func TestTheNextDealOfAPayrollCanBeCancelled(t *testing.T) {
 		o.nameIs("bank", "may", "box", `"status": "`+status+`"`)
 		o.tx(0, "resume --outbox @box")
 	}
+}
+
+func TestARunThatItsNameHasCancelledHalfwayIsNotReportedAsPaid(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.solo.Version = chain.Version4
+	o.solo.Forge()
+
+	run := httpapitest.Name{Genesis: o.solo.GenesisHash(), Text: "may"}
+	pay := chain.Tx{Kind: chain.TxTransfer, To: o.Worker.Address, Amount: 5}
+	for _, tx := range []chain.Tx{run.Deal(pay, 1, 3), run.Cancellation(o.Bank.Address)} {
+		tx.Fee, tx.ValidUntil = 1000, 1000
+		o.solo.Commit(o.solo.Sign(o.Bank.Key, tx))
+	}
+	o.nameIs("bank", "may", "box", `"status": "unknown"`)
 }
