@@ -40,7 +40,7 @@ func (p *Pool) checkRivals(tx, old *Tx) error {
 }
 
 func refuseRival(why string) *chain.Refusal {
-	return chain.Refuse(chain.RefusedPoolFull, "a transaction that %s is waiting for a block: send this one again later", why)
+	return chain.Refuse(chain.RefusedPoolFull, "a transaction that %s is pending: send this one again later, or cancel that one", why)
 }
 
 func (p *Pool) hasRivalForTicket(tx, old *Tx) bool {
