@@ -37,9 +37,10 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 	if err := c.askChain(ctx, s, s.record); err != nil {
 		return nil, err
 	}
-	if by := s.onChain.UsedBy; by != nil && by.Unpaid > 0 {
-		// A run with the field of a name has stopped. Its deals are paid in any order, so reading them in order could miss some.
-		by.Transaction = nil
+	if by := s.onChain.UsedBy; by != nil && by.Tag != "" { // a record with a tag decides for the whole name
+		if by.Unpaid > 0 {
+			by.Transaction = nil // such a run's deals are paid in any order, so it is unknown which rows are paid
+		}
 		return s, nil
 	}
 	if s.isOnChain() && s.ticketState() != NameCancelled {

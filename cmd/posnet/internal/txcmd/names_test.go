@@ -312,9 +312,11 @@ func TestARunThatItsNameHasCancelledHalfwayIsNotReportedAsPaid(t *testing.T) {
 
 	run := httpapitest.Name{Genesis: o.solo.GenesisHash(), Text: "may"}
 	pay := chain.Tx{Kind: chain.TxTransfer, To: o.Worker.Address, Amount: 5}
-	for _, tx := range []chain.Tx{run.Deal(pay, 1, 3), run.Cancellation(o.Bank.Address)} {
+	unused := httpapitest.Name{Genesis: run.Genesis, Text: "june"}
+	for _, tx := range []chain.Tx{run.Deal(pay, 1, 3), run.Cancellation(o.Bank.Address), unused.Cancellation(o.Bank.Address)} {
 		tx.Fee, tx.ValidUntil = 1000, 1000
 		o.solo.Commit(o.solo.Sign(o.Bank.Key, tx))
 	}
+	o.nameIs("bank", "june", "box", `"status": "cancelled"`)
 	o.nameIs("bank", "may", "box", `"status": "unknown"`)
 }
