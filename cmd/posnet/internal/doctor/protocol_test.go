@@ -18,6 +18,7 @@ func TestAChainBelowTheNodesVersionIsAWarningUntilASwitchIsSet(t *testing.T) {
 		"two versions behind":      {api.Node{Height: 9, Protocol: &api.Protocol{Version: 2, Known: 4}}, "--upgrade 3@HEIGHT"},
 		"in a pod":                 {api.Node{Height: 9, Protocol: &api.Protocol{Version: 3, Known: 4}, NetworkUID: "a"}, "spec.upgrade.version to 4"},
 		"a switch is set":          {api.Node{Height: 9, Protocol: &api.Protocol{Version: 3, Known: 4, Upgrade: 50}}, ""},
+		"its height has passed":    {api.Node{Height: 50, Protocol: &api.Protocol{Version: 3, Known: 4, Upgrade: 50}}, "a new height"},
 		"a chain without a block":  {api.Node{Protocol: &api.Protocol{Version: 2, Known: 4}}, ""},
 		"a node that does not say": {api.Node{Height: 9}, ""},
 	} {
