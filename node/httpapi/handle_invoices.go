@@ -46,10 +46,12 @@ func ownerIn(q *api.InvoiceQuery) (chain.Tag, error) {
 	if q.From == nil && q.Name == "" {
 		return chain.Tag{}, nil
 	}
+	if q.From == nil || q.Name == "" {
+		return chain.Tag{}, fail(api.CodeBadRequest, "send both `from` and `name`, or neither")
+	}
 	name, err := chain.ParseTag(q.Name)
-	if err != nil || q.From == nil {
-		const both = "send both `from` and `name`, or neither: `name` is the tag of the name, which has 32 hexadecimal digits"
-		return chain.Tag{}, fail(api.CodeBadRequest, both)
+	if err != nil {
+		return chain.Tag{}, fail(api.CodeBadRequest, "`name` is the tag of the name, which has 32 hexadecimal digits")
 	}
 	return chain.InvoiceOwner(*q.From, name), nil
 }

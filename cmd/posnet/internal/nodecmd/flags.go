@@ -49,7 +49,7 @@ func (s *Settings) identityFlags(cfg *node.Config) *pflag.FlagSet {
 		"register the node's account as a validator as soon as it can pay the fee")
 	f.StringVar(&cfg.Owner, "owner", "", "`name` of the node's owner, which is shown to others but not verified")
 	f.StringVar(&cfg.Upgrade, "upgrade", "",
-		"vote to switch the chain to a new protocol version at a block: `VERSION@HEIGHT`, such as 3@10000")
+		"vote to switch the chain to a new protocol version at a block: `VERSION@HEIGHT`, such as 4@10000")
 	return f
 }
 
