@@ -30,7 +30,7 @@ const (
 )
 
 // nodeFlags give each node a disk that is always too full.
-var nodeFlags = []string{"--upgrade", "3@1", "--keep-blocks", fmt.Sprint(keptBlocks), "--disk-size", "1Ki", "--cache-mib", "16"}
+var nodeFlags = []string{"--keep-blocks", fmt.Sprint(keptBlocks), "--disk-size", "1Ki", "--cache-mib", "16"}
 
 // world is one chain with its files. Only the test's goroutine may use it.
 type world struct {

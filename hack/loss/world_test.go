@@ -59,7 +59,6 @@ func newWorld(t *testing.T, program string, seed uint64) *world {
 	w.payee = w.newAccount("payee").address
 
 	config := process.Config{Program: program, Dir: w.dir, Validators: 1, GenesisFlags: []string{"--max-idle", "1s"}}
-	config.NodeFlags = []string{"--upgrade", "3@1"} // POSNET may be the last release, whose genesis does not ask for it
 	for _, name := range slices.Concat([]string{"clerk", "script", "desk", "unlucky"}, libraries) {
 		w.accounts[name] = w.newAccount(name)
 		config.GenesisFlags = append(config.GenesisFlags, "--account", w.accounts[name].keyFile+"=1000")

@@ -52,7 +52,8 @@ func (p *Pair) Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sh
 
 // turn loads a new network in which the builds alternate. Funding the accounts counts for both.
 func (p *Pair) turn(ctx context.Context, w *workspace.Workspace, builds [2]workspace.Build, turn int, sums *[2]spent) error {
-	n, err := posnet.Create(ctx, w, posnet.Spec{Name: "pair", Validators: validators})
+	// The other build makes the genesis, because it may not support this one's version of the protocol.
+	n, err := posnet.Create(ctx, w, posnet.Spec{Name: "pair", Exe: builds[1].Exe, Validators: validators})
 	if err != nil {
 		return err
 	}

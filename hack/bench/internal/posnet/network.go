@@ -140,7 +140,6 @@ func (n *Network) StartNode(node *Node, flags ...string) error {
 	if node.host.IP != "" {
 		command = append(command, "--private-ip", node.host.IP)
 	}
-	command = append(command, "--upgrade", "3@1") // a release that this tree is compared with may begin with version 2
 
 	p, err := proc.Command{Name: node.name, Exe: command[0], Args: command[1:], Env: n.spec.Env}.Start(n.w.Records)
 	if err != nil {
