@@ -22,6 +22,7 @@ const (
 	LostOvertaken  LostStatus = "overtaken"       // it is a cancellation, and the payment has happened after all
 	LostSuperseded LostStatus = "superseded"      // another transaction was made in its place
 	LostAsset      LostStatus = "asset lost"      // the issue of its asset is lost too
+	LostRunStopped LostStatus = "run stopped"     // it is or may be a deal of a payroll that has an earlier deal unpaid
 	LostUnknown    LostStatus = "unknown"         // nothing shows what has used its nonce, or whether it is still owed
 
 	LostPossiblyRepeated LostStatus = "possibly repeated" // an equal transaction with another nonce was made after the loss
@@ -138,6 +139,9 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 		if isLost {
 			lost = append(lost, l)
 		}
+	}
+	if err := c.holdStoppedRuns(ctx, search.Archived, stored, lost); err != nil {
+		return nil, false, err
 	}
 	sortLost(lost)
 	return lost, unreadable == nil, nil

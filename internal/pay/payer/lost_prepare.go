@@ -133,6 +133,7 @@ func (t *ticket) refuseAfterUnpaidDeal(ctx context.Context) error {
 
 	stored := transactionOf(previous.record)
 	switch {
+	case previous.ticketState() == NameCancelled && stored == nil:
 	case stored == nil || isPayment(stored) && len(stored.Payments()) < chain.MaxParts:
 		// There is nothing to compare if another machine has paid the earlier deals. And only the last deal of a payroll
 		// can have fewer than MaxParts payments, so after a shorter one, this name only looks like that of a deal.

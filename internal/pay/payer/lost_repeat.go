@@ -19,12 +19,13 @@ import (
 func (e *Engine) RepeatLost(ctx context.Context, lost []*Lost, terms Terms) (each []Result, whole Result) {
 	wait := terms.Wait
 	terms.Wait = false
-	r := &repetition{engine: e, terms: terms, lost: lost, results: make([]Result, len(lost))}
+	r := &repetition{engine: e, terms: terms, lost: lost, results: make([]Result, len(lost)), unpaidDeals: map[chain.Address]chain.Hash{}}
 
 	for i := range lost {
 		if i > 0 && dependsOn(lost[i], lost[i-1]) {
 			r.awaitSent(ctx)
 		}
+		r.holdAfterUnpaidDeal(i)
 		r.send(ctx, i)
 		if r.results[i].Outcome == Refused && lost[i].IsRepeatable() && len(r.sent) > 0 { // an earlier one may bring its funds
 			r.awaitSent(ctx)
@@ -44,6 +45,8 @@ type repetition struct {
 	lost    []*Lost
 	results []Result  // of each of lost
 	sent    []awaited // those that are pending, and have not been waited for
+
+	unpaidDeals map[chain.Address]chain.Hash // for each sender, a deal that may have a next one, and whose repetition has failed
 }
 
 // awaited is a transaction that was sent again.
@@ -61,7 +64,23 @@ type resender func(ctx context.Context, wait bool) (*Sent, error)
 func dependsOn(next, previous *Lost) bool {
 	_, deal, _ := settlement.PayrollOf(next.Name)
 	changesRights := previous.Tx.Kind == chain.TxKeys || previous.Tx.Kind == chain.TxFreeze
-	return deal > 0 || changesRights || previous.IsUrgent() && !next.IsUrgent()
+	return deal > 0 || mayHaveNextDeal(previous.Tx) || changesRights || previous.IsUrgent() && !next.IsUrgent()
+}
+
+// holdAfterUnpaidDeal is [call.holdStoppedRuns] for deals that this call has tried to repeat, and whose names are unknown.
+func (r *repetition) holdAfterUnpaidDeal(i int) {
+	if i == 0 {
+		return
+	}
+	previous := r.lost[i-1]
+	if previous.Name == "" && previous.IsRepeatable() && mayHaveNextDeal(previous.Tx) && r.results[i-1].Outcome != Paid {
+		r.unpaidDeals[previous.Tx.From] = previous.ID
+	}
+
+	l := r.lost[i]
+	if unpaid, ok := r.unpaidDeals[l.Tx.From]; ok && l.Name == "" && l.IsRepeatable() && mayBeInPayroll(l.Tx) {
+		l.hold(unnamedRemedy(unpaid))
+	}
 }
 
 func (r *repetition) send(ctx context.Context, i int) {

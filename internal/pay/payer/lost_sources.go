@@ -17,6 +17,8 @@ type slot struct {
 	nonce uint64
 }
 
+func slotOf(tx *chain.Tx) slot { return slot{tx.From, tx.Nonce} }
+
 // suspects returns the transactions that a loss (final blocks that a recovery has undone) may have removed from the
 // chain. It merges two sources: stored are those of the outbox, and s.Archived those of the lost blocks in the backup.
 // The caller must still ask the chain about each.
@@ -29,7 +31,7 @@ func (s LostSearch) suspects(genesis chain.Hash, stored []*Lost) (all []*Lost) {
 	var slots []slot
 	bySlot := map[slot][]*Lost{} // the newest first
 	for _, l := range stored {
-		at := slot{l.Tx.From, l.Tx.Nonce}
+		at := slotOf(l.Tx)
 		if !s.selects(l) {
 			continue
 		}
