@@ -44,6 +44,13 @@ func FormatPOS(units uint64) string {
 	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 }
 
+// AmountError says why a text is not an amount.
+type AmountError string
+
+func (e AmountError) Error() string { return string(e) }
+
+func amountErrorf(format string, args ...any) error { return AmountError(fmt.Sprintf(format, args...)) }
+
 // ParsePOS reads a non-negative decimal number of POS with at most six
 // decimals into base units: "1.5" is 1500000. Further zeros, and white space around it, are ignored.
 func ParsePOS(s string) (uint64, error) {
@@ -51,11 +58,11 @@ func ParsePOS(s string) (uint64, error) {
 	whole, fraction, hasPoint := strings.Cut(s, ".")
 	part := strings.TrimRight(fraction, "0")
 	if len(s) > maxTextBytes || len(part) > 6 || (hasPoint && fraction == "") || whole == "" || strings.Trim(whole+part, "0123456789") != "" {
-		return 0, fmt.Errorf("%s is not an amount: write POS with at most 6 decimals, such as 25 or 0.5", textfile.Quote(s))
+		return 0, amountErrorf("%s is not an amount: write POS with at most 6 decimals, such as 25 or 0.5", textfile.Quote(s))
 	}
 	v, err := strconv.ParseUint(whole+part+strings.Repeat("0", 6-len(part)), 10, 64)
 	if err != nil || v > MaxSupply {
-		return 0, fmt.Errorf("%s is not an amount: more than the largest supply of %s POS", textfile.Quote(s), FormatPOS(MaxSupply))
+		return 0, amountErrorf("%s is not an amount: more than the largest supply of %s POS", textfile.Quote(s), FormatPOS(MaxSupply))
 	}
 	return v, nil
 }

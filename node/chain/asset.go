@@ -109,19 +109,19 @@ func ParseAmount(s string, decimals uint64) (uint64, error) {
 	mayBeThousands := len(fraction) == 3 && len(whole) <= 3 && !strings.HasPrefix(whole, "0")
 	switch {
 	case len(s) > maxTextBytes || !onlyDigits || whole == "" || (hasPoint && fraction == ""):
-		return 0, fmt.Errorf("%s is not an amount: write digits with at most one point, such as 25 or 0.5", textfile.Quote(s))
+		return 0, amountErrorf("%s is not an amount: write digits with at most one point, such as 25 or 0.5", textfile.Quote(s))
 	case significant != "" && decimals == 0:
-		return 0, fmt.Errorf("%s is not an amount of this asset, which has no decimals", textfile.Quote(s))
+		return 0, amountErrorf("%s is not an amount of this asset, which has no decimals", textfile.Quote(s))
 	case len(significant) > int(decimals):
-		return 0, fmt.Errorf("%s is not an amount of this asset: write at most %d decimals", textfile.Quote(s), decimals)
+		return 0, amountErrorf("%s is not an amount of this asset: write at most %d decimals", textfile.Quote(s), decimals)
 	case mayBeThousands && len(fraction) > int(decimals):
-		return 0, fmt.Errorf("%s is not an amount of this asset: write %s for thousands, or else at most %d decimals",
+		return 0, amountErrorf("%s is not an amount of this asset: write %s for thousands, or else at most %d decimals",
 			textfile.Quote(s), whole+fraction, decimals)
 	}
 
 	units, err := strconv.ParseUint(whole+significant+strings.Repeat("0", int(decimals)-len(significant)), 10, 64)
 	if err != nil || units > MaxSupply {
-		return 0, fmt.Errorf("%s is not an amount: more than the largest supply of %s", textfile.Quote(s), FormatAmount(MaxSupply, decimals))
+		return 0, amountErrorf("%s is not an amount: more than the largest supply of %s", textfile.Quote(s), FormatAmount(MaxSupply, decimals))
 	}
 	return units, nil
 }

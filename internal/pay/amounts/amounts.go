@@ -33,7 +33,7 @@ func (a Asset) Parse(amount string) (uint64, error) {
 		return 0, fmt.Errorf("%s: %w", a.Name, err)
 	}
 	if units == 0 {
-		return 0, fmt.Errorf("the amount of %s is 0: give at least %s", a.Name, chain.FormatAmount(1, a.Decimals))
+		return 0, chain.AmountError(fmt.Sprintf("the amount of %s is 0: give at least %s", a.Name, chain.FormatAmount(1, a.Decimals)))
 	}
 	return units, nil
 }

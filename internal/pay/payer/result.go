@@ -53,12 +53,11 @@ func (r Result) ReleaseName() {
 // resultOf derives the outcome from a transaction and an error, either of which may be nil.
 func resultOf(sent *Sent, err error) Result {
 	r := Result{Sent: sent, Err: err}
-	classified, hasOutcome := errors.AsType[*outcomeError](err)
-	switch {
-	case err != nil && !hasOutcome:
+	switch carried := outcomeOf(err); {
+	case err != nil && carried == "":
 		r.Outcome = Unknown
-	case hasOutcome && classified.outcome != Refused:
-		r.Outcome = classified.outcome
+	case err != nil && carried != Refused:
+		r.Outcome = carried
 	case sent != nil && sent.Status == string(settlement.Final):
 		r.Outcome = Paid
 	case sent != nil && sent.Status == string(settlement.Cancelled):
@@ -121,10 +120,19 @@ type outcomeError struct {
 
 func (e *outcomeError) Unwrap() error { return e.error }
 
-func hasOutcome(err error) bool {
-	_, classified := errors.AsType[*outcomeError](err)
-	return classified
+// outcomeOf returns the outcome that an error carries, or "". A malformed amount is a refusal under any name, because no
+// repetition of the call can end otherwise.
+func outcomeOf(err error) Outcome {
+	if classified, ok := errors.AsType[*outcomeError](err); ok {
+		return classified.outcome
+	}
+	if _, ok := errors.AsType[chain.AmountError](err); ok {
+		return Refused
+	}
+	return ""
 }
+
+func hasOutcome(err error) bool { return outcomeOf(err) != "" }
 
 // AsUnknown marks the error of a payment that may have happened. It hides the code of a node's refusal, which a script would
 // take for the outcome.

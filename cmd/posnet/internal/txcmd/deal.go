@@ -106,7 +106,7 @@ func parsePart(cmd *cobra.Command, text string) (part amounts.WrittenPart, err e
 	part.Amount = fields[2]
 	part.Asset = strings.TrimSpace(fields[3])
 	if part.Asset != "" && strings.Trim(part.Asset, "0123456789") == "" {
-		return part, errors.New("commas separate the fields: write the amount with a decimal point, and without separators")
+		return part, chain.AmountError("commas separate the fields: write the amount with a decimal point, and without separators")
 	}
 	if len(fields) == 5 {
 		part.Memo, err = chain.TextMemo(fields[4])
@@ -138,7 +138,7 @@ func dealRequest(by *signer, written []amounts.WrittenPart) request {
 // transferAsset sends a deal with one part.
 func transferAsset(cmd *cobra.Command, s *txFlags, recipient, amount, asset string) error {
 	if amount == "all" {
-		return errors.New("the amount all is only for --asset POS: 'posnet query balances' shows how much of an asset you have")
+		return chain.AmountError("the amount all is only for --asset POS: 'posnet query balances' shows how much of an asset you have")
 	}
 	to, err := keyfile.ReadAddress(cmd, recipient)
 	if err != nil {
