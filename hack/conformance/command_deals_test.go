@@ -58,7 +58,7 @@ func (c *caller) fileByCommand(op operation) report {
 	case "propose":
 		r = c.runTx(append(op.paymentArguments(), "--out", path)...).report(succeeded, errored)
 	case "approve":
-		r = c.runTx(append([]string{"approve", path, "--for", op.For}, name...)...).report(succeeded, errored)
+		r = c.runTx(append([]string{"approve", path, "--for", op.For, "--wait=false"}, name...)...).report(succeeded, errored)
 	default:
 		r = c.run(append([]string{"tx", "approve", path, "--wait", "--outbox", c.Outbox}, name...)...).report(paid, refused)
 	}

@@ -18,7 +18,7 @@ var commandScenarios = []scenario{
 	{"cancel stops the command that waits", commandLine, func(s *scene) {
 		o := s.order("order-1")
 		waiting, _, release := s.payPending(o)
-		s.expect(s.caller().tx("cancel", o.name), succeeded)
+		s.expect(s.caller().tx("cancel", o.name, "--wait=false"), succeeded)
 		release()
 
 		s.expect(waiting, cancelled)
@@ -33,7 +33,7 @@ var commandScenarios = []scenario{
 		s.await(suspended, waiting)
 
 		c := s.caller(via(s.gateway(s.honest)))
-		s.expect(c.tx("cancel", tx.ID().String()), succeeded)
+		s.expect(c.tx("cancel", tx.ID().String(), "--wait=false"), succeeded)
 		release()
 		s.expect(c.tx("cancel", tx.ID().String(), "--wait"), succeeded, errored)
 
@@ -47,7 +47,7 @@ var commandScenarios = []scenario{
 		s.storedRefusal(o, withNonce(2))
 
 		waiting, tx, release := s.transferPending(s.order("order-2"))
-		s.finish(s.caller().tx("cancel", o.name))
+		s.finish(s.caller().tx("cancel", o.name, "--wait=false"))
 		release()
 		s.expectTransferredBy(waiting, tx)
 	}},

@@ -148,7 +148,7 @@ var guardScenarios = []scenario{
 		s.storedRefusal(o)
 
 		c := s.caller()
-		s.expect(c.tx("cancel", o.name), succeeded)
+		s.expect(c.tx("cancel", o.name, "--wait=false"), succeeded)
 		s.expectNothingSent()
 		s.expect(c.pay(o), cancelled)
 	}},
@@ -158,7 +158,7 @@ var guardScenarios = []scenario{
 		s.stored(o, withNonce(2))
 
 		waiting, tx, release := s.transferPending(s.order("order-2"))
-		s.finish(s.caller().tx("cancel", o.name))
+		s.finish(s.caller().tx("cancel", o.name, "--wait=false"))
 		release()
 		s.expectTransferredBy(waiting, tx)
 	}},

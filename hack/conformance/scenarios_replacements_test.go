@@ -64,7 +64,7 @@ var replacementScenarios = []scenario{
 
 	{"a cancellation with the command line ends the name", allClients, func(s *scene) {
 		waiting, tx, release := s.payPending(s.order("order-1"))
-		s.expect(s.owner().tx("cancel", tx.ID().String()), succeeded)
+		s.expect(s.owner().tx("cancel", tx.ID().String(), "--wait=false"), succeeded)
 		release()
 		s.expect(waiting, cancelled)
 	}},

@@ -2,6 +2,7 @@ package payer
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/chain"
@@ -37,20 +38,21 @@ func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*ch
 	case d.order.Name != "":
 	case d.order.Nonce != 0:
 		return &tx, d.inheritExpiry(ctx, account, inFlight, &tx)
-	case d.order.Summary == "":
-		d.warnOfEqual(account, inFlight)
+	case d.order.Summary == "" && !d.order.Insists:
+		return &tx, d.refuseEqual(account, inFlight)
 	}
 	return &tx, nil
 }
 
-func (d newPayment) warnOfEqual(account *api.Account, inFlight []*outbox.Entry) {
+// refuseEqual fails while an equal payment may become final. The order is then most likely its retry.
+func (d newPayment) refuseEqual(account *api.Account, inFlight []*outbox.Entry) error {
 	for _, e := range inFlight {
 		if !isRefused(e) && MayStillHappen(account, e.Tx()) && samePayment(e, &d.order) {
-			d.warn("an equal payment may still happen, and this is one more; --once NAME pays once however often it is run. "+
-				"The outcome of the other: %s", d.engine.ResumeCommand(e.Label()))
-			return
+			return AsRefused(fmt.Errorf("nothing was sent, because an equal payment may still happen. Give --insist to make a "+
+				"second one, or finish the first with: %s", d.engine.ResumeCommand(e.Label())))
 		}
 	}
+	return nil
 }
 
 // nextNonce returns the lowest nonce that no accepted payment uses. It resends the payments that this node lacks,

@@ -131,10 +131,10 @@ func (p *Proposal) warnOfOtherFiles() {
 	t.warnOfFiles(doesSameAs(tx), tx)
 }
 
-// warnOfFiles warns of each approval file of the ticket's name or its aliases that can still be sent, and that would do
+// rivalFiles returns the approval files of the ticket's name or its aliases that can still be sent, and that would do
 // something other than the call intends. isFulfilledBy reports whether a transaction does what the call intends. own is
-// the transaction of the call's own file, or nil.
-func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) {
+// the transaction of the call's own file, or nil. later are those that were signed on this machine after that file.
+func (t *ticket) rivalFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) (earlier, later []outbox.ApprovalFile) {
 	named := t.call.journal.nameStatus(t.From, t.paymentName)
 	named.sender = t.sender
 	files := named.liveFiles()
@@ -144,18 +144,40 @@ func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) 
 	ownAt := slices.IndexFunc(files, func(f outbox.ApprovalFile) bool { return own != nil && f.Tx().ID() == own.ID() })
 
 	for at, file := range files {
-		other := file.Tx()
-		switch {
+		switch other := file.Tx(); {
 		case isFulfilledBy(other) || settlement.CancelsTicket(other):
 		case ownAt >= 0 && at > ownAt:
-			t.call.warn("this file is superseded: %s was signed later for payment %s, and does something else. "+
-				"Only the one that is sent first is paid", file.Path, t.paymentName)
+			later = append(later, file)
 		default:
-			t.call.warn("%s was signed earlier for payment %s, does something else, and can be sent until %s. Only the one "+
-				"that is sent first is paid, so tell its approvers. To withdraw both, run 'posnet tx cancel' on the name",
-				file.Path, t.paymentName, chain.FormatUntil(other.ValidUntil))
+			earlier = append(earlier, file)
 		}
 	}
+	return earlier, later
+}
+
+// warnOfFiles warns of each of [ticket.rivalFiles].
+func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) {
+	earlier, later := t.rivalFiles(isFulfilledBy, own)
+	for _, file := range earlier {
+		t.call.warn("%s was signed earlier for payment %s, does something else, and can be sent until %s. Only the one "+
+			"that is sent first is paid, so tell its approvers. To withdraw both, run 'posnet tx cancel' on the name",
+			file.Path, t.paymentName, chain.FormatUntil(file.Tx().ValidUntil))
+	}
+	for _, file := range later {
+		t.call.warn("this file is superseded: %s was signed later for payment %s, and does something else. "+
+			"Only the one that is sent first is paid", file.Path, t.paymentName)
+	}
+}
+
+// refuseSuperseded fails if the outbox has a later file that corrects the proposal, unless the caller insists.
+func (p *Proposal) refuseSuperseded() error {
+	t, tx := p.ticket, &p.File.Tx
+	_, later := t.rivalFiles(doesSameAs(tx), tx)
+	if len(later) == 0 || t.call.order.Insists {
+		return nil
+	}
+	return fmt.Errorf("nothing was signed or sent: approve the correction %s instead, or give --insist to pay %s",
+		later[len(later)-1].Path, p.path)
 }
 
 // recordFile adds a proposal's file to the record of its name, drops those that have expired, and stores the record.

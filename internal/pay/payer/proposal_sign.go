@@ -47,7 +47,7 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 }
 
 // WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer's approval does not count,
-// or is for the sender of a payment whose file has lost its name.
+// or is for the sender of a payment whose file has lost its name, or if the file is superseded.
 //
 // It also fails if the signer's account pays in another account's deal whose expiry is far away, unless [Terms.Expiry]
 // accepts that: only the sender can cancel a deal, and it could send this one at any time until then.
@@ -57,6 +57,9 @@ func (p *Proposal) WouldSign() (bool, error) {
 	}
 	if p.hasOtherTicket() {
 		return false, p.aliasIsPending()
+	}
+	if err := p.refuseSuperseded(); err != nil {
+		return false, err
 	}
 	if p.signer == nil {
 		return false, nil

@@ -194,7 +194,7 @@ func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
 	o.posnet("tx", "transfer", o.Worker.Address.String(), "1", "--once", "paid", "--asset", "POS", "--key-file", "alice.pem",
 		"--for", o.Acme.Address.String(), "--out", "paid.json")
 	replaced := o.invoice("paid")
-	o.posnet("tx", "approve", "paid.json", "--for", o.Acme.Address.String(), "--key-file", "bob.pem", "--wait")
+	o.posnet("tx", "approve", "paid.json", "--for", o.Acme.Address.String(), "--key-file", "bob.pem", "--wait", "--insist")
 	o.shows(o.post("/pay", o.payment("paid", "The mill", "5")), http.StatusUnprocessableEntity, "paid was used before", "check the statement")
 	o.awaits(replaced, request.Replaced)
 	o.shows(o.post(replaced+"/reject", nil), http.StatusOK, "had ended before your rejection", "Check the statement before you pay under a new name")

@@ -70,7 +70,9 @@ func (f *approvableFile) approve(ctx context.Context) error { return f.view.Appr
 
 func (f *approvableFile) conclude(ctx context.Context) error {
 	var result payer.Result
-	f.view.Progress, result = f.proposal.Send(ctx)
+	if f.view.Progress = f.proposal.Progress(); f.view.Status != payer.StatusIncomplete || f.session.needsFinal() {
+		f.view.Progress, result = f.proposal.Send(ctx)
+	}
 	if f.session.remote.Output == "json" && f.view.Status == payer.StatusComplete {
 		return exit(result) // it was not accepted, and the error is the answer
 	}

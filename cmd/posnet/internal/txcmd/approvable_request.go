@@ -85,7 +85,7 @@ func (a *approvableRequest) approve(context.Context) error {
 
 // conclude sends a complete file, and with --wait also a request that a desk would send.
 func (a *approvableRequest) conclude(context.Context) error {
-	return a.request.finish(a.terms, a.terms.Wait || a.place.Desk == nil, cosign.ShowRequestState)
+	return a.request.finish(a.terms, a.request.session.needsFinal() || a.place.Desk == nil, cosign.ShowRequestState)
 }
 
 func (a *approvableRequest) classify(err error) error {

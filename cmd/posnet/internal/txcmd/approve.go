@@ -21,7 +21,7 @@ func approveCommand(s *txFlags) *cobra.Command {
 		Short: "Approve a request, and send it if it has all approvals",
 		Long: `Show the transaction or the whole run in a file that --out has written, ask at a terminal, and add your approval
 to the file if it is needed. Approvals by keys that do not count any more are dropped. A complete file is sent, which needs no key.
-A run is sent deal by deal, and the command waits for each.
+The command waits until it is final, unless you give --wait=false. A run is sent deal by deal, and the command waits for each.
 
 With a link, the request is decoded on this machine, and your approval is stored at the desk. The desk sends a complete request,
 and with --wait this command does too. The token is POSNET_DESK_TOKEN, and the desk must be named by --desk or in POSNET_DESKS.
@@ -33,10 +33,11 @@ only the other can cancel the deal, and it can wait to send it. So a deal that i
 unless --valid-until covers its expiry.
 
 With --once NAME, this machine refuses a later file for another payment under that name, so that you do not pay twice.
+A file that a later one on this machine has corrected is refused, unless you give --insist.
 If a payment's file has lost its name, the sender's approvers must give it with --once.
 
 Exit codes:
-  0  final (without --wait: approved, and sent if complete)
+  0  final (without --wait: or approved, and others or the desk must continue)
   1  refused or cancelled
   3  the outcome is unknown, a run is partly paid or, with --wait, approvals are missing
   4  expired`,
@@ -49,7 +50,7 @@ Exit codes:
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask at a terminal")
 	s.declare(cmd, flagUse{
-		uses:    slices.Concat(signerFlags, sendFlags, []string{"once", "valid-until", "desk"}),
+		uses:    slices.Concat(signerFlags, sendFlags, []string{"once", "valid-until", "desk", "insist"}),
 		refuses: []string{"out", "fee", "memo", "memo-hex", "nonce"},
 		because: "the file has the transaction",
 	})

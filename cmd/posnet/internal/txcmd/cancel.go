@@ -21,7 +21,7 @@ func cancelCommand(s *txFlags) *cobra.Command {
 		Use:   "cancel NAME|ID|FILE|LINK",
 		Short: "Cancel a pending payment",
 		Long: `Cancel a pending payment: a payment of the smallest amount of POS to yourself takes its place, with a higher
-fee. Which of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment
+fee. Which of the two happens is certain only when one is final, so the command waits for that. The name of a payment
 that was cancelled never pays again. If a recovery has undone the cancellation, this command sends it again.
 
 The paying account cancels from any machine: give the payment's name or its file. A name that neither this machine nor the node
@@ -37,7 +37,7 @@ With the file of a whole run, one approval cancels all its unpaid deals. With a 
 desk. Rows that are paid before the cancellation is final stay paid: 'posnet tx show' lists them.
 
 Exit codes:
-  0  cancelled (without --wait: the cancellation has begun)
+  0  cancelled (with --wait=false: the cancellation has begun)
   1  not cancelled, as when the payment is final
   3  the outcome is unknown`,
 		Example: `  posnet tx cancel order-4711 --key-file alice.pem --wait

@@ -67,7 +67,7 @@ func TestHalfACancellationStaysUnfinishedWithoutTheKey(t *testing.T) {
 
 	o.tx(1, "resume --wait --outbox @box", "was cancelled")
 	o.tx(1, "resume --outbox @box", "was cancelled")
-	o.tx(1, "resume"+bankWithOutbox, "was cancelled")
+	o.tx(1, "resume --wait=false"+bankWithOutbox, "was cancelled")
 	o.solo.Forge()
 	o.usesUp(o.Bank.Address, "may", "may#1")
 	o.tx(1, "resume --outbox @box", "was cancelled")
@@ -140,7 +140,7 @@ func TestACancellationIsApprovedWhileItsPaymentIsPending(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.tx(0, "transfer @worker 1 --asset EURB.3.0 --once may --for @acme --key-file @alice --out @may.json")
-	o.tx(0, "approve @may.json"+asBob, "pending")
+	o.tx(0, "approve @may.json --wait=false"+asBob, "pending")
 
 	o.tx(0, "cancel may --out @stop.json"+asBob)
 	o.tx(0, "approve @stop.json"+asCarol, "final")

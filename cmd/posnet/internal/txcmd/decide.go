@@ -89,7 +89,7 @@ with --vote.`,
 				}
 				return warnOfDecision(ctx, s, rules, tx)
 			}
-			if s.wait {
+			if s.waits {
 				r.advice = afterDecide
 			}
 			return s.send(cmd, r)

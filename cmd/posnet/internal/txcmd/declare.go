@@ -60,14 +60,21 @@ func (s *txFlags) declare(cmd *cobra.Command, use flagUse) *cobra.Command {
 			}
 		})
 		s.warnOfCombinations(cmd)
+		s.waits = s.wait || !cmd.Flags().Changed("wait") && s.waitsByDefault(use)
 		return run(cmd, args)
 	}
 	return cmd
 }
 
+// waitsByDefault makes exit code 0 mean that a named payment is final. A node forgets a pending one when it restarts.
+func (s *txFlags) waitsByDefault(use flagUse) bool {
+	isNewWithoutName := slices.Contains(use.uses, "nonce") && s.once == ""
+	return !isNewWithoutName && !s.proposes()
+}
+
 // paying declares the flags of a command that signs a new transaction with a fee.
 func (s *txFlags) paying(cmd *cobra.Command) *cobra.Command {
-	s.declare(cmd, flagUse{uses: slices.Concat(signerFlags, sendFlags, orderFlags, []string{"fee"})})
+	s.declare(cmd, flagUse{uses: slices.Concat(signerFlags, sendFlags, orderFlags, []string{"fee", "insist"})})
 	return s.named(cmd)
 }
 

@@ -31,7 +31,9 @@ type txFlags struct {
 	memo          string
 	nonce         uint64
 	validUntil    payer.Expiry
-	wait          bool
+	wait          bool // as given: see waits
+	waits         bool // for what the command sends, also by default
+	insist        bool
 	force         bool
 	once          string
 	outbox        string
@@ -64,7 +66,8 @@ func (s *txFlags) addPaymentFlags(f *pflag.FlagSet) {
 		"(default: an hour, or 20000 to 53000 blocks where the chain knows no times)",
 		func(text string) error { return setExpiry(&s.validUntil, text) })
 	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice; letter case counts")
-	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final")
+	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final (default: true, except for a new transaction without --once)")
+	f.BoolVar(&s.insist, "insist", false, "pay although an equal payment without a name is pending, or a later file has corrected this one")
 	s.addOutboxFlag(f, "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
 }
 

@@ -6,7 +6,7 @@ const txDescription = `Pay POS or another asset: sign on this machine, and send 
 never pays twice. A key file, or a name in the --address-book, can stand for an address. POSNET_ASSET sets the asset to pay.
 
 Exit codes:
-  0  final (without --wait: accepted by a node)
+  0  final (with --wait=false, or without --once and --wait: accepted by a node)
   1  refused, not sent or cancelled
   3  the outcome is unknown: repeat the command if it has --once, or else run 'posnet tx resume --wait'
   4  it failed and can never become final: repeat the command to pay again`
@@ -24,7 +24,7 @@ var flagGroups = []cli.FlagGroup{
 	{Title: "Payment", Names: []string{"once", "wait", "memo"}},
 	{Title: "Account", Names: []string{"key-file", "for", "address-book", "signer", "signer-command"}},
 	{Title: "Approval", Names: []string{"desk", "out", "whole"}},
-	{Title: "Advanced", Names: []string{"fee", "valid-until", "memo-hex", "nonce", "ticket", "outbox"}},
+	{Title: "Advanced", Names: []string{"fee", "valid-until", "memo-hex", "nonce", "ticket", "insist", "outbox"}},
 	{Title: "Connection", Names: []string{"node", "timeout", "genesis-hash", "min-height"}},
 	{Title: "Output", Names: []string{"output", "help"}},
 }

@@ -39,7 +39,7 @@ This machine keeps its payments that have a name. Only the archive has those wit
 keys come first. A payment that was cancelled is never sent. One that has expired is signed again if its key is given.
 
 Exit codes:
-  0  listed; with --repeat, all were sent (with --wait: are final)
+  0  listed; with --repeat, all are final (with --wait=false: were sent)
   1  some cannot be repeated: the list says what to do
   3  an outcome is unknown: run it again, and then 'posnet tx resume --wait'
   4  one has failed: pay it again`,

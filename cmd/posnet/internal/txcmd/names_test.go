@@ -126,6 +126,60 @@ func TestACorrectionPointsOutTheFileThatItSupersedes(t *testing.T) {
 	o.tx(0, "resume --outbox @box", "no payment is unfinished")
 }
 
+func TestASupersededFileIsPaidOnlyIfTheUserInsists(t *testing.T) {
+	t.Parallel()
+	for name, command := range map[string]string{"payment": invoice, "run": wagesOfAcme + " --whole"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := newOffice(t)
+			o.wages(5, "")
+			o.tx(0, command+" --out @first.json --outbox @box")
+			o.wages(4, "")
+			o.tx(0, strings.Replace(command, " 5 ", " 4 ", 1)+" --out @second.json --outbox @box")
+
+			const approve = "approve @first.json --for @acme --key-file @bob --outbox @box"
+			o.tx(1, approve, "second.json", "--insist")
+			if puts := o.puts.Load(); puts != 0 {
+				t.Fatalf("%d transactions were sent", puts)
+			}
+			o.tx(0, "show @first.json", "incomplete")
+			o.tx(0, approve+" --insist", "final")
+		})
+	}
+}
+
+func TestExitCode0MeansThatANamedPaymentIsFinal(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const pay = "transfer @mill 1 --asset POS --key-file @bank --outbox @box -o json"
+	const final, pending = `"status": "final"`, `"status": "pending"`
+	o.tx(0, pay+" --once a", final)
+	o.tx(0, pay+" --once b --wait=false", pending)
+	o.tx(0, "resume --outbox @box -o json", final)
+	o.tx(0, pay, pending)
+	o.tx(0, "cancel c --ticket --key-file @bank --outbox @box -o json", `"status": "cancelled"`)
+
+	o.tx(0, invoice+" --out @invoice.json")
+	o.tx(0, "approve @invoice.json --for @acme --key-file @alice -o json", `"status": "incomplete"`)
+	o.tx(3, "approve @invoice.json --for @acme --key-file @alice --wait")
+	o.tx(0, "approve @invoice.json --for @acme --key-file @bob -o json", final)
+}
+
+func TestAMalformedAmountIsRefusedUnderAPaidName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const under = " --once a --key-file @bank --outbox @box"
+	o.tx(0, "transfer @worker 125 --asset EURB.3.0"+under)
+
+	for _, command := range []string{
+		"transfer @mill 125,00 --asset EURB.3.0", "transfer @mill 1.255 --asset EURB.3.0", "transfer @mill 0 --asset EURB.3.0",
+		"transfer @mill all --asset EURB.3.0", "transfer @mill 125,00 --asset POS", "deal --part @bank,@mill,125,00,EURB.3.0",
+		"take @mill 1,5 --asset EURB.3.0", "stake @mill 1,5", "unstake @mill 1,5",
+	} {
+		o.saysNot(o.tx(1, command+under, "amount"), "cannot pay twice")
+	}
+}
+
 func TestResumeReportsAnExpiredFileOnce(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
@@ -153,7 +207,7 @@ func TestAnOvertakenChangeOfKeysCollectsNoApprovals(t *testing.T) {
 func TestResumeAsksTheChainForANameThatWasPaidElsewhere(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @worker 5 --asset POS --once rent --key-file @bank --outbox @elsewhere")
+	o.tx(0, "transfer @worker 5 --asset POS --once rent --key-file @bank --outbox @elsewhere --wait=false")
 
 	o.tx(3, "resume rent", "add --for ACCOUNT")
 	o.saysNot(o.tx(0, "resume rent --for @bank --wait", "final"), "already paid")
@@ -273,9 +327,9 @@ func TestTransferAllIsNotTakenForAnotherTransferOfItsName(t *testing.T) {
 func TestCancellingByIDIsRecordedUnderTheName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	_, rest, _ := strings.Cut(o.tx(0, "transfer @worker 2 --asset POS --once rent --key-file @bank --outbox @box"), "transaction")
+	_, rest, _ := strings.Cut(o.tx(0, "transfer @worker 2 --asset POS --once rent --key-file @bank --outbox @box --wait=false"), "transaction")
 
-	o.tx(0, "cancel "+strings.Fields(rest)[0]+" --key-file @bank --outbox @box")
+	o.tx(0, "cancel "+strings.Fields(rest)[0]+" --key-file @bank --outbox @box --wait=false")
 	o.tx(1, "resume rent --wait --outbox @box", "was cancelled")
 }
 

@@ -45,7 +45,7 @@ Exit codes:
   posnet verify contract.pdf contract.pdf.proof.json --genesis-hash 3f1c…`,
 		Args: cobra.ExactArgs(1),
 	}
-	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd), wait: true}
+	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd), waits: true}
 	f := cmd.Flags()
 	var proofFile string
 	cli.PathVarFromEnv(f, &s.keyFile, "key-file", "POSNET_KEY_FILE", "account key `file` that pays the fee (PKCS#8 PEM); else POSNET_FAUCET_KEY")

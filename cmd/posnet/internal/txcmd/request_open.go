@@ -94,7 +94,7 @@ func (r *openRequest) finish(terms payer.Terms, sends bool, show func(io.Writer,
 	switch {
 	case sends && r.IsSendable():
 		err = r.send(terms)
-	case terms.Wait || !r.IsOpen():
+	case r.session.needsFinal() || !r.IsOpen():
 		err = r.Err()
 	}
 

@@ -62,7 +62,7 @@ func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.
 			return place.Classify(r.Opened, err)
 		}
 	}
-	return r.finish(terms, terms.Wait, cosign.ShowRequest)
+	return r.finish(terms, s.needsFinal(), cosign.ShowRequest)
 }
 
 func (s *session) placeFor(flags *txFlags, made *requests.Request, desk *deskapi.Client) (_ *cosign.Place, err error) {

@@ -64,7 +64,7 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 			return err
 		}
 
-		if !s.wait {
+		if !s.waits {
 			order.Review = out.warnBeforeLeavingPending
 		}
 		out.sweep(ctx, order)

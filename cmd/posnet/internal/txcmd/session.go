@@ -96,12 +96,20 @@ func (s *session) terms(flags *txFlags, by *signer) payer.Terms {
 		Signer:      s.bind(by),
 		Fee:         flags.fee,
 		Expiry:      flags.validUntil,
-		Wait:        flags.wait,
+		Wait:        flags.waits,
+		Insists:     flags.insist,
 		ProposeAs:   flags.proposeAs(),
 		Review:      s.warnBeforeSigning,
 		KeepsQuorum: quorum.Guard{Nodes: s.client, Force: flags.force, Warn: s.warn}.Check,
 		Warn:        s.warnText,
 	}
+}
+
+// needsFinal reports whether --wait was given. The command then also waits for what a desk would send, and fails while
+// approvals are missing.
+func (s *session) needsFinal() bool {
+	wait, _ := s.cmd.Flags().GetBool("wait")
+	return wait
 }
 
 // partiesOf labels the accounts of a transaction with the address book, and with the command's key files.

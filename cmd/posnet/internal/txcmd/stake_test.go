@@ -3,6 +3,7 @@ package txcmd_test
 import (
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -50,7 +51,7 @@ func (s *staker) refused(who, command, says string) {
 
 func (s *staker) args(who, command string) []string {
 	command = strings.NewReplacer("VALIDATOR", s.validator, "SPARE", s.solo.Spare.String()).Replace(command)
-	return append(append([]string{"tx"}, strings.Fields(command)...), append([]string{"--key-file", filepath.Join(s.files, who+".pem")}, s.remote...)...)
+	return byHand(slices.Concat([]string{"tx"}, strings.Fields(command), []string{"--key-file", filepath.Join(s.files, who+".pem")}, s.remote))
 }
 
 func (s *staker) stake(who string) (out api.StakeOfAccount) {

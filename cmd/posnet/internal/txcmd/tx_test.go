@@ -39,6 +39,15 @@ func beforeNote(out string) []byte {
 	return []byte(answer)
 }
 
+// byHand is for a chain that makes a block only when the test says so: a command then waits only if it has --wait.
+func byHand(args []string) []string {
+	hasOwnWay := func(arg string) bool { return arg == "--wait" || arg == "--parts" || arg == "show" }
+	if args[0] != "tx" || slices.ContainsFunc(args, hasOwnWay) {
+		return args
+	}
+	return slices.Insert(slices.Clone(args), 1, "--wait=false")
+}
+
 // exits checks the exit code of a command. One whose payment stays unknown asks until its time is over.
 func exits(t *testing.T, code int, args ...string) string {
 	t.Helper()
@@ -49,7 +58,7 @@ func exits(t *testing.T, code int, args ...string) string {
 		args = append(slices.Clone(args), "--timeout", "2s")
 	}
 
-	out, err := clitest.Run(t, commands.New(), args...)
+	out, err := clitest.Run(t, commands.New(), byHand(args)...)
 	if got := exitCode(err); got != code {
 		t.Fatalf("%v exits with %d, want %d: %v\n%s", args, got, code, err, out)
 	}
@@ -59,7 +68,7 @@ func exits(t *testing.T, code int, args ...string) string {
 // fails checks that a command exits with 1, and what it says.
 func fails(t *testing.T, says string, args ...string) {
 	t.Helper()
-	out, err := clitest.Run(t, commands.New(), args...)
+	out, err := clitest.Run(t, commands.New(), byHand(args)...)
 	if got := exitCode(err); got != 1 {
 		t.Fatalf("%v exits with %d, want 1: %v\n%s", args, got, err, out)
 	}
@@ -147,7 +156,7 @@ func TestWhatWasBegunIsResumed(t *testing.T) {
 	box := t.TempDir()
 	node := lossy(t, direct, &lost)
 	for range 3 { // each takes another nonce, although no answer showed which are used
-		sendsAndStaysUnknown(t, "tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", box)
+		sendsAndStaysUnknown(t, "tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", box, "--insist")
 	}
 	lost = false
 	solo.Forge()
@@ -341,15 +350,18 @@ func TestANonceThatIsUsedIsAskedForAgain(t *testing.T) {
 	}
 }
 
-func TestAnEqualPaymentIsMentioned(t *testing.T) {
+func TestAnEqualPaymentIsRefusedWhileTheFirstIsPending(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
 	exits(t, 0, pay...)
-	clitest.Shows(t, exits(t, 0, pay...), "an equal payment may still happen")
+	fails(t, "--insist", pay...)
+	exits(t, 0, append(pay, "--insist")...)
 	solo.Forge()
-	if got := paidTo(t, solo); got != 10 {
-		t.Errorf("%d POS were paid, not 10: both were wanted", got)
+	exits(t, 0, pay...)
+	solo.Forge()
+	if got := paidTo(t, solo); got != 15 {
+		t.Errorf("%d POS were paid, not 15", got)
 	}
 }
 

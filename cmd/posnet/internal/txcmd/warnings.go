@@ -55,7 +55,7 @@ func (s *session) warnBeforeRun(run *payroll.Run) {
 	s.note(s.reviewer.NewPayeeNote(ctx, unsent.Parts))
 }
 
-// warnBeforeLeavingPending is [session.warnBeforeSigning] without --wait. A node replaces a pending payment only for a
+// warnBeforeLeavingPending is [session.warnBeforeSigning] for a command that does not wait. A node replaces a pending payment only for a
 // higher fee, which an account without POS cannot pay.
 func (s *session) warnBeforeLeavingPending(ctx context.Context, from *api.Account, tx *chain.Tx) error {
 	if tx.Fee == 0 && from.Balance == 0 && tx.Kind == chain.TxDeal {

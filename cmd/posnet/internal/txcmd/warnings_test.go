@@ -102,7 +102,7 @@ func TestWithoutFeesAnAccountWithoutPOSCancels(t *testing.T) {
 	o.tx(1, "approve @run --wait", "cancelled")
 	o.hasEuros(o.Worker.Address, "70.00")
 
-	o.tx(0, euro+" --once b", "cannot cancel this payment once a node holds it")
+	o.tx(0, euro+" --once b --wait=false", "cannot cancel this payment once a node holds it")
 }
 
 func TestAFileShowsItsApproversWhatWillGoWrong(t *testing.T) {
