@@ -3,6 +3,7 @@
 // Node's fetch takes no authorities, and tls.getCACertificates omits those of OpenSSL's store, which the process trusts
 // under --use-openssl-ca. A request therefore has two ways: node:https, which trusts only ca.crt, and fetch. No byte of it
 // is sent on a way that refuses the certificate.
+import { overHTTP1 } from "./http1.js";
 import { builtin, hasBuiltins, hasProcess, type IncomingMessage, isWorkerd } from "./runtime.js";
 import type { Setting } from "./setting.js";
 
@@ -40,6 +41,8 @@ export class Trust {
   #pool: { authorities: string; agent: object } | undefined;
   /** Whether the authorities of the process were the last to verify the node. */
   #prefersFetch = false;
+  /** Whether the last request that failed was aborted, so that `fetch` may hold a dead HTTP/2 connection to the node. */
+  #avoidsHTTP2 = false;
 
   constructor(authorities: Setting, fetch?: Fetch) {
     this.#fetch = fetch;
@@ -48,7 +51,8 @@ export class Trust {
 
   /** Sends a request. After a certificate error it reads the authorities again, and tries once more if they differ. */
   async send(url: string, request: Outgoing): Promise<Incoming> {
-    if (this.#fetch || !url.startsWith("https:")) return viaFetch(url, request, this.#fetch);
+    if (!url.startsWith("https:")) return viaFetch(url, request, this.#fetch);
+    if (this.#fetch) return this.#fetch === fetch ? this.#viaGlobalFetch(url, request) : viaFetch(url, request, this.#fetch);
 
     const authorities = this.#authorities.current();
     try {
@@ -63,12 +67,13 @@ export class Trust {
   }
 
   async #eitherWay(url: string, request: Outgoing, authorities: string): Promise<Incoming> {
-    if (!authorities) return viaFetch(url, request);
+    if (!authorities) return this.#viaGlobalFetch(url, request);
 
     let refusal: unknown;
     for (const usesFetch of [this.#prefersFetch, !this.#prefersFetch]) {
       try {
-        const response = await (usesFetch ? viaFetch(url, request) : viaAgent(url, request, this.#agent(authorities)));
+        const sent = usesFetch ? this.#viaGlobalFetch(url, request) : viaAgent(url, request, this.#agent(authorities));
+        const response = await sent;
         this.#prefersFetch = usesFetch;
         return response;
       } catch (error) {
@@ -77,6 +82,20 @@ export class Trust {
       }
     }
     throw refusal;
+  }
+
+  /**
+   * Over HTTP/2, an abort ends only the stream, so every retry would wait on the same connection if that is dead. Closing
+   * it would fail the other requests on it, which may be healthy. So later requests use HTTP/1.1, where an abort closes
+   * the request's own connection. Any other failure ends that, since the node may be out of reach in this way.
+   */
+  async #viaGlobalFetch(url: string, request: Outgoing): Promise<Incoming> {
+    try {
+      return await viaFetch(url, request, this.#avoidsHTTP2 ? overHTTP1 : fetch);
+    } catch (error) {
+      this.#avoidsHTTP2 = request.signal.aborted;
+      throw error;
+    }
   }
 
   #agent(authorities: string): object {

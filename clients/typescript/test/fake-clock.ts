@@ -5,6 +5,8 @@ import type { TestContext } from "node:test";
 interface Timer {
   at: number;
   run(): void;
+  /** Node's fetch calls it. */
+  unref(): void;
 }
 
 /** Replaces `Date.now` and the timers until the test ends. Unlike the mock of node:test, it shows which timers are set. */
@@ -71,7 +73,7 @@ export class FakeClock {
   }
 
   #set(run: () => void, delay: number): Timer {
-    const timer = { at: this.elapsed + Math.max(delay, 1), run };
+    const timer = { at: this.elapsed + Math.max(delay, 1), run, unref() {} };
     this.timers.add(timer);
     return timer;
   }
