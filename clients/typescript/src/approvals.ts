@@ -5,18 +5,18 @@ import { type Agreement, type Ask, counts, readAgreement, readAssets, stillMissi
 import { accountQuestion } from "./answers.js";
 import type { Approval, MissingApprovals } from "./api.js";
 import { ApprovalFile, compareApprovals, longestName, mostApprovals } from "./approval-file.js";
-import { addressOfSigner, asAddress, asObject, asTime } from "./arguments.js";
+import { addressOfSigner, asAddress, asTime } from "./arguments.js";
 import { assetQuestion } from "./asset.js";
 import { withoutPos } from "./cancellation.js";
 import { conflict } from "./conflict.js";
 import { Delay } from "./delay.js";
 import { PosnetError } from "./errors.js";
 import { awaitTickets } from "./first-block.js";
-import * as misplaced from "./misplaced.js";
 import {
   findUsedBy, isCancelled, isTaken, leavesOpen, type NamedTicket, readDecidingTicket, readEveryTicket, visibleCancellation,
 } from "./name-state.js";
 import { aliasesOf, checkNewName, fileAliasesOf, isDealOf, runOf } from "./names.js";
+import { type CallOptions, callOptions, type OutboxOption } from "./options.js";
 import { checkRecipient, feeRate, type Order } from "./order.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf, samePayments, weightOf } from "./parts.js";
@@ -34,12 +34,14 @@ const exchangeValidity = hour;
 /** How long an account lets another one decide whether it gives, unless it accepts more. */
 const longestOption = 2 * hour;
 
-export interface ProposeOptions {
+export interface ProposeOptions extends CallOptions, OutboxOption {
   /** For how long the file is valid, in milliseconds. The default is 7 days, or an hour if another account gives. */
   validFor?: number | undefined;
 }
 
-export interface ApproveOptions {
+export const proposeOptions = ["validFor", "outbox", ...callOptions] as const;
+
+export interface ApproveOptions extends CallOptions {
   /** The account for which the key approves. The default is the signer's address. */
   for?: string | undefined;
   /** Accepts an expiry up to this time when giving in another account's deal. Two hours are always accepted. */
@@ -48,11 +50,14 @@ export interface ApproveOptions {
   once?: string | undefined;
 }
 
-export interface SendOptions {
+export const approveOptions = ["for", "validUntil", "once", ...callOptions] as const;
+
+export interface SendOptions extends CallOptions {
   /** The name of the payment. It is needed if the file has lost it, and only its sender pays. */
   once?: string | undefined;
-  signal?: AbortSignal | undefined;
 }
+
+export const sendOptions = ["once", ...callOptions] as const;
 
 /** One payment of an approval file, in base units and with its effective memo, which is untrusted. */
 export interface ProposedPart {
@@ -72,15 +77,9 @@ interface Draft {
   fileFor(order: Order, pending: Body | undefined): Promise<ApprovalFile>;
 }
 
-/** `given` is what the caller has made the order from, which may have options too. */
-export async function propose(
-  connection: Connection,
-  order: Order,
-  options: ProposeOptions,
-  given: object[],
-): Promise<ApprovalFile> {
+export async function propose(connection: Connection, order: Order, options: ProposeOptions): Promise<ApprovalFile> {
   const { genesisHash } = connection.nodes.chain;
-  const { ask, stored, fileFor } = await draft(connection, order, options, given);
+  const { ask, stored, fileFor } = await draft(connection, order, options);
 
   const ticket = await readDecidingTicket(ask, genesisHash, order);
   const cancelsAlias = order.cancels && ticket.pending;
@@ -96,13 +95,8 @@ export async function propose(
 }
 
 /** A file for each ticket of a cancellation that is not used. That of a pending payment comes first. */
-export async function proposeEveryTicket(
-  connection: Connection,
-  order: Order,
-  options: ProposeOptions,
-  given: object[],
-): Promise<ApprovalFile[]> {
-  const { ask, fileFor } = await draft(connection, order, options, given);
+export async function proposeEveryTicket(connection: Connection, order: Order, options: ProposeOptions): Promise<ApprovalFile[]> {
+  const { ask, fileFor } = await draft(connection, order, options);
 
   const tickets = await readEveryTicket(ask, connection.nodes.chain.genesisHash, order);
   for (const ticket of tickets) {
@@ -113,23 +107,20 @@ export async function proposeEveryTicket(
   return Promise.all(open.map((ticket) => fileFor(ticket.order, ticket.pending)));
 }
 
-async function draft(connection: Connection, order: Order, options: ProposeOptions, given: object[]): Promise<Draft> {
+async function draft(connection: Connection, order: Order, options: ProposeOptions): Promise<Draft> {
   const { genesisHash } = connection.nodes.chain;
   const { want } = order;
-  const places = [options, ...given];
-  misplaced.checkChain(genesisHash, ...places);
 
   const isExchange = paymentsOf(want).some(({ from }) => from !== want.from);
-  const { validFor = misplaced.validityIn(...places) ?? (isExchange ? exchangeValidity : usualValidity) } = options;
+  const { validFor = isExchange ? exchangeValidity : usualValidity } = options;
   if (!Number.isSafeInteger(validFor) || validFor <= 0) {
-    throw new RangeError("validFor must be a whole number of milliseconds above 0, and validUntil in the future");
+    throw new RangeError("validFor must be a whole number of milliseconds above 0");
   }
-  const stored = await storedWithTicket(connection, order, misplaced.outboxOf(undefined, places, connection.outbox));
+  const stored = await storedWithTicket(connection, order, connection.outbox);
 
-  const signal = misplaced.signalIn(...places);
   const deadline = Date.now() + connection.timeout;
-  const ask = connection.nodes.asker(deadline, signal);
-  const account = await awaitTickets({ ...connection, signal }, await ask(accountQuestion(want.from)), deadline);
+  const ask = connection.nodes.asker(deadline, connection.signal);
+  const account = await awaitTickets(connection, await ask(accountQuestion(want.from)), deadline);
   for (const asset of order.assets) await ask(assetQuestion(asset));
   const needed = (await readAgreement(ask, want)).reduce((sum, { more }) => sum + more, 0);
 
@@ -138,7 +129,7 @@ async function draft(connection: Connection, order: Order, options: ProposeOptio
     const fee = rate * weightOf(want, Math.min(needed, mostApprovals));
 
     const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());
-    const validUntil = BigInt(Math.min(now + validFor, misplaced.expiryIn(...places)));
+    const validUntil = BigInt(now + validFor);
     const body = { ...proposed.want, fee, validUntil };
     const hasOnlyFee = order.cancels && account.balance === fee;
     return new ApprovalFile(genesisHash, hasOnlyFee ? await withoutPos(ask, body) : body, [], proposed.name);
@@ -170,14 +161,11 @@ export async function approve(
   const deadline = Date.now() + connection.timeout;
   const tx = transactionOf(connection, file);
   const key = addressOfSigner(signer);
-  const account = asAddress("for", asObject("options", options).for ?? key);
+  const account = asAddress("for", options.for ?? key);
   checkExpiry(tx, account, options.validUntil);
-  misplaced.checkChain(file.genesisHash, options);
-  misplaced.checkFrom(options, account);
-  if (!cancelsTicket(tx)) misplaced.checkExpected(options, tx); // a cancellation may be given the payment it stops
   const name = account === tx.from ? expectedName(file, options) : file.name;
 
-  const ask = asker(connection, misplaced.signalIn(options));
+  const ask = asker(connection);
   const agreement = await readAgreement(ask, tx);
   if (!counts(agreement, { account, key })) {
     const accounts = agreement.map((quorum) => quorum.account).join(", ");
@@ -227,9 +215,9 @@ export async function send(connection: Connection, file: ApprovalFile, options: 
   };
 
   const sendable = { id: file.id, body, request: { transaction: bytesToHex(file.signed()) } };
-  const signal = misplaced.signalIn(options);
+  const { signal } = connection;
   const delay = new Delay();
-  const call = new TicketCall({ ...connection, signal }, order, { file: sendable, check }, delay);
+  const call = new TicketCall(connection, order, { file: sendable, check }, delay);
   return abortable(connection, { signal, delay }, order, () => call.run());
 }
 
@@ -262,8 +250,7 @@ function isNeeded(agreement: Agreement, approvals: Approval[], signer: Omit<Appr
 }
 
 /** The name of a file, which must be the one in `once` if the options have that, or one of that payroll's. */
-function expectedName(file: ApprovalFile, options: object): string | undefined {
-  const { once } = (options ?? {}) as { once?: unknown };
+function expectedName(file: ApprovalFile, { once }: SendOptions): string | undefined {
   if (typeof once !== "string" || once === "") return file.name;
   if (file.name && isDealOf(once, file.name)) return file.name;
 
@@ -315,6 +302,6 @@ function transactionOf({ nodes }: Connection, file: ApprovalFile): Body {
 }
 
 /** Asks questions that share one deadline. */
-function asker({ nodes, timeout }: Connection, signal?: AbortSignal): Ask {
+function asker({ nodes, timeout, signal }: Connection): Ask {
   return nodes.asker(Date.now() + timeout, signal);
 }

@@ -70,10 +70,9 @@ export function asFlag(argument: string, value: unknown): boolean {
   return Boolean(value);
 }
 
-/** The `timeout` of the first place that has one, in milliseconds. The environment gives it as a string. */
-export function timeoutIn(places: unknown[], usual: number): number {
-  const given = places.map((place) => (place as { timeout?: unknown } | undefined)?.timeout).find((t) => !isUnset(t));
-  if (given === undefined) return usual;
+/** A `timeout` in milliseconds. The environment gives it as a string. */
+export function asTimeout(given: unknown, usual: number): number {
+  if (isUnset(given)) return usual;
 
   const isNumeric = ["number", "bigint", "string"].includes(typeof given);
   if (isNumeric && Number(given) > 0) return Math.ceil(Number(given));
@@ -84,18 +83,12 @@ export function timeoutIn(places: unknown[], usual: number): number {
 
 /** Warns of the options of a list that never reach the nodes, which check all others. */
 export function warnOfEmptyOptions(options: object): void {
-  for (const [name, value] of Object.entries(asObject("options", options))) {
-    const selects = ["account", "accounts", "asset", "assets"].includes(name);
+  for (const [name, value] of Object.entries(options)) {
+    const selects = ["accounts", "assets"].includes(name);
     const selectsNothing = selects && (!value || String(value) === "");
 
     const isText = ["cursor", "blockHash", "direction", "order"].includes(name);
     const isDropped = isText && !value && !isUnset(value) && value !== "";
     if (selectsNothing || isDropped) warn(`\`${name}\` is empty, so its default applies: give a value, or omit it`);
   }
-}
-
-/** Checks the options of a list that has no end. */
-export function checkEndless({ signal, timeout }: { signal?: AbortSignal | undefined; timeout?: unknown }): void {
-  if (!isUnset(signal) && typeof signal.addEventListener !== "function") throw wrongType("signal", signal, "an AbortSignal");
-  if (!isUnset(timeout)) warn("`timeout` has no effect on following: use `signal`");
 }

@@ -1,12 +1,12 @@
 // Lists and follows entries, and lists balances, page by page. Any node can continue where another one stopped.
-import { asAddress, asTime, checkEndless, shown, wrongType } from "./arguments.js";
+import { asAddress, asTime, asTimeout, shown, warnOfEmptyOptions, wrongType } from "./arguments.js";
 import { type BalancePage, type EntryPage, readAscendingPage, readBalancePage, readEntryPage } from "./book-pages.js";
 import type { Endpoint } from "./endpoint.js";
 import { hold } from "./follow.js";
-import { checkFilters, signalIn, withPlurals } from "./misplaced.js";
 import type { Nodes } from "./nodes.js";
+import { type CallOptions, callOptions, checkOptions } from "./options.js";
 
-export interface BalanceOptions {
+interface Selection {
   /** Addresses, at most 100. The default is "*", all accounts. */
   accounts?: string[] | "*" | undefined;
   /** Full names of assets, or "*" for all. The default is POS: you get no asset that you did not name. */
@@ -14,6 +14,10 @@ export interface BalanceOptions {
   /** The size of a page, at most 5,000. A page of entries may exceed it, because it never splits a transaction. */
   limit?: number | undefined;
 }
+
+const selectionOptions = ["accounts", "assets", "limit"] as const;
+
+export interface BalanceOptions extends Selection, CallOptions {}
 
 interface StartOptions {
   /** Where to resume: the `next` of a page. */
@@ -24,6 +28,8 @@ interface StartOptions {
   fromHeight?: number | undefined;
 }
 
+const startOptions = ["cursor", "blockHash", "fromHeight"] as const;
+
 /** An ascending list without `cursor`, `fromHeight` and `since` begins at block 1, or fails with `pruned`. */
 export interface EntryOptions extends BalanceOptions, StartOptions {
   /** `asc`, oldest first, if left out. */
@@ -33,7 +39,7 @@ export interface EntryOptions extends BalanceOptions, StartOptions {
 }
 
 /** Without `cursor` and `fromHeight`, following begins now. */
-export interface FollowEntriesOptions extends BalanceOptions, StartOptions {
+export interface FollowEntriesOptions extends Selection, StartOptions {
   /** "POS" and full names of assets, or "*" for all. Anyone can issue an asset, and send it to you. */
   assets: string[] | "*";
   signal?: AbortSignal | undefined;
@@ -41,10 +47,11 @@ export interface FollowEntriesOptions extends BalanceOptions, StartOptions {
 
 export async function* entries(
   nodes: Nodes,
-  timeout: number,
+  usualTimeout: number,
   options: EntryOptions,
 ): AsyncGenerator<EntryPage, void, void> {
-  checkFilters("entries", options, ["direction"]);
+  checkOptions("options", options, [...selectionOptions, ...startOptions, "order", "since", "until", ...callOptions]);
+  const timeout = asTimeout(options.timeout, usualTimeout);
   const { order, since, until } = options;
   const ascending = order !== "desc";
   const query = { ...selection(options), order, since: asTime("since", since), until: asTime("until", until) };
@@ -59,7 +66,7 @@ export async function* entries(
       query: { ...query, cursor, blockHash },
       read: ascending ? readAscendingPage : readEntryPage,
       deadline: Date.now() + timeout,
-      signal: signalIn(options),
+      signal: options.signal,
     });
     cursor = page.next;
     if (ascending) blockHash = page.blockHash;
@@ -73,11 +80,10 @@ export async function* followEntries(
   nodes: Nodes,
   options: FollowEntriesOptions,
 ): AsyncGenerator<Required<EntryPage>, never, void> {
-  const { assets } = withPlurals(options ?? {});
+  checkOptions("options", options ?? {}, [...selectionOptions, ...startOptions, "signal"]);
+  const { assets } = options ?? {};
   if (!assets || String(assets) === "") throw new TypeError('name the assets to follow in `assets`, such as ["POS"] or ["EURB.812.3"]');
 
-  checkFilters("followEntries", options, ["direction", "order", "since", "until"]);
-  checkEndless(options);
   const query = selection(options);
   let cursor = startOf(nodes, options) ?? "now";
   let blockHash = options.blockHash;
@@ -106,10 +112,11 @@ export async function* followEntries(
 
 export async function* balances(
   nodes: Nodes,
-  timeout: number,
+  usualTimeout: number,
   options: BalanceOptions,
 ): AsyncGenerator<BalancePage, void, void> {
-  checkFilters("balances", options, ["until"]);
+  checkOptions("options", options, [...selectionOptions, ...callOptions]);
+  const timeout = asTimeout(options.timeout, usualTimeout);
   const query = selection(options);
   let cursor: string | undefined;
   do {
@@ -119,7 +126,7 @@ export async function* balances(
       read: readBalancePage,
       heightOf: ({ height }) => height,
       deadline: Date.now() + timeout,
-      signal: signalIn(options),
+      signal: options.signal,
     });
     cursor = page.next;
     yield page;
@@ -127,8 +134,9 @@ export async function* balances(
 }
 
 /** The parameters that entries and balances share. */
-function selection(options: BalanceOptions): Record<string, string | undefined> {
-  const { accounts = "*", assets, limit } = withPlurals(options);
+function selection(options: Selection): Record<string, string | undefined> {
+  warnOfEmptyOptions(options);
+  const { accounts = "*", assets, limit } = options;
   if (accounts !== "*" && !Array.isArray(accounts)) throw wrongType("accounts", accounts, 'an array of addresses, or "*"');
 
   // The API would take an empty list for its default.

@@ -1,6 +1,7 @@
 // Decides where each setting of a connection comes from: an argument, the environment or the connection directory.
 import { asText, warn } from "./arguments.js";
 import { checkGenesisHash, Directory } from "./directory.js";
+import type { Outbox } from "./outbox.js";
 import { variable } from "./runtime.js";
 import { checkFileName } from "./secrets.js";
 import { from, Setting } from "./setting.js";
@@ -23,7 +24,15 @@ export interface ConnectOptions {
   onOutage?: ((error: Error) => void) | undefined;
   /** Sends all requests in place of the global `fetch`, as through a proxy. A directory's `ca.crt` does not apply to it. */
   fetch?: Fetch | undefined;
+  /** Ends `connect`, but no later call. */
+  signal?: AbortSignal | undefined;
+  /** The outbox of calls that name none. */
+  outbox?: Outbox | undefined;
 }
+
+export const connectOptions = [
+  "timeout", "token", "genesisHash", "connectionDir", "onOutage", "fetch", "signal", "outbox",
+] as const;
 
 export interface Config {
   urls: string[];

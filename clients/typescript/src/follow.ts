@@ -1,9 +1,9 @@
 // Follows the chain by long polling. The cursor lets any node continue where another one stopped.
 import { type Event, readEventPage } from "./answers.js";
-import { checkEndless } from "./arguments.js";
+import { warnOfEmptyOptions } from "./arguments.js";
 import type { Endpoint } from "./endpoint.js";
-import { checkFilters, withPlurals } from "./misplaced.js";
 import type { Nodes } from "./nodes.js";
+import { checkOptions } from "./options.js";
 
 /** How long a node holds a request, in milliseconds. A node that is cut off delays events by this much. */
 export const hold = 5_000;
@@ -19,9 +19,8 @@ export interface FollowOptions {
 }
 
 export async function* follow(nodes: Nodes, options: FollowOptions): AsyncGenerator<Event, never, void> {
-  checkFilters("follow", options, ["assets", "direction", "fromHeight", "order", "since", "until"]);
-  checkEndless(options);
-  const { accounts } = withPlurals(options);
+  checkOptions("options", options, ["accounts", "blocks", "cursor", "signal"]);
+  warnOfEmptyOptions(options);
 
   let cursor = options.cursor;
   let first: Endpoint | undefined;
@@ -30,7 +29,7 @@ export async function* follow(nodes: Nodes, options: FollowOptions): AsyncGenera
   for (;;) {
     const { answer: page, node, synced } = await nodes.ask({
       path: "/events",
-      query: { accounts: accounts?.toString(), blocks: options.blocks?.toString(), cursor },
+      query: { accounts: options.accounts?.toString(), blocks: options.blocks?.toString(), cursor },
       read: readEventPage,
       resumes: Boolean(cursor),
       deadline: Infinity,

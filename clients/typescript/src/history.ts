@@ -1,12 +1,12 @@
 // Lists an account's final transactions, page by page, from the nodes that have them.
 import { parseAddress } from "./address.js";
 import { type HistoryPage, type HistoryTx, readHistoryPage } from "./answers.js";
-import { asFlag, asTime } from "./arguments.js";
+import { asFlag, asTime, asTimeout, warnOfEmptyOptions } from "./arguments.js";
 import { hasCode, PosnetError } from "./errors.js";
-import { checkFilters, signalIn } from "./misplaced.js";
 import type { Nodes } from "./nodes.js";
+import { type CallOptions, callOptions, checkOptions } from "./options.js";
 
-export interface HistoryOptions {
+export interface HistoryOptions extends CallOptions {
   /** `in`: payments to the account; `out`: what it sent. Both if left out. */
   direction?: "in" | "out" | undefined;
   /** `desc`, newest first, if left out. */
@@ -21,13 +21,15 @@ export interface HistoryOptions {
 
 export async function* history(
   nodes: Nodes,
-  timeout: number,
+  usualTimeout: number,
   address: string,
   options: HistoryOptions,
 ): AsyncGenerator<HistoryTx, string, void> {
   parseAddress(address);
-  checkFilters("history", options, ["assets", "fromHeight"]);
+  checkOptions("options", options, ["direction", "order", "since", "until", "cursor", "complete", ...callOptions]);
+  warnOfEmptyOptions(options);
 
+  const timeout = asTimeout(options.timeout, usualTimeout);
   const complete = asFlag("complete", options.complete);
   let cursor = options.cursor;
   for (;;) {
@@ -59,7 +61,7 @@ async function fetchPage(nodes: Nodes, deadline: number, address: string, option
       heightOf: (page) => page.height,
       refuse,
       deadline,
-      signal: signalIn(options),
+      signal: options.signal,
     });
     return answer;
   } catch (error) {

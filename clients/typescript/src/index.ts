@@ -14,6 +14,7 @@ export { Key } from "./key.js";
 export type { Loss } from "./losses.js";
 export type { NameStatus } from "./name-state.js";
 export { connect, type Network } from "./network.js";
+export type { CallOptions } from "./options.js";
 export type { Deal, Name, Part } from "./order.js";
 export type { Outbox } from "./outbox.js";
 export type { Paid } from "./outcome.js";

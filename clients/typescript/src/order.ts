@@ -1,10 +1,10 @@
 // What a caller wants to happen under a name, as a transaction with the name's ticket.
 import { formatAddress, parseAddress } from "./address.js";
 import { units } from "./amount.js";
-import { asAddress, asMemo, asObject, isUnset, wrongType } from "./arguments.js";
+import { asAddress, asMemo, isUnset, wrongType } from "./arguments.js";
 import { assetNumber } from "./asset.js";
-import { checkDeal, checkFrom, checkPayment } from "./misplaced.js";
 import { aliasesOf } from "./names.js";
+import { checkOptions, type OutboxOption } from "./options.js";
 import { raisedFee } from "./outcome.js";
 import { type EncodedPart, encodeParts, paymentsOf } from "./parts.js";
 import { checkName, contentsOf, type Payment } from "./payment.js";
@@ -24,12 +24,18 @@ export interface Part {
   memo?: string | undefined;
 }
 
+const partOptions = ["from", "to", "asset", "amount", "memo"] as const;
+
 /** A name of one account. At most one transaction with its ticket becomes final. */
-export interface Name {
+export interface Name extends OutboxOption {
   once: string;
   /** The sender, who pays the fee and owns the name. The default is the signer's address. */
   for?: string | undefined;
+  /** @deprecated It has no effect: every name has a ticket. */
+  ticket?: boolean | undefined;
 }
+
+export const nameOptions = ["once", "for", "ticket", "outbox"] as const;
 
 /** 1 to 100 payments, of which all happen or none. */
 export interface Deal extends Name {
@@ -39,6 +45,8 @@ export interface Deal extends Name {
   /** At most 128 bytes. */
   memo?: string | undefined;
 }
+
+export const dealOptions = [...nameOptions, "parts", "asset", "memo"] as const;
 
 export interface Order {
   name: string;
@@ -56,7 +64,6 @@ export interface Order {
 
 export function paymentOrder(genesisHash: string, from: string, payment: Payment): Order {
   const { once, to, asset, amount, memo } = payment;
-  checkPayment(payment, from);
   if (asset === "POS") return newOrder(genesisHash, from, once, contentsOf(payment));
   return dealOrder(genesisHash, from, { once, memo, parts: [{ to, asset, amount }] });
 }
@@ -66,8 +73,7 @@ export function dealOrder(genesisHash: string, from: string, deal: Deal): Order 
   const { once, memo } = deal;
   asAddress("for", from);
   if (!Array.isArray(deal.parts)) throw wrongType("parts", deal.parts, "an array");
-  for (const [i, part] of deal.parts.entries()) asObject(`parts[${i}]`, part);
-  checkDeal(deal, from);
+  for (const [i, part] of deal.parts.entries()) checkOptions(`parts[${i}]`, part, partOptions);
 
   const parts = deal.parts.map((part) => withAsset(part, deal.asset));
   const payload = encodeParts(parts.map((part) => encodedPart(from, part)));
@@ -86,7 +92,6 @@ export function dealOrder(genesisHash: string, from: string, deal: Deal): Order 
 }
 
 export function cancellationOrder(genesisHash: string, from: string, name: Name): Order {
-  checkFrom(name, from);
   const contents: Contents = { kind: "transfer", to: asAddress("for", from), amount: 1n, memo: new Uint8Array() };
   return { ...newOrder(genesisHash, from, name.once, contents), cancels: true };
 }

@@ -2,8 +2,8 @@
 import { addressOfSigner } from "./arguments.js";
 import { Delay } from "./delay.js";
 import { hasCode, OtherName, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
-import * as misplaced from "./misplaced.js";
 import { aliasOrder } from "./name-state.js";
+import { checkOutbox } from "./options.js";
 import { cancellationOrder, type Deal, dealOrder, type Name, type Order, paymentOrder, renamed } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
 import type { Paid } from "./outcome.js";
@@ -34,8 +34,7 @@ interface Caller {
 export async function pay(connection: Connection, signer: Signer, payment: Payment, outbox?: Outbox): Promise<Paid> {
   const key = addressOfSigner(signer);
   const order = paymentOrder(connection.nodes.chain.genesisHash, payment.for ?? key, payment);
-  const caller = callerOf(connection, signer, outbox, [payment]);
-  misplaced.checkValidity(payment);
+  const caller = callerOf(connection, signer, outbox);
 
   return abortable(connection, caller, order, () => payOrder(connection, caller, order));
 }
@@ -43,8 +42,7 @@ export async function pay(connection: Connection, signer: Signer, payment: Payme
 export async function payDeal(connection: Connection, signer: Signer, deal: Deal, outbox?: Outbox): Promise<Paid> {
   const key = addressOfSigner(signer);
   const order = dealOrder(connection.nodes.chain.genesisHash, deal.for ?? key, deal);
-  const caller = callerOf(connection, signer, outbox, [deal, ...deal.parts]);
-  misplaced.checkValidity(deal, ...deal.parts);
+  const caller = callerOf(connection, signer, outbox);
 
   const foreign = paymentsOf(order.want).find(({ from }) => from !== order.want.from);
   if (foreign) throw new TypeError(`the deal needs the approval of ${foreign.from}: use propose`);
@@ -54,7 +52,7 @@ export async function payDeal(connection: Connection, signer: Signer, deal: Deal
 export async function cancel(connection: Connection, signer: Signer, name: Name, outbox?: Outbox): Promise<void> {
   const key = addressOfSigner(signer);
   const order = cancellationOrder(connection.nodes.chain.genesisHash, name.for ?? key, name);
-  const caller = callerOf(connection, signer, outbox, [name]);
+  const caller = callerOf(connection, signer, outbox);
   const stops = await storedWithTicket(connection, order, caller.outbox);
   const deadline = Date.now() + connection.timeout;
   await cancelTicket(connection, caller, order, stops);
@@ -138,10 +136,10 @@ async function payOrder(connection: Connection, { signer, outbox, signal, delay 
   }
 }
 
-function callerOf(connection: Connection, signer: Signer, given: Outbox | undefined, options: object[]): Caller {
-  misplaced.checkChain(connection.nodes.chain.genesisHash, ...options);
-  const outbox = misplaced.outboxOf(given, options, connection.outbox);
-  const signal = misplaced.signalIn(...options);
+function callerOf(connection: Connection, signer: Signer, given: Outbox | undefined): Caller {
+  checkOutbox(given);
+  const outbox = given || connection.outbox;
+  const { signal } = connection;
 
   return { signer: new AbortableSigner(signer, signal), outbox, signal, delay: new Delay() };
 }

@@ -4,12 +4,13 @@ import { asAddress, asMemo } from "./arguments.js";
 import type { InFlight } from "./in-flight.js";
 import type { KnownAssets } from "./known-assets.js";
 import type { Nodes } from "./nodes.js";
+import { type CallOptions, callOptions, type OutboxOption } from "./options.js";
 import { indexPrefix, type Outbox } from "./outbox.js";
 import type { SharedReads } from "./shared-reads.js";
 import type { SharedSubmissions } from "./shared-submissions.js";
 import type { Contents } from "./transaction.js";
 
-export interface Payment {
+export interface Payment extends CallOptions, OutboxOption {
   /** The address that is paid. */
   to: string;
   /** A string is in POS, such as "1.5"; a bigint is in base units, as in answers. Other assets need a bigint. */
@@ -25,6 +26,8 @@ export interface Payment {
   /** The account that pays, if it is not the signer's address. The key alone must suffice. */
   for?: string | undefined;
 }
+
+export const paymentOptions = ["once", "to", "asset", "amount", "memo", "for", "ticket", "outbox", ...callOptions] as const;
 
 /** What the payments of one connection share. */
 export interface Connection {

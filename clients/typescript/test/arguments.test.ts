@@ -73,7 +73,7 @@ test("a wrong argument of a payment is named", async (t) => {
     ["asset", "", (asset, net) => net.pay(acme, { ...payment, asset })],
     ["`memo`", "unset null empty column", (memo, net) => net.pay(acme, { ...payment, memo })],
     ["`for`", "unset null", (account, net) => net.pay(acme, { ...payment, for: account })],
-    ["`timeout`", "unset null float column", (timeout, net) => net.pay(acme, { ...payment, timeout } as typeof payment)],
+    ["`timeout`", "unset null float column", (timeout, net) => net.pay(acme, { ...payment, timeout })],
     ["`deal`|`parts`", "", (value, net) => net.payDeal(acme, value)],
     ["`parts`", "", (parts, net) => net.payDeal(acme, { ...deal, parts })],
     ["`parts|`asset`", "", (value, net) => net.payDeal(acme, { ...deal, parts: [value] })],
@@ -86,7 +86,7 @@ test("a wrong argument of a payment is named", async (t) => {
     ["`memo`", "unset null empty column", (memo, net) => net.propose(inPart({ memo }))],
     ["`for`", "", (account, net) => net.propose({ ...deal, for: account })],
     ["validFor", "unset", (validFor, net) => net.propose(deal, { validFor })],
-    ["`signer", "", (signer, net) => net.cancel(signer, deal)],
+    ["`signer", "", (signer, net) => net.cancel(signer, { once: "a" })],
     ["`name`|`once`", "", (name, net) => net.cancel(acme, name)],
     ["`name`|`for`", "", (name, net) => net.proposeCancellations(name)],
     ["`account`", "", (account, net) => net.lookup(account, "a")],
@@ -169,23 +169,23 @@ test("a wrong argument of a read is named, or reaches the node", async (t) => {
 test("a call's timeout replaces that of the connection", async (t) => {
   const chain = new FakeChain(t);
   const net = await chain.connect({ timeout: 60_000 });
-  const hasty = { ...payment, timeout: 500 };
+  const timeout = 500;
   chain.stall = () => ({});
 
   const start = Date.now(); // of the test's own clock
-  await assert.rejects(net.pay(acme, hasty), { code: "not_known" });
-  await assert.rejects(net.payDeal(acme, { ...hasty, ...deal }), { code: "not_known" });
-  await assert.rejects(net.cancel(acme, hasty), { code: "not_known" });
+  await assert.rejects(net.pay(acme, { ...payment, timeout }), { code: "not_known" });
+  await assert.rejects(net.payDeal(acme, { ...deal, timeout }), { code: "not_known" });
+  await assert.rejects(net.cancel(acme, { once: "a", timeout }), { code: "not_known" });
   assert.ok(Date.now() - start < 60_000);
 });
 
 test("nothing is paid, proposed or followed without an asset", async (t) => {
   const chain = new FakeChain(t);
   const net = await chain.connect();
-  const bare = { ...payment, asset: undefined as never };
+  const bare = { ...part, asset: undefined as never };
   const mixed = { ...deal, parts: [part, bare] };
 
-  for (const call of [net.pay(acme, bare), net.payDeal(acme, mixed), net.propose(mixed), net.followEntries(undefined as never).next()]) {
+  for (const call of [net.pay(acme, { ...bare, once: "a" }), net.payDeal(acme, mixed), net.propose(mixed), net.followEntries(undefined as never).next()]) {
     await assert.rejects(call, { name: "TypeError", message: /`assets?`.*"POS"/ });
   }
   assert.deepEqual(chain.requests, ["/genesis"]);

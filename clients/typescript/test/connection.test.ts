@@ -82,7 +82,7 @@ test("a setting that is not valid is an error that names its source and shows no
   assert.throws(() => configure([url], {}), /^TypeError: POSNET_API_TOKEN: the API token must be one line of ASCII: c/);
   process.env.POSNET_CONNECTION_DIR = join(temporaryDirectory(t), "missing");
   await assert.rejects(connect(), /POSNET_CONNECTION_DIR: .*no such file/);
-  for (const nodes of [url, new Set([url]), { nodes: [url] }]) {
+  for (const nodes of [url, new Set([url])]) {
     await assert.rejects(connect(nodes as never), /name at least one node/);
   }
 });

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 import { ApprovalFile, connect, Key, PosnetError } from "@posnet/client";
-import type { Deal, EntryPage, Network, Paid, Signer } from "@posnet/client";
+import type { Deal, EntryOptions, EntryPage, Network, Paid, Signer } from "@posnet/client";
 import { fileOutbox } from "@posnet/client/node";
 
 import { grace } from "../dist/nodes.js";
@@ -88,6 +88,10 @@ function dealOf(request: Named): Deal {
   return { once: request.name, for: request.for || undefined, memo: request.memo, parts: request.parts?.map(partOf) ?? [] };
 }
 
+function queryOf({ accounts, assets, cursor, blockHash, limit }: Books): EntryOptions {
+  return { accounts, assets, cursor, blockHash, limit };
+}
+
 /** Reports the result of a payment, or of a cancellation, which returns nothing. */
 async function outcome(call: () => Promise<Paid | void>): Promise<object> {
   try {
@@ -141,9 +145,9 @@ async function entries(pages: AsyncIterable<EntryPage>, count = Infinity): Promi
   return { result: "ok", rows, cursor: last?.next, blockHash: last?.blockHash };
 }
 
-async function balances(net: Network, request: Books): Promise<object> {
+async function balances(net: Network, { accounts, assets, limit }: Books): Promise<object> {
   const rows: object[] = [];
-  for await (const page of net.balances(request)) {
+  for await (const page of net.balances({ accounts, assets, limit })) {
     for (const { account, asset, amount } of page.balances) rows.push({ account, asset, amount: String(amount) });
   }
   return { result: "ok", rows };
@@ -155,13 +159,14 @@ async function run(request: Request): Promise<object> {
     switch (request.op) {
       case "pay": {
         const name = { once: request.name, for: request.for || undefined, ticket: request.ticket };
-        const deadline = { signal: request.timeoutMs ? AbortSignal.timeout(request.timeoutMs) : undefined };
-        return await outcome(() => net.pay(signer(), { ...name, ...partOf(request), asset: request.asset!, ...deadline }, outbox));
+        const { to, amount, memo } = partOf(request);
+        const signal = request.timeoutMs ? AbortSignal.timeout(request.timeoutMs) : undefined;
+        return await outcome(() => net.pay(signer(), { ...name, to, asset: request.asset!, amount, memo, signal }, outbox));
       }
       case "deal":
         return await outcome(() => net.payDeal(signer(), dealOf(request), outbox));
       case "cancel":
-        return await outcome(() => net.cancel(signer(), dealOf(request), outbox));
+        return await outcome(() => net.cancel(signer(), { once: request.name, for: request.for || undefined }, outbox));
       case "send":
         return await outcome(() => net.send(ApprovalFile.parse(request.file), { once: request.name }));
       case "propose": {
@@ -189,10 +194,10 @@ async function run(request: Request): Promise<object> {
       case "follow":
         return await follow(net, request);
       case "entries":
-        return await entries(net.entries(request));
+        return await entries(net.entries({ ...queryOf(request), order: request.order }));
       case "followEntries": {
         const signal = AbortSignal.timeout(config.timeoutMs);
-        return await entries(net.followEntries({ ...request, assets: request.assets!, signal }), request.count ?? 0);
+        return await entries(net.followEntries({ ...queryOf(request), assets: request.assets!, signal }), request.count ?? 0);
       }
       case "balances":
         return await balances(net, request);

@@ -140,12 +140,12 @@ test("an alias does not make a payment fail while its own transaction may become
   const outbox = await table({ wages: payment("wages") });
   chain.final.push(cancellation("wages#1"));
   await assert.rejects(net.pay(acme, wages, outbox), { code: "not_known" });
-  await assert.rejects(net.cancel(acme, wages, outbox), { code: "not_known" });
+  await assert.rejects(net.cancel(acme, { once: wages.once }, outbox), { code: "not_known" });
 
   chain.time = Number(terms.validUntil);
   await assert.rejects(net.pay(acme, wages, outbox), { code: "cancelled" });
   assert.equal(chain.sent.length, 0);
-  await net.cancel(acme, wages, outbox);
+  await net.cancel(acme, { once: wages.once }, outbox);
   assert.deepEqual(chain.sent.map(({ nonce, to }) => [nonce, to]), [[payment("wages").nonce, acme.address]]);
 });
 
@@ -269,8 +269,9 @@ test("a conflict says what differs, with both values", async (t) => {
     const message = new RegExp(`: ${text}; transaction`);
     await assert.rejects(net.pay(acme, { ...invoice, ...change }), { code: "other_payment", message });
   }
-  await assert.rejects(net.payDeal(acme, { ...invoice, parts: [invoice, wage] }), /number of payments is 1, not 2; transaction/);
-  await assert.rejects(net.cancel(acme, invoice), { code: "already_paid", message: /"invoice" is paid/ });
+  const { once, ...part } = invoice;
+  await assert.rejects(net.payDeal(acme, { once, memo: part.memo, parts: [part, wage] }), /number of payments is 1, not 2; transaction/);
+  await assert.rejects(net.cancel(acme, { once }), { code: "already_paid", message: /"invoice" is paid/ });
 });
 
 test("programs with separate new outboxes pay once, at the usual fee", async (t) => {
@@ -320,7 +321,7 @@ test("an equal payment that takes a stored nonce just after its expiry is not pa
 test("no other path passes a stored nonce by", async (t) => {
   const [chain, net] = await start(t, { outbox: await table({ wages: withNonce }) });
   await assert.rejects(net.payDeal(acme, { ...proposal, parts: [wage, wage] }), { code: "other_payment" });
-  for (const call of [() => net.cancel(acme, wages), () => net.propose(proposal), () => net.approve(acme, file), () => net.send(file)]) {
+  for (const call of [() => net.cancel(acme, { once: wages.once }), () => net.propose(proposal), () => net.approve(acme, file), () => net.send(file)]) {
     await assert.rejects(call, { code: "no_ticket" });
   }
   assert.deepEqual(chain.sent, []);
@@ -399,10 +400,10 @@ test("copies of a file are merged without a spare approval", async (t) => {
   const [chain, net] = await start(t);
   chain.keys.set(acme.address, [bob.address, carol.address, dan.address]);
   const proposed = await net.propose(proposal);
-  const copies = await Promise.all([bob, bob, carol, dan].map((key) => net.approve(key, proposed, proposal)));
+  const copies = await Promise.all([bob, bob, carol, dan].map((key) => net.approve(key, proposed, { for: acme.address })));
 
   const merged = await net.merge([new ApprovalFile(genesisHash, proposed.tx, []), ...copies]);
-  assert.equal(String(merged), String(await net.approve(carol, copies[0]!, proposal)));
+  assert.equal(String(merged), String(await net.approve(carol, copies[0]!, { for: acme.address })));
   assert.deepEqual([merged.name, await net.missing(merged)], ["wages", []]);
   await assert.rejects(net.merge([proposed, file]), /different transactions/);
   await assert.rejects(net.merge([]), TypeError);
