@@ -43,7 +43,7 @@ func TestANameHasOneOfThreeForms(t *testing.T) {
 		"a transfer made again":  {again(0), true},
 		"both parts made again":  {then(twoParts, again(0, 1)), true},
 		"a cancellation without POS": {then(asCancellation, func(_ *Name, tx *Tx) {
-			tx.Kind, tx.Amount, tx.Payload = TxAdjust, 0, Encode(uint64(MaxSupply))
+			tx.Kind, tx.Amount, tx.Payload = TxAdjust, 0, Encode(MaxSupply)
 		}), true},
 
 		"no tag":                          {func(n *Name, _ *Tx) { n.Tag = Tag{} }, false},

@@ -67,22 +67,25 @@ func nameOf(t *chain.Tx) (name, error) {
 		}
 	}
 
+	n.form, err = n.formIn(t)
+	return n, err
+}
+
+func (n name) formIn(t *chain.Tx) (form, error) {
 	own := n.tag.ticket()
 	isOtherTicket := func(x uint64) bool { return x >= 1<<52 && x < 1<<53 && x != own }
 	switch {
 	case n.tag == none:
-		return name{}, errors.New("the tag is none")
+		return nameless, errors.New("the tag is none")
 	case t.Nonce == own && n.content != none && n.deals == 1 && isOtherTicket(n.also):
-		n.form = single
+		return single, nil
 	case isOtherTicket(t.Nonce) && n.content != none && n.deals >= 1 && n.also == 0:
-		n.form = dealOfRun
+		return dealOfRun, nil
 	case t.Nonce == own && n.content == none && n.deals == 0 && isOtherTicket(n.also) &&
 		n.reference == none && len(n.again) == 0 && mayCancel(t):
-		n.form = cancellation
-	default:
-		return name{}, errors.New("it has none of the three forms")
+		return cancellation, nil
 	}
-	return n, nil
+	return nameless, errors.New("it has none of the three forms")
 }
 
 func decodeName(raw []byte) (name, error) {
