@@ -56,8 +56,8 @@ func (c *call) holdStoppedRuns(ctx context.Context, archived []Archived, stored,
 		switch stop := unnamedStops[in]; {
 		case l == nil:
 		case isStopped:
-			l.hold(fmt.Sprintf("it is %s, and an earlier deal of that run is cancelled or unpaid: if its rows are still owed, "+
-				"pay them under a new name", name))
+			l.hold(fmt.Sprintf("it is %s, and an earlier deal of that run is cancelled or unpaid: cancel it too, which takes it "+
+				"off this list, and pay the rows that are still owed under a new name", name))
 		case l.Name == "" && !stop.IsZero():
 			l.hold(unnamedRemedy(stop))
 		}
@@ -108,5 +108,5 @@ func (l *Lost) hold(remedy string) { l.Status, l.Remedy = LostRunStopped, remedy
 
 func unnamedRemedy(unpaid chain.Hash) string {
 	return fmt.Sprintf("it may be a later deal of the same run as %s, which is cancelled or unpaid: "+
-		"if it is still owed, repeat it under its own name", unpaid)
+		"repeat it under its own name if it is still owed, or else cancel that name", unpaid)
 }

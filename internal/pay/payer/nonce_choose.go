@@ -44,12 +44,13 @@ func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*ch
 	return &tx, nil
 }
 
-// refuseEqual fails while an equal payment may become final. The order is then most likely its retry.
+// refuseEqual fails while an equal payment may become final. The order is then most likely its retry, so the outcome is
+// unknown: after a refusal, a script would repeat it when the first is final.
 func (d newPayment) refuseEqual(account *api.Account, inFlight []*outbox.Entry) error {
 	for _, e := range inFlight {
 		if !isRefused(e) && MayStillHappen(account, e.Tx()) && samePayment(e, &d.order) {
-			return AsRefused(fmt.Errorf("nothing was sent, because an equal payment may still happen. Give --insist to make a "+
-				"second one, or finish the first with: %s", d.engine.ResumeCommand(e.Label())))
+			return AsUnknown(fmt.Errorf("nothing was sent, because an equal payment may still happen. Give --insist to make a "+
+				"second one. Otherwise do not repeat this command, and finish the first: %s", d.engine.ResumeCommand(e.Label())))
 		}
 	}
 	return nil

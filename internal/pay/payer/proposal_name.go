@@ -169,15 +169,16 @@ func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) 
 	}
 }
 
-// refuseSuperseded fails if the outbox has a later file that corrects the proposal, unless the caller insists.
+// refuseSuperseded fails if the outbox has a later file that may correct the proposal, unless the caller insists.
 func (p *Proposal) refuseSuperseded() error {
 	t, tx := p.ticket, &p.File.Tx
 	_, later := t.rivalFiles(doesSameAs(tx), tx)
 	if len(later) == 0 || t.call.order.Insists {
 		return nil
 	}
-	return fmt.Errorf("nothing was signed or sent: approve the correction %s instead, or give --insist to pay %s",
-		later[len(later)-1].Path, p.path)
+	// The outbox has the order of signing. An approver may have got the correction first, so neither file is recommended.
+	return fmt.Errorf("nothing was signed or sent: this machine has since signed %s, which differs. Ask the author which is right: "+
+		"approve that file, or give --insist to pay %s", later[len(later)-1].Path, p.path)
 }
 
 // recordFile adds a proposal's file to the record of its name, drops those that have expired, and stores the record.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
@@ -33,6 +34,9 @@ func (l *layout) row(r record) (Row, error) {
 			`there is no amount: upload a CSV file with the headings "payee" and "amount", and an amount in each row`))
 	}
 	amount, err := l.amountOf(r)
+	if err != nil {
+		err = chain.AmountError(err.Error())
+	}
 	row := Row{Line: r.line, From: value(roleFrom), To: value(roleTo), Amount: amount, Asset: value(roleAsset), Memo: value(roleMemo)}
 	return row, err
 }

@@ -33,11 +33,11 @@ only the other can cancel the deal, and it can wait to send it. So a deal that i
 unless --valid-until covers its expiry.
 
 With --once NAME, this machine refuses a later file for another payment under that name, so that you do not pay twice.
-A file that a later one on this machine has corrected is refused, unless you give --insist.
+If this machine has since signed another file for the same name, the file is refused unless you give --insist.
 If a payment's file has lost its name, the sender's approvers must give it with --once.
 
 Exit codes:
-  0  final (without --wait: or approved, and others or the desk must continue)
+  0  final (without --wait also: approved, and others or the desk must continue; with --wait=false also: pending)
   1  refused or cancelled
   3  the outcome is unknown, a run is partly paid or, with --wait, approvals are missing
   4  expired`,

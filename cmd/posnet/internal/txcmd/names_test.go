@@ -2,6 +2,7 @@ package txcmd_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -177,6 +178,10 @@ func TestAMalformedAmountIsRefusedUnderAPaidName(t *testing.T) {
 		"take @mill 1,5 --asset EURB.3.0", "stake @mill 1,5", "unstake @mill 1,5",
 	} {
 		o.saysNot(o.tx(1, command+under, "amount"), "cannot pay twice")
+	}
+	for _, amount := range []string{"2x", "1.2555"} {
+		o.write("rows.csv", fmt.Sprintf("to,amount\n%s,%s\n", o.Worker.Address, amount))
+		o.tx(1, "deal --parts @rows.csv --asset EURB.3.0"+under, "line 2")
 	}
 }
 

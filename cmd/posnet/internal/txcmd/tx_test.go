@@ -355,7 +355,7 @@ func TestAnEqualPaymentIsRefusedWhileTheFirstIsPending(t *testing.T) {
 	solo, node, faucet := clitest.Served(t)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
 	exits(t, 0, pay...)
-	fails(t, "--insist", pay...)
+	exits(t, cli.ExitUnknown, pay...)
 	exits(t, 0, append(pay, "--insist")...)
 	solo.Forge()
 	exits(t, 0, pay...)
