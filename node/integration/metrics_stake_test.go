@@ -38,7 +38,7 @@ func TestMetricsTellWhatStakeEarnsWhatLeavesAndWhoIsOutside(t *testing.T) {
 		return earned(`validator_rewards_total{to="forger"}`) == 100 && earned(`validator_rewards_total{to="stakers"}`) == 900 && earned("validator_rewards_due") == 900
 	})
 	for name, want := range map[string]float64{
-		"commission_ratio": 0.1, "min_stake": 1, "protocol_version": 2, "protocol_known_version": 3, "protocol_upgrade_height": 0, "validator_bonded_stake": 100,
+		"commission_ratio": 0.1, "min_stake": 1, "protocol_version": 2, "protocol_known_version": chain.HeaderVersion, "protocol_upgrade_height": 0, "validator_bonded_stake": 100,
 	} {
 		is(i, name, want)
 	}
