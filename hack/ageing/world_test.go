@@ -29,8 +29,8 @@ const (
 	backupLag = 80
 )
 
-// nodeFlags give each node a disk that is always too full.
-var nodeFlags = []string{"--keep-blocks", fmt.Sprint(keptBlocks), "--disk-size", "1Ki", "--cache-mib", "16"}
+// nodeFlags give each node a disk that is always too full, and the protocol version that the rewritten genesis lacks.
+var nodeFlags = []string{"--upgrade", "4@1", "--keep-blocks", fmt.Sprint(keptBlocks), "--disk-size", "1Ki", "--cache-mib", "16"}
 
 // world is one chain with its files. Only the test's goroutine may use it.
 type world struct {
@@ -89,7 +89,7 @@ func newWorld(t *testing.T, program string) *world {
 	for _, n := range w.net.Nodes {
 		w.use(n)
 	}
-	w.payUntil("the chain has protocol version 3", func() bool { return w.books.Version >= chain.Version3 })
+	w.payUntil("the chain has protocol version 4", func() bool { return w.books.Version >= chain.Version4 })
 	var issued struct{ Asset string }
 	must(t, json.Unmarshal([]byte(w.send(w.issuer, "issue", "EURO", "-o", "json")), &issued))
 	euro, err := chain.ParseAssetName(issued.Asset)
