@@ -121,7 +121,8 @@ func ParseAmount(s string, decimals uint64) (uint64, error) {
 
 	units, err := strconv.ParseUint(whole+significant+strings.Repeat("0", int(decimals)-len(significant)), 10, 64)
 	if err != nil || units > MaxSupply {
-		return 0, amountErrorf("%s is not an amount: more than the largest supply of %s", textfile.Quote(s), FormatAmount(MaxSupply, decimals))
+		return 0, amountErrorf("%s is not an amount: more than the largest supply of %s",
+			textfile.Quote(s), FormatAmount(MaxSupply, decimals))
 	}
 	return units, nil
 }

@@ -109,7 +109,8 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 	f.Var((*cli.AmountFlag)(&d.stake), "stake", "`POS` each validator begins with at stake")
 	f.BoolVar(&d.seedRoles, "seed-roles", false, "run the three nodes and the rules that 'posnet sample' is written for")
 	f.BoolVar(&d.logs, "logs", false, "show the nodes' log lines, each with its node's name")
-	f.StringVar(&d.upgrade, "upgrade", "", "`VERSION@HEIGHT`, such as 4@1000: move a chain that is kept to the next version of the protocol from that height on")
+	f.StringVar(&d.upgrade, "upgrade", "",
+		"`VERSION@HEIGHT`, such as 4@1000: move a chain that is kept to the next version of the protocol from that height on")
 	cli.IPVar(f, &d.ip, "ip", "127.0.0.1",
 		"`address` to listen on: 127.0.0.1, or 0.0.0.0 in a container, which exposes all ports and the faucet")
 	f.IntVar(&d.apiPort, "api-port", 8050, "first `port` of the APIs")
