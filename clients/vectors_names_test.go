@@ -10,25 +10,10 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-type aliasVector struct {
-	Name    string   `json:"name"`
-	Aliases []string `json:"aliases"`
-}
-
 type namedFileVector struct {
 	Name     string `json:"name"`
 	Text     string `json:"text"`
 	Version1 string `json:"version1"`
-}
-
-func aliases(of func(string) []string) (all []aliasVector) {
-	for _, name := range []string{
-		"wages", "wages#1", "wages#2", "wages#01", "#1", "wages\r", "wages\r#1", "wages #1", "\ufeffwages", "march  wages",
-		"\u00a0wages\u3000", "wa\u0085ges\u001f", "\u0001", "wages#1\r",
-	} {
-		all = append(all, aliasVector{name, of(name)})
-	}
-	return all
 }
 
 type newNameVector struct {
@@ -37,8 +22,11 @@ type newNameVector struct {
 }
 
 func newNames() (all []newNameVector) {
-	for _, v := range aliases(settlement.Aliases) {
-		all = append(all, newNameVector{v.Name, settlement.CheckNewName(v.Name) == nil})
+	for _, name := range []string{
+		"wages", "wages#1", "wages#2", "wages#01", "#1", "wages\r", "wages\r#1", "wages #1", "\ufeffwages", "march  wages",
+		"\u00a0wages\u3000", "wa\u0085ges\u001f", "\u0001", "wages#1\r",
+	} {
+		all = append(all, newNameVector{name, settlement.CheckNewName(name) == nil})
 	}
 	return all
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/settlement"
 )
 
 const about = "Test vectors for clients, written by 'go test ./clients -update'. The keys are test keys, for nothing else: " +
@@ -36,12 +35,11 @@ type vectors struct {
 	Approved         []approvedVector `json:"approvedTransactions"`
 	BadApprovalFiles []badText        `json:"badApprovalFiles"`
 
-	Aliases            []aliasVector     `json:"aliases"`
-	FileAliases        []aliasVector     `json:"fileAliases"`
 	NewNames           []newNameVector   `json:"newNames"`
 	NamedApprovalFiles []namedFileVector `json:"namedApprovalFiles"`
 
 	WithNames []approvedVector `json:"transactionsWithNames"` // the field of protocol version 4
+	Invoices  []invoiceVector  `json:"invoices"`
 
 	AssetAmounts    []assetAmount    `json:"assetAmounts"`
 	BadAssetAmounts []badAssetAmount `json:"badAssetAmounts"`
@@ -145,12 +143,11 @@ func makeVectors(t *testing.T) *vectors {
 	v.Tickets = tickets(t)
 	v.Assets, v.BadAssets = assets(t)
 	v.Approved = approvedTransactions(t)
-	v.BadApprovalFiles = badApprovalFiles(t, v.Approved)
-	v.Aliases = aliases(settlement.Aliases)
-	v.FileAliases = aliases(settlement.FileAliases)
+	v.WithNames = transactionsWithNames(t)
+	v.Invoices = invoices()
+	v.BadApprovalFiles = badApprovalFiles(t, v.Approved, filesWithWrongFields(t, v.WithNames))
 	v.NewNames = newNames()
 	v.NamedApprovalFiles = namedApprovalFiles(t)
-	v.WithNames = transactionsWithNames(t)
 	v.AssetAmounts = assetAmounts(t)
 	v.BadAssetAmounts = badAssetAmounts(t)
 	v.PrintedAmounts = printedAmounts(t)

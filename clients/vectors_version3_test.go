@@ -132,13 +132,16 @@ func approved(t *testing.T, name string, tx chain.Tx, approvers ...approver) app
 	tx.Fee = 1000 * tx.Weight(len(approvers))
 
 	file := &approval.File{Genesis: genesis, Tx: tx}
+	if len(tx.Name) > 0 {
+		file.Name = name
+	}
 	for _, by := range approvers {
 		if err := file.Sign(t.Context(), by.account, by.key.Public(), settlement.KeySigner(by.key)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := approval.Parse(file.Marshal()); (err != nil) != (len(tx.Name) > 0) {
-		t.Errorf("%s: got %v, want an error only for the field name", name, err)
+	if _, err := approval.Parse(file.Marshal()); err != nil {
+		t.Errorf("%s: %v", name, err)
 	}
 
 	v := approvedVector{
@@ -156,7 +159,7 @@ func approved(t *testing.T, name string, tx chain.Tx, approvers ...approver) app
 	return v
 }
 
-func badApprovalFiles(t *testing.T, good []approvedVector) []badText {
+func badApprovalFiles(t *testing.T, good []approvedVector, further []badText) []badText {
 	t.Helper()
 	exchange, unsigned := good[1], good[2]
 	edited := func(from approvedVector, change func(*approval.File)) string {
@@ -185,6 +188,7 @@ func badApprovalFiles(t *testing.T, good []approvedVector) []badText {
 		{edited(exchange, func(f *approval.File) { f.Approvals[1] = f.Approvals[0] }), "an approval is repeated"},
 		{edited(exchange, func(f *approval.File) { f.Approvals[1].Account = f.Approvals[0].Account }), "an approval is for another account"},
 	}
+	bad = append(bad, further...)
 	for _, b := range bad {
 		if _, err := approval.Parse([]byte(b.Text)); err == nil {
 			t.Errorf("an approval file is read, and should not be: %s", b.Why)

@@ -56,6 +56,19 @@ func New(genesis chain.Hash, tx *chain.Tx) (*File, error) {
 
 // Parse reads a file and verifies its signatures. Whether their keys still count is for [File.DropVoid] to say.
 func Parse(data []byte) (*File, error) {
+	f, err := ParseInRequest(data)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.CheckField(); err != nil {
+		return nil, fmt.Errorf("the approval file is damaged: %w", err)
+	}
+	return f, nil
+}
+
+// ParseInRequest is [Parse] for a file whose name follows from its request. The caller must set that name, and then call
+// [File.CheckField].
+func ParseInRequest(data []byte) (*File, error) {
 	f, err := decode(data)
 	if err != nil {
 		return nil, fmt.Errorf("not an approval file: %w", err)
@@ -99,7 +112,7 @@ func decode(data []byte) (*File, error) {
 	return f, nil
 }
 
-// check refuses a file that no chain could accept, whatever approvals are added, or that hides something from its approvers.
+// check refuses a file that no chain could accept, whatever approvals are added.
 func (f *File) check() error {
 	switch {
 	case f.Genesis.IsZero():
@@ -108,8 +121,6 @@ func (f *File) check() error {
 		return errors.New("the transaction has no ticket, and would block the account's other transactions while it waits")
 	case f.Tx.ValidUntil == 0:
 		return errors.New("the transaction has no expiry")
-	case len(f.Tx.Name) > 0: // its reference could make a payment without a memo claim any invoice of the payer
-		return errors.New("the transaction has the field name of protocol version 4, which this program cannot check")
 	}
 	if _, err := chain.DecodeTx(f.Signed()); err != nil {
 		return err

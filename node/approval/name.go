@@ -18,7 +18,10 @@ func (f *File) VerifiedName() string {
 	return f.Name
 }
 
-// LacksName reports whether the file makes payments, and has no name by which a client could check its aliases.
+// CheckField refuses a file whose transaction hides something from its approvers: see [settlement.CheckField].
+func (f *File) CheckField() error { return settlement.CheckField(f.Genesis, f.VerifiedName(), &f.Tx) }
+
+// LacksName reports whether the file makes payments, and has no name by which a client could read the name's other ticket.
 func (f *File) LacksName() bool {
 	return f.VerifiedName() == "" && len(f.Tx.Payments()) > 0 && !settlement.CancelsTicket(&f.Tx)
 }

@@ -55,3 +55,53 @@ func ownerIn(q *api.InvoiceQuery) (chain.Tag, error) {
 	}
 	return chain.InvoiceOwner(*q.From, name), nil
 }
+
+// GetInvoicePayment serves the transaction that first paid an invoice.
+func (s *Server) GetInvoicePayment(c echo.Context) error {
+	var invoice chain.Hash
+	if err := invoice.UnmarshalText([]byte(pathParam(c, "invoice"))); err != nil {
+		return fail(api.CodeBadParameter, "invoice: its hash is 64 hexadecimal digits")
+	}
+
+	ctx := c.Request().Context()
+	read, err := s.backend.Chain().Invoices(ctx, []chain.Hash{invoice}, chain.Tag{})
+	if err != nil {
+		return err
+	}
+	height := read.Invoices[0].PaidAt
+	if height == 0 {
+		return fail(api.CodeNotFound, "the invoice has no record: it is unpaid, or was paid before protocol version 4")
+	}
+
+	block, err := s.backend.Chain().BlockAt(ctx, height)
+	if err != nil {
+		return err
+	}
+	out, err := paymentIn(block.Block, invoice)
+	return respond(c, out, err)
+}
+
+// paymentIn finds the first transaction of a block that pays an invoice.
+func paymentIn(block *chain.Block, invoice chain.Hash) (*api.InvoicePayment, error) {
+	for _, raw := range block.Txs {
+		signed, err := chain.DecodeTx(raw)
+		if err != nil {
+			return nil, err
+		}
+
+		var sum uint64
+		name, _ := signed.Tx.ReadName()
+		for _, payment := range signed.Tx.Payments() {
+			if paid, ok := payment.Invoice(&name); ok && paid == invoice {
+				sum += payment.Amount
+			}
+		}
+		if sum > 0 {
+			header := &block.Header
+			return &api.InvoicePayment{
+				Id: signed.Tx.ID(), Height: header.Height, Time: api.TimeOfMillis(header.Time), Amount: api.Units(sum),
+			}, nil
+		}
+	}
+	return nil, fmt.Errorf("block %d does not pay the invoice whose record names it", block.Header.Height)
+}

@@ -220,3 +220,27 @@ func TestAPaymentFromBeforeTheSwitchStaysFinalWhenANamePaysItsInvoice(t *testing
 	w.wantOutcome(early, api.OutcomeFinal, false)
 	w.wantFinalInBatch(early)
 }
+
+func TestAPaidInvoiceIsReportedWithItsEarlierPaymentWhileANodeHasTheBlock(t *testing.T) {
+	t.Parallel()
+	w := newVersion4World(t)
+	height := w.include(w.bill("INV-0"), w.name("theirs").Single(w.bills("INV-1", "INV-2", "inv-1")))
+	ours := w.name("ours").Single(w.bills("INV-2", "INV-3", "INV-1"), 0)
+	ours.From = w.Faucet.Public()
+
+	paid, err := w.client().PaidInvoices(t.Context(), &ours)
+	require.NoError(t, err)
+	if want := []client.PaidInvoice{{Part: 2, Invoice: w.invoice("INV-1"), PaidAt: height}}; !reflect.DeepEqual(paid, want) {
+		t.Fatalf("got %+v, want %+v", paid, want)
+	}
+
+	w.client().FindEarlier(t.Context(), &paid[0])
+	if got := paid[0].Earlier; got == nil || got.Id != w.TxAt(height, 1).Tx.ID() || got.Amount != 10 || got.Time.IsZero() {
+		t.Errorf("the earlier payment is %+v, want both parts of the second transaction", got)
+	}
+
+	w.get("/invoices/" + w.invoice("INV-3").String() + "/payment").fails(api.CodeNotFound)
+	w.get("/invoices/INV-1/payment").fails(api.CodeBadParameter)
+	w.Prune(w.Forge())
+	w.get("/invoices/" + w.invoice("INV-1").String() + "/payment").fails(api.CodePruned)
+}

@@ -77,8 +77,9 @@ func colliding(name httpapitest.Name, tx chain.Tx) (_ chain.Tx, tag chain.Tag) {
 func TestATransactionWithANameIsSubmittedAndShownAsJSON(t *testing.T) {
 	t.Parallel()
 	w := newVersion4World(t)
-	tx := w.name("INV-7").Single(w.bill(""))
-	tx.Fee, tx.ValidUntil = 1000, 100
+	tx := w.bill("")
+	tx.From, tx.Fee, tx.ValidUntil = w.Faucet.Public(), 1000, 100
+	settlement.NameOf(w.name("INV-7").Genesis, "INV-7").SetSingle(&tx, nil)
 	signed, err := chain.DecodeTx(w.Sign(w.Faucet, tx))
 	require.NoError(t, err)
 

@@ -61,6 +61,8 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 				w.batch("application/cbor-seq", sequence(w.Transfer(4, 7))).is(200, nil)
 			case path == invoicesPath:
 				w.readInvoices(api.InvoiceQuery{Invoices: []chain.Hash{{1}}}).is(200, nil)
+			case path == "/invoices/{invoice}/payment":
+				w.get("/invoices/" + chain.Hash{1}.String() + "/payment").fails(api.CodeNotFound)
 			case path == "/transactions":
 				w.putBatch("", w.Transfer(6, 7)).is(200, nil)
 			case method == http.MethodPut && path == "/transactions/{id}":

@@ -75,6 +75,7 @@ func (s *Server) endpoints() []endpoint {
 			lane: always(essential), serve: withQuery(s.GetTicket),
 		},
 		{method: http.MethodPost, path: v1 + "/invoices/read", cost: bySize, onlyReads: true, serve: s.ReadInvoices},
+		{method: http.MethodGet, path: v1 + "/invoices/:invoice/payment", cost: 1, lane: always(large), serve: s.GetInvoicePayment},
 		{method: http.MethodGet, path: v1 + "/assets/:asset", cost: 1, lane: always(essential), serve: withQuery(s.GetAsset)},
 		{method: http.MethodGet, path: v1 + "/entries", cost: bySize, lane: always(byHandler), serve: withQuery(s.ListEntries)},
 		{method: http.MethodGet, path: v1 + "/balances", cost: bySize, serve: withQuery(s.ListBalances)},

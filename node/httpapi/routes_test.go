@@ -162,6 +162,7 @@ func TestTheGoClientCallsEveryOperation(t *testing.T) {
 	c.Tickets(ctx, w.Spare, []uint64{chain.FirstTicket})
 	c.Ticket(ctx, w.Spare, chain.FirstTicket, false)
 	c.Invoices(ctx, []chain.Hash{{1}}, w.Spare, chain.Tag{})
+	c.InvoicePayment(ctx, chain.Hash{1})
 	c.AssetByNumber(ctx, 1, false)
 	c.Entries(ctx, api.EntryQuery{})
 	c.Balances(ctx, api.BalanceQuery{})

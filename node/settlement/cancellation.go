@@ -26,7 +26,7 @@ func WithoutPOS(tx *chain.Tx, balance uint64, validator chain.Address) *chain.Tx
 	}
 	return &chain.Tx{
 		Kind: chain.TxAdjust, From: tx.From, To: validator, Payload: chain.TargetPayload(chain.MaxSupply),
-		Nonce: tx.Nonce, ValidUntil: tx.ValidUntil, Fee: tx.Fee,
+		Nonce: tx.Nonce, ValidUntil: tx.ValidUntil, Fee: tx.Fee, Name: tx.Name,
 	}
 }
 

@@ -49,10 +49,6 @@ func CheckNewName(name string) error {
 	if VisibleName(name) != name {
 		return fmt.Errorf("the name %q has outer white space, a control character or a byte order mark: remove that", name)
 	}
-	if run, index, ok := PayrollOf(name); ok && index == 0 && VisibleName(run) == run {
-		return fmt.Errorf("the name %q is reserved for the first deal of the run %q. If a request or an approval file has it "+
-			"already, approve or cancel that. For a new payment, end it otherwise, such as in -1", name, run)
-	}
 	return nil
 }
 
@@ -69,9 +65,6 @@ func Aliases(name string) []string {
 // FileAliases is [Aliases] for a transaction that is signed already. If only the first deal of a run can have its name, it
 // is [DealAliases].
 func FileAliases(name string) []string {
-	if CheckNewName(name) == nil {
-		return Aliases(name)
-	}
 	return DealAliases(name)
 }
 

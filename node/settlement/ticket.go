@@ -35,7 +35,13 @@ func (e *UnreadableTicketError) Is(target error) bool { return target == ErrNoHi
 
 // JudgeTicket returns what has become of the payment want, whose ticket is used: [Final], [Cancelled], a
 // [*TicketUsedError] or an [*UnreadableTicketError]. want needs no fee and no expiry.
+//
+// used is the record of want's own ticket, or the one that has replaced want according to its outcome. For a deal of a run,
+// the record of the name does not say whether that deal is paid.
 func JudgeTicket(want *chain.Tx, used *api.UsedBy) (State, error) {
+	if used.Tag != "" {
+		return judgeRecord(want, used)
+	}
 	_, state, err := JudgeUse(used, func(by *chain.Tx) bool { return SamePayments(want, by) }, want)
 	return state, err
 }

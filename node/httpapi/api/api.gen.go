@@ -612,6 +612,17 @@ type InvoiceBatch struct {
 	Invoices []Invoice `json:"invoices"`
 }
 
+// InvoicePayment defines model for InvoicePayment.
+type InvoicePayment struct {
+	// Amount The sum of its payments of the invoice.
+	Amount Amount `json:"amount"`
+
+	// Height Of its block.
+	Height uint64 `json:"height"`
+	Id     Hash   `json:"id"`
+	Time   Time   `json:"time"`
+}
+
 // InvoiceQuery Send `from` and `name` together, or neither.
 type InvoiceQuery struct {
 	// From The sender of the transactions with that name.

@@ -30,3 +30,10 @@ func (c *Client) Invoices(ctx context.Context, invoices []chain.Hash, from chain
 	}
 	return q.answer(ctx, c)
 }
+
+// InvoicePayment returns the transaction that first paid an invoice. It waits for no node that is down.
+func (c *Client) InvoicePayment(ctx context.Context, invoice chain.Hash) (*api.InvoicePayment, error) {
+	q := newQuestion[api.InvoicePayment](http.MethodGet, "/invoices/"+invoice.String()+"/payment", nil, nil)
+	q.acceptsPruned = true
+	return q.answer(ctx, c)
+}

@@ -13,8 +13,8 @@ import (
 )
 
 // Ticket returns the state of an account's ticket, a nonce that is derived from a payment's name: unused, pending in
-// the node's pool, or used. If a node has pruned the transaction that used it, a client of several nodes asks the
-// others, and waits for those that are down.
+// the node's pool, or used. If a node has pruned the nameless transaction that used it, a client of several nodes
+// asks the others, and waits for those that are down.
 func (c *Client) Ticket(ctx context.Context, account chain.Address, ticket uint64, proof bool) (*api.Ticket, error) {
 	return c.ticket(ctx, question[api.Ticket]{}, account, ticket, chain.Tag{}, proof)
 }
@@ -52,7 +52,7 @@ func (c *Client) ticket(
 		if !plausibleTicket(out, account, ticket) {
 			return nil, &unexpectedResponse{address: node.Address(), code: http.StatusOK, text: "GET of a ticket without its state"}
 		}
-		if out.UsedBy != nil && out.UsedBy.Transaction == nil {
+		if out.UsedBy != nil && out.UsedBy.Transaction == nil && out.UsedBy.Tag == "" {
 			pruned = out
 			return nil, errNoHistory
 		}
