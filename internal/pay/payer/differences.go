@@ -72,9 +72,9 @@ func (c *call) paymentsDiffer(theirs, ours []chain.Part) (all []string) {
 		all = append(all, fmt.Sprintf("its payee is %s, not %s", was.To, is.To))
 	}
 	if was.Asset != is.Asset {
-		all = append(all, fmt.Sprintf("its asset differs: it pays %s, not %s", c.amountOf(was), c.amountOf(is)))
+		all = append(all, fmt.Sprintf("its asset differs: it pays %s, not %s", c.engine.amountOf(was), c.engine.amountOf(is)))
 	} else if was.Amount != is.Amount && is.Amount > 0 { // 'transfer all' has no amount before it is signed
-		all = append(all, fmt.Sprintf("its amount is %s, not %s", c.amountOf(was), c.amountOf(is)))
+		all = append(all, fmt.Sprintf("its amount is %s, not %s", c.engine.amountOf(was), c.engine.amountOf(is)))
 	}
 	if string(was.Memo) != string(is.Memo) {
 		all = append(all, fmt.Sprintf("its memo is %q, not %q", was.Memo, is.Memo))
@@ -87,11 +87,11 @@ func (c *call) paymentsDiffer(theirs, ours []chain.Part) (all []string) {
 }
 
 // amountOf formats the amount of a payment. It has a time limit of its own, since the call may have used up its time.
-func (c *call) amountOf(part chain.Part) string {
+func (e *Engine) amountOf(part chain.Part) string {
 	ctx, cancel := context.WithTimeout(context.Background(), blockTimeLimit)
 	defer cancel()
 
-	asset, err := amounts.NewCatalog(tryingOnce(c.nodes)).Numbered(ctx, part.Asset)
+	asset, err := amounts.NewCatalog(tryingOnce(e.config.Nodes)).Numbered(ctx, part.Asset)
 	if err != nil {
 		return fmt.Sprintf("%d base units of asset %s", part.Amount, part.Asset)
 	}

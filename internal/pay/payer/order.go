@@ -20,6 +20,8 @@ type Order struct {
 	// Summary describes an order whose transaction depends on the state of the chain. It is stored, and a repeated order
 	// is recognised by it.
 	Summary string
+	// Again has the ascending indices of the payments that are made even if their invoice is paid. It needs a name.
+	Again []byte
 
 	// Nonce is an ordinary nonce that the caller has chosen; 0 means the account's next. A new name cannot have one.
 	Nonce uint64
@@ -70,6 +72,8 @@ type Terms struct {
 	Warn func(text string)
 	// NextStep replaces the advice to resume a payment with an ordinary nonce.
 	NextStep string
+	// NamePart, if set, returns what an error calls the payment with an index, such as "line 7".
+	NamePart func(index int) string
 	// Audience is where the errors are shown, which decides the remedies that they name.
 	Audience audience.Audience
 }

@@ -20,6 +20,8 @@ type Job struct {
 	Memo   []byte // of the rows that have none
 	Terms  payer.Terms
 	Source string // the path of the file
+	// Again reports whether a row, with its effective memo, is paid even if its invoice is. nil means that none is.
+	Again func(chain.Part) bool
 
 	Engine *payer.Engine
 	Assets *amounts.Catalog
