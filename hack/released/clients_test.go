@@ -178,10 +178,15 @@ func (u *user) approve() answer {
 }
 
 func (u *user) cancel() answer {
-	if u.isCommandLine() {
-		return u.tx("cancelled", "cancel", u.name, "--ticket", "--wait")
+	if !u.isCommandLine() {
+		return u.request(fields{"op": "cancel"})
 	}
-	return u.request(fields{"op": "cancel"})
+
+	told := u.tx("cancelled", "cancel", u.name, "--ticket", "--wait")
+	if nextDeal := u.name + "#2"; !u.client.isReleased && told.Result == "refused" && strings.Contains(told.Message, nextDeal) {
+		return u.tx("cancelled", "cancel", nextDeal, "--ticket", "--wait")
+	}
+	return told
 }
 
 func (u *user) lookUp() answer {

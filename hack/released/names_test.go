@@ -3,6 +3,7 @@ package released
 import (
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"testing"
 
@@ -38,10 +39,16 @@ var actions = []string{"pay", "approve", "cancel"}
 
 // TestNoRowIsPaidTwiceAcrossAnUpdate lets one version leave a name in each state, and the other version continue it.
 func TestNoRowIsPaidTwiceAcrossAnUpdate(t *testing.T) {
-	released, current := lastRelease(t).clients(t), currentClients(t)
+	r := lastRelease(t)
+	released, current := r.clients(t), currentClients(t)
 	for _, s := range states {
-		t.Run("updated/"+s.name, func(t *testing.T) { play(t, s, trialsOf(s, released, current)) })
-		t.Run("rolled back/"+s.name, func(t *testing.T) { play(t, s, trialsOf(s, current, released)) })
+		t.Run("switched/"+s.name, func(t *testing.T) { play(t, s, r.posnet, trialsOf(s, released, current)) })
+		t.Run("rolled back/"+s.name, func(t *testing.T) { play(t, s, os.Getenv("POSNET"), trialsOf(s, current, released)) })
+
+		// The node that holds a pending transaction is cut off, and so never switches.
+		if s.name == "pending" {
+			t.Run("updated/"+s.name, func(t *testing.T) { play(t, s, os.Getenv("POSNET"), trialsOf(s, released, current)) })
+		}
 	}
 }
 
@@ -73,9 +80,10 @@ func trialsOf(s state, before, after map[string]client) (trials []*trial) {
 	return trials
 }
 
-// play runs the trials of one state on a chain of their own, each with its own account.
-func play(t *testing.T, s state, trials []*trial) {
-	w := startWorld(t, len(trials))
+// play runs the trials of one state on a chain of their own, each with its own account. If the release begins the
+// chain, it switches to protocol version 4 once the names are left.
+func play(t *testing.T, s state, program string, trials []*trial) {
+	w := startWorld(t, program, len(trials))
 	each := func(phase string, do func(*trial)) {
 		t.Run(phase, func(t *testing.T) {
 			for _, tr := range trials {
@@ -98,6 +106,10 @@ func play(t *testing.T, s state, trials []*trial) {
 	})
 	if s.name == "lost" {
 		w.loseAllPayments(t)
+	}
+	if program != os.Getenv("POSNET") {
+		w.update(t)
+		w.switchToVersion4(t)
 	}
 	each("continue", (*trial).proceed)
 }
@@ -164,6 +176,12 @@ func (tr *trial) checkLookup(told answer) {
 		"cancelled": {"cancelled"},
 		"lost":      {"unused", "lost"},
 	}[tr.state]
+	switch {
+	case tr.second.isReleased: // it cannot read a transaction with the field name
+		want = append(want, "unknown")
+	case tr.hasNamelessRun():
+		want = []string{"unknown"}
+	}
 	if !slices.Contains(want, told.Status) {
 		tr.t.Errorf("the status is %q, want one of %q", told.Status, want)
 	}
@@ -172,12 +190,23 @@ func (tr *trial) checkLookup(told answer) {
 // checkPayment requires that a name is continued to its end: a client that refuses everything would pay nothing twice too.
 func (tr *trial) checkPayment(told answer) {
 	want := []string{"paid"}
-	if tr.state == "cancelled" {
+	switch {
+	case tr.state == "cancelled":
 		want = []string{"cancelled", "refused"} // the exit code of a run does not say why
+	case tr.hasNamelessRun() && tr.second.language != commandLine:
+		want = []string{"refused"} // a single deal is not the run
+	}
+	if tr.second.isReleased || (tr.state == "pending" && want[0] == "refused") {
+		want = append(want, "refused", "unknown")
 	}
 	if !slices.Contains(want, told.Result) {
 		tr.t.Errorf("the payment is %s, want %v", told.Result, want)
 	}
+}
+
+// hasNamelessRun reports whether the release has left a first deal on the chain, or in a pool.
+func (tr *trial) hasNamelessRun() bool {
+	return tr.first.isReleased && tr.form == asRun && slices.Contains([]string{"pending", "half paid", "paid"}, tr.state)
 }
 
 func (tr *trial) leavePaid() {

@@ -52,7 +52,7 @@ func (n *network) issueAsset(t *testing.T) {
 	}
 	n.asset = issued.Asset
 
-	n.send(t, "tx", "transfer", newAddress(t), "1", "--ticket", "--once", "with-a-ticket")
+	n.send(t, "tx", "transfer", newAddress(t), "1", "--asset", "POS", "--once", "with-a-name")
 }
 
 // newReceiver returns an account without POS. If the network has an asset, a deal has paid the account some of it.

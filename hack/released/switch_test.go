@@ -23,33 +23,21 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// switching is a world that the release has begun with protocol version 3, and whose validator is updated since. It
-// has no node that is cut off.
-type switching struct {
-	*world
-	liveDir string
+// startUpdated returns a world that the release has begun with protocol version 3, and whose validator is updated since.
+func (r release) startUpdated(t *testing.T, accounts int) *world {
+	t.Helper()
+	w := startWorld(t, r.posnet, accounts)
+	w.update(t)
+	return w
 }
 
-func (r release) startSwitching(t *testing.T, accounts int) *switching {
+// update restarts the validator with the current program.
+func (w *world) update(t *testing.T) {
 	t.Helper()
-	s := &switching{world: new(world), liveDir: t.TempDir()}
-	funding := s.fund(t, accounts)
-
-	program := filepath.Join(t.TempDir(), "posnet")
-	install(t, program, r.posnet)
-	s.Network = process.NewNetwork(t, process.Config{
-		Program: program, Validators: 1, GenesisFlags: append(funding, "--max-idle", "1s"),
-		NodeFlags: []string{"--log-level", "warn", "--api-rate", "-1", "--live-dir", s.liveDir},
-	})
-	s.validator = s.Nodes[0]
-	s.Start(s.validator)
-	s.genesis = s.reach(s.validator, 1).GenesisHash
-
-	s.validator.Kill()
-	install(t, program, os.Getenv("POSNET"))
-	s.Start(s.validator)
-	s.reach(s.validator, 1)
-	return s
+	w.validator.Kill()
+	install(t, w.Program, os.Getenv("POSNET"))
+	w.Start(w.validator)
+	w.reach(w.validator, 1)
 }
 
 // install makes a path stand for a program.
@@ -60,19 +48,19 @@ func install(t *testing.T, path, program string) {
 }
 
 // askForVersion4 tells the running validator to switch as soon as it can.
-func (s *switching) askForVersion4() error {
-	draft := filepath.Join(s.Dir, "upgrade")
+func (w *world) askForVersion4() error {
+	draft := filepath.Join(w.Dir, "upgrade")
 	if err := os.WriteFile(draft, []byte("4@1"), 0o600); err != nil {
 		return err
 	}
-	return os.Rename(draft, filepath.Join(s.liveDir, "upgrade"))
+	return os.Rename(draft, filepath.Join(w.liveDir, "upgrade"))
 }
 
-func (s *switching) switchToVersion4(t *testing.T) {
+func (w *world) switchToVersion4(t *testing.T) {
 	t.Helper()
-	must(t, s.askForVersion4())
-	s.Until(process.Patience, "the chain has version 4", func(context.Context) error {
-		if version := s.account(t, s.payers[0].Public()).Protocol; version < chain.Version4 {
+	must(t, w.askForVersion4())
+	w.Until(process.Patience, "the chain has version 4", func(context.Context) error {
+		if version := w.account(t, w.payers[0].Public()).Protocol; version < chain.Version4 {
 			return fmt.Errorf("it has version %d", version)
 		}
 		return nil
@@ -124,7 +112,7 @@ func TestReleasedClientsAndProtocolVersion4(t *testing.T) {
 }
 
 func (r release) payAcrossTheSwitch(t *testing.T, clients []client) {
-	s := r.startSwitching(t, len(clients))
+	w := r.startUpdated(t, len(clients))
 
 	// The last client to make its first payment asks for the switch, so it meets payments that are under way.
 	var begun atomic.Int64
@@ -133,10 +121,10 @@ func (r release) payAcrossTheSwitch(t *testing.T, clients []client) {
 		payers.Go(func() {
 			t.Run(c.language, func(t *testing.T) {
 				tr := &trial{t: t, form: withTicket}
-				tr.prepare(t, s.world, s.payers[i])
-				payRent(t, s, tr.user(c, tr.outbox), func() {
+				tr.prepare(t, w, w.payers[i])
+				payRent(t, w, tr.user(c, tr.outbox), func() {
 					if begun.Add(1) == int64(len(clients)) {
-						must(t, s.askForVersion4())
+						must(t, w.askForVersion4())
 					}
 				})
 			})
@@ -146,7 +134,7 @@ func (r release) payAcrossTheSwitch(t *testing.T, clients []client) {
 }
 
 // payRent pays one memo under new names until it has done so twice on version 4, and then repeats the first and the last.
-func payRent(t *testing.T, s *switching, u *user, afterFirst func()) {
+func payRent(t *testing.T, w *world, u *user, afterFirst func()) {
 	pay := func(month int) {
 		t.Helper()
 		u.name = fmt.Sprint("rent-", month)
@@ -161,7 +149,7 @@ func payRent(t *testing.T, s *switching, u *user, afterFirst func()) {
 
 	months := 1
 	for onVersion4 := 0; onVersion4 < 2; {
-		if s.account(t, u.account()).Protocol >= chain.Version4 {
+		if w.account(t, u.account()).Protocol >= chain.Version4 {
 			onVersion4++
 		}
 		months++

@@ -2,7 +2,6 @@ package released
 
 import (
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -65,18 +64,17 @@ func (tr *trial) dealOfRun(deal int) chain.Tx {
 var blamesTheNode = regexp.MustCompile(`(?i)posnet node\?|unexpected|malformed|not valid|invalid|another sender|without its state|` +
 	`without an outcome|unreachable|in time|deadline`)
 
-// meetVersion4 lets each client meet each use. The current clients send no names either, and so take part.
-func (r release) meetVersion4(t *testing.T, released []client) {
-	clients := slices.AppendSeq(slices.Clone(released), maps.Values(currentClients(t)))
-	s := r.startSwitching(t, len(clients)*len(uses4))
-	s.switchToVersion4(t)
+// meetVersion4 lets each client meet each use.
+func (r release) meetVersion4(t *testing.T, clients []client) {
+	w := r.startUpdated(t, len(clients)*len(uses4))
+	w.switchToVersion4(t)
 
 	for i, c := range clients {
 		for j, use := range uses4 {
 			t.Run(fmt.Sprintf("%s/%s", c, use.name), func(t *testing.T) {
 				t.Parallel()
 				tr := &trial{t: t, form: asRun, first: c, second: c}
-				tr.prepare(t, s.world, s.payers[i*len(uses4)+j])
+				tr.prepare(t, w, w.payers[i*len(uses4)+j])
 				tr.meet(use)
 			})
 		}
@@ -132,18 +130,18 @@ func (tr *trial) meet(use use4) {
 
 // loseTheInvoice lets a name pay the invoice of a payment that a client has stored, and may have sent, before it was killed.
 func (r release) loseTheInvoice(t *testing.T, clients []client) {
-	s := r.startSwitching(t, len(clients))
-	s.switchToVersion4(t)
+	w := r.startUpdated(t, len(clients))
+	w.switchToVersion4(t)
 
 	for i, c := range clients {
 		t.Run(c.language, func(t *testing.T) {
 			t.Parallel()
 			tr := &trial{t: t, form: withTicket}
-			tr.prepare(t, s.world, s.payers[i])
+			tr.prepare(t, w, w.payers[i])
 			killed := tr.user(c, tr.outbox)
 			tr.gateway.dropFirst(killed.kill)
 			killed.pay()
-			s.commit(t, tr.payer, s.name("another name").Single(tr.dealOf(tr.rows)))
+			w.commit(t, tr.payer, w.name("another name").Single(tr.dealOf(tr.rows)))
 
 			told := tr.user(c, tr.outbox).pay()
 			if told.Result == "paid" || !strings.Contains(told.Message, "the invoice was already paid") {

@@ -25,22 +25,25 @@ import (
 
 const apiPath = "/api/v1"
 
-// world is a chain of the current version with one validator.
+// world is a chain with one validator. It has the protocol version of the program that began it, until it is switched.
 type world struct {
 	*process.Network
 	genesis   chain.Hash
 	payers    []keys.PrivateKey
 	validator *process.Node
+	liveDir   string // of all nodes
 	// cutOff has the first block and no peers, so a transaction stays in its pool. It is the survivor of a loss.
 	cutOff *process.Node
 }
 
-func startWorld(t *testing.T, accounts int) *world {
-	w := new(world)
-	funding := w.fund(t, accounts)
+func startWorld(t *testing.T, program string, accounts int) *world {
+	w := &world{liveDir: t.TempDir()}
+	genesisFlags := append(w.fund(t, accounts), "--max-idle", "1s")
 
-	quiet := []string{"--log-level", "warn", "--api-rate", "-1"}
-	w.Network = process.NewNetwork(t, process.Config{Program: os.Getenv("POSNET"), Validators: 1, GenesisFlags: funding, NodeFlags: quiet})
+	link := filepath.Join(t.TempDir(), "posnet")
+	install(t, link, program)
+	quiet := []string{"--log-level", "warn", "--api-rate", "-1", "--live-dir", w.liveDir}
+	w.Network = process.NewNetwork(t, process.Config{Program: link, Validators: 1, GenesisFlags: genesisFlags, NodeFlags: quiet})
 	w.validator = w.Nodes[0]
 	follower := w.Add("follower", quiet...)
 	run(t, "", w.Program, "init", "--data-dir", follower.Dir) // a recovery needs its identity
@@ -228,7 +231,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	r.Body = io.NopCloser(bytes.NewReader(body))
 
-	submits := r.Method != http.MethodGet
+	submits := r.Method == http.MethodPut
 	if submits {
 		s := submission{r.Method, strings.TrimPrefix(r.URL.Path, apiPath), body}
 		if kill := g.record(s); kill != nil {
