@@ -24,7 +24,7 @@ import (
 
 // crossing is a chain that switches to protocol version 4 while programs of the release read it.
 type crossing struct {
-	*switching
+	*world
 	t                 *testing.T
 	released, current string
 	keyFile           string
@@ -36,7 +36,7 @@ func startCrossing(t *testing.T) *crossing {
 	t.Helper()
 	t.Parallel()
 	r := lastRelease(t)
-	c := &crossing{switching: r.startSwitching(t, 1), t: t, released: r.posnet, current: os.Getenv("POSNET")}
+	c := &crossing{world: r.startUpdated(t, 1), t: t, released: r.posnet, current: os.Getenv("POSNET")}
 	c.keyFile = filepath.Join(c.Dir, "payer.pem")
 	must(t, os.WriteFile(c.keyFile, keys.MarshalPrivatePEM(c.payers[0]), 0o600))
 
