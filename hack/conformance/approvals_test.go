@@ -98,12 +98,17 @@ func (s *scene) replaceKey() keys.PrivateKey {
 	return next
 }
 
+func (c *caller) propose(d deal) *call {
+	return c.settle(d, operation{Op: "propose", Name: d.name, Memo: d.name, Parts: d.parts, For: addressOf(c.scene.payer).String()})
+}
+
 // proposed returns a new file for a deal. Only that of the command line has an approval.
 func (s *scene) proposed(c *caller, d deal) string {
 	s.t.Helper()
-	op := operation{Op: "propose", Name: d.name, Memo: d.name, Parts: d.parts, For: addressOf(s.payer).String()}
-	return s.expect(c.settle(d, op), succeeded).File
+	return s.expect(c.propose(d), succeeded).File
 }
+
+func (c *caller) merge(files ...string) *call { return c.read("merge", operation{Files: files}) }
 
 func (c *caller) approve(file string, account keys.PrivateKey) *call {
 	op := operation{Op: "approve", File: file, For: addressOf(account).String()}

@@ -12,9 +12,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // audit compares the chain with everything that the callers were told. It follows every scenario and history.
@@ -38,11 +40,18 @@ func (s *scene) audit() {
 		s.t.Error("the gateway could not decode a submission")
 	}
 	s.auditSignatures()
+	s.auditFields(payments)
 	s.deliverLate()
-	s.auditDeals()
+
 	final := s.finalTransactions()
+	s.auditNames(final)
+	s.auditInvoices(final)
+	s.auditDeals(final)
 	s.auditAtMostOnce(payments, final)
 	for _, c := range payments {
+		if c.Code == invoicePaid {
+			s.auditPaidInvoice(c, final)
+		}
 		switch c.Result {
 		case paid:
 			s.auditPaid(c, payments, final)
@@ -101,14 +110,14 @@ func (s *scene) deliver(tx *chain.SignedTx) error {
 }
 
 // finalTransactions are those that the payer has sent.
-func (s *scene) finalTransactions() []api.Tx {
+func (s *scene) finalTransactions() []*chain.Tx {
 	path := "/accounts/" + addressOf(s.payer).String() + "/transactions?direction=out&limit=100"
-	var final []api.Tx
+	var final []*chain.Tx
 	for cursor := ""; ; {
 		var page api.HistoryPage
 		s.must(s.chain.get(path+cursor, &page))
 		for _, entry := range page.Transactions {
-			final = append(final, entry.Tx)
+			final = append(final, settlement.TxOf(&entry.Tx))
 		}
 
 		if page.Next == nil {
@@ -118,20 +127,61 @@ func (s *scene) finalTransactions() []api.Tx {
 	}
 }
 
+func (s *scene) isFinal(id chain.Hash) bool {
+	var found api.Transaction
+	s.must(poll(func() error {
+		a, err := s.chain.ask(http.MethodGet, "/transactions/"+id.String(), nil)
+		if err != nil || a.status == http.StatusNotFound {
+			return err
+		}
+		return a.decode(&found)
+	}))
+	return found.Status == "final"
+}
+
 // paying selects the transactions with the contents of an order.
-func paying(o order, final []api.Tx) (ids []string) {
+func paying(o order, final []*chain.Tx) (ids []string) {
 	for _, tx := range final {
-		if tx.To == o.to && uint64(tx.Amount) == o.amount && tx.Memo == o.memo {
-			ids = append(ids, tx.Id.String())
+		if o.matches(tx) {
+			ids = append(ids, tx.ID().String())
 		}
 	}
 	return ids
 }
 
-func (s *scene) auditAtMostOnce(payments []*call, final []api.Tx) {
+// mayBelongTo reports whether a transaction pays an order, and is not known to have another name.
+func (s *scene) mayBelongTo(o order, tx *chain.Tx) bool {
+	return o.matches(tx) && (!chain.IsTicket(tx.Nonce) || tx.Nonce == s.name(o.name).Ticket())
+}
+
+func (s *scene) payingUnderName(o order, final []*chain.Tx) []string {
+	return paying(o, slices.DeleteFunc(slices.Clone(final), func(tx *chain.Tx) bool { return !s.mayBelongTo(o, tx) }))
+}
+
+// auditDeals compares what callers were told about deals with the transactions that have their tickets.
+func (s *scene) auditDeals(final []*chain.Tx) {
+	for _, c := range s.journal.allCalls() {
+		if c.deal == nil || (c.Result != paid && c.Result != cancelled) {
+			continue
+		}
+
+		want, by := s.ticketedDeal(*c.deal), ""
+		for _, tx := range final {
+			if tx.Nonce == want.Nonce && chain.SamePayments(tx, &want) {
+				by = tx.ID().String()
+			}
+		}
+		wronglyPaid := c.Result == paid && (by == "" || by != c.TxID)
+		if wronglyPaid || (c.Result == cancelled && by != "") {
+			s.t.Errorf("%s was reported as %s %s, but on the chain it is made by %q", c.what, c.Result, c.TxID, by)
+		}
+	}
+}
+
+func (s *scene) auditAtMostOnce(payments []*call, final []*chain.Tx) {
 	names := map[order]map[string]bool{} // by contents
 	for _, c := range payments {
-		contents := c.order.named("")
+		contents := c.order.contents()
 		if names[contents] == nil {
 			names[contents] = map[string]bool{}
 		}
@@ -145,8 +195,8 @@ func (s *scene) auditAtMostOnce(payments []*call, final []api.Tx) {
 	}
 }
 
-func (s *scene) auditPaid(c *call, payments []*call, final []api.Tx) {
-	if !slices.Contains(paying(*c.order, final), c.TxID) {
+func (s *scene) auditPaid(c *call, payments []*call, final []*chain.Tx) {
+	if !slices.Contains(s.payingUnderName(*c.order, final), c.TxID) {
 		s.t.Errorf("%s was reported as paid by %s, but the chain has no such payment", c.what, c.TxID)
 	}
 	for _, other := range payments {
@@ -157,30 +207,49 @@ func (s *scene) auditPaid(c *call, payments []*call, final []api.Tx) {
 	}
 }
 
-// auditRefused requires that no node held the payment. What a concurrent call sends meanwhile does not count.
+// auditRefused requires that no node held a transaction of the payment that the client knew of.
 func (s *scene) auditRefused(c *call, payments []*call) {
-	until := c.ended
-	for _, other := range payments {
-		equal := other.order.named("") == c.order.named("")
-		if equal && other.order.name != c.order.name {
-			return // the gateway cannot tell the transactions of the two names apart
-		}
-		if equal && other != c && other.began.Before(c.ended) && other.ended.After(c.began) {
-			until = c.began
-		}
-	}
+	equal := slices.DeleteFunc(slices.Clone(payments), func(other *call) bool { return other.order.contents() != c.order.contents() })
+	hasOtherName := func(other *call) bool { return other.order.name != c.order.name }
+	isShared := slices.ContainsFunc(equal, hasOtherName)
+	equal = slices.DeleteFunc(equal, hasOtherName)
 
 	sent := s.journal.sightings()
 	for _, seen := range sent {
-		accepted := !seen.accepted.IsZero() && seen.accepted.Before(until)
+		tx := &seen.tx.Tx
+		isAmbiguous := isShared && !chain.IsTicket(tx.Nonce) // an ordinary nonce does not show its name
+		if !s.mayBelongTo(*c.order, tx) || tx.From != c.caller.Address || isAmbiguous {
+			continue
+		}
+
+		accepted := slices.ContainsFunc(seen.accepted, func(at time.Time) bool { return c.knowsOf(at, equal) })
 		failed := slices.ContainsFunc(sent, func(version sighting) bool {
-			sameButFee := version.tx.Tx.Nonce == seen.tx.Tx.Nonce && version.tx.Tx.ValidUntil == seen.tx.Tx.ValidUntil
+			sameButFee := version.tx.Tx.Nonce == tx.Nonce && version.tx.Tx.ValidUntil == tx.ValidUntil
 			return sameButFee && !version.failed.IsZero() && version.failed.Before(c.ended)
 		})
-		if c.order.matches(&seen.tx.Tx) && seen.tx.Tx.From == c.from && accepted && !failed && !s.hasExpired(seen.tx) {
+		endedByInvoice := c.Code == invoicePaid && !s.isFinal(seen.id)
+		if accepted && !failed && !endedByInvoice && !s.hasExpired(seen.tx) {
 			s.t.Errorf("%s was reported as refused after a node had accepted %s: %s", c.what, seen.id, c.Message)
 		}
 	}
+}
+
+// knowsOf reports whether a call must know that a node accepted its payment at some time. calls are all that make that payment.
+// The gateway does not see who has sent a transaction, so a time that may be another caller's does not count.
+func (c *call) knowsOf(accepted time.Time, calls []*call) bool {
+	wasRunning := func(other *call) bool { return other.began.Before(accepted) && other.ended.After(accepted) }
+	isConcurrent := func(other *call) bool { return other != c && other.began.Before(c.ended) && other.ended.After(c.began) }
+	if accepted.After(c.ended) || (accepted.After(c.began) && slices.ContainsFunc(calls, isConcurrent)) {
+		return false
+	}
+	if c.caller.client.isCommandLine() {
+		return true
+	}
+
+	// A library knows only what its own connection has sent.
+	running := slices.DeleteFunc(slices.Clone(calls), func(other *call) bool { return !wasRunning(other) })
+	isForeign := func(other *call) bool { return other.caller != c.caller }
+	return len(running) > 0 && !slices.ContainsFunc(running, isForeign)
 }
 
 // hasExpired asks the validator. A client can also tell that from the time of the last block, without a submission.
@@ -200,8 +269,8 @@ func (s *scene) expectExpired(seen sighting) {
 	s.journal.expired(seen.id)
 }
 
-func (s *scene) auditCancelled(c *call, final []api.Tx) {
-	if ids := paying(*c.order, final); len(ids) > 0 {
+func (s *scene) auditCancelled(c *call, final []*chain.Tx) {
+	if ids := s.payingUnderName(*c.order, final); len(ids) > 0 {
 		s.t.Errorf("%s was reported as cancelled, but is paid by %v", c.what, ids)
 	}
 }

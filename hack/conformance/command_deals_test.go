@@ -24,10 +24,13 @@ func (op operation) paymentArguments() []string {
 	}
 	for _, p := range op.Parts {
 		args = append(args, "--part", fmt.Sprintf("%s,%s,%s,%s,%s", p.From, p.To, chain.FormatPOS(p.Amount), p.Asset, p.Memo))
+		if p.Again {
+			args = append(args, "--again", fmt.Sprintf("%s,%s", p.To, cmp.Or(p.Memo, op.Memo)))
+		}
 	}
 
-	if op.Ticket {
-		args = append(args, "--ticket")
+	if op.Again {
+		args = append(args, "--again")
 	}
 	if op.Asset != "" {
 		args = append(args, "--asset", op.Asset)
@@ -68,7 +71,7 @@ func (c *caller) fileByCommand(op operation) report {
 	return r
 }
 
-// cancellationsByCommand returns the one file that cancels all tickets of a name.
+// cancellationsByCommand returns the one file that cancels a name.
 func (c *caller) cancellationsByCommand(op operation) report {
 	path := c.scene.newPath(".json")
 	r := c.runTx("cancel", op.Name, "--ticket", "--for", op.For, "--out", path).report(succeeded, errored)

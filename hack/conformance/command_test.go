@@ -64,6 +64,11 @@ func (c *caller) performCommand(op operation) report {
 func (c *caller) timeout() time.Duration { return time.Duration(c.TimeoutMs) * time.Millisecond }
 
 func (c *caller) payByCommand(op operation) report {
+	if op.TimeoutMs != 0 {
+		c = &caller{settings: c.settings, client: c.client, scene: c.scene, ctx: c.ctx}
+		c.TimeoutMs = op.TimeoutMs
+	}
+
 	args := append(op.paymentArguments(), "--wait")
 	deadline := time.Now().Add(c.timeout())
 	for {
@@ -160,16 +165,16 @@ func (c *caller) run(args ...string) output {
 // report translates a command's output, given the results that exit codes 0 and 1 stand for.
 func (out output) report(success, failure string) report {
 	var shown struct {
-		ID, UsedBy, Status, Balance string
-		Missing                     []struct{ More uint64 }
-		Height                      uint64
-		Earlier                     bool
-		Error                       struct{ Code string }
+		ID, UsedBy, Status, Reason, Balance string
+		Missing                             []struct{ More uint64 }
+		Height                              uint64
+		Earlier, Stopped                    bool
+		Error                               struct{ Code string }
 	}
 	_ = json.Unmarshal([]byte(out.stdout), &shown) // the exit code decides
 	r := report{
 		TxID: cmp.Or(shown.UsedBy, shown.ID), Balance: shown.Balance, Height: shown.Height, Code: shown.Error.Code,
-		Status: shown.Status, Earlier: &shown.Earlier, Message: strings.TrimSpace(out.stderr),
+		Status: shown.Status, Reason: shown.Reason, Stopped: shown.Stopped, Earlier: &shown.Earlier, Message: strings.TrimSpace(out.stderr),
 	}
 	for _, account := range shown.Missing {
 		r.Missing += account.More

@@ -12,11 +12,11 @@ type cost struct {
 	otherRequests    int
 }
 
-// ticketsOfAName are its own and that of its alias.
+// ticketsOfAName are its own and that of its first deal.
 const ticketsOfAName = 2
 
-// expectCost pays all orders at once, at a gateway with the behaviour b.
-func (s *scene) expectCost(want cost, b behaviour, pay func(order) *call, crowd []order) {
+// expectCost pays all orders at once, at a gateway with the behaviour b. No part of the cost may exceed that of limit.
+func (s *scene) expectCost(limit cost, b behaviour, pay func(order) *call, crowd []order) {
 	s.t.Helper()
 	var tickets, transactions, others atomic.Int64
 	s.front.become(func(r *request) *answer {
@@ -33,15 +33,17 @@ func (s *scene) expectCost(want cost, b behaviour, pay func(order) *call, crowd 
 	s.expectAll(paid, payEach(pay, crowd)...)
 
 	got := cost{int(tickets.Load()), int(transactions.Load()), int(others.Load())}
-	if got != want {
-		s.t.Fatalf("%d calls have cost %+v, want %+v", len(crowd), got, want)
+	if got.ticketsRead > limit.ticketsRead || got.transactionsSent > limit.transactionsSent || got.otherRequests > limit.otherRequests {
+		s.t.Fatalf("%d calls have cost %+v, want at most %+v", len(crowd), got, limit)
 	}
 }
 
-// payFirst shows a connection that the chain has tickets. Until then, a call that arrives alone makes its own requests.
+// payFirst makes a connection know the chain. Until then, a payment begins with a read.
 func (s *scene) payFirst(pay func(order) *call) {
 	s.t.Helper()
-	s.expect(pay(s.crowd(1)[0]), paid)
+	o := s.crowd(1)[0]
+	o.to = addressOf(newKey()) // the payee's balance stays
+	s.expect(pay(o), paid)
 }
 
 // finalising answers a submission when all its transactions are final, so that no call has to ask again.

@@ -3,7 +3,6 @@
 package conformance
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
@@ -22,19 +21,50 @@ type part struct {
 	Asset  string        `json:"asset"`
 	Amount uint64        `json:"amount,string"`
 	Memo   string        `json:"memo"`
+	Again  bool          `json:"again,omitempty"`
+}
+
+// part is a payment by the scene's payer.
+func (s *scene) part(to chain.Address, asset string, amount uint64, memo string) part {
+	return part{From: addressOf(s.payer), To: to, Asset: asset, Amount: amount, Memo: memo}
+}
+
+// dealOf has the payment of an order as its only part.
+func (s *scene) dealOf(o order) deal {
+	return deal{o.name, []part{s.part(o.to, "POS", o.amount, o.memo)}}
 }
 
 // payroll pays 5 units of an asset to the payee, and 7 to another account.
 func (s *scene) payroll(asset string) deal {
-	from := addressOf(s.payer)
 	return deal{"payroll-1", []part{
-		{from, s.payee, asset, 5 * pos, "März"},
-		{from, addressOf(newKey()), asset, 7 * pos, ""},
+		s.part(s.payee, asset, 5*pos, "März"),
+		s.part(addressOf(newKey()), asset, 7*pos, ""),
 	}}
 }
 
-// dealTx is the transaction of a deal, whose memo is its name.
+// dealTx is the single transaction of a deal's name.
 func (s *scene) dealTx(d deal) chain.Tx {
+	var again []byte
+	for i, p := range d.parts {
+		if p.Again {
+			again = append(again, byte(i))
+		}
+	}
+	s.names.noteOperation(operation{Name: d.name, Parts: d.parts})
+
+	tx := s.ticketedDeal(d)
+	s.name(d.name).SetSingle(&tx, again)
+	return tx
+}
+
+// namelessDeal is the transaction with which release 0.11.0 makes a deal.
+func (s *scene) namelessDeal(d deal) chain.Tx {
+	s.names.noteNameless(d.name)
+	return s.ticketedDeal(d)
+}
+
+// ticketedDeal has the ticket of a deal's name, and that name as its memo.
+func (s *scene) ticketedDeal(d deal) chain.Tx {
 	var parts []chain.Part
 	for _, p := range d.parts {
 		asset, err := chain.ParseAssetName(p.Asset)
@@ -74,41 +104,4 @@ func (s *scene) expectHolding(of chain.Address, asset string, want uint64) {
 	if len(page.Balances) != 1 || uint64(page.Balances[0].Amount) != want {
 		s.t.Errorf("the balance of %s is %+v, want %d of %s", of, page.Balances, want, asset)
 	}
-}
-
-// auditDeals compares what callers were told about deals with the records of their tickets.
-func (s *scene) auditDeals() {
-	for _, c := range s.journal.allCalls() {
-		if c.deal == nil {
-			continue
-		}
-
-		by := s.madeBy(*c.deal)
-		wronglyPaid := c.Result == paid && (by == "" || by != c.TxID)
-		if wronglyPaid || c.Result == cancelled && by != "" {
-			s.t.Errorf("%s was reported as %s %s, but on the chain it is made by %q", c.what, c.Result, c.TxID, by)
-		}
-	}
-}
-
-// madeBy is the ID of the final transaction with the payments of a deal and the ticket of its name or an alias, or empty.
-func (s *scene) madeBy(d deal) string {
-	var used *api.UsedBy
-	for _, name := range append([]string{d.name}, aliasesOf(d.name)...) {
-		used = cmp.Or(used, s.usedBy(name))
-	}
-	if used == nil {
-		return ""
-	}
-
-	shown := used.Transaction.Tx
-	got := chain.Tx{Kind: shown.Kind, From: shown.From, To: shown.To, Amount: uint64(shown.Amount), Memo: []byte(shown.Memo)}
-	if shown.Payload != nil {
-		got.Payload = *shown.Payload
-	}
-	want := s.dealTx(d)
-	if !chain.SamePayments(&got, &want) {
-		return ""
-	}
-	return used.Id.String()
 }

@@ -192,7 +192,7 @@ func submitted(body []byte) *chain.SignedTx {
 			From, To                       chain.Address
 			Nonce, Amount, Fee, ValidUntil json.Number
 			Memo                           string
-			MemoHex, Payload               api.Bytes
+			MemoHex, Payload, Name         api.Bytes
 		}
 		Signature chain.Signature
 		Approvals []chain.Approval
@@ -212,6 +212,6 @@ func submitted(body []byte) *chain.SignedTx {
 	f := form.Tx
 	return &chain.SignedTx{Signature: form.Signature, Approvals: form.Approvals, Tx: chain.Tx{
 		Kind: f.Kind, From: f.From, Nonce: number(f.Nonce), To: f.To, Amount: number(f.Amount), Fee: number(f.Fee),
-		ValidUntil: number(f.ValidUntil), Memo: append([]byte(f.Memo), f.MemoHex...), Payload: f.Payload,
+		ValidUntil: number(f.ValidUntil), Memo: append([]byte(f.Memo), f.MemoHex...), Payload: f.Payload, Name: f.Name,
 	}}
 }

@@ -5,6 +5,7 @@ package conformance
 import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // This file has the transactions that the owner of an account sends by hand, past the client and its outbox.
@@ -62,10 +63,13 @@ func prolonged(tx chain.Tx) chain.Tx {
 	return tx
 }
 
-// cancellation is what `posnet tx cancel` sends.
+// cancellation is what `posnet tx cancel` sends in place of a single transaction.
 func cancellation(tx chain.Tx) chain.Tx {
 	tx.To = tx.From
 	tx.Amount = 1
 	tx.Memo = nil
+	if field := settlement.FieldOf(&tx); !field.Tag.IsZero() {
+		tx.Name = (&chain.Name{Tag: field.Tag, Also: field.Also}).Encode()
+	}
 	return dearer(tx)
 }

@@ -45,23 +45,33 @@ type history struct {
 	*scene
 	random *rand.Rand // only for the goroutine of the test
 	orders []*plannedOrder
+	nonces uint64 // how many ordinary nonces are stored
 }
 
 // plannedOrder is an order, and what the account's owner does by hand when it is first sent.
 type plannedOrder struct {
 	order
 	meddling meddling
-	isStored bool // the outbox holds it with an ordinary nonce from the start
+	origin   origin
 	once     sync.Once
 	handMade chain.Hash // zero until the owner has acted
 }
+
+// origin is what the outbox has of an order from the start.
+type origin string
+
+const (
+	newOrder       origin = "new"
+	storedNonce    origin = "stored with an ordinary nonce"
+	storedNameless origin = "stored with a nameless ticket"
+)
 
 // meddling is a transaction that the owner sends with the nonce of an order.
 type meddling struct {
 	name   string
 	change func(chain.Tx) chain.Tx // nil: the owner does nothing
 	// These are what the order must end as if that transaction becomes final, by the kind of its nonce.
-	withTicket, ifStored string
+	withTicket, withNonce string
 }
 
 var meddlings = []meddling{
@@ -87,17 +97,29 @@ func (h *history) nextOrder() order {
 	name := fmt.Sprint("order-", len(h.orders)+1)
 	next := &plannedOrder{order: h.order(name), meddling: pick(h, meddlings...)}
 	next.to = addressOf(newKey())
-	if len(h.orders) > 0 && h.oneIn(3) {
-		if model := pick(h, h.orders...); model.meddling.change == nil {
-			next = &plannedOrder{order: model.named(name), meddling: model.meddling}
+	next.again = h.oneIn(3)
+	next.origin = pick(h, newOrder, newOrder, newOrder, storedNonce, storedNonce, storedNameless)
+	if len(h.orders) > 0 && h.oneIn(2) {
+		// A stored nonce whose invoice a name has paid would hold up all later nonces. With again, no name owns the invoice.
+		model := pick(h, h.orders...)
+		if model.meddling.change == nil && (model.again || model.origin != storedNonce) {
+			next.order, next.meddling = model.named(name), model.meddling
+			if !next.again && next.origin == storedNonce {
+				next.origin = newOrder
+			}
 		}
 	}
-	next.isStored = h.oneIn(3)
-	if next.isStored {
-		h.stored(next.order, withNonce(uint64(len(h.left)+1)))
+
+	switch next.origin {
+	case storedNonce:
+		h.nonces++
+		h.stored(next.order, withNonce(h.nonces))
+	case storedNameless:
+		h.storedTicket(next.order)
+	case newOrder:
 	}
 	h.orders = append(h.orders, next)
-	h.journal.note("%s has the memo %q; the owner does: %s", name, next.memo, next.meddling.name)
+	h.journal.note("%s is %s, with the memo %q and again %t; the owner does: %s", name, next.origin, next.memo, next.again, next.meddling.name)
 	return next.order
 }
 
@@ -250,12 +272,15 @@ func (h *history) complete() {
 
 	final := h.finalTransactions()
 	for i, o := range h.orders {
+		wasMeddledWith := slices.ContainsFunc(final, func(tx *chain.Tx) bool { return tx.ID() == o.handMade })
 		want := paid
-		if slices.ContainsFunc(final, func(tx api.Tx) bool { return tx.Id == o.handMade }) {
+		switch {
+		case wasMeddledWith && o.origin == storedNonce:
+			want = o.meddling.withNonce
+		case wasMeddledWith:
 			want = o.meddling.withTicket
-			if o.isStored {
-				want = o.meddling.ifStored
-			}
+		case calls[i].Code == invoicePaid && !o.again: // the audit checks that another name has paid it
+			want = refused
 		}
 		h.expect(calls[i], want)
 	}

@@ -25,7 +25,7 @@ type journal struct {
 	requests int
 	// aboutPayments counts the submissions and the reads of tickets among them.
 	aboutPayments int
-	// readTogether are the tickets that shared reads have asked for.
+	// readTogether are the tickets that the reads of groups have asked for.
 	readTogether []uint64
 	// unreadable is set if a submission had no transaction, which would hide it from behaviours and the audit.
 	unreadable bool
@@ -39,8 +39,10 @@ type sighting struct {
 	batched bool
 	// inFlight reports whether it may be in the pool of a node.
 	inFlight bool
-	// accepted and failed are when a node first said so; zero: never.
-	accepted, failed time.Time
+	// accepted has each time at which a node said so.
+	accepted []time.Time
+	// failed is when a node first said that it cannot become final; zero: never.
+	failed time.Time
 }
 
 func (j *journal) note(format string, args ...any) {
@@ -66,7 +68,9 @@ func (j *journal) received(r *request) {
 	if submissions(r) || ticketReads(r) {
 		j.aboutPayments++
 	}
-	j.readTogether = append(j.readTogether, r.tickets()...)
+	if groupReads(r) {
+		j.readTogether = append(j.readTogether, r.tickets()...)
+	}
 	if !submissions(r) && r.method == http.MethodPut {
 		j.unreadable = true
 	}
@@ -111,9 +115,7 @@ func (seen *sighting) note(verdict string) {
 	switch {
 	case verdict == "pending" || verdict == "final":
 		seen.inFlight = true
-		if seen.accepted.IsZero() {
-			seen.accepted = time.Now()
-		}
+		seen.accepted = append(seen.accepted, time.Now())
 	case verdict == "expired" || verdict == "replaced":
 		if seen.failed.IsZero() {
 			seen.failed = time.Now()

@@ -32,7 +32,7 @@ func TestADeskThatIsKilledPaysEachRowOnce(t *testing.T) {
 		j := newJourney(newScene(t, c), 0)
 		j.wages = j.scene.wages(chain.MaxParts + 1)
 		for _, s := range []*step{{deal: j.wages, interruption: afterSubmission}, {deal: j.wages}, {deal: j.wages.corrected()}} {
-			s.path, s.program, s.machine, s.before = atDesk, c, &machine{kind: "new"}, j.ledger()
+			s.path, s.program, s.machine = atDesk, c, &machine{kind: "new"}
 			j.take(s)
 		}
 		j.audit()

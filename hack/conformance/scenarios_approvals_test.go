@@ -67,17 +67,16 @@ var approvalScenarios = []scenario{
 		s.expect(c.send(d, file), paid)
 	}},
 
-	{"a new key approves the stored payment of a replaced one", allClients, func(s *scene) {
-		o := s.order("order-1")
-		old := s.caller()
-		s.withheldTicket(old, o)
-		old.kill()
-		next := s.replaceKey()
-		s.heal()
+	{"a new key approves the unfinished payments of a replaced one", allClients, func(s *scene) {
+		stored, interrupted := s.order("order-1"), s.order("order-2")
+		s.storedTicket(stored)
+		s.interrupted(interrupted, s.chain.withholding)
 
-		s.expect(s.caller(s.withKey(next)).payWith(o, operation{For: addressOf(s.payer).String()}), paid)
-		s.expectOnlyTicket(o.name)
-		s.expect(s.machine().pay(s.order("order-2")), refused)
+		c := s.caller(s.withKey(s.replaceKey()))
+		forPayer := operation{For: addressOf(s.payer).String()}
+		s.expect(c.payWith(stored, forPayer), paid)
+		s.expect(c.payWith(interrupted, forPayer), paid)
+		s.expect(s.machine().pay(s.order("order-3")), refused)
 	}},
 
 	{"an exchange needs the approval of both sides", allClients, func(s *scene) {
@@ -102,7 +101,7 @@ var approvalScenarios = []scenario{
 
 	{"an altered file is not approved", allClients, func(s *scene) {
 		alice, bob, _ := s.twoOfThree()
-		file := s.file("payroll-1", s.dealTx(s.payroll("POS")), alice)
+		file := s.file("payroll-1", s.namelessDeal(s.payroll("POS")), alice) // the field would show the change too
 		other := addressOf(newKey())
 		file = strings.Replace(file, hex.EncodeToString(s.payee[:]), hex.EncodeToString(other[:]), 1)
 
@@ -146,7 +145,7 @@ func (s *scene) exchange() (d deal, buyer keys.PrivateKey) {
 	buyer = newKey()
 	s.byHand(s.transfer(1, order{to: addressOf(buyer), amount: 10 * pos}))
 	return deal{"trade-1", []part{
-		{addressOf(s.payer), addressOf(buyer), s.issue(), 2 * pos, ""},
-		{addressOf(buyer), addressOf(s.payer), "POS", 3 * pos, ""},
+		s.part(addressOf(buyer), s.issue(), 2*pos, ""),
+		{From: addressOf(buyer), To: addressOf(s.payer), Asset: "POS", Amount: 3 * pos},
 	}}, buyer
 }

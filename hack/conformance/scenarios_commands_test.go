@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"github.com/posnet/posnet/hack/testing/process"
@@ -103,6 +104,13 @@ var commandScenarios = []scenario{
 			if filepath.Dir(path) == s.outbox && bytes.Contains(content, []byte(id.String())) {
 				s.t.Errorf("%s keeps the final payment as unfinished", path)
 			}
+		}
+	}},
+
+	{"resuming an unknown name is an error in JSON", commandLine, func(s *scene) {
+		out := s.caller().runTx("resume", "order-1")
+		if out.exit != exitRefused || !strings.Contains(out.stdout, `"error"`) {
+			s.t.Errorf("got exit code %d and %q, want 1 and an error object", out.exit, out.stdout)
 		}
 	}},
 

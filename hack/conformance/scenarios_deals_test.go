@@ -21,21 +21,8 @@ var dealScenarios = []scenario{
 		s.expectHolding(s.payee, asset, 5*pos)
 	}},
 
-	{"a deal is recognised by its payments in any order", allClients, func(s *scene) {
-		d := s.payroll("POS")
-		s.byHand(s.dealTx(d))
-		a, b := d.parts[0], d.parts[1]
-		otherMemo, otherAsset := b, b
-		otherMemo.Memo = "April"
-		otherAsset.Asset = s.issue()
-
-		c := s.machine()
-		s.expect(c.payDeal(deal{d.name, []part{b, a}}), paid)
-		for _, parts := range [][]part{{a}, {a, a}, {a, b, b}, {a, otherMemo}, {a, otherAsset}} {
-			s.expect(c.payDeal(deal{d.name, parts}), refused)
-		}
-		s.expectHolding(s.payee, "POS", 5*pos)
-	}},
+	{"a deal is recognised by its payments in any order", allClients, recognisedInAnyOrder((*scene).dealTx)},
+	{"a nameless deal is recognised by its payments in any order", allClients, recognisedInAnyOrder((*scene).namelessDeal)},
 
 	{"a deal with one impossible part pays nothing", allClients, func(s *scene) {
 		d := s.payroll("POS")
@@ -60,14 +47,14 @@ var dealScenarios = []scenario{
 	{"a deal of one POS payment is a transfer", allClients, func(s *scene) {
 		o := s.order("order-1")
 		c := s.machine()
-		s.expect(c.payDeal(deal{o.name, []part{{addressOf(s.payer), o.to, "POS", o.amount, ""}}}), paid)
+		s.expect(c.payDeal(deal{o.name, []part{s.part(o.to, "POS", o.amount, "")}}), paid)
 		s.expect(c.pay(o), paid)
 		s.expectPayments(o, 1)
 	}},
 
 	{"a payment of an asset is a deal with a ticket", allClients, func(s *scene) {
 		asset := s.issue()
-		d := deal{"order-1", []part{{addressOf(s.payer), s.payee, asset, 5, ""}}}
+		d := deal{"order-1", []part{s.part(s.payee, asset, 5, "")}}
 		op := operation{Op: "pay", Name: d.name, Memo: d.name, To: s.payee.String(), Amount: "5", Asset: asset}
 		s.expect(s.caller().settle(d, op), paid)
 		s.expect(s.machine().settle(d, op), paid)
@@ -100,7 +87,7 @@ var dealScenarios = []scenario{
 			asset := s.issue()
 			holder := newKey()
 			s.byHand(s.dealTx(deal{"gift", []part{
-				{addressOf(s.payer), addressOf(holder), asset, 9 * pos, ""}, {addressOf(s.payer), addressOf(holder), "POS", 9 * pos, ""},
+				s.part(addressOf(holder), asset, 9*pos, ""), s.part(addressOf(holder), "POS", 9*pos, ""),
 			}}))
 			s.payFrom(holder)
 		}
@@ -131,7 +118,7 @@ func replacedByDeal(memo, result string, payments uint64) func(*scene) {
 
 		d := s.payroll("POS")
 		d.parts[0].Memo = memo
-		tx := s.dealTx(d)
+		tx := s.ticketedDeal(d)
 		tx.Nonce = replaced.Nonce
 		s.byHand(tx)
 		s.heal()
@@ -139,5 +126,24 @@ func replacedByDeal(memo, result string, payments uint64) func(*scene) {
 		s.expect(waiting, result)
 		s.expect(s.caller().pay(o), result)
 		s.expectHolding(s.payee, "POS", payments*o.amount)
+	}
+}
+
+// recognisedInAnyOrder repeats a deal that another machine has made with a transaction of this form.
+func recognisedInAnyOrder(form func(*scene, deal) chain.Tx) func(*scene) {
+	return func(s *scene) {
+		d := s.payroll("POS")
+		s.byHand(form(s, d))
+		a, b := d.parts[0], d.parts[1]
+		newMemo, newAsset := b, b
+		newMemo.Memo = "April"
+		newAsset.Asset = s.issue()
+
+		c := s.machine()
+		s.expect(c.payDeal(deal{d.name, []part{b, a}}), paid)
+		for _, parts := range [][]part{{a}, {a, a}, {a, b, b}, {a, newMemo}, {a, newAsset}} {
+			s.expect(c.payDeal(deal{d.name, parts}), refused)
+		}
+		s.expectHolding(s.payee, "POS", 5*pos)
 	}
 }

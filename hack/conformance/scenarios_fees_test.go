@@ -30,20 +30,21 @@ var feeScenarios = []scenario{
 		s.expect(s.caller().pay(o), paid)
 	}},
 
-	{"a stored payment is paid after a decision raised minFee", allClients, func(s *scene) {
+	{"payments continue after a decision raised minFee", allClients, func(s *scene) {
 		s.ownChain()
 		o := s.order("order-1")
-		s.interrupted(o, s.chain.withholding)
+		running := s.knowingChain()
+		c, _ := s.unfinished(o)
 		s.doubleMinFee()
 
-		c := s.caller()
 		s.expect(c.pay(o), paid)
 		s.expect(c.pay(s.order("order-2")), paid)
+		s.expect(running.pay(s.order("order-3")), paid)
 	}},
 
 	{"the transaction with the old fee can still pay the order", allClients, func(s *scene) {
 		o := s.order("order-1")
-		old := s.interrupted(o, s.chain.withholding)
+		c, old := s.unfinished(o)
 
 		hasOldFee := func(r *request) bool { return r.tx != nil && r.tx.Tx.Fee == old.Fee }
 		overtaken := func(r *request) *answer {
@@ -52,7 +53,7 @@ var feeScenarios = []scenario{
 		}
 		higherFee := showing(func(account object) { account["minFee"] = strconv.Itoa(2 * minFee) }, s.honest)
 		s.front.become(on(hasOldFee, s.chain.refusing(lowFee), on(submissions, overtaken, higherFee)))
-		s.expect(s.caller().pay(o), paid)
+		s.expectPaidWith(c.pay(o), old.ID())
 	}},
 
 	{"the fee stays if minFee is not above it", allClients, func(s *scene) {
@@ -67,10 +68,10 @@ var feeScenarios = []scenario{
 	{"a signer that fails to raise the fee leaves the outcome unknown", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.front.become(misled(formerFee, s.honest))
-		s.interrupted(o, s.chain.withholding)
+		signer := s.gateway(signing(s.payer))
+		c, _ := s.unfinished(o, signedBy(signer))
 
-		signer := s.gateway(proxyError(http.StatusInternalServerError))
-		c := s.caller(signedBy(signer))
+		signer.become(proxyError(http.StatusInternalServerError))
 		s.expect(c.pay(o), unknown)
 
 		signer.become(signing(s.payer))

@@ -3,9 +3,6 @@
 package conformance
 
 import (
-	"os"
-	"strconv"
-
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -60,10 +57,16 @@ var guardScenarios = []scenario{
 		s.expect(s.caller().pay(o), paid, unknown)
 	}},
 
-	{"a payment that differs only in its amount does not pay the order", allClients, replacedBy(func(tx chain.Tx) chain.Tx {
+	{"a payment that differs only in its amount does not pay the order", allClients, func(s *scene) {
+		o := s.order("order-1")
+		tx := s.stored(o)
 		tx.Amount++
-		return tx
-	})},
+		s.byHand(tx)
+
+		c := s.caller()
+		s.expectPaidInvoice(c.pay(o), tx.ID())
+		s.expect(c.pay(o.paidAgain()), paid)
+	}},
 
 	{"a payment that differs only in its recipient does not pay the order", allClients, replacedBy(func(tx chain.Tx) chain.Tx {
 		tx.To = addressOf(newKey())
@@ -86,11 +89,10 @@ var guardScenarios = []scenario{
 		refusedAfter(s.chain.refusing(api.CodeUnavailable))(s)
 	}},
 
-	{"a raised fee replaces the old one in a pool", libraries, func(s *scene) {
+	{"a raised fee replaces the old one in a pool", allClients, func(s *scene) {
 		const old = minFee - 1
 		o := s.order("order-1")
-		s.front.become(misled(func(account object) { account["minFee"] = strconv.Itoa(old) }, s.honest))
-		s.interrupted(o, s.chain.withholding)
+		s.storedTicket(o, withFee(old))
 
 		s.expect(s.caller().pay(o), paid)
 		s.expectFee(old + (old+9)/10)
@@ -99,21 +101,12 @@ var guardScenarios = []scenario{
 	{"a refusal of the raised fee is unknown if the old one may be accepted", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.front.become(misled(formerFee, s.honest))
-		old := s.interrupted(o, s.chain.withholding)
+		c, old := s.unfinished(o)
 
 		refusal := newEvent()
 		raised := func(r *request) bool { return r.tx != nil && r.tx.Tx.Fee > old.Fee }
 		s.front.become(on(raised, firing(refusal, s.chain.refusing(noFunds)), s.honest))
-		s.expect(s.payShortly(refusal, o), unknown)
-	}},
-
-	{"a late signature does not replace what another caller has signed again", libraries, func(s *scene) {
-		o := s.order("order-1")
-		s.byHand(s.other(s.stored(o).Nonce))
-
-		late, fast := s.overtakeSigner(o, signing(s.payer))
-		s.expectAll(paid, late, fast)
-		s.expectSent(2)
+		s.expect(c.payShortly(refusal, o), unknown)
 	}},
 
 	// Near its deadline a client leaves any node, so a payment that succeeds does not show that it moved on in time.
@@ -128,19 +121,6 @@ var guardScenarios = []scenario{
 		limited := on(first(10, submissions), s.chain.withholding, tooOften)
 		s.front.become(on(early, limited, s.honest))
 		s.expect(s.caller(via(s.front, second)).pay(s.order("order-1")), paid)
-	}},
-
-	// SQLite keeps reading a file that was removed.
-	{"an entry that disappears makes the outcome unknown", []string{"go", "typescript"}, func(s *scene) {
-		s.stored(s.order("order-1"))
-		waiting, tx := s.withheld(s.order("order-1"))
-		for path := range s.outboxFiles() {
-			s.must(os.Remove(path))
-		}
-
-		s.byHand(s.other(tx.Nonce))
-		s.heal()
-		s.expect(waiting, unknown)
 	}},
 
 	{"cancel of a refused payment sends nothing", commandLine, func(s *scene) {

@@ -12,11 +12,11 @@ import (
 )
 
 var loadScenarios = []scenario{
-	{"repeating paid names costs no more than paying them", libraries, func(s *scene) {
+	{"repeating paid names costs one submission and one read each", libraries, func(s *scene) {
 		s.expectCheapRepetition(40, func() *caller { return s.machine() })
 	}},
 
-	{"repeating 500 paid names with their outbox costs no more than paying them", libraries, func(s *scene) {
+	{"repeating 500 paid names with an outbox costs one submission and one read each", libraries, func(s *scene) {
 		s.expectCheapRepetition(500, func() *caller { return s.caller() })
 	}},
 
@@ -25,8 +25,9 @@ var loadScenarios = []scenario{
 			r.query.Del("records")
 			return s.honest(r)
 		})
-		c := s.machine()
 		s.untilShared(crowdSize, func(crowd []order) bool {
+			c := s.machine() // a new one, whose payments begin with a read
+			defer c.kill()
 			odd := crowd[crowdSize/2]
 			id := s.byHand(s.ticketTransfer(odd))
 
@@ -112,8 +113,8 @@ func retryingAfter(seconds int, b behaviour) behaviour {
 	}
 }
 
-// expectCheapRepetition pays a crowd, and repeats it with a new caller. Each call may then make only the shared read with
-// which a payment begins too.
+// expectCheapRepetition pays a crowd, and repeats it with a new caller. Each call may then take part in one submission, and in
+// the read that follows it.
 func (s *scene) expectCheapRepetition(size int, newCaller func() *caller) {
 	s.t.Helper()
 	crowd := s.crowd(size)
@@ -123,7 +124,7 @@ func (s *scene) expectCheapRepetition(size int, newCaller func() *caller) {
 
 	repeat := newCaller().pay
 	s.payFirst(repeat)
-	s.expectCost(cost{ticketsRead: ticketsOfAName * size}, s.honest, repeat, crowd)
+	s.expectCost(cost{ticketsRead: ticketsOfAName * size, transactionsSent: size}, s.honest, repeat, crowd)
 }
 
 // slowedBy lets a proxy refuse one shared request of several calls. The group must repeat it as it was, after the delay.
@@ -135,11 +136,12 @@ func slowedBy(some func(*request) bool, status int) func(*scene) {
 		}
 		return tickets
 	}
-	ofGroup := func(r *request) bool { return some(r) && (len(r.batch) > 1 || len(r.tickets()) > 2) }
+	ofGroup := func(r *request) bool { return some(r) && (len(r.batch) > 1 || groupReads(r)) }
 
 	return func(s *scene) {
-		c := s.machine()
 		s.untilShared(crowdSize, func(crowd []order) bool {
+			c := s.machine() // a new one, whose payments begin with a read
+			defer c.kill()
 			type refusal struct {
 				at      time.Time
 				tickets []uint64

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -196,6 +197,32 @@ var lossScenarios = []scenario{
 			s.t.Error("the repeated payment is reported as an earlier one")
 		}
 		s.expectBalance(c.balance(o.to), o.amount)
+	}},
+
+	{"a running caller forgets the version of a chain after a loss", libraries, func(s *scene) {
+		lose := s.losingChain()
+		c := s.knowingChain()
+		lose()
+
+		// The upgrade is among the lost blocks. An answer without an account reveals the loss.
+		s.front.become(showing(func(account object) { account["protocol"] = chain.Version3 }, s.honest))
+		s.expect(c.read("balances", operation{Accounts: s.parties(), Assets: onlyPOS}), succeeded)
+		s.expectMention(s.expect(c.pay(s.order("order-1")), refused), "upgrade")
+		s.expectSent(1)
+	}},
+
+	{"a lost invoice is paid although a stale node is first", allClients, func(s *scene) {
+		lose := s.losingChain()
+		o := s.order("order-1")
+		s.byHand(s.ticketTransfer(o.named("lost")))
+		stale := s.gateway(lose().returned.serve)
+
+		// The recovered node is hidden until the stale one has refused the payment.
+		refusal := newEvent()
+		stale.become(on(submissions, firing(refusal, stale.behaviour()), stale.behaviour()))
+		s.front.become(on(before(refusal), proxyError(http.StatusBadGateway), s.honest))
+		s.expect(s.machine(via(stale, s.front)).pay(o), paid)
+		s.expectPayments(o, 1)
 	}},
 
 	{"a follower names the first lost height", libraries, func(s *scene) {

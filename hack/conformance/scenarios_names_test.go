@@ -35,6 +35,53 @@ var nameScenarios = []scenario{
 		s.expectNothingSent()
 	}},
 
+	{"a name that can be mistaken for another is refused", allClients, func(s *scene) {
+		c := s.knowingChain()
+		for _, name := range []string{"wages" + lineEnd, " wages", "wages ", "wa\tges", "\ufeffwages"} {
+			s.expectMention(s.expect(c.pay(s.order("order-1").named(name)), refused), "white space")
+		}
+
+		d := s.wages(2).ending(lineEnd)
+		s.expect(c.payDeal(d), refused)
+		s.expect(c.propose(d), errored)
+		s.expect(c.lookUp(d.name), errored)
+		s.expect(c.cancelTicket(d.name), refused)
+		s.expectSent(1)
+	}},
+
+	{"a payroll with a line end is refused", commandLine, func(s *scene) {
+		s.expect(s.caller().payPayroll(s.wages(2).ending(lineEnd)), refused)
+		s.expectNothingSent()
+	}},
+
+	{"a name with a line end is not its visible form", allClients, func(s *scene) {
+		o := s.order("rent")
+		c := s.caller()
+		s.expect(c.pay(o), paid)
+		s.expect(c.pay(o.named(o.name+lineEnd)), refused)
+		s.expect(c.lookUp(o.name+lineEnd), errored)
+		s.expectSent(1)
+	}},
+
+	{"a name is looked up before it is refused", allClients, func(s *scene) {
+		o := s.order("order-1").named("rent" + lineEnd)
+		id := s.byHand(s.namelessTransfer(o))
+
+		c := s.knowingChain()
+		s.expectPaidWith(c.pay(o), id)
+		s.expectFound(c.lookUp(o.name), paid, id)
+		s.expectSent(1)
+	}},
+
+	{"names that resemble those of deals are ordinary ones", allClients, func(s *scene) {
+		c := s.machine()
+		for i, name := range []string{"Order", "Order#1", "Order #1", "#1", "Order#2", "order"} {
+			o := s.order(fmt.Sprint("order-", i)).named(name)
+			s.expectEarlier(c.pay(o), false)
+			s.expectPayments(o, 1)
+		}
+	}},
+
 	{"the name of another payment is refused", allClients, func(s *scene) {
 		o := s.order("order-1")
 		c := s.caller()
@@ -68,7 +115,7 @@ var nameScenarios = []scenario{
 		c := s.caller()
 		var calls []*call
 		for i := range 6 {
-			calls = append(calls, c.pay(s.order("equal").named(fmt.Sprint("order-", i))))
+			calls = append(calls, c.pay(s.equalOrder(fmt.Sprint("order-", i))))
 		}
 		s.expectAll(paid, calls...)
 	}},
@@ -77,13 +124,13 @@ var nameScenarios = []scenario{
 		callers := []*caller{s.caller(), s.caller()}
 		var calls []*call
 		for i := range 6 {
-			calls = append(calls, callers[i%2].pay(s.order("equal").named(fmt.Sprint("order-", i))))
+			calls = append(calls, callers[i%2].pay(s.order("equal").named(fmt.Sprint("order-", i)).paidAgain()))
 		}
 		s.expectAll(paid, calls...)
 	}},
 
 	{"equal orders after a refusal", allClients, func(s *scene) {
-		o := s.order("order-1")
+		o := s.equalOrder("order-1")
 		c := s.caller()
 		s.front.become(on(submissions, s.chain.refusing(noFunds), s.honest))
 		s.expect(c.pay(o), refused)
@@ -128,9 +175,9 @@ func (s *scene) expectConflicts(c *caller, o order) {
 	s.t.Helper()
 	stranger := addressOf(newKey())
 	for changed, values := range map[order][]any{
-		{o.name, stranger, o.amount, o.memo}:     {o.to, stranger},
-		{o.name, o.to, o.amount + 1, o.memo}:     {"5.000001"},
-		{o.name, o.to, o.amount, "another memo"}: {o.memo, "another memo"},
+		{name: o.name, to: stranger, amount: o.amount, memo: o.memo}: {o.to, stranger},
+		o.larger(): {"5.000001"},
+		{name: o.name, to: o.to, amount: o.amount, memo: "another memo"}: {o.memo, "another memo"},
 	} {
 		s.expectMention(s.expect(c.pay(changed), refused), values...)
 		s.expectPayments(changed, 0)

@@ -6,13 +6,16 @@ import (
 	"bytes"
 	"encoding/hex"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/posnet/posnet/node/chain"
 )
 
 var outboxScenarios = []scenario{
-	{"a kill between storing and sending", allClients, func(s *scene) {
+	{"a kill between storing and sending", commandLine, func(s *scene) {
 		o := s.order("order-1")
 		stored := s.interrupted(o, reset)
 		if told := s.expect(s.caller().pay(o), paid); told.TxID != stored.ID().String() {
@@ -26,9 +29,53 @@ var outboxScenarios = []scenario{
 		s.expect(s.caller().pay(o), paid)
 	}},
 
-	{"an overwritten outbox makes the outcome unknown", allClients, damagedBy(func(content []byte) []byte {
-		return bytes.Repeat([]byte("?"), len(content))
-	})},
+	{"a library writes nothing into its outbox", libraries, func(s *scene) {
+		ordinary, nameless := s.order("order-1"), s.order("order-2")
+		s.stored(ordinary, expiredAlready)
+		s.storedTicket(nameless, expiredAlready)
+		before := s.outboxFiles()
+
+		c := s.caller()
+		s.expectAll(paid, c.pay(ordinary), c.pay(nameless), c.pay(s.order("order-3")), c.payDeal(s.wages(2)))
+		s.expect(c.cancelTicket("order-4"), cancelled)
+		if after := s.outboxFiles(); !maps.EqualFunc(before, after, bytes.Equal) {
+			s.t.Errorf("the outbox has changed: it has the files %v", slices.Sorted(maps.Keys(after)))
+		}
+	}},
+
+	{"a record with the name's tag decides before the outbox", allClients, func(s *scene) {
+		ordinary, nameless, mistake := s.order("order-1"), s.order("order-2"), s.order("mistake")
+		s.stored(ordinary)
+		s.storedTicket(nameless.larger())
+		s.storedTicket(mistake)
+		ids := []chain.Hash{s.byHand(s.ticketTransfer(ordinary)), s.byHand(s.ticketTransfer(nameless))}
+		s.cancelByHand(mistake.name)
+
+		c := s.caller()
+		s.expectPaidWith(c.pay(ordinary), ids[0])
+		s.expectPaidWith(c.pay(nameless), ids[1])
+		s.expect(c.pay(mistake), cancelled)
+		s.expectNothingSent()
+	}},
+
+	{"a record with the name's tag decides before a damaged outbox", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.storedTicket(o)
+		id := s.byHand(s.ticketTransfer(o))
+		s.damageOutbox(overwritten)
+		s.expectPaidWith(s.caller().pay(o), id)
+	}},
+
+	{"a connection that knows the chain still reads its outbox", libraries, func(s *scene) {
+		c := s.caller()
+		s.payFirst(c.pay)
+
+		o := s.equalOrder("order-1") // no invoice protects it
+		id := s.byHand(s.stored(o))
+		s.expectPaidWith(c.pay(o), id)
+	}},
+
+	{"an overwritten outbox makes the outcome unknown", allClients, damagedBy(overwritten)},
 
 	// An empty SQLite file is a valid, empty database.
 	{"an emptied entry makes the outcome unknown", []string{"cli", "go", "typescript"}, damagedBy(func([]byte) []byte {
@@ -49,6 +96,8 @@ var outboxScenarios = []scenario{
 		s.expect(s.caller().pay(o), unknown)
 	}},
 }
+
+func overwritten(content []byte) []byte { return bytes.Repeat([]byte("?"), len(content)) }
 
 // damagedBy damages the outbox of a final payment whose name the chain does not know.
 func damagedBy(damage func([]byte) []byte) func(*scene) {

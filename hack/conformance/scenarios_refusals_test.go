@@ -29,14 +29,13 @@ var refusalScenarios = []scenario{
 		s.expect(s.caller(via(lagging, s.front)).pay(s.order("order-1")), paid)
 	}},
 
-	{"a library stores nothing that the account cannot afford", libraries, func(s *scene) {
+	{"a payment that the account cannot afford leaves its name free", libraries, func(s *scene) {
 		o := s.order("order-1")
 		o.amount = funds - minFee + 1
 		c := s.caller()
 		s.expect(c.pay(o), refused)
-		s.expectNothingSent()
 
-		o.amount-- // the name is free
+		o.amount--
 		s.expect(c.pay(o), paid)
 	}},
 
@@ -57,19 +56,13 @@ var refusalScenarios = []scenario{
 	{"a lagging node refuses after an error of a proxy", allClients, refusedAfter(proxyError(http.StatusBadGateway))},
 	{"a lagging node refuses after a timeout", allClients, refusedAfter(frozen, usualFirstTimeout)},
 
-	{"a lagging node refuses what an earlier call sent", allClients, func(s *scene) {
-		s.newPayer()()
-		o := s.order("order-1")
+	{"a lagging node refuses what an earlier command sent", commandLine, refusedByLaggingNode(func(s *scene, o order) {
 		s.interrupted(o, s.honest)
+	})},
 
-		refusal := newEvent()
-		lagging := ignoringMinHeight(seemingSynced(shared.cutOff.serve))
-		s.front.become(on(submissions, firing(refusal, lagging), lagging))
-		s.expect(s.payShortly(refusal, o), unknown)
-
-		s.heal()
-		s.expect(s.caller().pay(o), paid)
-	}},
+	{"a lagging node refuses what an earlier release sent", allClients, refusedByLaggingNode(func(s *scene, o order) {
+		s.byHand(s.storedTicket(o))
+	})},
 
 	{"a refusal after pending is unknown", allClients, func(s *scene) {
 		refusal := newEvent()
@@ -82,14 +75,14 @@ var refusalScenarios = []scenario{
 		o := s.order("order-1")
 		s.front.become(on(submissions, s.chain.refusing(noFunds), s.honest))
 		s.expect(s.caller().pay(o), refused)
-		s.interrupted(o, s.chain.withholding)
+		c, _ := s.unfinished(o)
 
 		refusal := newEvent()
 		s.front.become(on(submissions, firing(refusal, s.chain.refusing(noFunds)), s.honest))
-		s.expect(s.payShortly(refusal, o), unknown)
+		s.expect(c.payShortly(refusal, o), unknown)
 	}},
 
-	{"a stored payment is unknown while no node answers", allClients, func(s *scene) {
+	{"an interrupted payment is unknown while no node answers", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.interrupted(o, s.honest)
 
@@ -140,5 +133,22 @@ func refusedAfter(fault behaviour, options ...option) func(*scene) {
 			s.expect(c.pay(o), paid, unknown)
 			s.expect(c.pay(o), paid)
 		}
+	}
+}
+
+// refusedByLaggingNode repeats a payment of the outbox, which send has given to the chain, at a node that lacks its funds.
+func refusedByLaggingNode(send func(*scene, order)) func(*scene) {
+	return func(s *scene) {
+		s.newPayer()()
+		o := s.order("order-1")
+		send(s, o)
+
+		refusal := newEvent()
+		lagging := ignoringMinHeight(seemingSynced(shared.cutOff.serve))
+		s.front.become(on(submissions, firing(refusal, lagging), lagging))
+		s.expect(s.payShortly(refusal, o), unknown)
+
+		s.heal()
+		s.expect(s.caller().pay(o), paid)
 	}
 }

@@ -77,11 +77,11 @@ var batchFaultScenarios = []scenario{
 	}},
 
 	{"a shared read of another account is ignored", libraries, func(s *scene) {
-		s.expectAliasFoundDespite(func(account object) { account["address"] = s.payee.String() })
+		s.expectStoppedDespite(func(account object) { account["address"] = s.payee.String() })
 	}},
 
 	{"a shared read from before version 3 is ignored", libraries, func(s *scene) {
-		s.expectAliasFoundDespite(func(account object) { account["protocol"] = 2 })
+		s.expectStoppedDespite(func(account object) { account["protocol"] = 2 })
 	}},
 }
 
@@ -128,8 +128,9 @@ func (s *scene) expectPaidDespite(b behaviour) {
 	})
 }
 
-// expectAliasFoundDespite answers shared reads with all tickets unused, and with an account that must not count.
-func (s *scene) expectAliasFoundDespite(edit func(account object)) {
+// expectStoppedDespite answers the reads of groups with all tickets unused, and with an account that must not count. The calls send
+// nameless first deals, which nothing but that read keeps from paying a cancelled name.
+func (s *scene) expectStoppedDespite(edit func(account object)) {
 	s.t.Helper()
 	lying := func(r *request) *answer {
 		return edited(s.honest, func(body object) {
@@ -138,18 +139,21 @@ func (s *scene) expectAliasFoundDespite(edit func(account object)) {
 			edit(body["account"].(object))
 		})(r)
 	}
-	s.front.become(on(sharedReads, lying, s.honest))
+	s.front.become(on(groupReads, lying, s.honest))
 
 	s.untilShared(crowdSize, func(crowd []order) bool {
 		c := s.machine() // a new one, because the answer may stop its sharing
 		defer c.kill()
-		odd := crowd[crowdSize/2]
-		id := s.byHand(s.ticketTransfer(odd.named(odd.name + firstDeal)))
+		const odd = crowdSize / 2
+		s.byHand(s.namelessCancellation(crowd[odd].name))
 
-		calls := payEach(c.pay, crowd)
-		s.expectAll(paid, calls...)
-		s.expectPaidWith(calls[crowdSize/2], id)
-		return s.journal.wasReadTogether(s.ticketOf(odd.name))
+		calls := payEach(func(o order) *call {
+			d := s.dealOf(o).ending(firstDeal)
+			return c.send(d, s.file(d.name, s.namelessDeal(d), s.payer))
+		}, crowd)
+		s.expectUnsent(calls[odd], cancelled)
+		s.expectAll(paid, slices.Delete(calls, odd, odd+1)...)
+		return s.journal.wasReadTogether(s.ticketOf(crowd[odd].name))
 	})
 }
 

@@ -21,7 +21,7 @@ var sharingScenarios = []scenario{
 	{"many approval files share their requests", libraries, func(s *scene) {
 		c := s.machine()
 		send := func(o order) *call {
-			d := deal{o.name, []part{{addressOf(s.payer), s.payee, "POS", o.amount, ""}}}
+			d := s.dealOf(o)
 			return c.send(d, s.file(d.name, s.dealTx(d), s.payer))
 		}
 		wasShared := func(o order) bool { return s.wasBatched(o) && s.journal.wasReadTogether(s.ticketOf(o.name)) }
@@ -31,28 +31,6 @@ var sharingScenarios = []scenario{
 			s.expectAll(paid, payEach(send, crowd)...)
 			return slices.ContainsFunc(crowd, wasShared)
 		})
-	}},
-
-	{"a lone payment takes two requests after the first", libraries, func(s *scene) {
-		s.front.become(on(waits, s.finalising, s.honest))
-		c := s.caller()
-		s.expect(c.pay(s.order("order-1")), paid)
-
-		earlier := s.journal.requestCount()
-		s.expect(c.pay(s.order("order-2")), paid)
-		s.expect(c.pay(s.order("order-3")), paid)
-		if got := s.journal.requestCount() - earlier; got != 4 {
-			s.t.Errorf("two lone payments have made %d requests, want 4", got)
-		}
-	}},
-
-	{"a later lone payment finds a used alias", libraries, func(s *scene) {
-		c := s.caller()
-		s.expect(c.pay(s.order("order-1")), paid)
-
-		o := s.order("order-2")
-		id := s.byHand(s.ticketTransfer(o.named(o.name + firstDeal)))
-		s.expectPaidWith(c.pay(o), id)
 	}},
 
 	{"one payment among many is refused", libraries, func(s *scene) {
@@ -68,8 +46,7 @@ var sharingScenarios = []scenario{
 	})},
 
 	{"one payment among many has the name of another", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
-		o.amount++
-		id := s.byHand(s.ticketTransfer(o))
+		id := s.byHand(s.ticketTransfer(o.larger()))
 		return func(c *call) { s.expectMention(s.expect(c, refused), id) }
 	})},
 
@@ -78,14 +55,23 @@ var sharingScenarios = []scenario{
 		return func(c *call) { s.expect(c, cancelled) }
 	})},
 
-	{"one payment among many was paid under an alias", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
-		id := s.byHand(s.ticketTransfer(o.named(o.name + firstDeal)))
-		return func(c *call) { s.expectPaidWith(c, id) }
+	{"one payment among many has the name of a nameless run", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
+		s.byHand(s.namelessTransfer(s.order("row 1").named(o.name + firstDeal)))
+		return func(c *call) { s.expect(c, refused) }
 	})},
 
-	{"one payment of a batch is overtaken by an equal one", libraries, overtakenInBatch(dearer, paid)},
-	{"one payment of a batch is overtaken by its cancellation", libraries, overtakenInBatch(cancellation, cancelled)},
-	{"one payment of a batch is overtaken by another", libraries, overtakenInBatch(larger, refused)},
+	{"one payment among many has a paid invoice", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
+		id := s.byHand(s.ticketTransfer(o.named("other-" + o.name).larger()))
+		return func(c *call) { s.expectPaidInvoice(c, id) }
+	})},
+
+	{"one payment of a batch is overtaken by an equal one", libraries, overtakenInBatch((*scene).ticketTransfer, paid)},
+	{"one payment of a batch is overtaken by its cancellation", libraries, overtakenInBatch(func(s *scene, o order) chain.Tx {
+		return s.cancellationOf(o.name)
+	}, cancelled)},
+	{"one payment of a batch is overtaken by another", libraries, overtakenInBatch(func(s *scene, o order) chain.Tx {
+		return s.ticketTransfer(o.larger())
+	}, refused)},
 
 	{"each name twice among many is paid once", libraries, func(s *scene) {
 		for _, c := range []*caller{s.machine(), s.caller()} {
@@ -132,11 +118,11 @@ var sharingScenarios = []scenario{
 	}},
 }
 
-// expectFewRequests requires that each of 40 payments at once takes part in one shared read and one submission.
+// expectFewRequests requires that each of 40 payments at once takes part in one submission, and in no other request.
 func (s *scene) expectFewRequests(pay func(order) *call) {
 	s.t.Helper()
 	const size = 40
-	want := cost{ticketsRead: ticketsOfAName * size, transactionsSent: size}
+	want := cost{transactionsSent: size}
 
 	s.payFirst(pay)
 	s.untilShared(size, func(crowd []order) bool {
@@ -164,32 +150,34 @@ func (s *scene) expectOneRefused(b behaviour, done func(order) bool) {
 	})
 }
 
-// oneAmongMany uses a ticket of one order of a crowd beforehand. prepare does that, and returns the check of its call.
+// oneAmongMany uses the name or the invoice of one order of a crowd beforehand. prepare does that, and returns the check of
+// its call. The first crowd has a new connection, and the later ones sign without a read.
 func oneAmongMany(prepare func(*scene, order) func(*call)) func(*scene) {
 	return func(s *scene) {
 		c := s.machine()
-		s.untilShared(crowdSize, func(crowd []order) bool {
+		play := func(crowd []order) bool {
 			const odd = crowdSize / 2
 			check := prepare(s, crowd[odd])
+			s.front.become(gathering(s.honest))
 
 			calls := payEach(c.pay, crowd)
 			check(calls[odd])
 			s.expectAll(paid, slices.Delete(calls, odd, odd+1)...)
-			if sent := s.sightingsOf(crowd[odd]); len(sent) > 0 {
-				s.t.Errorf("transaction %s was sent for a name that was used", sent[0].id)
-			}
-			return s.journal.wasReadTogether(s.ticketOf(crowd[odd].name))
-		})
+			return s.wasBatched(crowd[odd])
+		}
+
+		play(s.crowd(crowdSize))
+		s.untilShared(crowdSize, play)
 	}
 }
 
-// overtakenInBatch uses the ticket of one order of a crowd after its call has read it.
-func overtakenInBatch(change func(chain.Tx) chain.Tx, result string) func(*scene) {
+// overtakenInBatch uses the ticket of one order of a crowd while its submission is on the way.
+func overtakenInBatch(rivalOf func(*scene, order) chain.Tx, result string) func(*scene) {
 	return func(s *scene) {
 		c := s.machine()
 		s.untilShared(crowdSize, func(crowd []order) bool {
 			const odd = crowdSize / 2
-			rival := change(s.ticketTransfer(crowd[odd]))
+			rival := rivalOf(s, crowd[odd])
 			s.front.become(gathering(on(submitting(rival.Nonce), s.overtaken(rival, s.honest), s.honest)))
 
 			calls := payEach(c.pay, crowd)
@@ -198,12 +186,6 @@ func overtakenInBatch(change func(chain.Tx) chain.Tx, result string) func(*scene
 			return s.wasBatched(crowd[odd])
 		})
 	}
-}
-
-// larger changes only the amount.
-func larger(tx chain.Tx) chain.Tx {
-	tx.Amount++
-	return tx
 }
 
 // expectPaidAfterKill kills a caller when b has received its first batch. Another one repeats all its orders.
@@ -228,9 +210,4 @@ func (s *scene) expectPaidAfterKill(b behaviour) {
 
 	s.heal()
 	s.expectAll(paid, payEach(s.caller().pay, orders)...)
-	for _, o := range orders {
-		if sent := s.sightingsOf(o); len(sent) != 1 {
-			s.t.Errorf("%d transactions were sent for %q, want only the stored one", len(sent), o.name)
-		}
-	}
 }

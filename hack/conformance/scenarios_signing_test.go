@@ -5,7 +5,7 @@ package conformance
 import "net/http"
 
 var signerScenarios = []scenario{
-	{"a signer that fails or lies stores nothing", allClients, func(s *scene) {
+	{"a signer that fails or lies sends nothing", allClients, func(s *scene) {
 		truncated := func(r *request) *answer {
 			a := signing(s.payer)(r)
 			a.body = a.body[:63]
@@ -28,27 +28,31 @@ var signerScenarios = []scenario{
 		o := s.order("order-1")
 		asked, release := newEvent(), newEvent()
 		signer := s.gateway(held(asked, release, signing(s.payer)))
-		s.expect(s.payShortly(asked, o, signedBy(signer)), refused)
+		results := []string{refused}
+		if !s.client.isCommandLine() {
+			results = append(results, unknown) // no time may be left for the read that follows a failure
+		}
+		s.expect(s.payShortly(asked, o, signedBy(signer)), results...)
 
 		release.fire()
 		s.expect(s.caller().pay(s.order("order-2")), paid)
 		s.expectPayments(o, 0)
 	}},
 
-	{"a late signature is not sent", allClients, func(s *scene) {
-		o := s.order("order-1")
-		late, fast := s.overtakeSigner(o, signing(s.payer))
+	{"a late signature is not sent", commandLine, func(s *scene) {
+		late, fast := s.overtakeSigner(s.order("order-1"), signing(s.payer))
 		s.expectAll(paid, late, fast)
+		s.expectSent(1)
+	}},
 
-		if sent := s.journal.sightings(); len(sent) != 1 {
-			s.t.Errorf("%d transactions were sent, want one", len(sent))
-		}
+	{"a late signature finds what another caller has paid", libraries, func(s *scene) {
+		late, fast := s.overtakeSigner(s.order("order-1"), signing(s.payer))
+		s.expectAll(paid, late, fast)
 	}},
 
 	{"a signer that fails late does not refuse what another caller has paid", libraries, func(s *scene) {
 		late, fast := s.overtakeSigner(s.order("order-1"), proxyError(http.StatusInternalServerError))
-		s.expect(fast, paid)
-		s.expect(late, paid, unknown)
+		s.expectAll(paid, fast, late)
 	}},
 
 	{"a signer that fails late does not refuse what another caller has signed again", libraries, func(s *scene) {
@@ -56,11 +60,10 @@ var signerScenarios = []scenario{
 		s.byHand(s.other(s.stored(o).Nonce))
 
 		late, fast := s.overtakeSigner(o, proxyError(http.StatusInternalServerError))
-		s.expect(fast, paid)
-		s.expect(late, paid, unknown)
+		s.expectAll(paid, fast, late)
 	}},
 
-	{"a stored payment needs no signer", allClients, func(s *scene) {
+	{"an interrupted command needs no signer", commandLine, func(s *scene) {
 		o := s.order("order-1")
 		signer := s.gateway(signing(s.payer))
 		s.interrupted(o, reset, signedBy(signer))
@@ -69,7 +72,13 @@ var signerScenarios = []scenario{
 		s.expect(s.caller(signedBy(signer)).pay(o), paid)
 	}},
 
-	{"a kill before storing leaves nothing", allClients, func(s *scene) {
+	{"a stored payment needs no signer", allClients, func(s *scene) {
+		o := s.order("order-1")
+		tx := s.storedTicket(o)
+		s.expectPaidWith(s.caller(signedBy(s.gateway(reset))).pay(o), tx.ID())
+	}},
+
+	{"a kill while signing leaves nothing", allClients, func(s *scene) {
 		o := s.order("order-1")
 		asked := newEvent()
 		c := s.caller(signedBy(s.gateway(held(asked, newEvent(), reset))))
@@ -84,11 +93,13 @@ var signerScenarios = []scenario{
 	{"a signer that fails after an expiry refuses the payment", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.front.become(misled(formerTime, s.honest))
-		s.interrupted(o, s.chain.withholding)
-		s.expectExpired(s.journal.sightings()[0])
+		signer := s.gateway(signing(s.payer))
+		c, _ := s.unfinished(o, signedBy(signer))
+		for _, seen := range s.journal.sightings() {
+			s.expectExpired(seen)
+		}
 
-		signer := s.gateway(proxyError(http.StatusInternalServerError))
-		c := s.caller(signedBy(signer))
+		signer.become(proxyError(http.StatusInternalServerError))
 		s.expect(c.pay(o), refused)
 
 		signer.become(signing(s.payer))

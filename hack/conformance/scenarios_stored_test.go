@@ -9,7 +9,7 @@ var storedScenarios = []scenario{
 	{"a stored ordinary nonce does not become a ticket", allClients, func(s *scene) {
 		o := s.order("order-1")
 		tx := s.stored(o)
-		s.expectPaidWith(s.caller().payWith(o, operation{Ticket: true}), tx.ID())
+		s.expectPaidWith(s.caller().pay(o), tx.ID())
 
 		again := s.caller().pay(o)
 		s.expectPaidWith(again, tx.ID())
@@ -101,7 +101,7 @@ var storedScenarios = []scenario{
 	}},
 
 	{"equal orders with one stored nonce are both paid", allClients, func(s *scene) {
-		o := s.order("order-1")
+		o := s.equalOrder("order-1")
 		other := o.named("order-2")
 		tx := s.stored(o)
 		s.stored(other, func(later *chain.Tx) { later.ValidUntil = tx.ValidUntil + 1 })
@@ -128,14 +128,14 @@ var storedScenarios = []scenario{
 
 	{"a deal does not pass a stored ordinary nonce by", allClients, func(s *scene) {
 		d := s.wages(2)
-		s.stored(order{d.name, s.payee, pos, d.parts[0].Memo})
+		s.stored(order{name: d.name, to: s.payee, amount: pos, memo: d.parts[0].Memo})
 		s.expect(s.caller().payDeal(d), refused, unknown)
 		s.expectUnused(d.name)
 	}},
 
 	{"a payroll or a file does not pass a stored ordinary nonce by", commandLine, func(s *scene) {
 		d := s.wages(2)
-		s.stored(order{d.name, s.payee, pos, d.parts[0].Memo})
+		s.stored(order{name: d.name, to: s.payee, amount: pos, memo: d.parts[0].Memo})
 		c := s.caller()
 		s.expect(c.payPayroll(d), refused, unknown)
 		s.expect(c.send(d, s.file(d.name, s.dealTx(d), s.payer)), refused, unknown)

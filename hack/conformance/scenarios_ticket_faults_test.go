@@ -7,34 +7,46 @@ import (
 )
 
 var ticketFaultScenarios = []scenario{
-	{"a ticket whose transaction is pruned is unknown", allClients, func(s *scene) {
+	{"a name whose transaction is pruned needs no outbox", allClients, func(s *scene) {
+		o, mistake := s.order("order-1"), s.order("mistake")
+		id := s.byHand(s.ticketTransfer(o))
+		s.cancelByHand(mistake.name)
+		s.front.become(edited(s.honest, prunedTicket))
+
+		c := s.machine()
+		s.expectPaidWith(c.pay(o), id)
+		s.expectMention(s.expect(c.pay(o.larger()), refused), id)
+		s.expect(c.pay(mistake), cancelled)
+		s.expectFound(c.lookUp(o.name), paid, id)
+		s.expectStatus(c.lookUp(mistake.name), cancelled)
+	}},
+
+	{"a name is paid at a node without its block", allClients, func(s *scene) {
+		s.ownChain()
 		o := s.order("order-1")
 		id := s.byHand(s.ticketTransfer(o))
-		s.front.become(edited(s.honest, prunedTicket))
+		late := via(s.gateway(s.joinBySnapshot().serve))
 
-		s.expectMention(s.expect(s.machine().pay(o), unknown), id, s.usedBy(o.name).Height)
-		s.expectOnlyTicket(o.name)
+		for _, c := range []*caller{s.machine(late), s.knowingChain(late)} {
+			again := c.pay(o)
+			s.expectPaidWith(again, id)
+			s.expectEarlier(again, true)
+			s.expectPaidInvoice(c.pay(o.named("order-2")), s.usedBy(o.name).Height)
+		}
 	}},
 
-	{"a ticket that a pruned transaction uses first is unknown", allClients, func(s *scene) {
+	{"a name is paid at a node without history", allClients, func(s *scene) {
 		o := s.order("order-1")
-		s.front.become(s.overtaken(s.ticketTransfer(o), edited(s.honest, prunedTicket)))
-		s.expect(s.machine().pay(o), unknown)
-		s.expectOnlyTicket(o.name)
+		id := s.byHand(s.ticketTransfer(o))
+		s.must(shared.noHistory.reach(s.status(s.chain).Height))
+		s.expectPaidWith(s.machine(via(s.gateway(shared.noHistory.serve))).pay(o), id)
 	}},
 
-	{"a second node shows the pruned transaction of a ticket", allClients, func(s *scene) {
+	{"a name that a pruned transaction uses first is paid", allClients, func(s *scene) {
 		o := s.order("order-1")
-		s.byHand(s.ticketTransfer(o))
-		pruned := s.gateway(edited(s.honest, prunedTicket))
-		s.expect(s.machine(via(pruned, s.front)).pay(o), paid)
-	}},
-
-	{"the outbox recognises the pruned transaction of a ticket", allClients, func(s *scene) {
-		o := s.order("order-1")
-		s.expect(s.caller().pay(o), paid)
-		s.front.become(edited(s.honest, prunedTicket))
-		s.expect(s.caller().pay(o), paid)
+		tx := s.ticketTransfer(o)
+		s.front.become(s.overtaken(tx, edited(s.honest, prunedTicket)))
+		s.expectPaidWith(s.machine().pay(o), tx.ID())
 	}},
 
 	{"a ticket is unknown if no node answers", allClients, func(s *scene) {

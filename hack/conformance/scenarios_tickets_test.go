@@ -17,7 +17,7 @@ var ticketScenarios = []scenario{
 	}},
 
 	{"two tickets with equal contents are both paid", allClients, func(s *scene) {
-		o := s.order("order-1")
+		o := s.equalOrder("order-1")
 		c := s.machine()
 		s.expectAll(paid, c.pay(o), c.pay(o.named("order-2")))
 		s.expectPayments(o, 2)
@@ -41,8 +41,7 @@ var ticketScenarios = []scenario{
 
 	{"a ticket that another payment uses first is refused", allClients, func(s *scene) {
 		o := s.order("order-1")
-		other := s.ticketTransfer(o)
-		other.Amount++
+		other := s.ticketTransfer(o.larger())
 		s.front.become(s.overtaken(other, s.honest))
 
 		s.expectMention(s.expect(s.machine().pay(o), refused), other.ID())
@@ -62,19 +61,6 @@ var ticketScenarios = []scenario{
 		s.byHand(s.stored(s.order("order-1")))
 		s.expect(s.caller().pay(s.order("order-2")), paid)
 		s.expectOnlyTicket("order-2")
-	}},
-
-	{"the option for a ticket changes nothing", allClients, func(s *scene) {
-		o := s.order("order-1")
-		s.expect(s.caller().payWith(o, operation{Ticket: true}), paid)
-		s.expect(s.machine().pay(o), paid)
-		s.expectOnlyTicket(o.name)
-	}},
-
-	{"a name is refused on a chain of version 2", allClients, func(s *scene) {
-		s.use(shared.version2)
-		s.expectMention(s.expect(s.caller().pay(s.order("order-1")), refused), "upgrade")
-		s.expectNothingSent()
 	}},
 
 	{"a payment waits for block 1", allClients, func(s *scene) {
@@ -105,7 +91,7 @@ var ticketScenarios = []scenario{
 		s.expectNothingSent()
 	}},
 
-	{"a stored ticket that another machine has used is paid", allClients, func(s *scene) {
+	{"an interrupted payment that another machine has made is paid", allClients, func(s *scene) {
 		o := s.order("order-1")
 		c := s.caller()
 		s.withheldTicket(c, o)
@@ -127,7 +113,7 @@ var ticketScenarios = []scenario{
 		c := s.machine()
 		s.expect(c.pay(o), cancelled)
 		s.expect(c.cancelTicket(o.name), cancelled)
-		s.expectOnlyTicket(o.name, o.name+firstDeal)
+		s.expectOnlyTicket(o.name)
 	}},
 
 	{"an account without POS cancels where minFee is 0", allClients, func(s *scene) {
@@ -138,7 +124,7 @@ var ticketScenarios = []scenario{
 		s.expect(s.machine().cancelTicket(o.name), cancelled)
 		s.expect(s.machine().cancelTicket(o.name), cancelled)
 		s.expect(s.machine().pay(o), cancelled)
-		s.expectOnlyTicket(o.name, o.name+firstDeal)
+		s.expectOnlyTicket(o.name)
 	}},
 
 	{"a ticket that is paid first is not cancelled", allClients, func(s *scene) {

@@ -20,6 +20,7 @@ type scene struct {
 	t       *testing.T
 	client  *client
 	journal *journal
+	names   *names
 	dir     string
 	outbox  string
 	payer   keys.PrivateKey
@@ -29,7 +30,7 @@ type scene struct {
 	chain   *node // the validator
 	genesis chain.Hash
 	front   *gateway // the default node of callers; honest at first
-	// left are the transactions with ordinary nonces that an earlier release has stored, and may have sent.
+	// left are the transactions that an earlier release has stored, and may have sent.
 	left []*chain.SignedTx
 }
 
@@ -38,6 +39,7 @@ func newScene(t *testing.T, c *client) *scene {
 		t:       t,
 		client:  c,
 		journal: &journal{began: time.Now()},
+		names:   newNames(),
 		dir:     t.TempDir(),
 		payee:   addressOf(newKey()),
 	}
@@ -132,8 +134,12 @@ func (s *scene) account(of chain.Address) (a api.Account) {
 
 // order is a payment of 5 POS whose memo is its name.
 func (s *scene) order(name string) order {
+	s.names.note(name)
 	return order{name: name, to: s.payee, amount: 5 * pos, memo: name}
 }
+
+// equalOrder has no memo. Such orders have equal contents, and each pays the invoice that its name spells.
+func (s *scene) equalOrder(name string) order { return s.order("").named(name) }
 
 // await waits for an event that one of the calls should cause.
 func (s *scene) await(e *event, cause *call) {
@@ -196,6 +202,12 @@ func (s *scene) payShortly(reached *event, o order, options ...option) *call {
 	return s.shortly(reached, func(deadline option) *call { return s.caller(append(options, deadline)...).pay(o) })
 }
 
+// payShortly is shortly for a payment by this caller.
+func (c *caller) payShortly(reached *event, o order) *call {
+	c.scene.t.Helper()
+	return c.scene.shortly(reached, func(deadline option) *call { return c.payBefore(o, deadline) })
+}
+
 // meanwhile lets a call finish while another one is held. The command line may wait for the other's lock instead.
 func (s *scene) meanwhile(c *call) {
 	s.t.Helper()
@@ -209,7 +221,7 @@ func (s *scene) meanwhile(c *call) {
 	}
 }
 
-// interrupted leaves a payment in the outbox: its caller is killed at the first submission, which b receives.
+// interrupted kills a caller at the first submission of a payment, which b receives. Only the command line remembers it.
 func (s *scene) interrupted(o order, b behaviour, options ...option) chain.Tx {
 	s.t.Helper()
 	var tx atomic.Pointer[chain.SignedTx]
@@ -226,6 +238,30 @@ func (s *scene) interrupted(o order, b behaviour, options ...option) chain.Tx {
 	c.kill()
 	s.heal()
 	return tx.Load().Tx
+}
+
+// unfinished returns a caller that remembers a payment whose outcome it does not know: the command line in its outbox, and a
+// library in its connection. No node has the transaction, but the audit delivers it.
+func (s *scene) unfinished(o order, options ...option) (*caller, chain.Tx) {
+	s.t.Helper()
+	c := s.caller(options...)
+	if s.client.isCommandLine() {
+		return c, s.interrupted(o, s.chain.withholding, options...)
+	}
+
+	sent := newEvent()
+	s.front.become(on(submissions, firing(sent, s.chain.withholding), s.front.behaviour()))
+	s.expect(c.payShortly(sent, o), unknown)
+	s.heal()
+	return c, s.lastSent()
+}
+
+// knowingChain returns a caller that has paid an order of its own. A library then signs the next ones without a read.
+func (s *scene) knowingChain(options ...option) *caller {
+	s.t.Helper()
+	c := s.machine(options...)
+	s.payFirst(c.pay)
+	return c
 }
 
 // pending starts a call whose transaction has nonce 2, and so stays in the validator's pool until release.

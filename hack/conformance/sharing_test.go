@@ -19,6 +19,9 @@ func batches(r *request) bool { return r.batch != nil }
 // sharedReads are the requests for an account with some of its tickets.
 func sharedReads(r *request) bool { return strings.HasSuffix(r.path, "/tickets") }
 
+// groupReads are the shared reads of several calls. One call reads at most the tickets of a name, and that of a later deal.
+func groupReads(r *request) bool { return len(r.tickets()) > ticketsOfAName+1 }
+
 // tickets are those that a shared read asks for.
 func (r *request) tickets() (tickets []uint64) {
 	for number := range strings.SplitSeq(r.query.Get("tickets"), ",") {
@@ -158,7 +161,7 @@ func (s *scene) wasBatched(o order) bool {
 // resubmissions have a transaction that a node has accepted before.
 func resubmissions(r *request) bool {
 	return slices.ContainsFunc(r.journal.sightings(), func(seen sighting) bool {
-		return !seen.accepted.IsZero() && submitting(seen.tx.Tx.Nonce)(r)
+		return len(seen.accepted) > 0 && submitting(seen.tx.Tx.Nonce)(r)
 	})
 }
 

@@ -14,46 +14,68 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// No client gives a name an ordinary nonce, but outboxes hold such payments from releases up to 0.10.0. This file writes them in
-// each client's format, for names of lower-case letters, digits and hyphens. Each client's fixtures have real ones.
+// Outboxes hold payments that no client begins: ordinary nonces from releases up to 0.10.0, and nameless tickets from those up to
+// 0.11.0. This file writes them in each client's format, for names of lower-case letters, digits and hyphens. Each client's
+// fixtures have real ones.
 
 // stored leaves an order in the outbox with nonce 1, unless a change says otherwise. No node has the transaction, but the audit
 // delivers it.
 func (s *scene) stored(o order, changes ...func(*chain.Tx)) chain.Tx {
 	s.t.Helper()
-	tx := s.ordinary(o, changes...)
+	tx := s.signedEarlier(o, changes...)
 	s.left = append(s.left, tx)
 	s.journal.note("stored as %q: %.10s (nonce %d, fee %d)", o.name, tx.Tx.ID(), tx.Tx.Nonce, tx.Tx.Fee)
 
+	isOrdinary := !chain.IsTicket(tx.Tx.Nonce)
 	index := "posnet-tx-" + tx.Tx.ID().String()[:32]
 	switch s.client.name {
 	case "cli":
-		s.storeEntry(o.name, tx, "signed")
+		if isOrdinary {
+			s.storeEntry(o.name, tx, "signed")
+		} else {
+			s.storeTicketRecord(o.name, tx)
+		}
 	case "go":
 		s.storeFile(o.name, chain.Encode(tx))
-		s.storeFile(index, chain.Encode(tx))
+		if isOrdinary {
+			s.storeFile(index, chain.Encode(tx))
+		}
 	case "typescript":
 		request := submissionOf(tx)
 		s.storeFile(o.name+".json", s.marshal(request))
-		request["name"] = o.name
-		s.storeFile(index+".json", s.marshal(request))
+		if isOrdinary {
+			request["name"] = o.name
+			s.storeFile(index+".json", s.marshal(request))
+		}
 	case "python":
-		database := filepath.Join(s.outbox, "posnet.db")
-		s.must(process.Run(s.client.command[0], "-c", insertRow, database, o.name, string(s.marshal(submissionOf(tx))), tx.Tx.ID().String()))
+		args := []string{"-c", insertRow, filepath.Join(s.outbox, "posnet.db"), o.name, string(s.marshal(submissionOf(tx)))}
+		if isOrdinary {
+			args = append(args, tx.Tx.ID().String())
+		}
+		s.must(process.Run(s.client.command[0], args...))
 	}
 	return tx.Tx
 }
 
-// storedRefusal is stored for a transaction of the command line that no node has accepted.
-func (s *scene) storedRefusal(o order, changes ...func(*chain.Tx)) {
-	s.storeEntry(o.name, s.ordinary(o, changes...), "refused")
+// storedTicket is stored for a nameless transaction with the ticket of the order's name.
+func (s *scene) storedTicket(o order, changes ...func(*chain.Tx)) chain.Tx {
+	s.t.Helper()
+	return s.stored(o, append(changes, withNonce(s.namelessTransfer(o).Nonce))...)
 }
 
-func (s *scene) ordinary(o order, changes ...func(*chain.Tx)) *chain.SignedTx {
+// storedRefusal is stored for a transaction of the command line that no node has accepted.
+func (s *scene) storedRefusal(o order, changes ...func(*chain.Tx)) {
+	s.storeEntry(o.name, s.signedEarlier(o, changes...), "refused")
+}
+
+func (s *scene) signedEarlier(o order, changes ...func(*chain.Tx)) *chain.SignedTx {
 	tx := s.transfer(1, o)
 	tx.ValidUntil = uint64(time.Now().Add(48 * time.Hour).UnixMilli())
 	for _, change := range changes {
 		change(&tx)
+	}
+	if !chain.IsTicket(tx.Nonce) {
+		s.names.noteOrdinary(o.name)
 	}
 	return sign(s.payer, s.genesis, tx)
 }
@@ -72,6 +94,16 @@ func (s *scene) storeEntry(name string, tx *chain.SignedTx, state string) {
 	s.storeFile(file, s.marshal(object{
 		"name": name, "state": state, "id": tx.Tx.ID(), "genesisHash": s.genesis,
 		"transaction": hex.EncodeToString(chain.Encode(tx)), "refusalCertain": true,
+	}))
+}
+
+func (s *scene) storeTicketRecord(name string, tx *chain.SignedTx) {
+	s.must(os.MkdirAll(filepath.Join(s.outbox, "tickets"), 0o700))
+	from := tx.Tx.From
+	file := chain.Sum(s.genesis[:], from[:], []byte(name)).String() + ".json"
+	s.storeFile(filepath.Join("tickets", file), s.marshal(object{
+		"name": name, "genesisHash": s.genesis, "account": from, "from": from, "nonce": tx.Tx.Nonce,
+		"state": "signed", "transaction": hex.EncodeToString(chain.Encode(tx)), "signedHere": true, "awaited": true,
 	}))
 }
 
@@ -97,10 +129,11 @@ func submissionOf(signed *chain.SignedTx) object {
 const insertRow = `
 import sqlite3, sys
 
-path, name, signed, tx_id = sys.argv[1:]
+path, name, signed, *ids = sys.argv[1:]
 with sqlite3.connect(path) as db:
     db.execute("CREATE TABLE IF NOT EXISTS outbox (name TEXT PRIMARY KEY, signed TEXT)")
-    db.execute("CREATE TABLE IF NOT EXISTS outbox_index (id TEXT PRIMARY KEY, name TEXT NOT NULL)")
     db.execute("INSERT INTO outbox VALUES (?, ?)", [name, signed])
-    db.execute("INSERT INTO outbox_index VALUES (?, ?)", [tx_id, name])
+    for tx_id in ids:
+        db.execute("CREATE TABLE IF NOT EXISTS outbox_index (id TEXT PRIMARY KEY, name TEXT NOT NULL)")
+        db.execute("INSERT INTO outbox_index VALUES (?, ?)", [tx_id, name])
 `

@@ -22,8 +22,9 @@ const (
 	funds  = 1000 * pos
 	minFee = 1000
 
-	noFunds = string(chain.RefusedBalance)
-	lowFee  = string(chain.RefusedFee)
+	noFunds     = string(chain.RefusedBalance)
+	invoicePaid = string(chain.RefusedInvoicePaid)
+	lowFee      = string(chain.RefusedFee)
 )
 
 // world has the nodes that all tests share. No test changes them, other than by the transactions of its own accounts.
@@ -36,7 +37,8 @@ type world struct {
 	cutOff    *node // has no peers, and so stays at block 1
 	foreign   *node // the validator of another chain
 	unborn    *node // waits for its genesis
-	version2  *node // the validator of a chain of protocol version 2
+	version2  *node // the validator of a chain of protocol version 2, which has no tickets
+	version3  *node // the validator of a chain of protocol version 3, which has no names
 }
 
 func (w *world) start(accounts int) (err error) {
@@ -65,7 +67,11 @@ func (w *world) start(accounts int) (err error) {
 		return err
 	}
 	w.foreign.foreign = true
-	w.version2, err = foundVersion2(w.dir, "version2", flags...)
+	w.version2, err = foundEarlier(w.dir, "version2", 2, flags...)
+	if err != nil {
+		return err
+	}
+	w.version3, err = foundEarlier(w.dir, "version3", 3, flags...)
 	if err != nil {
 		return err
 	}
@@ -90,7 +96,7 @@ func (w *world) start(accounts int) (err error) {
 }
 
 func (w *world) close() {
-	for _, n := range []*node{w.main, w.noHistory, w.cutOff, w.foreign, w.unborn, w.version2} {
+	for _, n := range []*node{w.main, w.noHistory, w.cutOff, w.foreign, w.unborn, w.version2, w.version3} {
 		if n != nil {
 			n.stop()
 		}
@@ -120,11 +126,11 @@ func found(dir, name string, genesisFlags ...string) (*node, error) {
 	return n, n.startAt(1)
 }
 
-// foundVersion2 starts a chain from a genesis file that names no protocol, as those of earlier releases may.
-func foundVersion2(dir, name string, genesisFlags ...string) (*node, error) {
+// foundEarlier starts a chain from a genesis file as earlier releases wrote it.
+func foundEarlier(dir, name string, version uint64, genesisFlags ...string) (*node, error) {
 	n, err := create(dir, name, genesisFlags...)
 	if err == nil {
-		err = removeProtocol(n.genesisFile())
+		err = setProtocol(n.genesisFile(), version)
 	}
 	if err != nil {
 		return n, err
@@ -132,7 +138,7 @@ func foundVersion2(dir, name string, genesisFlags ...string) (*node, error) {
 	return n, n.startAt(1)
 }
 
-func removeProtocol(genesisFile string) error {
+func setProtocol(genesisFile string, version uint64) error {
 	text, err := os.ReadFile(genesisFile)
 	if err != nil {
 		return err
@@ -142,7 +148,10 @@ func removeProtocol(genesisFile string) error {
 		return err
 	}
 
-	delete(fields, "protocol")
+	fields["protocol"] = fmt.Append(nil, version)
+	if version == 2 { // such a file names no version
+		delete(fields, "protocol")
+	}
 	text, _ = json.Marshal(fields) // they were just decoded
 	return os.WriteFile(genesisFile, text, 0o600)
 }
