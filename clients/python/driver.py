@@ -91,8 +91,7 @@ class Driver:
             return net.pay_deal(self._key(), name, map(_part, request.get("parts", [])), **options)
 
         part = _part(request)
-        ticket = request.get("ticket", False)
-        return net.pay(self._key(), name, to=part.to, amount=part.amount, asset=part.asset, ticket=ticket, **options)
+        return net.pay(self._key(), name, to=part.to, amount=part.amount, asset=part.asset, again=part.again, **options)
 
     def _propose(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         file = net.propose(
@@ -121,7 +120,8 @@ class Driver:
     def _lookup(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         account = request.get("for") or self._config["address"]
         found = net.lookup(account, request.get("name", ""), timeout=end - time.monotonic())
-        return {"result": "ok", "status": found.status, "txId": found.id or "", "height": found.height or 0}
+        answer = {"status": found.status, "reason": found.reason, "stopped": found.stopped}
+        return {"result": "ok", **answer, "txId": found.id or "", "height": found.height or 0}
 
     def _asset(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         record = net.asset(request["asset"], timeout=end - time.monotonic())
@@ -197,8 +197,8 @@ def _file(net: posnet.Network, file: posnet.ApprovalFile, end: float) -> dict[st
 
 
 def _part(row: dict[str, Any]) -> posnet.Part:
-    asset = row.get("asset", "")
-    return posnet.Part(row["to"], int(row.get("amount", 0)), asset, row.get("memo", ""), row.get("from") or None)
+    amount, asset, sender = int(row.get("amount", 0)), row.get("asset", ""), row.get("from") or None
+    return posnet.Part(row["to"], amount, asset, row.get("memo", ""), sender, row.get("again", False))
 
 
 def _selection(request: dict[str, Any], end: float) -> dict[str, Any]:

@@ -94,10 +94,11 @@ class Shop:
         return None
 
     def _pay_refunds(self) -> None:
-        """Tries each refund that is due. Repeating one is safe: the chain accepts the ticket of its name once."""
+        """Tries each refund that is due. Repeating one is safe: the chain pays its name once."""
         due = self._db.execute("SELECT name, recipient, asset, amount FROM refunds ORDER BY rowid").fetchall()
         for name, to, asset, amount in due:
             try:
+                # The memo is unique too. With a fixed one, a second refund to a customer would be a paid invoice.
                 self._net.pay(self._key, name, to=to, asset=asset, amount=amount, memo=name, timeout=REFUND_TIMEOUT)
                 print(f"{name} is paid to {to}", flush=True)
             except posnet.Cancelled:

@@ -17,7 +17,7 @@ from .book_pages import Balance, BalancePage, BookEntry, EntryPage
 from .custom_transport import HTTPRequest, HTTPResponse, Transport
 from .database import open_database
 from .deals import Part
-from .errors import Cancelled, InvalidPayment, LossError, OutcomeUnknown, PosnetError, Refused, Unreachable
+from .errors import Cancelled, InvalidPayment, InvoicePaid, LossError, OutcomeUnknown, PosnetError, Refused, Unreachable
 from .inbox import receive
 from .keys import Key, Signer, address_of, load_key
 from .lookups import PaymentStatus
@@ -44,6 +44,7 @@ __all__ = [
     "HTTPResponse",
     "History",
     "InvalidPayment",
+    "InvoicePaid",
     "Key",
     "Loss",
     "LossError",

@@ -8,11 +8,12 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from . import arguments
+from .cancellations import cancels_ticket
 from .fields import MALFORMED
 from .keys import approves
+from .name_field import ChainName, check_field
 from .parts import check_form, payments_of
-from .tickets import cancels_ticket, is_ticket, ticket_for
-from .transactions import Approval, Transaction
+from .transactions import Approval, Transaction, is_ticket
 
 MAX_APPROVALS = 16
 MAX_NAME_BYTES = 1024
@@ -42,8 +43,6 @@ class ApprovalFile:
             raise ValueError("the transaction has no ticket")
         if not self.tx.valid_until:
             raise ValueError("the transaction has no expiry")
-        if self.tx.name:  # its reference could make a payment without a memo claim any invoice of the payer
-            raise ValueError("the transaction has the field name of protocol version 4, which this client cannot check")
         check_form(self.tx)
 
         ranks = [approval.rank() for approval in self.approvals]
@@ -58,6 +57,10 @@ class ApprovalFile:
 
         if not _is_name_of(self.name, self.genesis_hash, self.tx):
             object.__setattr__(self, "name", None)
+        if self.tx.name:
+            if not self.name or len(self.name.encode()) > MAX_NAME_BYTES:
+                raise ValueError("the transaction has the field name, but the file lacks the name of its ticket")
+            check_field(ChainName.of(self.genesis_hash, self.name), self.tx)
 
     @classmethod
     def parse(cls, text: str | bytes) -> ApprovalFile:
@@ -87,14 +90,14 @@ class ApprovalFile:
 
 
 def lacks_name(file: ApprovalFile) -> bool:
-    """Reports whether a file makes payments, and has no name by which to check its aliases."""
+    """Reports whether a file makes payments, and has no name by which to read the payment's other ticket."""
     return not file.name and bool(payments_of(file.tx)) and not cancels_ticket(file.tx)
 
 
 def _is_name_of(name: str | None, genesis_hash: str, tx: Transaction) -> bool:
     if not name or re.search(r"[\ud800-\udfff]", name):  # surrogates stand for bytes that are not UTF-8
         return False
-    return ticket_for(genesis_hash, name) == tx.nonce
+    return ChainName.of(genesis_hash, name).ticket == tx.nonce
 
 
 def _decode_name(data: bytes) -> str:

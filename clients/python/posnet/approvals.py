@@ -2,29 +2,34 @@
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from . import arguments, keys, reads
 from .agreement import Missing, counts, read_agreement, read_assets, still_missing
 from .approval_file import MAX_APPROVALS, MAX_NAME_BYTES, ApprovalFile, lacks_name
 from .assets import read_asset
-from .cancellations import without_pos
-from .conflicts import other_payment
+from .cancellations import is_ticket_cancellation, without_pos
 from .deadline import Deadline
 from .deals import Intent, Part
-from .errors import Cancelled, InvalidPayment, Refused
-from .lookups import NamedTicket, first_taken, read_tickets, transaction_of
-from .names import aliases_of, check_new_name, file_aliases_of, visible_alias
+from .errors import InvalidPayment, OutcomeUnknown, Refused
+from .invoices import check_invoices
+from .known_chain import Terms
+from .name_field import ChainName, field_of
+from .name_reads import NameRecords, read_name
+from .names import check_new_name
 from .nodes import Nodes
-from .parts import payments_of, same_payments, weight_of
+from .parts import payments_of, weight_of
 from .payer import Payer
-from .records import Account, Receipt, parse_time
-from .ticket_call import Held, TicketCall
-from .tickets import cancels_ticket, has_tickets, no_tickets, ticket_for
+from .records import Receipt
+from .sharing import Sharing
+from .ticket_call import TicketCall
+from .tickets import require_protocol
 from .transactions import FIRST_TIME, Approval, Signed, Transaction
+from .verdicts import cancellations_for, check_unpaid, judge
 
 _HOUR = 3600
 _USUAL_VALIDITY = 7 * 24 * _HOUR
@@ -33,7 +38,7 @@ _LONGEST_VALIDITY = 1 << 40
 _LONGEST_OPTION = 2 * _HOUR  # for which an account lets another one decide whether it gives, unless it accepts more
 
 
-def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Deadline) -> ApprovalFile:
+def propose(sharing: Sharing, order: Intent, valid_for: float | None, deadline: Deadline) -> ApprovalFile:
     if valid_for is None:
         valid_for = _EXCHANGE_VALIDITY if order.others_give() else _USUAL_VALIDITY
     try:
@@ -43,64 +48,48 @@ def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Dead
     if not 0 < valid_for < _LONGEST_VALIDITY:
         raise InvalidPayment("valid_for must be a number of seconds above 0 and below 2^40")
 
-    genesis_hash = reads.genesis_hash(nodes, deadline)
-    want = order.on_chain(genesis_hash).want
-    account = _sender(nodes, want, deadline)
+    nodes = sharing.nodes
+    order = order.on_chain(reads.genesis_hash(nodes, deadline))
+    records = read_name(sharing, order, deadline)
+    _require_open(nodes, order, records, deadline)
+    check_new_name(order.name)
+    require_protocol(records.account, order.want)
+
     for asset in order.assets:
         read_asset(nodes, asset, deadline)
+    check_invoices(nodes, order.name, order.want, deadline)
+    return _new_file(nodes, order, records, valid_for, deadline)
 
-    name = str(order.name)
-    own = NamedTicket(name, want, reads.ticket(nodes, want, deadline))
-    taken = _taken(nodes, own, aliases_of(name), deadline)
-    visible = visible_alias(name)
-    if taken and taken.ticket.pending and (order.cancels or taken is own):
-        own = taken  # the file competes for the ticket of that transaction
-    elif taken and not (taken is own and own.leaves_open()):
-        raise _refusal(nodes, name, taken, deadline)
-    elif not order.cancels:
-        check_new_name(name)
-    elif visible and not taken:  # its ticket stops both spellings
-        own = NamedTicket(visible, replace(want, nonce=ticket_for(genesis_hash, visible)), own.ticket)
 
-    if not order.cancels and len(name.encode(errors="replace")) > MAX_NAME_BYTES:
+def propose_cancellations(sharing: Sharing, order: Intent, deadline: Deadline) -> list[ApprovalFile]:
+    nodes = sharing.nodes
+    order = order.on_chain(reads.genesis_hash(nodes, deadline))
+    records = read_name(sharing, order, deadline)
+    if not records.is_taken:
+        check_new_name(order.name)
+    with _refusing_if_unknown(order):
+        needed = cancellations_for(order, records)
+
+    for each in needed:
+        require_protocol(records.account, each.want)
+    return [_new_file(nodes, each, records, _USUAL_VALIDITY, deadline) for each in needed]
+
+
+def _new_file(nodes: Nodes, order: Intent, records: NameRecords, valid_for: float, deadline: Deadline) -> ApprovalFile:
+    name, account = order.chain_name, records.account
+    assert name is not None
+    if order.want.name and len(name.text.encode(errors="replace")) > MAX_NAME_BYTES:
         raise InvalidPayment(f"the name of an approval file has at most {arguments.format_size(MAX_NAME_BYTES)}")
-    return _new_file(nodes, order, own, account, valid_for, deadline)
 
+    needed = sum(quorum.more for quorum in read_agreement(nodes, order.want, deadline))
+    rate = order.fee_rate(account.min_fee, records.own.pending, records.first_deal.pending)
+    fee = rate * weight_of(order.want, min(needed, MAX_APPROVALS))
 
-def propose_every_ticket(nodes: Nodes, order: Intent, deadline: Deadline) -> list[ApprovalFile]:
-    """Returns a file for each ticket of a cancellation that is not used. That of a pending payment comes first."""
-    want = order.on_chain(reads.genesis_hash(nodes, deadline)).want
-    account = _sender(nodes, want, deadline)
-
-    name = str(order.name)
-    every = read_tickets(nodes, want, [name, *aliases_of(name)], deadline)
-    tickets = [each for each in every if not each.leaves_open()]
-    for each in tickets:
-        if each.ticket.used_by:
-            raise _refusal(nodes, name, each, deadline)
-
-    tickets.sort(key=lambda each: each.ticket.pending is None)
-    return [_new_file(nodes, order, each, account, _USUAL_VALIDITY, deadline) for each in tickets]
-
-
-def _sender(nodes: Nodes, want: Transaction, deadline: Deadline) -> Account:
-    account = reads.sender(nodes, want.sender, deadline)
-    if not has_tickets(account):
-        raise no_tickets(account)
-    return account
-
-
-def _new_file(
-    nodes: Nodes, order: Intent, named: NamedTicket, account: Account, valid_for: float, deadline: Deadline
-) -> ApprovalFile:
-    needed = sum(quorum.more for quorum in read_agreement(nodes, named.want, deadline))
-    fee = order.fee_rate(account.min_fee, named.ticket.pending) * weight_of(named.want, min(needed, MAX_APPROVALS))
-
-    now = max(parse_time(account.json["blockTime"]).timestamp(), time.time())
-    tx = replace(named.want, fee=fee, valid_until=int(1000 * (now + valid_for)))
+    now = max(Terms.of(account).block_time, time.time())
+    tx = replace(order.want, fee=fee, valid_until=int(1000 * (now + valid_for)))
     if order.cancels and account.balance == fee:
         tx = without_pos(tx, reads.first_validator(nodes, deadline))
-    return ApprovalFile(reads.genesis_hash(nodes, deadline), tx, name=named.name)
+    return ApprovalFile(name.genesis_hash, tx, name=name.text)
 
 
 def parts(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Part]:
@@ -110,7 +99,11 @@ def parts(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Part]:
         raise ValueError(f"the file is of kind {file.tx.kind}: read it with 'posnet tx show'")
 
     assets = read_assets(nodes, file.tx, deadline)
-    return [Part(p.to, p.amount, assets[p.asset].asset if p.asset else "POS", p.memo, p.sender) for p in payments]
+    again = field_of(file.tx).again
+    return [
+        Part(p.to, p.amount, assets[p.asset].asset if p.asset else "POS", p.memo, p.sender, index in again)
+        for index, p in enumerate(payments)
+    ]
 
 
 def missing(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Missing]:
@@ -119,13 +112,14 @@ def missing(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Missin
 
 
 def approve(
-    nodes: Nodes,
+    sharing: Sharing,
     key: keys.Key,
     file: ApprovalFile,
     account: str,
     accepted: datetime.datetime | None,
     deadline: Deadline,
 ) -> ApprovalFile:
+    nodes = sharing.nodes
     _check_chain(nodes, file)
     arguments.address("account", account)
     check_expiry(file.tx, account, accepted)
@@ -135,13 +129,13 @@ def approve(
     if not counts(agreement, account, signer):
         raise _not_asked(agreement, account, signer)
 
-    own = NamedTicket(file.name or file.tx.id, file.tx, reads.ticket(nodes, file.tx, deadline))
-    taken = _taken(nodes, own, file_aliases_of(file.name) if file.name else [], deadline)
-    competes = taken is own and own.ticket.pending  # the chain itself keeps the file from paying a second time
-    if taken and not competes and not taken.leaves_open():
-        raise _refusal(nodes, own.name, taken, deadline)
+    order = _order_of(file)
+    records = read_name(sharing, order, deadline, [file.tx])
+    _require_open(nodes, order, records, deadline)
     if account == file.tx.sender and lacks_name(file):
-        _refuse_nameless()
+        raise _no_name()
+    require_protocol(records.account, file.tx)
+    check_invoices(nodes, order.name, file.tx, deadline)
 
     # A spare approval would raise the transaction's weight above its fee.
     approvals = _counting(agreement, file)
@@ -172,13 +166,15 @@ def merge(nodes: Nodes, file: ApprovalFile, copies: Sequence[ApprovalFile], dead
 def send(payer: Payer, file: ApprovalFile, deadline: Deadline) -> Receipt:
     _check_chain(payer.nodes, file)
     reads.find_stale_nodes(payer.nodes, deadline)
-    held = Held(Signed.approved(file.tx, file.approvals), may_happen=False)
-    order = Intent(file.name or file.tx.id, file.tx)
-    aliases = file_aliases_of(file.name) if file.name else []
-    call = TicketCall(payer.nodes, payer.in_flight, payer.sharing, order, deadline, held=held, aliases=aliases)
+    order = _order_of(file)
+    call = TicketCall(payer.sharing, payer.in_flight, order, deadline, file=Signed.approved(file.tx, file.approvals))
     if lacks_name(file) and not order.others_give():  # another payer cannot know the sender's name
-        call.check_unused = _refuse_nameless
-    return payer.settle(call)
+        call.objection = _no_name()
+
+    receipt = call.run()
+    if order.cancels and file.tx.name:  # it may have stopped a run that had paid some deals
+        check_unpaid(order, payer.read(order, deadline))
+    return receipt
 
 
 def check_expiry(tx: Transaction, account: str, accepted: datetime.datetime | None) -> None:
@@ -208,32 +204,34 @@ def _not_asked(agreement: Sequence[Missing], account: str, signer: str) -> Refus
     return Refused(f"the file needs no approval of the key {signer} for {account}: {remedy}", code="not_asked")
 
 
-def _refuse_nameless() -> None:
+def _no_name() -> Refused:
     fact = "the file lacks the name of its payment, which may have been made in another way"
     remedy = "ask its author for the exact name, and add it with dataclasses.replace(file, name=...)"
-    raise Refused(f"{fact}: {remedy}", code="no_name")
+    return Refused(f"{fact}: {remedy}", code="no_name")
 
 
-def _taken(nodes: Nodes, own: NamedTicket, aliases: list[str], deadline: Deadline) -> NamedTicket | None:
-    """Returns the own ticket if it is used or pending, and otherwise the alias that is."""
-    return own if own.ticket.used_by or own.ticket.pending else first_taken(nodes, own.want, aliases, deadline)
+def _order_of(file: ApprovalFile) -> Intent:
+    name = ChainName.of(file.genesis_hash, file.name) if file.name else None
+    cancels = field_of(file.tx).cancels or is_ticket_cancellation(file.tx)
+    return Intent(file.name or file.tx.id, file.tx, cancels=cancels, chain_name=name)
 
 
-def _refusal(nodes: Nodes, name: str, taken: NamedTicket, deadline: Deadline) -> Refused:
-    """Says why a file must not collect approvals. Beside the transaction of an alias, the chain would accept it."""
-    used_by = taken.ticket.used_by
-    if used_by is None:
-        return Refused(f"{name!r} is in use: another transaction is pending under that name", code="name_in_use")
+def _require_open(nodes: Nodes, order: Intent, records: NameRecords, deadline: Deadline) -> None:
+    """Raises Refused if a file must not collect approvals. The chain keeps it from paying beside a pending one."""
+    with _refusing_if_unknown(order):
+        record = judge(nodes, order, records, deadline)
+    if record and not order.cancels:
+        state = "paid" if payments_of(order.want) else "final"
+        raise Refused(f"{order.name!r} is already {state}, by {record}", code="already_paid")
 
-    fact = f"transaction {used_by.id} in block {used_by.height}"
-    by = taken.want if taken.want.id == used_by.id else transaction_of(nodes, taken.want, used_by, deadline)
-    if by is None:
-        return Refused(f"{name!r} is in use: {fact} has used its ticket", code="name_in_use")
-    if cancels_ticket(by):
-        return Cancelled(f"{name!r} was cancelled by {fact}")
-    if same_payments(taken.want, by) or cancels_ticket(taken.want):
-        return Refused(f"{name!r} is already {'paid' if payments_of(by) else 'final'}, by {fact}", code="already_paid")
-    return other_payment(nodes, name, by, taken.want, deadline)
+
+@contextlib.contextmanager
+def _refusing_if_unknown(order: Intent) -> Iterator[None]:
+    """A call that sends nothing has no outcome that could be unknown."""
+    try:
+        yield
+    except OutcomeUnknown as error:
+        raise Refused(f"{order.name!r} is in use: {error.reason}", code="name_in_use") from error
 
 
 def _check_type(file: object) -> None:

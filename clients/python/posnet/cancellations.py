@@ -1,4 +1,4 @@
-"""The two forms of a cancellation. The rules are in "Pay once with a ticket" in docs/client-rules.md."""
+"""The two forms of a cancellation. The rules are in "Lookups and cancellations" in docs/client-rules.md."""
 
 from __future__ import annotations
 
@@ -6,7 +6,12 @@ from dataclasses import replace
 
 from . import cbor
 from .amounts import MAX_SUPPLY
-from .transactions import Transaction
+from .transactions import Transaction, is_ticket
+
+
+def cancels_ticket(tx: Transaction) -> bool:
+    """Reports whether clients take a nameless transaction for the cancellation of its ticket."""
+    return (tx.kind == "transfer" and tx.to == tx.sender) or (is_ticket(tx.nonce) and cancels_without_pos(tx))
 
 
 def is_ticket_cancellation(tx: Transaction) -> bool:

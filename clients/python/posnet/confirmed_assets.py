@@ -6,6 +6,7 @@ import threading
 
 from .assets import read_asset
 from .deadline import Deadline
+from .first_calls import FirstCalls
 from .losses import LossMark
 from .nodes import Nodes
 
@@ -13,8 +14,6 @@ _MAX_ASSETS = 1024
 
 # After a restore of the chain a number can mean another asset, and a transaction has only the number.
 _MAX_AGE = 10.0  # seconds
-
-_LONGEST_WAIT = 3.0  # seconds for which a call waits for the read of another
 
 
 class ConfirmedAssets:
@@ -24,24 +23,16 @@ class ConfirmedAssets:
         self._nodes = nodes
         self._lock = threading.Lock()
         self._expiries: dict[tuple[str, LossMark], Deadline] = {}  # by name and known losses, oldest first
-        self._reading: dict[str, threading.Event] = {}
+        self._first_calls = FirstCalls()
 
     def confirm(self, asset: str, deadline: Deadline) -> None:
         """Raises what `read_asset` raises. Concurrent calls share a read, and each repeats it if it fails."""
         if self._is_confirmed(asset):
             return
 
-        own = threading.Event()
-        try:
-            first = self._reading.setdefault(asset, own)
-            if first is not own:
-                first.wait(min(_LONGEST_WAIT, deadline.remaining() / 2))
+        with self._first_calls.join(asset, deadline):
             if not self._is_confirmed(asset):
                 self._read(asset, deadline)
-        finally:
-            if self._reading.get(asset) is own:
-                del self._reading[asset]
-            own.set()
 
     def _is_confirmed(self, asset: str) -> bool:
         expiry = self._expiries.get((asset, self._nodes.loss_mark))

@@ -35,14 +35,14 @@ def _differences(nodes: Nodes, had: Transaction, want: Transaction, deadline: De
     # The order of parts does not matter, so compare the first of each that the other lacks.
     first = next(iter(collections.Counter(old) - collections.Counter(new)))
     second = next(iter(collections.Counter(new) - collections.Counter(old)))
-    was, asked = _fields(nodes, first, deadline), _fields(nodes, second, deadline)
+    was, asked = describe(nodes, first, deadline), describe(nodes, second, deadline)
     differing = [field for field, a, b in zip(was, first, second) if a != b]
 
     text = "; ".join(f"its {field} is {was[field]}, not {asked[field]}" for field in differing)
     return text if len(old) == 1 else f"in part {old.index(first) + 1}, {text}"
 
 
-def _fields(nodes: Nodes, part: EncodedPart, deadline: Deadline) -> dict[str, str]:
+def describe(nodes: Nodes, part: EncodedPart, deadline: Deadline) -> dict[str, str]:
     """Returns the fields of a part as people write them, in the order of EncodedPart."""
     asset, amount = "POS", f"{with_decimals(part.amount)} POS"
     if part.asset:

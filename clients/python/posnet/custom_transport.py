@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 class HTTPRequest:
     """A request to a node."""
 
-    method: str  # GET or PUT
+    method: str  # GET, PUT, or POST for a read of invoices
     url: str  # without credentials
     headers: dict[str, str] = field(repr=False)  # with the credentials
     body: bytes | None

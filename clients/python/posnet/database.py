@@ -1,4 +1,4 @@
-"""The SQLite database of the outbox and of received payments."""
+"""The SQLite database of received payments, and of the outbox of earlier releases."""
 
 from __future__ import annotations
 

@@ -44,6 +44,11 @@ class Deadline:
     def half(self) -> Deadline:
         return Deadline(self.remaining() / 2, self._cancelled)
 
+    def sparing(self, seconds: float) -> Deadline:
+        """Returns a deadline that leaves these seconds, or a third of the remaining time if that is less."""
+        remaining = self.remaining()
+        return Deadline(remaining - min(seconds, remaining / 3), self._cancelled)
+
     def remaining(self) -> float:
         if self._cancelled and self._cancelled.is_set():
             return 0.0

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, replace
 
 from . import arguments
 from .assets import asset_number
+from .cancellations import cancels_ticket
 from .drafts import Order, raised_fee
 from .errors import InvalidPayment
+from .name_field import ChainName
 from .name_values import check_name
 from .parts import EncodedPart, check_form, encode_parts, payments_of
-from .tickets import cancels_ticket, ticket_for
 from .transactions import NO_ADDRESS, Transaction
+
+_PART_FIELDS = ("to", "amount", "asset", "memo", "sender")
 
 
 @dataclass(frozen=True)
@@ -24,20 +27,24 @@ class Part:
     asset: str  # "POS", or a full name, such as EURB.812.3
     memo: str | bytes = b""  # at most 40 bytes; empty: the deal's memo
     sender: str | None = None  # the account that gives; None: the deal's sender
+    again: bool = False  # pay it even if its invoice is paid
 
 
 @dataclass(frozen=True)
 class Intent:
-    """An order of any kind. `want` has no fee and no expiry, and gets its ticket from `on_chain`."""
+    """An order of any kind. `want` gets its ticket and the field from `on_chain`. Its fee and expiry do not count."""
 
-    name: str
+    name: str  # as the caller gave it, for the outbox and for messages
     want: Transaction
     assets: tuple[str, ...] = ()  # the full names other than POS, which only a node can confirm
     cancels: bool = False
+    again: bytes = b""  # the indices of the payments that are made even if their invoice is paid
+    chain_name: ChainName | None = None  # whose ticket `want` has. Only a file can lack it after `on_chain`
 
     @classmethod
-    def transfer(cls, order: Order) -> Intent:
-        return cls(order.name, Transaction("transfer", order.sender, 0, order.to, order.amount, fee=0, memo=order.memo))
+    def transfer(cls, order: Order, again: bool = False) -> Intent:
+        want = Transaction("transfer", order.sender, 0, order.to, order.amount, fee=0, memo=order.memo)
+        return cls(order.name, want, again=_indices([again]))
 
     @classmethod
     def cancellation(cls, name: str, sender: str) -> Intent:
@@ -57,13 +64,16 @@ class Intent:
         except (ValueError, TypeError) as error:
             raise InvalidPayment(str(error)) from None
 
+        again = _indices([getattr(part, "again", False) for part in parts])
         first = payments_of(want)[0]
         if len(parts) == 1 and first.asset == 0 and first.sender == sender:
-            return cls.transfer(Order(name, sender, first.to, first.amount, first.memo))
-        return cls(name, want, tuple(sorted({part.asset for part in parts} - {"POS"})))
+            return cls.transfer(Order(name, sender, first.to, first.amount, first.memo), bool(again))
+        return cls(name, want, tuple(sorted({part.asset for part in parts} - {"POS"})), again=again)
 
     def on_chain(self, genesis_hash: str) -> Intent:
-        return replace(self, want=replace(self.want, nonce=ticket_for(genesis_hash, self.name)))
+        name = ChainName.of(genesis_hash, self.name)
+        want = name.cancellation(self.want) if self.cancels else name.single(self.want, self.again)
+        return Intent(self.name, want, self.assets, self.cancels, self.again, name)
 
     def others_give(self) -> bool:
         return any(part.sender != self.want.sender for part in payments_of(self.want))
@@ -72,17 +82,26 @@ class Intent:
         """Returns how much POS the order takes from its sender, without the fee."""
         return sum(part.amount for part in payments_of(self.want) if (part.sender, part.asset) == (self.want.sender, 0))
 
-    def fee_rate(self, min_fee: int, pending: Transaction | None) -> int:
-        """Returns the fee per weight. A cancellation outbids the payment that waits with its ticket."""
-        if self.cancels and pending and not cancels_ticket(pending):
-            return max(1, raised_fee(pending.fee, min_fee))  # a fee of 0 displaces nothing
-        return min_fee
+    def fee_rate(self, min_fee: int, *pending: Transaction | None) -> int:
+        """Returns the fee per weight. A cancellation outbids the payments that wait under its name."""
+        if not self.cancels:
+            return min_fee
+        outbidding = [max(1, raised_fee(tx.fee, min_fee)) for tx in pending if tx and not cancels_ticket(tx)]
+        return max(outbidding, default=min_fee)  # a fee of 0 displaces nothing
+
+
+def _indices(again: list[bool]) -> bytes:
+    """A value such as "no" must not pay an invoice twice."""
+    for value in again:
+        if not isinstance(value, bool):
+            raise InvalidPayment(f"again is {value!r}: give True or False")
+    return bytes(index for index, value in enumerate(again) if value)
 
 
 def _listed(parts: Iterable[Part]) -> list[Part]:
-    """Any object with the fields of a Part will do."""
+    """Any object with the fields of a Part will do, and it may lack `again`."""
     listed = list(parts) if isinstance(parts, Iterable) else None
-    if listed is None or not all(hasattr(part, field.name) for field in fields(Part) for part in listed):
+    if listed is None or not all(hasattr(part, field) for field in _PART_FIELDS for part in listed):
         raise InvalidPayment("parts must be a list of posnet.Part")
     return listed
 

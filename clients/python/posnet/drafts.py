@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
 
 from . import arguments
 from .amounts import MAX_SUPPLY
 from .errors import InvalidPayment
 from .name_values import check_name
 from .parts import check_memo
-from .records import parse_time
 
 EXPIRY = 3_600_000  # milliseconds for which a transaction is valid
 
@@ -48,9 +45,9 @@ class Order:
         return cls(name, sender, to, amount, memo)
 
 
-def valid_until(account: Mapping[str, Any]) -> int:
+def valid_until(block_time: float) -> int:
     """Returns the expiry of a new transaction. A random part gives equal payments different IDs."""
-    now = max(parse_time(account["blockTime"]).timestamp(), time.time())
+    now = max(block_time, time.time())
     return int(1000 * now) + EXPIRY + secrets.randbelow(1 << 20)
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import datetime
+
 
 class PosnetError(Exception):
     """The base of all errors. `code` is an error code of the API, or one of those in README.md."""
@@ -32,6 +34,23 @@ class Cancelled(Refused):
     code = "cancelled"
 
 
+class InvoicePaid(Refused):
+    """Another name has paid the invoice of the payment with the index `part`, from 0, in the block at `height`.
+
+    `id`, `time` and `amount`, in base units, are those of that earlier payment, or None if no node has its block.
+    """
+
+    code = "invoice_paid"
+
+    def __init__(self, *args: object, part: int = 0, height: int = 0) -> None:
+        super().__init__(*args)
+        self.part = part
+        self.height = height
+        self.id: str | None = None
+        self.time: datetime.datetime | None = None
+        self.amount: int | None = None
+
+
 class LossError(Refused):
     """A reader of entries or events has a position in blocks that a recovery has undone.
 
@@ -50,6 +69,7 @@ class OutcomeUnknown(PosnetError):
     """The payment may be final, or may become final. Repeat the call with the same name."""
 
     code = "not_known"
+    reason = ""  # the part of the message that says why
 
 
 class Unreachable(PosnetError):
@@ -58,9 +78,7 @@ class Unreachable(PosnetError):
     code = "unreachable"
 
 
-class StoredAlias(OutcomeUnknown):
-    """The outbox holds a payment under the visible form of its name, which the call continues."""
-
-
 def unknown_outcome(name: str, reason: str) -> OutcomeUnknown:
-    return OutcomeUnknown(f"the outcome of payment {name!r} is not known: {reason}. Repeat it with the same name")
+    error = OutcomeUnknown(f"the outcome of payment {name!r} is not known: {reason}. Repeat it with the same name")
+    error.reason = reason
+    return error

@@ -5,7 +5,8 @@ from __future__ import annotations
 import enum
 from collections.abc import Sequence
 
-from .errors import LossError, Refused
+from .errors import InvoicePaid, LossError, Refused
+from .fields import MALFORMED, number
 from .transport import Response, node_address
 
 # The codes with which a node refuses a transaction.
@@ -165,9 +166,18 @@ class Failure(Exception):
         return self.response.retry_after if self.response else 0
 
     def refused(self) -> Refused:
-        error = self.loss() or Refused(str(self), code=self.code)
+        error = self.loss() or self.paid_invoice() or Refused(str(self), code=self.code)
         error.__cause__ = self
         return error
+
+    def paid_invoice(self) -> InvoicePaid | None:
+        """Returns the refusal of a paid invoice. A nameless transaction gets it with another code."""
+        is_refusal = self.code in ("invoice_paid", "not_entitled") and not self.may_have_accepted
+        details = self.response.error()[2] if self.response and is_refusal else {}
+        try:
+            return InvoicePaid(str(self), part=number(details.get("part", 0)), height=number(details["paidAt"]))
+        except MALFORMED:
+            return None
 
     def loss(self) -> LossError | None:
         """Returns the loss in which the cursor of the request lies. That holds for every node."""

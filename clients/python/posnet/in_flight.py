@@ -1,70 +1,68 @@
-"""Remembers the tickets with which a node may have accepted a transaction."""
+"""Remembers the transactions with tickets that a node may have accepted."""
 
 from __future__ import annotations
 
 import contextlib
 import threading
 from collections.abc import Callable, Iterator
+from typing import NamedTuple
 
+from .name_field import field_of
 from .records import Account, parse_time
 from .transactions import FIRST_TIME, Transaction
 
+_Table = dict[tuple[str, int], list[Transaction]]  # by sender and ticket, oldest first
+
+
+class Known(NamedTuple):
+    """The transactions of one name and ticket."""
+
+    accepted: list[Transaction]  # a node may have accepted them
+    sending: list[Transaction]  # a call is sending them, and the nodes may yet refuse them
+
 
 class InFlight:
-    """Without an outbox, nothing else keeps a later call from reporting such a payment as refused. Thread-safe."""
+    """Nothing else keeps a later call from reporting such a payment as refused, or as unused. Thread-safe."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._ids: dict[tuple[str, int], dict[int, str]] = {}  # by sender and ticket, and then by expiry
-        self._sending: dict[object, Transaction] = {}  # of the calls that do not know yet whether a node accepts it
-        self._stored: dict[tuple[str, int], Transaction] = {}  # by sender and ticket
+        self._accepted: _Table = {}
+        self._sending: _Table = {}
 
-    def has(self, tx: Transaction) -> bool:
+    def known(self, like: Transaction) -> Known:
+        """Returns the transactions that compete with one for its ticket."""
+        key = (like.sender, like.nonce)
         with self._lock:
-            return (tx.sender, tx.nonce) in self._ids
+            accepted, sending = self._accepted.get(key, []), self._sending.get(key, [])
+            return Known([tx for tx in accepted if _compete(tx, like)], [tx for tx in sending if _compete(tx, like)])
 
     def add(self, tx: Transaction) -> None:
         with self._lock:
-            self._ids.setdefault((tx.sender, tx.nonce), {})[tx.valid_until] = tx.id
+            accepted = self._accepted.setdefault((tx.sender, tx.nonce), [])
+            if tx not in accepted:
+                accepted.append(tx)
 
-    def note_stored(self, tx: Transaction) -> None:
-        """Remembers for `open_id` what an outbox holds. A payment needs no such memory: it reads its own outbox."""
+    def drop(self, like: Transaction, is_over: Callable[[Transaction], bool] = lambda _: True) -> None:
+        """Forgets those of the accepted transactions of `known` for which `is_over` holds."""
+        key = (like.sender, like.nonce)
         with self._lock:
-            self._stored[tx.sender, tx.nonce] = tx
+            left = [tx for tx in self._accepted.pop(key, []) if not (_compete(tx, like) and is_over(tx))]
+            if left:
+                self._accepted[key] = left
 
     @contextlib.contextmanager
     def sending(self, tx: Transaction) -> Iterator[None]:
-        """Surrounds a delivery. Meanwhile only `open_id` sees its transaction, since the nodes may yet refuse it."""
-        call = object()
+        """Surrounds a delivery, which must `add` its transaction before it ends if a node may have accepted it."""
+        key = (tx.sender, tx.nonce)
+        with self._lock:
+            self._sending.setdefault(key, []).append(tx)
         try:
-            with self._lock:
-                self._sending[call] = tx
             yield
         finally:
             with self._lock:
-                self._sending.pop(call, None)
-
-    def open_id(self, account: Account, ticket: int) -> str | None:
-        """Returns the ID of a transaction with an account's ticket that had not expired when the account was read."""
-        key = (account.address, ticket)
-        with self._lock:
-            stored = self._stored.get(key)
-            ids = {stored.valid_until: stored.id} if stored else {}
-            ids.update(self._ids.get(key, {}))
-            ids.update((tx.valid_until, tx.id) for tx in self._sending.values() if (tx.sender, tx.nonce) == key)
-        return next((ids[until] for until in reversed(ids) if not has_expired(account, until)), None)
-
-    def drop(self, tx: Transaction, is_over: Callable[[int], bool]) -> None:
-        """Forgets the transactions with the ticket of `tx` for whose expiry `is_over` holds."""
-        with self._lock:
-            stored = self._stored.get((tx.sender, tx.nonce))
-            if stored and is_over(stored.valid_until):
-                del self._stored[tx.sender, tx.nonce]
-
-            ids = self._ids.pop((tx.sender, tx.nonce), {})
-            left = {until: tx_id for until, tx_id in ids.items() if not is_over(until)}
-            if left:
-                self._ids[tx.sender, tx.nonce] = left
+                self._sending[key].remove(tx)
+                if not self._sending[key]:
+                    del self._sending[key]
 
 
 def has_expired(account: Account, valid_until: int) -> bool:
@@ -72,3 +70,8 @@ def has_expired(account: Account, valid_until: int) -> bool:
     if valid_until < FIRST_TIME:
         return valid_until <= account.height
     return valid_until <= 1000 * parse_time(account.json["blockTime"]).timestamp()
+
+
+def _compete(a: Transaction, b: Transaction) -> bool:
+    """Two names can have one ticket, and the chain then keeps them apart."""
+    return not a.name or not b.name or a.name == b.name or field_of(a).tag == field_of(b).tag

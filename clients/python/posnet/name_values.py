@@ -51,6 +51,13 @@ def plain_text(name: object) -> str:
     return str(name)
 
 
+def type_warning(name: object) -> str:
+    fact = f"the name {name!r} is of type {type(name).__name__}, and is the payment {str(name)!r}"
+    if plain_text(name) != str(name):
+        fact += f", not {plain_text(name)!r}"
+    return f"{fact}. Give new payments a str, but repeat earlier ones with the same value, or they are paid again"
+
+
 def is_plain(name: object) -> bool:
     """Reports whether a name has one obvious text, and its ticket is that of this text."""
     has_one_text = isinstance(name, (str, numbers.Integral, uuid.UUID)) and not isinstance(name, bool)

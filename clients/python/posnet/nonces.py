@@ -15,24 +15,16 @@ from . import reads
 from .deadline import Deadline
 from .delays import Delay
 from .delivery import Delivery
-from .errors import Cancelled, OutcomeUnknown, PosnetError, unknown_outcome
+from .errors import Cancelled, OutcomeUnknown, PosnetError, Refused, unknown_outcome
 from .failover import outdates, pause, survey_again
 from .failures import Failure
 from .in_flight import has_expired
 from .nodes import Nodes
-from .outbox import Outbox, stored_under
+from .outbox import Outbox
 from .outcomes import Outcome
 from .parts import share_payment
 from .records import Receipt
 from .transactions import Signed, Transaction
-
-
-class OtherNonce(OutcomeUnknown):
-    """The outbox holds a name with an ordinary nonce. `stored` is verified."""
-
-    def __init__(self, stored: Signed) -> None:
-        super().__init__(f"the outbox holds the payment without a ticket, as {stored.tx.id}")
-        self.stored = stored
 
 
 class Verdict(enum.Enum):
@@ -52,7 +44,25 @@ class StoredNonce:
     stored: Signed
     deadline: Deadline
 
-    def is_open(self) -> bool:
+    def require_unpaid(self) -> None:
+        """Raises unless the transaction has ended without paying. No cancellation of a ticket could stop it."""
+        if self._is_open():  # to follow it would send it
+            fact = f"the outbox holds payment {self.name!r} without a ticket, as {self.stored.tx.id}"
+            remedy = "use 'posnet tx cancel' with that ID, or cancel it after it expires"
+            raise Refused(f"{fact}: {remedy}", code="no_ticket")
+
+        with contextlib.suppress(Cancelled):
+            if paid := self.follow():
+                fact = f"{self.name!r} is paid, by transaction {paid.id} in block {paid.height}"
+                raise Refused(f"it is too late to cancel: {fact}", code="already_paid")
+
+    def require_ended(self) -> None:
+        """Raises OutcomeUnknown if `follow` could still make the payment of a name whose ticket is cancelled."""
+        if self._is_open():
+            fact = f"its ticket is cancelled, but transaction {self.stored.tx.id} of the outbox has none"
+            raise unknown_outcome(self.name, f"{fact}, and can become final until it expires")
+
+    def _is_open(self) -> bool:
         """Reports whether `follow` could still make the payment. Raises OutcomeUnknown."""
         tx = self.stored.tx
         try:
@@ -62,10 +72,7 @@ class StoredNonce:
         return account.nonce < tx.nonce and not (tx.valid_until and has_expired(account, tx.valid_until))
 
     def follow(self) -> Receipt | None:
-        """Sends the transaction until it ends. Raises Cancelled or OutcomeUnknown.
-
-        Returns None if it no longer stands for the name: it has failed, or the outbox has another in its place.
-        """
+        """Sends the transaction until it ends. Returns None if it has failed. Raises Cancelled or OutcomeUnknown."""
         delay = Delay()
         with delay.explaining():
             outcome, earlier = self._outcome(delay)
@@ -79,7 +86,7 @@ class StoredNonce:
         if verdict is Verdict.CANCELLED:
             raise Cancelled(f"payment {self.name!r} was cancelled by transaction {by.id}")
 
-        if self._is_of_other_name(by.id) or stored_under(self.outbox, self.name) != self.stored.text:
+        if self._is_of_other_name(by.id):
             return None
         fact = f"the equal transaction {by.id} used its nonce, and may have been sent in its place"
         raise OutcomeUnknown(f"the outcome of payment {self.name!r} is not known: {fact}. Ask the payee what it paid")

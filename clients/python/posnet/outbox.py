@@ -1,4 +1,4 @@
-"""Outboxes, which store a payment's signed transaction before it is sent."""
+"""Reads the outboxes in which releases up to 0.11.0 stored their transactions: "Outboxes" in docs/client-rules.md."""
 
 from __future__ import annotations
 
@@ -9,35 +9,31 @@ import threading
 from collections.abc import Iterator
 from typing import Protocol
 
-from . import arguments
-from .commits import commit
+from . import arguments, keys, reads
 from .database import open_database
-from .errors import InvalidPayment, StoredAlias, unknown_outcome
+from .deadline import Deadline
+from .deals import Intent
+from .errors import InvalidPayment, unknown_outcome
 from .fields import MALFORMED
-from .names import visible_alias
-from .transactions import Signed
+from .nodes import Nodes
+from .transactions import Signed, is_ticket
 
 
 class Outbox(Protocol):
-    """Storage that payers can share. The methods run in the thread that calls `pay`."""
+    """What an earlier release has stored. It is read in the thread that calls `pay`."""
 
     def get(self, name: str) -> str | None:
         """Returns what is stored for a name, or None if nothing ever was. Raises an exception if it cannot tell."""
 
-    def put(self, name: str, signed: str, old: str | None) -> None:
-        """Stores `signed` if the name still has `old`, atomically, and returns when that is durable.
-
-        If the name has anything else, it changes nothing and raises nothing.
-        """
-
 
 class SQLiteOutbox:
-    """An outbox that threads and processes can share.
+    """The outbox of an earlier release, which threads and processes can share.
 
-    It takes a path, which it opens on first use, or a connection of `open_database`. Concurrent writes share a commit.
+    It takes a connection of `open_database`, or a path, which it opens on first use. A file that does not exist has no
+    payments, and is not created. Its directory must exist: otherwise the volume with the file may not be mounted.
     """
 
-    # Connections that several outboxes share must not interleave their transactions.
+    # Connections that several outboxes share must not interleave their statements.
     _shared_lock = threading.Lock()
 
     def __init__(self, database: str | os.PathLike[str] | sqlite3.Connection) -> None:
@@ -49,6 +45,8 @@ class SQLiteOutbox:
         self._lock = self._shared_lock if isinstance(database, sqlite3.Connection) else threading.Lock()
 
     def get(self, name: str) -> str | None:
+        if self._is_absent():
+            return None
         with self._connection() as db:
             row = db.execute("SELECT signed FROM outbox WHERE name = ?", [self._key(db, name)]).fetchone()
 
@@ -58,20 +56,10 @@ class SQLiteOutbox:
             raise sqlite3.DataError(f"the row of {name!r} is damaged")
         return row[0]
 
-    def put(self, name: str, signed: str, old: str | None) -> None:
-        def apply(db: sqlite3.Connection) -> None:
-            if old is None:
-                db.execute("INSERT OR IGNORE INTO outbox (name, signed) VALUES (?, ?)", [self._key(db, name), signed])
-            else:
-                db.execute(
-                    "UPDATE outbox SET signed = ? WHERE name = ? AND signed = ?", [signed, self._key(db, name), old]
-                )
-
-        database = self._database if isinstance(self._database, sqlite3.Connection) else self
-        commit(database, self._connection(), apply)
-
     def name_of(self, tx_id: str) -> str | None:
         """Returns the name under which a transaction is or was stored, or None."""
+        if self._is_absent():
+            return None
         with self._connection() as db:
             with contextlib.suppress(sqlite3.OperationalError):  # only releases up to 0.10.0 wrote this table
                 row = db.execute("SELECT name FROM outbox_index WHERE id = ?", [tx_id]).fetchone()
@@ -92,6 +80,18 @@ class SQLiteOutbox:
             if self._opened:
                 self._opened.close()
             self._opened = None
+
+    def _is_absent(self) -> bool:
+        """Raises OSError if it cannot tell."""
+        path = self._database
+        if isinstance(path, sqlite3.Connection) or self._opened or os.fsdecode(path) in ("", ":memory:"):
+            return False
+        try:
+            os.stat(path)
+        except FileNotFoundError:
+            os.stat(os.path.dirname(os.path.realpath(path)))
+            return True
+        return False
 
     def _key(self, db: sqlite3.Connection, name: object) -> object:
         """A name that SQLite can store, such as bytes, may have a row already. Others, such as UUIDs, are text."""
@@ -127,8 +127,18 @@ def stored_under(outbox: Outbox | None, name: str) -> str | None:
         raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error
 
 
-def check_no_alias(outbox: Outbox | None, name: str) -> None:
-    """Raises StoredAlias if a new transaction for a name would repeat a payment of the outbox."""
-    visible = visible_alias(name)
-    if visible and stored_under(outbox, visible) is not None:
-        raise StoredAlias(f"the outbox holds payment {name!r} as {visible!r}: repeat it with that name")
+def load_stored(nodes: Nodes, outbox: Outbox | None, order: Intent, deadline: Deadline) -> Signed | None:
+    """Returns the verified transaction that an outbox has for an order on the chain. Raises OutcomeUnknown."""
+    stored = stored_under(outbox, order.name)
+    if stored is None:
+        return None
+
+    with contextlib.suppress(*MALFORMED):
+        signed = Signed.parse(stored)
+        if keys.is_signed(signed, reads.genesis_hash(nodes, deadline)):
+            if is_ticket(signed.tx.nonce) and signed.tx.nonce != order.want.nonce:
+                raise unknown_outcome(order.name, "the outbox has the ticket of another name")
+            return signed
+
+    fact = "its transaction in the outbox is damaged, or was signed for another chain"
+    raise unknown_outcome(order.name, f"{fact}; after a network is reset, leave the outbox out")

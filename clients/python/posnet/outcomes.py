@@ -8,8 +8,8 @@ from typing import Any
 from .delays import delay_in_outcome
 from .fields import number, text
 from .parts import payments_of
-from .tickets import UsedBy, is_ticket, parse_used_by
-from .transactions import KINDS, Transaction
+from .tickets import UsedBy, parse_used_by
+from .transactions import KINDS, Transaction, is_ticket
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ def parse_outcome(tx: Transaction, json: Any) -> Outcome:
 def _parse_record(tx: Transaction, json: Any) -> UsedBy | None:
     """Reads what has used the ticket of `tx`. A final answer has only `usedBy` once the block is pruned."""
     if json["status"] == "replaced" and json.get("usedBy"):
-        return parse_used_by(tx, json["usedBy"])
+        return parse_used_by(tx.sender, tx.nonce, json["usedBy"])
     if json["status"] != "final":
         return None
 

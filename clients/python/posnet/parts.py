@@ -29,8 +29,12 @@ class EncodedPart(NamedTuple):
     memo: bytes
 
 
+def encode_part(part: EncodedPart) -> bytes:
+    return cbor.encode(_fields(part))
+
+
 def encode_parts(parts: Iterable[EncodedPart]) -> bytes:
-    return cbor.encode([[parse_address(p.sender), parse_address(p.to), p.asset, p.amount, p.memo] for p in parts])
+    return cbor.encode([_fields(part) for part in parts])
 
 
 def payments_of(tx: Transaction) -> list[EncodedPart]:
@@ -81,6 +85,10 @@ def check_form(tx: Transaction) -> None:
     if tx.kind == "deal" and (tx.to != NO_ADDRESS or tx.amount):
         raise ValueError("a deal has recipients and amounts only in its parts")
     payments_of(tx)
+
+
+def _fields(part: EncodedPart) -> cbor.Item:
+    return [parse_address(part.sender), parse_address(part.to), part.asset, part.amount, part.memo]
 
 
 @functools.lru_cache(maxsize=256)  # one call needs the parts of its deal about ten times

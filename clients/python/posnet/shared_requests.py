@@ -16,8 +16,8 @@ from .fields import MALFORMED, number
 from .nodes import WAIT, Answer, Nodes, Request
 from .outcomes import Outcome
 from .reads import parse_account
-from .tickets import Shown, UsedBy, has_tickets
-from .transactions import Transaction
+from .tickets import TICKETS_VERSION, Shown, UsedBy, protocol_of
+from .transactions import Signed, Transaction
 
 T = TypeVar("T")
 
@@ -31,8 +31,7 @@ _SHORTEST_WAIT = 0.25  # seconds, so that a call whose time is almost over does 
 class Submission:
     """One call's part of a shared submission."""
 
-    tx: Transaction
-    encoding: str  # of the signed transaction, in hexadecimal
+    signed: Signed
     deadline: Deadline
 
 
@@ -41,7 +40,7 @@ class Report:
     """What a shared submission says about one transaction."""
 
     may_have_accepted: bool
-    outcome: Outcome | None = None  # final or pending; None: the call must send the transaction alone
+    outcome: Outcome | None = None  # final, pending or refused; None: the call must send the transaction alone
     saw_progress: bool = False  # a transaction of the same answer is final
 
 
@@ -85,9 +84,12 @@ class SharedRequests:
 
         self._nodes.prefer(answer.node)
         shown = answer.value
-        can_sign = has_tickets(shown.account)
-        is_outdated = shown.any_used(shown.records) and outdates(self._nodes, seen, deadline)
-        return [shown if can_sign and not is_outdated else None for _ in asked]
+        has_tickets = protocol_of(shown.account) >= TICKETS_VERSION
+        if not has_tickets or (shown.any_used() and outdates(self._nodes, seen, deadline)):
+            return [None for _ in asked]
+
+        self._nodes.known_chain.note(shown.account, answer.loss_mark)
+        return [shown for _ in asked]
 
     def submit(self, group: list[Submission], deadline: Deadline) -> list[Report]:
         """Submits the transactions, and waits until one of them is final."""
@@ -95,7 +97,7 @@ class SharedRequests:
         request = Request(
             "/transactions",
             lambda document: _parse_outcomes(len(group), document),
-            body=json.dumps({"transactions": [submission.encoding for submission in group]}).encode(),
+            body=json.dumps({"transactions": [submission.signed.encode().hex() for submission in group]}).encode(),
             wait=min(WAIT, max(shortest / 2, _SHORTEST_WAIT)),
             height=lambda found: found.height,
         )
@@ -107,7 +109,7 @@ class SharedRequests:
             return [Report(in_doubt) for _ in group]
 
         found = answer.value
-        outcomes = [_outcome(submission.tx, row, found) for submission, row in zip(group, found.rows)]
+        outcomes = [_outcome(submission.signed.tx, row, found) for submission, row in zip(group, found.rows)]
         if not answer.synced:  # it may have missed a loss, so a call's own request asks the others first
             outcomes = [None if outcome and outcome.used_by else outcome for outcome in outcomes]
 
@@ -197,5 +199,5 @@ def _report(outcome: Outcome | None, in_doubt: bool, saw_progress: bool) -> Repo
     if outcome is None:
         return Report(may_have_accepted=True)
     if outcome.status == "refused":
-        return Report(may_have_accepted=in_doubt)
+        return Report(may_have_accepted=in_doubt, outcome=outcome)
     return Report(may_have_accepted=True, outcome=outcome, saw_progress=saw_progress)

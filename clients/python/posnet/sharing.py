@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from .confirmed_assets import ConfirmedAssets
 from .deadline import Deadline
+from .first_calls import FirstCalls
 from .gathering import Gatherer
 from .nodes import Nodes
 from .per_process import PerProcess
@@ -22,7 +23,7 @@ _MAX_TICKETS = 256
 # Each transaction counts as at least a 500th of the body, which keeps a request to 500 transactions and 512 KiB.
 _LEAST_SIZE = (512 << 10) // 500
 _MAX_BODY_BYTES = 500 * _LEAST_SIZE
-_PUNCTUATION = len('"", ')
+_MARGIN = 128  # bytes by which the hexadecimal encoding of a transaction, in quotes, can exceed its JSON
 
 
 class _Callers:
@@ -49,6 +50,7 @@ class _Callers:
 class _Queues:
     def __init__(self, nodes: Nodes, requests: SharedRequests) -> None:
         self.callers = _Callers(requests)
+        self.first_calls = FirstCalls()
         self.assets = ConfirmedAssets(nodes)
         self.submissions: Gatherer[Submission, Report] = Gatherer(
             requests.submit, _MAX_BODY_BYTES, requests.is_busy, self.callers.expects_wave
@@ -62,12 +64,13 @@ class Sharing:
     """The queues of a connection. A call that gets None makes its own requests, inside the block. Thread-safe."""
 
     def __init__(self, nodes: Nodes) -> None:
-        self._nodes = nodes
+        self.nodes = nodes
         self._requests = SharedRequests(nodes)
         self._queues = PerProcess(functools.partial(_Queues, nodes, self._requests))
 
-        # Whether the last account that a call has read had tickets. A lone call then saves requests by a shared read.
-        self.has_tickets = False
+    def learn_chain(self, deadline: Deadline) -> contextlib.AbstractContextManager[bool]:
+        """Yields True to the call that must read the chain's terms, and False to the others when it has."""
+        return self._queues.get().first_calls.join("chain", deadline)
 
     def confirm_asset(self, asset: str, deadline: Deadline) -> None:
         """Returns if the chain has an asset with this full name. Raises Unreachable or Refused."""
@@ -80,12 +83,10 @@ class Sharing:
             yield None
             return
 
-        self._nodes.await_backoff(deadline)  # the calls that arrive meanwhile then form one group
+        self.nodes.await_backoff(deadline)  # the calls that arrive meanwhile then form one group
         send = functools.partial(self._requests.read, address)
         queues = self._queues.get()
-        new: Gatherer[list[int], Shown] = Gatherer(
-            send, _MAX_TICKETS, lambda: self.has_tickets, queues.callers.expects_wave
-        )
+        new: Gatherer[list[int], Shown] = Gatherer(send, _MAX_TICKETS, lambda: True, queues.callers.expects_wave)
         queue = queues.reads.setdefault(address, new)
         with queues.callers.enter(), queue.join(tickets, len(tickets), self._patience(deadline)) as turn:
             yield turn.result
@@ -97,9 +98,9 @@ class Sharing:
             yield None
             return
 
-        self._nodes.await_backoff(deadline)
-        submission = Submission(signed.tx, signed.encode().hex(), self._patience(deadline))
-        size = max(len(submission.encoding) + _PUNCTUATION, _LEAST_SIZE)
+        self.nodes.await_backoff(deadline)
+        submission = Submission(signed, self._patience(deadline))
+        size = max(len(signed.text) + _MARGIN, _LEAST_SIZE)
         queues = self._queues.get()
         with queues.callers.enter(), queues.submissions.join(submission, size, submission.deadline) as turn:
             is_unanswered = turn.was_shared and turn.result is None
@@ -107,4 +108,4 @@ class Sharing:
 
     def _patience(self, deadline: Deadline) -> Deadline:
         """A shared request may wait at one node for longer than this call can. The call keeps time for the others."""
-        return deadline.half() if self._nodes.are_several else deadline
+        return deadline.half() if self.nodes.are_several else deadline

@@ -28,6 +28,7 @@ KINDS = {
     "take": 11,
 }
 
+FIRST_TICKET = 1 << 52
 FIRST_TIME = 1 << 40  # the lowest expiry that is a time
 NO_ADDRESS = format_address(bytes(32))  # the recipient of kinds that have none
 NO_SIGNATURE = bytes(64)  # of a transaction that has approvals instead
@@ -84,7 +85,12 @@ class Transaction:
 
     def encode(self) -> bytes:
         """Returns the canonical encoding."""
-        return cbor.encode(_fields(self))
+        # A payment needs it for its signature, and several times for its ID. The lock of functools.cached_property
+        # would be shared by all threads.
+        encoding: bytes | None = self.__dict__.get("_encoding")
+        if encoding is None:
+            encoding = self.__dict__["_encoding"] = cbor.encode(_fields(self))
+        return encoding
 
     @classmethod
     def decode(cls, encoding: bytes) -> Transaction:
@@ -139,7 +145,7 @@ class Approval:
 
 @dataclass(frozen=True)
 class Signed:
-    """A transaction with its signature. `text` is both what an outbox stores and the body of a request."""
+    """A transaction with its signature. `text` is both what an outbox has and the body of a request."""
 
     tx: Transaction
     signature: bytes
@@ -168,6 +174,10 @@ class Signed:
         if self.approvals:
             fields.append([_approval_fields(approval) for approval in self.approvals])
         return cbor.encode(fields)
+
+
+def is_ticket(nonce: int) -> bool:
+    return FIRST_TICKET <= nonce < 2 * FIRST_TICKET
 
 
 def _fields(tx: Transaction) -> cbor.Item:
