@@ -6,191 +6,31 @@ import (
 	"crypto"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
 )
 
 // ErrExpired means that an approval file can no longer become final. Propose it again under the same name.
 var ErrExpired = errors.New("it has expired")
 
-// Propose returns a new approval file for a deal, with no approvals yet. d.For is the sender, and name is the
-// idempotency key. Pass the file on with its method Marshal and [approval.Parse]; the command line and the other
-// clients read it too.
-//
-// A validFor of 0 means seven days, or an hour if an account other than the sender pays in the deal. The file contains
-// the name, and its transaction has the name's ticket as its nonce. So of all files and payments with the ticket of one
-// sender and name, at most one becomes final.
-//
-// If a final transaction has used the name, the error is [ErrPaid], [ErrCancelled] or [ErrOtherPayment]. While a run of
-// that name is pending, it is [ErrOutcomeUnknown]. A new name must pass [settlement.CheckNewName], and has at most
-// [approval.MaxNameBytes].
-func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor time.Duration) (*approval.File, error) {
-	o, err := n.dealOrder(d.For, name, d)
-	if err != nil {
-		return nil, err
-	}
-
-	file, err := n.propose(ctx, o, validFor)
-	if err != nil {
-		return nil, fmt.Errorf("propose %s: %w", name, withoutForeignCause(ctx, err))
-	}
-	return file, nil
+// FilePayment is a payment of an approval file.
+type FilePayment struct {
+	chain.Part
+	// Again means that it is made even if its invoice is already paid. Show that to whoever approves it.
+	Again bool
 }
 
-// ProposeCancellation returns an approval file that cancels a name. The name is cancelled when [Network.Send] returns a
-// receipt or [ErrCancelled] for the file.
-//
-// A name has several tickets, such as one for a payment and one for a run, and the file uses up only one of them: one
-// that is pending, if there is any. Prefer [Network.ProposeCancellations], after which the chain itself refuses them all.
-func (n *Network) ProposeCancellation(ctx context.Context, name string, account chain.Address) (*approval.File, error) {
-	o, err := n.cancellationOrder(account, name)
-	if err != nil {
-		return nil, err
+// PaymentsOf lists the payments of a file. It is empty for other kinds of transactions, such as a change of keys.
+func PaymentsOf(file *approval.File) []FilePayment {
+	field := settlement.FieldOf(&file.Tx)
+	var payments []FilePayment
+	for i, part := range file.Tx.Payments() {
+		payments = append(payments, FilePayment{Part: part, Again: field.PaysAgain(i)})
 	}
-
-	file, err := n.propose(ctx, o, 0)
-	if err != nil {
-		return nil, fmt.Errorf("propose to cancel %s: %w", name, withoutForeignCause(ctx, err))
-	}
-	return file, nil
-}
-
-// ProposeCancellations is [Network.Cancel] for an account that needs several signatures. It returns a file for each
-// ticket of the name that is not cancelled yet. Approve and send them in order. The error is [ErrPaid] if a payment has
-// already used one of the tickets.
-func (n *Network) ProposeCancellations(ctx context.Context, name string, account chain.Address) ([]*approval.File, error) {
-	o, err := n.cancellationOrder(account, name)
-	if err != nil {
-		return nil, err
-	}
-
-	files, err := n.proposeEveryTicket(ctx, o)
-	if err != nil {
-		return nil, fmt.Errorf("propose to cancel %s: %w", name, withoutForeignCause(ctx, err))
-	}
-	return files, nil
-}
-
-func (n *Network) proposeEveryTicket(ctx context.Context, o *order) ([]*approval.File, error) {
-	account, err := n.senderOfFile(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-
-	// The files for pending tickets come first. While a payment is pending with one ticket, Approve refuses the files
-	// for its aliases, so that payment must be cancelled before them.
-	var pending, unused []*approval.File
-	for _, name := range append([]string{o.name}, settlement.Aliases(o.name)...) {
-		ticket, err := n.readTicket(ctx, o.want.From, name, shownTickets{})
-		switch {
-		case err != nil:
-			return nil, err
-		case ticket.leavesOpen(&o.want):
-			continue
-		case ticket.UsedBy != nil:
-			return nil, n.refusal(ctx, o, ticket)
-		}
-
-		file, err := n.newFile(ctx, o.renamed(name, ticket.Ticket.Ticket), account, approval.Validity(&o.want))
-		switch {
-		case err != nil:
-			return nil, err
-		case ticket.Pending != nil:
-			pending = append(pending, file)
-		default:
-			unused = append(unused, file)
-		}
-	}
-	return append(pending, unused...), nil
-}
-
-func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration) (*approval.File, error) {
-	switch {
-	case validFor < 0:
-		return nil, fmt.Errorf("its validity of %s is negative", validFor)
-	case validFor == 0:
-		validFor = approval.Validity(&o.want)
-	case validFor < time.Second:
-		warnOfShortValidity(ctx, validFor)
-	}
-
-	account, err := n.senderOfFile(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-	o, err = n.orderToPropose(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-	if err := o.confirmAssets(ctx, n.assetNames); err != nil {
-		return nil, err
-	}
-	return n.newFile(ctx, o, account, validFor)
-}
-
-// senderOfFile checks that an order can be proposed, and returns the account of its sender.
-func (n *Network) senderOfFile(ctx context.Context, o *order) (*api.Account, error) {
-	if o.want.From.IsZero() {
-		return nil, errors.New("its sender is missing: set For")
-	}
-	if err := o.check(); err != nil {
-		return nil, err
-	}
-
-	account, err := n.RetryingNode().Account(ctx, o.want.From, false)
-	if err == nil && awaitsFirstBlock(account) {
-		account, err = n.awaitFirstBlock(ctx, o.want.From)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if account.Protocol < chain.Version3 {
-		return nil, lacksTickets(account)
-	}
-	return account, nil
-}
-
-func (n *Network) newFile(ctx context.Context, o *order, account *api.Account, validFor time.Duration) (*approval.File, error) {
-	fee, err := feeOfFile(ctx, n.RetryingNode(), o, client.Fee(account))
-	if err != nil {
-		return nil, err
-	}
-	tx := o.want
-	tx.Fee = fee
-	tx.ValidUntil = client.Until(account, validFor)
-
-	file, err := approval.New(n.genesis, settlement.WithoutPOS(&tx, uint64(account.Balance), n.validator))
-	if err != nil {
-		return nil, err
-	}
-	file.Name = o.name
-	return file, nil
-}
-
-// feeOfFile returns the fee for a new approval file. The minimum fee grows with the number of approvals, and the fee
-// cannot change once it is signed, so it covers the most approvals that the order can need. The fee of a cancellation
-// is also high enough to replace a payment that is pending with the same ticket.
-func feeOfFile(ctx context.Context, node *client.Client, o *order, minFee uint64) (uint64, error) {
-	agreement, err := approval.ReadAgreement(ctx, node, &o.want)
-	if err != nil {
-		return 0, err
-	}
-
-	weight := o.want.Weight(agreement.MostApprovals())
-	if !settlement.CancelsTicket(&o.want) {
-		return max(o.fee, minFee*weight), nil
-	}
-	ticket, err := node.LookUpTicket(ctx, o.want.From, o.want.Nonce)
-	if err != nil {
-		return 0, err
-	}
-	return settlement.CancellationFee(minFee, weight, ticket.Pending), nil
+	return payments
 }
 
 // Missing lists who has yet to approve a file, by the keys that the accounts have now. It is empty for a complete file.
@@ -214,11 +54,10 @@ type ApproveOptions struct {
 
 // Approve adds a key's approval to a file if it is still missing, drops approvals that are no longer valid, such as
 // those of replaced keys, and returns who has yet to approve. It sends nothing. The error is [approval.ErrNotAsked] if
-// the key is not one of those that can approve the transaction. If the file's name is already used, it is refused with
-// the same errors as in [Network.Propose]. To approve a payment for its sender, the file needs its name: if it has lost
-// that, set file.Name.
+// the key is not one of those that can approve the transaction. If the file's name or an invoice is paid, it is refused
+// with the same errors as in [Network.Propose]. If the file has lost its name, set file.Name.
 //
-// It signs whatever the file says, so check file.Tx and its Payments first.
+// It signs whatever the file says, so check file.Tx and [PaymentsOf] first.
 func (n *Network) Approve(
 	ctx context.Context, signer crypto.Signer, file *approval.File, options ApproveOptions,
 ) ([]chain.Missing, error) {
@@ -255,6 +94,35 @@ func (n *Network) approve(
 		return nil, err
 	}
 	return file.Missing(agreement), nil
+}
+
+// checkApproval returns an error if a file must not be approved for an account.
+func (n *Network) checkApproval(ctx context.Context, file *approval.File, account chain.Address) error {
+	if err := checkField(file); err != nil {
+		return err
+	}
+
+	o := n.orderOf(&file.Tx, file.VerifiedName(), originFile)
+	v, err := n.readName(ctx, o)
+	if err != nil {
+		return err
+	}
+	if err := n.checkOpen(ctx, o, v); err != nil {
+		return err
+	}
+
+	if account == file.Tx.From && file.LacksName() {
+		return errNameless
+	}
+	return n.checkInvoices(ctx, &file.Tx)
+}
+
+// checkField refuses a file whose field does not follow from what an approver sees. The caller may have changed the file.
+func checkField(file *approval.File) error {
+	if !isNameless(&file.Tx) && file.VerifiedName() == "" {
+		return errNameless
+	}
+	return file.CheckField()
 }
 
 // Merge adds to a file the approvals of its copies that it still lacks, drops those that no longer count, and returns
@@ -305,12 +173,14 @@ func (n *Network) checkChain(file *approval.File) error {
 
 // Send sends a complete file and returns when its payments are final, with the results of [Network.Pay]. Anyone may
 // call it, any number of times. An incomplete file is refused with the code not_agreed, and an expired one with
-// [ErrExpired]. A file in which only the sender pays needs its name, unless its ticket is already used: if it has lost
-// the name, set file.Name.
+// [ErrExpired]. If the file has lost its name, set file.Name.
 //
 // Anyone who holds a refused file can still make it final until it expires. Only [Network.Cancel] prevents that.
 func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, error) {
 	if err := n.checkChain(file); err != nil {
+		return nil, err
+	}
+	if err := checkField(file); err != nil {
 		return nil, err
 	}
 	if _, err := approval.Parse(file.Marshal()); err != nil { // the caller may have changed its fields
@@ -318,11 +188,9 @@ func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, erro
 	}
 
 	n.findStaleNodes(ctx)
-	held := &stored{raw: file.Signed(), tx: &file.Tx, unaccepted: true}
-	o := &order{name: file.VerifiedName(), want: file.Tx}
-	othersPay := slices.ContainsFunc(file.Tx.Payments(), func(p chain.Part) bool { return p.From != file.Tx.From })
-	call := &ticketCall{order: o, held: held, nameless: file.LacksName() && !othersPay, net: n, node: n.RetryingNode()}
-	receipt, err := call.run(ctx)
+	call := &ticketCall{order: n.orderOf(&file.Tx, file.VerifiedName(), originFile), net: n, state: txReady}
+	call.held = &stored{raw: file.Signed(), tx: new(file.Tx)}
+	receipt, err := call.run(ctx, call.read)
 	if err != nil {
 		return nil, fmt.Errorf("transaction %s: %w", file.Tx.ID(), err)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
 )
@@ -15,17 +16,16 @@ import (
 // ErrPaid means that a name cannot be cancelled, proposed or approved, because a payment has used it.
 var ErrPaid = errors.New("it is already paid")
 
-// Cancel stops the payment with a name (its idempotency key). It sends a cancellation that uses the name's ticket, the
-// nonce that is derived from the name, so that the chain accepts no payment with that ticket afterwards. It returns nil
-// once a cancellation is final, [ErrPaid] if a payment was first, and [ErrOutcomeUnknown] if the call should be
-// retried. After any other error, the name is not cancelled.
+// Cancel stops the payment with a name (its idempotency key): the chain accepts none under that name afterwards. It returns
+// nil once the cancellation is final, [ErrPaid] if a payment was first, and [ErrOutcomeUnknown] if the call should be
+// retried. After any other error, the name is not cancelled. If the name is that of a run that has begun, Cancel stops the
+// other deals, and returns [ErrPaid].
 //
-// A name has several tickets, such as one for a payment and one for a run. Cancel uses up all of them, each for a fee, and
-// first one that is pending. Once one is cancelled, clients refuse the name. So if the account cannot pay a further fee,
-// or the key alone may not sign for it, the others stay unused.
+// A cancellation is one transaction. On a chain of protocol version 3, or if a release up to 0.11.0 has cancelled only one of
+// the name's two tickets, it is one for each unused ticket.
 //
-// account is zero for that of the signer's key. box may be nil, and is only read: Cancel refuses a name that it holds
-// without a ticket.
+// account is zero for that of the signer's key. box may be nil. Cancel refuses a name that it holds without a ticket, while
+// that transaction can become final.
 func (n *Network) Cancel(ctx context.Context, signer crypto.Signer, name string, account chain.Address, box Outbox) error {
 	key, err := keyOf(signer)
 	if err != nil {
@@ -37,91 +37,132 @@ func (n *Network) Cancel(ctx context.Context, signer crypto.Signer, name string,
 	}
 
 	n.findStaleNodes(ctx)
-	err = n.cancel(ctx, key, o, box)
-	if err == nil {
-		err = n.cancelEveryTicket(ctx, key, o)
-	}
-	if errors.Is(err, ErrPaid) {
-		if state, _ := n.Lookup(ctx, o.want.From, name); state != nil && state.Status == StatusPartlyPaid {
-			err = fmt.Errorf("%w. It may be a run with unpaid rows, which 'posnet tx cancel' stops", err)
-		}
-	}
-	if err != nil {
+	call := &ticketCall{order: o, net: n, key: &key, entry: n.readOutbox(ctx, box, o)}
+	if _, err := call.run(ctx, call.read); err != nil {
 		return fmt.Errorf("cancel %s: %w", name, err)
 	}
 	return nil
+}
+
+// missingCancellations returns the transactions that the cancellation of a name still needs, in the order in which to send
+// them, and without fee and expiry. There are none if the name is cancelled. The error is [ErrPaid] if it is too late.
+func missingCancellations(v *nameView) ([]*chain.Tx, error) {
+	own := v.Own.UsedBy
+	isUsedWithoutName := func(t *api.Ticket) bool { return t.UsedBy != nil && t.UsedBy.Tag == "" }
+	canHaveField := v.account.Protocol >= chain.Version4 && !isUsedWithoutName(v.Own) && !isUsedWithoutName(v.FirstDeal)
+
+	switch {
+	case canHaveField && (own == nil || settlement.IsOpenRun(own)):
+		tx := settlement.TicketCancellation(v.account.Address, 0, 0, 0)
+		v.name.SetCancellation(tx)
+		return []*chain.Tx{tx}, nil
+	case own != nil && own.Tag != "":
+		return nil, checkCancelled(own)
+	}
+
+	var missing []*chain.Tx
+	for _, ticket := range []*api.Ticket{v.Own, v.FirstDeal} {
+		tx := settlement.TicketCancellation(v.account.Address, ticket.Ticket, 0, 0)
+		switch {
+		case ticket.UsedBy != nil:
+			if err := checkCancelled(ticket.UsedBy); err != nil {
+				return nil, explainRun(v, ticket, err)
+			}
+		case v.recordFor(tx) != nil: // another name has used it, so no nameless payment can
+		case ticket.Pending != nil: // it is about to pay
+			missing = slices.Insert(missing, 0, tx)
+		default:
+			missing = append(missing, tx)
+		}
+	}
+	return missing, nil
+}
+
+// checkCancelled returns the error of a cancellation that finds a record, unless that shows that nothing was paid.
+func checkCancelled(record *api.UsedBy) error {
+	_, _, unreadable := settlement.JudgeUse(record, func(*chain.Tx) bool { return true })
+	switch {
+	case record.Tag == "" && unreadable != nil:
+		return unknown(unreadable)
+	case !isCancellation(record):
+		return tooLate(record.Id, record.Height)
+	case record.Unpaid > 0:
+		text := "%w in part: it is a run, whose other deals are cancelled by transaction %s in block %d"
+		return usedBy(record.Id, record.Height, fmt.Errorf(text, ErrPaid, record.Id, record.Height))
+	}
+	return nil
+}
+
+func explainRun(v *nameView, ticket *api.Ticket, err error) error {
+	if ticket != v.FirstDeal || !errors.Is(err, ErrPaid) {
+		return err
+	}
+	return fmt.Errorf("%w. It may be a run with unpaid rows, which 'posnet tx cancel' stops", err)
+}
+
+func tooLate(id chain.Hash, height uint64) error {
+	return fmt.Errorf("it is too late to cancel it: %w", alreadyPaid(id, height))
+}
+
+// chooseCancellation makes the next missing cancellation the order of the call, or ends the call if there is none.
+func (c *ticketCall) chooseCancellation() (step, error) {
+	missing, err := missingCancellations(c.view)
+	if len(missing) == 0 {
+		return nil, err
+	}
+
+	isOrder := func(tx *chain.Tx) bool { return tx.Nonce == c.want.Nonce && equivalent(tx, &c.want) }
+	isUnderWay := c.state != txMissing && slices.ContainsFunc(missing, isOrder)
+	if !isUnderWay {
+		c.want = *missing[0]
+		c.held, c.state, c.cause = nil, txMissing, nil
+	}
+	return c.proceed, nil
 }
 
 // lastingRefusals mean that the account cannot pay the fee, or that the key alone may not sign for it. Retrying the
 // cancellation cannot help.
 var lastingRefusals = []chain.RefusalCode{chain.RefusedBalance, chain.RefusedNotAgreed, chain.RefusedSignature}
 
-// cancelEveryTicket uses up the tickets of a cancelled name and of its aliases that are still unused.
-func (n *Network) cancelEveryTicket(ctx context.Context, key signingKey, o *order) error {
-	for _, name := range append([]string{o.name}, settlement.Aliases(o.name)...) {
-		ticket, _ := chain.TicketFor(n.genesis, name) // no alias is empty
-		call := &ticketCall{order: o.renamed(name, ticket), key: &key, cancels: true, alone: true, net: n, node: n.RetryingNode()}
-		_, err := call.run(ctx)
-
-		used, isPaid := errors.AsType[*TicketUsedError](err)
-		cannotBeMade := !errors.Is(err, ErrOutcomeUnknown) && slices.Contains(lastingRefusals, chain.RefusalCode(client.Code(err)))
-		switch {
-		case err == nil || errors.Is(err, ErrCancelled) || cannotBeMade:
-		case isPaid:
-			return tooLate(used)
-		default:
-			return unknown(fmt.Errorf("the cancellation is not complete: %v", err))
-		}
-	}
-	return nil
-}
-
-func (n *Network) cancellationOrder(from chain.Address, name string) (*order, error) {
-	return n.newOrder(name, *settlement.TicketCancellation(from, 0, 0, 0), 0)
-}
-
-func (n *Network) cancel(ctx context.Context, key signingKey, o *order, box Outbox) error {
-	lookup := &ticketCall{order: o, box: box, net: n}
-	err := lookup.load(ctx)
-	if errors.Is(err, errOtherNonce) {
-		return n.refuseCancellation(ctx, lookup.withNonce)
-	}
-	if err != nil {
-		return err
-	}
-	if lookup.held == nil {
-		if err := n.cancelVisibleName(ctx, key, o, box); err != nil {
-			return err
-		}
-	}
-
-	call := &ticketCall{order: o, key: &key, cancels: true, net: n, node: n.RetryingNode()}
-	call.visible = lookup.held == nil && hasVisibleAlias(o.name)
-	_, err = call.run(ctx)
-	if used, ok := errors.AsType[*TicketUsedError](err); ok {
-		return tooLate(used)
-	}
-
-	cancelled := err == nil || errors.Is(err, ErrCancelled) // also by an earlier cancellation
+// failCancellation returns the result of a cancellation that cannot continue. open has the name's transactions that can
+// still become final. If one of the two tickets is cancelled, clients refuse the name, so that is the result if the account
+// cannot cancel the other.
+func (c *ticketCall) failCancellation(cause error, open []*chain.Tx) error {
+	isHalfDone := isNameless(&c.want) && (c.view.Own.UsedBy != nil || c.view.FirstDeal.UsedBy != nil)
 	switch {
-	case !cancelled:
-		return err
-	case call.byAlias && lookup.mayBecomeFinal(call.account):
-		return unknown(fmt.Errorf("a cancellation is final, but %w", errStillValid))
+	case len(open) > 0:
+		return unknown(cause)
+	case !isHalfDone:
+		return cause
+	case slices.Contains(lastingRefusals, chain.RefusalCode(client.Code(cause))):
+		return nil
 	}
-	return nil
+	return unknown(fmt.Errorf("the cancellation is not complete: %w", cause))
 }
 
-// cancelVisibleName cancels the payment that the outbox holds under the [settlement.VisibleName], if there is one. That
-// is the name without control characters and outer white space, and it means the same payment.
-func (n *Network) cancelVisibleName(ctx context.Context, key signingKey, o *order, box Outbox) error {
-	err := checkVisibleName(ctx, box, o.name)
-	if errors.Is(err, errVisibleName) {
-		return n.cancel(ctx, key, n.visibleOrder(o), box)
+// judgeCancellation is [Network.judge] for the cancellation in an approval file.
+func judgeCancellation(want *chain.Tx, v *nameView) (*Receipt, error) {
+	missing, err := missingCancellations(v)
+	if err != nil {
+		return nil, err
 	}
-	return err
-}
 
-func tooLate(used *TicketUsedError) error {
-	return fmt.Errorf("it is too late to cancel it: %w", alreadyPaid(used))
+	record := v.recordFor(want)
+	switch {
+	case isNameless(want) && settlement.IsOpenRun(v.Own.UsedBy):
+		return nil, tooLate(v.Own.UsedBy.Id, v.Own.UsedBy.Height)
+	case record != nil && !settlement.IsOpenRun(record):
+		return &Receipt{ID: record.Id, Height: record.Height}, checkCancelled(record)
+	case !isNameless(want) && !slices.ContainsFunc(missing, cancelsName):
+		return nil, errors.New("the chain cannot accept a cancellation of this form for the name: propose it again")
+	}
+
+	// A nameless cancellation does not stop a payment that is pending with the other ticket.
+	for _, ticket := range []*api.Ticket{v.Own, v.FirstDeal} {
+		pays := ticket.Pending != nil && !settlement.CancelsTicket(settlement.TxOf(&ticket.Pending.Tx))
+		if pays && isNameless(want) && v.ticket(want.Nonce).Pending == nil {
+			return nil, unknown(fmt.Errorf("transaction %s is pending with the same name: cancel that first", ticket.Pending.Id))
+		}
+	}
+	return nil, nil
 }

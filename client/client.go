@@ -5,7 +5,7 @@
 //	err = net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error { … })
 //
 // A payment has a name, which is its idempotency key: [Network.Pay] makes it once, however often and from whichever
-// machine it is retried. That needs a chain with protocol version 3.
+// machine it is retried. The chain also pays each invoice once. That needs protocol version 4.
 // [Network.Follow] gives each event a position. A program that stores the position together with its own work for that
 // event misses no event and counts none twice, even after a restart.
 //
@@ -28,9 +28,12 @@
 //
 // # Terms
 //
-//   - The outbox is optional, durable storage that holds one signed transaction for each name.
 //   - A ticket is a nonce that is derived from the name, so every machine computes the same one. It is used once a
 //     final transaction has it, pending while a transaction with it waits at a node, and taken in both cases.
+//   - The field is the part of a transaction that tells the chain its name and what is paid under it. The chain keeps both in
+//     the name's record. Releases up to 0.11.0 signed nameless transactions, which have only the ticket.
+//   - An invoice is a payer, a payee, an asset and a memo.
+//   - An outbox has the transactions that such a release stored, by name.
 //   - A deal is a transaction with several payments, of which all happen or none.
 //   - A run is a bulk payment of the command line. It pays its rows in the deals NAME#1, NAME#2 and so on.
 //   - An approval file holds a transaction with a ticket while its signatures, the approvals, are collected.
@@ -61,7 +64,7 @@ type Network struct {
 	makesEmptyBlocks bool // by the genesis, so that block 1 comes without a transaction
 
 	inFlight inFlight
-	dates    dates
+	chain    atomic.Pointer[knownChain] // nil before the first read of a name
 
 	// survey asks all nodes for their losses before a call reports the result of an earlier transaction.
 	survey *survey
@@ -71,9 +74,6 @@ type Network struct {
 
 	sharing    *sharing
 	assetNames *assetNames
-	// hasTickets means that the chain supports tickets (protocol version 3 or later), according to the most recent read
-	// of an account by a payment. It is false before the first.
-	hasTickets atomic.Bool
 }
 
 // Options say which network [ConnectWith] connects to. Each may be empty.
@@ -133,9 +133,6 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 	n.survey = &survey{node: n.node}
 	n.paymentSurvey = &survey{node: n.node}
 	n.sharing = newSharing(n.RetryingNode)
-	// Once the chain is known to support tickets, even a single call uses the batch request. It returns the account and
-	// all tickets at once, which would otherwise take one request each.
-	n.sharing.reads.SendsOne = n.hasTickets.Load
 	n.assetNames = newAssetNames(n.RetryingNode)
 	return n, nil
 }

@@ -7,7 +7,32 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
+
+// usedForOther returns the error of the payment want, whose ticket has the record of other payments.
+func (n *Network) usedForOther(ctx context.Context, want *chain.Tx, record *api.UsedBy) error {
+	err := fmt.Errorf("%w, transaction %s in block %d", ErrOtherPayment, record.Id, record.Height)
+	switch {
+	case record.Unpaid > 0:
+		err = fmt.Errorf("%w: it is a run that is partly paid", err)
+	case record.Transaction == nil:
+		err = fmt.Errorf("%w: it is a run, or its block is pruned", err)
+	default:
+		err = n.otherPayment(ctx, want, settlement.TxOf(&record.Transaction.Tx))
+	}
+	return usedBy(record.Id, record.Height, err)
+}
+
+// usedByRunOrPayment returns the error of an order whose name has paid with its other ticket.
+func usedByRunOrPayment(o *order, record *api.UsedBy) error {
+	reason := settlement.ErrNamelessRun.Error()
+	if o.isDealOfRun() {
+		reason = fmt.Sprintf("it is a deal of %q, and that name has paid something else", o.name.Text)
+	}
+	return usedBy(record.Id, record.Height, fmt.Errorf("%w, transaction %s in block %d: %s", ErrOtherPayment, record.Id, record.Height, reason))
+}
 
 // otherPayment returns the error of the payment want, whose name belongs to the transaction earlier.
 func (n *Network) otherPayment(ctx context.Context, want, earlier *chain.Tx) error {
@@ -91,7 +116,12 @@ func (e *usedTicketError) Error() string { return e.result.Error() }
 
 func (e *usedTicketError) Unwrap() []error { return []error{e.result, e.used} }
 
+// usedBy adds the transaction that has used a ticket to a result.
+func usedBy(id chain.Hash, height uint64, result error) error {
+	return &usedTicketError{result, &TicketUsedError{ID: id, Height: height}}
+}
+
 // alreadyPaid returns [ErrPaid] for a name that a transaction has paid.
-func alreadyPaid(used *TicketUsedError) error {
-	return &usedTicketError{fmt.Errorf("%w, by transaction %s in block %d", ErrPaid, used.ID, used.Height), used}
+func alreadyPaid(id chain.Hash, height uint64) error {
+	return usedBy(id, height, fmt.Errorf("%w, by transaction %s in block %d", ErrPaid, id, height))
 }

@@ -25,10 +25,11 @@ type Part struct {
 	Asset  string // POS, or a full name such as EURB.812.3; required
 	Amount uint64 // in the asset's base units
 	Memo   string // at most 40 bytes
+	Again  bool   // pay it even if its invoice is paid: see [InvoicePaidError]
 }
 
-// PayDeal is [Network.PayWith] for a deal in which only the sender pays. box may be nil. A deal that needs more than
-// one signature begins with [Network.Propose].
+// PayDeal is [Network.PayWith] for a deal in which only the sender pays. A deal that needs more than one signature
+// begins with [Network.Propose].
 func (n *Network) PayDeal(ctx context.Context, signer crypto.Signer, name string, d Deal, box Outbox) (*Receipt, error) {
 	key, err := keyOf(signer)
 	if err != nil {

@@ -1,11 +1,11 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -13,12 +13,10 @@ import (
 	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
-// DirOutbox is an [Outbox] in a directory, which Put creates. Several processes may use it at once, and several users if
-// their umask allows it. The file system must support hard links.
+// DirOutbox is an [Outbox] in a directory. Nothing creates or changes it.
 //
-// The keys are the names of payments (their idempotency keys), and the values are signed transactions. A file is never
-// changed. The first value of a name is in the file NAME, and each later one in NAME.HASH, with the hash of the value
-// that it replaces. Only one writer can create a file, which makes Put a compare-and-swap without a lock.
+// The keys are the names of payments (their idempotency keys), and the values are signed transactions. The first value of a
+// name is in the file NAME, and each later one in NAME.HASH, with the hash of the value that it replaces.
 type DirOutbox string
 
 // maxOutboxValue is the size limit of a value in a [DirOutbox], in bytes.
@@ -26,11 +24,17 @@ const maxOutboxValue = 4 << 20
 
 // Get implements [Outbox].
 func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
+	if d == "" {
+		return nil, errors.New("the DirOutbox is empty: name its directory, or pass nil")
+	}
+
 	var current []byte
 	for seen := map[string]bool{}; ; {
 		path := d.path(name, current)
 		value, err := textfile.ReadBytes(path, maxOutboxValue)
 		switch {
+		case errors.Is(err, fs.ErrNotExist) && current == nil:
+			return nil, d.checkDirectory()
 		case errors.Is(err, fs.ErrNotExist):
 			return current, nil
 		case err != nil:
@@ -43,22 +47,26 @@ func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
 	}
 }
 
-// Put implements [Outbox]. If the current value is not old, another call was first: Put changes nothing and returns
-// nil. A crash leaves the old value or the new one, and perhaps a temporary file. Concurrent calls share the sync of
-// the directory.
-func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) error {
-	if d == "" {
-		return errors.New("the DirOutbox is empty: name its directory")
-	}
-	if len(signed) > maxOutboxValue {
-		return fmt.Errorf("a value of %d bytes is too large for the outbox: at most %d are allowed", len(signed), maxOutboxValue)
+// checkDirectory returns an error if the directory is missing where no release could have created it. It is then probably on
+// a volume that is not mounted, and may hold the name. Any other missing directory is an outbox without payments.
+func (d DirOutbox) checkDirectory() error {
+	dir := filepath.Clean(string(d))
+	nearest := dir
+	for nearest != filepath.Dir(nearest) {
+		if _, err := os.Lstat(nearest); !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+		nearest = filepath.Dir(nearest)
 	}
 
-	current, err := d.Get(ctx, name)
-	if err != nil || !bytes.Equal(current, old) {
-		return err
+	_, err := os.Stat(nearest) // it fails for a link that leads nowhere
+	if err == nil && nearest != dir {
+		err = checkWritable(nearest)
 	}
-	return d.publish(ctx, newFile{d.path(name, old), signed})
+	if err != nil {
+		return fmt.Errorf("the directory %s is missing: mount it, or pass nil if no earlier release has used it: %s: %w", d, nearest, err)
+	}
+	return nil
 }
 
 // path returns the file in which the successor of the value old is stored. If old is empty, that is the name's first

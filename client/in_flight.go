@@ -1,10 +1,12 @@
 package client
 
 import (
+	"bytes"
 	"slices"
 	"sync"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // ticketOf is one ticket of one account.
@@ -13,75 +15,80 @@ type ticketOf struct {
 	ticket  uint64
 }
 
-// inFlight remembers, for each ticket (the nonce that is derived from a payment's name), transactions that a node may
-// have accepted and whose outcome is not known, as after a timeout. Such a transaction can still become final after its
-// call has returned. If the caller has no outbox that stores it, only this memory keeps a retry from reporting the
-// payment as refused, and a lookup from reporting its name as unused.
+// inFlight remembers the transactions with tickets that a node may have accepted and whose outcome is not known, as after a
+// timeout. Such a transaction can still become final after its call has returned. Only this memory keeps a retry from
+// reporting the payment as refused, and a lookup from reporting its name as unused.
 type inFlight struct {
-	mu   sync.Mutex
-	left map[ticketOf]*chain.Tx // of those transactions, the one that expires last
-	// sending has a transaction for each submission that is under way. It makes a lookup report the name as pending.
-	// Calls that pay ignore it: otherwise two concurrent calls that are both refused would each see the other's
-	// submission, and report an unknown outcome.
-	sending map[ticketOf][]*chain.Tx
+	mu      sync.Mutex
+	left    map[ticketOf][]*chain.Tx // of those that are [equivalent], only the one that expires last
+	sending map[ticketOf][]*chain.Tx // one for each submission that is under way
 }
 
-// get returns the latest validUntil of the transactions that calls have left, or 0 if there is none.
-func (f *inFlight) get(t ticketOf) uint64 {
+// equivalent reports whether two transactions with one ticket have the same payments and the same field. A record of a name
+// or of an invoice then stops both or neither.
+func equivalent(a, b *chain.Tx) bool {
+	return bytes.Equal(a.Name, b.Name) && settlement.SamePayments(a, b)
+}
+
+// expiresBy reports whether tx has expired once another validUntil has. A height and a time do not compare.
+func expiresBy(tx *chain.Tx, validUntil uint64) bool {
+	return (tx.ValidUntil >= chain.FirstTime) == (validUntil >= chain.FirstTime) && tx.ValidUntil <= validUntil
+}
+
+// get returns the transactions with some tickets of an account. They may have ended.
+func (f *inFlight) get(account chain.Address, tickets []uint64) (left, sending []*chain.Tx) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if tx := f.left[t]; tx != nil {
-		return tx.ValidUntil
+	for _, ticket := range tickets {
+		left = append(left, f.left[ticketOf{account, ticket}]...)
+		sending = append(sending, f.sending[ticketOf{account, ticket}]...)
 	}
-	return 0
+	return left, sending
 }
 
-// all returns the transactions that calls have left or are submitting. They may have expired.
-func (f *inFlight) all(t ticketOf) []*chain.Tx {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	all := slices.Clone(f.sending[t])
-	if tx := f.left[t]; tx != nil {
-		all = append(all, tx)
-	}
-	return all
-}
-
-func (f *inFlight) add(t ticketOf, tx *chain.Tx) {
+// add records that a node may have accepted tx, which must not change afterwards.
+func (f *inFlight) add(tx *chain.Tx) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.left == nil {
-		f.left = map[ticketOf]*chain.Tx{}
+		f.left = map[ticketOf][]*chain.Tx{}
 	}
-	if earlier := f.left[t]; earlier == nil || earlier.ValidUntil <= tx.ValidUntil {
-		f.left[t] = new(*tx) // a copy, because tx may be part of the caller's approval file
+
+	t := ticketOf{tx.From, tx.Nonce}
+	covers := func(a, b *chain.Tx) bool { return a == b || (expiresBy(b, a.ValidUntil) && equivalent(a, b)) }
+	if !slices.ContainsFunc(f.left[t], func(old *chain.Tx) bool { return covers(old, tx) }) {
+		f.left[t] = append(slices.DeleteFunc(f.left[t], func(old *chain.Tx) bool { return covers(tx, old) }), tx)
 	}
 }
 
-// drop forgets the transaction that calls have left with a ticket, unless it expires later than validUntil.
-func (f *inFlight) drop(t ticketOf, validUntil uint64) {
+// drop forgets those transactions with a ticket that have ended.
+func (f *inFlight) drop(t ticketOf, hasEnded func(*chain.Tx) bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if tx := f.left[t]; tx != nil && tx.ValidUntil <= validUntil {
-		delete(f.left, t)
-	}
+	remove(f.left, t, hasEnded)
 }
 
 // beginSending records a submission until end is called.
-func (f *inFlight) beginSending(t ticketOf, tx chain.Tx) (end func()) {
+func (f *inFlight) beginSending(tx *chain.Tx) (end func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.sending == nil {
 		f.sending = map[ticketOf][]*chain.Tx{}
 	}
-	f.sending[t] = append(f.sending[t], &tx)
+	t, own := ticketOf{tx.From, tx.Nonce}, new(*tx)
+	f.sending[t] = append(f.sending[t], own)
 
 	return func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		f.sending[t] = slices.DeleteFunc(f.sending[t], func(other *chain.Tx) bool { return other == &tx })
-		if len(f.sending[t]) == 0 {
-			delete(f.sending, t)
-		}
+		remove(f.sending, t, func(other *chain.Tx) bool { return other == own })
+	}
+}
+
+func remove(txs map[ticketOf][]*chain.Tx, t ticketOf, matches func(*chain.Tx) bool) {
+	if rest := slices.DeleteFunc(txs[t], matches); len(rest) > 0 {
+		txs[t] = rest
+	} else {
+		delete(txs, t)
 	}
 }

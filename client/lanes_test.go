@@ -55,10 +55,9 @@ func TestEachCallReachesTheSecondNodeWhateverTimeTheOthersHave(t *testing.T) {
 	// A call that is told to go alone has all its time, and succeeds as it always has.
 	for name, succeeds := range map[string]func(context.Context, *sharing, *assetNames) bool{
 		"a read": func(ctx context.Context, s *sharing, _ *assetNames) bool {
-			turn, _ := s.read(ctx, tx.Tx.From, []uint64{tx.Tx.Nonce})
-			defer turn.End()
-			time.Sleep(time.Millisecond) // the others gather
-			return turn.Alone || turn.Result.account != nil
+			goesAlone := !s.admits(ctx)
+			shown, _ := s.read(ctx, tx.Tx.From, []uint64{tx.Tx.Nonce})
+			return goesAlone || shown.account != nil
 		},
 		"a submission": func(ctx context.Context, s *sharing, _ *assetNames) bool {
 			turn, _ := s.submit(ctx, chain.Encode(&tx))

@@ -9,16 +9,33 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // order is the transaction that a caller asks for, before it is signed. Its name is the caller's idempotency key. Its
-// nonce is the name's ticket, which is derived from the name, so every retry of the order has the same nonce.
+// nonce is a ticket, which is derived from the name, so every retry of the order has the same nonce.
 type order struct {
-	name   string
-	want   chain.Tx // with the name's ticket, and without fee and expiry
+	name   settlement.Name // of the payment, or of the run of which it is a deal; zero if a file lacks it
+	want   chain.Tx        // its fee and expiry count only if it was signed before the call
+	origin origin
+	// cancels means that the order is a cancellation. A payment to its own sender has the same form.
+	cancels bool
+
 	assets []string // the full names of its assets other than POS; only a node can confirm them
 	fee    uint64   // the fee that the caller has asked for; the network's minimum is paid if that is higher
+	asked  *order   // the caller's order, if a transaction of the outbox has taken its place
 }
+
+// origin says where an order comes from. Only a name that begins with the call must be allowed as a new one.
+type origin int
+
+const (
+	originCaller      origin = iota
+	originOutbox             // an earlier release has signed it with its ticket
+	originFailedNonce        // the caller, for a name whose transaction in the outbox has an ordinary nonce and has failed
+	originFile
+)
 
 // checkName refuses a name that no payment can have.
 func checkName(name string) error {
@@ -31,26 +48,44 @@ func checkName(name string) error {
 	return nil
 }
 
-// newOrder completes a transaction with the ticket of a name.
-func (n *Network) newOrder(name string, want chain.Tx, fee uint64) (*order, error) {
+// newOrder completes a payment with the ticket and the field of a name. again has the indices of the payments that are made
+// even if their invoice is paid.
+func (n *Network) newOrder(name string, want chain.Tx, fee uint64, again []byte) (*order, error) {
 	if err := checkName(name); err != nil {
 		return nil, err
 	}
 
-	ticket, err := chain.TicketFor(n.genesis, name)
-	if err != nil {
-		return nil, err
-	}
-	want.Nonce = ticket
-	return &order{name: name, want: want, fee: fee}, nil
+	o := &order{name: settlement.NameOf(n.genesis, name), want: want, fee: fee}
+	o.name.SetSingle(&o.want, again)
+	return o, nil
 }
 
-// renamed returns the same order under another name, which has this ticket.
-func (o *order) renamed(name string, ticket uint64) *order {
-	other := *o
-	other.name = name
-	other.want.Nonce = ticket
-	return &other
+// cancellationOrder is the order that cancels a name on a chain of protocol version 4.
+func (n *Network) cancellationOrder(from chain.Address, name string) (*order, error) {
+	if err := checkName(name); err != nil {
+		return nil, err
+	}
+
+	o := &order{name: settlement.NameOf(n.genesis, name), want: *settlement.TicketCancellation(from, 0, 0, 0), cancels: true}
+	o.name.SetCancellation(&o.want)
+	return o, nil
+}
+
+// orderOf is the order of a transaction from a file or an outbox. name is that of its ticket, or "" if it is not known.
+func (n *Network) orderOf(tx *chain.Tx, name string, from origin) *order {
+	o := &order{want: *tx, origin: from}
+	o.cancels = from == originFile && (cancelsName(tx) || (isNameless(tx) && settlement.CancelsTicket(tx)))
+
+	// A nameless transaction does not say whether it is a deal of a run. That matters only for the first deal, which a
+	// single payment under the run's name excludes.
+	run, index, namesDeal := settlement.PayrollOf(name)
+	if settlement.IsDealOfRun(tx) || (isNameless(tx) && namesDeal && index == 0) {
+		name = run
+	}
+	if name != "" {
+		o.name = settlement.NameOf(n.genesis, name)
+	}
+	return o
 }
 
 // paymentOrder is the order of one payment.
@@ -58,11 +93,13 @@ func (n *Network) paymentOrder(from chain.Address, name string, p Payment) (*ord
 	if p.Asset == "" {
 		return nil, fmt.Errorf("payment %s: %w", name, errNoAsset)
 	}
+
+	parts := []Part{{To: p.To, Asset: p.Asset, Amount: p.Amount, Again: p.Again}}
 	if p.Asset != chain.POS.String() {
-		part := Part{To: p.To, Asset: p.Asset, Amount: p.Amount}
-		return n.dealOrder(from, name, Deal{Parts: []Part{part}, Memo: p.Memo, Fee: p.Fee})
+		return n.dealOrder(from, name, Deal{Parts: parts, Memo: p.Memo, Fee: p.Fee})
 	}
-	return n.newOrder(name, chain.Tx{Kind: chain.TxTransfer, From: from, To: p.To, Amount: p.Amount, Memo: []byte(p.Memo)}, p.Fee)
+	transfer := chain.Tx{Kind: chain.TxTransfer, From: from, To: p.To, Amount: p.Amount, Memo: []byte(p.Memo)}
+	return n.newOrder(name, transfer, p.Fee, paidAgain(parts))
 }
 
 // dealOrder returns the order of a deal. If the deal is a single payment of POS by the sender, it is encoded as a plain
@@ -78,7 +115,7 @@ func (n *Network) dealOrder(from chain.Address, name string, d Deal) (*order, er
 		want = chain.Tx{Kind: chain.TxTransfer, From: from, To: paid[0].To, Amount: paid[0].Amount, Memo: paid[0].Memo}
 	}
 
-	o, err := n.newOrder(name, want, d.Fee)
+	o, err := n.newOrder(name, want, d.Fee, paidAgain(d.Parts))
 	if err != nil {
 		return nil, err
 	}
@@ -104,6 +141,16 @@ func encodeParts(sender chain.Address, parts []Part) (encoded []chain.Part, asse
 		encoded = append(encoded, part)
 	}
 	return encoded, assets, nil
+}
+
+// paidAgain returns the indices of the parts that have Again. [order.check] refuses more parts than a byte can count.
+func paidAgain(parts []Part) (indices []byte) {
+	for i, p := range parts {
+		if p.Again {
+			indices = append(indices, byte(i))
+		}
+	}
+	return indices
 }
 
 var errNoAsset = errors.New("it names no asset: set Asset to POS, or to a full name such as EURB.812.3")
@@ -135,17 +182,41 @@ func (o *order) confirmAssets(ctx context.Context, names *assetNames) error {
 	return nil
 }
 
-// spends is how much POS the order takes from its sender, without the fee.
-func (o *order) spends() (amount uint64) {
-	for _, p := range o.want.Payments() {
-		if p.From == o.want.From && p.Asset == chain.POS {
-			amount += p.Amount
-		}
+// isDealOfRun reports whether the order has the ticket of NAME#i, and not that of its name.
+func (o *order) isDealOfRun() bool { return o.name.Text != "" && o.want.Nonce != o.name.Ticket() }
+
+// tickets returns the tickets that decide the order: that of its name, and that of its deal or else of the first deal.
+func (o *order) tickets() []uint64 {
+	switch {
+	case o.name.Text == "":
+		return []uint64{o.want.Nonce}
+	case o.isDealOfRun():
+		return []uint64{o.name.Ticket(), o.want.Nonce}
 	}
-	return amount
+	return []uint64{o.want.Nonce, o.name.DealTicket(0)}
 }
 
-func affords(account *api.Account, amount, fee uint64) bool {
-	balance := uint64(account.Balance)
-	return amount <= balance && fee <= balance-amount
+// leastFee is the fee for a transaction of the order with this weight. That of a cancellation replaces a pending payment.
+func (o *order) leastFee(v *nameView, weight uint64) uint64 {
+	if o.cancels {
+		return settlement.CancellationFee(client.Fee(v.account), weight, v.ticket(o.want.Nonce).Pending)
+	}
+	return max(o.fee, client.Fee(v.account)*weight)
+}
+
+// isMadeBy reports whether a pending transaction, which may be nil, makes the order's payments.
+func (o *order) isMadeBy(pending *api.Transaction) bool {
+	return pending != nil && settlement.SamePayments(settlement.TxOf(&pending.Tx), &o.want)
+}
+
+// sharesInvoices reports whether a paid invoice that ends the order ends tx too.
+func (o *order) sharesInvoices(tx *chain.Tx) bool { return equivalent(tx, &o.want) }
+
+// isNameless reports whether a transaction lacks the field name, as all of releases up to 0.11.0 do.
+func isNameless(tx *chain.Tx) bool { return len(tx.Name) == 0 }
+
+// cancelsName reports whether a transaction is a cancellation with the field.
+func cancelsName(tx *chain.Tx) bool {
+	field := settlement.FieldOf(tx)
+	return field.Cancels()
 }

@@ -19,8 +19,8 @@ type Payment struct {
 	Memo   string // at most 128 bytes, public; it need not be text
 	Fee    uint64 // 0: the lowest that the network accepts
 
-	// Ticket has no effect: every payment uses the ticket of its name.
-	Ticket bool
+	// Again makes the payment even if its invoice is paid: see [InvoicePaidError]. The name still pays only once.
+	Again bool
 	// Asset is POS or a full name such as EURB.812.3, and Amount is in its base units. It is required.
 	Asset string
 	// For is the account that pays, if it is not the key's own. The account must accept the signature of this key alone;
@@ -37,8 +37,8 @@ type Receipt struct {
 // Errors of [Network.Pay], [Network.PayDeal] and [Network.Send]. Any other error means that the payment was refused or
 // not sent: no node has accepted it from this call, or from an earlier one that the [Network] or the outbox knows of.
 //
-// Such an error says nothing about a request that another process has sent without this outbox. So once a call has
-// returned [ErrOutcomeUnknown], retry until the payment is paid or cancelled, or use [Network.Cancel] before you pay in
+// Such an error says nothing about a request that another process has sent, also an earlier run of this program. So after
+// a crash or an [ErrOutcomeUnknown], retry until the payment is paid or cancelled, or use [Network.Cancel] before you pay in
 // another way.
 var (
 	// ErrOutcomeUnknown means that the payment may have happened, or may still happen. Call Pay again with the same name.
@@ -57,25 +57,27 @@ type EqualPaymentError = settlement.EqualPaymentError
 // TicketUsedError comes with [ErrOtherPayment] and [ErrPaid], and names the transaction that used the name's ticket.
 type TicketUsedError = settlement.TicketUsedError
 
-// UnreadableTicketError comes with [ErrOutcomeUnknown] when the nodes have pruned the transaction that used the name's
-// ticket. Ask a node that has its block.
+// UnreadableTicketError comes with [ErrOutcomeUnknown] when a release up to 0.11.0 has used the name's ticket, and the nodes
+// have pruned that transaction. Ask a node that has its block.
 type UnreadableTicketError = settlement.UnreadableTicketError
 
 // Pay makes a payment once, and returns when it is final. name is its idempotency key: after any error or timeout,
 // retry with the same name, also in another process, and the call continues the same payment. Concurrent calls with one
-// name pay once too. The receipt may be that of an earlier call; [OnEarlier] reports that. box may be nil, and otherwise
-// stores the signed transaction before it is sent.
+// name pay once too. The receipt may be that of an earlier call; [OnEarlier] reports that. box is nil, unless an earlier
+// release has left an [Outbox].
 //
-// Pay refuses a new payment to the paying account itself, on a chain before protocol version 3, or with a name that
+// The chain also pays each invoice once, under whatever name: see [InvoicePaidError].
+//
+// Pay refuses a new payment to the paying account itself, on a chain before protocol version 4, or with a name that
 // [settlement.CheckNewName] refuses. Before the chain's first block, it waits for that block.
 func (n *Network) Pay(ctx context.Context, key keys.PrivateKey, name string, p Payment, box Outbox) (*Receipt, error) {
 	return n.PayWith(ctx, KeySigner(key), name, p, box)
 }
 
 // PayWith is [Network.Pay] with an Ed25519 key that is elsewhere, such as in a KMS or an HSM. The signer gets the whole
-// message, with [crypto.Hash] 0. PayWith stops waiting for the signer when ctx ends. If the signer fails or returns a
-// wrong signature, nothing is stored or sent. A retry resends the stored transaction without asking the signer, unless
-// it must be signed again, as when it has expired or the network has raised its minimum fee.
+// message, with [crypto.Hash] 0. PayWith stops waiting for the signer up to three seconds before the deadline of ctx.
+// If the signer fails or returns a wrong signature, nothing is sent. The signer may be asked for a name that is already paid,
+// and more than once in a call, as when the transaction has expired or the network has raised its minimum fee.
 func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string, p Payment, box Outbox) (*Receipt, error) {
 	key, err := keyOf(signer)
 	if err != nil {
@@ -91,41 +93,24 @@ func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string
 	return n.pay(ctx, key, o, box)
 }
 
-// maxAttempts limits how often a call starts over. Only an outbox that keeps changing reaches it.
-const maxAttempts = 6
-
-// pay pays an order with the ticket of its name. It starts over if the outbox holds the payment under the visible form of
-// the name, or with an ordinary nonce that turns out to have failed.
+// pay pays an order. If the chain is known, it signs and sends at once, and reads the name only after a failure.
 func (n *Network) pay(ctx context.Context, key signingKey, o *order, box Outbox) (*Receipt, error) {
 	if err := o.check(); err != nil {
-		return nil, fmt.Errorf("payment %s: %w", o.name, err)
+		return nil, fmt.Errorf("payment %s: %w", o.name.Text, err)
 	}
 	n.findStaleNodes(ctx)
 
-	name := o.name
-	var failed []byte
-	for range maxAttempts {
-		call := &ticketCall{order: o, key: &key, box: box, failed: failed, net: n, node: n.RetryingNode()}
-		receipt, err := call.run(ctx)
-		if call.withNonce != nil {
-			receipt, err = n.followNonce(ctx, o, box, call.withNonce)
-		}
-
-		switch {
-		case errors.Is(err, errVisibleName):
-			o, failed = n.visibleOrder(o), nil
-		case err != nil:
-			return nil, fmt.Errorf("payment %s: %w", name, err)
-		case receipt == nil:
-			failed = call.withNonce.raw
-		case o.name != name:
-			n.warnOfAlias(ctx, name, o.name, receipt)
-			return receipt, nil
-		default:
-			return receipt, nil
-		}
+	call := &ticketCall{order: o, net: n, key: &key, entry: n.readOutbox(ctx, box, o), view: n.recallChain()}
+	first := call.read
+	if call.entry == nil && call.view != nil && o.admit(call.view) == nil {
+		first = call.sign
 	}
-	return nil, fmt.Errorf("payment %s: %w", name, unknown(errors.New("the outbox keeps changing")))
+
+	receipt, err := call.run(ctx, first)
+	if err != nil {
+		return nil, fmt.Errorf("payment %s: %w", o.name.Text, err)
+	}
+	return receipt, nil
 }
 
 // unknown wraps err in [ErrOutcomeUnknown]: the payment may have happened. Two kinds of error are kept only as text,

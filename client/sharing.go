@@ -55,15 +55,6 @@ type shownTickets struct {
 	tickets map[uint64]*api.Ticket // by number; a ticket that the call has asked for may be missing
 }
 
-func (s shownTickets) anyUsed() bool {
-	for _, ticket := range s.tickets {
-		if ticket.UsedBy != nil {
-			return true
-		}
-	}
-	return false
-}
-
 // submission is a transaction with a ticket, on its way to a shared request.
 type submission struct {
 	raw      []byte
@@ -81,6 +72,7 @@ func newSharing(node func() *client.Client) *sharing {
 	s := &sharing{node: node}
 
 	s.reads.Send = s.readAll
+	s.reads.SendsOne = func() bool { return true } // it replaces three requests
 	s.reads.Patience = gatherTime
 	s.reads.AwaitsWaves = true
 	s.reads.MaxSize = maxSharedTickets
@@ -95,14 +87,17 @@ func newSharing(node func() *client.Client) *sharing {
 	return s
 }
 
-// read reads an account and some of its tickets in one request with concurrent calls. If no other call joins, or if this
-// one may not share, it reads nothing and sets Alone in the result: the caller then makes its own requests.
-func (s *sharing) read(ctx context.Context, account chain.Address, tickets []uint64) (gather.Turn[shownTickets], error) {
+// read reads an account and some of its tickets in one request, which concurrent calls share. The result is zero if this call
+// may not share, or the request has failed. The error means that ctx has ended.
+func (s *sharing) read(ctx context.Context, account chain.Address, tickets []uint64) (shownTickets, error) {
 	s.node().AwaitBackoff(ctx) // the calls that arrive meanwhile then form one group
 	if !s.admits(ctx) {
-		return gather.Turn[shownTickets]{Alone: true}, nil
+		return shownTickets{}, nil
 	}
-	return s.reads.Join(ctx, readKey{account, laneOf(ctx, s.node)}, tickets)
+
+	turn, err := s.reads.Join(ctx, readKey{account, laneOf(ctx, s.node)}, tickets)
+	turn.End()
+	return turn.Result, err
 }
 
 func (s *sharing) readAll(ctx context.Context, key readKey, calls [][]uint64) []shownTickets {
@@ -132,8 +127,8 @@ func (s *sharing) readAll(ctx context.Context, key readKey, calls [][]uint64) []
 	return results
 }
 
-// ticketsIn returns the tickets of an answer by number. If the node has pruned the transaction that used a ticket, and
-// the client has other nodes, that ticket is left out. The call then reads it separately, and so asks those nodes.
+// ticketsIn returns the tickets of an answer by number. If the node has pruned the nameless transaction that used a ticket,
+// and the client has other nodes, that ticket is left out. The call then reads it separately, and so asks those nodes.
 func (s *sharing) ticketsIn(batch *api.TicketBatch) map[uint64]*api.Ticket {
 	tickets := map[uint64]*api.Ticket{}
 	for _, number := range batch.Unused {
@@ -142,7 +137,7 @@ func (s *sharing) ticketsIn(batch *api.TicketBatch) map[uint64]*api.Ticket {
 
 	hasOtherNodes := s.node().NodeCount() > 1
 	for _, record := range batch.Records {
-		isPruned := record.UsedBy != nil && record.UsedBy.Transaction == nil
+		isPruned := record.UsedBy != nil && record.UsedBy.Transaction == nil && record.UsedBy.Tag == ""
 		if !isPruned || !hasOtherNodes {
 			tickets[record.Ticket] = &record
 		}

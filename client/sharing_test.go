@@ -2,13 +2,10 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -96,9 +93,7 @@ func TestSharingPausesForAMinuteAtAReleasedNode(t *testing.T) {
 		node := new(assetNode)
 		s := newSharing(node.client)
 		read := func(ctx context.Context) error {
-			turn, err := s.read(ctx, chain.Address{1}, []uint64{chain.FirstTicket})
-			defer turn.End()
-			time.Sleep(time.Millisecond) // its own request
+			_, err := s.read(ctx, chain.Address{1}, []uint64{chain.FirstTicket})
 			return err
 		}
 
@@ -126,18 +121,4 @@ func TestTheShortestDeadlineShortensAHoldWithinLimits(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestAFileThatCannotBePublishedFailsNoOther(t *testing.T) {
-	t.Parallel()
-	box := DirOutbox(t.TempDir())
-	unreachable := filepath.Join(string(box), "missing", "a")
-
-	results := box.publishAll([]newFile{{unreachable, []byte("other")}, {box.path("b", nil), []byte("signed")}})
-	if !errors.Is(results[0], os.ErrNotExist) || results[1] != nil {
-		t.Errorf("got %v, want an error for the first file only", results)
-	}
-	if got, err := box.Get(t.Context(), "b"); string(got) != "signed" {
-		t.Errorf("the outbox has %q and %v, want the second file", got, err)
-	}
 }

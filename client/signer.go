@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -56,10 +57,20 @@ func keyOf(signer crypto.Signer) (signingKey, error) {
 	return signingKey{address: chain.Address(public), sign: sign, private: local.key}, nil
 }
 
-// signTx returns the encoding of tx with the key's signature or approval.
+// timeToRead is the most that a call keeps back from its signer.
+const timeToRead = 3 * time.Second
+
+// signTx returns the encoding of tx with the key's signature or approval. It abandons a signer shortly before the deadline of
+// ctx, so that the call can still read its name, and need not report an unknown outcome.
 func (k *signingKey) signTx(ctx context.Context, genesis chain.Hash, tx *chain.Tx) ([]byte, error) {
-	if k.private.IsZero() {
-		return settlement.SignFor(ctx, genesis, tx, k.address, k.sign)
+	if !k.private.IsZero() {
+		return settlement.SignWithKey(genesis, tx, k.private)
 	}
-	return settlement.SignWithKey(genesis, tx, k.private)
+
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-min(timeToRead, timeLeft(ctx)/3)))
+		defer cancel()
+	}
+	return settlement.SignFor(ctx, genesis, tx, k.address, k.sign)
 }

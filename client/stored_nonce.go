@@ -15,79 +15,100 @@ import (
 // does not know such a name, so its ticket would pay it a second time. This file follows the stored transaction to its
 // end, and never signs one.
 
-// errOtherNonce means that the outbox holds the name with an ordinary nonce.
-var errOtherNonce = fmt.Errorf("%w: the outbox holds it without a ticket", ErrOutcomeUnknown)
-
 // indexPrefix begins the names under which such an outbox has a copy of each transaction that was sent with it. The
 // first 32 digits of the transaction's ID follow.
 const indexPrefix = "posnet-tx-"
 
-// nonceCall is one call that follows a stored transaction with an ordinary nonce.
-type nonceCall struct {
-	*stored
-	box Outbox
-	net *Network
-
-	wasOpen bool // the call has seen that the payment is not final
-	delay   delay
-}
-
-// followNonce resends s, which box holds for the order's name, until it has ended. It returns neither a receipt nor an
-// error if s has failed: it can never become final, so that the name may take its ticket.
-func (n *Network) followNonce(ctx context.Context, o *order, box Outbox, s *stored) (*Receipt, error) {
-	if !settlement.SamePayments(s.tx, &o.want) {
-		return nil, n.otherPayment(ctx, &o.want, s.tx)
+// followNonce resends the transaction of an outbox until it has ended. If it has failed, it can never become final, and the
+// call continues with the ticket of the name.
+func (c *ticketCall) followNonce(ctx context.Context, entry *outboxEntry) (step, error) {
+	if err := c.checkNonceEntry(ctx, entry.tx); err != nil {
+		return nil, err
+	}
+	state, outcome, err := c.settleNonce(ctx, entry)
+	if err != nil {
+		return nil, unknown(err)
 	}
 
-	call := &nonceCall{stored: s, box: box, net: n}
-	receipt, err := call.run(ctx)
-	return receipt, call.delay.explain(withoutForeignCause(ctx, err))
+	switch {
+	case state == settlement.Failed:
+		c.origin = originFailedNonce
+		c.wasOpen = false // the ticket may have been used long ago
+		return c.read, nil
+	case state == settlement.Cancelled && c.cancels:
+		return nil, nil
+	case state == settlement.Cancelled:
+		return nil, ErrCancelled
+	}
+
+	paid := settlement.Paid(outcome)
+	if c.cancels {
+		return nil, tooLate(paid.Id, paid.Height)
+	}
+	c.receipt = &Receipt{ID: paid.Id, Height: paid.Height}
+	return nil, nil
 }
 
-func (c *nonceCall) run(ctx context.Context) (*Receipt, error) {
+// checkNonceEntry returns an error if the call must not send tx. If the name is cancelled, or is to be, it sends tx only to
+// learn how that has ended: while tx can become final, no ticket stops it.
+func (c *ticketCall) checkNonceEntry(ctx context.Context, tx *chain.Tx) error {
+	id, account, record := tx.ID(), c.view.account, c.view.Own.UsedBy
+	if c.cancels {
+		if found, err := c.net.node.Transaction(ctx, id); err == nil && found.Status == api.Final {
+			return tooLate(id, found.Height)
+		}
+	} else if !settlement.SamePayments(tx, &c.want) {
+		return c.net.otherPayment(ctx, &c.want, tx)
+	}
+
+	stillOpen := errors.New("the outbox holds it without a ticket: use 'posnet tx cancel " + id.String() + "'")
+	switch {
+	case tx.From == account.Address && (account.Nonce >= tx.Nonce || client.Expired(account, tx.ValidUntil)):
+		return nil
+	case c.cancels:
+		return stillOpen
+	case record != nil && record.Tag != "":
+		return unknown(fmt.Errorf("its name is cancelled, but %w", stillOpen))
+	}
+	return nil
+}
+
+// settleNonce returns how the transaction has ended, once the nodes have been checked for losses.
+func (c *ticketCall) settleNonce(ctx context.Context, entry *outboxEntry) (settlement.State, *api.Outcome, error) {
 	for {
 		seen := c.net.survey.mark()
-		state, outcome, err := c.settle(ctx)
+		state, outcome, err := c.resendNonce(ctx, entry)
 		if err != nil {
-			return nil, unknown(err)
+			return "", nil, err
 		}
+
 		if state == settlement.Failed {
 			c.net.survey.askAll(ctx) // a loss revives the transaction, so answers of the last minute do not suffice
 		}
-
-		switch {
-		case c.net.survey.outdates(ctx, seen): // a recovery may have undone this outcome: ask again
-			continue
-		case state == settlement.Cancelled:
-			return nil, ErrCancelled
-		case state == settlement.Failed:
-			return nil, nil
+		if !c.net.survey.outdates(ctx, seen) {
+			return state, outcome, nil
 		}
-
-		paid := settlement.Paid(outcome)
-		receipt := Receipt{ID: paid.Id, Height: paid.Height}
-		if !c.wasOpen {
-			reportEarlier(ctx, receipt)
-		}
-		return &receipt, nil
 	}
 }
 
-// settle sends the transaction until it is final, cancelled or failed. After an error its outcome is unknown, also after a
-// refusal: the outbox does not record whether a node has accepted it earlier.
-func (c *nonceCall) settle(ctx context.Context) (settlement.State, *api.Outcome, error) {
+// resendNonce sends the transaction until it is final, cancelled or failed. After an error its outcome is unknown, also after
+// a refusal: the outbox does not record whether a node has accepted it earlier. Only a paid invoice ends it for good.
+func (c *ticketCall) resendNonce(ctx context.Context, entry *outboxEntry) (settlement.State, *api.Outcome, error) {
 	node := c.net.RetryingNode()
-	outcome, err := node.Put(ctx, c.raw, 0)
+	outcome, err := node.Put(ctx, entry.raw, 0)
 	for {
 		c.delay.note(outcome)
+		_, isPaid := client.PaidAt(err)
 		switch {
+		case isPaid:
+			return settlement.Failed, nil, nil
 		case client.NotAccepted(err):
 			return "", nil, fmt.Errorf("the outbox holds transaction %s, which has no ticket and is not signed again; repeat the call "+
-				"until it is final or has expired, or cancel it with 'posnet tx cancel': %w", c.tx.ID(), err)
+				"until it is final or has expired, or cancel it with 'posnet tx cancel': %w", entry.tx.ID(), err)
 		case err != nil && (!client.Garbled(err) || ctx.Err() != nil):
 			return "", nil, err
 		case err == nil:
-			state, err := c.judge(ctx, outcome)
+			state, err := c.net.judgeNonce(ctx, entry, outcome)
 			if err != nil || !state.Open() {
 				return state, outcome, err
 			}
@@ -97,16 +118,16 @@ func (c *nonceCall) settle(ctx context.Context) (settlement.State, *api.Outcome,
 		if ctx.Err() != nil {
 			return "", nil, fmt.Errorf("it is not final yet: %w", context.Cause(ctx))
 		}
-		outcome, err = node.Poll(ctx, c.raw)
+		outcome, err = node.Poll(ctx, entry.raw)
 	}
 }
 
-// judge applies docs/client-rules.md, "Outcomes".
-func (c *nonceCall) judge(ctx context.Context, outcome *api.Outcome) (settlement.State, error) {
+// judgeNonce applies docs/client-rules.md, "Outcomes".
+func (n *Network) judgeNonce(ctx context.Context, entry *outboxEntry, outcome *api.Outcome) (settlement.State, error) {
 	if outcome.Status == api.OutcomeExpired {
 		// If the nonce is used by now, an equal payment may have been sent in place of this one. So ask again.
-		account, err := c.net.RetryingNode().Account(ctx, c.tx.From, false)
-		if err != nil || account.Nonce >= c.tx.Nonce {
+		account, err := n.RetryingNode().Account(ctx, entry.tx.From, false)
+		if err != nil || account.Nonce >= entry.tx.Nonce {
 			return settlement.Sent, err
 		}
 	}
@@ -115,9 +136,9 @@ func (c *nonceCall) judge(ctx context.Context, outcome *api.Outcome) (settlement
 	// fee, which has the same expiry.
 	var known settlement.Evidence
 	if by := outcome.By; by != nil && outcome.Status == api.OutcomeReplaced {
-		known.OtherPayment = !settlement.SameExpiry(c.tx, settlement.TxOf(&by.Tx)) && isIndexed(ctx, c.box, by.Id)
+		known.OtherPayment = !settlement.SameExpiry(entry.tx, settlement.TxOf(&by.Tx)) && isIndexed(ctx, entry.box, by.Id)
 	}
-	return settlement.Sent.After(c.tx, outcome, known)
+	return settlement.Sent.After(entry.tx, outcome, known)
 }
 
 func isIndexed(ctx context.Context, box Outbox, id chain.Hash) bool {
@@ -127,14 +148,4 @@ func isIndexed(ctx context.Context, box Outbox, id chain.Hash) bool {
 	}
 	signed, err := chain.DecodeTx(raw)
 	return err == nil && signed.Tx.ID() == id
-}
-
-// refuseCancellation returns the error of cancelling a name that the outbox holds with an ordinary nonce, which no
-// ticket can stop.
-func (n *Network) refuseCancellation(ctx context.Context, s *stored) error {
-	id := s.tx.ID()
-	if found, err := n.node.Transaction(ctx, id); err == nil && found.Status == api.Final {
-		return tooLate(&TicketUsedError{ID: id, Height: found.Height})
-	}
-	return errors.New("the outbox holds it without a ticket: use 'posnet tx cancel " + id.String() + "'")
 }

@@ -72,7 +72,7 @@ func TestAWrongFieldOfAPaymentIsNamed(t *testing.T) {
 		row.change(&p)
 		deal := client.Deal{For: o.from, Fee: p.Fee, Parts: []client.Part{{To: p.To, Asset: p.Asset, Amount: p.Amount, Memo: p.Memo}}}
 
-		c.expect(row.text, errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "a", p, o.newOutbox())))
+		c.expect(row.text, errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "a", p, nil)))
 		c.expect(row.text, errorOf(o.net.PayDeal(t.Context(), client.KeySigner(o.solo.Faucet), "a", deal, nil)))
 		c.expect(row.text, errorOf(o.net.Propose(t.Context(), "a", deal, 0)))
 	}
@@ -114,24 +114,13 @@ func TestAnUnsetOrNegativeArgumentIsNamed(t *testing.T) {
 	o.expectNothingSent()
 }
 
-func TestACancelledNameGetsAWarningOnlyIfItIsPaidToo(t *testing.T) {
-	o, c := newOffice(t), newComplaints(t)
-	o.commit(o.cancellation("a"))
-	c.expect("", errorOf(o.net.Lookup(t.Context(), o.from, "a")))
-	expectOnly(t, errorOf(o.pay("a", nil)), client.ErrCancelled)
-	c.expect("", nil)
-
-	o.commit(o.payment("a#1", 1))
-	c.expect("status=paid", errorOf(o.pay("a", nil)))
-}
-
 func TestAKeyThatLacksItsAccountIsToldTheArgument(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	approver := httpapitest.Key(31)
 
 	_, err := o.net.Pay(t.Context(), approver, "a", wage, nil)
-	expectRefusal(t, err, "the account "+chain.Address(approver.Public()).String(), "set For")
+	expectRefusal(t, err, chain.Address(approver.Public()).String(), "set For")
 	_, err = o.net.Approve(t.Context(), client.KeySigner(approver), o.file("a"), client.ApproveOptions{})
 	expectRefusal(t, err, o.from.String(), "ApproveOptions.For")
 }

@@ -31,7 +31,7 @@ func TestTheErrorOfAnotherCallIsNotTheResultOfACallThatWaits(t *testing.T) {
 	inAsset := client.Payment{To: wage.To, Amount: 1, Asset: "EURB.1.0"}
 	calls := map[string]func(context.Context, *office, crypto.Signer) error{
 		"a payment waits for its signer": func(ctx context.Context, o *office, signer crypto.Signer) error {
-			_, err := o.net.PayWith(ctx, signer, "wage", wage, o.newOutbox())
+			_, err := o.net.PayWith(ctx, signer, "wage", wage, nil)
 			return err
 		},
 		"a cancellation waits for its signer": func(ctx context.Context, o *office, signer crypto.Signer) error {

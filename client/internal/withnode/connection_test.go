@@ -27,7 +27,7 @@ type mounted struct {
 }
 
 func mount(t *testing.T) *mounted {
-	m := &mounted{t: t, solo: httpapitest.NewVersion3(t), tokens: httpapitest.Tokens("first"), dir: t.TempDir()}
+	m := &mounted{t: t, solo: newChain(t), tokens: httpapitest.Tokens("first"), dir: t.TempDir()}
 	server, err := httpapi.New(eager{m.solo}, httpapi.Options{PrivateChain: true, Tokens: m.tokens})
 	expectError(t, err, nil)
 	web := httptest.NewTLSServer(server.Handler())

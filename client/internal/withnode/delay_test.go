@@ -61,8 +61,8 @@ func TestAnUnknownOutcomeHasTheLastReasonOfANode(t *testing.T) {
 		"a file": func(ctx context.Context, o *office) (*client.Receipt, error) {
 			return o.net.Send(ctx, o.file("wages"))
 		},
-		"an alias": func(ctx context.Context, o *office) (*client.Receipt, error) {
-			o.submit(o.payment("wages#1", wage.Amount))
+		"the transaction of another machine": func(ctx context.Context, o *office) (*client.Receipt, error) {
+			o.submit(o.named("wages", wage.Amount))
 			return o.net.Pay(ctx, o.solo.Faucet, "wages", wage, nil)
 		},
 		"a cancellation": func(ctx context.Context, o *office) (*client.Receipt, error) {

@@ -2,6 +2,8 @@ package withnode_test
 
 import (
 	"context"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"testing"
 
@@ -25,11 +27,11 @@ func TestOnlyARepeatedCallReportsAnEarlierPayment(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	key := o.solo.Faucet
-	oldBox, newBox, file := o.holding("nonce", o.withNonce(1)), o.newOutbox(), o.file("file")
+	oldBox, file := o.holding("nonce", o.withNonce(1)), o.file("file")
 
 	for _, call := range []func(context.Context) (*client.Receipt, error){
 		func(ctx context.Context) (*client.Receipt, error) { return o.net.Pay(ctx, key, "nonce", wage, oldBox) },
-		func(ctx context.Context) (*client.Receipt, error) { return o.net.Pay(ctx, key, "ticket", wage, newBox) },
+		func(ctx context.Context) (*client.Receipt, error) { return o.net.Pay(ctx, key, "ticket", wage, nil) },
 		func(ctx context.Context) (*client.Receipt, error) { return o.net.Send(ctx, file) },
 		func(ctx context.Context) (*client.Receipt, error) {
 			return o.net.PayDeal(ctx, client.KeySigner(key), "deal", o.deal(), nil)
@@ -40,16 +42,31 @@ func TestOnlyARepeatedCallReportsAnEarlierPayment(t *testing.T) {
 	}
 }
 
-func TestAnAliasIsEarlierOnlyIfItWasFinal(t *testing.T) {
+func TestThePaymentOfAnotherMachineIsEarlierOnlyIfItWasFinal(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.commit(o.payment("final#1", wage.Amount))
-	o.submit(o.payment("pending#1", wage.Amount))
+	o.commit(o.named("final", wage.Amount))
+	o.submit(o.named("pending", wage.Amount))
 	o.forgeFirst.Store(true)
 
-	for name, want := range map[string]bool{"final": true, "pending": false} {
-		expectEarlier(t, want, func(ctx context.Context) (*client.Receipt, error) {
-			return o.net.Pay(ctx, o.solo.Faucet, name, wage, o.newOutbox())
-		})
-	}
+	expectEarlier(t, false, func(ctx context.Context) (*client.Receipt, error) {
+		return o.net.Pay(ctx, o.solo.Faucet, "pending", wage, nil)
+	})
+	expectEarlier(t, true, func(ctx context.Context) (*client.Receipt, error) {
+		return o.net.Pay(ctx, o.solo.Faucet, "final", wage, nil)
+	})
+}
+
+func TestAPaymentWhoseAnswerIsLostIsNotEarlier(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	must(o.pay("first", nil))
+	o.answerSubmissions(func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+		node.ServeHTTP(httptest.NewRecorder(), r)
+		_, _ = w.Write([]byte("the page of a proxy"))
+	})
+
+	expectEarlier(t, false, func(ctx context.Context) (*client.Receipt, error) {
+		return o.net.Pay(ctx, o.solo.Faucet, "second", wage, nil)
+	})
 }

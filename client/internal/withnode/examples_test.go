@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/keys"
@@ -29,7 +28,7 @@ func TestTheExamplesOfPackageClientPrintWhatTheySay(t *testing.T) {
 		name := string(match[1])
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			solo := httpapitest.NewVersion3(t)
+			solo := newChain(t)
 			web := httptest.NewServer(must(httpapi.New(eager{solo}, httpapi.Options{})).Handler())
 			defer web.Close()
 

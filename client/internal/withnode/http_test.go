@@ -30,6 +30,6 @@ func TestAllRequestsPassThroughTheProgramsHTTPClient(t *testing.T) {
 	opts := client.Options{Nodes: []string{"http://127.0.0.1:0"}, HTTP: &http.Client{Transport: inProcess{node}}}
 	o.net = must(client.ConnectWith(t.Context(), opts))
 
-	must(o.pay("wage", o.newOutbox()))
+	must(o.pay("wage", nil))
 	o.expectPaid(wage.Amount)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 func TestLookupSaysWhatHasBecomeOfAName(t *testing.T) {
@@ -19,18 +20,35 @@ func TestLookupSaysWhatHasBecomeOfAName(t *testing.T) {
 		return client.NameState{Status: status, Name: name, ID: id, Height: block.Height, Time: block.Time.Time}
 	}
 
-	pruned := final(client.StatusUnknown, "pruned", o.payment("pruned", 1))
+	nameless := final(client.StatusUnknown, "pruned, nameless", o.payment("pruned, nameless", 1))
+	nameless.Time, nameless.Reason = time.Time{}, (&client.UnreadableTicketError{ID: nameless.ID, Height: nameless.Height}).Error()
+	pruned := final(client.StatusPaid, "pruned", o.named("pruned", 1))
 	pruned.Time = time.Time{}
 	o.solo.Prune(o.solo.Forge())
-	o.commit(o.cancellation("both"))
+
+	o.commit(o.cancellation("old run"))
+	oldRun := final(client.StatusUnknown, "old run#1", o.payment("old run#1", 1))
+	oldRun.Reason = settlement.ErrNamelessRun.Error()
+
+	o.commit(o.run("whole", 2)[0])
+	o.commit(o.run("stopped", 2)[0])
+	stop := o.cancellation("stopped")
+	o.name("stopped").SetCancellation(stop)
+	stopped := final(client.StatusPartlyPaid, "stopped", stop)
+	stopped.Stopped = true
+
 	states := map[string]client.NameState{
-		"unused":    {Status: client.StatusUnused, Name: "unused"},
-		"pruned":    pruned,
-		"paid":      final(client.StatusPaid, "paid", o.payment("paid", 1)),
-		"wages":     final(client.StatusPaid, "wages#1", o.payment("wages#1", 1)),
-		"both":      final(client.StatusPaid, "both#1", o.payment("both#1", 1)),
-		"withdrawn": final(client.StatusCancelled, "withdrawn", o.cancellation("withdrawn")),
-		"waiting\r": {Status: client.StatusPending, Name: "waiting", ID: o.submit(o.payment("waiting", 1))},
+		"unused":           {Status: client.StatusUnused, Name: "unused"},
+		"pruned, nameless": nameless,
+		"pruned":           pruned,
+		"old run":          oldRun,
+		"stopped":          stopped,
+		"paid":             final(client.StatusPaid, "paid", o.named("paid", 1)),
+		"nameless\r":       final(client.StatusPaid, "nameless\r", o.payment("nameless\r", 1)),
+		"half":             final(client.StatusPartlyPaid, "half", o.run("half", 2)[1]),
+		"whole":            final(client.StatusPaid, "whole", o.run("whole", 2)[1]),
+		"withdrawn":        final(client.StatusCancelled, "withdrawn#1", o.cancellation("withdrawn#1")),
+		"waiting":          {Status: client.StatusPending, Name: "waiting", ID: o.submit(o.named("waiting", 1))},
 	}
 
 	for name, want := range states {
@@ -39,28 +57,6 @@ func TestLookupSaysWhatHasBecomeOfAName(t *testing.T) {
 		}
 	}
 	o.expectNothingSent()
-}
-
-func TestLookupPrefersPaidToUnknownToPendingToCancelled(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	o.commit(o.payment("a", 1))
-	o.commit(o.payment("b#1", 1))
-	o.solo.Prune(o.solo.Forge())
-	o.commit(o.payment("a#1", 1))
-	o.commit(o.cancellation("c"))
-	o.commit(o.cancellation("d"))
-	o.commit(o.payment("d#1", 1))
-	o.submit(o.payment("b", 1))
-	o.submit(o.payment("c#1", 1))
-
-	for name, want := range map[string]client.Status{
-		"a": client.StatusPaid, "b": client.StatusUnknown, "c": client.StatusPending, "d ": client.StatusPaid,
-	} {
-		if got := o.lookup(name); got.Status != want {
-			t.Errorf("%q is %+v, want %s", name, got, want)
-		}
-	}
 }
 
 func TestLookupNeverCallsANameUnusedThatItCannotRead(t *testing.T) {
@@ -87,24 +83,18 @@ func (o *office) commitDeal(name string, payments int) {
 	o.solo.Commit(o.solo.Approve(tx, httpapitest.Signer{Key: o.solo.Faucet}))
 }
 
-func TestLookupCallsARunPaidOnlyIfItsLastDealIs(t *testing.T) {
+func TestATransactionThatANodeMayHaveIsPendingUntilItExpires(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	for _, name := range []string{"one deal", "half#1", "whole#1", "whole#2", "stopped#1", "running#1"} {
-		o.commitDeal(name, chain.MaxParts)
-	}
-	o.commitDeal("whole#3", 30)
-	o.commitDeal("short#1", 30)
-	o.commit(o.cancellation("stopped#2"))
-	o.submit(o.payment("running#2", 1))
+	tx := o.named("wages", wage.Amount)
+	tx.ValidUntil = o.solo.Tip() + 1
+	o.answerSubmissions(o.withholding, refusing(chain.RefusedBalance))
+	expectOnly(t, errorOf(o.net.Send(t.Context(), o.fileOf("wages", tx))), client.ErrOutcomeUnknown)
 
-	for name, want := range map[string]client.Status{
-		"one deal": client.StatusPaid, "whole": client.StatusPaid, "short": client.StatusPaid, "half#1": client.StatusPaid,
-		"half": client.StatusPartlyPaid, "half\r": client.StatusPartlyPaid,
-		"stopped": client.StatusPartlyPaid, "running": client.StatusPartlyPaid, "one deal#1": client.StatusUnused,
-	} {
-		if got := o.lookup(name); got.Status != want {
-			t.Errorf("%q is %+v, want %s", name, got, want)
+	for _, want := range []client.Status{client.StatusPending, client.StatusUnused} {
+		if got := o.lookup("wages"); got.Status != want {
+			t.Errorf("after block %d it is %+v, want %s", o.solo.Tip(), got, want)
 		}
+		o.solo.Forge()
 	}
 }

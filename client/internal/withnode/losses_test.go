@@ -39,7 +39,7 @@ func TestLossesComeFromTheNodeThatHasTheMost(t *testing.T) {
 	want := api.Losses{{Recovery: chain.Sum([]byte("a recovery")), FirstHeight: 4, EmptyUntil: 9}}
 
 	var net *client.Network
-	net = twoNodes(t, httpapitest.NewVersion3(t), func(w http.ResponseWriter, _ *http.Request) {
+	net = twoNodes(t, newChain(t), func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set(api.HeaderGenesisHash, net.Genesis().String())
 		w.Header().Set(api.HeaderLosses, want.Mark().String())
 		w.Header().Set("Content-Type", "application/json")
@@ -54,7 +54,7 @@ func TestLossesComeFromTheNodeThatHasTheMost(t *testing.T) {
 func TestAllNodesAreAskedOnceBeforePayingAndOnceAboutEarlierPayments(t *testing.T) {
 	t.Parallel()
 	var surveys atomic.Int64
-	solo := httpapitest.NewVersion3(t)
+	solo := newChain(t)
 	net := twoNodes(t, solo, func(w http.ResponseWriter, r *http.Request) {
 		surveys.Add(1)
 		must(httpapi.New(solo, httpapi.Options{})).Handler().ServeHTTP(w, r)
@@ -70,8 +70,8 @@ func TestAllNodesAreAskedOnceBeforePayingAndOnceAboutEarlierPayments(t *testing.
 
 // withRecovery connects to the office's chain, and to a branch of it whose recovery has undone all transactions. That
 // node's proxy fails until the returned flag is set.
-func (o *office) withRecovery() (recovered *httpapitest.Solo, isUp *atomic.Bool) {
-	recovered, isUp = httpapitest.NewVersion3(o.t), new(atomic.Bool)
+func (o *office) withRecovery(recovered *httpapitest.Solo) (isUp *atomic.Bool) {
+	isUp = new(atomic.Bool)
 	recovered.Losses = api.Losses{{Recovery: chain.Sum([]byte("a recovery")), FirstHeight: 2, EmptyUntil: 2}}
 	node := must(httpapi.New(eager{recovered}, httpapi.Options{})).Handler()
 
@@ -87,13 +87,14 @@ func (o *office) withRecovery() (recovered *httpapitest.Solo, isUp *atomic.Bool)
 	o.t.Cleanup(second.Close)
 	o.net = must(client.Connect(o.t.Context(), first.URL, second.URL))
 	o.t.Cleanup(o.net.Close)
-	return recovered, isUp
+	return isUp
 }
 
 func TestANodeThatWasDownStopsNoPaymentAndRevealsItsLossAtOnce(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	recovered, isUp := o.withRecovery()
+	recovered := newChain(t)
+	isUp := o.withRecovery(recovered)
 	box := o.holding("nonce", o.withNonce(1))
 	payBoth := func() {
 		must(o.pay("nonce", box))
@@ -113,7 +114,7 @@ func TestANodeThatWasDownStopsNoPaymentAndRevealsItsLossAtOnce(t *testing.T) {
 func TestALossRevivesAStoredNonceThatWasReplaced(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	_, isUp := o.withRecovery()
+	isUp := o.withRecovery(newChain(t))
 	o.solo.Commit(o.solo.Transfer(1, 9))
 	must(o.pay("earlier", nil))
 
@@ -123,9 +124,38 @@ func TestALossRevivesAStoredNonceThatWasReplaced(t *testing.T) {
 	expectReceipt(t, receipt, err, tx.ID())
 }
 
+func TestAnInvoiceWhosePaymentIsLostIsOpenAgain(t *testing.T) {
+	t.Parallel()
+	for name, call := range map[string]func(o *office) error{
+		"Pay":     func(o *office) error { return errorOf(o.net.Pay(o.t.Context(), o.solo.Faucet, "second", rent, nil)) },
+		"Propose": func(o *office) error { return errorOf(o.net.Propose(o.t.Context(), "second", o.dealOf(rent), 0)) },
+	} {
+		o := newOffice(t)
+		isUp := o.withRecovery(newChain(t))
+		must(o.net.Pay(t.Context(), o.solo.Faucet, "first", rent, nil))
+
+		isUp.Store(true)
+		if err := call(o); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestALossOfTheSwitchToVersion4IsNoticedBeforeSigning(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	isUp := o.withRecovery(httpapitest.NewVersion3(t))
+	must(o.pay("first", nil))
+	isUp.Store(true)
+	must(o.net.Losses(t.Context()))
+
+	signer := stuckSigner{client.KeySigner(o.solo.Faucet), func() { t.Error("the signer was asked") }}
+	expectRefusal(t, errorOf(o.net.PayWith(t.Context(), signer, "second", wage, nil)), "--upgrade 4@HEIGHT")
+}
+
 func TestACancelledCallDoesNotHideALossFromLaterCalls(t *testing.T) {
 	t.Parallel()
-	solo := httpapitest.NewVersion3(t)
+	solo := newChain(t)
 	var asked atomic.Bool
 	net := twoNodes(t, solo, func(http.ResponseWriter, *http.Request) { asked.Store(true) })
 
@@ -143,7 +173,7 @@ func TestACancelledCallDoesNotHideALossFromLaterCalls(t *testing.T) {
 
 func TestFollowersEndWithTheFirstLostHeightAndTheCursorAtWhichToResume(t *testing.T) {
 	t.Parallel()
-	node := must(httpapi.New(httpapitest.NewVersion3(t), httpapi.Options{})).Handler()
+	node := must(httpapi.New(newChain(t), httpapi.Options{})).Handler()
 	net := connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !r.URL.Query().Has("cursor") {
 			node.ServeHTTP(w, r)

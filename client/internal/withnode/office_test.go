@@ -2,8 +2,12 @@ package withnode_test
 
 import (
 	"errors"
+	"fmt"
+	"io"
+	"maps"
 	"net/http"
-	"path/filepath"
+	"net/http/httptest"
+	"path"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -26,12 +30,23 @@ type office struct {
 	net  *client.Network
 	from chain.Address
 
-	submissions atomic.Int64
-	forgeFirst  atomic.Bool // a block precedes each submission
-	hideTickets atomic.Bool
+	submissions  atomic.Int64
+	forgeFirst   atomic.Bool // a block precedes each submission
+	hideTickets  atomic.Bool
+	onSubmission atomic.Pointer[answerer] // nil: the node answers
 }
 
-func newOffice(t *testing.T) *office { return officeOn(t, httpapitest.NewVersion3(t)) }
+// answerer answers a request in place of a node.
+type answerer func(w http.ResponseWriter, r *http.Request, node http.Handler)
+
+// newChain has protocol version 4, and one empty block.
+func newChain(t testing.TB) *httpapitest.Solo {
+	solo := httpapitest.New(t)
+	solo.UpgradeToVersion4()
+	return solo
+}
+
+func newOffice(t *testing.T) *office { return officeOn(t, newChain(t)) }
 
 func officeOn(t *testing.T, solo *httpapitest.Solo) *office {
 	o := &office{t: t, solo: solo, from: solo.Faucet.Public()}
@@ -42,6 +57,10 @@ func officeOn(t *testing.T, solo *httpapitest.Solo) *office {
 			o.submissions.Add(1)
 			if o.forgeFirst.Load() {
 				solo.Forge()
+			}
+			if instead := o.onSubmission.Load(); instead != nil {
+				(*instead)(w, r, node)
+				return
 			}
 		case strings.Contains(r.URL.Path, "/tickets"):
 			if o.hideTickets.Load() {
@@ -55,9 +74,50 @@ func officeOn(t *testing.T, solo *httpapitest.Solo) *office {
 	return o
 }
 
+// answerSubmissions gives the next submissions to these answerers, one each, and later ones to the node.
+func (o *office) answerSubmissions(answerers ...answerer) {
+	var count atomic.Int64
+	o.onSubmission.Store(new(answerer(func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+		if i := int(count.Add(1)) - 1; i < len(answerers) {
+			answerers[i](w, r, node)
+			return
+		}
+		node.ServeHTTP(w, r)
+	})))
+}
+
+// invent answers with a body, and with the headers of the node.
+func invent(w http.ResponseWriter, r *http.Request, node http.Handler, status int, body string) {
+	answer := httptest.NewRecorder()
+	node.ServeHTTP(answer, httptest.NewRequestWithContext(r.Context(), http.MethodGet, "/api/v1/status", http.NoBody))
+	maps.Copy(w.Header(), answer.Header())
+	w.Header().Del("Content-Length")
+	w.WriteHeader(status)
+	_, _ = io.WriteString(w, body)
+}
+
+// withholding calls a transaction pending, as a node does that is cut off and then restarts.
+func (o *office) withholding(w http.ResponseWriter, r *http.Request, node http.Handler) {
+	invent(w, r, node, http.StatusOK, fmt.Sprintf(`{"id":%q,"status":"pending","height":%d}`, path.Base(r.URL.Path), o.solo.Tip()))
+}
+
+func refusing(code chain.RefusalCode) answerer {
+	return func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+		invent(w, r, node, http.StatusUnprocessableEntity, fmt.Sprintf(`{"error":{"code":%q,"message":"no"}}`, code))
+	}
+}
+
+// overtakenBy lets another machine make a transaction final, and then the node answer.
+func (o *office) overtakenBy(tx *chain.Tx) answerer {
+	return func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+		o.commit(tx)
+		node.ServeHTTP(w, r)
+	}
+}
+
 func (o *office) ticket(name string) uint64 { return must(chain.TicketFor(o.net.Genesis(), name)) }
 
-// payment is a transfer to the mill with the ticket of a name.
+// payment is a nameless transfer to the mill with the ticket of a name, as release 0.11.0 signed it.
 func (o *office) payment(name string, amount uint64) *chain.Tx {
 	return &chain.Tx{
 		Kind: chain.TxTransfer, From: o.from, To: wage.To, Amount: amount,
@@ -65,6 +125,28 @@ func (o *office) payment(name string, amount uint64) *chain.Tx {
 	}
 }
 
+func (o *office) name(text string) settlement.Name { return settlement.NameOf(o.net.Genesis(), text) }
+
+// named is [office.payment] with the field.
+func (o *office) named(name string, amount uint64) *chain.Tx {
+	tx := o.payment(name, amount)
+	o.name(name).SetSingle(tx, nil)
+	return tx
+}
+
+// run returns the deals of a run with the field, each of which pays the wage.
+func (o *office) run(name string, count int) (deals []*chain.Tx) {
+	for range count {
+		deals = append(deals, o.payment(name, wage.Amount))
+	}
+	content := settlement.RunContent(deals)
+	for i, deal := range deals {
+		o.name(name).SetDeal(deal, i, count, content, nil)
+	}
+	return deals
+}
+
+// cancellation is nameless.
 func (o *office) cancellation(name string) *chain.Tx {
 	return settlement.TicketCancellation(o.from, o.ticket(name), o.solo.Tip()+100, 1000)
 }
@@ -82,9 +164,13 @@ func (o *office) commit(tx *chain.Tx) chain.Hash {
 	return tx.ID()
 }
 
-// file is a complete file with the wage.
+// file is a complete file with the wage, as release 0.11.0 proposed it.
 func (o *office) file(name string) *approval.File {
-	tx := o.payment(name, wage.Amount)
+	return o.fileOf(name, o.payment(name, wage.Amount))
+}
+
+func (o *office) fileOf(name string, unsigned *chain.Tx) *approval.File {
+	tx := new(*unsigned)
 	tx.Fee *= tx.Weight(1)
 	file := must(approval.New(o.net.Genesis(), tx))
 	file.Name = name
@@ -111,10 +197,6 @@ func (o *office) approve(file *approval.File) error {
 
 func (o *office) lookup(name string) *client.NameState {
 	return must(o.net.Lookup(o.t.Context(), o.from, name))
-}
-
-func (o *office) newOutbox() client.DirOutbox {
-	return client.DirOutbox(filepath.Join(o.t.TempDir(), "outbox"))
 }
 
 // withNonce is the wage with an ordinary nonce, as an outbox of release 0.10.0 can hold it.

@@ -1,125 +1,22 @@
 package withnode_test
 
 import (
-	"context"
 	"crypto/ecdsa"
 	"crypto/ed25519"
 	"crypto/elliptic"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
-
-func TestOneOfSeveralWritersReplacesAValueOfADirOutbox(t *testing.T) {
-	t.Parallel()
-	box := client.DirOutbox(filepath.Join(t.TempDir(), "new"))
-	var old []byte
-	for round := range 3 {
-		seen := make([]string, 8)
-		var writers sync.WaitGroup
-		for i := range seen {
-			writers.Go(func() {
-				err := box.Put(t.Context(), "order", fmt.Append(nil, round, i), old)
-				now, errGet := box.Get(t.Context(), "order")
-				if err := errors.Join(err, errGet); err != nil {
-					t.Error(err)
-				}
-				seen[i] = string(now)
-			})
-		}
-		writers.Wait()
-
-		for _, value := range seen {
-			if value != seen[0] || value == string(old) {
-				t.Fatalf("after %q the writers read %q", old, seen)
-			}
-		}
-		old = []byte(seen[0])
-	}
-}
-
-func TestADirOutboxStoresNothingThatItWouldNotRead(t *testing.T) {
-	t.Parallel()
-	box := client.DirOutbox(t.TempDir())
-	large := make([]byte, 4<<20+1)
-	if err := box.Put(t.Context(), "large", large, nil); err == nil {
-		t.Error("a value above the limit is stored")
-	}
-
-	if err := os.WriteFile(filepath.Join(string(box), "large"), large, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := box.Get(t.Context(), "large"); err == nil {
-		t.Error("a file above the limit is read")
-	}
-}
-
-func TestADirOutboxKeepsAllNamesApartAndInside(t *testing.T) {
-	t.Parallel()
-	parent := t.TempDir()
-	box := client.DirOutbox(filepath.Join(parent, "box"))
-	long := strings.Repeat("ü", 300)
-	names := []string{"a", "A", "%41", "../a", "a/b", ".", "..", "a\x00", long, long + "x"}
-	for _, name := range names {
-		if err := box.Put(t.Context(), name, []byte(name), nil); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	for _, name := range names {
-		if got, err := box.Get(t.Context(), name); err != nil || string(got) != name {
-			t.Errorf("%q has %q, %v", name, got, err)
-		}
-	}
-	if files, _ := os.ReadDir(parent); len(files) != 1 {
-		t.Errorf("files outside the outbox: %v", files)
-	}
-}
-
-// oneSlot is the outbox of one order.
-type oneSlot struct {
-	signed []byte
-	strict bool // it refuses names that it does not know
-}
-
-func (o *oneSlot) Get(_ context.Context, name string) ([]byte, error) {
-	if o.strict && name != "order" {
-		return nil, errors.New("no such order")
-	}
-	return o.signed, nil
-}
-
-func (o *oneSlot) Put(_ context.Context, name string, signed, _ []byte) error {
-	if o.strict && name != "order" {
-		return errors.New("no such order")
-	}
-	o.signed = signed
-	return nil
-}
-
-func TestAnOutboxWithRoomForOneNamePaysOnce(t *testing.T) {
-	t.Parallel()
-	for _, strict := range []bool{false, true} {
-		solo, net := connect(t)
-		box := &oneSlot{strict: strict}
-		for range 2 {
-			payment := client.Payment{To: solo.Spare, Asset: "POS", Amount: 1000}
-			if _, err := net.Pay(t.Context(), solo.Faucet, "order", payment, box); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if got := balance(t, solo, solo.Spare); got != 1000 {
-			t.Errorf("strict %t: %d were paid, not 1000 once", strict, got)
-		}
-	}
-}
 
 // Releases since 4ce9d12 store the signed encoding, and the example shop keeps it in a file of the payment's name.
 func TestAPaymentThatAnEarlierReleaseStoredIsResent(t *testing.T) {
@@ -155,23 +52,127 @@ func TestPayWithTakesEd25519SignersOnly(t *testing.T) {
 	}
 }
 
-// unflushed is an outbox whose disk is full: it has the value in memory only.
-type unflushed struct{ oneSlot }
+func TestADirOutboxReadsTheFileOfEachNameAndNoOther(t *testing.T) {
+	t.Parallel()
+	dir, long := t.TempDir(), strings.Repeat("ü", 300)
+	files := map[string]string{
+		"a": "a", "A": "%41", "%41": "%2541", "../a": "%2e%2e%2fa", "..": "%2e%2e", long: "+" + chain.Sum([]byte(long)).String(),
+	}
+	for name, file := range files {
+		expectError(t, os.WriteFile(filepath.Join(dir, file), []byte(name), 0o600), nil)
+	}
 
-func (u *unflushed) Put(ctx context.Context, name string, signed, old []byte) error {
-	_ = u.oneSlot.Put(ctx, name, signed, old)
-	return errors.New("no space left on device")
+	for name := range files {
+		if got, err := client.DirOutbox(dir).Get(t.Context(), name); err != nil || string(got) != name {
+			t.Errorf("%q has %q, %v", name, got, err)
+		}
+	}
+
+	for file, size := range map[string]int{"empty": 0, "large": 4<<20 + 1} {
+		expectError(t, os.WriteFile(filepath.Join(dir, file), make([]byte, size), 0o600), nil)
+		if _, err := client.DirOutbox(dir).Get(t.Context(), file); err == nil {
+			t.Errorf("a file of %d bytes is read", size)
+		}
+	}
 }
 
-func TestATransactionWhoseWriteFailedIsNotSent(t *testing.T) {
+func TestAMissingDirOutboxIsEmptyAndIsNotCreated(t *testing.T) {
 	t.Parallel()
-	solo, net := connect(t)
-	_, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: solo.Spare, Asset: "POS", Amount: 1000}, &unflushed{})
-	if !errors.Is(err, client.ErrOutcomeUnknown) || !strings.Contains(err.Error(), "no space") {
-		t.Errorf("got %v", err)
+	o, parent := newOffice(t), t.TempDir()
+	must(o.pay("wages", client.DirOutbox(filepath.Join(parent, "state", "outbox"))))
+	must(o.pay("rent", client.DirOutbox(parent)))
+
+	if files := must(os.ReadDir(parent)); len(files) > 0 {
+		t.Errorf("the payments have written %v", files)
 	}
-	solo.Forge()
-	if got := balance(t, solo, solo.Spare); got != 0 {
-		t.Errorf("%d were paid", got)
+}
+
+func TestADirOutboxThatNoReleaseCouldHaveCreatedMakesTheOutcomeUnknown(t *testing.T) {
+	t.Parallel()
+	o, parent := newOffice(t), t.TempDir()
+	expectError(t, os.WriteFile(filepath.Join(parent, "file"), nil, 0o600), nil)
+	expectError(t, os.Mkdir(filepath.Join(parent, "read-only"), 0o500), nil)
+
+	var boxes []string
+	if runtime.GOOS != "windows" {
+		expectError(t, os.Symlink("unmounted", filepath.Join(parent, "link")), nil)
+		boxes = append(boxes, "link", "link/outbox", "file/outbox")
 	}
+	if os.Getuid() > 0 { // root may write anywhere
+		boxes = append(boxes, "read-only/outbox")
+	}
+	for _, box := range boxes {
+		expectOnly(t, errorOf(o.pay("wages", client.DirOutbox(filepath.Join(parent, box)))), client.ErrOutcomeUnknown)
+	}
+	o.expectNothingSent()
+}
+
+func TestOnlyARecordWithTheTagDecidesBeforeTheOutbox(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	id := o.commit(o.named("named", wage.Amount))
+	o.commit(o.payment("nameless", wage.Amount))
+
+	broken := &table{err: errors.New("the database is down")}
+	for _, box := range []*table{broken, o.holding("named", o.withNonce(1)), o.holding("named", o.payment("named", 6))} {
+		receipt, err := o.pay("named", box)
+		expectReceipt(t, receipt, err, id)
+	}
+	for _, name := range []string{"nameless", "unused"} {
+		expectOnly(t, errorOf(o.pay(name, broken)), client.ErrOutcomeUnknown)
+		expectOnly(t, o.cancel(name, broken), client.ErrOutcomeUnknown)
+	}
+	o.expectNothingSent()
+}
+
+func TestAStoredTicketEndsWithoutTheField(t *testing.T) {
+	t.Parallel()
+	for version, solo := range map[int]*httpapitest.Solo{3: httpapitest.NewVersion3(t), 4: newChain(t)} {
+		o := officeOn(t, solo)
+		for name, change := range map[string]func(*chain.Tx){
+			"valid ":     func(*chain.Tx) {},
+			"expired ":   func(tx *chain.Tx) { tx.ValidUntil = solo.Tip() },
+			"too cheap ": func(tx *chain.Tx) { tx.Fee = 1 },
+		} {
+			tx := o.payment(name, wage.Amount)
+			change(tx)
+			receipt := must(o.pay(name, o.holding(name, tx)))
+
+			paid := solo.TxAt(receipt.Height, 0).Tx
+			if len(paid.Name) > 0 || paid.Nonce != tx.Nonce || (paid.ID() == tx.ID()) != (name == "valid ") {
+				t.Errorf("version %d: %q is paid by %+v, and the outbox has %+v", version, name, paid, tx)
+			}
+		}
+		o.expectPaid(3 * wage.Amount)
+	}
+}
+
+func TestAStoredTicketIsSignedAgainIfItsKeyWasReplaced(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	box, successor := o.holding("wages", o.payment("wages", wage.Amount)), httpapitest.Key(31)
+	change := chain.Tx{Kind: chain.TxKeys, To: o.from, Payload: chain.KeysPayload(1, must(chain.NewKeys(1, 1, successor.Public())))}
+	o.solo.Commit(o.solo.Approve(change, httpapitest.Signer{Key: o.solo.Faucet}, httpapitest.Signer{Account: o.from, Key: successor}))
+
+	payment := wage
+	payment.For = o.from
+	must(o.net.Pay(t.Context(), successor, "wages", payment, box))
+	o.expectPaid(wage.Amount)
+}
+
+func TestTheOutboxRecognisesItsPrunedTransaction(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	tx, other := o.payment("wages", wage.Amount), o.payment("rent", 6)
+	o.commit(tx)
+	o.commit(other)
+	o.solo.Prune(o.solo.Forge())
+
+	receipt, err := o.pay("wages", o.holding("wages", tx))
+	expectReceipt(t, receipt, err, tx.ID())
+	expectOnly(t, errorOf(o.pay("rent", o.holding("rent", other))), client.ErrOtherPayment)
+
+	_, err = o.pay("wages", nil)
+	expectOnly(t, err, client.ErrOutcomeUnknown)
+	expectError(t, err, settlement.ErrNoHistory)
 }

@@ -1,7 +1,6 @@
 package withnode_test
 
 import (
-	"bytes"
 	"context"
 	"net/http"
 	"net/http/httptest"
@@ -21,29 +20,18 @@ import (
 
 // table is an outbox as a database has it.
 type table struct {
-	mu   sync.Mutex
 	rows map[string][]byte
+	err  error
 }
 
 func (t *table) Get(_ context.Context, name string) ([]byte, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.rows[name], nil
-}
-
-func (t *table) Put(_ context.Context, name string, signed, old []byte) error {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if bytes.Equal(t.rows[name], old) {
-		t.rows[name] = signed
-	}
-	return nil
+	return t.rows[name], t.err
 }
 
 // connect is to a chain that forges all the time.
 func connect(t *testing.T) (*httpapitest.Solo, *client.Network) {
 	t.Helper()
-	solo := httpapitest.NewVersion3(t)
+	solo := newChain(t)
 	solo.Pace = 2 // ms, as fast as blocks are forged below: no payment expires while the machine is busy
 	s, err := httpapi.New(solo, httpapi.Options{})
 	if err != nil {
@@ -85,11 +73,11 @@ func balance(t *testing.T, solo *httpapitest.Solo, who chain.Address) uint64 {
 func TestCallsWithOneNameAtTheSameTimeAreOnePayment(t *testing.T) {
 	t.Parallel()
 	solo, net := connect(t)
-	box, to := &table{rows: map[string][]byte{}}, httpapitest.Key(20).Public()
+	to := httpapitest.Key(20).Public()
 	var calls errgroup.Group
 	for range 8 {
 		calls.Go(func() error {
-			_, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: to, Asset: "POS", Amount: 1000}, box)
+			_, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: to, Asset: "POS", Amount: 1000}, nil)
 			return err
 		})
 	}
@@ -106,7 +94,7 @@ func TestAMemoNeedNotBeText(t *testing.T) {
 	solo, net := connect(t)
 	const memo = "\xff\x01\x9c"
 	payment := client.Payment{To: solo.Spare, Asset: "POS", Amount: 1000, Memo: memo}
-	receipt, err := net.Pay(t.Context(), solo.Faucet, "order", payment, client.DirOutbox(t.TempDir()))
+	receipt, err := net.Pay(t.Context(), solo.Faucet, "order", payment, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,10 +107,10 @@ func TestAMemoNeedNotBeText(t *testing.T) {
 func TestEqualPaymentsWithTwoNamesAreTwo(t *testing.T) {
 	t.Parallel()
 	solo, net := connect(t)
-	box, to := &table{rows: map[string][]byte{}}, httpapitest.Key(20).Public()
+	to := httpapitest.Key(20).Public()
 	poor := httpapitest.Key(21)
 	pay := func(key keys.PrivateKey, name string, to chain.Address, amount uint64) (*client.Receipt, error) {
-		return net.Pay(t.Context(), key, name, client.Payment{To: to, Asset: "POS", Amount: amount}, box)
+		return net.Pay(t.Context(), key, name, client.Payment{To: to, Asset: "POS", Amount: amount}, nil)
 	}
 	if _, err := pay(poor, "january", to, 1000); err == nil {
 		t.Fatal("who has nothing has paid")
@@ -155,7 +143,7 @@ func TestANodeThatLacksBlocksIsPassedOver(t *testing.T) {
 		w.WriteHeader(http.StatusGone)
 		_, _ = w.Write([]byte(`{"error":{"code":"pruned","message":"it joined later"}}`))
 	})
-	box, to := &table{rows: map[string][]byte{}}, httpapitest.Key(20).Public()
+	to := httpapitest.Key(20).Public()
 	payment := client.Payment{To: to, Asset: "POS", Amount: 1000}
 	for _, c := range []struct {
 		urls []string
@@ -166,7 +154,7 @@ func TestANodeThatLacksBlocksIsPassedOver(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(net.Close)
-		if _, err := net.Pay(t.Context(), solo.Faucet, "order", payment, box); (err == nil) != c.paid {
+		if _, err := net.Pay(t.Context(), solo.Faucet, "order", payment, nil); (err == nil) != c.paid {
 			t.Errorf("by %d nodes: %v", len(c.urls), err)
 		}
 	}
@@ -175,36 +163,11 @@ func TestANodeThatLacksBlocksIsPassedOver(t *testing.T) {
 	}
 }
 
-// late is an outbox that another process fills between the look at a name and the attempt to keep a payment for it.
-type late struct {
-	kept []byte
-	seen bool
-}
-
-func (l *late) Get(context.Context, string) ([]byte, error) {
-	if !l.seen {
-		return nil, nil
-	}
-	return l.kept, nil
-}
-
-func (l *late) Put(context.Context, string, []byte, []byte) error { l.seen = true; return nil }
-
-func TestThePaymentThatAnotherProcessHasKeptFirstIsSent(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	for name, tx := range map[string]*chain.Tx{"ticket": o.payment("ticket", wage.Amount), "nonce": o.withNonce(1)} {
-		receipt, err := o.pay(name, &late{kept: o.sign(tx)})
-		expectReceipt(t, receipt, err, tx.ID())
-	}
-	o.expectPaid(2 * wage.Amount)
-}
-
 func TestEveryOutboxGivesANameItsTicket(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	boxes := func() map[string]client.Outbox {
-		return map[string]client.Outbox{"none": nil, "directory": o.newOutbox(), "own": o.holding("earlier", o.withNonce(1))}
+		return map[string]client.Outbox{"none": nil, "directory": client.DirOutbox(t.TempDir()), "own": o.holding("earlier", o.withNonce(1))}
 	}
 
 	for name, box := range boxes() {
@@ -213,9 +176,7 @@ func TestEveryOutboxGivesANameItsTicket(t *testing.T) {
 			t.Errorf("%s: the nonce is %d, want the ticket", name, nonce)
 		}
 		for _, other := range boxes() {
-			withOption := wage
-			withOption.Ticket = true
-			receipt, err := o.net.Pay(t.Context(), o.solo.Faucet, name, withOption, other)
+			receipt, err := o.pay(name, other)
 			expectReceipt(t, receipt, err, first.ID)
 		}
 	}

@@ -24,7 +24,7 @@ func TestTheExampleOfTheREADMEPaysOnceWhenItRunsTwiceAtOnce(t *testing.T) {
 	if testing.Short() || runtime.GOOS == "windows" {
 		t.Skip("builds a program")
 	}
-	solo, net := connectVersion3(t)
+	solo, net := connectEager(t)
 	_, euros := solo.Issue(solo.Faucet, "EURB", 2, chain.ControlNone)
 	dir := t.TempDir()
 	if err := keys.SavePrivateFile(filepath.Join(dir, "customer.pem"), solo.Faucet); err != nil {

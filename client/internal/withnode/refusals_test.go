@@ -19,27 +19,23 @@ import (
 func TestANameThatCanBeMistakenIsRefusedOnlyIfItIsNew(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.commit(o.payment("INV-7", wage.Amount))
+	must(o.pay("INV-8", nil))
+	o.submissions.Store(0)
 
-	for _, name := range []string{"INV-7#1", "INV-8\r", " INV-9", "\ufeffINV-10"} {
-		box := &table{rows: map[string][]byte{}}
-		expectRefusal(t, errorOf(o.pay(name, box)), "the name")
+	for _, name := range []string{"INV-8\r", " INV-9", "\ufeffINV-10"} {
+		expectRefusal(t, errorOf(o.pay(name, nil)), "the name")
 		expectRefusal(t, errorOf(o.net.Propose(t.Context(), name, o.deal(), 0)), "the name")
-		if len(box.rows) > 0 {
-			t.Errorf("%q is stored", name)
-		}
+		expectRefusal(t, errorOf(o.net.Lookup(t.Context(), o.from, name)), "the name")
+		expectRefusal(t, errorOf(o.net.ProposeCancellations(t.Context(), name, o.from)), "the name")
+		expectRefusal(t, o.cancel(name, nil), "the name")
 
 		id := o.commit(o.payment(name, wage.Amount))
-		receipt, err := o.pay(name, box)
+		receipt, err := o.pay(name, nil)
 		expectReceipt(t, receipt, err, id)
+		expectOnly(t, o.cancel(name, nil), client.ErrPaid)
 	}
 	expectRefusal(t, errorOf(o.net.Propose(t.Context(), strings.Repeat("n", approval.MaxNameBytes+1), o.deal(), 0)), "1024")
 	o.expectNothingSent()
-
-	for _, name := range []string{"Order #1", "#1", "INV-7#2"} {
-		must(o.pay(name, nil))
-	}
-	o.expectPaid(8 * wage.Amount)
 }
 
 func TestATransferToItselfIsRefusedUnlessItIsStored(t *testing.T) {
@@ -58,14 +54,17 @@ func TestATransferToItselfIsRefusedUnlessItIsStored(t *testing.T) {
 	expectRefusal(t, errorOf(o.net.Pay(t.Context(), o.solo.Faucet, "ping", ping, o.holding("ping", tx))), "without --once")
 }
 
-func TestAChainWithoutTicketsRefusesANewNameWithTheRemedy(t *testing.T) {
+func TestAChainBeforeVersion4RefusesANewNameWithTheRemedy(t *testing.T) {
 	t.Parallel()
 	old := officeOn(t, httpapitest.New(t))
 	old.solo.Forge()
 	quiet := officeOn(t, httpapitest.New(t, func(g *chain.Genesis) { g.Params.MaxIdle = 0 }))
 
-	for o, remedy := range map[*office]string{old: "--upgrade 3@HEIGHT", quiet: "no empty blocks"} {
-		expectRefusal(t, errorOf(o.pay("wages", o.newOutbox())), remedy)
+	recent := officeOn(t, httpapitest.NewVersion3(t))
+
+	for o, remedy := range map[*office]string{old: "--upgrade 3@HEIGHT", recent: "--upgrade 4@HEIGHT", quiet: "no empty blocks"} {
+		expectRefusal(t, errorOf(o.pay("wages", nil)), remedy)
+		expectRefusal(t, errorOf(o.pay("wages", nil)), remedy)
 		expectRefusal(t, errorOf(o.net.Propose(t.Context(), "wages", o.deal(), 0)), remedy)
 		o.expectNothingSent()
 
@@ -96,11 +95,28 @@ func TestAPaymentWaitsForTheFirstBlock(t *testing.T) {
 		defer cancel()
 		expectRefusal(t, errorOf(net.Pay(ctx, solo.Faucet, "wages", wage, nil)), "no first block yet")
 
-		time.AfterFunc(3100*time.Millisecond, solo.Upgrade)
+		time.AfterFunc(3100*time.Millisecond, solo.UpgradeToVersion4)
 		receipt := must(net.Pay(t.Context(), solo.Faucet, "wages", wage, nil))
 		if nonce := solo.TxAt(receipt.Height, 0).Tx.Nonce; !chain.IsTicket(nonce) {
 			t.Errorf("the nonce is %d, want a ticket", nonce)
 		}
+	})
+}
+
+func TestASignerThatHangsLeavesTimeToReadTheName(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o, _ := newCountedOffice(t, newChain(t))
+		first := must(o.pay("paid", nil))
+		pay := func(name string) (*client.Receipt, error) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			return o.net.PayWith(ctx, stuckSigner{client.KeySigner(o.solo.Faucet), func() { <-ctx.Done() }}, name, wage, nil)
+		}
+
+		receipt, err := pay("paid")
+		expectReceipt(t, receipt, err, first.ID)
+		expectRefusal(t, errorOf(pay("unused")), "the signer gave no signature")
 	})
 }
 

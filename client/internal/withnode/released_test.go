@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -33,7 +34,7 @@ func TestATicketInTheDirOutboxOfAReleaseIsResent(t *testing.T) {
 		expectError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600), nil)
 	}
 
-	solo, net := connectVersion3(t)
+	solo, net := connectEager(t)
 	receipt, err := net.Pay(t.Context(), solo.Faucet, released.Name, wage, client.DirOutbox(dir))
 	if err != nil || receipt.ID != released.ID {
 		t.Errorf("got %+v and %v, want transaction %s", receipt, err, released.ID)
@@ -71,8 +72,9 @@ func TestTheNamesInTheDirOutboxesOfReleasesKeepTheirTransactions(t *testing.T) {
 			fixture := "testdata/" + kind
 			dir := t.TempDir()
 			expectError(t, os.CopyFS(dir, must(fs.Sub(releasedOutboxes, fixture+"/outbox"))), nil)
-			o := newOffice(t)
+			o := officeOn(t, httpapitest.NewVersion3(t))
 			o.solo.ForgeStored(must(releasedOutboxes.ReadFile(fixture + "/blocks.txt")))
+			o.solo.UpgradeToVersion4()
 
 			repeat := func(name string, amount uint64, memo, id string, height uint64) {
 				t.Helper()
@@ -84,7 +86,7 @@ func TestTheNamesInTheDirOutboxesOfReleasesKeepTheirTransactions(t *testing.T) {
 			}
 			repeat("Invoice 1", 5, "café", want.paid, 2)
 			o.expectPaid(5)
-			repeat("invoice-2", 7, "tea", want.pending, 3)
+			repeat("invoice-2", 7, "tea", want.pending, 4)
 			o.expectPaid(12)
 
 			receipt := must(o.pay("new", client.DirOutbox(dir)))
@@ -112,7 +114,7 @@ func TestTheCursorsOfTheLibrariesOfRelease0110ContinueWithTheEntries(t *testing.
 		BlockHash chain.Hash
 	}
 	expectError(t, json.Unmarshal(releasedCursors, &stored), nil)
-	o := newOffice(t)
+	o := officeOn(t, httpapitest.NewVersion3(t))
 	o.solo.ForgeStored(blocksOfReleasedCursors)
 
 	withinBlock, afterBlock := []string{"order-4", "order-5", "order-6"}, []string{"order-5", "order-6"}

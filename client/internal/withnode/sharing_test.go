@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"sync"
-	"sync/atomic"
 	"testing"
 
 	"github.com/posnet/posnet/client"
@@ -33,13 +32,12 @@ func newBusyOffice(t *testing.T) *office {
 func TestEachOfManyConcurrentCallsHasItsOwnResult(t *testing.T) {
 	t.Parallel()
 	o := newBusyOffice(t)
-	box := o.newOutbox()
 	o.commit(o.payment("paid", wage.Amount))
-	o.commit(o.payment("alias#1", wage.Amount))
+	o.commit(o.payment("run#1", wage.Amount))
 	o.commit(o.payment("other", wage.Amount+1))
 	o.commit(o.cancellation("cancelled"))
 
-	want := map[string]error{"paid": nil, "alias": nil, "other": client.ErrOtherPayment, "cancelled": client.ErrCancelled}
+	want := map[string]error{"paid": nil, "run": client.ErrOtherPayment, "other": client.ErrOtherPayment, "cancelled": client.ErrCancelled}
 	const fresh = 20
 	for i := range fresh {
 		want[fmt.Sprint("new-", i)] = nil
@@ -49,7 +47,7 @@ func TestEachOfManyConcurrentCallsHasItsOwnResult(t *testing.T) {
 	for name, result := range want {
 		for range 2 {
 			calls.Go(func() {
-				_, err := o.pay(name, box)
+				_, err := o.pay(name, nil)
 				expectOnly(t, err, result)
 			})
 		}
@@ -78,37 +76,12 @@ func TestFilesAndCancellationsShareRequestsToo(t *testing.T) {
 	o.expectPaid(uint64(len(files)) * wage.Amount)
 }
 
-func TestALonePaymentTakesTwoRequestsAfterTheFirst(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	node := must(httpapi.New(eager{o.solo}, httpapi.Options{})).Handler()
-	var requests atomic.Int64
-	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		requests.Add(1)
-		node.ServeHTTP(w, r)
-	}))
-	box := o.newOutbox()
-	must(o.pay("first", box))
-
-	requests.Store(0)
-	receipt := must(o.pay("second", box))
-	if got := requests.Load(); got != 2 {
-		t.Errorf("got %d requests, want 2", got)
-	}
-	if nonce := o.nonceOf(receipt); nonce != o.ticket("second") {
-		t.Errorf("got the nonce %d, want the ticket", nonce)
-	}
-}
-
 func TestAPaymentThatCannotReadItsTicketIsUnknown(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	for _, box := range []client.Outbox{nil, o.newOutbox()} {
-		_, err := o.net.Pay(ended, o.solo.Faucet, "wage", wage, box)
-		expectOnly(t, err, client.ErrOutcomeUnknown)
-	}
+	expectOnly(t, errorOf(o.net.Pay(ended, o.solo.Faucet, "wage", wage, nil)), client.ErrOutcomeUnknown)
 }
 
 // Package errgroup cancels all calls of a group with the error of the first one that fails.

@@ -1,10 +1,10 @@
 package withnode_test
 
 import (
-	"bytes"
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 )
@@ -46,12 +46,12 @@ func TestAStoredNonceGivesWayToTheTicketOnlyIfItHasFailed(t *testing.T) {
 			paid:   6, hasTicket: true,
 		},
 		"expired": {before: func(o *office, tx *chain.Tx, _ *table) { tx.ValidUntil = o.solo.Tip() }, paid: 5, hasTicket: true},
-		"expired, and paid as a run": {
+		"expired, and paid with its ticket": {
 			before: func(o *office, tx *chain.Tx, _ *table) {
 				tx.ValidUntil = o.solo.Tip()
-				o.commit(o.payment("wages #1", wage.Amount))
+				o.commit(o.payment("wages ", wage.Amount))
 			},
-			paid: 5,
+			paid: 5, hasTicket: true,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -66,10 +66,9 @@ func TestAStoredNonceGivesWayToTheTicketOnlyIfItHasFailed(t *testing.T) {
 				expectOnly(t, errorOf(o.pay(name, box)), c.result)
 			}
 			o.expectPaid(c.paid)
-			isKept := bytes.Equal(box.rows[name], o.sign(tx))
-			hasTicket := must(chain.DecodeTx(box.rows[name])).Tx.Nonce == o.ticket(name)
-			if hasTicket != c.hasTicket || isKept == hasTicket {
-				t.Errorf("the outbox has the old transaction: %t, and one with the ticket: %t", isKept, hasTicket)
+			ticket := must(o.net.Node().LookUpTicket(t.Context(), o.from, o.ticket(name)))
+			if hasTicket := ticket.UsedBy != nil; hasTicket != c.hasTicket {
+				t.Errorf("the ticket is used: %t, want %t", hasTicket, c.hasTicket)
 			}
 		})
 	}
@@ -87,4 +86,39 @@ func TestNoOtherCallPassesAStoredNonceBy(t *testing.T) {
 	expectOnly(t, err, client.ErrOtherPayment)
 	expectRefusal(t, o.cancel("wages", box), "posnet tx cancel "+tx.ID().String())
 	o.expectNothingSent()
+}
+
+func TestANameWhoseStoredNonceHasFailedIsPaidAndCancelledOnEitherVersion(t *testing.T) {
+	t.Parallel()
+	for hasField, solo := range map[bool]*httpapitest.Solo{false: httpapitest.NewVersion3(t), true: newChain(t)} {
+		o := officeOn(t, solo)
+		expired := o.withNonce(1)
+		expired.ValidUntil = solo.Tip()
+
+		receipt := must(o.pay("wages", o.holding("wages", expired)))
+		if paid := solo.TxAt(receipt.Height, 0).Tx; (len(paid.Name) > 0) != hasField {
+			t.Errorf("it is paid by %+v, want the field: %t", paid, hasField)
+		}
+		expectOnly(t, o.cancel("wages", o.holding("wages", expired)), client.ErrPaid)
+
+		expectError(t, o.cancel("rent", o.holding("rent", expired)), nil)
+		expectOnly(t, errorOf(o.pay("rent", o.holding("rent", expired))), client.ErrCancelled)
+		o.expectPaid(wage.Amount)
+	}
+}
+
+func TestTheCancellationOfAnotherMachineDoesNotHideAStoredNonce(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	tx := o.withNonce(1)
+	box := o.holding("wages", tx)
+	expectError(t, o.cancel("wages", nil), nil)
+
+	expectOnly(t, errorOf(o.pay("wages", box)), client.ErrOutcomeUnknown)
+	o.expectPaid(0)
+
+	o.commit(tx)
+	receipt, err := o.pay("wages", box)
+	expectReceipt(t, receipt, err, tx.ID())
+	expectOnly(t, o.cancel("wages", box), client.ErrPaid)
 }

@@ -28,9 +28,9 @@ func connectTo(t *testing.T, node http.Handler) *client.Network {
 	return net
 }
 
-// connectVersion3 is to a chain that makes a block for every transaction.
-func connectVersion3(t *testing.T) (*httpapitest.Solo, *client.Network) {
-	solo := httpapitest.NewVersion3(t)
+// connectEager is to a chain that makes a block for every transaction.
+func connectEager(t *testing.T) (*httpapitest.Solo, *client.Network) {
+	solo := newChain(t)
 	return solo, connectTo(t, must(httpapi.New(eager{solo}, httpapi.Options{})).Handler())
 }
 
@@ -43,7 +43,7 @@ func expectError(t *testing.T, got, want error) {
 
 func TestTheErrorsOfAUsedTicketNameItsTransaction(t *testing.T) {
 	t.Parallel()
-	solo, net := connectVersion3(t)
+	solo, net := connectEager(t)
 	receipt := must(net.Pay(t.Context(), solo.Faucet, "order", wage, nil))
 
 	corrected := wage
@@ -64,7 +64,7 @@ func TestTheErrorsOfAUsedTicketNameItsTransaction(t *testing.T) {
 
 // withPending connects to a chain whose pool has the payment wage. A block precedes the second submission.
 func withPending(t *testing.T, name string) (*httpapitest.Solo, *client.Network, chain.Hash) {
-	solo := httpapitest.NewVersion3(t)
+	solo := newChain(t)
 	node := must(httpapi.New(solo, httpapi.Options{})).Handler()
 	var submissions atomic.Int64
 	net := connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -117,7 +117,7 @@ func TestAProposedCancellationOutbidsAPendingPayment(t *testing.T) {
 
 func TestALongExchangeNeedsConsentToItsExpiry(t *testing.T) {
 	t.Parallel()
-	solo, net := connectVersion3(t)
+	solo, net := connectEager(t)
 	ctx := t.Context()
 	must(net.Pay(ctx, solo.Faucet, "funds", wage, nil))
 	sender := solo.Faucet.Public()
@@ -142,9 +142,9 @@ func TestALongExchangeNeedsConsentToItsExpiry(t *testing.T) {
 	}
 }
 
-func TestAMalformedDealIsRefusedAndNotStored(t *testing.T) {
+func TestAMalformedDealIsRefused(t *testing.T) {
 	t.Parallel()
-	solo, net := connectVersion3(t)
+	solo, net := connectEager(t)
 	good := client.Part{To: mill.Public(), Asset: "POS", Amount: 1}
 	for name, parts := range map[string][]client.Part{
 		"no parts":             nil,
@@ -155,10 +155,9 @@ func TestAMalformedDealIsRefusedAndNotStored(t *testing.T) {
 		"a sum that overflows": {good, {To: good.To, Asset: "POS", Amount: 1<<64 - 1}},
 		"only to the sender":   {{To: solo.Faucet.Public(), Asset: "POS", Amount: 1}},
 	} {
-		box := &table{rows: map[string][]byte{}}
-		_, err := net.PayDeal(t.Context(), client.KeySigner(solo.Faucet), name, client.Deal{Parts: parts}, box)
-		if err == nil || errors.Is(err, client.ErrOutcomeUnknown) || len(box.rows) > 0 {
-			t.Errorf("%s: got %v and %d stored rows, want a refusal and none", name, err, len(box.rows))
+		_, err := net.PayDeal(t.Context(), client.KeySigner(solo.Faucet), name, client.Deal{Parts: parts}, nil)
+		if err == nil || errors.Is(err, client.ErrOutcomeUnknown) {
+			t.Errorf("%s: got %v, want a refusal", name, err)
 		}
 	}
 }

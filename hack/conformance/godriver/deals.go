@@ -26,12 +26,14 @@ type part struct {
 	Asset  string          `json:"asset"`
 	Amount uint64          `json:"amount,string"`
 	Memo   string          `json:"memo"`
+	Again  bool            `json:"again"`
 }
 
 func (r request) deal() client.Deal {
 	deal := client.Deal{Memo: r.Memo, For: r.For.Address}
 	for _, p := range r.Parts {
-		deal.Parts = append(deal.Parts, client.Part{From: p.From.Address, To: p.To, Asset: p.Asset, Amount: p.Amount, Memo: p.Memo})
+		part := client.Part{From: p.From.Address, To: p.To, Asset: p.Asset, Amount: p.Amount, Memo: p.Memo, Again: p.Again}
+		deal.Parts = append(deal.Parts, part)
 	}
 	return deal
 }
@@ -145,7 +147,7 @@ func (d *driver) lookup(ctx context.Context, net *client.Network, r request) res
 	if err != nil {
 		return failure("error", err)
 	}
-	return response{Result: "ok", Status: state.Status, TxID: state.ID, Height: state.Height}
+	return response{Result: "ok", Status: state.Status, Reason: state.Reason, Stopped: state.Stopped, TxID: state.ID, Height: state.Height}
 }
 
 func asset(ctx context.Context, net *client.Network, r request) response {

@@ -101,7 +101,7 @@ func (d *driver) pay(ctx context.Context, net *client.Network, r request) (*clie
 	if err != nil {
 		return nil, err
 	}
-	p := client.Payment{To: r.To, Amount: r.Amount, Memo: r.Memo, Ticket: r.Ticket, Asset: r.Asset, For: r.For.Address}
+	p := client.Payment{To: r.To, Amount: r.Amount, Memo: r.Memo, Again: r.Again, Asset: r.Asset, For: r.For.Address}
 	return net.PayWith(ctx, signer, r.Name, p, d.outbox())
 }
 

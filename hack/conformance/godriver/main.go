@@ -41,12 +41,12 @@ type request struct {
 
 	TimeoutMs int64 `json:"timeoutMs"`
 
-	Ticket bool            `json:"ticket"`
-	Asset  string          `json:"asset"`
-	For    optionalAddress `json:"for"`
-	Parts  []part          `json:"parts"`
-	File   string          `json:"file"`
-	Files  []string        `json:"files"`
+	Again bool            `json:"again"`
+	Asset string          `json:"asset"`
+	For   optionalAddress `json:"for"`
+	Parts []part          `json:"parts"`
+	File  string          `json:"file"`
+	Files []string        `json:"files"`
 
 	Accounts  []chain.Address `json:"accounts"`
 	Assets    []string        `json:"assets"`
@@ -67,6 +67,8 @@ type response struct {
 
 	Earlier  bool          `json:"earlier"`
 	Status   client.Status `json:"status,omitempty"`
+	Reason   string        `json:"reason,omitempty"`
+	Stopped  bool          `json:"stopped"`
 	File     string        `json:"file,omitempty"`
 	Files    []string      `json:"files,omitempty"`
 	Missing  uint64        `json:"missing"`

@@ -59,7 +59,8 @@ func (c *Client) submit(ctx context.Context, raw []byte, query url.Values) (_ *a
 		unexplained *api.Outcome // the nonce is used, and the node does not know by which transaction
 		delivered   bool
 	)
-	q := question[api.Outcome]{hold: held(query), submits: true}
+	// The caller of a transaction with a name reads that name next, so it need not wait for a node that has the history.
+	q := question[api.Outcome]{hold: held(query), submits: true, acceptsPruned: len(signed.Tx.Name) > 0}
 	q.ask = func(ctx context.Context, node *Client) (*api.Outcome, error) {
 		out, err := node.put(ctx, raw, &signed.Tx, query)
 		if err == nil && out.By != nil && !delivered {
@@ -82,9 +83,9 @@ func (c *Client) submit(ctx context.Context, raw []byte, query url.Values) (_ *a
 }
 
 // isUnexplained reports whether an outcome says that another transaction has used the nonce, but does not include that
-// transaction. The node may have pruned it, and another node may still have it.
+// transaction. The node may have pruned it, and another node may still have it. A record with a tag needs no transaction.
 func isUnexplained(o *api.Outcome) bool {
-	hasTicketUser := o.UsedBy != nil && o.UsedBy.Transaction != nil
+	hasTicketUser := o.UsedBy != nil && (o.UsedBy.Transaction != nil || o.UsedBy.Tag != "")
 	return o.Status == api.OutcomeReplaced && o.By == nil && !hasTicketUser
 }
 
