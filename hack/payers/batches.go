@@ -41,7 +41,8 @@ func newSigner(ctx context.Context, net *client.Network, j *job) (*signer, error
 	}, nil
 }
 
-// sign returns a transaction of the job. A deal has a ticket, a memo and an approval, like those of the clients.
+// sign returns a transaction of the job. A deal has a ticket, a memo and an approval, like those of the clients. It is
+// nameless, so that it is the same load for the last release.
 func (s *signer) sign(i int) ([]byte, error) {
 	j, from := s.job, chain.Address(s.key.Public())
 	tx := chain.Tx{From: from, ValidUntil: s.validUntil}

@@ -2,7 +2,7 @@
 //
 //	payers pay JOB        callers pay one name after the other
 //	payers paced JOB      begins payments at a fixed rate, whether or not the earlier ones have ended
-//	payers batches JOB    sends the same transactions in batches, without the client's reads, and waits for each batch
+//	payers batches JOB    signs the same payments itself, sends them in batches, and waits for each batch
 //	payers payees NUMBER  prints addresses
 //
 // JOB is a file with a [job] as JSON. A payer prints a [result], or ends at the first payment that fails.
@@ -47,8 +47,7 @@ type job struct {
 	Random bool `json:"random"` // they arrive independently of each other, instead of at equal intervals
 
 	// For pay.
-	Callers int    `json:"callers"`
-	Outbox  string `json:"outbox"` // a path; "": none
+	Callers int `json:"callers"`
 
 	// For batches.
 	Batch int `json:"batch"` // transactions in each

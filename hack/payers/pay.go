@@ -13,10 +13,6 @@ import (
 
 // pay lets each caller pay until the time is over, and at least once.
 func (p *payer) pay(ctx context.Context) (result, error) {
-	var outbox client.Outbox
-	if p.Outbox != "" {
-		outbox = client.DirOutbox(p.Outbox)
-	}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 
@@ -27,7 +23,7 @@ func (p *payer) pay(ctx context.Context) (result, error) {
 		callers.Go(func() {
 			for len(millis[caller]) == 0 || p.hasTime() {
 				began := time.Now()
-				if err := p.payOne(ctx, int(begun.Add(1)), outbox); err != nil {
+				if err := p.payOne(ctx, int(begun.Add(1))); err != nil {
 					fail(err)
 					return
 				}
@@ -55,7 +51,7 @@ func (p *payer) payAtRate(ctx context.Context) (result, error) {
 		due := p.began.Add(nextArrival())
 		time.Sleep(time.Until(due))
 		calls.Go(func() {
-			if err := p.payOne(ctx, i, nil); err != nil {
+			if err := p.payOne(ctx, i); err != nil {
 				fail(err)
 				return
 			}
@@ -83,8 +79,8 @@ func (j *job) arrivals() func() time.Duration {
 	}
 }
 
-func (p *payer) payOne(ctx context.Context, i int, outbox client.Outbox) error {
+func (p *payer) payOne(ctx context.Context, i int) error {
 	payment := client.Payment{To: p.payee(i), Asset: p.Asset, Amount: p.Amount, Memo: p.name(i)}
-	_, err := p.net.Pay(ctx, p.signer.key, p.name(i), payment, outbox)
+	_, err := p.net.Pay(ctx, p.signer.key, p.name(i), payment, nil)
 	return err
 }

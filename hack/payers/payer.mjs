@@ -6,7 +6,6 @@ import { pathToFileURL } from "node:url";
 
 const [client, jobFile] = process.argv.slice(2);
 const { connect, Key } = await import(pathToFileURL(join(client, "dist/index.js")).href);
-const { fileOutbox } = await import(pathToFileURL(join(client, "dist/node/index.js")).href);
 
 /**
  * @typedef {object} Job
@@ -18,14 +17,12 @@ const { fileOutbox } = await import(pathToFileURL(join(client, "dist/node/index.
  * @property {string} prefix
  * @property {number} seconds
  * @property {number} callers
- * @property {string} outbox
  */
 
 /** @param {Job} job */
 async function pay(job) {
   const net = await connect([job.node]);
   const key = Key.fromPEM(readFileSync(job.key, "utf8"));
-  const outbox = job.outbox ? fileOutbox(job.outbox) : undefined;
 
   /** @type {number[]} */
   const millis = [];
@@ -41,7 +38,7 @@ async function pay(job) {
       const to = job.payees[begun % job.payees.length];
 
       const began = performance.now();
-      await net.pay(key, { once: name, to, asset: job.asset, amount: BigInt(job.amount), memo: name }, outbox);
+      await net.pay(key, { once: name, to, asset: job.asset, amount: BigInt(job.amount), memo: name });
       millis.push(performance.now() - began);
     } while (seconds() < job.seconds);
   }

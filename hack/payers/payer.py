@@ -15,7 +15,6 @@ import posnet
 def pay(job: dict[str, Any]) -> dict[str, object]:
     net = posnet.connect([job["node"]])
     key = posnet.load_key(job["key"])
-    outbox = posnet.SQLiteOutbox(job["outbox"]) if job["outbox"] else None
 
     cpu_before = time.process_time()
     start = time.monotonic()
@@ -29,7 +28,7 @@ def pay(job: dict[str, Any]) -> dict[str, object]:
             to = job["payees"][number % len(job["payees"])]
 
             began = time.monotonic()
-            net.pay(key, name, to=to, asset=job["asset"], amount=job["amount"], memo=name, outbox=outbox)
+            net.pay(key, name, to=to, asset=job["asset"], amount=job["amount"], memo=name)
             millis.append(1000 * (time.monotonic() - began))
         return millis
 

@@ -19,7 +19,6 @@ var clientTitles = map[string]string{
 type calling struct {
 	client  string
 	callers int
-	outbox  bool // only for a library
 	batched bool // only for PostgreSQL: a library always gathers its calls
 }
 
@@ -30,14 +29,10 @@ func (c calling) String() string {
 }
 
 func (c calling) variant(separator string) string {
-	switch {
-	case c.outbox:
-		return separator + "outbox"
-	case c.batched:
+	if c.batched {
 		return separator + "batched"
-	default:
-		return ""
 	}
+	return ""
 }
 
 // calls has a sample for each round of each way to pay.

@@ -15,9 +15,7 @@ func (s Settings) callings() []calling {
 			continue
 		}
 		for _, callers := range s.Callers {
-			for _, outbox := range []bool{false, true} {
-				all = append(all, calling{client: library, callers: callers, outbox: outbox})
-			}
+			all = append(all, calling{client: library, callers: callers})
 		}
 	}
 	return all

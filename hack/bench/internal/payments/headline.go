@@ -6,8 +6,8 @@ import (
 	"github.com/posnet/posnet/hack/bench/internal/posnet"
 )
 
-// headline is how the guide pays: without an outbox. A lone caller makes blocks of one payment, which show the fixed cost
-// of a block. The rate of 100 callers is bound by their latency, so 1,000 follow. A pool takes 1,024 of one account.
+// headline is how the guide pays. A lone caller makes blocks of one payment, which show the fixed cost of a block.
+// The rate of 100 callers is bound by their latency, so 1,000 follow. A pool takes 1,024 of one account.
 var headline = []calling{
 	{client: clientGo, callers: 1},
 	{client: clientGo, callers: manyCallers},

@@ -140,13 +140,9 @@ func (l *ledger) decode(ctx context.Context, c proc.Command, into any) error {
 	return json.Unmarshal(out, into)
 }
 
-// pay lets the callers of a client pay for some time. An outbox is new.
+// pay lets the callers of a client pay for some time.
 func (l *ledger) pay(ctx context.Context, c calling, duration time.Duration) (sample, error) {
-	j := job{Callers: c.callers, Seconds: duration.Seconds(), Parts: 1}
-	if c.outbox {
-		j.Outbox = filepath.Join(l.Dir, "outbox-"+strconv.Itoa(l.jobs))
-	}
-	return l.run(ctx, c.client, j)
+	return l.run(ctx, c.client, job{Callers: c.callers, Seconds: duration.Seconds(), Parts: 1})
 }
 
 // send sends so many transactions in batches. Parts is as in a [job].

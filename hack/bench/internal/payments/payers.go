@@ -68,7 +68,6 @@ type job struct {
 	Prefix  string   `json:"prefix"`
 	Seconds float64  `json:"seconds"`
 	Callers int      `json:"callers"`
-	Outbox  string   `json:"outbox"`
 	Batch   int      `json:"batch"`
 	Count   int      `json:"count"`
 	Parts   int      `json:"parts"`

@@ -121,14 +121,14 @@ func TestBooksAddUpOnlyWithExactlyTheCountedPayments(t *testing.T) {
 	}
 }
 
-func TestEveryChosenLibraryPaysWithAndWithoutAnOutbox(t *testing.T) {
+func TestEveryChosenLibraryPaysWithEachNumberOfCallers(t *testing.T) {
 	t.Parallel()
-	s := Settings{Parts: Parts, Clients: []string{clientPostgres, clientPython, clientGo}, Callers: []int{8}}
+	s := Settings{Parts: Parts, Clients: []string{clientPostgres, clientPython, clientGo}, Callers: []int{1, 8}}
 	var keys []string
 	for _, c := range s.callings() {
 		keys = append(keys, c.key())
 	}
-	if got, want := strings.Join(keys, " "), "go/8 go/8/outbox python/8 python/8/outbox"; got != want {
+	if got, want := strings.Join(keys, " "), "go/1 go/8 python/1 python/8"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
