@@ -51,19 +51,17 @@ spec:
   volumes:
   - {name: connection, secret: {secretName: company-client-payroll}}
   - {name: key, secret: {secretName: company-payer}}
-  - {name: outbox, emptyDir: {}}
   containers:
   - name: payer
     image: %s
     imagePullPolicy: Never
-    args: [/key/account.pem, %s, /outbox]
+    args: [/key/account.pem, %s]
     env: [{name: POSNET_CONNECTION_DIR, value: /connection}]
     terminationMessagePolicy: FallbackToLogsOnError
     securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
     volumeMounts:
     - {name: connection, mountPath: /connection}
-    - {name: key, mountPath: /key}
-    - {name: outbox, mountPath: /outbox}`
+    - {name: key, mountPath: /key}`
 
 // company is the network of config/samples/company.yaml, with its outside systems.
 type company struct {

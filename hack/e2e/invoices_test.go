@@ -15,11 +15,10 @@ import (
 // invoices are named payments of one base unit each, which several clerks make from one account to another.
 type invoices struct {
 	*network
-	chain  *payments.Network
-	outbox payments.Outbox
-	payer  keys.PrivateKey
-	payee  chain.Address
-	stop   func()
+	chain *payments.Network
+	payer keys.PrivateKey
+	payee chain.Address
+	stop  func()
 
 	mu    sync.Mutex
 	final map[string]*payments.Receipt // by name; nil while the outcome is unknown
@@ -30,10 +29,7 @@ func (n *network) payInvoices(payer keys.PrivateKey) *invoices {
 	n.t.Helper()
 	payee, err := keys.Generate(nil)
 	must(n.t, err)
-	in := &invoices{
-		network: n, outbox: payments.DirOutbox(n.t.TempDir()), payer: payer, payee: payee.Public(),
-		final: map[string]*payments.Receipt{},
-	}
+	in := &invoices{network: n, payer: payer, payee: payee.Public(), final: map[string]*payments.Receipt{}}
 	in.chain, err = payments.Connect(n.t.Context(), n.url(0))
 	must(n.t, err)
 	n.t.Cleanup(in.chain.Close)
@@ -47,7 +43,7 @@ func (n *network) payInvoices(payer keys.PrivateKey) *invoices {
 		cancel()
 		clerks.Wait()
 	}
-	n.t.Cleanup(in.stop) // before the outbox is removed
+	n.t.Cleanup(in.stop)
 	return in
 }
 
@@ -68,7 +64,7 @@ func (in *invoices) work(ctx context.Context, clerk int) {
 func (in *invoices) pay(ctx context.Context, name string) (*payments.Receipt, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	return in.chain.Pay(ctx, in.payer, name, payments.Payment{To: in.payee, Asset: "POS", Amount: 1, Memo: name}, in.outbox)
+	return in.chain.Pay(ctx, in.payer, name, payments.Payment{To: in.payee, Asset: "POS", Amount: 1, Memo: name}, nil)
 }
 
 func (in *invoices) count() int {

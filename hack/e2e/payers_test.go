@@ -49,10 +49,9 @@ type paymentTimes struct {
 }
 
 type payer struct {
-	key    keys.PrivateKey
-	asset  string
-	outbox payments.Outbox
-	names  int // how many it has begun to pay
+	key   keys.PrivateKey
+	asset string
+	names int // how many it has begun to pay
 }
 
 // startPayers pays on a private network, with POS of funder. trust is nil unless its API has TLS.
@@ -70,7 +69,7 @@ func (n *network) startPayers(funder keys.PrivateKey, token string, trust *tls.C
 		funds := payments.Payment{To: key.Public(), Asset: api.AssetPOS, Amount: pos(t, "100")}
 		_, err = books.Pay(t.Context(), funder, fmt.Sprint("funds-", i), funds, nil)
 		must(t, err)
-		p.each = append(p.each, &payer{key: key, asset: api.AssetPOS, outbox: payments.DirOutbox(t.TempDir())})
+		p.each = append(p.each, &payer{key: key, asset: api.AssetPOS})
 	}
 	p.issue(p.each[2])
 
@@ -88,7 +87,7 @@ func (n *network) startPayers(funder keys.PrivateKey, token string, trust *tls.C
 		cancel()
 		working.Wait()
 	}
-	t.Cleanup(p.stop) // before the outboxes are removed
+	t.Cleanup(p.stop)
 	return p
 }
 
@@ -140,7 +139,7 @@ func (p *payers) issue(issuer *payer) {
 func (p *payers) pay(ctx context.Context, books *payments.Network, one *payer, number int) error {
 	payment := payments.Payment{To: p.payee, Amount: 1, Asset: one.asset}
 	began := time.Now()
-	receipt, err := books.Pay(ctx, one.key, fmt.Sprint("invoice-", number), payment, one.outbox)
+	receipt, err := books.Pay(ctx, one.key, fmt.Sprint("invoice-", number), payment, nil)
 
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -86,11 +86,10 @@ func (h *host) payAllTheTime() (stop func()) {
 	key, err := keys.Generate(nil)
 	must(h.t, err)
 	faucet, _ := h.faucet()
-	outbox := payments.DirOutbox(h.t.TempDir())
 	transfer := func(from keys.PrivateKey, name string, p payments.Payment) error {
 		ctx, cancel := context.WithTimeout(h.t.Context(), patience)
 		defer cancel()
-		_, err := chain.Pay(ctx, from, name, p, outbox)
+		_, err := chain.Pay(ctx, from, name, p, nil)
 		return err
 	}
 	must(h.t, transfer(faucet, "funds", payments.Payment{To: key.Public(), Asset: "POS", Amount: pos(h.t, "1000")}))
@@ -106,7 +105,7 @@ func (h *host) payAllTheTime() (stop func()) {
 			failure = transfer(key, fmt.Sprint("invoice-", paid), payments.Payment{To: faucet.Public(), Asset: "POS", Amount: 1})
 		}
 	}()
-	h.t.Cleanup(func() { <-done }) // before the outbox is removed
+	h.t.Cleanup(func() { <-done })
 
 	return func() {
 		cancel()

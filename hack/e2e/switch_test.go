@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	payments "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/node/chain"
 	nodeclient "github.com/posnet/posnet/node/httpapi/client"
@@ -139,15 +141,26 @@ func (s *protocolSwitch) run(n *network) {
 		t.Errorf("before the switch, the desk %q was replaced by %q", s.deskPods, now)
 	}
 
+	// This tree's client begins no name before the switch, and pays the same one afterwards.
+	books, err := payments.Connect(t.Context(), n.url(0))
+	must(t, err)
+	defer books.Close()
+	payInvoice := func() (*payments.Receipt, error) {
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		defer cancel()
+		invoice := payments.Payment{To: switchPayee, Asset: "POS", Amount: chain.UnitsPerPOS, Memo: "INV-7"}
+		return books.Pay(ctx, companyAccount, "january", invoice, nil)
+	}
+	if _, err := payInvoice(); err == nil || errors.Is(err, payments.ErrOutcomeUnknown) {
+		t.Fatalf("before the switch, a new name gives %v, want a refusal", err)
+	}
+
 	n.upgradesProtocol(chain.Version4)
 	n.deploys("web-desk-finance", n.image)
 	s.awaitRound(t)
 	s.stop()
 
-	// The clients send no names yet.
-	id, err := n.node(0).Submit(t.Context(), n.namedPayment("january", "INV-7"))
-	must(t, err)
-	paid, err := n.node(0).WaitFinal(t.Context(), id)
+	paid, err := payInvoice()
 	must(t, err)
 	s.hasExported(t, fmt.Sprintf("%d.000000", 2*s.rounds.Load()+1))
 	n.status("no longer asks for the switch", func(s *v1alpha1.PoSNetworkStatus) bool { return !asksForSwitch(s) })
@@ -200,7 +213,7 @@ func (s *protocolSwitch) rehearse(n *network) {
 	}
 }
 
-// namedPayment is a signed transfer of 1 POS with a name.
+// namedPayment is a signed transfer of 1 POS with a name, made without a client, so that the chain itself must refuse it.
 func (n *network) namedPayment(name, memo string) []byte {
 	g, _, err := n.node(0).Genesis(n.t.Context())
 	must(n.t, err)

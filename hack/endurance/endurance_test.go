@@ -39,8 +39,8 @@ func TestTheChainEnduresAllFeaturesAndFaultsAtOnce(t *testing.T) {
 		appointAuthority(a)
 		w.euro = issue(a, chain.ControlFreeze, append(traders, customer, shop)...)
 
-		w.repeat("outbox", 10, payWithOutbox)
-		w.repeat("tickets", 10, payWithTicket)
+		w.repeat("together", 10, payTogether)
+		w.repeat("twice", 10, askTwice)
 		w.repeat("swaps", 3, swap)
 		w.repeat("sent once", 10, sendOnce)
 		w.repeat("no quorum", 3, payAtOutpost)

@@ -30,20 +30,20 @@ func pay(a *actor, name string, call func(context.Context) (*client.Receipt, err
 	})
 }
 
-// payWithOutbox makes several payments of one account at once, at the minimum fee.
-func payWithOutbox(a *actor) {
+// payTogether makes several payments of one account at once, at the minimum fee.
+func payTogether(a *actor) {
 	payOne := func(a *actor) {
 		name := a.newName()
 		payment := client.Payment{To: pick(a, traders...).address, Asset: api.AssetPOS, Amount: 1 + a.rand.Uint64N(1000), Memo: name}
 		pay(a, name, func(ctx context.Context) (*client.Receipt, error) {
-			return a.client.Pay(ctx, shop.PrivateKey, name, payment, a.outbox)
+			return a.client.Pay(ctx, shop.PrivateKey, name, payment, nil)
 		})
 	}
 	a.together(payOne, payOne, payOne)
 }
 
-// payWithTicket asks twice for one payment of an asset, without an outbox.
-func payWithTicket(a *actor) {
+// askTwice makes two concurrent calls for one payment of an asset.
+func askTwice(a *actor) {
 	name := a.newName()
 	payer := pick(a, traders...)
 	payment := client.Payment{To: shop.address, Asset: a.euro.String(), Amount: 1 + a.rand.Uint64N(1000), Memo: name}

@@ -49,7 +49,6 @@ type world struct {
 	replay   *replay
 	entries  entrySums
 	euro     chain.AssetName
-	outbox   client.Outbox
 	deciding sync.Mutex // a validator has one vote at a time
 
 	ctx        context.Context // ends at the first failure, which is its cause
@@ -63,7 +62,6 @@ type world struct {
 func newWorld(t *testing.T, program string, seed uint64) *world {
 	t.Helper()
 	w := &world{cluster: newCluster(t, program), t: t, seed: seed}
-	w.outbox = client.DirOutbox(t.TempDir())
 	w.journal = newJournal()
 	w.ctx, w.fail = context.WithCancelCause(t.Context())
 

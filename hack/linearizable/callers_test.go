@@ -50,14 +50,11 @@ func (r goReader) read(ctx context.Context, account chain.Address) (*api.Account
 }
 
 // payer uses Pay of the Go client.
-type payer struct {
-	goReader
-	outbox client.Outbox
-}
+type payer struct{ goReader }
 
 func (p *payer) pay(ctx context.Context, t transfer) (uint64, error) {
 	name := fmt.Sprintf("%s-%d", chain.Address(t.key.Public()), t.nonce)
-	receipt, err := p.net.Pay(ctx, t.key, name, client.Payment{To: t.to, Asset: "POS", Amount: t.amount}, p.outbox)
+	receipt, err := p.net.Pay(ctx, t.key, name, client.Payment{To: t.to, Asset: "POS", Amount: t.amount}, nil)
 	if err != nil {
 		return 0, err
 	}

@@ -70,7 +70,7 @@ func newWorkloads(t *testing.T, network *network) []*workload {
 	paying := connect()
 	genesis := paying.net.Genesis()
 	return []*workload{
-		{name: "Pay", caller: &payer{goReader: paying, outbox: client.DirOutbox(t.TempDir())}},
+		{name: "Pay", caller: &payer{goReader: paying}},
 		{name: "Submit and WaitFinal", caller: &submitter{goReader: connect(), t: t}},
 		{name: "HTTP with minHeight", caller: &plainHTTP{url: url, genesis: genesis, sendsMinHeight: true}},
 		{name: "HTTP without minHeight", caller: &plainHTTP{url: url, genesis: genesis}, isControl: true},

@@ -1,7 +1,7 @@
 // Command payer is the application of an end-to-end test: one process that pays without end, and repeats no payment.
 //
-// It takes a key file, the payee and a directory for its outbox, and finds the network in POSNET_CONNECTION_DIR. It exits
-// at the first error. On port 8080, GET /paid returns how many payments are final, and POST /stop does so after the last.
+// It takes a key file and the payee, and finds the network in POSNET_CONNECTION_DIR. It exits at the first error.
+// On port 8080, GET /paid returns how many payments are final, and POST /stop does so after the last.
 package main
 
 import (
@@ -29,7 +29,6 @@ type payer struct {
 	network *client.Network
 	key     keys.PrivateKey
 	payee   chain.Address
-	outbox  client.Outbox
 	paid    atomic.Int64
 }
 
@@ -39,10 +38,10 @@ func main() {
 }
 
 func run(args []string) error {
-	if len(args) != 3 {
-		return errors.New("usage: payer KEY-FILE PAYEE OUTBOX")
+	if len(args) != 2 {
+		return errors.New("usage: payer KEY-FILE PAYEE")
 	}
-	p, err := newPayer(args[0], args[1], args[2])
+	p, err := newPayer(args[0], args[1])
 	if err != nil {
 		return err
 	}
@@ -68,12 +67,12 @@ func run(args []string) error {
 	return <-served
 }
 
-func newPayer(keyFile, payee, outbox string) (*payer, error) {
+func newPayer(keyFile, payee string) (*payer, error) {
 	text, err := os.ReadFile(keyFile)
 	if err != nil {
 		return nil, err
 	}
-	p := &payer{outbox: client.DirOutbox(outbox)}
+	p := &payer{}
 	p.key, err = keys.ParsePrivatePEM(text)
 	if err != nil {
 		return nil, err
@@ -94,7 +93,7 @@ func (p *payer) payNext() error {
 	defer cancel()
 
 	name := fmt.Sprint("salary-", p.paid.Load()+1)
-	if _, err := p.network.Pay(ctx, p.key, name, client.Payment{To: p.payee, Asset: "POS", Amount: 1, Memo: name}, p.outbox); err != nil {
+	if _, err := p.network.Pay(ctx, p.key, name, client.Payment{To: p.payee, Asset: "POS", Amount: 1, Memo: name}, nil); err != nil {
 		return fmt.Errorf("pay %s: %w", name, err)
 	}
 	p.paid.Add(1)
