@@ -41,7 +41,7 @@ func (c *commandLine) finish(o *order) {
 }
 
 func (c *commandLine) steps() []func() {
-	return []func(){c.pay, c.cancelTicket, c.payRun}
+	return []func(){c.pay, c.cancel, c.payRun}
 }
 
 func (c *commandLine) pay() {
@@ -65,7 +65,7 @@ func (c *commandLine) payRun() {
 	c.finish(o)
 }
 
-func (c *commandLine) cancelTicket() {
+func (c *commandLine) cancel() {
 	o := c.w.oracle.newCancellation(c.self, c.from)
 	o.command = c.tx("cancel", o.name, "--ticket")
 	c.finish(o)
@@ -136,10 +136,7 @@ func (c *clerk) lostCommand() []string {
 
 func (c *clerk) listLost() (lost []*order) {
 	var answer struct {
-		Lost []struct {
-			Name, ID, Kind string
-			Nonce          uint64
-		}
+		Lost []struct{ Name, ID, Kind string }
 	}
 	c.w.ask(&answer, c.from.name, c.lostCommand()...)
 
@@ -147,7 +144,7 @@ func (c *clerk) listLost() (lost []*order) {
 	for i, item := range answer.Lost {
 		name, _, _ := strings.Cut(item.Name, "#") // the later deals of a run have numbers
 		at := slices.IndexFunc(orders, func(o *order) bool {
-			return o.name == name || o.isUnnamed && o.id == item.ID || o.aliasTicket == item.Nonce
+			return o.name == name || (o.isUnnamed && o.id == item.ID)
 		})
 		if at < 0 {
 			c.w.t.Errorf("tx lost lists %+v, which was not ordered", item)

@@ -12,7 +12,7 @@
 //   - After the payers have repeated what is lost, each payment is on the chain once, and no cancelled one is.
 //   - The books and the receivers then equal the chain, and no receiver has ever held a payment twice.
 //   - A payment that had expired before the loss is neither called lost nor repeated.
-//   - 'posnet tx resume' uses up both tickets of a cancellation that was killed.
+//   - 'posnet tx resume' finishes a cancellation that was killed.
 //   - When the old validator returns, a new payment becomes final on the recovered chain.
 //
 // `make loss-test` runs the test, and `make test-all` includes it. It is skipped with -short, without POSNET, and without

@@ -5,7 +5,6 @@ package loss
 import (
 	"encoding/json"
 	"io"
-	"os"
 	"slices"
 	"time"
 
@@ -26,7 +25,6 @@ type driverAnswer struct{ Result, Status, Message string }
 
 func newLibrary(w *world, from account, driver []string) *library {
 	l := &library{w: w, from: from, driver: driver}
-	must(w.t, os.Mkdir(w.path(from.name), 0o700))
 	l.start()
 	return l
 }
@@ -34,7 +32,7 @@ func newLibrary(w *world, from account, driver []string) *library {
 func (l *library) start() {
 	t := l.w.t
 	settings, err := json.Marshal(map[string]any{
-		"nodes": l.w.nodes(), "outbox": l.w.path(l.from.name), "address": l.from.address, "keyFile": l.from.keyFile,
+		"nodes": l.w.nodes(), "address": l.from.address, "keyFile": l.from.keyFile,
 		"timeoutMs": process.Patience.Milliseconds(),
 	})
 	must(t, err)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/process"
@@ -20,21 +19,13 @@ type unlucky struct{ commandLine }
 
 func newUnlucky(w *world) *unlucky { return &unlucky{commandLine{w: w, from: w.accounts["unlucky"]}} }
 
-// killAt runs a command, and kills it when it submits its nth transaction, which reaches no node.
-func (u *unlucky) killAt(nth int, args []string) {
+// killAtSubmission runs a command, and kills it when it submits its transaction, which reaches no node.
+func (u *unlucky) killAtSubmission(args []string) {
 	ctx, kill := context.WithTimeout(u.w.t.Context(), process.Patience)
 	defer kill()
 
-	var mu sync.Mutex
-	submitted := map[string]bool{}
-	isTooMany := func(path string) bool {
-		mu.Lock()
-		defer mu.Unlock()
-		submitted[path] = true
-		return len(submitted) >= nth
-	}
 	proxy := proxytest.Start(u.w.t, u.w.validator.URL(), func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
-		if r.Method == http.MethodPut && isTooMany(r.URL.Path) {
+		if r.Method == http.MethodPut {
 			kill()
 			proxytest.Drop()
 		}
@@ -44,7 +35,7 @@ func (u *unlucky) killAt(nth int, args []string) {
 	args = slices.Concat([]string{u.w.program}, args, []string{"--wait", "--node", proxy})
 	out, err := u.w.command(ctx, u.from.name, args...).CombinedOutput()
 	if !errors.Is(ctx.Err(), context.Canceled) {
-		u.w.t.Fatalf("%q has ended before its transaction %d: %v\n%s", args, nth, err, out)
+		u.w.t.Fatalf("%q has ended before its submission: %v\n%s", args, err, out)
 	}
 }
 
@@ -52,7 +43,7 @@ func (u *unlucky) killAt(nth int, args []string) {
 func (u *unlucky) letPaymentExpire() *order {
 	const validity = time.Second
 	o := u.w.oracle.newPayment(nil, u.from, "expired")
-	u.killAt(1, u.transfer(o.name, "--once", o.name, "--valid-until", validity.String()))
+	u.killAtSubmission(u.transfer(o.name, "--once", o.name, "--valid-until", validity.String()))
 
 	expiry := time.Now().Add(validity)
 	u.w.until(o.name+" has expired", func(ctx context.Context) error {
@@ -76,16 +67,14 @@ func (u *unlucky) checkNotLost(expired *order) {
 	}
 }
 
-// resumeCancellation kills a cancellation at each of its two transactions, and requires that 'tx resume' finishes it.
+// resumeCancellation kills a cancellation, and requires that 'tx resume' finishes it.
 func (u *unlucky) resumeCancellation() {
-	for _, nth := range []int{1, 2} {
-		o := u.w.oracle.newCancellation(nil, u.from)
-		u.killAt(nth, u.tx("cancel", o.name, "--ticket"))
+	o := u.w.oracle.newCancellation(nil, u.from)
+	u.killAtSubmission(u.tx("cancel", o.name, "--ticket"))
 
-		_, err := u.w.run(u.from.name, u.tx("resume", "--wait")...) // it exits with 1 for a cancelled payment
-		if now := u.w.readChain(); !now.has(o) || now.lacksAlias(o) {
-			u.w.t.Errorf("%s was killed at its transaction %d, and has an open ticket after tx resume: %v", o.name, nth, err)
-		}
+	_, err := u.w.run(u.from.name, u.tx("resume", "--wait")...) // it exits with 1 for a cancelled payment
+	if !u.w.readChain().has(o) {
+		u.w.t.Errorf("%s was killed, and has an open ticket after tx resume: %v", o.name, err)
 	}
 }
 

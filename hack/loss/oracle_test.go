@@ -19,11 +19,9 @@ type order struct {
 	from    account
 	name    string   // unique; the payer tells it to no program if isUnnamed
 	memos   []string // one for each payment, and unique; none for a cancellation
-	nonce   uint64   // or ticket, of a cancellation
+	tickets []uint64 // that a cancellation uses up: those of NAME and NAME#1
 	id      string   // of the transaction or request, where the payer needs it
 	command []string // that makes it final, for the command line
-
-	aliasTicket uint64 // that of NAME#1, which the cancellation of a name uses too; otherwise 0
 
 	isUnnamed bool
 }
@@ -84,7 +82,12 @@ func (s *chainState) add(block *chain.Block) error {
 
 		tx := &signed.Tx
 		if tx.Kind == chain.TxTransfer && tx.To == tx.From {
+			name, err := tx.ReadName()
+			if err != nil {
+				return err
+			}
 			s.cancelled[slot{tx.From, tx.Nonce}] = true
+			s.cancelled[slot{tx.From, name.Also}] = true
 			continue
 		}
 		for _, part := range tx.Payments() {
@@ -106,14 +109,9 @@ func (s *chainState) count(memo string) (n int) {
 // has reports whether all of an order is on the chain.
 func (s *chainState) has(o *order) bool {
 	if o.isCancellation() {
-		return s.cancelled[slot{o.from.address, o.nonce}]
+		return !slices.ContainsFunc(o.tickets, func(ticket uint64) bool { return !s.cancelled[slot{o.from.address, ticket}] })
 	}
 	return !slices.ContainsFunc(o.memos, func(memo string) bool { return s.count(memo) == 0 })
-}
-
-// lacksAlias reports whether the second transaction of a cancellation is missing. A loss can divide the two.
-func (s *chainState) lacksAlias(o *order) bool {
-	return o.aliasTicket != 0 && !s.cancelled[slot{o.from.address, o.aliasTicket}]
 }
 
 // oracle compares what programs report with the chain.
@@ -130,14 +128,15 @@ func (c *oracle) newPayment(p payer, from account, kind string) *order {
 	return &order{payer: p, from: from, name: name, memos: []string{name}}
 }
 
-// newCancellation returns an order that uses up the ticket of a new name.
+// newCancellation returns an order that closes a new name.
 func (c *oracle) newCancellation(p payer, from account) *order {
 	o := c.newPayment(p, from, "cancellation")
-	ticket, err := chain.TicketFor(c.w.net.Genesis.Hash(), o.name)
-	must(c.w.t, err)
-	o.memos, o.nonce = nil, ticket
-	o.aliasTicket, err = chain.TicketFor(c.w.net.Genesis.Hash(), o.name+"#1")
-	must(c.w.t, err)
+	o.memos = nil
+	for _, name := range []string{o.name, o.name + "#1"} {
+		ticket, err := chain.TicketFor(c.w.net.Genesis.Hash(), name)
+		must(c.w.t, err)
+		o.tickets = append(o.tickets, ticket)
+	}
 	return o
 }
 
@@ -178,7 +177,7 @@ func (c *oracle) checkNamed(p payer, named []*order, kept *chainState) {
 		switch isNamed := slices.Contains(named, o); {
 		case !isNamed && !kept.has(o):
 			c.w.t.Errorf("%s is lost, and its payer is not told", o.name)
-		case isNamed && kept.has(o) && !kept.lacksAlias(o):
+		case isNamed && kept.has(o):
 			c.w.t.Errorf("%s is on the chain, and is called lost", o.name)
 		}
 	}
