@@ -50,7 +50,7 @@ func takesOnlyItsAssetAndRefundsOnce(t *testing.T, shop exampleShop, d *testDevn
 	c.pay(price(lookalike, "order-9"))
 	c.pay(posnetclient.Part{Asset: euros, Amount: 1, Memo: "order-0"})
 	awaitOutput(t, said, "is still due: ", 1)
-	c.pay(price(euros, "order-0"))
+	c.pay(posnetclient.Part{Asset: euros, Amount: shopPriceUnits, Memo: "order-0", Again: true})
 	awaitOutput(t, said, "order-0 is paid", 1)
 	kill()
 	if err := os.CopyFS(backup, os.DirFS(data)); err != nil {
