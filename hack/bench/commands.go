@@ -74,13 +74,13 @@ func declarePayments(f *flag.FlagSet) benchmark {
 	choicesVar(f, &s.Parts, "parts", payments.Parts, "the `parts` to run")
 	f.StringVar(&s.Other, "other", workspace.LastRelease, "the `release` or commit to compare with, or "+payments.NoOther)
 	numberVar(f, &s.Rounds, "rounds", 3, roundBounds,
-		"`number` of rounds of the parts headline, clients, cost, outage and disk")
+		"`number` of rounds of the parts headline, clients, run, cost, outage and disk")
 	durationVar(f, &s.Duration, "duration", 3*time.Second, 100*time.Millisecond,
 		"`time` for which 100 callers pay; the other loads take between half and four times as long")
 	choicesVar(f, &s.Clients, "clients", payments.Clients, "the `clients` of the part clients")
 	listVar(f, &s.Callers, "callers", []int{1, 8, 100}, bounds{1, 1000}.parse, "`numbers` of concurrent callers of the part clients")
 	numberVar(f, &s.Payments, "payments", 10_000, bounds{1, 1_000_000},
-		"`number` of transfers, and of payments, in a round of the part cost")
+		"`number` of rows of a run, and of transfers and of payments in a round of the part cost")
 	numberVar(f, &s.Later, "later", 60_000, bounds{1, 10_000_000}, "`number` of payments after the period of the statement")
 	durationVar(f, &s.Idle, "idle", 30*time.Second, 0,
 		"`time` for which the egress of idle validators is counted, or 0; they make a block every 10s")

@@ -51,7 +51,7 @@ func TestAWrongCommandLineSaysWhatWouldBeRight(t *testing.T) {
 	for args, want := range map[string]string{
 		"":                             "name a command",
 		"speed":                        "bench help lists them",
-		"payments --parts link":        "choose from headline, clients, cost, statement, links",
+		"payments --parts link":        "choose from headline, clients, run, cost, statement, links",
 		"payments --parts cost,cost":   "names cost twice",
 		"payments --callers 1,,8":      "from 1 to 1000",
 		"payments --rounds 0":          "from 1 to 100",

@@ -19,6 +19,7 @@ import (
 const (
 	partHeadline  = "headline"
 	partClients   = "clients"
+	partRun       = "run"
 	partCost      = "cost"
 	partStatement = "statement"
 	partLinks     = "links"
@@ -36,7 +37,7 @@ const (
 
 // The choices for [Settings.Parts] and [Settings.Clients].
 var (
-	Parts   = []string{partHeadline, partClients, partCost, partStatement, partLinks, partOutage, partDisk}
+	Parts   = []string{partHeadline, partClients, partRun, partCost, partStatement, partLinks, partOutage, partDisk}
 	Clients = []string{clientGo, clientTypeScript, clientPython, clientPostgres}
 )
 
@@ -44,12 +45,12 @@ var (
 type Settings struct {
 	Parts    []string
 	Other    string        // the build to compare with
-	Rounds   int           // of the parts headline, clients, cost, outage and disk
+	Rounds   int           // of the parts headline, clients, run, cost, outage and disk
 	Duration time.Duration // of 100 callers; the other loads are multiples of it
 
 	Clients  []string      // of the part clients
 	Callers  []int         // of the part clients
-	Payments int           // of each kind, in a round of the part cost
+	Payments int           // rows of a run, and payments of each kind in a round of the part cost
 	Later    int           // payments between the two readings of the statement
 	Idle     time.Duration // for which the egress of idle validators is counted; 0: not at all
 	Systems  []string      // of the parts links and outage
@@ -95,6 +96,7 @@ func Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet, s Set
 	parts := map[string]func(context.Context) error{
 		partHeadline:  b.measureHeadline,
 		partClients:   b.measureClients,
+		partRun:       b.measureRun,
 		partCost:      b.measureCost,
 		partStatement: b.measureStatement,
 		partLinks:     b.measureLinks,
