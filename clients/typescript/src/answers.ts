@@ -42,6 +42,7 @@ export function accountQuestion(address: string): Question<Account> {
     path: `/accounts/${address}`,
     read: (json) => readAccount(json, address),
     heightOf: (account) => account.height,
+    accountOf: (account) => account,
   };
 }
 

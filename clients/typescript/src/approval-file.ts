@@ -6,6 +6,7 @@ import type { Approval } from "./api.js";
 import { asText } from "./arguments.js";
 import { reason } from "./errors.js";
 import { nameIn } from "./file-name.js";
+import { checkField } from "./name-field.js";
 import { normalised } from "./order.js";
 import { paymentsOf } from "./parts.js";
 import { checkApproval } from "./signed.js";
@@ -36,8 +37,6 @@ export class ApprovalFile {
     if (!/^[0-9a-f]{64}$/.test(genesisHash)) throw new TypeError("the genesis hash is invalid");
     if (!isTicket(tx.nonce)) throw new TypeError("the transaction has no ticket");
     if (tx.validUntil === 0n) throw new TypeError("the transaction has no expiry");
-    // Its reference could make a payment without a memo claim any invoice of the payer.
-    if (tx.name?.length) throw new TypeError("the transaction has the field name of protocol version 4, which this client cannot check");
     if (approvals.length > mostApprovals) throw new TypeError(`at most ${mostApprovals} approvals are allowed`);
     checkBody(tx);
     paymentsOf(tx); // throws for a malformed deal
@@ -47,6 +46,7 @@ export class ApprovalFile {
     this.approvals = Object.freeze(approvals.map((approval) => Object.freeze({ ...approval })));
     this.#encoding = encode(tx);
     this.#name = name && ticketFor(genesisHash, name) === tx.nonce ? name : undefined;
+    checkField(genesisHash, this.#name, tx);
 
     for (const [i, approval] of approvals.entries()) {
       const ascends = i === 0 || compareApprovals(approvals[i - 1]!, approval) < 0;

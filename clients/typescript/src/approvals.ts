@@ -2,30 +2,29 @@
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { type Agreement, type Ask, counts, readAgreement, readAssets, stillMissing } from "./agreement.js";
-import { accountQuestion } from "./answers.js";
 import type { Approval, MissingApprovals } from "./api.js";
 import { ApprovalFile, compareApprovals, longestName, mostApprovals } from "./approval-file.js";
-import { addressOfSigner, asAddress, asTime } from "./arguments.js";
+import { addressOfSigner, asAddress, asTime, warn } from "./arguments.js";
 import { assetQuestion } from "./asset.js";
 import { withoutPos } from "./cancellation.js";
-import { conflict } from "./conflict.js";
-import { Delay } from "./delay.js";
-import { PosnetError } from "./errors.js";
+import { noNames, PosnetError } from "./errors.js";
+import { feeRate } from "./fees.js";
 import { awaitTickets } from "./first-block.js";
-import {
-  findUsedBy, isCancelled, isTaken, leavesOpen, type NamedTicket, readDecidingTicket, readEveryTicket, visibleCancellation,
-} from "./name-state.js";
-import { aliasesOf, checkNewName, fileAliasesOf, isDealOf, runOf } from "./names.js";
+import { checkInvoices } from "./invoices.js";
+import { fieldOf } from "./name-field.js";
+import { isTaken, type NameState, readName } from "./name-state.js";
+import { cancellationSteps, judgeOrder, type Step, used } from "./name-verdict.js";
+import { dealOf, faultOfName, firstDealOf } from "./names.js";
 import { type CallOptions, callOptions, type OutboxOption } from "./options.js";
-import { checkRecipient, feeRate, type Order } from "./order.js";
+import { faultOfRecipient, type Order, signedOrder } from "./order.js";
 import type { Paid } from "./outcome.js";
-import { paymentsOf, samePayments, weightOf } from "./parts.js";
+import { paymentsOf, weightOf } from "./parts.js";
 import { abortable, storedWithTicket } from "./pay.js";
 import type { Connection } from "./payment.js";
 import { signApproval, type Signer } from "./signed.js";
 import { formatSize } from "./size.js";
 import { TicketCall } from "./ticket-call.js";
-import { cancelsTicket, ticketFor } from "./ticket.js";
+import { cancelsTicket, hasNames, hasTickets, ticketFor } from "./ticket.js";
 import { type Body, firstTime } from "./transaction.js";
 
 const hour = 3_600_000;
@@ -66,75 +65,92 @@ export interface ProposedPart {
   asset: string;
   amount: bigint;
   memo: string;
-}
-
-/** What the files of one proposal have in common. */
-interface Draft {
-  ask: Ask;
-  /** The transaction that the outbox has for the name. */
-  stored: Body | undefined;
-  /** The file for an order, with a fee that displaces a pending transaction if it cancels. */
-  fileFor(order: Order, pending: Body | undefined): Promise<ApprovalFile>;
+  /** Whether it is paid even if its invoice is paid already. Tell the approver. */
+  again: boolean;
 }
 
 export async function propose(connection: Connection, order: Order, options: ProposeOptions): Promise<ApprovalFile> {
-  const { genesisHash } = connection.nodes.chain;
-  const { ask, stored, fileFor } = await draft(connection, order, options);
-
-  const ticket = await readDecidingTicket(ask, genesisHash, order);
-  const cancelsAlias = order.cancels && ticket.pending;
-  if (!cancelsAlias && (ticket.order !== order || isSpent(ticket))) await refuse(ask, order, ticket);
-
-  checkRecipient(order);
-  if (!order.cancels && !stored && !ticket.pending) checkNewName(order.name);
-  if (!order.cancels && utf8ToBytes(order.name).length > longestName) {
-    throw new RangeError(`the name in \`once\` has more than ${formatSize(longestName)}, which no approval file holds: shorten it`);
-  }
-
-  return fileFor(visibleCancellation(genesisHash, ticket, stored) ?? ticket.order, ticket.pending);
+  const [file] = await proposeSteps(connection, order, options, async (state, deadline) => {
+    await refuseUnlessOpen(connection, order, state, deadline);
+    return [{ name: order.name, want: order.want, pending: state.own.pending }];
+  });
+  return file!;
 }
 
-/** A file for each ticket of a cancellation that is not used. That of a pending payment comes first. */
-export async function proposeEveryTicket(connection: Connection, order: Order, options: ProposeOptions): Promise<ApprovalFile[]> {
-  const { ask, fileFor } = await draft(connection, order, options);
-
-  const tickets = await readEveryTicket(ask, connection.nodes.chain.genesisHash, order);
-  for (const ticket of tickets) {
-    if (ticket.usedBy && !isCancelled(ticket)) await refuse(ask, order, ticket);
-  }
-
-  const open = [...tickets.filter(({ pending }) => pending), ...tickets.filter((ticket) => !isTaken(ticket))];
-  return Promise.all(open.map((ticket) => fileFor(ticket.order, ticket.pending)));
+export function proposeCancellations(connection: Connection, order: Order, options: ProposeOptions): Promise<ApprovalFile[]> {
+  return proposeSteps(connection, order, options, async (state) => cancellationSteps(order, state));
 }
 
-async function draft(connection: Connection, order: Order, options: ProposeOptions): Promise<Draft> {
-  const { genesisHash } = connection.nodes.chain;
-  const { want } = order;
+export async function proposeCancellation(connection: Connection, order: Order, options: ProposeOptions): Promise<ApprovalFile> {
+  const [first, second] = await proposeCancellations(connection, order, options);
+  if (!first) throw new PosnetError("cancelled", `"${order.name}" is cancelled already`);
 
-  const isExchange = paymentsOf(want).some(({ from }) => from !== want.from);
+  if (second) {
+    const fact = `the file cancels only one ticket of ${JSON.stringify(order.name)}, so a run of that name can still be paid`;
+    warn(`${fact}. To prevent that, use \`proposeCancellations\``);
+  }
+  return first;
+}
+
+/** Reads the name, and returns a file for each step of `plan`. */
+async function proposeSteps(
+  connection: Connection,
+  order: Order,
+  options: ProposeOptions,
+  plan: (state: NameState, deadline: number) => Promise<Step[]>,
+): Promise<ApprovalFile[]> {
+  const { nodes, timeout, signal } = connection;
+  const isExchange = paymentsOf(order.want).some(({ from }) => from !== order.want.from);
   const { validFor = isExchange ? exchangeValidity : usualValidity } = options;
   if (!Number.isSafeInteger(validFor) || validFor <= 0) {
     throw new RangeError("validFor must be a whole number of milliseconds above 0");
   }
-  const stored = await storedWithTicket(connection, order, connection.outbox);
 
-  const deadline = Date.now() + connection.timeout;
-  const ask = connection.nodes.asker(deadline, connection.signal);
-  const account = await awaitTickets(connection, await ask(accountQuestion(want.from)), deadline);
+  const deadline = Date.now() + timeout;
+  const ask = nodes.asker(deadline, signal);
+  let state = await readName(connection, order, deadline);
+  const stored = state.own.usedBy?.tag ? undefined : await storedWithTicket(connection, order.name);
+  while (!hasTickets(state.account)) {
+    await awaitTickets(connection, state.account, deadline);
+    state = await readName(connection, order, deadline);
+  }
+
+  const steps = await plan(state, deadline);
+  checkProposal(order, state, steps, stored !== undefined);
   for (const asset of order.assets) await ask(assetQuestion(asset));
-  const needed = (await readAgreement(ask, want)).reduce((sum, { more }) => sum + more, 0);
+  if (!order.cancels) await checkInvoices(connection, order, deadline);
 
-  const fileFor = async (proposed: Order, pending: Body | undefined): Promise<ApprovalFile> => {
-    const rate = feeRate(order, BigInt(account.minFee ?? 0), pending);
-    const fee = rate * weightOf(want, Math.min(needed, mostApprovals));
+  const { account } = state;
+  const needed = (await readAgreement(ask, order.want)).reduce((sum, { more }) => sum + more, 0);
+  const validUntil = BigInt(Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now()) + validFor);
 
-    const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());
-    const validUntil = BigInt(now + validFor);
-    const body = { ...proposed.want, fee, validUntil };
-    const hasOnlyFee = order.cancels && account.balance === fee;
-    return new ApprovalFile(genesisHash, hasOnlyFee ? await withoutPos(ask, body) : body, [], proposed.name);
-  };
-  return { ask, stored: stored?.body, fileFor };
+  return Promise.all(
+    steps.map(async ({ name, want, pending }) => {
+      const fee = feeRate(order, account, pending) * weightOf(want, Math.min(needed, mostApprovals));
+      const body = { ...want, fee, validUntil };
+      const hasOnlyFee = order.cancels && account.balance === fee;
+      return new ApprovalFile(nodes.chain.genesisHash, hasOnlyFee ? await withoutPos(ask, body) : body, [], name);
+    }),
+  );
+}
+
+/** The refusals that come after the read, so that the proposal of an earlier payment still finds it. */
+function checkProposal(order: Order, { account, own, other }: NameState, steps: Step[], isStored: boolean): void {
+  const isNew = !isStored && !isTaken(own) && !isTaken(other);
+  const fault = faultOfRecipient(order) ?? (isNew ? faultOfName(order.name) : undefined);
+  if (fault) throw fault;
+  if (!order.cancels && !hasNames(account)) throw noNames();
+
+  if (steps.some(({ want }) => want.name) && utf8ToBytes(order.name).length > longestName) {
+    throw new RangeError(`the name in \`once\` has more than ${formatSize(longestName)}, which no approval file holds: shorten it`);
+  }
+}
+
+/** Throws if the name's records leave no room for a file. A cancellation that has done its work does no harm. */
+async function refuseUnlessOpen({ nodes, signal }: Connection, order: Order, state: NameState, deadline: number): Promise<void> {
+  const { pending } = state.own;
+  const record = await judgeOrder(nodes.asker(deadline, signal), order, state, pending ? [pending] : []);
+  if (record && !order.cancels) throw new PosnetError("already_paid", `"${order.name}" is paid already: ${used(record)}`);
 }
 
 export async function parts(connection: Connection, file: ApprovalFile): Promise<ProposedPart[]> {
@@ -145,7 +161,8 @@ export async function parts(connection: Connection, file: ApprovalFile): Promise
 
   const assets = await readAssets(asker(connection), tx);
   const text = new TextDecoder("utf-8", { ignoreBOM: true });
-  return payments.map((p) => ({ ...p, asset: assets.get(p.asset)?.asset ?? "POS", memo: text.decode(p.memo) }));
+  const again = new Set(fieldOf(tx)?.again);
+  return payments.map((p, i) => ({ ...p, asset: assets.get(p.asset)?.asset ?? "POS", memo: text.decode(p.memo), again: again.has(i) }));
 }
 
 export async function missing(connection: Connection, file: ApprovalFile): Promise<MissingApprovals[]> {
@@ -174,9 +191,9 @@ export async function approve(
   }
 
   const order = orderOf(file, name);
-  const ticket = await readDecidingTicket(ask, file.genesisHash, order);
-  if (ticket.order === order ? isSpent(ticket) : !leavesOpen(ticket, order)) await refuse(ask, order, ticket);
+  await refuseUnlessOpen(connection, order, await readName(connection, order, deadline, [tx]), deadline);
   if (account === tx.from) await checkOwnFile(connection, order, name);
+  await checkInvoices(connection, order, deadline);
 
   const approvals = stillCounting(agreement, file);
   if (isNeeded(agreement, approvals, { account, key })) {
@@ -214,30 +231,24 @@ export async function send(connection: Connection, file: ApprovalFile, options: 
     if (paymentsOf(body).every(({ from }) => from === body.from)) await checkOwnFile(connection, order, name);
   };
 
-  const sendable = { id: file.id, body, request: { transaction: bytesToHex(file.signed()) } };
-  const { signal } = connection;
-  const delay = new Delay();
-  const call = new TicketCall(connection, order, { file: sendable, check }, delay);
-  return abortable(connection, { signal, delay }, order, () => call.run());
+  const held = { id: file.id, body, request: { transaction: bytesToHex(file.signed()) } };
+  const source = { held, hasBegun: true, check };
+  return abortable(connection, order, (deadline, delay) => new TicketCall(connection, order, source, deadline, delay).run());
 }
 
-function orderOf(file: ApprovalFile, name: string | undefined): Order {
-  const want = file.tx;
-  const cancels = cancelsTicket(want);
-  if (!name) return { name: file.id, label: file.id, aliases: [], want, assets: [], cancels };
-
-  const label = (cancels ? runOf(name) : undefined) ?? name;
-  return { name, label, aliases: fileAliasesOf(name), want, assets: [], cancels };
+function orderOf({ genesisHash, id, tx: want }: ApprovalFile, name: string | undefined): Order {
+  if (name) return signedOrder(genesisHash, want, name);
+  return { name: id, want, own: { nonce: want.nonce }, assets: [], cancels: cancelsTicket(want) };
 }
 
 /** Refuses a payment's file if its ticket does not show that the name is unpaid: the name is lost, or is stored without a ticket. */
 async function checkOwnFile(connection: Connection, order: Order, name: string | undefined): Promise<void> {
   if (order.cancels || paymentsOf(order.want).length === 0) return;
   if (!name) {
-    const fact = `the file of transaction ${order.label} has lost its name, so it may repeat a payment that was made in another way`;
+    const fact = `the file of transaction ${order.name} has lost its name, so it may repeat a payment that was made in another way`;
     throw new PosnetError("no_name", `${fact}: give its name in the option \`once\``);
   }
-  await storedWithTicket(connection, order, connection.outbox);
+  await storedWithTicket(connection, name);
 }
 
 function stillCounting(agreement: Agreement, file: ApprovalFile): Approval[] {
@@ -249,33 +260,19 @@ function isNeeded(agreement: Agreement, approvals: Approval[], signer: Omit<Appr
   return counts(stillMissing(agreement, approvals), signer);
 }
 
-/** The name of a file, which must be the one in `once` if the options have that, or one of that payroll's. */
+/** The name of a file, which must be the one in `once` if the options have that, or one of that run's. */
 function expectedName(file: ApprovalFile, { once }: SendOptions): string | undefined {
   if (typeof once !== "string" || once === "") return file.name;
-  if (file.name && isDealOf(once, file.name)) return file.name;
 
-  const name = [once, ...aliasesOf(once)].find((name) => ticketFor(file.genesisHash, name) === file.tx.nonce);
+  // With the field, NAME#1 can also be the name of a single payment, which has nothing to do with NAME.
+  const field = fieldOf(file.tx);
+  const mayBeDeal = !field?.also;
+  if (mayBeDeal && file.name && dealOf(file.name)?.run === once) return file.name;
+
+  const candidates = mayBeDeal ? [once, firstDealOf(once)] : [once];
+  const name = candidates.find((each) => ticketFor(file.genesisHash, each) === file.tx.nonce);
   if (!name) throw new PosnetError("other_payment", `the file does not have the ticket of "${once}"`);
   return name;
-}
-
-/** Whether an order's own ticket is used, unless it is a cancellation that has done its work. */
-function isSpent(ticket: NamedTicket): boolean {
-  return ticket.usedBy !== undefined && !(ticket.order.cancels && isCancelled(ticket));
-}
-
-/** Throws the reason why a taken ticket leaves no room for the file of an order. */
-async function refuse(ask: Ask, { label, want, cancels }: Order, ticket: NamedTicket): Promise<never> {
-  if (!ticket.usedBy) throw new PosnetError("not_known", `a transaction is pending under the name "${label}": wait for its outcome`);
-
-  const { id, height } = ticket.usedBy;
-  const fact = `transaction ${id} in block ${height} has used its ticket`;
-  const body = await findUsedBy(ask, ticket);
-  if (!body) throw new PosnetError("not_known", `"${label}" is paid or cancelled, because ${fact}: ask a node with that block`);
-  if (cancelsTicket(body)) throw new PosnetError("cancelled", `"${label}" was cancelled by transaction ${id}`);
-
-  if (cancels || samePayments(want, body)) throw new PosnetError("already_paid", `"${label}" is paid already: ${fact}`);
-  throw await conflict(ask, label, body, want, fact);
 }
 
 /** Only the sender can cancel a transaction, and any holder of the complete file can send it until it expires. */

@@ -1,4 +1,4 @@
-// The two forms of a cancellation. The rules are in "Pay once with a ticket" in docs/client-rules.md.
+// The two forms of a cancellation. The rules are in "Lookups and cancellations" in docs/client-rules.md.
 import { parseAddress } from "./address.js";
 import type { Ask } from "./agreement.js";
 import { largest } from "./amount.js";

@@ -26,7 +26,7 @@ export interface ConnectOptions {
   fetch?: Fetch | undefined;
   /** Ends `connect`, but no later call. */
   signal?: AbortSignal | undefined;
-  /** The outbox of calls that name none. */
+  /** The outbox of an earlier release, for calls that name none. */
   outbox?: Outbox | undefined;
 }
 

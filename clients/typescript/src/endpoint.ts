@@ -1,6 +1,7 @@
 // HTTP requests to one node: its URL, its credentials, and what a response or a failure proves.
+import { isCount } from "./answers.js";
 import type * as api from "./api.js";
-import { hasCode, LossError, PosnetError, reason } from "./errors.js";
+import { hasCode, InvoicePaidError, LossError, PosnetError, reason } from "./errors.js";
 import { readLossMark } from "./losses.js";
 import { mostRedirects, nodeAddress, redirected, targetOf } from "./redirects.js";
 import type { Setting } from "./setting.js";
@@ -79,25 +80,25 @@ export class Endpoint {
     return !this.#authorization && this.#token.mayChange;
   }
 
-  /** Sends a GET request, or a PUT request if there is a body. A failure is a response. */
-  async send(path: string, body: string | undefined, signal: AbortSignal): Promise<Response> {
+  /** Sends a GET request, or one with `method` if there is a body. A failure is a response. */
+  async send(path: string, body: string | undefined, signal: AbortSignal, method: "PUT" | "POST" = "PUT"): Promise<Response> {
     const token = this.#token.current();
-    const response = await this.#exchange(path, this.#request(token, body, signal));
+    const response = await this.#exchange(path, this.#request(token, method, body, signal));
 
     const denied = response.kind !== "answer" && hasCode(response.error, "unauthorized");
     if (!denied || !this.tokenMayChange) return response;
 
     const renewed = this.#token.reread();
-    return renewed === token ? response : this.#exchange(path, this.#request(renewed, body, signal));
+    return renewed === token ? response : this.#exchange(path, this.#request(renewed, method, body, signal));
   }
 
-  #request(token: string, body: string | undefined, signal: AbortSignal): Outgoing {
+  #request(token: string, method: "PUT" | "POST", body: string | undefined, signal: AbortSignal): Outgoing {
     const headers: Record<string, string> = {};
     if (this.#authorization) headers.Authorization = this.#authorization;
     else if (token) headers.Authorization = `Bearer ${token}`;
 
     if (body === undefined) return { method: "GET", headers, signal };
-    return { method: "PUT", headers: { ...headers, "Content-Type": "application/json" }, body, signal };
+    return { method, headers: { ...headers, "Content-Type": "application/json" }, body, signal };
   }
 
   async #exchange(path: string, request: Outgoing): Promise<Response> {
@@ -174,7 +175,7 @@ function failureOf(place: string, status: number, json: unknown, state: NodeStat
   const temporary = status === 408 || status === 429 || status >= 500 || body?.code === "no_genesis";
   if (typeof body?.code === "string") {
     const kind = temporary ? "outage" : "refusal";
-    return { kind, error: errorOf(body), mayHaveAccepted: !provesRejection(body, state), behind: isBehind(body) };
+    return { kind, error: errorOf(body, state), mayHaveAccepted: !provesRejection(body, state), behind: isBehind(body) };
   }
 
   if (status === 413) {
@@ -185,8 +186,12 @@ function failureOf(place: string, status: number, json: unknown, state: NodeStat
   return { kind: "outage", error, mayHaveAccepted: true, stray: !temporary };
 }
 
-function errorOf({ code, message, details }: api.Error["error"]): PosnetError {
-  const { firstLostHeight, resume = "" } = details ?? {};
+function errorOf({ code, message, details }: api.Error["error"], { lossMark }: NodeState): PosnetError {
+  const { firstLostHeight, resume = "", part = 0, paidAt } = details ?? {};
+  const namesInvoice = ["invoice_paid", "not_entitled"].includes(code) && isCount(part) && isCount(paidAt);
+  // Without X-Losses, the earlier payment may be a lost one.
+  if (namesInvoice && lossMark !== undefined) return new InvoicePaidError(message, part, paidAt);
+
   const namesLoss = code === "cursor_ahead" && typeof firstLostHeight === "number";
   return namesLoss ? new LossError(message, firstLostHeight, String(resume)) : new PosnetError(code, message);
 }

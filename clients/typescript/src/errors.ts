@@ -1,5 +1,4 @@
 import type { ErrorCode } from "./api.js";
-import type { Signed } from "./signed.js";
 
 /** Why something did not work. Branch on `code`; the message is for people and says what to do. */
 export class PosnetError extends Error {
@@ -12,9 +11,8 @@ export class PosnetError extends Error {
      * - `node_too_old`: the node answers without a header that clients need, or a proxy removes it.
      * - `redirected`: the URL answers with a redirect that the request cannot follow. The message has its target.
      * - `not_known`: the payment may be final, or may still become final. Call `pay` again with the same name.
-     * - `cancelled`: a cancellation has used the name's ticket. The name never pays again.
+     * - `cancelled`: a cancellation has closed the name. It never pays again.
      * - `other_payment`: the name belongs to a different payment.
-     * - `bad_outbox`: the outbox did not keep what it was given.
      * - `signer_failed`: the signer threw an error, was too late, or returned an invalid signature.
      * - `already_paid`: a payment has used the name that was to be cancelled, proposed or approved.
      * - `no_ticket`: the outbox holds the name with an ordinary nonce, which only `pay` can follow.
@@ -30,7 +28,6 @@ export class PosnetError extends Error {
       | "not_known"
       | "cancelled"
       | "other_payment"
-      | "bad_outbox"
       | "signer_failed"
       | "already_paid"
       | "no_ticket"
@@ -57,6 +54,30 @@ export class LossError extends PosnetError {
   }
 }
 
+/** The transaction that has paid an invoice first. */
+export interface EarlierPayment {
+  id: string;
+  /** Of its block, in RFC 3339. */
+  time: string;
+  /** What it paid for the invoice, in base units. */
+  amount: bigint;
+}
+
+/** Another name, or a nameless transaction, has paid an invoice of a payment. Its code is `invoice_paid`. */
+export class InvoicePaidError extends PosnetError {
+  constructor(
+    message: string,
+    /** The index, from 0, of the first part with such an invoice. It is 0 for a single payment. */
+    readonly part: number,
+    /** Of the block that has paid it. */
+    readonly height: number,
+    /** Undefined if no node has that block. */
+    readonly earlier?: EarlierPayment,
+  ) {
+    super("invoice_paid", message);
+  }
+}
+
 /** Whether `error` is a PosnetError with one of the codes. */
 export function hasCode(error: unknown, ...codes: string[]): error is PosnetError {
   return error instanceof PosnetError && codes.includes(error.code);
@@ -73,28 +94,8 @@ export function unknownOutcome(name: string, why: string, cause?: unknown): Posn
   return new PosnetError("not_known", `it is not known yet whether "${name}" is paid (${why}): ${advice}`, { cause });
 }
 
-/** A payment must continue with the transaction that the outbox holds for its name, which has an ordinary nonce. */
-export class OtherNonce extends PosnetError {
-  constructor(
-    name: string,
-    readonly stored: Signed,
-  ) {
-    super("not_known", unknownOutcome(name, "the outbox holds it without a ticket").message);
-  }
-}
-
-/** A payment must continue under the name by which the outbox holds it. */
-export class OtherName extends PosnetError {
-  constructor(
-    name: string,
-    readonly storedAs: string,
-  ) {
-    super("not_known", unknownOutcome(name, `the outbox holds it as "${storedAs}"`).message);
-  }
-}
-
-export function noTickets(): PosnetError {
-  const fact = "a name needs protocol version 3, which this chain has not reached";
-  const onKubernetes = `kubectl patch posnet NAME --type merge -p '{"spec":{"upgrade":{"version":3}}}'`;
-  return new PosnetError("unknown_kind", `${fact}: start its nodes with 'posnet node --upgrade 3@HEIGHT', or run ${onKubernetes}`);
+export function noNames(): PosnetError {
+  const fact = "a new name needs protocol version 4, which this chain has not reached";
+  const onKubernetes = `kubectl patch posnet NAME --type merge -p '{"spec":{"upgrade":{"version":4}}}'`;
+  return new PosnetError("unknown_kind", `${fact}: start its nodes with 'posnet node --upgrade 4@HEIGHT', or run ${onKubernetes}`);
 }

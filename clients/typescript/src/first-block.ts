@@ -1,6 +1,6 @@
-// A chain has no tickets before block 1, even if that block has protocol version 3.
+// A chain has no tickets before block 1, even if that block has a later protocol version.
 import { type Account, accountQuestion } from "./answers.js";
-import { noTickets, PosnetError } from "./errors.js";
+import { noNames, PosnetError } from "./errors.js";
 import { pauseAfter } from "./nodes.js";
 import type { Connection } from "./payment.js";
 import { hasTickets } from "./ticket.js";
@@ -8,7 +8,7 @@ import { hasTickets } from "./ticket.js";
 /** Returns the account as soon as its chain has tickets. It waits only for block 1, and otherwise throws the remedy. */
 export async function awaitTickets({ nodes, makesEmptyBlocks, signal }: Connection, account: Account, deadline: number): Promise<Account> {
   for (let round = 0; !hasTickets(account); round++) {
-    if (account.height > 0 || (account.protocol ?? 1) < 2) throw noTickets();
+    if (account.height > 0 || (account.protocol ?? 1) < 2) throw noNames();
 
     const fact = "a name needs the chain's first block";
     if (!makesEmptyBlocks) {

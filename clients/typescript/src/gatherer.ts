@@ -17,8 +17,6 @@ export interface Member {
 export interface Route<Key, Call, Answer> {
   mostCalls: number;
   mostSize: number;
-  /** Whether a group of one call is sent too. Otherwise that call makes its own requests. */
-  sendsOne?(): boolean;
   /** Returns an answer for each call, in order. `signal` aborts when all of them have left. */
   send(key: Key, calls: Call[], signal: AbortSignal): Promise<Answer[]>;
 }
@@ -108,8 +106,7 @@ export class Gatherer<Key, Call extends Member, Answer> {
     queue.open = undefined;
     queue.inFlight++;
     clearTimeout(group.timer);
-    const isAlone = group.calls.size === 1 && !this.#route.sendsOne?.();
-    group.resolve(isAlone ? "alone" : this.#ask(queue.key, group));
+    group.resolve(group.calls.size === 1 ? "alone" : this.#ask(queue.key, group));
   }
 
   async #ask(key: Key, group: Group<Call, Answer>): Promise<Map<Call, Answer>> {

@@ -1,55 +1,72 @@
 import type { Account } from "./answers.js";
 import { type Body, firstTime } from "./transaction.js";
 
+/** The sending of one transaction, while it lasts. */
+export interface Submission {
+  readonly id: string;
+  readonly mayBeAccepted: boolean;
+  /** `InFlight` adds the IDs of the transactions with its ticket that are sent at the same time, its own included. */
+  readonly concurrent: Set<string>;
+}
+
+interface Entry {
+  body: Body;
+  /** Undefined if no call is sending it, and a node may have accepted it. */
+  submission?: Submission;
+}
+
 /**
- * Remembers, by ticket, the transactions that a node may have accepted: one for each expiry. Without an outbox, nothing
- * else keeps a later call from reporting such a payment as refused, or its name as unused.
+ * Remembers, by ticket, the transactions that are being sent, or that a node may have accepted. Nothing else keeps a call from
+ * reporting such a payment as refused, or its name as unused. They may have expired.
  */
 export class InFlight {
-  readonly #left = new Map<string, Body[]>();
-  /**
-   * The submissions that are under way. Only `all` has them, because two calls that are refused at the same time must
-   * not make each other's outcome unknown.
-   */
-  readonly #sending = new Map<string, Body[]>();
+  readonly #byTicket = new Map<string, Entry[]>();
 
-  has(tx: Body): boolean {
-    return this.#left.has(keyOf(tx));
-  }
-
-  /** The transactions with the ticket of `tx` that calls have left or are submitting. They may have expired. */
+  /** The transactions with the ticket of `tx`. */
   all(tx: Body): Body[] {
-    return [this.#sending, this.#left].flatMap((byTicket) => byTicket.get(keyOf(tx)) ?? []);
+    return this.#entries(tx).map(({ body }) => body);
   }
 
+  /** Those that a node may have accepted. Two calls that are refused at the same time do not make each other's outcome unknown. */
+  accepted(tx: Body): Body[] {
+    return this.#entries(tx).flatMap(({ body, submission }) => (!submission || submission.mayBeAccepted ? [body] : []));
+  }
+
+  /** Records that a node may have accepted a transaction. It replaces the same one with another fee. */
   add(tx: Body): void {
-    update(this.#left, tx, (left) => [tx, ...left.filter(({ validUntil }) => validUntil !== tx.validUntil)]);
+    const others = this.#entries(tx).filter(({ body, submission }) => submission || body.validUntil !== tx.validUntil);
+    this.#set(tx, [{ body: tx }, ...others]);
   }
 
   /** Forgets the transactions with the ticket of `tx` for which `isOver` holds. */
-  drop(tx: Body, isOver: (validUntil: bigint) => boolean): void {
-    for (const byTicket of [this.#sending, this.#left]) {
-      update(byTicket, tx, (known) => known.filter(({ validUntil }) => !isOver(validUntil)));
-    }
+  drop(tx: Body, isOver: (known: Body) => boolean): void {
+    this.#set(tx, this.#entries(tx).filter(({ body }) => !isOver(body)));
   }
 
   /** Records a submission, and returns the function that ends it. */
-  beginSending(tx: Body): () => void {
-    const own = { ...tx }; // several calls may send one file
-    update(this.#sending, tx, (sending) => [own, ...sending]);
-    return () => update(this.#sending, tx, (sending) => sending.filter((other) => other !== own));
+  beginSending(tx: Body, submission: Submission): () => void {
+    const entries = [{ body: tx, submission }, ...this.#entries(tx)];
+    this.#set(tx, entries);
+    for (const { submission: other } of entries) {
+      other?.concurrent.add(submission.id);
+      if (other) submission.concurrent.add(other.id);
+    }
+    return () => this.#set(tx, this.#entries(tx).filter((entry) => entry.submission !== submission));
+  }
+
+  #entries(tx: Body): Entry[] {
+    return this.#byTicket.get(keyOf(tx)) ?? [];
+  }
+
+  #set(tx: Body, entries: Entry[]): void {
+    if (entries.length > 0) this.#byTicket.set(keyOf(tx), entries);
+    else this.#byTicket.delete(keyOf(tx));
   }
 }
 
 /** Whether no block after the one at which an account was read can have a transaction. */
 export function hasExpired(account: Account, validUntil: bigint): boolean {
   return validUntil <= (validUntil < firstTime ? account.height : Date.parse(account.blockTime ?? ""));
-}
-
-function update(byTicket: Map<string, Body[]>, tx: Body, change: (known: Body[]) => Body[]): void {
-  const changed = change(byTicket.get(keyOf(tx)) ?? []);
-  if (changed.length > 0) byTicket.set(keyOf(tx), changed);
-  else byTicket.delete(keyOf(tx));
 }
 
 function keyOf(tx: Body): string {

@@ -1,14 +1,16 @@
-// What a caller wants to happen under a name, as a transaction with the name's ticket.
+// What a caller wants to happen under a name, as a transaction with the name's ticket and field.
+import { bytesToHex } from "@noble/hashes/utils.js";
+
 import { formatAddress, parseAddress } from "./address.js";
 import { units } from "./amount.js";
 import { asAddress, asMemo, isUnset, wrongType } from "./arguments.js";
 import { assetNumber } from "./asset.js";
-import { aliasesOf } from "./names.js";
+import { cancellationField, encodeField, type Field, fieldOf, singleField } from "./name-field.js";
+import { firstDealOf, runOf } from "./names.js";
 import { checkOptions, type OutboxOption } from "./options.js";
-import { raisedFee } from "./outcome.js";
 import { type EncodedPart, encodeParts, paymentsOf } from "./parts.js";
 import { checkName, contentsOf, type Payment } from "./payment.js";
-import { cancelsTicket, ticketFor } from "./ticket.js";
+import { cancelsTicket, tagFor, ticketOf } from "./ticket.js";
 import { type Body, checkBody, type Contents, noAddress } from "./transaction.js";
 
 /** One payment of a deal. */
@@ -22,20 +24,20 @@ export interface Part {
   amount: string | bigint;
   /** At most 40 bytes. The default is the deal's memo. */
   memo?: string | undefined;
+  /** Pays even if another name has paid its invoice: the same payer, payee, asset and memo. */
+  again?: boolean | undefined;
 }
 
-const partOptions = ["from", "to", "asset", "amount", "memo"] as const;
+const partOptions = ["from", "to", "asset", "amount", "memo", "again"] as const;
 
-/** A name of one account. At most one transaction with its ticket becomes final. */
+/** A name of one account. The chain pays it once. */
 export interface Name extends OutboxOption {
   once: string;
   /** The sender, who pays the fee and owns the name. The default is the signer's address. */
   for?: string | undefined;
-  /** @deprecated It has no effect: every name has a ticket. */
-  ticket?: boolean | undefined;
 }
 
-export const nameOptions = ["once", "for", "ticket", "outbox"] as const;
+export const nameOptions = ["once", "for", "outbox"] as const;
 
 /** 1 to 100 payments, of which all happen or none. */
 export interface Deal extends Name {
@@ -48,24 +50,31 @@ export interface Deal extends Name {
 
 export const dealOptions = [...nameOptions, "parts", "asset", "memo"] as const;
 
+/** A ticket, and the tag in hexadecimal whose record counts there. Without a tag, any record does. */
+export interface Place {
+  nonce: bigint;
+  tag?: string | undefined;
+}
+
 export interface Order {
   name: string;
-  /** The name in messages. It stays that of the caller when the order continues under an alias. */
-  label: string;
-  /** The other names under which it may have been paid or cancelled. */
-  aliases: string[];
-  /** Its fee and expiry are not chosen yet. */
+  /** Unless it comes from a file or an outbox, its fee and expiry are not chosen yet. */
   want: Body;
+  /** The ticket of `want`. */
+  own: Place;
+  /** The ticket that can exclude it: that of NAME#1, or for a deal that of its run. A file without a name has none. */
+  other?: Place & { of: "first deal" | "run" };
   /** The full names of its assets other than POS, which only a node can confirm. */
   assets: string[];
-  /** A cancellation must outbid a pending payment. */
-  cancels?: boolean;
+  cancels: boolean;
 }
 
 export function paymentOrder(genesisHash: string, from: string, payment: Payment): Order {
-  const { once, to, asset, amount, memo } = payment;
-  if (asset === "POS") return newOrder(genesisHash, from, once, contentsOf(payment));
-  return dealOrder(genesisHash, from, { once, memo, parts: [{ to, asset, amount }] });
+  const { once, to, asset, amount, memo, again } = payment;
+  if (asset !== "POS") return dealOrder(genesisHash, from, { once, memo, parts: [{ to, asset, amount, again }] });
+
+  const tx = draft(from, once, contentsOf(payment));
+  return orderWith(once, tx, singleField(genesisHash, once, tx, indicesOfAgain([payment])));
 }
 
 /** A single payment of POS by the sender becomes a transfer, which every program can read. */
@@ -77,45 +86,40 @@ export function dealOrder(genesisHash: string, from: string, deal: Deal): Order 
 
   const parts = deal.parts.map((part) => withAsset(part, deal.asset));
   const payload = encodeParts(parts.map((part) => encodedPart(from, part)));
-  const contents: Contents = { kind: "deal", to: noAddress, amount: 0n, memo: asMemo(memo), payload };
-  const order = newOrder(genesisHash, from, once, contents);
+  let tx = draft(from, once, { kind: "deal", to: noAddress, amount: 0n, memo: asMemo(memo), payload });
 
-  const first = paymentsOf(order.want)[0]!;
-  if (parts.length === 1 && first.asset === 0n && first.from === order.want.from) {
-    const transfer: Contents = { kind: "transfer", to: first.to, amount: first.amount, memo: first.memo };
-    return newOrder(genesisHash, from, once, transfer);
+  const first = paymentsOf(tx)[0]!;
+  if (parts.length === 1 && first.asset === 0n && first.from === tx.from) {
+    tx = draft(from, once, { kind: "transfer", to: first.to, amount: first.amount, memo: first.memo });
   }
 
   const assets = new Set(parts.map(({ asset }) => asset));
   assets.delete("POS");
-  return { ...order, assets: [...assets] };
+  return orderWith(once, tx, singleField(genesisHash, once, tx, indicesOfAgain(deal.parts)), [...assets]);
 }
 
-export function cancellationOrder(genesisHash: string, from: string, name: Name): Order {
-  const contents: Contents = { kind: "transfer", to: asAddress("for", from), amount: 1n, memo: new Uint8Array() };
-  return { ...newOrder(genesisHash, from, name.once, contents), cancels: true };
+export function cancellationOrder(genesisHash: string, from: string, { once }: Name): Order {
+  const tx = draft(from, once, { kind: "transfer", to: asAddress("for", from), amount: 1n, memo: new Uint8Array() });
+  return orderWith(once, tx, cancellationField(genesisHash, once));
 }
 
-/** The same order under another name. */
-export function renamed(genesisHash: string, order: Order, name: string): Order {
-  return { ...order, name, aliases: aliasesOf(name), want: { ...order.want, nonce: ticketFor(genesisHash, name) } };
+/** The order of a transaction in a file or an outbox. It has the ticket of `name`, and any field that it has is checked. */
+export function signedOrder(genesisHash: string, want: Body, name: string): Order {
+  const field = fieldOf(want);
+  const order = { name, want, assets: [], cancels: cancelsTicket(want) };
+  const tag = bytesToHex(field?.tag ?? tagFor(genesisHash, name));
+  const own = { nonce: want.nonce, tag };
+  if (field?.also === 0n) return { ...order, own, other: { of: "run", nonce: ticketOf(field.tag), tag } };
+
+  const run = field ? undefined : runOf(name);
+  const nonce = ticketOf(tagFor(genesisHash, run ?? firstDealOf(name)));
+  return { ...order, own, other: run ? { of: "run", nonce } : { of: "first deal", nonce, tag } };
 }
 
-/** Refuses a payment to its own sender. With a ticket, every client would take that for a cancellation. */
-export function checkRecipient({ want, cancels }: Order): void {
-  if (!cancels && cancelsTicket(want)) throw new TypeError(`\`to\` is the paying account ${want.from}: name another one, or use cancel`);
-}
-
-/** The ticket of an order, and those of its aliases. */
-export function ticketsOf(genesisHash: string, { want, aliases }: Order): bigint[] {
-  return [want.nonce, ...aliases.map((alias) => ticketFor(genesisHash, alias))];
-}
-
-/** The fee per weight of an order, while `pending` waits with its ticket. */
-export function feeRate(order: Order, minFee: bigint, pending: Body | undefined): bigint {
-  const outbids = order.cancels && pending && !cancelsTicket(pending);
-  if (!outbids) return minFee;
-  return raisedFee(pending.fee, minFee) || 1n; // a fee of 0 displaces nothing
+/** Refuses a payment to its own sender, which every client would take for a cancellation. */
+export function faultOfRecipient({ want, cancels }: Order): TypeError | undefined {
+  if (cancels || !cancelsTicket(want)) return undefined;
+  return new TypeError(`\`to\` is the paying account ${want.from}: name another one, or use cancel`);
 }
 
 /** An address in small letters. It throws if the text is not an address. */
@@ -123,11 +127,28 @@ export function normalised(address: string): string {
   return formatAddress(parseAddress(address));
 }
 
-function newOrder(genesisHash: string, from: string, name: string, contents: Contents): Order {
+function draft(from: string, name: string, contents: Contents): Body {
   checkName(name);
-  const want = { ...contents, from: asAddress("for", from), nonce: ticketFor(genesisHash, name), fee: 0n, validUntil: 0n };
-  checkBody(want);
-  return { name, label: name, aliases: aliasesOf(name), want, assets: [] };
+  const tx = { ...contents, from: asAddress("for", from), nonce: 0n, fee: 0n, validUntil: 0n };
+  checkBody(tx);
+  return tx;
+}
+
+function orderWith(name: string, tx: Body, field: Field, assets: string[] = []): Order {
+  const nonce = ticketOf(field.tag);
+  const tag = bytesToHex(field.tag);
+  const want = { ...tx, nonce, name: encodeField(field) };
+  return { name, want, own: { nonce, tag }, other: { of: "first deal", nonce: field.also, tag }, assets, cancels: field.deals === 0n };
+}
+
+/** Only a boolean will do: the text "false" of a database or a form would otherwise pay an invoice twice. */
+function indicesOfAgain(payments: Pick<Part, "again">[]): Uint8Array {
+  const indices: number[] = [];
+  for (const [i, { again }] of payments.entries()) {
+    if (!isUnset(again) && typeof again !== "boolean") throw wrongType("again", again, "true or false");
+    if (again) indices.push(i);
+  }
+  return Uint8Array.from(indices);
 }
 
 function withAsset(part: Part, usual: string | undefined): Part & { asset: string } {

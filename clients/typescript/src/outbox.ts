@@ -1,6 +1,5 @@
-// One payment's view of the caller's outbox: its own entry, and the stored index of transactions by ID.
-import { OtherName, reason, unknownOutcome } from "./errors.js";
-import { visibleName } from "./names.js";
+// One payment's view of an earlier release's outbox: its own entry, and the stored index of transactions by ID.
+import { reason, unknownOutcome } from "./errors.js";
 import { decode, type Signed } from "./signed.js";
 import { until } from "./time.js";
 
@@ -10,15 +9,12 @@ export const indexPrefix = "posnet-tx-";
 /** How long an outbox may take even if the caller's time is over, in milliseconds. */
 const shortestLimit = 2_000;
 
-/** Stores payments before they are sent. It must outlive the program: use the database that holds your orders. */
+/** Where releases up to 0.11.0 stored payments before they sent them. It is only read, to finish those payments. */
 export interface Outbox {
   /** Returns the stored value, or null, undefined or "" if there is none. It must throw if it cannot tell. */
   get(name: string): Promise<string | null | undefined> | string | null | undefined;
-  /**
-   * Stores `signed` durably before it returns. If several programs pay, it must atomically compare the current value
-   * with `replaces` (undefined: no value), and change nothing if they differ.
-   */
-  put(name: string, signed: string, replaces?: string): unknown;
+  /** @deprecated It is never called. */
+  put?(name: string, signed: string, replaces?: string): unknown;
 }
 
 export class Entry {
@@ -26,8 +22,6 @@ export class Entry {
   readonly #name: string;
   readonly #genesisHash: string;
   readonly #deadline: number;
-  /** The last transaction that was read or written. Its text is not verified again. */
-  #verified: Signed | undefined;
 
   constructor(outbox: Outbox, name: string, genesisHash: string, deadline: number) {
     this.#outbox = outbox;
@@ -47,31 +41,11 @@ export class Entry {
     if (text === undefined) return undefined;
 
     try {
-      if (text !== this.#verified?.text) this.#verified = decode(text, this.#genesisHash);
-      return this.#verified;
+      return decode(text, this.#genesisHash);
     } catch (error) {
-      const why = `damaged or of another chain (after a reset, use a new outbox): ${reason(error)}`;
+      const why = `damaged or of another chain (after a reset, give no outbox): ${reason(error)}`;
       throw unknownOutcome(this.#name, `the stored payment is ${why}`, error);
     }
-  }
-
-  /** Returns the transaction that is stored under the name as a person reads it, if that is another name. */
-  async readVisible(): Promise<Signed | undefined> {
-    const visible = visibleName(this.#name);
-    const isOtherName = visible !== this.#name && visible !== "" && !visible.startsWith(indexPrefix);
-    return isOtherName ? new Entry(this.#outbox, visible, this.#genesisHash, this.#deadline).read() : undefined;
-  }
-
-  /** Throws `OtherName` if the payment that `readVisible` finds has to be continued in place of a new one. */
-  async checkVisible(): Promise<void> {
-    const stored = await this.readVisible();
-    if (stored) throw new OtherName(this.#name, visibleName(this.#name));
-  }
-
-  /** Tries to replace a transaction. Only `read` tells whether another caller was first. */
-  async write(signed: Signed, replaces: Signed | undefined): Promise<void> {
-    this.#verified = signed;
-    await this.#limit(this.#outbox.put(this.#name, signed.text, replaces?.text));
   }
 
   /** Whether the index shows that a transaction belongs to another name. */
@@ -88,11 +62,7 @@ export class Entry {
   }
 
   async #get(name: string): Promise<string | undefined> {
-    const value = await this.#limit(this.#outbox.get(name));
+    const value = await until(Math.max(this.#deadline, Date.now() + shortestLimit), this.#outbox.get(name));
     return value ? String(value) : undefined;
-  }
-
-  #limit<T>(work: T | PromiseLike<T>): Promise<T> {
-    return until(Math.max(this.#deadline, Date.now() + shortestLimit), work);
   }
 }

@@ -3,7 +3,7 @@ import { expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
 import { delayInOutcome } from "./delay.js";
 import { paymentsOf, sharePayment } from "./parts.js";
-import { isTicket, readUsedBy, type UsedBy } from "./ticket.js";
+import { isTicket } from "./ticket.js";
 import { type Body, bodyOf, equalContents, idOf } from "./transaction.js";
 
 export interface Paid {
@@ -12,7 +12,7 @@ export interface Paid {
   /** Of its block. */
   height: number;
   /**
-   * Whether the payment was final before the call began, so that the call paid nothing. It is not enumerable: the
+   * Whether the call paid nothing, because the name was paid before a node first answered it. It is not enumerable: the
    * results of all calls for one payment are equal.
    */
   readonly earlier?: boolean;
@@ -34,7 +34,7 @@ export type Outcome = { height: number } & (
   | { status: "pending"; by?: never; delay?: string }
   | { status: "final"; by?: never; paid: Paid }
   | { status: "expired"; by?: never }
-  | { status: "replaced"; by?: Rival & Paid; usedBy?: UsedBy }
+  | { status: "replaced"; by?: Rival & Paid; usedTicket?: boolean }
 );
 
 export type Verdict =
@@ -42,8 +42,8 @@ export type Verdict =
   | { state: "paid"; paid: Paid }
   | { state: "failed"; expired?: boolean }
   | { state: "cancelled"; by: string }
-  /** Another transaction has used its ticket. */
-  | { state: "ticket_used"; usedBy: UsedBy }
+  /** Another transaction has used its ticket or its name. A read of the name tells which. */
+  | { state: "ticket_used" }
   /** The node cannot tell which transaction used the nonce. */
   | { state: "no_history" }
   /** An equal payment used the nonce. It may have been sent in place of this one. */
@@ -55,8 +55,8 @@ export function judge(tx: Body, outcome: Outcome, hasOtherName: boolean): Verdic
   if (outcome.status === "final") return { state: "paid", paid: outcome.paid };
   if (outcome.status === "expired") return { state: "failed", expired: true };
 
-  const { by, usedBy } = outcome;
-  if (usedBy) return { state: "ticket_used", usedBy };
+  const { by, usedTicket } = outcome;
+  if (usedTicket) return { state: "ticket_used" };
   if (!by) return { state: "no_history" };
 
   const equal = equalContents(tx, by.body);
@@ -75,16 +75,10 @@ function isCancellation(tx: Body): boolean {
   return equalContents(tx, { kind: "transfer", to: tx.from, amount: 1n, memo: new Uint8Array() });
 }
 
-/** The fee with which to sign again after `fee_too_low`. A pool replaces a transaction only for 10 % more. */
-export function raisedFee(fee: bigint, minFee: bigint): bigint {
-  const replacing = fee + (fee + 9n) / 10n;
-  return minFee > replacing ? minFee : replacing;
-}
-
 /** Converts a node's answer about `tx`. It throws if the answer is malformed, or about another transaction. */
-export function readOutcome(json: unknown, tx: Body): Outcome {
+export function readOutcome(json: unknown, tx: Body, txId = idOf(tx)): Outcome {
   const { id, status, height, transaction, by, usedBy } = json as api.Outcome;
-  expect(id === idOf(tx), "transaction ID");
+  expect(id === txId, "transaction ID");
   expect(isCount(height), "height");
 
   switch (status) {
@@ -102,7 +96,7 @@ export function readOutcome(json: unknown, tx: Body): Outcome {
     case "expired":
       return { status, height };
     case "replaced":
-      if (isTicket(tx.nonce)) return usedBy ? { status, height, usedBy: readUsedBy(usedBy, tx) } : { status, height };
+      if (isTicket(tx.nonce)) return { status, height, usedTicket: true };
       if (!by) return { status, height };
       expect(isCount(by.height), "height in `by`");
       return { status, height, by: { ...readRival(by, tx), height: by.height } };

@@ -8,7 +8,7 @@ import * as cbor from "./cbor.js";
 import { formatSize } from "./size.js";
 import { addressIn, type Body, equalContents, noAddress } from "./transaction.js";
 
-export const mostParts = 100;
+const mostParts = 100;
 const longestPartMemo = 40;
 
 /** A part as the chain has it. */
@@ -24,7 +24,15 @@ export interface EncodedPart {
 const decoded = new WeakMap<Uint8Array, EncodedPart[]>();
 
 export function encodeParts(parts: EncodedPart[]): Uint8Array {
-  return cbor.encode(parts.map((p) => [parseAddress(p.from), parseAddress(p.to), p.asset, p.amount, p.memo]));
+  return cbor.encode(parts.map(itemsOf));
+}
+
+export function encodePart(part: EncodedPart): Uint8Array {
+  return cbor.encode(itemsOf(part));
+}
+
+function itemsOf({ from, to, asset, amount, memo }: EncodedPart): cbor.Item[] {
+  return [parseAddress(from), parseAddress(to), asset, amount, memo];
 }
 
 /** What a transaction pays, each part with its effective memo. It throws for a deal that no chain accepts. */
@@ -71,7 +79,7 @@ function fingerprints(tx: Body): string[] {
 }
 
 function fingerprint(part: EncodedPart): string {
-  return bytesToHex(encodeParts([part]));
+  return bytesToHex(encodePart(part));
 }
 
 function decodeParts(payload: Uint8Array): EncodedPart[] {

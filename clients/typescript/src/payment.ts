@@ -15,19 +15,19 @@ export interface Payment extends CallOptions, OutboxOption {
   to: string;
   /** A string is in POS, such as "1.5"; a bigint is in base units, as in answers. Other assets need a bigint. */
   amount: string | bigint;
-  /** At most 128 bytes. */
+  /** At most 128 bytes. It names the invoice that is paid. Without a memo, the name does. */
   memo?: string | undefined;
   /** The name of this payment, such as "order-4711". An account pays it once, however often and from wherever you ask. */
   once: string;
-  /** @deprecated It has no effect: every name has a ticket. */
-  ticket?: boolean | undefined;
+  /** Pays even if another name has paid the invoice: the same payer, payee, asset and memo. */
+  again?: boolean | undefined;
   /** "POS", or a full name such as "EURB.812.3". */
   asset: string;
   /** The account that pays, if it is not the signer's address. The key alone must suffice. */
   for?: string | undefined;
 }
 
-export const paymentOptions = ["once", "to", "asset", "amount", "memo", "for", "ticket", "outbox", ...callOptions] as const;
+export const paymentOptions = ["once", "to", "asset", "amount", "memo", "for", "again", "outbox", ...callOptions] as const;
 
 /** What the payments of one connection share. */
 export interface Connection {

@@ -2,7 +2,7 @@
 import { type Account, expect, readAccount } from "./answers.js";
 import type * as api from "./api.js";
 import type { Question } from "./chain.js";
-import { Gatherer, type Joined, type Member } from "./gatherer.js";
+import { Gatherer, type Member } from "./gatherer.js";
 import type { Nodes } from "./nodes.js";
 import type { SharedRequests } from "./shared-requests.js";
 import { hasTickets, readTicket, type Ticket } from "./ticket.js";
@@ -20,9 +20,6 @@ export interface Shown {
 }
 
 export class SharedReads {
-  /** Whether the last account that a call has read had tickets. A lone call then saves requests by a shared read. */
-  hasTickets = false;
-
   readonly #nodes: Nodes;
   readonly #requests: SharedRequests;
   readonly #gatherer: Gatherer<string, Read, Shown>;
@@ -33,24 +30,21 @@ export class SharedReads {
     this.#gatherer = new Gatherer({
       mostCalls: mostTickets,
       mostSize: mostTickets,
-      sendsOne: () => this.hasTickets,
       send: (address: string, reads: Read[], signal: AbortSignal) => this.#send(address, reads, signal),
     });
   }
 
-  /** It has a shared answer only if the chain has tickets. Until `hasTickets` is set, a lone call runs `alone`. */
-  async join<Own>(
-    address: string,
-    tickets: bigint[],
-    deadline: number,
-    alone: () => Promise<Own>,
-    signal?: AbortSignal,
-  ): Promise<Joined<Own, Shown>> {
-    if (!(await this.#requests.admits(deadline, signal))) return { own: await alone() };
-    return this.#gatherer.join(address, { tickets, size: tickets.length, deadline, signal }, alone);
+  /** Returns undefined if the request has failed, or the chain has no tickets. A call that finds no other makes it alone. */
+  async join(address: string, tickets: bigint[], deadline: number, signal?: AbortSignal): Promise<Shown | undefined> {
+    const read = { tickets, size: tickets.length, deadline, signal };
+    const alone = async () => (await this.#send(address, [read], signal))[0];
+    if (!(await this.#requests.admits(deadline, signal))) return alone();
+
+    const joined = await this.#gatherer.join(address, read, alone);
+    return "own" in joined ? joined.own : joined.shared;
   }
 
-  async #send(address: string, reads: Read[], signal: AbortSignal): Promise<Shown[]> {
+  async #send(address: string, reads: Read[], signal: AbortSignal | undefined): Promise<Shown[]> {
     const seen = this.#nodes.chain.lossMark;
     const question = ticketsQuestion(address, reads.flatMap(({ tickets }) => tickets));
     const { reply } = await this.#requests.ask(reads, { ...question, signal });
@@ -68,6 +62,7 @@ function ticketsQuestion(from: string, nonces: bigint[]): Question<Shown> {
     path: `/accounts/${from}/tickets`,
     query: { tickets: nonces.join(","), records: "true" },
     heightOf: ({ account }) => account.height,
+    accountOf: ({ account }) => account,
     read(json) {
       const { account, unused, records = [] } = json as api.TicketBatch;
       expect(Array.isArray(unused), "list of tickets");

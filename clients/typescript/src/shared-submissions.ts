@@ -7,7 +7,7 @@ import type { Endpoint } from "./endpoint.js";
 import { Gatherer, type Member } from "./gatherer.js";
 import type { Nodes, Request } from "./nodes.js";
 import type { SharedRequests } from "./shared-requests.js";
-import { encodingOf, type Sendable } from "./signed.js";
+import { encodingOf, mostDigitsOf, type Sendable } from "./signed.js";
 
 const mostTransactions = 500;
 const mostBodyBytes = 512 * 1024;
@@ -24,16 +24,14 @@ const shortestWait = 100;
 export type Submitted =
   | { status: "final"; height: number }
   | { status: "pending"; node: Endpoint; delay: string; othersFinal: boolean }
-  /** Only a request of its own can tell what has happened. */
-  | { status: "undecided"; mayHaveAccepted: boolean };
+  /** Only a request of its own can tell what has happened, or a read of the name if its ticket `isUsed`. */
+  | { status: "undecided"; mayHaveAccepted: boolean; isUsed?: boolean };
 
 /** Without an answer that counts, nothing proves that the transaction was not accepted. */
 const unanswered: Submitted = { status: "undecided", mayHaveAccepted: true };
 
 interface Submission extends Member {
-  id: string;
-  /** In hexadecimal. */
-  encoding: string;
+  tx: Sendable;
   /** How long it lets a node hold the request, in milliseconds. */
   wait: number;
 }
@@ -70,8 +68,7 @@ export class SharedSubmissions {
     const { deadline, signal, first = this.#nodes.preferred, wait = 0 } = request;
     if (!(await this.#requests.admits(deadline, signal))) return { own: await alone() };
 
-    const encoding = encodingOf(tx);
-    const submission = { id: tx.id, encoding, wait, size: encoding.length + punctuation, deadline, signal };
+    const submission = { tx, wait, size: mostDigitsOf(tx) + punctuation, deadline, signal };
     const joined = await this.#gatherer.join(first, submission, alone);
     return "own" in joined ? joined : { shared: joined.shared ?? unanswered };
   }
@@ -83,11 +80,11 @@ export class SharedSubmissions {
     const request = { ...outcomesQuestion(submissions), first, wait, signal };
 
     const { reply, mayHaveAccepted } = await this.#requests.ask(submissions, request);
-    const undecided: Submitted = { status: "undecided", mayHaveAccepted };
+    const undecided = { status: "undecided", mayHaveAccepted } as const;
     if (!reply) return submissions.map(() => undecided);
 
     const { node, synced, answer } = reply;
-    const outcomes = answer.outcomes.map((outcome, i) => (outcome?.id === submissions[i]!.id ? outcome : null));
+    const outcomes = answer.outcomes.map((outcome, i) => (outcome?.id === submissions[i]!.tx.id ? outcome : null));
     const lastFinal = Math.max(...outcomes.map(finalHeight));
     const othersFinal = lastFinal > 0;
     this.#nodes.chain.saw(lastFinal);
@@ -98,7 +95,7 @@ export class SharedSubmissions {
       // A node that is not synced may have missed a loss. The call's own request asks the others first.
       if (height > 0) return synced ? { status: "final", height } : unanswered;
       if (outcome?.status === "pending") return { status: "pending", node, delay: answer.delay, othersFinal };
-      return outcome?.status === "refused" ? undecided : unanswered;
+      return outcome?.status === "refused" ? { ...undecided, isUsed: outcome.code === "bad_nonce" } : unanswered;
     });
   }
 }
@@ -106,7 +103,7 @@ export class SharedSubmissions {
 function outcomesQuestion(submissions: Submission[]): Question<Outcomes> {
   return {
     path: "/transactions",
-    body: JSON.stringify({ transactions: submissions.map(({ encoding }) => encoding) }),
+    body: JSON.stringify({ transactions: submissions.map(({ tx }) => encodingOf(tx)) }),
     heightOf: ({ height }) => height,
     read(json) {
       const answer = json as api.BatchOutcomes;

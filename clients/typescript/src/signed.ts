@@ -6,10 +6,13 @@ import type * as api from "./api.js";
 import { PosnetError, reason } from "./errors.js";
 import { isUnchangedKey, verify } from "./key.js";
 import { unlessAborted, until } from "./time.js";
-import { type Body, bodyOf, encodeSigned, idOf, messageOf } from "./transaction.js";
+import { type Body, bodyOf, encode, encodeSigned, fieldsOf, idOf, messageOf } from "./transaction.js";
 
 /** The signature of a transaction that has approvals instead. */
 const noSignature = "00".repeat(64);
+/** The most that the addresses, numbers, heads and signature of a transaction take, and the same for an approval. */
+const mostFixedBytes = 183;
+const approvalBytes = 135;
 
 /** Signs with one key. A `Key` is a signer; so is a function that calls a key service. */
 export interface Signer {
@@ -22,9 +25,9 @@ export interface Signer {
 export class AbortableSigner implements Signer {
   readonly address: string;
   readonly inner: Signer;
-  readonly #signal: AbortSignal | undefined;
+  readonly #signal: AbortSignal;
 
-  constructor(inner: Signer, signal: AbortSignal | undefined) {
+  constructor(inner: Signer, signal: AbortSignal) {
     this.address = inner.address;
     this.inner = inner;
     this.#signal = signal;
@@ -37,8 +40,6 @@ export class AbortableSigner implements Signer {
 
 /** A transaction with a valid signature. */
 export interface Signed {
-  /** Exactly as the outbox has it. */
-  text: string;
   id: string;
   body: Body;
   request: { tx: api.TxFields; signature: string; approvals?: api.Approval[] };
@@ -47,22 +48,22 @@ export interface Signed {
 /** A transaction, and the JSON that submits it. */
 export type Sendable = Pick<Signed, "id" | "body"> & { request: Signed["request"] | { transaction: string } };
 
-/** Signs a transaction. An outside signer's signature is verified: an invalid one in the outbox would block the name. */
-export async function sign(signer: Signer, genesisHash: string, tx: api.TxFields, deadline: number): Promise<Signed> {
-  const body = bodyOf(tx);
-  const id = idOf(body);
-  if (needsApproval(tx, signer.address.toLowerCase())) {
-    const approval = await signApproval(signer, genesisHash, tx.from, id, deadline);
-    const request = { tx, signature: noSignature, approvals: [approval] };
-    return { text: JSON.stringify(request), id, body, request };
+/** Signs a transaction. An outside signer's signature is verified, so that its fault is not reported as that of the payment. */
+export async function sign(signer: Signer, genesisHash: string, body: Body, deadline: number): Promise<Signed> {
+  const tx = fieldsOf(body);
+  const encoding = encode(body);
+  const id = idOf(body, encoding);
+  if (needsApproval(body, signer.address.toLowerCase())) {
+    const approval = await signApproval(signer, genesisHash, body.from, id, deadline);
+    return { id, body, request: { tx, signature: noSignature, approvals: [approval] } };
   }
 
   try {
-    const request = { tx, signature: await signatureOf(signer, messageOf(genesisHash, body), deadline) };
-    const text = JSON.stringify(request);
-    return isLocal(signer) ? { text, id, body, request } : decode(text, genesisHash);
+    const signature = await signatureOf(signer, messageOf(genesisHash, body, encoding), deadline);
+    if (!isLocal(signer)) checkSignature(genesisHash, body, signature);
+    return { id, body, request: { tx, signature } };
   } catch (cause) {
-    throw signerFailed(tx.from, cause);
+    throw signerFailed(body.from, cause);
   }
 }
 
@@ -70,22 +71,39 @@ export async function sign(signer: Signer, genesisHash: string, tx: api.TxFields
 export function decode(text: string, genesisHash: string): Signed {
   const { tx, signature, approvals } = JSON.parse(text) as Signed["request"];
   const body = bodyOf(tx);
+  const id = idOf(body);
   if (signature === noSignature && approvals?.length) {
-    const id = idOf(body);
     for (const approval of approvals) checkApproval(genesisHash, id, approval);
-    return { text, id, body, request: { tx, signature, approvals } };
+    return { id, body, request: { tx, signature, approvals } };
   }
 
+  checkSignature(genesisHash, body, signature);
+  return { id, body, request: { tx, signature } };
+}
+
+function checkSignature(genesisHash: string, body: Body, signature: string): void {
   if (!verify(body.from, messageOf(genesisHash, body), hexToBytes(signature))) {
     throw new Error("the signature is not valid for this account and chain");
   }
-  return { text, id: idOf(body), body, request: { tx, signature } };
 }
 
 /** The canonical encoding of a signed transaction, in hexadecimal. */
 export function encodingOf({ body, request }: Sendable): string {
   if ("transaction" in request) return request.transaction;
   return bytesToHex(encodeSigned(body, hexToBytes(request.signature), request.approvals ?? []));
+}
+
+/** A bound of the length of `encodingOf`, which takes no encoding. */
+export function mostDigitsOf({ body: { memo, payload, name }, request }: Sendable): number {
+  if ("transaction" in request) return request.transaction.length;
+
+  const variable = memo.length + (payload?.length ?? 0) + (name?.length ?? 0);
+  return 2 * (mostFixedBytes + variable + approvalBytes * (request.approvals?.length ?? 0));
+}
+
+/** The key that has signed a transaction of one signer. */
+export function keyOf({ body, request }: Sendable): string {
+  return ("tx" in request && request.approvals?.[0]?.key) || body.from;
 }
 
 /** Whether a key signs with an approval. Unlike a deal, an approval's message is short enough for key services. */

@@ -13,21 +13,20 @@ import type { Connection } from "./payment.js";
 import type { Signed } from "./signed.js";
 import { equalContents } from "./transaction.js";
 
-/** Sends the stored bytes until an answer decides. It returns undefined if the ticket, or what the outbox holds now, must continue. */
+/** Sends the stored bytes until an answer decides. It returns undefined if they have failed, so that the ticket must continue. */
 export async function followNonce(
-  { nodes, timeout, signal }: Connection,
-  { label, want }: Order,
+  { nodes, signal }: Connection,
+  { name, want }: Order,
   entry: Entry,
   stored: Signed,
+  deadline: number,
   delay: Delay,
 ): Promise<Paid | undefined> {
-  const deadline = Date.now() + timeout;
   const ask = nodes.asker(deadline, signal);
   if (stored.body.from !== want.from || !equalContents(stored.body, want)) {
-    throw await conflict(ask, label, stored.body, want, `the outbox holds transaction ${stored.id}`);
+    throw await conflict(ask, name, stored.body, want, `the outbox holds transaction ${stored.id}`);
   }
 
-  await nodes.findStaleNodes(deadline, signal);
   const before = { height: nodes.chain.height, lossMark: nodes.chain.lossMark };
   const hasOtherName = (id: string): Promise<boolean> => entry.hasOtherName(id);
   const delivery = new Delivery(stored, { nodes, deadline, signal, delay, hasOtherName, mayBeAccepted: true });
@@ -44,20 +43,17 @@ export async function followNonce(
       const wasFinal = result.paid.height <= before.height && nodes.chain.lossMark === before.lossMark;
       return receipt(result.paid, !delivery.mayHaveSubmitted || wasFinal);
     }
-    if (result.state === "cancelled") throw new PosnetError("cancelled", `"${label}" was cancelled by transaction ${result.by}`);
-    if (result.state !== "failed") {
-      const hasSuccessor = (await entry.read())?.id !== stored.id; // an equal payment may be the one that is stored now
-      if (hasSuccessor) return undefined;
-      throw result.state === "ambiguous" ? ambiguous(label, result.by) : undecided(label, "error" in result ? result.error : result.state);
-    }
+    if (result.state === "cancelled") throw new PosnetError("cancelled", `"${name}" was cancelled by transaction ${result.by}`);
+    if (result.state === "ambiguous") throw ambiguous(name, result.by);
+    if (result.state !== "failed") throw undecided(name, "error" in result ? result.error : result.state);
     if (!result.expired) return undefined;
 
     // If its nonce was used after it expired, perhaps by an equal payment, the outcome has to be asked for again.
     const account = await ask(accountQuestion(want.from)).catch((error: unknown) => {
-      throw undecided(label, error);
+      throw undecided(name, error);
     });
     if (account.nonce < stored.body.nonce && nodes.chain.lossMark === seen) return undefined;
-    if (round > 0 && !(await pauseAfter(round, deadline, [], signal))) throw undecided(label, "the nodes disagree about its nonce");
+    if (round > 0 && !(await pauseAfter(round, deadline, [], signal))) throw undecided(name, "the nodes disagree about its nonce");
   }
 }
 

@@ -14,6 +14,8 @@ const expirySpread = 2 ** 20;
 export const longestExpiry = expiry + expirySpread;
 
 const longestMemo = 128;
+const messageDomain = utf8ToBytes("posnet/tx/v1");
+const memoDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
 /** The lowest `validUntil` that is a time. */
 export const firstTime = 1n << 40n;
 /** The `to` of kinds that have none. */
@@ -50,6 +52,10 @@ export function encodeSigned(tx: Body, signature: Uint8Array, approvals: readonl
   const fields = [itemsOf(tx), signature];
   const items = approvals.map((a) => [parseAddress(a.account), parseAddress(a.key), hexToBytes(a.signature)]);
   return cbor.encode(items.length > 0 ? [...fields, items] : fields);
+}
+
+export function kindNumber({ kind }: Body): bigint {
+  return kinds[kind];
 }
 
 function itemsOf(tx: Body): cbor.Item[] {
@@ -108,13 +114,13 @@ export function checkBody({ kind, from, to, amount, fee, memo, payload }: Body):
 }
 
 /** The id of a transaction, in hexadecimal. It does not change with the signature. */
-export function idOf(tx: Body): string {
-  return bytesToHex(sha256(encode(tx)));
+export function idOf(tx: Body, encoding = encode(tx)): string {
+  return bytesToHex(sha256(encoding));
 }
 
 /** What `from` signs, for the network with this genesis. */
-export function messageOf(genesisHash: string, tx: Body): Uint8Array {
-  return concatBytes(utf8ToBytes("posnet/tx/v1"), hexToBytes(genesisHash), encode(tx));
+export function messageOf(genesisHash: string, tx: Body, encoding = encode(tx)): Uint8Array {
+  return concatBytes(messageDomain, hexToBytes(genesisHash), encoding);
 }
 
 /** Converts a transaction from JSON. It throws if a number or a hexadecimal field is malformed. */
@@ -143,7 +149,7 @@ export function fieldsOf(tx: Body): api.TxFields {
     validUntil: Number(tx.validUntil),
     to: tx.to,
     amount: String(tx.amount),
-    memo: new TextDecoder("utf-8", { ignoreBOM: true }).decode(tx.memo),
+    memo: memoDecoder.decode(tx.memo),
     ...(tx.payload?.length ? { payload: bytesToHex(tx.payload) } : {}),
     ...(tx.name?.length ? { name: bytesToHex(tx.name) } : {}),
   };
@@ -158,7 +164,7 @@ export function equalContents(a: Contents, b: Contents): boolean {
   return a.kind === b.kind && a.to === b.to && a.amount === b.amount && sameData;
 }
 
-function equalBytes(a: Uint8Array = new Uint8Array(), b: Uint8Array = new Uint8Array()): boolean {
+export function equalBytes(a: Uint8Array = new Uint8Array(), b: Uint8Array = new Uint8Array()): boolean {
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 

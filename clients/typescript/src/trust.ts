@@ -19,7 +19,7 @@ const certificateErrors = [
 ];
 
 export interface Outgoing {
-  method: "GET" | "PUT";
+  method: "GET" | "PUT" | "POST";
   headers: Record<string, string>;
   body?: string;
   signal: AbortSignal;

@@ -11,8 +11,10 @@ import { checkExpiry } from "../dist/approvals.js";
 import { assetNumber } from "../dist/asset.js";
 import { withoutPos } from "../dist/cancellation.js";
 import * as cbor from "../dist/cbor.js";
+import { feeRate } from "../dist/fees.js";
 import { ApprovalFile, formatUnits, Key, parseUnits, type Part } from "../dist/index.js";
-import { cancellationOrder, dealOrder, feeRate } from "../dist/order.js";
+import { withoutField } from "../dist/name-field.js";
+import { cancellationOrder, dealOrder } from "../dist/order.js";
 import { judge, readOutcome } from "../dist/outcome.js";
 import { samePayments, weightOf } from "../dist/parts.js";
 import { decode, sign, signApproval } from "../dist/signed.js";
@@ -30,7 +32,7 @@ const euros: Part = { to: bob, asset: "EURB.812.3", amount: 10_000n };
 const bolts: Part = { from: bob, to: alice, asset: "BOLT.815.0", amount: 5n, memo: "bolts" };
 
 function deal(...parts: Part[]): Body {
-  return dealOrder(genesisHash, alice, { once: "an exchange", memo: "trade-1", parts }).want;
+  return withoutField(dealOrder(genesisHash, alice, { once: "an exchange", memo: "trade-1", parts }).want);
 }
 
 test("tickets and the numbers of assets are those of the vectors", () => {
@@ -68,7 +70,7 @@ test("an outbox's deal keeps its format, and is verified", async () => {
   const text = read("../test/testdata/stored-deal.json");
   const stored = decode(text, genesisHash);
   assert.equal(stored.id, approved[0].id);
-  assert.deepEqual((await sign(keys[0]!, genesisHash, fieldsOf(stored.body), Infinity)).request, JSON.parse(text));
+  assert.deepEqual((await sign(keys[0]!, genesisHash, stored.body, Infinity)).request, JSON.parse(text));
   assert.throws(() => decode(text.replace("invoice-17", "invoice-18"), genesisHash), /signature/);
 });
 
@@ -95,7 +97,7 @@ test("only an adjust that changes no stake is a cancellation", async () => {
 
 test("a cancellation outbids a payment without a fee", () => {
   const pending = { ...deal(wage), fee: 0n };
-  assert.equal(feeRate(cancellationOrder("00".repeat(32), pending.from, { once: "a" }), 0n, pending), 1n);
+  assert.equal(feeRate(cancellationOrder("00".repeat(32), pending.from, { once: "a" }), { minFee: "0" }, pending), 1n);
 });
 
 test("payments are the same in any order, but not in another number or asset", () => {

@@ -1,30 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ApprovalFile, Key, type Network, type PosnetError } from "../dist/index.js";
-import { paymentOrder } from "../dist/order.js";
-import { sign, signApproval } from "../dist/signed.js";
-import { type Body, fieldsOf, idOf } from "../dist/transaction.js";
-import { FakeChain, genesisHash } from "./fake-chain.js";
-
-const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
-const wages = { to: bob.address, amount: 5n, asset: "POS", once: "wages" };
-const terms = { fee: 2000n, validUntil: BigInt(Date.now() + 3_600_000) };
-
-function payment(once: string): Body {
-  return { ...paymentOrder(genesisHash, acme.address, { ...wages, once }).want, ...terms };
-}
+import type { Network, PosnetError } from "../dist/index.js";
+import { FakeChain } from "./fake-chain.js";
+import { acme, approvedFile, nameless, outboxWith, payment, wages } from "./payments.js";
 
 function unknownBecause(reason: string): (error: PosnetError) => boolean {
   return ({ code, message }) => code === "not_known" && message.endsWith(`; a node last reported: ${reason}`);
 }
 
-const approved = await signApproval(acme, genesisHash, acme.address, idOf(payment("wages")), Infinity);
-const withNonce = await sign(acme, genesisHash, fieldsOf({ ...payment("wages"), nonce: 1n }), Infinity);
+const file = await approvedFile(payment("wages"), "wages");
+const outbox = await outboxWith({ wages: { ...nameless.payment("wages"), nonce: 1n } });
 const paths: Record<string, (net: Network) => Promise<unknown>> = {
-  "a stored ordinary nonce": (net) => net.pay(acme, wages, { get: () => withNonce.text, put() {} }),
+  "a stored ordinary nonce": (net) => net.pay(acme, wages, outbox),
   "a ticket": (net) => net.pay(acme, wages),
-  "a file": (net) => net.send(new ApprovalFile(genesisHash, payment("wages"), [approved], "wages")),
+  "a file": (net) => net.send(file),
   "a cancellation": (net) => net.cancel(acme, { once: "wages" }),
 };
 
@@ -66,9 +56,9 @@ for (const [reason, status] of Object.entries({
   "it waits at a private node, which passes it on only when it hears a quorum of validators":
     { privacy: {}, onlineStake: "2", totalStake: "3" },
 })) {
-  test(`a wait for an alias reports that ${reason}`, async (t) => {
+  test(`a wait for the payment of another machine reports that ${reason}`, async (t) => {
     const chain = new FakeChain(t);
-    chain.pending = [payment("wages#1")];
+    chain.pending = [payment("wages")];
     chain.status = status;
 
     const net = await chain.connect({ timeout: 300 });
@@ -79,7 +69,7 @@ for (const [reason, status] of Object.entries({
 
 test("a private node hears the validators that are behind", async (t) => {
   const chain = new FakeChain(t);
-  chain.pending = [payment("wages#1")];
+  chain.pending = [payment("wages")];
   chain.status = { privacy: {}, onlineStake: "2", trailingStake: "1", totalStake: "3" };
 
   const net = await chain.connect({ timeout: 300 });

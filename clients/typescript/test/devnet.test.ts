@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import type { TxFields } from "../dist/api.js";
 import { connect, type Event, type HistoryTx, Key, type Network, type Outbox, PosnetError } from "../dist/index.js";
 import { sign } from "../dist/signed.js";
+import { bodyOf } from "../dist/transaction.js";
 import { chromium, inPage } from "./browser.js";
 import { type Devnet, LossyProxy, randomFrom, startDevnet } from "./devnet.js";
 import { temporaryDirectory } from "./directory.js";
@@ -37,40 +38,22 @@ after(async () => {
   await devnet?.stop();
 });
 
-/** A database table whose row changes only if it is as the writer believes. */
+/** The database table of an earlier release. */
 class Table implements Outbox {
   readonly rows = new Map<string, string>();
-  /** How often something was signed for each name. */
-  readonly signed = new Map<string, number>();
 
   get(name: string) {
     return this.rows.get(name);
   }
-
-  async put(name: string, signed: string, replaces?: string) {
-    await new Promise(setImmediate);
-    if (this.rows.get(name) !== replaces) return;
-    this.rows.set(name, signed);
-    this.signed.set(name, (this.signed.get(name) ?? 0) + 1);
-  }
 }
-
-/** An outbox whose program ends as soon as something is stored. */
-const stopping = (table: Table): Outbox => ({
-  get: (name) => table.get(name),
-  async put(...args) {
-    await table.put(...args);
-    throw new Error("power cut");
-  },
-});
 
 const newKey = () => Key.fromSeed(crypto.getRandomValues(new Uint8Array(32)));
 
 /** A payment as the outbox keeps it, of which everything may be chosen. */
 async function signedBy(key: Key, fields: Omit<TxFields, "kind" | "from">): Promise<string> {
   const { genesisHash } = (await (await fetch(`${devnet.urls[0]}/api/v1/status`)).json()) as { genesisHash: string };
-  const signed = await sign(key, genesisHash, { kind: "transfer", from: key.address, ...fields }, Infinity);
-  return signed.text;
+  const signed = await sign(key, genesisHash, bodyOf({ kind: "transfer", from: key.address, ...fields }), Infinity);
+  return JSON.stringify(signed.request);
 }
 
 async function received(address: string): Promise<HistoryTx[]> {
@@ -94,12 +77,11 @@ async function insist(net: Network, ...args: Parameters<Network["pay"]>) {
 
 test("every order is paid once, and followed once, whatever is lost", options, async () => {
   const shop = newKey().address;
-  const table = new Table();
   const start = await position();
 
   const names = Array.from({ length: orders }, (_, i) => `order-${i}`);
   const paying = Promise.all(
-    names.map((name) => insist(lossy, devnet.faucet, { to: shop, amount: "0.5", memo: name, asset: "POS", once: name }, table)),
+    names.map((name) => insist(lossy, devnet.faucet, { to: shop, amount: "0.5", memo: name, asset: "POS", once: name })),
   );
 
   // The shop stops after every 20 events, and goes on from the last one that it has stored.
@@ -122,30 +104,39 @@ test("every order is paid once, and followed once, whatever is lost", options, a
   assert.equal((await direct.account(shop)).balance, 500_000n * BigInt(orders));
 });
 
-test("a program that stops after storing a payment goes on with it", options, async () => {
-  const to = newKey().address;
-  const table = new Table();
-  const payment = { to, amount: 7n, asset: "POS", once: "rent" };
-  await assert.rejects(direct.pay(devnet.faucet, payment, stopping(table)), /power cut/);
-  assert.equal((await received(to)).length, 0);
-  const paid = await direct.pay(devnet.faucet, payment, table);
-  assert.deepEqual(await direct.pay(devnet.faucet, payment, table), paid);
-  assert.deepEqual((await received(to)).map((t) => t.tx.amount), [7n]);
-  assert.equal(table.signed.get("rent"), 1);
+test("programs that pay one name at the same time pay once", options, async () => {
+  const payment = { to: newKey().address, amount: 7n, asset: "POS", once: "shared" };
+  const programs = await Promise.all([1, 2, 3].map(() => connect(devnet.urls)));
+  const paid = await Promise.all([...programs, direct, direct].map((net) => net.pay(devnet.faucet, payment)));
+  assert.equal(new Set(paid.map((p) => p.id)).size, 1);
 
-  await assert.rejects(direct.pay(devnet.faucet, { ...payment, amount: 8n }, table), { code: "other_payment" });
-  const forgetful = { get: () => null, put: () => {} };
-  await assert.rejects(direct.pay(devnet.faucet, { ...payment, once: "x" }, forgetful), { code: "bad_outbox" });
-  assert.equal((await received(to)).length, 1);
+  assert.equal((await direct.pay(devnet.faucet, payment)).earlier, true);
+  await assert.rejects(direct.pay(devnet.faucet, { ...payment, amount: 8n }), { code: "other_payment" });
+  assert.equal((await received(payment.to)).length, 1);
 });
 
-test("programs that share an outbox pay once together", options, async () => {
-  const to = newKey().address;
-  const table = new Table();
-  const programs = await Promise.all([1, 2, 3].map(() => connect(devnet.urls)));
-  const paid = await Promise.all(programs.map((net) => net.pay(devnet.faucet, { to, amount: "1", asset: "POS", once: "shared" }, table)));
-  assert.equal(new Set(paid.map((p) => p.id)).size, 1);
-  assert.equal((await received(to)).length, 1);
+test("an invoice is paid once, unless a payment has `again`", options, async () => {
+  const rent = { to: newKey().address, amount: 7n, asset: "POS", memo: "Rent" };
+  const { id, height } = await direct.pay(devnet.faucet, { ...rent, once: "january" });
+
+  const february = { once: "february", for: devnet.faucet.address, parts: [{ ...rent, memo: "tax" }, rent] };
+  for (const call of [() => direct.payDeal(devnet.faucet, february), () => direct.propose(february)]) {
+    await assert.rejects(call, { code: "invoice_paid", part: 1, height, message: new RegExp(id) });
+  }
+
+  const file = await direct.propose({ ...february, parts: [february.parts[0]!, { ...rent, again: true }] });
+  await direct.send(await direct.approve(devnet.faucet, file));
+  assert.equal((await direct.account(rent.to)).balance, 21n);
+});
+
+test("a cancelled name pays nothing, and NAME#1 is another name", options, async () => {
+  const payment = { to: newKey().address, amount: 7n, asset: "POS", once: "cancelled" };
+  await direct.cancel(devnet.faucet, { once: payment.once });
+  await assert.rejects(direct.pay(devnet.faucet, payment), { code: "cancelled" });
+  assert.equal((await direct.lookup(devnet.faucet.address, payment.once)).status, "cancelled");
+
+  const first = { ...payment, once: "cancelled#1" };
+  assert.deepEqual(await direct.pay(devnet.faucet, first), await direct.pay(devnet.faucet, first));
 });
 
 test("a payment is signed anew only when the first cannot happen", options, async () => {
@@ -159,11 +150,9 @@ test("a payment is signed anew only when the first cannot happen", options, asyn
   table.rows.set("second", await signedBy(key, { nonce: 1, to, amount: "2", fee: "1000", validUntil: 0 }));
   await direct.pay(key, { to, amount: 2n, asset: "POS", once: "second" }, table);
   await direct.pay(key, { to, amount: 1n, asset: "POS", once: "first" }, table);
-  assert.deepEqual([table.signed.get("first"), table.signed.get("second")], [1, undefined]);
 
   table.rows.set("late", await signedBy(key, { nonce: 2, to, amount: "3", fee: "1000", validUntil: 1 }));
   await direct.pay(key, { to, amount: 3n, asset: "POS", once: "late" }, table);
-  assert.equal(table.signed.get("late"), 1);
   assert.deepEqual((await received(to)).map((t) => [t.tx.nonce === 1, t.tx.amount]), [[true, 2n], [false, 1n], [false, 3n]]);
 });
 
@@ -187,12 +176,9 @@ test("an equal payment with another name is another payment", options, async () 
 test("a payment that was refused goes on when the reason is gone", options, async () => {
   const poor = newKey();
   const to = newKey().address;
-  const table = new Table();
-  await assert.rejects(direct.pay(poor, { to, amount: "1", asset: "POS", once: "poor" }, table), { code: "insufficient_balance" });
-  assert.equal(table.rows.size, 0);
-  await direct.pay(devnet.faucet, { to: poor.address, amount: "2", asset: "POS", once: "help" }, table);
-  await direct.pay(poor, { to, amount: "1", asset: "POS", once: "poor" }, table);
-  assert.equal(table.signed.get("poor"), 1);
+  await assert.rejects(direct.pay(poor, { to, amount: "1", asset: "POS", once: "poor" }), { code: "insufficient_balance" });
+  await direct.pay(devnet.faucet, { to: poor.address, amount: "2", asset: "POS", once: "help" });
+  await direct.pay(poor, { to, amount: "1", asset: "POS", once: "poor" });
   assert.equal((await received(to)).length, 1);
 });
 
@@ -203,7 +189,7 @@ test("a quiet stream has a position to come back to, and blocks come on request"
     break;
   }
   assert.equal(first[0]!.event, "position");
-  await direct.pay(devnet.faucet, { to: newKey().address, amount: 1n, asset: "POS", once: "any" }, new Table());
+  await direct.pay(devnet.faucet, { to: newKey().address, amount: 1n, asset: "POS", once: "any" });
   await devnet.caughtUp();
   for await (const e of lossy.follow({ cursor: first[0]!.id })) {
     assert.equal(e.event, "block");
@@ -216,7 +202,7 @@ test("a quiet stream has a position to come back to, and blocks come on request"
 
 test("wrong input is refused before anything is sent", options, async () => {
   const to = newKey().address;
-  const pay = (change: object) => direct.pay(devnet.faucet, { to, amount: "1", asset: "POS", once: "a", ...change }, new Table());
+  const pay = (change: object) => direct.pay(devnet.faucet, { to, amount: "1", asset: "POS", once: "a", ...change });
   await assert.rejects(pay({ to: to.slice(0, -1) }), /copy it again/);
   await assert.rejects(pay({ amount: 1.5 }), /as a string/);
   await assert.rejects(pay({ amount: "0" }), /0.000001/);
@@ -268,10 +254,9 @@ test("a page on plain HTTP pays once", { ...options, ...noBrowser }, async () =>
   const result = await inPage(`
     const { connect, Key } = await import("@posnet/client");
     const net = await connect(${JSON.stringify(proxies.map((p) => p.url))});
-    const outbox = { get: (name) => localStorage.getItem(name), put: (name, signed) => localStorage.setItem(name, signed) };
     const key = Key.fromPEM(${JSON.stringify(readFileSync(devnet.faucetFile, "utf8"))});
     const payment = { to: "${to}", amount: "2", asset: "POS", once: "page" };
-    const ids = [(await net.pay(key, payment, outbox)).id, (await net.pay(key, payment, outbox)).id];
+    const ids = [(await net.pay(key, payment)).id, (await net.pay(key, payment)).id];
     return { ids, isSecureContext };
   `);
   const [payment, ...more] = await received(to);

@@ -19,9 +19,9 @@ interface Config {
   timeoutMs: number;
 }
 
-type Part = { from?: string; to: string; asset?: string; amount: string; memo?: string };
+type Part = { from?: string; to: string; asset?: string; amount: string; memo?: string; again?: boolean };
 type Named = { name: string; for?: string; memo?: string; parts?: Part[] };
-type Pay = { op: "pay"; ticket?: boolean; timeoutMs?: number } & Named & Part;
+type Pay = { op: "pay"; timeoutMs?: number } & Named & Part;
 type Deals = { op: "deal" | "cancel" | "propose" | "proposeCancellations" } & Named;
 type Files = { op: "approve" | "send"; file: string; for?: string; name?: string };
 type Merge = { op: "merge"; files: string[] };
@@ -80,8 +80,8 @@ function describe(error: unknown): { code: string; message: string } {
   return { code: error instanceof PosnetError ? error.code : "", message: String(error) };
 }
 
-function partOf({ from, to, asset, amount, memo }: Part): Deal["parts"][number] {
-  return { from: from || undefined, to, asset: asset || undefined, amount: BigInt(amount), memo };
+function partOf({ from, to, asset, amount, memo, again }: Part): Deal["parts"][number] {
+  return { from: from || undefined, to, asset: asset || undefined, amount: BigInt(amount), memo, again };
 }
 
 function dealOf(request: Named): Deal {
@@ -158,10 +158,10 @@ async function run(request: Request): Promise<object> {
     const net = await network();
     switch (request.op) {
       case "pay": {
-        const name = { once: request.name, for: request.for || undefined, ticket: request.ticket };
-        const { to, amount, memo } = partOf(request);
+        const name = { once: request.name, for: request.for || undefined };
+        const { to, amount, memo, again } = partOf(request);
         const signal = request.timeoutMs ? AbortSignal.timeout(request.timeoutMs) : undefined;
-        return await outcome(() => net.pay(signer(), { ...name, to, asset: request.asset!, amount, memo, signal }, outbox));
+        return await outcome(() => net.pay(signer(), { ...name, to, asset: request.asset!, amount, memo, again, signal }, outbox));
       }
       case "deal":
         return await outcome(() => net.payDeal(signer(), dealOf(request), outbox));
@@ -182,8 +182,8 @@ async function run(request: Request): Promise<object> {
       case "merge":
         return await describeFile(net, await net.merge(request.files.map((text) => ApprovalFile.parse(text))));
       case "lookup": {
-        const { status, id, height } = await net.lookup(request.for || config.address, request.name);
-        return { result: "ok", status, txId: id, height };
+        const { status, id, height, reason, stopped } = await net.lookup(request.for || config.address, request.name);
+        return { result: "ok", status, txId: id, height, reason, stopped };
       }
       case "asset": {
         const { issuer, decimals } = await net.asset(request.asset);

@@ -3,11 +3,10 @@ import { test, type TestContext } from "node:test";
 
 import { connect, Key, LossError } from "../dist/index.js";
 import { grace } from "../dist/nodes.js";
-import { paymentOrder } from "../dist/order.js";
-import { sign } from "../dist/signed.js";
-import { fieldsOf } from "../dist/transaction.js";
+import { idOf } from "../dist/transaction.js";
 import { euro, FakeChain, genesisHash } from "./fake-chain.js";
 import { FakeClock } from "./fake-clock.js";
+import { nameless, outboxWith, payment } from "./payments.js";
 import { type Behaviour, SharingChain } from "./sharing-chain.js";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
@@ -120,24 +119,51 @@ test("a node that is down stops no payment, and is asked again for each earlier 
 test("a stored nonce that only a lost transaction has replaced gets no ticket", async (t) => {
   const { chain, net } = await start(t);
   const wages = { ...wage, once: "wages" };
-  const body = { ...paymentOrder(genesisHash, acme.address, wages).want, nonce: 1n, fee: 1000n, validUntil: 1n << 50n };
-  const stored = await sign(acme, genesisHash, fieldsOf(body), Infinity);
-  const outbox = { get: (name: string) => (name === "wages" ? stored.text : undefined), put: () => assert.fail("it is signed again") };
+  const body = { ...nameless.payment("wages"), nonce: 1n };
+  const outbox = await outboxWith({ wages: body });
 
   chain.final.push({ ...body, amount: 6n });
   await net.pay(acme, { ...wage, once: "rent" });
   await net.pay(acme, { ...wage, once: "rent" }); // both surveys are recent now
   Object.assign(chain, { headers: { new: recovered }, loses: 2 });
-  assert.equal((await net.pay(acme, wages, outbox)).id, stored.id);
+  assert.equal((await net.pay(acme, wages, outbox)).id, idOf(body));
 });
 
 test("an asset is confirmed again after a loss", async (t) => {
   const { chain, net } = await start(t, ["new"]);
   await net.pay(acme, { ...wage, asset: euro, once: "first" });
   chain.headers = { new: recovered };
+  await net.losses();
   await net.pay(acme, { ...wage, asset: euro, once: "second" });
   assert.equal(chain.requests.filter((path) => path.startsWith("/assets/")).length, 2);
 });
+
+test("a loss makes a connection forget that the chain has names", async (t) => {
+  const { chain, net } = await start(t);
+  await net.account(acme.address);
+  Object.assign(chain, { headers: { new: recovered }, protocol: 3 });
+
+  await assert.rejects(net.pay(acme, { ...wage, once: "wages" }), { code: "unknown_kind", message: /--upgrade 4@/ });
+  assert.deepEqual(chain.refused, []);
+});
+
+test("a loss that only the refusal of a payment reveals gives the same remedy", async (t) => {
+  const { chain, net } = await start(t, ["new"]);
+  await net.account(acme.address);
+  Object.assign(chain, { headers: { new: recovered }, protocol: 3 });
+  await assert.rejects(net.pay(acme, { ...wage, once: "wages" }), { code: "unknown_kind", message: /--upgrade 4@/ });
+});
+
+for (const call of ["pay", "propose"]) {
+  test(`an invoice that only a lost block has paid does not stop ${call}`, async (t) => {
+    const { chain, net } = await start(t);
+    await net.pay(acme, { ...wage, once: "first" }); // the survey before a payment is recent now
+    Object.assign(chain, { final: [payment("january", { memo: "rent" })], headers: { new: recovered }, loses: 1, emptyBlocks: 9 });
+
+    const rent = { once: "february", memo: "rent" };
+    await (call === "pay" ? net.pay(acme, { ...wage, ...rent }) : net.propose({ ...rent, for: acme.address, parts: [wage] }));
+  });
+}
 
 test("a batch of a node that is not synced makes no payment final", async (t) => {
   const clock = new FakeClock(t);

@@ -3,13 +3,10 @@ import { test } from "node:test";
 import { runInNewContext } from "node:vm";
 
 import { connect, Key } from "../dist/index.js";
-import { fileOutbox } from "../dist/node/index.js";
-import { paymentOrder } from "../dist/order.js";
 import { paymentsOf } from "../dist/parts.js";
-import { sign } from "../dist/signed.js";
-import { fieldsOf, idOf } from "../dist/transaction.js";
-import { temporaryDirectory } from "./directory.js";
-import { euro, FakeChain, genesisHash } from "./fake-chain.js";
+import { idOf } from "../dist/transaction.js";
+import { euro, FakeChain } from "./fake-chain.js";
+import { nameless, outboxWith } from "./payments.js";
 
 const [acme, bob, carol] = [1, 2, 3].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key, Key];
 const wage = { to: bob.address, amount: 5n, asset: "POS" };
@@ -45,11 +42,11 @@ test("every call refuses an unknown option before it signs or sends anything", a
   const rows: [string, string, (fields: object) => Promise<unknown>][] = [
     ["options", "nodes url", (fields) => connect(fields)],
     ["options", "for", (fields) => chain.connect(fields)],
-    ["payment", "from parts validFor validUntil genesisHash", (fields) => net.pay(signer, plus(payment, fields))],
-    ["deal", "from to amount validFor validUntil", (fields) => net.payDeal(signer, plus(deal, fields))],
+    ["payment", "from parts validFor validUntil genesisHash ticket", (fields) => net.pay(signer, plus(payment, fields))],
+    ["deal", "from to amount validFor validUntil again ticket", (fields) => net.payDeal(signer, plus(deal, fields))],
     ["parts[1]", "for once parts signal outbox", (fields) => net.payDeal(signer, withPart(fields))],
     ["parts[1]", "for once parts validFor", (fields) => net.propose(withPart(fields))],
-    ["name", "from to amount", (fields) => net.cancel(signer, plus(name, fields))],
+    ["name", "from to amount ticket", (fields) => net.cancel(signer, plus(name, fields))],
     ["deal", "from validFor timeout signal", (fields) => net.propose(plus(deal, fields))],
     ["options", "once for asset memo validUntil", (fields) => net.propose(deal, fields)],
     ["name", "from validFor signal", (fields) => net.proposeCancellation(plus(name, fields))],
@@ -113,19 +110,11 @@ test("a signal or an outbox of another type is refused", async (t) => {
   assert.deepEqual(chain.sent, []);
 });
 
-test("`ticket` is accepted wherever a name is", async (t) => {
-  const net = await new FakeChain(t).connect();
-  const paid = await net.pay(acme, { ...payment, ticket: true });
-  assert.equal((await net.payDeal(acme, { ...deal, ticket: false })).id, paid.id);
-  await net.cancel(acme, { once: "other", ticket: true });
-});
-
 test("an outbox among the options is used", async (t) => {
   const chain = new FakeChain(t);
   const net = await chain.connect();
-  const outbox = fileOutbox(temporaryDirectory(t));
-  const body = { ...paymentOrder(genesisHash, acme.address, payment).want, nonce: 1n, fee: 1000n, validUntil: 1n << 50n };
-  await outbox.put("wages", (await sign(acme, genesisHash, fieldsOf(body), Infinity)).text);
+  const body = { ...nameless.payment("wages"), nonce: 1n };
+  const outbox = { ...(await outboxWith({ wages: body })), put: () => assert.fail("it is written") };
 
   const paid = await net.pay(acme, { ...payment, outbox });
   assert.equal(paid.id, idOf(body));
@@ -140,12 +129,13 @@ test("after an abort, nothing is signed and the outcome is unknown", async (t) =
   const chain = new FakeChain(t);
   const net = await chain.connect();
   const file = await net.approve(acme, await net.propose(deal));
+  const unread = await chain.connect(); // its payment begins with a request, and not with the signature
   const controller = new AbortController();
   const { signal } = controller;
   const signer = { address: acme.address, sign: t.mock.fn((message: Uint8Array) => acme.sign(message)) };
   chain.before = () => controller.abort();
 
-  await assert.rejects(net.pay(signer, { ...payment, signal }), { code: "not_known" });
+  await assert.rejects(unread.pay(signer, { ...payment, signal }), { code: "not_known" });
   await assert.rejects(net.payDeal(signer, { ...deal, signal }), { code: "not_known" });
   await assert.rejects(net.cancel(signer, { ...name, signal }), { code: "not_known" });
   await assert.rejects(net.propose(deal, { signal }), { name: "AbortError" });
@@ -158,6 +148,17 @@ test("after an abort, nothing is signed and the outcome is unknown", async (t) =
     await assert.rejects(list.next(), { name: "AbortError" });
   }
   assert.equal(signer.sign.mock.callCount(), 0);
+});
+
+test("a signature that comes with the abort is not sent", async (t) => {
+  const chain = new FakeChain(t);
+  const net = await chain.connect();
+  await net.account(acme.address);
+  const controller = new AbortController();
+  const signer = { address: acme.address, sign: (message: Uint8Array) => (controller.abort(), acme.sign(message)) };
+
+  await assert.rejects(net.pay(signer, { ...payment, signal: controller.signal }), { code: "not_known" });
+  assert.deepEqual([(await net.lookup(acme.address, "rent")).status, chain.sent], ["unused", []]);
 });
 
 test("a proposal is valid for as long as `validFor` says", async (t) => {

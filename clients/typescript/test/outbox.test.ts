@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { promisify } from "node:util";
 
 import { fileOutbox } from "@posnet/client/node";
 
@@ -15,7 +13,7 @@ const released = readFileSync("test/testdata/released-outbox-value.json", "utf8"
 const genesisHash = "ab".repeat(32);
 
 function read(value: string | null | undefined, chain = genesisHash) {
-  return new Entry({ get: () => value, put() {} }, "order", chain, Infinity).read();
+  return new Entry({ get: () => value }, "order", chain, Infinity).read();
 }
 
 test("a value of a released client is read, and sent as the same bytes", async () => {
@@ -38,66 +36,12 @@ test("a damaged value makes the outcome unknown", async () => {
   await assert.rejects(read(released, "cd".repeat(32)), { code: "not_known" });
 });
 
-test("fileOutbox replaces only the value that the caller has read", async (t) => {
-  const outbox = fileOutbox(join(temporaryDirectory(t), "new", "outbox"));
-  const steps: [value: string, replaces: string | undefined, result: string | undefined][] = [
-    ["a", "missing", undefined],
-    ["a", undefined, "a"],
-    ["b", undefined, "a"],
-    ["b", "a", "b"],
-    ["c", "a", "b"],
-    ["a", "b", "a"],
-    ["c", "a", "c"],
-  ];
-
-  for (const [value, replaces, result] of steps) {
-    await outbox.put("order", value, replaces);
-    assert.equal(await outbox.get("order"), result, `after putting ${value} in place of ${replaces}`);
-  }
-});
-
-test("processes that share a fileOutbox see one sequence of values", async (t) => {
+test("fileOutbox finds nothing for a name that would be a path or another name's file", async (t) => {
   const directory = temporaryDirectory(t);
-
-  // Each process appends its letter until the value is long enough, and prints every value that it reads.
-  const program = `
-    import { fileOutbox } from "@posnet/client/node";
-    const [directory, letter] = process.argv.slice(1);
-    const outbox = fileOutbox(directory);
-    for (;;) {
-      const value = await outbox.get("order");
-      console.log(value ?? "");
-      if (value?.length >= 24) break;
-      await outbox.put("order", (value ?? "") + letter, value);
-    }`;
-  const run = (letter: string) =>
-    promisify(execFile)(process.execPath, ["--input-type=module", "-e", program, directory, letter]);
-  const results = await Promise.all(["a", "b", "c", "d"].map(run));
-
-  const last = (await fileOutbox(directory).get("order")) ?? "";
-  assert.equal(last.length, 24);
-  for (const seen of results.flatMap(({ stdout }) => stdout.split("\n"))) {
-    assert.ok(last.startsWith(seen), `${seen} was stored, and is not a part of ${last}`);
-  }
-  assert.equal(readdirSync(directory).length, 24);
-});
-
-test("fileOutbox gives every name its own file, also where case is ignored", async (t) => {
-  const directory = temporaryDirectory(t);
+  writeFileSync(join(directory, "a.json"), released);
   const outbox = fileOutbox(directory);
-  const long = "x".repeat(5000);
-  const names = ["a", "A", "a.json", ".", "..", "../a", "a/b", "a\\b", "a\0", "nul", "\u00e9", "e\u0301"];
-  names.push("\ud800", "\ud801", `${long}1`, `${long}2`);
 
-  for (const [i, name] of names.entries()) {
-    await outbox.put(name, `old ${i}`);
-    await outbox.put(name, `new ${i}`, `old ${i}`);
-  }
-
-  for (const [i, name] of names.entries()) assert.equal(await outbox.get(name), `new ${i}`);
-  const files = readdirSync(directory);
-  assert.equal(files.length, 2 * names.length);
-  for (const file of files) assert.match(file, /^[a-z0-9_][a-z0-9_.~+-]{0,200}$/);
+  for (const name of ["A", "a.json", ".", "./a", "b/../a", "a\0", "\ud800", "x".repeat(5000)]) assert.equal(await outbox.get(name), undefined);
 });
 
 test("fileOutbox opens the files of the outbox in the released README", async (t) => {
@@ -107,8 +51,6 @@ test("fileOutbox opens the files of the outbox in the released README", async (t
   for (const name of ["order-4711", "Invoice 7"]) {
     writeFileSync(join(directory, `${name}.json`), released);
     assert.equal(await outbox.get(name), released);
-    await outbox.put(name, "next", released);
-    assert.equal(await outbox.get(name), "next");
   }
 });
 
@@ -120,27 +62,32 @@ test("fileOutbox finds the latest values in the directory of a release", async (
   for (const name of ["invoice-17", "Invoice 17"]) assert.equal(await outbox.get(name), deal, name);
 });
 
-test("fileOutbox reports an empty file, an unreadable file and a missing directory as errors", async (t) => {
+test("fileOutbox reports an empty file, an unreadable file and a directory that disappears as errors", async (t) => {
   const directory = temporaryDirectory(t);
   const outbox = fileOutbox(directory);
   writeFileSync(join(directory, "empty.json"), "");
   mkdirSync(join(directory, "unreadable.json"));
 
-  for (const name of ["empty", "unreadable"]) {
-    await assert.rejects(outbox.get(name));
-    await assert.rejects(outbox.put(name, "a"));
-  }
+  for (const name of ["empty", "unreadable"]) await assert.rejects(outbox.get(name));
 
   rmSync(directory, { recursive: true });
   await assert.rejects(outbox.get("order"), { code: "ENOENT" });
 });
 
-test("the modes of a fileOutbox follow the umask", { skip: process.platform === "win32" }, async (t) => {
-  const directory = join(temporaryDirectory(t), "outbox");
-  const previous = process.umask(0o007);
-  t.after(() => void process.umask(previous));
+test("a directory that has never existed is an empty outbox, and is not created", async (t) => {
+  const parent = temporaryDirectory(t);
+  const directory = join(parent, "new", "outbox");
+  const outbox = fileOutbox(directory);
+  assert.deepEqual([await outbox.get("order"), readdirSync(parent)], [undefined, []]);
 
-  await fileOutbox(directory).put("order", "a");
-  assert.equal(statSync(directory).mode & 0o777, 0o770);
-  assert.equal(statSync(join(directory, "order.json")).mode & 0o777, 0o660);
+  mkdirSync(directory, { recursive: true });
+  await outbox.get("order");
+  rmSync(directory, { recursive: true });
+  await assert.rejects(outbox.get("order"), { code: "ENOENT" });
+});
+
+test("a broken link is no empty outbox", { skip: process.platform === "win32" }, (t) => {
+  const link = join(temporaryDirectory(t), "volume");
+  symlinkSync("missing", link);
+  for (const directory of [link, join(link, "outbox")]) assert.throws(() => fileOutbox(directory), { code: "ENOENT" });
 });

@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import type { TxFields } from "../dist/api.js";
+import { raisedFee } from "../dist/fees.js";
 import { Key } from "../dist/index.js";
-import { judge, raisedFee, readOutcome, type Verdict } from "../dist/outcome.js";
+import { judge, readOutcome, type Verdict } from "../dist/outcome.js";
 import { bodyOf, idOf } from "../dist/transaction.js";
 
 const from = Key.fromSeed(new Uint8Array(32).fill(1)).address;

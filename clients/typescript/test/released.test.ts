@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { cpSync } from "node:fs";
+import { cpSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 
 import { Key } from "../dist/index.js";
@@ -46,7 +46,8 @@ for (const [kind, [final, waiting]] of Object.entries(outboxes)) {
     assert.equal((await net.pay(acme, pending, outbox)).id, idOf(waiting));
     assert.deepEqual(chain.sent.map(fieldsOf), [fieldsOf(waiting)]);
 
-    await net.pay(acme, { ...pending, once: "invoice-3", amount: 9n }, outbox);
+    await net.pay(acme, { ...pending, once: "invoice-3", amount: 9n, memo: "coffee" }, outbox);
     assert.equal(chain.sent.at(-1)!.nonce, ticketFor(genesisHash, "invoice-3"));
+    assert.deepEqual(readdirSync(directory), readdirSync(`test/testdata/outbox-${kind}`));
   });
 }

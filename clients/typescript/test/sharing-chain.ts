@@ -1,16 +1,13 @@
 // A fake chain with the routes that calls share, whose nodes can misbehave.
-import { hexToBytes } from "@noble/hashes/utils.js";
-
-import * as cbor from "../dist/cbor.js";
-import { type Body, decodeBody, idOf } from "../dist/transaction.js";
-import { FakeChain, genesisHash } from "./fake-chain.js";
+import { type Body, idOf } from "../dist/transaction.js";
+import { decodeSigned, FakeChain, genesisHash } from "./fake-chain.js";
 
 const routes = {
   genesis: /\/genesis$/,
   account: /\/accounts\/\w+$/,
   ticket: /\/tickets\/\d+$/,
   asset: /\/assets\//,
-  block: /\/blocks\//,
+  invoice: /\/invoices\//,
   submission: /\/transactions\/\w+$/,
   sharedRead: /\/tickets$/,
   sharedSubmission: /\/transactions$/,
@@ -90,24 +87,15 @@ export class SharingChain extends FakeChain {
     const request = { route, node: url.hostname, query: url.searchParams, body: init.body as string, signal: init.signal! };
     this.seen.push(request);
 
-    const honest = async () => {
-      if (route === "sharedSubmission") return this.#submitAll(request.body);
-      if (route !== "sharedRead") return super.respond(url, init);
-
-      const account = await super.respond(new URL(url.pathname.replace(routes.sharedRead, ""), url), init);
-      return answer({ account: await account.json(), unused: this.#unused(url.searchParams.get("tickets")!) });
-    };
+    const honest = async () => (route === "sharedSubmission" ? this.#submitAll(request.body) : super.respond(url, init));
     return this.behaviours[route]?.(honest, request) ?? honest();
-  }
-
-  #unused(tickets: string): number[] {
-    const taken = new Set([...this.final, ...this.pending].map(({ nonce }) => Number(nonce)));
-    return tickets.split(",").map(Number).filter((ticket) => !taken.has(ticket));
   }
 
   #submitAll(body: string): Response {
     const outcomes = (JSON.parse(body).transactions as string[]).map((hex) => {
-      const tx = decodeBody(cbor.encode(cbor.list(cbor.decode(hexToBytes(hex)))[0]!));
+      const tx = decodeSigned(hex);
+      const used = this.final.find(({ nonce }) => nonce === tx.nonce);
+      if (used && idOf(used) !== idOf(tx)) return { id: idOf(tx), status: "refused", code: "bad_nonce" };
       return { id: idOf(tx), ...(this.outcome(tx) ?? { status: "final", height: this.final.push(tx) }) };
     });
     return answer({ height: this.final.length, outcomes });

@@ -39,13 +39,12 @@ function isNamed(name: string, tx: Body): boolean {
   return tx.nonce === ticketFor(genesisHash, name);
 }
 
-function payment(once: string): Body {
-  return { ...paymentOrder(genesisHash, acme.address, { ...wage, once }).want, fee: 1000n, validUntil: 1n << 50n };
+function payment(once: string, amount = 5n): Body {
+  return { ...paymentOrder(genesisHash, acme.address, { ...wage, once, amount }).want, fee: 1000n, validUntil: 1n << 50n };
 }
 
 function table(): Outbox {
-  const rows = new Map<string, string>();
-  return { get: (name) => rows.get(name), put: (name, signed) => rows.set(name, signed) };
+  return { get: async () => undefined };
 }
 
 test("100 payments of an asset take three requests and wait for no timer", async (t) => {
@@ -59,14 +58,34 @@ test("100 payments of an asset take three requests and wait for no timer", async
   assert.deepEqual([clock.elapsed, clock.timers.size], [0, 0]);
 });
 
-test("after the first, a lone payment takes two requests and no timer", async (t) => {
+test("for ten minutes after a read, a lone payment takes one request and no timer", async (t) => {
   const { clock, chain, payAll } = await start(t);
-  const outbox = table();
-  await payAll("a", {}, outbox);
+  assert.deepEqual(await payAll("a"), ["paid"]);
+  assert.deepEqual([chain.counts(), clock.elapsed], [{ sharedRead: 1, submission: 1 }, 0]);
+
+  await clock.advance(599_999);
+  await payAll("b", {}, table());
+  assert.deepEqual([chain.counts(), clock.elapsed], [{ sharedRead: 1, submission: 2 }, 599_999]);
+
+  await clock.advance(1);
+  await payAll("c");
+  assert.deepEqual(chain.counts(), { sharedRead: 2, submission: 3 });
+});
+
+test("many repeated payments share their submission and their read", async (t) => {
+  const { chain, payAll } = await start(t);
+  await payAll(numbered(100));
   chain.seen.length = 0;
 
-  assert.deepEqual(await payAll("b", {}, outbox), ["paid"]);
-  assert.deepEqual([chain.counts(), clock.elapsed], [{ sharedRead: 1, submission: 1 }, 0]);
+  assert.deepEqual(new Set(await payAll(numbered(100))), new Set(["paid"]));
+  assert.deepEqual(chain.counts(), { sharedSubmission: 1, sharedRead: 1 });
+});
+
+test("if no read confirms that a batch has found a ticket used, the transaction is sent alone", async (t) => {
+  const { chain, payAll } = await start(t);
+  chain.outcome = () => ({ status: "refused", code: "bad_nonce" });
+  assert.deepEqual(await payAll("ab"), ["paid", "paid"]);
+  assert.deepEqual(chain.counts(), { sharedRead: 2, sharedSubmission: 1, submission: 2 });
 });
 
 test("only a refusal with X-Losses proves that nothing was accepted", async (t) => {
@@ -82,12 +101,6 @@ test("only a refusal with X-Losses proves that nothing was accepted", async (t) 
   assert.deepEqual(await payAll("b"), ["not_known"]);
 });
 
-test("the first lone payment makes its own requests without delay", async (t) => {
-  const { clock, chain, payAll } = await start(t);
-  assert.deepEqual(await payAll("a"), ["paid"]);
-  assert.deepEqual([chain.counts(), clock.elapsed], [{ account: 1, ticket: 2, submission: 1 }, 0]);
-});
-
 test("payments with an outbox share their requests too", async (t) => {
   const { chain, payAll } = await start(t);
   assert.deepEqual(new Set(await payAll(numbered(100), {}, table())), new Set(["paid"]));
@@ -101,15 +114,14 @@ test("deals, files and cancellations share requests", async (t) => {
   chain.seen.length = 0;
 
   await clock.finish(Promise.all([net.payDeal(acme, { once: "deal", parts }), net.payDeal(acme, { once: "other", parts })]));
-  assert.deepEqual(chain.counts(), { sharedRead: 1, sharedSubmission: 1 });
+  assert.deepEqual(chain.counts(), { sharedSubmission: 1 });
 
   await clock.finish(Promise.all([net.send(file), net.send(file)]));
-  assert.deepEqual(chain.counts(), { sharedRead: 2, sharedSubmission: 2 });
+  assert.deepEqual(chain.counts(), { sharedRead: 1, sharedSubmission: 2 });
 
   chain.seen.length = 0;
   await clock.finish(Promise.all(["a", "b"].map((once) => net.cancel(acme, { once }))));
-  // The names, their records, which this chain shows only one by one, and then their aliases.
-  assert.deepEqual(chain.counts(), { sharedRead: 3, ticket: 2, sharedSubmission: 2 });
+  assert.deepEqual(chain.counts(), { sharedRead: 2, sharedSubmission: 1 });
 });
 
 test("no shared request has more than 256 tickets or 512 KiB", async (t) => {
@@ -123,25 +135,21 @@ test("no shared request has more than 256 tickets or 512 KiB", async (t) => {
   assert.ok(Math.max(...sizes) > 480 << 10 && Math.max(...sizes) <= 512 << 10, String(sizes));
 });
 
-test("a call reads a ticket that is not shown by itself, and the account too if it cannot afford the payment", async (t) => {
-  const { clock, chain, pay } = await start(t);
-  chain.final.push(payment("own"), payment("alias#1"));
+test("a call reads a ticket alone that the shared answer does not show", async (t) => {
+  const { chain, payAll } = await start(t);
+  chain.final.push(payment("own"));
+  chain.behaviours.sharedRead = edited((json) => delete json.records);
 
-  const calls = [pay("own"), pay("alias"), pay("dear", { amount: chain.balance }), pay("a"), pay("b")];
-  assert.deepEqual(await clock.finish(Promise.all(calls)), ["paid", "paid", "insufficient_balance", "paid", "paid"]);
-  assert.deepEqual([chain.counts().account, chain.final.length], [1, 4]);
+  assert.deepEqual(await payAll(["own", "a", "b"]), ["paid", "paid", "paid"]);
+  assert.deepEqual([chain.counts(), chain.final.length], [{ sharedRead: 1, ticket: 1, sharedSubmission: 1 }, 3]);
 });
 
-test("records decide without another request, also if the balance is spent", async (t) => {
+test("records decide without another request", async (t) => {
   const { chain, payAll } = await start(t);
-  chain.final.push(payment("own"), payment("alias#1"), { ...payment("other"), amount: 6n });
-  const read = (nonce: bigint) => fetch(`http://one/api/v1/accounts/${acme.address}/tickets/${nonce}`, {});
-  const records = await Promise.all(chain.final.map(async ({ nonce }) => (await read(nonce)).json()));
-  chain.seen.length = 0;
-  chain.behaviours.sharedRead = edited((json) => Object.assign(json, { records, account: { ...json.account, balance: "0" } }));
+  chain.final.push(payment("own"), payment("other", 6n));
 
-  assert.deepEqual(await payAll(["own", "alias", "other"]), ["paid", "paid", "other_payment"]);
-  assert.deepEqual(chain.counts(), { sharedRead: 1, block: 1 }); // the date for the warning about the alias
+  assert.deepEqual(await payAll(["own", "other"]), ["paid", "other_payment"]);
+  assert.deepEqual(chain.counts(), { sharedRead: 1 });
 });
 
 for (const [fault, behaviour] of Object.entries({
@@ -152,8 +160,9 @@ for (const [fault, behaviour] of Object.entries({
   "is lost": failing("read"),
 })) {
   test(`a shared read that ${fault} is not repeated, and each call reads by itself`, async (t) => {
-    const { chain, payAll } = await start(t);
+    const { clock, chain, payAll } = await start(t);
     await payAll(["first"]);
+    await clock.advance(600_000);
     chain.seen.length = 0;
     chain.behaviours.sharedRead = behaviour;
 
@@ -275,7 +284,7 @@ for (const [lack, behaviour] of Object.entries({
 
     await clock.advance(1_000);
     await payAll("ef");
-    assert.deepEqual([chain.counts().sharedRead, chain.counts().sharedSubmission], [2, 1]);
+    assert.deepEqual([chain.counts().sharedRead, chain.counts().sharedSubmission], [1, 1]);
   });
 }
 
@@ -319,7 +328,7 @@ test("an outage does not stop the sharing", async (t) => {
   await payAll("ab");
 
   chain.behaviours = {};
-  await payAll("cd");
+  await payAll("ab");
   assert.equal(chain.counts().sharedRead, 2);
 });
 
@@ -406,7 +415,7 @@ test("a deadline shortens the wait of a shared request, but ends only its own ca
 test("a call with hardly any time left makes its own requests", async (t) => {
   const { chain, payAll } = await start(t, { timeout: 200 });
   await payAll("ab");
-  assert.deepEqual(chain.counts(), { account: 2, ticket: 4, submission: 2 });
+  assert.deepEqual(chain.counts(), { sharedRead: 2, submission: 2 });
 });
 
 test("an abort ends only its own call", async (t) => {

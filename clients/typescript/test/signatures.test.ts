@@ -10,7 +10,7 @@ import { formatAddress, parseAddress } from "../dist/address.js";
 import { Key, verify } from "../dist/key.js";
 import { verifiesNatively } from "../dist/native-ed25519.js";
 import { Recent } from "../dist/recent.js";
-import { encodingOf } from "../dist/signed.js";
+import { encodingOf, mostDigitsOf } from "../dist/signed.js";
 import { bodyOf } from "../dist/transaction.js";
 import { euro, FakeChain } from "./fake-chain.js";
 
@@ -61,17 +61,15 @@ test("the platform signs a payment once, and verifies only an outside signer's s
   const net = await new FakeChain(t).connect({ timeout: 60_000 });
   const key = Key.fromSeed(seed);
   const to = Key.fromSeed(new Uint8Array(32)).address;
-  const rows = new Map<string, string>();
-  const outbox = { get: (name: string) => rows.get(name), put: (name: string, signed: string) => rows.set(name, signed) };
   const [signs, verifies] = [t.mock.method(crypto, "sign"), t.mock.method(crypto, "verify")];
 
-  for (const asset of ["POS", euro]) await net.pay(key, { once: asset, to, asset, amount: 5n }, outbox);
+  for (const asset of ["POS", euro]) await net.pay(key, { once: asset, to, asset, amount: 5n });
   assert.equal(signs.mock.callCount(), 2);
   assert.equal(verifies.mock.callCount(), 0);
 
   const outside = { address: key.address, sign: (bytes: Uint8Array): Uint8Array => key.sign(bytes) };
   for (const asset of ["POS", euro]) {
-    await net.pay(outside, { once: `outside-${asset}`, to, asset, amount: 5n }, outbox);
+    await net.pay(outside, { once: `outside-${asset}`, to, asset, amount: 5n });
   }
   assert.equal(signs.mock.callCount(), 4);
   assert.deepEqual(verifies.mock.calls.map(({ result }) => result), [true, true]);
@@ -94,6 +92,7 @@ test("a key with another address or method is verified like an outside signer", 
 test("signed transactions are encoded for a shared request as in the vectors", () => {
   for (const { name, id, tx, signature, signed } of vectors.transactions) {
     assert.equal(encodingOf({ id, body: bodyOf(tx), request: { tx, signature } }), signed, name);
+    assert.ok(mostDigitsOf({ id, body: bodyOf(tx), request: { tx, signature } }) >= signed.length, name);
   }
   const request = JSON.parse(readFileSync("test/testdata/stored-deal.json", "utf8"));
   const [{ id, signed }] = vectors.approvedTransactions;

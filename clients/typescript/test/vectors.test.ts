@@ -10,6 +10,8 @@ import { formatUnits, parseUnits, pos, units } from "../dist/amount.js";
 import { ApprovalFile } from "../dist/approval-file.js";
 import { transactionRefusals } from "../dist/endpoint.js";
 import { Key, verify } from "../dist/key.js";
+import { invoicesOf, referenceOf } from "../dist/name-field.js";
+import { faultOfName, visibleName } from "../dist/names.js";
 import { readUsedBy } from "../dist/ticket.js";
 import { type Body, bodyOf, decodeBody, encode, fieldsOf, idOf, messageOf, validUntil } from "../dist/transaction.js";
 
@@ -77,14 +79,37 @@ test("a name is kept in every form of a transaction", () => {
     assert.equal(idOf(tx), v.id);
     assert.deepEqual(bodyOf(fieldsOf(tx)), tx);
     assert.deepEqual(decodeBody(hexToBytes(v.encoding)), tx);
-    assert.throws(() => ApprovalFile.parse(v.file), /field name/);
+    assert.equal(String(ApprovalFile.parse(v.file)), v.file); // it computes the field again
 
     const record = { id: v.id, height: 7, transaction: { id: v.id, status: "final" as const, tx: v.tx } };
-    assert.deepEqual(readUsedBy(record, tx).body, tx);
+    assert.deepEqual(readUsedBy({ ...record, tag: "ab".repeat(16), content: "cd".repeat(16) }, tx).body, tx);
+    assert.throws(() => readUsedBy(record, tx), /name in the record/);
   }
 
   const withEmptyName = `8a${vectors.transactions[0].encoding.slice(2)}40`;
   assert.throws(() => decodeBody(hexToBytes(withEmptyName)));
+});
+
+test("references and invoices are those of the vectors", () => {
+  const transfer = bodyOf(vectors.transactionsWithNames[0].tx);
+  for (const v of vectors.invoices) {
+    const memo = hexToBytes(v.memoHex);
+    assert.equal(bytesToHex(referenceOf(memo)), v.reference ?? "", v.memoHex);
+    assert.deepEqual(invoicesOf({ ...transfer, memo, name: new Uint8Array() }), [v.invoice || undefined], v.memoHex);
+  }
+});
+
+test("a new name is allowed as in the vectors", () => {
+  for (const { name, allowed } of [...vectors.newNames, { name: "\ud800", allowed: false }]) {
+    assert.equal(faultOfName(name) === undefined, allowed, JSON.stringify(name));
+  }
+});
+
+test("a visible name loses Unicode's white space, control characters and byte order marks, and nothing else", () => {
+  for (let code = 0; code <= 0xffff; code++) {
+    const c = String.fromCharCode(code);
+    assert.equal(visibleName(`${c}a${c}`) === "a", /[\p{White_Space}\p{Cc}\ufeff]/u.test(c), `U+${code.toString(16)}`);
+  }
 });
 
 test("key files that are no private key are refused with what to do", () => {

@@ -1,90 +1,63 @@
-// An outbox in a directory, with compare-and-swap between processes and no locks.
+// Reads the outbox directory of a release up to 0.11.0.
 //
-// Files never change. A name's first value is in NAME.json, and each replacement is in a file whose name is derived
-// from the value that it replaces. A writer hard-links a complete file to that name, which only one writer can do.
-// A crash leaves the old value or the new one, and possibly a file `.tmp-*`, which is never read.
-//
-// Each file is synced before it is linked. Concurrent calls share the sync of the directory: each waits for one that
-// began after it had made or seen its link.
-import { createHash, randomUUID } from "node:crypto";
-import { mkdirSync } from "node:fs";
-import { access, link, open, readdir, readFile, stat, unlink } from "node:fs/promises";
+// Its files never changed. A name's first value is in NAME.json, and each replacement is in a file whose name is derived
+// from the value that it replaces.
+import { createHash } from "node:crypto";
+import { accessSync, constants, lstatSync } from "node:fs";
+import { access, readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
 import type { Outbox } from "../outbox.js";
-import { Recent } from "../recent.js";
 import { formatSize } from "../size.js";
-import { inRounds, untilDone } from "./shared-work.js";
-
-/** How many of its own files an outbox remembers as durable. */
-const mostRemembered = 4096;
 
 export interface FileOutbox extends Outbox {
   get(name: string): Promise<string | undefined>;
-  put(name: string, signed: string, replaces?: string): Promise<void>;
 }
 
 /**
- * Returns an outbox that several processes can share. It creates the directory if necessary. The file system must
- * support hard links. Permissions follow the umask.
+ * Returns the outbox that an earlier release has written in a directory. It creates and writes nothing. A directory that does
+ * not exist is an empty outbox, if that release could have created it. One that disappears is an error.
  */
 export function fileOutbox(directory: string): FileOutbox {
   if (typeof directory !== "string" || !directory) throw new TypeError('name the directory of the outbox, such as "outbox"');
   const root = resolve(directory);
-  const firstCreated = mkdirSync(root, { recursive: true });
-  const durable = new Recent<string, true>(mostRemembered);
-
-  const syncRoot = inRounds(() => syncDirectory(root));
-  const checkRoot = inRounds(() => access(root));
-  const syncCreated = untilDone(async () => {
-    if (firstCreated) await syncParents(root, firstCreated);
-  });
+  let hasExisted = checkPlace(root);
 
   return {
     async get(name) {
-      const { value, file } = await readLatest(root, name);
-
-      if (file === undefined) await checkRoot(); // a directory that is gone must not look empty
-      else if (!durable.get(file)) await syncRoot(); // the writer may have crashed before it made the link durable
+      const value = await readLatest(root, name);
+      try {
+        if (value === undefined) await access(root);
+        hasExisted = true;
+      } catch (error) {
+        if (hasExisted || codeOf(error) !== "ENOENT") throw error;
+      }
       return value;
-    },
-
-    async put(name, signed, replaces) {
-      if (!signed) throw new TypeError("an outbox cannot store an empty value");
-      await syncCreated();
-
-      const { value, nextFile } = await readLatest(root, name);
-      if (value !== (replaces ?? undefined)) return;
-
-      await createOnce(root, nextFile, signed);
-      await syncRoot();
-      durable.set(nextFile, true);
     },
   };
 }
 
-interface Latest {
-  value: string | undefined;
-  /** The file that has the value. */
-  file: string | undefined;
-  /** The file that its replacement must have. */
-  nextFile: string;
+/** Whether a directory exists. It throws if none could be made there, as below a broken link or a volume that is not mounted. */
+function checkPlace(root: string): boolean {
+  let nearest = root;
+  while (!lstatSync(nearest, { throwIfNoEntry: false }) && nearest !== dirname(nearest)) nearest = dirname(nearest);
+
+  accessSync(nearest, nearest === root ? constants.F_OK : constants.W_OK);
+  return nearest === root;
 }
 
 /** Follows a name's files to the latest value. */
-async function readLatest(root: string, name: string): Promise<Latest> {
+async function readLatest(root: string, name: string): Promise<string | undefined> {
   const stem = stemOf(name);
-  let nextFile = (await findUnescaped(root, name)) ?? `${stem}.json`;
+  let file = (await findUnescaped(root, name)) ?? `${stem}.json`;
   let value: string | undefined;
-  let file: string | undefined;
 
   for (;;) {
-    const next = await readIfExists(join(root, nextFile));
-    if (next === undefined) return { value, file, nextFile };
+    const next = await readIfExists(join(root, file));
+    if (next === undefined) return value;
 
     value = next;
-    file = nextFile;
-    nextFile = `${stem}+${hash(`${nextFile}/${value}`)}.json`; // with the file, so that a repeated value makes no cycle
+    file = `${stem}+${hash(`${file}/${value}`)}.json`; // with the file, so that a repeated value makes no cycle
   }
 }
 
@@ -129,42 +102,6 @@ async function readIfExists(path: string): Promise<string | undefined> {
 
   if (text === "") throw new Error(`${path} is empty: restore it from a backup`);
   return text;
-}
-
-/** Creates a complete file, unless it exists. It is durable after the next sync of the directory. */
-async function createOnce(root: string, file: string, text: string): Promise<void> {
-  const temporary = join(root, `.tmp-${randomUUID()}`);
-  const handle = await open(temporary, "wx");
-  try {
-    await handle.writeFile(text);
-    await handle.sync();
-    await link(temporary, join(root, file));
-  } catch (error) {
-    if (codeOf(error) !== "EEXIST") throw error;
-  } finally {
-    await handle.close();
-    await unlink(temporary).catch((error: unknown) => {
-      if (codeOf(error) !== "ENOENT") throw error;
-    });
-  }
-}
-
-/** Makes new directories durable, from `directory` up to `firstCreated`. */
-async function syncParents(directory: string, firstCreated: string): Promise<void> {
-  const parent = dirname(directory);
-  await syncDirectory(parent);
-  if (directory !== firstCreated && parent !== directory) await syncParents(parent, firstCreated);
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === "win32") return access(path); // Windows cannot sync a directory
-
-  const handle = await open(path, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }
 
 /** Hashes UTF-16, because UTF-8 would merge strings with unpaired surrogates. */

@@ -13,11 +13,7 @@ export interface Call {
 }
 
 const [key, payee] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
-const rows = new Map<string, string>();
-const outbox: Outbox = {
-  get: (name) => rows.get(name),
-  put: (name, signed, replaces) => rows.get(name) === replaces && rows.set(name, signed),
-};
+const outbox: Outbox = { get: () => undefined };
 
 let connection: Network | undefined;
 

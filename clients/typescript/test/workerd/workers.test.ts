@@ -26,7 +26,7 @@ for (const compatibility of compatibilities) {
       const results = await Promise.all(Array.from({ length: 16 }, (_, i) => worker.call(order(i + 1, asset))));
       assert.deepEqual(results, Array(16).fill("paid"));
       assert.equal(new Set(worker.chain.final.map(({ nonce }) => nonce)).size, 17);
-      assert.deepEqual(worker.chain.requests.filter((path) => /\/(tickets|transactions)$/.test(path)), []);
+      assert.deepEqual(worker.chain.requests.filter((path) => /\/(tickets|transactions)$/.test(path)).length, 1); // the first read
     });
   }
 
