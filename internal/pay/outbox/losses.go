@@ -37,5 +37,5 @@ func (b *Box) LossNotePath(genesis chain.Hash) string {
 
 // PutLossNote writes the note of a chain. A crash leaves the old note or the new one.
 func (b *Box) PutLossNote(genesis chain.Hash, note LossNote) error {
-	return b.writeBelow(lossNotes, fileOfKey(genesis), note)
+	return b.writeBelow(lossNotes, map[string]any{fileOfKey(genesis): note})
 }

@@ -19,6 +19,8 @@ import (
 	"strings"
 	"syscall"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/posnet/posnet/internal/pay/statedir"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/pkg/files/durable"
@@ -190,32 +192,53 @@ func (b *Box) Put(e *Entry) error {
 	if !e.Open() {
 		dir, other = other, dir
 	}
-	if err := b.write(dir, e.file(), e); err != nil {
+	if err := b.write(dir, map[string]any{e.file(): e}); err != nil {
 		return err
 	}
 	return removeFile(other, e.file())
 }
 
-// write replaces a file by the JSON of a value, atomically and durably.
-func (b *Box) write(dir, file string, value any) error {
+// writesAtOnce is how many files are synced at the same time, which lets a file system commit them together.
+const writesAtOnce = 16
+
+// write replaces some files of a directory by the JSON of their values, each atomically. All are durable afterwards.
+func (b *Box) write(dir string, files map[string]any) error {
+	var writes errgroup.Group
+	writes.SetLimit(writesAtOnce)
+	for file, value := range files {
+		writes.Go(func() error { return b.replace(filepath.Join(dir, file), value) })
+	}
+	if err := writes.Wait(); err != nil {
+		return err
+	}
+	return durable.SyncDir(dir)
+}
+
+// replace leaves it to the caller to sync the directory.
+func (b *Box) replace(path string, value any) error {
 	text, err := json.MarshalIndent(value, "", "  ")
 	if err != nil {
 		return err
 	}
-	return durable.ReplaceVia(b.temporary(), filepath.Join(dir, file), append(text, '\n'), func(path string) error {
-		b.share(path)
-		return nil
-	})
+	temporary := b.temporary()
+	if err := durable.Create(temporary, append(text, '\n'), 0o600); err != nil {
+		return err
+	}
+	b.share(temporary)
+	if err := os.Rename(temporary, path); err != nil {
+		return errors.Join(err, os.Remove(temporary))
+	}
+	return nil
 }
 
 // writeBelow is [Box.write] in a subdirectory, which it creates.
-func (b *Box) writeBelow(subdirectory, file string, value any) error {
+func (b *Box) writeBelow(subdirectory string, files map[string]any) error {
 	dir := filepath.Join(b.dir, subdirectory)
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	b.share(dir)
-	return b.write(dir, file, value)
+	return b.write(dir, files)
 }
 
 // Remove forgets an entry, so that its name may pay again.

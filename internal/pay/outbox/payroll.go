@@ -13,7 +13,8 @@ import (
 // payrolls is the directory of the [Payroll] files. Releases up to 0.4.0 do not read it.
 const payrolls = "payrolls"
 
-// Payroll records the length of a payroll, which the chain does not know. No payment depends on it.
+// Payroll records that this machine has begun a run, so that 'posnet tx resume' asks the chain whether it is finished. The
+// chain does not know the length of a nameless run. No payment depends on the record.
 type Payroll struct {
 	Name    string        `json:"name"`
 	Genesis chain.Hash    `json:"genesisHash"`
@@ -40,7 +41,9 @@ func (b *Box) Payrolls() ([]*Payroll, error) {
 }
 
 // PutPayroll writes a record, which is durable afterwards. A crash leaves the old record or the new one.
-func (b *Box) PutPayroll(p *Payroll) error { return b.writeBelow(payrolls, p.file(), p) }
+func (b *Box) PutPayroll(p *Payroll) error {
+	return b.writeBelow(payrolls, map[string]any{p.file(): p})
+}
 
 func (b *Box) readPayroll(file string) (*Payroll, error) {
 	path := filepath.Join(b.dir, payrolls, file)

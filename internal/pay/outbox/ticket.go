@@ -23,7 +23,11 @@ type Ticket struct {
 	Name    string        `json:"name"`
 	Genesis chain.Hash    `json:"genesisHash"`
 	Account chain.Address `json:"account"` // whose name it is
-	// From and Nonce are those of the transaction. From is not Account if the account approved another one's transaction.
+	// InRun means that Name is that of a deal of a run with the field name, such as may#1. A single payment may have the
+	// same name and ticket, and has a record of its own.
+	InRun bool `json:"inRun,omitempty"`
+	// From and Nonce are those of the transaction. From is not Account if the record is KeyOnly, or if a release up to
+	// 0.11.0 has stored the approval of another account's transaction under a name of the approver.
 	From  chain.Address `json:"from"`
 	Nonce uint64        `json:"nonce"`
 
@@ -76,15 +80,23 @@ func (t *Ticket) unfinished() bool { return t.isSent() || len(t.Files) > 0 }
 // unawaited reports whether the command that sent the transaction has ended without asking for its outcome.
 func (t *Ticket) unawaited() bool { return t.isSent() && !t.Awaited }
 
-func (t *Ticket) key() chain.Hash { return keyOfName(t.Genesis, string(t.Account[:])+t.Name) }
+func (t *Ticket) key() chain.Hash {
+	key := keyOfName(t.Genesis, string(t.Account[:])+t.Name)
+	if t.InRun {
+		return chain.Sum(key[:])
+	}
+	return key
+}
 
 func (t *Ticket) file() string { return fileOfKey(t.key()) }
 
-// FindTicket returns the record of an account's name on a chain, or nil.
+// FindTicket returns the record of an account's name on a chain, or nil. It is not [Ticket.InRun].
 func (b *Box) FindTicket(genesis chain.Hash, account chain.Address, name string) (*Ticket, error) {
-	wanted := Ticket{Name: name, Genesis: genesis, Account: account}
-	return b.readTicket(wanted.file())
+	return b.CurrentTicket(&Ticket{Name: name, Genesis: genesis, Account: account})
 }
+
+// CurrentTicket returns what is stored in place of a record, or nil.
+func (b *Box) CurrentTicket(t *Ticket) (*Ticket, error) { return b.readTicket(t.file()) }
 
 // Tickets returns the records of all chains, except those that are KeyOnly. It reads and verifies every file. The error
 // lists those that cannot be read; the other records are returned with it.
@@ -93,16 +105,20 @@ func (b *Box) Tickets() ([]*Ticket, error) {
 	return slices.DeleteFunc(all, func(t *Ticket) bool { return t.KeyOnly }), unreadable
 }
 
-// PutTicket writes a record, which is durable afterwards. A crash leaves the old record or the new one. The caller holds
+// PutTicket writes records, which are durable afterwards. A crash leaves each of them old or new. The caller holds
 // [Box.Lock].
-func (b *Box) PutTicket(t *Ticket) error {
+func (b *Box) PutTicket(records ...*Ticket) error {
 	index := b.loadIndex()
 	wasComplete := b.isComplete(index)
-	if err := b.writeBelow(tickets, t.file(), t); err != nil {
+	files := map[string]any{}
+	for _, t := range records {
+		files[t.file()] = t
+		index.update(t)
+	}
+	if err := b.writeBelow(tickets, files); err != nil {
 		return err
 	}
 
-	index.update(t)
 	index.Modified = 0
 	if wasComplete {
 		index.Modified = b.stableModTime()

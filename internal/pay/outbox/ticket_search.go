@@ -78,8 +78,9 @@ func (b *Box) keysNamed(index *ticketIndex, names []string) (keys []chain.Hash) 
 	}
 	for _, by := range index.Owners {
 		for _, name := range names {
-			wanted := Ticket{Name: name, Genesis: by.Genesis, Account: by.Account}
-			keys = append(keys, wanted.key())
+			single := Ticket{Name: name, Genesis: by.Genesis, Account: by.Account}
+			deal := Ticket{Name: name, Genesis: by.Genesis, Account: by.Account, InRun: true}
+			keys = append(keys, single.key(), deal.key())
 		}
 	}
 	return keys

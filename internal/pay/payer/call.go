@@ -20,26 +20,26 @@ type call struct {
 	journal *journal
 	order   Order
 
-	// needsOwnTicket is set by a call that cancels one particular ticket. Such a call ignores aliases that are
-	// cancelled, and does not report the name as cancelled because of them: the chain would still accept a payment with
-	// this ticket.
-	needsOwnTicket bool
-
 	// losses are the chain's losses (final blocks that a recovery has undone) as of the last [call.readLosses]. An
 	// outcome is stored with the losses that were known before it was requested. A loss that occurs during the request
 	// is then missing from that list, so the outcome is checked again.
 	losses api.Losses
 
-	// The fields below begin as false, and never change back.
-
-	// prepared is set when [Order.Prepare] has been called, so that it runs only once.
-	prepared bool
-	// hasVersion3 is set when a node has reported protocol version 3 or later. It becomes [Result.HasVersion3].
-	hasVersion3 bool
-	// ticketRead is set when a node has reported the state of a ticket. [Engine.Cancel] then no longer has to assume
-	// that another machine may have paid the name.
-	ticketRead bool
+	// seen is the most that a node has told the call. It never decreases.
+	seen sight
 }
+
+// sight is how much a call has learned about the chain.
+type sight int
+
+const (
+	// seenNothing: another machine may have paid the name, so an error must not be called a refusal.
+	seenNothing sight = iota
+	// seenVersion3: the chain has tickets. It becomes [Result.HasVersion3].
+	seenVersion3
+	// seenTicket: a node has also reported the state of a ticket, so the call knows what other machines have paid.
+	seenTicket
+)
 
 func (e *Engine) newCall(order Order) *call {
 	if order.Tx.From.IsZero() && order.Signer != nil {
@@ -55,7 +55,7 @@ func (e *Engine) newCall(order Order) *call {
 // [Unknown] if an earlier call may have paid the subject, and otherwise [Refused].
 func (c *call) result(subject Subject, sent *Sent, err error) Result {
 	r := resultOf(sent, c.engine.config.Outbox.classify(err, c.genesis, subject))
-	r.HasVersion3 = c.hasVersion3
+	r.HasVersion3 = c.seen >= seenVersion3
 	return r
 }
 
@@ -81,19 +81,23 @@ func (c *call) checkQuorum(ctx context.Context, from *api.Account, tx *chain.Tx)
 
 // prepare runs the preparation of the order, once.
 func (c *call) prepare(ctx context.Context) error {
-	if c.prepared {
+	prepare := c.order.Prepare
+	if prepare == nil {
 		return nil
 	}
-	c.prepared = true
-	if c.order.Prepare == nil {
-		return nil
+	c.order.Prepare = nil
+	err := prepare(ctx, &c.order.Tx)
+	if err == nil && c.order.MarkAgain != nil {
+		c.order.Again = c.order.MarkAgain(&c.order.Tx)
 	}
-	return c.order.Prepare(ctx, &c.order.Tx)
+	return err
 }
 
 // completeForOneKey sets the fee and the expiry of a transaction that one key signs. It fails if that key is not enough.
 func (c *call) completeForOneKey(ctx context.Context, account *api.Account, tx *chain.Tx) (err error) {
-	c.hasVersion3 = account.Protocol >= chain.Version3
+	if account.Protocol >= chain.Version3 {
+		c.seen = max(c.seen, seenVersion3)
+	}
 	if err := c.checkSignerSuffices(ctx, account, tx); err != nil {
 		return err
 	}
@@ -112,15 +116,12 @@ func (c *call) completeForOneKey(ctx context.Context, account *api.Account, tx *
 }
 
 // fillIn adds to tx what the order takes from the state of the chain. It fails if tx would be taken for the cancellation
-// of its name, if an alias of the name waits for approval, or if tx changes the validator set and does not pass
-// [Terms.KeepsQuorum]. inFlight are the payments of the outbox whose outcome is unknown.
+// of its name, or if tx changes the validator set and does not pass [Terms.KeepsQuorum]. inFlight are the payments of the
+// outbox whose outcome is unknown.
 func (c *call) fillIn(ctx context.Context, account *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
 	if chain.IsTicket(tx.Nonce) && settlement.CancelsTicket(tx) && !c.order.Reusable {
 		return fmt.Errorf("nothing was signed: a transfer of POS from %s to itself would cancel its name: "+
 			"check the payee, or leave --once out", tx.From)
-	}
-	if err := refuseWaitingAlias(c.journal, account, c.order.Name); err != nil {
-		return err
 	}
 
 	if c.order.Fill != nil {

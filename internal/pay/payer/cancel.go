@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
@@ -33,26 +32,21 @@ func (t Target) Subject(terms Terms) Subject {
 }
 
 // Cancel stops a payment by using up its nonce with a cancellation, normally a transfer to the payment's own sender. The
-// chain executes only one of the two. If the nonce is a ticket, which is derived from the payment's name, Cancel also
-// uses up the tickets of the name's aliases: the other names that mean the same payment.
+// chain executes only one of the two. The cancellation of a name also stops the unpaid deals of its run.
 //
-// With [Terms.ProposeAs] it returns the proposal for one ticket, to which package request adds the others.
+// With [Terms.ProposeAs], it sends nothing, and returns [Result.Cancellation].
 func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result {
 	if terms.Signer == nil {
 		return resultOf(nil, AsRefused(ErrNoSigner))
 	}
 	c := e.newCall(Order{Terms: terms})
-	c.needsOwnTicket = target.ReadFile != nil
-	if target.ReadFile == nil {
-		target.Label = c.journal.storedSpelling(terms.Signer.Account, target.Label)
-	}
 
 	var sent *Sent
 	p, t, err := finder{c}.findToCancel(ctx, target)
 	switch {
 	case err != nil:
 	case t != nil:
-		return t.cancelName(ctx, target.Label)
+		return t.stop(ctx)
 	case p.Tx().From != terms.Signer.Account:
 		err = AsRefused(fmt.Errorf("the payment is by %s: give its key with --key-file", p.Tx().From))
 	case terms.ProposeAs != "":
@@ -63,10 +57,26 @@ func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result 
 	}
 
 	subject := target.Subject(terms)
-	if c.ticketRead {
+	if c.seen == seenTicket {
 		subject = subject.MaybePaidElsewhere(false)
 	}
 	return c.result(subject, sent, err)
+}
+
+// stop cancels the ticket, or proposes that.
+func (t *ticket) stop(ctx context.Context) Result {
+	if used := t.used(); used != nil && t.isOfNamelessRun(used) {
+		return resultOf(nil, t.call.explainNamelessRun(ctx, t.From, t.claim.name))
+	}
+	if t.call.order.ProposeAs != "" {
+		return t.proposeCancellation(ctx)
+	}
+
+	result := resultOf(t.cancelBoth(ctx))
+	if result.Sent != nil && t.label == t.claim.otherName {
+		result.Sent.Name = t.label
+	}
+	return result
 }
 
 // findToCancel returns either the payment with an ordinary nonce that a label names, or the ticket.
@@ -80,7 +90,7 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 
 	if isID && !maybeStored {
 		if records, _, _ := f.selectedTickets([]string{label}); len(records) > 0 {
-			t, err := f.openTicket(ctx, *records[0], records[0].Name)
+			t, err := f.openRecordToStop(ctx, records[0], records[0].Name)
 			return nil, t, err
 		}
 	}
@@ -95,12 +105,12 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 
 	p, err := f.find(ctx, label)
 	switch {
-	case err != nil && f.hasVersion3:
+	case err != nil && f.seen >= seenVersion3:
 		return nil, nil, fmt.Errorf("%w; to cancel this name all the same, add --ticket, and --for if the key signs for another account", err)
 	case err != nil || !hasTicket(p):
 		return p, nil, err
 	}
-	t, err := f.openTicket(ctx, *ticketOfFetched(p), label)
+	t, err := f.openToStop(ctx, p.Tx(), "", label)
 	return nil, t, err
 }
 
@@ -109,87 +119,37 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 // misspelt name would succeed, while the intended payment could still happen.
 func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, error) {
 	label, account := target.Label, f.order.Signer.Account
-	stored := f.journal.nameStatus(account, label).record // readTicket reports a damaged one
+	stored := f.journal.nameStatus(account, label).record // opening the name reports a damaged one
 
 	switch {
-	case stored != nil:
-		return f.openTicket(ctx, *stored, label)
-	case target.ReadFile != nil:
+	case stored != nil && stored.From != account:
+		return f.openRecordToStop(ctx, stored, label)
+	case stored == nil && target.ReadFile != nil:
 		file, err := target.ReadFile()
 		if err != nil {
 			return nil, AsRefused(fmt.Errorf("%w; if you mean the payment of this name, run the command in another directory",
 				err))
 		}
-		return f.ticketOfFile(ctx, file, label, outbox.Ticket{})
-	case target.AnyName:
-		t, err := f.readTicketToCancel(ctx, account, label)
-		if err == nil && !f.isKnown(ctx, t) {
-			f.warn("no payment of %s is known by the name %q. This cancels only that name, so check its spelling, and that "+
-				"it is no transaction's ID or file's path", account, label)
+		if err := f.checkChain(file, label); err != nil {
+			return nil, err
 		}
-		return t, err
+		return f.openToStop(ctx, &file.Tx, file.Name, label)
+	case stored == nil && !target.AnyName:
+		if payer, err := f.nodes.Account(ctx, account, false); err != nil || payer.Protocol < chain.Version3 {
+			return nil, err
+		}
 	}
 
-	payer, err := f.nodes.Account(ctx, account, false)
-	if err != nil || payer.Protocol < chain.Version3 {
-		return nil, err
-	}
-	t, err := f.readTicketToCancel(ctx, account, label)
-	if err != nil || !f.isKnown(ctx, t) {
-		return nil, err
-	}
-	return t, nil
-}
-
-// readTicketToCancel returns the ticket to cancel first for a name: that of an alias if one is in use, and otherwise
-// normally its own. For example, a payroll NAME is paid as the deals NAME#1, NAME#2 and so on, so the ticket that stops
-// it is that of the alias NAME#1.
-func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, name string) (*ticket, error) {
-	t, err := f.readOwnTicket(ctx, account, name)
-	if err != nil {
-		return nil, err
-	}
-
-	alias, visible := t.status.aliasInUse(), settlement.VisibleName(name)
+	t, isKnown, err := f.openNameToStop(ctx, account, label)
 	switch {
-	case alias == nil && t.initialState == NameUnused && visible != name && visible != "":
-		// The name is unused, and has outer white space or invisible characters. Cancel the name without them: it is an
-		// alias of every such spelling, so a client that pays any of them finds the cancellation.
-		return f.readTicket(ctx, account, visible)
-	case alias == nil:
-		return t, nil
-	case alias.isFullDeal():
-		return nil, f.explainPaidPayroll(ctx, account, name)
-	case alias.ticketState() == NameAwaitsApproval:
-		return t.switchTo(ctx, alias.name)
+	case err != nil || isKnown || stored != nil:
+		return t, err
+	case settlement.CheckNewName(label) != nil:
+		return nil, AsRefused(fmt.Errorf("nothing was cancelled: %w", settlement.CheckNewName(label)))
+	case !target.AnyName:
+		return nil, nil
 	}
-	return t.resolve(ctx)
-}
-
-// isKnown reports whether there is evidence that a ticket belongs to a real payment: its name is in use, or it is a
-// later deal of a payroll (NAME#2 and so on) whose previous deal is paid and has the maximum number of payments.
-func (f finder) isKnown(ctx context.Context, t *ticket) bool {
-	if t.initialState != NameUnused {
-		return true
-	}
-	payroll, index, isDeal := settlement.PayrollOf(t.paymentName)
-	if !isDeal || index == 0 {
-		return false
-	}
-	previous, err := f.ticketStatus(ctx, t.sender, settlement.DealName(payroll, index-1))
-	return err == nil && previous.isFullDeal()
-}
-
-// explainPaidPayroll is the error of cancelling a payroll whose first deal is paid.
-func (f finder) explainPaidPayroll(ctx context.Context, account chain.Address, name string) error {
-	s, err := f.lookup(ctx, account, name)
-	if err != nil {
-		return Undecided(err)
-	}
-	payroll := s.Report().Payroll
-	if s.State() != NamePartlyPaid || payroll.NextStatus == NameCancelled {
-		return AsRefused(fmt.Errorf("payment %s is %s, and cannot be cancelled", name, s.State()))
-	}
-	return AsRefused(fmt.Errorf("%d rows of payroll %s are paid, and cannot be cancelled; to stop the others, "+
-		"cancel the name %q", payroll.PaidRows, name, payroll.NextDeal))
+	f.warn("no payment of %s is known by the name %q. This cancels only that name, so check its spelling, and that "+
+		"it is no transaction's ID or file's path", account, label)
+	return t, nil
 }

@@ -21,7 +21,7 @@ func (c *call) differences(other *chain.Tx, request string, wanted *chain.Tx) st
 
 	var all []string
 	switch {
-	case wanted.Kind == 0: // the call resumes or cancels, and has no order
+	case wanted.Kind == 0 || other.Kind == 0: // the call has no order, or no node shows the other
 	case request != "" && request != c.order.Summary:
 		all = append(all, fmt.Sprintf("it was made for %q", request))
 	case len(theirs) == 0 || len(ours) == 0:

@@ -123,15 +123,6 @@ func (j *journal) findByID(id chain.Hash) *outbox.Entry {
 	return nil
 }
 
-// hasTicket reports whether the outbox has a record of a name's ticket.
-func (j *journal) hasTicket(account chain.Address, name string) bool {
-	if j.box == nil {
-		return false
-	}
-	record, unreadable := j.box.FindTicket(j.genesis, account, name)
-	return record != nil || unreadable != nil
-}
-
 // payroll returns what the outbox has stored about a payroll, or nil. No payment depends on it: without it, the call
 // only does not know how many rows the payroll has.
 func (j *journal) payroll(account chain.Address, name string) *outbox.Payroll {

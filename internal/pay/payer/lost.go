@@ -22,7 +22,8 @@ const (
 	LostOvertaken  LostStatus = "overtaken"       // it is a cancellation, and the payment has happened after all
 	LostSuperseded LostStatus = "superseded"      // another transaction was made in its place
 	LostAsset      LostStatus = "asset lost"      // the issue of its asset is lost too
-	LostRunStopped LostStatus = "run stopped"     // it is or may be a deal of a payroll that has an earlier deal unpaid
+	LostRunStopped LostStatus = "run stopped"     // it is or may be a deal of a run that is cancelled, or has an earlier deal unpaid
+	LostWaiting    LostStatus = "waiting"         // it pays an invoice again whose first payment could not be repeated
 	LostUnknown    LostStatus = "unknown"         // nothing shows what has used its nonce, or whether it is still owed
 
 	LostPossiblyRepeated LostStatus = "possibly repeated" // an equal transaction with another nonce was made after the loss
@@ -55,6 +56,10 @@ type Lost struct {
 	archived bool
 	// inArchive means that the archive shows a lost block with this payment of the outbox.
 	inArchive bool
+	// position is its place among the transactions of the archive, from 1; 0 if the archive lacks it.
+	position int
+	// followsDeal means that it is a deal of a run with the field, and not the first.
+	followsDeal bool
 	// stopsOther means that a cancelled payment was signed with the same nonce. The loss has freed that nonce, so the
 	// cancelled payment could become final until this transaction uses the nonce again.
 	stopsOther bool
@@ -140,10 +145,12 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 			lost = append(lost, l)
 		}
 	}
+	holdCancelledRuns(lost)
 	if err := c.holdStoppedRuns(ctx, search.Archived, stored, lost); err != nil {
 		return nil, false, err
 	}
 	sortLost(lost)
+	markLaterDeals(lost)
 	return lost, unreadable == nil, nil
 }
 

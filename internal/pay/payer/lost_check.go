@@ -76,14 +76,19 @@ func (c *call) checkLostNonce(ctx context.Context, l *Lost) (isLost bool, _ erro
 }
 
 func (c *call) checkLostTicket(ctx context.Context, sender *api.Account, l *Lost) (isLost bool, _ error) {
-	s := &NameStatus{account: l.record.Account, name: l.Name, sender: sender, record: l.record}
-	if err := c.askChain(ctx, s, l.record); err != nil {
+	s := &NameStatus{account: l.record.Account, claim: claimOf(c.genesis, l.Name, l.Tx), sender: sender, record: l.record}
+	if err := c.askChain(ctx, c.readsFor(l.Tx.From, s.claim), s); err != nil {
 		return false, err
 	}
-	if err := c.narrowToName(ctx, s, l.Tx); err != nil {
-		return false, err
-	}
-	if used := s.onChain.UsedBy; used != nil {
+	s.narrowTo(l.Tx)
+	used, other := s.decidingUse(l.Tx), s.otherTicket
+
+	// A nameless payment that was sent or cancelled under the other ticket must not be repeated under this one.
+	isEndedByOther := other != nil && (other.isOnChain() || other.record != nil && isCancelled(other.record))
+	switch {
+	case len(l.Tx.Name) == 0 && !l.Cancellation && s.onChain.UsedBy == nil && isEndedByOther:
+		return false, nil
+	case used != nil:
 		return l.checkUse(used), nil
 	}
 
@@ -97,43 +102,10 @@ func (c *call) checkLostTicket(ctx context.Context, sender *api.Account, l *Lost
 			l.Status = LostTaken
 		}
 	}
-	if l.Cancellation {
-		return true, nil
-	}
-
-	if settlement.IsTicketOf(c.genesis, l.Name, l.Tx.Nonce) {
-		if err := c.askAliases(ctx, s, l.Name); err != nil {
-			return false, err
-		}
-	}
-	alias := s.takenAlias()
-	if alias != nil && (alias.isOnChain() || alias.record != nil && isCancelled(alias.record)) {
-		return false, nil // the payment was sent or cancelled under an alias, so it must not be repeated under this name
-	}
-	if l.record.State == settlement.Superseded {
+	if l.record.State == settlement.Superseded && !l.Cancellation {
 		l.Status = LostSuperseded
 	}
 	return true, nil
-}
-
-// narrowToName removes the record of a ticket from a status, if that does not stand in the way of a transaction with a
-// name, such as the archive may have. Another name may have the same ticket, and a run can be cancelled while it has
-// unpaid deals.
-func (c *call) narrowToName(ctx context.Context, s *NameStatus, tx *chain.Tx) error {
-	name, _ := tx.ReadName() // it is checked
-	if s.onChain.UsedBy == nil || name.Tag.IsZero() {
-		return nil
-	}
-
-	own, err := c.nodes.TicketOfName(ctx, tx.From, tx.Nonce, name.Tag, false)
-	if err != nil {
-		return err
-	}
-	if name.Cancels() && own.UsedBy.IsOpenRun() {
-		own.UsedBy = nil
-	}
-	s.onChain = own
-	return nil
 }
 
 // checkUse is the part of checkLostTicket for a ticket that a block of the present chain has used. The transaction is not
@@ -141,7 +113,10 @@ func (c *call) narrowToName(ctx context.Context, s *NameStatus, tx *chain.Tx) er
 // outbox already has it as superseded. Otherwise something else has its ticket, or no node shows what has: checkUse then
 // sets l.Status and l.UsedBy, and returns true.
 func (l *Lost) checkUse(used *api.UsedBy) (isLost bool) {
-	_, state, _ := settlement.JudgeUse(used, doesSameAs(l.Tx), l.Tx)
+	state, _ := settlement.JudgeTicket(l.Tx, used)
+	if used.Tag == "" {
+		_, state, _ = settlement.JudgeUse(used, doesSameAs(l.Tx), l.Tx) // which also knows a change of keys
+	}
 	isKept := used.Height < l.Loss.FirstHeight
 	if isKept || state == settlement.Final || state == settlement.Cancelled || l.record.State == settlement.Superseded {
 		return false
@@ -149,7 +124,7 @@ func (l *Lost) checkUse(used *api.UsedBy) (isLost bool) {
 
 	l.UsedBy = used.Id
 	switch {
-	case used.Transaction == nil:
+	case used.Transaction == nil && used.Tag == "":
 		l.Status = LostUnknown
 	case l.Cancellation:
 		l.Status = LostOvertaken

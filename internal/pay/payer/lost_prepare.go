@@ -1,6 +1,7 @@
 package payer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,9 @@ func (c *call) prepareLost(ctx context.Context, l *Lost) (resender, error) {
 	sender, err := c.nodes.Account(ctx, l.Tx.From, false)
 	if err != nil {
 		return nil, err
+	}
+	if err := needVersion4(sender); err != nil && len(l.Tx.Name) > 0 {
+		return nil, AsRefused(fmt.Errorf("it has a name: %w", err))
 	}
 	c.readLosses(ctx)
 	// Check the signatures again: a lost change of the account's keys may have been sent again since FindLost listed l.
@@ -68,36 +72,38 @@ func (l *Lost) checkSigner(by *Signer) error {
 }
 
 func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (resender, error) {
-	t, err := c.openOwnTicket(ctx, *l.record, l.Label())
+	t, err := c.open(ctx, *l.record, claimOf(c.genesis, l.Name, l.Tx), l.Tx, l.Label())
 	if err != nil {
 		return nil, err
 	}
 
 	signed := l.signed
 	if l.Cancellation {
-		// A cancellation may be pending already, because repeating that of an alias cancels this ticket too.
+		// A nameless one may be pending already, because repeating that of the name's other ticket cancels this one too.
 		if t.status.isCancellation() && t.pending() != nil {
 			signed = t.pending()
 		} else if !suffices {
-			if signed, err = t.signLostCancellation(ctx, l.Tx); err != nil {
+			if signed, err = t.signCancellation(ctx); err != nil {
 				return nil, AsRefused(err)
 			}
 		}
-		t.cancelsAliases = t.paymentName != ""
 		return func(ctx context.Context, wait bool) (*Sent, error) {
 			sent, err := t.sendAndReportCancellation(ctx, signed, wait)
-			if err != nil || !t.cancelsAliases {
+			if err != nil {
 				return sent, err
 			}
-			return t.cancelAliases(ctx, *sent, wait)
+			return t.cancelOther(ctx, sent, wait)
 		}, nil
 	}
 
+	if used := t.used(); used != nil {
+		return func(context.Context, bool) (*Sent, error) { return t.reportUsed(used, doesSameAs(l.Tx)) }, nil
+	}
 	pending := t.pending()
 	if isCancelled(&t.Ticket) || pending != nil && !sameEffect(l.Tx, &pending.Tx) {
 		return nil, AsRefused(errors.New("another command has just cancelled or replaced it"))
 	}
-	if err := t.refuseAfterUnpaidDeal(ctx); err != nil {
+	if err := cmp.Or(t.refuseOtherTicket(), t.refuseBeforeFirstDeal(l.followsDeal), t.refuseAfterUnpaidDeal(ctx)); err != nil {
 		return nil, err
 	}
 	if !suffices {
@@ -110,23 +116,15 @@ func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (r
 	}, nil
 }
 
-// signLostCancellation signs a cancellation again. One with a name keeps it: a nameless one would not stop the name's run.
-func (t *ticket) signLostCancellation(ctx context.Context, lost *chain.Tx) (*chain.SignedTx, error) {
-	if len(lost.Name) > 0 {
-		return t.call.signAgain(ctx, t.sender, lost)
-	}
-	return t.signCancellation(ctx)
-}
-
-// refuseAfterUnpaidDeal refuses to repeat a deal of a payroll until the deal before it is final, with the payments that
+// refuseAfterUnpaidDeal refuses to repeat a deal of a nameless run until the deal before it is final, with the payments that
 // the outbox has stored for it. A payroll is paid as the deals NAME#1, NAME#2 and so on. If another version of the
 // payroll has paid the earlier deal, it may have included rows of this one, which would then be paid twice.
 func (t *ticket) refuseAfterUnpaidDeal(ctx context.Context) error {
-	payroll, index, isDeal := settlement.PayrollOf(t.Name)
-	if !isDeal || index == 0 {
+	run, index, _ := settlement.PayrollOf(t.claim.name)
+	if t.claim.role != roleNamelessDeal || index == 0 {
 		return nil
 	}
-	previous, err := t.call.ticketStatus(ctx, t.sender, settlement.DealName(payroll, index-1))
+	previous, err := t.call.readTicketStatus(ctx, t.call.readsFor(t.From), t.sender, dealClaim(t.Genesis, run, index-1, false))
 	if err != nil {
 		return err
 	}
@@ -138,7 +136,7 @@ func (t *ticket) refuseAfterUnpaidDeal(ctx context.Context) error {
 		// There is nothing to compare if another machine has paid the earlier deals. And only the last deal of a payroll
 		// can have fewer than MaxParts payments, so after a shorter one, this name only looks like that of a deal.
 		return nil
-	case previous.ticketState() == NamePaid && previous.isTakenFor(stored):
+	case previous.ticketState() == NamePaid && previous.transaction() != nil && sameEffect(stored, previous.transaction()):
 		return nil
 	}
 	return AsRefused(fmt.Errorf("%s must be paid first, and is %s: repeat the payroll's command", previous.name, previous.ticketState()))

@@ -19,13 +19,17 @@ import (
 func (e *Engine) RepeatLost(ctx context.Context, lost []*Lost, terms Terms) (each []Result, whole Result) {
 	wait := terms.Wait
 	terms.Wait = false
-	r := &repetition{engine: e, terms: terms, lost: lost, results: make([]Result, len(lost)), unpaidDeals: map[chain.Address]chain.Hash{}}
+	r := &repetition{
+		engine: e, terms: terms, lost: lost, results: make([]Result, len(lost)),
+		unpaidDeals: map[chain.Address]chain.Hash{}, paidFirstBy: map[chain.Hash]int{},
+	}
 
 	for i := range lost {
 		if i > 0 && dependsOn(lost[i], lost[i-1]) {
 			r.awaitSent(ctx)
 		}
 		r.holdAfterUnpaidDeal(i)
+		r.holdBeforeFirstPayment(i)
 		r.send(ctx, i)
 		if r.results[i].Outcome == Refused && lost[i].IsRepeatable() && len(r.sent) > 0 { // an earlier one may bring its funds
 			r.awaitSent(ctx)
@@ -47,6 +51,7 @@ type repetition struct {
 	sent    []awaited // those that are pending, and have not been waited for
 
 	unpaidDeals map[chain.Address]chain.Hash // for each sender, a deal that may have a next one, and whose repetition has failed
+	paidFirstBy map[chain.Hash]int           // for each invoice so far, the index of a transaction that pays it without again
 }
 
 // awaited is a transaction that was sent again.
@@ -58,13 +63,35 @@ type awaited struct {
 // resender sends a prepared transaction, and reports its outcome. It may be called again. An error carries an outcome.
 type resender func(ctx context.Context, wait bool) (*Sent, error)
 
-// dependsOn reports whether next must wait until previous, and all that was sent before it, is final. A later deal of a
-// payroll must not be paid before the earlier ones. A change of keys or a freeze decides whether next is allowed. And
-// an urgent transaction, such as a cancellation, must take effect before one that is not urgent.
+// dependsOn reports whether next must wait until previous, and all that was sent before it, is final. The later deals of a
+// run wait for the first, and those of a nameless run for each other. A payment that pays an invoice again waits for the
+// one that pays it first. A change of keys or a freeze decides whether next is allowed. And an urgent transaction, such as
+// a cancellation, must take effect before one that is not urgent.
 func dependsOn(next, previous *Lost) bool {
 	_, deal, _ := settlement.PayrollOf(next.Name)
+	followsNamelessDeal := deal > 0 && len(next.Tx.Name) == 0 || mayHaveNextDeal(previous.Tx)
+	followsFirstDeal := next.followsDeal && !previous.followsDeal
+	paysAgain := len(settlement.FieldOf(next.Tx).Again) > 0
 	changesRights := previous.Tx.Kind == chain.TxKeys || previous.Tx.Kind == chain.TxFreeze
-	return deal > 0 || mayHaveNextDeal(previous.Tx) || changesRights || previous.IsUrgent() && !next.IsUrgent()
+	return followsNamelessDeal || followsFirstDeal || paysAgain || changesRights || previous.IsUrgent() && !next.IsUrgent()
+}
+
+// holdBeforeFirstPayment holds back a transaction that pays an invoice again, while the one that paid it first is not
+// repeated. The chain would refuse that one for ever afterwards.
+func (r *repetition) holdBeforeFirstPayment(i int) {
+	l := r.lost[i]
+	first, again := invoicesOf(l.Tx)
+	for _, invoice := range again {
+		if at, isLost := r.paidFirstBy[invoice]; isLost && r.results[at].Outcome != Paid && l.IsRepeatable() {
+			l.Status = LostWaiting
+			l.Remedy = fmt.Sprintf("it pays an invoice of %s again: repeat or cancel that first", r.lost[at].Label())
+		}
+	}
+	if l.IsRepeatable() {
+		for _, invoice := range first {
+			r.paidFirstBy[invoice] = i
+		}
+	}
 }
 
 // holdAfterUnpaidDeal is [call.holdStoppedRuns] for deals that this call has tried to repeat, and whose names are unknown.

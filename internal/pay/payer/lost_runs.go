@@ -8,8 +8,42 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// The chain stops a cancelled payroll only if its deals have the field of a name. Without it, each deal has a ticket of its
-// own, and only the order of sending keeps the later ones unpaid. The archive does not show which deals form a payroll.
+// holdCancelledRuns sets [LostRunStopped] for the deals of a name whose cancellation with the field is lost too. Until that
+// is repeated, the chain would accept them. Afterwards they leave the list.
+func holdCancelledRuns(lost []*Lost) {
+	cancelled := map[slot]bool{}
+	for _, l := range lost {
+		if field := settlement.FieldOf(l.Tx); field.Cancels() {
+			cancelled[slot{from: l.Tx.From, tag: field.Tag}] = true
+			cancelled[slot{from: l.Tx.From, nonce: field.Also}] = true // a nameless first deal
+		}
+	}
+
+	for _, l := range lost {
+		at := slotOf(l.Tx)
+		if len(l.Tx.Name) > 0 {
+			at = nameSlotOf(l.Tx)
+		}
+		if cancelled[at] && !l.Cancellation && l.IsRepeatable() {
+			l.hold("its run was cancelled, so it is not repeated: pay the rows that are still owed under a new name")
+		}
+	}
+}
+
+// markLaterDeals sets followsDeal in a sorted list. The archive has no names, but there a run's first deal comes first.
+func markLaterDeals(lost []*Lost) {
+	listed := map[slot]bool{}
+	for _, l := range lost {
+		if settlement.IsDealOfRun(l.Tx) {
+			_, index, isNamed := settlement.PayrollOf(l.Name)
+			l.followsDeal = index > 0 || !isNamed && listed[nameSlotOf(l.Tx)]
+			listed[nameSlotOf(l.Tx)] = true
+		}
+	}
+}
+
+// The chain stops a cancelled run only if its deals have the field name. Without it, each deal has a ticket of its own, and
+// only the order of sending keeps the later ones unpaid. The archive does not show which deals form such a run.
 
 // mayBeInPayroll reports whether a transaction can be a deal of such a payroll.
 func mayBeInPayroll(tx *chain.Tx) bool {
@@ -85,7 +119,7 @@ func (c *call) holdStoppedRuns(ctx context.Context, archived []Archived, stored,
 
 func (c *call) slotOfName(from chain.Address, name string) slot {
 	ticket, _ := chain.TicketFor(c.genesis, name) // it is not empty
-	return slot{from, ticket}
+	return slot{from: from, nonce: ticket}
 }
 
 // isPaidAgain reports whether the payments of a lost transaction are final or pending with its ticket.
@@ -93,7 +127,7 @@ func (c *call) isPaidAgain(ctx context.Context, tx *chain.Tx) (bool, error) {
 	ctx, cancel := c.engine.stepContext(ctx)
 	defer cancel()
 
-	ticket, err := c.lookUpTicket(ctx, tx.From, tx.Nonce)
+	ticket, err := c.nodes.LookUpTicket(ctx, tx.From, tx.Nonce)
 	switch {
 	case err != nil:
 		return false, err

@@ -15,25 +15,38 @@ import (
 type slot struct {
 	from  chain.Address
 	nonce uint64
+	tag   chain.Tag // only where names must be told apart
 }
 
-func slotOf(tx *chain.Tx) slot { return slot{tx.From, tx.Nonce} }
+func slotOf(tx *chain.Tx) slot { return slot{from: tx.From, nonce: tx.Nonce} }
+
+// nameSlotOf identifies the name of a transaction with the field.
+func nameSlotOf(tx *chain.Tx) slot { return slot{from: tx.From, tag: settlement.FieldOf(tx).Tag} }
 
 // suspects returns the transactions that a loss (final blocks that a recovery has undone) may have removed from the
 // chain. It merges two sources: stored are those of the outbox, and s.Archived those of the lost blocks in the backup.
 // The caller must still ask the chain about each.
 func (s LostSearch) suspects(genesis chain.Hash, stored []*Lost) (all []*Lost) {
 	slices.SortStableFunc(stored, func(a, b *Lost) int { return cmp.Compare(len(b.seen()), len(a.seen())) })
-	for _, a := range slices.Backward(s.Archived) {
-		stored = append(stored, lostOfArchived(genesis, a))
+	for i, a := range slices.Backward(s.Archived) {
+		l := lostOfArchived(genesis, a)
+		l.position = i + 1
+		stored = append(stored, l)
 	}
 
 	var slots []slot
+	firstTags := map[slot]chain.Tag{}
 	bySlot := map[slot][]*Lost{} // the newest first
 	for _, l := range stored {
 		at := slotOf(l.Tx)
 		if !s.selects(l) {
 			continue
+		}
+
+		// Two names with one ticket are different payments, and the chain takes both.
+		tag := settlement.FieldOf(l.Tx).Tag
+		if firstTags[at] = cmp.Or(firstTags[at], tag); tag != firstTags[at] {
+			at.tag = tag
 		}
 		if bySlot[at] == nil {
 			slots = append(slots, at)
@@ -74,6 +87,7 @@ func mergeSlot(newestFirst []*Lost) []*Lost {
 		}
 		known := distinct[i]
 		known.inArchive = true
+		known.position = cmp.Or(known.position, l.position)
 		if known.Height == 0 && known.ID == l.ID && !slices.Contains(known.seen(), l.Loss) {
 			known.Height = l.Height
 		}
@@ -87,6 +101,11 @@ func mergeSlot(newestFirst []*Lost) []*Lost {
 		case !slices.ContainsFunc(distinct, func(other *Lost) bool { return other.cancels(l) }):
 			payments = append(payments, l)
 		}
+	}
+	if len(payments) == 0 && len(cancellations) > 1 && cancellations[0].record != nil {
+		// Each deal of a run stands for its cancellation. Prefer the one that is signed.
+		signed := max(0, slices.IndexFunc(cancellations, func(l *Lost) bool { return l.signed != nil }))
+		return cancellations[signed : signed+1]
 	}
 	if len(payments) == 0 {
 		return cancellations
@@ -166,9 +185,20 @@ func lostOfEntry(e *outbox.Entry) *Lost {
 func lostOfRecord(record *outbox.Ticket) *Lost {
 	l := &Lost{Name: record.Name, Height: record.Height, record: record}
 	l.setSigned(record.Signed())
-	if isCancelled(record) && !l.Cancellation {
-		l.setCancellation(nil, l.Tx)
+	if !isCancelled(record) || l.Cancellation {
+		return l
 	}
+
+	payment := l.Tx
+	l.setCancellation(nil, payment)
+	if len(payment.Name) == 0 {
+		return l
+	}
+	if run, _, _ := settlement.PayrollOf(record.Name); record.InRun { // it was the run that was cancelled
+		l.Name, l.record = run, new(singleClaim(record.Genesis, run).record(record.Account))
+		l.record.Genesis, l.record.Height, l.record.Losses = record.Genesis, record.Height, record.Losses
+	}
+	settlement.NameOf(record.Genesis, l.Name).SetCancellation(l.Tx)
 	return l
 }
 

@@ -37,7 +37,11 @@ func sameRequest(a, b *outbox.Entry) bool {
 }
 
 // sameEffect reports whether two transactions of one account do the same, whatever their fees and expiries.
+// A deal of a run with the field equals only a deal of the same run, so that two versions of a run are never mixed.
 func sameEffect(a, b *chain.Tx) bool {
+	if runOf(a) != runOf(b) {
+		return false
+	}
 	if a.Kind != chain.TxKeys || b.Kind != chain.TxKeys {
 		return settlement.SamePayments(a, b)
 	}
@@ -50,6 +54,14 @@ func sameEffect(a, b *chain.Tx) bool {
 	return errA == nil && errB == nil && a.To == b.To && sameKeys
 }
 
+// runOf returns the content of the run with the field that a transaction is a deal of, or zero.
+func runOf(tx *chain.Tx) chain.Tag {
+	if !settlement.IsDealOfRun(tx) {
+		return chain.Tag{}
+	}
+	return settlement.FieldOf(tx).Content
+}
+
 // doesSameAs returns a function that recognises transactions with the effect of tx.
 func doesSameAs(tx *chain.Tx) func(*chain.Tx) bool {
 	return func(other *chain.Tx) bool { return sameEffect(tx, other) }
@@ -59,14 +71,15 @@ func doesSameAs(tx *chain.Tx) func(*chain.Tx) bool {
 // transfer of the whole balance, are completed from the state of the chain when they are signed. That state may have
 // changed since, so only their kind, their recipient and the memo of a transfer are compared.
 func (o *Order) isFulfilledBy(tx *chain.Tx) bool {
-	dependsOnState := o.Summary != "" || o.Tx.Kind == chain.TxRegister
-	if !dependsOnState {
+	if !o.dependsOnState() {
 		return sameEffect(&o.Tx, tx)
 	}
 	sameTarget := o.Tx.To.IsZero() || o.Tx.To == tx.To
 	sameMemo := o.Tx.Kind != chain.TxTransfer || string(o.Tx.Memo) == string(tx.Memo)
 	return o.Tx.Kind == tx.Kind && sameTarget && sameMemo && !settlement.IsCancellation(tx)
 }
+
+func (o *Order) dependsOnState() bool { return o.Summary != "" || o.Tx.Kind == chain.TxRegister }
 
 // isPayment recognises every transaction with a ticket except a cancellation.
 func isPayment(tx *chain.Tx) bool { return !settlement.CancelsTicket(tx) }

@@ -18,7 +18,7 @@ const (
 	NameUnused         NameState = "unused"               // also after a refusal, or when its transaction has expired
 	NameAwaitsApproval NameState = "waiting for approval" // a proposal was signed, and is not known to be sent
 	NamePending        NameState = "pending"              // a payment or a cancellation may still become final
-	NamePartlyPaid     NameState = "partly paid"          // some deals of a payroll are paid, and more may be owed
+	NamePartlyPaid     NameState = "partly paid"          // some deals of a run are paid, and the others are owed or cancelled
 	NamePaid           NameState = "paid"
 	NameCancelled      NameState = "cancelled"
 	NameLost           NameState = "lost"    // the chain lacks a payment or cancellation that was, or may have been, final
@@ -36,7 +36,7 @@ func (s NameState) Taken() bool { return s != NameUnused && s != NameAwaitsAppro
 // also have it as an entry, with an ordinary nonce, the account's sequence number: see followEntry.
 type NameStatus struct {
 	account chain.Address
-	name    string
+	claim
 
 	// The outbox's part. An error means that a file exists and cannot be read, so the name may be in use.
 
@@ -59,29 +59,36 @@ type NameStatus struct {
 	ofEntry *finding
 	// onChain is the state of the ticket at a node; nil if no node was asked.
 	onChain *api.Ticket
-	// aliases are the statuses of the tickets of the name's aliases, its other names for the same payment. They are
-	// usually not read if the name's own ticket is used or pending, because that ticket then determines the state.
-	aliases []*NameStatus
-	// deals are those of the payroll with this name, in order; empty if it is no payroll. All but the last are paid.
-	deals []*NameStatus
-	// payroll is the outbox's record of that payroll; nil if its length is not known.
-	payroll *outbox.Payroll
+	// openRun is the record of a run that the ticket has, if that does not stand in the way of the call's transaction: a
+	// further deal of the run, or its cancellation. onChain then shows the ticket as unused.
+	openRun *api.UsedBy
+	// otherTicket is the status of the claim's other ticket; nil if it has none, or it was not read.
+	otherTicket *NameStatus
+
+	// run is what a lookup has found if the name is that of a run; otherwise nil.
+	run *runStatus
 }
 
-// precedence says which state [NameStatus.State] returns if the name's ticket, its ordinary nonce and its aliases have
+// precedence says which state [NameStatus.State] returns if the name's ticket, its ordinary nonce and its other ticket have
 // different ones: the first in this list. A state in which money has moved, or may have, comes before NameCancelled, so
 // that such a name is not reported as cancelled.
-var precedence = []NameState{NamePaid, NameUnknown, NamePending, NameLost, NameCancelled, NameAwaitsApproval}
+var precedence = []NameState{NamePaid, NamePartlyPaid, NameUnknown, NamePending, NameLost, NameCancelled, NameAwaitsApproval}
 
-// State says what has become of the name. The state of a payroll follows from its deals.
+// State says what has become of the name. A record with the name's tag decides alone.
 func (s *NameStatus) State() NameState {
-	if len(s.deals) > 0 {
-		return s.payrollState()
+	if s.hasTaggedRecord() {
+		return s.ticketState()
 	}
 
 	states := []NameState{s.ticketState(), s.nonceState()}
-	for _, alias := range s.aliases {
-		states = append(states, alias.ticketState())
+	switch other := s.otherTicket; {
+	case other == nil:
+	case s.hasNamelessRun():
+		states = append(states, NameUnknown)
+	case s.role == roleSingle && other.hasTaggedRecord():
+		states = append(states, NamePending) // a run has begun since the name's own ticket was read
+	case s.ticketState() != NamePending || !other.isCancellation():
+		states = append(states, other.ticketState())
 	}
 	for _, state := range precedence {
 		if slices.Contains(states, state) {
@@ -91,17 +98,53 @@ func (s *NameStatus) State() NameState {
 	return NameUnused
 }
 
-// aliasInUse returns the alias that is taken, or else one that waits for approval, or nil.
-func (s *NameStatus) aliasInUse() *NameStatus {
-	if alias := s.takenAlias(); alias != nil {
-		return alias
+func (s *NameStatus) hasTaggedRecord() bool {
+	return s.onChain != nil && s.onChain.UsedBy != nil && s.onChain.UsedBy.Tag != ""
+}
+
+// hasNamelessRun reports whether a nameless transaction has the ticket of the name's first deal, and is not known to be a
+// final cancellation.
+func (s *NameStatus) hasNamelessRun() bool {
+	first := s.otherTicket
+	return s.role == roleSingle && first != nil && settlement.IsTakenWithoutName(first.onChain) && first.ticketState() != NameCancelled
+}
+
+// decidingUse returns the record that has ended the transaction want, or nil if that can still become final. It is the
+// record of want's own ticket, or of the other one if that excludes want.
+func (s *NameStatus) decidingUse(want *chain.Tx) *api.UsedBy {
+	own, other := s.onChain.UsedBy, s.otherTicket
+	if other == nil || other.onChain.UsedBy == nil || s.hasTaggedRecord() {
+		return own
 	}
-	for _, alias := range s.aliases {
-		if alias.ticketState() == NameAwaitsApproval {
-			return alias
-		}
+
+	switch {
+	case s.role == roleSingle && other.hasTaggedRecord():
+		return own // the chain lets the name's own record decide
+	case own != nil && (!s.isCancellation() || other.isCancellation()):
+		return own
+	case other.isCancellation() && (s.onChain.Pending != nil || isNamelessCancellation(want)):
+		return own // without the field, each ticket is cancelled by itself
 	}
-	return nil
+	return other.onChain.UsedBy // also if a payment has overtaken a nameless cancellation of both tickets
+}
+
+// setOpenRunAside moves the record of a run that can still be paid or cancelled to s.openRun.
+func (s *NameStatus) setOpenRunAside() {
+	s.openRun = s.onChain.UsedBy
+	s.onChain = &api.Ticket{Account: s.onChain.Account, Ticket: s.onChain.Ticket, Status: api.TicketUnused, Height: s.onChain.Height}
+}
+
+// isCancellation reports whether a cancellation has used the ticket, or is about to.
+func (s *NameStatus) isCancellation() bool {
+	if s.hasTaggedRecord() {
+		return s.onChain.UsedBy.Content == ""
+	}
+	tx := s.transaction()
+	return tx != nil && settlement.CancelsTicket(tx)
+}
+
+func isNamelessCancellation(tx *chain.Tx) bool {
+	return len(tx.Name) == 0 && settlement.CancelsTicket(tx)
 }
 
 func (s *NameStatus) ticketState() NameState {
@@ -132,12 +175,17 @@ func (s *NameStatus) ticketState() NameState {
 
 // use returns the transaction that has used the ticket, if it is known, and the resulting state of the name.
 func (s *NameStatus) use() (*chain.Tx, NameState) {
-	by, state, err := settlement.JudgeUse(s.onChain.UsedBy, isPayment, transactionsOf(s.record)...)
+	used := s.onChain.UsedBy
+	by, state, err := settlement.JudgeUse(used, isPayment, transactionsOf(s.record)...)
 	switch {
+	case used.Unpaid > 0:
+		return by, NamePartlyPaid
+	case used.Content != "":
+		return by, NamePaid
+	case used.Tag != "" || state == settlement.Cancelled:
+		return by, NameCancelled
 	case err != nil:
 		return nil, NameUnknown
-	case state == settlement.Cancelled:
-		return by, NameCancelled
 	}
 	return by, NamePaid
 }
@@ -228,4 +276,20 @@ func transactionsOf(record *outbox.Ticket) []*chain.Tx {
 		all = append(all, file.Tx())
 	}
 	return all
+}
+
+// beganNameless reports whether a release up to 0.11.0 has signed a payment for a record, which may be nil. One that the
+// nodes have only refused has not begun on a chain that has names.
+func beganNameless(record *outbox.Ticket, sender *api.Account) bool {
+	switch {
+	case record == nil || record.InRun || record.KeyOnly:
+		return false
+	case record.State == "" && len(record.Files) == 0:
+		return !record.Expired // release 0.4.0 did not list its approval files
+	case record.State == settlement.Refused && len(record.Files) == 0 && sender.Protocol >= chain.Version4:
+		return false
+	}
+	return slices.ContainsFunc(transactionsOf(record), func(tx *chain.Tx) bool {
+		return tx != nil && len(tx.Name) == 0 && !settlement.IsCancellation(tx)
+	})
 }

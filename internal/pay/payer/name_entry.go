@@ -3,6 +3,8 @@ package payer
 import (
 	"context"
 	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
 )
 
 // followEntry continues a name that the outbox has stored with an ordinary nonce, as releases up to 0.10.0 could. The
@@ -19,6 +21,13 @@ func followEntry(ctx context.Context, c *call) (_ Result, decided bool) {
 		return Result{}, false // sending the entry could pay the name beside its ticket
 	}
 
+	switch isRecorded, err := c.hasTaggedRecord(ctx, c.order.Tx.From, c.order.Name); {
+	case err != nil:
+		return resultOf(nil, Undecided(err)), true
+	case isRecorded:
+		return Result{}, false // another machine has used the name, and its record decides
+	}
+
 	err := c.prepare(ctx)
 	if err == nil {
 		err = c.refuseOtherPayment(s.entry)
@@ -30,6 +39,18 @@ func followEntry(ctx context.Context, c *call) (_ Result, decided bool) {
 	p := &tracked{call: c, Entry: s.entry, signer: c.order.Signer}
 	result := p.pursue(ctx)
 	return result, !p.lostNonce()
+}
+
+// hasTaggedRecord reports whether the chain has a record with the tag of a name.
+func (c *call) hasTaggedRecord(ctx context.Context, account chain.Address, name string) (bool, error) {
+	of := singleClaim(c.genesis, name)
+	reads := c.readsFor(account, of)
+	sender, err := reads.Account(ctx, account)
+	if err != nil || sender.Protocol < chain.Version4 {
+		return false, err
+	}
+	s, err := c.readTicketStatus(ctx, reads, sender, of)
+	return err == nil && s.hasTaggedRecord(), err
 }
 
 // refuseEntryOfOtherAccount fails if another account may have paid the order's name with an ordinary nonce. Such a name is

@@ -1,8 +1,8 @@
 package payer
 
 import (
+	"cmp"
 	"context"
-	"slices"
 
 	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/chain"
@@ -10,15 +10,33 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Lookup reads all evidence about a name of an account. It needs no key, and sends and stores nothing.
+// Lookup reads all evidence about a name of an account. It needs no key, and sends and stores nothing. It refuses an
+// unused name that no payment can get.
 func (e *Engine) Lookup(ctx context.Context, account chain.Address, name string) (*NameStatus, error) {
-	return e.newCall(Order{}).lookup(ctx, account, name)
+	s, err := e.newCall(Order{}).lookup(ctx, account, name)
+	if err != nil {
+		return nil, err
+	}
+	if fault := settlement.CheckNewName(name); fault != nil && s.State() == NameUnused {
+		return nil, AsRefused(fault)
+	}
+	return s, nil
 }
 
 func (c *call) lookup(ctx context.Context, account chain.Address, name string) (*NameStatus, error) {
-	s := c.journal.nameStatus(account, c.journal.storedSpelling(account, name))
+	s := c.journal.nameStatus(account, name)
+	s.claim = singleClaim(c.genesis, name)
+	if r := s.record; r != nil && r.Nonce != s.own && !r.KeyOnly {
+		s.claim = claim{own: r.Nonce, name: name} // the name labels this account's approval of another's transaction
+	}
+	from := account
+	if s.record != nil {
+		from = s.record.From
+	}
+
+	reads := c.readsFor(from, s.claim)
 	var err error
-	if s.sender, err = c.nodes.Account(ctx, account, false); err != nil {
+	if s.sender, err = reads.Account(ctx, from); err != nil {
 		return nil, err
 	}
 	if s.hasOwnEntry() {
@@ -33,133 +51,127 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 		return s, nil
 	}
 
-	c.hasVersion3 = true
-	if err := c.askChain(ctx, s, s.record); err != nil {
+	c.seen = max(c.seen, seenVersion3)
+	if err := c.askChain(ctx, reads, s); err != nil {
 		return nil, err
 	}
-	if by := s.onChain.UsedBy; by != nil && by.Tag != "" { // a record with a tag decides for the whole name
-		if by.Unpaid > 0 {
-			by.Transaction = nil // such a run's deals are paid in any order, so it is unknown which rows are paid
-		}
-		return s, nil
-	}
-	if s.isOnChain() && s.ticketState() != NameCancelled {
-		return s, c.askDeals(ctx, s)
-	}
-
-	// The name's own ticket is unused or cancelled. Read the aliases in both cases: one may have been paid before the
-	// cancellation reached it.
-	if err := c.readAliases(ctx, s, c.journal.aliases(account, s.name)); err != nil {
+	if s.run, err = c.readRun(ctx, s); err != nil {
 		return nil, err
 	}
-	// The outbox has a transaction that the node does not show, and that may still become final. A cancelled alias does
-	// not stop it, because the chain does not know aliases.
-	if s.ticketState() == NamePending {
-		s.aliases = slices.DeleteFunc(s.aliases, (*NameStatus).isCancellation)
-	}
-
-	// Cancelling a name also cancels its aliases. If its own ticket is cancelled, those add nothing, and are left out.
-	// The exception is a payroll, whose first deal is such an alias and is needed to report its deals.
-	isCancelledPayroll := slices.ContainsFunc(s.aliases, (*NameStatus).isCancellation) && c.journal.payroll(account, s.name) != nil
-	if s.isOnChain() && !isCancelledPayroll {
-		s.aliases = slices.DeleteFunc(s.aliases, (*NameStatus).isCancellation)
-		if s.State() == NameCancelled {
-			return s, nil
-		}
-	}
-	return s, c.askDeals(ctx, s)
-}
-
-// askDeals adds the status of each deal if the name is that of a payroll. A payroll is a bulk payment that is split
-// into transactions with several payments each, its deals, under the names NAME#1, NAME#2 and so on. Reading stops
-// after the first deal that is not paid or not full.
-func (c *call) askDeals(ctx context.Context, s *NameStatus) error {
-	// A program may have paid the first deal under NAME itself, instead of NAME#1.
-	if s.onChain.UsedBy != nil && s.isFullDeal() {
-		s.payroll = c.journal.payroll(s.account, s.name)
-	}
-	name, first := s.name, s
-	if s.payroll == nil {
-		if name, first = s.firstDeal(); first == nil {
-			return nil
-		}
-		s.payroll = c.journal.payroll(s.account, name)
-	}
-
-	s.deals = []*NameStatus{first}
-	for last := first; last.isFullDeal(); {
-		var err error
-		if last, err = c.ticketStatus(ctx, s.sender, settlement.DealName(name, len(s.deals))); err != nil {
-			return err
-		}
-		s.deals = append(s.deals, last)
-	}
-	return nil
-}
-
-// isFullDeal reports whether the name's ticket has paid a deal with the maximum number of payments. Only then can a
-// payroll have a further deal.
-func (s *NameStatus) isFullDeal() bool {
-	return s.ticketState() == NamePaid && len(s.transaction().Payments()) == chain.MaxParts
+	return s, nil
 }
 
 // nameStatus reads what the outbox knows of a name. A record that cannot be read is evidence too.
 func (j *journal) nameStatus(account chain.Address, name string) *NameStatus {
-	s := &NameStatus{account: account, name: name}
-	if j.box == nil || name == "" {
+	return j.statusOf(&outbox.Ticket{Name: name, Account: account})
+}
+
+// statusOf is [journal.nameStatus] for the name and the account of a record, which may be that of a run's deal.
+func (j *journal) statusOf(wanted *outbox.Ticket) *NameStatus {
+	s := &NameStatus{account: wanted.Account, claim: claim{name: wanted.Name}}
+	if j.box == nil || s.name == "" {
 		return s
 	}
-	s.entry, s.entryErr = j.box.Find(j.genesis, name)
-	s.record, s.recordErr = j.box.FindTicket(j.genesis, account, name)
-	s.libraryFile = j.box.FileOfLibrary(name)
+	s.record, s.recordErr = j.box.CurrentTicket(&outbox.Ticket{Name: s.name, InRun: wanted.InRun, Genesis: j.genesis, Account: s.account})
+	if !wanted.InRun {
+		s.entry, s.entryErr = j.box.Find(j.genesis, s.name)
+		s.libraryFile = j.box.FileOfLibrary(s.name)
+	}
 	return s
 }
 
-// askChain reads the state of a ticket from the nodes into s: the ticket of record, or if that is nil, the one that is
-// derived from the name. The two differ if the name only labels this account's approval of another account's
-// transaction.
-func (c *call) askChain(ctx context.Context, s *NameStatus, record *outbox.Ticket) (err error) {
-	if record == nil {
-		record = &outbox.Ticket{From: s.account}
-		if record.Nonce, err = chain.TicketFor(c.genesis, s.name); err != nil {
-			return err
-		}
-	}
-
-	for {
-		c.readLosses(ctx)
-		s.losses = c.losses
-		s.onChain, err = c.lookUpTicket(ctx, record.From, record.Nonce)
-		if err == nil && s.lacksRecord() {
-			s.expiredBeforeLosses = c.expiredBeforeLosses(ctx, lostOfRecord(s.record))
-		}
-		// A node that has missed a recovery may show the ticket as used in a block that is lost. So ask all nodes
-		// before trusting a used ticket, and read it again if one of them reveals a new loss.
-		if err != nil || s.onChain.UsedBy == nil || !c.learnsOfLoss(ctx) {
-			return err
-		}
-		if s.sender, err = c.nodes.Account(ctx, s.sender.Address, false); err != nil {
-			return err
-		}
-	}
-}
-
-// ticketStatus reads what the outbox and the nodes know of the ticket that is derived from a name. It ignores the
-// name's aliases, and a payment of that name with an ordinary nonce.
-func (c *call) ticketStatus(ctx context.Context, sender *api.Account, name string) (*NameStatus, error) {
-	stored := c.journal.nameStatus(sender.Address, name)
-	s := &NameStatus{account: sender.Address, name: name, sender: sender, recordErr: stored.recordErr}
-	if r := stored.record; r != nil && r.From == s.account && settlement.IsTicketOf(c.genesis, name, r.Nonce) {
+// ticketStatus returns what the outbox knows of the ticket of a claim. It ignores a payment of that name with an ordinary
+// nonce, and a record that is about another ticket.
+func (j *journal) ticketStatus(sender *api.Account, of claim) *NameStatus {
+	stored := j.statusOf(new(of.record(sender.Address)))
+	s := &NameStatus{account: sender.Address, claim: of, sender: sender, recordErr: stored.recordErr}
+	if r := stored.record; r != nil && r.From == s.account && r.Nonce == of.own {
 		s.record = r
 	}
-	return s, c.askChain(ctx, s, nil)
+	return s
 }
 
-// chainStatus reads what the nodes know of a name and its aliases.
-func (c *call) chainStatus(ctx context.Context, sender *api.Account, name string) (*NameStatus, error) {
-	s := &NameStatus{account: sender.Address, name: name, sender: sender}
-	if err := c.askChain(ctx, s, nil); err != nil {
-		return nil, err
+// otherStatus returns what the outbox knows of the other ticket of a status.
+func (j *journal) otherStatus(s *NameStatus) *NameStatus {
+	other := j.ticketStatus(s.sender, s.ofOther())
+	if s.role != roleSingle || other.record != nil || other.name == "" {
+		return other
 	}
-	return s, c.askAliases(ctx, s, name)
+
+	// The first deal of a nameless run has the record that a single payment with its name would have.
+	nameless := j.ticketStatus(s.sender, claim{own: s.other, name: s.otherName})
+	other.recordErr = cmp.Or(other.recordErr, nameless.recordErr)
+	if nameless.record != nil && claimOfRecord(j.genesis, nameless.record).role == roleNamelessDeal {
+		other.record = nameless.record
+	}
+	return other
+}
+
+// readTicketStatus reads what the outbox and the nodes know of the ticket of a claim, without its other ticket.
+func (c *call) readTicketStatus(ctx context.Context, reads *Preread, sender *api.Account, of claim) (*NameStatus, error) {
+	of.other, of.otherName = 0, ""
+	s := c.journal.ticketStatus(sender, of)
+	return s, c.askChain(ctx, reads, s)
+}
+
+// askChain reads the tickets of a status from the nodes. s.sender is the account that has them.
+func (c *call) askChain(ctx context.Context, reads *Preread, s *NameStatus) (err error) {
+	for {
+		c.readLosses(ctx)
+		all := []*NameStatus{s}
+		if s.other != 0 {
+			s.otherTicket = c.journal.otherStatus(s)
+			all = append(all, s.otherTicket)
+		}
+
+		isUsed := false
+		for _, one := range all {
+			if err := c.askTicket(ctx, reads, one); err != nil {
+				return err
+			}
+			isUsed = isUsed || one.onChain.UsedBy != nil
+		}
+
+		// A node that has missed a recovery may show a ticket as used in a block that is lost. So ask all nodes before
+		// trusting a used ticket, and read again if one of them reveals a new loss.
+		if !isUsed || !c.learnsOfLoss(ctx) {
+			return nil
+		}
+		reads.Expire()
+		if s.sender, err = reads.Account(ctx, s.sender.Address); err != nil {
+			return err
+		}
+	}
+}
+
+func (c *call) askTicket(ctx context.Context, reads *Preread, s *NameStatus) (err error) {
+	s.losses = c.losses
+	if s.onChain, err = reads.Ticket(ctx, s.sender.Address, s.own); err != nil {
+		return err
+	}
+
+	// Another name may have the same ticket. Its record stops only a nameless transaction.
+	isHidden := (s.role == roleSingle || s.role == roleDeal) && settlement.Name{Tag: s.tag}.IsHiddenBy(s.onChain)
+	if isHidden {
+		if s.onChain, err = c.nodes.TicketOfName(ctx, s.sender.Address, s.own, s.tag, false); err != nil {
+			return err
+		}
+	}
+	if s.lacksRecord() {
+		s.expiredBeforeLosses = c.expiredBeforeLosses(ctx, lostOfRecord(s.record))
+	}
+	return nil
+}
+
+// narrowTo sets aside the record of an open run that lets the transaction want become final.
+func (s *NameStatus) narrowTo(want *chain.Tx) {
+	field := settlement.FieldOf(want)
+	if field.Cancels() && s.role == roleSingle && s.onChain.UsedBy.IsOpenRun() {
+		s.setOpenRunAside()
+	}
+	if name := s.otherTicket; s.role == roleDeal && name != nil && name.hasTaggedRecord() {
+		if name.onChain.UsedBy.Content == field.Content.String() && !field.Content.IsZero() {
+			name.setOpenRunAside()
+		}
+	}
 }

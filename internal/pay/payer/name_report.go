@@ -1,12 +1,15 @@
 package payer
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Report is a [NameStatus] for people and scripts.
@@ -14,8 +17,12 @@ type Report struct {
 	Name    string        `json:"name"`
 	Account chain.Address `json:"account"`
 	Status  NameState     `json:"status"`
+	// Reason says why the status is [NameUnknown].
+	Reason string `json:"reason,omitempty"`
+	// Stopped means that the name is partly paid, and that the other deals of its run are cancelled.
+	Stopped bool `json:"stopped,omitempty"`
 
-	// ID and Height are those of the payment or its cancellation; for a payroll, of its last paid deal.
+	// ID and Height are those of the payment or its cancellation; for a run, of its last paid deal or its cancellation.
 	ID     chain.Hash `json:"id,omitzero"`
 	Height uint64     `json:"height,omitempty"`
 	// Files are the approval files that were signed with this outbox, and can still be sent.
@@ -40,11 +47,14 @@ type LossReport struct {
 // PayrollReport is the progress of a payroll: a list of payments, its rows, that is paid in a sequence of transactions.
 // Each is a deal with several rows, and they have the names NAME#1, NAME#2 and so on.
 type PayrollReport struct {
-	PaidRows int `json:"paidRows"`
+	// PaidRows is nil if the nodes have pruned the deals that show it.
+	PaidRows *int `json:"paidRows,omitempty"`
+	// UnpaidDeals is from the record of the name, which a nameless run lacks.
+	UnpaidDeals uint64 `json:"unpaidDeals,omitempty"`
 	// Rows and Source are known only to the outbox that has run the payroll.
 	Rows   int    `json:"rows,omitempty"`
 	Source string `json:"file,omitempty"`
-	// NextDeal is the name of the first deal that is not paid, if there may be one.
+	// NextDeal is the name of the first deal of a nameless run that is not paid, if there may be one.
 	NextDeal   string    `json:"nextDeal,omitempty"`
 	NextStatus NameState `json:"nextStatus,omitempty"`
 }
@@ -52,24 +62,33 @@ type PayrollReport struct {
 // Report describes what has become of the name.
 func (s *NameStatus) Report() Report {
 	r := Report{Name: s.name, Account: s.account, Status: s.State()}
-	if r.Status == NameAwaitsApproval || r.Status == NamePartlyPaid {
+	state := r.Status
+	if s.run != nil {
+		state, r.Payroll = s.runState(), s.payrollReport()
+		r.Stopped = r.Status == NamePartlyPaid && s.isStopped()
+	}
+	if !r.Stopped && (state == NameAwaitsApproval || state == NamePartlyPaid) {
 		r.Files = s.waitingFiles()
 	}
-	if r.Status == NameLost || r.Status == NamePartlyPaid {
+	if !r.Stopped && (state == NameLost || state == NamePartlyPaid) {
 		r.Lost = s.lossReport()
 	}
+	if r.Status == NameUnknown {
+		r.Reason = s.whyUnknown()
+	}
 
-	switch alias := s.takenAlias(); {
-	case len(s.deals) > 0:
-		r.Payroll = s.payrollReport()
-		for i, deal := range s.deals {
+	switch {
+	case s.hasTaggedRecord():
+		r.addTicket(s)
+	case s.run != nil:
+		for i, deal := range s.run.deals {
 			if i == 0 || deal.ticketState() == NamePaid {
 				r.addTicket(deal)
 			}
 		}
-	case alias != nil:
-		r.addTicket(alias)
-	case !s.ticketState().Taken() && s.hasOwnEntry() && s.nonceState().Taken():
+	case s.ticketState().Taken():
+		r.addTicket(s)
+	case s.hasOwnEntry() && s.nonceState().Taken():
 		if s.ofEntry != nil {
 			r.Height = s.ofEntry.height
 		}
@@ -77,14 +96,52 @@ func (s *NameStatus) Report() Report {
 			r.ID = s.entry.ID
 			r.Tx = s.entry.Tx()
 		}
-	default:
-		r.addTicket(s)
+	case s.otherTicket != nil:
+		r.addTicket(s.otherTicket)
 	}
 	return r
 }
 
+func (s *NameStatus) whyUnknown() string {
+	switch unreadable := cmp.Or(s.entryErr, s.recordErr); {
+	case s.ticketState() == NameUnknown && s.isOnChain():
+		used := s.onChain.UsedBy
+		return (&settlement.UnreadableTicketError{ID: used.Id, Height: used.Height}).Error()
+	case s.run != nil && s.hasNamelessRun() && s.canStopNamelessRun():
+		return fmt.Sprintf("%v. To stop the others, cancel the name %q", settlement.ErrNamelessRun, s.run.last().name)
+	case s.hasNamelessRun():
+		return settlement.ErrNamelessRun.Error()
+	case unreadable != nil:
+		return unreadable.Error()
+	case s.libraryFile != "":
+		return refuseLibrary(s).Error()
+	}
+	return "the outbox has a transaction for it whose outcome the nodes do not show: see 'posnet tx resume'"
+}
+
+// canStopNamelessRun reports whether a nameless run has a next deal, whose cancellation would end it.
+func (s *NameStatus) canStopNamelessRun() bool {
+	return s.runState() == NamePartlyPaid && !s.isStopped()
+}
+
+// withDeals returns the status, and those of all other tickets of the name that were read.
+func (s *NameStatus) withDeals() []*NameStatus {
+	switch {
+	case s.run != nil:
+		return append([]*NameStatus{s}, s.run.deals...)
+	case s.otherTicket != nil:
+		return []*NameStatus{s, s.otherTicket}
+	}
+	return []*NameStatus{s}
+}
+
 func (s *NameStatus) lossReport() *LossReport {
-	for _, other := range slices.Concat([]*NameStatus{s}, s.deals, s.aliases) {
+	all := s.withDeals()
+	if s.onChain != nil && s.onChain.UsedBy.IsOpenRun() { // the run's cancellation may be what is lost
+		all[0] = new(*s)
+		all[0].setOpenRunAside()
+	}
+	for _, other := range all {
 		if record := other.record; other.ticketState() == NameLost {
 			loss, _ := lossSince(other.losses, record.Losses, record.Height)
 			return &LossReport{Cancellation: isCancelled(record), Height: record.Height, FirstLostHeight: loss.FirstHeight}
@@ -98,7 +155,7 @@ func (s *NameStatus) lossReport() *LossReport {
 }
 
 func (s *NameStatus) waitingFiles() (paths []string) {
-	for _, other := range slices.Concat([]*NameStatus{s}, s.aliases, s.deals) {
+	for _, other := range s.withDeals() {
 		for _, file := range other.liveFiles() {
 			if !slices.Contains(paths, file.Path) {
 				paths = append(paths, file.Path)
@@ -125,14 +182,20 @@ func (r *Report) addTicket(s *NameStatus) {
 }
 
 func (s *NameStatus) payrollReport() *PayrollReport {
-	r := &PayrollReport{PaidRows: s.paidRows()}
-	if s.payroll != nil {
-		r.Rows = s.payroll.Rows
-		r.Source = s.payroll.Source
+	r, run := new(PayrollReport), s.run
+	if rows, isKnown := s.paidRows(); isKnown {
+		r.PaidRows = &rows
 	}
-	if last := s.deals[len(s.deals)-1]; s.payrollState() != NamePaid {
-		r.NextDeal = last.name
-		r.NextStatus = last.ticketState()
+	if s.hasTaggedRecord() {
+		r.UnpaidDeals = s.onChain.UsedBy.Unpaid
+	}
+	if run.payroll != nil {
+		r.Rows = run.payroll.Rows
+		r.Source = run.payroll.Source
+	}
+	if run.isNameless && s.runState() != NamePaid {
+		r.NextDeal = run.last().name
+		r.NextStatus = run.last().ticketState()
 	}
 	return r
 }

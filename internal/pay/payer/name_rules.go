@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -19,7 +21,7 @@ import (
 func refuseNewName(ctx context.Context, c *call) error {
 	var fault error
 	switch {
-	case c.order.Name == "" || c.order.InPayroll: // [Engine.PayrollName] has checked the name of a payroll
+	case c.order.Name == "" || c.order.InPayroll: // [Engine.IsNamelessRun] has checked the name of a run
 	case c.order.Nonce != 0:
 		fault = ErrNonceWithName
 	default:
@@ -29,12 +31,9 @@ func refuseNewName(ctx context.Context, c *call) error {
 		return nil
 	}
 
-	t, err := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
+	t, err := c.openOrder(ctx)
 	if err != nil || t.initialState != NameUnused {
 		return err
-	}
-	if err := refuseWaitingAlias(c.journal, t.sender, c.order.Name); err != nil {
-		return err // its file may still pay, so a plain refusal would be wrong
 	}
 	return AsRefused(fmt.Errorf("nothing was signed: %w", fault))
 }
@@ -71,35 +70,23 @@ func refuseLibrary(s *NameStatus) error {
 		"which posnet tx cannot continue: repeat it in that program", s.libraryFile, s.name))
 }
 
-// refusePaidItself is for an account that approves a file under a name from which the file's ticket is not derived, as
-// in another account's deal. The chain does not connect that name with the file, so it would also execute a payment
-// with the account's own ticket for the name. The approval is refused if the nodes show that ticket, or that of an
-// alias, as used or pending, whichever machine has sent it.
-func refusePaidItself(ctx context.Context, t *ticket) error {
-	isOwn := t.Account == t.From && settlement.IsTicketOf(t.Genesis, t.Name, t.Nonce)
-	if t.Name == "" || isOwn {
-		return nil
+// warnOfLetterCase warns if a name is unused in the outbox, but its lower-case or upper-case form is taken. Names are
+// case-sensitive, so the call makes a second payment, which the user may not intend.
+func (c *call) warnOfLetterCase(account chain.Address, name string) {
+	if c.journal.nameStatus(account, name).State() != NameUnused {
+		return
 	}
-
-	account, err := t.call.nodes.Account(ctx, t.Account, false)
-	if err != nil {
-		return t.classify(err)
+	for _, other := range []string{strings.ToLower(name), strings.ToUpper(name)} {
+		if other != name && c.journal.nameStatus(account, other).State().Taken() {
+			c.warn("%s and %s are two payments: letter case counts in a name", name, other)
+		}
 	}
-	s, err := t.call.chainStatus(ctx, account, t.Name)
-	if err != nil {
-		return t.classify(err)
-	}
-	if s.State().Taken() {
-		return AsRefused(fmt.Errorf("the name %s was given to another transaction of %s, which is %s",
-			t.Name, t.Account, s.State()))
-	}
-	return nil
 }
 
 // reserveNameOfKey is for a key that signs a named payment for another account (--for). The chain pays a name once per
 // account, so the same command without --for would pay again, from the key's own account. To prevent that, it stores a
 // record of the name under the key's own account. It fails if the outbox shows that this account may have paid the name
-// already.
+// already. The deals of a run with the field share the record of the run's name.
 func (t *ticket) reserveNameOfKey() error {
 	by := t.call.order.Signer
 	if t.Name == "" || by.Account == by.Key || t.From == by.Key {
@@ -115,17 +102,24 @@ func (t *ticket) reserveNameOfKey() error {
 		return nil
 	}
 
-	own := t.call.journal.nameStatus(by.Key, t.Name)
+	record := outbox.Ticket{Name: t.Name, Genesis: t.Genesis, Account: by.Key, From: t.From, Nonce: t.Nonce, KeyOnly: true}
+	if t.InRun {
+		record.Name, record.Nonce = t.claim.otherName, t.claim.other
+	}
+	own := t.call.journal.statusOf(&record)
 	if own.recordErr != nil {
 		return AsUnknown(own.recordErr)
 	}
-	sentWithoutTicket := own.entryErr != nil || own.hasOwnEntry() && own.entry.State.MayHaveHappened()
-	if own.ticketState().Taken() || sentWithoutTicket {
-		return fmt.Errorf("the name %s was given to a payment from the key's own account, %s: "+
-			"leave --for out to continue it, and use a new name only for a new payment", t.Name, by.Key)
+	if r := own.record; r != nil && r.KeyOnly && r.From == t.From {
+		return nil
 	}
 
-	record := outbox.Ticket{Name: t.Name, Genesis: t.Genesis, Account: by.Key, From: t.From, Nonce: t.Nonce, KeyOnly: true}
+	run := t.call.journal.statusOf(&outbox.Ticket{Name: firstDeal(record.Name), InRun: true, Account: by.Key})
+	sentWithoutTicket := own.entryErr != nil || own.hasOwnEntry() && own.entry.State.MayHaveHappened()
+	if own.ticketState().Taken() || run.ticketState().Taken() || sentWithoutTicket {
+		return fmt.Errorf("the name %s was given to a payment from the key's own account, %s: "+
+			"leave --for out to continue it, and use a new name only for a new payment", record.Name, by.Key)
+	}
 	if err := t.call.journal.box.PutTicket(&record); err != nil {
 		return t.call.journal.unavailable(err)
 	}

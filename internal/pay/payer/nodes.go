@@ -81,19 +81,29 @@ func needVersion3(a *api.Account) error {
 	if a.Protocol >= chain.Version3 {
 		return nil
 	}
-	return fmt.Errorf("this network has protocol version %d; --once, --for, --out, assets, deals and several keys need version 3. "+
-		"Upgrade it with: kubectl patch posnet NAME --type merge -p '{\"spec\":{\"upgrade\":{\"version\":3}}}', or start its "+
-		"nodes with --upgrade 3@HEIGHT. Read \"Upgrade the protocol\" in docs/upgrading.md first", max(a.Protocol, 1))
+	return fmt.Errorf("this network has protocol version %d; --for, --out, assets, deals and several keys need version 3, "+
+		"and --once needs version 4. %s", max(a.Protocol, 1), switchToVersion4)
 }
+
+// needVersion4 is the refusal of a transaction with the field name on a chain that does not know it.
+func needVersion4(a *api.Account) error {
+	if a.Protocol >= chain.Version4 {
+		return nil
+	}
+	return fmt.Errorf("this network has protocol version %d, and a new name needs version 4. %s", max(a.Protocol, 1), switchToVersion4)
+}
+
+const switchToVersion4 = `Upgrade it with: kubectl patch posnet NAME --type merge -p '{"spec":{"upgrade":{"version":4}}}', ` +
+	`or start its nodes with --upgrade 4@HEIGHT. Read "Upgrade the protocol" in docs/upgrading.md first`
 
 // firstBlockPoll is how often a call that waits for block 1 asks for it.
 const firstBlockPoll = 200 * time.Millisecond
 
 // accountWithTickets reads an account, and fails unless its chain has tickets. A new chain gets them with block 1, for
 // which it waits. An error carries an outcome.
-func (c *call) accountWithTickets(ctx context.Context, address chain.Address) (*api.Account, error) {
+func (c *call) accountWithTickets(ctx context.Context, reads *Preread, address chain.Address) (*api.Account, error) {
 	for {
-		account, err := c.readAccount(ctx, address)
+		account, err := reads.Account(ctx, address)
 		if err != nil {
 			return nil, Undecided(err)
 		}
@@ -119,6 +129,7 @@ func (c *call) accountWithTickets(ctx context.Context, address chain.Address) (*
 		if !pause.For(ctx, firstBlockPoll) {
 			return nil, Undecided(fmt.Errorf("the node has no block yet: %w", context.Cause(ctx)))
 		}
+		reads.Expire()
 	}
 }
 

@@ -24,7 +24,7 @@ var (
 type newPayment struct{ *call }
 
 func (d newPayment) prepareAndBegin(ctx context.Context) (*tracked, error) {
-	if d.order.Prepare != nil && !d.prepared {
+	if d.order.Prepare != nil {
 		account, err := d.nodes.Account(ctx, d.order.Tx.From, false)
 		if err != nil {
 			return nil, err

@@ -31,14 +31,27 @@ func (p *tracked) sendFirst(ctx context.Context) {
 	case client.Blocked(err) && ctx.Err() == nil:
 		p.blocked = err
 	case client.NotAccepted(err):
-		p.refusal = err
-		p.State = settlement.Refused
-		if p.Name == "" {
-			p.removeOrWarn()
-		} else {
-			p.storeOrWarn()
-		}
+		p.recordRefusal(err)
 	}
+}
+
+// recordRefusal records that the transaction cannot become final as things are. The caller holds the lock.
+func (p *tracked) recordRefusal(refusal error) {
+	p.refusal = refusal
+	p.State = settlement.Refused
+	if p.Name == "" {
+		p.removeOrWarn()
+	} else {
+		p.storeOrWarn()
+	}
+}
+
+// explainRefusal is the error of a payment that the nodes have refused in this call.
+func (p *tracked) explainRefusal(ctx context.Context) error {
+	if paid := client.RefusedInvoice(p.Tx(), p.refusal); paid != nil {
+		return AsRefused(p.call.invoiceRefusal(ctx, p.Tx(), *paid))
+	}
+	return refusedError(p.refusal)
 }
 
 // retryRefused retries a payment that the nodes refused earlier, by sending the stored transaction again. If the payment

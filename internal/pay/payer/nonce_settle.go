@@ -53,7 +53,7 @@ func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 		_, unsent := errors.AsType[unsentError](err)
 		switch {
 		case p.refusal != nil:
-			return nil, refusedError(p.refusal)
+			return nil, p.explainRefusal(ctx)
 		case unsent && p.NeverAccepted():
 			return nil, AsRefused(err)
 		case errors.Is(err, settlement.ErrNoHistory):
@@ -109,6 +109,9 @@ func (p *tracked) step(ctx context.Context, longPoll bool) (settlement.State, er
 	}
 
 	o, err := p.ask(ctx, longPoll)
+	if client.RefusedInvoice(p.Tx(), err) != nil && p.State.Pursued() && p.Height == 0 {
+		return p.endByInvoice(ctx, err)
+	}
 	endedEarlier := err == nil && o.Status != api.OutcomePending && !p.seenUnfinished
 	if endedEarlier && p.call.learnsOfLoss(ctx) {
 		return "", errChanged
@@ -120,6 +123,20 @@ func (p *tracked) step(ctx context.Context, longPoll bool) (settlement.State, er
 		return p.openState(), err
 	}
 	return p.record(o)
+}
+
+// endByInvoice ends a payment that a node may have accepted, because a name has paid its invoice first.
+func (p *tracked) endByInvoice(ctx context.Context, refusal error) (settlement.State, error) {
+	if p.call.learnsOfLoss(ctx) {
+		return "", errChanged
+	}
+	release, changed := p.lock()
+	defer release()
+	if changed {
+		return "", errChanged
+	}
+	p.recordRefusal(refusal)
+	return p.State, refusal
 }
 
 // ask returns the outcome of the payment's transaction.

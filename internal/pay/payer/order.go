@@ -35,6 +35,8 @@ type Order struct {
 	// that need protocol version 3. It runs at most once, before Tx is compared with an earlier transaction of the
 	// name.
 	Prepare func(ctx context.Context, tx *chain.Tx) error
+	// MarkAgain, if set, returns Again for the transaction that Prepare has filled in.
+	MarkAgain func(tx *chain.Tx) []byte
 	// Fill, if set, adds what depends on the chain, just before a new transaction is signed. inFlight are the payments
 	// whose outcome is unknown.
 	Fill func(ctx context.Context, from *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error
@@ -45,7 +47,8 @@ type Order struct {
 // Terms say how a call signs, sends and waits. Only paying and cancelling need a signer; the rest is optional.
 type Terms struct {
 	Signer *Signer
-	// InPayroll means that the name is a [settlement.DealName], and that the transaction is that deal of its payroll.
+	// InPayroll means that the name is a [settlement.DealName], and that the transaction is that deal of its run. It has
+	// the field name already, unless the run is nameless.
 	InPayroll bool
 	// Account is the paying account of the names that [Engine.Resume] looks up on the chain, where a ticket belongs to
 	// an account. Zero means the account for which the outbox has the name, or else the signer's.
@@ -83,12 +86,17 @@ func (o *Order) Check() error {
 	switch {
 	case o.ProposeAs != "" && o.Nonce != 0:
 		return ErrNonceWithName
+	case len(o.Again) > 0 && o.Name == "":
+		return ErrAgainWithoutName
 	case o.Nonce >= chain.FirstTicket:
 		return errors.New("--nonce is in the range that stands for names: give --once NAME instead. " +
 			"To raise the fee of such a payment, repeat its command with --fee")
 	}
 	return nil
 }
+
+// ErrAgainWithoutName is the error of [Order.Again] without a name.
+var ErrAgainWithoutName = errors.New("--again needs --once NAME, so that a retry does not pay the invoice a third time")
 
 // ErrNonceWithName is the error of a new name with [Order.Nonce].
 var ErrNonceWithName = errors.New("the chain records the name of this transaction in place of a nonce: leave --nonce out, " +

@@ -16,7 +16,6 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	c := e.newCall(order)
 	if !order.InPayroll {
 		c.warnOfLetterCase(c.order.Tx.From, order.Name)
-		c.order.Name = c.journal.storedSpelling(c.order.Tx.From, order.Name)
 	}
 	subject := Named(c.order.Name)
 	if err := order.Check(); err != nil {
@@ -32,9 +31,6 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	}
 
 	if result, decided := followEntry(ctx, c); decided {
-		if result.Err == nil && c.order.Name != order.Name {
-			c.warnOfAlias(ctx, order.Name, c.order.Name, result.Sent)
-		}
 		return result
 	}
 	if err := refuseNewName(ctx, c); err != nil {
@@ -51,7 +47,6 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	for errors.Is(err, errChanged) { // continue the transaction that another call has stored while this one signed
 		sent, err = payByTicket(ctx, c)
 	}
-	c.warnIfByAlias(ctx, sent, err)
 	return c.result(subject, sent, err)
 }
 

@@ -1,6 +1,7 @@
 package payer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -31,14 +32,14 @@ func UnusedTickets(
 type ticketsRead struct {
 	account *api.Account // of the first batch, because an expiry counts only if it was read before the tickets
 	unused  map[uint64]bool
-	used    map[uint64]api.Ticket // only those with their transaction: for any other, another node may have the block
+	taken   map[uint64]api.Ticket // also the pending ones; no nameless record without its transaction, which another node may have
 }
 
 // batchReader is [client.Client.Tickets] or [client.Client.TicketRecords].
 type batchReader func(context.Context, chain.Address, []uint64) (*api.TicketBatch, error)
 
 func readTickets(ctx context.Context, ask batchReader, address chain.Address, tickets []uint64) (ticketsRead, error) {
-	read := ticketsRead{unused: map[uint64]bool{}, used: map[uint64]api.Ticket{}}
+	read := ticketsRead{unused: map[uint64]bool{}, taken: map[uint64]api.Ticket{}}
 	for some := range slices.Chunk(tickets, ticketsPerRequest) {
 		batch, err := ask(ctx, address, some)
 		if err != nil {
@@ -51,17 +52,17 @@ func readTickets(ctx context.Context, ask batchReader, address chain.Address, ti
 			read.unused[ticket] = true
 		}
 		for _, record := range batch.Records {
-			if record.UsedBy != nil && record.UsedBy.Transaction != nil {
-				read.used[record.Ticket] = record
+			if used := record.UsedBy; used == nil || used.Transaction != nil || used.Tag != "" {
+				read.taken[record.Ticket] = record
 			}
 		}
 	}
 	return read, nil
 }
 
-// Preread reads at once what the deals of a run would ask the nodes one by one: the sender, the tickets, and the issuers of
-// assets. Calls that compare, propose or approve may share one. A call that sends gets it through [Preread.For], so that it
-// acts on the chain as it is then, and stops using it when it sends. One goroutine owns it.
+// Preread reads at once what a call, or the deals of a run, would ask the nodes one by one: the sender, the tickets, and the
+// issuers of assets. Calls that compare, propose or approve may share one. A call that sends gets it through [Preread.For],
+// so that it acts on the chain as it is then, and stops using it when it sends. One goroutine owns it.
 type Preread struct {
 	nodes   *client.Client
 	genesis chain.Hash
@@ -81,18 +82,38 @@ func (e *Engine) Preread(account chain.Address, deals ...string) *Preread {
 	return (&Preread{nodes: e.config.Nodes, genesis: e.genesis, address: account}).For(deals...)
 }
 
-// For forgets all that p has read, and returns p for the deals with these names. If the batch has failed, it is not tried again.
+// For forgets all that p has read, and returns p for the deals with these names, and for the names of their runs. If the
+// batch has failed, it is not tried again.
 func (p *Preread) For(deals ...string) *Preread {
-	p.Expire()
-	p.tickets = nil
+	var tickets []uint64
 	for _, deal := range deals {
-		for _, name := range append(settlement.DealAliases(deal), deal) {
+		run, _, _ := settlement.PayrollOf(deal)
+		for _, name := range []string{deal, run} {
 			if ticket, err := chain.TicketFor(p.genesis, name); err == nil {
-				p.tickets = append(p.tickets, ticket)
+				tickets = append(tickets, ticket)
 			}
 		}
 	}
+	return p.forTickets(tickets)
+}
+
+func (p *Preread) forTickets(tickets []uint64) *Preread {
+	p.Expire()
+	slices.Sort(tickets)
+	p.tickets = slices.Compact(tickets)
 	return p
+}
+
+// readsFor returns the [Preread] of the call's order, or else a new one for the tickets of some claims.
+func (c *call) readsFor(account chain.Address, claims ...claim) *Preread {
+	if c.order.Preread != nil {
+		return c.order.Preread
+	}
+	var tickets []uint64
+	for _, of := range claims {
+		tickets = append(tickets, of.own, cmp.Or(of.other, of.own))
+	}
+	return c.engine.Preread(account).forTickets(tickets)
 }
 
 // Expire makes the next use ask the nodes again. p may be nil.
@@ -104,7 +125,7 @@ func (p *Preread) Expire() {
 
 // account returns nil if the caller must read the account itself. p may be nil.
 func (p *Preread) account(ctx context.Context, address chain.Address) *api.Account {
-	if p == nil || address != p.address || p.hasFailed {
+	if p == nil || address != p.address || p.hasFailed || len(p.tickets) == 0 {
 		return nil
 	}
 	if losses, _ := p.nodes.LossMark(); losses != p.losses || time.Since(p.readAt) > prereadLife {
@@ -129,26 +150,25 @@ func (p *Preread) issuerOf(ctx context.Context, id chain.AssetID) (chain.Address
 	return asset.Issuer, nil
 }
 
-// readAccount returns an account, from the call's [Preread] if that has it.
-func (c *call) readAccount(ctx context.Context, address chain.Address) (*api.Account, error) {
-	if sender := c.order.Preread.account(ctx, address); sender != nil && sender.Protocol >= chain.Version3 {
+// Account returns an account. It asks the nodes if the batch does not have it.
+func (p *Preread) Account(ctx context.Context, address chain.Address) (*api.Account, error) {
+	if sender := p.account(ctx, address); sender != nil {
 		return sender, nil
 	}
-	return c.nodes.Account(ctx, address, false)
+	return p.nodes.Account(ctx, address, false)
 }
 
-// lookUpTicket returns the state of a ticket, from the call's [Preread] if that has it.
-func (c *call) lookUpTicket(ctx context.Context, address chain.Address, ticket uint64) (*api.Ticket, error) {
-	if sender := c.order.Preread.account(ctx, address); sender != nil {
-		read := c.order.Preread.read
-		if read.unused[ticket] {
+// Ticket returns the state of a ticket. It asks the nodes if the batch does not have it.
+func (p *Preread) Ticket(ctx context.Context, address chain.Address, ticket uint64) (*api.Ticket, error) {
+	if sender := p.account(ctx, address); sender != nil {
+		if p.read.unused[ticket] {
 			return &api.Ticket{Account: address, Ticket: ticket, Status: api.TicketUnused, Height: sender.Height}, nil
 		}
-		if record, isUsed := read.used[ticket]; isUsed {
+		if record, isTaken := p.read.taken[ticket]; isTaken {
 			return &record, nil
 		}
 	}
-	return c.nodes.LookUpTicket(ctx, address, ticket)
+	return p.nodes.LookUpTicket(ctx, address, ticket)
 }
 
 // readAgreement is [approval.ReadAgreement] with the call's [Preread].

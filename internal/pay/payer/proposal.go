@@ -18,11 +18,9 @@ import (
 type Proposal struct {
 	File      *approval.File
 	Agreement chain.Agreement // who must approve
-	// Cancels is the name whose cancellation [Engine.Cancel] has proposed, if it is known. File may have an alias of it.
-	Cancels string
 
 	path        string    // of its file
-	ticket      *ticket   // the file's own, unless another name of the same payment (an alias) is taken: then that one's
+	ticket      *ticket   // of its file's transaction
 	signer      *Signer   // may be nil
 	usedAt      *api.Time // the time of the block that used the ticket, if it is known
 	keysChanged bool      // it is a change of keys that can never be sent, because another one is final
@@ -44,26 +42,25 @@ type Progress struct {
 	PayAgain bool            `json:"payAgain,omitempty"`
 	Earlier  bool            `json:"earlier,omitempty"` // it was final when the proposal was opened
 	Time     *api.Time       `json:"time,omitempty"`    // of its block, if Earlier is set and a node has that block
+	// PartlyPaid means that the proposal is a cancellation, and that some deals of its run were paid before it.
+	PartlyPaid bool `json:"partlyPaid,omitempty"`
 }
 
 // Name returns the name that the file contains, or "" if it has none or its ticket is not derived from that name.
 func (p *Proposal) Name() string { return p.File.VerifiedName() }
 
-// Label is the name under which the signer's outbox keeps the file, or "". It need not be [Proposal.Name].
+// Label is the name under which the signer's outbox keeps the file, or "".
 func (p *Proposal) Label() string { return p.ticket.Name }
-
-// hasOtherTicket reports whether an alias of the file's name is taken, so that the file must not be approved or sent.
-func (p *Proposal) hasOtherTicket() bool { return p.ticket.Nonce != p.File.Tx.Nonce }
 
 // IsContested reports whether the ticket is unused, but some transaction with it may become final.
 func (p *Proposal) IsContested() bool {
-	return p.ticket.onChain.UsedBy == nil && p.ticket.mayBeAccepted
+	return p.ticket.used() == nil && p.ticket.phase != phaseFree
 }
 
 // IsUnreadable reports whether another transaction has used the ticket, and the nodes have pruned that transaction.
 // [Proposal.Progress] then reports the status "replaced", although that transaction may have made the same payments.
 func (p *Proposal) IsUnreadable() bool {
-	used := p.ticket.onChain.UsedBy
+	used := p.ticket.used()
 	if used == nil {
 		return false
 	}
@@ -78,14 +75,18 @@ func (p *Proposal) Classify(err error) error { return p.ticket.classify(err) }
 
 // Progress is derived from the file's present approvals, and the ticket as it was when the proposal was opened.
 func (p *Proposal) Progress() Progress {
+	progress := p.progress()
+	progress.PartlyPaid = settlement.CancelsTicket(&p.File.Tx) && (p.ticket.status.openRun != nil || p.ticket.isStoppedRun())
+	return progress
+}
+
+func (p *Proposal) progress() Progress {
 	t := p.ticket
 	switch pending := t.onChain.Pending; {
-	case t.onChain.UsedBy != nil:
-		return p.progressOfUsed(t.onChain.UsedBy)
+	case t.used() != nil:
+		return p.progressOfUsed(t.used())
 	case pending != nil && pending.Id == p.File.Tx.ID():
 		return Progress{Status: api.OutcomePending}
-	case p.hasOtherTicket() && t.status.isTakenFor(&p.File.Tx):
-		return Progress{Status: api.OutcomePending, UsedBy: t.status.transaction().ID()}
 	case p.keysChanged:
 		return Progress{Status: api.OutcomeReplaced}
 	case client.Expired(t.sender, p.File.Tx.ValidUntil):
@@ -103,6 +104,12 @@ func (p *Proposal) progressOfUsed(used *api.UsedBy) Progress {
 		progress.UsedBy = used.Id
 	}
 	_, state, err := p.ticket.compareUse(used, doesSameAs(&p.File.Tx))
+	if state == settlement.Cancelled && settlement.CancelsTicket(&p.File.Tx) {
+		state = settlement.Final
+	}
+	if state == settlement.Cancelled && p.ticket.isStoppedRun() {
+		return progress // a run has paid some deals under the name of this single payment
+	}
 	if err == nil {
 		progress.Status = string(state)
 	}
@@ -124,12 +131,12 @@ func (p *Proposal) Send(ctx context.Context) (Progress, Result) {
 	}
 
 	result := resultOf(p.settle(ctx, progress))
-	p.ticket.call.warnIfByAlias(ctx, result.Sent, result.Err)
 	progress.PayAgain = result.Outcome == Failed
 	if sent := result.Sent; sent != nil {
 		progress.Status = sent.Status
 		progress.Height = sent.Height
 		progress.Asset = sent.Asset
+		progress.PartlyPaid = progress.PartlyPaid || sent.PartlyPaid
 		if sent.ID != p.File.Tx.ID() {
 			progress.UsedBy = sent.ID
 		}
@@ -139,18 +146,17 @@ func (p *Proposal) Send(ctx context.Context) (Progress, Result) {
 
 func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error) {
 	t, tx := p.ticket, &p.File.Tx
-	if err := p.refuseLostCancellation(); err != nil {
+	if used := t.used(); used != nil {
+		return p.report(t.reportUsed(used, doesSameAs(tx)))
+	}
+	if err := cmp.Or(p.refuseLostCancellation(), t.refuseOtherTicket()); err != nil {
 		return nil, err
 	}
 
-	signed := &chain.SignedTx{Tx: *tx, Approvals: p.File.Approvals}
+	signed := p.signed()
 	switch pending := t.pending(); {
-	case t.onChain.UsedBy != nil:
-		return t.reportUsed(t.onChain.UsedBy, doesSameAs(tx))
 	case progress.Status == api.OutcomePending:
-		signed = cmp.Or(pending, t.stored())
-	case p.hasOtherTicket():
-		return nil, p.aliasIsPending()
+		signed = pending
 	case p.keysChanged:
 		return nil, AsRefused(fmt.Errorf("%s can never be sent: the keys of %s have changed since it was written. "+
 			"If the change is still wanted, write a new file", t.label, tx.To))
@@ -164,15 +170,28 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 		return nil, t.classify(fmt.Errorf("nothing was sent: %w", NamelessError(p.path)))
 	}
 
-	if err := t.checkQuorumOfUnsent(ctx, tx); err != nil {
+	if err := cmp.Or(t.refuseBeforeFirstDeal(t.claim.isLaterDeal()), t.checkQuorumOfUnsent(ctx, tx)); err != nil {
 		return nil, err
 	}
 	sent, err := t.sendAndReport(ctx, signed, doesSameAs(tx), t.call.order.Wait)
-	if t.refused {
+	if wasRefusedByNodes(err) && !isInvoicePaid(err) {
 		t.call.warn("%s can still be sent, and become final, until %s; only %s can prevent that, with 'posnet tx cancel'",
 			t.label, chain.FormatUntil(tx.ValidUntil), tx.From)
 	}
-	return sent, err
+	return p.report(sent, err)
+}
+
+func (p *Proposal) signed() *chain.SignedTx {
+	return &chain.SignedTx{Tx: p.File.Tx, Approvals: p.File.Approvals}
+}
+
+// report turns the outcome of the name into that of the proposal. A cancellation has happened if the name is cancelled.
+func (p *Proposal) report(sent *Sent, err error) (*Sent, error) {
+	if sent == nil || sent.Status != string(settlement.Cancelled) || !settlement.CancelsTicket(&p.File.Tx) {
+		return sent, err
+	}
+	sent.Status = string(settlement.Final)
+	return sent, nil
 }
 
 // refuseLostCancellation fails if the name was cancelled, and a recovery has undone that cancellation. The chain would
@@ -182,17 +201,4 @@ func (p *Proposal) refuseLostCancellation() error {
 		return nil
 	}
 	return p.ticket.refuseLostCancellation()
-}
-
-// aliasIsPending returns the error for a file that must not be sent, because an alias of its name is taken by a
-// transaction that is not final: one that is pending, or one whose block a recovery has undone.
-func (p *Proposal) aliasIsPending() error {
-	if p.ticket.initialState == NameLost {
-		return AsUnknown(fmt.Errorf("the name of %s was used in a block that is lost: see %s",
-			p.path, p.ticket.call.engine.LostCommand()))
-	}
-	if other := p.ticket.status.transaction(); other != nil {
-		return otherIsPending(p.ticket, other)
-	}
-	return Undecided(fmt.Errorf("the name of %s is in use by another transaction", p.path))
 }

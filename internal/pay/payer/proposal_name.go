@@ -13,34 +13,30 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// maxDeals is how many deal names (NAME#1, NAME#2 and so on) nameOfFile tries for an approval file that carries no name.
-// A payroll is paid in deals of 100 rows, so this covers a million rows.
+// maxDeals bounds every search among the deals of a run. A deal has 100 rows, so this covers a million.
 const maxDeals = 10_000
 
 // nameOfFile returns the payment name of an approval file, or "" if it is not known. The file's nonce is a ticket, which
 // is a hash of that name, so a candidate can be checked, but the name cannot be computed.
 //
 // A file normally carries its name. If it does not, the candidates are given, which is the name that the user gave, and
-// the deal names of a payroll of that name. confirmed reports whether the result is given or one of its deals, apart from
-// invisible characters.
+// the deal names of a run of that name. confirmed reports whether the result is given or one of its deals.
 func nameOfFile(file *approval.File, given string) (name string, confirmed bool) {
 	if carried := file.VerifiedName(); carried != "" {
-		payroll, _, _ := settlement.PayrollOf(carried)
-		meant := settlement.VisibleName(given)
-		return carried, given != "" && (settlement.VisibleName(carried) == meant || settlement.VisibleName(payroll) == meant)
+		run, _, _ := settlement.PayrollOf(carried)
+		mayBeDeal := len(file.Tx.Name) == 0 || settlement.IsDealOfRun(&file.Tx)
+		return carried, given != "" && (carried == given || mayBeDeal && run == given)
 	}
 	if given == "" {
 		return "", false
 	}
 
-	for _, spelling := range []string{given, settlement.VisibleName(given)} {
-		candidate := spelling
-		for deal := 0; deal <= maxDeals; deal++ {
-			if settlement.IsTicketOf(file.Genesis, candidate, file.Tx.Nonce) {
-				return candidate, true
-			}
-			candidate = settlement.DealName(spelling, deal)
+	candidate := given
+	for deal := range maxDeals + 1 {
+		if settlement.IsTicketOf(file.Genesis, candidate, file.Tx.Nonce) {
+			return candidate, true
 		}
+		candidate = settlement.DealName(given, deal)
 	}
 	return "", false
 }
@@ -74,34 +70,71 @@ func (j *journal) nameOfWaiting(file *approval.File) string {
 	return ""
 }
 
-// recordOfFile returns the name and account under which the outbox keeps an approval file. confirmed is from
-// [nameOfFile].
+// recordOfFile returns the record under which the outbox keeps an approval file. It has a name only if the signer's account
+// sends the file. confirmed is from [nameOfFile].
 //
-// A file that the signer's account sends is kept under its verified name. If the user gave a name that is not the file's,
-// the file is refused: paying the file would not use that name's ticket, so the name could be paid again. The exception
-// is a change of keys without a name. For that, and for a file that another account sends, such a name is accepted with a
-// warning, and only identifies the signer's approval in this outbox.
+// It refuses a name that the user has given, unless the chain pays it once: see [call.checkOrderOfPartner] for another
+// account's transaction. A change of keys needs no name, because it has a serial number.
 func (c *call) recordOfFile(file *approval.File, label string, confirmed bool) (outbox.Ticket, error) {
-	given, verified := c.order.Name, file.Name
-	record := outbox.Ticket{Name: given, Account: file.Tx.From}
-	if by := c.order.Signer; by != nil {
-		record.Account = by.Account
+	given, by := c.order.Name, c.order.Signer
+	record := claimOf(c.genesis, file.Name, &file.Tx).record(file.Tx.From)
+	isOwn := by == nil || by.Account == file.Tx.From
+	if !isOwn {
+		record.Name = ""
 	}
-	isOwn := record.Account == file.Tx.From
-	isUnnamed := verified == "" && file.Tx.Kind == chain.TxKeys // its ticket may be random
 
 	switch {
-	case isOwn && (given == "" || confirmed):
-		record.Name = verified
-	case given == "" || confirmed:
-	case isOwn && !isUnnamed:
+	case given == "" || confirmed && (isOwn || file.Tx.Kind == chain.TxKeys):
+	case file.Tx.Kind == chain.TxKeys && (!isOwn || file.Name == ""):
+		c.warn("--once has no effect: %s is a change of keys, which the chain accepts only once", label)
+	case isOwn:
 		return record, AsRefused(fmt.Errorf("nothing was signed: %s is not payment %s%s. Approving it would leave the name %s "+
-			"free to be paid again", label, given, orNamed(verified), given))
+			"free to be paid again", label, given, orNamed(file.Name), given))
 	default:
-		c.warn("%s is not payment %s%s: that name only labels your approval on this machine",
-			label, given, orNamed(verified))
+		return record, c.checkOrderOfPartner(&file.Tx, label)
 	}
 	return record, nil
+}
+
+// checkOrderOfPartner fails unless the chain lets the signer's account deliver only once under the order's name, although
+// another account sends tx. That takes a transaction with the field, in which the name is the invoice of each of the
+// account's payments.
+func (c *call) checkOrderOfPartner(tx *chain.Tx, label string) error {
+	name, account, field := c.order.Name, c.order.Signer.Account, settlement.FieldOf(tx)
+	refuse := func(reason, remedy string) error {
+		return AsRefused(fmt.Errorf("nothing was signed: the chain would not keep you from delivering %s twice, because %s. %s, "+
+			"or check that yourself and leave --once out", name, reason, remedy))
+	}
+	askForMemo := fmt.Sprintf("Ask the sender for a file in which your payments have the memo %q", name)
+	if len(tx.Name) == 0 {
+		return refuse(label+" was written by a release up to 0.11.0", askForMemo+", written with a later release")
+	}
+
+	pays := false
+	for i, part := range tx.Payments() {
+		if part.From != account {
+			continue
+		}
+		pays = true
+		switch invoice, _ := part.Invoice(&field); {
+		case invoice != chain.InvoiceOf(part.From, part.To, part.Asset, chain.Reference([]byte(name))):
+			return refuse(fmt.Sprintf("payment %d of %s has the memo %q", i+1, label, part.Memo), askForMemo+", give that memo as --once")
+		case field.PaysAgain(i):
+			return refuse(fmt.Sprintf("payment %d of %s pays its invoice again", i+1, label), "Ask the sender for a file without --again")
+		}
+	}
+	if !pays {
+		return refuse(fmt.Sprintf("%s pays nothing in %s", account, label), "Name the paying account with --for")
+	}
+
+	// A release up to 0.11.0 kept the name only in the outbox, and the chain may not know that delivery.
+	if s := c.journal.nameStatus(account, name); s.record != nil && s.record.From != account && !s.record.KeyOnly {
+		if s.record.From != tx.From || s.record.Nonce != tx.Nonce {
+			return AsRefused(fmt.Errorf("the name %s was given to another transaction, from %s; "+
+				"both could become final, so use a new name only for a new payment", name, s.record.From))
+		}
+	}
+	return nil
 }
 
 func orNamed(verified string) string {
@@ -121,7 +154,7 @@ func (e *Engine) Differences(other, wanted *chain.Tx) string {
 // effect. Only one of them can happen.
 func (p *Proposal) warnOfOtherFiles() {
 	t, tx := p.ticket, &p.File.Tx
-	if t.onChain.UsedBy != nil || settlement.CancelsTicket(tx) {
+	if t.used() != nil || settlement.CancelsTicket(tx) {
 		return
 	}
 	if pending := t.pending(); pending != nil && !sameEffect(tx, &pending.Tx) {
@@ -131,15 +164,13 @@ func (p *Proposal) warnOfOtherFiles() {
 	t.warnOfFiles(doesSameAs(tx), tx)
 }
 
-// rivalFiles returns the approval files of the ticket's name or its aliases that can still be sent, and that would do
+// rivalFiles returns the approval files of the ticket, or of its other one, that can still be sent, and that would do
 // something other than the call intends. isFulfilledBy reports whether a transaction does what the call intends. own is
 // the transaction of the call's own file, or nil. later are those that were signed on this machine after that file.
 func (t *ticket) rivalFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) (earlier, later []outbox.ApprovalFile) {
-	named := t.call.journal.nameStatus(t.From, t.paymentName)
-	named.sender = t.sender
-	files := named.liveFiles()
-	for _, alias := range t.status.aliases {
-		files = append(files, alias.liveFiles()...)
+	files := t.call.journal.ticketStatus(t.sender, t.claim).liveFiles()
+	if other := t.status.otherTicket; other != nil && other.openRun == nil {
+		files = append(other.liveFiles(), files...)
 	}
 	ownAt := slices.IndexFunc(files, func(f outbox.ApprovalFile) bool { return own != nil && f.Tx().ID() == own.ID() })
 
@@ -161,11 +192,11 @@ func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) 
 	for _, file := range earlier {
 		t.call.warn("%s was signed earlier for payment %s, does something else, and can be sent until %s. Only the one "+
 			"that is sent first is paid, so tell its approvers. To withdraw both, run 'posnet tx cancel' on the name",
-			file.Path, t.paymentName, chain.FormatUntil(file.Tx().ValidUntil))
+			file.Path, t.claim.name, chain.FormatUntil(file.Tx().ValidUntil))
 	}
 	for _, file := range later {
 		t.call.warn("this file is superseded: %s was signed later for payment %s, and does something else. "+
-			"Only the one that is sent first is paid", file.Path, t.paymentName)
+			"Only the one that is sent first is paid", file.Path, t.claim.name)
 	}
 }
 
@@ -205,19 +236,18 @@ func (p *Proposal) recordFile() error {
 	return t.store()
 }
 
-// recheckAliases reads the name's aliases again just before signing, and fails if one is taken by now. A person may have
-// spent a long time reading the proposal since it was opened, and the payment may have been sent under an alias
-// meanwhile.
-func (p *Proposal) recheckAliases(ctx context.Context) error {
+// recheckOtherTicket reads the other ticket of a nameless payment again just before signing, and fails if it is taken by
+// now. A person may have spent a long time reading the proposal, and the chain does not know that the two exclude each other.
+func (p *Proposal) recheckOtherTicket(ctx context.Context) error {
 	t := p.ticket
-	if t.paymentName == "" || settlement.CancelsTicket(&p.File.Tx) {
+	if t.claim.other == 0 || len(p.File.Tx.Name) > 0 || settlement.CancelsTicket(&p.File.Tx) || t.status.isOnChain() {
 		return nil
 	}
-	now, err := t.call.chainStatus(ctx, t.sender, t.paymentName)
+	now, err := t.call.readTicketStatus(ctx, t.call.readsFor(t.From), t.sender, t.claim.ofOther())
 	if err != nil {
 		return Undecided(err)
 	}
-	if now.takenAlias() != nil {
+	if now.ticketState().Taken() {
 		return Undecided(fmt.Errorf("nothing was signed: another transaction has just used the name of %s", p.path))
 	}
 	return nil

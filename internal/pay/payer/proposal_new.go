@@ -5,8 +5,8 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 
-	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -26,27 +26,40 @@ func propose(ctx context.Context, c *call) Result {
 	}
 
 	isFulfilledBy := t.matcher()
-	if used := t.onChain.UsedBy; used != nil {
+	if used := t.used(); used != nil {
 		sent, err := t.reportUsed(used, isFulfilledBy)
 		if err != nil {
 			return resultOf(sent, err)
 		}
-		c.warnIfByAlias(ctx, sent, nil)
 		c.warn("%s is final already, and needs no approval", t.label)
-		return proposalResult(ctx, t, sent.Tx, Paid) // so that a script's next step finds its file
+		return proposalResult(ctx, t, t.standIn(sent), Paid) // so that a script's next step finds its file
 	}
-	if err := t.refuseLostCancellation(); err != nil {
+	if err := t.refuseRivals(cmp.Or(t.pending(), t.stored()), isFulfilledBy); err != nil {
 		return resultOf(nil, err)
 	}
-	if earlier := cmp.Or(t.pending(), t.stored()); earlier != nil && !isFulfilledBy(&earlier.Tx) {
-		return resultOf(nil, otherIsPending(t, &earlier.Tx))
-	}
 
-	tx, err := t.completeForFile(ctx)
+	tx, err := t.complete(ctx, func(tx *chain.Tx) error { return t.setTermsForFile(ctx, tx) })
+	if err == nil && !c.order.InPayroll { // the invoices of a run are read together
+		err = c.refusePaidInvoices(ctx, t.sender, tx)
+	}
 	if err != nil {
 		return resultOf(nil, t.classify(err))
 	}
 	return proposalResult(ctx, t, tx, Proposed)
+}
+
+// standIn returns the transaction for the file of a payment that is final. If no node shows that, it is one with the
+// same content, which the name's record keeps from ever being paid.
+func (t *ticket) standIn(final *Sent) *chain.Tx {
+	tx := new(*final.Tx)
+	if !final.Pruned {
+		return tx
+	}
+	tx.Nonce, tx.ValidUntil = t.Nonce, fileExpiry(t.sender, tx)
+	if t.claim.role == roleSingle {
+		settlement.NameOf(t.Genesis, t.claim.name).SetSingle(tx, nil)
+	}
+	return tx
 }
 
 // ticketForFile returns the ticket for the order's approval file, which requires a name. Only a change of keys may lack
@@ -54,7 +67,7 @@ func propose(ctx context.Context, c *call) Result {
 func ticketForFile(ctx context.Context, c *call) (*ticket, error) {
 	from := c.order.Tx.From
 	if c.order.Name != "" {
-		return c.readTicket(ctx, from, c.order.Name)
+		return c.openOrder(ctx)
 	}
 	if c.order.Tx.Kind != chain.TxKeys {
 		return nil, errors.New("a proposal needs a name, so that the chain pays it once")
@@ -63,89 +76,51 @@ func ticketForFile(ctx context.Context, c *call) (*ticket, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.openTicket(ctx, outbox.Ticket{Account: from, From: from, Nonce: nonce}, c.order.ProposeAs)
+	of := claim{own: nonce}
+	return c.open(ctx, of.record(from), of, &c.order.Tx, c.order.ProposeAs)
 }
 
-// completeForFile returns the order's transaction for an approval file. The approvals sign its fee and its expiry, so
-// neither can change later. By default, the fee therefore covers the most approvals that can be needed, and the expiry
-// leaves time to collect them.
-func (t *ticket) completeForFile(ctx context.Context) (*chain.Tx, error) {
-	tx := t.call.order.Tx
-	tx.Nonce = t.Nonce
-	weight, err := t.call.maxWeight(ctx, &tx)
+// setTermsForFile sets the fee and the expiry of a transaction for an approval file. The approvals sign both, so neither
+// can change later. By default, the fee therefore covers the most approvals that can be needed, and the expiry leaves time
+// to collect them.
+func (t *ticket) setTermsForFile(ctx context.Context, tx *chain.Tx) error {
+	weight, err := t.call.maxWeight(ctx, tx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if tx.Fee, err = t.call.feeOf(t.sender, weight); err != nil {
-		return nil, err
+		return err
 	}
 	if least := client.Fee(t.sender) * weight; tx.Fee < least && tx.Kind != chain.TxEnter {
 		t.call.warn("--fee is below the %s POS that all approvals can cost, and a file's fee cannot be raised",
 			chain.FormatPOS(least))
 	}
 
-	tx.ValidUntil = fileExpiry(t.sender, &tx)
+	tx.ValidUntil = fileExpiry(t.sender, tx)
 	if t.call.order.Expiry.Given {
-		if tx.ValidUntil, err = t.call.order.Expiry.resolveFinite(t.sender); err != nil {
-			return nil, err
-		}
+		tx.ValidUntil, err = t.call.order.Expiry.resolveFinite(t.sender)
 	}
-
-	// Only [Order.Fill] looks at these. They have ordinary nonces and cannot use the ticket, so one that cannot be read
-	// is no reason to stop.
-	inFlight, _ := t.call.journal.unfinished()
-	return &tx, t.call.fillIn(ctx, t.sender, inFlight, &tx)
+	return err
 }
 
 func fileExpiry(from *api.Account, tx *chain.Tx) uint64 {
 	return client.Until(from, approval.Validity(tx))
 }
 
-// CancellationOf returns an unsigned file that uses up the ticket of another, even if that is used already. Of the other
-// file it reads only the chain, the sender, the ticket and the name. An error carries its outcome.
-func (e *Engine) CancellationOf(ctx context.Context, file *approval.File, terms Terms) (*approval.File, error) {
-	label := cmp.Or(PaymentName(file.Name), "the request")
-	t, err := e.newCall(Order{Terms: terms}).ownTicketOfFile(ctx, file, label, outbox.Ticket{})
-	if err != nil {
-		return nil, err
+// checkChain refuses a file of another chain.
+func (c *call) checkChain(file *approval.File, path string) error {
+	if file.Genesis == c.genesis {
+		return nil
 	}
-	tx, err := t.cancellationForFile(ctx)
-	if err != nil {
-		return nil, AsRefused(err)
-	}
-	cancellation, err := approval.New(file.Genesis, tx)
-	if err != nil {
-		return nil, AsRefused(err)
-	}
-	cancellation.Name = file.Name
-	return cancellation, nil
-}
-
-// ownTicketOfFile is [call.ticketOfFile] without a look at the aliases of the file's name.
-func (c *call) ownTicketOfFile(ctx context.Context, file *approval.File, path string, named outbox.Ticket) (*ticket, error) {
-	nameless := *file
-	nameless.Name = ""
-	return c.ticketOfFile(ctx, &nameless, path, named)
-}
-
-// cancellationForFile returns the transaction that cancels the ticket, with an expiry that leaves time to collect
-// approvals, and a fee that covers all of them.
-func (t *ticket) cancellationForFile(ctx context.Context) (*chain.Tx, error) {
-	tx := settlement.TicketCancellation(t.From, t.Nonce, 0, 0)
-	tx.ValidUntil = fileExpiry(t.sender, tx)
-	weight, err := t.call.maxWeight(ctx, tx)
-	if err != nil {
-		return nil, err
-	}
-	return t.completeCancellation(tx, weight)
+	return AsRefused(fmt.Errorf("%s is for chain %s, and the node at %s belongs to chain %s: name another with --node",
+		path, file.Genesis.Short(), c.nodes.Address(), c.genesis.Short()))
 }
 
 func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcome) Result {
-	file, err := approval.New(t.Genesis, tx)
+	file, err := t.newFile(tx, t.claim.name)
 	if err != nil {
-		return resultOf(nil, t.classify(err))
+		return resultOf(nil, err)
 	}
-	file.Name = t.paymentName
 	p, err := newProposal(ctx, t, file, t.call.order.ProposeAs)
 	if err != nil {
 		return resultOf(nil, err)
@@ -153,17 +128,13 @@ func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcom
 	return Result{Outcome: outcome, Proposal: p, HasVersion3: true}
 }
 
-// Open returns the proposal in an approval file that was read from path. name may be empty. Otherwise Open refuses a
-// payment of the signer's own account that does not belong to that name.
-//
-// For another account's transaction, the name only labels the signer's approval. The chain does not know that label, so
-// a name requires an outbox.
+// Open returns the proposal in an approval file that was read from path. name may be empty. Otherwise Open refuses a file
+// unless the chain lets the signer's account pay only once under that name.
 func (e *Engine) Open(ctx context.Context, file *approval.File, path, name string, terms Terms) (*Proposal, error) {
-	if name != "" && e.box == nil {
-		return nil, Undecided(outboxError(e.boxErr))
-	}
 	c := e.newCall(Order{Name: name, Terms: terms})
-	c.needsOwnTicket = settlement.CancelsTicket(&file.Tx)
+	if err := c.checkChain(file, path); err != nil {
+		return nil, err
+	}
 
 	var confirmed bool
 	file.Name, confirmed = nameOfFile(file, name)
@@ -184,34 +155,32 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 	if err != nil {
 		return nil, Undecided(err)
 	}
-	t, err := c.ticketOfFile(ctx, file, path, named)
-	if err == nil && c.needsOwnTicket && t.Nonce != file.Tx.Nonce && t.onChain.UsedBy == nil {
-		// A payment that is pending under an alias is what the cancellation is meant to stop, so it is no reason to wait.
-		t, err = c.ownTicketOfFile(ctx, file, path, named)
-	}
+	t, err := c.open(ctx, named, claimOf(c.genesis, file.Name, &file.Tx), &file.Tx, path)
 	if err != nil {
 		return nil, err
 	}
-	if t.onChain.UsedBy == nil && e.config.Outbox.ReadOnly && file.LacksName() {
+	if t.used() == nil && e.config.Outbox.ReadOnly && file.LacksName() {
 		c.warn("%v", NamelessError(path))
 	}
 	p, err := newProposal(ctx, t, file, path)
 	if err != nil {
 		return nil, err
 	}
-	p.keysChanged = keysChanged && t.onChain.UsedBy == nil
+	p.keysChanged = keysChanged && t.used() == nil
 	return p, nil
 }
 
 func newProposal(ctx context.Context, t *ticket, file *approval.File, path string) (*Proposal, error) {
-	t.inFile = &file.Tx
+	t.want = &file.Tx
 	agreement, err := t.call.readAgreement(ctx, &file.Tx)
 	if err != nil {
 		return nil, t.classify(err)
 	}
 	p := &Proposal{File: file, Agreement: agreement, path: path, ticket: t, signer: t.call.order.Signer}
-	if used := t.onChain.UsedBy; used != nil {
-		p.usedAt = t.call.engine.BlockTime(ctx, used.Height)
+	if used := t.used(); used != nil {
+		if t.call.order.Preread == nil { // nobody is shown the time of each deal of a run
+			p.usedAt = t.call.engine.BlockTime(ctx, used.Height)
+		}
 		return p, nil
 	}
 

@@ -15,11 +15,11 @@ import (
 // that later calls know that the payment waits for approval. The caller may hand out the file only afterwards.
 func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 	t := p.ticket
-	if t.onChain.UsedBy != nil {
-		return t.store() // it is final, and needs no approval
+	if t.used() != nil {
+		return nil // it is final, and needs no approval
 	}
-	if p.hasOtherTicket() {
-		return p.aliasIsPending()
+	if err := t.refuseOtherTicket(); err != nil {
+		return err
 	}
 
 	own := p.signer.identity()
@@ -55,8 +55,8 @@ func (p *Proposal) WouldSign() (bool, error) {
 	if err := p.refuseLostCancellation(); err != nil {
 		return false, err
 	}
-	if p.hasOtherTicket() {
-		return false, p.aliasIsPending()
+	if err := p.ticket.refuseOtherTicket(); err != nil {
+		return false, err
 	}
 	if err := p.refuseSuperseded(); err != nil {
 		return false, err
@@ -96,7 +96,7 @@ func (p *Proposal) Approve(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := p.recheckAliases(ctx); err != nil {
+	if err := p.recheckOtherTicket(ctx); err != nil {
 		return err
 	}
 	for _, void := range p.File.DropVoid(p.Agreement) {

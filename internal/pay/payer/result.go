@@ -36,6 +36,8 @@ type Result struct {
 	Sent *Sent
 	// Proposal is the answer to [Terms.ProposeAs]. It is not signed yet.
 	Proposal *Proposal
+	// Cancellation is the answer of [Engine.Cancel] to [Terms.ProposeAs].
+	Cancellation *Cancellation
 	// HasVersion3 means that the call has seen that the chain has protocol version 3.
 	HasVersion3 bool
 
@@ -90,8 +92,11 @@ type Sent struct {
 	Earlier bool `json:"earlier,omitempty"`
 	// Time is that of the block of an earlier transaction, if the caller has asked [Engine.BlockTime] for it.
 	Time *api.Time `json:"time,omitempty"`
-	// Alias is the name whose ticket the transaction has, if that is not Name.
-	Alias string `json:"-"`
+	// PartlyPaid means that the transaction has cancelled the rest of a run, whose other deals stay paid.
+	PartlyPaid bool `json:"partlyPaid,omitempty"`
+	// Pruned means that no node shows the transaction with this ID, so that its fee is unknown. The record of its name
+	// shows that it has the effect of Tx.
+	Pruned bool `json:"pruned,omitempty"`
 	// File is where the transaction waits for approvals.
 	File string `json:"file,omitempty"`
 
@@ -135,12 +140,20 @@ func outcomeOf(err error) Outcome {
 func hasOutcome(err error) bool { return outcomeOf(err) != "" }
 
 // AsUnknown marks the error of a payment that may have happened. It hides the code of a node's refusal, which a script would
-// take for the outcome.
+// take for the outcome. Only the code of a paid invoice stays, which is the outcome of that payment.
 func AsUnknown(err error) error {
-	if client.NotAccepted(err) {
+	if client.NotAccepted(err) && !isInvoicePaid(err) {
 		err = errors.New(err.Error())
 	}
 	return &outcomeError{err, Unknown}
+}
+
+// AsPartlyPaid is [AsUnknown] for the error of a run that may have paid some rows. progress says how far it has come.
+func AsPartlyPaid(err error, progress string) error {
+	if !isInvoicePaid(err) {
+		err = errors.New(err.Error())
+	}
+	return AsUnknown(fmt.Errorf("%w; %s", err, progress))
 }
 
 // AsRefused marks an error as a refusal. [Engine.Classify] keeps that mark, even if the outbox has a payment that may

@@ -144,18 +144,14 @@ func (f finder) settlerOf(ctx context.Context, p *tracked) settler {
 }
 
 // accountOf chooses the account for which to look up the name label on the chain, since a ticket belongs to one
-// account. It is the account that the caller has given, or else one for which the outbox has an alias or another
-// spelling of the name, or else the signer's. It is zero if there is none of these.
+// account. It is the account that the caller has given, or else one for which the outbox has the first deal
+// of a run with the name, or else the signer's. It is zero if there is none of these.
 func (f finder) accountOf(label string) chain.Address {
 	if !f.order.Account.IsZero() {
 		return f.order.Account
 	}
 	if f.journal.box != nil {
-		aliases := settlement.Aliases(label)
-		for _, spelling := range f.journal.spellings(label) {
-			aliases = append(aliases, spelling, firstDeal(spelling))
-		}
-		for _, t := range f.journal.box.TicketsNamed(aliases...) {
+		for _, t := range f.journal.box.TicketsNamed(firstDeal(label)) {
 			if t.Genesis == f.genesis {
 				return t.Account
 			}

@@ -1,6 +1,7 @@
 package payer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -18,64 +19,79 @@ func resumeName(ctx context.Context, c *call, account chain.Address, name string
 		return nil, Undecided(err)
 	}
 
-	var sent *Sent
 	switch report := s.Report(); {
 	case report.Status == NameUnused:
 		return nil, AsRefused(fmt.Errorf("the account %s has not paid %q according to the chain, and no payment of that name was begun "+
 			"on this machine, or it has failed; --for names another account, and --outbox another directory", account, name))
 	case report.Status == NameAwaitsApproval:
 		return nil, awaitsApproval(name, report.Files)
+	case s.run != nil:
+		return resumeRun(ctx, c, s, wait)
 	case s.nonceState().Taken() && s.hasOwnEntry():
 		return (&tracked{call: c, Entry: s.entry, signer: c.order.Signer}).settle(ctx, wait)
-	default:
-		if sent, err = s.resumeLastTicket(ctx, c, wait); len(s.deals) == 0 {
-			return sent, err
-		}
 	}
 
-	if err != nil || sent.Height == 0 {
-		return sent, partlyPaidOr(s, err)
-	}
-	if s, err = c.lookup(ctx, account, name); err != nil {
-		return sent, Undecided(err)
-	}
-	return sent, partlyPaidOr(s, nil)
-}
-
-// resumeLastTicket resumes the transaction that has the name's ticket, or the ticket of a taken alias. For a payroll, it
-// resumes the last deal that was sent.
-func (s *NameStatus) resumeLastTicket(ctx context.Context, c *call, wait bool) (*Sent, error) {
-	name := s.name
-	for _, deal := range s.deals {
-		if deal.ticketState().Taken() {
-			name = deal.name
-		}
-	}
-	t, err := c.readTicket(ctx, s.account, name)
+	t, err := c.openName(ctx, account, name)
 	if err != nil {
 		return nil, err
 	}
 	return t.resume(ctx, wait)
 }
 
-// partlyPaidOr returns the error of a payroll that is partly paid, and otherwise err.
+// resumeRun resumes the deals of a run that were sent, and reports the last of them, or the first that is not final.
+func resumeRun(ctx context.Context, c *call, s *NameStatus, wait bool) (sent *Sent, err error) {
+	for i, deal := range s.run.deals {
+		isPaidEarlier := s.run.isNameless && deal.ticketState() == NamePaid && i+2 < len(s.run.deals)
+		if !deal.ticketState().Taken() || isPaidEarlier {
+			continue
+		}
+
+		record := cmp.Or(deal.record, new(deal.claim.record(s.account)))
+		if i == 0 && s.run.isNameless {
+			record.InRun = false
+		}
+		one, failure := resumeTicket(ctx, c, record, wait)
+		if err == nil && (sent == nil || sent.Height > 0 || failure != nil) {
+			sent, err = one, failure
+		}
+	}
+	if sent == nil || err != nil {
+		return sent, partlyPaidOr(s, err)
+	}
+	if sent.Height == 0 && c.order.Wait {
+		return sent, nil // the next pass waits for it
+	}
+
+	if s, err = c.lookup(ctx, s.account, s.name); err != nil {
+		return sent, Undecided(err)
+	}
+	return sent, partlyPaidOr(s, nil)
+}
+
+// partlyPaidOr returns the error of a run that is partly paid, and otherwise err.
 func partlyPaidOr(s *NameStatus, err error) error {
-	if s.State() != NamePartlyPaid {
+	if s.run == nil || s.runState() != NamePartlyPaid {
 		return err
 	}
 
 	r := s.payrollReport()
-	paid := fmt.Sprintf("%d of %d rows are paid", r.PaidRows, r.Rows)
-	if r.Rows == 0 {
-		paid = fmt.Sprintf("%d rows are paid, and only its file shows whether it has more", r.PaidRows)
+	paid := fmt.Sprintf("some rows are paid, and the number of unpaid deals is %d", r.UnpaidDeals)
+	switch {
+	case r.PaidRows != nil && r.Rows > 0:
+		paid = fmt.Sprintf("%d of %d rows are paid", *r.PaidRows, r.Rows)
+	case r.PaidRows != nil && s.run.isNameless:
+		paid = fmt.Sprintf("%d rows are paid, and only its file shows whether it has more", *r.PaidRows)
+	case r.PaidRows != nil:
+		paid = fmt.Sprintf("%d rows are paid, and the number of unpaid deals is %d", *r.PaidRows, r.UnpaidDeals)
 	}
+
 	next := "repeat its command to continue it"
 	switch {
-	case r.NextStatus == NameCancelled:
+	case s.isStopped():
 		next = "a cancellation has ended it: pay only the other rows, under a new name"
-	case r.NextStatus == NameLost:
-		next = fmt.Sprintf("%s is lost: see 'posnet tx lost'", r.NextDeal)
-	case r.NextStatus != NameUnused:
+	case s.lossReport() != nil:
+		next = "a part of it is lost: see 'posnet tx lost'"
+	case r.NextDeal != "" && r.NextStatus != NameUnused:
 		next = fmt.Sprintf("%s is %s", r.NextDeal, r.NextStatus)
 	case r.Source != "":
 		next += "; its file is " + r.Source
@@ -118,8 +134,10 @@ func (f finder) unfinishedPayrolls(ctx context.Context) (errs []error) {
 }
 
 func (s *NameStatus) isFinishedPayroll() bool {
-	wasEnded := len(s.deals) > 0 && s.deals[len(s.deals)-1].ticketState() == NameCancelled
-	return wasEnded || s.State() == NamePaid || s.State() == NameCancelled
+	if s.run != nil {
+		return s.isStopped() || s.runState() == NamePaid
+	}
+	return s.State() == NamePaid || s.State() == NameCancelled
 }
 
 // resumeFiles is [Engine.Resume] for a name whose approval files are still collecting signatures. That is no error: it
@@ -127,11 +145,11 @@ func (s *NameStatus) isFinishedPayroll() bool {
 // that instead. If all files have expired, it warns, marks the record so that the warning is not repeated, and returns
 // nil, nil.
 func resumeFiles(ctx context.Context, c *call, stored *outbox.Ticket, wait bool) (*Sent, error) {
-	t, err := c.openTicket(ctx, *stored, stored.Name)
+	t, err := c.openRecord(ctx, stored, stored.Name)
 	if err != nil {
 		return nil, err
 	}
-	if t.mayBeAccepted && t.initialState != NameLost {
+	if t.phase != phaseFree && t.initialState != NameLost {
 		return t.resume(ctx, wait)
 	}
 

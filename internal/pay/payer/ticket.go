@@ -1,14 +1,30 @@
 package payer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/internal/pay/outbox"
-	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
+)
+
+// phase says what an error of a call means for its caller.
+type phase int
+
+const (
+	// phaseFree: no transaction under the name is final, or can become final without another approval. An error is a
+	// refusal. A cancellation returns to it, because its errors are about the cancellation and not about the payment.
+	phaseFree phase = iota
+	// phaseTaken: a transaction of an earlier call is final, or may become final, and no node has accepted one from this
+	// call. An error leaves the outcome unknown. A payment that is found final was paid earlier.
+	phaseTaken
+	// phaseSent: a node may have accepted a transaction from this call. An error leaves the outcome unknown, unless it
+	// proves that the transaction can never be final.
+	phaseSent
 )
 
 // ticket is what one call knows of one ticket of an account, from the outbox and from the nodes. A ticket is a nonce
@@ -16,155 +32,160 @@ import (
 type ticket struct {
 	// Ticket is the record as it is stored, or will be. A record without a name is never stored.
 	outbox.Ticket
-	call *call
-
-	// paymentName is the name from which the ticket is derived; "" if that is not known. It can differ from the record's
-	// Name: an account that approves another account's transaction may record it under a name of its own.
-	paymentName string
-	// requestedName is the name that the caller gave, if paymentName is an alias of it; otherwise "".
-	requestedName string
+	call  *call
+	claim claim
 	// label is what messages call the payment: a name, an ID or the path of a file.
 	label string
-	// inFile is the transaction of the call's approval file; nil if the call has none.
-	inFile *chain.Tx
+	// want is the transaction that the call is about: that of its order, its file or its record, or a cancellation. It
+	// need not have a fee or an expiry. It is never nil, but empty if the call only reads.
+	want *chain.Tx
 
-	// openOwnTicket reads these four. They are not refreshed: to see a change, open the ticket again.
+	// read sets these three. They stay as they are until the next read.
 
-	status       *NameStatus
-	initialState NameState    // status.State(), before any alias was read
-	sender       *api.Account // the account From
-	onChain      *api.Ticket  // never nil
+	status  *NameStatus
+	sender  *api.Account // the account From
+	onChain *api.Ticket  // of the claim's own ticket; never nil
 
-	// mayBeAccepted means that a transaction with the ticket may be final, or become final, whatever fails now. While it
-	// is set, classify makes an error Unknown instead of Refused. It begins as initialState.Taken(), and is set when a
-	// transaction stays pending. Only cancel clears it, because its errors are about the cancellation.
-	mayBeAccepted bool
-	// refused means that the nodes have refused the transaction that this call sent last. storeAndSend sets it after
-	// each request. An earlier transaction may still be accepted.
-	refused bool
-	// replaces is the transaction that the record had, possibly "", when attempt signed a new one. It is nil before that,
-	// and after the new one is stored. store fails with errChanged if another call has stored its own meanwhile.
+	initialState NameState // status.State() when the ticket was opened
+	phase        phase     // begins as phaseTaken if initialState is taken
+	// replaces is the transaction that the record had, possibly "", when the call signed a new one. It is nil before that,
+	// and after the new one is stored. Storing fails with errChanged if another call has stored its own meanwhile.
 	replaces *string
-	// cancelsAliases is set by a call that cancels the name's other tickets after this one. Until it has, a record that
-	// is cancelling stays so, and [Engine.Resume] finds it after an interruption or a crash.
-	cancelsAliases bool
 }
 
-// readTicket returns the ticket with which a call must continue for a name. That is the name's own ticket, unless an
-// alias (another name for the same payment) is already in use: see [ticket.resolve]. It signs nothing. An error carries
-// an outcome.
-func (c *call) readTicket(ctx context.Context, from chain.Address, name string) (*ticket, error) {
-	t, err := c.readOwnTicket(ctx, from, name)
-	if err != nil {
-		return nil, err
-	}
-	return t.resolve(ctx)
-}
-
-// readOwnTicket is [call.readTicket] for a caller that considers the aliases itself.
-func (c *call) readOwnTicket(ctx context.Context, from chain.Address, name string) (*ticket, error) {
-	nonce, err := chain.TicketFor(c.genesis, name)
-	if err != nil {
+// openOrder opens the ticket of the call's order. It signs nothing. An error carries an outcome.
+func (c *call) openOrder(ctx context.Context) (*ticket, error) {
+	name, tx := c.order.Name, &c.order.Tx
+	if _, err := chain.TicketFor(c.genesis, name); err != nil {
 		return nil, AsRefused(err)
 	}
-	t, err := c.openOwnTicket(ctx, outbox.Ticket{Name: name, Account: from, From: from, Nonce: nonce}, name)
-	if err != nil {
-		return nil, err
+	of := singleClaim(c.genesis, name)
+	if run, index, isDeal := settlement.PayrollOf(name); isDeal && c.order.InPayroll {
+		of = dealClaim(c.genesis, run, index, len(tx.Name) > 0)
 	}
-	if c.order.InPayroll || t.initialState != NameUnused {
-		return t, t.askAliases(ctx)
-	}
-	// Nothing is signed for the name. So if it ends in #1, it does not stand for the payroll whose first deal that would be.
-	if err := c.readAliases(ctx, t.status, c.journal.aliases(from, name)); err != nil {
-		return nil, Undecided(err)
-	}
-	return t, nil
+	return c.open(ctx, of.record(tx.From), of, tx, name)
 }
 
-// openTicket is [call.readTicket] for a caller that has a record instead of a name. The ticket is taken from the record,
-// and not derived from its Name, which may be empty or a local name for another account's transaction.
-func (c *call) openTicket(ctx context.Context, wanted outbox.Ticket, label string) (*ticket, error) {
-	t, err := c.openOwnTicket(ctx, wanted, label)
-	if err != nil {
-		return nil, err
+// openName is [call.openOrder] for a call that only reads a name.
+func (c *call) openName(ctx context.Context, account chain.Address, name string) (*ticket, error) {
+	if _, err := chain.TicketFor(c.genesis, name); err != nil {
+		return nil, AsRefused(err)
 	}
-	if err := t.askAliases(ctx); err != nil {
-		return nil, err
-	}
-	return t.resolve(ctx)
+	of := singleClaim(c.genesis, name)
+	return c.open(ctx, of.record(account), of, new(chain.Tx), name)
 }
 
-func (t *ticket) askAliases(ctx context.Context) error {
-	if err := t.call.askAliases(ctx, t.status, t.paymentName); err != nil {
+// openRecord is [call.openOrder] for what the outbox has stored, or a node or the archive has shown.
+func (c *call) openRecord(ctx context.Context, record *outbox.Ticket, label string) (*ticket, error) {
+	want := cmp.Or(cmp.Or(transactionsOf(record)...), new(chain.Tx))
+	return c.open(ctx, *record, claimOfRecord(c.genesis, record), want, label)
+}
+
+// open reads what the outbox and the nodes know of a claim. wanted is the record to use if the outbox has none under its
+// name. An error carries an outcome.
+func (c *call) open(ctx context.Context, wanted outbox.Ticket, of claim, want *chain.Tx, label string) (*ticket, error) {
+	wanted.Genesis = c.genesis
+	t := &ticket{Ticket: wanted, call: c, claim: of, want: want, label: label}
+	t.status = c.journal.statusOf(&wanted)
+	conflict := refuseOtherNonce(t.status, t)
+	if conflict != nil {
+		t.Name, t.status = "", &NameStatus{account: t.Account} // only a record with the name's tag can overrule the outbox
+	}
+	if t.status.record != nil {
+		t.Ticket = *t.status.record
+	}
+	if t.Transaction != "" {
+		t.status.record = new(t.Ticket) // the outbox may lack this record, if its transaction was fetched from a node
+	}
+
+	err := t.read(ctx)
+	switch {
+	case conflict != nil && (err != nil || !t.status.hasTaggedRecord() || t.isOfOtherAccount(&wanted)):
+		return nil, conflict
+	case err != nil:
+		return nil, err
+	}
+	if t.initialState = t.status.State(); t.initialState.Taken() {
+		t.phase = phaseTaken
+	}
+	return t, t.refuseNamelessRace()
+}
+
+// isOfOtherAccount reports whether the outbox has a name for a transaction that another account sends. The chain's record
+// of the name says nothing about that.
+func (t *ticket) isOfOtherAccount(wanted *outbox.Ticket) bool {
+	stored := t.call.journal.statusOf(wanted).record
+	return stored != nil && stored.From != wanted.From
+}
+
+// read asks the nodes for the sender and the tickets of the claim. An error carries an outcome.
+func (t *ticket) read(ctx context.Context) (err error) {
+	c, s := t.call, new(*t.status)
+	s.claim, s.openRun = t.claim, nil
+	reads := c.readsFor(t.From, t.claim)
+	if s.sender, err = c.accountWithTickets(ctx, reads, t.From); err != nil {
+		return err
+	}
+	if err := c.askChain(ctx, reads, s); err != nil {
 		return Undecided(err)
 	}
+	s.narrowTo(t.want)
+
+	c.seen = seenTicket
+	t.status, t.sender, t.onChain = s, s.sender, s.onChain
 	return nil
 }
 
-// openOwnTicket reads what the outbox and the nodes know of one ticket. An error carries an outcome.
-func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label string) (*ticket, error) {
-	wanted.Genesis = c.genesis
-	t := &ticket{Ticket: wanted, call: c, label: label}
-	if settlement.IsTicketOf(c.genesis, t.Name, t.Nonce) {
-		t.paymentName = t.Name
-	}
-	name := c.journal.nameStatus(t.Account, t.Name)
-	if err := refuseOtherNonce(name, t); err != nil {
-		return nil, err
-	}
-	if name.record != nil {
-		t.Ticket = *name.record
-		// A KeyOnly record only notes that this account's key has signed the name for From. Now the account itself takes
-		// part in that transaction, so the record becomes a full one.
-		t.KeyOnly = false
-	}
+// used returns the record that has ended the call's transaction, or nil.
+func (t *ticket) used() *api.UsedBy { return t.status.decidingUse(t.want) }
 
-	var err error
-	if t.sender, err = c.accountWithTickets(ctx, t.From); err != nil {
-		return nil, err
+// refuseNamelessRace fails if the other ticket has ended the name, while a nameless payment with this one may still become
+// final. The chain does not know that the two exclude each other.
+func (t *ticket) refuseNamelessRace() error {
+	used, own := t.used(), cmp.Or(t.pending(), t.stored())
+	if used == nil || t.onChain.UsedBy != nil || own == nil || len(own.Tx.Name) > 0 || !isPayment(&own.Tx) {
+		return nil
 	}
-	if t.Transaction != "" {
-		name.record = &t.Ticket // the outbox may lack this record, if its transaction was fetched from a node
+	if settlement.CancelsTicket(t.want) {
+		return nil
 	}
-	name.sender = t.sender
-	if err := c.askChain(ctx, name, &t.Ticket); err != nil {
-		return nil, Undecided(err)
-	}
-
-	c.hasVersion3 = true
-	c.ticketRead = true
-	t.status = name
-	t.sender = name.sender
-	t.onChain = name.onChain
-	t.initialState = name.State()
-	t.mayBeAccepted = t.initialState.Taken()
-	return t, nil
+	return AsUnknown(fmt.Errorf("payment %s is %s in another form, but transaction %s was sent for it too, "+
+		"and may become final until %s; it is not sent again",
+		t.label, t.status.otherTicket.ticketState(), own.Tx.ID(), chain.FormatUntil(own.Tx.ValidUntil)))
 }
 
-// ticketOfFile is [call.readTicket] for an approval file. It trusts file.Name, so the caller must have verified that the
-// file's ticket is derived from that name. named has the name and the account under which the outbox records the file,
-// if any.
-func (c *call) ticketOfFile(ctx context.Context, file *approval.File, path string, named outbox.Ticket) (*ticket, error) {
-	if file.Genesis != c.genesis {
-		return nil, AsRefused(fmt.Errorf("%s is for chain %s, and the node at %s belongs to chain %s: name another with --node",
-			path, file.Genesis.Short(), c.nodes.Address(), c.genesis.Short()))
+// refuseOtherTicket fails if a payment must wait, because a transaction with the other ticket may become final first, or
+// was final and is lost. It is for a ticket that [ticket.used] shows as open.
+func (t *ticket) refuseOtherTicket() error {
+	other := t.status.otherTicket
+	if other == nil || other.onChain.UsedBy != nil || settlement.CancelsTicket(t.want) {
+		return nil
 	}
 
-	named.From = file.Tx.From
-	named.Nonce = file.Tx.Nonce
-	t, err := c.openOwnTicket(ctx, named, path)
-	if err != nil {
-		return nil, err
+	switch state, tx := other.ticketState(), other.transaction(); {
+	case state == NameLost && isCancelled(other.record):
+		return t.call.lostCancellation(other.name, other.record.Losses, other.record.Height, t.phase == phaseSent || t.stored() != nil)
+	case other.openRun != nil && !other.isCancellation():
+		return nil // the run has the name, so nothing but its cancellation can follow
+	case state == NameLost:
+		return AsUnknown(fmt.Errorf("%s was used in a block that is lost: see %s", t.nameInWords(), t.call.engine.LostCommand()))
+	case other.recordErr != nil:
+		return AsUnknown(other.recordErr)
+	case !state.Taken():
+		return nil
+	case tx == nil:
+		return Undecided(fmt.Errorf("%s is in use by another transaction", t.nameInWords()))
+	case settlement.CancelsTicket(tx):
+		return otherIsPending(t, tx)
 	}
-	t.inFile = &file.Tx
-	t.paymentName = file.Name
-	if err := refusePaidItself(ctx, t); err != nil {
-		return nil, err
+
+	// It may make the same payments, so a refusal could mislead the caller into paying again.
+	purpose := "a single payment"
+	if t.claim.role == roleSingle {
+		purpose = "a payroll"
 	}
-	if err := t.askAliases(ctx); err != nil {
-		return nil, err
-	}
-	return t.resolve(ctx)
+	return AsUnknown(fmt.Errorf("%s was given to %s, whose transaction %s may still become final. To continue it, "+
+		"repeat its command unchanged; use a new name only for a new payment", t.nameInWords(), purpose, other.transaction().ID()))
 }
 
 // stored returns the outbox's transaction, if a node may have accepted it and it has not expired.
@@ -191,32 +212,39 @@ func (t *ticket) pending() *chain.SignedTx {
 }
 
 // store writes the record of a name before its transaction leaves this process.
-func (t *ticket) store() error {
-	if t.Name == "" {
+func (t *ticket) store() error { return storeAll(t.call.journal, t) }
+
+// storeAll is [ticket.store] for several tickets, with one lock and one sync of the directory.
+func storeAll(j *journal, tickets ...*ticket) error {
+	tickets = slices.DeleteFunc(slices.Clone(tickets), func(t *ticket) bool { return t.Name == "" })
+	if len(tickets) == 0 {
 		return nil
 	}
-	release, err := t.call.journal.lockForNew((*outbox.Box).Lock)
+	release, err := j.lockForNew((*outbox.Box).Lock)
 	if err != nil {
 		return err
 	}
 	defer release()
-	if t.call.journal.box == nil {
+	if j.box == nil {
 		return nil
 	}
 
-	// Another call may have given the name another nonce meanwhile.
-	now := t.call.journal.nameStatus(t.Account, t.Name)
-	if err := refuseOtherNonce(now, t); err != nil {
-		return err
+	records := make([]*outbox.Ticket, len(tickets))
+	for i, t := range tickets {
+		// Another call may have given the name another nonce meanwhile.
+		now := j.statusOf(&t.Ticket)
+		if err := refuseOtherNonce(now, t); err != nil {
+			return err
+		}
+		// The record must keep the transaction that may be final, which a recovery may make necessary again.
+		if t.replaces != nil && now.record != nil && now.record.Transaction != *t.replaces && now.record.MayHaveHappened() {
+			return errChanged
+		}
+		t.replaces = nil
+		records[i] = &t.Ticket
 	}
-	// The record must keep the transaction that may be final: after pruning, only its ID shows that the name is paid.
-	if t.replaces != nil && now.record != nil && now.record.Transaction != *t.replaces && now.record.MayHaveHappened() {
-		return errChanged
-	}
-	t.replaces = nil
-
-	if err := t.call.journal.box.PutTicket(&t.Ticket); err != nil {
-		return t.call.journal.unavailable(err)
+	if err := j.box.PutTicket(records...); err != nil {
+		return j.unavailable(err)
 	}
 	return nil
 }
@@ -230,8 +258,8 @@ func (t *ticket) advance(next settlement.State) {
 	t.storeOrWarn()
 }
 
-// finish records that the block at height has used the ticket, or that of an alias, and drops the approval files from
-// the record, because they must not be sent any more. It writes the record only if something has changed.
+// finish records that the block at height has ended the name, and drops the approval files from the record, because they
+// must not be sent any more. It writes the record only if something has changed.
 func (t *ticket) finish(next settlement.State, height uint64) {
 	hasFiles := len(t.Files) > 0
 	t.Files = nil
@@ -243,6 +271,7 @@ func (t *ticket) finish(next settlement.State, height uint64) {
 		t.Losses = t.call.losses
 		t.storeOrWarn()
 	} else if hasFiles {
+		t.Expired = t.Transaction == "" // otherwise it would look like a record of release 0.4.0 that waits for approval
 		t.storeOrWarn()
 	}
 }
@@ -279,7 +308,7 @@ func (t *ticket) classify(err error) error {
 	if hasOutcome(err) {
 		return err
 	}
-	if t.mayBeAccepted {
+	if t.phase != phaseFree {
 		return Undecided(err)
 	}
 	return AsRefused(err)

@@ -11,27 +11,31 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// cancel uses up a ticket, the nonce that is derived from a payment's name, by a transaction that pays no other
-// account. Once that is final, the chain refuses any payment with the ticket. It returns the outcome.
-func (t *ticket) cancel(ctx context.Context) Result {
+// cancel closes a name, or uses up one ticket of a nameless payment, by t.want: a transaction that pays no other account.
+// Once that is final, the chain refuses the payment.
+func (t *ticket) cancel(ctx context.Context, wait bool) (*Sent, error) {
 	if err := t.checkSender(); err != nil {
-		return resultOf(nil, err)
+		return nil, err
 	}
-	if used := t.onChain.UsedBy; used != nil {
-		return resultOf(t.reportCancellation(used))
+	if used := t.used(); used != nil {
+		return t.reportCancellation(used)
 	}
 
+	// From here on, an error is a refusal unless an earlier cancellation may still become final.
 	signed := cmp.Or(t.pending(), t.stored())
-	// So far, mayBeAccepted was about the payment. From here on it is about the cancellation, so that an error is a
-	// refusal unless an earlier cancellation may still become final.
-	t.mayBeAccepted = signed != nil && settlement.IsCancellation(&signed.Tx)
-	if !t.mayBeAccepted || t.call.raisesFee(&signed.Tx) {
+	t.phase = phaseFree
+	if signed != nil && settlement.IsCancellation(&signed.Tx) {
+		t.phase = phaseTaken
+	}
+	hasOtherForm := t.phase == phaseTaken && t.pending() == nil && len(signed.Tx.Name) != len(t.want.Name)
+	if t.phase == phaseFree || hasOtherForm || t.call.raisesFee(&signed.Tx) {
 		var err error
 		if signed, err = t.signCancellation(ctx); err != nil {
-			return resultOf(nil, t.classify(fmt.Errorf("payment %s is not cancelled: %w", t.label, err)))
+			return nil, t.classify(fmt.Errorf("payment %s is not cancelled: %w", t.label, err))
 		}
 	}
-	return resultOf(t.sendAndReportCancellation(ctx, signed, t.call.order.Wait))
+	t.want = &signed.Tx
+	return t.sendAndReportCancellation(ctx, signed, wait)
 }
 
 // checkSender fails unless the signer acts for the ticket's account.
@@ -45,6 +49,7 @@ func (t *ticket) checkSender() error {
 
 func (t *ticket) signCancellation(ctx context.Context) (*chain.SignedTx, error) {
 	tx := settlement.TicketCancellation(t.From, t.Nonce, client.Expiry(t.sender), 0)
+	tx.Name = t.want.Name
 	if err := t.call.checkSignerSuffices(ctx, t.sender, tx); err != nil {
 		return nil, err
 	}
@@ -90,7 +95,10 @@ func (t *ticket) sendAndReportCancellation(ctx context.Context, signed *chain.Si
 	if o == nil {
 		return nil, err
 	}
-	if used := settlement.UseOf(o); used != nil {
+	switch used, err := t.useOf(ctx, o); {
+	case err != nil:
+		return nil, err
+	case used != nil:
 		return t.reportCancellation(used)
 	}
 
@@ -101,15 +109,19 @@ func (t *ticket) sendAndReportCancellation(ctx context.Context, signed *chain.Si
 	return t.sent(&signed.Tx, string(settlement.Cancelling)), err
 }
 
-// reportCancellation is the outcome of a cancellation whose ticket is used.
+// reportCancellation is the outcome of a cancellation that a record has ended.
 func (t *ticket) reportCancellation(used *api.UsedBy) (*Sent, error) {
+	if t.isOfNamelessRun(used) {
+		return nil, AsRefused(fmt.Errorf("payment %s cannot be cancelled: %w", t.label, settlement.ErrNamelessRun))
+	}
 	sent, err := t.reportUsed(used, isPayment)
 	switch {
-	case sent == nil:
+	case sent == nil && outcomeOf(err) == Unknown:
 		return nil, err
-	case sent.Status == string(settlement.Cancelled):
+	case sent != nil && sent.Status == string(settlement.Cancelled):
 		return sent, nil
+	case sent != nil:
+		sent.Earlier = true
 	}
-	sent.Earlier = true
-	return sent, AsRefused(fmt.Errorf("payment %s is paid since block %d, and cannot be cancelled", t.label, sent.Height))
+	return sent, AsRefused(fmt.Errorf("payment %s is paid since block %d, and cannot be cancelled", t.label, used.Height))
 }

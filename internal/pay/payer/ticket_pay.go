@@ -1,12 +1,12 @@
 package payer
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -15,7 +15,7 @@ import (
 //
 // An error carries an outcome. If a transaction is returned too, it is the one that the error is about.
 func payByTicket(ctx context.Context, c *call) (*Sent, error) {
-	t, err := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
+	t, err := c.openOrder(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -23,50 +23,81 @@ func payByTicket(ctx context.Context, c *call) (*Sent, error) {
 		return nil, t.classify(err)
 	}
 
-	stored := t.stored()
-	sent, err := t.attempt(ctx, cmp.Or(t.pending(), stored))
-	if !t.refused {
+	earlier := cmp.Or(t.pending(), t.stored())
+	sent, err := t.attempt(ctx, earlier)
+	if !wasRefusedByNodes(err) {
 		return sent, err
 	}
 
-	// The nodes have refused the transaction. Another call may have taken the ticket meanwhile, or the stored
-	// transaction may need a new fee or signature. In both cases, read the ticket again and retry once.
-	now, unread := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
-	if unread != nil || now.onChain.Status == api.TicketUnused && stored == nil {
+	// Another call may have taken the name meanwhile. Or the earlier transaction needs a new fee, a new signature or the
+	// mark to pay an invoice again. In both cases, read the name again and retry once.
+	now, unread := c.openOrder(ctx)
+	if unread != nil {
 		return sent, err
 	}
-	now.mayBeAccepted = true
+	isTaken := now.status.isOnChain() || now.used() != nil || now.status.otherTicket != nil && now.status.otherTicket.isOnChain()
+	canRenew := earlier != nil && (!isInvoicePaid(err) || !bytes.Equal(settlement.FieldOf(&earlier.Tx).Again, c.againOfOrder()))
+	if !isTaken && !canRenew {
+		return sent, err
+	}
+	if !isInvoicePaid(err) {
+		now.phase = phaseTaken
+	}
 	return now.attempt(ctx, now.pending())
+}
+
+func (c *call) againOfOrder() []byte {
+	if c.order.InPayroll {
+		return settlement.FieldOf(&c.order.Tx).Again
+	}
+	return c.order.Again
 }
 
 // attempt continues an earlier transaction of the order, which may be nil, or signs a new one.
 func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, error) {
 	isFulfilledBy := t.matcher()
-	if used := t.onChain.UsedBy; used != nil {
+	if used := t.used(); used != nil {
 		return t.reportUsed(used, isFulfilledBy)
 	}
-	if err := t.refuseLostCancellation(); err != nil {
+	if err := cmp.Or(t.refuseRivals(earlier, isFulfilledBy), t.refuseBeforeFirstDeal(t.claim.isLaterDeal())); err != nil {
 		return nil, err
 	}
-	if earlier != nil && !isFulfilledBy(&earlier.Tx) {
-		return nil, otherIsPending(t, &earlier.Tx)
-	}
-
-	signed := earlier
-	// Sign again for a higher fee only if the record was stored for the same request. An order such as "transfer all"
-	// takes its amount from the chain, so signing it in place of a transaction from elsewhere could change what is
-	// paid.
-	isConfirmed := t.Request == t.call.order.Summary
-	if earlier == nil || isConfirmed && t.call.raisesFee(&earlier.Tx) {
-		var err error
-		if signed, err = t.signOrder(ctx); err != nil {
-			return nil, t.classify(err)
-		}
-		t.Request = t.call.order.Summary
-		t.SignedHere = true
-		t.replaces = new(t.Transaction)
+	signed, err := t.continueOrSign(ctx, earlier)
+	if err != nil {
+		return nil, err
 	}
 	return t.sendAndReport(ctx, signed, isFulfilledBy, t.call.order.Wait)
+}
+
+// refuseRivals fails if something else may take the name of the order: its lost cancellation, an earlier transaction with
+// its ticket, which may be nil, or one with the other ticket.
+func (t *ticket) refuseRivals(earlier *chain.SignedTx, isFulfilledBy func(*chain.Tx) bool) error {
+	if err := cmp.Or(t.refuseLostCancellation(), t.refuseOtherTicket()); err != nil {
+		return err
+	}
+	if earlier != nil && !isFulfilledBy(&earlier.Tx) {
+		return otherIsPending(t, &earlier.Tx)
+	}
+	return nil
+}
+
+// continueOrSign returns the earlier transaction, unless that is nil or the order raises its fee.
+func (t *ticket) continueOrSign(ctx context.Context, earlier *chain.SignedTx) (*chain.SignedTx, error) {
+	// Sign again for a higher fee only if the record was stored for the same request. An order such as "transfer all"
+	// takes its amount from the chain, so signing it in place of a transaction from elsewhere could change what is paid.
+	isConfirmed := t.Request == t.call.order.Summary
+	if earlier != nil && !(isConfirmed && t.call.raisesFee(&earlier.Tx)) {
+		return earlier, nil
+	}
+
+	signed, err := t.signOrder(ctx)
+	if err != nil {
+		return nil, t.classify(err)
+	}
+	t.Request = t.call.order.Summary
+	t.SignedHere = true
+	t.replaces = new(t.Transaction)
+	return signed, nil
 }
 
 // matcher returns the function that reports whether a transaction with the ticket is the payment that the order asks
@@ -80,7 +111,7 @@ func (t *ticket) matcher() func(*chain.Tx) bool {
 	if isKnown && t.call.order.Summary != t.Request && t.MayHaveHappened() {
 		return func(*chain.Tx) bool { return false }
 	}
-	if t.call.order.Summary != "" && t.Request == "" && t.mayBeAccepted {
+	if t.call.order.Summary != "" && t.Request == "" && t.phase != phaseFree {
 		t.call.warn("the name %s was used elsewhere, and the chain does not show whether that was for %q",
 			t.label, t.call.order.Summary)
 	}
@@ -92,37 +123,74 @@ func otherIsPending(t *ticket, other *chain.Tx) error {
 	if settlement.CancelsTicket(other) {
 		return AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", t.label, repeatSafely))
 	}
-	err := fmt.Errorf("%s was given to %s, transaction %s, which may still become final%s. "+
+	return AsRefused(fmt.Errorf("%s was given to another payment, transaction %s, which may still become final%s. "+
 		"To continue it, repeat its command unchanged; use a new name only for a new payment",
-		t.nameInWords(), t.otherPurpose(), other.ID(), t.differences(other))
-	if t.requestedName != "" {
-		return AsUnknown(err) // it may be a payroll, of which this payment is a row
-	}
-	return AsRefused(err)
+		t.nameInWords(), other.ID(), t.differences(other)))
 }
 
 // signOrder completes an order and signs it, if the signer suffices.
 func (t *ticket) signOrder(ctx context.Context) (*chain.SignedTx, error) {
-	tx := t.call.order.Tx
-	tx.Nonce = t.Nonce
-	if err := t.call.completeForOneKey(ctx, t.sender, &tx); err != nil {
+	tx, err := t.complete(ctx, func(tx *chain.Tx) error { return t.call.completeForOneKey(ctx, t.sender, tx) })
+	if err != nil {
 		return nil, err
 	}
-	// Only [Order.Fill] looks at these. They have ordinary nonces and cannot use the ticket, so one that cannot be read
-	// is no reason to stop.
-	inFlight, _ := t.call.journal.unfinished()
-	if err := t.call.fillIn(ctx, t.sender, inFlight, &tx); err != nil {
-		return nil, err
-	}
-
 	if err := t.reserveNameOfKey(); err != nil {
 		return nil, err
 	}
 	t.warnOfFiles(t.call.order.isFulfilledBy, nil)
 
-	raw, err := t.call.sign(ctx, &tx)
+	raw, err := t.call.sign(ctx, tx)
 	if err != nil {
 		return nil, err
 	}
 	return chain.DecodeTx(raw)
+}
+
+// complete returns the order's transaction with the ticket, and with the field name unless its payment has begun without
+// it. setTerms sets the fee and the expiry.
+func (t *ticket) complete(ctx context.Context, setTerms func(*chain.Tx) error) (*chain.Tx, error) {
+	order := &t.call.order
+	tx := new(order.Tx)
+	tx.Nonce = t.Nonce
+	getsField := t.claim.role == roleSingle && !t.staysNameless()
+	if err := needVersion4(t.sender); err != nil && (getsField || len(tx.Name) > 0) {
+		return nil, fmt.Errorf("nothing was signed: %w", err)
+	}
+	if t.hasWaitingNamelessRun() {
+		return nil, AsUnknown(fmt.Errorf("%s is the name of a payroll that waits for approval, and whose rows may be paid: "+
+			"repeat its command to continue it, or with --dry-run to see what is paid", t.label))
+	}
+
+	if err := setTerms(tx); err != nil {
+		return nil, err
+	}
+	// Only [Order.Fill] looks at these. They have ordinary nonces and cannot use the ticket, so one that cannot be read
+	// is no reason to stop.
+	inFlight, _ := t.call.journal.unfinished()
+	if err := t.call.fillIn(ctx, t.sender, inFlight, tx); err != nil {
+		return nil, err
+	}
+	if getsField {
+		settlement.NameOf(t.Genesis, t.claim.name).SetSingle(tx, order.Again) // last, because it covers what was filled in
+	}
+	return tx, nil
+}
+
+// staysNameless reports whether a single payment has begun without the field, and is signed again in that form. Only the
+// field can mark an invoice to be paid again. Both forms have one ticket, so they cannot both pay.
+func (t *ticket) staysNameless() bool {
+	if len(t.call.order.Again) > 0 && t.sender.Protocol >= chain.Version4 {
+		return false
+	}
+	if pending := t.pending(); pending != nil {
+		return len(pending.Tx.Name) == 0
+	}
+	return beganNameless(t.status.record, t.sender)
+}
+
+// hasWaitingNamelessRun reports whether the outbox has a file for the first deal of a nameless run under the name of a
+// single payment. The chain would accept that file after the payment.
+func (t *ticket) hasWaitingNamelessRun() bool {
+	first := t.status.otherTicket
+	return t.claim.role == roleSingle && first.ticketState() == NameAwaitsApproval && beganNameless(first.record, t.sender)
 }

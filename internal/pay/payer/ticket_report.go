@@ -1,6 +1,7 @@
 package payer
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -9,16 +10,61 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// compareUse returns the transaction that has used the ticket, and whether it is this payment (Final), a cancellation
-// (Cancelled) or something else (an error). If the nodes have pruned its block, they report only its ID. compareUse
-// then looks for that ID among the transactions of the outbox's record and of the call's approval file.
+// compareUse returns the transaction that a record is about, and whether it is this payment (Final), a cancellation
+// (Cancelled) or something else (an error).
+//
+// If the nodes have pruned its block, they report only its ID, which may be that of a transaction of the call. A record with
+// a tag needs no transaction: the result is then one with the same content, or else an empty one.
 func (t *ticket) compareUse(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool) (*chain.Tx, settlement.State, error) {
-	return settlement.JudgeUse(used, isFulfilledBy, append(transactionsOf(&t.Ticket), t.inFile)...)
+	known := append(transactionsOf(&t.Ticket), t.want)
+	if other := t.status.otherTicket; other != nil {
+		known = append(known, transactionsOf(other.record)...)
+	}
+	by, state, err := settlement.JudgeUse(used, isFulfilledBy, known...)
+	unshown := &chain.Tx{From: t.From, Nonce: t.Nonce}
+	another := &settlement.TicketUsedError{ID: used.Id, Height: used.Height}
+
+	switch {
+	case used.Tag == "" && t.isOfNamelessRun(used):
+		return cmp.Or(by, unshown), "", another
+	case used.Tag == "":
+		return by, state, err
+	case used.Content == "" && (t.claim.role != roleSingle || used.Tag == t.claim.tag.String()):
+		return cmp.Or(by, settlement.TicketCancellation(t.From, t.Nonce, 0, 0)), settlement.Cancelled, nil
+	}
+
+	if by == nil {
+		by = cmp.Or(withContent(used.Content, known), unshown)
+	}
+	isOwnName := t.claim.role == roleAlone || used.Tag == t.claim.tag.String()
+	switch order := &t.call.order; {
+	case isOwnName && used.Content != "" && isFulfilledBy(by):
+		return by, settlement.Final, nil
+	case by == unshown && used.Unpaid == 0 && (order.dependsOnState() || order.Tx.Kind == chain.TxKeys):
+		return nil, "", err // the content depends on the state of the chain when it was signed
+	}
+	return by, "", another
 }
 
-// reportUsed returns the outcome of a payment whose ticket a final transaction has used, and updates the outbox's
-// record. The payment is paid if isFulfilledBy accepts that transaction, refused if it is a cancellation or another
-// payment, and unknown if it cannot be read.
+// isOfNamelessRun reports whether a record is that of a nameless run, which keeps a single payment from its name.
+func (t *ticket) isOfNamelessRun(used *api.UsedBy) bool {
+	return t.status.hasNamelessRun() && used == t.status.otherTicket.onChain.UsedBy
+}
+
+// withContent returns the first of some transactions, which may be nil, that has the content of a record. It returns nil
+// if there is none.
+func withContent(content string, txs []*chain.Tx) *chain.Tx {
+	for _, tx := range txs {
+		if tx != nil && cmp.Or(settlement.FieldOf(tx).Content, settlement.Content(tx)).String() == content {
+			return tx
+		}
+	}
+	return nil
+}
+
+// reportUsed returns the outcome of a payment that a record has ended, and updates the outbox. The payment is paid if
+// isFulfilledBy accepts the record's transaction, refused if that is a cancellation or another payment, and unknown if it
+// cannot be read.
 func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool) (*Sent, error) {
 	t.call.engine.reached(used.Height)
 	by, state, err := t.compareUse(used, isFulfilledBy)
@@ -29,8 +75,10 @@ func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 	}
 
 	sent := t.sent(by, string(settlement.Final))
+	sent.Pruned, sent.ID = sent.ID != used.Id, used.Id
+	sent.Nonce = cmp.Or(sent.Nonce, t.Nonce)
 	sent.Height = used.Height
-	sent.Earlier = state == settlement.Final && used == t.onChain.UsedBy
+	sent.Earlier = state == settlement.Final && t.phase != phaseSent
 	if used.Transaction != nil {
 		sent.Asset = used.Transaction.Asset
 	}
@@ -42,12 +90,11 @@ func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 		return sent, nil
 	case settlement.Cancelled:
 		t.keepUser(used)
-		if !t.cancelsAliases || t.State != settlement.Cancelling {
+		if t.State != settlement.Cancelling || !t.leavesOtherOpen() {
 			t.finish(settlement.Cancelled, used.Height)
 		}
 		sent.Status = string(settlement.Cancelled)
-		return sent, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+
-			"to make it after all, give it another name", t.label))
+		return t.reportCancelled(sent)
 	}
 
 	if stored := t.Signed(); stored != nil && !sameEffect(&stored.Tx, by) {
@@ -56,21 +103,39 @@ func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 	return nil, AsRefused(t.usedForAnother(used, by))
 }
 
-// usedForAnother is the error of a payment whose ticket another one, by, has used.
-func (t *ticket) usedForAnother(used *api.UsedBy, by *chain.Tx) error {
-	reader := t.call.order.Audience
-	fact := reader.Choose(
-		fmt.Sprintf("%s was used for %s, transaction %s in block %d", t.nameInWords(), t.otherPurpose(), used.Id, used.Height),
-		fmt.Sprintf("the name %s was used before", t.label))
-	return fmt.Errorf("%s%s: %s, and use a new name only for a new payment", fact, t.differences(by), reader.LookUp(used.Id))
+// reportCancelled is the outcome of a payment whose name a cancellation has closed.
+func (t *ticket) reportCancelled(cancellation *Sent) (*Sent, error) {
+	cancellation.PartlyPaid = t.isStoppedRun()
+	if !cancellation.PartlyPaid {
+		return cancellation, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+
+			"to make it after all, give it another name", t.label))
+	}
+
+	err := fmt.Errorf("%s is that of a payroll whose rest was cancelled after some deals were paid: its command with "+
+		"--dry-run lists the unpaid rows. Use a new name only for those", t.nameInWords())
+	if settlement.CancelsTicket(t.want) {
+		return cancellation, AsUnknown(err)
+	}
+	return nil, AsRefused(err) // "cancelled" would tell the caller that nothing was paid under the name
 }
 
-// otherPurpose is what messages call a transaction that has the ticket, and is not the call's payment.
-func (t *ticket) otherPurpose() string {
-	if t.requestedName != "" && t.paymentName == firstDeal(t.requestedName) {
-		return "a payroll or another payment"
+// isStoppedRun reports whether the name's own record shows a cancellation that came after some deals of a run.
+func (t *ticket) isStoppedRun() bool {
+	return t.claim.role != roleDeal && t.status.ticketState() == NamePartlyPaid && t.status.isCancellation()
+}
+
+// usedForAnother is the error of a payment whose name another one, by, has used.
+func (t *ticket) usedForAnother(used *api.UsedBy, by *chain.Tx) error {
+	purpose, differences := "another payment", t.differences(by)
+	if first := t.status.otherTicket; t.claim.role == roleSingle && first.onChain.UsedBy != nil && !first.isCancellation() {
+		purpose, differences = "a payroll", ""
 	}
-	return "another payment"
+
+	reader := t.call.order.Audience
+	fact := reader.Choose(
+		fmt.Sprintf("%s was used for %s, transaction %s in block %d", t.nameInWords(), purpose, used.Id, used.Height),
+		fmt.Sprintf("the name %s was used before", t.label))
+	return fmt.Errorf("%s%s: %s, and use a new name only for a new payment", fact, differences, reader.LookUp(used.Id))
 }
 
 // differences is [call.differences] for a transaction that has the ticket.
@@ -79,12 +144,12 @@ func (t *ticket) differences(other *chain.Tx) string {
 	if stored := t.Signed(); stored != nil && sameEffect(&stored.Tx, other) {
 		request = t.Request
 	}
-	return t.call.differences(other, request, t.inFile)
+	return t.call.differences(other, request, t.want)
 }
 
 // nameInWords is what messages call the ticket: "the name invoice-17", or "the name of 17.json".
 func (t *ticket) nameInWords() string {
-	if t.label == t.paymentName || t.label == t.requestedName {
+	if t.label == t.claim.name || t.label == t.claim.otherName {
 		return "the name " + t.label
 	}
 	return "the name of " + t.label
@@ -94,9 +159,8 @@ func (t *ticket) nameInWords() string {
 func (t *ticket) sent(tx *chain.Tx, status string) *Sent {
 	sent := describe(tx, status)
 	sent.Name = t.Name
-	if t.requestedName != "" {
-		sent.Name = t.requestedName
-		sent.Alias = t.paymentName
+	if t.Name == "" && t.label == t.claim.name {
+		sent.Name = t.label
 	}
 	sent.Request = t.Request
 	return sent

@@ -7,19 +7,18 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
 )
 
 // resumeTicket sends the stored transaction of a ticket again, and reports its outcome.
 func resumeTicket(ctx context.Context, c *call, stored *outbox.Ticket, wait bool) (*Sent, error) {
-	own := *c // the call may resume other payments too
-	own.needsOwnTicket = stored.State == settlement.Cancelling
-	t, err := own.openTicket(ctx, *stored, asEntry(stored).Label())
+	t, err := c.openRecord(ctx, stored, asEntry(stored).Label())
 	if err != nil {
 		return nil, err
 	}
-	if t.Transaction == "" && !t.mayBeAccepted {
+	if t.Transaction == "" && t.phase == phaseFree {
 		return nil, awaitsApproval(t.label, t.status.waitingFiles())
 	}
 	return t.resume(ctx, wait)
@@ -33,13 +32,15 @@ func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
 	if signed != nil && !cancelling {
 		isFulfilledBy = doesSameAs(&signed.Tx)
 	}
-	t.cancelsAliases = cancelling && t.paymentName != ""
+	if signed != nil {
+		t.want = &signed.Tx
+	}
 
-	switch {
-	case t.onChain.UsedBy != nil && t.cancelsAliases:
-		return t.resumeAliases(ctx, wait)
-	case t.onChain.UsedBy != nil:
-		return t.reportUsed(t.onChain.UsedBy, isFulfilledBy)
+	switch used := t.used(); {
+	case used != nil && cancelling:
+		return t.resumeOther(ctx, used, wait)
+	case used != nil:
+		return t.reportUsed(used, isFulfilledBy)
 	case signed == nil:
 		return nil, Undecided(fmt.Errorf("payment %s is not pending any more", t.label))
 	case cancelling && t.initialState == NameLost && client.Expired(t.sender, signed.Tx.ValidUntil):
@@ -48,7 +49,7 @@ func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
 		return t.resumeCancellation(ctx, signed, wait)
 	}
 
-	if err := t.refuseLostCancellation(); err != nil {
+	if err := cmp.Or(t.refuseLostCancellation(), t.refuseOtherTicket(), t.refuseBeforeFirstDeal(t.claim.isLaterDeal())); err != nil {
 		return nil, err
 	}
 	if err := t.checkQuorumOfUnsent(ctx, &signed.Tx); err != nil {
@@ -70,28 +71,21 @@ func (t *ticket) resumeCancellation(ctx context.Context, signed *chain.SignedTx,
 	if sent != nil && sent.Height > 0 {
 		return resumeTicket(ctx, t.call, &t.Ticket, wait)
 	}
-	if err == nil && t.cancelsAliases && t.hasSigner() && !t.call.order.Wait {
-		return t.cancelAliases(ctx, *sent, false)
+	if err == nil && t.hasSigner() && !t.call.order.Wait {
+		return t.cancelOther(ctx, sent, false)
 	}
 	return sent, err
 }
 
-// resumeAliases continues the cancellation of a name after a block has used its first ticket. If a payment has used it,
-// resumeAliases only reports that. Otherwise it also cancels the tickets of the name's aliases, which needs the key.
-// Without the key, the record stays unfinished while one of them is open, so that a later Resume finds it.
-func (t *ticket) resumeAliases(ctx context.Context, wait bool) (*Sent, error) {
-	first, outcome := t.reportUsed(t.onChain.UsedBy, isPayment)
-	if first == nil || first.Status != string(settlement.Cancelled) {
-		return first, outcome
-	}
-	if !t.hasSigner() {
-		if rest, err := t.call.uncancelled(ctx, t.From, t.paymentName); err == nil && len(rest.open) == 0 {
-			t.finishCancellation(first)
-		}
+// resumeOther reports the payment of a cancellation that a record has ended. With the key, it also finishes a nameless
+// cancellation of both tickets. Without it, the record stays unfinished while one is open, so that a later Resume finds it.
+func (t *ticket) resumeOther(ctx context.Context, used *api.UsedBy, wait bool) (*Sent, error) {
+	first, outcome := t.reportUsed(used, isPayment)
+	if first == nil || first.Status != string(settlement.Cancelled) || !t.hasSigner() {
 		return first, outcome
 	}
 
-	all := resultOf(t.cancelAliases(ctx, *first, wait))
+	all := resultOf(t.cancelOther(ctx, new(*first), wait))
 	switch {
 	case all.Outcome == Paid:
 		return all.Sent, nil

@@ -1,10 +1,13 @@
 package payer
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -22,7 +25,10 @@ func (t *ticket) sendAndReport(
 	if o == nil {
 		return nil, err
 	}
-	if used := settlement.UseOf(o); used != nil {
+	switch used, err := t.useOf(ctx, o); {
+	case err != nil:
+		return nil, err
+	case used != nil:
 		return t.reportUsed(used, isFulfilledBy)
 	}
 
@@ -35,15 +41,25 @@ func (t *ticket) sendAndReport(
 	return sent, err
 }
 
-// storeAndSend stores a transaction in the outbox with the given state, and only then sends it. With wait, it polls
-// until the transaction is no longer pending, or ctx ends. It returns a node's last answer, if there was one. An error
-// says whether the payment may have happened.
-func (t *ticket) storeAndSend(
-	ctx context.Context, signed *chain.SignedTx, state settlement.State, wait bool,
-) (last *api.Outcome, _ error) {
+// useOf returns the record that has ended the transaction of an outcome, or nil. In two cases it reads the name again. The
+// record of another transaction may be that of the other ticket. And only the name's record shows whether a cancellation
+// came after some deals of a run.
+func (t *ticket) useOf(ctx context.Context, o *api.Outcome) (*api.UsedBy, error) {
+	used, field := settlement.UseOf(o), settlement.FieldOf(t.want)
+	if used == nil || o.Status == api.OutcomeFinal && !field.Cancels() {
+		return used, nil
+	}
+	if err := t.read(ctx); err != nil {
+		return nil, err
+	}
+	return cmp.Or(t.used(), used), nil
+}
+
+// hold puts a transaction into the record with a state, without writing it. It returns the record as it was.
+func (t *ticket) hold(signed *chain.SignedTx, state settlement.State) (before outbox.Ticket) {
 	t.call.order.Preread = nil // a refusal or a conflict makes the call read the ticket again, and that answer must be new
 
-	before := t.Ticket
+	before = t.Ticket
 	t.State = state
 	t.Awaited = t.call.order.Wait
 	t.SetSigned(signed)
@@ -53,6 +69,19 @@ func (t *ticket) storeAndSend(
 		// node accepts this transaction.
 		t.Losses = t.call.losses
 	}
+	return before
+}
+
+// storeAndSend stores a transaction in the outbox with the given state, and only then sends it. With wait, it polls
+// until the transaction is no longer pending, or ctx ends. It returns a node's last answer, if there was one. An error
+// says whether the payment may have happened.
+func (t *ticket) storeAndSend(
+	ctx context.Context, signed *chain.SignedTx, state settlement.State, wait bool,
+) (last *api.Outcome, _ error) {
+	if err := needVersion4(t.sender); err != nil && len(signed.Tx.Name) > 0 {
+		return nil, t.classify(fmt.Errorf("nothing was sent: %w", err))
+	}
+	before := t.hold(signed, state)
 	if err := t.store(); err != nil {
 		return nil, t.classify(err)
 	}
@@ -60,7 +89,16 @@ func (t *ticket) storeAndSend(
 	raw := chain.Encode(signed)
 	for longPoll := false; ; longPoll = true {
 		o, err := t.call.submit(ctx, raw, longPoll)
-		t.refused = client.Refused(err)
+		if paid := client.RefusedInvoice(&signed.Tx, err); paid != nil && !t.call.learnsOfLoss(ctx) {
+			return nil, nodesRefusal{t.recordPaidInvoice(ctx, &before, &signed.Tx, *paid)}
+		} else if paid != nil {
+			continue // the answer may have come from the blocks that are lost
+		}
+		if client.NotAccepted(err) && t.phase != phaseSent {
+			return nil, nodesRefusal{t.recordRefusal(&before, err)}
+		}
+
+		t.phase = phaseSent
 		if err == nil && o.Status == api.OutcomePending {
 			t.recordAcceptance()
 		}
@@ -69,18 +107,27 @@ func (t *ticket) storeAndSend(
 			return o, nil
 		case err == nil:
 			last = o
-		case client.NotAccepted(err) && !longPoll:
-			return nil, t.recordRefusal(before.State, before.Transaction, err)
 		case ctx.Err() == nil && client.Garbled(err): // ask again
+		case client.Refused(err):
+			return nil, nodesRefusal{Undecided(err)}
 		case ctx.Err() == nil || last == nil:
 			return nil, Undecided(err)
 		}
-
-		t.mayBeAccepted = true
 		if ctx.Err() != nil {
 			return last, t.call.notFinalError(ctx, signed.Tx.ID(), repeatSafely)
 		}
 	}
+}
+
+// nodesRefusal is the error of a transaction that the nodes have refused when the call sent it last. An earlier request
+// may still have delivered it.
+type nodesRefusal struct{ error }
+
+func (e nodesRefusal) Unwrap() error { return e.error }
+
+func wasRefusedByNodes(err error) bool {
+	_, isRefusal := errors.AsType[nodesRefusal](err)
+	return isRefusal
 }
 
 // recordAcceptance updates the record after a node has reported its transaction as pending. If a recovery has undone an
@@ -95,29 +142,52 @@ func (t *ticket) recordAcceptance() {
 	t.storeOrWarn()
 }
 
-// recordRefusal records that the nodes have refused the transaction that storeAndSend has just stored. That write has
-// replaced earlierTx, if there was one. It is restored if a node may have accepted it, or if the name was cancelled and
-// a recovery has undone that: in both cases the outbox must not forget it.
-func (t *ticket) recordRefusal(earlier settlement.State, earlierTx string, refusal error) error {
-	if earlierTx == "" || !earlier.MayHaveHappened() && earlier != settlement.Cancelled {
-		t.advance(settlement.Refused)
-	} else {
-		t.State = earlier
-		t.Transaction = earlierTx
-		t.storeOrWarn()
-	}
-
-	if t.mayBeAccepted {
+// recordRefusal records that no node has accepted the transaction that storeAndSend has just stored in place of before.
+func (t *ticket) recordRefusal(before *outbox.Ticket, refusal error) error {
+	t.restore(before)
+	t.storeOrWarn()
+	if t.phase != phaseFree {
 		return Undecided(errors.Join(refusal, errors.New("an earlier transaction with its name may still become final")))
 	}
 	return refusedError(refusal)
+}
+
+// restore undoes [ticket.hold] after a refusal, without writing the record. The earlier transaction comes back if a node
+// may have accepted it, or if the name was cancelled and a recovery has undone that: in both cases the outbox must not
+// forget it.
+func (t *ticket) restore(before *outbox.Ticket) {
+	if before.Transaction == "" || !before.MayHaveHappened() && before.State != settlement.Cancelled {
+		t.State = settlement.Refused
+		return
+	}
+	t.State = before.State
+	t.Transaction = before.Transaction
+}
+
+// recordPaidInvoice is [ticket.recordRefusal] for a paid invoice. That ends every transaction with the field of tx, even
+// one that a node has accepted. An earlier one with another field may pay the invoice again.
+func (t *ticket) recordPaidInvoice(ctx context.Context, before *outbox.Ticket, tx *chain.Tx, paid client.PaidInvoice) error {
+	refusal := t.call.invoiceRefusal(ctx, tx, paid)
+	for _, earlier := range []*chain.SignedTx{t.pending(), liveTransaction(before, t.sender)} {
+		if earlier != nil && len(settlement.FieldOf(&earlier.Tx).Again) > 0 && !bytes.Equal(earlier.Tx.Name, tx.Name) {
+			return t.recordRefusal(before, errors.New(refusal.Error()))
+		}
+	}
+
+	if wasUsed(before, t.call.losses) {
+		t.restore(before) // so that it stays on the list of lost payments
+	} else {
+		t.State = settlement.Refused
+	}
+	t.storeOrWarn()
+	return AsRefused(refusal)
 }
 
 // checkQuorumOfUnsent calls [Terms.KeepsQuorum] before a transaction that was signed earlier is sent, because the
 // validator set may have changed since. It skips the check if the transaction does not affect that set, or if a node
 // may have accepted a transaction with the ticket already.
 func (t *ticket) checkQuorumOfUnsent(ctx context.Context, tx *chain.Tx) error {
-	if t.mayBeAccepted || !staking.Affects(tx.Kind) || settlement.IsCancellation(tx) {
+	if t.phase != phaseFree || !staking.Affects(tx.Kind) || settlement.IsCancellation(tx) {
 		return nil
 	}
 	if err := t.call.checkQuorum(ctx, t.sender, tx); err != nil {

@@ -27,6 +27,9 @@ func (c *call) finishTicketIfKnown(ctx context.Context, record *outbox.Ticket) {
 		return // left to 'posnet tx resume', which reports the cancellation with exit code 1
 	}
 	onChain, err := tryingOnce(c.nodes).LookUpTicket(ctx, record.From, record.Nonce)
+	if field := settlement.FieldOf(tx); err == nil && len(tx.Name) > 0 && (settlement.Name{Tag: field.Tag}).IsHiddenBy(onChain) {
+		onChain, err = tryingOnce(c.nodes).TicketOfName(ctx, record.From, record.Nonce, field.Tag, false)
+	}
 	if err != nil || onChain.UsedBy == nil || onChain.UsedBy.Id != tx.ID() {
 		return
 	}
@@ -38,7 +41,7 @@ func (c *call) finishTicketIfKnown(ctx context.Context, record *outbox.Ticket) {
 		return
 	}
 	defer release()
-	now, _ := box.FindTicket(record.Genesis, record.Account, record.Name)
+	now, _ := box.CurrentTicket(record)
 	if now == nil || now.Transaction != record.Transaction || !now.State.Open() {
 		return
 	}

@@ -8,21 +8,82 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
-// differsFrom is the refusal of a deal whose name was used for another transaction. Earlier deals match the file.
-func (p *Run) differsFrom(ctx context.Context, d *Deal, tx *chain.Tx, state string) error {
-	if settlement.CancelsTicket(tx) {
-		return payer.AsRefused(fmt.Errorf("nothing was signed: a cancellation of %s %s. A final cancellation ends this payroll: "+
-			"pay only the rows from line %d under a new name", d.Name, state, d.FirstLine))
+// explain says why a deal cannot be paid, what is paid under the run's name, and how to go on.
+func (p *Run) explain(ctx context.Context, d *Deal, found payer.Comparison) string {
+	name, other := p.job.Name, found.Other
+	state := "is final"
+	if found.State == payer.NamePending {
+		state = "may still become final"
 	}
 
-	sent := paymentsOf(tx)
-	lookUp := p.job.Terms.Audience.LookUp(tx.ID())
-	restore := p.job.Terms.Audience.Choose("Restore the file, its flags and --memo", "Upload the file as it was")
-	return payer.AsRefused(fmt.Errorf("nothing was signed: lines %d to %d differ from deal %s, which %s: %s.\n"+
-		"%s\n%s\n%s; a new name would pay every row again",
-		d.FirstLine, d.LastLine, d.Name, state, lookUp, p.firstDifference(ctx, d, sent), p.describeUnpaid(ctx, d, sent), restore))
+	isCancelled, hasPaid := settlement.CancelsTicket(other), p.Result().PaidRows > 0
+	isOfRun := found.HasBegun || settlement.IsDealOfRun(other) || !found.OfRun
+	switch {
+	case isCancelled && p.isNameless && !found.OfRun && (d.number > 1 || found.State == payer.NamePending):
+		return fmt.Sprintf("a cancellation of %s %s. A final cancellation ends this payroll: "+
+			"pay only the rows from line %d under a new name", d.Name, state, d.FirstLine)
+	case isCancelled && hasPaid:
+		return fmt.Sprintf("the rest of %s was cancelled, and %d of %d rows are paid. Pay only %s, under a new name",
+			name, p.Result().PaidRows, p.Result().Rows, p.linesOf(func(d *Deal) bool { return d.Height == 0 }))
+	case isCancelled && found.HasBegun:
+		return fmt.Sprintf("the rest of %s was cancelled, after another version of the file had paid some rows.\n%s\n"+
+			"Use a new name only for rows that are not paid", name, p.describeChange(ctx))
+	case isCancelled:
+		return fmt.Sprintf("the name %s was cancelled, and never pays; use a new one", name)
+	case !isOfRun:
+		return fmt.Sprintf("the name %s was used for a single payment, transaction %s, which is %s%s; "+
+			"use a new name only for rows that are not paid", name, found.OtherID, found.State, p.job.Engine.Differences(other, &d.order.Tx))
+	}
+
+	reader := p.job.Terms.Audience
+	restore := reader.Choose("Restore the file, its flags and --memo", "Upload the file as it was")
+	stop := reader.Choose("run "+terminal.Command("posnet", "tx", "cancel", name), "cancel the run")
+	return fmt.Sprintf("the file differs from the one with which %s has begun, whose transaction %s %s: %s.\n%s\n"+
+		"%s. Or, if that file has unpaid rows, %s, and when that is final, pay only the unpaid rows under a new name",
+		name, found.OtherID, state, reader.LookUp(found.OtherID), p.describeChange(ctx), restore, stop)
+}
+
+// describeChange compares the rows with all that was sent under the run's name. It finds the unpaid ones in any order,
+// because an added or removed row moves the others into other deals.
+func (p *Run) describeChange(ctx context.Context) string {
+	deals, err := p.job.Engine.SentDeals(ctx, p.from, p.job.Name, !p.isNameless)
+	if err != nil {
+		return fmt.Sprintf("It is not known which lines are unpaid: %v.", err)
+	}
+
+	var sentences []string
+	var sent []payment
+	for _, tx := range deals {
+		sent = append(sent, paymentsOf(tx)...)
+		if text := p.differenceFrom(ctx, tx); text != "" && len(sentences) == 0 {
+			sentences = append(sentences, text)
+		}
+	}
+
+	unpaid, changed := unmatchedLines(p.deals, sent)
+	if len(changed) > 0 {
+		sentences = append(sentences, fmt.Sprintf("The recipient was sent another amount, asset or memo: %s.", listLines(changed)))
+	}
+	if len(unpaid) > 0 {
+		sentences = append(sentences, fmt.Sprintf("Unpaid: %s.", listLines(unpaid)))
+	}
+	if len(changed)+len(unpaid) == 0 {
+		sentences = append(sentences, "No line is unpaid: each is in a deal that was sent.")
+	}
+	return strings.Join(sentences, "\n")
+}
+
+// differenceFrom describes how a deal that was sent differs from that of the file with the same ticket, or is "".
+func (p *Run) differenceFrom(ctx context.Context, sent *chain.Tx) string {
+	for _, d := range p.deals {
+		if settlement.IsTicketOf(p.job.Engine.Genesis(), d.Name, sent.Nonce) && !chain.SamePayments(sent, &d.order.Tx) {
+			return p.firstDifference(ctx, d, paymentsOf(sent))
+		}
+	}
+	return ""
 }
 
 func (p *Run) firstDifference(ctx context.Context, d *Deal, sent []payment) string {
@@ -40,7 +101,7 @@ func (p *Run) firstDifference(ctx context.Context, d *Deal, sent []payment) stri
 	if len(sent) > len(rows) {
 		return fmt.Sprintf("The file ends with line %d, and the deal continues with %s.", d.LastLine, p.describe(ctx, sent[len(rows)]))
 	}
-	return "The recipients, amounts and memos of the rows are the same."
+	return ""
 }
 
 func (p *Run) describe(ctx context.Context, row payment) string {
@@ -52,48 +113,6 @@ func (p *Run) describe(ctx context.Context, row payment) string {
 		return fmt.Sprintf("%s to %s", amount, row.to)
 	}
 	return fmt.Sprintf("%s to %s, memo %q", amount, row.to, row.memo)
-}
-
-// describeUnpaid compares the rows from a deal onwards with all that was sent from there, in any order, because an
-// added or removed row moves the others into other deals.
-func (p *Run) describeUnpaid(ctx context.Context, d *Deal, sent []payment) string {
-	later, err := p.sentAfter(ctx, d)
-	if err != nil {
-		return fmt.Sprintf("It is not known which lines are unpaid: %v.", err)
-	}
-	unpaid, changed := unmatchedLines(p.deals[d.number-1:], append(later, sent...))
-
-	var sentences []string
-	if len(changed) > 0 {
-		sentences = append(sentences, fmt.Sprintf("The recipient was sent another amount, asset or memo: %s.", listLines(changed)))
-	}
-	if len(unpaid) > 0 {
-		sentences = append(sentences, fmt.Sprintf("Unpaid: %s.", listLines(unpaid)))
-	}
-	if len(sentences) == 0 {
-		return "No line is unpaid: each is in a deal that was sent."
-	}
-	return strings.Join(sentences, "\n")
-}
-
-// sentAfter returns the payments of the later deals that are final or pending, also beyond the end of the file.
-func (p *Run) sentAfter(ctx context.Context, d *Deal) ([]payment, error) {
-	var sent []payment
-	for index := d.number; ; index++ {
-		order := d.order
-		order.Name = settlement.DealName(p.job.Name, index)
-		found, err := p.job.Engine.Compare(ctx, order)
-		switch {
-		case err != nil:
-			return nil, err
-		case !found.State.Taken():
-			return sent, nil
-		case found.Other == nil:
-			sent = append(sent, paymentsOf(&order.Tx)...)
-		case !settlement.CancelsTicket(found.Other):
-			sent = append(sent, paymentsOf(found.Other)...)
-		}
-	}
 }
 
 // unmatchedLines returns the lines that have no equal among the sent payments. A line is changed, and not unpaid, if its

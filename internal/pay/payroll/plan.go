@@ -17,19 +17,20 @@ import (
 func Plan(ctx context.Context, job Job, rows []Row) (*Run, error) {
 	p := &Run{job: job, from: job.Terms.Signer.Account, nodes: job.Engine.Nodes()}
 	var err error
-	if p.job.Name, err = job.Engine.PayrollName(ctx, p.from, job.Name, job.Terms); err != nil {
+	if p.isNameless, err = job.Engine.IsNamelessRun(ctx, p.from, job.Name, job.Terms); err != nil {
 		return nil, err
 	}
 	if err := p.divide(ctx, rows); err != nil {
 		return nil, err
 	}
+	if !p.isNameless {
+		p.setFields()
+	}
 
-	var names []string
 	for i, deal := range p.deals {
 		deal.number, deal.of = i+1, len(p.deals)
-		names = append(names, deal.Name)
 	}
-	p.preread = job.Engine.Preread(p.from, names...)
+	p.preread = job.Engine.Preread(p.from, namesOf(p.deals)...)
 	return p, nil
 }
 
@@ -56,9 +57,23 @@ func (p *Run) divide(ctx context.Context, rows []Row) error {
 		payer.SetPayments(&tx, deal.parts)
 		deal.order = payer.Order{Name: name, Tx: tx, Terms: p.job.Terms}
 		deal.order.InPayroll = true
+		deal.order.NamePart = func(index int) string { return fmt.Sprint("line ", chunk[min(index, len(chunk)-1)].Line) }
 		p.deals = append(p.deals, deal)
 	}
 	return errs.Err()
+}
+
+// setFields gives each deal the field name, whose content covers the payments of all.
+func (p *Run) setFields() {
+	txs := make([]*chain.Tx, len(p.deals))
+	for i, deal := range p.deals {
+		txs[i] = &deal.order.Tx
+	}
+
+	name, content := settlement.NameOf(p.job.Engine.Genesis(), p.job.Name), settlement.RunContent(txs)
+	for i, tx := range txs {
+		name.SetDeal(tx, i, len(txs), content, MarkAgain(tx, p.job.Again))
+	}
 }
 
 // addRow returns the payment of a row, and adds it to the totals.

@@ -10,7 +10,7 @@ import (
 )
 
 // Propose is [Run.Check] for a run that is approved as a whole. It returns an unsigned file for each deal: for a paid
-// one with its final transaction, and for the others with one expiry. Package request sends them in order.
+// one with its final transaction, and for the others with one expiry. Package request sends them.
 func (p *Run) Propose(ctx context.Context) ([]*approval.File, error) {
 	for _, deal := range p.deals {
 		deal.order.ProposeAs = deal.Name
@@ -52,7 +52,7 @@ func (p *Run) proposeDeal(ctx context.Context, deal *Deal, expiry payer.Expiry) 
 		return nil, false, err
 	}
 
-	// The transaction may have the ticket of an alias, which is found again when the file is opened.
+	// A nameless first deal may have been paid with the ticket of the run's name, which is found again when the file is opened.
 	file := result.Proposal.File
 	file.Name = deal.Name
 	file.Tx.Nonce, err = chain.TicketFor(file.Genesis, deal.Name)

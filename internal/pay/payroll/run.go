@@ -1,9 +1,11 @@
 package payroll
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
@@ -31,8 +33,11 @@ type Job struct {
 	Timeout time.Duration
 }
 
-// Run pays the rows of a file. It signs a deal only when all earlier ones are final and match the file. The used
-// tickets therefore have no gaps, and two versions of a file cannot be mixed, even by commands that run at the same time.
+// Run pays the rows of a file. Each deal has the content of the whole file in its field name, so the chain keeps two
+// versions of a file from being mixed, even by commands that run at the same time. After the first deal, the others are
+// sent together, and any of them may be unpaid after a stop.
+//
+// A nameless run signs a deal only when all earlier ones are final and match the file.
 type Run struct {
 	job    Job
 	from   chain.Address
@@ -45,6 +50,7 @@ type Run struct {
 	// preread serves the checks and the proposal. Paying reads the chain again for each deal.
 	preread *payer.Preread
 
+	isNameless bool // it has begun without the field name, and ends without it
 	isCompared bool // the deals have their states on the chain
 }
 
@@ -103,9 +109,8 @@ func (p *Run) Check(ctx context.Context) error {
 			return err
 		}
 	}
-	if paid := len(p.deals) - len(p.Unpaid()); paid > 0 {
-		p.paidAt = p.job.Engine.BlockTime(ctx, p.deals[paid-1].Height)
-	}
+	last := slices.MaxFunc(p.deals, func(a, b *Deal) int { return cmp.Compare(a.Height, b.Height) })
+	p.paidAt = p.job.Engine.BlockTime(ctx, last.Height)
 	return p.Classify(p.checkFunds(ctx))
 }
 
@@ -120,31 +125,20 @@ func (p *Run) Record() {
 	}
 }
 
-// Pay makes the unpaid deals final, after [Run.Check]. It calls paid after each.
-func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
-	for _, deal := range p.Unpaid() {
-		order := deal.order
-		order.Wait = true
-		order.Preread = p.preread.For(deal.Name)
-		err := p.withTimeout(ctx, func(ctx context.Context) error {
-			result := p.job.Engine.Pay(ctx, order)
-			if result.Outcome == payer.Paid {
-				deal.record(result.Sent)
-			}
-			return result.Err
-		})
-		if err != nil {
-			return p.Classify(fmt.Errorf("%s: %w", deal, err))
-		}
-		paid(deal)
-	}
-	p.Record()
-	return nil
-}
+// IsNameless reports whether a release up to 0.11.0 has begun the run, so that its deals lack the field name.
+func (p *Run) IsNameless() bool { return p.isNameless }
 
 // Unpaid returns the deals that are not final, in order. Only the first may be proposed.
 func (p *Run) Unpaid() []*Deal {
 	return slices.DeleteFunc(slices.Clone(p.deals), func(d *Deal) bool { return d.Height > 0 })
+}
+
+// Payments returns those of all rows, with their effective memos.
+func (p *Run) Payments() (all []chain.Part) {
+	for _, deal := range p.deals {
+		all = append(all, deal.order.Tx.Payments()...)
+	}
+	return all
 }
 
 // toCheck is the order of a deal for a call that sends nothing.
@@ -174,11 +168,38 @@ func (p *Run) withTimeout(ctx context.Context, step func(context.Context) error)
 // Classify makes the outcome of an error unknown if rows may be paid. Any other would tell a script that nothing was.
 func (p *Run) Classify(err error) error {
 	result := p.Result()
-	if err == nil || result.PaidRows == 0 && !p.deals[0].pending {
+	pending := p.linesOf(func(d *Deal) bool { return d.pending && d.Height == 0 })
+	if err == nil || result.PaidRows == 0 && pending == "" {
 		return err
 	}
-	return payer.AsUnknown(fmt.Errorf("%v; %d of %d rows are paid: leave those unchanged, and continue with the same name",
-		err, result.PaidRows, result.Rows))
+
+	progress := fmt.Sprintf("%d of %d rows are paid", result.PaidRows, result.Rows)
+	if pending != "" {
+		progress += ", and " + pending + " may still become final"
+	}
+	if unpaid := p.linesOf(func(d *Deal) bool { return !d.pending && d.Height == 0 }); unpaid != "" && !p.isNameless {
+		progress += " (unpaid: " + unpaid + ")"
+	}
+	return payer.AsPartlyPaid(err, progress+": leave those unchanged, and continue with the same name")
+}
+
+// linesOf lists the lines of some deals as ranges. It is "" if there are none.
+func (p *Run) linesOf(isWanted func(*Deal) bool) string {
+	var ranges []string
+	for i := 0; i < len(p.deals); i++ {
+		if !isWanted(p.deals[i]) {
+			continue
+		}
+		first := p.deals[i].FirstLine
+		for i+1 < len(p.deals) && isWanted(p.deals[i+1]) {
+			i++
+		}
+		ranges = append(ranges, fmt.Sprintf("%d to %d", first, p.deals[i].LastLine))
+	}
+	if len(ranges) == 0 {
+		return ""
+	}
+	return "lines " + strings.Join(ranges, ", ")
 }
 
 // Result is what the run has found or made final so far.

@@ -8,9 +8,11 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Transaction is the one that has used the deal's ticket, or zero.
@@ -29,10 +31,13 @@ type Execution struct {
 
 // Execution asks the nodes about the deal with an index, whose ticket must be used.
 func (o *Opened) Execution(ctx context.Context, index int) (execution Execution, _ error) {
-	nodes, deal := o.tracker.engine.Nodes(), o.Deals[index]
+	nodes, deal, file := o.tracker.engine.Nodes(), o.Deals[index], o.request.files[index]
 	err := o.tracker.timed(ctx, func(ctx context.Context) error {
-		for _, number := range o.request.ticketsOf(o.request.files[index]) {
+		for _, number := range slices.Concat(payer.TicketsOf(file), payer.TicketsOf(o.request.files[0])) {
 			ticket, err := nodes.Ticket(ctx, o.request.Sender(), number, false)
+			if tag := o.request.field().Tag; err == nil && o.request.hasField() && (settlement.Name{Tag: tag}).IsHiddenBy(ticket) {
+				ticket, err = nodes.TicketOfName(ctx, o.request.Sender(), number, tag, false)
+			}
 			if err != nil {
 				return err
 			}

@@ -80,7 +80,7 @@ func decode(text []byte) (name string, files []*approval.File, err error) {
 		if inner == nil {
 			break
 		}
-		file, err := approval.Parse(inner)
+		file, err := approval.ParseInRequest(inner) // New names it, and checks its field
 		if err != nil {
 			return "", nil, fmt.Errorf("transaction %d: %w", i+1, err)
 		}

@@ -87,22 +87,28 @@ func (o *Opened) read(ctx context.Context, cached func(chain.Hash) (Deal, bool),
 func (o *Opened) readDeals(ctx context.Context, r *reader) error {
 	t := o.tracker
 	deals := make([]Deal, len(o.request.files))
+	preread := r.prereadOf(o.request)
 	for i := range deals {
 		err := t.timed(ctx, func(ctx context.Context) (err error) {
-			deals[i], err = r.readDeal(ctx, o.request, i)
+			deals[i], err = r.readDeal(ctx, o.request, i, preread)
 			return err
 		})
 		if err != nil {
 			return payer.OrUndecided(err)
 		}
 		t.updateCache(deals[i], r.losses)
+
+		// The cancellation of a name leaves the later tickets of a nameless run unused, but no client sends those deals.
+		if first, deal := deals[0], &deals[i]; first.Status == Cancelled && deal.Height == 0 && deal.Status != Pending {
+			deal.Status, deal.Height, deal.UsedBy, deal.agreement = Cancelled, first.Height, first.UsedBy, nil
+		}
 	}
 	o.Deals = deals
 	o.sender = r.accounts[o.request.Sender()]
 	return o.mergeCopies()
 }
 
-// mergeCopies applies rule 4. A file whose ticket is used keeps the approvals of the copy that has the most.
+// mergeCopies applies rule 5. A file whose ticket is used keeps the approvals of the copy that has the most.
 func (o *Opened) mergeCopies() error {
 	all := append([]*Request{o.request.clone()}, o.copies...)
 	for i, file := range o.request.files {

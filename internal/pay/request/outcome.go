@@ -23,10 +23,11 @@ func (o *Opened) ErrFor(reader audience.Audience) error {
 }
 
 func (o *Opened) whyNotFinal(reader audience.Audience) error {
-	name := cmp.Or(o.request.name, "without a name")
+	name := o.request.name
 	if o.request.IsCancellation() {
-		name = payer.PaymentName(name)
+		name = o.request.PaymentName()
 	}
+	name = cmp.Or(name, "without a name")
 	at := slices.IndexFunc(o.Deals, func(d Deal) bool { return d.Status == o.Status })
 
 	switch {
@@ -63,7 +64,7 @@ func (o *Opened) Classify(err error) error {
 		return payer.OrUndecided(err)
 	}
 	if o.PaidRows > 0 {
-		return payer.AsUnknown(fmt.Errorf("%v; %d of %d rows are paid", err, o.PaidRows, o.Rows))
+		return payer.AsPartlyPaid(err, fmt.Sprintf("%d of %d rows are paid", o.PaidRows, o.Rows))
 	}
 
 	result := o.tracker.engine.Classify(err, payer.Subject{})

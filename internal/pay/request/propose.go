@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/node/approval"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -49,47 +47,23 @@ func ProposeRun(ctx context.Context, run *payroll.Run) (*Request, error) {
 	return proposed(planned.Name, files...)
 }
 
-// ProposeCancellation returns the request that cancels what is unpaid of another, and every ticket of its name. It uses
-// the fee and the expiry of the terms, which may be empty. If all of the other is paid, the cancellation is replaced when
-// it is opened.
+// ProposeCancellation returns the request that cancels what is unpaid of another. It uses the fee and the expiry of the
+// terms, which may be empty. If all of the other is paid, the cancellation is replaced when it is opened.
 func (t *Tracker) ProposeCancellation(ctx context.Context, r *Request, terms payer.Terms) (*Request, error) {
-	name := r.name
-	if r.files[0].Name == name { // a single file may be the first deal of a run
-		name = payer.PaymentName(name)
+	var cancellation *payer.Cancellation
+	err := t.timed(ctx, func(ctx context.Context) (err error) {
+		cancellation, err = t.engine.CancellationOf(ctx, r.name, r.files, terms)
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
-	return t.CancelName(ctx, name, r.files, terms)
+	return OfCancellation(cancellation)
 }
 
-// CancelName returns the request that uses up every ticket of a name, and those of some files of that name. There must be
-// one. The name may be "" if that file has lost it.
-func (t *Tracker) CancelName(ctx context.Context, name string, files []*approval.File, terms payer.Terms) (*Request, error) {
-	genesis, sender := files[0].Genesis, files[0].Tx.From
-	var targets []*approval.File
-	for _, other := range t.engine.NamesToCancel(sender, name) {
-		ticket, _ := chain.TicketFor(genesis, other) // none of the names is empty
-		targets = append(targets, &approval.File{Genesis: genesis, Name: other, Tx: chain.Tx{From: sender, Nonce: ticket}})
-	}
-	targets = append(targets, files...)
-
-	terms = payer.Terms{Fee: terms.Fee, Expiry: terms.Expiry, Preread: t.prereadOf(targets)}
-	var cancellations []*approval.File
-	for _, target := range targets {
-		if slices.ContainsFunc(cancellations, func(c *approval.File) bool { return c.Tx.Nonce == target.Tx.Nonce }) {
-			continue
-		}
-		var cancellation *approval.File
-		err := t.timed(ctx, func(ctx context.Context) (err error) {
-			cancellation, err = t.engine.CancellationOf(ctx, target, terms)
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-
-		cancellations = append(cancellations, cancellation)
-		terms.Expiry = payer.Expiry{Given: true, At: cancellation.Tx.ValidUntil}
-	}
-	return proposed(name, cancellations...)
+// OfCancellation returns the request for a cancellation that the engine has proposed.
+func OfCancellation(cancellation *payer.Cancellation) (*Request, error) {
+	return proposed(cancellation.Name, cancellation.Files...)
 }
 
 func proposed(name string, files ...*approval.File) (*Request, error) {
@@ -103,7 +77,7 @@ func proposed(name string, files ...*approval.File) (*Request, error) {
 // labelOf is what messages call a file that has no path.
 func labelOf(file *approval.File) string {
 	if settlement.CancelsTicket(&file.Tx) {
-		return cmp.Or(payer.PaymentName(file.Name), "the request")
+		return cmp.Or(payer.PaymentNameOf(file), "the request")
 	}
 	return cmp.Or(file.Name, "the request")
 }

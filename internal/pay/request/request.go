@@ -1,10 +1,12 @@
 package request
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"errors"
 	"slices"
 
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
@@ -17,11 +19,11 @@ const (
 	MaxRows  = MaxFiles * chain.MaxParts
 	MaxBytes = 4 << 20 // of its text
 
-	// maxCancellations leaves room for the name and the aliases of the longest run.
+	// maxCancellations leaves room for the nameless cancellation of the longest run.
 	maxCancellations = 2 * MaxFiles
 )
 
-// Request is approval files that are approved together, and sent in order. It never changes, so goroutines may share it.
+// Request is approval files that are approved and sent together. It never changes, so goroutines may share it.
 type Request struct {
 	name  string
 	files []*approval.File
@@ -76,6 +78,19 @@ func (r *Request) ID() chain.Hash { return r.id }
 
 // Name is the name from which the tickets are derived, or "" if a single file has lost it.
 func (r *Request) Name() string { return r.name }
+
+// PaymentName is the name by which people know the request: see [payer.PaymentNameOf].
+func (r *Request) PaymentName() string {
+	if r.files[0].Name != r.name {
+		return r.name
+	}
+	return payer.PaymentNameOf(r.files[0])
+}
+
+// hasField reports whether the request's transactions have the field name.
+func (r *Request) hasField() bool { return len(r.files[0].Tx.Name) > 0 }
+
+func (r *Request) field() chain.Name { return settlement.FieldOf(&r.files[0].Tx) }
 
 // Files returns copies of the approval files, in the order in which they are sent.
 func (r *Request) Files() []*approval.File { return cloneFiles(r.files) }
@@ -138,63 +153,49 @@ func (r *Request) CheckCopy(other *Request) error {
 	return nil
 }
 
-// SamePayments reports whether two requests do the same with the same tickets, whatever their fees and expiries. The
-// ticket of an alias is not the same: the chain would pay both.
+// SamePayments reports whether two requests do the same with the same tickets, whatever their fees and expiries. That
+// includes which invoices they pay again.
 func (r *Request) SamePayments(other *Request) bool {
 	same := func(a, b *approval.File) bool {
-		return a.Tx.Nonce == b.Tx.Nonce && settlement.SamePayments(&a.Tx, &b.Tx)
+		sameAgain := bytes.Equal(settlement.FieldOf(&a.Tx).Again, settlement.FieldOf(&b.Tx).Again)
+		return a.Tx.Nonce == b.Tx.Nonce && sameAgain && settlement.SamePayments(&a.Tx, &b.Tx)
 	}
-	return r.Genesis() == other.Genesis() && slices.EqualFunc(r.files, other.files, same)
+	own, others := r.field(), other.field()
+	sameName := !r.hasField() || !other.hasField() || (own.Tag == others.Tag && own.Content == others.Content)
+	return r.Genesis() == other.Genesis() && sameName && slices.EqualFunc(r.files, other.files, same)
 }
 
-// SharesName reports whether two requests have one sender, and a ticket in common. The tickets of aliases count too.
+// SharesName reports whether two requests have one sender and one name. If either is nameless, that means a ticket in
+// common.
 func (r *Request) SharesName(other *Request) bool {
 	if r.Sender() != other.Sender() {
 		return false
 	}
+	if r.hasField() && other.hasField() {
+		return r.field().Tag == other.field().Tag
+	}
 
 	own := map[uint64]bool{}
 	for _, file := range r.files {
-		for _, ticket := range r.ticketsOf(file) {
+		for _, ticket := range payer.TicketsOf(file) {
 			own[ticket] = true
 		}
 	}
 	return slices.ContainsFunc(other.files, func(file *approval.File) bool {
-		return slices.ContainsFunc(other.ticketsOf(file), func(ticket uint64) bool { return own[ticket] })
+		return slices.ContainsFunc(payer.TicketsOf(file), func(ticket uint64) bool { return own[ticket] })
 	})
 }
 
-// Competes reports whether two requests are different versions of one name, which should not wait together. A
-// cancellation competes only with other cancellations of the same ticket, since a stored one may cover just one alias.
+// Competes reports whether two requests are different versions of one name, which should not wait together. Two deals of
+// one run do not, and neither do two nameless cancellations of different tickets.
 func (r *Request) Competes(other *Request) bool {
 	if r.id == other.id || r.IsCancellation() != other.IsCancellation() || !r.SharesName(other) {
 		return false
 	}
-	return !r.IsCancellation() || slices.ContainsFunc(other.files, r.hasTicketOf)
+	areParts := r.IsCancellation() || (r.hasField() && r.field().Content == other.field().Content)
+	return !areParts || slices.ContainsFunc(other.files, r.hasTicketOf)
 }
 
 func (r *Request) hasTicketOf(file *approval.File) bool {
 	return slices.ContainsFunc(r.files, func(own *approval.File) bool { return own.Tx.Nonce == file.Tx.Nonce })
-}
-
-// ticketsOf returns the ticket of a file, followed by those of the aliases of its name.
-func (r *Request) ticketsOf(file *approval.File) []uint64 {
-	tickets := []uint64{file.Tx.Nonce}
-	if file.Name == "" {
-		return tickets
-	}
-	aliases := settlement.FileAliases(file.Name)
-	if r.inPayroll(file) {
-		aliases = settlement.DealAliases(file.Name)
-	}
-	for _, alias := range aliases {
-		ticket, _ := chain.TicketFor(file.Genesis, alias) // no alias is empty
-		tickets = append(tickets, ticket)
-	}
-	return tickets
-}
-
-// inPayroll is [payer.Terms.InPayroll] for one of the request's files.
-func (r *Request) inPayroll(file *approval.File) bool {
-	return file.Name != r.name && !r.IsCancellation()
 }

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -62,7 +63,8 @@ func (r *Request) nameInRun(i int) string {
 
 // impliedNames returns the names that follow from the request's, by their tickets.
 func (r *Request) impliedNames() map[uint64]string {
-	names := append([]string{r.name}, settlement.Aliases(r.name)...)
+	visible := settlement.VisibleName(r.name) // which releases up to 0.11.0 cancelled too
+	names := []string{r.name, visible, settlement.DealName(visible, 0)}
 	for i := range r.files {
 		names = append(names, settlement.DealName(r.name, i))
 	}
@@ -83,14 +85,35 @@ func (r *Request) isSpelling(name string) bool {
 	return settlement.VisibleName(name) == own || (isDeal && index == 0 && settlement.VisibleName(run) == own)
 }
 
-// check applies rules 1 and 5.
+// check applies rules 1, 2 and 6.
 func (r *Request) check() error {
 	for i := range r.files {
 		if err := r.checkFile(i); err != nil {
 			return fmt.Errorf("transaction %d %w", i+1, err)
 		}
 	}
-	return r.checkSums()
+	return cmp.Or(r.checkRun(), r.checkSums())
+}
+
+// checkRun refuses a request whose files have the field, and are not exactly the deals of its run. Otherwise the content
+// could cover deals that the approvers have not seen.
+func (r *Request) checkRun() error {
+	hasField := func(file *approval.File) bool { return len(file.Tx.Name) > 0 }
+	if len(r.files) == 1 && r.files[0].Name == r.name || !slices.ContainsFunc(r.files, hasField) {
+		return nil
+	}
+
+	txs := make([]*chain.Tx, len(r.files))
+	for i, file := range r.files {
+		txs[i] = &file.Tx
+	}
+	content := settlement.RunContent(txs)
+	for i, tx := range txs {
+		if field := settlement.FieldOf(tx); !settlement.IsDealOfRun(tx) || field.Content != content || field.Deals != uint64(len(txs)) {
+			return fmt.Errorf("transaction %d is not a deal of a run that has exactly the payments of this request", i+1)
+		}
+	}
+	return nil
 }
 
 // checkFile returns an error that continues the words "transaction N".
@@ -104,6 +127,8 @@ func (r *Request) checkFile(i int) error {
 		return errors.New("has another sender than the first")
 	case file.Name != "" && !settlement.IsTicketOf(file.Genesis, file.Name, file.Tx.Nonce):
 		return fmt.Errorf("does not belong to the name %q", file.Name)
+	case file.CheckField() != nil:
+		return fmt.Errorf("is damaged: %w", file.CheckField())
 	case len(r.files) == 1:
 		return nil
 	case slices.ContainsFunc(r.files[:i], hasSameTicket):

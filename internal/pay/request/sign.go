@@ -80,7 +80,6 @@ func (o *Opened) Prepare(ctx context.Context, path, name string, terms payer.Ter
 			continue
 		}
 
-		terms.InPayroll = o.request.inPayroll(file)
 		var p *payer.Proposal
 		err := o.tracker.timed(ctx, func(ctx context.Context) (err error) {
 			p, err = o.tracker.engine.Open(ctx, file, cmp.Or(path, labelOf(file)), name, terms)

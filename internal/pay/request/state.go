@@ -52,9 +52,11 @@ type Deal struct {
 	Height uint64     `json:"height,omitempty"` // of the block that used the ticket
 	UsedBy chain.Hash `json:"usedBy,omitzero"`  // the transaction that has the ticket, if it is another
 	Asset  string     `json:"asset,omitempty"`  // that a final issue has created
+	// PartlyPaid means that the file is a cancellation with the field, and that some deals of its run were paid before it.
+	PartlyPaid bool `json:"partlyPaid,omitempty"`
 
 	agreement chain.Agreement // nil if the ticket is used
-	contested bool            // another transaction may wait with its ticket, or that of an alias
+	contested bool            // another transaction may wait with its name
 }
 
 // IsOpen reports whether the request can still become final.
@@ -123,7 +125,7 @@ func (o *Opened) statusOfCancellation() string {
 }
 
 // CancelledDeals counts the deals that a cancellation is about, and those of them that were, or may have been, paid first.
-// The tickets of the name and of its aliases all stand for one deal: the payment, or the first deal of the run.
+// The tickets of NAME and NAME#1 stand for one deal. So does a cancellation with the field: see [Deal.PartlyPaid].
 func (o *Opened) CancelledDeals() (paid, all int) {
 	isPaid := map[string]bool{}
 	for i, file := range o.request.files {

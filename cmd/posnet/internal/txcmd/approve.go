@@ -21,7 +21,7 @@ func approveCommand(s *txFlags) *cobra.Command {
 		Short: "Approve a request, and send it if it has all approvals",
 		Long: `Show the transaction or the whole run in a file that --out has written, ask at a terminal, and add your approval
 to the file if it is needed. Approvals by keys that do not count any more are dropped. A complete file is sent, which needs no key.
-The command waits until it is final, unless you give --wait=false. A run is sent deal by deal, and the command waits for each.
+The command waits until it is final, unless you give --wait=false. It always waits for a run.
 
 With a link, the request is decoded on this machine, and your approval is stored at the desk. The desk sends a complete request,
 and with --wait this command does too. The token is POSNET_DESK_TOKEN, and the desk must be named by --desk or in POSNET_DESKS.
@@ -32,7 +32,8 @@ You approve for the account that lists your key; if several do, --for chooses. I
 only the other can cancel the deal, and it can wait to send it. So a deal that is valid for more than two hours is refused,
 unless --valid-until covers its expiry.
 
-With --once NAME, this machine refuses a later file for another payment under that name, so that you do not pay twice.
+In another account's deal, --once ORDER refuses the file unless the chain lets you deliver that order only once: each of your
+payments must have ORDER as its memo, and must not be marked to be paid again. In your own, the file must be the payment of that name.
 If this machine has since signed another file for the same name, the file is refused unless you give --insist.
 If a payment's file has lost its name, the sender's approvers must give it with --once.
 
@@ -75,7 +76,7 @@ func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) e
 		asked = nil
 	}
 
-	box := payer.Outbox{Dir: s.outbox, Required: s.once != ""}
+	box := payer.Outbox{Dir: s.outbox}
 	subject := payer.Named(s.once).MaybePaidElsewhere(true)
 	return connect(cmd, s.Remote, box, subject, func(ctx context.Context, out *session) error {
 		if signer != nil && s.account == "" {

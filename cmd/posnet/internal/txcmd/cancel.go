@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	requests "github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"
-	"github.com/posnet/posnet/node/settlement"
 )
 
 func cancelCommand(s *txFlags) *cobra.Command {
@@ -30,14 +29,15 @@ If one key is not enough, --out writes the cancellation to a file for 'posnet tx
 
 Where minFee is 0, an account without POS can cancel a name too, unless a node holds the payment: only a fee displaces that.
 
-A payroll is cancelled by its name until its first deal is final, and afterwards by that of its next deal, such as suppliers#2.
-The cancellation of a name usually takes two transactions, and so two fees, but it is one file or request that is approved once.
+The name of a payroll stops all its unpaid deals, with one transaction. The command says if some deals were paid first: the payroll's
+command with --dry-run then lists the unpaid rows. A payroll that a release up to 0.11.0 has begun is stopped by the name of its
+next deal, such as suppliers#2, which this command tells you. On protocol version 3, cancelling a name takes two transactions.
 
 With the file of a whole run, one approval cancels all its unpaid deals. With a link, or with --desk, the cancellation waits at that
 desk. Rows that are paid before the cancellation is final stay paid: 'posnet tx show' lists them.
 
 Exit codes:
-  0  cancelled (with --wait=false: the cancellation has begun)
+  0  cancelled, or the rest of a payroll is (with --wait=false: the cancellation has begun)
   1  not cancelled, as when the payment is final
   3  the outcome is unknown`,
 		Example: `  posnet tx cancel order-4711 --key-file alice.pem --wait
@@ -45,10 +45,8 @@ Exit codes:
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return cancelPayment(cmd, s, args[0]) },
 	}
-	uses := slices.Concat(signerFlags, sendFlags, []string{"fee", "valid-until", "ticket", "out", "desk"})
-	s.declare(cmd, flagUse{uses: uses})
-	cmd.Flag("ticket").Usage = "cancel the name even if no payment is known by it"
-	return cmd
+	cmd.Flags().BoolVar(&s.ticket, "ticket", false, "cancel the name even if no payment is known by it")
+	return s.declare(cmd, flagUse{uses: slices.Concat(signerFlags, sendFlags, []string{"fee", "valid-until", "out", "desk"})})
 }
 
 func cancelPayment(cmd *cobra.Command, s *txFlags, label string) error {
@@ -89,10 +87,10 @@ func cancelPayment(cmd *cobra.Command, s *txFlags, label string) error {
 func (s *session) cancelTarget(ctx context.Context, flags *txFlags, target payer.Target, terms payer.Terms) error {
 	terms = warningOnce(terms)
 	result := s.engine.Cancel(ctx, target, terms)
-	if result.Proposal == nil {
+	if result.Cancellation == nil {
 		return s.show(result)
 	}
-	made, err := s.tracker().CancelName(s.cmd.Context(), result.Proposal.Cancels, []*approval.File{result.Proposal.File}, terms)
+	made, err := requests.OfCancellation(result.Cancellation)
 	if err != nil {
 		return err
 	}
@@ -135,7 +133,7 @@ func (s *session) cancelAtDesk(ctx context.Context, flags *txFlags, target payer
 		return err
 	}
 	isNamed := func(r *requests.Request) bool {
-		return settlement.VisibleName(r.Name()) == settlement.VisibleName(target.Label) && !r.IsCancellation()
+		return r.Name() == target.Label && !r.IsCancellation()
 	}
 	place, err := cosign.Find(ctx, desk, s.engine.Genesis(), terms.Signer.Account, target.Label, isNamed)
 	if err != nil {

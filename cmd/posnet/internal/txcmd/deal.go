@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,11 +13,12 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/node/chain"
 )
 
 func dealCommand(s *txFlags) *cobra.Command {
-	var parts []string
+	var parts, again []string
 	var file payrollFlags
 	cmd := &cobra.Command{
 		Use:   "deal",
@@ -29,9 +31,13 @@ name such as EURB.812.3. A memo has at most 40 bytes; a payment without one has 
 and need not occur in any payment.
 
 --parts pays a payroll: a CSV file with one payment in each row, all from your account. It checks every row and the sum, and then pays deals
-of 100 rows, named NAME#1, NAME#2 and so on. It waits for each, up to --timeout. The same command continues an interrupted payroll,
-from any machine. With --out, it writes the next unpaid deal to a file. With --out and --whole, or with --desk, up to 10,000 rows
-wait as one request, which each person approves once.
+of 100 rows, named NAME#1, NAME#2 and so on: the first alone, and then the others together. --timeout limits each step. The same
+command continues an interrupted payroll, from any machine. Once it has begun, its file cannot change: cancel the name, and pay the
+unpaid rows under a new one. With --out, it writes the next unpaid deal to a file. With --out and --whole, or with --desk, up to
+10,000 rows wait as one request, which each person approves once.
+
+A memo is the number of an invoice. The chain refuses one that another name has paid to the same payee. Put the period or instalment
+into the memo of a payment that recurs, or name it with --again PAYEE,MEMO, which marks all payments of that invoice.
 
 The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
 and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.
@@ -49,23 +55,29 @@ POSNET_ASSET is the asset of a --part that is only FROM,TO,AMOUNT, and of a file
 			if file.path != "" && len(parts) > 0 {
 				return errors.New("give --part or --parts, not both")
 			}
+			invoices, err := readAgain(cmd, s, again)
+			if err != nil {
+				return err
+			}
 			if file.path != "" {
-				return payFile(cmd, s, &file)
+				return payFile(cmd, s, &file, invoices)
 			}
 			if err := file.refuseWithoutFile(cmd); err != nil {
 				return err
 			}
-			return dealOf(cmd, s, parts)
+			return dealOf(cmd, s, parts, invoices)
 		},
 	}
 	cmd.Flags().StringArrayVar(&parts, "part", nil, "a payment, as `FROM,TO,AMOUNT,ASSET[,MEMO]`; repeat the flag for each")
+	cmd.Flags().StringArrayVar(&again, "again", nil,
+		"pay the invoice `PAYEE,MEMO` although it is already paid; repeat the flag for each; needs --once")
 	file.define(cmd.Flags())
 	s.completeAssets(cmd)
 	return cmd
 }
 
 // dealOf sends the deal of the values of --part.
-func dealOf(cmd *cobra.Command, s *txFlags, texts []string) error {
+func dealOf(cmd *cobra.Command, s *txFlags, texts []string, again payroll.Invoices) error {
 	if len(texts) == 0 {
 		return errors.New("a deal needs payments: give --part FROM,TO,AMOUNT,ASSET for each, or --parts FILE")
 	}
@@ -85,7 +97,34 @@ func dealOf(cmd *cobra.Command, s *txFlags, texts []string) error {
 	if err != nil {
 		return err
 	}
-	return s.send(cmd, dealRequest(signer, parts))
+	r := dealRequest(signer, parts)
+	r.again = func(out *session, tx *chain.Tx) []byte {
+		out.noteUnmatched(again, tx.Payments())
+		return payroll.MarkAgain(tx, again.Has)
+	}
+	return s.send(cmd, r)
+}
+
+// readAgain reads the values of --again.
+func readAgain(cmd *cobra.Command, s *txFlags, values []string) (payroll.Invoices, error) {
+	if len(values) > 0 && s.once == "" {
+		return nil, payer.ErrAgainWithoutName
+	}
+	invoices, err := payroll.ParseInvoices(values, func(written string) (chain.Address, error) { return keyfile.ReadAddress(cmd, written) })
+	if err != nil {
+		return nil, fmt.Errorf("--again %w", err)
+	}
+	return invoices, nil
+}
+
+// noteUnmatched names the values of --again that mark none of some payments. That is no error: a script may keep one for
+// a rent that is not in every file, and the chain still refuses the invoice that a misspelt one was meant for.
+func (s *session) noteUnmatched(again payroll.Invoices, payments []chain.Part) {
+	for _, invoice := range again {
+		if !slices.ContainsFunc(payments, invoice.Matches) {
+			s.note(fmt.Sprintf("--again %q has no effect: no payment has that payee and memo", invoice.Written))
+		}
+	}
 }
 
 func parsePart(cmd *cobra.Command, text string) (part amounts.WrittenPart, err error) {

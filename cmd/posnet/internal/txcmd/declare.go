@@ -54,8 +54,7 @@ func (s *txFlags) declare(cmd *cobra.Command, use flagUse) *cobra.Command {
 			}
 		}
 		s.shared.VisitAll(func(f *pflag.Flag) {
-			isImplied := f.Name == "ticket" && slices.Contains(use.uses, "nonce") // a new payment needs no flag for its ticket
-			if !slices.Contains(use.uses, f.Name) && !isImplied {
+			if !slices.Contains(use.uses, f.Name) {
 				warnNoEffect(cmd, f.Name, fmt.Sprintf("on %q", cmd.CommandPath()))
 			}
 		})
@@ -100,8 +99,7 @@ func (s *txFlags) named(cmd *cobra.Command) *cobra.Command {
 func (s *txFlags) classify(cmd *cobra.Command, err error) payer.Result {
 	var names []string
 	for _, name := range flagvalue.Given(cmd.Flag("once")) {
-		names = append(names, name)
-		names = append(names, settlement.Aliases(name)...) // such as the first deal of a payroll
+		names = append(names, name, settlement.DealName(name, 0))
 	}
 
 	box := payer.Outbox{Dir: s.outbox}

@@ -38,7 +38,8 @@ type txFlags struct {
 	once          string
 	outbox        string
 	account       string // of --for
-	ticket        bool
+	ticket        bool   // of 'posnet tx cancel' and 'posnet notarise'
+	again         bool   // of a command with one payment
 	out           string
 	desk          string // the URL, checked
 
@@ -85,9 +86,8 @@ func (s *txFlags) addSignerFlags(f *pflag.FlagSet) {
 		"shell `command` that signs the file $POSNET_MESSAGE_FILE with Ed25519 and prints the signature (default: POSNET_SIGNER_COMMAND)")
 }
 
-// addApprovalFlags adds the flags for tickets and for accounts with several keys.
+// addApprovalFlags adds the flags for accounts with several keys.
 func (s *txFlags) addApprovalFlags(f *pflag.FlagSet) {
-	f.BoolVar(&s.ticket, "ticket", false, "") // only 'posnet tx cancel' uses it
 	f.StringVar(&s.account, "for", "", "`address` or key file of the account for which the key signs (default: the key's own)")
 	cli.PathVar(f, &s.out, "out", "", "send nothing, and write the signed transaction to this new `file` for 'posnet tx approve'")
 	f.Func("desk", "send nothing, and let it wait for approvals at the desk with this `URL`; needs POSNET_DESK_TOKEN, but no key",
@@ -103,6 +103,12 @@ func (s *txFlags) addApprovalFlags(f *pflag.FlagSet) {
 func (s *txFlags) withForce(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().BoolVar(&s.force, "force", false,
 		"send it even if the validators that are online would lose their quorum, which halts the chain")
+	return cmd
+}
+
+// withAgain adds --again to a command that makes one payment.
+func (s *txFlags) withAgain(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().BoolVar(&s.again, "again", false, "pay although this payee was already paid with this memo; needs --once")
 	return cmd
 }
 

@@ -7,7 +7,7 @@ never pays twice. A key file, or a name in the --address-book, can stand for an 
 
 Exit codes:
   0  final (with --wait=false, or without --once and --wait: accepted by a node)
-  1  refused, not sent or cancelled
+  1  refused, not sent or cancelled; also if the invoice is already paid
   3  the outcome is unknown: repeat the command if it has --once, or else run 'posnet tx resume --wait'
   4  it failed and can never become final: repeat the command to pay again`
 
@@ -21,7 +21,7 @@ const txExamples = `  posnet tx transfer mill.pem 420.50 --asset EURB.812.3 --on
 // flagGroups are the sections in the help of 'posnet tx' and its subcommands. A command's own flags come first.
 var flagGroups = []cli.FlagGroup{
 	{},
-	{Title: "Payment", Names: []string{"once", "wait", "memo"}},
+	{Title: "Payment", Names: []string{"once", "wait", "memo", "again"}},
 	{Title: "Account", Names: []string{"key-file", "for", "address-book", "signer", "signer-command"}},
 	{Title: "Approval", Names: []string{"desk", "out", "whole"}},
 	{Title: "Advanced", Names: []string{"fee", "valid-until", "memo-hex", "nonce", "ticket", "insist", "outbox"}},

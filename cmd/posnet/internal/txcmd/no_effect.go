@@ -30,7 +30,7 @@ func (s *txFlags) warnOfCombinations(cmd *cobra.Command) {
 	}
 
 	if cmd.Flags().Changed("parts") && !s.wait && !s.proposes() {
-		warnNoEffect(cmd, "wait", "with --parts, which waits for each deal")
+		warnNoEffect(cmd, "wait", "with --parts, which waits for all deals")
 	}
 }
 

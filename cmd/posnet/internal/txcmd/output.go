@@ -50,6 +50,9 @@ func (s *session) withEffect(sent *cli.Sent) shown {
 	return shown{Sent: sent, Effect: effect, Parties: parties}
 }
 
+// partlyPaidNote is for the cancellation of a run that has begun.
+const partlyPaidNote = "some deals of the payroll were paid first, and stay paid: its command with --dry-run lists the unpaid rows"
+
 // showSent writes a receipt.
 func showSent(w io.Writer, o shown) {
 	if o.Name != "" {
@@ -62,13 +65,18 @@ func showSent(w io.Writer, o shown) {
 	if o.Earlier {
 		cli.Row(w, "note", review.PaidEarlier(o.Time))
 	}
+	if o.PartlyPaid {
+		cli.Row(w, "note", partlyPaidNote)
+	}
 	if o.File != "" {
 		cli.Row(w, "waits in", o.File)
 	}
 
 	showEffect(w, o)
 
-	cli.Row(w, "fee", cli.POS(o.Fee))
+	if !o.Pruned {
+		cli.Row(w, "fee", cli.POS(o.Fee))
+	}
 	if o.Height > 0 {
 		cli.Row(w, "block", o.Height)
 	}

@@ -25,9 +25,10 @@ func NewQueryCommand(remote *cli.Remote) *cobra.Command {
 		Long: `Show what has become of the payment or payroll that an account has made with --once NAME. PAYER is its address or key file.
 It signs nothing, so it needs no private key.
 
-The status is unused, waiting for approval, pending, partly paid, paid, cancelled, lost or unknown. The chain knows the paid names. Only the
-paying machine knows files that wait for approval, the length of a payroll, what a recovery has lost, and names that an older
-release has paid without a ticket.
+The status is unused, waiting for approval, pending, partly paid, paid, cancelled, lost or unknown. The chain knows the paid names, also
+when their blocks are pruned, and whether the rest of a partly paid payroll is cancelled. Only the paying machine knows files that wait for
+approval, what a recovery has lost, and names that an older release has paid without a ticket. A payroll that a release up to 0.11.0 has
+begun is unknown, and the answer says how far it has come.
 
 The exit code is 0 whatever the status is.`,
 		Example: `  posnet query payment pos1… invoice-17
@@ -89,6 +90,12 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 func showName(w io.Writer, v nameView) {
 	cli.Row(w, "name", v.Name)
 	cli.Row(w, "status", v.Status)
+	if v.Reason != "" {
+		cli.Row(w, "reason", v.Reason)
+	}
+	if v.Stopped {
+		cli.Row(w, "note", "the other deals are cancelled: the payroll's command with --dry-run lists the unpaid rows")
+	}
 	if v.Time != nil {
 		cli.Row(w, "time", v.Time)
 	}
@@ -138,10 +145,14 @@ func showLossReport(w io.Writer, lost *payer.LossReport) {
 }
 
 func showPayrollReport(w io.Writer, r *payer.PayrollReport) {
-	if r.Rows > 0 {
-		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", r.PaidRows, r.Rows))
-	} else {
-		cli.Row(w, "paid", fmt.Sprintf("%d rows", r.PaidRows))
+	switch {
+	case r.PaidRows != nil && r.Rows > 0:
+		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", *r.PaidRows, r.Rows))
+	case r.PaidRows != nil:
+		cli.Row(w, "paid", fmt.Sprintf("%d rows", *r.PaidRows))
+	}
+	if r.UnpaidDeals > 0 {
+		cli.Row(w, "unpaid deals", r.UnpaidDeals)
 	}
 	if r.NextDeal != "" {
 		cli.Row(w, "next deal", fmt.Sprintf("%s is %s", r.NextDeal, r.NextStatus))

@@ -20,7 +20,8 @@ func (s *session) proposeAtDesk(ctx context.Context, flags *txFlags, order payer
 		return s.classifyProposal(flags, order.Tx.From, order.Name, err)
 	}
 	if err := s.refuseImpliedPOS(ctx, order.Tx.From); err != nil {
-		if state, _ := s.engine.TicketState(ctx, order.Tx.From, order.Name); state != payer.NamePaid && state != payer.NamePending {
+		name, unread := s.engine.Lookup(ctx, order.Tx.From, order.Name)
+		if unread != nil || (name.State() != payer.NamePaid && name.State() != payer.NamePending) {
 			return s.classifyProposal(flags, order.Tx.From, order.Name, err)
 		}
 	}

@@ -24,6 +24,8 @@ type request struct {
 	summary string
 	// prepare completes a request of protocol version 3 with what it looks up, before it is compared with an earlier one.
 	prepare func(ctx context.Context, s *session, tx *chain.Tx) error
+	// again, if set, returns the payments of the prepared transaction that are made even if their invoice is paid.
+	again func(s *session, tx *chain.Tx) []byte
 	// fill adds what depends on the chain, just before the transaction is signed; nil: nothing does. inFlight are the
 	// transactions whose outcome is unknown.
 	fill func(ctx context.Context, s *session, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error
@@ -84,9 +86,10 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 // order makes an order of a transaction and the flags, and refuses flags that contradict each other.
 func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
 	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, Terms: payer.Terms{ProposeAs: s.proposeAs()}}
+	if s.again {
+		order.Again = []byte{0}
+	}
 	switch {
-	case s.ticket && s.once == "": // its author relies on a protection that only a name gives
-		return order, errors.New("--ticket needs --once NAME, which is the name that the chain records")
 	case s.desk != "" && s.once == "":
 		return order, errors.New("--desk needs --once NAME, such as --once invoice-17: the chain then pays that name once")
 	case s.out != "" && s.once == "" && tx.Kind != chain.TxKeys:
@@ -107,6 +110,9 @@ func (r *request) addTo(order *payer.Order, s *session) {
 	s.impliesPOS = r.impliesPOS
 	if r.prepare != nil {
 		order.Prepare = func(ctx context.Context, tx *chain.Tx) error { return r.prepare(ctx, s, tx) }
+	}
+	if r.again != nil {
+		order.MarkAgain = func(tx *chain.Tx) []byte { return r.again(s, tx) }
 	}
 	if r.fill != nil {
 		order.Fill = func(ctx context.Context, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {

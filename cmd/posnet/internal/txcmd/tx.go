@@ -29,7 +29,8 @@ func NewCommand() *cobra.Command {
 	cli.AddAddressBookFlag(cmd.PersistentFlags())
 	cli.GroupFlags(cmd, flagGroups)
 
-	cli.AddGroup(cmd, "Pay", s.paying(transferCommand(s)), s.paying(dealCommand(s)), s.paying(faucetCommand(s)))
+	cli.AddGroup(cmd, "Pay",
+		s.paying(s.withAgain(transferCommand(s))), s.paying(dealCommand(s)), s.paying(s.withAgain(faucetCommand(s))))
 	cli.AddGroup(cmd, "Approve together",
 		waitingCommand(s), showCommand(s), approveCommand(s), rejectCommand(s), s.paying(keysCommand(s)))
 	cli.AddGroup(cmd, "Finish or stop a payment", resumeCommand(s), cancelCommand(s), lostCommand(s))
@@ -49,6 +50,9 @@ func transferCommand(s *txFlags) *cobra.Command {
 		Long: `Pay the asset of --asset, or else that of POSNET_ASSET. Without either, it pays POS if the account has no other
 asset, and otherwise refuses. What an asset's issuer pays is minted, and what it receives is burnt.
 The amount has at most as many decimals as the asset, and POS has six. The fee is always in POS.
+
+The memo is the invoice's number; without one, the name of --once is. The chain refuses an invoice that another name has paid to
+the same payee. Put the period or instalment into the memo of a payment that recurs, or give --again.
 
 The amount all is the balance of POS, less the fee and the cost of the account's pending transactions. It does not include stake.`,
 		Example: `  posnet tx transfer mill.pem 420.50 --asset EURB.812.3 --once invoice-15 --memo invoice-15 --key-file acme.pem --wait

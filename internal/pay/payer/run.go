@@ -1,0 +1,144 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// IsNamelessRun reports whether the run with a name has begun without the field name, so that it must end without it.
+//
+// It fails if the outbox has the name with an ordinary nonce, and for a new name that [settlement.CheckNewName] refuses or
+// that the chain cannot record. An error carries an outcome.
+func (e *Engine) IsNamelessRun(ctx context.Context, account chain.Address, name string, terms Terms) (bool, error) {
+	t, err := e.newCall(Order{Terms: terms}).openName(ctx, account, name)
+	if err != nil {
+		return false, err
+	}
+
+	s, first := t.status, t.status.otherTicket
+	switch {
+	case s.hasTaggedRecord():
+		return false, nil
+	case s.onChain.UsedBy != nil || settlement.IsTakenWithoutName(first.onChain):
+		return true, nil
+	case !first.isOnChain() && beganNameless(first.record, t.sender):
+		return true, nil
+	}
+
+	fault := needVersion4(t.sender)
+	if fault == nil && t.initialState == NameUnused {
+		fault = settlement.CheckNewName(name)
+	}
+	if fault != nil {
+		return false, t.classify(fmt.Errorf("nothing was signed: %w", fault))
+	}
+	return false, nil
+}
+
+// RecordPayroll stores that a run has begun, so that [Engine.Resume] asks whether it is finished. No payment depends on
+// the record.
+func (e *Engine) RecordPayroll(payroll outbox.Payroll) error {
+	if e.box == nil {
+		return nil
+	}
+	payroll.Genesis = e.genesis
+	return e.box.PutPayroll(&payroll)
+}
+
+// Comparison is how a deal relates to what was sent under its name, and under that of its run.
+type Comparison struct {
+	State NameState
+	// Paid is the final transaction of the deal, or nil.
+	Paid *Sent
+	// Other is a transaction that keeps the deal from being paid, or nil. It is empty if no node shows it.
+	Other *chain.Tx
+	// OtherID is the ID of Other.
+	OtherID chain.Hash
+	// OfRun means that Other has the ticket of the run's name, and not that of the deal.
+	OfRun bool
+	// HasBegun means that the chain has paid a deal of some run with the field under this name.
+	HasBegun bool
+}
+
+// Compare finds out what has become of an order with [Terms.InPayroll]. It signs and sends nothing.
+func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
+	c := e.newCall(order)
+	t, err := c.openOrder(ctx)
+	if err != nil {
+		return Comparison{State: NameUnknown}, err
+	}
+	found := Comparison{State: t.initialState}
+	name := t.status.otherTicket
+	if name != nil {
+		found.HasBegun = name.openRun != nil || name.ticketState() == NamePartlyPaid
+	}
+
+	if used := t.used(); used != nil {
+		if by, state, _ := t.compareUse(used, c.order.isFulfilledBy); by != nil && state != settlement.Final {
+			found.Other, found.OtherID, found.OfRun = by, used.Id, used != t.onChain.UsedBy
+			return found, nil
+		}
+		found.Paid, err = t.reportUsed(used, c.order.isFulfilledBy)
+		return found, err
+	}
+
+	for _, earlier := range []*chain.SignedTx{t.pending(), t.stored()} {
+		if earlier != nil && !c.order.isFulfilledBy(&earlier.Tx) {
+			found.Other, found.OtherID = &earlier.Tx, earlier.Tx.ID()
+			return found, nil
+		}
+	}
+	return found, t.refuseOtherTicket()
+}
+
+// SentDeals returns the deals of the run with a name that are final or pending, in order. It fails if no node shows one.
+func (e *Engine) SentDeals(ctx context.Context, account chain.Address, name string, hasField bool) (sent []*chain.Tx, _ error) {
+	c := e.newCall(Order{})
+	claims := make([]claim, ticketsPerRequest/2)
+	for i := range claims {
+		claims[i] = dealClaim(c.genesis, name, i, hasField)
+	}
+	reads := c.readsFor(account, claims...)
+	sender, err := reads.Account(ctx, account)
+	if err != nil {
+		return nil, err
+	}
+
+	// Each deal with the field says how many there are. The paid deals of a nameless run have no gaps.
+	for i, count := 0, len(claims); i < count || !hasField; i++ {
+		deal, err := c.readTicketStatus(ctx, reads, sender, dealClaim(c.genesis, name, i, hasField))
+		if err != nil {
+			return nil, err
+		}
+
+		switch tx := deal.transaction(); {
+		case !deal.ticketState().Taken() || deal.ticketState() == NameLost || deal.isCancellation():
+			if !hasField {
+				return sent, nil
+			}
+		case tx == nil:
+			return nil, fmt.Errorf("no node that was asked still has the deal %s", deal.name)
+		default:
+			sent = append(sent, tx)
+			count = int(min(settlement.FieldOf(tx).Deals, maxDeals))
+		}
+	}
+	return sent, nil
+}
+
+// refuseBeforeFirstDeal fails for a later deal of a run with the field until the name's record has the run's content. The
+// first deal shares its ticket with that of a nameless run of the name, so only it shows that no such run has begun.
+func (t *ticket) refuseBeforeFirstDeal(isLater bool) error {
+	if t.claim.role != roleDeal || !isLater || t.status.otherTicket.openRun != nil {
+		return nil
+	}
+	err := fmt.Errorf("%s is not sent: the first deal of its run must be final before it", t.label)
+	if t.status.ticketState() == NamePending {
+		return Undecided(err)
+	}
+	return AsRefused(err)
+}
