@@ -46,7 +46,7 @@ func (s *shelf) record(name string, state settlement.State) *Ticket {
 // putAsReleased writes a record as release 0.4.0 does: by a rename, and without the index.
 func (s *shelf) putAsReleased(t *Ticket) {
 	s.t.Helper()
-	s.must(s.writeBelow(tickets, t.file(), t))
+	s.must(s.writeBelow(tickets, map[string]any{t.file(): t}))
 }
 
 func (s *shelf) unfinishedAre(want ...string) {

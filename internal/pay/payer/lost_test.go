@@ -50,7 +50,7 @@ func (s *survivor) start() {
 	if s.begin != nil {
 		s.begin(solo)
 	} else {
-		solo.Upgrade()
+		solo.UpgradeToVersion4()
 	}
 	solo.Losses = s.losses
 	server, err := httpapi.New(solo, httpapi.Options{})

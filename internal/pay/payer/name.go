@@ -74,15 +74,16 @@ type NameStatus struct {
 // that such a name is not reported as cancelled.
 var precedence = []NameState{NamePaid, NamePartlyPaid, NameUnknown, NamePending, NameLost, NameCancelled, NameAwaitsApproval}
 
-// State says what has become of the name. A record with the name's tag decides alone.
+// State says what has become of the name. A record with the name's tag decides alone, but its cancellation does not stop
+// an ordinary nonce.
 func (s *NameStatus) State() NameState {
-	if s.hasTaggedRecord() {
+	if s.hasTaggedRecord() && (s.ticketState() != NameCancelled || !s.hasOwnEntry()) {
 		return s.ticketState()
 	}
 
 	states := []NameState{s.ticketState(), s.nonceState()}
 	switch other := s.otherTicket; {
-	case other == nil:
+	case other == nil || s.hasTaggedRecord():
 	case s.hasNamelessRun():
 		states = append(states, NameUnknown)
 	case s.role == roleSingle && other.hasTaggedRecord():

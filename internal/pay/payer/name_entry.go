@@ -21,11 +21,11 @@ func followEntry(ctx context.Context, c *call) (_ Result, decided bool) {
 		return Result{}, false // sending the entry could pay the name beside its ticket
 	}
 
-	switch isRecorded, err := c.hasTaggedRecord(ctx, c.order.Tx.From, c.order.Name); {
+	switch isOverruled, err := c.isOverruled(ctx, s); {
 	case err != nil:
-		return resultOf(nil, Undecided(err)), true
-	case isRecorded:
-		return Result{}, false // another machine has used the name, and its record decides
+		return resultOf(nil, OrUndecided(err)), true
+	case isOverruled:
+		return Result{}, false
 	}
 
 	err := c.prepare(ctx)
@@ -41,16 +41,26 @@ func followEntry(ctx context.Context, c *call) (_ Result, decided bool) {
 	return result, !p.lostNonce()
 }
 
-// hasTaggedRecord reports whether the chain has a record with the tag of a name.
-func (c *call) hasTaggedRecord(ctx context.Context, account chain.Address, name string) (bool, error) {
-	of := singleClaim(c.genesis, name)
-	reads := c.readsFor(account, of)
-	sender, err := reads.Account(ctx, account)
+// isOverruled reports whether a record with the name's tag decides in place of the entry of a status, because another
+// machine has used the name. A cancellation does not stop an ordinary nonce, so it decides only if the entry cannot pay.
+func (c *call) isOverruled(ctx context.Context, stored *NameStatus) (bool, error) {
+	of := singleClaim(c.genesis, stored.name)
+	reads := c.readsFor(stored.account, of)
+	sender, err := reads.Account(ctx, stored.account)
 	if err != nil || sender.Protocol < chain.Version4 {
 		return false, err
 	}
 	s, err := c.readTicketStatus(ctx, reads, sender, of)
-	return err == nil && s.hasTaggedRecord(), err
+	if err != nil || !s.hasTaggedRecord() || s.ticketState() != NameCancelled {
+		return err == nil && s.hasTaggedRecord(), err
+	}
+
+	found, err := c.checkEntry(ctx, stored.entry)
+	if err != nil || found.state == NamePaid || found.state == NameUnused || found.state == NameCancelled {
+		return err == nil && found.state != NamePaid, err
+	}
+	return false, AsUnknown(fmt.Errorf("the name %s is cancelled, but that does not stop transaction %s, which an earlier "+
+		"release has signed for it on this machine: run 'posnet tx cancel' here too", stored.name, stored.entry.ID))
 }
 
 // refuseEntryOfOtherAccount fails if another account may have paid the order's name with an ordinary nonce. Such a name is

@@ -55,21 +55,18 @@ func TestANamedTransferToOneselfIsRefused(t *testing.T) {
 	d.pay(order, payer.Pending)
 }
 
-func TestOnlyTheNameOfAFirstDealIsReserved(t *testing.T) {
+func TestANameThatLooksLikeADealIsAnOrdinaryName(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	for _, name := range []string{"INV-7", "INV-7#2", "Order #1", "Order", "Order#2", "Order #2", "#1"} {
+	for _, name := range []string{"INV-7#1", "INV-7", "INV-7#2", "Order", "Order#1", "Order #1", "#1"} {
+		d.nameIs(name, payer.NameUnused)
 		d.pay(d.order(name, byTicket), payer.Pending)
 		d.solo.Forge()
+		d.nameIs(name, payer.NamePaid)
 	}
 
-	d.refuses(d.order("INV-7#1", byTicket), "reserved for the first deal")
-	d.nameIs("INV-7#1", payer.NameUnused)
-	d.pay(d.order("INV-7#1", asDeal), payer.Paid)
-	for _, name := range []string{"wages#1", " wages"} {
-		if _, err := d.PayrollName(t.Context(), d.terms.Signer.Account, name, d.terms); err == nil {
-			t.Errorf("a payroll may begin as %q", name)
-		}
+	if _, err := d.IsNamelessRun(t.Context(), d.terms.Signer.Account, " wages", d.terms); err == nil {
+		t.Error("a run may begin under a name with outer white space")
 	}
 }
 
@@ -96,7 +93,7 @@ func TestAStoredNonceIsFollowedOnAChainWithoutTickets(t *testing.T) {
 	d.solo.Forge()
 
 	d.pay(d.order("old", byTicket), payer.Paid)
-	d.refuses(d.order("new", byTicket), "--upgrade 3@HEIGHT")
+	d.refuses(d.order("new", byTicket), "--upgrade 4@HEIGHT")
 }
 
 func TestAStoredNonceYieldsToTheTicketOnlyWhenItHasFailed(t *testing.T) {
@@ -164,7 +161,7 @@ func (d *desk) announceVersion3(then func()) {
 func TestANameWaitsForTheFirstBlock(t *testing.T) {
 	t.Parallel()
 	d := newDeskWithoutBlocks(t, func(g *chain.Genesis) { g.Params.MaxIdle = 1000 })
-	d.refuses(d.order("rent", byTicket), "--upgrade 3@HEIGHT")
+	d.refuses(d.order("rent", byTicket), "--upgrade 4@HEIGHT")
 
 	ctx, interrupt := context.WithCancel(patient(t.Context()))
 	d.announceVersion3(interrupt)
@@ -172,7 +169,7 @@ func TestANameWaitsForTheFirstBlock(t *testing.T) {
 		t.Errorf("without a block: got %s (%v), want unknown", result.Outcome, result.Err)
 	}
 
-	d.announceVersion3(d.solo.Upgrade)
+	d.announceVersion3(d.solo.UpgradeToVersion4)
 	if sent := d.pay(d.order("rent", byTicket), payer.Pending).Sent; !chain.IsTicket(sent.Nonce) {
 		t.Error("the name has no ticket")
 	}

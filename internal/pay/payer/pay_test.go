@@ -28,7 +28,7 @@ type desk struct {
 func newDesk(t *testing.T) *desk {
 	t.Helper()
 	d := newDeskWithoutBlocks(t)
-	d.solo.Upgrade()
+	d.solo.UpgradeToVersion4()
 	return d
 }
 

@@ -43,6 +43,7 @@ func newCompany(t *testing.T) *company {
 	t.Helper()
 	c := &company{t: t, solo: httpapitest.New(t)}
 	c.Market = c.solo.Trade()
+	c.solo.UpgradeToVersion4()
 	c.terms.Signer = &payer.Signer{Account: c.Acme.Address}
 
 	server, err := httpapi.New(c.solo, httpapi.Options{})

@@ -47,7 +47,7 @@ func TestAMemoInHexadecimalIsPaid(t *testing.T) {
 func TestAMistakeInTheRetryOfAPaidOrderIsNoRefusal(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--node", node, "--outbox", t.TempDir(), "--once", "a", "--key-file"}
 	fails(t, "open key file", append(pay, "missing.pem")...)
 	exits(t, 0, append(pay, faucet)...)
@@ -57,7 +57,7 @@ func TestAMistakeInTheRetryOfAPaidOrderIsNoRefusal(t *testing.T) {
 func TestARefusedFeeIsNotPaidByTheCorrectedCommand(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--node", node, "--outbox", t.TempDir(), "--once", "a", "--key-file", faucet}
 	fails(t, "insufficient_balance", append(pay, "--fee", "5000")...)
 	clitest.Shows(t, exits(t, 0, pay...), "0.001 POS")

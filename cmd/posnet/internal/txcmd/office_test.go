@@ -36,6 +36,13 @@ type office struct {
 
 func newOffice(t *testing.T, changes ...func(*chain.Genesis)) *office {
 	t.Helper()
+	o := newOfficeOfVersion3(t, changes...)
+	o.solo.UpgradeToVersion4()
+	return o
+}
+
+func newOfficeOfVersion3(t *testing.T, changes ...func(*chain.Genesis)) *office {
+	t.Helper()
 	o := &office{t: t, solo: httpapitest.New(t, changes...), dir: t.TempDir()}
 	o.Market = o.solo.Trade()
 	for name, party := range map[string]httpapitest.Party{

@@ -124,7 +124,7 @@ func TestARefusedStakeIsCheckedBeforeItIsSentAgain(t *testing.T) {
 	for _, hasTicket := range []bool{true, false} {
 		s := withOfflineSpare(t)
 		if hasTicket {
-			s.solo.Upgrade()
+			s.solo.UpgradeToVersion4()
 			s.disconnectSpare()
 		} else {
 			tx := chain.Tx{Kind: chain.TxStake, Nonce: 2, To: s.solo.Spare, Amount: 6 * chain.UnitsPerPOS, Fee: 1000}

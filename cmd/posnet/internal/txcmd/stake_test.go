@@ -97,7 +97,7 @@ func TestStakeIsTakenBackByWhatIsTyped(t *testing.T) {
 func TestStakeIsTakenBackOnce(t *testing.T) {
 	t.Parallel()
 	s := newStaker(t)
-	s.solo.Upgrade()
+	s.solo.UpgradeToVersion4()
 	s.by("faucet", "stake VALIDATOR 20")
 	for range 3 {
 		s.by("faucet", "unstake VALIDATOR 5 --once holidays")

@@ -21,7 +21,7 @@ func newClerk(t *testing.T) *clerk {
 	t.Helper()
 	c := &clerk{t: t, box: t.TempDir(), key: filepath.Join(t.TempDir(), "clerk.pem")}
 	c.solo, c.node, c.faucet = clitest.Served(t)
-	c.solo.Upgrade()
+	c.solo.UpgradeToVersion4()
 
 	exits(t, 0, "keys", "generate", "--out", c.key)
 	c.asOwner("keys", c.faucet, c.key, "--need", "1", "--admin", "1")

@@ -45,7 +45,7 @@ func TestTransferAllLeavesOnlyWhatPendingPaymentsNeed(t *testing.T) {
 func TestANamedTransferOfAllHappensOnce(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	transfer := transferrer(t, solo, node, faucet)
 	all := transfer("all", "--once", "close", "--fee", "1")
 	exits(t, 0, all...)
@@ -69,7 +69,7 @@ func TestANamedTransferOfAllHappensOnce(t *testing.T) {
 func TestARefusedTransferOfAllIsRepeatedWithTheBalanceOfThen(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	var refuses atomic.Bool
 	transfer := transferrer(t, solo, proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		if r.Method == http.MethodPut && refuses.Load() {

@@ -100,7 +100,7 @@ func lossy(t *testing.T, to string, on *bool) string {
 func TestAPaymentWithANameHappensOnceWhateverIsLost(t *testing.T) {
 	t.Parallel()
 	solo, direct, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	lost := true
 	node := lossy(t, direct, &lost)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir(), "--once", "order-4711"}
@@ -138,7 +138,7 @@ func unanswered(t *testing.T) string {
 func TestWithoutANodeOnlyANamedPaymentOrOneThatWasBegunMayHaveHappened(t *testing.T) {
 	t.Parallel()
 	solo, url, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	box, dead := t.TempDir(), unanswered(t)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", box, "--timeout", "10ms", "--node"}
 	fails(t, "no answer within --timeout", append(pay, dead)...)
@@ -174,7 +174,7 @@ func TestAnExpiredPaymentSaysSoByItsExitCode(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
 	args := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir(), "--once", "a", "-o", "json"}
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	solo.Forge()
 	var sent cli.Sent
 	out := exits(t, cli.ExitPayAgain, append(args, "--valid-until", "1")...)
@@ -191,7 +191,7 @@ func TestAnExpiredPaymentSaysSoByItsExitCode(t *testing.T) {
 func TestAPaymentThatWaitsIsCancelled(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	remote := []string{"--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
 	exits(t, 0, append([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote...)...)
 	exits(t, 0, append([]string{"tx", "cancel", "a"}, remote...)...)
@@ -210,7 +210,7 @@ func TestAPaymentThatWaitsIsCancelled(t *testing.T) {
 func TestACancelledPaymentIsNotMadeByWhoWaitedForIt(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	remote := []string{"--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
 	pay := append([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a", "--wait"}, remote...)
 	waited := make(chan error, 1)
@@ -235,7 +235,7 @@ func TestACancelledPaymentIsNotMadeByWhoWaitedForIt(t *testing.T) {
 func TestAPaymentThatHappenedCannotBeCancelled(t *testing.T) {
 	t.Parallel()
 	solo, direct, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	lost := true
 	node := lossy(t, direct, &lost)
 	remote := []string{"--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
@@ -257,7 +257,7 @@ func TestAPaymentThatWasSentIsKeptWhateverIsAnsweredLater(t *testing.T) {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			t.Parallel()
 			solo, direct, faucet := clitest.Served(t)
-			solo.Upgrade()
+			solo.UpgradeToVersion4()
 			var answer atomic.Int64 // -1: that of the node; 0: none
 			answer.Store(-1)
 			node := proxytest.Start(t, direct, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
@@ -304,7 +304,7 @@ func answerWith(r *http.Response, status int, body string) {
 func TestARefusalThatWasNotTheNodesIsNoReasonToPayTwice(t *testing.T) {
 	t.Parallel()
 	solo, direct, faucet := clitest.Served(t)
-	solo.Upgrade()
+	solo.UpgradeToVersion4()
 	refusals := atomic.Int64{}
 	node := between(t, direct, func(r *http.Response) error {
 		if r.Request.Method == http.MethodPut && refusals.Add(1) <= 2 {
