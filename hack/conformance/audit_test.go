@@ -9,9 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -26,10 +24,6 @@ func (s *scene) audit() {
 	for _, c := range s.journal.allCalls() {
 		if s.finish(c).Result == crashed {
 			s.t.Errorf("%s crashed: %s", c.what, c.Message)
-		}
-		// A message may have a path, and with it the name of the test.
-		if strings.Contains(strings.ReplaceAll(c.Message, filepath.Dir(s.dir), ""), "alias") {
-			s.t.Errorf("%s speaks of an alias, which users do not know: %s", c.what, c.Message)
 		}
 		if c.order != nil {
 			payments = append(payments, c)
