@@ -126,6 +126,19 @@ var storedScenarios = []scenario{
 		s.expect(s.caller().cancelTicket(o.name), refused)
 	}},
 
+	{"a cancellation by another machine does not end a stored ordinary nonce", allClients, func(s *scene) {
+		final, open := s.order("order-1"), s.order("order-2")
+		id := s.byHand(s.stored(final))
+		s.stored(open, withNonce(2))
+		s.cancelByHand(final.name)
+		s.cancelByHand(open.name)
+
+		c := s.caller()
+		s.expectPaidWith(c.pay(final), id)
+		s.expect(c.cancelTicket(final.name), refused)
+		s.expect(c.pay(open), paid, unknown)
+	}},
+
 	{"a deal does not pass a stored ordinary nonce by", allClients, func(s *scene) {
 		d := s.wages(2)
 		s.stored(order{name: d.name, to: s.payee, amount: pos, memo: d.parts[0].Memo})
