@@ -46,6 +46,29 @@ func ExampleNetwork_Pay() {
 	// paid in block 2
 }
 
+// The chain pays an invoice once, also under another name. A further payment needs a memo of its own, or Again.
+func ExampleInvoicePaidError() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	net := must(client.Connect(ctx)) // without URLs, it takes those of POSNET_NODE
+	defer net.Close()
+	tenant := loadKey("customer.pem")
+	landlord := must(chain.ParseAddress("pos13r8pf7ssfvgsljpl62s2hg3fw2afhtq8e4eenc9r5h0h6fvz4zjqm3pr89"))
+	rent := client.Payment{To: landlord, Asset: "POS", Amount: 1_500_000, Memo: "rent"}
+	must(net.Pay(ctx, tenant, "rent-january", rent, nil))
+
+	_, err := net.Pay(ctx, tenant, "rent-february", rent, nil)
+	if paid, ok := errors.AsType[*client.InvoicePaidError](err); ok {
+		fmt.Println("this invoice was paid in block", paid.Height)
+	}
+
+	rent.Memo = "rent for February"
+	fmt.Println("paid in block", must(net.Pay(ctx, tenant, "rent-february", rent, nil)).Height)
+	// Prints:
+	// this invoice was paid in block 2
+	// paid in block 3
+}
+
 // Look up a payment by its name. That needs the payer's address, but no key.
 func ExampleNetwork_Lookup() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -142,16 +165,16 @@ func ExampleNetwork_Propose() {
 
 	// The approver checks what the file pays before it signs.
 	file := must(approval.Parse(text))
-	for _, p := range file.Tx.Payments() {
-		fmt.Printf("%q: %d base units of %s\n", p.Memo, p.Amount, p.Asset)
+	for _, p := range client.PaymentsOf(file) {
+		fmt.Printf("%q: %d base units of %s, again: %t\n", p.Memo, p.Amount, p.Asset, p.Again)
 	}
 	missing := must(net.Approve(ctx, client.KeySigner(key), file, client.ApproveOptions{}))
 	if len(missing) == 0 {
 		fmt.Println("paid in block", must(net.Send(ctx, file)).Height)
 	}
 	// Prints:
-	// "invoice-17": 1500000 base units of POS
-	// "invoice-18": 2000000 base units of POS
+	// "invoice-17": 1500000 base units of POS, again: false
+	// "invoice-18": 2000000 base units of POS, again: false
 	// paid in block 2
 }
 
