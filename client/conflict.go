@@ -31,7 +31,8 @@ func usedByRunOrPayment(o *order, record *api.UsedBy) error {
 	if o.isDealOfRun() {
 		reason = fmt.Sprintf("it is a deal of %q, and that name has paid something else", o.name.Text)
 	}
-	return usedBy(record.Id, record.Height, fmt.Errorf("%w, transaction %s in block %d: %s", ErrOtherPayment, record.Id, record.Height, reason))
+	err := fmt.Errorf("%w, transaction %s in block %d: %s", ErrOtherPayment, record.Id, record.Height, reason)
+	return usedBy(record.Id, record.Height, err)
 }
 
 // otherPayment returns the error of the payment want, whose name belongs to the transaction earlier.

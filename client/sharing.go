@@ -72,7 +72,7 @@ func newSharing(node func() *client.Client) *sharing {
 	s := &sharing{node: node}
 
 	s.reads.Send = s.readAll
-	s.reads.SendsOne = func() bool { return true } // it replaces three requests
+	s.reads.SendsOne = true // it replaces three requests
 	s.reads.Patience = gatherTime
 	s.reads.AwaitsWaves = true
 	s.reads.MaxSize = maxSharedTickets

@@ -5,8 +5,8 @@
 // only a request that has not begun, so its result is never older than the call.
 //
 // Callers whose payments became final in the same block return together, and make their next calls at almost the same
-// time. Such a burst is called a wave. If its first call were sent at once, that call would take a disk sync and a
-// block for itself, and the others would have to wait for both. With [Queue.AwaitsWaves], it waits briefly for them.
+// time. Such a burst is called a wave. If its first call were sent at once, that call would take a block for
+// itself, and the others would have to wait for the next. With [Queue.AwaitsWaves], it waits briefly for them.
 package gather
 
 import (
@@ -31,10 +31,9 @@ type Queue[Key comparable, Item, Result any] struct {
 	// Send makes one request for the items of a group, and returns a result for each. ctx ends when all callers have left.
 	// It has the latest of their deadlines, if each has one.
 	Send func(ctx context.Context, key Key, items []Item) []Result
-	// SendsOne reports whether a group of only one item is passed to Send too. If it is nil or returns false, Join
-	// tells that caller to make its own request: see [Turn.Alone].
-	SendsOne func() bool
-	// Patience is for how long a group waits for a request to end. 0 is no limit, so requests overlap only if a group is full.
+	// SendsOne passes a group of only one item to Send too. Otherwise that caller makes its own request: see [Turn.Alone].
+	SendsOne bool
+	// Patience is for how long a group waits for a request to end.
 	Patience time.Duration
 	// AwaitsWaves lets a call that finds no request in flight wait for others, if calls have just shared a request.
 	AwaitsWaves bool
@@ -56,7 +55,7 @@ type group[Key comparable, Item, Result any] struct {
 	calls []*call[Item, Result] // they do not change once the group is sent
 	size  int
 	began time.Time
-	timer *time.Timer // nil: it waits without a limit, or not at all
+	timer *time.Timer // nil: it has not waited
 
 	sent    bool
 	alone   bool          // its only call makes its own request
@@ -144,7 +143,7 @@ func (q *Queue[Key, Item, Result]) add(key Key, c *call[Item, Result]) *group[Ke
 		q.awaitWave(g)
 	case q.inFlight[key] == 0:
 		q.send(g)
-	case g.timer == nil && q.Patience > 0:
+	case g.timer == nil:
 		g.timer = time.AfterFunc(q.Patience, func() { q.expire(g) })
 	}
 	return g
@@ -175,7 +174,7 @@ func (q *Queue[Key, Item, Result]) send(g *group[Key, Item, Result]) {
 	q.inFlight[g.key]++
 	g.sent = true
 	g.callers = len(g.calls)
-	g.alone = len(g.calls) == 1 && (q.SendsOne == nil || !q.SendsOne())
+	g.alone = len(g.calls) == 1 && !q.SendsOne
 	if len(g.calls) > 1 {
 		q.sharedAt = time.Now()
 	}

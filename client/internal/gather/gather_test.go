@@ -212,20 +212,6 @@ func TestALoneCallWaitsForAWaveOnlySoonAfterAGroup(t *testing.T) {
 	})
 }
 
-func TestWithoutPatienceRequestsDoNotOverlap(t *testing.T) {
-	atDesk(t, func(t *testing.T, d *desk) {
-		d.Patience = 0
-		first, second := d.join("a"), d.join("b")
-		time.Sleep(time.Hour)
-		if !second.waits() {
-			t.Fatal("a second request has begun")
-		}
-
-		first.End()
-		d.expectAlone(second)
-	})
-}
-
 func TestAFullGroupLeavesAtOnceAndExceedsNoLimit(t *testing.T) {
 	atDesk(t, func(_ *testing.T, d *desk) {
 		d.MaxItems = 3
