@@ -38,7 +38,7 @@ func (n *halfHanging) RoundTrip(r *http.Request) (*http.Response, error) {
 		final := api.BatchOutcome{Id: new(n.tx.Tx.ID()), Status: api.OutcomeFinal, Height: 1}
 		answer = api.BatchOutcomes{Height: 1, Outcomes: slices.Repeat([]api.BatchOutcome{final}, len(batch.Transactions))}
 	case strings.HasSuffix(r.URL.Path, "/tickets"):
-		answer = map[string]any{"account": map[string]any{"address": n.tx.Tx.From}, "unused": []uint64{n.tx.Tx.Nonce}}
+		answer = map[string]any{"account": map[string]any{"address": n.tx.Tx.From, "protocol": 4}, "unused": []uint64{n.tx.Tx.Nonce}}
 	default:
 		answer = map[string]any{"asset": "EURB.8.0"}
 	}

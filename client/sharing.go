@@ -111,7 +111,7 @@ func (s *sharing) readAll(ctx context.Context, key readKey, calls [][]uint64) []
 		batch, err = s.node().TicketRecords(ctx, key.account, slices.Concat(calls...))
 		return err
 	})
-	if batch == nil {
+	if batch == nil || batch.Account.Protocol < chain.Version3 { // such an answer says nothing about tickets
 		return results
 	}
 
