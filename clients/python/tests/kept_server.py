@@ -40,6 +40,9 @@ class Exchange(http.server.BaseHTTPRequestHandler):
     def do_PUT(self) -> None:
         self.do_GET()
 
+    def do_POST(self) -> None:
+        self.do_GET()
+
     def answer(self, status: int, document: Any, headers: dict[str, str] | None = None) -> None:
         """Answers as a node, or as a proxy if the document is bytes."""
         is_page = isinstance(document, bytes)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import unittest
-import urllib.parse
 from collections.abc import Callable
 from typing import Any
 
@@ -40,10 +39,6 @@ def reset(_: Exchange) -> None:
     """Closes the connection without an answer."""
 
 
-def query(path: str) -> dict[str, str]:
-    return dict(urllib.parse.parse_qsl(path.partition("?")[2]))
-
-
 def kind_of(method: str, path: str) -> str:
     route = path.partition("?")[0]
     if method == "PUT":
@@ -70,8 +65,8 @@ class SharingNode(TicketNode):
     def serve(self, exchange: Exchange) -> None:
         kind = kind_of(exchange.command, exchange.path)
         status = 200
-        if kind == "shared read":
-            document = self._unused(exchange.path)
+        if exchange.command == "POST":
+            document = self.post(json.loads(exchange.body))
         elif kind == "shared put":
             document = {
                 "height": 6,
@@ -92,14 +87,9 @@ class SharingNode(TicketNode):
     def _respond(self, exchange: Exchange) -> None:
         self.behaviours.get(kind_of(exchange.command, exchange.path), self.serve)(exchange)
 
-    def _unused(self, path: str) -> Any:
-        tickets = map(int, query(path)["tickets"].split(","))
-        account = self.read(path.partition("/tickets")[0])
-        return {"account": account, "unused": [str(ticket) for ticket in tickets if ticket not in self.tickets]}
-
     def _outcome(self, encoding: str) -> Any:
         tx = Transaction.decode(cbor.encode(cbor.decode(bytes.fromhex(encoding))[0]))
         status, alone = self.on_put(tx)
-        if status != 200:
-            return {"id": tx.id, "status": "refused", **alone["error"]}
+        if status != 200 or alone["status"] == "replaced":
+            return {"id": tx.id, "status": "refused", **alone.get("error", {"code": "bad_nonce"})}
         return {"id": tx.id, "status": alone["status"], **({"height": 6} if alone["status"] == "final" else {})}

@@ -47,6 +47,7 @@ class Arguments(unittest.TestCase):
 
         def net():
             node.tickets.clear()
+            node.invoices.clear()
             return posnet.connect(node.url)
 
         def pay(key=KEY, name="a", **options):
@@ -66,6 +67,8 @@ class Arguments(unittest.TestCase):
             ("amount", "", lambda v: pay(amount=v)),
             ("asset", "", lambda v: pay(asset=v)),
             ("memo", "empty bytes column", lambda v: pay(memo=v)),
+            ("again", "bool", lambda v: pay(again=v)),
+            ("again", "bool", lambda v: deal(again=v)),
             ("outbox", "none", lambda v: pay(outbox=v)),
             ("account", "none", lambda v: pay(account=v)),
             ("timeout", "none decimal float", lambda v: pay(timeout=v)),

@@ -8,17 +8,17 @@ import posnet
 from posnet import ApprovalFile, Part, Transaction, cbor, keys
 from posnet.approvals import check_expiry
 from posnet.assets import asset_number
-from posnet.cancellations import without_pos
+from posnet.cancellations import cancels_ticket, without_pos
 from posnet.deadline import Deadline
 from posnet.deals import Intent
 from posnet.nonces import Verdict, judge
 from posnet.outcomes import Holder, Outcome
 from posnet.parts import same_payments, weight_of
-from posnet.tickets import cancels_ticket, parse_used_by, ticket_for
+from posnet.tickets import parse_used_by
 from posnet.transactions import Signed
 
 from .fixtures import CLIENT, GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS, key_of, row
-from .ticket_node import TicketNode
+from .ticket_node import TicketNode, ticket_of
 
 APPROVED = VECTORS["approvedTransactions"]
 KEYS = {v["address"]: key_of(v["seedOf"]) for v in VECTORS["testKeys"]}
@@ -28,13 +28,14 @@ BOLTS = Part(SENDER, 5, "BOLT.815.0", "bolts", RECIPIENT)
 
 
 def deal(*parts: Part) -> Transaction:
-    return Intent.deal("an exchange", SENDER, parts, "trade-1").on_chain(GENESIS).want
+    """Returns a nameless deal."""
+    return replace(Intent.deal("an exchange", SENDER, parts, "trade-1").want, nonce=ticket_of("an exchange"))
 
 
 class Deals(unittest.TestCase):
     def test_tickets_and_the_numbers_of_assets_are_those_of_the_vectors(self) -> None:
         for v in VECTORS["tickets"]:
-            self.assertEqual(ticket_for(GENESIS, v["name"]), int(v["ticket"]))
+            self.assertEqual(ticket_of(v["name"]), int(v["ticket"]))
         for v in VECTORS["assets"]:
             self.assertEqual(asset_number(v["asset"]), int(v["number"]))
         for v in VECTORS["badAssets"]:
@@ -99,8 +100,8 @@ class Deals(unittest.TestCase):
     def test_the_transaction_of_a_ticket_counts_only_if_it_matches_the_record(self) -> None:
         tx = deal(EUROS)
         record = {"id": tx.id, "height": 6}
-        self.assertEqual(parse_used_by(tx, {**record, "transaction": row(tx)}).tx, tx)
-        self.assertIsNone(parse_used_by(tx, {**record, "transaction": row(replace(tx, memo=b""))}).tx)
+        self.assertEqual(parse_used_by(SENDER, tx.nonce, {**record, "transaction": row(tx)}).tx, tx)
+        self.assertIsNone(parse_used_by(SENDER, tx.nonce, {**record, "transaction": row(replace(tx, memo=b""))}).tx)
 
     def test_a_change_of_keys_needs_the_old_and_the_new_keys_and_has_no_parts(self) -> None:
         net = posnet.connect(TicketNode(self).url)

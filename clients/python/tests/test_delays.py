@@ -9,14 +9,14 @@ from unittest import mock
 import posnet
 from posnet.memos import escape
 
-from . import test_names
+from .scene import PAYMENT, Scene
 from .threads import PATIENCE
 from .ticket_node import named
 
 MISSING = "it waits for transactions of the same account that are missing, with nonce 1, 2, 3, 4, 5 and 2 more"
 
 
-class Delays(test_names.Scene):
+class Delays(Scene):
     def assert_reason(self, reason: str, call: Any, **options: Any) -> None:
         with self.deadline_by_hand(), self.assertRaises(posnet.OutcomeUnknown) as caught:
             call("wages", timeout=PATIENCE, **options)
@@ -39,8 +39,8 @@ class Delays(test_names.Scene):
                 reasons.append({"delay": text, "missingNonces": [1, 2, 3, 4, 5, 6, 7]})
                 self.assert_reason(f"{escape(text[:500])}; {MISSING}: send them first", call)
 
-    def test_a_wait_for_an_alias_has_the_reason_in_the_status(self) -> None:
-        self.node.hold(named("wages#1", test_names.PAYMENT))
+    def test_a_wait_for_another_machine_has_the_reason_in_the_status(self) -> None:
+        self.node.hold(named("wages", PAYMENT))
         read = self.node.read
 
         def read_with(status: Any, path: str) -> Any:

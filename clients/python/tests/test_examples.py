@@ -1,5 +1,6 @@
 """The example of README.md, on a real node. The tests of cmd/posnet run shop.py."""
 
+import functools
 import json
 import os
 import re
@@ -41,15 +42,21 @@ class Examples(unittest.TestCase):
         for output in [run.communicate(timeout=PATIENCE)[0] for run in runs]:
             self.assertRegex(output, r"\Apaid in block \d+\nreceived 12\.5 for order-5003\n\Z")
 
-    def test_a_transaction_whose_write_failed_is_not_sent(self) -> None:
-        class Unflushed(posnet.SQLiteOutbox):
-            def put(self, name: str, signed: str, old: "str | None") -> None:
-                super().put(name, signed, old)
-                raise OSError("no space left on device")
-
+    def test_a_real_node_pays_each_name_and_each_invoice_once(self) -> None:
         net = posnet.connect(self.url, timeout=PATIENCE)
+        self.addCleanup(net.close)
         customer = posnet.load_key(self.faucet)
-        outbox = Unflushed(":memory:")
-        self.addCleanup(outbox.close)
-        with self.assertRaisesRegex(posnet.OutcomeUnknown, "no space"):
-            net.pay(customer, "order", to=OTHER, asset="POS", amount=5, outbox=outbox)
+        rent = functools.partial(net.pay, customer, to=OTHER, asset="POS", amount=5, memo="rent")
+        january = rent("january")
+        self.assertEqual(rent("january"), january)
+
+        parts = [posnet.Part(OTHER, 6, "POS", "Rent")]
+        for call in (lambda: rent("february"), lambda: net.propose(posnet.address_of(customer), "february", parts)):
+            with self.assertRaises(posnet.InvoicePaid) as caught:
+                call()
+            self.assertEqual((caught.exception.id, caught.exception.amount), (january.id, 5))
+
+        rent("february", again=True)
+        net.cancel(customer, "march")
+        self.assertRaises(posnet.Cancelled, rent, "march", again=True)
+        self.assertEqual(net.account(OTHER).balance, 10)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pickle
 import threading
+from dataclasses import replace
 
 import posnet
 from posnet.deadline import Deadline
@@ -12,8 +13,8 @@ from posnet.shared_requests import Submission
 
 from . import test_sharing
 from .fixtures import SENDER
+from .scene import PARTS, PAYMENT
 from .sharing_node import ASSET, SharingNode, page, reset
-from .test_names import PAYMENT
 from .ticket_node import named
 
 LOSS = {"recovery": "cd" * 32, "firstHeight": 4, "emptyUntil": 9}
@@ -104,11 +105,28 @@ class Losses(test_sharing.Scene):
         self.payment("second", asset=ASSET)()
         self.assertEqual(len(self.old.paths("assets")), 2)
 
+    def test_a_loss_makes_the_connection_forget_the_chain(self) -> None:
+        self.payment("first")()
+        self.old.headers = self.node.headers = RECOVERED
+        self.old.protocol = 3
+        self.net.losses()
+
+        self.assertRaisesRegex(posnet.Refused, "version 4", self.payment("second"))
+        self.assertEqual(len(self.old.paths("put")), 1)
+
+    def test_an_invoice_whose_payment_is_lost_is_not_refused(self) -> None:
+        for call in (lambda: self.payment("rent")(), lambda: self.net.propose(SENDER, "rent", PARTS)):
+            self.old.headers = self.node.headers = {}
+            self.connect(self.old, self.node)
+            find_stale_nodes(self.net._nodes, Deadline(None))
+            self.old.use(named("january", replace(PAYMENT, memo=b"rent")))
+            self.node.headers = RECOVERED
+            call()
+
     def test_a_batch_of_a_node_that_is_not_synced_makes_no_payment_final(self) -> None:
         self.old.headers = UNSYNCED
         deadline = Deadline(None)
-        signed = test_sharing.SIGNED
-        submission = Submission(signed.tx, signed.encode().hex(), deadline)
+        submission = Submission(test_sharing.SIGNED, deadline)
 
         [report] = self.sharing._requests.submit([submission], deadline)
         self.assertEqual((report.outcome, report.may_have_accepted), (None, True))

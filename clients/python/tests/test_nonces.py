@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
-import types
 from dataclasses import replace
 from typing import Any
 from unittest import mock
 
 import posnet
 from posnet import Transaction
-from posnet.deadline import Deadline
-from posnet.tickets import ticket_for
-from posnet.transactions import Signed
 
-from .fixtures import GENESIS, KEY, final, row
-from .test_names import CANCELLATION, PARTS, PAYMENT, Scene
-from .ticket_node import named
+from .fixtures import KEY, final, row
+from .scene import CANCELLATION, PARTS, PAYMENT, Scene
+from .ticket_node import named, ticket_of
 
 STORED = replace(PAYMENT, nonce=3)
 EQUAL = replace(STORED, valid_until=STORED.valid_until + 1)
-TICKET = ticket_for(GENESIS, "a")
+TICKET = ticket_of("a")
 EXPIRED = 200, {"id": STORED.id, "status": "expired", "height": 6}
 
 
@@ -28,17 +24,13 @@ def replaced(by: Transaction) -> tuple[int, Any]:
 
 
 class StoredNonces(Scene):
-    def setUp(self) -> None:
-        super().setUp()
-        patch = mock.patch.object(Deadline, "sleep")
-        patch.start()
-        self.addCleanup(patch.stop)
-
     def answer(self, *answers: tuple[int, Any], name: str = "a") -> None:
         """Begins with a new outbox. The node gives these answers to its transaction, and repeats the last."""
-        self.outbox = self.storing(self.new_outbox(), name, STORED)
+        self.outbox = self.outbox_with(name, STORED)
         self.node.sent.clear()
         self.node.tickets.clear()
+        self.node.invoices.clear()
+        self.connect(knowing_chain=True)
 
         def on_put(tx: Transaction) -> tuple[int, Any]:
             return answers[min(len(self.node.sent), len(answers)) - 1] if tx == STORED else self.node.finalize(tx)
@@ -50,7 +42,7 @@ class StoredNonces(Scene):
 
     def test_a_paid_one_is_reported_on_every_path_and_protocol(self) -> None:
         self.answer(final(STORED))
-        for self.node.protocol in (2, 3):
+        for self.node.protocol in (2, 3, 4):
             for paid in (self.pay("a", outbox=self.outbox), self.net.pay_deal(KEY, "a", PARTS, outbox=self.outbox)):
                 self.assertEqual((paid.id, paid.earlier), (STORED.id, True))
             self.assert_code("other_payment", self.net.pay_deal, KEY, "a", PARTS * 2, outbox=self.outbox)
@@ -60,8 +52,8 @@ class StoredNonces(Scene):
         for name, answer in [("a", EXPIRED), ("a", replaced(replace(STORED, amount=6))), ("a\r", EXPIRED)]:
             self.answer(answer, name=name)
             paid = self.pay(name, outbox=self.outbox)
-            self.assertEqual(self.nonces(), [3, ticket_for(GENESIS, name)])
-            self.assertEqual(Signed.parse(self.outbox.get(name)).tx.id, paid.id)
+            self.assertEqual(self.nonces(), [3, ticket_of(name)])
+            self.assertEqual((self.node.sent[1].id, bool(self.node.sent[1].name)), (paid.id, True))
 
     def test_any_other_answer_leaves_the_ticket_unused(self) -> None:
         for code, answer in [
@@ -91,16 +83,20 @@ class StoredNonces(Scene):
         with mock.patch("posnet.nonces.outdates", side_effect=[True, False]):
             self.assertEqual(self.pay("a", outbox=self.outbox).id, STORED.id)
 
-    def test_a_failed_one_gives_way_to_a_ticket_that_another_machine_has_used(self) -> None:
+    def test_the_record_of_a_payment_decides_without_it(self) -> None:
         self.answer(EXPIRED)
         paid = self.node.use(named("a", PAYMENT))
-        self.assertEqual((self.pay("a", outbox=self.outbox).id, self.nonces()), (paid.id, [3]))
+        self.assertEqual((self.pay("a", outbox=self.outbox).id, self.nonces()), (paid.id, []))
 
-    def test_nothing_is_sent_if_the_outbox_keeps_the_failed_one(self) -> None:
-        self.answer(EXPIRED)
-        forgetful = types.SimpleNamespace(get=self.outbox.get, put=lambda *_: None)
-        self.assert_code("outbox_failed", self.pay, "a", outbox=forgetful)
-        self.assertEqual(self.nonces(), [3])
+    def test_the_record_of_a_cancellation_counts_only_if_it_has_failed(self) -> None:
+        self.answer(final(STORED))
+        self.node.use(named("a", CANCELLATION))
+        self.assert_code("not_known", self.pay, "a", outbox=self.outbox)
+        self.assertEqual(self.nonces(), [])
+
+        self.node.account = {"nonce": 3}
+        self.assertEqual(self.pay("a", outbox=self.outbox).id, STORED.id)
+        self.assert_code("already_paid", self.net.cancel, KEY, "a", outbox=self.outbox)
 
     def test_a_cancellation_neither_sends_an_open_one_nor_passes_it_by(self) -> None:
         self.answer(final(STORED))

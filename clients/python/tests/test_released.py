@@ -14,11 +14,10 @@ from typing import Any
 from cryptography.hazmat.primitives import serialization
 
 import posnet
-from posnet.tickets import ticket_for
 from posnet.transactions import Signed
 
-from .fixtures import CLIENT, GENESIS, KEY, RECIPIENT, SENDER, directory, final, row
-from .ticket_node import TicketNode
+from .fixtures import CLIENT, GENESIS, KEY, RECIPIENT, directory, final, row
+from .ticket_node import TicketNode, ticket_of
 
 REFUSAL = 422, {"error": {"code": "insufficient_balance", "message": "too little"}}
 
@@ -42,10 +41,10 @@ class Released(unittest.TestCase):
         self.addCleanup(net.close)
         return net
 
-    def pay(self, name: str, key: Any = KEY) -> str:
+    def pay(self, name: str) -> str:
         net = self.connect()
         outbox = posnet.SQLiteOutbox(self.db)
-        return net.pay(key, name, to=RECIPIENT, amount=1_500_000, asset="POS", memo="café", outbox=outbox).id
+        return net.pay(KEY, name, to=RECIPIENT, amount=1_500_000, asset="POS", memo="café", outbox=outbox).id
 
     def stored(self, name: str) -> posnet.Transaction:
         return posnet.Transaction.from_json(json.loads(posnet.SQLiteOutbox(self.db).get(name))["tx"])
@@ -79,23 +78,22 @@ class Released(unittest.TestCase):
             self.assertEqual(outbox.get("invoice-17"), deal)
             self.assertEqual(outbox.name_of(replaced.id), "invoice-17")
 
-    def test_a_new_row_has_the_released_form(self) -> None:
-        self.pay("order-3", posnet.Signer(SENDER, KEY.sign))
-        old, new = (json.loads(posnet.SQLiteOutbox(self.db).get(name)) for name in ("order-1", "order-3"))
-
-        self.assertEqual(new.keys(), old.keys())
-        self.assertEqual({k: type(v) for k, v in new["tx"].items()}, {k: type(v) for k, v in old["tx"].items()})
+    def test_a_new_payment_is_not_stored(self) -> None:
+        before = set(self.db.iterdump())
+        self.pay("order-3")
+        self.assertEqual(set(self.db.iterdump()), before)
 
     def test_an_equal_payment_in_a_released_row_is_known_to_be_separate(self) -> None:
         other = self.stored("order-1")
         equal = replace(other, valid_until=other.valid_until + 1)
-        posnet.SQLiteOutbox(self.db).put("order-3", Signed.of(equal, KEY.sign(equal.message(GENESIS))).text, None)
+        signed = Signed.of(equal, KEY.sign(equal.message(GENESIS)))
+        self.db.execute("INSERT INTO outbox VALUES ('order-3', ?)", [signed.text])
         self.node.on_put = lambda tx: (
             (200, {"id": tx.id, "status": "replaced", "height": 6, "by": row(other)}) if tx.nonce == 1 else final(tx)
         )
 
-        self.assertEqual(self.pay("order-3"), self.stored("order-3").id)
-        self.assertEqual([tx.nonce for tx in self.node.sent], [1, ticket_for(GENESIS, "order-3")])
+        self.assertEqual(self.pay("order-3"), self.node.sent[-1].id)
+        self.assertEqual([tx.nonce for tx in self.node.sent], [1, ticket_of("order-3")])
 
     def test_a_damaged_row_makes_the_outcome_unknown(self) -> None:
         signed = posnet.SQLiteOutbox(self.db).get("order-1")
@@ -119,12 +117,6 @@ class Released(unittest.TestCase):
         self.node.on_put = lambda _: REFUSAL
         self.assertEqual(self.command("order-3").returncode, 1)
         self.assertEqual(self.command("order-2").returncode, 3)
-
-    def test_nothing_is_sent_that_a_rollback_could_forget(self) -> None:
-        self.db.execute("BEGIN")
-        with self.assertRaises(posnet.Refused):
-            self.pay("order-3")
-        self.assertEqual(self.node.sent, [])
 
     def test_two_followers_resume_at_the_stored_cursor_and_yield_each_payment_once(self) -> None:
         payments = [replace(self.stored("order-1"), nonce=height) for height in (7, 8, 9)]

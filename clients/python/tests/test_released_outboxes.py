@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import contextlib
 import json
-import logging
 import sqlite3
 import unittest
 
 import posnet
-from posnet.tickets import ticket_for
 
-from .fixtures import CLIENT, GENESIS, KEY, RECIPIENT, SENDER, directory
-from .ticket_node import TicketNode
+from .fixtures import CLIENT, KEY, RECIPIENT, SENDER, directory
+from .ticket_node import TicketNode, ticket_of
 
 PAID, PENDING = "Invoice 1", "invoice-2"
 
@@ -42,10 +40,6 @@ OUTBOXES = {
 
 
 class ReleasedOutboxes(unittest.TestCase):
-    def setUp(self) -> None:
-        logging.disable(logging.WARNING)  # a TicketNode answers no shared requests
-        self.addCleanup(logging.disable, logging.NOTSET)
-
     def open(self, dump: str) -> posnet.SQLiteOutbox:
         path = directory(self) / "posnet.db"
         with contextlib.closing(sqlite3.connect(path)) as db:
@@ -82,4 +76,4 @@ class ReleasedOutboxes(unittest.TestCase):
             node = TicketNode(self)
             with self.subTest(dump), posnet.connect(node.url) as net:
                 net.pay(KEY, "invoice-3", to=RECIPIENT, amount=9, asset="POS", outbox=self.open(dump))
-                self.assertEqual([tx.nonce for tx in node.sent], [ticket_for(GENESIS, "invoice-3")])
+                self.assertEqual([tx.nonce for tx in node.sent], [ticket_of("invoice-3")])

@@ -18,14 +18,13 @@ from posnet import Transaction, confirmed_assets, delivery, keys, shared_request
 from posnet.deadline import Deadline
 from posnet.gathering import Gatherer
 from posnet.shared_requests import Submission
-from posnet.tickets import ticket_for
 from posnet.transactions import Approval, Signed
 
-from .fixtures import GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS, directory
-from .sharing_node import ASSET, SharingNode, error, page, query, reset
-from .test_names import CANCELLATION, PAYMENT, REFUSAL
+from .fixtures import GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS
+from .scene import CANCELLATION, PAYMENT, REFUSAL
+from .sharing_node import ASSET, SharingNode, error, page, reset
 from .threads import PATIENCE, Arrivals, ending, start
-from .ticket_node import named
+from .ticket_node import named, query, ticket_of
 
 SIGNED = keys.sign(KEY, named("other", PAYMENT), GENESIS, Deadline(None))
 _PAGES = [200, 400, 403, 405, 413, 414, 501]  # statuses of a proxy that does not pass a route on
@@ -47,6 +46,7 @@ class Scene(unittest.TestCase):
             mock.patch.object(shared_requests, "_BUSY", 0),
             mock.patch.object(shared_requests, "_LONGEST_REPETITION", 0),
             mock.patch("posnet.nodes._SPARE_WAIT", PATIENCE),
+            mock.patch("posnet.first_calls._LONGEST_WAIT", PATIENCE),
             mock.patch.object(throttle, "_DEFAULT_BACKOFF", 0),
         ]:
             patch.start()
@@ -61,6 +61,7 @@ class Scene(unittest.TestCase):
         for node in nodes:
             node.server.exchanges.clear()
             node.tickets.clear()
+            node.invoices.clear()
 
     def payment(self, name: str, **options: Any) -> Callable[[], Any]:
         return functools.partial(self.net.pay, KEY, name, **{"to": RECIPIENT, "amount": 5, "asset": "POS", **options})
@@ -68,10 +69,12 @@ class Scene(unittest.TestCase):
     @contextlib.contextmanager
     def reading(self, count: int) -> Iterator[None]:
         """Keeps a read in flight until this many calls wait for it."""
-        self.sharing.has_tickets = False  # or this read would be sent, and end
-        with self.sharing.read(SENDER, [1], Deadline(None)):
+        queue = Gatherer(functools.partial(self.sharing._requests.read, SENDER), 256)
+        self.sharing._queues.get().reads[SENDER] = queue
+        with queue.join([1], 1, Deadline(None)):  # it is not sent, because it is alone
+            queue._sends_one = lambda: True
             yield
-            self.arrivals.expect(self.sharing._queues.get().reads[SENDER], count)
+            self.arrivals.expect(queue, count)
 
     @contextlib.contextmanager
     def submitting(self, count: int) -> Iterator[None]:
@@ -80,11 +83,17 @@ class Scene(unittest.TestCase):
             self.arrivals.expect(self.sharing._queues.get().submissions, count)
 
     def together(self, *calls: Callable[[], Any], submitting: int | None = None) -> list[str]:
-        """Runs calls that read as one group, of which some submit as one group. Returns "paid" or an error's code."""
-        with self.submitting(len(calls) if submitting is None else submitting), self.reading(len(calls)):
+        """Runs calls of which some submit as one group. Returns "paid" or an error's code for each."""
+        with self.submitting(len(calls) if submitting is None else submitting):
             running = [start(call) for call in calls]
         self.endings = [ending(call) for call in running]
         return ["paid" if isinstance(e, posnet.Receipt) else getattr(e, "code", repr(e)) for e in self.endings]
+
+    def look_up(self, *names: str) -> list[str]:
+        """Returns the statuses of names that are read as one group."""
+        with self.reading(len(names)):
+            running = [start(self.net.lookup, SENDER, name) for name in names]
+        return [ending(call).status for call in running]
 
     def pair(self, **options: Any) -> list[str]:
         return self.together(self.payment("a"), self.payment("b"), **options)
@@ -102,20 +111,9 @@ class Requests(Scene):
             approvals = tuple(Approval(a["account"], a["key"], a["signature"]) for a in v["approvals"])
             self.assertEqual(Signed.approved(Transaction.from_json(v["tx"]), approvals).encode().hex(), v["signed"])
 
-    def test_the_first_lone_payment_makes_its_own_requests(self) -> None:
-        self.payment("a")()
-        self.assertEqual(self.counts("accounts", "ticket", "put", "shared read", "shared put"), [1, 2, 1, 0, 0])
-
-    def test_a_later_lone_payment_takes_two_requests(self) -> None:
-        outbox = posnet.SQLiteOutbox(":memory:")
-        self.addCleanup(outbox.close)
-        self.payment("a")()
-
-        for name, options in {"b": {}, "c": {"outbox": outbox}}.items():
-            self.node.server.exchanges.clear()
-            self.payment(name, **options)()
-            self.assertEqual((len(self.node.server.exchanges), self.counts("shared read", "put")), (2, [1, 1]))
-            self.assertIn("wait", query(self.node.paths("put")[0]))
+    def test_the_first_calls_of_a_connection_share_one_read(self) -> None:
+        self.assertEqual(self.together(*map(self.payment, "abcdefgh")), ["paid"] * 8)
+        self.assertEqual((self.counts("shared read", "shared put"), len(self.node.server.exchanges)), ([1, 1], 2))
 
     def test_only_a_refusal_with_x_losses_is_a_proof(self) -> None:
         self.node.on_put = lambda _: REFUSAL
@@ -126,18 +124,16 @@ class Requests(Scene):
 
     def test_a_lone_payment_uses_the_shared_submission_only_shortly_after_a_group(self) -> None:
         with mock.patch.object(shared_requests, "_BUSY", PATIENCE):
-            with self.reading(2):
-                running = [start(self.payment(name)) for name in "ab"]
-            self.assertEqual([type(ending(call)) for call in running], [posnet.Receipt] * 2)
+            self.assertEqual(self.pair(), ["paid"] * 2)
 
             busy_until = self.sharing._requests._busy_until
             self.node.server.exchanges.clear()
             self.payment("c")()
-        self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [0, 0, 1, 1])
+        self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [0, 0, 0, 1])
 
         busy_until.__init__(0)
         self.payment("d")()
-        self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [0, 1, 2, 1])
+        self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [0, 1, 0, 1])
 
     def test_a_payment_waits_for_a_wave_only_after_a_group_and_beside_another_call(self) -> None:
         def waves_of(name: str) -> int:
@@ -148,30 +144,22 @@ class Requests(Scene):
         with self.sharing.read(OTHER, [1], Deadline(None)):
             self.assertEqual(waves_of("before a group"), 0)
             self.sharing._requests._busy_until = Deadline(None)
-            self.assertEqual(waves_of("after a group"), 2)
+            self.assertEqual(waves_of("after a group"), 1)
         self.assertEqual(waves_of("alone"), 0)
 
-    def test_payments_deals_and_cancellations_share_one_read_and_one_submission(self) -> None:
+    def test_payments_deals_and_cancellations_share_one_submission(self) -> None:
         deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(to, 1, "POS") for to in (RECIPIENT, OTHER)])
         cancel = functools.partial(self.net.cancel, KEY, "c")
-        with mock.patch.object(shared_requests, "_BUSY", PATIENCE):
-            self.assertEqual(self.together(self.payment("a"), deal, cancel), ["paid", "paid", "None"])
+        self.assertEqual(self.together(self.payment("a"), deal, cancel), ["paid", "paid", "None"])
 
-        # The cancellation then reads its record, in two requests at this node, and takes two more for its alias.
-        self.assertEqual(self.counts("shared read", "shared put"), [1 + 2, 1 + 1])
-        self.assertEqual(len(self.node.server.exchanges), 2 + 4)
-        asked = query(self.node.paths("shared read")[0])["tickets"].split(",")
-        self.assertCountEqual(asked, [str(ticket_for(GENESIS, name + end)) for name in "abc" for end in ("", "#1")])
-        used = self.node.tickets[ticket_for(GENESIS, "a")]["usedBy"]
+        self.assertEqual(self.counts("shared put", "put"), [1, 0])
+        used = self.node.tickets[ticket_of("a")]["usedBy"]
         self.assertEqual((self.endings[0], self.endings[0].earlier), (posnet.Receipt(used["id"], 6), False))
 
-    def test_payments_with_an_outbox_share_too_and_are_stored_before_they_are_sent(self) -> None:
-        outbox = posnet.SQLiteOutbox(directory(self) / "posnet.db")
-        self.addCleanup(outbox.close)
-        self.node.on_put = lambda tx: self.node.finalize(tx) if outbox.get(tx.memo.decode()) else REFUSAL
-
-        calls = [self.payment(name, memo=name, outbox=outbox) for name in "abc"]
-        self.assertEqual((self.together(*calls), len(self.node.server.exchanges)), (["paid"] * 3, 2))
+    def test_repeated_payments_submit_nothing_alone(self) -> None:
+        self.pair()
+        self.assertEqual(self.pair(), ["paid"] * 2)
+        self.assertEqual(([each.earlier for each in self.endings], self.counts("put")), ([True] * 2, [0]))
 
     def test_a_request_has_at_most_256_tickets_and_500_transactions_or_512_kib(self) -> None:
         with self.sharing.read(SENDER, [1], Deadline(None)):
@@ -190,7 +178,7 @@ class Requests(Scene):
     def test_the_wait_is_half_of_the_shortest_time_but_long_enough_not_to_spin(self) -> None:
         for shortest, expected in [(60, "2000ms"), (1, "500ms"), (0.001, "250ms")]:
             times = [mock.Mock(remaining=lambda seconds=seconds: seconds) for seconds in (shortest, 60)]
-            group = [Submission(SIGNED.tx, SIGNED.encode().hex(), deadline) for deadline in times]
+            group = [Submission(SIGNED, deadline) for deadline in times]
             self.sharing._requests.submit(group, Deadline(None))
             self.assertEqual(query(self.node.paths("shared put")[-1])["timeout"], expected)
 
@@ -198,38 +186,32 @@ class Requests(Scene):
         done = threading.Event()
         self.addCleanup(done.set)
         signer = posnet.Signer(SENDER, lambda message: done.wait(PATIENCE) and KEY.sign(message))
-        with self.reading(2):
-            slow = start(self.net.pay, signer, "slow", to=RECIPIENT, amount=5, asset="POS")
-            fast = start(self.payment("fast"))
+        slow = start(self.net.pay, signer, "slow", to=RECIPIENT, amount=5, asset="POS")
+        fast = start(self.payment("fast"))
 
         self.assertEqual((type(ending(fast)), slow.done()), (posnet.Receipt, False))
         done.set()
         self.assertIsInstance(ending(slow), posnet.Receipt)
 
     def test_the_child_of_a_fork_does_not_wait_for_the_calls_of_its_parent(self) -> None:
-        read, submission = self.sharing.read(SENDER, [1], Deadline(None)), self.sharing.submit(SIGNED, Deadline(None))
-        with read, submission, mock.patch("os.getpid", return_value=os.getpid() + 1):
+        first_read = self.sharing.learn_chain(Deadline(None))
+        with first_read, self.reading(0), self.submitting(0), mock.patch("os.getpid", return_value=os.getpid() + 1):
             self.assertIsInstance(ending(start(self.payment("a"))), posnet.Receipt)
 
 
 class Reads(Scene):
-    def test_a_call_reads_a_ticket_that_is_not_shown_and_the_account_too_if_it_lacks_the_balance(self) -> None:
-        self.node.use(named("paid", PAYMENT))
-        self.node.use(named("cancelled#1", CANCELLATION))
-        calls = [*map(self.payment, ["a", "b", "paid", "cancelled"]), self.payment("dear", amount=10**9)]
+    def test_concurrent_reads_are_one_request_with_both_tickets_of_each_name(self) -> None:
+        self.node.use(named("a", PAYMENT))
+        self.node.use(named("b", CANCELLATION))
+        self.assertEqual((self.look_up(*"abc"), len(self.node.server.exchanges)), (["paid", "cancelled", "unused"], 1))
 
-        results = self.together(*calls, submitting=2)
-        self.assertEqual(results, ["paid", "paid", "paid", "cancelled", "insufficient_balance"])
-        self.assertEqual((self.endings[2].earlier, self.counts("accounts", "shared put", "put")), (True, [1, 1, 0]))
+        asked = query(self.node.paths("shared read")[0])["tickets"].split(",")
+        self.assertCountEqual(asked, [str(ticket_of(name + end)) for name in "abc" for end in ("", "#1")])
 
-    def test_records_decide_without_another_request_also_if_the_balance_is_spent(self) -> None:
-        self.node.use(named("paid", PAYMENT))
-        self.node.use(named("cancelled#1", CANCELLATION))
-        records = [self.node.read(f"/accounts/{SENDER}/tickets/{ticket}") for ticket in self.node.tickets]
-        self.node.edit = lambda answer: answer.update(records=records, account={**answer["account"], "balance": "0"})
-
-        results = self.together(self.payment("paid"), self.payment("cancelled"), submitting=0)
-        self.assertEqual((results, len(self.node.server.exchanges)), (["paid", "cancelled"], 1))
+    def test_a_call_reads_a_ticket_that_is_not_shown(self) -> None:
+        self.node.use(named("a", PAYMENT))
+        self.node.edit = lambda answer: answer.pop("records")
+        self.assertEqual((self.look_up(*"ab"), self.counts("accounts", "ticket")), (["paid", "unused"], [0, 1]))
 
     def test_an_answer_that_does_not_count_makes_each_call_read_alone(self) -> None:
         for why, edit in {
@@ -241,15 +223,17 @@ class Reads(Scene):
         }.items():
             with self.subTest(why):
                 self.connect(self.node)
-                self.node.edit = lambda answer, edit=edit: "account" in answer and edit(answer)
-                self.assertEqual((self.pair(), self.counts("shared read", "accounts")), (["paid"] * 2, [1, 2]))
+                self.node.edit = edit
+                self.assertEqual(
+                    (self.look_up(*"ab"), self.counts("shared read", "accounts")), (["unused"] * 2, [1, 2])
+                )
 
     def test_a_node_that_is_not_synced_yields_to_the_next(self) -> None:
         behind = SharingNode(self)
         self.connect(behind, self.node)
         behind.headers = {"X-Node-Synced": "false"}
         self.node.use(named("a", CANCELLATION))
-        self.assertEqual(self.pair(submitting=1), ["cancelled", "paid"])
+        self.assertEqual(self.look_up(*"ab"), ["cancelled", "unused"])
 
 
 class Submissions(Scene):
