@@ -59,6 +59,7 @@ class Delays(Scene):
             "it waits at a private node, which passes it on only when it hears a quorum of validators": private,
             "": {**private, "trailingStake": "1"},
         }.items():
+            self.connect()
             with self.subTest(reason), mock.patch.object(self.node, "read", functools.partial(read_with, status)):
                 self.assert_reason(reason, self.pay)
         self.assertEqual(self.node.sent, [])

@@ -102,6 +102,7 @@ class Losses(test_sharing.Scene):
     def test_an_asset_is_confirmed_again_after_a_loss(self) -> None:
         self.payment("first", asset=ASSET)()
         self.old.headers = RECOVERED
+        self.net.account(SENDER)
         self.payment("second", asset=ASSET)()
         self.assertEqual(len(self.old.paths("assets")), 2)
 

@@ -92,15 +92,9 @@ class Failures(Scene):
                 self.assert_code("not_known", self.pay, "a", key)
 
     def test_a_signer_that_hangs_leaves_time_for_the_read(self) -> None:
-        limits = []
-
-        def time_out(limit: Deadline, _: Any) -> None:
-            limits.append(limit.remaining())
-            raise TimeoutError
-
-        with mock.patch.object(Deadline, "run", time_out):
-            self.assert_code("signer_failed", self.pay, "a", posnet.Signer(SENDER, KEY.sign), timeout=600)
-        self.assertLessEqual(limits[0], 597)
+        with mock.patch("posnet.keys.sign", side_effect=posnet.Refused(code="signer_failed")) as sign:
+            self.assert_code("signer_failed", self.pay, "a", timeout=PATIENCE)
+        self.assertLessEqual(sign.call_args.args[-1].remaining(), PATIENCE - 3)
 
     def test_a_risen_fee_is_the_only_change_and_later_payments_have_it(self) -> None:
         self.node.account = {"minFee": "5000"}

@@ -150,7 +150,9 @@ class TicketNode(ScriptedNode):
         if own and not is_of_other_name and not (field.cancels and is_open_run):
             return own
         first = self._record(field.also)
-        return first if first and not first["tag"] else None
+        if first and not first["tag"]:
+            return {"id": first["id"], "height": 6}  # its transaction has another nonce
+        return None
 
     def _claims(self, tx: Transaction) -> dict[int, str]:
         invoices = enumerate(invoice_of(payment, field_of(tx).reference) for payment in payments_of(tx))
