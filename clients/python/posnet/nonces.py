@@ -15,7 +15,7 @@ from . import reads
 from .deadline import Deadline
 from .delays import Delay
 from .delivery import Delivery
-from .errors import Cancelled, OutcomeUnknown, PosnetError, Refused, unknown_outcome
+from .errors import Cancelled, InvoicePaid, OutcomeUnknown, PosnetError, Refused, unknown_outcome
 from .failover import outdates, pause, survey_again
 from .failures import Failure
 from .in_flight import has_expired
@@ -103,6 +103,8 @@ class StoredNonce:
                 # An equal payment may have taken the nonce just after the expiry. The next answer then names it.
                 expired = outcome.status == "expired"
                 is_overtaken = expired and reads.account(self.nodes, tx.sender, self.deadline).nonce >= tx.nonce
+            except InvoicePaid:  # it can never become final, like one that has expired
+                outcome, is_overtaken = Outcome("expired"), False
             except PosnetError as error:
                 reason = str(error)
                 if isinstance(error.__cause__, Failure) and error.__cause__.is_refusal:

@@ -55,6 +55,17 @@ class StoredNonces(Scene):
             self.assertEqual(self.nonces(), [3, ticket_of(name)])
             self.assertEqual((self.node.sent[1].id, bool(self.node.sent[1].name)), (paid.id, True))
 
+    def test_a_failed_one_goes_on_without_the_field_on_version_3(self) -> None:
+        self.node.protocol = 3
+        self.answer(EXPIRED)
+        self.pay("a", outbox=self.outbox)
+        self.assertEqual([(tx.nonce, tx.name) for tx in self.node.sent], [(3, b""), (TICKET, b"")])
+
+    def test_one_whose_invoice_is_paid_has_failed(self) -> None:
+        self.answer((422, {"error": {"code": "not_entitled", "details": {"part": 0, "paidAt": 6}}}))
+        self.pay("a", outbox=self.outbox, again=True)
+        self.assertEqual(self.nonces(), [3, TICKET])
+
     def test_any_other_answer_leaves_the_ticket_unused(self) -> None:
         for code, answer in [
             ("cancelled", replaced(replace(CANCELLATION, nonce=3))),
