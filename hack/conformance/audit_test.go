@@ -105,7 +105,7 @@ func (s *scene) deliver(tx *chain.SignedTx) error {
 
 // finalTransactions are those that the payer has sent.
 func (s *scene) finalTransactions() []*chain.Tx {
-	path := "/accounts/" + addressOf(s.payer).String() + "/transactions?direction=out&limit=100"
+	path := "/accounts/" + addressOf(s.payer).String() + "/transactions?direction=out&kinds=all&limit=100"
 	var final []*chain.Tx
 	for cursor := ""; ; {
 		var page api.HistoryPage
@@ -183,7 +183,12 @@ func (s *scene) auditAtMostOnce(payments []*call, final []*chain.Tx) {
 	}
 
 	for contents, orders := range names {
-		if ids := paying(contents, final); len(ids) > len(orders) {
+		var ids []string // without those that the test has made under other names
+		for name := range orders {
+			ids = append(ids, s.payingUnderName(contents.named(name), final)...)
+		}
+		slices.Sort(ids)
+		if ids = slices.Compact(ids); len(ids) > len(orders) {
 			s.t.Errorf("%d order(s) with the memo %q were paid %d times: %v", len(orders), contents.memo, len(ids), ids)
 		}
 	}
