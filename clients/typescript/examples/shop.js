@@ -94,7 +94,8 @@ async function record(page) {
 }
 
 /**
- * Reports whether a refund is finished. Repeating it is safe, because the chain accepts the ticket of its name once.
+ * Reports whether a refund is finished. Repeating it is safe, because the chain pays its name once. The name is also
+ * the memo, so that each refund is an invoice of its own: with a fixed memo, a customer's second refund would be refused.
  * Only a payment or a cancellation finishes it: after a refusal, the request of an earlier attempt may still arrive.
  */
 async function pay({ name, to, asset, amount }) {

@@ -67,7 +67,9 @@ export function isOfName(tx: Body, tag: string | undefined): boolean {
   return !field || !tag || bytesToHex(field.tag) === tag;
 }
 
-export function withoutField({ name: _, ...nameless }: Body): Body {
+export function withoutField(tx: Body): Body {
+  const nameless = { ...tx };
+  delete nameless.name;
   return nameless;
 }
 

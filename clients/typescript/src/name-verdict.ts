@@ -30,7 +30,7 @@ export async function judgeOrder(ask: Ask, order: Order, state: NameState, open:
   const { own, other } = state;
   const record = own.usedBy ?? (order.want.name ? undefined : own.hiddenBy);
   if (order.cancels) return judgeCancellation(order, record, other);
-  if (record && pays(record, order)) return record;
+  if (record && pays(record, order.want)) return record;
 
   const obstacle = obstacleIn(order, other);
   const saysCancelled = hasCode(obstacle, "cancelled");
@@ -48,8 +48,8 @@ export async function judgeOrder(ask: Ask, order: Order, state: NameState, open:
   throw mayBePaid ? unknownOutcome(order.name, "the name is used, but another transaction with it may still become final") : obstacle;
 }
 
-/** Whether a record of the order's own ticket is that of its payments. */
-export function pays({ tag, content, body }: UsedBy, { want }: Order): boolean {
+/** Whether a record of a transaction's own ticket is that of its payments. */
+export function pays({ tag, content, body }: UsedBy, want: Body): boolean {
   if (!tag) return body !== undefined && samePayments(want, body);
 
   // The content of a run's deal is not verified, so its transaction has the last word.
@@ -100,7 +100,8 @@ function refuseIfPaid({ name, other: place }: Order, own: UsedBy | undefined, ot
     const isStopped = paid.unpaid > 0 && !paid.content;
     const rest = isStopped ? ". The rest of the run is cancelled" : ". It is a run, whose unpaid rows 'posnet tx cancel' stops";
     const isRun = paid.unpaid > 0 || (paid !== own && place?.of === "first deal");
-    throw new PosnetError("already_paid", `it is too late to cancel: "${name}" is ${statusOf(paid)}, and ${used(paid)}${isRun ? rest : ""}`);
+    const fact = `"${name}" is ${statusOf(paid)}, and ${used(paid)}`;
+    throw new PosnetError("already_paid", `it is too late to cancel: ${fact}${isRun ? rest : ""}`);
   }
 
   const unreadable = records.find((record) => statusOf(record) === "unknown");

@@ -2,8 +2,8 @@
 import { addressOfSigner } from "./arguments.js";
 import { conflict } from "./conflict.js";
 import { Delay } from "./delay.js";
-import { PosnetError, unknownOutcome } from "./errors.js";
-import { pays } from "./name-verdict.js";
+import { InvoicePaidError, unknownOutcome } from "./errors.js";
+import { fieldOf } from "./name-field.js";
 import { checkOutbox } from "./options.js";
 import { cancellationOrder, type Deal, dealOrder, type Name, type Order, paymentOrder, signedOrder } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
@@ -11,7 +11,7 @@ import type { Paid } from "./outcome.js";
 import { paymentsOf, samePayments } from "./parts.js";
 import type { Connection, Payment } from "./payment.js";
 import { AbortableSigner, type Signed, type Signer } from "./signed.js";
-import { followNonce } from "./stored-nonce.js";
+import { noTicket, settleNonce } from "./stored-nonce.js";
 import { type Source, TicketCall } from "./ticket-call.js";
 import { isTicket } from "./ticket.js";
 import { unlessAborted } from "./time.js";
@@ -41,9 +41,17 @@ function perform(connection: Connection, key: Signer, order: Order, given: Outbo
   const signer = connection.signal ? new AbortableSigner(key, connection.signal) : key;
 
   return abortable(connection, order, async (deadline, delay) => {
-    const entry = outbox && new Entry(outbox, order.name, connection.nodes.chain.genesisHash, deadline);
-    const [continued, source] = entry ? await continuation(connection, order, entry, deadline, delay) : [order, { hasBegun: false }];
-    return new TicketCall(connection, continued, { ...source, signer }, deadline, delay).run();
+    const run = (each: Order, source: Source) => new TicketCall(connection, each, { ...source, signer }, deadline, delay).run();
+    if (!outbox) return run(order, { hasBegun: false });
+
+    const entry = new Entry(outbox, order.name, connection.nodes.chain.genesisHash, deadline);
+    const [continued, source] = await continuation(connection, order, entry, deadline, delay);
+    return run(continued, source).catch((error: Error) => {
+      // Only the field can say `again`. The stored transaction has the same ticket, so at most one of the two is paid.
+      const isRefused = source.held && (error instanceof InvoicePaidError || error.cause instanceof InvoicePaidError);
+      if (isRefused && fieldOf(order.want)!.again.length > 0) return run(order, { hasBegun: true });
+      throw error;
+    });
   });
 }
 
@@ -51,7 +59,9 @@ function perform(connection: Connection, key: Signer, order: Order, given: Outbo
 async function continuation(connection: Connection, order: Order, entry: Entry, deadline: number, delay: Delay): Promise<[Order, Source]> {
   const { nodes, inFlight, signal } = connection;
   const { name, want, cancels, assets } = order;
-  const blocked = (error: unknown): [Order, Source] => [order, { hasBegun: true, settleOutbox: () => Promise.reject(error) }];
+  const blocked = (error: unknown): [Order, Source] => {
+    return [order, { hasBegun: true, settleOutbox: async ({ own }) => (own.usedBy?.tag ? undefined : Promise.reject(error)) }];
+  };
 
   let read: Signed | undefined;
   try {
@@ -63,12 +73,7 @@ async function continuation(connection: Connection, order: Order, entry: Entry, 
 
   const stored = read;
   if (!isTicket(stored.body.nonce)) {
-    if (cancels) return blocked(noTicket(name, stored));
-
-    // The outbox keeps a failed transaction for ever, so an earlier call may have gone on to the ticket.
-    const settleOutbox: Source["settleOutbox"] = async ({ own }) =>
-      own.usedBy && pays(own.usedBy, order) ? undefined : followNonce(connection, order, entry, stored, deadline, delay);
-    return [order, { hasBegun: true, settleOutbox }];
+    return [order, { hasBegun: true, settleOutbox: (state) => settleNonce({ connection, entry, stored, deadline, delay }, order, state) }];
   }
   if (stored.body.nonce !== want.nonce) return blocked(unknownOutcome(name, "the outbox has the ticket of another name"));
 
@@ -89,11 +94,6 @@ export async function storedWithTicket({ nodes, timeout, outbox }: Connection, n
   const stored = outbox && (await new Entry(outbox, name, nodes.chain.genesisHash, Date.now() + timeout).read());
   if (stored && !isTicket(stored.body.nonce)) throw noTicket(name, stored);
   return stored;
-}
-
-function noTicket(name: string, { id }: Signed): PosnetError {
-  const advice = `repeat \`pay\` until it ends, or use 'posnet tx cancel ${id}'. Once that transaction has failed, give no outbox`;
-  return new PosnetError("no_ticket", `the outbox holds "${name}" without a ticket: ${advice}`);
 }
 
 /** Runs a call within its time. After an abort nothing more is signed or sent, but what was sent may still become final. */

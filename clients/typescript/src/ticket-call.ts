@@ -40,7 +40,7 @@ export interface Source {
   held?: Sendable;
   /** Whether an outbox or a file has the name, or may have it. The call then begins with a read, and the name is not new. */
   hasBegun: boolean;
-  /** Deals with an outbox that can decide before a nameless record. It runs once, unless the name has a record with its tag. */
+  /** Deals with an outbox that can decide before the name's records. It runs once, unless those show what the name has paid. */
   settleOutbox?(state: NameState): Promise<Paid | undefined>;
   /** Throws if nothing must be sent. It is not called if the name is paid or cancelled already. */
   check?(): Promise<void>;
@@ -107,7 +107,7 @@ export class TicketCall {
 
     for (let attempts = 0, pauses = 0; ; ) {
       const state = await this.#read();
-      if (settleOutbox && !state.own.usedBy?.tag) {
+      if (settleOutbox && !state.own.usedBy?.content) {
         const paid = await settleOutbox(state);
         if (paid) return paid;
         settleOutbox = undefined;

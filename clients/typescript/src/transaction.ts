@@ -11,7 +11,6 @@ import { formatSize } from "./size.js";
 const expiry = 3_600_000;
 /** The bound of the random time that is added to `expiry`. */
 const expirySpread = 2 ** 20;
-export const longestExpiry = expiry + expirySpread;
 
 const longestMemo = 128;
 const messageDomain = utf8ToBytes("posnet/tx/v1");

@@ -89,7 +89,8 @@ export class FakeChain {
     if (list) {
       const tickets = query.get("tickets")!.split(",").map((each) => this.#ticket(address, BigInt(each), tag));
       const unused = tickets.filter(({ status }) => status === "unused").map((each) => each.ticket);
-      return { account: this.#answer(`/accounts/${address}`, "", query), unused, records: tickets.filter(({ status }) => status !== "unused") };
+      const records = tickets.filter(({ status }) => status !== "unused");
+      return { account: this.#answer(`/accounts/${address}`, "", query), unused, records };
     }
 
     const nonce = this.final.filter((tx) => tx.from === address && !isTicket(tx.nonce)).length;

@@ -87,3 +87,15 @@ test("a nameless transaction is refused with the same code if a name owns its in
   await assert.rejects(net.pay(acme, february, await outboxWith({ february: stored })), refused);
   await assert.rejects(net.send(await approvedFile(stored, "february")), refused);
 });
+
+for (const [kind, nonce] of [["a ticket", payment("february").nonce], ["an ordinary nonce", 1n]] as const) {
+  test(`\`again\` pays a name whose stored transaction with ${kind} is refused for its invoice`, async (t) => {
+    const [chain, net] = await start(t);
+    chain.final.push(january);
+    const outbox = await outboxWith({ february: { ...nameless.payment("february", february), nonce } });
+    await assert.rejects(net.pay(acme, february, outbox), refused);
+
+    await net.pay(acme, { ...february, again: true }, outbox);
+    assert.deepEqual(chain.sent.map(({ name }) => name), [payment("february", { ...february, again: true }).name]);
+  });
+}

@@ -26,7 +26,7 @@ const table: [string, { final?: Body[]; pending?: Body[]; isPruned?: boolean }, 
   ["a first deal beside the same payment", { final: [firstDeal, stored] }, "paid", "paid"],
   ["a cancellation", { final: [nameless.cancellation("wages")] }, "cancelled", "cancelled"],
   ["a cancelled first deal", { final: [nameless.cancellation("wages#1")] }, "cancelled", "cancelled"],
-  ["a pending payment and a cancelled first deal", { final: [nameless.cancellation("wages#1")], pending: [stored] }, "not_known", "pending"],
+  ["a pending payment, and NAME#1 cancelled", { final: [nameless.cancellation("wages#1")], pending: [stored] }, "not_known", "pending"],
 ];
 
 for (const [situation, state, result, status] of table) {
@@ -155,7 +155,8 @@ test("on version 3, a cancellation takes each unused ticket, a pending one first
 
   await assert.rejects(net.cancel(acme, { once: "paid" }), { code: "already_paid", message: /It is a run/ });
   for (const once of ["half", "pending", "free", "free"]) await net.cancel(acme, { once });
-  const expected = ["half#1", "pending#1", "pending", "free", "free#1"].map((each) => [payment(each).nonce, each === "pending#1" ? 2200n : 1000n]);
+  const names = ["half#1", "pending#1", "pending", "free", "free#1"];
+  const expected = names.map((each) => [payment(each).nonce, each === "pending#1" ? 2200n : 1000n]);
   assert.deepEqual(chain.sent.map(({ nonce, fee }) => [nonce, fee]), expected);
 });
 
@@ -219,6 +220,25 @@ test("an equal payment that takes a stored nonce just after its expiry is not pa
   };
   await assert.rejects(net.pay(acme, wages, await outboxWith({ wages: failed })), { code: "not_known" });
   assert.deepEqual(chain.sent, []);
+});
+
+test("a cancelled name does not hide a stored nonce, which no ticket stops", async (t) => {
+  const [chain, net] = await start(t, { outbox: await outboxWith({ wages: withNonce }) });
+  chain.final.push(cancellation("wages"));
+  await assert.rejects(net.pay(acme, wages), { code: "not_known" });
+  await assert.rejects(net.cancel(acme, name), { code: "no_ticket" });
+
+  chain.final[1] = withNonce;
+  assert.equal((await net.pay(acme, wages)).id, idOf(withNonce));
+  await assert.rejects(net.cancel(acme, name), { code: "already_paid" });
+  assert.deepEqual(chain.sent, []);
+});
+
+test("a name whose stored nonce has failed can be cancelled", async (t) => {
+  const [chain, net] = await start(t, { outbox: await outboxWith({ wages: failed }) });
+  chain.emptyBlocks = Number(failed.validUntil);
+  await net.cancel(acme, name);
+  await assert.rejects(net.pay(acme, wages), { code: "cancelled" });
 });
 
 test("no other path passes a stored nonce by", async (t) => {

@@ -253,7 +253,8 @@ test("a cancellation is one transaction, which outbids a pending payment", async
   chain.pending = [payment("pending")];
   for (const once of ["free", "free", "pending"]) await net.cancel(acme, { once });
 
-  assert.deepEqual(chain.sent.map(({ name, fee }) => [name, fee]), [[cancellation("free").name, 1000n], [cancellation("pending").name, 2200n]]);
+  const expected = [[cancellation("free").name, 1000n], [cancellation("pending").name, 2200n]];
+  assert.deepEqual(chain.sent.map(({ name, fee }) => [name, fee]), expected);
   await assert.rejects(net.pay(acme, { ...wage, once: "free" }), { code: "cancelled" });
 });
 

@@ -120,7 +120,7 @@ test("an outbox among the options is used", async (t) => {
   assert.equal(paid.id, idOf(body));
   assert.deepEqual(await net.payDeal(acme, { ...deal, outbox }), paid);
   assert.deepEqual(await (await chain.connect({ outbox })).pay(acme, payment), paid);
-  await assert.rejects(net.cancel(acme, { ...name, outbox }), { code: "no_ticket" });
+  await assert.rejects(net.cancel(acme, { ...name, outbox }), { code: "already_paid" });
   await assert.rejects(net.propose({ ...deal, outbox }), { code: "no_ticket" });
   await assert.rejects(net.propose(deal, { outbox }), { code: "no_ticket" });
 });

@@ -41,7 +41,9 @@ test("fileOutbox finds nothing for a name that would be a path or another name's
   writeFileSync(join(directory, "a.json"), released);
   const outbox = fileOutbox(directory);
 
-  for (const name of ["A", "a.json", ".", "./a", "b/../a", "a\0", "\ud800", "x".repeat(5000)]) assert.equal(await outbox.get(name), undefined);
+  for (const name of ["A", "a.json", ".", "./a", "b/../a", "a\0", "\ud800", "x".repeat(5000)]) {
+    assert.equal(await outbox.get(name), undefined);
+  }
 });
 
 test("fileOutbox opens the files of the outbox in the released README", async (t) => {
