@@ -6,13 +6,14 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from . import arguments
+from .amounts import MAX_SUPPLY
 from .assets import asset_number
 from .cancellations import cancels_ticket
-from .drafts import Order, raised_fee
+from .drafts import raised_fee
 from .errors import InvalidPayment
 from .name_field import ChainName
 from .name_values import check_name
-from .parts import EncodedPart, check_form, encode_parts, payments_of
+from .parts import EncodedPart, check_form, check_memo, encode_parts, payments_of
 from .transactions import NO_ADDRESS, Transaction
 
 _PART_FIELDS = ("to", "amount", "asset", "memo", "sender")
@@ -42,13 +43,15 @@ class Intent:
     chain_name: ChainName | None = None  # whose ticket `want` has. Only a file can lack it after `on_chain`
 
     @classmethod
-    def transfer(cls, order: Order, again: bool = False) -> Intent:
-        want = Transaction("transfer", order.sender, 0, order.to, order.amount, fee=0, memo=order.memo)
-        return cls(order.name, want, again=_indices([again]))
+    def transfer(cls, name: str, sender: str, to: str, amount: int, memo: str | bytes, again: bool = False) -> Intent:
+        """Raises InvalidPayment."""
+        check_name(name)
+        memo = _check_payment(sender, to, amount, memo)
+        return cls(name, Transaction("transfer", sender, 0, to, amount, fee=0, memo=memo), again=_indices([again]))
 
     @classmethod
     def cancellation(cls, name: str, sender: str) -> Intent:
-        return replace(cls.transfer(Order.checked(name, sender, sender, 1, b"")), cancels=True)
+        return replace(cls.transfer(name, sender, sender, 1, b""), cancels=True)
 
     @classmethod
     def deal(cls, name: str, sender: str, parts: Iterable[Part], memo: str | bytes) -> Intent:
@@ -58,7 +61,7 @@ class Intent:
         try:
             arguments.address("account", sender)
             memo = arguments.memo(memo)
-            payload = encode_parts(_encoded(name, sender, part) for part in parts)
+            payload = encode_parts(_encoded(sender, part) for part in parts)
             want = Transaction("deal", sender, nonce=0, to=NO_ADDRESS, amount=0, fee=0, memo=memo, payload=payload)
             check_form(want)
         except (ValueError, TypeError) as error:
@@ -67,7 +70,7 @@ class Intent:
         again = _indices([getattr(part, "again", False) for part in parts])
         first = payments_of(want)[0]
         if len(parts) == 1 and first.asset == 0 and first.sender == sender:
-            return cls.transfer(Order(name, sender, first.to, first.amount, first.memo), bool(again))
+            return cls.transfer(name, sender, first.to, first.amount, first.memo, bool(again))
         return cls(name, want, tuple(sorted({part.asset for part in parts} - {"POS"})), again=again)
 
     def on_chain(self, genesis_hash: str) -> Intent:
@@ -106,8 +109,27 @@ def _listed(parts: Iterable[Part]) -> list[Part]:
     return listed
 
 
-def _encoded(name: str, sender: str, part: Part) -> EncodedPart:
+def _encoded(sender: str, part: Part) -> EncodedPart:
     if part.sender is not None:
         arguments.address("sender", part.sender)
-    checked = Order.checked(name, sender if part.sender is None else part.sender, part.to, part.amount, part.memo)
-    return EncodedPart(checked.sender, checked.to, asset_number(part.asset), checked.amount, checked.memo)
+        sender = part.sender
+    memo = _check_payment(sender, part.to, part.amount, part.memo)
+    return EncodedPart(sender, part.to, asset_number(part.asset), part.amount, memo)
+
+
+def _check_payment(sender: str, to: str, amount: int, memo: str | bytes) -> bytes:
+    """Returns the memo as bytes. Raises InvalidPayment for what no node would accept."""
+    try:
+        arguments.address("account", sender)
+        recipient = arguments.address("to", to)
+        memo = arguments.memo(memo)
+        check_memo(memo)
+    except ValueError as error:
+        raise InvalidPayment(str(error)) from None
+
+    if not any(recipient):
+        raise InvalidPayment("the recipient is the zero address")
+    if isinstance(amount, bool) or not isinstance(amount, int) or not 0 < amount <= MAX_SUPPLY:
+        remedy = "give an integer of base units from 1 to 2^60, as parse_units(amount, decimals) returns"
+        raise InvalidPayment(f"{amount!r} is not an amount: {remedy}")
+    return memo
