@@ -225,7 +225,7 @@ func (c *ticketCall) sign(ctx context.Context) (step, error) {
 	}
 	if err != nil {
 		c.state, c.cause = txUnsignable, err
-		return c.read, nil
+		return c.read, nil //nolint:nilerr // the read decides, because another machine may have paid
 	}
 
 	c.held = &stored{raw: raw, tx: tx}

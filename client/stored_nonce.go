@@ -22,6 +22,12 @@ const indexPrefix = "posnet-tx-"
 // followNonce resends the transaction of an outbox until it has ended. If it has failed, it can never become final, and the
 // call continues with the ticket of the name.
 func (c *ticketCall) followNonce(ctx context.Context, entry *outboxEntry) (step, error) {
+	if record := c.view.Own.UsedBy; record != nil && !c.cancels {
+		if state, _ := settlement.JudgeTicket(&c.want, record); state == settlement.Final {
+			return c.decide, nil // another machine has paid with the ticket, so the stored transaction would pay twice
+		}
+	}
+
 	if err := c.checkNonceEntry(ctx, entry.tx); err != nil {
 		return nil, err
 	}

@@ -122,3 +122,13 @@ func TestTheCancellationOfAnotherMachineDoesNotHideAStoredNonce(t *testing.T) {
 	expectReceipt(t, receipt, err, tx.ID())
 	expectOnly(t, o.cancel("wages", box), client.ErrPaid)
 }
+
+func TestAStoredNonceIsNotSentOnceANamelessTicketHasPaidItsName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	id := o.commit(o.payment("wages", wage.Amount))
+
+	receipt, err := o.pay("wages", o.holding("wages", o.withNonce(1)))
+	expectReceipt(t, receipt, err, id)
+	o.expectNothingSent()
+}
