@@ -222,6 +222,14 @@ func ignoringMinHeight(b behaviour) behaviour {
 	}
 }
 
+// withoutRecords is a proxy that drops that parameter of a shared read.
+func withoutRecords(b behaviour) behaviour {
+	return func(r *request) *answer {
+		r.query.Del("records")
+		return b(r)
+	}
+}
+
 // object is a JSON object.
 type object = map[string]any
 

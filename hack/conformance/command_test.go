@@ -42,7 +42,7 @@ func (c *caller) performCommand(op operation) report {
 	case "balance":
 		return c.run("query", "account", op.Address).report(succeeded, errored)
 	case "cancel":
-		return c.runTx("cancel", op.Name, "--ticket", "--wait").report(cancelled, refused)
+		return c.cancelByCommand(op)
 	case "propose", "approve", "send":
 		return c.fileByCommand(op)
 	case "proposeCancellations":
@@ -78,6 +78,19 @@ func (c *caller) payByCommand(op operation) report {
 		}
 		c.scene.journal.note("pay %q: exit code 4", op.Name)
 	}
+}
+
+// cancelByCommand reports a run that has paid some deals as a library does: it is stopped, and not cancelled.
+func (c *caller) cancelByCommand(op operation) report {
+	out := c.runTx("cancel", op.Name, "--ticket", "--wait")
+	r := out.report(cancelled, refused)
+
+	var shown struct{ PartlyPaid bool }
+	_ = json.Unmarshal([]byte(out.stdout), &shown) // the exit code decides
+	if out.exit == 0 && shown.PartlyPaid {
+		r.Result, r.Status, r.Message = refused, partlyPaid, out.stdout+out.stderr
+	}
+	return r
 }
 
 func (c *caller) followByCommand(op operation) report {

@@ -21,10 +21,7 @@ var loadScenarios = []scenario{
 	}},
 
 	{"paid names are found at a node that sends no records", libraries, func(s *scene) {
-		s.front.become(func(r *request) *answer {
-			r.query.Del("records")
-			return s.honest(r)
-		})
+		s.front.become(withoutRecords(s.honest))
 		s.untilShared(crowdSize, func(crowd []order) bool {
 			c := s.machine() // a new one, whose payments begin with a read
 			defer c.kill()

@@ -24,7 +24,7 @@ var lossScenarios = []scenario{
 		o, mistake := s.order("order-1"), s.order("mistake")
 		s.expect(s.caller().pay(o), paid)
 		s.expect(s.caller().cancelTicket(mistake.name), cancelled)
-		staleFirst := via(s.gateway(lose().returned.serve), s.front)
+		staleFirst := via(s.gateway(withoutRecords(lose().returned.serve)), s.front) // so each used ticket is read alone
 
 		for _, name := range []string{o.name, mistake.name} {
 			if got := s.expect(s.machine(staleFirst).lookUp(name), succeeded, errored).Status; got != "unused" {

@@ -9,19 +9,19 @@ var lossGuards = []guard{
 	}},
 	{"all nodes are asked about an earlier nonce", "a lost payment is repeated although a stale node is first", []removal{
 		inCLI("internal/pay/payer/losses.go", `e.config.Nodes.FindNewest(limited)`, `_ = limited`),
-		inGo(goStored, `case c.net.survey.outdates(ctx, seen):`, `case false && c.net.survey.outdates(ctx, seen):`),
+		inGo(goStored, `if !c.net.survey.outdates(ctx, seen) {`, `if true || !c.net.survey.outdates(ctx, seen) {`),
 		inTypeScript("stored-nonce.ts", `result.state !== "undecided" && (await`, `false && (await`),
 		inPython("nonces.py", ` and not outdates(self.nodes, seen, self.deadline)`, ``),
 	}},
 	{"all nodes are asked about a used ticket", "lost tickets are used again although a stale node is first", []removal{
-		inGo("client/aliases.go", `ticket.UsedBy == nil || !n.survey`, `true || !n.survey`),
+		inGo(goNameView, `!anyUsed || !n.survey`, `true || !anyUsed || !n.survey`),
 		inTypeScript("ticket.ts", `=> usedBy !== undefined`, `=> false`),
 		inPython("reads.py", `found.used_by and outdates`, `False and outdates`),
 	}},
 	{"all nodes are asked before a payment", "an old validator that knows of no recovery gets no new ticket", []removal{
 		inCLI("cmd/posnet/internal/txcmd/session.go", `s.engine.AskAllNodes(ctx)`, ``),
 		inGo("client/survey.go", `n.paymentSurvey.await(ctx, surveyInterval, timeLeft(ctx)/4)`, ``),
-		inTypeScript("ticket-call.ts", `await this.#connection.nodes.findStaleNodes(this.#deadline, this.#connection.signal);`, ``),
+		inTypeScript("ticket-call.ts", `await nodes.findStaleNodes(this.#deadline, signal);`, ``),
 		inPython("reads.py", `nodes.payment_survey.get().wait(nodes.ask_all, deadline.remaining() / 4)`, `pass`),
 	}},
 	{"an unsynced node does not end a wait", "an unsynced stale node does not decide after a wait", []removal{

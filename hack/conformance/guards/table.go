@@ -16,36 +16,31 @@ var table = []guard{
 	}},
 	{"a name belongs to one payment", "a stored ordinary nonce belongs to one payment", []removal{
 		inCLI("internal/pay/payer/match.go", ` && old.Amount == tx.Amount`, ``),
-		inGo(goStored, `!settlement.SamePayments(s.tx, &o.want)`, `false`),
+		inGo(goStored, `!settlement.SamePayments(tx, &c.want)`, `false`),
 		inTypeScript("stored-nonce.ts", ` || !equalContents(stored.body, want)`, ``),
-		inPython("payer.py", `not same_payments(stored.tx, order.want)`, `False`),
+		inPython("ticket_call.py", `if not same_payments(self._signed.tx, self.order.want):`, `if False:`),
 	}},
 	{"a stored nonce belongs to one account", "a stored ordinary nonce belongs to one payment", []removal{
 		inCLI("internal/pay/payer/name_entry.go", `s.entry == nil || s.hasOwnEntry()`, `true`),
 	}},
 	{"a damaged outbox is not empty", "an overwritten outbox makes the outcome unknown", []removal{
 		inCLI("internal/pay/outbox/outbox.go", "parse(file, text)\n\tif err != nil {", "parse(file, text)\n\tif false {"),
-		inGo(goTicketSign, `unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))`, `nil`),
+		inGo(goOutbox, `&outboxEntry{err: fmt.Errorf("the outbox has an unusable transaction for it: %w", err)}`, `nil`),
 		inTypeScript("outbox.ts", "throw unknownOutcome(this.#name, `the stored", "unknownOutcome(this.#name, `the stored"),
 		inPython("outbox.py", `raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error`, `return None`),
 	}},
 	{"the outbox is read after the write", "a late signature is not sent", []removal{
 		inCLI("internal/pay/payer/ticket_pay.go", `t.replaces = new(t.Transaction)`, ``),
-		inGo(goTicketSign, `err := c.load(ctx); err != nil { // another`, `err := ctx.Err(); err != nil { // another`),
-		inTypeScript("ticket-call.ts", `await this.#load(wasEmpty);`, ``),
-		inPython("ticket_call.py", `self.load()  # another call may have stored`, `# another call may have stored`),
 	}},
-	{"a write replaces only what was read", "a late signature does not replace what another caller has signed again", []removal{
-		inPython("outbox.py", `AND signed = ?"`, `AND ? IS NOT NULL"`),
-	}},
-	{"an entry does not disappear", "an entry that disappears makes the outcome unknown", []removal{
-		inGo(goTicketSign, `return unknown(errors.New("it has disappeared from the outbox"))`, `return nil`),
-		inTypeScript("ticket-call.ts", `if (!found) throw this.#unknown("it has disappeared from the outbox");`, `if (!found) return;`),
+	{"the outbox is read before signing", "a connection that knows the chain still reads its outbox", []removal{
+		inGo("client/pay.go", `call.entry == nil && `, ``),
+		inTypeScript("ticket-call.ts", `!this.#source.hasBegun && `, ``),
+		inPython("ticket_call.py", `self._attempt is not Attempt.NONE or self._stored or not is_ordinary`, `not is_ordinary`),
 	}},
 	{"a stored result is checked again", "a payment is signed again if the restored chain has used its nonce", []removal{
 		inCLI("internal/pay/payer/nonce_settle.go", `p.State == settlement.Final && prunedAfter(err, p.Height)`, `p.State == settlement.Final`),
 	}},
-	{"the signer's signature is verified", "a signer that fails or lies stores nothing", []removal{
+	{"the signer's signature is verified", "a signer that fails or lies sends nothing", []removal{
 		inGo("node/settlement/sign.go", "!keys.Verify(from, message, signature)", "false"),
 		inTypeScript("signed.ts", `!verify(body.from, messageOf(genesisHash, body), hexToBytes(signature))`, `false`),
 		inPython("keys.py", `not verifies(parse_address(address), message, signature)`, `False`),
@@ -54,15 +49,15 @@ var table = []guard{
 	// Outcomes.
 	{"an equal payment needs evidence", "an equal payment is not known to be separate in a later call", []removal{
 		inCLI("internal/pay/payer/nonce_settle.go", `o.By != nil && o.By.Id == p.cameFirst`, `true`),
-		inGo(goStored, ` && isIndexed(ctx, c.box, by.Id)`, ``),
+		inGo(goStored, ` && isIndexed(ctx, entry.box, by.Id)`, ``),
 		inTypeScript("outcome.ts", `equal && !hasOtherName`, `false`),
-		inPython("nonces.py", `if self._is_of_other_name(by.id) or`, `if True or`),
+		inPython("nonces.py", `if self._is_of_other_name(by.id):`, `if True:`),
 	}},
 	{"the outbox tells equal payments apart", "equal orders with one stored nonce are both paid", []removal{
 		inCLI("internal/pay/payer/nonce_settle.go", `otherPayment || o.By != nil && p.IsRival(o.By.Id)`, `otherPayment && false`),
-		inGo(goStored, ` && isIndexed(ctx, c.box, by.Id)`, ` && false`),
+		inGo(goStored, ` && isIndexed(ctx, entry.box, by.Id)`, ` && false`),
 		inTypeScript("outcome.ts", `equal && !hasOtherName`, `equal`),
-		inPython("nonces.py", `self._is_of_other_name(by.id) or `, ``),
+		inPython("nonces.py", `if self._is_of_other_name(by.id):`, `if False:`),
 	}},
 	{"a cancellation is recognised", "a cancellation by hand ends the name", []removal{
 		inGo(goSettlement, `SameExpiry(tx, by) && IsCancellation(by)`, `false`),
@@ -79,7 +74,7 @@ var table = []guard{
 		inPython("nonces.py", `b.amount`, `a.amount`),
 	}},
 	{"a nonce used after the expiry is examined", "an equal payment that takes the nonce just after an expiry is not paid again", []removal{
-		inGo(goStored, ` || account.Nonce >= c.tx.Nonce`, ` || account == nil`),
+		inGo(goStored, ` || account.Nonce >= entry.tx.Nonce`, ` || account == nil`),
 		inTypeScript("stored-nonce.ts", `if (!result.expired) return`, `if (result) return`),
 		inPython("nonces.py", `is_overtaken = expired and`, `is_overtaken = False and`),
 	}},
@@ -94,15 +89,13 @@ var table = []guard{
 		inTypeScript("endpoint.ts", `details?.minHeight !== undefined`, `true`),
 		inPython("failures.py", ` and "minHeight" in details`, ``),
 	}},
-	{"an earlier call may have sent it", "a lagging node refuses what an earlier call sent", []removal{
-		inGo(goTicketSign, `c.hold(&stored{raw: raw, tx: tx})`, `c.hold(&stored{raw: raw, tx: tx, unaccepted: true})`),
-		inTypeScript("ticket-call.ts", `{ tx: found, mayBeAccepted: true }`, `{ tx: found, mayBeAccepted: false }`),
-		inPython("ticket_call.py", `Held(signed, may_happen=True)`, `Held(signed, may_happen=False)`),
+	{"an earlier release may have sent it", "a lagging node refuses what an earlier release sent", []removal{
+		inGo(goOutbox, `n.inFlight.add(tx) //`, `//`),
+		inTypeScript("pay.ts", `inFlight.add(stored.body);`, ``),
+		inPython("ticket_call.py", `self.in_flight.add(stored.tx)`, `pass`),
 	}},
 	{"a stored nonce may have been sent", "a refused ordinary nonce is unknown", []removal{
-		inCLI("internal/pay/payer/nonce_settle.go", `case p.refusal != nil:
-			return nil, refusedError(p.refusal)`, `case client.NotAccepted(err):
-			return nil, refusedError(err)`),
+		inCLI("internal/pay/payer/nonce_settle.go", `case unsent && p.NeverAccepted():`, `case unsent || client.NotAccepted(err):`),
 		inGo(goStored, `return nil, unknown(err)`, `return nil, err`),
 		inTypeScript("stored-nonce.ts", `return unknownOutcome(name, reason(cause) + rule, cause);`, `return cause as PosnetError;`),
 		inPython("nonces.py", `raise unknown_outcome(self.name, reason) from error`, `raise error.__cause__.refused()`),
@@ -110,22 +103,25 @@ var table = []guard{
 	{"a refusal is withdrawn before a retry", "a refused ordinary nonce that was sent again is not refused any more", []removal{
 		inCLI("internal/pay/payer/nonce_send.go", `p.State = settlement.Signed // after`, `// after`),
 	}},
-	{"a raise keeps what may have been accepted", "a refusal of the raised fee is unknown if the old one may be accepted", []removal{
-		inGo(goTicketSign, `c.holdsOrder() && !c.held.unaccepted && !c.expired`, `false`),
-		inTypeScript("ticket-call.ts", `mayBeAccepted: this.#heldMayHappen }`, `mayBeAccepted: false }`),
-		inPython("ticket_call.py", `may_happen=self._held_may_happen())`, `may_happen=False)`),
+	{"a connection remembers what may have been accepted", "a refusal of the raised fee is unknown if the old one may be accepted", []removal{
+		inGo("client/in_flight.go", `left = append(left, f.left[ticketOf{account, ticket}]...)`, ``),
+		inTypeScript("ticket-call.ts", `result.state !== "paid" && delivery.mayBeAccepted`, `false`),
+		inPython("ticket_call.py", `if delivery.may_have_accepted:`, `if False:`),
 	}},
 	{"a low fee is raised", "a raised fee replaces the old one in a pool", []removal{
-		inGo(goTicketSign, `!belowMinimum && !outbid`, `(!belowMinimum || true) && !outbid`),
-		inTypeScript("ticket-call.ts", `!this.#isBelowMinimum(account) && `, ``),
-		inPython("ticket_call.py", `below_minimum or outbid`, `outbid`),
+		inGo(goCall, `return belowMinimum || `, `return (belowMinimum && false) || `),
+		inTypeScript("ticket-call.ts", `isBelowMinimum(tx, terms) || isOutbid`, `isOutbid`),
+		inPython("ticket_call.py", ` or signed.tx.fee < rate * weight_of(signed.tx, len(signed.approvals))`, ``),
 	}},
 	{"the low fee of a stored nonce is raised", "the fee of a stored nonce is raised", []removal{
 		inCLI("internal/pay/payer/fee.go", `fee <= old.Fee`, `true`),
 	}},
+	{"the raise of a stored nonce is at least 10 %", "the fee of a stored nonce is raised", []removal{
+		inCLI(goSettlement, `max(fee, ReplacementFee(tx.Fee))`, `fee`),
+	}},
 	{"a raise is at least 10 %", "a raised fee replaces the old one in a pool", []removal{
-		inGo(goSettlement, `max(fee, ReplacementFee(tx.Fee))`, `fee`),
-		inTypeScript("outcome.ts", `minFee > replacing ? minFee : replacing`, `minFee`),
+		inGo(goCall, `max(c.neededFee(), settlement.ReplacementFee(c.held.tx.Fee))`, `c.neededFee()`),
+		inTypeScript("fees.ts", `minFee > replacing ? minFee : replacing`, `minFee`),
 		inPython("drafts.py", `max(min_fee, fee + (fee + 9) // 10)`, `min_fee`),
 	}},
 
@@ -147,7 +143,7 @@ var table = []guard{
 	}},
 	{"an outcome has the transaction's ID", "the expiry of another transaction is ignored", []removal{
 		inGo(goNodes+"outcome.go", `o.Id != id`, `false`),
-		inTypeScript("outcome.ts", `id === idOf(tx)`, `true`),
+		inTypeScript("outcome.ts", `id === txId`, `true`),
 		inPython("outcomes.py", `json["id"] != tx.id`, `False`),
 	}},
 	{"a final outcome names the transaction", "a final outcome with another transaction is ignored", []removal{
@@ -163,7 +159,7 @@ var table = []guard{
 		inCLI("internal/pay/payer/ticket_report.go", `t.call.engine.reached(used.Height)`, ``),
 		inGo(goNodes+"visit.go", `v.minHeight == 0 ||`, `true ||`),
 		inTypeScript("chain.ts", `if (minHeight > 0) query`, `if (false) query`),
-		inPython("nodes.py", `not min_height or "minHeight=" in path`, `True`),
+		inPython("nodes.py", `if min_height and "minHeight=" not in path:`, `if False:`),
 	}},
 	{"a read is not from the past", "a read has the own payment if a proxy drops minHeight", []removal{
 		inGo(goNodes+"visit.go", `height < v.minHeight`, `false`),

@@ -1,56 +1,76 @@
 package guards
 
 const (
-	goTicket     = "client/ticket.go"
-	goTicketSign = "client/ticket_sign.go"
-	goJudgement  = "node/settlement/ticket.go"
-	goApprove    = "node/approval/approve.go"
+	goCall      = "client/call.go"
+	goVerdict   = "client/verdict.go"
+	goOutbox    = "client/outbox.go"
+	goJudgement = "node/settlement/ticket.go"
+	goApprove   = "node/approval/approve.go"
 )
 
 // ticketGuards are the guards of tickets, deals and approvals.
 var ticketGuards = []guard{
-	{"a used ticket is compared with the order", "a corrected deal is refused under the same name", []removal{
+	{"a nameless record is compared with the order", "a nameless deal is recognised by its payments in any order", []removal{
 		inCLI("internal/pay/payer/ticket_report.go", `JudgeUse(used, isFulfilledBy,`, `JudgeUse(used, func(*chain.Tx) bool { return true },`),
 		inGo(goJudgement, `case isMadeBy(by):`, `case true:`),
-		inTypeScript("ticket-call.ts", `samePayments(want, body)`, `true`),
-		inPython("ticket_call.py", `same_payments(self.order.want, by)`, `True`),
+		inTypeScript("name-verdict.ts", `body !== undefined && samePayments(want, body)`, `body !== undefined`),
+		inPython("verdicts.py", ` and same_payments(record.tx, order.want)`, ``),
 	}},
-	{"a pruned ticket is not a refusal", "a ticket whose transaction is pruned is unknown", []removal{
+	{"a pruned ticket is not a refusal", "a nameless payment that is pruned is unknown", []removal{
 		inCLI("internal/pay/payer/ticket_report.go", `AsUnknown(fmt.Errorf("transaction %s has used`, `AsRefused(fmt.Errorf("transaction %s has used`),
-		inGo(goTicket, "ErrNoHistory):\n\t\treturn nil, unknown(err)", "ErrNoHistory):\n\t\treturn nil, err"),
-		inTypeScript("ticket-call.ts", `if (!body) throw this.#unknown(`, `if (!body) throw new Error(`),
-		inPython("ticket_call.py", `raise self._unknown(f"{fact}`, `raise Refused(f"{fact}`),
+		inGo(goVerdict, "ErrNoHistory):\n\t\treturn nil, unknown(err)", "ErrNoHistory):\n\t\treturn nil, err"),
+		inTypeScript("name-verdict.ts", `if (status === "unknown") return notShown(name, record);`, ``),
+		inPython("verdicts.py", `if own and own.is_unreadable:`, `if False:`),
 	}},
 	{"an accepted ticket is not refused", "a ticket that is refused after it was accepted is unknown", []removal{
-		inGo(goTicket, ` || c.net.inFlight.get(c.ticket()) != 0`, ``),
-		inTypeScript("ticket-call.ts", `mayHappen ? this.#unknown(cause) : cause`, `cause`),
-		inPython("ticket_call.py", `self._held_may_happen() or self.in_flight.has(self.order.want)`, `False`),
+		inGo(goCall, `case len(open) > 0:`, `case false:`),
+		inTypeScript("ticket-call.ts", `if (mayBeFinal) throw this.#unknown(cause);`, ``),
+		inPython("ticket_call.py", `if accepted or records.first_deal.pending`, `if records.first_deal.pending`),
+	}},
+	{"the name is read after a failure of the signer", "a signer that fails does not hide what has become of a name", []removal{
+		inGo(goCall, "txUnsignable, err\n\t\treturn c.read, nil", "txUnsignable, err\n\t\treturn nil, err"),
+		inTypeScript("ticket-call.ts", `this.#phase = { is: "unsignable", error };`, `throw error;`),
+		inPython("ticket_call.py", "UNSIGNED, error\n            return Step.READ",
+			"UNSIGNED, error\n            raise Refused(str(error))"),
+	}},
+	{"the name is read after a refusal", "a refusal does not hide what has become of a name", []removal{
+		inGo(goCall, "default:\n\t\tc.state, c.cause = txRefused, err", "default:\n\t\treturn nil, err"),
+		inTypeScript("ticket-call.ts", `this.#phase = { is: "refused", tx, error: result.error, lossMark };`, `throw result.error;`),
+		inPython("ticket_call.py", `self._attempt, self._error = Attempt.REFUSED, error`, `raise`),
 	}},
 	{"a lookup counts what was sent", "a name is pending after an unknown outcome", []removal{
 		inCLI("internal/pay/payer/name.go", `case liveTransaction(s.record, s.sender) != nil:`, `case false:`),
-		inGo("client/in_flight.go", `all = append(all, tx)`, `_ = tx`),
-		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#sending].flatMap(`),
-		inPython("lookups.py", `"pending" if open_id else "unused"`, `"unused"`),
+		inGo("client/lookup.go", `slices.Concat(v.open, v.sending)`, `v.sending`),
+		inTypeScript("lookup.ts", `slot.pending ?? sent`, `slot.pending`),
+		inPython("lookups.py", ` or (sent[-1] if sent else None)`, ``),
 	}},
-	{"a cancelled alias hides nothing", "a name is pending after an unknown outcome although its alias is cancelled", []removal{
-		inCLI("internal/pay/payer/name_lookup.go", `s.ticketState() == NamePending`, `false`),
+	{"the other ticket does not end a nameless payment", "a stored nameless payment is unknown after its other ticket is used", []removal{
+		inCLI("internal/pay/payer/ticket.go", `|| len(own.Tx.Name) > 0 ||`, `|| true ||`),
+		inGo(goVerdict, `(v.open, escapes)`, `(v.open[:0], escapes)`),
+		inTypeScript("name-verdict.ts", `open.some((tx) => !tx.name)`, `false`),
+		inPython("ticket_call.py", `any(not tx.name for tx in open_ones)`, `False`),
 	}},
 	{"a lookup counts what is being sent", "a name is pending while its payment is being sent", []removal{
-		inGo("client/in_flight.go", `slices.Clone(f.sending[t])`, `[]*chain.Tx{}`),
-		inTypeScript("in-flight.ts", `[this.#sending, this.#left].flatMap(`, `[this.#left].flatMap(`),
-		inPython("in_flight.py", `self._sending[call] = tx`, `pass`),
+		inGo("client/lookup.go", `slices.Concat(v.open, v.sending)`, `v.open`),
+		inTypeScript("in-flight.ts", `this.#entries(tx).map(({ body }) => body)`, `this.accepted(tx)`),
+		inPython("lookups.py", `for known in in_flight.known(each) for tx in known`, `for tx in in_flight.known(each).accepted`),
 	}},
 	{"a pending ticket is awaited", "a ticket that another machine has pending is awaited", []removal{
-		inGo(goTicketSign, `!c.isMadeBy(pending)`, `true`),
-		inTypeScript("ticket-call.ts", ` && !isPending`, ``),
-		inPython("ticket_call.py", `refusal and not is_pending`, `refusal`),
+		inGo(goCall, `if c.isMadeBy(c.pending()) {`, `if false {`),
+		inTypeScript("ticket-call.ts", `if (isAwaited) return "wait";`, ``),
+		inPython("ticket_call.py", `if is_pending and not can_send:`, `if False:`),
 	}},
 	{"a stored nonce gets no ticket", "a stored ordinary nonce does not become a ticket", []removal{
 		inCLI("internal/pay/payer/name_entry.go", `return result, !p.lostNonce()`, `return result, false`),
-		inGo(goTicketSign, "c.withNonce = &stored{raw: raw, tx: tx}\n\t\treturn errOtherNonce", "c.failed = raw\n\t\treturn nil"),
-		inTypeScript("stored-nonce.ts", `const deadline = Date.now() + timeout;`, `if (timeout) return undefined;
-const deadline = Date.now() + timeout;`),
-		inPython("payer.py", `if receipt := StoredNonce(`, `if receipt := None and StoredNonce(`),
+		inGo(goOutbox, `return c.followNonce(ctx, entry)`, `return c.decide, nil`),
+		inTypeScript("stored-nonce.ts", `return followNonce(found, name);`, `return undefined;`),
+		inPython("ticket_call.py", `receipt := self._stored_nonce().follow():`, `receipt := None:`),
+	}},
+	{"a cancellation does not end a stored nonce", "a cancellation by another machine does not end a stored ordinary nonce", []removal{
+		inCLI("internal/pay/payer/name_entry.go", `s.ticketState() != NameCancelled {`, `true {`),
+		inGo(goOutbox, `return record.Content != "" || `, `return true || `),
+		inTypeScript("stored-nonce.ts", `own.usedBy && pays(own.usedBy, want)`, `own.usedBy`),
+		inPython("ticket_call.py", `NUMBERED and not (record and record.content)`, `NUMBERED and not (record and record.tag)`),
 	}},
 	{"a deal may contain the payment", "an ordinary nonce that a deal with the payment took is unknown", []removal{
 		inGo(goSettlement, `o.PayAgain && `, ``),
