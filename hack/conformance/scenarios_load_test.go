@@ -22,13 +22,12 @@ var loadScenarios = []scenario{
 
 	{"paid names are found at a node that sends no records", libraries, func(s *scene) {
 		s.front.become(withoutRecords(s.honest))
+		c := s.machine()
 		s.untilShared(crowdSize, func(crowd []order) bool {
-			c := s.machine() // a new one, whose payments begin with a read
-			defer c.kill()
 			odd := crowd[crowdSize/2]
 			id := s.byHand(s.ticketTransfer(odd))
 
-			calls := payEach(c.pay, crowd)
+			calls := payEach(c.sendOrder, crowd)
 			s.expectAll(paid, calls...)
 			s.expectPaidWith(calls[crowdSize/2], id)
 			s.expectEarlier(calls[crowdSize/2], true)
@@ -136,9 +135,8 @@ func slowedBy(some func(*request) bool, status int) func(*scene) {
 	ofGroup := func(r *request) bool { return some(r) && (len(r.batch) > 1 || groupReads(r)) }
 
 	return func(s *scene) {
+		c := s.machine()
 		s.untilShared(crowdSize, func(crowd []order) bool {
-			c := s.machine() // a new one, whose payments begin with a read
-			defer c.kill()
 			type refusal struct {
 				at      time.Time
 				tickets []uint64
@@ -157,7 +155,7 @@ func slowedBy(some func(*request) bool, status int) func(*scene) {
 			}
 			s.front.become(gathering(on(first(1, ofGroup), refuse, observe)))
 
-			s.expectAll(paid, payEach(c.pay, crowd)...)
+			s.expectAll(paid, payEach(c.sendOrder, crowd)...)
 			if slowed.Load() == nil {
 				return false
 			}

@@ -20,15 +20,11 @@ var sharingScenarios = []scenario{
 
 	{"many approval files share their requests", libraries, func(s *scene) {
 		c := s.machine()
-		send := func(o order) *call {
-			d := s.dealOf(o)
-			return c.send(d, s.file(d.name, s.dealTx(d), s.payer))
-		}
 		wasShared := func(o order) bool { return s.wasBatched(o) && s.journal.wasReadTogether(s.ticketOf(o.name)) }
 
 		s.untilShared(crowdSize, func(crowd []order) bool {
 			s.front.become(gathering(s.honest))
-			s.expectAll(paid, payEach(send, crowd)...)
+			s.expectAll(paid, payEach(c.sendOrder, crowd)...)
 			return slices.ContainsFunc(crowd, wasShared)
 		})
 	}},

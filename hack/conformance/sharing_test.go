@@ -147,6 +147,13 @@ func payEach(pay func(order) *call, orders []order) (calls []*call) {
 	return calls
 }
 
+// sendOrder pays an order with a complete approval file. Unlike a payment, that always begins with a read.
+func (c *caller) sendOrder(o order) *call {
+	s := c.scene
+	d := s.dealOf(o)
+	return c.send(d, s.file(d.name, s.dealTx(d), s.payer))
+}
+
 // sightingsOf are the transactions that were sent with the ticket of an order.
 func (s *scene) sightingsOf(o order) []sighting {
 	ticket := s.ticketOf(o.name)
