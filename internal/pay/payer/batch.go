@@ -163,8 +163,8 @@ func (b *Batch) pass(ctx context.Context, deals []*batched) error {
 	defer func() { b.finish(final) }()
 
 	var wait time.Duration
-	if slices.ContainsFunc(deals, func(d *batched) bool { return d.delivery == accepted }) {
-		wait = batchWait
+	if pending := without(deals, undelivered, inDoubt); len(pending) > 0 {
+		deals, wait = append(pending, without(deals, accepted)...), batchWait
 	}
 	for len(deals) > 0 {
 		var raws [][]byte

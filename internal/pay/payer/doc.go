@@ -5,9 +5,9 @@
 //
 //   - A name is the idempotency key of a payment: a retry with the same name continues it instead of paying again.
 //   - A ticket is a nonce that is derived from a name. An ordinary nonce is the account's next sequence number.
-//   - A deal is one transaction with several payments. A payroll pays a list of rows as the deals NAME#1, NAME#2, ...
-//   - An alias is another name for the same payment, with another ticket: NAME#1 for NAME, or another spelling, which
-//     differs only in outer white space or control characters.
+//   - The field is the part of a transaction that tells the chain its name: see [chain.Name]. A transaction with a ticket
+//     and without the field is nameless. Releases up to 0.11.0 signed only those.
+//   - A deal is one transaction with several payments. A run, or payroll, pays a list of rows as the deals NAME#1, NAME#2, ...
 //   - An approval file holds a transaction while it collects signatures (approvals). A [Proposal] is such a file in use.
 //   - The outbox is the directory in which signed transactions are stored before they are sent. A journal is one call's
 //     access to it.
@@ -26,9 +26,10 @@
 // and cancelling all keep the nonce, so they cannot pay twice. What remains is to ensure that a name never has two
 // nonces that can both pay. There are two kinds of nonce.
 //
-// A ticket is a nonce that is derived from the name (ticket*.go, proposal*.go). Every transaction of that name and
-// account has the same one, on any machine, so signing again is always safe. When the ticket is used,
-// [settlement.JudgeUse] compares the transaction that used it with the order. The Go client applies the same rule.
+// A ticket is derived from the name (ticket*.go, proposal*.go). Every transaction of that name and account has the same
+// one, on any machine, so signing again is always safe. With the field, the chain also keeps a record of what the name
+// has paid. That record excludes a single payment and a run of one name, and two versions of a run. It decides before the
+// outbox, and needs no block. The chain also refuses an invoice that another name has paid: see [InvoicePaidError].
 //
 // An ordinary nonce is the account's next number (nonce*.go). It is for orders without a name, and for notarisations,
 // whose names are reusable. Only the outbox ties it to a name:
@@ -45,16 +46,28 @@
 // getting a second nonce. Those that read the outbox are repeated under the lock that covers each write, because
 // another call may have stored the name meanwhile.
 //
-// The chain does not know that a name and its aliases are one payment. So while a name's own ticket is unused, a call
-// also reads the tickets of its aliases, and continues with one that is taken (name_alias.go). An approval file carries
-// its name, so the same holds when it is approved or sent. A later deal of a payroll is sent only after the one before
-// it is final (packages payroll and request), so checking the first is enough. The cancellation of a name also uses up the
-// tickets of its aliases, so that the chain itself refuses a file that has lost its name.
+// # One call
 //
-// [NameStatus.State] is the one function that says what has become of a name. Paying, approving, cancelling and resuming
-// ask it through call.openOwnTicket, and [Engine.Lookup] returns it.
+// A call with a ticket goes through the same steps, whether it pays, approves, cancels or resumes:
 //
-// Finally, a caller must not be misled into paying again. An error without a proven outcome is [Unknown] if any
+//  1. Its claim says which records decide: that of its own ticket, and at most one other (claim.go).
+//  2. call.open reads the outbox and those records into a [NameStatus]. [NameStatus.State] says what has become of the
+//     name, and ticket.used returns the record that has ended the call's transaction, which ticket.reportUsed reports.
+//  3. Otherwise it continues a stored or pending transaction, or signs one, stores it, and sends it (ticket_send.go).
+//     Its phase says whether an error is a refusal (ticket.go).
+//
+// The later deals of a run follow the first, and a [Batch] sends them together.
+//
+// # What began without the field
+//
+// No new name is nameless, but what began so ends so: see beganNameless and [Engine.IsNamelessRun]. The chain does not know
+// that a nameless NAME and NAME#1 exclude each other, which is why each is the other's second ticket. A later nameless deal
+// is sent only after the one before it is final (packages payroll and request), so checking the first is enough. A
+// nameless cancellation uses up both tickets (cancel_nameless.go).
+//
+// # Outcomes
+//
+// A caller must not be misled into paying again. An error without a proven outcome is [Unknown] if any
 // transaction of the payment may have been accepted, in this call or an earlier one (classify.go, ticket.classify).
 //
 // # Losses
@@ -70,9 +83,7 @@
 //   - An order without a name is a new payment each time.
 //   - A name with an ordinary nonce is protected only among the calls that share its outbox.
 //   - A ticket belongs to one account. Only the outbox keeps a key from paying a name with and without --for.
-//   - The chain does not know aliases. Two calls under different aliases both pay if neither sees the other's
-//     transaction.
-//   - A new name cannot have white space around it. If a stored one has, a call without that white space notices
-//     only if its outbox has that spelling.
+//   - A nameless NAME and a nameless NAME#1 both pay if neither call sees the other's transaction.
+//   - A name is found only by its exact spelling. A new one cannot have white space around it.
 //   - [Result.ReleaseName] frees a name on purpose.
 package payer

@@ -2,6 +2,7 @@ package payer_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
@@ -49,5 +50,101 @@ func TestLostTransactionsWithANameAreRepeatedWithIt(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// payRun pays some deals of a run of three, each with two rows.
+func (s *survivor) payRun(name string, deals int) {
+	for _, order := range s.run(name, 2, 2, 2)[:deals] {
+		s.pay(order, payer.Paid)
+	}
+}
+
+func TestALostRunBeginsWithItsFirstDeal(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.payRun("may", 3)
+	s.lose()
+
+	lost := s.lostAre(s.archived, "may#1 lost", "may#2 lost", "may#3 lost")
+	s.repeat(lost[1:], s.terms, payer.Refused, payer.Refused)
+	s.connect(payer.Outbox{None: true})
+	lost = s.lostAre(s.archived, "() lost", "() lost", "() lost")
+	s.repeat(lost[1:], s.terms, payer.Refused, payer.Refused)
+	s.payeeHas(0)
+
+	s.repeat(lost, s.terms, payer.Paid, payer.Paid, payer.Paid)
+	s.nameIs("may", payer.NamePaid)
+	s.payeeHas(6)
+}
+
+func TestNoLostDealOfARunWithTheFieldIsRepeatedAfterItsCancellation(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.payRun("may", 2)
+	s.cancel("may")
+	s.lose()
+	s.expire()
+
+	lost := s.lostAre(s.archived, "may needs signature", "may#1 run stopped", "may#2 run stopped")
+	s.repeat(lost, payer.Terms{Wait: true}, payer.Refused, payer.Refused, payer.Refused)
+	s.pay(s.run("may", 2, 2, 2)[0], payer.Refused)
+	s.repeat(lost, s.terms, payer.Cancelled, payer.Refused, payer.Refused)
+	s.lostAre(s.archived)
+	s.payeeHas(0)
+}
+
+func TestALostCancellationStopsTheRestOfARunThatOutlastsTheLoss(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	deals := s.run("may", 2, 2)
+	first := deals[0].Tx
+	first.Fee, first.ValidUntil = 2000, httpapitest.Time+hours
+	s.begin = func(solo *httpapitest.Solo) {
+		solo.Version = chain.Version4
+		solo.ForgeWith([][]byte{solo.Sign(solo.Faucet, first)})
+	}
+	s.start()
+	s.cancel("may")
+	s.lose()
+
+	if r := s.report("may"); r.Status != payer.NamePartlyPaid || r.Lost == nil || !r.Lost.Cancellation {
+		t.Errorf("got %+v, want a partly paid run whose cancellation is lost", r)
+	}
+	s.pay(deals[1], payer.Refused)
+	s.payeeHas(2)
+}
+
+func TestThePaymentsOfOneInvoiceAreRepeatedInTheirOrder(t *testing.T) {
+	t.Parallel()
+	for _, hasArchive := range []bool{true, false} {
+		s := newSurvivor(t)
+		first, second := s.order("january", byTicket), s.order("feb", byTicket) // the shorter name sorts first
+		first.Tx.Memo, second.Tx.Memo, second.Again = []byte("rent"), []byte("Rent"), []byte{0}
+		first.Wait, second.Wait = false, false
+		s.pay(first, payer.Pending)
+		s.solo.Forge()
+		s.pay(second, payer.Pending)
+		s.solo.Forge()
+		s.lose()
+		if !hasArchive {
+			s.archived = nil
+		}
+
+		s.repeat(s.lostAre(s.archived, "january lost", "feb lost"), s.terms, payer.Paid, payer.Paid)
+		s.payeeHas(2)
+	}
+}
+
+func TestALostPaymentWithANameIsRefusedOnVersion3(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.pay(s.named("rent", byTicket), payer.Paid)
+	s.begin = (*httpapitest.Solo).Upgrade
+	s.lose()
+
+	_, whole := s.RepeatLost(t.Context(), s.lostAre(s.archived, "rent lost"), s.terms)
+	if whole.Outcome != payer.Refused || !strings.Contains(whole.Err.Error(), "--upgrade 4@HEIGHT") {
+		t.Errorf("got %s (%v), want a refusal with the remedy", whole.Outcome, whole.Err)
 	}
 }

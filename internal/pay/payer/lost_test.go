@@ -180,8 +180,7 @@ func TestLostPaymentsAreRepeatedOnceAndNeverACancelledOne(t *testing.T) {
 		s.payAndCancel("wrong", route)
 		s.pay(s.named("wages", route), payer.Paid)
 
-		// Only the archive has the cancellation of wrong#1, so it has no name. Its repetition shares a block with that of wrong.
-		for _, cancellations := range [][]string{{"wrong lost", "() lost"}, {"() lost", "wrong lost"}} {
+		for range 2 {
 			s.lose()
 			s.nameIs("rent", payer.NameLost)
 			s.nameIs("wrong", payer.NameLost)
@@ -189,8 +188,8 @@ func TestLostPaymentsAreRepeatedOnceAndNeverACancelledOne(t *testing.T) {
 				lost := s.lostAre(s.archived, "rent lost", "wrong lost", "wages lost")
 				s.repeat(lost, payer.Terms{Wait: true}, payer.Paid, payer.Cancelled, payer.Paid)
 			} else {
-				lost := s.lostAre(s.archived, cancellations[0], cancellations[1], "rent lost", "wages lost")
-				s.repeat(lost, payer.Terms{Wait: true}, payer.Cancelled, payer.Cancelled, payer.Paid, payer.Paid)
+				lost := s.lostAre(s.archived, "wrong lost", "rent lost", "wages lost")
+				s.repeat(lost, payer.Terms{Wait: true}, payer.Cancelled, payer.Paid, payer.Paid)
 			}
 
 			s.lostAre(s.archived)
@@ -226,6 +225,7 @@ func TestALostCancellationStopsAPayrollOfItsName(t *testing.T) {
 	s.payAndCancel("wages", byTicket)
 	s.lose()
 	s.pay(s.order(settlement.DealName("wages", 0), asDeal), payer.Refused)
+	s.pay(s.run("wages", 2)[0], payer.Refused)
 }
 
 func TestWhatHasExpiredNeedsTheKeyAndKeepsItsNonce(t *testing.T) {
@@ -242,10 +242,6 @@ func TestWhatHasExpiredNeedsTheKeyAndKeepsItsNonce(t *testing.T) {
 		s.lostAre(nil, "wrong needs signature", "rent needs signature")
 		all := []string{"wrong needs signature", "rent needs signature", "(tip) needs signature"}
 		signed := []payer.Outcome{payer.Cancelled, payer.Paid, payer.Paid}
-		if route == byTicket { // the archive also has the cancellation of wrong#1
-			all = slices.Insert(all, 1, "() needs signature")
-			signed = slices.Insert(signed, 1, payer.Cancelled)
-		}
 		refused := slices.Repeat([]payer.Outcome{payer.Refused}, len(all))
 		s.repeat(s.lostAre(s.archived, all...), payer.Terms{Wait: true}, refused...)
 		s.repeat(s.lostAre(s.archived, all...), s.terms, signed...)

@@ -28,18 +28,34 @@ func TestWhatCannotHaveATicketIsRefusedUnlessItsNameIsInUse(t *testing.T) {
 	for says, change := range map[string]func(*payer.Order){
 		"leave --nonce out": func(o *payer.Order) { o.Nonce = 7 },
 		"must expire":       func(o *payer.Order) { o.Expiry.Given = true },
-		"outer white space": func(o *payer.Order) { o.Name += "\r" },
 	} {
 		for _, by := range routes {
 			d := newDesk(t)
 			order := d.order("rent", byTicket)
 			change(&order)
 			d.refuses(order, says)
-			d.nameIs(order.Name, payer.NameUnused)
+			d.nameIs("rent", payer.NameUnused)
 
 			d.pay(d.order("rent", by), payer.Pending)
 			d.solo.Forge()
 			d.pay(order, payer.Paid)
+		}
+	}
+}
+
+func TestANameWithOuterWhiteSpaceIsFoundOnlyByItsExactSpelling(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	d.pay(d.order("rent", byTicket), payer.Pending)
+	d.commitNameless("old ", d.order("", byTicket).Tx)
+
+	d.pay(d.order("old ", byTicket), payer.Paid)
+	d.nameIs("old ", payer.NamePaid)
+	d.refuses(d.order("rent\r", byTicket), "outer white space")
+	_, unread := d.Lookup(t.Context(), d.terms.Signer.Account, "rent\r")
+	for _, err := range []error{unread, d.Cancel(t.Context(), payer.Target{Label: "rent\r", AnyName: true}, d.terms).Err} {
+		if err == nil || !strings.Contains(err.Error(), "outer white space") {
+			t.Errorf("got %v, want the name to be refused", err)
 		}
 	}
 }
@@ -58,7 +74,7 @@ func TestANamedTransferToOneselfIsRefused(t *testing.T) {
 func TestANameThatLooksLikeADealIsAnOrdinaryName(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	for _, name := range []string{"INV-7#1", "INV-7", "INV-7#2", "Order", "Order#1", "Order #1", "#1"} {
+	for _, name := range []string{"INV-7#1", "INV-7", "INV-7#2", "Order", "Order#1", "Order #2", "#1"} {
 		d.nameIs(name, payer.NameUnused)
 		d.pay(d.order(name, byTicket), payer.Pending)
 		d.solo.Forge()

@@ -35,7 +35,7 @@ func (c *call) readRun(ctx context.Context, s *NameStatus) (*runStatus, error) {
 	switch {
 	case s.hasTaggedRecord() && !isPartlyPaid && !(hasFirstDeal && first.hasTaggedRecord()):
 		return nil, nil
-	case !isPartlyPaid && !hasFirstDeal:
+	case !isPartlyPaid && (!hasFirstDeal || s.ticketState().Taken() && !first.isOnChain()):
 		return nil, nil
 	case s.hasNamelessRun() || !s.hasTaggedRecord() && !first.isOnChain() && beganNameless(first.record, s.sender):
 		run.isNameless = true

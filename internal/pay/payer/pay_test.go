@@ -2,6 +2,8 @@ package payer_test
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
@@ -55,6 +57,7 @@ const (
 	// byNonce stores a name with an ordinary nonce, as in the outboxes of releases up to 0.10.0.
 	byNonce nonceKind = iota
 	byTicket
+	// asDeal is a deal of a run without the field, as releases up to 0.11.0 signed it.
 	asDeal
 )
 
@@ -169,25 +172,104 @@ func TestAProposalWaitsUntilItIsSent(t *testing.T) {
 	d.nameIs("rent", payer.NamePaid)
 }
 
-func TestAPayrollIsPartlyPaidUntilItsLastDeal(t *testing.T) {
+// commitNameless makes a transaction final with the ticket of a name, as a release up to 0.11.0 would.
+func (d *desk) commitNameless(name string, tx chain.Tx) {
+	tx.Nonce, tx.Fee, tx.ValidUntil = settlement.NameOf(d.Genesis(), name).Ticket(), 200_000, httpapitest.Time+hours
+	d.solo.Commit(d.solo.Sign(d.solo.Faucet, tx))
+}
+
+// run returns the orders of a run with the field, whose deals have these numbers of rows.
+func (d *desk) run(name string, rows ...int) (orders []payer.Order) {
+	row := chain.Part{From: d.terms.Signer.Account, To: d.solo.Spare, Amount: 5}
+	var txs []*chain.Tx
+	for _, count := range rows {
+		tx := &chain.Tx{From: row.From}
+		payer.SetPayments(tx, slices.Repeat([]chain.Part{row}, count))
+		txs = append(txs, tx)
+	}
+	content := settlement.RunContent(txs)
+	for i, tx := range txs {
+		settlement.NameOf(d.Genesis(), name).SetDeal(tx, i, len(txs), content, nil)
+		order := payer.Order{Name: settlement.DealName(name, i), Tx: *tx, Terms: d.terms}
+		order.InPayroll = true
+		orders = append(orders, order)
+	}
+	return orders
+}
+
+func (d *desk) report(name string) payer.Report {
+	d.t.Helper()
+	status, err := d.Lookup(patient(d.t.Context()), d.terms.Signer.Account, name)
+	d.must(err)
+	return status.Report()
+}
+
+func TestARunIsPartlyPaidUntilAllItsDealsAreFinal(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	payDeal := func(index, rows int) {
-		order := payer.Order{Name: settlement.DealName("wages", index), Terms: d.terms}
-		order.InPayroll = true
-		row := chain.Part{From: d.terms.Signer.Account, To: d.solo.Spare, Amount: 5}
-		payer.SetPayments(&order.Tx, slices.Repeat([]chain.Part{row}, rows))
-		d.pay(order, payer.Pending)
-	}
-
-	payDeal(0, chain.MaxParts)
+	deals := d.run("wages", chain.MaxParts, chain.MaxParts, 2)
+	d.refuses(deals[1], "first deal")
+	d.pay(deals[0], payer.Pending)
 	d.nameIs("wages", payer.NamePending)
 	d.solo.Forge()
-	d.nameIs("wages", payer.NamePartlyPaid)
-	payDeal(1, 2)
+	d.pay(deals[2], payer.Pending)
 	d.solo.Forge()
+
 	d.connect(payer.Outbox{None: true})
+	if r := d.report("wages"); r.Status != payer.NamePartlyPaid || r.Stopped || *r.Payroll.PaidRows != 102 || r.Payroll.UnpaidDeals != 1 {
+		t.Errorf("got %+v and %+v, want 102 paid rows and one unpaid deal", r, r.Payroll)
+	}
+	d.pay(deals[1], payer.Pending)
+	d.solo.Prune(d.solo.Forge() + 1)
 	d.nameIs("wages", payer.NamePaid)
+}
+
+func TestARunAndASinglePaymentWithTheTicketOfItsDealAreBothPaidFromOneOutbox(t *testing.T) {
+	t.Parallel()
+	for _, singleFirst := range []bool{true, false} {
+		d := newDesk(t)
+		orders := append(d.run("X", 2), d.order("X#1", byTicket))
+		if singleFirst {
+			slices.Reverse(orders)
+		}
+		for _, order := range orders {
+			d.pay(order, payer.Pending)
+			d.solo.Forge()
+		}
+
+		each, whole := d.Resume(t.Context(), nil, d.terms)
+		if len(each) != 2 || whole.Outcome != payer.Paid || each[0].Sent.ID == each[1].Sent.ID {
+			t.Errorf("resuming gives %+v (%v), want two payments", each, whole.Err)
+		}
+		for _, order := range orders {
+			d.pay(order, payer.Paid)
+		}
+		d.nameIs("X", payer.NamePaid)
+		d.nameIs("X#1", payer.NamePaid)
+	}
+}
+
+func TestTheRecordOfANameDecidesAfterPruningAndBeforeTheOutbox(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	box := t.TempDir()
+	d.connect(payer.Outbox{Dir: box})
+	id := d.pay(d.order("rent", byTicket), payer.Pending).Sent.ID
+	d.solo.Forge()
+	d.solo.Prune(d.solo.Forge())
+	records, _ := filepath.Glob(filepath.Join(box, "tickets", "*.json"))
+	d.must(os.WriteFile(records[0], []byte("damaged"), 0o600))
+
+	for _, outbox := range []payer.Outbox{{None: true}, {Dir: box}} {
+		d.connect(outbox)
+		if sent := d.pay(d.order("rent", byTicket), payer.Paid).Sent; sent.ID != id || !sent.Earlier || !sent.Pruned {
+			t.Errorf("got %+v, want the earlier payment %s", sent, id)
+		}
+		other := d.order("rent", byTicket)
+		other.Tx.Amount++
+		d.refuses(other, "was used for another payment")
+		d.nameIs("rent", payer.NamePaid)
+	}
 }
 
 func TestOnlyATicketPaysANameWithoutAnOutbox(t *testing.T) {

@@ -170,7 +170,7 @@ func (p *Proposal) warnOfOtherFiles() {
 func (t *ticket) rivalFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) (earlier, later []outbox.ApprovalFile) {
 	files := t.call.journal.ticketStatus(t.sender, t.claim).liveFiles()
 	if other := t.status.otherTicket; other != nil && other.openRun == nil {
-		files = append(other.liveFiles(), files...)
+		files = append(files, other.liveFiles()...)
 	}
 	ownAt := slices.IndexFunc(files, func(f outbox.ApprovalFile) bool { return own != nil && f.Tx().ID() == own.ID() })
 
@@ -189,14 +189,18 @@ func (t *ticket) rivalFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) (
 // warnOfFiles warns of each of [ticket.rivalFiles].
 func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) {
 	earlier, later := t.rivalFiles(isFulfilledBy, own)
+	name := t.claim.name
+	if t.claim.role == roleDeal {
+		name = t.claim.otherName // a correction changes every deal, and one warning is enough
+	}
 	for _, file := range earlier {
 		t.call.warn("%s was signed earlier for payment %s, does something else, and can be sent until %s. Only the one "+
 			"that is sent first is paid, so tell its approvers. To withdraw both, run 'posnet tx cancel' on the name",
-			file.Path, t.claim.name, chain.FormatUntil(file.Tx().ValidUntil))
+			file.Path, name, chain.FormatUntil(file.Tx().ValidUntil))
 	}
 	for _, file := range later {
 		t.call.warn("this file is superseded: %s was signed later for payment %s, and does something else. "+
-			"Only the one that is sent first is paid", file.Path, t.claim.name)
+			"Only the one that is sent first is paid", file.Path, name)
 	}
 }
 

@@ -169,7 +169,10 @@ func (t *ticket) restore(before *outbox.Ticket) {
 func (t *ticket) recordPaidInvoice(ctx context.Context, before *outbox.Ticket, tx *chain.Tx, paid client.PaidInvoice) error {
 	refusal := t.call.invoiceRefusal(ctx, tx, paid)
 	for _, earlier := range []*chain.SignedTx{t.pending(), liveTransaction(before, t.sender)} {
-		if earlier != nil && len(settlement.FieldOf(&earlier.Tx).Again) > 0 && !bytes.Equal(earlier.Tx.Name, tx.Name) {
+		if earlier == nil || bytes.Equal(earlier.Tx.Name, tx.Name) {
+			continue
+		}
+		if len(earlier.Tx.Name) == 0 || len(settlement.FieldOf(&earlier.Tx).Again) > 0 {
 			return t.recordRefusal(before, errors.New(refusal.Error()))
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // company is Acme of a market, whose node makes every transaction final before it answers.
@@ -131,6 +132,18 @@ func (c *company) run(name string, rows []payroll.Row) *request.Request {
 	return r
 }
 
+// nameless returns an unsigned run under a name, without the field, as releases up to 0.11.0 wrote it.
+func (c *company) nameless(name string, rows []payroll.Row) *request.Request {
+	c.t.Helper()
+	files := c.run("model", rows).Files()
+	for i, file := range files {
+		file.Tx.Nonce, file.Tx.Name = settlement.NameOf(file.Genesis, name).DealTicket(i), nil
+	}
+	r, err := request.New(name, files...)
+	c.must(err)
+	return r
+}
+
 func (c *company) single(name string, tx chain.Tx) *request.Request {
 	c.t.Helper()
 	tx.From = c.Acme.Address
@@ -179,12 +192,13 @@ func (c *company) send(ctx context.Context, r *request.Request, want payer.Outco
 	}
 }
 
-// sendUntil sends a request, and ends the process when some of its deals are final.
-func (c *company) sendUntil(r *request.Request, deals int64) {
+// sendUntil sends a request, and ends the process when some of its submissions are final. The deals after the first
+// share one, unless they are nameless.
+func (c *company) sendUntil(r *request.Request, puts int64) {
 	c.t.Helper()
 	ctx, crash := context.WithCancel(c.t.Context())
 	defer crash()
-	last := c.puts.Load() + deals
+	last := c.puts.Load() + puts
 	c.afterPut = func(count int64) {
 		if count == last {
 			crash()

@@ -122,17 +122,17 @@ func TestALongExchangeNeedsTheConsentOfTheOtherPayer(t *testing.T) {
 	c.must(err)
 }
 
-func TestOpeningARunAgainCostsTwoRequestsWhateverItsLength(t *testing.T) {
+func TestOpeningARunAgainCostsThreeRequestsWhateverItsLength(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	r := c.approved(c.run("may", c.rows(1, 401)), c.Alice, c.Bob)
-	c.sendUntil(r, 2)
+	c.sendUntil(r, 1)
 	c.open(r)
 
 	c.gets.Store(0)
-	c.is(r, request.Complete, 200)
-	if got := c.gets.Load(); got != 2 {
-		t.Errorf("got %d requests, want one for the tickets and one for the asset", got)
+	c.is(r, request.Complete, 100)
+	if got := c.gets.Load(); got != 3 {
+		t.Errorf("got %d requests, want one for the tickets, one for the record of the name, and one for the asset", got)
 	}
 }
 

@@ -1,6 +1,7 @@
 package request_test
 
 import (
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -10,7 +11,9 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 )
@@ -31,13 +34,13 @@ func TestNothingIsSentUntilEveryDealIsComplete(t *testing.T) {
 	c.hasPaid(201)
 }
 
-func TestARunContinuesAfterACrashAtAnyDeal(t *testing.T) {
+func TestARunContinuesAfterACrashAtAnySubmission(t *testing.T) {
 	t.Parallel()
-	for deals := range int64(3) {
+	for puts, rows := range map[int64]int{1: 100, 2: 201} {
 		c := newCompany(t)
 		r := c.approved(c.run("may", c.rows(1, 201)), c.Alice, c.Bob)
-		c.sendUntil(r, deals+1)
-		c.hasPaid(min(int(deals+1)*100, 201))
+		c.sendUntil(r, puts)
+		c.hasPaid(rows)
 
 		c.send(t.Context(), r, payer.Paid)
 		c.send(t.Context(), r, payer.Paid)
@@ -149,7 +152,7 @@ func TestARunThatExpiresMidwayIsContinuedUnderItsName(t *testing.T) {
 	c.is(r, request.Expired, 100)
 
 	c.terms.Expiry = payer.Expiry{}
-	if _, err := c.tryRun("may", c.rows(2, 201)); err == nil || !strings.Contains(err.Error(), "differ from deal may#1") {
+	if _, err := c.tryRun("may", c.rows(2, 201)); err == nil || !strings.Contains(err.Error(), "differs from the one with which may has begun") {
 		t.Fatalf("got %v, want other rows to be refused", err)
 	}
 	again := c.run("may", c.rows(1, 201))
@@ -172,7 +175,20 @@ func TestARunThatHasExpiredUnpaidCanBePaidAgain(t *testing.T) {
 	c.send(t.Context(), r, payer.Failed)
 }
 
-func TestATicketWhoseTransactionNoNodeHasStopsTheRunWithAnUnknownOutcome(t *testing.T) {
+func TestANamelessTicketWhoseTransactionNoNodeHasStopsTheRunWithAnUnknownOutcome(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	r := c.approved(c.nameless("may", c.rows(1, 101)), c.Alice, c.Bob)
+	c.terms.Expiry = payer.Expiry{Given: true, At: 500}
+	c.sendUntil(c.approved(c.nameless("may", c.rows(1, 101)), c.Alice, c.Bob), 1)
+	c.solo.Prune(c.solo.Forge())
+
+	c.is(r, request.Unknown, 0)
+	c.send(t.Context(), r, payer.Unknown)
+	c.hasPaid(100)
+}
+
+func TestARunContinuesAfterAPrunedDealOfAnotherCopy(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	r := c.approved(c.run("may", c.rows(1, 101)), c.Alice, c.Bob)
@@ -180,9 +196,9 @@ func TestATicketWhoseTransactionNoNodeHasStopsTheRunWithAnUnknownOutcome(t *test
 	c.sendUntil(c.approved(c.run("may", c.rows(1, 101)), c.Alice, c.Bob), 1)
 	c.solo.Prune(c.solo.Forge())
 
-	c.is(r, request.Unknown, 0)
-	c.send(t.Context(), r, payer.Unknown)
-	c.hasPaid(100)
+	c.is(c.run("may", c.rows(1, 101)), request.Incomplete, 100)
+	c.send(t.Context(), r, payer.Paid)
+	c.hasPaid(101)
 }
 
 func TestARunThatWasPaidInAPrunedBlockIsFinalWhileAnotherNodeIsDown(t *testing.T) {
@@ -200,15 +216,55 @@ func TestARunThatWasPaidInAPrunedBlockIsFinalWhileAnotherNodeIsDown(t *testing.T
 	c.is(r, request.Final, 3)
 }
 
-func TestOneApprovalCancelsTheRestOfARun(t *testing.T) {
+func TestOneTransactionCancelsTheRestOfARunWithGaps(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	r := c.approved(c.run("may", c.rows(1, 301)), c.Alice, c.Bob)
 	c.sendUntil(r, 1)
 	cancellation := c.cancellation(r)
-	if cancellation.Competes(r) || !cancellation.SharesName(r) {
-		t.Error("a cancellation must be able to wait beside its run")
+	if cancellation.Competes(r) || !cancellation.SharesName(r) || len(cancellation.Files()) != 1 {
+		t.Error("a cancellation must be one file, which can wait beside its run")
 	}
+	c.solo.Commit(r.Files()[2].Signed()) // the third deal comes first
+
+	c.send(t.Context(), cancellation, payer.Paid)
+	if deal := c.open(cancellation).Deals[0]; deal.Status != request.Final || !deal.PartlyPaid {
+		t.Errorf("the cancellation is %+v, want it to be final after some deals", deal)
+	}
+	c.send(t.Context(), r, payer.Unknown)
+	c.is(r, request.Cancelled, 200)
+	if o := c.open(r); !o.IsStopped() || o.Deals[1].Status != request.Cancelled || o.Deals[2].Status != request.Final {
+		t.Errorf("the deals are %+v, want the first and the third paid, and the others cancelled", o.Deals)
+	}
+	c.hasPaid(200)
+}
+
+func TestAPaidInvoiceStopsOnlyItsDeal(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	r := c.approved(c.run("may", c.rows(1, 301)), c.Alice, c.Bob)
+	other := c.approved(c.single("other", httpapitest.Deal(c.Acme.Gives(c.Worker, 1000, c.EuroID, "150"))), c.Alice, c.Bob)
+	c.afterPut = func(count int64) {
+		if count == 1 {
+			c.solo.Commit(other.Files()[0].Signed())
+		}
+	}
+
+	err := c.open(r).Send(t.Context(), payer.Terms{}, nil)
+	refusal, _ := errors.AsType[*payer.InvoicePaidError](err)
+	if refusal == nil || refusal.Where != "row 150" || !strings.Contains(err.Error(), "201 of 301 rows are paid") {
+		t.Errorf("got %v, want the invoice of row 150 to be refused, and the other deals paid", err)
+	}
+	c.send(t.Context(), r, payer.Unknown)
+	c.hasPaid(1201)
+}
+
+func TestOneApprovalCancelsTheRestOfANamelessRun(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	r := c.approved(c.nameless("may", c.rows(1, 301)), c.Alice, c.Bob)
+	c.sendUntil(r, 1)
+	cancellation := c.cancellation(r)
 	c.sendUntil(r, 1) // the second deal comes first
 
 	c.send(t.Context(), cancellation, payer.Paid)
@@ -218,6 +274,42 @@ func TestOneApprovalCancelsTheRestOfARun(t *testing.T) {
 	c.send(t.Context(), r, payer.Unknown)
 	c.is(r, request.Cancelled, 200)
 	c.hasPaid(200)
+}
+
+func TestANamelessRunThatHasNotBegunIsCancelledByOneTransaction(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	r := c.approved(c.nameless("may", c.rows(1, 201)), c.Alice, c.Bob)
+	cancellation := c.cancellation(r)
+	c.send(t.Context(), cancellation, payer.Paid)
+
+	if len(cancellation.Files()) != 1 || !c.open(r).IsStopped() {
+		t.Errorf("%d files leave the deals %+v", len(cancellation.Files()), c.open(r).Deals)
+	}
+	c.send(t.Context(), r, payer.Refused)
+	c.hasPaid(0)
+}
+
+func TestARunEndsInTheFormInWhichItBegan(t *testing.T) {
+	t.Parallel()
+	for _, beginsNameless := range []bool{true, false} {
+		c := newCompany(t)
+		begun := c.approved(c.run("may", c.rows(1, 201)), c.Alice, c.Bob)
+		other := c.approved(c.nameless("may", c.rows(1, 201)), c.Alice, c.Bob)
+		if beginsNameless {
+			begun, other = other, begun
+		}
+		c.sendUntil(begun, 1)
+
+		c.send(t.Context(), other, payer.Refused)
+		c.hasPaid(100)
+		rest := c.run("may", c.rows(1, 201))
+		if isNameless := len(rest.Files()[2].Tx.Name) == 0; isNameless != beginsNameless {
+			t.Errorf("the rest is nameless: %t, want %t", isNameless, beginsNameless)
+		}
+		c.send(t.Context(), c.approved(rest, c.Alice, c.Bob), payer.Paid)
+		c.hasPaid(201)
+	}
 }
 
 func TestACancellationStopsTheRestIfADealIsPaidWhileItIsSigned(t *testing.T) {
@@ -252,11 +344,27 @@ func TestAPaidRunCannotBeCancelled(t *testing.T) {
 	c.send(t.Context(), cancellation, payer.Refused)
 }
 
-func TestACancellationHasFailedIfAnyTicketOfThePaymentHasPaid(t *testing.T) {
+// namelessCancellation is that of a run on protocol version 3: a file for its name, and one for each deal.
+func (c *company) namelessCancellation(run *request.Request) *request.Request {
+	c.t.Helper()
+	model := c.cancellation(run).Files()[0]
+	model.Tx.Name, model.Approvals = nil, nil
+	files := []*approval.File{model}
+	for _, deal := range run.Files() {
+		file := *model
+		file.Tx.Nonce = deal.Tx.Nonce
+		files = append(files, &file)
+	}
+	r, err := request.New(run.Name(), files...)
+	c.must(err)
+	return c.approved(r, c.Alice, c.Bob)
+}
+
+func TestANamelessCancellationHasFailedIfAnyTicketOfThePaymentHasPaid(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
-	r := c.approved(c.run("may", c.rows(1, 2)), c.Alice, c.Bob)
-	cancellation := c.cancellation(r)
+	r := c.approved(c.nameless("may", c.rows(1, 2)), c.Alice, c.Bob)
+	cancellation := c.namelessCancellation(r)
 	c.solo.Commit(cancellation.Files()[0].Signed())
 	c.solo.Commit(r.Files()[0].Signed())
 
@@ -264,11 +372,11 @@ func TestACancellationHasFailedIfAnyTicketOfThePaymentHasPaid(t *testing.T) {
 	c.send(t.Context(), cancellation, payer.Refused)
 }
 
-func TestARunEndsAtACancelledDealOnlyAfterTheDealsBeforeIt(t *testing.T) {
+func TestANamelessRunEndsAtACancelledDealOnlyAfterTheDealsBeforeIt(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
-	r := c.approved(c.run("may", c.rows(1, 201)), c.Alice, c.Bob)
-	c.solo.Commit(c.cancellation(r).Files()[2].Signed())
+	r := c.approved(c.nameless("may", c.rows(1, 201)), c.Alice, c.Bob)
+	c.solo.Commit(c.namelessCancellation(r).Files()[2].Signed())
 
 	c.is(r, request.Complete, 0)
 	c.send(t.Context(), r, payer.Unknown)
@@ -276,28 +384,15 @@ func TestARunEndsAtACancelledDealOnlyAfterTheDealsBeforeIt(t *testing.T) {
 	c.hasPaid(100)
 }
 
-// renamed returns an unsigned run under another name, which only an earlier release may have accepted.
-func (c *company) renamed(run *request.Request, name string) *request.Request {
-	c.t.Helper()
-	files := run.Files()
-	for i, file := range files {
-		ticket, err := chain.TicketFor(file.Genesis, settlement.DealName(name, i))
-		c.must(err)
-		file.Tx.Nonce = ticket
-	}
-	r, err := request.New(name, files...)
-	c.must(err)
-	return r
-}
 
-func TestARunStopsIfAnAliasOfItsNameIsUsed(t *testing.T) {
+func TestARunStopsIfASinglePaymentHasUsedItsName(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"may", "may "} {
+	for _, plan := range []func(*company, string, []payroll.Row) *request.Request{(*company).run, (*company).nameless} {
 		c := newCompany(t)
-		run := c.approved(c.renamed(c.run("may", c.rows(1, 101)), name), c.Alice, c.Bob)
+		run := c.approved(plan(c, "may", c.rows(1, 101)), c.Alice, c.Bob)
 		payment := c.approved(c.single("may", httpapitest.Deal(c.Acme.Gives(c.Worker, 7, c.EuroID, ""))), c.Alice, c.Bob)
 		if !run.Competes(payment) || !payment.Competes(run) {
-			t.Errorf("the run %q and the payment may could wait together", name)
+			t.Error("the run and the payment could wait together")
 		}
 
 		c.send(t.Context(), payment, payer.Paid)
@@ -307,7 +402,7 @@ func TestARunStopsIfAnAliasOfItsNameIsUsed(t *testing.T) {
 	}
 }
 
-func TestARunWaitsWhileAnAliasOfItsNameIsPending(t *testing.T) {
+func TestARunWaitsWhileASinglePaymentOfItsNameIsPending(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	run := c.approved(c.run("may", c.rows(1, 101)), c.Alice, c.Bob)
@@ -321,14 +416,37 @@ func TestARunWaitsWhileAnAliasOfItsNameIsPending(t *testing.T) {
 	c.hasPaid(7)
 }
 
-func TestARunContinuesAfterADealThatWasPaidUnderItsOwnName(t *testing.T) {
+func TestARunContinuesAfterANamelessDealThatWasPaidUnderItsOwnName(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
-	first := c.run("may", c.rows(1, 100)).Files()[0].Tx
-	c.send(t.Context(), c.approved(c.single("may", chain.Tx{Kind: first.Kind, Payload: first.Payload}), c.Alice, c.Bob), payer.Paid)
+	first := c.nameless("may", c.rows(1, 100)).Files()[0]
+	first.Tx.Nonce = settlement.NameOf(first.Genesis, "may").Ticket()
+	single, err := request.New("may", first)
+	c.must(err)
+	c.send(t.Context(), c.approved(single, c.Alice, c.Bob), payer.Paid)
 
 	r := c.run("may", c.rows(1, 101))
 	c.is(r, request.Incomplete, 100)
 	c.send(t.Context(), c.approved(r, c.Alice, c.Bob), payer.Paid)
 	c.hasPaid(101)
+}
+
+func TestARequestMustHaveExactlyTheDealsOfItsField(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	run, other := c.run("may", c.rows(1, 201)).Files(), c.run("may", c.rows(2, 202)).Files()
+	bare := c.nameless("may", c.rows(1, 201)).Files()
+	single := c.single("may#1", httpapitest.Deal(c.Acme.Gives(c.Worker, 7, c.EuroID, ""))).Files()
+
+	for what, files := range map[string][]*approval.File{
+		"a deal is hidden":            run[:2],
+		"a deal of another version":   {run[0], other[1], run[2]},
+		"a deal without the field":    {run[0], bare[1], run[2]},
+		"a deal with the field":       {bare[0], run[1], bare[2]},
+		"a single payment for a deal": single,
+	} {
+		if _, err := request.New("may", files...); err == nil {
+			t.Errorf("%s: the request is accepted", what)
+		}
+	}
 }
