@@ -25,7 +25,8 @@ func refuseNewName(ctx context.Context, c *call) error {
 	case c.order.Nonce != 0:
 		fault = ErrNonceWithName
 	default:
-		fault = cmp.Or(settlement.CheckNewName(c.order.Name), refuseEntryOfOtherAccount(c))
+		fault = cmp.Or(settlement.CheckNewName(c.order.Name), refuseEntryOfOtherAccount(c),
+			c.journal.refuseOtherSpelling(c.order.Tx.From, c.order.Name))
 	}
 	if fault == nil {
 		return nil
@@ -35,7 +36,27 @@ func refuseNewName(ctx context.Context, c *call) error {
 	if err != nil || t.initialState != NameUnused {
 		return err
 	}
-	return AsRefused(fmt.Errorf("nothing was signed: %w", fault))
+	return t.classify(fmt.Errorf("nothing was signed: %w", fault))
+}
+
+// refuseOtherSpelling fails if the outbox has a name with characters that people do not see, as releases up to 0.10.0
+// allowed. That is another name for the chain, but probably the same payment. Release 0.4.0 recorded no spellings, so this
+// also tries the forms that a name commonly gets from a text file.
+func (j *journal) refuseOtherSpelling(account chain.Address, name string) error {
+	if j.box == nil {
+		return nil
+	}
+	for _, spelling := range append(j.box.Spellings(j.genesis, name), name+"\r", name+" ", "\ufeff"+name) {
+		isInUse := j.nameStatus(account, spelling).State() != NameUnused
+		if first := j.nameStatus(account, firstDeal(spelling)); j.payroll(account, spelling) != nil && first.State() != NameUnused {
+			isInUse = true
+		}
+		if isInUse && spelling != name {
+			return AsUnknown(fmt.Errorf("this machine has used the name as %q, which may have paid: repeat the command with "+
+				"exactly that spelling, and use another name for a new payment", spelling))
+		}
+	}
+	return nil
 }
 
 // refuseOtherNonce fails if the outbox has given a name to anything but this ticket.

@@ -123,5 +123,9 @@ func (t *ticket) reportCancellation(used *api.UsedBy) (*Sent, error) {
 	case sent != nil:
 		sent.Earlier = true
 	}
-	return sent, AsRefused(fmt.Errorf("payment %s is paid since block %d, and cannot be cancelled", t.label, used.Height))
+	return sent, AsRefused(tooLateToCancel(t.label, used))
+}
+
+func tooLateToCancel(label string, paid *api.UsedBy) error {
+	return fmt.Errorf("payment %s is paid since block %d, and cannot be cancelled", label, paid.Height)
 }

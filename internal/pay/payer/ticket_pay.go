@@ -156,7 +156,7 @@ func (t *ticket) complete(ctx context.Context, setTerms func(*chain.Tx) error) (
 	if err := needVersion4(t.sender); err != nil && (getsField || len(tx.Name) > 0) {
 		return nil, fmt.Errorf("nothing was signed: %w", err)
 	}
-	if t.hasWaitingNamelessRun() {
+	if t.claim.role == roleSingle && t.status.otherTicket.ticketState() == NameAwaitsApproval {
 		return nil, AsUnknown(fmt.Errorf("%s is the name of a payroll that waits for approval, and whose rows may be paid: "+
 			"repeat its command to continue it, or with --dry-run to see what is paid", t.label))
 	}
@@ -188,9 +188,3 @@ func (t *ticket) staysNameless() bool {
 	return beganNameless(t.status.record, t.sender)
 }
 
-// hasWaitingNamelessRun reports whether the outbox has a file for the first deal of a nameless run under the name of a
-// single payment. The chain would accept that file after the payment.
-func (t *ticket) hasWaitingNamelessRun() bool {
-	first := t.status.otherTicket
-	return t.claim.role == roleSingle && first.ticketState() == NameAwaitsApproval && beganNameless(first.record, t.sender)
-}

@@ -40,7 +40,7 @@ func (p *Run) explain(ctx context.Context, d *Deal, found payer.Comparison) stri
 
 	reader := p.job.Terms.Audience
 	restore := reader.Choose("Restore the file, its flags and --memo", "Upload the file as it was")
-	stop := reader.Choose("run "+terminal.Command("posnet", "tx", "cancel", name), "cancel the run")
+	stop := reader.Choose("cancel it ("+terminal.Command("posnet", "tx", "cancel", name)+")", "cancel the run")
 	return fmt.Sprintf("the file differs from the one with which %s has begun, whose transaction %s %s: %s.\n%s\n"+
 		"%s. Or, if that file has unpaid rows, %s, and when that is final, pay only the unpaid rows under a new name",
 		name, found.OtherID, state, reader.LookUp(found.OtherID), p.describeChange(ctx), restore, stop)

@@ -384,7 +384,6 @@ func TestANamelessRunEndsAtACancelledDealOnlyAfterTheDealsBeforeIt(t *testing.T)
 	c.hasPaid(100)
 }
 
-
 func TestARunStopsIfASinglePaymentHasUsedItsName(t *testing.T) {
 	t.Parallel()
 	for _, plan := range []func(*company, string, []payroll.Row) *request.Request{(*company).run, (*company).nameless} {

@@ -17,7 +17,7 @@ func TestCopiesThatWereApprovedInParallelAreMergedWithoutAKey(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.tx(0, "deal --part @acme,@mill,1,POS --part @mill,@bank,5,BOLT.4.0 --key-file @bank --once trade --out @a")
-	o.rename("a", "")
+	o.dropName("a")
 	for _, name := range []string{"b", "c", "d", "e"} {
 		o.write(name, string(o.read("a").Marshal()))
 	}

@@ -104,17 +104,32 @@ func TestTheOtherSideOfAnExchangeGivesOnceAndNotForLong(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.tx(1, exchange+" --out @a", "needs --once")
-	o.tx(0, exchange+" --once a --out @a --valid-until 3h")
-	o.tx(0, exchange+" --once b --out @b")
+	o.tx(0, exchange+" --memo trade --once a --out @a --valid-until 3h")
+	o.tx(0, exchange+" --memo trade --once b --out @b")
 
-	const asMill = " --key-file @mill --once trade --outbox @box --wait"
+	const asMill = " --key-file @mill --once trade --wait"
 	o.tx(1, "approve @a"+asMill, "--valid-until")
 	o.tx(0, "approve @a --valid-until 4h"+asMill, "final")
-	o.tx(1, "approve @b"+asMill, "given to another transaction")
+	o.tx(1, "approve @b"+asMill, "already paid")
 
 	o.tx(1, "cancel @b --key-file @mill", "only the sender")
 	o.tx(0, "cancel @b --key-file @bank --wait", "cancelled")
 	o.tx(1, "approve @b --key-file @mill --wait", "was cancelled")
+}
+
+func TestAPartnersNameIsRefusedUnlessTheChainEnforcesIt(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, exchange+" --memo other --once a --out @memo")
+	o.tx(0, exchange+" --memo trade --once b --out @again --again @bank,trade")
+	o.tx(0, exchange+" --memo trade --once c --out @nameless")
+	o.dropField("nameless")
+	for file, reason := range map[string]string{"memo": `has the memo "other"`, "again": "pays its invoice again", "nameless": "up to 0.11.0"} {
+		o.tx(1, "approve @"+file+" --key-file @mill --once trade", "nothing was signed", reason, "leave --once out")
+	}
+
+	o.tx(0, exchange+" --once trade --out @named") // without a memo, the sender's name is the invoice
+	o.tx(0, "approve @named --key-file @mill --once Trade", "final")
 }
 
 func TestTheApprovalOfAReplacedKeyIsDropped(t *testing.T) {

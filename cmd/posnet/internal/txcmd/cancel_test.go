@@ -38,11 +38,16 @@ func (o *office) isUsed(account chain.Address, name string) bool {
 	return ticket.UsedBy != nil
 }
 
-// interruptCancellation writes a run with all approvals, and cancels its name up to the first or second submission.
+// interruptCancellation writes a nameless run with all approvals, and cancels its name up to the first or second submission.
+// On protocol version 3, that takes two transactions.
 func (o *office) interruptCancellation(submission int64) {
 	o.t.Helper()
-	o.write("run.csv", fmt.Sprintf("to,amount\n%s,1\n", o.Worker.Address))
-	o.tx(0, "deal --parts @run.csv --asset EURB.3.0 --once may --key-file @bank --out @run.json --outbox @clerk")
+	writer := newOffice(o.t)
+	writer.write("run.csv", fmt.Sprintf("to,amount\n%s,1\n", o.Worker.Address))
+	writer.tx(0, "deal --parts @run.csv --asset EURB.3.0 --once may --key-file @bank --out @run.json")
+	writer.dropField("run.json")
+	o.write("run.json", string(writer.read("run.json").Marshal()))
+
 	o.crashAt.Store(submission)
 	o.tx(3, "cancel may --ticket --wait"+bankWithOutbox, "it is not known whether")
 }
@@ -50,7 +55,7 @@ func (o *office) interruptCancellation(submission int64) {
 func TestResumeFinishesAnInterruptedCancellation(t *testing.T) {
 	t.Parallel()
 	for _, submission := range []int64{1, 2} {
-		o := newOffice(t)
+		o := newOfficeOfVersion3(t)
 		o.interruptCancellation(submission)
 
 		o.saysNot(o.tx(1, "resume --wait"+bankWithOutbox, "was cancelled"), "may#1")
@@ -62,7 +67,7 @@ func TestResumeFinishesAnInterruptedCancellation(t *testing.T) {
 
 func TestHalfACancellationStaysUnfinishedWithoutTheKey(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t)
+	o := newOfficeOfVersion3(t)
 	o.interruptCancellation(1)
 
 	o.tx(1, "resume --wait --outbox @box", "was cancelled")
@@ -74,16 +79,16 @@ func TestHalfACancellationStaysUnfinishedWithoutTheKey(t *testing.T) {
 	o.tx(0, "resume --outbox @box", "no payment is unfinished")
 }
 
-func TestACancelledTicketDoesNotHideAPaidAlias(t *testing.T) {
+func TestACancelledTicketDoesNotHideAPaidNamelessRun(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t)
+	o := newOfficeOfVersion3(t)
 	o.interruptCancellation(1)
 	o.solo.Commit(o.read("run.json").Signed())
 
 	o.tx(0, "resume --wait"+bankWithOutbox, "final")
 	o.tx(0, "resume --outbox @box", "no payment is unfinished")
-	o.tx(0, "transfer @worker 1 --asset EURB.3.0 --once may"+bankWithOutbox, "nothing was paid")
-	o.tx(1, "transfer @worker 2 --asset EURB.3.0 --once may"+bankWithOutbox, "was used for a payroll")
+	o.tx(1, "transfer @worker 1 --asset EURB.3.0 --once may"+bankWithOutbox, "was used for a payroll")
+	o.nameIs("bank", "may", "box", `"status": "unknown"`)
 	o.hasEuros(o.Worker.Address, "71.00")
 }
 
@@ -148,7 +153,7 @@ func TestACancellationIsApprovedWhileItsPaymentIsPending(t *testing.T) {
 	o.hasEuros(o.Worker.Address, "70.00")
 }
 
-func TestACancellationOfAPaidNameSaysSoAndUsesNoTicket(t *testing.T) {
+func TestACancellationOfAPaidNameSaysSoAndSendsNothing(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.wages(2, "")
@@ -157,8 +162,8 @@ func TestACancellationOfAPaidNameSaysSoAndUsesNoTicket(t *testing.T) {
 	o.tx(0, "approve @wages.json"+asCarol)
 
 	o.tx(1, "approve @stop.json"+asCarol, "payment may is paid")
-	if o.isUsed(o.Acme.Address, "may") {
-		t.Error("a paid name has a cancellation")
+	if puts := o.puts.Load(); puts != 1 {
+		t.Errorf("%d transactions were sent, want only the run", puts)
 	}
 }
 
@@ -182,7 +187,7 @@ func TestAFileWithoutItsNameIsNeitherApprovedNorSentUntilTheNameIsGiven(t *testi
 	t.Parallel()
 	o := newOffice(t)
 	o.tx(0, "transfer @worker 1 --asset EURB.3.0 --once may --for @acme --key-file @alice --out @may.json")
-	o.rename("may.json", "")
+	o.dropName("may.json")
 	const remedy = "--once NAME"
 	o.tx(0, "show @may.json", remedy)
 	o.tx(1, "approve @may.json"+asBob, "nothing was signed", remedy)

@@ -12,7 +12,7 @@ func TestTheHelpListsOnlyTheFlagsThatACommandUses(t *testing.T) {
 	for command, flags := range map[string]struct{ used, ignored string }{
 		"resume":  {"--once", "--memo"},
 		"cancel":  {"--fee", "--once"},
-		"approve": {"--valid-until", "--ticket"},
+		"approve": {"--valid-until", "--fee"},
 		"enter":   {"--wait", "--fee"},
 		"show":    {"--node", "--key-file"},
 	} {
@@ -26,8 +26,8 @@ func TestTheHelpListsOnlyTheFlagsThatACommandUses(t *testing.T) {
 func TestAFlagWithoutEffectIsAcceptedWithAWarning(t *testing.T) {
 	t.Parallel()
 	c := newClerk(t)
-	out := c.tx(0, "-w", "--ticket", "resume", "--memo_hex", "61", "--fee", "1")
-	clitest.Shows(t, out, `--ticket has no effect on "posnet tx resume"`, "--memo-hex has no effect")
+	out := c.tx(0, "-w", "--insist", "resume", "--memo_hex", "61", "--fee", "1")
+	clitest.Shows(t, out, `--insist has no effect on "posnet tx resume"`, "--memo-hex has no effect")
 	if warnings := strings.Count(out, "no effect"); warnings != 2 {
 		t.Errorf("got %d warnings, want 2:\n%s", warnings, out)
 	}

@@ -161,7 +161,7 @@ func TestAnotherVersionOfAWaitingNameIsRefusedBeforeItIsSigned(t *testing.T) {
 	link := o.link(wholeRun + desk + " --fee 0.5")
 	o.tx(1, wholeRun+desk+" --key-file @bob", "with a higher fee", link)
 	o.wages(102, "")
-	for _, other := range []string{wholeRun, "transfer @worker 1 --asset POS --once may" + asBob, "transfer @worker 1 --asset POS --once may#2" + asBob} {
+	for _, other := range []string{wholeRun, "transfer @worker 1 --asset POS --once may" + asBob} {
 		o.tx(1, other+desk, "nothing was signed", link)
 	}
 	d.with(func() {

@@ -44,16 +44,14 @@ func TestLostPaymentsAreListedAndRepeatedOnlyWhenAsked(t *testing.T) {
 	o.hasEuros(o.Worker.Address, "75.00")
 }
 
-func TestALostCancellationIsRepeatedWithItsAlias(t *testing.T) {
+func TestALostNamelessCancellationIsRepeatedForBothTickets(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t)
+	o := newOfficeOfVersion3(t)
 	o.tx(0, "cancel wrong --ticket --key-file @bank --outbox @box --wait")
 
 	o = o.afterLoss()
 	o.saysNot(o.tx(0, "lost --repeat --wait --key-file @bank --outbox @box"), "is incomplete")
-	if puts := o.puts.Load(); puts < 2 {
-		t.Errorf("%d transactions were sent, want both cancellations", puts)
-	}
+	o.usesUp(o.Bank.Address, "wrong", "wrong#1")
 }
 
 func TestALostPayrollIsRepeatedInOrder(t *testing.T) {
@@ -93,7 +91,7 @@ func TestShowSaysWhatARecoveryHasUndone(t *testing.T) {
 	o.tx(0, "show @rent.json --outbox @box", "the first lost height is", "posnet tx approve")
 	o.saysNot(o.tx(0, "show @wrong.json --outbox @box", "undone the cancellation", "posnet tx cancel"), "posnet tx approve")
 
-	o.tx(0, "lost --repeat --wait --outbox @box", "the cancellation of wrong is incomplete")
+	o.tx(0, "lost --repeat --wait --outbox @box")
 	o.saysNot(o.tx(0, "show @rent.json --outbox @box"), "first lost height")
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // The worker begins with 70 euros. A command without --outbox has none, as on another machine.
@@ -28,12 +30,25 @@ func (o *office) nameIs(account, name, box string, says ...string) {
 	clitest.Shows(o.t, out, says...)
 }
 
+// dropField rewrites a file without the field name, as releases up to 0.11.0 wrote it. The same keys approve it.
+func (o *office) dropField(path string) {
+	o.t.Helper()
+	file := o.read(path)
+	approvals := file.Approvals
+	file.Tx.Name, file.Approvals = nil, nil
+	for _, party := range []httpapitest.Party{o.Bank, o.Alice, o.Bob, o.Carol} {
+		if at := slices.IndexFunc(approvals, func(a chain.Approval) bool { return a.Key == party.Address }); at >= 0 {
+			o.must(file.Sign(o.t.Context(), approvals[at].Account, party.Address, settlement.KeySigner(party.Key)))
+		}
+	}
+	o.write(path, string(file.Marshal()))
+}
+
 // dropName rewrites a file as release 0.4.0 does.
 func (o *office) dropName(path string) {
 	o.t.Helper()
-	file := o.read(path)
-	file.Name = ""
-	o.write(path, string(file.Marshal()))
+	o.dropField(path)
+	o.rename(path, "")
 }
 
 func (o *office) saysNot(out, text string) {
@@ -51,11 +66,15 @@ func TestAPayrollAndADealOfItsNameArePaidOnce(t *testing.T) {
 		o.wages(2, "")
 		o.saysNot(o.tx(0, first), "already paid")
 		for _, again := range paths {
+			if again != first {
+				o.tx(1, again, "was used for")
+				continue
+			}
 			o.tx(0, again, "already paid on", "this run paid nothing")
 			o.tx(0, again+" -o json", `"earlier": true`, `"time": "`)
 		}
 
-		o.tx(1, "transfer @worker 2 --asset POS --once may --key-file @bank", "another payment", "its number of payments is 2, not 1")
+		o.tx(1, "transfer @worker 2 --asset POS --once may --key-file @bank", "was used for")
 		o.tx(1, "cancel may --key-file @bank", "cannot be cancelled")
 		o.nameIs("bank", "may", "none", `"status": "paid"`)
 		o.hasEuros(o.Worker.Address, "72.00")
@@ -79,7 +98,7 @@ func TestAPayrollThatIsCancelledByNameIsNeverPaid(t *testing.T) {
 	}
 }
 
-func TestAFileIsNotSentWhileAnAliasOfItsNameIsTaken(t *testing.T) {
+func TestAFileIsNotSentWhileARunHasItsName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.tx(0, "transfer @worker 5 --asset EURB.3.0 --once may --key-file @bank --out @may.json")
@@ -87,9 +106,9 @@ func TestAFileIsNotSentWhileAnAliasOfItsNameIsTaken(t *testing.T) {
 	o.crashAt.Store(1)
 	o.tx(3, payWages)
 
-	o.saysNot(o.tx(3, "approve @may.json", "a payroll or another payment"), "may#1")
+	o.saysNot(o.tx(3, "approve @may.json", "a payroll"), "may#1")
 	o.solo.Forge()
-	o.saysNot(o.tx(1, "approve @may.json", "a payroll or another payment"), "may#1")
+	o.saysNot(o.tx(1, "approve @may.json", "a payroll"), "may#1")
 	o.hasEuros(o.Worker.Address, "72.00")
 }
 
@@ -229,7 +248,7 @@ func TestResumeKnowsAPayrollThatIsPartlyPaid(t *testing.T) {
 
 	o.tx(3, "resume --wait --outbox @box", "payroll may: 100 of 200 rows are paid", "wages.csv")
 	o.tx(3, "resume may --outbox @box", "100 of 200 rows are paid")
-	o.tx(1, "cancel may --key-file @bank", `cancel the name "may#2"`)
+	o.tx(1, "cancel may#2 --ticket --key-file @bank", "nothing was cancelled", "posnet tx cancel may")
 	o.nameIs("bank", "may", "none", `"status": "partly paid"`, `"paidRows": 100`)
 
 	o.tx(0, payWages, "100 rows were already paid; this run paid 100")
@@ -238,45 +257,28 @@ func TestResumeKnowsAPayrollThatIsPartlyPaid(t *testing.T) {
 	o.nameIs("bank", "may", "box", `"status": "paid"`, `"rows": 200`)
 }
 
-func TestANameWithInvisibleCharactersIsRefusedOrFindsTheVisibleOne(t *testing.T) {
+func TestANewNameWithInvisibleCharactersIsRefused(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	pay := func(name string) []string {
 		return []string{"tx", "transfer", o.Worker.Address.String(), "5", "--asset", "POS", "--once", name, "--wait",
 			"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node, "--outbox", t.TempDir()}
 	}
-	spellings := []string{"rent\r", " rent ", "\ufeffrent", "\trent"}
-	for _, name := range spellings {
-		fails(t, "outer white space", pay(name)...)
-	}
-
 	exits(t, 0, pay("rent")...)
-	for _, name := range spellings {
-		clitest.Shows(t, exits(t, 0, pay(name)...), "this run paid nothing")
+	for _, name := range []string{"rent\r", " rent ", "\ufeffrent", "\trent"} {
+		fails(t, "outer white space", pay(name)...)
 	}
 	o.workerHasPOS(5)
 }
 
-func TestAPayrollContinuesUnderTheSpellingThatItBeganWith(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	o.wages(101, "")
-	o.tx(0, payWages)
-
-	out := clitest.Must(t, commands.New(), "tx", "deal", "--parts", filepath.Join(o.dir, "wages.csv"), "--once", "may ",
-		"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node)
-	clitest.Shows(t, out, "this run paid nothing")
-	o.hasEuros(o.Worker.Address, "171.00")
-}
-
-func TestEveryNameGetsItsTicketWhateverTheOutboxAndTheFlag(t *testing.T) {
+func TestEveryNameGetsItsTicketWhateverTheOutbox(t *testing.T) {
 	t.Parallel()
 	o := newReleasedOffice(t, release0100)
 	const pay = "transfer @worker 5 --asset POS --key-file @bank --wait "
 
 	for line, wantsTicket := range map[string]bool{
 		pay + "--once a --outbox @new":                      true,
-		pay + "--once b --outbox @nonces --ticket=false":    true,
+		pay + "--once b --outbox @nonces":                   true,
 		"faucet @worker 5 --key-file @bank --wait --once c": true,
 		pay: false,
 	} {
@@ -287,10 +289,9 @@ func TestEveryNameGetsItsTicketWhateverTheOutboxAndTheFlag(t *testing.T) {
 			t.Errorf("with %q, want a ticket: %t, and the least fee:\n%s", line, wantsTicket, out)
 		}
 	}
-	o.tx(1, pay+"--ticket", "needs --once")
-	o.saysNot(o.tx(0, pay+"--once b --ticket", "already paid"), "warning")
+	o.tx(1, pay+"--once b --ticket", "unknown flag")
 	o.tx(0, pay+"--once a --nonce 99", "already paid", "--nonce has no effect")
-	o.tx(0, pay+"--once A --outbox @new", "letter case counts")
+	o.tx(0, pay+"--once A --memo other --outbox @new", "letter case counts")
 }
 
 func TestANameWithAStoredNonceGetsNoTicketOnAnyPath(t *testing.T) {
@@ -302,7 +303,7 @@ func TestANameWithAStoredNonceGetsNoTicketOnAnyPath(t *testing.T) {
 	o.tx(1, "transfer @worker 4 --asset POS --memo invoice-3 --out @file.json"+rest, "only this machine records")
 	o.tx(1, "deal --parts @wages.csv"+rest, "only this machine records")
 	o.tx(1, "transfer @worker 4 --asset EURB.3.0 --memo invoice-3"+rest, "it pays 4 POS, not 4.00 EURB.3.0")
-	o.tx(0, "deal --part @bank,@worker,4,POS,invoice-3 --ticket --wait"+rest, "c46ea945ba0f1a07653fd8ad17011e9462e3445f")
+	o.tx(0, "deal --part @bank,@worker,4,POS,invoice-3 --wait"+rest, "c46ea945ba0f1a07653fd8ad17011e9462e3445f")
 	o.workerHasPOS(14)
 }
 
@@ -338,37 +339,30 @@ func TestCancellingByIDIsRecordedUnderTheName(t *testing.T) {
 	o.tx(1, "resume rent --wait --outbox @box", "was cancelled")
 }
 
-func TestCancellingANameFromAListStopsTheVisibleName(t *testing.T) {
+func TestOneTransactionCancelsTheRestOfAPayroll(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @worker 2 --asset POS --once rent --key-file @bank --out @rent.json")
+	o.wages(250, "")
+	o.crashAt.Store(1)
+	o.tx(3, payWages+" --outbox @box")
+	o.solo.Forge()
 
-	clitest.Must(t, commands.New(), "tx", "cancel", "rent\r", "--ticket", "--wait",
-		"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node)
-	o.tx(1, "approve @rent.json --wait", "was cancelled")
-}
-
-func TestTheNextDealOfAPayrollCanBeCancelled(t *testing.T) {
-	t.Parallel()
-	for rows, status := range map[int]string{100: "paid", 150: "partly paid"} {
-		o := newOffice(t)
-		o.wages(rows, "")
-		o.crashAt.Store(1)
-		o.tx(3, payWages+" --outbox @box")
-		o.solo.Forge()
-
-		o.saysNot(o.tx(0, "cancel may#2 --key-file @bank --wait"), "warning")
-		o.nameIs("bank", "may", "box", `"status": "`+status+`"`)
-		o.tx(0, "resume --outbox @box")
+	for range 2 {
+		o.tx(0, "cancel may --key-file @bank", "cancelled", "were paid first")
 	}
+	if puts := o.puts.Load(); puts != 2 {
+		t.Errorf("%d transactions were sent, want the first deal and the cancellation", puts)
+	}
+	o.nameIs("bank", "may", "none", `"status": "partly paid"`, `"stopped": true`, `"paidRows": 100`, `"unpaidDeals": 2`)
+	o.tx(1, payWages+" --dry-run", "100 of 250 rows are paid", "lines 102 to 251")
+	o.tx(1, twoRows+" --once may", "whose rest was cancelled")
+	o.tx(0, "resume --outbox @box")
+	o.hasEuros(o.Worker.Address, "170.00")
 }
 
 func TestARunThatItsNameHasCancelledHalfwayIsNotReportedAsPaid(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.solo.Version = chain.Version4
-	o.solo.Forge()
-
 	run := httpapitest.Name{Genesis: o.solo.GenesisHash(), Text: "may"}
 	pay := chain.Tx{Kind: chain.TxTransfer, To: o.Worker.Address, Amount: 5}
 	unused := httpapitest.Name{Genesis: run.Genesis, Text: "june"}
@@ -377,5 +371,5 @@ func TestARunThatItsNameHasCancelledHalfwayIsNotReportedAsPaid(t *testing.T) {
 		o.solo.Commit(o.solo.Sign(o.Bank.Key, tx))
 	}
 	o.nameIs("bank", "june", "box", `"status": "cancelled"`)
-	o.nameIs("bank", "may", "box", `"status": "unknown"`)
+	o.nameIs("bank", "may", "box", `"status": "partly paid"`, `"stopped": true`)
 }

@@ -29,10 +29,10 @@ func TestAnInterruptedPayrollContinuesWithoutAnOutbox(t *testing.T) {
 		}
 
 		o.wages(150, "")
-		o.tx(1, payWages, "lines 102 to 151 differ from deal may#2")
+		o.tx(1, payWages, "differs from the one with which may has begun", "No line is unpaid")
 
 		o.wages(201, "")
-		o.tx(0, payWages, "deal 3 of 3", "201 of 201 rows", "201.00 EURB.3.0")
+		o.tx(0, payWages, "201 of 201 rows", "201.00 EURB.3.0")
 		o.tx(0, payWages+" -o json", `"paidRows": 201`, `"name": "may#3"`, `"amount": "20100"`)
 		o.hasEuros(o.Worker.Address, "271.00")
 	}
@@ -44,15 +44,18 @@ func TestAChangedPayrollStopsBeforeItSigns(t *testing.T) {
 	o.wages(101, "")
 	o.tx(0, payWages)
 
-	o.tx(1, payWages+" --memo other", "differ from deal may#1")
-	for rows, says := range map[int]string{1: "differ from deal may#1", 100: "a longer file", 201: "differ from deal may#2"} {
+	const differs = "differs from the one with which may has begun"
+	o.tx(1, payWages+" --memo other", differs)
+	for rows, says := range map[int]string{1: "No line is unpaid", 100: "No line is unpaid", 103: "Unpaid: lines 103, 104"} {
 		o.wages(rows, "")
-		o.tx(1, payWages, says)
+		o.tx(1, payWages, differs, says, "posnet tx cancel may")
 	}
 	o.tx(1, "deal --part @bank,@worker,1,EURB.3.0 --once may --key-file @bank", "used for a payroll")
 
 	o.solo.Prune(o.solo.Forge())
-	o.tx(3, payWages, "keeps that block")
+	o.tx(1, payWages, differs, "It is not known which lines are unpaid")
+	o.wages(101, "")
+	o.tx(0, payWages, "101 of 101 rows")
 	if got := o.puts.Load(); got != 2 {
 		t.Errorf("%d transactions were sent, want 2", got)
 	}
@@ -84,8 +87,8 @@ func TestAControlTotalAndAWarningRefuseBeforeAnyRowIsPaid(t *testing.T) {
 func TestAFaultInTheLastRowPaysNoRow(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "issue CLUB --control allowlist --key-file @bank --wait", "CLUB.12.0")
-	o.tx(0, "issue FEW --limit 5 --key-file @bank --wait", "FEW.13.0")
+	o.tx(0, "issue CLUB --control allowlist --key-file @bank --wait", "CLUB.13.0")
+	o.tx(0, "issue FEW --limit 5 --key-file @bank --wait", "FEW.14.0")
 	o.puts.Store(0)
 
 	worker := o.Worker.Address.String()
@@ -95,8 +98,8 @@ func TestAFaultInTheLastRowPaysNoRow(t *testing.T) {
 		worker + ";1;EURO.3.0":                  "line 102: this chain has no asset",
 		worker + "x;1;EURB.3.0":                 "line 102",
 		worker + ";1;BOLT.4.0":                  "can give only 0 BOLT.4.0",
-		worker + ";6;FEW.13.0":                  "can give only 5.00 FEW.13.0",
-		worker + ";1;CLUB.12.0":                 "frozen",
+		worker + ";6;FEW.14.0":                  "can give only 5.00 FEW.14.0",
+		worker + ";1;CLUB.13.0":                 "frozen",
 		o.Mill.Address.String() + ";1;EURB.3.0": "frozen",
 	} {
 		o.wages(100, row)

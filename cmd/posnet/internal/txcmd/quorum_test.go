@@ -124,6 +124,7 @@ func TestARefusedStakeIsCheckedBeforeItIsSentAgain(t *testing.T) {
 	for _, hasTicket := range []bool{true, false} {
 		s := withOfflineSpare(t)
 		if hasTicket {
+			s.solo.Upgrade()
 			s.solo.UpgradeToVersion4()
 			s.disconnectSpare()
 		} else {

@@ -20,11 +20,12 @@ const released040 = "testdata/0.4.0"
 
 func newOfficeOf040(t *testing.T) *office {
 	t.Helper()
-	o := newOffice(t)
+	o := newOfficeOfVersion3(t)
 	o.must(os.CopyFS(o.dir, os.DirFS(released040)))
 	blocks, err := os.ReadFile(filepath.Join(released040, "blocks.txt"))
 	o.must(err)
 	o.solo.ForgeStored(blocks)
+	o.solo.UpgradeToVersion4()
 	o.hasEuros(o.Worker.Address, "175.00")
 	return o
 }
@@ -63,24 +64,24 @@ func TestARunThatRelease040PaidIsNotPaidAsADeal(t *testing.T) {
 	t.Parallel()
 	o := newOfficeOf040(t)
 	for _, outbox := range []string{"@outbox", "@new"} {
-		o.tx(0, twoRows+" --once april --outbox "+outbox, "already paid")
+		o.tx(1, twoRows+" --once april --outbox "+outbox, "was used for a payroll")
 	}
 	o.hasEuros(o.Worker.Address, "175.00")
 }
 
 func TestTheApprovalFilesOfRelease040ArePaidOnce(t *testing.T) {
 	t.Parallel()
-	for file, c := range map[string]struct{ name, id, euros string }{
-		"sent.json":    {"invoice-16", "13f0fe123f9125e5b9092da1816ba5938ecb27f15d010eff1f3ce1b9945c74e5", "175.00"},
-		"waiting.json": {"invoice-17", "310c2c7d9e80e96c4e7a2b21d5fc4a35a875fd87f94f2c1bdd97f1bcf52e1e55", "180.00"},
-		"run.json":     {"june", "eca2002b63490d5184a626e8196fcb9dd285eacef04b083a182dbf59ee11c7c3", "177.00"},
+	for file, c := range map[string]struct{ name, id, euros, status string }{
+		"sent.json":    {"invoice-16", "13f0fe123f9125e5b9092da1816ba5938ecb27f15d010eff1f3ce1b9945c74e5", "175.00", "paid"},
+		"waiting.json": {"invoice-17", "310c2c7d9e80e96c4e7a2b21d5fc4a35a875fd87f94f2c1bdd97f1bcf52e1e55", "180.00", "paid"},
+		"run.json":     {"june", "eca2002b63490d5184a626e8196fcb9dd285eacef04b083a182dbf59ee11c7c3", "177.00", "unknown"},
 	} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
 			o := newOfficeOf040(t)
 			o.tx(0, "approve @"+file+" --for @acme --key-file @bob --wait --outbox @new --once "+c.name, "final", c.id)
 			o.tx(0, "approve @"+file+" --wait --outbox @outbox", "final", c.id)
-			o.nameIs("acme", c.name, "outbox", `"status": "paid"`, c.id)
+			o.nameIs("acme", c.name, "outbox", `"status": "`+c.status+`"`, c.id)
 			o.hasEuros(o.Worker.Address, c.euros)
 		})
 	}

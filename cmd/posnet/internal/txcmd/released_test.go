@@ -21,7 +21,14 @@ const (
 // newReleasedOffice has the outboxes of a release, and their chain. Its pool is empty, as after a restart of the node.
 func newReleasedOffice(t *testing.T, release string) *office {
 	t.Helper()
-	o := newOffice(t)
+	o := newReleasedOfficeOfVersion3(t, release)
+	o.solo.UpgradeToVersion4()
+	return o
+}
+
+func newReleasedOfficeOfVersion3(t *testing.T, release string) *office {
+	t.Helper()
+	o := newOfficeOfVersion3(t)
 	o.must(os.CopyFS(o.dir, os.DirFS(release)))
 	blocks, err := os.ReadFile(filepath.Join(release, "blocks.txt"))
 	o.must(err)
@@ -64,8 +71,8 @@ func TestTheNamesInTheOutboxesOfReleasesKeepTheirTransactions(t *testing.T) {
 			says: []string{"final", "d48d2b20a206a98c70053b077bdbbd4acf2ffb286c4595acab3ea8c4f632fd13"},
 		},
 		"paid with a byte order mark, and repeated without it": {
-			release: release0100, outbox: "tickets", name: "marked", amount: 8, memo: "invoice-4",
-			says: []string{"final", "d48d2b20a206a98c70053b077bdbbd4acf2ffb286c4595acab3ea8c4f632fd13"},
+			release: release0100, outbox: "tickets", name: "marked", amount: 8, memo: "invoice-4", exit: 3,
+			says: []string{"exactly that spelling"},
 		},
 		"paid with an ordinary nonce": {
 			release: release0100, outbox: "nonces", name: "n-paid", amount: 1, memo: "invoice-1",
@@ -94,11 +101,12 @@ func TestTheNamesInTheOutboxesOfReleasesKeepTheirTransactions(t *testing.T) {
 	} {
 		t.Run(title, func(t *testing.T) {
 			t.Parallel()
-			o := newReleasedOffice(t, c.release)
 			line := fmt.Sprintf("transfer @worker %d --asset POS --memo %s --once %s --outbox @%s --key-file @bank --wait",
 				c.amount, c.memo, c.name, c.outbox)
-			o.tx(c.exit, line, c.says...)
-			o.workerHasPOS(paidBefore + c.paysNow)
+			for _, o := range []*office{newReleasedOfficeOfVersion3(t, c.release), newReleasedOffice(t, c.release)} {
+				o.tx(c.exit, line, c.says...)
+				o.workerHasPOS(paidBefore + c.paysNow)
+			}
 		})
 	}
 }
@@ -147,4 +155,33 @@ func TestAPaidRunInTheOutboxOfRelease0110IsNotPaidAgain(t *testing.T) {
 	o.write("april.csv", fmt.Sprintf("to,amount,asset,memo\n%[1]s,4,POS,invoice-4\n%[1]s,5,POS,invoice-5\n", o.Worker.Address))
 	o.tx(0, "deal --parts @april.csv --once april --outbox @tickets --key-file @bank -o json", `"paidRows": 2`, `"paidNow": 0`)
 	o.workerHasPOS(10)
+}
+
+func TestVersion3FinishesWhatHasBegunAndRefusesANewName(t *testing.T) {
+	t.Parallel()
+	o := newReleasedOfficeOfVersion3(t, release0110)
+	o.wages(2, "")
+	const pay = "transfer @worker 1 --asset POS --key-file @bank --outbox @tickets --once new"
+	for _, line := range []string{pay, pay + " --out @new.json", strings.Replace(payWages, "may", "new", 1)} {
+		o.tx(1, line, "nothing was signed", "--upgrade 4@HEIGHT")
+	}
+
+	o.tx(0, "resume --outbox @tickets --wait", "may#2", "final")
+	o.tx(0, "cancel new --ticket --key-file @bank", "cancelled")
+	o.usesUp(o.Bank.Address, "new", "new#1")
+	o.nameIs("bank", "new", "none", `"status": "cancelled"`)
+}
+
+func TestAHalfPaidRunOfRelease0110IsCancelledByItsNextDeal(t *testing.T) {
+	t.Parallel()
+	for _, o := range []*office{newReleasedOfficeOfVersion3(t, release0110), newReleasedOffice(t, release0110)} {
+		o.nameIs("bank", "may", "none", `"status": "unknown"`, `cancel the name \"may#2\"`, `"paidRows": 100`)
+		o.tx(1, "cancel may --key-file @bank", `cancel the name "may#2"`)
+		o.tx(3, "resume may --for @bank", "100 rows are paid")
+
+		o.saysNot(o.tx(0, "cancel may#2 --key-file @bank", "cancelled"), "warning")
+		o.tx(1, "resume may#2 --outbox @tickets", "was cancelled")
+		o.tx(1, "cancel may --key-file @bank", "partly paid, and cannot be cancelled")
+		o.hasEuros(o.Worker.Address, "170.00")
+	}
 }

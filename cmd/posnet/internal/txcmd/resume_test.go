@@ -23,7 +23,7 @@ func TestResumeTakesTheNameOfOnce(t *testing.T) {
 func TestResumeRaisesTheFeeOfATicket(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(0, "transfer @worker 5 --asset POS --once rent --ticket --key-file @bank --outbox @box --wait=false", "0.001 POS")
+	o.tx(0, "transfer @worker 5 --asset POS --once rent --key-file @bank --outbox @box --wait=false", "0.001 POS")
 	o.tx(0, "resume --fee 0.01 --wait --key-file @bank --outbox @box", "final", "0.01 POS")
 	o.tx(0, "resume rent --fee 0.02 --key-file @bank --outbox @box", "final", "0.01 POS")
 
@@ -34,7 +34,7 @@ func TestResumeRaisesTheFeeOfATicket(t *testing.T) {
 func TestResumeGivesATicketTheMinimumFee(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	o.tx(1, "transfer @worker 5 --asset POS --once rent --ticket --fee 0.0001 --key-file @bank --outbox @box", "fee_too_low")
+	o.tx(1, "transfer @worker 5 --asset POS --once rent --fee 0.0001 --key-file @bank --outbox @box", "fee_too_low")
 	o.tx(1, "resume rent --outbox @box", "fee_too_low")
 	o.tx(0, "resume rent --wait --key-file @bank --outbox @box", "final", "0.001 POS")
 }

@@ -41,7 +41,8 @@ func TestAFileSaysWhichDealOfAPayrollItIsOrThatItHasNoName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.tx(0, "deal --part @bank,@mill,1,POS --part @bank,@worker,2,POS --key-file @bank --once wages#2 --out @a")
-	o.rename("a", "wages#2")
+	o.saysNot(o.tx(0, "show @a"), "deal 2")
+	o.dropField("a")
 	o.tx(0, "show @a", `deal 2 of "wages"`)
 	o.tx(0, "show @a -o json", `"deal": 2`, `"assetTotals"`)
 
@@ -57,5 +58,6 @@ func TestACancellationDoesNotReadAsAPayment(t *testing.T) {
 	if out := o.tx(0, "show @b", "cancellation"); strings.Contains(out, "0.000001") {
 		t.Errorf("want no amount:\n%s", out)
 	}
-	o.tx(0, "show @b -o json", `"cancellation": true`, `"payments": []`)
+	o.tx(0, "show @b -o json", `"cancellation": true`)
+	o.saysNot(o.tx(0, "show @b -o json"), `"payments"`)
 }

@@ -133,7 +133,7 @@ func TestTheNameOfAPayrollDoesNotLookUnused(t *testing.T) {
 	c.asOwner("approve", file)
 
 	c.tx(0, "resume", "wages")
-	clitest.Shows(t, c.pay(0, "7", "wages", "--for", c.faucet), "already paid")
+	c.failsToPay("was used for a payroll", "7", "wages", "--for", c.faucet)
 	c.pay(3, "7", "wages")
 
 	c.box = t.TempDir()

@@ -97,7 +97,7 @@ func TestWithoutFeesAnAccountWithoutPOSCancels(t *testing.T) {
 
 	o.write("run.csv", strings.Repeat(fmt.Sprintf("%s,%s,0.01,%s\n", o.Worker.Address, o.Bank.Address, httpapitest.Euro), 101))
 	o.tx(0, "deal --parts @run.csv --once may --key-file @worker --out @run --whole"+equalWages)
-	o.tx(0, "cancel @run --key-file @worker --out @stop", "uses up the names of all 2 deals")
+	o.tx(0, "cancel @run --key-file @worker --out @stop", "uses up the name")
 	o.tx(0, "approve @stop --wait", "final")
 	o.tx(1, "approve @run --wait", "cancelled")
 	o.hasEuros(o.Worker.Address, "70.00")
@@ -116,7 +116,7 @@ func TestAFileShowsItsApproversWhatWillGoWrong(t *testing.T) {
 		{"transfer @bob 1 --asset POS", "the payee " + o.Bob.Address.String() + " is a signing key of " + o.Acme.Address.String()},
 		{"transfer @worker 900" + euro, "has only 829.50"},
 		{"keys @alice @bob @worker --need 1", "a payment needs from 2 to 1"},
-		{"transfer @worker 1 --asset CLUB.12.0", "the payee " + o.Worker.Address.String() + " is frozen"},
+		{"transfer @worker 1 --asset CLUB.13.0", "the payee " + o.Worker.Address.String() + " is frozen"},
 	} {
 		o.saysTimes(fmt.Sprintf("%s --once n%d --out @%[2]d", c.propose, i)+by, c.warning, 1)
 		o.saysTimes(fmt.Sprintf("show @%d", i), c.warning, 1)

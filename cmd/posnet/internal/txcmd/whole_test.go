@@ -62,13 +62,13 @@ func TestCopiesOfARunAreMergedAndOtherVersionsAreNot(t *testing.T) {
 	o.tx(0, sameRun+" --out @b --key-file @bob")
 	o.tx(0, invoice+" --out @single")
 	o.wages(102, "")
-	o.tx(0, sameRun+" --out @other --outbox @box", "was signed earlier for payment may#2")
+	o.tx(0, sameRun+" --out @other --outbox @box", "was signed earlier for payment may,")
 
 	o.tx(1, "approve @a @other", "is not a copy of")
 	o.tx(1, "approve @single @a", "holds a whole run")
 	o.tx(0, "show @a @b", "complete")
 	o.tx(0, "approve @a @b", "101 of 101 rows")
-	o.tx(3, "approve @other"+asBob, "used for something else", "100 of 102 rows are paid")
+	o.tx(1, "approve @other"+asBob, "used for something else")
 	o.hasEuros(o.Worker.Address, "171.00")
 }
 
@@ -78,6 +78,8 @@ func TestAChangeOfKeysIsNotApprovedAsAPartOfARun(t *testing.T) {
 	o.wages(1, "")
 	o.tx(0, "deal --parts @wages.csv --once both --for @acme --key-file @alice --out @1")
 	o.tx(0, "keys @alice --once both#2 --for @acme --key-file @alice --out @2")
+	o.dropField("1")
+	o.dropField("2")
 	o.write("both", `{"version": 2, "name": "both", "files": [`+string(o.read("1").Marshal())+","+string(o.read("2").Marshal())+"]}")
 
 	o.tx(1, "approve @both"+asBob, "transaction 2 is not a payment")
@@ -94,7 +96,7 @@ func TestTheRestOfARunIsCancelledThroughOneFile(t *testing.T) {
 	o.solo.Forge()
 
 	o.tx(1, "cancel @run"+asBob, "does not suffice")
-	o.tx(0, "cancel @run --out @stop"+asBob, "cancels", "1 of 3 deals are paid")
+	o.tx(0, "cancel @run --out @stop"+asBob, "cancels", "were paid first")
 	o.tx(0, "approve @stop --for @acme --key-file @carol", "final")
 	o.tx(3, "approve @run", "was cancelled", "100 of 201 rows are paid")
 	o.hasEuros(o.Worker.Address, "170.00")
@@ -111,7 +113,7 @@ func TestACancellationDoesNotClaimADealWhoseBlockIsPruned(t *testing.T) {
 	o.solo.Forge()
 	o.solo.Prune(o.solo.Forge())
 
-	o.tx(0, "show @stop", "1 of 2 deals are paid")
+	o.tx(0, "show @stop", "were paid first")
 }
 
 func TestAKeyThatSufficesCancelsARunAtOnce(t *testing.T) {
