@@ -220,7 +220,8 @@ func TestARunIsPartlyPaidUntilAllItsDealsAreFinal(t *testing.T) {
 		t.Errorf("got %+v and %+v, want 102 paid rows and one unpaid deal", r, r.Payroll)
 	}
 	d.pay(deals[1], payer.Pending)
-	d.solo.Prune(d.solo.Forge() + 1)
+	d.solo.Forge()
+	d.solo.Prune(d.solo.Forge())
 	d.nameIs("wages", payer.NamePaid)
 }
 

@@ -111,9 +111,6 @@ func (t *ticket) sendAndReportCancellation(ctx context.Context, signed *chain.Si
 
 // reportCancellation is the outcome of a cancellation that a record has ended.
 func (t *ticket) reportCancellation(used *api.UsedBy) (*Sent, error) {
-	if t.isOfNamelessRun(used) {
-		return nil, AsRefused(fmt.Errorf("payment %s cannot be cancelled: %w", t.label, settlement.ErrNamelessRun))
-	}
 	sent, err := t.reportUsed(used, isPayment)
 	switch {
 	case sent == nil && outcomeOf(err) == Unknown:
@@ -123,9 +120,12 @@ func (t *ticket) reportCancellation(used *api.UsedBy) (*Sent, error) {
 	case sent != nil:
 		sent.Earlier = true
 	}
-	return sent, AsRefused(tooLateToCancel(t.label, used))
+	return sent, AsRefused(t.tooLateToCancel(t.label, used))
 }
 
-func tooLateToCancel(label string, paid *api.UsedBy) error {
+func (t *ticket) tooLateToCancel(label string, paid *api.UsedBy) error {
+	if t.isOfNamelessRun(paid) {
+		return fmt.Errorf("the first deal of %s is paid since block %d: to stop any others, cancel the name again", label, paid.Height)
+	}
 	return fmt.Errorf("payment %s is paid since block %d, and cannot be cancelled", label, paid.Height)
 }

@@ -127,7 +127,7 @@ func (t *ticket) isStoppedRun() bool {
 // usedForAnother is the error of a payment whose name another one, by, has used.
 func (t *ticket) usedForAnother(used *api.UsedBy, by *chain.Tx) error {
 	if settlement.IsCancellation(t.want) {
-		return tooLateToCancel(cmp.Or(t.claim.name, t.label), used)
+		return t.tooLateToCancel(cmp.Or(t.claim.name, t.label), used)
 	}
 	purpose, differences := "another payment", t.differences(by)
 	if first := t.status.otherTicket; t.claim.role == roleSingle && first.onChain.UsedBy != nil && !first.isCancellation() {

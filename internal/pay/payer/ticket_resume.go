@@ -81,6 +81,9 @@ func (t *ticket) resumeCancellation(ctx context.Context, signed *chain.SignedTx,
 // cancellation of both tickets. Without it, the record stays unfinished while one is open, so that a later Resume finds it.
 func (t *ticket) resumeOther(ctx context.Context, used *api.UsedBy, wait bool) (*Sent, error) {
 	first, outcome := t.reportUsed(used, isPayment)
+	if t.isOfNamelessRun(used) {
+		return nil, AsUnknown(outcome) // that run has paid some rows
+	}
 	if first == nil || first.Status != string(settlement.Cancelled) || !t.hasSigner() {
 		return first, outcome
 	}

@@ -122,7 +122,7 @@ func TestALongExchangeNeedsTheConsentOfTheOtherPayer(t *testing.T) {
 	c.must(err)
 }
 
-func TestOpeningARunAgainCostsThreeRequestsWhateverItsLength(t *testing.T) {
+func TestOpeningARunAgainCostsFourRequestsWhateverItsLength(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	r := c.approved(c.run("may", c.rows(1, 401)), c.Alice, c.Bob)
@@ -131,8 +131,8 @@ func TestOpeningARunAgainCostsThreeRequestsWhateverItsLength(t *testing.T) {
 
 	c.gets.Store(0)
 	c.is(r, request.Complete, 100)
-	if got := c.gets.Load(); got != 3 {
-		t.Errorf("got %d requests, want one for the tickets, one for the record of the name, and one for the asset", got)
+	if got := c.gets.Load(); got != 4 {
+		t.Errorf("got %d requests, want two for the tickets and their records, and two for the asset", got)
 	}
 }
 

@@ -44,6 +44,9 @@ func (o *Opened) whyNotFinal(reader audience.Audience) error {
 			"asked still has it: ask one that keeps that block", o.Deals[at].UsedBy, name, o.Deals[at].Height))
 	case o.request.IsCancellation() && o.Status == Expired:
 		return fmt.Errorf("payment %s is not cancelled: the cancellation has expired; cancel it again", name)
+	case o.request.IsCancellation() && o.request.hasField():
+		return fmt.Errorf("payment %s is paid, and cannot be cancelled. If it is a run that a release up to 0.11.0 has begun, "+
+			"it may have unpaid deals: cancel it again to stop those", name)
 	case o.request.IsCancellation():
 		return fmt.Errorf("payment %s is paid, and cannot be cancelled", name)
 	case o.Status == Expired:

@@ -85,7 +85,7 @@ func TestACancelledTicketDoesNotHideAPaidNamelessRun(t *testing.T) {
 	o.interruptCancellation(1)
 	o.solo.Commit(o.read("run.json").Signed())
 
-	o.tx(0, "resume --wait"+bankWithOutbox, "final")
+	o.tx(3, "resume --wait"+bankWithOutbox, "the first deal of may is paid")
 	o.tx(0, "resume --outbox @box", "no payment is unfinished")
 	o.tx(1, "transfer @worker 1 --asset EURB.3.0 --once may"+bankWithOutbox, "was used for a payroll")
 	o.nameIs("bank", "may", "box", `"status": "unknown"`)

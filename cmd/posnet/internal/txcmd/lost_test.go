@@ -47,6 +47,7 @@ func TestLostPaymentsAreListedAndRepeatedOnlyWhenAsked(t *testing.T) {
 func TestALostNamelessCancellationIsRepeatedForBothTickets(t *testing.T) {
 	t.Parallel()
 	o := newOfficeOfVersion3(t)
+	o.solo.Forge() // in place of the block with which the recovered chain switches to version 4
 	o.tx(0, "cancel wrong --ticket --key-file @bank --outbox @box --wait")
 
 	o = o.afterLoss()
