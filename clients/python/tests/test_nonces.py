@@ -11,7 +11,7 @@ from posnet import Transaction
 
 from .fixtures import KEY, final, row
 from .scene import CANCELLATION, PARTS, PAYMENT, Scene
-from .ticket_node import named, ticket_of
+from .ticket_node import named, nameless, ticket_of
 
 STORED = replace(PAYMENT, nonce=3)
 EQUAL = replace(STORED, valid_until=STORED.valid_until + 1)
@@ -95,9 +95,10 @@ class StoredNonces(Scene):
             self.assertEqual(self.pay("a", outbox=self.outbox).id, STORED.id)
 
     def test_the_record_of_a_payment_decides_without_it(self) -> None:
-        self.answer(EXPIRED)
-        paid = self.node.use(named("a", PAYMENT))
-        self.assertEqual((self.pay("a", outbox=self.outbox).id, self.nonces()), (paid.id, []))
+        for form in (named, nameless):
+            self.answer(final(STORED))
+            paid = self.node.use(form("a", PAYMENT))
+            self.assertEqual((self.pay("a", outbox=self.outbox).id, self.nonces()), (paid.id, []))
 
     def test_the_record_of_a_cancellation_counts_only_if_it_has_failed(self) -> None:
         self.answer(final(STORED))
