@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -20,6 +21,7 @@ func TestADeskRefusesWhatItShouldNotKeep(t *testing.T) {
 	wage := o.Acme.Gives(o.Worker, 1, o.EuroID, "")
 	foreign := o.wage("foreign").Files()[0]
 	foreign.Genesis = chain.Hash{1}
+	settlement.NameOf(foreign.Genesis, foreign.Name).SetSingle(&foreign.Tx, nil)
 
 	for _, c := range []struct {
 		text       []byte

@@ -52,6 +52,11 @@ func (d *Desk) AddSignatures(ctx context.Context, id chain.Hash, a Approval) (_ 
 		return nil, false, invalid(err)
 	}
 
+	if added {
+		if err := d.checkInvoices(ctx, e); err != nil {
+			return nil, false, err
+		}
+	}
 	e, err = d.keep(ctx, e, added)
 	return e, added, err
 }
@@ -80,8 +85,14 @@ func (d *Desk) merge(ctx context.Context, record store.Record, other *request.Re
 	if err := e.Opened.Merge(other); err != nil {
 		return nil, invalid(err)
 	}
+	added := countApprovals(e.Opened) > before
+	if added {
+		if err := d.checkInvoices(ctx, e); err != nil {
+			return nil, err
+		}
+	}
 	restoresName := e.Name == "" && other.Name() != ""
-	return d.keep(ctx, e, isUnreadable || restoresName || countApprovals(e.Opened) > before)
+	return d.keep(ctx, e, isUnreadable || restoresName || added)
 }
 
 // countApprovals counts those of the deals that can still be sent.

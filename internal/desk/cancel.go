@@ -27,7 +27,7 @@ func (d *Desk) ProposeCancellation(ctx context.Context, id chain.Hash) (*Entry, 
 		return nil, err
 	case e.Cancellation:
 		return nil, invalid(errors.New("this request is a cancellation itself: approve or reject it"))
-	case !e.Opened.IsOpen():
+	case !e.Opened.IsOpen() && !e.CanOnlyBeRepeated():
 		return nil, hasEnded(e)
 	case !slices.Contains(d.config.Accounts, e.Sender):
 		return nil, refuse(http.StatusUnprocessableEntity, CodeNotOurs, "only its sender, %s, can cancel the request", e.Sender)
@@ -66,9 +66,9 @@ func (d *Desk) checkNoCancellationWaits(ctx context.Context, e *Entry) error {
 	return refusal
 }
 
-// WaitingSuccessor returns the open request that has taken the name of a rejected one, or nil.
+// WaitingSuccessor returns the open request that has taken the name of a rejected or expired one, or nil.
 func (d *Desk) WaitingSuccessor(ctx context.Context, e *Entry) (*Entry, error) {
-	if e.Status != deskapi.Rejected {
+	if e.Status != deskapi.Rejected && !e.CanOnlyBeRepeated() {
 		return nil, nil
 	}
 	return d.findOpen(ctx, false, e.Opened.Request().Competes)
@@ -82,13 +82,30 @@ type Stop struct {
 	Memo   string // of a single row
 }
 
+// TargetOf returns the request that a cancellation is about. It is zero for any other request, and if the desk has none.
+func (d *Desk) TargetOf(ctx context.Context, e *Entry) (chain.Hash, error) {
+	if !e.Cancellation {
+		return chain.Hash{}, nil
+	}
+	own := e.Opened.Request()
+	if target := d.history.Target(history.VersionOf(e.Record, own)); target != nil {
+		return target.ID, nil
+	}
+
+	deal, err := d.findOpen(ctx, false, func(r *request.Request) bool { return r.IsLoneDeal() && r.SharesName(own) })
+	if deal == nil {
+		return chain.Hash{}, err
+	}
+	return deal.ID, nil
+}
+
 // StopOf returns nil unless a request is the cancellation of payments that the desk has.
 func (d *Desk) StopOf(ctx context.Context, e *Entry) (*Stop, error) {
-	target := d.history.Target(history.VersionOf(e.Record, e.Opened.Request()))
-	if !e.Cancellation || target == nil {
-		return nil, nil
+	target, err := d.TargetOf(ctx, e)
+	if target.IsZero() {
+		return nil, err
 	}
-	other, err := d.Get(ctx, target.ID)
+	other, err := d.Get(ctx, target)
 	if errors.Is(err, errDamaged) { // it must still be possible to cancel it
 		return nil, nil
 	}

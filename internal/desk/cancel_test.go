@@ -23,13 +23,16 @@ func (o *office) usesUp(names ...string) {
 	}
 }
 
-func TestOneCancellationUsesUpEveryTicketAndNoPageShowsAnAlias(t *testing.T) {
+func TestACancellationIsOneTransactionThatClosesItsName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	for _, e := range []*desk.Entry{o.propose(" invoice\r"), o.run("may", 101)} {
 		cancellation := o.pay(o.entry(o.ProposeCancellation(o.ctx, e.ID)))
 		o.settle()
 		o.usesUp(e.Name, e.Name+"#1")
+		if files := cancellation.Opened.Request().Files(); len(files) != 1 || len(files[0].Tx.Name) == 0 {
+			t.Errorf("the cancellation of %s has %d transactions, want one with the field name", e.Name, len(files))
+		}
 
 		for _, path := range []string{e.Link, cancellation.Link, "/", "/history", "/history.csv"} {
 			o.reads(path, e.Name, "!#1")

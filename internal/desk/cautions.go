@@ -12,13 +12,15 @@ import (
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Cautions warns the approvers of an open request of payees whose addresses have changed, and of duplicates.
-func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error) {
+// Cautions warns the approvers of an open request of payees whose addresses have changed, and of duplicates. found are the
+// request's own, whose rows have a warning already.
+func (d *Desk) Cautions(ctx context.Context, e *Entry, found invoices.Findings) ([]history.Caution, error) {
 	if !e.IsOpen() || e.Rows == 0 {
 		return nil, nil
 	}
@@ -27,13 +29,24 @@ func (d *Desk) Cautions(ctx context.Context, e *Entry) ([]history.Caution, error
 	if err != nil {
 		return nil, err
 	}
-	unrecorded, err := d.unrecordedDuplicates(ctx, catalog, e, rows)
+	undecided := undecidedRows(e, rows, found)
+	unrecorded, err := d.unrecordedDuplicates(ctx, catalog, e, rows, undecided)
 	if err != nil {
 		return nil, err
 	}
 	book, _ := d.Book()
-	cautions := append(d.recordedCautions(e, rows, book), unrecorded...)
-	return append(cautions, d.paidElsewhere(e, rows, cautions)...), nil
+	cautions := append(d.recordedCautions(e, rows, undecided, book), unrecorded...)
+	return append(cautions, d.paidElsewhere(e, undecided, cautions)...), nil
+}
+
+// undecidedRows returns the rows that are compared with earlier payments: those without again, whose invoices the chain
+// does not call paid. It has no record of the payments before protocol version 4, or without a memo.
+func undecidedRows(e *Entry, rows []history.Row, found invoices.Findings) []history.Row {
+	return slices.DeleteFunc(slices.Clone(rows), func(row history.Row) bool {
+		number := max(row.Number, 1)
+		_, hasAgain := slices.BinarySearch(e.Again, number)
+		return hasAgain || found.HasPaidInvoice(number)
+	})
 }
 
 // rowsToPay returns those of a request that the desk's accounts have yet to pay.
@@ -59,13 +72,14 @@ func (d *Desk) rowsToPay(ctx context.Context, catalog *amounts.Catalog, e *Entry
 }
 
 // recordedCautions compares rows with the records. It asks no node.
-func (d *Desk) recordedCautions(e *Entry, rows []history.Row, book *addressbook.Book) []history.Caution {
-	return append(d.history.ChangedAddresses(rows, book), d.history.PaidDuplicates(e.ID, rows)...)
+func (d *Desk) recordedCautions(e *Entry, rows, undecided []history.Row, book *addressbook.Book) []history.Caution {
+	return append(d.history.ChangedAddresses(rows, book), d.history.PaidDuplicates(e.ID, undecided)...)
 }
 
-// unrecordedDuplicates compares rows with the requests that wait, and with those that have ended a moment ago.
+// unrecordedDuplicates compares rows with the requests that wait, and the undecided ones with those that have ended a
+// moment ago.
 func (d *Desk) unrecordedDuplicates(
-	ctx context.Context, catalog *amounts.Catalog, e *Entry, rows []history.Row,
+	ctx context.Context, catalog *amounts.Catalog, e *Entry, rows, undecided []history.Row,
 ) ([]history.Caution, error) {
 	records, _, err := d.cache.records()
 	if err != nil {
@@ -92,11 +106,14 @@ func (d *Desk) unrecordedDuplicates(
 			continue
 		}
 
-		what := "paid in " + history.Quote(other.Name)
+		what, compared := "paid in "+history.Quote(other.Name), undecided
 		if other.IsOpen() {
-			what = "requested in " + history.Quote(other.Name) + ", which is still open"
+			what, compared = "requested in "+history.Quote(other.Name)+", which is still open", rows
 		}
-		equal := slices.DeleteFunc(slices.Clone(rows), func(row history.Row) bool { return !shared[row.Key()] })
+		equal := slices.DeleteFunc(slices.Clone(compared), func(row history.Row) bool { return !shared[row.Key()] })
+		if len(equal) == 0 {
+			continue
+		}
 		caution := history.Duplicates(equal, other.ID, what)
 		caution.IsPaid = !other.IsOpen()
 		cautions = append(cautions, caution)

@@ -48,7 +48,7 @@ func (d *Desk) update(e *Entry) {
 	case e.Lost != nil && e.Status == request.Complete:
 		e.Refusal = "the chain has lost blocks (" + e.Lost.Where() + "), so the request waits for a person's decision"
 	case e.Opened.IsSendable():
-		e.Refusal = d.sender.refusal(e.ID)
+		e.Refusal, e.RefusalCode = d.sender.refusal(e.ID)
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// The codes of a desk's errors, besides [deskapi.CodeNameWaits]. After a status below 500, no signature was stored.
+// The codes of a desk's errors, besides those in package deskapi. After a status below 500, no signature was stored.
 const (
 	CodeInvalid     = "invalid"     // the message has a line for each fault
 	CodeNotFound    = "not_found"   // the request was never stored
@@ -74,6 +74,9 @@ func (d *Desk) storeFailed(err error) error {
 // Explain converts the error of a step that has asked the nodes. If they have answered in time, and answer now, the fault
 // lies with the input.
 func (d *Desk) Explain(ctx context.Context, err error) error {
+	if _, isPaid := client.PaidAt(err); isPaid {
+		return refuse(http.StatusUnprocessableEntity, deskapi.CodeInvoicePaid, "%v", err)
+	}
 	if errors.Is(err, errStale) {
 		return refuse(http.StatusServiceUnavailable, CodeUnavailable, "%v: try again later, or tell its administrator", err)
 	}

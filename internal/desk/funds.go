@@ -45,6 +45,7 @@ func (d *Desk) AccountWarnings(ctx context.Context, e *Entry) []review.Warning {
 	others := slices.DeleteFunc(slices.Clone(d.Accounts()), e.Opened.Needs)
 	outside := slices.DeleteFunc(slices.Clone(rows), func(row review.Row) bool { return slices.Contains(d.Accounts(), row.To) })
 	warnings := review.NewReviewer(d.Nodes(), catalog, audience.Form).SigningKeyWarnings(ctx, others, outside)
+	warnings = append(warnings, d.partnerWarnings(e)...)
 
 	if e.Status == request.Pending { // a balance may already include it
 		return warnings
@@ -53,6 +54,19 @@ func (d *Desk) AccountWarnings(ctx context.Context, e *Entry) []review.Warning {
 		warnings = append(warnings, review.Warning{Text: text})
 	}
 	return warnings
+}
+
+// partnerWarnings has one if the desk's accounts pay without a memo in another account's exchange.
+func (d *Desk) partnerWarnings(e *Entry) []review.Warning {
+	tx := &e.Opened.Request().Files()[0].Tx // an exchange is alone in its request
+	payments := tx.Payments()
+	ours := slices.DeleteFunc(review.InvoicedByName(tx), func(number int) bool {
+		return !slices.Contains(d.Accounts(), payments[number-1].From)
+	})
+	if len(ours) == 0 || slices.Contains(d.Accounts(), e.Sender) {
+		return nil
+	}
+	return []review.Warning{review.PartnerWarning(ours)}
 }
 
 // fundsWarnings warns of each holding that covers a request, but not also the others that wait. A page can do without them.

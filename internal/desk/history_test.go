@@ -155,13 +155,13 @@ func TestAfterAMonthOfOrdinaryMistakesThePaidRowsEqualTheStatement(t *testing.T)
 	stopped := o.run("june", 103)
 	o.payFirstDeal(stopped)
 	o.pay(o.entry(o.ProposeCancellation(o.ctx, stopped.ID)))
-	o.pay(o.entry(o.ProposeRest(o.ctx, stopped.ID, []int{102})))
+	o.pay(o.entry(o.ProposeRest(o.ctx, stopped.ID, []int{102}, "")))
 
 	late := o.run("july", 102)
 	o.payFirstDeal(late)
 	forgotten := o.propose("rent")
 	o.expire(forgotten)
-	rest := o.pay(o.entry(o.ProposeRest(o.ctx, late.ID, nil)))
+	rest := o.pay(o.entry(o.ProposeRest(o.ctx, late.ID, nil, "")))
 	o.pay(o.propose("rent"))
 
 	for range 2 {
@@ -249,7 +249,7 @@ func TestARecordOutlastsTheBlocksThatTheNodesPrune(t *testing.T) {
 	o.reads(unseen.Link, "some approvers may be missing")
 }
 
-func TestApproversAreWarnedOfAPaymentThatEqualsAWaitingOrPaidOne(t *testing.T) {
+func TestApproversAreWarnedOfAPaymentThatEqualsAWaitingOne(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	enter := func(name, amount, memo string) *desk.Entry {
@@ -263,47 +263,56 @@ func TestApproversAreWarnedOfAPaymentThatEqualsAWaitingOrPaidOne(t *testing.T) {
 	o.reads(enter("other memo", "0.01", "Row 20").Link, "!duplicate")
 	o.entry(o.Reject(o.ctx, second.ID))
 	o.reads(first.Link, "!duplicate")
+}
 
-	o.solo.Commit(o.signed(first.Opened.Request(), o.Alice, o.Bob).Files()[0].Signed())
-	run := o.entry(o.ProposeRun(o.ctx, o.payroll("may", 3)))
+func TestApproversAreWarnedOfARowThatTheDeskHasPaidBeforeVersion4(t *testing.T) {
+	t.Parallel()
+	o := newOfficeOfVersion3(t)
+	o.pay(o.entry(o.Submit(o.ctx, o.nameless("april", o.cents("row 1", "row 3")).Marshal())))
+	o.payFirstDeal(o.entry(o.Submit(o.ctx, o.nameless("mill-17", o.cents("Row 2")).Marshal())))
+	o.solo.UpgradeToVersion4()
+
+	run := o.entry(o.ProposeRun(o.ctx, o.payroll("may", 4)))
 	for range 2 { // before and after the record is written
 		o.reads(run.Link, "row 2 may be a duplicate: the same payee, amount and memo were paid in “mill-17”")
 		o.retireAll()
 	}
-	o.reads("/api"+run.Link, "may be a duplicate")
-
-	o.pay(run)
-	o.reads(o.entry(o.ProposeRun(o.ctx, o.payroll("may again", 4))).Link, "rows 1 to 3 may be duplicates")
+	o.reads("/api"+run.Link, "may be a duplicate", "rows 1, 3 may be duplicates")
 }
 
-func TestUnpaidRowsAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T) {
+func TestUnpaidRowsOfANamelessRunAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	e := o.run("may", 202)
+	var memos []string
+	for row := range 202 {
+		memos = append(memos, fmt.Sprint("may ", row+1))
+	}
+	deals := slices.Collect(slices.Chunk(o.cents(memos...), chain.MaxParts))
+	e := o.entry(o.Submit(o.ctx, o.nameless("may", deals...).Marshal()))
 	o.payFirstDeal(e)
 	isRefused := func() {
 		t.Helper()
-		o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil)), desk.CodeInvalid, "whose cancellation is final")
+		o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "")), desk.CodeInvalid, "whose cancellation is final")
 	}
 	isRefused()
 
 	cancellation := o.signed(o.entry(o.ProposeCancellation(o.ctx, e.ID)).Opened.Request(), o.Alice, o.Bob).Files()
 	isRefused()
-	o.solo.Commit(cancellation[2].Signed())
+	o.solo.Commit(cancellation[len(cancellation)-2].Signed())
 	o.is(e, request.Cancelled)
 	isRefused() // a copy can still pay the third deal
 	o.reads(e.Link, "!Enter the unpaid rows")
 
-	o.solo.Commit(cancellation[3].Signed())
+	o.solo.Commit(cancellation[len(cancellation)-1].Signed())
 	o.reads(e.Link, "Enter the unpaid rows", "may-rest")
-	o.refused(failure(o.ProposeRest(o.ctx, e.ID, []int{100})), desk.CodeInvalid, "no unpaid row 100")
+	o.refused(failure(o.ProposeRest(o.ctx, e.ID, []int{100}, "")), desk.CodeInvalid, "no unpaid row 100")
 	o.page("POST", e.Link+"/rest?without=101,+202")
-	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{202, 101}))
-	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil)), deskapi.CodeNameWaits)
+	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{202, 101}, ""))
+	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "")), deskapi.CodeNameWaits)
 	o.reads(rest.Link, "100 rows", "!duplicate")
 
 	o.pay(rest)
-	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil)), desk.CodeInvalid)
+	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "")), desk.CodeInvalid)
 	o.hasPaid(200)
 }
 
@@ -312,7 +321,7 @@ func TestTheUnpaidRowsKeepTheWarningsOfTheirFile(t *testing.T) {
 	o := newOffice(t)
 	e := o.run("may", 2, "memo", "status", "row 2", "on hold")
 	o.expire(e)
-	o.reads(o.entry(o.ProposeRest(o.ctx, e.ID, nil)).Link, `in the uploaded file, the column "status" is not used`)
+	o.reads(o.entry(o.ProposeRest(o.ctx, e.ID, nil, "")).Link, `in the uploaded file, the column "status" is not used`)
 }
 
 func TestARecordOutlastsItsDirectoryAndCountsAgainstNoLimit(t *testing.T) {

@@ -43,14 +43,15 @@ func (r recovered) Freshness() httpapi.Freshness {
 	return now
 }
 
-// firstLostHeight follows the history of the market.
-const firstLostHeight = 12
+// firstLostHeight follows the history of the market, and the switch to version 4.
+const firstLostHeight = 13
 
 // lose replaces all blocks after the history of the market: the first with the kept transactions, the others empty.
 func (o *office) lose(kept ...[]byte) {
 	tip := o.solo.Tip()
 	o.solo = httpapitest.New(o.t)
 	o.solo.Trade()
+	o.solo.UpgradeToVersion4()
 	for _, raw := range kept {
 		o.solo.Commit(raw)
 	}
@@ -183,7 +184,7 @@ func TestAPaymentWhoseCancellationWasLostIsNeverSent(t *testing.T) {
 			t.Error("the page asks for approvals")
 		}
 		complete := o.signed(e.Opened.Request(), o.Alice, o.Bob).Marshal()
-		o.refused(failure(o.Submit(o.ctx, complete)), desk.CodeCancelled, "first lost height 12")
+		o.refused(failure(o.Submit(o.ctx, complete)), desk.CodeCancelled, "first lost height 13")
 		o.settle()
 		if list := o.listsLost("wrong other wrong"); !list.Lost[0].Cancellation || !list.Lost[2].Lost.Cancelled {
 			t.Fatalf("got %+v first, and %+v last", list.Lost[0].Item, list.Lost[2].Lost)
@@ -295,7 +296,7 @@ func TestANodeThatHasMissedTheLossChangesNothing(t *testing.T) {
 	o.useNode(stale)
 	o.connect()
 	o.restart()
-	o.refused(failure(o.Get(o.ctx, e.ID)), desk.CodeUnavailable, "first lost height is 12")
+	o.refused(failure(o.Get(o.ctx, e.ID)), desk.CodeUnavailable, "first lost height is 13")
 	if round := o.Settle(o.ctx); round.Err == nil {
 		t.Error("the round has succeeded")
 	}

@@ -81,7 +81,8 @@ func (d *Desk) Marks(ctx context.Context, catalog *amounts.Catalog, book *addres
 		if err != nil {
 			return nil, err
 		}
-		if len(e.FileWarnings())+len(d.recordedCautions(e, rows, book))+len(d.paidElsewhere(e, rows, nil)) > 0 {
+		cautions := slices.Concat(d.recordedCautions(e, rows, rows, book), d.paidElsewhere(e, rows, nil))
+		if len(e.Again)+len(e.FileWarnings())+len(cautions) > 0 {
 			marks[e.ID] = HasWarnings
 		}
 
@@ -102,13 +103,16 @@ func (d *Desk) Marks(ctx context.Context, catalog *amounts.Catalog, book *addres
 	// The rest takes requests to the nodes.
 	unmarked := slices.DeleteFunc(short, func(e *Entry) bool { return marks[e.ID] == HasWarnings || e.Status != request.Incomplete })
 	var rows []review.Row
+	var opened []*request.Opened
 	for _, e := range unmarked {
-		rows = append(rows, e.Opened.UnpaidRows()...)
+		rows, opened = append(rows, e.Opened.UnpaidRows()...), append(opened, e.Opened)
 	}
+	hasPaidInvoice, unread := request.WithPaidInvoices(ctx, d.Nodes().TryingOnce(), opened)
 	reviewer := review.NewListReviewer(ctx, d.Nodes(), catalog, rows)
 	for _, e := range unmarked {
 		described, err := e.Opened.DescribeWith(ctx, book, reviewer)
-		if err != nil || len(describedWarnings(e, described, book)) > 0 { // its page shows the error
+		mayBePaid := hasPaidInvoice[e.ID] || (unread != nil && e.Rows > 0)
+		if mayBePaid || err != nil || len(describedWarnings(e, described, book)) > 0 { // its page shows the error
 			marks[e.ID] = HasWarnings
 		}
 	}
@@ -125,7 +129,7 @@ func (d *Desk) marksOfLongRuns(open []*Entry) (marks map[chain.Hash]Mark, checks
 			continue
 		}
 		checks[e.ID], marks[e.ID] = d.checked.byID[e.ID], NotChecked
-		if checks[e.ID].isWarned || len(e.FileWarnings()) > 0 {
+		if checks[e.ID].isWarned || len(e.Again)+len(e.FileWarnings()) > 0 {
 			marks[e.ID] = HasWarnings
 		}
 	}

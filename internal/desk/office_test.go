@@ -21,6 +21,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -42,6 +43,8 @@ type office struct {
 	isDown atomic.Bool
 	isOld  atomic.Bool // the node sends no X-Losses
 
+	hidesInvoices atomic.Bool // reads of invoices fail
+
 	url    string
 	node   atomic.Pointer[http.HandlerFunc]
 	losses api.Losses
@@ -53,6 +56,14 @@ type office struct {
 }
 
 func newOffice(t testing.TB) *office {
+	t.Helper()
+	o := newOfficeOfVersion3(t)
+	o.solo.UpgradeToVersion4()
+	return o
+}
+
+// newOfficeOfVersion3 has the chain on which the releases up to 0.11.0 have written their fixtures.
+func newOfficeOfVersion3(t testing.TB) *office {
 	t.Helper()
 	o := &office{t: t, ctx: as(t, "clerk"), solo: httpapitest.New(t), dir: t.TempDir()}
 	o.Market = o.solo.Trade()
@@ -103,6 +114,10 @@ func as(t testing.TB, token string) context.Context {
 func (o *office) serve(node http.Handler, w http.ResponseWriter, r *http.Request) {
 	o.asked.Add(1)
 	if o.isDown.Load() {
+		w.WriteHeader(http.StatusBadGateway)
+		return
+	}
+	if o.hidesInvoices.Load() && strings.Contains(r.URL.Path, "/invoices/") {
 		w.WriteHeader(http.StatusBadGateway)
 		return
 	}
@@ -209,18 +224,38 @@ func (o *office) wage(name string) *request.Request {
 	return o.made(name, payer.Expiry{}, o.Acme.Gives(o.Worker, 100, o.EuroID, name))
 }
 
-// firstDeal is [office.wage] with the ticket of the first deal of a run.
-func (o *office) firstDeal(run string) *request.Request {
+// nameless returns a request as the releases up to 0.11.0 have written it, with a deal for each list of payments. A single
+// one has the ticket of the name itself.
+func (o *office) nameless(name string, deals ...[]chain.Part) *request.Request {
 	o.t.Helper()
-	file := o.wage(run).Files()[0]
-	file.Name = settlement.DealName(run, 0)
-	ticket, err := chain.TicketFor(file.Genesis, file.Name)
-	o.must(err)
-	file.Tx.Nonce = ticket
-
-	r, err := request.New(file.Name, file)
+	var files []*approval.File
+	for i, parts := range deals {
+		file := &approval.File{Genesis: o.Genesis(), Name: settlement.DealName(name, i)}
+		if len(deals) == 1 {
+			file.Name = name
+		}
+		file.Tx = chain.Tx{From: o.Acme.Address, Fee: chain.UnitsPerPOS / 5, ValidUntil: uint64(time.Now().Add(day).UnixMilli())}
+		file.Tx.Nonce = settlement.NameOf(file.Genesis, file.Name).Ticket()
+		payer.SetPayments(&file.Tx, parts)
+		files = append(files, file)
+	}
+	r, err := request.New(name, files...)
 	o.must(err)
 	return r
+}
+
+// firstDeal is a nameless [office.wage] with the ticket of the first deal of a run.
+func (o *office) firstDeal(run string) *request.Request {
+	o.t.Helper()
+	return o.nameless(settlement.DealName(run, 0), []chain.Part{o.Acme.Gives(o.Worker, 100, o.EuroID, run)})
+}
+
+// cents pays the worker one for each memo.
+func (o *office) cents(memos ...string) (parts []chain.Part) {
+	for _, memo := range memos {
+		parts = append(parts, o.Acme.Gives(o.Worker, 1, o.EuroID, memo))
+	}
+	return parts
 }
 
 func (o *office) approval(r *request.Request, by httpapitest.Party) desk.Approval {

@@ -28,6 +28,7 @@ type Payment struct {
 	Amount string
 	Asset  string // a full name, or POS
 	Memo   string
+	Again  bool // it is made even if its invoice is paid
 }
 
 // ProposePayment stores the request for a payment.
@@ -59,7 +60,12 @@ func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
 	tx := chain.Tx{From: p.From}
 	payer.SetPayments(&tx, []chain.Part{part})
 
-	r, err := request.Propose(ctx, d.config.Engine, payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Audience: audience.Form}})
+	order := payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Audience: audience.Form}}
+	if p.Again {
+		order.Again = []byte{0}
+	}
+
+	r, err := request.Propose(ctx, d.config.Engine, order)
 	if err != nil {
 		return nil, d.explainName(ctx, err, p.From, name)
 	}

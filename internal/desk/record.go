@@ -144,24 +144,21 @@ func (d *Desk) HistoryGaps(ctx context.Context, q history.Query) (*Gaps, error) 
 	return gaps, nil
 }
 
-// unrecordedRows counts the rows that a request has paid in a period, and that its record lacks. Deals are paid in order.
+// unrecordedRows counts the rows that a request has paid in a period, and that its record lacks.
 func (d *Desk) unrecordedRows(ctx context.Context, e *Entry, q history.Query) (lacking int, _ error) {
-	recorded := d.recordedRows(e)
 	if q.Since.IsZero() && q.Until.IsZero() { // the times of the deals would take requests to the nodes
-		return e.ownRows() - recorded, nil
+		return e.ownRows() - d.recordedRows(e), nil
 	}
 	draft, err := d.RecordOf(ctx, e)
 	if err != nil {
 		return 0, err
 	}
 
-	paid := 0
+	// The deals of a run become final in any order, so a count does not tell which of them the record has.
+	recorded := d.history.Get(e.ID)
 	for _, deal := range draft.Deals {
-		if !deal.IsPaid() {
-			continue
-		}
-		paid += len(deal.Payments)
-		if paid > recorded && (deal.Time.IsZero() || q.Overlaps(deal.Time, deal.Time)) {
+		isRecorded := recorded != nil && recorded.HasPaid(deal.Transaction)
+		if deal.IsPaid() && !isRecorded && (deal.Time.IsZero() || q.Overlaps(deal.Time, deal.Time)) {
 			lacking += len(deal.Payments)
 		}
 	}

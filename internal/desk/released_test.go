@@ -23,14 +23,15 @@ import (
 // a recovery undid both. Then "mistake" was rejected, and "waiting" was entered. Never change it.
 const releasedAfterLoss = "testdata/0.6.0"
 
-var releasedLoss = api.Loss{Recovery: chain.Hash{1}, FirstHeight: firstLostHeight, EmptyUntil: firstLostHeight + 2}
+var releasedLoss = api.Loss{Recovery: chain.Hash{1}, FirstHeight: 12, EmptyUntil: 14}
 
 func TestTheLostRequestsOfRelease060AreSentOnlyWhenAPersonAsks(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t)
+	o := newOfficeOfVersion3(t)
 	for o.solo.Tip() < releasedLoss.EmptyUntil {
 		o.solo.Forge()
 	}
+	o.solo.UpgradeToVersion4()
 	o.useNode(recovered{o.solo, api.Losses{releasedLoss}})
 	o.must(os.CopyFS(o.dir, os.DirFS(releasedAfterLoss)))
 
@@ -80,7 +81,7 @@ func TestTheRecordsAndLossMarksOfRelease060Open(t *testing.T) {
 		if !slices.Equal(record.Seen(), want) {
 			t.Errorf("request %s has seen the losses %v, want %v", id, record.Seen(), want)
 		}
-		if record.IsLost() && record.Checked.FirstHeight == firstLostHeight {
+		if record.IsLost() && record.Checked.FirstHeight == releasedLoss.FirstHeight {
 			lost++
 		}
 		if record.IsNameCancelled() {
@@ -168,10 +169,11 @@ var releasedRuns = map[string]struct {
 // openReleasedRun starts a desk on one of the [releasedRuns], and returns one of its runs.
 func openReleasedRun(t *testing.T, release, id string) (*office, *desk.Entry) {
 	t.Helper()
-	o := newOffice(t)
+	o := newOfficeOfVersion3(t)
 	blocks, err := os.ReadFile("testdata/" + release + "-blocks.txt")
 	o.must(err)
 	o.solo.ForgeStored(blocks)
+	o.solo.UpgradeToVersion4()
 	o.must(os.CopyFS(o.dir, os.DirFS("testdata/"+release)))
 	o.restart()
 	o.SetClockAhead(90 * day) // past every period of the desk, whatever the age of the fixture

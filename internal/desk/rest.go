@@ -11,8 +11,6 @@ import (
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/pay/amounts"
-	"github.com/posnet/posnet/internal/pay/audience"
-	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
@@ -22,7 +20,7 @@ import (
 // RestName returns the name under which the unpaid rows of a stopped run can be entered, or "" if a copy may still pay
 // them. An expired run keeps its name, so the chain pays no row twice even if someone uploads the file again.
 func (d *Desk) RestName(e *Entry) string {
-	isOwnRun := e.Rows > 1 && e.Name != "" && slices.Contains(d.config.Accounts, e.Sender)
+	isOwnRun := e.Rows > 1 && e.Name != "" && !e.Opened.Request().IsLoneDeal() && slices.Contains(d.config.Accounts, e.Sender)
 	switch {
 	case !isOwnRun || e.Lost != nil || e.Status == deskapi.Rejected || !e.Opened.IsStopped():
 		return ""
@@ -34,33 +32,46 @@ func (d *Desk) RestName(e *Entry) string {
 	return e.Name
 }
 
-// ProposeRest stores the request for the unpaid rows of a stopped run, without those whose numbers are left out. It can
-// be repeated, like the methods in propose.go.
-func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int) (*Entry, error) {
+// CanOnlyBeRepeated reports whether a run has expired after it has begun. The chain then accepts only the same rows under
+// its name, until a cancellation closes that. A nameless run is not bound so.
+func (e *Entry) CanOnlyBeRepeated() bool {
+	o := e.Opened
+	return o.Status == request.Expired && o.PaidRows > 0 && len(o.Request().Files()[0].Tx.Name) > 0
+}
+
+// ProposeRest stores the request for the unpaid rows of a stopped run, without those whose numbers are left out. They keep
+// again, and more get it from a [Payroll.Again]. It can be repeated, like the methods in propose.go.
+func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int, moreAgain string) (*Entry, error) {
 	e, err := d.Get(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	if d.RestName(e) == "" {
+	name := d.RestName(e)
+	if name == "" {
 		return nil, refuse(http.StatusConflict, CodeInvalid,
 			"only a run that has expired, or whose cancellation is final, has unpaid rows to enter again")
 	}
-	name, err := checkName(d.RestName(e))
+	if e.CanOnlyBeRepeated() && len(leftOut) > 0 {
+		return nil, invalid(errors.New("the run has begun, so its name pays all its rows or no more: to leave some out, cancel it first"))
+	}
+
+	book, _ := d.Book()
+	again, err := parseAgain(moreAgain, book)
 	if err != nil {
 		return nil, invalid(err)
 	}
+	payments := slices.Concat(e.Opened.Request().Payments()...)
+	for _, number := range e.Again {
+		again = append(again, payroll.InvoiceOf(payments[number-1]))
+	}
 
-	catalog := amounts.NewCatalog(d.Nodes())
-	rows, err := restOf(ctx, catalog, e, leftOut)
+	rows, err := restOf(ctx, amounts.NewCatalog(d.Nodes()), e, leftOut)
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
-	run, err := payroll.Plan(ctx, payroll.Job{
-		Name: name, Terms: payer.Terms{Signer: &payer.Signer{Account: e.Sender}, Audience: audience.Form},
-		Engine: d.config.Engine, Assets: catalog, ReadAddress: chain.ParseAddress, Timeout: d.config.Timeout,
-	}, rows)
+	run, err := d.plan(ctx, e.Sender, name, rows, again)
 	if err != nil {
-		return nil, d.Explain(ctx, err)
+		return nil, err
 	}
 	r, err := request.ProposeRun(ctx, run)
 	if err != nil {
@@ -105,7 +116,7 @@ func (d *Desk) reportOnRest(e *Entry, rows []payroll.Row, leftOut []int) payroll
 }
 
 // restOf returns the rows of the new request, whose lines are their numbers in the stopped run. Under the same name
-// they begin with the paid ones, which the chain skips.
+// they include the paid ones, which the chain skips.
 func restOf(ctx context.Context, catalog *amounts.Catalog, e *Entry, leftOut []int) (rows []payroll.Row, _ error) {
 	keepsName := e.Opened.Count(request.Cancelled) == 0
 	unused := map[int]bool{}

@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/quorum"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // sender sends each complete request in a goroutine of its own, so that a cancellation overtakes a long run. The limit
@@ -19,19 +22,34 @@ type sender struct {
 
 	mu       sync.Mutex
 	sending  map[chain.Hash]context.CancelFunc // stops the attempt
-	refusals map[chain.Hash]string             // why the last attempt has failed
+	refusals map[chain.Hash]refusal            // why the last attempt has failed
+}
+
+// refusal is why an attempt has failed.
+type refusal struct {
+	text string
+	// isInvoicePaid means that each attempt would fail so, for as long as the chain is at the position of this one.
+	isInvoicePaid bool
+	at            position
+}
+
+// position is all that can end the refusal of a paid invoice: a loss, or the same deal with again.
+type position struct {
+	losses   api.LossMark
+	paidRows int
 }
 
 func newSender(d *Desk) *sender {
-	return &sender{desk: d, sending: map[chain.Hash]context.CancelFunc{}, refusals: map[chain.Hash]string{}}
+	return &sender{desk: d, sending: map[chain.Hash]context.CancelFunc{}, refusals: map[chain.Hash]refusal{}}
 }
 
-// start begins an attempt, unless one is running. It owns the entry's opened request afterwards.
+// start begins an attempt, unless one is running or would be in vain. It owns the entry's opened request afterwards.
 func (s *sender) start(ctx context.Context, e *Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	id, o, losses := e.ID, e.Opened, e.losses.Mark()
-	if s.sending[id] != nil {
+	at := position{losses, o.PaidRows}
+	if last := s.refusals[id]; s.sending[id] != nil || (last.isInvoicePaid && last.at == at) {
 		return
 	}
 
@@ -45,7 +63,7 @@ func (s *sender) start(ctx context.Context, e *Entry) {
 	s.running.Go(func() {
 		defer stop()
 		stopAfterLoss(0)
-		s.finish(id, s.attempt(ctx, id, o, stopAfterLoss))
+		s.finish(id, at, s.attempt(ctx, id, o, stopAfterLoss))
 		if !o.IsOpen() {
 			s.desk.wake(id)
 		}
@@ -63,10 +81,15 @@ func (s *sender) stopAll() {
 
 // attempt sends a request, and returns an error only if its status does not say why it is not final.
 func (s *sender) attempt(ctx context.Context, id chain.Hash, o *request.Opened, afterDeal func(number int)) error {
+	// The chain would pay the other deals of a run, although nobody has approved it without the refused one.
+	if err := o.CheckInvoices(ctx, audience.Form); err != nil && ctx.Err() == nil {
+		return s.desk.Explain(ctx, err)
+	}
+
 	guard := quorum.Guard{Nodes: s.desk.Nodes(), Warn: func(format string, args ...any) {
 		s.desk.config.Log.Warn("a request changes the validators", "id", id, "warning", fmt.Sprintf(format, args...))
 	}}
-	err := o.Send(ctx, payer.Terms{KeepsQuorum: guard.Check}, afterDeal)
+	err := o.Send(ctx, payer.Terms{KeepsQuorum: guard.Check, Audience: audience.Form}, afterDeal)
 	if err != nil && ctx.Err() == nil && o.Status == request.Complete {
 		return s.desk.Explain(ctx, err)
 	}
@@ -74,26 +97,35 @@ func (s *sender) attempt(ctx context.Context, id chain.Hash, o *request.Opened, 
 }
 
 // finish records the end of an attempt, and logs a refusal once.
-func (s *sender) finish(id chain.Hash, refusal error) {
+func (s *sender) finish(id chain.Hash, at position, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.sending, id)
-	if refusal == nil {
+	if err == nil {
 		delete(s.refusals, id)
 		return
 	}
 
-	if s.refusals[id] != refusal.Error() {
-		s.desk.config.Log.Warn("failed to send a request, retrying until it expires", "id", id, "error", refusal)
+	refused := refusal{text: err.Error(), isInvoicePaid: ErrorOf(err).Code == deskapi.CodeInvoicePaid, at: at}
+	switch {
+	case refused.text == s.refusals[id].text:
+	case refused.isInvoicePaid:
+		s.desk.config.Log.Warn("a request has a paid invoice, and is not sent: cancel it", "id", id, "error", err)
+	default:
+		s.desk.config.Log.Warn("failed to send a request, retrying until it expires", "id", id, "error", err)
 	}
-	s.refusals[id] = refusal.Error()
+	s.refusals[id] = refused
 }
 
-// refusal is why the last attempt of this process has failed, or "".
-func (s *sender) refusal(id chain.Hash) string {
+// refusal returns the [deskapi.Item.Refusal] of the last attempt of this process, and its code.
+func (s *sender) refusal(id chain.Hash) (text, code string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.refusals[id]
+	last := s.refusals[id]
+	if last.isInvoicePaid {
+		code = deskapi.CodeInvoicePaid
+	}
+	return last.text, code
 }
 
 // clearRefusal drops the refusal of a request that is not to be sent any more.

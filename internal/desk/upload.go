@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/csvtext"
@@ -30,6 +32,8 @@ type Payroll struct {
 	Asset string
 	// ControlTotal and ControlCount are the sum and the number of payments that the file must have. Each may be empty.
 	ControlTotal, ControlCount string
+	// Again has a line of PAYEE,MEMO for each invoice that is paid even if it is paid already.
+	Again string
 
 	// Meanings are those that a person has chosen for the columns of [Desk.Preview]. Without them, the headings decide.
 	Meanings []string
@@ -56,28 +60,59 @@ func (d *Desk) Preview(p Payroll) (*payroll.Preview, error) {
 	return preview, nil
 }
 
-// ProposeRun stores the request for a payroll. The notes of its origin say what was skipped, and what may be a mistake.
-func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
+// CheckInvoices returns the refusal that [Desk.ProposeRun] would give for paid invoices, so that a preview shows it. It is nil
+// after any other result, which says nothing about the invoices: the columns may not have their meanings yet.
+func (d *Desk) CheckInvoices(ctx context.Context, p Payroll) error {
+	if _, _, err := d.planFile(ctx, p); err != nil && ErrorOf(err).Code == deskapi.CodeInvoicePaid {
+		return err
+	}
+	return nil
+}
+
+func (d *Desk) planFile(ctx context.Context, p Payroll) (*payroll.File, *payroll.Run, error) {
 	if len(p.CSV) > request.MaxBytes {
-		return nil, ErrTooLarge
+		return nil, nil, ErrTooLarge
 	}
 	book, _ := d.Book()
 	name, nameErr := checkName(p.Name)
 	file, fileErr := p.parse(d.optionsFor(&p))
-	if err := errors.Join(d.checkAccount(p.From), nameErr, fileErr); err != nil {
-		return nil, invalid(err)
+	again, againErr := parseAgain(p.Again, book)
+	if err := errors.Join(d.checkAccount(p.From), nameErr, fileErr, againErr); err != nil {
+		return nil, nil, invalid(err)
 	}
 
+	run, err := d.plan(ctx, p.From, name, file.Rows, again)
+	return file, run, err
+}
+
+// plan compares the rows of a run with what its name has paid, and with the invoices that are paid.
+func (d *Desk) plan(ctx context.Context, from chain.Address, name string, rows []payroll.Row, again payroll.Invoices) (*payroll.Run, error) {
+	book, _ := d.Book()
 	run, err := payroll.Plan(ctx, payroll.Job{
-		Name: name, Terms: payer.Terms{Signer: &payer.Signer{Account: p.From}, Audience: audience.Form},
+		Name: name, Again: again.Has, Terms: payer.Terms{Signer: &payer.Signer{Account: from}, Audience: audience.Form},
 		Engine: d.config.Engine, Assets: amounts.NewCatalog(d.Nodes()), ReadAddress: book.Resolve, Timeout: d.config.Timeout,
-	}, file.Rows)
+	}, rows)
+	if err == nil {
+		err = run.Compare(ctx)
+	}
+	if err == nil {
+		_, err = run.CheckInvoices(ctx) // the request's page has the warnings
+	}
 	if err != nil {
-		return nil, d.Explain(ctx, err)
+		return nil, d.explainName(ctx, err, from, name)
+	}
+	return run, nil
+}
+
+// ProposeRun stores the request for a payroll. The notes of its origin say what was skipped, and what may be a mistake.
+func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
+	file, run, err := d.planFile(ctx, p)
+	if err != nil {
+		return nil, err
 	}
 	r, err := request.ProposeRun(ctx, run)
 	if err != nil {
-		return nil, d.explainName(ctx, err, p.From, name)
+		return nil, d.explainName(ctx, err, p.From, run.Result().Name)
 	}
 
 	file.CheckBalances(run)
@@ -90,6 +125,21 @@ func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
 		return nil, err
 	}
 	return e, nil
+}
+
+// parseAgain reads a [Payroll.Again].
+func parseAgain(text string, book *addressbook.Book) (payroll.Invoices, error) {
+	var values []string
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" {
+			values = append(values, line)
+		}
+	}
+	again, err := payroll.ParseInvoices(values, book.Resolve)
+	if err != nil {
+		return nil, fmt.Errorf("under “Pay again”, %w", err)
+	}
+	return again, nil
 }
 
 // optionsFor returns what the preview and the reading of a file share.

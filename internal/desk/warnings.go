@@ -22,7 +22,7 @@ func (d *Desk) Warnings(ctx context.Context, e *Entry, described *request.Descri
 	if !e.IsOpen() {
 		return nil, nil
 	}
-	all, err := d.Cautions(ctx, e)
+	all, err := d.Cautions(ctx, e, described.Findings)
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ package deskapi
 import (
 	"fmt"
 
-	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -70,6 +70,10 @@ type Item struct {
 	Cancellation bool            `json:"cancellation"`
 	// Refusal is why the desk has not sent a complete request, or "". It may still be paid.
 	Refusal string `json:"refusal,omitempty"`
+	// RefusalCode is [CodeInvoicePaid] if that is the reason. It lasts, so the desk does not try again.
+	RefusalCode string `json:"refusalCode,omitempty"`
+	// Again has the rows, counted from 1, that are paid even if their invoice is.
+	Again []int `json:"again,omitempty"`
 	// Lost is set while the chain lacks what the request has done, and no person has decided about it.
 	Lost *Loss `json:"lost,omitempty"`
 	// SupersededBy is the request that has taken its name, or its unpaid rows. If the status is final nevertheless,
@@ -79,6 +83,8 @@ type Item struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Notes are other facts for approvers, such as the control total. They come with the warnings.
 	Notes []string `json:"notes,omitempty"`
+	// Findings name the unpaid rows whose invoices are paid. They come with the warnings too.
+	invoices.Findings
 }
 
 // Loss describes a lost request.
@@ -101,22 +107,29 @@ func (l Loss) Where() string {
 	return fmt.Sprintf("first lost height %d", l.FirstHeight)
 }
 
+// NameOf returns the name under which a desk lists a request.
+func NameOf(r *request.Request) string {
+	if r.IsCancellation() { // a nameless one may have only the ticket of a run's first deal
+		return r.PaymentName()
+	}
+	return r.Name()
+}
+
 // ItemOf returns the summary of a request as the chain has it. A rejection and a refusal are for the desk to add.
 func ItemOf(o *request.Opened) Item {
 	r := o.Request()
-	name := r.Name()
-	if r.IsCancellation() { // a stored one may have only the ticket of an alias
-		name = payer.PaymentName(name)
-	}
 	return Item{
-		ID: r.ID(), Name: name, Link: PagePath(r.ID()), Sender: r.Sender(), Rows: o.Rows, PaidRows: o.PaidRows,
+		ID: r.ID(), Name: NameOf(r), Link: PagePath(r.ID()), Sender: r.Sender(), Rows: o.Rows, PaidRows: o.PaidRows,
 		Status: o.Status, Missing: append([]chain.Missing{}, o.Missing...), ValidUntil: r.ValidUntil(),
-		Cancellation: r.IsCancellation(),
+		Cancellation: r.IsCancellation(), Again: r.AgainRows(),
 	}
 }
 
 // CodeNameWaits is the code of a request that is refused because another one of its name is open.
 const CodeNameWaits = "name_waits"
+
+// CodeInvoicePaid is the code of a request or an approval that is refused because another name has paid one of its invoices.
+const CodeInvoicePaid = string(chain.RefusedInvoicePaid)
 
 // Error is an answer of the desk that is not a success.
 type Error struct {

@@ -53,7 +53,7 @@ type Version struct {
 
 // VersionOf returns the version of a stored request.
 func VersionOf(stored store.Record, r *request.Request) Version {
-	return Version{ID: r.ID(), Sender: r.Sender(), Name: r.Name(), Cancellation: r.IsCancellation(), Entered: stored.Origin.Time}
+	return Version{ID: r.ID(), Sender: r.Sender(), Name: deskapi.NameOf(r), Cancellation: r.IsCancellation(), Entered: stored.Origin.Time}
 }
 
 // Marks is the part of a request's directory whose change outdates its record.
@@ -139,6 +139,9 @@ func (s *Summary) addDeal(deal *Deal) {
 		s.until = deal.Time
 	}
 }
+
+// HasPaid reports whether the record counts a transaction as a paid deal of the request.
+func (s *Summary) HasPaid(tx chain.Hash) bool { return slices.Contains(s.paid, tx) }
 
 // transactions returns all with which the request has to do, each once.
 func (s *Summary) transactions() []chain.Hash {

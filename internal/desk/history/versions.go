@@ -2,45 +2,15 @@ package history
 
 import (
 	"slices"
-	"strings"
 
-	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 )
 
 // RestName is the name under which the unpaid rows of a cancelled run are entered. It is fixed, so the chain pays them once.
-func RestName(name string) string { return nameKey(name) + "-rest" }
-
-// nameKey is the same for a name and its aliases.
-func nameKey(name string) string { return payer.PaymentName(settlement.VisibleName(name)) }
-
-// foldedName is the same for names that differ only in case.
-func foldedName(name string) string { return strings.ToLower(strings.ToUpper(nameKey(name))) }
-
-// versions returns the requests of all senders that have a name. The caller holds the lock.
-func (x *Index) versions(name string) []*Summary {
-	key := nameKey(name)
-	return slices.DeleteFunc(slices.Clone(x.byName[foldedName(name)]), func(s *Summary) bool { return nameKey(s.Name) != key })
-}
-
-// OtherSpelling returns the latest request of a sender whose name differs from one only in case. It returns nil if there is
-// none, or if the sender has used that very name too, as an earlier release has allowed.
-func (x *Index) OtherSpelling(sender chain.Address, name string) (other *Summary) {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	for _, s := range x.byName[foldedName(name)] {
-		switch {
-		case s.Sender != sender:
-		case nameKey(s.Name) == nameKey(name):
-			return nil
-		case other == nil || s.Entered.After(other.Entered):
-			other = s
-		}
-	}
-	return other
-}
+// Like every new name, it has no invisible characters.
+func RestName(name string) string { return settlement.VisibleName(name) + "-rest" }
 
 // Owner returns the request for which a transaction counts, or nil. Two versions of a run can have one in common. It then
 // counts for that whose record says so, else for one that is not rejected, and else for the one that was entered first.
@@ -53,7 +23,7 @@ func (x *Index) Owner(tx chain.Hash) *Summary {
 
 	rank := func(s *Summary) int {
 		switch {
-		case slices.Contains(s.paid, tx):
+		case s.HasPaid(tx):
 			return 0
 		case !s.Marks.Rejected:
 			return 1
@@ -90,7 +60,7 @@ func (x *Index) Target(cancellation Version) (latest *Summary) {
 
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	for _, s := range x.versions(cancellation.Name) {
+	for _, s := range x.byName[cancellation.Name] {
 		if s.Sender == cancellation.Sender && !s.Cancellation && (latest == nil || s.Entered.After(latest.Entered)) {
 			latest = s
 		}
@@ -102,7 +72,7 @@ func (x *Index) Target(cancellation Version) (latest *Summary) {
 func (x *Index) PaidAs(sender chain.Address, name string) *Summary {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	for _, s := range x.versions(name) {
+	for _, s := range x.byName[name] {
 		if s.Sender == sender && s.PaidRows > 0 && !x.unchecked[s.ID] {
 			return s
 		}
@@ -114,7 +84,7 @@ func (x *Index) next(v Version, name string) (next *Summary) {
 	if v.Name == "" {
 		return nil
 	}
-	for _, s := range x.versions(name) {
+	for _, s := range x.byName[name] {
 		isLater := s.ID != v.ID && s.Sender == v.Sender && s.Cancellation == v.Cancellation && s.Entered.After(v.Entered)
 		if isLater && (next == nil || s.Entered.Before(next.Entered)) {
 			next = s

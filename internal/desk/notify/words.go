@@ -35,6 +35,9 @@ func heldUpText(item deskapi.Item) string {
 	if item.PaidRows > 0 { // the reason says that too, but at its end, which may be cut off
 		state = fmt.Sprintf("is held up after %d of its rows", item.PaidRows)
 	}
+	if item.RefusalCode == deskapi.CodeInvoicePaid { // its reason has memos
+		return fmt.Sprintf("%s %s, because an invoice is already paid. Cancel it before you pay another way.", subject(item), state)
+	}
 	return fmt.Sprintf("%s %s: %s. Do not pay it another way.", subject(item), state, inert(item.Refusal))
 }
 

@@ -54,6 +54,8 @@ type row struct {
 	Memo     string
 	Unused   string // what the other columns of its file say
 	Paid     bool
+	Again    bool  // it is paid even if its invoice is
+	ByName   bool  // it has no memo, and pays the invoice that the request's name spells
 	Warnings []int // the numbers of those that are about it
 	IsFirst  bool  // the desk has never paid its address
 }
@@ -134,7 +136,8 @@ func (c *content) addRows(d *request.Description, book *addressbook.Book) {
 		to.Unknown = d.IsUnknown(p.From, p.To)
 		c.Rows = append(c.Rows, row{
 			Number: p.Number, From: partyOf(book, p.From), To: to, Amount: amountOf(asset, p.Amount),
-			Memo: terminal.Line(p.Text), Paid: p.Paid && d.Status != request.Final,
+			Memo: terminal.Line(p.Text), Paid: p.Paid && d.Status != request.Final, Again: p.Again,
+			ByName: d.Transaction != nil && slices.Contains(d.Transaction.InvoicedByName, p.Number),
 		})
 
 		if payees[p.To] == nil {

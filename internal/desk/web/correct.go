@@ -8,7 +8,6 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/amounts"
-	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -36,7 +35,7 @@ func (s *site) correctionOf(r *http.Request, name string) (url.Values, error) {
 		return nil, err
 	}
 
-	form := url.Values{"correct": {id.String()}, "account": {e.Sender.String()}, "name": {payer.PaymentName(e.Name)}}
+	form := url.Values{"correct": {id.String()}, "account": {e.Sender.String()}, "name": {e.Opened.Request().PaymentName()}}
 	if name == "upload" { // the rows are corrected in their file
 		return form, nil
 	}
@@ -56,5 +55,8 @@ func (s *site) correctionOf(r *http.Request, name string) (url.Values, error) {
 	form.Set("amount", amount)
 	form.Set("asset", asset.Name)
 	form.Set("memo", string(part.Memo))
+	if len(e.Again) > 0 {
+		form.Set("pay-again", "on")
+	}
 	return form, nil
 }

@@ -19,8 +19,12 @@ type errorPage struct {
 	Outcome string // of an approval
 	// Retry has the fields of a form that may succeed later, so that a person need not type or sign again.
 	Retry url.Values
-	// Without has the rows to leave out of a run, as they were typed, if the visitor can correct them.
-	Without string
+	// Rest has the form for the unpaid rows of a run, as it was typed, if the visitor can correct it.
+	Rest *restForm
+}
+
+type restForm struct {
+	Without, Again string
 }
 
 // Refuse answers with a page that explains an error.
@@ -58,7 +62,7 @@ func (p *page) showError(w http.ResponseWriter, r *http.Request, refusal *deskap
 		body.Outcome = outcomeOfApproval(refusal.Status)
 	}
 	if isPosted && strings.HasSuffix(r.URL.Path, "/rest") && refusal.Status == http.StatusUnprocessableEntity {
-		body.Without = r.Form.Get("without")
+		body.Rest = &restForm{Without: r.Form.Get("without"), Again: r.Form.Get("pay-again")}
 	}
 	if isTemporary(refusal.Status) && r.MultipartForm == nil { // a page cannot hold a file
 		body.Retry = r.PostForm

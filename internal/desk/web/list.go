@@ -10,7 +10,6 @@ import (
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
-	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/assets"
@@ -83,10 +82,10 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	cancelling := map[string]chain.Address{} // the senders of the open cancellations, by name
+	var cancellations []*request.Request // that are open
 	for _, e := range list.Open {
-		if e.Cancellation && e.Name != "" {
-			cancelling[payer.PaymentName(e.Name)] = e.Sender
+		if e.Cancellation {
+			cancellations = append(cancellations, e.Opened.Request())
 		}
 	}
 
@@ -112,7 +111,7 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 			body.Lost = append(body.Lost, item)
 		case e.IsOpen():
 			item.IsTooLarge = e.Status != request.Pending && body.Treasury.isExceededBy(e)
-			item.IsStopping = !e.Cancellation && cancelling[payer.PaymentName(e.Name)] == e.Sender
+			item.IsStopping = !e.Cancellation && slices.ContainsFunc(cancellations, e.Opened.Request().SharesName)
 			body.Open = append(body.Open, item)
 		default:
 			body.Ended = append(body.Ended, item)

@@ -30,9 +30,10 @@ type outcome struct {
 
 	Successor   *related
 	LeftOut     int      // how many of the unpaid rows the successor lacks, at least
-	Earlier     *related // that has paid the first rows
+	Earlier     *related // that has paid some of the rows
 	EarlierRows int
 	RestName    string // under which the visitor can enter the unpaid rows, or ""
+	IsBound     bool   // its name pays all of them or none
 }
 
 // related is another request that a page links to.
@@ -57,11 +58,6 @@ func (s *site) recordOf(ctx context.Context, e *desk.Entry) (*history.Record, *a
 
 // addHistory adds what the desk remembers: of a closed request its record, and of an open one the times of approvals.
 func (s *site) addHistory(ctx context.Context, p *requestPage, e *desk.Entry, record *history.Record, book *addressbook.Book) {
-	if e.Cancellation {
-		if target := s.desk.Index().Target(history.VersionOf(e.Record, e.Opened.Request())); target != nil {
-			p.Target = s.related(target.ID)
-		}
-	}
 	if record == nil {
 		p.addTimes(s.desk.Index().Approvals(e.Record, e.Opened))
 		return
@@ -132,7 +128,7 @@ func (s *site) outcomeOf(ctx context.Context, e *desk.Entry, record *history.Rec
 	o.LeftOut = leftOutBy(s.desk.Index().Get(e.SupersededBy), e)
 
 	if !desk.CallerOf(ctx).ReadOnly && s.isAbandoned(e.SupersededBy) {
-		o.RestName = s.desk.RestName(e)
+		o.RestName, o.IsBound = s.desk.RestName(e), e.CanOnlyBeRepeated()
 	}
 	return o
 }
@@ -199,7 +195,7 @@ func (s *site) enterRest(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	e, err := s.desk.ProposeRest(r.Context(), id, leftOut)
+	e, err := s.desk.ProposeRest(r.Context(), id, leftOut, r.Form.Get("pay-again"))
 	if err != nil {
 		return err
 	}

@@ -34,6 +34,8 @@ type requestPage struct {
 	Stop     *stop       // its unpaid rows, or nil
 	// NameCancelled means that the chain has lost a cancellation of the name, so the desk never sends the request.
 	NameCancelled bool
+	// InvoicePaid means that the chain would refuse the request, because of an invoice that its warnings name.
+	InvoicePaid bool
 
 	Warnings      []warning
 	FirstPayments string   // a note, or ""
@@ -128,11 +130,16 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 	if isCancelled { // the page must not ask for approvals, which would only make a copy payable
 		e.Missing = nil
 	}
+	isInvoicePaid := e.IsOpen() && description.IsInvoiceRefused()
+	if isInvoicePaid { // the desk refuses approvals, and the warnings have the reason
+		e.Missing, e.Refusal = nil, ""
+	}
 
 	p := &requestPage{
 		summary: summaryOf(e, book), content: contentOf(description, book), Record: e.Record,
 		Refusal: refusalOf(e, book), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
 		Repetition: repetitionOf(r.Form, e), WasApproved: r.Form.Get("again") == "approval", NameCancelled: isCancelled,
+		InvoicePaid: isInvoicePaid,
 	}
 	p.addApprovals(e, book, r.Form.Get("by"))
 	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
@@ -157,7 +164,7 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 		p.Next = s.nextFor(ctx, p.JustApproved.Address)
 	}
 
-	if p.IsSendable && e.Lost == nil && !isCancelled { // such a page has no approval form
+	if p.IsSendable && e.Lost == nil && !isCancelled && e.RefusalCode == "" { // such a page has no approval form
 		seconds := 2 + e.Rows/1000 // a long page takes longer to load
 		if p.Refusal != "" {
 			seconds = max(seconds, slowRefresh)
@@ -181,10 +188,16 @@ func refusalOf(e *desk.Entry, book *addressbook.Book) string {
 
 // addCancellations adds the cancellation that waits for a request, or what a cancellation stops.
 func (s *site) addCancellations(ctx context.Context, p *requestPage, e *desk.Entry) (err error) {
-	if e.Opened.IsOpen() && !e.Cancellation {
+	if (e.Opened.IsOpen() || e.CanOnlyBeRepeated()) && !e.Cancellation {
 		p.Stopping, err = s.desk.CancellationOf(ctx, e)
 		return err
 	}
+
+	target, err := s.desk.TargetOf(ctx, e)
+	if err != nil {
+		return err
+	}
+	p.Target = s.related(target)
 
 	stopped, err := s.desk.StopOf(ctx, e)
 	if stopped != nil {
@@ -236,7 +249,7 @@ func (p *requestPage) addActions(e *desk.Entry, book *addressbook.Book, ours []c
 	p.MayReject = e.Status == request.Incomplete && e.Lost == nil
 	p.MayResend = e.Lost != nil && e.Status == request.Complete && !p.NameCancelled
 	isOwnName := !e.Cancellation && p.Stopping == nil && !hasSuccessor && slices.Contains(ours, e.Sender)
-	p.MayCancel = isOwnName && e.Opened.IsOpen()
+	p.MayCancel = isOwnName && (e.Opened.IsOpen() || e.CanOnlyBeRepeated())
 	if form := correctionForm(e); isOwnName && form != "" {
 		p.Correction = "../" + form + "?correct=" + e.ID.String()
 	}

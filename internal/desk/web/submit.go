@@ -17,7 +17,7 @@ func (s *site) pay(w http.ResponseWriter, r *http.Request) error {
 	}
 	e, err := s.desk.ProposePayment(r.Context(), desk.Payment{
 		From: account, Name: r.Form.Get("name"), To: r.Form.Get("to"), Amount: r.Form.Get("amount"), Asset: r.Form.Get("asset"),
-		Memo: r.Form.Get("memo"),
+		Memo: r.Form.Get("memo"), Again: r.Form.Get("pay-again") != "",
 	})
 	if err != nil {
 		return err

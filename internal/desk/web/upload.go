@@ -79,7 +79,7 @@ func hasOtherRows(r *http.Request) bool {
 func runOf(r *http.Request) (run desk.Payroll, err error) {
 	run = desk.Payroll{
 		Name: r.Form.Get("name"), Asset: r.Form.Get("asset"), Meanings: r.Form["meaning"],
-		ControlTotal: r.Form.Get("control-total"), ControlCount: r.Form.Get("control-count"),
+		ControlTotal: r.Form.Get("control-total"), ControlCount: r.Form.Get("control-count"), Again: r.Form.Get("pay-again"),
 	}
 	if run.From, err = accountOf(r); err != nil {
 		return run, err
@@ -136,9 +136,21 @@ func (s *site) showColumns(w http.ResponseWriter, r *http.Request, run desk.Payr
 		})
 	}
 
+	if failure == nil {
+		failure = s.desk.CheckInvoices(r.Context(), withMeanings(run, preview))
+	}
 	p, body := s.filledIn(r, "columns", failure)
 	body.File = file
 	return p.write(w, "columns")
+}
+
+// withMeanings returns the run that the page of a preview would submit as it is.
+func withMeanings(run desk.Payroll, preview *payroll.Preview) desk.Payroll {
+	run.Meanings = nil
+	for _, c := range preview.Columns {
+		run.Meanings = append(run.Meanings, c.Meaning)
+	}
+	return run
 }
 
 // keepEarlierFile shows the page of columns as it was, with the reason why the file that should replace it is unreadable.

@@ -9,7 +9,6 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/addressbook"
-	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -49,6 +48,9 @@ func statusTextOf(item deskapi.Item) statusText {
 		return lostTextOf(item)
 	case !item.SupersededBy.IsZero():
 		return supersededTextOf(item.Status)
+	case item.RefusalCode == deskapi.CodeInvoicePaid:
+		advice := "An invoice is already paid, so the desk does not send it. Cancel it, and enter what is still wanted under a new name."
+		return statusText{Word: "Held up", Advice: advice, Alarming: true}
 	case item.Refusal != "":
 		advice := "It is approved, and may still be carried out: the desk tries until it expires. Do not enter it under a new name."
 		return statusText{Word: "Held up", Advice: advice, Alarming: true}
@@ -139,7 +141,7 @@ func isExchange(tx *chain.Tx) bool {
 func titleOf(item deskapi.Item) string {
 	name := cmp.Or(item.Name, "Request "+item.ID.Short())
 	if item.Cancellation {
-		return "Cancel " + payer.PaymentName(name)
+		return "Cancel " + name
 	}
 	return name
 }

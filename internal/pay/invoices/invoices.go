@@ -1,7 +1,8 @@
-// Package invoices finds the invoices that accounts have already paid, in the chain's entries.
+// Package invoices finds the invoices that accounts have already paid.
 //
-// A row of a run has no ticket of its own, so the chain would pay it again under another run's name. Its payee, asset,
-// amount and memo identify it instead. A [Reader] reads them: once for a command, and continuously for a desk's [Index].
+// From protocol version 4 on, the chain has a record of each, which [FindPaid] reads. Earlier payments are only in the
+// chain's entries, where their payee, asset, amount and memo identify them. A [Reader] reads those: once for a command,
+// and continuously for a desk's [Index].
 package invoices
 
 import (

@@ -68,20 +68,25 @@ func (e *Engine) InvoicePaid(ctx context.Context, tx *chain.Tx, paid client.Paid
 	if earlier := refusal.Earlier; earlier != nil {
 		refusal.Fact += ", with " + e.amountOf(chain.Part{Asset: payment.Asset, Amount: uint64(earlier.Amount)})
 	}
-	refusal.WaysOn = waysOn(tx, payment, reader)
+	refusal.WaysOn = WaysOn(tx, reader, payment)
 	return refusal
 }
 
-func waysOn(tx *chain.Tx, payment chain.Part, reader audience.Audience) string {
-	flags := "--again"
+// WaysOn has both remedies for some payments whose invoices are paid. They belong to tx, or to other deals of its run.
+func WaysOn(tx *chain.Tx, reader audience.Audience, payments ...chain.Part) string {
+	flags, inForm := "--again", "enter it with “Pay again”"
 	if settlement.IsDealOfRun(tx) || len(tx.Payments()) > 1 {
-		flags = terminal.Command("--again", fmt.Sprintf("%s,%s", payment.To, payment.Memo))
+		var args []string
+		for _, payment := range payments {
+			args = append(args, "--again", fmt.Sprintf("%s,%s", payment.To, payment.Memo))
+		}
+		flags, inForm = terminal.Command(args...), "list its payee and memo under “Pay again”"
 	}
 	if len(tx.Name) == 0 {
 		flags = "--once NAME " + flags
 	}
 	return "If this is another invoice, put its period or instalment in the memo. To pay the same one again, " +
-		reader.Choose("make the payment with "+flags, "enter it with “Pay again”")
+		reader.Choose("make the payment with "+flags, inForm)
 }
 
 // invoiceRefusal returns the refusal of a transaction of the call because of a paid invoice.

@@ -48,6 +48,11 @@ func parseInvoice(value string, readAddress func(string) (chain.Address, error))
 	return Invoice{}, fault
 }
 
+// InvoiceOf returns the invoice of a payment with its effective memo.
+func InvoiceOf(payment chain.Part) Invoice {
+	return Invoice{payee: payment.To, reference: chain.Reference(payment.Memo)}
+}
+
 // Matches reports whether a payment, with its effective memo, is for the invoice.
 func (i Invoice) Matches(payment chain.Part) bool {
 	return payment.To == i.payee && chain.Reference(payment.Memo) == i.reference

@@ -7,12 +7,15 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
-// AlreadyPaid returns a warning for each transaction that has paid the invoice of an unpaid row, and a note if the nodes
-// lack some history. It must follow [Run.Compare]. See [invoices.Reader.Progress] for progress.
-func (p *Run) AlreadyPaid(ctx context.Context, progress func(int, time.Time)) (_ []Warning, note string, _ error) {
-	lines, assets := p.unpaidInvoices()
+// AlreadyPaid searches the account's entries, which also have the payments from before the chain recorded invoices. It
+// returns a warning for each transaction that has paid the invoice of an unpaid row, and a note if the nodes lack some history.
+//
+// It must follow [Run.CheckInvoices], whose warnings are known. See [invoices.Reader.Progress] for progress.
+func (p *Run) AlreadyPaid(ctx context.Context, known []Warning, progress func(int, time.Time)) (_ []Warning, note string, _ error) {
+	lines, assets := p.unpaidInvoices(known)
 	if len(lines) == 0 {
 		return nil, "", nil
 	}
@@ -50,13 +53,21 @@ func (p *Run) AlreadyPaid(ctx context.Context, progress func(int, time.Time)) (_
 	return warnings, reader.Missing(), nil
 }
 
-// unpaidInvoices returns the lines of the unpaid rows by their invoice, and their assets. A row without a memo of its own
-// names no invoice: the run's memo is the same for all.
-func (p *Run) unpaidInvoices() (lines map[invoices.Key][]int, assets []string) {
+// unpaidInvoices returns the lines of the unpaid rows by their invoice, and their assets. It leaves out the rows that have
+// a known warning or again, and those without a memo of their own: the run's memo is the same for all.
+func (p *Run) unpaidInvoices(known []Warning) (lines map[invoices.Key][]int, assets []string) {
+	isWarned := map[int]bool{}
+	for _, w := range known {
+		for _, line := range w.Lines {
+			isWarned[line] = true
+		}
+	}
+
 	lines = map[invoices.Key][]int{}
 	for _, deal := range p.Unpaid() {
+		field := settlement.FieldOf(&deal.order.Tx)
 		for i, part := range deal.parts {
-			if len(part.Memo) == 0 {
+			if len(part.Memo) == 0 || field.PaysAgain(i) || isWarned[deal.rows[i].Line] {
 				continue
 			}
 			asset := p.totalOf(part.Asset).Name
@@ -70,12 +81,12 @@ func (p *Run) unpaidInvoices() (lines map[invoices.Key][]int, assets []string) {
 	return lines, assets
 }
 
-// WithoutMemos says how many unpaid rows [Run.AlreadyPaid] cannot compare. It is empty if there are none.
+// WithoutMemos says how many unpaid rows name no invoice. It is empty if there are none.
 func (p *Run) WithoutMemos() string {
 	count := 0
 	for _, deal := range p.Unpaid() {
-		for _, part := range deal.parts {
-			if len(part.Memo) == 0 {
+		for _, part := range deal.order.Tx.Payments() {
+			if chain.Reference(part.Memo).IsZero() {
 				count++
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -23,6 +24,8 @@ type Description struct {
 	Cancellation bool          `json:"cancellation,omitempty"`
 	State
 	review.Parties
+	// Findings are about what was unpaid. Warnings has them too.
+	invoices.Findings
 
 	Totals []Total `json:"totals"`
 	// Fee and ValidUntil are those of the deals whose tickets are unused, or of all deals if there are none.
@@ -57,6 +60,8 @@ type Row struct {
 	Deal   int `json:"deal"` // from 1
 	review.Part
 	Paid bool `json:"paid,omitempty"`
+	// Again means that it is paid even if its invoice is.
+	Again bool `json:"again,omitempty"`
 	// Formatted is the amount for people, with the asset's full name.
 	Formatted string `json:"-"`
 
@@ -85,6 +90,9 @@ func (o *Opened) DescribeWith(ctx context.Context, book *addressbook.Book, revie
 		if err := d.addRows(ctx, assets, r.rows); err != nil {
 			return err
 		}
+		for _, number := range r.AgainRows() {
+			d.Payments[number-1].Again = true
+		}
 		if len(txs) == 1 {
 			if d.Transaction, err = review.Of(ctx, nodes, assets, book, txs[0]); err != nil {
 				return err
@@ -96,6 +104,11 @@ func (o *Opened) DescribeWith(ctx context.Context, book *addressbook.Book, revie
 	if err != nil {
 		return nil, o.Classify(err)
 	}
+
+	if !reviewer.IsForList() { // a list reads the invoices of all its requests together
+		d.Findings, _ = o.ReadInvoices(ctx) // a failure is a warning, so that the request can still be rejected or cancelled
+	}
+	d.addInvoiceWarnings()
 	return d, nil
 }
 
@@ -125,6 +138,9 @@ func (d *Description) addRows(ctx context.Context, assets *amounts.Catalog, deal
 	}
 	return nil
 }
+
+// PaymentName is [Request.PaymentName].
+func (d *Description) PaymentName() string { return d.opened.request.PaymentName() }
 
 // CancelledDeals is [Opened.CancelledDeals].
 func (d *Description) CancelledDeals() (paid, all int) { return d.opened.CancelledDeals() }

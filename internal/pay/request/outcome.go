@@ -97,5 +97,8 @@ func (o *Opened) Differences(other *Request) string {
 			return text
 		}
 	}
+	if !slices.Equal(o.request.AgainRows(), other.AgainRows()) {
+		return " (it differs in the invoices that it pays again)"
+	}
 	return ""
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
@@ -126,6 +127,9 @@ func (s *Signing) SignAsAuthor(ctx context.Context) error {
 func (s *Signing) sign(ctx context.Context, sign func(*payer.Proposal, context.Context) error) error {
 	o := s.opened
 	s.preread.Expire() // a person may have read the request for a long time
+	if err := o.CheckInvoices(ctx, audience.Terminal); err != nil {
+		return o.Classify(fmt.Errorf("nothing was signed: %w", err))
+	}
 	for _, p := range s.proposals {
 		if err := o.tracker.timed(ctx, func(ctx context.Context) error { return sign(p, ctx) }); err != nil {
 			return o.Classify(p.Classify(err))

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -54,6 +55,23 @@ func (d *Description) addWarnings(ctx context.Context, reviewer *review.Reviewer
 	d.FeeWarning = review.FeeWarning(o.sender, uint64(d.Fee), unpaid, reader)
 	d.NewPayeeNote = reviewer.NewPayeeNote(ctx, unpaid)
 	return nil
+}
+
+// addInvoiceWarnings puts those about paid invoices and again before the others.
+func (d *Description) addInvoiceWarnings() {
+	if !d.opened.IsOpen() {
+		return
+	}
+
+	warnings := d.InvoiceWarnings(invoices.Rows)
+	again := slices.DeleteFunc(d.opened.request.AgainRows(), func(number int) bool { return d.Payments[number-1].Paid })
+	if len(again) > 0 {
+		warnings = append(warnings, review.AgainWarning(again, d.Rows))
+	}
+	for _, warning := range warnings {
+		d.WarnedRows[warning.Text] = warning.Rows
+	}
+	d.Warnings = append(review.Texts(warnings), d.Warnings...)
 }
 
 // UnpaidRows returns the payments of the deals whose tickets are unused.

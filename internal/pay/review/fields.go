@@ -52,9 +52,7 @@ func (t *Transaction) Fields() []Field {
 	}
 	f.add("fee", fmt.Sprintf("%s POS, paid by %s", chain.FormatPOS(uint64(t.Fee)), t.Label(t.From)))
 	f.add("valid until", chain.FormatUntil(t.ValidUntil))
-	for _, payment := range t.Again {
-		f.add("WARNING", fmt.Sprintf("payment %d is made even if its invoice is already paid", payment))
-	}
+	f = append(f, t.invoiceFields()...)
 	return append(f, t.UnknownPayeeFields()...) // last, so that they are still on the screen when a person is asked
 }
 

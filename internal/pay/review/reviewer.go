@@ -63,6 +63,9 @@ func NewListReviewer(ctx context.Context, nodes *client.Client, catalog *amounts
 // Catalog returns the one that the reviewer uses.
 func (r *Reviewer) Catalog() *amounts.Catalog { return r.catalog }
 
+// IsForList reports whether it is a [NewListReviewer].
+func (r *Reviewer) IsForList() bool { return r.isBrief }
+
 // Reader returns for whom the warnings are.
 func (r *Reviewer) Reader() audience.Audience { return r.reader }
 

@@ -29,6 +29,8 @@ type Transaction struct {
 	Cancellation bool `json:"cancellation,omitempty"`
 	// Again has the payments, counted from 1, that are made even if their invoice is paid.
 	Again []int `json:"again,omitempty"`
+	// InvoicedByName has the payments, counted from 1, that have no memo, and so pay the invoice that the name spells.
+	InvoicedByName []int `json:"invoicedByName,omitempty"`
 }
 
 // IsCancellation reports whether a transaction does nothing but use up its ticket. One with a memo may be a notarisation.
@@ -61,14 +63,6 @@ func Of(
 	return &Transaction{
 		ID: tx.ID(), From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee),
 		ValidUntil: tx.ValidUntil, Memo: memoOf(tx.Memo), Effect: effect, Does: does, Cancellation: IsCancellation(tx),
-		Parties: PartiesOf(book, tx), Again: paidAgain(tx),
+		Parties: PartiesOf(book, tx), Again: PaidAgain(tx), InvoicedByName: InvoicedByName(tx),
 	}, nil
-}
-
-func paidAgain(tx *chain.Tx) (payments []int) {
-	name, _ := tx.ReadName() // it is checked
-	for _, index := range name.Again {
-		payments = append(payments, int(index)+1)
-	}
-	return payments
 }

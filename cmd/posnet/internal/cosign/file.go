@@ -3,6 +3,7 @@
 package cosign
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -10,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
@@ -37,9 +40,17 @@ func (v *View) Create(ctx context.Context) error {
 	return nil
 }
 
-// Approve is [payer.Proposal.Approve], and stores the file if it has changed or was merged.
-func (v *View) Approve(ctx context.Context) error {
+// Approve is [payer.Proposal.Approve], and stores the file if it has changed or was merged. It reads the invoices again,
+// because a person may have looked at the file for a long time.
+func (v *View) Approve(ctx context.Context, engine *payer.Engine) error {
 	p := v.proposal
+	if len(p.File.Tx.Name) > 0 { // the chain may accept a nameless payment of a paid invoice
+		unread := v.ReadInvoices(ctx, engine)
+		if err := cmp.Or(unread, v.InvoiceRefusal(invoices.Rows, audience.Terminal)); err != nil {
+			return p.Classify(fmt.Errorf("nothing was signed: %w", err))
+		}
+	}
+
 	before := signersOf(p.File)
 	if err := p.Approve(ctx); err != nil {
 		return p.Classify(err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
@@ -95,7 +96,7 @@ func Find(
 	}
 
 	for _, item := range list.Requests {
-		if item.Sender != sender || runOf(item.Name) != runOf(name) {
+		if item.Sender != sender || !mayShareName(item.Name, name) {
 			continue
 		}
 		r, err := desk.Fetch(ctx, item.ID)
@@ -109,16 +110,16 @@ func Find(
 	return nil, nil
 }
 
-// runOf is the same for a name, its aliases and the names of its deals.
-func runOf(name string) string {
-	for {
-		name = settlement.VisibleName(name)
-		run, _, isDeal := settlement.PayrollOf(name)
-		if !isDeal {
-			return name
+// mayShareName reports whether two names are equal, or may be those of a run and its deals. Only the requests can tell a
+// deal from a single payment with such a name.
+func mayShareName(a, b string) bool {
+	withRun := func(name string) []string {
+		if run, _, isDeal := settlement.PayrollOf(name); isDeal {
+			return []string{name, run}
 		}
-		name = run
+		return []string{name}
 	}
+	return slices.ContainsFunc(withRun(a), func(name string) bool { return slices.Contains(withRun(b), name) })
 }
 
 // ClassifyDesk makes the outcome unknown if a desk has not answered: it may have the request, and send it.
@@ -137,11 +138,20 @@ func ClassifyWaiting(ctx context.Context, desk *deskapi.Client, sender chain.Add
 	}
 	for _, item := range list.Requests {
 		isApproved := item.Status != request.Incomplete && !item.Cancellation
-		if isApproved && item.Sender == sender && runOf(item.Name) == runOf(name) {
+		if isApproved && item.Sender == sender && hasName(ctx, desk, item, name) {
 			return payer.AsUnknown(fmt.Errorf("%v; %s has this name and all approvals, and %s", refusal, item.Link, maySend))
 		}
 	}
 	return refusal
+}
+
+// hasName reports whether a request has a name, or is a deal of its run. One that cannot be fetched may be.
+func hasName(ctx context.Context, desk *deskapi.Client, item deskapi.Item, name string) bool {
+	if run, _, isDeal := settlement.PayrollOf(item.Name); !isDeal || run != name {
+		return item.Name == name
+	}
+	r, err := desk.Fetch(ctx, item.ID)
+	return err != nil || r.IsLoneDeal()
 }
 
 // DeskWarnings are those that the desk has given with the request. They are its own words.

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/pkg/program/terminal"
@@ -94,7 +95,7 @@ func ShowRequestSigned(w io.Writer, v *RequestView) {
 	cli.Row(w, "request", v.ID)
 	label, name := "name", v.Name
 	if v.Cancellation {
-		label, name = "cancels", payer.PaymentName(name)
+		label, name = "cancels", v.PaymentName()
 	}
 	if name == "" && v.Transaction != nil {
 		name = withoutName(v.Transaction.Nonce)
@@ -102,8 +103,12 @@ func ShowRequestSigned(w io.Writer, v *RequestView) {
 	cli.Row(w, label, name)
 
 	if v.Transaction != nil && !v.IsRun() {
-		ShowFields(w, v.Transaction.Fields())
-		cli.Rows(w, "warning", v.Warnings...)
+		fields := v.Transaction.Fields()
+		isShown := func(warning string) bool {
+			return slices.ContainsFunc(fields, func(f review.Field) bool { return slices.Contains(f.Values, warning) })
+		}
+		ShowFields(w, fields)
+		cli.Rows(w, "warning", slices.DeleteFunc(slices.Clone(v.Warnings), isShown)...)
 		return
 	}
 	showSummary(w, v)
@@ -161,9 +166,15 @@ func showRows(w io.Writer, v *RequestView) {
 		if row.Paid && !v.hasLostName() {
 			number += " (paid)"
 		}
+		if row.Again {
+			number += " (again)"
+		}
 		memo := ""
 		if row.Text != "" {
 			memo = strconv.Quote(row.Text)
+		}
+		if v.Transaction != nil && slices.Contains(v.Transaction.InvoicedByName, row.Number) {
+			memo = "(none: its invoice is the name)"
 		}
 		cli.Row(w, number, row.Formatted, v.Payee(row.From, row.To), memo)
 	}
@@ -190,6 +201,8 @@ func ShowRequestState(w io.Writer, v *RequestView) {
 	switch {
 	case v.IsRun():
 		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", v.PaidRows, v.Rows))
+	case v.Cancellation && v.Deals[0].PartlyPaid:
+		cli.Row(w, "not cancelled", paidFirst)
 	case v.Cancellation && v.paidDeals > 0 && v.allDeals > 1:
 		cli.Row(w, "not cancelled",
 			fmt.Sprintf("%d of %d deals are paid: 'posnet tx show' on the run lists their rows", v.paidDeals, v.allDeals))
@@ -222,6 +235,8 @@ func (v *RequestView) nextStep(approvals []approvalView) string {
 		return ""
 	case v.Lost != nil && v.Lost.Cancellation && !v.Cancellation:
 		return cancelAgain
+	case v.IsOpen() && v.IsInvoiceRefused():
+		return proposeAgain
 	case v.Link != "" && v.IsSendable() && len(v.copyPaths) == 0 && v.Lost == nil:
 		return "the desk sends it"
 	}

@@ -10,7 +10,9 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -27,6 +29,8 @@ type View struct {
 	GenesisHash chain.Hash     `json:"genesisHash"`
 	Approvals   []approvalView `json:"approvals"`
 	payer.Progress
+	// Findings are set by [View.ReadInvoices].
+	invoices.Findings
 	// Lost is what the outbox knows of a loss under the file's name. Only 'posnet tx show' sets it.
 	Lost *payer.LossReport `json:"lost,omitempty"`
 
@@ -57,14 +61,29 @@ func Describe(
 
 	view := &View{Path: path, Name: cmp.Or(p.Name(), p.Label()), Transaction: described, GenesisHash: p.File.Genesis, proposal: p}
 	payroll, index, isDeal := settlement.PayrollOf(p.Name())
-	switch isFirstDeal := payer.PaymentName(p.Name()) != p.Name(); {
+	isFirstDeal := p.Name() != "" && payer.PaymentNameOf(p.File) != p.Name()
+	mayBeDeal := len(p.File.Tx.Name) == 0 || settlement.IsDealOfRun(&p.File.Tx)
+	switch {
 	case isFirstDeal && described.Cancellation:
 		view.Name = payroll
-	case isFirstDeal || (isDeal && index > 0):
+	case isFirstDeal || (mayBeDeal && isDeal && index > 0):
 		view.Payroll = &payrollDeal{Name: payroll, Deal: index + 1}
 	}
 	view.update()
 	return view, nil
+}
+
+// ReadInvoices asks the chain about the invoices of a file that can still be paid. The findings also say if that has failed.
+func (v *View) ReadInvoices(ctx context.Context, engine *payer.Engine) (err error) {
+	if v.Cancellation || !request.IsOpen(v.Status) {
+		return nil
+	}
+	deal := invoices.Deal{Tx: &v.proposal.File.Tx}
+	for i := range deal.Tx.Payments() {
+		deal.Rows = append(deal.Rows, i+1)
+	}
+	v.Findings, err = invoices.FindPaid(ctx, engine, []invoices.Deal{deal})
+	return err
 }
 
 // update derives the approvals and the status from the file and its ticket.
@@ -88,6 +107,7 @@ func ShowSigned(w io.Writer, v *View) {
 	cli.Row(w, "file", v.Path)
 	showName(w, v)
 	ShowFields(w, v.Fields())
+	cli.Rows(w, "WARNING", review.Texts(v.InvoiceWarnings(invoices.Rows))...)
 }
 
 func showName(w io.Writer, v *View) {
@@ -122,6 +142,9 @@ func ShowState(w io.Writer, v *View) {
 	}
 	if v.Earlier && !v.Cancellation {
 		cli.Row(w, "note", review.PaidEarlier(v.Time))
+	}
+	if v.PartlyPaid {
+		cli.Row(w, "not cancelled", paidFirst)
 	}
 	if !v.UsedBy.IsZero() {
 		cli.Row(w, "name used by", v.UsedBy)
@@ -165,6 +188,9 @@ func (v *View) nextStep() string {
 	if v.Lost != nil && v.Lost.Cancellation && !v.Cancellation {
 		return cancelAgain
 	}
+	if v.IsInvoiceRefused() {
+		return proposeAgain
+	}
 
 	paths := []string{terminal.Path(v.Path)}
 	for _, other := range v.unstored {
@@ -172,6 +198,13 @@ func (v *View) nextStep() string {
 	}
 	return approveCommand(v.Status, v.Missing, v.Approvals, paths)
 }
+
+// paidFirst is for the cancellation of a run that has begun.
+const paidFirst = "some deals were paid first: 'posnet tx show' on the run, or its command with --dry-run, lists their rows"
+
+// proposeAgain is the next step for a payment whose invoice is paid.
+const proposeAgain = "the chain refuses a paid invoice: for a further payment, propose it anew with its period or instalment " +
+	"in the memo, or with --again"
 
 // approveCommand is the command that brings a file or a link closer to being final, or "".
 func approveCommand(status string, missing []chain.Missing, approvals []approvalView, paths []string) string {

@@ -82,7 +82,7 @@ func TestACommandsChangedFileIsRefusedUnderAWaitingName(t *testing.T) {
 	isRefused("another control total", "--control-total", "5")
 	write("on hold")
 	isRefused("other warnings")
-	isRefused("other warnings", "--key-file", "bob.pem")
+	isRefused("other warnings", "--key-file", "bob.pem", "--accept-warnings", "status")
 	o.write("run.csv", "to;amount\n"+o.Worker.Address.String()+";5")
 	isRefused("other unused columns")
 	clitest.Shows(t, o.posnet("tx", "show", o.url+page), "incomplete")

@@ -63,6 +63,7 @@ func newOffice(t *testing.T) *office {
 	o.url = fmt.Sprintf("http://localhost:%d", o.port) // passkeys refuse an IP address
 	o.solo = httpapitest.New(t, func(g *chain.Genesis) { g.Time = uint64(time.Now().UnixMilli()) })
 	o.Market = o.solo.Trade()
+	o.solo.UpgradeToVersion4()
 	o.solo.Commit(o.solo.Approve(httpapitest.Deal(
 		o.Bank.Gives(o.Acme, 100*chain.UnitsPerPOS, chain.POS, ""), o.Bank.Gives(o.Acme, 500_000_000, o.EuroID, ""),
 	), o.Bank.Own()))
@@ -198,10 +199,11 @@ func (o *office) propose(name string, args ...string) string {
 	return links[len(links)-1] // a warning may name an earlier version
 }
 
-// invoice proposes 420.50 for the worker, with Alice's approval.
+// invoice proposes 420.50 for the worker, with Alice's approval. The name "invoice-17" gives the memo "Invoice 17".
 func (o *office) invoice(name string) string {
 	o.t.Helper()
-	return o.propose(name, "transfer", o.Worker.Address.String(), "420.50", "--asset", euro, "--memo", "Invoice 17")
+	memo := "Invoice " + name[strings.LastIndex(name, "-")+1:]
+	return o.propose(name, "transfer", o.Worker.Address.String(), "420.50", "--asset", euro, "--memo", memo)
 }
 
 // answer is what the desk has sent, after redirects.

@@ -80,8 +80,15 @@ func (p *person) tour(look func(name string)) {
 	withdrawn := o.enters("/pay", o.payment("mill-31", "The mill", "900"))
 	o.enters(withdrawn+"/reject", nil)
 
+	overtaken := o.upload("/upload", "february", "payee;amount;memo\nThe mill;80;Invoice 33\nThe mill;95;Invoice 34\n").Request.URL.Path
+	invoice = o.payment("mill-34", "The mill", "90")
+	invoice.Set("memo", "Invoice 34")
+	invoice.Set("pay-again", "on")
+	again := o.enters("/pay", invoice)
+	o.completes(again)
+
 	run := p.uploads("suppliers-2027-01", "payee;amount;memo\nLindqvist Consulting;12450,00;Invoice 2027-0117\n"+
-		"Müller & Söhne Logistik GmbH;8320,40;Order 4711: two pallets of coffee\nHarbour Packaging;615,25;Invoice 2291\n"+
+		"Müller & Söhne Logistik GmbH;8320,40;Order 4711: two pallets of coffee\nHarbour Packaging;615,25;Invoice 2292\n"+
 		"Harbour Packaging;1980,00;Invoice 2304\n", fill("#control-total", "23365,65"), fill("#control-count", "4"))
 	p.approvesWithFile(run, "alice.pem")
 	look("approved")
@@ -91,6 +98,7 @@ func (p *person) tour(look func(name string)) {
 		"--asset", httpapitest.Lookalike, "--memo", strings.Repeat("W", 40))
 	for name, path := range map[string]string{
 		"run": run, "paid": paid, "rejected": rejected, "stopped": stopped, "doubtful": doubtful, "wide": wide,
+		"overtaken": overtaken, "again": again,
 		"invoice": o.invoice("freight-invoice-17"), "exchange": p.imports(o.exchange()),
 		"keys":  o.propose("keys-2027", "keys", "bob.pem", "carol.pem", supplier(5).String(), "--need", "1"),
 		"issue": o.propose("points", "issue", "POINTS", "--decimals", "0"),

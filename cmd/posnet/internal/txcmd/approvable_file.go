@@ -44,6 +44,7 @@ func (f *approvableFile) open(ctx context.Context, s *session, use opening) (err
 	if err != nil {
 		return err
 	}
+	_ = f.view.ReadInvoices(ctx, s.engine) // the view warns of a failure, and approving reads them again
 	s.addKeyFiles(&f.view.Parties)
 	if f.view.Status == payer.StatusIncomplete || f.view.Status == payer.StatusComplete {
 		s.warnOfPayments(ctx, f.file.Tx.From, &f.file.Tx)
@@ -63,10 +64,14 @@ func (f *approvableFile) pendingConsent() *consentTo {
 	if !complete && f.view.Status != payer.StatusIncomplete {
 		return nil
 	}
-	return &consentTo{subject: "it", complete: complete, hasCopies: len(f.copies) > 0, wouldSign: f.proposal.WouldSign}
+	return &consentTo{
+		subject: "it", complete: complete, hasCopies: len(f.copies) > 0, wouldSign: f.proposal.WouldSign, invoices: f.view.Findings,
+	}
 }
 
-func (f *approvableFile) approve(ctx context.Context) error { return f.view.Approve(ctx) }
+func (f *approvableFile) approve(ctx context.Context) error {
+	return f.view.Approve(ctx, f.session.engine)
+}
 
 func (f *approvableFile) conclude(ctx context.Context) error {
 	var result payer.Result

@@ -71,6 +71,7 @@ func (a *approvableRequest) pendingConsent() *consentTo {
 	}
 	return &consentTo{
 		subject: subjectOf(r.view()), complete: r.IsSendable(), hasCopies: a.place.HasCopies(), wouldSign: a.signing.WouldSign,
+		invoices: r.description.Findings,
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
@@ -16,10 +18,14 @@ type consentTo struct {
 	hasCopies bool   // their approvals are merged, which needs no key
 	// wouldSign reports whether the signer would add an approval. It fails if the signer cannot help.
 	wouldSign func() (bool, error)
+	invoices  invoices.Findings // as they were shown; signing reads them again
 }
 
 // consent fails unless the signer can and wants to bring something closer to being final.
 func (a approver) consent(to *consentTo) error {
+	if err := to.invoices.InvoiceRefusal(invoices.Rows, audience.Terminal); err != nil {
+		return fmt.Errorf("nothing was signed or sent: %w", err)
+	}
 	if a.by == nil && !to.complete && !to.hasCopies {
 		return fmt.Errorf("it needs more approvals from the present keys of its accounts, and there is %w", errNoKey)
 	}

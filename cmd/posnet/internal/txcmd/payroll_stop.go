@@ -9,6 +9,8 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
+	requests "github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
@@ -35,8 +37,9 @@ func joinKinds(kinds []payroll.Kind, separator string) string {
 	return strings.Join(names, separator)
 }
 
-// checkWarnings prints the warnings about a file, and fails for those that concern what is unpaid and are not accepted.
-// With atDesk, approvers decide, unless --fail-on-warning is given.
+// checkWarnings prints the warnings about a file, and fails for a paid invoice, and for the warnings that concern what is
+// unpaid and are not accepted. With atDesk, approvers decide about those, unless --fail-on-warning is given, or this
+// command leaves none to decide: see [session.refuseUndecided].
 func (p *payrollFlags) checkWarnings(s *session, file *payroll.File, run *payroll.Run, atDesk bool) error {
 	accepted, err := p.acceptedKinds()
 	if err != nil {
@@ -48,22 +51,32 @@ func (p *payrollFlags) checkWarnings(s *session, file *payroll.File, run *payrol
 	if err := run.Compare(s.cmd.Context()); err != nil {
 		return err
 	}
-
-	stops := !atDesk || p.failOnWarning
-	paid, err := s.findPaidInvoices(run, accepted)
-	switch {
-	case err != nil && stops:
-		return run.Classify(payer.AsRefused(fmt.Errorf("nothing was signed: %w; repeat the command, or pay without that check: "+
-			"--accept-warnings %s", err, payroll.KindAlreadyPaid)))
-	case err != nil:
-		s.note("only the desk compares the rows with earlier payments: " + err.Error())
+	recorded, err := run.CheckInvoices(s.cmd.Context())
+	if err != nil {
+		return run.Classify(err)
 	}
-	warnings = append(warnings, paid...)
+	s.printWarnings(recorded)
 
+	paid, searchErr := s.findPaidInvoices(run, recorded, accepted)
 	isAccepted := func(w payroll.Warning) bool { return slices.Contains(accepted, w.Kind) }
-	if open := slices.DeleteFunc(run.OfUnpaid(warnings), isAccepted); stops && len(open) > 0 {
-		return run.Classify(p.refusal(run, open, accepted))
+	open := slices.DeleteFunc(run.OfUnpaid(slices.Concat(warnings, recorded, paid)), isAccepted)
+
+	var refusal error
+	switch {
+	case searchErr != nil:
+		refusal = payer.AsRefused(fmt.Errorf("nothing was signed: %w; repeat the command, or pay without that check: "+
+			"--accept-warnings %s", searchErr, payroll.KindAlreadyPaid))
+	case len(open) > 0:
+		refusal = p.refusal(run, open, accepted)
 	}
+	if refusal != nil && (!atDesk || p.failOnWarning) {
+		return run.Classify(refusal)
+	}
+	if searchErr != nil {
+		s.note("only the desk compares the rows with earlier payments: " + searchErr.Error())
+	}
+	s.leftToApprovers = refusal
+
 	if !p.failOnWarning {
 		return nil
 	}
@@ -72,6 +85,17 @@ func (p *payrollFlags) checkWarnings(s *session, file *payroll.File, run *payrol
 			"remove the cause and repeat the command, or check each payee and omit the flag", p.path, cli.Plural(count, "warning"))))
 	}
 	return nil
+}
+
+// refuseUndecided returns the refusal that [payrollFlags.checkWarnings] has left to the approvers, if the signer's approval
+// would complete the request. The desk would then pay it before anyone has decided about the warnings.
+func (s *session) refuseUndecided(r *requests.Opened, signer *payer.Signer) error {
+	needsOthers := func(m chain.Missing) bool { return m.More > 1 || !slices.Contains(m.Keys, signer.Key) }
+	if s.leftToApprovers == nil || r.Status != requests.Incomplete || slices.ContainsFunc(r.Missing, needsOthers) {
+		return nil
+	}
+	s.note("this key would complete the request before anyone has decided about the warnings")
+	return r.Classify(s.leftToApprovers)
 }
 
 func (s *session) printWarnings(warnings []payroll.Warning) {
@@ -88,16 +112,16 @@ func (s *session) printWarnings(warnings []payroll.Warning) {
 	}
 }
 
-// findPaidInvoices prints and returns the warnings of that kind. It does not search if they are accepted, which is the way
-// past nodes that cannot list the account's entries.
-func (s *session) findPaidInvoices(run *payroll.Run, accepted []payroll.Kind) ([]payroll.Warning, error) {
+// findPaidInvoices prints and returns the further warnings of that kind. It does not search if they are accepted, which is the
+// way past nodes that cannot list the account's entries.
+func (s *session) findPaidInvoices(run *payroll.Run, known []payroll.Warning, accepted []payroll.Kind) ([]payroll.Warning, error) {
 	const noteInterval = 5 * time.Second
 	if slices.Contains(accepted, payroll.KindAlreadyPaid) {
 		return nil, nil
 	}
 
 	progress, notedAt := cli.NewProgress(s.cmd.ErrOrStderr(), false), time.Now()
-	warnings, missing, err := run.AlreadyPaid(s.cmd.Context(), func(entries int, reached time.Time) {
+	warnings, missing, err := run.AlreadyPaid(s.cmd.Context(), known, func(entries int, reached time.Time) {
 		text := fmt.Sprintf("posnet: looking for invoices that are already paid: %d entries read, up to %s",
 			entries, reached.UTC().Format(time.DateOnly))
 		if time.Since(notedAt) < noteInterval {

@@ -63,8 +63,9 @@ func TestARunThatHasBegunStopsOnlyForItsUnpaidRows(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	rows := openBills(100)
-	o.bills("amount;memo;Status", rows...)
-	o.tx(0, payBills)
+	o.bills("amount;memo;Status", append(rows, "9;R-101;Open")...)
+	o.tx(0, payBills+" --out @first")
+	o.tx(0, "approve @first")
 
 	rows[0] = "0,01;R-001;Paid" // as the next export says
 	o.bills("amount;memo;Status", append(rows, "9;R-101;Paid")...)
@@ -89,22 +90,24 @@ func TestAWarnedRowOfAPendingDealCannotBeCorrected(t *testing.T) {
 	o.tx(3, payBills, "line 2: cancel may#1")
 }
 
-func TestAnInvoiceThatTheAccountHasPaidStopsARun(t *testing.T) {
+func TestAnInvoiceThatWasPaidBeforeVersion4StopsARun(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t)
-	o.tx(0, "transfer @worker 3 --asset EURB.3.0 --memo INV-7 --once INV-7 --key-file @bank --wait")
+	o := newOfficeOfVersion3(t)
+	o.tx(0, "transfer @worker 3 --asset EURB.3.0 --memo INV-7 --key-file @bank --wait")
 	o.tx(0, "transfer @worker 4 --asset EURB.3.0 --key-file @bank --wait")
+	o.solo.UpgradeToVersion4()
 
 	o.bills("amount;memo", "1;INV-8", "3;inv -7")
 	o.tx(1, payBills, "line 3: the same payee, amount and memo were already paid on", "already-paid, in line 3")
 	o.tx(0, payBills+" --dry-run --accept-warnings already-paid")
+	o.tx(0, payBills+" --dry-run --again @worker,INV-7")
 	o.tx(0, "deal --parts @wages.csv --once may --for @acme --asset EURB.3.0 --dry-run")
 	o.tx(0, payTheFile+" --asset POS --dry-run")
 
-	// Only the row's own memo names an invoice.
+	// The search compares only a row's own memo.
 	o.bills("amount;memo", "3;", "4;", "5;INV-7")
-	o.tx(0, payBills+" --memo INV-7", "2 rows without a memo cannot be compared", "3 of 3 rows")
-	o.tx(1, "deal --parts @wages.csv --once june --key-file @bank --asset EURB.3.0", "already-paid, in line 4:")
+	o.tx(0, payBills+" --dry-run", "2 rows without a memo cannot be compared")
+	o.tx(0, payBills+" --memo INV-7", "3 of 3 rows")
 }
 
 func TestARunsOwnDealsAreNoEarlierPayments(t *testing.T) {
@@ -126,8 +129,9 @@ func TestARunsOwnDealsAreNoEarlierPayments(t *testing.T) {
 
 func TestTheSearchWaitsAtARateLimitAndPaysNothingAfterAFailure(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t)
+	o := newOfficeOfVersion3(t)
 	o.tx(0, "transfer @worker 3 --asset EURB.3.0 --memo INV-7 --key-file @bank --wait")
+	o.solo.UpgradeToVersion4()
 	o.bills("amount;memo", "3;INV-7")
 
 	var failures, status atomic.Int64

@@ -53,6 +53,9 @@ func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.
 	}
 
 	if r.IsOpen() && terms.Signer.HasKey() {
+		if err := s.refuseUndecided(r.Opened, terms.Signer); err != nil {
+			return err
+		}
 		if err := r.signAsAuthor(terms); err != nil {
 			return place.Classify(r.Opened, err)
 		}

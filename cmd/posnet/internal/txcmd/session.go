@@ -35,6 +35,8 @@ type session struct {
 	reviewsAsRun bool
 	// fileReport is about the file of --parts, once it is proposed as a whole. A desk shows it to the approvers.
 	fileReport *payroll.Report
+	// leftToApprovers is the refusal that the warnings about that file would be without --desk, or nil.
+	leftToApprovers error
 	// expectsNewPayees is set by a command whose purpose is to fund new addresses.
 	expectsNewPayees bool
 	// impliesPOS is set by a command that pays POS because no asset was named.

@@ -1,0 +1,110 @@
+package invoices
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Findings are what the chain's records say about the invoices that a name has yet to pay.
+type Findings struct {
+	PaidInvoices []Paid `json:"paidInvoices,omitempty"` // in the order of their rows
+	// InvoicesUnread means that the records could not be read, so that any invoice may be paid.
+	InvoicesUnread bool `json:"invoicesUnread,omitempty"`
+
+	deals []Deal // of the name; set with PaidInvoices
+}
+
+// Unit is the word for the numbers of [Deal.Rows].
+type Unit string
+
+// A request has rows, and a file has lines.
+const (
+	Rows  Unit = "row"
+	Lines Unit = "line"
+)
+
+// IsInvoiceRefused reports whether the chain is known to refuse a deal. It refuses a nameless one only if the earlier payment had
+// the field name without again, which the read does not show.
+func (f Findings) IsInvoiceRefused() bool { return len(f.deals) > 0 && len(f.deals[0].Tx.Name) > 0 }
+
+// HasPaidInvoice reports whether the invoice of a row is paid.
+func (f Findings) HasPaidInvoice(row int) bool {
+	_, found := slices.BinarySearchFunc(f.PaidInvoices, row, func(p Paid, row int) int { return p.Row - row })
+	return found
+}
+
+// InvoiceWarnings has one for each of the first rows, and one for all others. Their rows are numbers in the unit.
+func (f Findings) InvoiceWarnings(unit Unit) (warnings []review.Warning) {
+	if f.InvoicesUnread {
+		return []review.Warning{{Text: "it is not known whether an invoice is already paid, because no node has answered"}}
+	}
+
+	var others []int
+	for _, p := range f.PaidInvoices {
+		if p.refusal == nil {
+			others = append(others, p.Row)
+			continue
+		}
+		text := p.refusal.Fact
+		if unit == Lines || len(f.deals) > 1 || len(f.deals[0].Rows) > 1 {
+			text = fmt.Sprintf("%s %d: %s", unit, p.Row, text)
+		}
+		warnings = append(warnings, review.Warning{Text: text, Rows: review.RangesOf([]int{p.Row})})
+	}
+
+	switch rows := review.RangesOf(others); {
+	case len(others) == 1:
+		warnings = append(warnings, review.Warning{Text: fmt.Sprintf("%s %s: its invoice is already paid too", unit, rows), Rows: rows})
+	case len(others) > 1:
+		warnings = append(warnings, review.Warning{Text: fmt.Sprintf("%ss %s: their invoices are already paid too", unit, rows), Rows: rows})
+	}
+	return warnings
+}
+
+// InvoiceRefusal is nil unless the findings are [Findings.IsInvoiceRefused]. It is a [payer.InvoicePaidError] that names all rows and
+// the ways on, and it carries no outcome.
+func (f Findings) InvoiceRefusal(unit Unit, reader audience.Audience) error {
+	if !f.IsInvoiceRefused() {
+		return nil
+	}
+
+	facts := review.Texts(f.InvoiceWarnings(unit))
+	if len(facts) == 1 {
+		return &refusal{text: facts[0] + ". " + f.waysOn(reader), first: f.PaidInvoices[0].refusal}
+	}
+	text := fmt.Sprintf("the invoices of %d rows are already paid:\n  %s\n%s",
+		len(f.PaidInvoices), strings.Join(facts, "\n  "), f.waysOn(reader))
+	return &refusal{text: text, first: f.PaidInvoices[0].refusal}
+}
+
+func (f Findings) waysOn(reader audience.Audience) string {
+	var payments []chain.Part
+	for _, p := range f.PaidInvoices[:min(len(f.PaidInvoices), maxDescribed)] {
+		payments = append(payments, p.refusal.Payment)
+	}
+
+	text := payer.WaysOn(f.PaidInvoices[0].tx, reader, payments...)
+	if len(f.PaidInvoices) > len(payments) {
+		text += reader.Choose(", and likewise for the other rows", "")
+	}
+	if slices.ContainsFunc(f.deals, func(d Deal) bool { return d.Height > 0 }) {
+		text += ". The run has begun, so to remove or change a row, cancel it, and give its unpaid rows a new name"
+	}
+	return text
+}
+
+// refusal has the code and the details of its first row.
+type refusal struct {
+	text  string
+	first *payer.InvoicePaidError
+}
+
+func (r *refusal) Error() string { return r.text }
+
+func (r *refusal) Unwrap() error { return r.first }
