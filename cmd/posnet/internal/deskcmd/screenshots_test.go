@@ -80,8 +80,8 @@ func (p *person) tour(look func(name string)) {
 	withdrawn := o.enters("/pay", o.payment("mill-31", "The mill", "900"))
 	o.enters(withdrawn+"/reject", nil)
 
-	overtaken := o.upload("/upload", "february", "payee;amount;memo\nThe mill;80;Invoice 33\nThe mill;95;Invoice 34\n").Request.URL.Path
-	invoice = o.payment("mill-34", "The mill", "90")
+	overtaken := o.upload("/upload", "february", "payee;amount;memo\nEuro Bank;80;Invoice 33\nEuro Bank;95;Invoice 34\n").Request.URL.Path
+	invoice = o.payment("bank-34", "Euro Bank", "90")
 	invoice.Set("memo", "Invoice 34")
 	invoice.Set("pay-again", "on")
 	again := o.enters("/pay", invoice)

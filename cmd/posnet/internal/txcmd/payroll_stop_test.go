@@ -140,9 +140,14 @@ func TestTheSearchWaitsAtARateLimitAndPaysNothingAfterAFailure(t *testing.T) {
 			forward.ServeHTTP(w, r)
 			return
 		}
+		if status.Load() == http.StatusBadRequest { // the node's own refusal, which is not retried
+			r.URL.RawQuery = "limit=none"
+			forward.ServeHTTP(w, r)
+			return
+		}
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(int(status.Load()))
-		codes := map[int64]string{429: "rate_limited", 410: "pruned", 400: "invalid_request"}
+		codes := map[int64]string{429: "rate_limited", 410: "pruned"}
 		fmt.Fprintf(w, `{"error":{"code":%q,"message":"no"}}`, codes[status.Load()])
 	})
 	failWith := func(code, times int64) {
