@@ -102,10 +102,13 @@ func (d *Desk) NotCompared(e *Entry) string {
 		return ""
 	}
 
-	switch hasMemos := slices.Contains(ownMemos(e.Opened.Request()), true); {
+	r := e.Opened.Request()
+	first := &r.Files()[0].Tx
+	isGuarded := len(first.Name) > 0 && len(invoices.Claimed(first)) > 0 // by the deal's memo, or by its name
+	switch hasMemos := slices.Contains(ownMemos(r), true); {
 	case hasMemos:
 		return d.invoices.Missing()
-	case e.Rows > 1:
+	case e.Rows > 1 && !isGuarded:
 		return "the rows have no memos of their own, so they were not compared with the payments of other programs"
 	}
 	return ""

@@ -15,7 +15,6 @@ import (
 	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/settlement"
 )
 
 // Cautions warns the approvers of an open request of payees whose addresses have changed, and of duplicates. found are the
@@ -153,13 +152,6 @@ func (d *Desk) sharedRows(
 
 // explainName is [Desk.Explain] for a refused proposal. It adds what the name has paid, if anything.
 func (d *Desk) explainName(ctx context.Context, err error, sender chain.Address, name string) error {
-	if settlement.CheckNewName(name) != nil { // an earlier release may have accepted it, so it needs no other name
-		hasName := func(r *request.Request) bool { return r.Sender() == sender && r.Name() == name && !r.IsCancellation() }
-		if waiting, _ := d.findOpen(ctx, false, hasName); waiting != nil {
-			return &nameWaitsError{rival: waiting}
-		}
-	}
-
 	refusal, paid := ErrorOf(d.Explain(ctx, err)), d.history.PaidAs(sender, name)
 	if paid != nil && refusal.Code == CodeInvalid {
 		var sums []string

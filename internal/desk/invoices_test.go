@@ -252,6 +252,10 @@ func TestAPaymentWithoutAMemoShowsItsInvoiceAndAPartnerIsWarned(t *testing.T) {
 	exchange := o.made("trade-1", payer.Expiry{}, o.Mill.Gives(o.Acme, 5, o.BoltID, "order 1"), o.Acme.Gives(o.Mill, 100, o.EuroID, ""))
 	o.reads(o.entry(o.Submit(o.ctx, exchange.Marshal())).Link,
 		"None, so its invoice is trade-1", "payment 2 has no memo, so its invoice is the name that the sender has chosen")
+
+	bare := o.made("trade-2", payer.Expiry{}, o.Mill.Gives(o.Acme, 5, o.BoltID, ""), o.Acme.Gives(o.Mill, 100, o.EuroID, ""))
+	o.reads(o.entry(o.Submit(o.ctx, bare.Marshal())).Link, "!were not compared")
+	o.reads(o.run("may", 2, "memo", "note").Link, "were not compared")
 }
 
 func TestTheListsOfARunWithGapsAreTrue(t *testing.T) {

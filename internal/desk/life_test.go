@@ -98,7 +98,7 @@ func TestANameHasOneVersionThatWaits(t *testing.T) {
 
 	for _, err := range []error{
 		failure(o.ProposeRun(o.ctx, o.payroll("may", 3))),
-		failure(o.ProposePayment(o.ctx, o.invoice("may", "1"))), // an alias of the first deal
+		failure(o.ProposePayment(o.ctx, o.invoice("may", "1"))), // the name of its run
 		failure(o.Submit(as(t, "another"), o.firstDeal("may").Marshal())),
 	} {
 		o.refused(err, deskapi.CodeNameWaits)
