@@ -28,6 +28,8 @@ var lostPayments = judgedBy(lostTests, breaks("Losses are named",
 		"The key signs what it has never signed: anyone who can write to the archive can pay themselves."},
 	Bug{"lost-ignores-lost-asset", "internal/pay/payer call.statusOfUnused", `assetsOf(a)`, `it[:0]`,
 		"A payment in a lost asset is repeated, and may move another asset that has its number now."},
+	Bug{"lost-run-begins-anywhere", "internal/pay/payer call.prepareLostTicket", `a.followsDeal`, no,
+		"A later deal of a lost run is repeated before the first: a nameless run of the name can pay its rows again."},
 	Bug{"lost-cancellation-comes-last", "internal/pay/payer sortLost", `cmp.Compare(rank(a), rank(b))`, `0 * it`,
 		"Payments are repeated before cancellations and freezes, which leaves time to send what those had stopped."},
 ))

@@ -106,7 +106,8 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 	p, err := f.find(ctx, label)
 	switch {
 	case err != nil && f.seen >= seenVersion3:
-		return nil, nil, fmt.Errorf("%w; to cancel this name all the same, add --ticket, and --for if the key signs for another account", err)
+		return nil, nil, fmt.Errorf("%w; to cancel this name all the same, add --ticket, "+
+			"and --for if the key signs for another account", err)
 	case err != nil || !hasTicket(p):
 		return p, nil, err
 	}

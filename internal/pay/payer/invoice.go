@@ -90,7 +90,7 @@ func WaysOn(tx *chain.Tx, reader audience.Audience, payments ...chain.Part) stri
 }
 
 // invoiceRefusal returns the refusal of a transaction of the call because of a paid invoice.
-func (c *call) invoiceRefusal(ctx context.Context, tx *chain.Tx, paid client.PaidInvoice) error {
+func (c *call) invoiceRefusal(ctx context.Context, tx *chain.Tx, paid client.PaidInvoice) *InvoicePaidError {
 	refusal := c.engine.InvoicePaid(ctx, tx, paid, c.order.Audience)
 	if c.order.NamePart != nil {
 		refusal.Where = c.order.NamePart(paid.Part)

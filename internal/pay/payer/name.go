@@ -84,6 +84,7 @@ func (s *NameStatus) State() NameState {
 	states := []NameState{s.ticketState(), s.nonceState()}
 	switch other := s.otherTicket; {
 	case other == nil || s.hasTaggedRecord():
+	case other.openRun != nil && (other.record == nil || !isCancelled(other.record)): // nothing else can take the name
 	case s.hasNamelessRun():
 		states = append(states, NameUnknown)
 	case s.role == roleSingle && other.hasTaggedRecord():
@@ -101,6 +102,19 @@ func (s *NameStatus) State() NameState {
 
 func (s *NameStatus) hasTaggedRecord() bool {
 	return s.onChain != nil && s.onChain.UsedBy != nil && s.onChain.UsedBy.Tag != ""
+}
+
+// overrules reports whether the chain's record of a ticket decides about the transaction want, whatever the outbox has
+// stored under its name. The record says nothing about another account's transaction, and its cancellation does not stop
+// an ordinary nonce.
+func (s *NameStatus) overrules(stored *NameStatus, want *chain.Tx) bool {
+	switch {
+	case s.onChain.UsedBy == nil || stored.record != nil && stored.record.From != s.sender.Address:
+		return false
+	case !s.hasTaggedRecord():
+		return s.transaction() != nil && sameEffect(want, s.transaction()) && !s.isCancellation()
+	}
+	return s.ticketState() != NameCancelled || !stored.hasOwnEntry() || !stored.entry.State.MayHaveHappened()
 }
 
 // hasNamelessRun reports whether a nameless transaction has the ticket of the name's first deal, and is not known to be a

@@ -21,18 +21,16 @@ func followEntry(ctx context.Context, c *call) (_ Result, decided bool) {
 		return Result{}, false // sending the entry could pay the name beside its ticket
 	}
 
+	if err := c.prepare(ctx); err != nil {
+		return c.result(Named(c.order.Name), nil, err), true
+	}
 	switch isOverruled, err := c.isOverruled(ctx, s); {
 	case err != nil:
 		return resultOf(nil, OrUndecided(err)), true
 	case isOverruled:
 		return Result{}, false
 	}
-
-	err := c.prepare(ctx)
-	if err == nil {
-		err = c.refuseOtherPayment(s.entry)
-	}
-	if err != nil {
+	if err := c.refuseOtherPayment(s.entry); err != nil {
 		return c.result(Named(c.order.Name), nil, err), true
 	}
 
@@ -41,23 +39,25 @@ func followEntry(ctx context.Context, c *call) (_ Result, decided bool) {
 	return result, !p.lostNonce()
 }
 
-// isOverruled reports whether a record with the name's tag decides in place of the entry of a status, because another
-// machine has used the name. A cancellation does not stop an ordinary nonce, so it decides only if the entry cannot pay.
+// isOverruled reports whether the name's ticket decides in place of the entry of a status, because another machine has used
+// it. The entry must then not be sent. If it has paid, that is the outcome all the same.
 func (c *call) isOverruled(ctx context.Context, stored *NameStatus) (bool, error) {
 	of := singleClaim(c.genesis, stored.name)
 	reads := c.readsFor(stored.account, of)
 	sender, err := reads.Account(ctx, stored.account)
-	if err != nil || sender.Protocol < chain.Version4 {
+	if err != nil || sender.Protocol < chain.Version3 {
 		return false, err
 	}
 	s, err := c.readTicketStatus(ctx, reads, sender, of)
-	if err != nil || !s.hasTaggedRecord() || s.ticketState() != NameCancelled {
-		return err == nil && s.hasTaggedRecord(), err
+	if err != nil || !s.hasTaggedRecord() && !s.overrules(stored, &c.order.Tx) {
+		return false, err
 	}
 
-	found, err := c.checkEntry(ctx, stored.entry)
-	if err != nil || found.state == NamePaid || found.state == NameUnused || found.state == NameCancelled {
-		return err == nil && found.state != NamePaid, err
+	switch found, err := c.checkEntry(ctx, stored.entry); {
+	case err != nil || found.state == NamePaid:
+		return false, err
+	case s.overrules(stored, &c.order.Tx):
+		return true, nil
 	}
 	return false, AsUnknown(fmt.Errorf("the name %s is cancelled, but that does not stop transaction %s, which an earlier "+
 		"release has signed for it on this machine: run 'posnet tx cancel' here too", stored.name, stored.entry.ID))

@@ -225,6 +225,44 @@ func TestARunIsPartlyPaidUntilAllItsDealsAreFinal(t *testing.T) {
 	d.nameIs("wages", payer.NamePaid)
 }
 
+func TestResumingARunFromAnotherMachineDoesNotCallAPendingDealPaid(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	deals := d.run("wages", chain.MaxParts, 2)
+	d.pay(deals[0], payer.Pending)
+	d.solo.Forge()
+	d.pay(deals[1], payer.Pending)
+
+	d.connect(payer.Outbox{None: true})
+	each, whole := d.Resume(t.Context(), []string{"wages"}, d.terms)
+	if len(each) != 1 || each[0].Sent.Status != api.OutcomePending || whole.Outcome != payer.Unknown {
+		t.Errorf("got %+v (%v), want a pending deal of a partly paid run", each, whole.Err)
+	}
+}
+
+func TestAStoredNonceIsNotSentOnceAnotherMachineHasUsedItsName(t *testing.T) {
+	t.Parallel()
+	for want, use := range map[payer.Outcome]func(*desk){
+		payer.Paid:    func(d *desk) { d.pay(d.order("rent", byTicket), payer.Pending) },
+		payer.Unknown: func(d *desk) { d.must(d.Cancel(t.Context(), payer.Target{Label: "rent", AnyName: true}, d.terms).Err) },
+	} {
+		old, d := newDesk(t), newDesk(t) // the node of d has never received the stored transaction
+		box := payer.Outbox{Dir: t.TempDir()}
+		old.connect(box)
+		old.pay(old.order("rent", byNonce), payer.Pending)
+		use(d)
+		d.solo.Forge()
+
+		d.connect(box)
+		d.pay(d.order("rent", byTicket), want)
+		d.solo.Forge()
+		account, err := d.Nodes().Account(t.Context(), d.terms.Signer.Account, false)
+		if d.must(err); account.Nonce != 0 {
+			t.Errorf("the stored transaction was sent")
+		}
+	}
+}
+
 func TestARunAndASinglePaymentWithTheTicketOfItsDealAreBothPaidFromOneOutbox(t *testing.T) {
 	t.Parallel()
 	for _, singleFirst := range []bool{true, false} {

@@ -86,10 +86,11 @@ func (c *call) openRecord(ctx context.Context, record *outbox.Ticket, label stri
 func (c *call) open(ctx context.Context, wanted outbox.Ticket, of claim, want *chain.Tx, label string) (*ticket, error) {
 	wanted.Genesis = c.genesis
 	t := &ticket{Ticket: wanted, call: c, claim: of, want: want, label: label}
-	t.status = c.journal.statusOf(&wanted)
-	conflict := refuseOtherNonce(t.status, t)
+	stored := c.journal.statusOf(&wanted)
+	t.status = stored
+	conflict := refuseOtherNonce(stored, t)
 	if conflict != nil {
-		t.Name, t.status = "", &NameStatus{account: t.Account} // only a record with the name's tag can overrule the outbox
+		t.Name, t.status = "", &NameStatus{account: t.Account} // the call continues only if the chain overrules the outbox
 	}
 	if t.status.record != nil {
 		t.Ticket = *t.status.record
@@ -100,7 +101,7 @@ func (c *call) open(ctx context.Context, wanted outbox.Ticket, of claim, want *c
 
 	err := t.read(ctx)
 	switch {
-	case conflict != nil && (err != nil || !t.status.hasTaggedRecord() || t.isOfOtherAccount(&wanted)):
+	case conflict != nil && (err != nil || !t.status.overrules(stored, want)):
 		return nil, conflict
 	case err != nil:
 		return nil, err
@@ -111,12 +112,6 @@ func (c *call) open(ctx context.Context, wanted outbox.Ticket, of claim, want *c
 	return t, t.refuseNamelessRace()
 }
 
-// isOfOtherAccount reports whether the outbox has a name for a transaction that another account sends. The chain's record
-// of the name says nothing about that.
-func (t *ticket) isOfOtherAccount(wanted *outbox.Ticket) bool {
-	stored := t.call.journal.statusOf(wanted).record
-	return stored != nil && stored.From != wanted.From
-}
 
 // read asks the nodes for the sender and the tickets of the claim. An error carries an outcome.
 func (t *ticket) read(ctx context.Context) (err error) {
@@ -129,11 +124,18 @@ func (t *ticket) read(ctx context.Context) (err error) {
 	if err := c.askChain(ctx, reads, s); err != nil {
 		return Undecided(err)
 	}
-	s.narrowTo(t.want)
 
 	c.seen = seenTicket
-	t.status, t.sender, t.onChain = s, s.sender, s.onChain
+	t.status, t.sender = s, s.sender
+	t.setWant(t.want)
 	return nil
+}
+
+// setWant makes tx the transaction of the call, which decides whether the record of an open run is in its way.
+func (t *ticket) setWant(tx *chain.Tx) {
+	t.want = tx
+	t.status.narrowTo(tx)
+	t.onChain = t.status.onChain
 }
 
 // used returns the record that has ended the call's transaction, or nil.

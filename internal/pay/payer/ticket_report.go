@@ -37,8 +37,9 @@ func (t *ticket) compareUse(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 		by = cmp.Or(withContent(used.Content, known), unshown)
 	}
 	isOwnName := t.claim.role == roleAlone || used.Tag == t.claim.tag.String()
+	isOfRun := t.claim.role == roleDeal && used == t.status.otherTicket.onChain.UsedBy // which does not say that this deal is paid
 	switch order := &t.call.order; {
-	case isOwnName && used.Content != "" && isFulfilledBy(by):
+	case isOwnName && !isOfRun && used.Content != "" && isFulfilledBy(by):
 		return by, settlement.Final, nil
 	case by == unshown && used.Unpaid == 0 && (order.dependsOnState() || order.Tx.Kind == chain.TxKeys):
 		return nil, "", err // the content depends on the state of the chain when it was signed

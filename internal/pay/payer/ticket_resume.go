@@ -33,7 +33,7 @@ func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
 		isFulfilledBy = doesSameAs(&signed.Tx)
 	}
 	if signed != nil {
-		t.want = &signed.Tx
+		t.setWant(&signed.Tx)
 	}
 
 	switch used := t.used(); {

@@ -168,6 +168,9 @@ func (t *ticket) restore(before *outbox.Ticket) {
 // one that a node has accepted. An earlier one with another field may pay the invoice again.
 func (t *ticket) recordPaidInvoice(ctx context.Context, before *outbox.Ticket, tx *chain.Tx, paid client.PaidInvoice) error {
 	refusal := t.call.invoiceRefusal(ctx, tx, paid)
+	if t.claim.role == roleNamelessDeal && t.claim.isLaterDeal() {
+		refusal.WaysOn += fmt.Sprintf(". A run that has begun with a release up to 0.11.0 cannot do that: cancel %s first", t.claim.name)
+	}
 	for _, earlier := range []*chain.SignedTx{t.pending(), liveTransaction(before, t.sender)} {
 		if earlier == nil || bytes.Equal(earlier.Tx.Name, tx.Name) {
 			continue

@@ -35,7 +35,8 @@ func (p *Run) explain(ctx context.Context, d *Deal, found payer.Comparison) stri
 		return fmt.Sprintf("the name %s was cancelled, and never pays; use a new one", name)
 	case !isOfRun:
 		return fmt.Sprintf("the name %s was used for a single payment, transaction %s, which is %s%s; "+
-			"use a new name only for rows that are not paid", name, found.OtherID, found.State, p.job.Engine.Differences(other, &d.order.Tx))
+			"use a new name only for rows that are not paid",
+			name, found.OtherID, found.State, p.job.Engine.Differences(other, &d.order.Tx))
 	}
 
 	reader := p.job.Terms.Audience

@@ -152,7 +152,8 @@ func TestARunThatExpiresMidwayIsContinuedUnderItsName(t *testing.T) {
 	c.is(r, request.Expired, 100)
 
 	c.terms.Expiry = payer.Expiry{}
-	if _, err := c.tryRun("may", c.rows(2, 201)); err == nil || !strings.Contains(err.Error(), "differs from the one with which may has begun") {
+	_, err := c.tryRun("may", c.rows(2, 201))
+	if err == nil || !strings.Contains(err.Error(), "differs from the one with which may has begun") {
 		t.Fatalf("got %v, want other rows to be refused", err)
 	}
 	again := c.run("may", c.rows(1, 201))

@@ -124,7 +124,9 @@ func TestAPartnersNameIsRefusedUnlessTheChainEnforcesIt(t *testing.T) {
 	o.tx(0, exchange+" --memo trade --once b --out @again --again @bank,trade")
 	o.tx(0, exchange+" --memo trade --once c --out @nameless")
 	o.dropField("nameless")
-	for file, reason := range map[string]string{"memo": `has the memo "other"`, "again": "pays its invoice again", "nameless": "up to 0.11.0"} {
+	for file, reason := range map[string]string{
+		"memo": `has the memo "other"`, "again": "pays its invoice again", "nameless": "up to 0.11.0",
+	} {
 		o.tx(1, "approve @"+file+" --key-file @mill --once trade", "nothing was signed", reason, "leave --once out")
 	}
 
