@@ -112,7 +112,6 @@ func (c *call) open(ctx context.Context, wanted outbox.Ticket, of claim, want *c
 	return t, t.refuseNamelessRace()
 }
 
-
 // read asks the nodes for the sender and the tickets of the claim. An error carries an outcome.
 func (t *ticket) read(ctx context.Context) (err error) {
 	c, s := t.call, new(*t.status)

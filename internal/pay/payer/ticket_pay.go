@@ -187,4 +187,3 @@ func (t *ticket) staysNameless() bool {
 	}
 	return beganNameless(t.status.record, t.sender)
 }
-
