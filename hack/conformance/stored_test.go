@@ -132,6 +132,8 @@ import sqlite3, sys
 path, name, signed, *ids = sys.argv[1:]
 with sqlite3.connect(path) as db:
     db.execute("CREATE TABLE IF NOT EXISTS outbox (name TEXT PRIMARY KEY, signed TEXT)")
+    db.execute("CREATE TABLE IF NOT EXISTS received (id TEXT PRIMARY KEY, memo TEXT, amount TEXT)")
+    db.execute("CREATE TABLE IF NOT EXISTS position (account TEXT PRIMARY KEY, cursor TEXT)")
     db.execute("INSERT INTO outbox VALUES (?, ?)", [name, signed])
     for tx_id in ids:
         db.execute("CREATE TABLE IF NOT EXISTS outbox_index (id TEXT PRIMARY KEY, name TEXT NOT NULL)")
