@@ -88,7 +88,7 @@ func (c *caller) cancelByCommand(op operation) report {
 	var shown struct{ PartlyPaid bool }
 	_ = json.Unmarshal([]byte(out.stdout), &shown) // the exit code decides
 	if out.exit == 0 && shown.PartlyPaid {
-		r.Result, r.Status, r.Message = refused, partlyPaid, out.stdout+out.stderr
+		r.Result, r.Status = refused, partlyPaid
 	}
 	return r
 }

@@ -115,7 +115,9 @@ var cancellationScenarios = []scenario{
 // expectPartlyCancelled waits for the cancellation of a run of which some deals are paid.
 func (s *scene) expectPartlyCancelled(c *call) {
 	s.t.Helper()
-	s.expectMention(s.expect(c, refused), "paid", "cancelled")
+	if s.expect(c, refused).Status != partlyPaid { // only the command line has a field for it
+		s.expectMention(c, "paid", "cancelled")
+	}
 }
 
 // expectStopped waits for the lookup of a run whose unpaid deals are cancelled.

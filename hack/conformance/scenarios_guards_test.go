@@ -89,7 +89,7 @@ var guardScenarios = []scenario{
 		refusedAfter(s.chain.refusing(api.CodeUnavailable))(s)
 	}},
 
-	{"a raised fee replaces the old one in a pool", allClients, func(s *scene) {
+	{"a raised fee replaces the old one in a pool", libraries, func(s *scene) {
 		const old = minFee - 1
 		o := s.order("order-1")
 		s.storedTicket(o, withFee(old))

@@ -81,6 +81,17 @@ var invoiceScenarios = []scenario{
 		s.storedTicket(o)
 		id := s.byHand(s.ticketTransfer(o.named("order-2")))
 		s.expectPaidInvoice(s.caller().pay(o), id)
+
+		// The stored transaction can never become final, and only the field can say again.
+		s.expect(s.caller().pay(o.paidAgain()), paid)
+	}},
+
+	{"a stored ordinary nonce whose invoice a name has paid is refused", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.stored(o)
+		id := s.byHand(s.ticketTransfer(o.named("order-2")))
+		s.expectPaidInvoice(s.caller().pay(o), id)
+		s.expect(s.caller().pay(o.paidAgain()), paid)
 	}},
 
 	{"a paid invoice is refused without its earlier payment", allClients, func(s *scene) {

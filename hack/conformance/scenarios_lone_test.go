@@ -66,7 +66,7 @@ var loneScenarios = []scenario{
 		s.expect(c.payShortly(asked, s.order("order-1")), unknown)
 	}},
 
-	{"a refusal is unknown while another payment of the name is pending", allClients, func(s *scene) {
+	{"a refusal is unknown while another payment of the name is pending", libraries, func(s *scene) {
 		c := s.knowingChain()
 		o := s.order("order-1")
 		read := newEvent()

@@ -65,16 +65,16 @@ var namelessScenarios = []scenario{
 
 	{"the name of a nameless run is refused", allClients, func(s *scene) {
 		d := s.wages(2)
-		s.byHand(s.namelessDeal(d.ending(firstDeal)))
+		id := s.byHand(s.namelessDeal(d.ending(firstDeal)))
 
 		c := s.machine()
-		s.expectMention(s.expect(c.payDeal(d), refused), "run")
+		s.expectMention(s.expect(c.payDeal(d), refused), id)
 		s.expectUnknownStatus(c.lookUp(d.name), "run")
 		s.expect(c.propose(d), errored)
 		s.expect(c.cancelTicket(d.name), refused)
 		s.expectNothingSent()
 
-		s.expectMention(s.expect(s.knowingChain().pay(s.order(d.name)), refused), "run")
+		s.expectMention(s.expect(s.knowingChain().pay(s.order(d.name)), refused), id)
 	}},
 
 	{"a nameless first deal that is pruned is no cancellation", allClients, func(s *scene) {

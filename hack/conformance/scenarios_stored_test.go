@@ -60,6 +60,23 @@ var storedScenarios = []scenario{
 		s.expectPaidWith(s.caller().pay(o), id)
 	}},
 
+	{"an ordinary nonce is not sent after a nameless ticket has paid its name", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.stored(o)
+		s.left = nil // no client could keep a node that has it from paying the name twice
+		id := s.byHand(s.namelessTransfer(o))
+		s.expectPaidWith(s.caller().pay(o), id)
+		s.expectNothingSent()
+	}},
+
+	{"a failed ordinary nonce gets a nameless ticket on a chain of version 3", allClients, func(s *scene) {
+		s.useVersion3()
+		o := s.order("order-1")
+		s.stored(o, expiredAlready)
+		s.names.noteNameless(o.name)
+		s.expect(s.caller().pay(o), paid)
+	}},
+
 	{"a refused ordinary nonce is unknown", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.stored(o)
