@@ -2,7 +2,6 @@ package settlement
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -50,38 +49,6 @@ func CheckNewName(name string) error {
 		return fmt.Errorf("the name %q has outer white space, a control character or a byte order mark: remove that", name)
 	}
 	return nil
-}
-
-// Aliases returns the other names whose tickets can have paid a name: the first deal of a run of that name, the
-// [VisibleName], and its first deal. The order is that in which to read them.
-func Aliases(name string) []string {
-	aliases := []string{DealName(name, 0)}
-	if visible := VisibleName(name); visible != name && visible != "" {
-		aliases = append(aliases, visible, DealName(visible, 0))
-	}
-	return aliases
-}
-
-// FileAliases is [Aliases] for a transaction that is signed already. If only the first deal of a run can have its name, it
-// is [DealAliases].
-func FileAliases(name string) []string {
-	return DealAliases(name)
-}
-
-// DealAliases is [Aliases] for a deal of a run. For the first deal, the run's name and its aliases count too.
-func DealAliases(name string) []string {
-	aliases := Aliases(name)
-	run, index, ok := PayrollOf(name)
-	if !ok || index != 0 {
-		return aliases
-	}
-
-	for _, alias := range append([]string{run}, Aliases(run)...) {
-		if alias != name && !slices.Contains(aliases, alias) {
-			aliases = append(aliases, alias)
-		}
-	}
-	return aliases
 }
 
 // IsTicketOf reports whether a nonce is the ticket of a name.

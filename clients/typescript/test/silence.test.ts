@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 
+import { formatAddress } from "../dist/address.js";
 import { configure } from "../dist/config.js";
 import { connect, PosnetError } from "../dist/index.js";
+import { invoicePaid } from "../dist/invoices.js";
 import { Nodes } from "../dist/nodes.js";
 import { sleep } from "../dist/time.js";
-import { warnOfAlias } from "../dist/warnings.js";
 import { FakeChain, genesisHash } from "./fake-chain.js";
 import { FakeClock } from "./fake-clock.js";
 
@@ -155,15 +156,16 @@ test("the abort of another call sends no refused transaction to a silent node", 
   assert.equal(clock.elapsed, 700);
 });
 
-test("a warning does without the date of a pruned block, rather than wait for a silent node", async (t) => {
+test("a refusal does without the earlier payment in a pruned block, rather than wait for a silent node", async (t) => {
   const { clock } = await start(t, "near");
   const nodes = new Nodes(configure(["http://pruning", "http://off"], { token: "" }));
+  const [from, to] = [formatAddress(new Uint8Array(32).fill(1)), formatAddress(new Uint8Array(32).fill(2))];
+  const tx = { kind: "transfer", from, to, amount: 1n, nonce: 1n, fee: 0n, validUntil: 0n, memo: Uint8Array.of(55) } as const;
   for (const [height, want] of [[1, 1_050], [2, 0]] as const) {
     const began = clock.elapsed;
-    const warned = t.mock.method(console, "warn", () => {});
-    await clock.finish(warnOfAlias({ nodes } as never, "may", "may#1", { height } as never));
+    const refusal = await clock.finish(invoicePaid({ nodes } as never, "may", tx, { part: 0, height }));
     assert.equal(clock.elapsed - began, want);
-    assert.match(warned.mock.calls.at(-1)!.arguments[0], /which was paid in block/);
+    assert.deepEqual([refusal.height, refusal.earlier], [height, undefined]);
   }
 });
 
