@@ -11,8 +11,8 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/settlement"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 func TestADeskRefusesWhatItShouldNotKeep(t *testing.T) {
