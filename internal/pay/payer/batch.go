@@ -164,7 +164,7 @@ func (b *Batch) pass(ctx context.Context, deals []*batched) error {
 
 	var wait time.Duration
 	if pending := without(deals, undelivered, inDoubt); len(pending) > 0 {
-		deals, wait = append(pending, without(deals, accepted)...), batchWait
+		deals, wait = slices.Concat(pending, without(deals, accepted)), batchWait
 	}
 	for len(deals) > 0 {
 		var raws [][]byte

@@ -55,7 +55,7 @@ func (e *Engine) newCall(order Order) *call {
 // [Unknown] if an earlier call may have paid the subject, and otherwise [Refused].
 func (c *call) result(subject Subject, sent *Sent, err error) Result {
 	r := resultOf(sent, c.engine.config.Outbox.classify(err, c.genesis, subject))
-	r.HasVersion3 = c.seen >= seenVersion3
+	r.HasVersion3 = c.seen != seenNothing
 	return r
 }
 
