@@ -66,11 +66,11 @@ func (s *scene) expectFound(c *call, status string, id chain.Hash) {
 	}
 }
 
-// expectUnknownStatus waits for a lookup that cannot tell. Its reason must have the value.
-func (s *scene) expectUnknownStatus(c *call, value any) {
+// expectUnknownStatus waits for a lookup that cannot tell. Its reason must have these words.
+func (s *scene) expectUnknownStatus(c *call, words string) {
 	s.t.Helper()
-	if s.expect(c, succeeded, unknown).Status != unknown || !strings.Contains(c.Reason, fmt.Sprint(value)) {
-		s.t.Fatalf("%s: got the status %q and the reason %q, want unknown and %v", c.what, c.Status, c.Reason, value)
+	if s.expect(c, succeeded, unknown).Status != unknown || !strings.Contains(c.Reason, words) {
+		s.t.Fatalf("%s: got the status %q and the reason %q, want unknown and %q", c.what, c.Status, c.Reason, words)
 	}
 }
 

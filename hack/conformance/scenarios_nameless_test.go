@@ -27,7 +27,7 @@ var namelessScenarios = []scenario{
 
 		c := s.machine()
 		s.expectMention(s.expect(c.pay(o), unknown), id, s.usedBy(o.name).Height)
-		s.expectUnknownStatus(c.lookUp(o.name), id)
+		s.expectUnknownStatus(c.lookUp(o.name), "no node")
 		s.expectNothingSent()
 	}},
 
