@@ -69,12 +69,19 @@ var storedScenarios = []scenario{
 		s.expectNothingSent()
 	}},
 
-	{"a failed ordinary nonce gets a nameless ticket on a chain of version 3", allClients, func(s *scene) {
+	{"a failed ordinary nonce gets a nameless ticket on a chain of version 3", libraries, func(s *scene) {
 		s.useVersion3()
 		o := s.order("order-1")
 		s.stored(o, expiredAlready)
 		s.names.noteNameless(o.name)
 		s.expect(s.caller().pay(o), paid)
+	}},
+
+	{"a failed ordinary nonce waits for the upgrade of a chain of version 3", commandLine, func(s *scene) {
+		s.useVersion3()
+		o := s.order("order-1")
+		s.stored(o, expiredAlready)
+		s.expectMention(s.expect(s.caller().pay(o), refused), "upgrade")
 	}},
 
 	{"a refused ordinary nonce is unknown", allClients, func(s *scene) {
