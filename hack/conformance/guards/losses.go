@@ -41,7 +41,8 @@ var lossGuards = []guard{
 	}},
 	{"a failed status is repeated", "one failed status hides no recovery", []removal{
 		inGo(goNodes+"survey.go", `c.visit.node.failed.Load() && time.Since`, `false && time.Since`),
-		inTypeScript("nodes.ts", `if (this.probes.interrupted.has(node) || Date.now() + backoffLeft >= limit) throw error;`, `if (limit) throw error;`),
+		inTypeScript("nodes.ts", `if (this.probes.interrupted.has(node) || Date.now() + backoffLeft >= limit) throw error;`,
+			`if (limit) throw error;`),
 		inPython("nodes.py", `if not again and self._may_hide_loss`, `if False and self._may_hide_loss`),
 	}},
 }

@@ -61,7 +61,7 @@ var nameGuards = []guard{
 		inPython("ticket_call.py", `check_new_name(self.order.name)`, `pass`),
 	}},
 	{"the name of a new run is checked", "a payroll with a line end is refused", []removal{
-		inCLI("internal/pay/payer/run.go", `fault = settlement.CheckNewName(name)`, ``),
+		inCLI("internal/pay/payer/run.go", `settlement.CheckNewName(name), `, ``),
 	}},
 	{"a name is refused after its lookup", "a name is looked up before it is refused", []removal{
 		inCLI(cliNameRules, ` || t.initialState != NameUnused`, ` || t == nil`),

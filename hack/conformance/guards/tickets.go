@@ -17,7 +17,8 @@ var ticketGuards = []guard{
 		inPython("verdicts.py", ` and same_payments(record.tx, order.want)`, ``),
 	}},
 	{"a pruned ticket is not a refusal", "a nameless payment that is pruned is unknown", []removal{
-		inCLI("internal/pay/payer/ticket_report.go", `AsUnknown(fmt.Errorf("transaction %s has used`, `AsRefused(fmt.Errorf("transaction %s has used`),
+		inCLI("internal/pay/payer/ticket_report.go", `AsUnknown(fmt.Errorf("transaction %s has used`,
+			`AsRefused(fmt.Errorf("transaction %s has used`),
 		inGo(goVerdict, "ErrNoHistory):\n\t\treturn nil, unknown(err)", "ErrNoHistory):\n\t\treturn nil, err"),
 		inTypeScript("name-verdict.ts", `if (status === "unknown") return notShown(name, record);`, ``),
 		inPython("verdicts.py", `if own and own.is_unreadable:`, `if False:`),
@@ -67,10 +68,11 @@ var ticketGuards = []guard{
 		inPython("ticket_call.py", `receipt := self._stored_nonce().follow():`, `receipt := None:`),
 	}},
 	{"a cancellation does not end a stored nonce", "a cancellation by another machine does not end a stored ordinary nonce", []removal{
-		inCLI("internal/pay/payer/name_entry.go", `s.ticketState() != NameCancelled {`, `true {`),
+		inCLI("internal/pay/payer/name_entry.go", "found.state == NamePaid:\n\t\treturn false, err",
+			"found.state == NamePaid:\n\t\treturn true, err"),
 		inGo(goOutbox, `return record.Content != "" || `, `return true || `),
 		inTypeScript("stored-nonce.ts", `own.usedBy && pays(own.usedBy, want)`, `own.usedBy`),
-		inPython("ticket_call.py", `NUMBERED and not (record and record.content)`, `NUMBERED and not (record and record.tag)`),
+		inPython("ticket_call.py", `NUMBERED and not is_paid:`, `NUMBERED and not record:`),
 	}},
 	{"a deal may contain the payment", "an ordinary nonce that a deal with the payment took is unknown", []removal{
 		inGo(goSettlement, `o.PayAgain && `, ``),
