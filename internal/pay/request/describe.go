@@ -106,7 +106,7 @@ func (o *Opened) DescribeWith(ctx context.Context, book *addressbook.Book, revie
 	}
 
 	if !reviewer.IsForList() { // a list reads the invoices of all its requests together
-		d.Findings, _ = o.ReadInvoices(ctx) // a failure is a warning, so that the request can still be rejected or cancelled
+		d.Findings, _ = o.FindPaidInvoices(ctx) // a failure is a warning, so that the request can still be rejected or cancelled
 	}
 	d.addInvoiceWarnings()
 	return d, nil

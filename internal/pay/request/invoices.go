@@ -10,8 +10,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// ReadInvoices asks the chain about the invoices that an open request has yet to pay. An error carries no outcome.
-func (o *Opened) ReadInvoices(ctx context.Context) (found invoices.Findings, err error) {
+// FindPaidInvoices asks the chain about the invoices that an open request has yet to pay. An error carries no outcome.
+func (o *Opened) FindPaidInvoices(ctx context.Context) (found invoices.Findings, err error) {
 	if !o.IsOpen() {
 		return found, nil
 	}
@@ -40,7 +40,7 @@ func (o *Opened) CheckInvoices(ctx context.Context, reader audience.Audience) er
 	if !o.request.hasField() {
 		return nil
 	}
-	found, err := o.ReadInvoices(ctx)
+	found, err := o.FindPaidInvoices(ctx)
 	if err != nil {
 		return err
 	}

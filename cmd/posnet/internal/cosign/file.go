@@ -45,7 +45,7 @@ func (v *View) Create(ctx context.Context) error {
 func (v *View) Approve(ctx context.Context, engine *payer.Engine) error {
 	p := v.proposal
 	if len(p.File.Tx.Name) > 0 { // the chain may accept a nameless payment of a paid invoice
-		unread := v.ReadInvoices(ctx, engine)
+		unread := v.FindPaidInvoices(ctx, engine)
 		if err := cmp.Or(unread, v.InvoiceRefusal(invoices.Rows, audience.Terminal)); err != nil {
 			return p.Classify(fmt.Errorf("nothing was signed: %w", err))
 		}

@@ -29,7 +29,7 @@ type View struct {
 	GenesisHash chain.Hash     `json:"genesisHash"`
 	Approvals   []approvalView `json:"approvals"`
 	payer.Progress
-	// Findings are set by [View.ReadInvoices].
+	// Findings are set by [View.FindPaidInvoices].
 	invoices.Findings
 	// Lost is what the outbox knows of a loss under the file's name. Only 'posnet tx show' sets it.
 	Lost *payer.LossReport `json:"lost,omitempty"`
@@ -73,8 +73,8 @@ func Describe(
 	return view, nil
 }
 
-// ReadInvoices asks the chain about the invoices of a file that can still be paid. The findings also say if that has failed.
-func (v *View) ReadInvoices(ctx context.Context, engine *payer.Engine) (err error) {
+// FindPaidInvoices asks the chain about the invoices of a file that can still be paid. The findings also say if that has failed.
+func (v *View) FindPaidInvoices(ctx context.Context, engine *payer.Engine) (err error) {
 	if v.Cancellation || !request.IsOpen(v.Status) {
 		return nil
 	}

@@ -44,7 +44,7 @@ func (f *approvableFile) open(ctx context.Context, s *session, use opening) (err
 	if err != nil {
 		return err
 	}
-	_ = f.view.ReadInvoices(ctx, s.engine) // the view warns of a failure, and approving reads them again
+	_ = f.view.FindPaidInvoices(ctx, s.engine) // the view warns of a failure, and approving reads them again
 	s.addKeyFiles(&f.view.Parties)
 	if f.view.Status == payer.StatusIncomplete || f.view.Status == payer.StatusComplete {
 		s.warnOfPayments(ctx, f.file.Tx.From, &f.file.Tx)
