@@ -74,8 +74,13 @@ func (e *Engine) InvoicePaid(ctx context.Context, tx *chain.Tx, paid client.Paid
 
 // WaysOn has both remedies for some payments whose invoices are paid. They belong to tx, or to other deals of its run.
 func WaysOn(tx *chain.Tx, reader audience.Audience, payments ...chain.Part) string {
+	return waysOn(tx, reader, settlement.IsDealOfRun(tx) || len(tx.Payments()) > 1, payments)
+}
+
+// waysOn is [WaysOn]. byInvoice means that the reader names the payments to make again by their payee and memo.
+func waysOn(tx *chain.Tx, reader audience.Audience, byInvoice bool, payments []chain.Part) string {
 	flags, inForm := "--again", "enter it with “Pay again”"
-	if settlement.IsDealOfRun(tx) || len(tx.Payments()) > 1 {
+	if byInvoice {
 		var args []string
 		for _, payment := range payments {
 			args = append(args, "--again", fmt.Sprintf("%s,%s", payment.To, payment.Memo))
@@ -92,6 +97,9 @@ func WaysOn(tx *chain.Tx, reader audience.Audience, payments ...chain.Part) stri
 // invoiceRefusal returns the refusal of a transaction of the call because of a paid invoice.
 func (c *call) invoiceRefusal(ctx context.Context, tx *chain.Tx, paid client.PaidInvoice) *InvoicePaidError {
 	refusal := c.engine.InvoicePaid(ctx, tx, paid, c.order.Audience)
+	if c.order.MarkAgain != nil {
+		refusal.WaysOn = waysOn(tx, c.order.Audience, true, []chain.Part{refusal.Payment})
+	}
 	if c.order.NamePart != nil {
 		refusal.Where = c.order.NamePart(paid.Part)
 	}

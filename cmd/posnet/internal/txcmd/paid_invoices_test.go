@@ -57,6 +57,17 @@ func TestAPaidInvoiceStopsARunInEveryModeUntilItIsNamed(t *testing.T) {
 	o.hasEuros(o.Worker.Address, "78.00")
 }
 
+func TestADealOfOnePartIsToldTheFormOfAgainThatItsCommandTakes(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 3 --asset EURB.3.0 --once INV-7 --key-file @bank")
+
+	const deal = "deal --part @bank,@worker,4,EURB.3.0,INV-7 --once second --key-file @bank"
+	again := "--again " + o.Worker.Address.String() + ",INV-7"
+	o.refusesInvoice(1, deal, again)
+	o.tx(0, deal+" "+again)
+}
+
 func TestARunThatHasBegunStopsOnlyForTheInvoicesOfOthers(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
