@@ -17,6 +17,8 @@ import (
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/web"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -122,6 +124,23 @@ func TestACancellationShowsWhatItStops(t *testing.T) {
 	run := o.run("may", 130)
 	o.payFirstDeal(run)
 	o.reads(o.pay(o.entry(o.ProposeCancellation(o.ctx, run.ID))).Link, "Stops 0.30 "+httpapitest.Euro+" in 30 rows")
+}
+
+func TestANameThatDiffersOnlyInCaseIsRefused(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.pay(o.propose("acme-1"))
+	o.retireAll()
+	o.restart()
+	o.run("Müller", 2)
+
+	for _, name := range []string{"ACME-1", "Acme-1", "MÜLLER"} {
+		o.refused(failure(o.ProposePayment(o.ctx, o.invoice(name, "1"))), desk.CodeInvalid, "only in its capitals")
+		o.refused(failure(o.ProposeRun(o.ctx, o.payroll(name, 2))), desk.CodeInvalid, "only in its capitals")
+		file := o.made(name, payer.Expiry{}, o.Acme.Gives(o.Worker, 1, o.EuroID, "")).Marshal()
+		o.refused(failure(o.Submit(o.ctx, file)), desk.CodeInvalid, "only in its capitals")
+	}
+	o.is(o.propose("acme-1"), request.Final)
 }
 
 func TestTheFiguresOfTheHistoryBelongToTheSearch(t *testing.T) {

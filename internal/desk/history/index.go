@@ -28,7 +28,7 @@ type Index struct {
 	mu       sync.RWMutex
 	byID     map[chain.Hash]*Summary
 	byTx     map[chain.Hash][]*Summary
-	byName   map[string][]*Summary // of all senders
+	byName   map[string][]*Summary // of all senders, by foldedName
 	recorded []*Summary            // the oldest first
 	payments payments
 	changes  []chain.Hash // the records in the order in which they were read or written; see backup.go
@@ -170,7 +170,7 @@ func (x *Index) put(r *Record) {
 func (x *Index) add(s *Summary) {
 	x.remove(s.ID)
 	x.byID[s.ID] = s
-	x.byName[s.Name] = append(x.byName[s.Name], s)
+	x.byName[foldedName(s.Name)] = append(x.byName[foldedName(s.Name)], s)
 	for _, tx := range s.transactions() {
 		x.byTx[tx] = append(x.byTx[tx], s)
 	}
@@ -185,7 +185,7 @@ func (x *Index) remove(id chain.Hash) {
 	isOld := func(s *Summary) bool { return s == old }
 	delete(x.byID, id)
 	delete(x.unchecked, id)
-	x.byName[old.Name] = slices.DeleteFunc(x.byName[old.Name], isOld)
+	x.byName[foldedName(old.Name)] = slices.DeleteFunc(x.byName[foldedName(old.Name)], isOld)
 	for _, tx := range old.transactions() {
 		x.byTx[tx] = slices.DeleteFunc(x.byTx[tx], isOld)
 	}
