@@ -135,9 +135,11 @@ func TestANameThatDiffersOnlyInCaseIsRefused(t *testing.T) {
 	o.run("Müller", 2)
 
 	for _, name := range []string{"ACME-1", "Acme-1", "MÜLLER"} {
-		o.refused(failure(o.ProposePayment(o.ctx, o.invoice(name, "1"))), desk.CodeInvalid, "only in its capitals")
+		payment := o.invoice(name, "1")
+		payment.Memo = "another invoice"
+		o.refused(failure(o.ProposePayment(o.ctx, payment)), desk.CodeInvalid, "only in its capitals")
 		o.refused(failure(o.ProposeRun(o.ctx, o.payroll(name, 2))), desk.CodeInvalid, "only in its capitals")
-		file := o.made(name, payer.Expiry{}, o.Acme.Gives(o.Worker, 1, o.EuroID, "")).Marshal()
+		file := o.made(name, payer.Expiry{}, o.Acme.Gives(o.Worker, 1, o.EuroID, "another invoice")).Marshal()
 		o.refused(failure(o.Submit(o.ctx, file)), desk.CodeInvalid, "only in its capitals")
 	}
 	o.is(o.propose("acme-1"), request.Final)
