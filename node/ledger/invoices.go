@@ -95,7 +95,7 @@ func alreadyPaid(t *chain.Tx, part int, height uint64) error {
 		code = chain.RefusedNotEntitled // its sender may not know the new code, and would take the outcome for unknown
 	}
 	refusal := chain.Refuse(code, "the invoice was already paid in block %d: payer, payee, asset and memo are the same, "+
-		"apart from letter case, spaces and leading zeros. "+
+		"apart from letter case, spaces and zeros at its start. "+
 		"Only if this is a further payment, add its period or instalment to the memo", height)
 	refusal.Details = &chain.RefusalDetails{Part: &part, PaidAt: height}
 	if t.Kind == chain.TxDeal {
