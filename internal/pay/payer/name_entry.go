@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // followEntry continues a name that the outbox has stored with an ordinary nonce, as releases up to 0.10.0 could. The
@@ -36,7 +38,25 @@ func followEntry(ctx context.Context, c *call) (_ Result, decided bool) {
 
 	p := &tracked{call: c, Entry: s.entry, signer: c.order.Signer}
 	result := p.pursue(ctx)
+	if len(c.order.Again) > 0 && client.RefusedInvoice(p.Tx(), p.refusal) != nil {
+		return result, !p.yieldToTicket(ctx)
+	}
 	return result, !p.lostNonce()
+}
+
+// yieldToTicket ends an entry that the nodes have refused for its invoice, and reports whether it has. That transaction can
+// never become final, and only one with the name's ticket can pay the invoice again.
+func (p *tracked) yieldToTicket(ctx context.Context) bool {
+	if p.call.learnsOfLoss(ctx) {
+		return false // the payment of the invoice may be lost, which would revive the transaction
+	}
+	release, changed := p.lock()
+	defer release()
+	if changed || p.unwritable != nil {
+		return false
+	}
+	p.advance(settlement.Failed)
+	return true
 }
 
 // isOverruled reports whether the name's ticket decides in place of the entry of a status, because another machine has used
