@@ -27,11 +27,13 @@ var nameGuards = []guard{
 		inPython("name_field.py", `if implied != tx.name:`, `if False:`),
 	}},
 	{"a nameless first deal excludes its name", "the file of a nameless deal is stopped by a nameless run of its name", []removal{
-		inCLI("internal/pay/payer/name.go", `if other == nil || other.onChain.UsedBy == nil || `,
-			`if true || other.onChain.UsedBy == nil || `),
 		inGo(goVerdict, `!o.isDealOfRun() && settlement.IsTakenWithoutName(v.FirstDeal)`, `false`),
 		inTypeScript("name-verdict.ts", `isTaken(other) : isTakenNamelessly(other)`, `isTaken(other) : false`),
 		inPython("name_reads.py", `, "first_deal": (name.first_deal().ticket, name.tag)`, ``),
+	}},
+	{"a nameless first deal ends a payment", "the name of a nameless run is refused", []removal{
+		inCLI("internal/pay/payer/name.go", `if other == nil || other.onChain.UsedBy == nil || `,
+			`if true || other.onChain.UsedBy == nil || `),
 	}},
 	{"a proposal carries its name", "a file carries its name from client to client", []removal{
 		inCLI("internal/pay/payer/proposal_new.go", `t.newFile(tx, t.claim.name)`, `t.newFile(tx, "")`),
