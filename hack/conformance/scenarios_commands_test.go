@@ -157,7 +157,7 @@ func cancelAfterRaise(wantFee uint64, flags ...string) func(*scene) {
 // expectFee checks the payer's only transaction.
 func (s *scene) expectFee(want uint64) {
 	s.t.Helper()
-	if final := s.finalTransactions(); len(final) != 1 || uint64(final[0].Fee) != want {
+	if final := s.finalTransactions(); len(final) != 1 || final[0].Fee != want {
 		s.t.Fatalf("want one transaction with a fee of %d, of %d that are final", want, len(final))
 	}
 }
