@@ -45,7 +45,7 @@ func startWorld(t *testing.T, program string, accounts int) *world {
 	quiet := []string{"--log-level", "warn", "--api-rate", "-1", "--live-dir", w.liveDir}
 	w.Network = process.NewNetwork(t, process.Config{Program: link, Validators: 1, GenesisFlags: genesisFlags, NodeFlags: quiet})
 	w.validator = w.Nodes[0]
-	follower := w.Add("follower", quiet...)
+	follower := w.Add("survivor", quiet...)
 	run(t, "", w.Program, "init", "--data-dir", follower.Dir) // a recovery needs its identity
 	follower.AddPeers(w.validator)
 	w.Start(w.validator, follower)
@@ -53,7 +53,7 @@ func startWorld(t *testing.T, program string, accounts int) *world {
 
 	follower.Kill()
 	must(t, os.RemoveAll(filepath.Join(follower.Dir, "peers.json")))
-	w.cutOff = w.Add("follower", quiet...) // on other ports, at which no peer finds it
+	w.cutOff = w.Add("survivor", quiet...) // on other ports, at which no peer finds it
 	w.Start(w.cutOff)
 	w.reach(w.cutOff, 1)
 	return w
