@@ -76,25 +76,23 @@ func (f Findings) InvoiceRefusal(unit Unit, reader audience.Audience) error {
 
 	facts := review.Texts(f.InvoiceWarnings(unit))
 	if len(facts) == 1 {
-		return &refusal{text: facts[0] + ". " + f.waysOn(reader), first: f.PaidInvoices[0].refusal}
+		return &refusal{text: facts[0] + ". " + f.waysOn(unit, reader), first: f.PaidInvoices[0].refusal}
 	}
 	text := fmt.Sprintf("the invoices of %d rows are already paid:\n  %s\n%s",
-		len(f.PaidInvoices), strings.Join(facts, "\n  "), f.waysOn(reader))
+		len(f.PaidInvoices), strings.Join(facts, "\n  "), f.waysOn(unit, reader))
 	return &refusal{text: text, first: f.PaidInvoices[0].refusal}
 }
 
-func (f Findings) waysOn(reader audience.Audience) string {
+func (f Findings) waysOn(unit Unit, reader audience.Audience) string {
 	var payments []chain.Part
 	for _, p := range f.PaidInvoices[:min(len(f.PaidInvoices), maxDescribed)] {
 		payments = append(payments, p.refusal.Payment)
 	}
 
-	text := payer.WaysOn(f.PaidInvoices[0].tx, reader, payments...)
+	hasBegun := slices.ContainsFunc(f.deals, func(d Deal) bool { return d.Height > 0 || d.IsLater })
+	text := payer.Remedies{Reader: reader, HasBegun: hasBegun, IsProposed: unit == Rows}.WaysOn(f.PaidInvoices[0].tx, payments...)
 	if len(f.PaidInvoices) > len(payments) {
 		text += reader.Choose(", and likewise for the other rows", "")
-	}
-	if slices.ContainsFunc(f.deals, func(d Deal) bool { return d.Height > 0 }) {
-		text += ". The run has begun, so to remove or change a row, cancel it, and give its unpaid rows a new name"
 	}
 	return text
 }

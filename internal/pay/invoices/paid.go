@@ -22,6 +22,8 @@ type Deal struct {
 	Tx     *chain.Tx
 	Height uint64 // 0 unless it is final
 	Rows   []int  // the number by which people know each of its payments
+	// IsLater marks a deal that is given without the earlier ones of its run, which has therefore begun.
+	IsLater bool
 }
 
 // Paid is a payment that has yet to be made, and whose invoice is paid.

@@ -94,6 +94,16 @@ func (b *Batch) AddProposal(p *Proposal, paid func(*Sent)) {
 	}
 }
 
+// IDOf returns the ID of the transaction that the batch has for the deal with a name, or zero.
+func (b *Batch) IDOf(name string) chain.Hash {
+	for _, deal := range b.deals {
+		if deal.ticket.claim.name == name {
+			return deal.signed.Tx.ID()
+		}
+	}
+	return chain.Hash{}
+}
+
 func (t *ticket) joinsBatch(earlier *chain.SignedTx, isFulfilledBy func(*chain.Tx) bool) bool {
 	hasBegun := t.claim.role == roleDeal && t.status.otherTicket.openRun != nil
 	return hasBegun && t.used() == nil && t.refuseRivals(earlier, isFulfilledBy) == nil

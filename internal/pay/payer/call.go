@@ -27,6 +27,8 @@ type call struct {
 
 	// seen is the most that a node has told the call. It never decreases.
 	seen sight
+
+	isResume bool // it sends again what the outbox has
 }
 
 // sight is how much a call has learned about the chain.

@@ -9,8 +9,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/settlement"
-	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // InvoicePaidError is the refusal of a payment whose invoice another name, or a nameless transaction, has paid.
@@ -22,7 +20,7 @@ type InvoicePaidError struct {
 	Where string
 	// Fact says which invoice was paid, when, by which transaction and with which amount, as far as a node knows.
 	Fact string
-	// WaysOn has both remedies for the reader, as whole sentences.
+	// WaysOn has the remedies for the reader, as whole sentences.
 	WaysOn string
 }
 
@@ -68,38 +66,16 @@ func (e *Engine) InvoicePaid(ctx context.Context, tx *chain.Tx, paid client.Paid
 	if earlier := refusal.Earlier; earlier != nil {
 		refusal.Fact += ", with " + e.amountOf(chain.Part{Asset: payment.Asset, Amount: uint64(earlier.Amount)})
 	}
-	refusal.WaysOn = WaysOn(tx, reader, payment)
+	refusal.WaysOn = Remedies{Reader: reader}.WaysOn(tx, payment)
 	return refusal
 }
 
-// WaysOn has both remedies for some payments whose invoices are paid. They belong to tx, or to other deals of its run.
-func WaysOn(tx *chain.Tx, reader audience.Audience, payments ...chain.Part) string {
-	return waysOn(tx, reader, settlement.IsDealOfRun(tx) || len(tx.Payments()) > 1, payments)
-}
-
-// waysOn is [WaysOn]. byInvoice means that the reader names the payments to make again by their payee and memo.
-func waysOn(tx *chain.Tx, reader audience.Audience, byInvoice bool, payments []chain.Part) string {
-	flags, inForm := "--again", "enter it with “Pay again”"
-	if byInvoice {
-		var args []string
-		for _, payment := range payments {
-			args = append(args, "--again", fmt.Sprintf("%s,%s", payment.To, payment.Memo))
-		}
-		flags, inForm = terminal.Command(args...), "list its payee and memo under “Pay again”"
-	}
-	if len(tx.Name) == 0 {
-		flags = "--once NAME " + flags
-	}
-	return "If this is another invoice, put its period or instalment in the memo. To pay the same one again, " +
-		reader.Choose("make the payment with "+flags, inForm)
-}
-
-// invoiceRefusal returns the refusal of a transaction of the call because of a paid invoice.
-func (c *call) invoiceRefusal(ctx context.Context, tx *chain.Tx, paid client.PaidInvoice) *InvoicePaidError {
+// invoiceRefusal returns the refusal of a transaction of the call because of a paid invoice. See [Remedies] for hasBegun.
+func (c *call) invoiceRefusal(ctx context.Context, tx *chain.Tx, paid client.PaidInvoice, hasBegun bool) *InvoicePaidError {
 	refusal := c.engine.InvoicePaid(ctx, tx, paid, c.order.Audience)
-	if c.order.MarkAgain != nil {
-		refusal.WaysOn = waysOn(tx, c.order.Audience, true, []chain.Part{refusal.Payment})
-	}
+	isOfFile := c.order.Tx.From.IsZero() && !c.isResume
+	remedies := Remedies{Reader: c.order.Audience, HasBegun: hasBegun, IsProposed: isOfFile, byInvoice: c.order.MarkAgain != nil}
+	refusal.WaysOn = remedies.WaysOn(tx, refusal.Payment)
 	if c.order.NamePart != nil {
 		refusal.Where = c.order.NamePart(paid.Part)
 	}
@@ -116,5 +92,5 @@ func (c *call) refusePaidInvoices(ctx context.Context, sender *api.Account, tx *
 	if err != nil || len(paid) == 0 {
 		return err
 	}
-	return fmt.Errorf("nothing was signed: %w", c.invoiceRefusal(ctx, tx, paid[0]))
+	return fmt.Errorf("nothing was signed: %w", c.invoiceRefusal(ctx, tx, paid[0], false))
 }

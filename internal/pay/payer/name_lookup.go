@@ -23,6 +23,39 @@ func (e *Engine) Lookup(ctx context.Context, account chain.Address, name string)
 	return s, nil
 }
 
+// LookupDeal is for a name such as NAME#2 that is unused itself. It reports that deal of the run NAME, because messages call
+// the deal so. It returns nil if nothing was signed for such a deal.
+func (e *Engine) LookupDeal(ctx context.Context, account chain.Address, name string) (*Report, error) {
+	run, index, isDeal := settlement.PayrollOf(name)
+	if !isDeal {
+		return nil, nil
+	}
+	c, of := e.newCall(Order{}), dealClaim(e.genesis, run, index, true)
+	reads := c.readsFor(account, of)
+	sender, err := reads.Account(ctx, account)
+	if err != nil || sender.Protocol < chain.Version4 {
+		return nil, err
+	}
+	s := c.journal.ticketStatus(sender, of)
+	if err := c.askChain(ctx, reads, s); err != nil || s.ticketState() == NameUnused {
+		return nil, err
+	}
+
+	r := &Report{Name: name, Account: account, Status: s.ticketState(), DealOf: run}
+	switch whole := s.otherTicket; {
+	case s.onChain.UsedBy == nil && whole.hasTaggedRecord() && whole.isCancellation():
+		r.Status, s = NameCancelled, whole
+	case r.Status == NameLost:
+		r.Lost = s.lossReport()
+	case r.Status == NameUnknown:
+		r.Reason = s.whyUnknown()
+	case r.Status == NameAwaitsApproval:
+		r.Files = s.waitingFiles()
+	}
+	r.addTicket(s)
+	return r, nil
+}
+
 func (c *call) lookup(ctx context.Context, account chain.Address, name string) (*NameStatus, error) {
 	s := c.journal.nameStatus(account, name)
 	s.claim = singleClaim(c.genesis, name)

@@ -21,6 +21,8 @@ type Report struct {
 	Reason string `json:"reason,omitempty"`
 	// Stopped means that the name is partly paid, and that the other deals of its run are cancelled.
 	Stopped bool `json:"stopped,omitempty"`
+	// DealOf is the name of a run if the report is about one of its deals: see [Engine.LookupDeal].
+	DealOf string `json:"dealOf,omitempty"`
 
 	// ID and Height are those of the payment or its cancellation; for a run, of its last paid deal or its cancellation.
 	ID     chain.Hash `json:"id,omitzero"`

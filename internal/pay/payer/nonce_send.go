@@ -49,7 +49,7 @@ func (p *tracked) recordRefusal(refusal error) {
 // explainRefusal is the error of a payment that the nodes have refused in this call.
 func (p *tracked) explainRefusal(ctx context.Context) error {
 	if paid := client.RefusedInvoice(p.Tx(), p.refusal); paid != nil {
-		return AsRefused(p.call.invoiceRefusal(ctx, p.Tx(), *paid))
+		return AsRefused(p.call.invoiceRefusal(ctx, p.Tx(), *paid, false))
 	}
 	return refusedError(p.refusal)
 }

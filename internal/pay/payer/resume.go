@@ -16,6 +16,7 @@ import (
 // that are partly paid are only reported.
 func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each []Result, whole Result) {
 	c := e.newCall(Order{Terms: terms})
+	c.isResume = true
 	subject := Labelled(labels...)
 	payments, errs := finder{c}.resumable(ctx, labels)
 
@@ -38,6 +39,7 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 		}
 		each = append(each, resultOf(sent, err))
 	}
+	each = withoutRepeatedCancellations(each)
 	if len(labels) == 0 && c.journal.box != nil {
 		errs = errors.Join(append(finder{c}.unfinishedPayrolls(ctx), errs)...)
 	}
@@ -57,6 +59,19 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 		whole.Outcome = Paid
 	}
 	return slices.DeleteFunc(each, wasNotFound), whole
+}
+
+// withoutRepeatedCancellations keeps one result for each cancellation, which may have ended many deals of a run.
+func withoutRepeatedCancellations(each []Result) []Result {
+	seen := map[chain.Hash]bool{}
+	return slices.DeleteFunc(each, func(r Result) bool {
+		if r.Sent == nil || r.Sent.Status != string(settlement.Cancelled) || r.Sent.Tx == nil || !settlement.CancelsTicket(r.Sent.Tx) {
+			return false
+		}
+		isRepeated := seen[r.Sent.ID]
+		seen[r.Sent.ID] = true
+		return isRepeated
+	})
 }
 
 // notFoundError is the error of a name for which neither the outbox nor the chain has a transaction to resume.

@@ -59,8 +59,13 @@ type Comparison struct {
 	Other *chain.Tx
 	// OtherID is the ID of Other.
 	OtherID chain.Hash
+	// IsOtherFinal means that the deal can never be paid.
+	IsOtherFinal bool
 	// OfRun means that Other has the ticket of the run's name, and not that of the deal.
 	OfRun bool
+	// IsRunCancelled means that a final cancellation has ended the whole run. For one with the field, that is only the
+	// cancellation of its name.
+	IsRunCancelled bool
 	// HasBegun means that the chain has paid a deal of some run with the field under this name.
 	HasBegun bool
 }
@@ -81,6 +86,8 @@ func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
 	if used := t.used(); used != nil {
 		if by, state, _ := t.compareUse(used, c.order.isFulfilledBy); by != nil && state != settlement.Final {
 			found.Other, found.OtherID, found.OfRun = by, used.Id, used != t.onChain.UsedBy
+			found.IsOtherFinal = true
+			found.IsRunCancelled = settlement.CancelsTicket(by) && !t.outlivesItsCancellation()
 			return found, nil
 		}
 		found.Paid, err = t.reportUsed(used, c.order.isFulfilledBy)
@@ -96,39 +103,11 @@ func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
 	return found, t.refuseOtherTicket()
 }
 
-// SentDeals returns the deals of the run with a name that are final or pending, in order. It fails if no node shows one.
-func (e *Engine) SentDeals(ctx context.Context, account chain.Address, name string, hasField bool) (sent []*chain.Tx, _ error) {
-	c := e.newCall(Order{})
-	claims := make([]claim, ticketsPerRequest/2)
-	for i := range claims {
-		claims[i] = dealClaim(c.genesis, name, i, hasField)
-	}
-	reads := c.readsFor(account, claims...)
-	sender, err := reads.Account(ctx, account)
-	if err != nil {
-		return nil, err
-	}
-
-	// Each deal with the field says how many there are. The paid deals of a nameless run have no gaps.
-	for i, count := 0, len(claims); i < count || !hasField; i++ {
-		deal, err := c.readTicketStatus(ctx, reads, sender, dealClaim(c.genesis, name, i, hasField))
-		if err != nil {
-			return nil, err
-		}
-
-		switch tx := deal.transaction(); {
-		case !deal.ticketState().Taken() || deal.ticketState() == NameLost || deal.isCancellation():
-			if !hasField {
-				return sent, nil
-			}
-		case tx == nil:
-			return nil, fmt.Errorf("no node that was asked still has the deal %s", deal.name)
-		default:
-			sent = append(sent, tx)
-			count = int(min(settlement.FieldOf(tx).Deals, maxDeals))
-		}
-	}
-	return sent, nil
+// outlivesItsCancellation reports whether the run of a cancelled deal can still pay its other deals. Releases up to 0.11.0
+// cancel only the ticket of a deal, which does not stop a run with the field.
+func (t *ticket) outlivesItsCancellation() bool {
+	name := t.status.otherTicket
+	return t.claim.role == roleDeal && (name.onChain.UsedBy == nil || !name.isCancellation())
 }
 
 // refuseBeforeFirstDeal fails for a later deal of a run with the field until the name's record has the run's content. The

@@ -117,6 +117,8 @@ func (t *ticket) reportCancellation(used *api.UsedBy) (*Sent, error) {
 		return nil, err
 	case sent != nil && sent.Status == string(settlement.Cancelled):
 		return sent, nil
+	case sent != nil && t.claim.role == roleSingle && t.status.otherTicket.hasTaggedRecord() && !t.status.otherTicket.isCancellation():
+		sent = nil // a run is paid, and none of its deals stands for all
 	case sent != nil:
 		sent.Earlier = true
 	}

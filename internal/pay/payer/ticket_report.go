@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // compareUse returns the transaction that a record is about, and whether it is this payment (Final), a cancellation
@@ -106,6 +107,15 @@ func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 
 // reportCancelled is the outcome of a payment whose name a cancellation has closed.
 func (t *ticket) reportCancelled(cancellation *Sent) (*Sent, error) {
+	if run := t.claim.otherName; t.claim.role == roleDeal && run != "" {
+		if t.outlivesItsCancellation() {
+			return cancellation, AsUnknown(fmt.Errorf("only the deal %s was cancelled, and the others can still be paid: "+
+				"run %s before you pay any row under a new name", t.claim.name, terminal.Command("posnet", "tx", "cancel", run)))
+		}
+		return cancellation, AsRefused(fmt.Errorf("the payroll %s was cancelled: its command with --dry-run lists the unpaid lines. "+
+			"Use a new name only for those", run))
+	}
+
 	cancellation.PartlyPaid = t.isStoppedRun()
 	if !cancellation.PartlyPaid {
 		return cancellation, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+

@@ -21,7 +21,15 @@ func resumeTicket(ctx context.Context, c *call, stored *outbox.Ticket, wait bool
 	if t.Transaction == "" && t.phase == phaseFree {
 		return nil, awaitsApproval(t.label, t.status.waitingFiles())
 	}
-	return t.resume(ctx, wait)
+
+	sent, err := t.resume(ctx, wait)
+	if t.claim.role == roleDeal && sent != nil && sent.Status == string(settlement.Cancelled) && !t.outlivesItsCancellation() {
+		sent.Name = cmp.Or(t.claim.otherName, sent.Name) // the cancellation is that of the whole run
+		if sent.PartlyPaid = t.status.otherTicket.ticketState() == NamePartlyPaid; sent.PartlyPaid {
+			err = AsUnknown(err) // "cancelled" would tell the caller that nothing was paid under the name
+		}
+	}
+	return sent, err
 }
 
 // resume reports the outcome of a ticket that is used, or sends the transaction that the outbox or a node has for it.

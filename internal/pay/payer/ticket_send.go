@@ -167,9 +167,12 @@ func (t *ticket) restore(before *outbox.Ticket) {
 // recordPaidInvoice is [ticket.recordRefusal] for a paid invoice. That ends every transaction with the field of tx, even
 // one that a node has accepted. An earlier one with another field may pay the invoice again.
 func (t *ticket) recordPaidInvoice(ctx context.Context, before *outbox.Ticket, tx *chain.Tx, paid client.PaidInvoice) error {
-	refusal := t.call.invoiceRefusal(ctx, tx, paid)
+	refusal := t.call.invoiceRefusal(ctx, tx, paid, t.claim.isLaterDeal())
 	if t.claim.role == roleNamelessDeal && t.claim.isLaterDeal() {
-		refusal.WaysOn += fmt.Sprintf(". A run that has begun with a release up to 0.11.0 cannot do that: cancel %s first", t.claim.name)
+		refusal.WaysOn += fmt.Sprintf(". It has begun with a release up to 0.11.0, so the name to cancel is %s", t.claim.name)
+	}
+	if t.claim.role == roleDeal && t.call.order.NamePart == nil {
+		refusal.Where = fmt.Sprintf("payment %d of %s", paid.Part+1, t.label)
 	}
 	for _, earlier := range []*chain.SignedTx{t.pending(), liveTransaction(before, t.sender)} {
 		if earlier == nil || bytes.Equal(earlier.Tx.Name, tx.Name) {

@@ -3,6 +3,7 @@ package payroll
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -15,66 +16,94 @@ import (
 func (p *Run) explain(ctx context.Context, d *Deal, found payer.Comparison) string {
 	name, other := p.job.Name, found.Other
 	state := "is final"
-	if found.State == payer.NamePending {
+	if !found.IsOtherFinal {
 		state = "may still become final"
 	}
+
+	reader := p.job.Terms.Audience
+	stop := reader.Choose("cancel the run ("+terminal.Command("posnet", "tx", "cancel", name)+")", "cancel the run")
 
 	isCancelled, hasPaid := settlement.CancelsTicket(other), p.Result().PaidRows > 0
 	isOfRun := found.HasBegun || settlement.IsDealOfRun(other) || !found.OfRun
 	switch {
-	case isCancelled && p.isNameless && !found.OfRun && (d.number > 1 || found.State == payer.NamePending):
+	case isCancelled && p.isNameless && !found.OfRun && (d.number > 1 || !found.IsOtherFinal):
 		return fmt.Sprintf("a cancellation of %s %s. A final cancellation ends this payroll: "+
 			"pay only the rows from line %d under a new name", d.Name, state, d.FirstLine)
+	case isCancelled && !p.isNameless && !p.isCancelled:
+		return fmt.Sprintf("a cancellation of only %s %s, and the other deals can still be paid. First %s, check this file "+
+			"again when that is final, and pay only the unpaid rows under a new name", d.Name, state, stop)
 	case isCancelled && hasPaid:
 		return fmt.Sprintf("the rest of %s was cancelled, and %d of %d rows are paid. Pay only %s, under a new name",
-			name, p.Result().PaidRows, p.Result().Rows, p.linesOf(func(d *Deal) bool { return d.Height == 0 }))
-	case isCancelled && found.HasBegun:
-		return fmt.Sprintf("the rest of %s was cancelled, after another version of the file had paid some rows.\n%s\n"+
-			"Use a new name only for rows that are not paid", name, p.describeChange(ctx))
-	case isCancelled:
+			name, p.Result().PaidRows, p.Result().Rows, p.linesOf(dealUnpaid))
+	case isCancelled && !found.HasBegun:
 		return fmt.Sprintf("the name %s was cancelled, and never pays; use a new one", name)
 	case !isOfRun:
+		p.isChanged = true
 		return fmt.Sprintf("the name %s was used for a single payment, transaction %s, which is %s%s; "+
 			"use a new name only for rows that are not paid",
 			name, found.OtherID, found.State, p.job.Engine.Differences(other, &d.order.Tx))
 	}
 
-	reader := p.job.Terms.Audience
+	stage, lines := p.describeChange(ctx)
+	switch stage {
+	case payer.RunCancelled:
+		return fmt.Sprintf("the rest of %s was cancelled, after another version of the file had paid some rows.\n%s\n"+
+			"Use a new name only for rows that are not paid", name, lines)
+	case payer.RunPaid:
+		return fmt.Sprintf("the file differs from the one with which %s has begun, and all of that one is paid.\n%s\n"+
+			"Use a new name only for rows that are not paid", name, lines)
+	default:
+	}
 	restore := reader.Choose("Restore the file, its flags and --memo", "Upload the file as it was")
-	stop := reader.Choose("cancel it ("+terminal.Command("posnet", "tx", "cancel", name)+")", "cancel the run")
 	return fmt.Sprintf("the file differs from the one with which %s has begun, whose transaction %s %s: %s.\n%s\n"+
-		"%s. Or, if that file has unpaid rows, %s, and when that is final, pay only the unpaid rows under a new name",
-		name, found.OtherID, state, reader.LookUp(found.OtherID), p.describeChange(ctx), restore, stop)
+		"%s. Or %s, check this file again when that is final, and pay only the unpaid rows under a new name",
+		name, found.OtherID, state, reader.LookUp(found.OtherID), lines, restore, stop)
 }
 
-// describeChange compares the rows with all that was sent under the run's name. It finds the unpaid ones in any order,
-// because an added or removed row moves the others into other deals.
-func (p *Run) describeChange(ctx context.Context) string {
-	deals, err := p.job.Engine.SentDeals(ctx, p.from, p.job.Name, !p.isNameless)
+// describeChange compares the rows with all that was sent under the run's name, and keeps the result for [Run.Standing].
+func (p *Run) describeChange(ctx context.Context) (payer.RunStage, string) {
+	p.isChanged = true
+	sent, err := p.job.Engine.SentDeals(ctx, p.from, p.job.Name, !p.isNameless)
 	if err != nil {
-		return fmt.Sprintf("It is not known which lines are unpaid: %v.", err)
+		return sent.Stage, fmt.Sprintf("It is not known which lines are unpaid: %v.", err)
 	}
 
-	var sentences []string
-	var sent []payment
-	for _, tx := range deals {
-		sent = append(sent, paymentsOf(tx)...)
-		if text := p.differenceFrom(ctx, tx); text != "" && len(sentences) == 0 {
-			sentences = append(sentences, text)
+	var rows []numbered
+	for _, deal := range p.deals {
+		for i, row := range paymentsOf(&deal.order.Tx) {
+			rows = append(rows, numbered{row, deal.rows[i].Line})
 		}
 	}
+	p.ofChangedFile = matchLines(rows, paymentsOf(sent.Final...), paymentsOf(sent.Pending...))
+	p.ofChangedFile.IsCancelled = sent.Stage == payer.RunCancelled
 
-	unpaid, changed := unmatchedLines(p.deals, sent)
-	if len(changed) > 0 {
-		sentences = append(sentences, fmt.Sprintf("The recipient was sent another amount, asset or memo: %s.", listLines(changed)))
+	sentences := p.ofChangedFile.sentences()
+	for _, tx := range slices.Concat(sent.Final, sent.Pending) {
+		if text := p.differenceFrom(ctx, tx); text != "" {
+			sentences = slices.Insert(sentences, 0, text)
+			break
+		}
 	}
-	if len(unpaid) > 0 {
-		sentences = append(sentences, fmt.Sprintf("Unpaid: %s.", listLines(unpaid)))
+	return sent.Stage, strings.Join(sentences, "\n")
+}
+
+func (s *Standing) sentences() (all []string) {
+	add := func(label string, lines []int) {
+		if len(lines) > 0 {
+			all = append(all, fmt.Sprintf("%s: %s.", label, listLines(lines)))
+		}
 	}
-	if len(changed)+len(unpaid) == 0 {
-		sentences = append(sentences, "No line is unpaid: each is in a deal that was sent.")
+	add("Paid", s.Paid)
+	add("Not paid yet, but in a deal that can still become final", s.Pending)
+	add("Unpaid", s.Unpaid)
+	add("Unpaid as written, but the invoice, or without a memo the payee, was paid another amount or asset", s.PaidOtherwise)
+	if len(s.Pending)+len(s.Unpaid) == 0 {
+		all = append(all, "No line is unpaid.")
 	}
-	return strings.Join(sentences, "\n")
+	if s.Unmatched > 0 {
+		all = append(all, fmt.Sprintf("The run has made %s that no line has.", plural(s.Unmatched, "payment")))
+	}
+	return all
 }
 
 // differenceFrom describes how a deal that was sent differs from that of the file with the same ticket, or is "".
@@ -114,39 +143,4 @@ func (p *Run) describe(ctx context.Context, row payment) string {
 		return fmt.Sprintf("%s to %s", amount, row.to)
 	}
 	return fmt.Sprintf("%s to %s, memo %q", amount, row.to, row.memo)
-}
-
-// unmatchedLines returns the lines that have no equal among the sent payments. A line is changed, and not unpaid, if its
-// recipient was sent something that no line accounts for.
-func unmatchedLines(deals []*Deal, sent []payment) (unpaid, changed []int) {
-	spare := map[payment]int{}
-	spareFor := map[chain.Address]int{}
-	for _, row := range sent {
-		spare[row]++
-		spareFor[row.to]++
-	}
-
-	var lines []int
-	recipients := map[int]chain.Address{}
-	for _, deal := range deals {
-		for i, row := range paymentsOf(&deal.order.Tx) {
-			if spare[row] > 0 {
-				spare[row]--
-				spareFor[row.to]--
-				continue
-			}
-			lines = append(lines, deal.rows[i].Line)
-			recipients[deal.rows[i].Line] = row.to
-		}
-	}
-
-	for _, line := range lines {
-		if to := recipients[line]; spareFor[to] > 0 {
-			spareFor[to]--
-			changed = append(changed, line)
-		} else {
-			unpaid = append(unpaid, line)
-		}
-	}
-	return unpaid, changed
 }

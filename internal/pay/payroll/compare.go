@@ -24,7 +24,7 @@ func (p *Run) Compare(ctx context.Context) error {
 		if err != nil {
 			return p.Classify(err)
 		}
-		if deal.learn(found); found.Other != nil && stopped == nil {
+		if p.learn(deal, found); found.Other != nil && stopped == nil {
 			stopped, obstacle = deal, found
 		}
 	}
@@ -39,11 +39,16 @@ func (p *Run) Compare(ctx context.Context) error {
 	return err
 }
 
-func (d *Deal) learn(found payer.Comparison) {
-	d.pending = found.State == payer.NamePending
-	if found.Paid != nil {
+func (p *Run) learn(d *Deal, found payer.Comparison) {
+	switch {
+	case found.Paid != nil:
 		d.record(found.Paid)
+	case found.State == payer.NamePending && found.Other == nil:
+		d.state = dealPending
+	default:
+		d.state = dealUnpaid
 	}
+	p.isCancelled = p.isCancelled || found.IsRunCancelled
 }
 
 // checkLength fails if a nameless run has more deals on the chain than the file. The content of any other covers its length.

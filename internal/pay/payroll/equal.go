@@ -13,11 +13,13 @@ type payment struct {
 	memo   string
 }
 
-// paymentsOf returns the payments of a transaction, each with the memo that its recipient sees.
-func paymentsOf(tx *chain.Tx) []payment {
+// paymentsOf returns the payments of transactions, each with the memo that its recipient sees.
+func paymentsOf(txs ...*chain.Tx) []payment {
 	var payments []payment
-	for _, part := range tx.Payments() {
-		payments = append(payments, payment{to: part.To, asset: part.Asset, amount: part.Amount, memo: string(part.Memo)})
+	for _, tx := range txs {
+		for _, part := range tx.Payments() {
+			payments = append(payments, payment{to: part.To, asset: part.Asset, amount: part.Amount, memo: string(part.Memo)})
+		}
 	}
 	return payments
 }

@@ -57,7 +57,7 @@ func (p *Run) checkFunds(ctx context.Context) error {
 	p.unsent = Unsent{From: account}
 	needs := map[chain.AssetID]uint64{}
 	for _, deal := range p.deals {
-		if deal.Height > 0 || deal.pending {
+		if deal.state == dealFinal || deal.state == dealPending {
 			continue
 		}
 		for _, part := range deal.parts {
@@ -136,7 +136,7 @@ func (p *Run) checkHoldings(ctx context.Context, asset amounts.Asset) error {
 	lines := map[chain.Address]int{}
 	for _, deal := range p.deals {
 		for i, part := range deal.parts {
-			if deal.Height == 0 && !deal.pending && part.Asset == asset.ID && lines[part.To] == 0 {
+			if deal.Height == 0 && deal.state != dealPending && part.Asset == asset.ID && lines[part.To] == 0 {
 				lines[part.To] = deal.rows[i].Line
 				payees = append(payees, part.To)
 			}

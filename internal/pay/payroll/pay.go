@@ -53,7 +53,10 @@ func (p *Run) payAlone(ctx context.Context, deal *Deal, paid func(*Deal)) error 
 		result = p.job.Engine.Pay(ctx, order)
 		return result.Err
 	})
-	deal.pending = result.Outcome == payer.Unknown
+	deal.state = dealUnpaid
+	if result.Outcome == payer.Unknown {
+		deal.state = dealPending
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", deal, err)
 	}
@@ -81,7 +84,8 @@ func (p *Run) payTogether(ctx context.Context, deals []*Deal, paid func(*Deal)) 
 	}
 
 	for _, deal := range deals {
-		deal.pending = true // until refresh knows better
+		deal.state = dealPending // until refresh knows better
+		deal.batched = batch.IDOf(deal.Name)
 	}
 	return batch.Send(ctx, p.job.Timeout)
 }
@@ -99,7 +103,7 @@ func (p *Run) refresh(ctx context.Context) {
 			if err != nil {
 				return err
 			}
-			deal.learn(found)
+			p.learn(deal, found)
 		}
 		return nil
 	})

@@ -3,6 +3,7 @@ package payroll
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -52,6 +53,12 @@ type Run struct {
 
 	isNameless bool // it has begun without the field name, and ends without it
 	isCompared bool // the deals have their states on the chain
+
+	isCancelled bool // a final cancellation has ended it
+	// isChanged means that the name has other payments than the file, so the states of the deals say nothing about the
+	// rows. ofChangedFile does, unless it is nil.
+	isChanged     bool
+	ofChangedFile *Standing
 }
 
 // Unsent is what a run has yet to sign.
@@ -73,9 +80,20 @@ type Deal struct {
 	rows       []Row
 	parts      []chain.Part
 	order      payer.Order
-	number, of int  // its place among the deals, from 1
-	pending    bool // it was sent, and may become final
+	number, of int // its place among the deals, from 1
+	state      dealState
+	batched    chain.Hash // the transaction that this run has put into a batch, or zero
 }
+
+// dealState is what a run knows of a deal.
+type dealState int
+
+const (
+	dealUnread  dealState = iota // the chain was not asked, so it may be final
+	dealUnpaid                   // no transaction is known that can pay it
+	dealPending                  // it was sent, and may become final
+	dealFinal                    // it has its ID and its height
+)
 
 // Total is the sum of the rows in one asset.
 type Total struct {
@@ -154,7 +172,8 @@ func (d *Deal) Order() payer.Order { return d.order }
 func (d *Deal) record(final *payer.Sent) {
 	d.ID = final.ID
 	d.Height = final.Height
-	d.Earlier = final.Earlier
+	d.Earlier = final.Earlier && final.ID != d.batched // the answer to the batch may have been lost
+	d.state = dealFinal
 }
 
 // withTimeout runs one step within the job's time limit.
@@ -168,30 +187,36 @@ func (p *Run) withTimeout(ctx context.Context, step func(context.Context) error)
 // Classify makes the outcome of an error unknown if rows may be paid. Any other would tell a script that nothing was.
 func (p *Run) Classify(err error) error {
 	result := p.Result()
-	pending := p.linesOf(func(d *Deal) bool { return d.pending && d.Height == 0 })
+	pending := p.linesOf(dealPending)
 	if err == nil || result.PaidRows == 0 && pending == "" {
 		return err
 	}
 
 	progress := fmt.Sprintf("%d of %d rows are paid", result.PaidRows, result.Rows)
+	if p.hasUnreadDeals() {
+		progress = "at least " + progress
+	}
 	if pending != "" {
 		progress += ", and " + pending + " may still become final"
 	}
-	if unpaid := p.linesOf(func(d *Deal) bool { return !d.pending && d.Height == 0 }); unpaid != "" && !p.isNameless {
+	if unpaid := p.linesOf(dealUnpaid); unpaid != "" && !p.isNameless && !p.hasUnreadDeals() {
 		progress += " (unpaid: " + unpaid + ")"
 	}
-	return payer.AsPartlyPaid(err, progress+": leave those unchanged, and continue with the same name")
+	if _, hasWaysOn := errors.AsType[*payer.InvoicePaidError](err); !hasWaysOn && !p.isCancelled {
+		progress += ": leave those unchanged, and continue with the same name"
+	}
+	return payer.AsPartlyPaid(err, progress)
 }
 
-// linesOf lists the lines of some deals as ranges. It is "" if there are none.
-func (p *Run) linesOf(isWanted func(*Deal) bool) string {
+// linesOf lists the lines of the deals in a state as ranges. It is "" if there are none.
+func (p *Run) linesOf(state dealState) string {
 	var ranges []string
 	for i := 0; i < len(p.deals); i++ {
-		if !isWanted(p.deals[i]) {
+		if p.deals[i].state != state {
 			continue
 		}
 		first := p.deals[i].FirstLine
-		for i+1 < len(p.deals) && isWanted(p.deals[i+1]) {
+		for i+1 < len(p.deals) && p.deals[i+1].state == state {
 			i++
 		}
 		ranges = append(ranges, fmt.Sprintf("%d to %d", first, p.deals[i].LastLine))

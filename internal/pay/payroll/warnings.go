@@ -139,7 +139,7 @@ func (p *Run) OfUnpaid(warnings []Warning) (open []Warning) {
 // corrected any more.
 func (p *Run) PendingDeal(lines []int) string {
 	for _, line := range lines {
-		if deal := p.dealOf(line); deal != nil && deal.pending && deal.Height == 0 {
+		if deal := p.dealOf(line); deal != nil && deal.state == dealPending {
 			return deal.Name
 		}
 	}

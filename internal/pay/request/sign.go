@@ -104,6 +104,16 @@ func (o *Opened) Prepare(ctx context.Context, path, name string, terms payer.Ter
 	return s, nil
 }
 
+// LaterFile is the first [payer.Proposal.LaterFile] of the unsent deals, or "".
+func (s *Signing) LaterFile() string {
+	for _, p := range s.proposals {
+		if later := p.LaterFile(); later != "" {
+			return later
+		}
+	}
+	return ""
+}
+
 // WouldSign reports whether [Signing.Approve] would add an approval. It fails if the signer cannot help.
 func (s *Signing) WouldSign() (signs bool, _ error) {
 	for _, p := range s.proposals {

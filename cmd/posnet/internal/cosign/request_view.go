@@ -32,6 +32,8 @@ type RequestView struct {
 	Lost *payer.LossReport `json:"lost,omitempty"`
 	// SupersededBy is the link of the request that has taken its place. What is paid of the name may be that one's.
 	SupersededBy string `json:"supersededBy,omitempty"`
+	// LaterFile is [request.Signing.LaterFile]. Only 'posnet tx show' sets it.
+	LaterFile string `json:"laterFile,omitempty"`
 
 	copyPaths           []string
 	paidDeals, allDeals int // of the run that a cancellation stops
@@ -239,6 +241,8 @@ func (v *RequestView) nextStep(approvals []approvalView) string {
 		return proposeAgain
 	case v.Link != "" && v.IsSendable() && len(v.copyPaths) == 0 && v.Lost == nil:
 		return "the desk sends it"
+	case v.LaterFile != "" && request.IsOpen(v.Status):
+		return askAuthor(v.LaterFile)
 	}
 
 	status := v.Status

@@ -33,6 +33,8 @@ type View struct {
 	invoices.Findings
 	// Lost is what the outbox knows of a loss under the file's name. Only 'posnet tx show' sets it.
 	Lost *payer.LossReport `json:"lost,omitempty"`
+	// LaterFile is [payer.Proposal.LaterFile]. Only 'posnet tx show' sets it.
+	LaterFile string `json:"laterFile,omitempty"`
 
 	proposal *payer.Proposal
 	unstored []Copy // merged into the proposal, but not into the file at Path
@@ -78,7 +80,7 @@ func (v *View) FindPaidInvoices(ctx context.Context, engine *payer.Engine) (err 
 	if v.Cancellation || !request.IsOpen(v.Status) {
 		return nil
 	}
-	deal := invoices.Deal{Tx: &v.proposal.File.Tx}
+	deal := invoices.Deal{Tx: &v.proposal.File.Tx, IsLater: v.Payroll != nil && v.Payroll.Deal > 1}
 	for i := range deal.Tx.Payments() {
 		deal.Rows = append(deal.Rows, i+1)
 	}
@@ -191,6 +193,9 @@ func (v *View) nextStep() string {
 	if v.IsInvoiceRefused() {
 		return proposeAgain
 	}
+	if v.LaterFile != "" {
+		return askAuthor(v.LaterFile)
+	}
 
 	paths := []string{terminal.Path(v.Path)}
 	for _, other := range v.unstored {
@@ -205,6 +210,12 @@ const paidFirst = "some deals were paid first: 'posnet tx show' on the run, or i
 // proposeAgain is the next step for a payment whose invoice is paid.
 const proposeAgain = "the chain refuses a paid invoice: for a further payment, propose it anew with its period or instalment " +
 	"in the memo, or with --again"
+
+// askAuthor is the next step for a file that this machine refuses to approve, because it has signed a later one.
+func askAuthor(later string) string {
+	return fmt.Sprintf("this file is superseded by %s, which differs. Ask the author which is right: approve that file, "+
+		"or this one with --insist", later)
+}
 
 // approveCommand is the command that brings a file or a link closer to being final, or "".
 func approveCommand(status string, missing []chain.Missing, approvals []approvalView, paths []string) string {

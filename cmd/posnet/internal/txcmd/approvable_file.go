@@ -54,6 +54,9 @@ func (f *approvableFile) open(ctx context.Context, s *session, use opening) (err
 
 func (f *approvableFile) show(ctx context.Context) error {
 	f.view.Lost = f.session.lossOfName(ctx, f.file.Tx.From, f.proposal.Name())
+	if f.pendingConsent() != nil {
+		f.view.LaterFile = f.proposal.LaterFile()
+	}
 	return f.render(cosign.Show)
 }
 

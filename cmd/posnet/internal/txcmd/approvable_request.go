@@ -54,6 +54,7 @@ func (a *approvableRequest) open(_ context.Context, s *session, use opening) (er
 func (a *approvableRequest) show(context.Context) error {
 	s := a.request.session
 	view := a.request.view()
+	view.LaterFile = a.signing.LaterFile()
 	if view.Lost == nil {
 		ctx, cancel := s.stepContext()
 		defer cancel()

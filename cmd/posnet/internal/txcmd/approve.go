@@ -38,10 +38,12 @@ If this machine has since signed another file for the same name, the file is ref
 If a payment's file has lost its name, the sender's approvers must give it with --once.
 
 Exit codes:
-  0  final (without --wait also: approved, and others or the desk must continue; with --wait=false also: pending)
+  0  final; or approved, and others or the desk must continue; or pending, with --wait=false
   1  refused or cancelled
-  3  the outcome is unknown, a run is partly paid or, with --wait, approvals are missing
-  4  expired`,
+  3  the outcome is unknown, or a run is partly paid
+  4  expired
+
+If you give --wait explicitly, only final is 0, and missing approvals are 3.`,
 		Example: `  posnet tx approve trade.json --key-file mill.pem --once trade-1 --wait
   posnet tx approve invoice-17.json --key-file carol.pem --wait
   posnet tx approve invoice-17.json from-bob.json from-carol.json --wait

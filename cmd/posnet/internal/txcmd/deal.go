@@ -41,7 +41,8 @@ into the memo of a payment that recurs, or name it with --again PAYEE,MEMO, whic
 
 The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
 and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.
-A warning about an unpaid row stops the command, such as one about a status, an equal row, or an invoice that is already paid.
+A warning about an unpaid row, such as one about a status or an equal row, stops the command unless you give --accept-warnings.
+That flag does not accept an invoice that the chain refuses: delete the row if it is the same bill.
 
 POSNET_ASSET is the asset of a --part that is only FROM,TO,AMOUNT, and of a file without a column for it.`,
 		Example: `  posnet tx deal --part acme.pem,mill.pem,100,EURB.812.3 --part mill.pem,acme.pem,5,BOLT.815.0 \

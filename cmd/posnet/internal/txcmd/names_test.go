@@ -162,7 +162,10 @@ func TestASupersededFileIsPaidOnlyIfTheUserInsists(t *testing.T) {
 			if puts := o.puts.Load(); puts != 0 {
 				t.Fatalf("%d transactions were sent", puts)
 			}
-			o.tx(0, "show @first.json", "incomplete")
+			o.tx(0, "show @first.json", "incomplete", "posnet tx approve")
+			o.saysNot(o.tx(0, "show @first.json --outbox @box", "this file is superseded by", "--insist"), "posnet tx approve")
+			o.tx(0, "show @first.json --outbox @box -o json", `"laterFile"`)
+			o.tx(0, "show @second.json --outbox @box", "posnet tx approve")
 			o.tx(0, approve+" --insist", "final")
 		})
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // show writes the outcome of a payment, and returns the error with which the command ends.
@@ -95,7 +96,9 @@ func showEffect(w io.Writer, o shown) {
 	if o.Tx.Kind == chain.TxTransfer && len(o.Tx.Memo) > 0 {
 		cli.Row(w, "memo", strconv.Quote(string(o.Tx.Memo)))
 	}
-	if o.Effect != nil {
+	if rows := len(o.Tx.Payments()); rows > 1 && settlement.IsDealOfRun(o.Tx) {
+		cli.Row(w, "rows", rows) // the run's file has them
+	} else if o.Effect != nil {
 		cosign.ShowFields(w, o.PayloadFields(o.Parties))
 	}
 

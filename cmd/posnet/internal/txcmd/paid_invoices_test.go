@@ -44,7 +44,8 @@ func TestAPaidInvoiceStopsARunInEveryModeUntilItIsNamed(t *testing.T) {
 	for _, mode := range []string{
 		"", " --dry-run", " --out @deal", " --out @run --whole", " --desk " + desk.url, " --accept-warnings already-paid",
 	} {
-		o.refusesInvoice(1, payBills+mode, "line 3: ", "already paid on", "by transaction", "with 3.00", "period or instalment", again)
+		o.refusesInvoice(1, payBills+mode, "line 3: ", "already paid on", "by transaction", "with 3.00",
+			". If it is the same bill, delete the row. If this is another invoice", again)
 	}
 	if o.puts.Load() != puts || desk.posts > 0 {
 		t.Error("a transaction or a request was sent")
@@ -78,6 +79,10 @@ func TestARunThatHasBegunStopsOnlyForTheInvoicesOfOthers(t *testing.T) {
 
 	o.tx(0, "transfer @worker 3 --asset EURB.3.0 --once R-200 --key-file @bank")
 	o.refusesInvoice(3, payBills, "nothing was signed: line 103: ", "The run has begun", "100 of 102 rows are paid")
+	refusal := o.tx(3, payBills+" --dry-run -o json", "cancel the run", `"code": "invoice_paid"`, `"unpaidLines"`)
+	for _, impossible := range []string{"delete the row", "If this is another invoice", "continue with the same name"} {
+		o.saysNot(refusal, impossible)
+	}
 	o.tx(0, payBills+" --again @worker,R-200", "102 of 102 rows")
 }
 
@@ -109,7 +114,7 @@ func TestAFileWhoseInvoiceIsPaidMeanwhileSaysSoAndIsNotSigned(t *testing.T) {
 	for file, row := range map[string]string{"@run": "row 102: ", "@one": ""} {
 		o.tx(0, "show "+file, row+`the invoice "R-102"`, "with 3.00", "propose it anew")
 		o.tx(0, "show -o json "+file, `"paidInvoices"`, `"earlier"`)
-		o.refusesInvoice(1, "approve --key-file @bob "+file, "nothing was signed", "period or instalment", "--again")
+		o.refusesInvoice(1, "approve --key-file @bob "+file, "nothing was signed", "period or instalment", "propose it anew with --again")
 		o.tx(0, "show "+file, "incomplete")
 	}
 	if o.puts.Load() != puts {

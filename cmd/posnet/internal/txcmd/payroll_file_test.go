@@ -42,7 +42,7 @@ func TestAChangedPayrollNamesTheRowAndTheUnpaidLines(t *testing.T) {
 	o.tx(1, payWages, "first difference is in line 3", "the deal has 1.00 EURB.3.0 to "+worker, "the file has 7.00", "Unpaid: line 3.")
 
 	o.wages(0, worker+";2;EURB.3.0\n"+paid+worker+";3;EURB.3.0")
-	o.tx(1, payWages, "another amount, asset or memo: line 2.", "Unpaid: line 103.")
+	o.tx(1, payWages, "Unpaid: lines 2, 103.", "was paid another amount or asset: lines 2, 103.")
 
 	o.wages(1, "")
 	o.tx(1, payWages, "The file ends with line 2", "No line is unpaid")

@@ -29,7 +29,7 @@ func TestAnInterruptedPayrollContinuesWithoutAnOutbox(t *testing.T) {
 		}
 
 		o.wages(150, "")
-		o.tx(1, payWages, "differs from the one with which may has begun", "No line is unpaid")
+		o.tx(1, payWages, "differs from the one with which may has begun", "Paid: lines 2 to ")
 
 		o.wages(201, "")
 		o.tx(0, payWages, "201 of 201 rows", "201.00 EURB.3.0")
@@ -48,7 +48,7 @@ func TestAChangedPayrollStopsBeforeItSigns(t *testing.T) {
 	o.tx(1, payWages+" --memo other", differs)
 	for rows, says := range map[int]string{1: "No line is unpaid", 100: "No line is unpaid", 103: "Unpaid: lines 103, 104"} {
 		o.wages(rows, "")
-		o.tx(1, payWages, differs, says, "posnet tx cancel may")
+		o.saysNot(o.tx(1, payWages, differs, says, "all of that one is paid"), "cancel")
 	}
 	o.tx(1, "deal --part @bank,@worker,1,EURB.3.0 --once may --key-file @bank", "used for a payroll")
 

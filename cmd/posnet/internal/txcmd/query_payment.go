@@ -28,7 +28,7 @@ It signs nothing, so it needs no private key.
 The status is unused, waiting for approval, pending, partly paid, paid, cancelled, lost or unknown. The chain knows the paid names, also
 when their blocks are pruned, and whether the rest of a partly paid payroll is cancelled. Only the paying machine knows files that wait for
 approval, what a recovery has lost, and names that an older release has paid without a ticket. A payroll that a release up to 0.11.0 has
-begun is unknown, and the answer says how far it has come.
+begun is unknown, and the answer says how far it has come. NAME#2 shows the second deal of a payroll, unless a payment has that name.
 
 The exit code is 0 whatever the status is.`,
 		Example: `  posnet query payment pos1… invoice-17
@@ -71,6 +71,15 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 	}
 
 	view := nameView{Report: status.Report()}
+	if view.Status == payer.NameUnused {
+		deal, err := s.engine.LookupDeal(ctx, account, name)
+		if err != nil {
+			return err
+		}
+		if deal != nil {
+			view.Report = *deal
+		}
+	}
 	view.Time = s.engine.BlockTime(ctx, view.Height)
 	if view.Tx != nil && view.Payroll == nil {
 		view.Transaction, err = review.Of(ctx, s.client, s.assets, s.book, view.Tx)
@@ -92,6 +101,9 @@ func showName(w io.Writer, v nameView) {
 	cli.Row(w, "status", v.Status)
 	if v.Reason != "" {
 		cli.Row(w, "reason", v.Reason)
+	}
+	if v.DealOf != "" {
+		cli.Row(w, "note", fmt.Sprintf("this is one deal of the payroll %q: ask for that name to see all of it", v.DealOf))
 	}
 	if v.Stopped {
 		cli.Row(w, "note", "the other deals are cancelled: the payroll's command with --dry-run lists the unpaid rows")

@@ -1,0 +1,59 @@
+package payer
+
+import (
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/pkg/program/terminal"
+)
+
+// Remedies has what decides which ways on work for a payment whose invoice is paid.
+type Remedies struct {
+	Reader audience.Audience
+	// HasBegun means that the payment's run has paid a deal, so that its rows cannot change.
+	HasBegun bool
+	// IsProposed means that the payment is in a file or a request, which its approvers cannot change.
+	IsProposed bool
+
+	byInvoice bool // the command names even a single payment by its payee and memo
+}
+
+// WaysOn is the advice for some payments, as sentences. They belong to tx, or to other deals of its run.
+func (r Remedies) WaysOn(tx *chain.Tx, payments ...chain.Part) string {
+	const cannotChange = "The run has begun, so its rows cannot change. To leave a row out, or to put its period or instalment " +
+		"in the memo, cancel the run, and pay its unpaid rows under a new name"
+	const otherInvoice = "If this is another invoice, put its period or instalment in the memo"
+
+	again := ". To pay the same one again, " + r.payAgain(tx, payments)
+	switch {
+	case r.HasBegun && len(tx.Name) == 0: // a nameless deal cannot have again
+		return cannotChange
+	case r.HasBegun:
+		return cannotChange + ". Or, to pay the invoice a second time, " + r.payAgain(tx, payments)
+	case settlement.IsDealOfRun(tx) && r.IsProposed:
+		return "If it is the same bill, delete the row, and propose the run anew. " + otherInvoice + again
+	case settlement.IsDealOfRun(tx):
+		return "If it is the same bill, delete the row. " + otherInvoice + again
+	}
+	return otherInvoice + again
+}
+
+func (r Remedies) payAgain(tx *chain.Tx, payments []chain.Part) string {
+	flags, inForm := "--again", "enter it with “Pay again”"
+	if r.byInvoice || settlement.IsDealOfRun(tx) || len(tx.Payments()) > 1 {
+		var args []string
+		for _, payment := range payments {
+			args = append(args, "--again", fmt.Sprintf("%s,%s", payment.To, payment.Memo))
+		}
+		flags, inForm = terminal.Command(args...), "list its payee and memo under “Pay again”"
+	}
+	if len(tx.Name) == 0 {
+		flags = "--once NAME " + flags
+	}
+	if r.IsProposed {
+		return r.Reader.Choose("propose it anew with "+flags, inForm)
+	}
+	return r.Reader.Choose("make the payment with "+flags, inForm)
+}
