@@ -54,6 +54,8 @@ func statusTextOf(item deskapi.Item) statusText {
 	case item.Refusal != "":
 		advice := "It is approved, and may still be carried out: the desk tries until it expires. Do not enter it under a new name."
 		return statusText{Word: "Held up", Advice: advice, Alarming: true}
+	case item.Status == request.Cancelled && item.Rows > chain.MaxParts: // 0.11.0 may have cancelled only one of its deals
+		return statusText{Word: "Cancelled", Advice: "Its page offers the unpaid rows under a new name, once none of them can be paid."}
 	case item.Status == request.Final && item.Rows == 0:
 		return statusText{Word: "Done", Done: true}
 	case item.Cancellation && item.Status == request.Replaced:

@@ -51,6 +51,9 @@ func (o *Opened) whyNotFinal(reader audience.Audience) error {
 		return fmt.Errorf("payment %s is paid, and cannot be cancelled", name)
 	case o.Status == Expired:
 		return payer.AsFailed(fmt.Errorf("the request %s has expired: propose it again under the same name", name))
+	case o.Status == Cancelled && o.request.hasField() && o.Count(Incomplete, Complete, Pending) > 0:
+		return payer.AsUnknown(fmt.Errorf("a release up to 0.11.0 has cancelled only one deal of %s, and others can still be paid: "+
+			"cancel the whole name before you pay any row in another way", name))
 	case o.Status == Cancelled:
 		return fmt.Errorf("payment %s was cancelled; to make what is unpaid after all, give that another name", name)
 	case o.Deals[at].Height == 0:

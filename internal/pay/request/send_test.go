@@ -240,6 +240,23 @@ func TestOneTransactionCancelsTheRestOfARunWithGaps(t *testing.T) {
 	c.hasPaid(200)
 }
 
+func TestTheCancellationOfOneDealDoesNotFreeTheOtherRows(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	r := c.approved(c.run("may", c.rows(1, 301)), c.Alice, c.Bob)
+	c.sendUntil(r, 1)
+	second := r.Files()[1].Tx
+	file, err := approval.New(r.Genesis(), settlement.TicketCancellation(second.From, second.Nonce, second.ValidUntil, second.Fee))
+	c.must(err)
+	ofRelease, err := request.New("may#2", file) // as 0.11.0 writes it
+	c.must(err)
+	c.solo.Commit(c.approved(ofRelease, c.Alice, c.Bob).Files()[0].Signed())
+
+	if o := c.open(r); o.IsStopped() || !strings.Contains(o.Err().Error(), "cancel the whole name") {
+		t.Errorf("the request is %s with the deals %+v: %v", o.Status, o.Deals, o.Err())
+	}
+}
+
 func TestAPaidInvoiceStopsOnlyItsDeal(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
