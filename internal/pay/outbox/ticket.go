@@ -26,8 +26,8 @@ type Ticket struct {
 	// InRun means that Name is that of a deal of a run with the field name, such as may#1. A single payment may have the
 	// same name and ticket, and has a record of its own.
 	InRun bool `json:"inRun,omitempty"`
-	// From and Nonce are those of the transaction. From is not Account if the record is KeyOnly, or if a release up to
-	// 0.11.0 has stored the approval of another account's transaction under a name of the approver.
+	// From and Nonce are those of the transaction. From is not Account if the record is KeyOnly, or if it keeps the
+	// approval of another account's transaction under a name of the approver.
 	From  chain.Address `json:"from"`
 	Nonce uint64        `json:"nonce"`
 

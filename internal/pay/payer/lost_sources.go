@@ -194,11 +194,16 @@ func lostOfRecord(record *outbox.Ticket) *Lost {
 	if len(payment.Name) == 0 {
 		return l
 	}
-	if run, _, _ := settlement.PayrollOf(record.Name); record.InRun { // it was the run that was cancelled
-		l.Name, l.record = run, new(singleClaim(record.Genesis, run).record(record.Account))
-		l.record.Genesis, l.record.Height, l.record.Losses = record.Genesis, record.Height, record.Losses
+	if !record.InRun { // its name may be a partner's, so only the field shows the sender's
+		field := settlement.FieldOf(payment)
+		l.Tx.Name = (&chain.Name{Tag: field.Tag, Also: field.Also}).Encode()
+		return l
 	}
-	settlement.NameOf(record.Genesis, l.Name).SetCancellation(l.Tx)
+
+	run, _, _ := settlement.PayrollOf(record.Name) // it was the run that was cancelled
+	l.Name, l.record = run, new(singleClaim(record.Genesis, run).record(record.Account))
+	l.record.Genesis, l.record.Height, l.record.Losses = record.Genesis, record.Height, record.Losses
+	settlement.NameOf(record.Genesis, run).SetCancellation(l.Tx)
 	return l
 }
 

@@ -70,8 +70,8 @@ func (j *journal) nameOfWaiting(file *approval.File) string {
 	return ""
 }
 
-// recordOfFile returns the record under which the outbox keeps an approval file. It has a name only if the signer's account
-// sends the file. confirmed is from [nameOfFile].
+// recordOfFile returns the record under which the outbox keeps an approval file. That has the file's name if the signer's
+// account sends it, and otherwise the name that the user has given to the delivery, if any. confirmed is from [nameOfFile].
 //
 // It refuses a name that the user has given, unless the chain pays it once: see [call.checkOrderOfPartner] for another
 // account's transaction. A change of keys needs no name, because it has a serial number.
@@ -91,50 +91,10 @@ func (c *call) recordOfFile(file *approval.File, label string, confirmed bool) (
 		return record, AsRefused(fmt.Errorf("nothing was signed: %s is not payment %s%s. Approving it would leave the name %s "+
 			"free to be paid again", label, given, orNamed(file.Name), given))
 	default:
+		record.Name, record.Account, record.InRun = given, by.Account, false
 		return record, c.checkOrderOfPartner(&file.Tx, label)
 	}
 	return record, nil
-}
-
-// checkOrderOfPartner fails unless the chain lets the signer's account deliver only once under the order's name, although
-// another account sends tx. That takes a transaction with the field, in which the name is the invoice of each of the
-// account's payments.
-func (c *call) checkOrderOfPartner(tx *chain.Tx, label string) error {
-	name, account, field := c.order.Name, c.order.Signer.Account, settlement.FieldOf(tx)
-	refuse := func(reason, remedy string) error {
-		return AsRefused(fmt.Errorf("nothing was signed: the chain would not keep you from delivering %s twice, because %s. %s, "+
-			"or check that yourself and leave --once out", name, reason, remedy))
-	}
-	askForMemo := fmt.Sprintf("Ask the sender for a file in which your payments have the memo %q", name)
-	if len(tx.Name) == 0 {
-		return refuse(label+" was written by a release up to 0.11.0", askForMemo+", written with a later release")
-	}
-
-	pays := false
-	for i, part := range tx.Payments() {
-		if part.From != account {
-			continue
-		}
-		pays = true
-		switch invoice, _ := part.Invoice(&field); {
-		case invoice != chain.InvoiceOf(part.From, part.To, part.Asset, chain.Reference([]byte(name))):
-			return refuse(fmt.Sprintf("payment %d of %s has the memo %q", i+1, label, part.Memo), askForMemo+", give that memo as --once")
-		case field.PaysAgain(i):
-			return refuse(fmt.Sprintf("payment %d of %s pays its invoice again", i+1, label), "Ask the sender for a file without --again")
-		}
-	}
-	if !pays {
-		return refuse(fmt.Sprintf("%s pays nothing in %s", account, label), "Name the paying account with --for")
-	}
-
-	// A release up to 0.11.0 kept the name only in the outbox, and the chain may not know that delivery.
-	if s := c.journal.nameStatus(account, name); s.record != nil && s.record.From != account && !s.record.KeyOnly {
-		if s.record.From != tx.From || s.record.Nonce != tx.Nonce {
-			return AsRefused(fmt.Errorf("the name %s was given to another transaction, from %s; "+
-				"both could become final, so use a new name only for a new payment", name, s.record.From))
-		}
-	}
-	return nil
 }
 
 func orNamed(verified string) string {

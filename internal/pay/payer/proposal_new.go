@@ -159,6 +159,9 @@ func (e *Engine) Open(ctx context.Context, file *approval.File, path, name strin
 	if err != nil {
 		return nil, err
 	}
+	if err := t.refuseNameOfPartner(ctx); err != nil {
+		return nil, err
+	}
 	if t.used() == nil && e.config.Outbox.ReadOnly && file.LacksName() {
 		c.warn("%v", NamelessError(path))
 	}

@@ -99,6 +99,9 @@ func (p *Proposal) Approve(ctx context.Context) error {
 	if err := p.recheckOtherTicket(ctx); err != nil {
 		return err
 	}
+	if err := p.ticket.refuseNameOfPartner(ctx); err != nil { // a person may have read the proposal for a long time
+		return err
+	}
 	for _, void := range p.File.DropVoid(p.Agreement) {
 		p.ticket.call.warn("the approval by %s is dropped: that key may no longer sign for %s", void.Key, void.Account)
 	}

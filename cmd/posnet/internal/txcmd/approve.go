@@ -33,7 +33,8 @@ only the other can cancel the deal, and it can wait to send it. So a deal that i
 unless --valid-until covers its expiry.
 
 In another account's deal, --once ORDER refuses the file unless the chain lets you deliver that order only once: each of your
-payments must have ORDER as its memo, and must not be marked to be paid again. In your own, the file must be the payment of that name.
+payments must have ORDER as its memo, and must not be marked to be paid again, and the file must not be a deal of a run. Your account
+must not have used the name, and this machine then keeps it for that file. In your own, the file must be the payment of that name.
 If this machine has since signed another file for the same name, the file is refused unless you give --insist.
 If a payment's file has lost its name, the sender's approvers must give it with --once.
 

@@ -110,7 +110,7 @@ func TestTheOtherSideOfAnExchangeGivesOnceAndNotForLong(t *testing.T) {
 	const asMill = " --key-file @mill --once trade --wait"
 	o.tx(1, "approve @a"+asMill, "--valid-until")
 	o.tx(0, "approve @a --valid-until 4h"+asMill, "final")
-	o.tx(1, "approve @b"+asMill, "already paid")
+	o.tx(1, "approve @b --outbox @laptop"+asMill, "already paid")
 
 	o.tx(1, "cancel @b --key-file @mill", "only the sender")
 	o.tx(0, "cancel @b --key-file @bank --wait", "cancelled")
@@ -132,6 +132,40 @@ func TestAPartnersNameIsRefusedUnlessTheChainEnforcesIt(t *testing.T) {
 
 	o.tx(0, exchange+" --once trade --out @named") // without a memo, the sender's name is the invoice
 	o.tx(0, "approve @named --key-file @mill --once Trade", "final")
+}
+
+func TestAPartnersNameIsKeptForItsDelivery(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const asMill = " --key-file @mill --once trade --outbox @box --wait"
+	o.tx(0, exchange+" --memo trade --once a --out @a")
+	o.tx(0, "deal --part @bank,@mill,1,POS --part @mill,@worker,1,POS --key-file @bank --memo trade --once b --out @b")
+
+	o.tx(0, "approve @a"+asMill, "final")
+	o.tx(0, "approve @a"+asMill, "final")
+	o.tx(1, "approve @b"+asMill, "given to another transaction")
+	o.tx(1, "transfer @bank 1 --asset POS --memo note"+asMill, "given to another transaction")
+	o.nameIs("mill", "trade", "box", `"status": "paid"`)
+	o.tx(0, "resume trade --outbox @box", "final")
+
+	o = o.afterLoss()
+	o.tx(0, "lost @mill --repeat --wait --outbox @box", "trade", "paid")
+}
+
+func TestAPartnersNameMustBeUnusedByItsOwnAccount(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const asMill = " --key-file @mill --outbox @laptop"
+	for name, line := range map[string]string{
+		"paid":      "transfer @bank 1 --asset POS --memo note --once paid --wait",
+		"cancelled": "cancel cancelled --ticket --wait",
+	} {
+		o.tx(0, line+asMill)
+		o.tx(0, exchange+" --memo "+name+" --once for-"+name+" --out @"+name+".json")
+		approve := "approve @" + name + ".json --once " + name
+		o.tx(1, approve+" --key-file @mill --outbox @box", "nothing was signed", `its status is "`+name+`"`)
+		o.tx(1, approve+asMill, "given to another transaction")
+	}
 }
 
 func TestTheApprovalOfAReplacedKeyIsDropped(t *testing.T) {
