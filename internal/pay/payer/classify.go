@@ -5,7 +5,10 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Classify turns an error, which must not be nil, into a result that tells the caller whether the payment may have
@@ -36,6 +39,26 @@ func (o Outbox) classify(err error, genesis chain.Hash, subject Subject) error {
 // MayHaveHappened reports, without asking a node, whether an earlier call may have paid the subject.
 func (e *Engine) MayHaveHappened(subject Subject) bool {
 	return e.config.Outbox.mayHaveHappened(e.genesis, subject)
+}
+
+// MayHaveSent reports whether the outbox has the transaction of one of some files, or its cancellation, as one that a node
+// may have accepted and that has not expired. sender is their account, or nil if it was not read.
+func (e *Engine) MayHaveSent(sender *api.Account, files ...*approval.File) bool {
+	if e.box == nil || len(files) == 0 {
+		return false
+	}
+	var names []string
+	bySlot := map[slot]*chain.Tx{}
+	for _, file := range files {
+		names, bySlot[slotOf(&file.Tx)] = append(names, file.Name), &file.Tx
+	}
+
+	// An unfinished record may have a partner's name. A finished one counts if its block is lost.
+	unfinished, _ := e.box.UnfinishedTickets() // a damaged record is reported when it is needed
+	return slices.ContainsFunc(append(unfinished, e.box.TicketsNamed(names...)...), func(t *outbox.Ticket) bool {
+		wanted, sent := bySlot[slot{from: t.From, nonce: t.Nonce}], liveTransaction(t, sender)
+		return t.Genesis == e.genesis && wanted != nil && sent != nil && (sameEffect(wanted, &sent.Tx) || settlement.IsCancellation(&sent.Tx))
+	})
 }
 
 // mayHaveHappened considers all accounts, and all chains if genesis is zero.

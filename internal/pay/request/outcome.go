@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/approval"
 )
 
 // Err says why the request is not final, or is nil. It carries its outcome.
@@ -74,11 +75,24 @@ func (o *Opened) Classify(err error) error {
 	}
 
 	result := o.tracker.engine.Classify(err, payer.Subject{})
-	mayBePaid := slices.ContainsFunc(o.Deals, func(d Deal) bool { return d.Status == Pending || d.contested })
-	if mayBePaid && result.Outcome != payer.Unknown {
+	switch {
+	case result.Outcome == payer.Unknown:
+	case slices.ContainsFunc(o.Deals, func(d Deal) bool { return d.Status == Pending || d.contested }):
 		return payer.AsUnknown(fmt.Errorf("%v; a transaction with this name may still become final", err))
+	case o.tracker.engine.MayHaveSent(o.sender, o.unusedFiles()...):
+		return payer.AsPartlyPaid(err, "a transaction with this name was sent earlier from this machine, and may still become final")
 	}
 	return result.Err
+}
+
+// unusedFiles returns the files that no block has decided.
+func (o *Opened) unusedFiles() (files []*approval.File) {
+	for i, deal := range o.Deals {
+		if deal.Height == 0 {
+			files = append(files, o.request.files[i])
+		}
+	}
+	return files
 }
 
 // Differences continues a sentence about another request of the same name with what distinguishes it from this one, in
