@@ -73,6 +73,9 @@ func (t *ticket) stop(ctx context.Context) Result {
 	}
 
 	result := resultOf(t.cancelBoth(ctx))
+	if result.Sent != nil && result.Sent.PartlyPaid {
+		t.recordPaidDeals(ctx)
+	}
 	if result.Sent != nil && t.label == t.claim.otherName {
 		result.Sent.Name = t.label
 	}

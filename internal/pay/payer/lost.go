@@ -23,7 +23,7 @@ const (
 	LostSuperseded LostStatus = "superseded"      // another transaction was made in its place
 	LostAsset      LostStatus = "asset lost"      // the issue of its asset is lost too
 	LostRunStopped LostStatus = "run stopped"     // it is or may be a deal of a run that is cancelled, or has an earlier deal unpaid
-	LostWaiting    LostStatus = "waiting"         // it pays an invoice again whose first payment could not be repeated
+	LostWaiting    LostStatus = "waiting"         // it must follow another that is not repeated yet
 	LostUnknown    LostStatus = "unknown"         // nothing shows what has used its nonce, or whether it is still owed
 
 	LostPossiblyRepeated LostStatus = "possibly repeated" // an equal transaction with another nonce was made after the loss
@@ -60,6 +60,11 @@ type Lost struct {
 	position int
 	// followsDeal means that it is a deal of a run with the field, and not the first.
 	followsDeal bool
+	// paidDeals are, for the cancellation of a run, the lost deals that were final before it. Each has precedesCancellation.
+	paidDeals            []*Lost
+	precedesCancellation bool
+	// isClosed means that it is a deal that was final, and whose run was cancelled after the loss. It is not listed.
+	isClosed bool
 	// stopsOther means that a cancelled payment was signed with the same nonce. The loss has freed that nonce, so the
 	// cancelled payment could become final until this transaction uses the nonce again.
 	stopsOther bool
@@ -111,7 +116,8 @@ func (e *Engine) Senders() (all []chain.Address) {
 }
 
 // FindLost returns what the chain lacks, in the order in which to repeat it. It sends and stores nothing. Each
-// transaction has the engine's timeout. Files that cannot be read are passed to warn, and make complete false.
+// transaction has the engine's timeout. Files that cannot be read are passed to warn, and make complete false. warn also gets
+// the deals that were final, and that a later cancellation of their run keeps unpaid.
 func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(string)) (lost []*Lost, complete bool, _ error) {
 	if len(search.Losses) == 0 {
 		return nil, true, nil
@@ -131,6 +137,7 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 	hadExpired := func(l *Lost) bool { return search.selects(l) && c.expiredBeforeLosses(ctx, l) }
 	candidates := slices.DeleteFunc(slices.Clone(stored), hadExpired)
 
+	var closed []*Lost
 	for _, l := range search.suspects(e.genesis, candidates) {
 		ctx, cancel := e.stepContext(ctx)
 		isLost, err := c.checkLost(ctx, l)
@@ -143,9 +150,14 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 		}
 		if isLost {
 			lost = append(lost, l)
+		} else if l.isClosed {
+			closed = append(closed, l)
 		}
 	}
-	holdCancelledRuns(lost)
+	c.warnOfClosedDeals(closed)
+	if err := c.linkCancelledRuns(ctx, search.Archived, stored, lost); err != nil {
+		return nil, false, err
+	}
 	if err := c.holdStoppedRuns(ctx, search.Archived, stored, lost); err != nil {
 		return nil, false, err
 	}

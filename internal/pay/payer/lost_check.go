@@ -35,6 +35,7 @@ func (c *call) checkLost(ctx context.Context, l *Lost) (isLost bool, err error) 
 		}
 	}
 	l.Remedy = l.remedy()
+	c.explainPaidInvoice(ctx, sender, l)
 
 	if client.Expired(sender, l.Tx.ValidUntil) {
 		if reason := c.whyUnproven(ctx, l); reason != "" {
@@ -43,6 +44,17 @@ func (c *call) checkLost(ctx context.Context, l *Lost) (isLost bool, err error) 
 		}
 	}
 	return true, nil
+}
+
+// explainPaidInvoice replaces the remedy of a transaction that the chain would refuse because its invoice is paid.
+func (c *call) explainPaidInvoice(ctx context.Context, sender *api.Account, l *Lost) {
+	if !l.IsRepeatable() || len(l.Tx.Name) == 0 || sender.Protocol < chain.Version4 {
+		return
+	}
+	if paid, _ := c.nodes.PaidInvoices(ctx, l.Tx); len(paid) > 0 { // if they cannot be read, repeating it finds out
+		l.Remedy = c.engine.InvoicePaid(ctx, l.Tx, paid[0], c.order.Audience).Fact + ", so --repeat cannot send it: " +
+			"if it is still owed, repeat its own command with --again"
+	}
 }
 
 func (c *call) checkLostNonce(ctx context.Context, l *Lost) (isLost bool, _ error) {
@@ -118,6 +130,7 @@ func (l *Lost) checkUse(used *api.UsedBy) (isLost bool) {
 		_, state, _ = settlement.JudgeUse(used, doesSameAs(l.Tx), l.Tx) // which also knows a change of keys
 	}
 	isKept := used.Height < l.Loss.FirstHeight
+	l.isClosed = !isKept && state == settlement.Cancelled && settlement.IsDealOfRun(l.Tx) && l.wasSeenFinal()
 	if isKept || state == settlement.Final || state == settlement.Cancelled || l.record.State == settlement.Superseded {
 		return false
 	}

@@ -78,22 +78,6 @@ func TestALostRunBeginsWithItsFirstDeal(t *testing.T) {
 	s.payeeHas(6)
 }
 
-func TestNoLostDealOfARunWithTheFieldIsRepeatedAfterItsCancellation(t *testing.T) {
-	t.Parallel()
-	s := newSurvivor(t)
-	s.payRun("may", 2)
-	s.cancel("may")
-	s.lose()
-	s.expire()
-
-	lost := s.lostAre(s.archived, "may needs signature", "may#1 run stopped", "may#2 run stopped")
-	s.repeat(lost, payer.Terms{Wait: true}, payer.Refused, payer.Refused, payer.Refused)
-	s.pay(s.run("may", 2, 2, 2)[0], payer.Refused)
-	s.repeat(lost, s.terms, payer.Cancelled, payer.Refused, payer.Refused)
-	s.lostAre(s.archived)
-	s.payeeHas(0)
-}
-
 func TestALostCancellationStopsTheRestOfARunThatOutlastsTheLoss(t *testing.T) {
 	t.Parallel()
 	s := newSurvivor(t)
@@ -147,4 +131,24 @@ func TestALostPaymentWithANameIsRefusedOnVersion3(t *testing.T) {
 	if whole.Outcome != payer.Refused || !strings.Contains(whole.Err.Error(), "--upgrade 4@HEIGHT") {
 		t.Errorf("got %s (%v), want a refusal with the remedy", whole.Outcome, whole.Err)
 	}
+}
+
+func TestALostPaymentWhoseInvoiceIsPaidSinceNeedsAgain(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	first := s.named("gas", byTicket)
+	s.pay(first, payer.Paid)
+	s.lose()
+	second := first
+	second.Name, second.Again = "gas-2", []byte{0}
+	s.pay(second, payer.Paid)
+
+	remedy := s.lostAre(nil, "gas lost")[0].Remedy
+	if !strings.Contains(remedy, "already paid") || !strings.Contains(remedy, "its own command with --again") {
+		t.Errorf("the remedy is %q", remedy)
+	}
+	first.Again = []byte{0}
+	s.pay(first, payer.Paid)
+	s.lostAre(nil)
+	s.payeeHas(2)
 }

@@ -47,6 +47,7 @@ func sortLost(lost []*Lost) {
 		}
 	}
 	putAgainLast(lost)
+	putCancellationsBehindDeals(lost)
 }
 
 // putAgainLast moves each transaction that pays an invoice again behind those that pay it first. Only the archive shows

@@ -103,7 +103,7 @@ func (c *call) prepareLostTicket(ctx context.Context, l *Lost, suffices bool) (r
 	if isCancelled(&t.Ticket) || pending != nil && !sameEffect(l.Tx, &pending.Tx) {
 		return nil, AsRefused(errors.New("another command has just cancelled or replaced it"))
 	}
-	if err := cmp.Or(t.refuseOtherTicket(), t.refuseBeforeFirstDeal(l.followsDeal), t.refuseAfterUnpaidDeal(ctx)); err != nil {
+	if err := cmp.Or(t.refuseOtherTicketOf(l), t.refuseBeforeFirstDeal(l.followsDeal), t.refuseAfterUnpaidDeal(ctx)); err != nil {
 		return nil, err
 	}
 	if !suffices {

@@ -30,6 +30,7 @@ func (e *Engine) RepeatLost(ctx context.Context, lost []*Lost, terms Terms) (eac
 		}
 		r.holdAfterUnpaidDeal(i)
 		r.holdBeforeFirstPayment(i)
+		r.holdBeforePaidDeals(i)
 		r.send(ctx, i)
 		if r.results[i].Outcome == Refused && lost[i].IsRepeatable() && len(r.sent) > 0 { // an earlier one may bring its funds
 			r.awaitSent(ctx)
@@ -66,14 +67,15 @@ type resender func(ctx context.Context, wait bool) (*Sent, error)
 // dependsOn reports whether next must wait until previous, and all that was sent before it, is final. The later deals of a
 // run wait for the first, and those of a nameless run for each other. A payment that pays an invoice again waits for the
 // one that pays it first. A change of keys or a freeze decides whether next is allowed. And an urgent transaction, such as
-// a cancellation, must take effect before one that is not urgent.
+// a cancellation, must take effect before one that is not urgent. Only the deals that were final before it precede it.
 func dependsOn(next, previous *Lost) bool {
 	_, deal, _ := settlement.PayrollOf(next.Name)
 	followsNamelessDeal := deal > 0 && len(next.Tx.Name) == 0 || mayHaveNextDeal(previous.Tx)
 	followsFirstDeal := next.followsDeal && !previous.followsDeal
 	paysAgain := len(settlement.FieldOf(next.Tx).Again) > 0
 	changesRights := previous.Tx.Kind == chain.TxKeys || previous.Tx.Kind == chain.TxFreeze
-	return followsNamelessDeal || followsFirstDeal || paysAgain || changesRights || previous.IsUrgent() && !next.IsUrgent()
+	followsDeals := followsNamelessDeal || followsFirstDeal || len(next.paidDeals) > 0
+	return followsDeals || paysAgain || changesRights || previous.IsUrgent() && !next.IsUrgent()
 }
 
 // holdBeforeFirstPayment holds back a transaction that pays an invoice again, while the one that paid it first is not

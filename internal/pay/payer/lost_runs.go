@@ -8,28 +8,6 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// holdCancelledRuns sets [LostRunStopped] for the deals of a name whose cancellation with the field is lost too. Until that
-// is repeated, the chain would accept them. Afterwards they leave the list.
-func holdCancelledRuns(lost []*Lost) {
-	cancelled := map[slot]bool{}
-	for _, l := range lost {
-		if field := settlement.FieldOf(l.Tx); field.Cancels() {
-			cancelled[slot{from: l.Tx.From, tag: field.Tag}] = true
-			cancelled[slot{from: l.Tx.From, nonce: field.Also}] = true // a nameless first deal
-		}
-	}
-
-	for _, l := range lost {
-		at := slotOf(l.Tx)
-		if len(l.Tx.Name) > 0 {
-			at = nameSlotOf(l.Tx)
-		}
-		if cancelled[at] && !l.Cancellation && l.IsRepeatable() {
-			l.hold("its run was cancelled, so it is not repeated: pay the rows that are still owed under a new name")
-		}
-	}
-}
-
 // markLaterDeals sets followsDeal in a sorted list. The archive has no names, but there a run's first deal comes first.
 func markLaterDeals(lost []*Lost) {
 	listed := map[slot]bool{}

@@ -140,6 +140,9 @@ func (p *Proposal) Send(ctx context.Context) (Progress, Result) {
 		if sent.ID != p.File.Tx.ID() {
 			progress.UsedBy = sent.ID
 		}
+		if sent.PartlyPaid {
+			p.ticket.recordPaidDeals(ctx)
+		}
 	}
 	return progress, result
 }

@@ -37,6 +37,7 @@ This machine keeps its payments that have a name. Only the archive has those wit
 
 --repeat sends each as the same payment, so it cannot pay twice, and may be run again. Cancellations, freezes and changes of
 keys come first. A payment that was cancelled is never sent. One that has expired is signed again if its key is given.
+If a run was cancelled halfway, the deals that were final are repeated before its cancellation, which waits until all of them are.
 
 Exit codes:
   0  listed; with --repeat, all are final (with --wait=false: were sent)
