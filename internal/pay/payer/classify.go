@@ -57,7 +57,8 @@ func (e *Engine) MayHaveSent(sender *api.Account, files ...*approval.File) bool 
 	unfinished, _ := e.box.UnfinishedTickets() // a damaged record is reported when it is needed
 	return slices.ContainsFunc(append(unfinished, e.box.TicketsNamed(names...)...), func(t *outbox.Ticket) bool {
 		wanted, sent := bySlot[slot{from: t.From, nonce: t.Nonce}], liveTransaction(t, sender)
-		return t.Genesis == e.genesis && wanted != nil && sent != nil && (sameEffect(wanted, &sent.Tx) || settlement.IsCancellation(&sent.Tx))
+		isLive := t.Genesis == e.genesis && wanted != nil && sent != nil
+		return isLive && (sameEffect(wanted, &sent.Tx) || settlement.IsCancellation(&sent.Tx))
 	})
 }
 

@@ -25,7 +25,8 @@ func TestAPartnersNameIsRefusedForADealOfARun(t *testing.T) {
 	file := d.delivery("buy#1")
 	settlement.NameOf(d.Genesis(), "buy").SetDeal(&file.Tx, 0, 2, chain.Tag{1}, nil)
 
-	if _, err := d.Open(t.Context(), file, "buy.json", "order-1", d.terms); err == nil || !strings.Contains(err.Error(), "a deal of a run") {
+	_, err := d.Open(t.Context(), file, "buy.json", "order-1", d.terms)
+	if err == nil || !strings.Contains(err.Error(), "a deal of a run") {
 		t.Errorf("got %v, want a refusal", err)
 	}
 }
@@ -50,7 +51,8 @@ func TestADeliveryThatAnEarlierReleaseHasApprovedKeepsItsName(t *testing.T) {
 
 	other := d.delivery("buy-2")
 	settlement.NameOf(d.Genesis(), "buy-2").SetSingle(&other.Tx, nil)
-	if _, err := d.Open(t.Context(), other, "2.json", "order-1", d.terms); err == nil || !strings.Contains(err.Error(), "given to another") {
+	_, err = d.Open(t.Context(), other, "2.json", "order-1", d.terms)
+	if err == nil || !strings.Contains(err.Error(), "given to another") {
 		t.Errorf("got %v, want a refusal", err)
 	}
 }
