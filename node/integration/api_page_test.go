@@ -45,13 +45,16 @@ func prefilled(t *testing.T, path string, operation *openapi3.Operation, typed m
 func TestEveryReadOfTheAPIPageWorksAsItIsPrefilled(t *testing.T) {
 	t.Parallel()
 	network := newTestNet(t, 1, nil)
-	network.tune = func(_ int, cfg *node.Config) { cfg.Upgrade = "3@1" }
+	network.tune = func(_ int, cfg *node.Config) { cfg.Upgrade = "4@1" }
 	network.start(0)
 	id, _ := network.transfer(0, 1)
 	issue := chain.Tx{Kind: chain.TxIssue, Nonce: 2, ValidUntil: chain.FirstTime << 4}
 	issue.Payload = chain.IssuePayload(chain.Issue{Name: "EURB", Decimals: 2, Limit: 100})
 	var issued struct{ Asset string }
 	network.get(0, "transactions/"+network.sign(0, issue, "?wait=final"), &issued)
+	payee := network.genesis.Validators[0].Address
+	network.sign(0, chain.Tx{Kind: chain.TxTransfer, Nonce: 3, To: payee, Amount: 1, Memo: []byte("INV-7")}, "?wait=final")
+	invoice := chain.InvoiceOf(network.faucet.Public(), payee, chain.POS, chain.Reference([]byte("INV-7")))
 
 	server := fmt.Sprintf("http://127.0.0.1:%d/api/v1", network.nodes[0].ports.API)
 	read := func(path, accept string) (int, []byte) {
@@ -75,7 +78,7 @@ func TestEveryReadOfTheAPIPageWorksAsItIsPrefilled(t *testing.T) {
 			continue
 		}
 		reads++
-		request := prefilled(t, path, item.Get, map[string]string{"id": id, "asset": issued.Asset})
+		request := prefilled(t, path, item.Get, map[string]string{"id": id, "asset": issued.Asset, "invoice": invoice.String()})
 		firstType := slices.Min(slices.Collect(maps.Keys(item.Get.Responses.Status(http.StatusOK).Value.Content)))
 		if status, body := read(request, firstType); status != http.StatusOK {
 			t.Errorf("GET %s: %d %s", request, status, body)
