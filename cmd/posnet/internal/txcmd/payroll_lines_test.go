@@ -112,11 +112,11 @@ func TestResumeSaysOnceThatARunIsCancelled(t *testing.T) {
 	o.saysNot(o.tx(0, "resume may#1 --outbox @box", "final", "rows"), "R-001")
 }
 
-func TestTheNameOfADealShowsThatDeal(t *testing.T) {
+func TestTheNameOfADealIsUnusedAndShowsThatDeal(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.holdBackAfterFirstDeal()
-	o.nameIs("bank", "may#1", "fresh", `"status": "paid"`, `"dealOf": "may"`)
+	o.nameIs("bank", "may#1", "fresh", `"status": "unused"`, `"status": "paid"`, `"dealOf": "may"`)
 	o.nameIs("bank", "may#2", "box", `"status": "pending"`, `"dealOf": "may"`)
 	o.nameIs("bank", "may#9", "box", `"status": "unused"`)
 

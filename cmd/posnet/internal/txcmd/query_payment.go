@@ -28,7 +28,7 @@ It signs nothing, so it needs no private key.
 The status is unused, waiting for approval, pending, partly paid, paid, cancelled, lost or unknown. The chain knows the paid names, also
 when their blocks are pruned, and whether the rest of a partly paid payroll is cancelled. Only the paying machine knows files that wait for
 approval, what a recovery has lost, and names that an older release has paid without a ticket. A payroll that a release up to 0.11.0 has
-begun is unknown, and the answer says how far it has come. NAME#2 shows the second deal of a payroll, unless a payment has that name.
+begun is unknown, and the answer says how far it has come. NAME#2 is a name of its own: if it is unused, a note describes that deal of NAME.
 
 The exit code is 0 whatever the status is.`,
 		Example: `  posnet query payment pos1… invoice-17
@@ -62,6 +62,9 @@ type nameView struct {
 	Transaction *review.Transaction `json:"transaction,omitempty"`
 	// Next says what to do about a loss.
 	Next string `json:"next,omitempty"`
+
+	// Deal is the deal of a run that messages call by this name, if the name itself is unused.
+	Deal *payer.Report `json:"deal,omitempty"`
 }
 
 func (s *session) queryPayment(ctx context.Context, account chain.Address, name string) error {
@@ -72,12 +75,8 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 
 	view := nameView{Report: status.Report()}
 	if view.Status == payer.NameUnused {
-		deal, err := s.engine.LookupDeal(ctx, account, name)
-		if err != nil {
+		if view.Deal, err = s.engine.LookupDeal(ctx, account, name); err != nil {
 			return err
-		}
-		if deal != nil {
-			view.Report = *deal
 		}
 	}
 	view.Time = s.engine.BlockTime(ctx, view.Height)
@@ -102,8 +101,9 @@ func showName(w io.Writer, v nameView) {
 	if v.Reason != "" {
 		cli.Row(w, "reason", v.Reason)
 	}
-	if v.DealOf != "" {
-		cli.Row(w, "note", fmt.Sprintf("this is one deal of the payroll %q: ask for that name to see all of it", v.DealOf))
+	if v.Deal != nil {
+		cli.Row(w, "note", fmt.Sprintf("no payment has this name, but the deal of the payroll %q that messages call so is %s",
+			v.Deal.DealOf, v.Deal.Status))
 	}
 	if v.Stopped {
 		cli.Row(w, "note", "the other deals are cancelled: the payroll's command with --dry-run lists the unpaid rows")
