@@ -86,7 +86,9 @@ func (d *Desk) planFile(ctx context.Context, p Payroll) (*payroll.File, *payroll
 }
 
 // plan compares the rows of a run with what its name has paid, and with the invoices that are paid.
-func (d *Desk) plan(ctx context.Context, from chain.Address, name string, rows []payroll.Row, again payroll.Invoices) (*payroll.Run, error) {
+func (d *Desk) plan(
+	ctx context.Context, from chain.Address, name string, rows []payroll.Row, again payroll.Invoices,
+) (*payroll.Run, error) {
 	book, _ := d.Book()
 	run, err := payroll.Plan(ctx, payroll.Job{
 		Name: name, Again: again.Has, Terms: payer.Terms{Signer: &payer.Signer{Account: from}, Audience: audience.Form},

@@ -103,7 +103,7 @@ var table = []guard{
 	{"a refusal is withdrawn before a retry", "a refused ordinary nonce that was sent again is not refused any more", []removal{
 		inCLI("internal/pay/payer/nonce_send.go", `p.State = settlement.Signed // after`, `// after`),
 	}},
-	{"a connection remembers what may have been accepted", "a refusal of the raised fee is unknown if the old one may be accepted", []removal{
+	{"a connection remembers possible acceptances", "a refusal of the raised fee is unknown if the old one may be accepted", []removal{
 		inGo("client/in_flight.go", `left = append(left, f.left[ticketOf{account, ticket}]...)`, ``),
 		inTypeScript("ticket-call.ts", `result.state !== "paid" && delivery.mayBeAccepted`, `false`),
 		inPython("ticket_call.py", `if delivery.may_have_accepted:`, `if False:`),
