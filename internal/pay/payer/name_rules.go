@@ -26,7 +26,7 @@ func refuseNewName(ctx context.Context, c *call) error {
 		fault = ErrNonceWithName
 	default:
 		fault = cmp.Or(settlement.CheckNewName(c.order.Name), refuseEntryOfOtherAccount(c),
-			c.journal.refuseOtherSpelling(c.order.Tx.From, c.order.Name))
+			c.journal.refuseOtherSpelling(c.order.Tx.From, c.order.Name), c.refuseOtherCase(c.order.Tx.From, c.order.Name))
 	}
 	if fault == nil {
 		return nil
@@ -91,17 +91,18 @@ func refuseLibrary(s *NameStatus) error {
 		"which posnet tx cannot continue: repeat it in that program", s.libraryFile, s.name))
 }
 
-// warnOfLetterCase warns if a name is unused in the outbox, but its lower-case or upper-case form is taken. Names are
-// case-sensitive, so the call makes a second payment, which the user may not intend.
-func (c *call) warnOfLetterCase(account chain.Address, name string) {
-	if c.journal.nameStatus(account, name).State() != NameUnused {
-		return
-	}
+// refuseOtherCase fails if the outbox has paid, or may pay, the lower-case or upper-case form of a name. Letter case counts,
+// so the name would make a second payment, which people rarely intend. [Terms.Insists] allows it.
+func (c *call) refuseOtherCase(account chain.Address, name string) error {
 	for _, other := range []string{strings.ToLower(name), strings.ToUpper(name)} {
-		if other != name && c.journal.nameStatus(account, other).State().Taken() {
-			c.warn("%s and %s are two payments: letter case counts in a name", name, other)
+		state := c.journal.nameStatus(account, other).State()
+		mayPay := (state.Taken() && state != NameCancelled) || c.journal.payroll(account, other) != nil
+		if other != name && mayPay && !c.order.Insists {
+			return fmt.Errorf("this machine has used the name %s, and letter case counts in a name: "+
+				"repeat the command with that spelling, or give --insist to pay %s as well", other, name)
 		}
 	}
+	return nil
 }
 
 // reserveNameOfKey is for a key that signs a named payment for another account (--for). The chain pays a name once per

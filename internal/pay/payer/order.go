@@ -58,7 +58,8 @@ type Terms struct {
 	Expiry Expiry
 	// Wait makes the call last until the outcome is certain, or its context ends.
 	Wait bool
-	// Insists pays an order without a name while an equal one is pending, and approves a file that a later one has corrected.
+	// Insists pays an order without a name while an equal one is pending, begins a name that differs from a used one only
+	// in letter case, and approves a file that a later one has corrected.
 	Insists bool
 	// ProposeAs, if set, makes the call send nothing, and return a [Proposal]: a transaction with a ticket, for others
 	// to approve. The value is what messages call the proposal, such as the path of its file.

@@ -14,9 +14,6 @@ import (
 // A new name gets its ticket, the nonce that is derived from it. An order without a name gets an ordinary nonce.
 func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	c := e.newCall(order)
-	if !order.InPayroll {
-		c.warnOfLetterCase(c.order.Tx.From, order.Name)
-	}
 	subject := Named(c.order.Name)
 	if err := order.Check(); err != nil {
 		return c.result(subject, nil, err)

@@ -68,7 +68,8 @@ func (s *txFlags) addPaymentFlags(f *pflag.FlagSet) {
 		func(text string) error { return setExpiry(&s.validUntil, text) })
 	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice; letter case counts")
 	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final (default: true, except for a new transaction without --once)")
-	f.BoolVar(&s.insist, "insist", false, "pay although an equal payment without a name is pending, or a later file has corrected this one")
+	f.BoolVar(&s.insist, "insist", false, "pay although an equal payment without a name is pending, the name was used in another "+
+		"letter case, or a later file has corrected this one")
 	s.addOutboxFlag(f, "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
 }
 

@@ -294,7 +294,29 @@ func TestEveryNameGetsItsTicketWhateverTheOutbox(t *testing.T) {
 	}
 	o.tx(1, pay+"--once b --ticket", "unknown flag")
 	o.tx(0, pay+"--once a --nonce 99", "already paid", "--nonce has no effect")
-	o.tx(0, pay+"--once A --memo other --outbox @new", "letter case counts")
+}
+
+func TestANameInAnotherLetterCaseIsPaidOnlyIfTheUserInsists(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(1, "")
+	const (
+		pay  = "transfer @worker 5 --asset POS --key-file @bank --outbox @box "
+		run  = "deal --parts @wages.csv --key-file @bank --outbox @box "
+		says = "letter case counts"
+	)
+
+	o.tx(0, pay+"--once INV-7 --memo first")
+	o.tx(1, pay+"--once inv-7 --memo second", says, "--insist")
+	o.tx(1, run+"--once Inv-7", says)
+	o.workerHasPOS(5)
+
+	o.tx(0, pay+"--once inv-7 --memo second --insist")
+	o.tx(0, pay+"--once inv-7 --memo second", "already paid")
+	o.workerHasPOS(10)
+
+	o.tx(0, run+"--once june")
+	o.tx(1, pay+"--once June --memo third", says)
 }
 
 func TestANameWithAStoredNonceGetsNoTicketOnAnyPath(t *testing.T) {

@@ -282,6 +282,6 @@ no access to its account's key. The key is that of the validator's account. It c
 			return s.send(cmd, r)
 		},
 	}
-	s.declare(cmd, flagUse{uses: slices.Concat(signerFlags, sendFlags, orderFlags)})
+	s.declare(cmd, flagUse{uses: slices.Concat(signerFlags, sendFlags, orderFlags, []string{"insist"})})
 	return s.named(s.withForce(cmd))
 }
