@@ -108,7 +108,7 @@ func (o *Opened) readDeals(ctx context.Context, r *reader) error {
 	return o.mergeCopies()
 }
 
-// mergeCopies applies rule 5. A file whose ticket is used keeps the approvals of the copy that has the most.
+// mergeCopies applies rule 5. A file whose ticket is used needs no approval any more, so it keeps those of all copies.
 func (o *Opened) mergeCopies() error {
 	all := append([]*Request{o.request.clone()}, o.copies...)
 	for i, file := range o.request.files {
@@ -120,9 +120,9 @@ func (o *Opened) mergeCopies() error {
 		for _, other := range all {
 			copied := other.files[i]
 			switch {
-			case agreement == nil && len(copied.Approvals) > len(file.Approvals):
-				file.Approvals = slices.Clone(copied.Approvals)
-			case agreement != nil && len(file.Missing(agreement)) > 0:
+			case agreement == nil:
+				file.Approvals = unionOf(file.Approvals, copied.Approvals)
+			case len(file.Missing(agreement)) > 0:
 				if err := file.Merge(agreement, copied); err != nil {
 					return err
 				}
@@ -131,6 +131,20 @@ func (o *Opened) mergeCopies() error {
 	}
 	o.update()
 	return nil
+}
+
+// unionOf adds the approvals of further signers, as far as a transaction has room. People who approve at the same time
+// leave one copy each, so no single copy need have them all.
+func unionOf(approvals, others []chain.Approval) []chain.Approval {
+	all := slices.Clone(approvals)
+	for _, other := range others {
+		isKnown := slices.ContainsFunc(all, func(a chain.Approval) bool { return a.Signer() == other.Signer() })
+		if !isKnown && len(all) < chain.MaxApprovals {
+			all = append(all, other)
+		}
+	}
+	chain.SortApprovals(all)
+	return all
 }
 
 // update derives the state from the deals and their approvals.
