@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/desk/deskapi"
@@ -36,15 +37,21 @@ func (s *site) correctionOf(r *http.Request, name string) (url.Values, error) {
 	}
 
 	form := url.Values{"correct": {id.String()}, "account": {e.Sender.String()}, "name": {e.Opened.Request().PaymentName()}}
-	if name == "upload" { // the rows are corrected in their file
+	rows := slices.Concat(e.Opened.Request().Payments()...)
+	part := rows[0]
+	if slices.ContainsFunc(rows, func(row chain.Part) bool { return row.Asset != part.Asset }) { // the file names them
 		return form, nil
 	}
 
-	part := e.Opened.Request().Files()[0].Tx.Payments()[0]
 	asset, err := amounts.NewCatalog(s.desk.Nodes()).Numbered(r.Context(), part.Asset)
 	if err != nil {
 		return nil, s.desk.Explain(r.Context(), err)
 	}
+	form.Set("asset", asset.Name)
+	if name == "upload" { // the rows are corrected in their file
+		return form, nil
+	}
+
 	amount := chain.FormatAmountFixed(part.Amount, asset.Decimals)
 	if asset.Decimals == 3 { // 1.234 would be refused as ambiguous
 		amount += "0"
@@ -53,7 +60,6 @@ func (s *site) correctionOf(r *http.Request, name string) (url.Values, error) {
 	book, _ := bookOf(r.Context())
 	form.Set("to", cmp.Or(book.Name(part.To), part.To.String()))
 	form.Set("amount", amount)
-	form.Set("asset", asset.Name)
 	form.Set("memo", string(part.Memo))
 	if len(e.Again) > 0 {
 		form.Set("pay-again", "on")

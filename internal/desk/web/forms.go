@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -36,6 +37,21 @@ type formPage struct {
 }
 
 type assetChoice struct{ Name, Label string }
+
+var errReadOnly = &deskapi.Error{
+	Status:  http.StatusForbidden,
+	Message: "this token is read-only, so it cannot enter or approve payments: ask the desk's administrator for another",
+}
+
+// forWriters withholds a form from a read-only token, whose holder would otherwise learn that only after filling it in.
+func forWriters(form handler) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if desk.CallerOf(r.Context()).ReadOnly {
+			return errReadOnly
+		}
+		return form(w, r)
+	}
+}
 
 // blank returns the handler that shows a form.
 func (s *site) blank(name string) handler {
