@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -81,12 +83,20 @@ func parseAmount(asset amounts.Asset, written string) (uint64, error) {
 	return asset.Parse(plain)
 }
 
-// propose is [Desk.submit] for a request that was just made, and so differs from any other by its expiry.
+// propose is [Desk.submit] for a request that may have been made anew, and so have another expiry and another ID than the
+// one that waits with the same payments. It returns that one.
 func (d *Desk) propose(ctx context.Context, r *request.Request, report payroll.Report) (*Entry, error) {
 	e, err := d.submit(ctx, r, report)
 	waits, isRefused := errors.AsType[*nameWaitsError](err)
 	if !isRefused || !waits.rival.Opened.Request().SamePayments(r) {
 		return e, err
+	}
+
+	if hasMissingApproval(r, waits.rival) { // it signs another transaction, so a success would hide that it does not count
+		refusal := refuse(http.StatusConflict, deskapi.CodeNameWaits,
+			"these payments wait already with another expiry or fee, for which the approvals in this file do not count: approve that request")
+		refusal.Link = waits.rival.Link
+		return nil, refusal
 	}
 
 	if waits.rival.Name == "" { // it has lost the name, and its ticket shows that this is the right one
@@ -100,12 +110,26 @@ func (d *Desk) propose(ctx context.Context, r *request.Request, report payroll.R
 	return d.keep(ctx, waits.rival, false)
 }
 
+// hasMissingApproval reports whether a request is approved by a key for which another one waits.
+func hasMissingApproval(r *request.Request, waiting *Entry) bool {
+	for _, file := range r.Files() {
+		for _, a := range file.Approvals {
+			by := a.Signer()
+			waitsForKey := func(m chain.Missing) bool { return m.Account == by.Account && slices.Contains(m.Keys, by.Key) }
+			if slices.ContainsFunc(waiting.Missing, waitsForKey) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // checkName returns a name without what a person cannot see in a form.
 func checkName(written string) (string, error) {
 	name := settlement.VisibleName(written)
 	switch {
 	case name == "":
-		return "", errors.New("the name is missing: give one such as invoice-17, which the chain then pays only once")
+		return "", errors.New("the name is missing: give one such as mill-invoice-17, which the chain then pays only once")
 	case len(name) > approval.MaxNameBytes:
 		return "", fmt.Errorf("the name has more than %d bytes", approval.MaxNameBytes)
 	}
