@@ -1,16 +1,5 @@
 // Package deskapi is the HTTP interface of 'posnet desk': its paths and JSON, and the client of the command line.
-//
-//	GET  /api/requests            the open and the lost requests, as a [List]
-//	POST /api/requests            stores a request or merges its signatures, and returns its [Item]; with ?proposal,
-//	                              the body also tells approvers about its file: see [Proposal] and [ReportOf]
-//	GET  /api/requests/ID         the [Item] of a request, also after it has ended
-//	POST /api/requests/ID/reject  closes an incomplete or lost request, and returns its [Item]; ?reason=TEXT says why
-//	POST /api/requests/ID/resend  sends a lost request again, and returns its [Item]
-//	GET  /api/records             the [Records] of the requests that have ended, for a backup; ?after=CURSOR continues
-//	GET  /requests/ID             the page, whose URL is the request's link
-//	GET  /requests/ID/file        the request with all signatures
-//
-// Every path needs a token. A desk may be served below a path prefix. An answer that is not a success is an [Error].
+// docs/desk-api.md describes the routes, and a test of package server compares it with the types here.
 package deskapi
 
 import (
