@@ -146,7 +146,7 @@ func TestHostileMemosAndLookalikesNeitherStopTheExportNorPayAnOrder(t *testing.T
 		INSERT INTO orders SELECT reference, '%s', 'POS', 1
 		FROM unnest('{open,paid,zaplaceno ✓,too little,other account,other asset,other kind}'::text[]) AS reference`, shop))
 	equalLines(t, f.asAccountant(queries[1]),
-		"open|1|POS", "other account|1|POS", "other asset|1|POS", "other kind|1|POS", "too little|1|POS")
+		"open|1|POS|0|1", "other account|1|POS|0|1", "other asset|1|POS|0|1", "other kind|1|POS|0|1", "too little|1|POS|0.999999|0.000001")
 
 	var signed []string
 	for _, memo := range hostile {
@@ -156,6 +156,36 @@ func TestHostileMemosAndLookalikesNeitherStopTheExportNorPayAnOrder(t *testing.T
 	f.shows(fmt.Sprintf(received, `encode(memo_bytes, 'hex')`, len(hostile)), signed...)
 	f.shows(fmt.Sprintf(received, `memo`, 5), "NULL", "NULL", "NULL", "NULL", "open ")
 	f.shows(`SELECT units, amount FROM posnet.entries WHERE asset = 'P0S.1.0' AND kind = 'received'`, "1000000|NULL")
+}
+
+func TestTheManualsUnpaidOrdersAreSummedByMemo(t *testing.T) {
+	pgtest.AlsoInShort(t)
+	t.Parallel()
+	f := newFixture(t)
+	n := f.node
+	shop, supplier, customer := addressOf(1), addressOf(2), chain.Address(n.Faucet.Public())
+
+	for memo, amounts := range map[string][]uint64{
+		"instalments": {2, 3}, "partly": {2}, "twice": {5, 5}, "twice and refunded": {5, 5}, "refunded": {5}, "as a supplier's": {5},
+	} {
+		for _, amount := range amounts {
+			n.pay(shop, amount*pos, memo)
+		}
+	}
+	n.Forge()
+	for memo, to := range map[string]chain.Address{"twice and refunded": customer, "refunded": customer, "as a supplier's": supplier} {
+		n.submit(person(1), chain.Tx{Kind: chain.TxTransfer, To: to, Amount: 5 * pos, Memo: []byte(memo)})
+		n.Forge()
+	}
+	f.settle()
+	f.hireAccountant()
+
+	queries := queriesOf(t, "export.md", "Unpaid orders")
+	f.asAccountant(queries[0] + fmt.Sprintf(`
+		INSERT INTO orders SELECT reference, '%s', 'POS', 5
+		FROM unnest('{open,instalments,partly,twice,twice and refunded,refunded,as a supplier''s}'::text[]) AS reference`, shop))
+	equalLines(t, f.asAccountant(queries[1]),
+		"open|5|POS|0|5", "partly|5|POS|2.000000|3.000000", "refunded|5|POS|0.000000|5.000000", "twice|5|POS|10.000000|-5.000000")
 }
 
 func TestQueriesByAccountMemoAndTimeUseAnIndex(t *testing.T) {
