@@ -50,7 +50,7 @@ func TestTheRecipesForKeyServicesWorkWithStandIns(t *testing.T) {
 	}
 
 	recipe := recipeOf("vault")
-	payment := strings.ReplaceAll(recipe[strings.Index(recipe, "posnet tx transfer"):], " invoice-", " rotated-invoice-")
+	payment := strings.ReplaceAll(recipe[strings.Index(recipe, "posnet tx transfer"):], "invoice-", "rotated-invoice-")
 	out, err := run("vault write -f transit/keys/payments/rotate\n" + strings.Replace(payment, " key_version=1", "", 1))
 	if err == nil || !strings.Contains(out, "version 2 of the key in Vault has signed") {
 		t.Errorf("without key_version, a payment after a rotation gives %v:\n%s", err, out)
