@@ -205,7 +205,7 @@ func (o *office) payroll(name string, rows int) desk.Payroll {
 	for row := range rows {
 		csv = fmt.Appendf(csv, "The worker,0.01,row %d\n", row+1)
 	}
-	return desk.Payroll{From: o.Acme.Address, Name: name, CSV: csv, Asset: httpapitest.Euro}
+	return desk.Payroll{From: o.Acme.Address, Name: name, CSV: csv, Asset: httpapitest.Euro, AllowNoMemo: true}
 }
 
 // made returns an unsigned request that no desk has.

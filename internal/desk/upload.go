@@ -34,6 +34,8 @@ type Payroll struct {
 	ControlTotal, ControlCount string
 	// Again has a line of PAYEE,MEMO for each invoice that is paid even if it is paid already.
 	Again string
+	// AllowNoMemo means that the rows without a memo have no reference, and are paid all the same.
+	AllowNoMemo bool
 
 	// Meanings are those that a person has chosen for the columns of [Desk.Preview]. Without them, the headings decide.
 	Meanings []string
@@ -112,6 +114,9 @@ func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := file.CheckMemos(run); err != nil {
+		return nil, invalid(err)
+	}
 	r, err := request.ProposeRun(ctx, run)
 	if err != nil {
 		return nil, d.explainName(ctx, err, p.From, run.Result().Name)
@@ -154,6 +159,7 @@ func (d *Desk) optionsFor(p *Payroll) payroll.Options {
 	}
 	return payroll.Options{
 		IsKeyFile: isName, Audience: audience.Form, Meanings: p.Meanings, FirstLine: p.FirstLine, ConfirmedHeader: p.ConfirmedHeader,
+		AllowNoMemo: p.AllowNoMemo,
 	}
 }
 

@@ -80,20 +80,3 @@ func (p *Run) unpaidInvoices(known []Warning) (lines map[invoices.Key][]int, ass
 	}
 	return lines, assets
 }
-
-// WithoutMemos says how many unpaid rows name no invoice. It is empty if there are none.
-func (p *Run) WithoutMemos() string {
-	count := 0
-	for _, deal := range p.Unpaid() {
-		for _, part := range deal.order.Tx.Payments() {
-			if chain.Reference(part.Memo).IsZero() {
-				count++
-			}
-		}
-	}
-	if count == 0 {
-		return ""
-	}
-	return plural(count, "row") + " without a memo cannot be compared with earlier payments. " +
-		"If a column has the invoices' numbers, --column memo=NAME publishes them as memos"
-}

@@ -55,10 +55,15 @@ func (l *layout) ignoreFlagOf(c *column) string {
 	if c == nil || c.role != "" || l.forDesk {
 		return ""
 	}
+	return l.flagValueOf(c)
+}
+
+// flagValueOf returns how a command line can name a column.
+func (l *layout) flagValueOf(c *column) string {
 	isUnique := len(l.matching(func(other *column) bool { return sameName(other.name, c.name) })) == 1
-	survivesShell := c.String() == `"`+c.name+`"` && !strings.ContainsAny(c.name, "$`!")
+	survivesShell := c.asWritten() == `"`+c.name+`"` && !strings.ContainsAny(c.name, "$`!")
 	if isUnique && survivesShell {
-		return c.String()
+		return c.asWritten()
 	}
 	return strconv.Itoa(c.number)
 }

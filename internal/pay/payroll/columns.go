@@ -24,6 +24,7 @@ type column struct {
 
 	setByFlag bool     // a flag or a preview has chosen its role, which is therefore not guessed or questioned
 	withheld  bool     // if it is ignored, no report may have its values. They still lead to warnings
+	anonymous bool     // its name is withheld too, so its number stands for it
 	reported  bool     // checkIgnored has reported one of its values, and reports no other
 	cells     []cell   // of an ignored column, without the empty ones
 	groups    []*group // of an ignored column; it stops growing above maxGroups
@@ -33,6 +34,14 @@ type column struct {
 
 // String is how messages and flags name the column.
 func (c *column) String() string {
+	if c.anonymous {
+		return strconv.Itoa(c.number)
+	}
+	return c.asWritten()
+}
+
+// asWritten is [column.String] for a text that only the file's author reads.
+func (c *column) asWritten() string {
 	if c.name == "" {
 		return strconv.Itoa(c.number)
 	}
@@ -196,7 +205,7 @@ func (l *layout) checkComplete(options *Options) error {
 	for _, use := range []role{roleTo, roleAmount} {
 		if l.column(use) == nil {
 			return fmt.Errorf("there is no column %q: %s", use, l.audience.Choose(
-				fmt.Sprintf("choose one of %s with --column %s=NAME", listColumns(l.columns), use),
+				fmt.Sprintf("choose one of %s with --column %s=NAME%s", listColumns(l.columns), use, l.otherMissing(use)),
 				fmt.Sprintf(`choose it in this form, rename one of %s to %q, or use the headings "payee" and "amount"`,
 					listColumns(l.columns), use)))
 		}
@@ -209,6 +218,20 @@ func (l *layout) checkComplete(options *Options) error {
 			l.audience.Choose("give the asset with --asset, or choose a column with --column asset=NAME", chooseAsset))
 	}
 	return l.checkMisspeltMemo()
+}
+
+// otherMissing continues the remedy for a missing column with the flags for the others, so that one message has them all.
+func (l *layout) otherMissing(missing role) string {
+	var flags []string
+	for _, use := range []role{roleAmount, roleMemo} {
+		if use != missing && l.column(use) == nil {
+			flags = append(flags, fmt.Sprintf("--column %s=NAME", use))
+		}
+	}
+	if len(flags) == 0 {
+		return ""
+	}
+	return ", and others with " + strings.Join(flags, " and ")
 }
 
 func (l *layout) matching(matches func(*column) bool) []*column {

@@ -31,6 +31,8 @@ type Options struct {
 	FirstLine int
 	// ConfirmedHeader is the line that a person has confirmed as the header, although it may be a payment; 0: none.
 	ConfirmedHeader int
+	// AllowNoMemo means that a person has said that the rows without a memo have no reference. See [File.CheckMemos].
+	AllowNoMemo bool
 	// Now decides which dates are far ahead. The zero value means the present.
 	Now time.Time
 

@@ -90,7 +90,7 @@ func ParseText(text *csvtext.Text, options Options) (*File, error) {
 	if err := table.checkSkipped(layout, &options); err != nil {
 		return nil, err
 	}
-	if _, isDoubtful := table.doubtAboutStart(layout, &options); isDoubtful && layout.previewed {
+	if !table.hasKnownHeader(layout, &options) {
 		layout.withholdHeadings()
 	}
 

@@ -47,6 +47,7 @@ func TestAWrongFileIsRefusedByLine(t *testing.T) {
 		"a,b,1,POS,\"x\na,b,2,POS,y\"":      "line 1: a field contains a line break",
 		"to,amount,asset,mmeo":              `"mmeo" is unknown`,
 		"to,amount,amount,asset":            "repeated",
+		"Compte|Piece|Debit\na|1|5,00":      "not with |",
 		"to,amount":                         `no column "asset"`,
 		strings.Repeat(",", 5000):           "line 1 has more than",
 	} {

@@ -70,14 +70,12 @@ func PreviewOf(text *csvtext.Text, options Options) (*Preview, error) {
 	}
 	if t.hasHeader {
 		preview.Header = t.top.line
-		preview.HeaderMayBePayment = slices.ContainsFunc(l.columns, func(c *column) bool {
-			return t.needsConfirmation(c, &options) || t.hasPayeeAsHeading(c, &options)
-		})
+		preview.HeaderMayBePayment = t.mayNeedConfirmation(l, &options)
 	}
 
 	meanings := options.Meanings
 	if len(meanings) != len(l.columns) {
-		meanings = l.guessMeanings(t)
+		meanings = l.guessMeanings(t, &options)
 	}
 	for i, c := range l.columns {
 		preview.Columns[i] = PreviewColumn{Number: c.number, Heading: c.name, Meaning: meanings[i]}
@@ -116,7 +114,7 @@ func (p *Preview) addCurrency(written string) {
 }
 
 // guessMeanings leaves open each column that would be refused without a choice, so that a person has to make one.
-func (l *layout) guessMeanings(t *table) []string {
+func (l *layout) guessMeanings(t *table, options *Options) []string {
 	isDoubtful := map[*column]bool{}
 	for _, use := range roles {
 		found := l.namedAs(use)
@@ -127,6 +125,18 @@ func (l *layout) guessMeanings(t *table) []string {
 			found[0].role = use
 		}
 	}
+
+	// Without a heading for the payee, the address book shows where the payees are.
+	if l.column(roleTo) == nil && len(l.namedAs(roleTo)) == 0 {
+		found := l.withPayees(t, options)
+		for _, c := range found {
+			isDoubtful[c] = len(found) > 1
+		}
+		if len(found) == 1 {
+			found[0].role = roleTo
+		}
+	}
+
 	for r, err := range t.rows() {
 		if err != nil {
 			break // reading the payments reports it
@@ -147,6 +157,14 @@ func (l *layout) guessMeanings(t *table) []string {
 		}
 	}
 	return meanings
+}
+
+// withPayees returns the columns without a role that have an address or a name of the address book.
+func (l *layout) withPayees(t *table, options *Options) []*column {
+	first := firstRecords(t.body, t.separator)
+	return l.matching(func(c *column) bool {
+		return c.isUnused() && slices.ContainsFunc(first, func(r record) bool { return options.isPayee(r.field(c.number - 1)) })
+	})
 }
 
 // applyMeanings gives each column the role that a person has chosen in a preview.

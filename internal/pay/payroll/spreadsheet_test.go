@@ -71,11 +71,11 @@ func TestAPreviewLeavesDoubtfulColumnsToThePerson(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"Payee;Amount;Net;Currency;Due\nMill;2;1;EUR;x\nBank;2;1;eur;x\nBank;2;1;POS;x": "to,amount,,asset,withheld [2 3 4] [EUR]",
-		"Acme, May\n\nLieferant;Nr;Zahlbetrag\nMill;R1;2,50":                            "withheld,withheld,withheld [4] []",
+		"Acme, May\n\nLieferant;Nr;Zahlbetrag\nMill;R1;2,50":                            "to,withheld,withheld [4] []",
 		"Payee;Wallet;Amount;mmeo\nMill;@a;1;x":                                         ",,amount, [2] []",
 		"to;amount;x\na;1\na;1\na;1\na;1;USD":                                           "to,amount, [2 3 4] []",
 		",@a,1,POS":                                                                     "from,to,amount,asset,memo [1] []",
-		"Mill;5":                                                                        "withheld,withheld [1] []",
+		"Mill;5":                                                                        "to,withheld [1] []",
 	} {
 		preview, err := PreviewOf(&csvtext.Text{CSV: withAddresses(text)}, Options{IsKeyFile: inBook})
 		if err != nil {
@@ -184,7 +184,7 @@ func TestTheChosenMeaningsDecideAndSilenceNoWarning(t *testing.T) {
 		{"to;amount;Ccy\nMill;5;USD", "to,amount,unused", `warning: the column "Ccy" is not used`},
 		{"to;amount;Due\nMill;5;1.1.2030", "to,amount,unused", `warning: the column "Due" is not used`},
 		{"to,amount,memo\nMill,12,50", "to,amount,memo", "warning: line 2: the amount ends at the comma"},
-		{"Mil;1O\nCarrier;5", "to,amount", "warning: line 1: read as the header"},
+		{"Mil;1O\nCarrier;5", "to,amount", "error: line 1 is read as the header, but may be a payment"},
 		{"to;amount;x\nMill;5;6", "to,amount,", `error: choose what the column "x" means`},
 		{"to;amount;x\nMill;5;6", "to,amount,amount", "have the same meaning"},
 		{"to;amount\nMill;5", "to,unused", "one as the amount"},

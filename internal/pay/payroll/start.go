@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/pay/csvtext"
 	"github.com/posnet/posnet/pkg/files/textfile"
 )
 
@@ -82,6 +83,7 @@ func (t *table) checkSkipped(l *layout, options *Options) error {
 		written := title.field(amount.number - 1)
 		mayBeRow := !t.hasHeader || isCellError(written) || (written != "" && !t.hasKnownHeader(l, options))
 		hasPayee := l.previewed && mayBeRow && options.isPayee(title.field(to.number-1))
+		hasPayee = hasPayee || (l.previewed && options.isRowInOneField(title))
 		if !hasPayee && !isAmount(written) && !mayBePayment(title) {
 			continue
 		}
@@ -92,7 +94,23 @@ func (t *table) checkSkipped(l *layout, options *Options) error {
 			title.line, t.top.line)
 	}
 
-	isDoubtful := l.previewed && t.hasHeader && (t.needsConfirmation(amount, options) || t.hasPayeeAsHeading(to, options))
+	if !l.previewed {
+		return nil
+	}
+
+	// A wrong first row hides the header above it, if no heading is known.
+	isUnknown := !t.hasKnownHeader(l, options) && !options.isCompleteHeader(t.top)
+	hidesHeader := isUnknown && t.hasOtherHeader(l)
+	if !t.hasHeader && hidesHeader {
+		return fmt.Errorf("line %d may be a payment, but they begin in line %d: correct it, or remove the lines above the payments",
+			t.titles[len(t.titles)-1].line, t.top.line)
+	}
+	if !t.hasHeader {
+		return nil
+	}
+
+	hasValues := isUnknown && t.hasDigitInHeader()
+	isDoubtful := hidesHeader || hasValues || t.needsConfirmation(amount, options) || t.hasPayeeAsHeading(to, options)
 	if isDoubtful && options.ConfirmedHeader != t.top.line {
 		payee := ""
 		if !options.isPayee(to.name) {
@@ -102,6 +120,30 @@ func (t *table) checkSkipped(l *layout, options *Options) error {
 			"begin in line %[1]d. Otherwise, confirm that it has only headings", t.top.line, payee)
 	}
 	return nil
+}
+
+// isRowInOneField reports whether a record has a payee and an amount, with another separator than the file.
+func (o *Options) isRowInOneField(r record) bool {
+	fields := trim(strings.FieldsFunc(r.field(0), func(c rune) bool { return strings.ContainsRune(csvtext.Separators, c) }))
+	return len(r.fields) == 1 && slices.ContainsFunc(fields, o.isPayee) && slices.ContainsFunc(fields, isAmount)
+}
+
+// hasOtherHeader reports whether a skipped line has something in the columns of the payee and the amount.
+func (t *table) hasOtherHeader(l *layout) bool {
+	to, amount := l.column(roleTo), l.column(roleAmount)
+	return slices.ContainsFunc(t.titles, func(r record) bool { return r.field(to.number-1) != "" && r.field(amount.number-1) != "" })
+}
+
+// hasDigitInHeader reports whether the header may have an invoice's number or a mistyped amount.
+func (t *table) hasDigitInHeader() bool { return slices.ContainsFunc(t.top.fields, hasDigit) }
+
+// mayNeedConfirmation reports whether [table.checkSkipped] refuses the header for some choice of the columns.
+func (t *table) mayNeedConfirmation(l *layout, options *Options) bool {
+	hasWideTitle := slices.ContainsFunc(t.titles, func(r record) bool { return len(r.fields) > 1 })
+	if !options.isCompleteHeader(t.top) && (hasWideTitle || t.hasDigitInHeader()) {
+		return true
+	}
+	return slices.ContainsFunc(l.columns, func(c *column) bool { return t.needsConfirmation(c, options) || t.hasPayeeAsHeading(c, options) })
 }
 
 // needsConfirmation reports whether the header may be a payment if a column is the amount: it has a number there, nothing,
@@ -120,37 +162,29 @@ func (t *table) hasPayeeAsHeading(to *column, options *Options) bool {
 // hasKnownHeader reports whether the column of the payee or of the amount has a recognised heading.
 func (t *table) hasKnownHeader(l *layout, options *Options) bool {
 	chosen := record{fields: []string{l.column(roleTo).name, l.column(roleAmount).name}}
-	return t.hasHeader && (options.hasKnownHeading(chosen) || (!l.previewed && options.hasKnownHeading(t.top)))
+	return t.hasHeader && options.hasKnownHeading(chosen)
 }
 
-// doubtAboutStart returns the warning if a line that [table.checkSkipped] has let pass may still be a payment, whose payee
+// doubtAboutStart returns the warning if a header that [table.checkSkipped] has let pass may still be a payment, whose payee
 // is unknown and whose amount is no number.
 func (t *table) doubtAboutStart(l *layout, options *Options) (_ Warning, isDoubtful bool) {
-	if t.hasKnownHeader(l, options) {
+	if !t.hasHeader || t.hasKnownHeader(l, options) {
 		return Warning{}, false
 	}
-	about := func(line int, text string) (Warning, bool) {
-		return Warning{Kind: KindFormat, Text: fmt.Sprintf("line %d: %s", line, text), Lines: []int{line}}, true
-	}
 
-	to, amount := l.column(roleTo), l.column(roleAmount)
-	mayBeHeader := func(r record) bool { return r.field(to.number-1) != "" && r.field(amount.number-1) != "" }
-	hasOtherHeader := slices.ContainsFunc(t.titles, mayBeHeader)
-	switch {
-	case t.hasHeader && !l.previewed: // nobody has seen it
-		return about(t.top.line, "read as the header, and not as a payment. If that is right, name its headings in --column")
-	case t.hasHeader && (hasOtherHeader || (hasDigit(amount.name) && options.ConfirmedHeader != t.top.line)):
-		return about(t.top.line, "read as the header, and not as a payment")
-	case hasOtherHeader:
-		return about(t.titles[len(t.titles)-1].line, "not read as a payment")
+	warning := Warning{Kind: KindFormat, Lines: []int{t.top.line}}
+	warning.Text = fmt.Sprintf("line %d: read as the header, and not as a payment", t.top.line)
+	if !l.previewed { // nobody has seen it
+		warning.Text += ". If that is right, name its headings in --column"
+		return warning, !options.isCompleteHeader(t.top)
 	}
-	return Warning{}, false
+	return warning, t.hasOtherHeader(l)
 }
 
-// withholdHeadings makes reports name the withheld columns by their numbers. It is for a header that may be a payment, whose
-// private values a desk would keep for ever.
+// withholdHeadings makes reports name the withheld columns by their numbers. It is for every header without a known
+// heading: whatever a person confirms, that may be a row, whose private values a desk would keep for ever.
 func (l *layout) withholdHeadings() {
-	for _, c := range l.matching(func(c *column) bool { return c.isUnused() && c.withheld }) {
-		c.name = ""
+	for _, c := range l.columns {
+		c.anonymous = c.isUnused() && c.withheld
 	}
 }

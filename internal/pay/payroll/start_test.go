@@ -40,9 +40,13 @@ func TestNoLineAboveTheFirstPayeeIsDroppedUnseen(t *testing.T) {
 		{text: "Supplier;Due\nJürgen;(5,00 €)" + below, want: doubtfulHeader},
 		{text: "Supplier;Due;Text\nJürgen;;Rent" + below + ";x", want: doubtfulHeader},
 		{text: "List\nJürgen;#N/A" + below, want: doubtfulHeader + ` to "Jürgen", whom the address book lacks`},
-		{text: "Supplier;Due;Item\nJürgen;tbd;Wallet" + below + ";x", want: "lines [3]. line 2: read as the header"},
-		{text: "Supplier;Due\nJürgen;tbd" + below, want: "lines [3]. line 2: read as the header"},
-		{text: "Supplier;Due\nJürgen;" + below, want: "lines [3]. line 2: not read as a payment"},
+		{text: "Supplier;Due;Item\nJürgen;tbd;Wallet" + below + ";x", want: doubtfulHeader},
+		{text: "Supplier;Due\nJürgen;tbd" + below, want: doubtfulHeader},
+		{text: "Supplier;Due\nJürgen;" + below, want: "error: line 2 may be a payment"},
+		{text: "Supplier;Due\nJürgen;1O,00" + below, want: doubtfulHeader},
+		{text: "Jürgen;offen;Y-1" + below + ";x", want: "error: line 1 is read as the header, but may be a payment"},
+		{text: "Supplier;Due\nMill,10.00" + below, want: "error: line 2 may be a payment"},
+		{text: "Mill,10.00" + below + below, want: "error: line 1 may be a payment"},
 		{text: "Jürgen;-450,00\nSupplier;Due" + below, want: "error: line 1 may be a payment, but is above the header"},
 
 		// The clerk corrects the form.
@@ -85,18 +89,6 @@ func linesAndWarnings(file *File, err error) string {
 	return text
 }
 
-func TestAHeaderThatMayBeAPaymentNamesNoWithheldColumn(t *testing.T) {
-	t.Parallel()
-	options := optionsOf(t, euros)
-	options.Audience, options.IsKeyFile, options.Meanings = audience.Form, inBook, []string{"to", Withheld, "amount"}
-	file, err := Parse([]byte("Lieferant;IBAN;Offen\nJürgen;DE8937;tbd\nMill;DE1234;5"), options)
-	require.NoError(t, err)
-
-	if report := fmt.Sprint(file.ReportForDesk()); strings.Contains(report, "DE") || !strings.Contains(report, "2: withheld") {
-		t.Errorf("the report is %s", report)
-	}
-}
-
 func TestAPreviewHasEverySkippedLine(t *testing.T) {
 	t.Parallel()
 	const text = "Acme, May\n\nBy;Ann\nVendor;30;60;Due\nMill;1,50;0;1,50"
@@ -115,5 +107,77 @@ func TestATerminalReadsANumberAsAHeadingBesideThatOfThePayee(t *testing.T) {
 	options.IsKeyFile = inBook
 	if got := outcome(Parse([]byte("Payee;2026;2027\nMill;90;100"), options)); !strings.Contains(got, "[{2  Mill 100 ") {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestAHeaderThatMayBeAPaymentNamesNoWithheldColumn(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name, text string
+		confirmed  int // 0 at a terminal
+	}{
+		{"below a header", "Lieferant;IBAN;Offen\nJürgen;SECRET8937;tbd\nMill;SECRET1234;5", 2},
+		{"without a header", "Jürgen;SECRET8937;offen\nMill;SECRET1234;5", 1},
+		{"in a warning", "Jürgen;SECRET status;offen\nMill;on hold;5\nCarrier;open;6", 1},
+		{"by a command", withAddresses("Jürgen;SECRET;offen\n@a;on hold;5"), 0},
+		{"by a command, beside a known word", withAddresses("Jürgen;SECRET;offen;Wallet\n@a;on hold;5;x"), 0},
+	} {
+		options := optionsOf(t, euros+" --column to=1 --column amount=3")
+		options.ForDesk = true
+		if c.confirmed > 0 {
+			options = optionsOf(t, euros)
+			options.Audience, options.IsKeyFile, options.ConfirmedHeader = audience.Form, inBook, c.confirmed
+			options.Meanings = []string{"to", Withheld, "amount"}
+		}
+		file, err := Parse([]byte(c.text), options)
+		require.NoError(t, err)
+
+		report := fmt.Sprint(file.ReportForDesk())
+		if strings.Contains(report, "SECRET") || !strings.Contains(report, afterWithheld) {
+			t.Errorf("%s: the report is %s", c.name, report)
+		}
+	}
+}
+
+func TestUnknownHeadingsGetOneErrorWithTheFlagsThatReadThem(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{
+		"Lieferant;Nr;Datum;Offen\nMill;R-1;10.12.2026;120,00\nCarrier;R-2;11.12.2026;5,00",
+		"Lieferant;Nr;Offen\nJürgen;R-1;120,00\nJörg;R-2;5,00",
+		"Offene Posten, Mai\nMandant;1001\n\nLieferant;Nr;Adresse 2;Offen\nMill;R-1;;120,00\nMill;R-2;;5",
+	} {
+		options := optionsOf(t, euros)
+		options.IsKeyFile = inBook
+		_, err := Parse([]byte(text), options)
+		for _, want := range []string{`"Lieferant", "Nr"`, "--column to=", "--column amount=", "--column memo="} {
+			if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+				t.Errorf("%q: got %v, want one line with %s", text, err, want)
+			}
+		}
+
+		file, err := Parse([]byte(text), optionsOf(t, euros+" --column to=Lieferant --column amount=Offen --column memo=Nr"))
+		if err != nil || len(file.Rows) != 2 || file.Rows[1].Memo != "R-2" || file.Warnings() != nil {
+			t.Errorf("%q with the flags: got %v, %v", text, file, err)
+		}
+	}
+}
+
+func TestAPreviewChoosesThePayeesColumnOnlyIfNoOtherHasAPayee(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"Nr;Lieferant;Offen\nR-1;Mill;5\nR-2;Jürgen;6": "[withheld to withheld]",
+		"Werk;Lieferant;Offen\nCarrier;Mill;5":         "[  withheld]",
+		"Werk;Payee;Offen\nCarrier;Mill;5":             "[withheld to withheld]",
+	} {
+		preview, err := PreviewOf(&csvtext.Text{CSV: text}, Options{IsKeyFile: inBook})
+		require.NoError(t, err)
+
+		var meanings []string
+		for _, c := range preview.Columns {
+			meanings = append(meanings, c.Meaning)
+		}
+		if got := fmt.Sprint(meanings); got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
 	}
 }

@@ -77,7 +77,37 @@ func findTable(file *csvtext.Text, options *Options) (*table, error) {
 	if options.isPartialHeader(plain.top) { // rows that name their payees do not look like payments
 		return plain.below(plain.separator, nil, plain.top), nil
 	}
+	if len(plain.top.fields) == 1 && strings.Count(plain.top.field(0), "|") > 1 {
+		return nil, fmt.Errorf("line %d: separate the columns with commas, semicolons or tabs, and not with |", plain.top.line)
+	}
+	for _, separator := range separators {
+		start := firstRecords(text, separator)
+		if at := options.unknownHeader(start); at >= 0 {
+			return plain.below(separator, start[:at], start[at]), nil
+		}
+	}
 	return plain, nil
+}
+
+// unknownHeader returns the index of a record that has only text, above the first row with an amount, or -1.
+//
+// It serves the refusal that lists the headings: a file is paid only if the payee's or the amount's is known or chosen.
+// That is not so if flags give both columns by number, where a wrong first row must not pass as the header.
+func (o *Options) unknownHeader(start []record) int {
+	if isNumber(o.columns[roleTo]) && isNumber(o.columns[roleAmount]) {
+		return -1
+	}
+	for i, r := range start {
+		if mayBePayment(r) || (len(r.fields) > 2 && o.namesPayee(r)) || i+1 == len(start) {
+			break
+		}
+		next := start[i+1]
+		hasOnlyText := len(r.fields) > 1 && !slices.ContainsFunc(r.fields, isValue) && !o.namesPayee(r)
+		if hasOnlyText && len(next.fields) <= r.width && slices.ContainsFunc(next.fields, isAmount) {
+			return i
+		}
+	}
+	return -1
 }
 
 // completeHeader returns the index of the record that names a recipient and an amount, or -1. Of several in a row, the

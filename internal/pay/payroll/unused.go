@@ -105,7 +105,7 @@ func (c *column) show(v cell) string {
 }
 
 func (c *column) title() string {
-	if c.name == "" {
+	if c.name == "" || c.anonymous {
 		return c.String()
 	}
 	return label(c.name)

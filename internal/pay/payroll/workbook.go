@@ -19,7 +19,8 @@ var (
 	shownUnit = regexp.MustCompile(`[\pL\p{Sc}]+`)
 )
 
-const nettingAdvice = "subtract a credit note from an invoice of its payee, and remove its row"
+const nettingAdvice = "subtract a credit note from an invoice of its payee, and remove its row. " +
+	"If all bills are negative, reverse their signs"
 
 // amountOf returns the amount of a record in plain digits. A number in a workbook is never ambiguous, but its format
 // may round it, or make it a date or a percentage.

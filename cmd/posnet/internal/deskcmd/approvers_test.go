@@ -47,7 +47,7 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.write("run.csv", "to;amount;Due;Status\n"+o.Worker.Address.String()+";5;31.01.2999;on hold\n")
-	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status", "--control-total", "5")
+	page := o.propose("run", "deal", "--parts", "run.csv", "--allow-no-memo", "--asset", euro, "--ignore-column", "Status", "--control-total", "5")
 
 	warnings := []string{`in the uploaded file, the column "Due" is not used`, `in the uploaded file, the column "Status" is not used`}
 	warnings = append(warnings, "atches: 5.00", "withheld by the author")
@@ -63,7 +63,7 @@ func TestACommandsChangedFileIsRefusedUnderAWaitingName(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	write := func(status string) { o.write("run.csv", "to;amount;Status\n"+o.Worker.Address.String()+";5;"+status) }
-	run := []string{"deal", "--parts", "run.csv", "--asset", euro}
+	run := []string{"deal", "--parts", "run.csv", "--allow-no-memo", "--asset", euro}
 	write("Open")
 	page := o.propose("run", run...)
 	if again := o.propose("run", run...); again != page {
@@ -93,7 +93,7 @@ func TestFailOnWarningReportsNoRefusalOfARunThatTheDeskMayStillPay(t *testing.T)
 	o := newOffice(t)
 	acme := o.Acme.Address.String()
 	o.write("run.csv", "to;amount\nNordic Freight;5\n")
-	run := []string{"deal", "--parts", "run.csv", "--asset", euro, "--address-book", "book.csv", "--fail-on-warning"}
+	run := []string{"deal", "--parts", "run.csv", "--allow-no-memo", "--asset", euro, "--address-book", "book.csv", "--fail-on-warning"}
 	page := o.propose("run", run...)
 	repetitionExits := func(want int, says string) {
 		t.Helper()
@@ -117,7 +117,7 @@ func TestTheRowsOfATerminalsWarningAreMarked(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.write("run.csv", "to;amount;Type\n"+o.Worker.Address.String()+";5;Invoice\n"+o.Bank.Address.String()+";1;Credit note\n")
-	page := o.propose("run", "deal", "--parts", "run.csv", "--asset", euro)
+	page := o.propose("run", "deal", "--parts", "run.csv", "--allow-no-memo", "--asset", euro)
 	o.shows(o.get(token, page), http.StatusOK, "Go to row 2", `<tr id="row-2" class="warned">`)
 }
 

@@ -37,7 +37,7 @@ func TestADeskGetsItsRecordsBackFromAnArchive(t *testing.T) {
 	o := newOffice(t)
 	o.completes(o.invoice("invoice-17"))
 	o.write("run.csv", "to;amount;Status\n"+o.Worker.Address.String()+";5;on hold\n")
-	rejected := o.propose("run-3", "deal", "--parts", "run.csv", "--asset", euro, "--ignore-column", "Status")
+	rejected := o.propose("run-3", "deal", "--parts", "run.csv", "--allow-no-memo", "--asset", euro, "--ignore-column", "Status")
 	o.post(rejected+"/reject", url.Values{"reason": {"the mill has sent no goods"}})
 	waiting := o.invoice("invoice-18")
 	page := o.awaitsRecords(2)

@@ -48,6 +48,7 @@ func (o *office) uploadIn(asset, path, name, content string) answer {
 	form.WriteField("account", o.Acme.Address.String())
 	form.WriteField("asset", asset)
 	form.WriteField("name", name)
+	form.WriteField("allow-no-memo", "on")
 	file, _ := form.CreateFormFile("file", "upload")
 	file.Write([]byte(content))
 	form.Close()

@@ -42,7 +42,7 @@ var hiddenField = regexp.MustCompile(`type="hidden" name="([^"]*)" value="([^"]*
 // previews returns the page of columns for a file, and the fields that it would submit without its choices.
 func (o *office) previews(file string) (answer, url.Values) {
 	o.t.Helper()
-	fields := url.Values{"account": {o.Acme.Address.String()}, "asset": {euro}, "name": {"run"}, "preview": {""}}
+	fields := url.Values{"account": {o.Acme.Address.String()}, "asset": {euro}, "name": {"run"}, "preview": {""}, "allow-no-memo": {"on"}}
 	page := o.submitRun(fields, file)
 
 	fields.Del("preview")

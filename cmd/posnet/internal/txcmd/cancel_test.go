@@ -44,7 +44,7 @@ func (o *office) interruptCancellation(submission int64) {
 	o.t.Helper()
 	writer := newOffice(o.t)
 	writer.write("run.csv", fmt.Sprintf("to,amount\n%s,1\n", o.Worker.Address))
-	writer.tx(0, "deal --parts @run.csv --asset EURB.3.0 --once may --key-file @bank --out @run.json")
+	writer.tx(0, "deal --parts @run.csv --allow-no-memo --asset EURB.3.0 --once may --key-file @bank --out @run.json")
 	writer.dropField("run.json")
 	o.write("run.json", string(writer.read("run.json").Marshal()))
 

@@ -37,7 +37,8 @@ unpaid rows under a new one. With --out, it writes the next unpaid deal to a fil
 10,000 rows wait as one request, which each person approves once.
 
 A memo is the number of an invoice. The chain refuses one that another name has paid to the same payee. Put the period or instalment
-into the memo of a payment that recurs, or name it with --again PAYEE,MEMO, which marks all payments of that invoice.
+into the memo of a payment that recurs, or name it with --again PAYEE,MEMO, which marks all payments of that invoice. A row
+without a memo is refused: choose its column with --column memo=NAME, or give --memo, or --allow-no-memo if it has no reference.
 
 The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
 and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.
@@ -49,7 +50,7 @@ POSNET_ASSET is the asset of a --part that is only FROM,TO,AMOUNT, and of a file
     --once trade-1 --key-file acme.pem --out trade.json
   posnet tx deal --parts suppliers.csv --once suppliers-2027-01 --key-file acme.pem
   posnet tx deal --parts suppliers.csv --once suppliers-2027-01 --for acme.pem --key-file alice.pem --out suppliers.json --whole
-  posnet tx deal --parts export.csv --column to=Account --column amount=Net --asset EURB.812.3 \
+  posnet tx deal --parts export.csv --column to=Account --column amount=Net --column memo=Invoice --asset EURB.812.3 \
     --once suppliers-2027-02 --for acme.pem --dry-run`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -54,12 +54,12 @@ func TestTheDefaultAssetIsPaidOnlyWhereNoneIsNamed(t *testing.T) {
 
 	o.tx(0, "transfer @worker 1"+bank, "1.00 "+httpapitest.Euro, "0.002 POS")
 	o.tx(0, "deal --part @bank,@worker,2"+bank)
-	o.tx(0, "deal --parts @bare.csv --once a"+bank, "from POSNET_ASSET")
+	o.tx(0, "deal --parts @bare.csv --allow-no-memo --once a"+bank, "from POSNET_ASSET")
 
 	o.tx(0, "transfer @worker 8 --asset POS"+bank, "8 POS")
 	o.tx(0, "faucet @worker 8"+bank, "8 POS")
-	o.tx(0, "deal --parts @named.csv --once b"+bank, "8 POS")
-	o.tx(0, "deal --parts @bare.csv --asset POS --once c"+bank, "4 POS")
+	o.tx(0, "deal --parts @named.csv --allow-no-memo --once b"+bank, "8 POS")
+	o.tx(0, "deal --parts @bare.csv --allow-no-memo --asset POS --once c"+bank, "4 POS")
 	o.tx(1, "deal --parts @blank.csv --once d"+bank, "must not be empty")
 	o.tx(1, "transfer @worker all"+bank, "only for --asset POS")
 	o.tx(1, "take @worker 1"+bank, "name the asset")
@@ -83,8 +83,8 @@ func TestAWrongAssetIsAnsweredWithThoseOfTheAccount(t *testing.T) {
 		"transfer @bank 1 --asset EURB.9.9",
 		"transfer @bank 1 --asset EURO.3.0",
 		"deal --part @worker,@bank,1,EURB",
-		"deal --parts @bare.csv --once a --asset EURB",
-		"deal --parts @bare.csv --once a --asset EURB.9.9",
+		"deal --parts @bare.csv --allow-no-memo --once a --asset EURB",
+		"deal --parts @bare.csv --allow-no-memo --once a --asset EURB.9.9",
 		"deal --parts @symbol.csv --once a",
 		"freeze @bank --asset EURB",
 	} {

@@ -305,7 +305,7 @@ func TestAnAuthorSignsNoWaitingRequestWithALaterExpiryOrAnotherTicket(t *testing
 	}
 
 	o.write("one.csv", o.Worker.Address.String()+",1,POS")
-	link := o.link("deal --parts @one.csv --for @acme --once e --desk " + d.url)
+	link := o.link("deal --parts @one.csv --allow-no-memo --for @acme --once e --desk " + d.url)
 	o.tx(1, pay+"e --key-file @bob --desk "+d.url, "nothing was signed", "does something else", link)
 }
 

@@ -302,7 +302,7 @@ func TestANameInAnotherLetterCaseIsPaidOnlyIfTheUserInsists(t *testing.T) {
 	o.wages(1, "")
 	const (
 		pay  = "transfer @worker 5 --asset POS --key-file @bank --outbox @box "
-		run  = "deal --parts @wages.csv --key-file @bank --outbox @box "
+		run  = "deal --parts @wages.csv --allow-no-memo --key-file @bank --outbox @box "
 		says = "letter case counts"
 	)
 
@@ -326,7 +326,7 @@ func TestANameWithAStoredNonceGetsNoTicketOnAnyPath(t *testing.T) {
 	const rest = " --once n-pending --key-file @bank --outbox @nonces"
 
 	o.tx(1, "transfer @worker 4 --asset POS --memo invoice-3 --out @file.json"+rest, "only this machine records")
-	o.tx(1, "deal --parts @wages.csv"+rest, "only this machine records")
+	o.tx(1, "deal --parts @wages.csv --allow-no-memo"+rest, "only this machine records")
 	o.tx(1, "transfer @worker 4 --asset EURB.3.0 --memo invoice-3"+rest, "it pays 4 POS, not 4.00 EURB.3.0")
 	o.tx(0, "deal --part @bank,@worker,4,POS,invoice-3 --wait"+rest, "c46ea945ba0f1a07653fd8ad17011e9462e3445f")
 	o.workerHasPOS(14)

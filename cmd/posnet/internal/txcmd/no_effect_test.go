@@ -33,7 +33,7 @@ func TestARepeatedFlagIsNoRefusalIfANameMayHaveBeenPaid(t *testing.T) {
 	o.tx(3, "transfer @worker 1 --asset POS --once b --once a"+bank, "takes one value")
 
 	o.write("b.csv", "to,amount,asset\n"+o.Worker.Address.String()+",1,EURB.3.0\n")
-	o.tx(0, "deal --parts @b.csv --once wages"+bank)
+	o.tx(0, "deal --parts @b.csv --allow-no-memo --once wages"+bank)
 	o.tx(3, "deal --parts @a.csv --parts @b.csv --once wages"+bank, "takes one value")
 }
 
@@ -41,7 +41,7 @@ func TestAFlagThatDoesNothingInACombinationGetsAWarning(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.write("a.csv", "to,amount,asset\n"+o.Worker.Address.String()+",1,EURB.3.0\n")
-	const payroll = "deal --parts @a.csv --once wages --key-file @bank"
+	const payroll = "deal --parts @a.csv --allow-no-memo --once wages --key-file @bank"
 	o.tx(0, payroll+" --dry-run --wait", "--wait has no effect")
 	o.tx(0, payroll+" --dry-run --out @x", "--out writes no file")
 	o.tx(0, payroll+" --wait=false", "--wait has no effect")

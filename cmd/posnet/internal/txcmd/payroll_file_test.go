@@ -52,7 +52,7 @@ func TestADryRunNeedsNeitherAllKeysNorAny(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.wages(1, "")
-	const check = "deal --parts @wages.csv --once may --dry-run"
+	const check = "deal --parts @wages.csv --allow-no-memo --once may --dry-run"
 
 	o.tx(0, check+" --for @acme --key-file @alice", "0 of 1 rows")
 	o.tx(0, check+" --for @acme", "0 of 1 rows")
@@ -77,7 +77,7 @@ func TestOnlyFailOnWarningStopsForAPayee(t *testing.T) {
 	o := newOffice(t)
 	worker, alice := o.Worker.Address.String(), o.Alice.Address.String()
 	o.write("book.csv", "Worker,"+worker+"\nAlice,"+alice+"\n")
-	const pay = "deal --parts @wages.csv --asset EURB.3.0 --once may --address-book @book.csv"
+	const pay = "deal --parts @wages.csv --allow-no-memo --asset EURB.3.0 --once may --address-book @book.csv"
 	const clean = "to;amount\nWorker;5\nWorker;0\n"
 
 	o.write("wages.csv", clean+"Alice;2")

@@ -19,7 +19,7 @@ import (
 type payrollFlags struct {
 	path                       string
 	dryRun, whole              bool
-	failOnWarning              bool
+	failOnWarning, allowNoMemo bool
 	accepted                   []string
 	assets, columns, ignored   []string
 	controlTotal, controlCount string
@@ -34,6 +34,8 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringArrayVar(&p.columns, "column", nil,
 		"`ROLE=COLUMN`: the name or number of the column of --parts for from, to, amount, asset or memo, such as to=Wallet")
 	f.StringArrayVar(&p.ignored, "ignore-column", nil, "name or number of a `column` of --parts that has no bearing on the payments")
+	f.BoolVar(&p.allowNoMemo, "allow-no-memo", false,
+		"pay the rows of --parts that have no reference, although nothing keeps another name from paying them again")
 	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
 	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
 	f.StringSliceVar(&p.accepted, "accept-warnings", nil,
@@ -50,7 +52,9 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 	if p.whole {
 		return errors.New("--whole needs --parts")
 	}
-	for _, name := range []string{"asset", "column", "ignore-column", "control-total", "control-count", "fail-on-warning", "accept-warnings"} {
+	for _, name := range []string{
+		"asset", "column", "ignore-column", "allow-no-memo", "control-total", "control-count", "fail-on-warning", "accept-warnings",
+	} {
 		if cmd.Flags().Changed(name) {
 			return fmt.Errorf("--%s needs --parts; a --part is always FROM,TO,AMOUNT,ASSET[,MEMO]", name)
 		}
@@ -59,7 +63,7 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 }
 
 func (p *payrollFlags) options(cmd *cobra.Command, book *addressbook.Book) (payroll.Options, error) {
-	options := payroll.Options{IsKeyFile: func(written string) bool {
+	options := payroll.Options{AllowNoMemo: p.allowNoMemo, IsKeyFile: func(written string) bool {
 		_, isName := book.Similar(written)
 		return isName || isFile(written)
 	}}

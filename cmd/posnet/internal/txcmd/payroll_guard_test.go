@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-const guardedRun = "deal --parts @wages.csv --asset EURB.3.0 --once may --fail-on-warning"
+const guardedRun = "deal --parts @wages.csv --allow-no-memo --asset EURB.3.0 --once may --fail-on-warning"
 
 // unusedAddress is one that the chain of an office has never seen.
 var unusedAddress = chain.Address(keys.FromSeed(chain.Hash{99}).Public()).String()
@@ -122,7 +122,7 @@ func TestARunWithoutTheFlagSaysWhatWasNotChecked(t *testing.T) {
 		}
 		forward.ServeHTTP(w, r)
 	})
-	o.tx(0, "deal --parts @wages.csv --asset EURB.3.0 --once may --key-file @bank", "checked for being unknown to the chain", "1 of 1 rows")
+	o.tx(0, "deal --parts @wages.csv --allow-no-memo --asset EURB.3.0 --once may --key-file @bank", "checked for being unknown to the chain", "1 of 1 rows")
 }
 
 func TestFailOnWarningChecksPayeesWhoseBalancesTakeSeveralPages(t *testing.T) {

@@ -51,6 +51,9 @@ func (p *payrollFlags) checkWarnings(s *session, file *payroll.File, run *payrol
 	if err := run.Compare(s.cmd.Context()); err != nil {
 		return err
 	}
+	if err := file.CheckMemos(run); err != nil {
+		return err
+	}
 	recorded, err := run.CheckInvoices(s.cmd.Context())
 	if err != nil {
 		return run.Classify(err)
@@ -136,7 +139,6 @@ func (s *session) findPaidInvoices(run *payroll.Run, known []payroll.Warning, ac
 		return nil, err
 	}
 
-	s.note(run.WithoutMemos())
 	s.note(missing)
 	s.printWarnings(warnings)
 	return warnings, nil

@@ -106,7 +106,7 @@ func TestAnInvoiceThatWasPaidBeforeVersion4StopsARun(t *testing.T) {
 
 	// The search compares only a row's own memo.
 	o.bills("amount;memo", "3;", "4;", "5;INV-7")
-	o.tx(0, payBills+" --dry-run", "2 rows without a memo cannot be compared")
+	o.tx(0, payBills+" --dry-run")
 	o.tx(0, payBills+" --memo INV-7", "3 of 3 rows")
 }
 

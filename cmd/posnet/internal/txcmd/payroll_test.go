@@ -6,9 +6,10 @@ import (
 )
 
 const (
-	payTheFile = "deal --parts @wages.csv --once may --key-file @bank"
+	payTheFile = "deal --parts @wages.csv --once may --key-file @bank" + noMemos
+	noMemos    = " --allow-no-memo"
 	// equalWages accepts the rows of [office.wages].
-	equalWages = " --accept-warnings equal-rows"
+	equalWages = " --accept-warnings equal-rows" + noMemos
 	payWages   = payTheFile + equalWages
 )
 

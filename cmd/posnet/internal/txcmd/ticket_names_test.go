@@ -127,7 +127,7 @@ func TestTheNameOfAPayrollDoesNotLookUnused(t *testing.T) {
 	if err := os.WriteFile(rows, []byte("to,amount,asset\n"+c.solo.Spare.String()+",7,POS\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c.tx(0, "deal", "--parts", rows, "--once", "wages", "--for", c.faucet, "--out", file)
+	c.tx(0, "deal", "--parts", rows, "--allow-no-memo", "--once", "wages", "--for", c.faucet, "--out", file)
 	c.tx(3, "resume", "wages")
 	c.pay(3, "7", "wages", "--for", c.faucet)
 	c.asOwner("approve", file)

@@ -49,7 +49,7 @@ func TestAPayeeThatTheChainHasNeverSeenGetsANote(t *testing.T) {
 	o := newOffice(t)
 	stray := chain.Address(httpapitest.Key(99).Public())
 	o.write("run.csv", fmt.Sprintf("%[1]s,%[2]s,1,%[4]s\n%[1]s,%[3]s,1,POS\n", o.Bank.Address, o.Worker.Address, stray, httpapitest.Euro))
-	const run = "deal --parts @run.csv --once may --key-file @bank"
+	const run = "deal --parts @run.csv --once may --key-file @bank --allow-no-memo"
 
 	for _, line := range []string{
 		fmt.Sprintf("transfer %s 1 --asset %s --once a --for @acme --key-file @alice --out @a", stray, httpapitest.Euro),

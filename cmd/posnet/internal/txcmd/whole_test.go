@@ -76,7 +76,7 @@ func TestAChangeOfKeysIsNotApprovedAsAPartOfARun(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.wages(1, "")
-	o.tx(0, "deal --parts @wages.csv --once both --for @acme --key-file @alice --out @1")
+	o.tx(0, "deal --parts @wages.csv --once both --for @acme --key-file @alice --out @1"+noMemos)
 	o.tx(0, "keys @alice --once both#2 --for @acme --key-file @alice --out @2")
 	o.dropField("1")
 	o.dropField("2")

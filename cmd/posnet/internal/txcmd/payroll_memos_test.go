@@ -1,0 +1,54 @@
+package txcmd_test
+
+import "testing"
+
+const payExport = "deal --parts @wages.csv --asset EURB.3.0 --key-file @bank --once "
+
+func TestARowWithoutAMemoIsRefusedAndEachWayOnThatItNamesWorks(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.bills("amount;Invoice", "1;R-1", "2;R-2")
+	for _, mode := range []string{"", " --dry-run", " --out @deal", " --out @run --whole", " --accept-warnings format,cell"} {
+		o.tx(1, payExport+"may"+mode, "lines 2, 3: ", `--column memo="Invoice"`, "--memo", "--allow-no-memo")
+	}
+	o.hasEuros(o.Worker.Address, "70.00")
+
+	o.tx(0, payExport+"may --column memo=Invoice", "2 of 2 rows")
+	o.tx(0, payExport+"june --memo june", "2 of 2 rows")
+	o.tx(0, payExport+"july --allow-no-memo", "2 of 2 rows")
+
+	o.bills("amount;memo;Due;Bank", "1;R-3;;", "2;;x;y")
+	o.tx(1, payExport+"august", "line 3: ", `the column "memo"`)
+	o.bills("amount;Nr;Bank", "1;R-3;x")
+	o.tx(1, payExport+"august", `"Nr", "Bank"`, "--column memo=NAME")
+	o.hasEuros(o.Worker.Address, "79.00")
+}
+
+func TestARunWithoutMemosThatHasBegunNeedsNoFlagToContinueOrReport(t *testing.T) {
+	t.Parallel()
+	for _, forged := range []bool{false, true} {
+		o := newOffice(t)
+		o.wages(101, "")
+		o.crashAt.Store(1)
+		o.tx(3, payWages)
+		if forged {
+			o.solo.Forge()
+		}
+
+		const repeat = payExport + "may --accept-warnings equal-rows"
+		o.tx(0, repeat, "101 of 101 rows")
+		o.tx(0, repeat+" -o json", `"paidNow": 0`)
+		o.hasEuros(o.Worker.Address, "171.00")
+	}
+}
+
+func TestAMemoInExponentFormIsRefusedWhateverTheFlags(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.bills("amount;memo", "1;2,02612E+17", "2;R-1", "3;2E+17", "4;2.02612e+017", "5;1.00E-05")
+	o.tx(1, payExport+"may --allow-no-memo --memo may", "lines 2, 4 to 6: ", "spreadsheet")
+
+	o.bills("amount;memo", "1;1E5", "1;12E34", "1;2026E-001", "1;1.5E3", "1;R 1E+5", "1;202612000000000017")
+	o.tx(0, payExport+"may", "6 of 6 rows")
+	o.hasEuros(o.Worker.Address, "76.00")
+}
