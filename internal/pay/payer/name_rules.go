@@ -96,7 +96,7 @@ func refuseLibrary(s *NameStatus) error {
 func (c *call) refuseOtherCase(account chain.Address, name string) error {
 	for _, other := range []string{strings.ToLower(name), strings.ToUpper(name)} {
 		state := c.journal.nameStatus(account, other).State()
-		mayPay := (state.Taken() && state != NameCancelled) || c.journal.payroll(account, other) != nil
+		mayPay := (state != NameUnused && state != NameCancelled) || c.journal.payroll(account, other) != nil
 		if other != name && mayPay && !c.order.Insists {
 			return fmt.Errorf("this machine has used the name %s, and letter case counts in a name: "+
 				"repeat the command with that spelling, or give --insist to pay %s as well", other, name)
