@@ -120,3 +120,42 @@ func TestACancellationAfterTheLossLeavesTheLostDealsUnpaid(t *testing.T) {
 	}
 	s.payeeHas(0)
 }
+
+func TestADealThatWasSeenCancelledFromElsewhereIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	deals := s.run("may", 2, 2, 2)
+	s.pay(deals[0], payer.Paid)
+	first := s.solo.TxAt(s.solo.View().Height, 0)
+	deals[1].Wait = false
+	s.sendInVain(deals[1])
+	s.solo.Commit(chain.Encode(first))
+
+	s.connect(payer.Outbox{None: true})
+	s.cancel("may")
+	s.connect(s.box)
+	found, err := s.Compare(t.Context(), deals[1])
+	if s.must(err); !found.IsRunCancelled {
+		t.Fatalf("got %+v, want a cancelled run", found)
+	}
+
+	s.lose()
+	s.repeat(s.lostAre(nil, "may#1 lost", "may needs signature"), s.terms, payer.Paid, payer.Cancelled)
+	s.isStoppedRun("may")
+	s.payeeHas(2)
+}
+
+func TestALostNamelessDealWhoseRunIsCancelledElsewhereIsReported(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.pay(s.order("may#1", asDeal), payer.Paid)
+	s.lose()
+
+	s.connect(payer.Outbox{None: true})
+	s.cancelAnyName("may")
+	s.connect(s.box)
+	if said := s.warningsOfLost(); !strings.Contains(said, "may#1") {
+		t.Errorf("the search says %q", said)
+	}
+	s.payeeHas(0)
+}

@@ -99,6 +99,7 @@ func (c *call) checkLostTicket(ctx context.Context, sender *api.Account, l *Lost
 	isEndedByOther := other != nil && (other.isOnChain() || other.record != nil && isCancelled(other.record))
 	switch {
 	case len(l.Tx.Name) == 0 && !l.Cancellation && s.onChain.UsedBy == nil && isEndedByOther:
+		l.isClosed = l.wasPaidDeal() && other.isOnChain() && other.isCancellation()
 		return false, nil
 	case used != nil:
 		return l.checkUse(used), nil
@@ -130,7 +131,7 @@ func (l *Lost) checkUse(used *api.UsedBy) (isLost bool) {
 		_, state, _ = settlement.JudgeUse(used, doesSameAs(l.Tx), l.Tx) // which also knows a change of keys
 	}
 	isKept := used.Height < l.Loss.FirstHeight
-	l.isClosed = !isKept && state == settlement.Cancelled && settlement.IsDealOfRun(l.Tx) && l.wasSeenFinal()
+	l.isClosed = !isKept && state == settlement.Cancelled && l.wasPaidDeal()
 	if isKept || state == settlement.Final || state == settlement.Cancelled || l.record.State == settlement.Superseded {
 		return false
 	}
@@ -145,6 +146,13 @@ func (l *Lost) checkUse(used *api.UsedBy) (isLost bool) {
 		l.Status = LostTaken
 	}
 	return true
+}
+
+// wasPaidDeal reports whether it is a deal of a run, with or without the field, that was final before the loss.
+func (l *Lost) wasPaidDeal() bool {
+	_, _, hasNameOfDeal := settlement.PayrollOf(l.Name)
+	isNamelessDeal := hasNameOfDeal && len(l.Tx.Name) == 0 && !l.Cancellation
+	return (isNamelessDeal || settlement.IsDealOfRun(l.Tx)) && l.wasSeenFinal()
 }
 
 // statusOfUnused is the status of a lost transaction whose nonce no block has used.

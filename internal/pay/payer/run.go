@@ -88,6 +88,10 @@ func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
 			found.Other, found.OtherID, found.OfRun = by, used.Id, used != t.onChain.UsedBy
 			found.IsOtherFinal = true
 			found.IsRunCancelled = settlement.CancelsTicket(by) && !t.outlivesItsCancellation()
+			if found.IsRunCancelled && (t.State == settlement.Signed || t.State == settlement.Sent) {
+				// The rows may now be paid under another name, so a loss must not bring this deal back.
+				t.finish(settlement.Cancelled, used.Height)
+			}
 			return found, nil
 		}
 		found.Paid, err = t.reportUsed(used, c.order.isFulfilledBy)
