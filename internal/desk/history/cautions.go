@@ -37,16 +37,17 @@ func (x *Index) ChangedAddresses(rows []Row, book *addressbook.Book) (cautions [
 	}
 
 	for _, row := range rows {
-		name := book.Name(row.To)
-		if name == "" || row.Number != byPayee[row.To][0].Number {
+		if row.Number != byPayee[row.To][0].Number {
 			continue
 		}
 
-		// A loss may have undone that payment, so the text does not call it paid.
-		if last := x.payments.names[addressbook.NameKey(name)]; last.by != nil && last.address != row.To {
-			cautions = append(cautions, cautionAbout(byPayee[row.To], last.by.ID, fmt.Sprintf(
-				"the address of “%s” has changed: it was %s in %s. Confirm the new one through a contact that you had before",
-				name, last.address, last.by.Label())))
+		for _, name := range book.NamesOf(row.To) {
+			// A loss may have undone that payment, so the text does not call it paid.
+			if last := x.payments.names[addressbook.NameKey(name)]; last.by != nil && last.address != row.To {
+				cautions = append(cautions, cautionAbout(byPayee[row.To], last.by.ID, fmt.Sprintf(
+					"the address of “%s” has changed: it was %s in %s. Confirm the new one through a contact that you had before",
+					name, last.address, last.by.Label())))
+			}
 		}
 	}
 	return cautions

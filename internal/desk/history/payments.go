@@ -53,6 +53,7 @@ func (x *Index) addPayments(r *Record, s *Summary) {
 		return known == nil || x.byID[known.ID] != known || known.Time.Before(s.Time)
 	}
 
+	named := map[chain.Address]bool{} // an address may have many names, and many rows
 	for _, deal := range r.Deals {
 		if !deal.IsPaid() {
 			continue
@@ -62,8 +63,14 @@ func (x *Index) addPayments(r *Record, s *Summary) {
 			if key := row.Key(); s.Time.After(p.forgotUntil) && replaces(p.rows[key]) {
 				p.rows[key] = s
 			}
-			if name := addressbook.NameKey(r.Names[row.To]); name != "" && replaces(p.names[name].by) {
-				p.names[name] = paidAddress{row.To, s}
+			if named[row.To] {
+				continue
+			}
+			named[row.To] = true
+			for _, name := range addressbook.SplitNames(r.Names[row.To]) {
+				if key := addressbook.NameKey(name); replaces(p.names[key].by) {
+					p.names[key] = paidAddress{row.To, s}
+				}
 			}
 		}
 	}

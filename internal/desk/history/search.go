@@ -37,7 +37,7 @@ func (x *Index) Resolve(q Query) Query {
 		return q
 	}
 
-	hasName := func(payee unique.Handle[Payee]) bool { return strings.EqualFold(payee.Value().Name, q.Payee) }
+	hasName := func(payee unique.Handle[Payee]) bool { return payee.Value().isNamed(q.Payee) }
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	q.isExact = slices.ContainsFunc(x.recorded, func(s *Summary) bool { return slices.ContainsFunc(s.payees, hasName) })
@@ -47,10 +47,16 @@ func (x *Index) Resolve(q Query) Query {
 // HasPayee reports whether a payee matches.
 func (q Query) HasPayee(payee Payee) bool {
 	if q.isExact {
-		return payee.Address == q.address || strings.EqualFold(payee.Name, q.Payee)
+		return payee.Address == q.address || payee.isNamed(q.Payee)
 	}
-	hasName := contains(payee.Name, q.Payee) || contains(q.Book.Name(payee.Address), q.Payee)
+	hasPart := func(name string) bool { return contains(name, q.Payee) }
+	hasName := hasPart(payee.Name) || slices.ContainsFunc(q.Book.NamesOf(payee.Address), hasPart)
 	return hasName || (len(q.Payee) > len("pos1") && strings.HasPrefix(payee.Address.String(), strings.ToLower(q.Payee)))
+}
+
+// isNamed reports whether one of the names that the payee had is this, in any case.
+func (p Payee) isNamed(name string) bool {
+	return slices.ContainsFunc(addressbook.SplitNames(p.Name), func(own string) bool { return strings.EqualFold(own, name) })
 }
 
 // HasRow reports whether a row of a record matches the name and the payee.

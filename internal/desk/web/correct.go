@@ -1,7 +1,6 @@
 package web
 
 import (
-	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -58,7 +57,10 @@ func (s *site) correctionOf(r *http.Request, name string) (url.Values, error) {
 	}
 
 	book, _ := bookOf(r.Context())
-	form.Set("to", cmp.Or(book.Name(part.To), part.To.String()))
+	form.Set("to", part.To.String())
+	if names := book.NamesOf(part.To); len(names) == 1 { // the request does not say which of several was typed
+		form.Set("to", names[0])
+	}
 	form.Set("amount", amount)
 	form.Set("memo", string(part.Memo))
 	if len(e.Again) > 0 {

@@ -23,10 +23,11 @@ type Entry struct {
 	line    int
 }
 
-// Book is a one-to-one map between names and addresses. It never changes, and is safe for concurrent use.
+// Book maps each name to one address. An address may have several names, as a bank has that collects for two suppliers.
+// A book never changes, and is safe for concurrent use.
 type Book struct {
 	entries      []Entry
-	byAddress    map[chain.Address]Entry
+	byAddress    map[chain.Address][]string // in the order of the file
 	byFoldedName map[string]Entry
 }
 
@@ -38,27 +39,37 @@ func (b *Book) Entries() []Entry {
 	return b.entries
 }
 
-// Name returns the name of an address, or "".
-func (b *Book) Name(address chain.Address) string {
+// NamesOf returns all names of an address. The caller must not change them.
+func (b *Book) NamesOf(address chain.Address) []string {
 	if b == nil {
-		return ""
+		return nil
 	}
-	return b.byAddress[address].Name
+	return b.byAddress[address]
 }
 
-// Names returns the names of those addresses that have one.
+// Name returns what people are shown for an address, or "". A payment does not say which of several names it was made
+// to, so this has them all, up to a limit. It cannot be resolved then.
+func (b *Book) Name(address chain.Address) string {
+	names := b.NamesOf(address)
+	if len(names) > maxShownNames {
+		return fmt.Sprintf("%s and %d more", joinNames(names[:maxShownNames]), len(names)-maxShownNames)
+	}
+	return joinNames(names)
+}
+
+// Names returns a text with all names for those addresses that have any. [SplitNames] divides it.
 func (b *Book) Names(addresses ...chain.Address) map[chain.Address]string {
 	names := map[chain.Address]string{}
 	for _, address := range addresses {
-		if name := b.Name(address); name != "" {
-			names[address] = name
+		if all := b.NamesOf(address); len(all) > 0 && names[address] == "" {
+			names[address] = joinNames(all)
 		}
 	}
 	return names
 }
 
 // Unknown reports whether there is a book, and it lacks the address.
-func (b *Book) Unknown(address chain.Address) bool { return b != nil && b.Name(address) == "" }
+func (b *Book) Unknown(address chain.Address) bool { return b != nil && len(b.NamesOf(address)) == 0 }
 
 // Address returns the address with exactly this name. Only encodings that look identical count as equal.
 func (b *Book) Address(name string) (chain.Address, bool) {

@@ -3,6 +3,7 @@ package addressbook_test
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -60,7 +61,6 @@ var wrongBooks = []struct{ text, says string }{
 	{"name,address\n\nA,MILLq", "line 3: "},
 	{"name,address\nA\n,MILL", "line 2: \"A\" has no address\nline 3: the name is empty"},
 	{"name,address\nA,ZERO", "the zero address"},
-	{"name,address\nA,MILL\nB,MILL", `line 3: "B" has the same address as "A" in line 2`},
 	{plain + "the  Mill,MILL", `repeats "The mill" of line 2`},
 	{plain + "Mu\u0308ller,MILL", `repeats "Müller" of line 3`},
 	{plain + "Ｔhemill,MILL", `repeats "The mill"`},
@@ -158,4 +158,26 @@ func FuzzParse(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestAnAddressMayHaveSeveralNames(t *testing.T) {
+	t.Parallel()
+	names := []string{"Huber / Sohn", "Kaya", "70001", "Factor / Bank", "Lee"}
+	book, err := parse("name,address\nHuber / Sohn,MILL\nKaya,MILL\n70001,MILL\nFactor\u00a0/ Bank,MILL\nLee,MILL")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range names {
+		if got, err := book.Resolve(name); got != mill {
+			t.Errorf("%q resolves to %s, %v", name, got, err)
+		}
+	}
+
+	earlier := addressbook.OfNames(book.Names(mill, stranger))
+	if got := earlier.NamesOf(mill); !slices.Equal(got, names) || !earlier.Unknown(stranger) {
+		t.Errorf("a record has the names %q, want %q and no others", got, names)
+	}
+	if got, want := book.Name(mill), "Huber / Sohn\u00a0/ Kaya\u00a0/ 70001 and 2 more"; got != want {
+		t.Errorf("people see %q, want %q", got, want)
+	}
 }

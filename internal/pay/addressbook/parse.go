@@ -43,7 +43,7 @@ func Parse(content []byte) (*Book, error) {
 		return nil, err
 	}
 
-	book := &Book{byAddress: map[chain.Address]Entry{}, byFoldedName: map[string]Entry{}}
+	book := &Book{byAddress: map[chain.Address][]string{}, byFoldedName: map[string]Entry{}}
 	var wrong []error
 	for row, err := range table.rows() {
 		if err == nil {
@@ -86,13 +86,10 @@ func (b *Book) add(r row) error {
 	if other, found := b.similar(name); found {
 		return fmt.Errorf("the name %q repeats %q of line %d: names must differ by more than case or spaces", name, other.Name, other.line)
 	}
-	if other, found := b.byAddress[address]; found {
-		return fmt.Errorf("%q has the same address as %q in line %d: keep one of them", name, other.Name, other.line)
-	}
 
 	entry := Entry{Name: name, Address: address, line: r.line}
 	b.entries = append(b.entries, entry)
-	b.byAddress[address] = entry
+	b.byAddress[address] = append(b.byAddress[address], name)
 	b.byFoldedName[foldName(name)] = entry
 	return nil
 }
