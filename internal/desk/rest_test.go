@@ -56,12 +56,26 @@ func TestAnErrorKeepsTheRowsToLeaveOut(t *testing.T) {
 	e := o.run("may", 3)
 	o.expire(e)
 
-	for _, typed := range []string{"1, 7", "1 and 2"} {
+	for _, typed := range []string{"1, 7", "1 and 2", "3-2", "1-", "0", "1-99999999999", "1,002"} {
 		r := httptest.NewRequestWithContext(o.ctx, http.MethodPost, e.Link+"/rest?without="+url.QueryEscape(typed), nil)
 		answer := httptest.NewRecorder()
 		web.New(o.Desk, slog.New(slog.DiscardHandler)).ServeHTTP(answer, r)
 		if answer.Code != http.StatusUnprocessableEntity || !strings.Contains(answer.Body.String(), `value="`+typed+`"`) {
 			t.Errorf("%q gives %d %s", typed, answer.Code, answer.Body)
 		}
+	}
+}
+
+func TestRowsToLeaveOutAreListsAndRanges(t *testing.T) {
+	t.Parallel()
+	for _, typed := range []string{"2,3,4", "2-4", "4 2, 3, 3", "2 to 4", "2; 3 – 4"} {
+		o := newOffice(t)
+		e := o.run("may", 6)
+		o.expire(e)
+		text, rest := o.post(e.Link+"/rest", url.Values{"without": {typed}})
+		if rest == nil {
+			t.Fatalf("%q is refused: %s", typed, text)
+		}
+		o.reads(rest.Link, "left out: [2 3 4]")
 	}
 }

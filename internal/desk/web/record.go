@@ -2,10 +2,8 @@ package web
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -181,14 +179,9 @@ func (s *site) reject(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (s *site) enterRest(w http.ResponseWriter, r *http.Request) error {
-	var leftOut []int
-	for written := range strings.FieldsSeq(r.Form.Get("without")) {
-		number, err := strconv.Atoi(strings.TrimSuffix(written, ","))
-		if err != nil {
-			message := fmt.Sprintf("%q is not the number of a row: write the numbers like 157, 1204", written)
-			return &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: message}
-		}
-		leftOut = append(leftOut, number)
+	leftOut, err := parseRows(r.Form.Get("without"))
+	if err != nil {
+		return err
 	}
 
 	id, err := idOf(r)
