@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -111,13 +112,22 @@ func (s *scene) writePayroll(parts []part) (string, error) {
 	return path, os.WriteFile(path, []byte(rows.String()), 0o600)
 }
 
+// payrollArgs are those of 'posnet tx' for the file of some parts.
+func payrollArgs(path, name string, parts []part) []string {
+	args := []string{"deal", "--parts", path, "--once", name}
+	if slices.ContainsFunc(parts, func(p part) bool { return p.Memo == "" }) {
+		args = append(args, "--allow-no-memo")
+	}
+	return args
+}
+
 // payrollByCommand pays the parts of op from a CSV file, or proposes the next deal. It reports the ID of the first deal.
 func (c *caller) payrollByCommand(op operation) report {
 	path, err := c.scene.writePayroll(op.Parts)
 	if err != nil {
 		return report{Result: crashed, Message: err.Error()}
 	}
-	args := []string{"deal", "--parts", path, "--once", op.Name}
+	args := payrollArgs(path, op.Name, op.Parts)
 
 	if op.Op == "proposePayroll" {
 		file := c.scene.newPath(".json")

@@ -136,7 +136,7 @@ func (c *caller) payAtDesk(d *desk, wages deal) report {
 	if err != nil {
 		return report{Result: crashed, Message: err.Error()}
 	}
-	propose := func() output { return c.runTx("deal", "--parts", path, "--once", wages.name, "--desk", d.url) }
+	propose := func() output { return c.runTx(append(payrollArgs(path, wages.name, wages.parts), "--desk", d.url)...) }
 
 	out := propose()
 	earlier := parseRequest(out).Status == "final"

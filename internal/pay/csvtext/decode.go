@@ -83,7 +83,8 @@ func decodeCSV(content []byte) (*Text, error) {
 	for line := range strings.Lines(text) {
 		number++
 		if (mayBeDamaged && strings.ContainsRune(line, utf8.RuneError)) || strings.Contains(line, "\x00") {
-			return nil, fmt.Errorf("the file is not UTF-8 text, as line %d shows: save it as CSV UTF-8, or as a workbook", number)
+			return nil, fmt.Errorf("the file is not UTF-8 text, as line %d shows: save it as CSV UTF-8, or as a workbook. "+
+				"Choose that in the program that exports it if you can, because a spreadsheet changes long numbers", number)
 		}
 	}
 	return &Text{CSV: text}, nil

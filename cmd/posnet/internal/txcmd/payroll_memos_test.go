@@ -1,6 +1,12 @@
 package txcmd_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/posnet/posnet/hack/testing/require"
+)
 
 const payExport = "deal --parts @wages.csv --asset EURB.3.0 --key-file @bank --once "
 
@@ -51,4 +57,31 @@ func TestAMemoInExponentFormIsRefusedWhateverTheFlags(t *testing.T) {
 	o.bills("amount;memo", "1;1E5", "1;12E34", "1;2026E-001", "1;1.5E3", "1;R 1E+5", "1;202612000000000017")
 	o.tx(0, payExport+"may", "6 of 6 rows")
 	o.hasEuros(o.Worker.Address, "76.00")
+}
+
+func TestAWorkbooksNumberIsAMemoOnlyWithAllItsDigits(t *testing.T) {
+	t.Parallel()
+	const general, scientific = 0, 11
+	o := newOffice(t)
+	write := func(invoice float64, format int) {
+		book := excelize.NewFile()
+		defer book.Close()
+		require.NoError(t, book.SetSheetRow("Sheet1", "A1", &[]any{"to", "amount", "memo"}))
+		require.NoError(t, book.SetSheetRow("Sheet1", "A2", &[]any{o.Worker.Address.String(), 1, invoice}))
+		style, err := book.NewStyle(&excelize.Style{NumFmt: format})
+		require.NoError(t, err)
+		require.NoError(t, book.SetCellStyle("Sheet1", "C2", "C2", style))
+		content, err := book.WriteToBuffer()
+		require.NoError(t, err)
+		o.write("wages.csv", content.String())
+	}
+
+	write(202612000017, scientific)
+	o.tx(1, payExport+"may", "line 2: ", "2.03E+11")
+	write(2.02612e17, general)
+	o.tx(1, payExport+"may", "line 2: ", "15 digits")
+	write(202612000017, general)
+	o.tx(0, payExport+"may", "1 of 1 rows")
+	o.bills("amount;memo", "1;202612000017")
+	o.tx(1, payExport+"june", "already paid")
 }
