@@ -69,7 +69,7 @@ func (s *Server) GetInvoicePayment(c echo.Context) error {
 		return err
 	}
 	height := read.Invoices[0].PaidAt
-	if height == 0 {
+	if height == 0 || invoice.IsZero() { // that record marks the switch to version 4
 		return fail(api.CodeNotFound, "the invoice has no record: it is unpaid, or was paid before protocol version 4")
 	}
 

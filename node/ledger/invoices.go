@@ -116,3 +116,9 @@ func (x *execution) payInvoices(t *chain.Tx) error {
 	}
 	return err
 }
+
+// recordSwitch gives the invoice of zeros, which no payment has, the height from which invoices are recorded. Without it, a
+// client could not tell a chain that began with version 4 from one whose earlier payments its nodes have pruned.
+func (x *execution) recordSwitch() {
+	x.state.put(InvoiceKey(chain.Hash{}), Invoice{Height: x.in.Height})
+}

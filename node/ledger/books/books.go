@@ -206,6 +206,10 @@ func (b *ReferenceLedger) open(h *chain.Header) {
 		b.periods = h.Time/10_000 - b.Time/10_000
 	}
 
+	if b.Version < 4 && h.Version >= 4 && h.Height > 1 {
+		b.Invoices[chain.Hash{}] = InvoiceUse{Height: h.Height}
+	}
+
 	b.Version, b.Height, b.Time, b.fees = h.Version, h.Height, h.Time, N(0)
 	b.Params = b.Next
 	if upgraded {
