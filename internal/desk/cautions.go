@@ -34,12 +34,11 @@ func (d *Desk) Cautions(ctx context.Context, e *Entry, found invoices.Findings) 
 		return nil, err
 	}
 	book, _ := d.Book()
-	cautions := append(d.recordedCautions(e, rows, undecided, book), unrecorded...)
-	return append(cautions, d.paidElsewhere(e, undecided, cautions)...), nil
+	return append(d.recordedCautions(e, rows, undecided, book), unrecorded...), nil
 }
 
 // undecidedRows returns the rows that are compared with earlier payments: those without again, whose invoices the chain
-// does not call paid. It has no record of the payments before protocol version 4, or without a memo.
+// does not call paid. It knows nothing of payments without a memo, or long before protocol version 4.
 func undecidedRows(e *Entry, rows []history.Row, found invoices.Findings) []history.Row {
 	return slices.DeleteFunc(slices.Clone(rows), func(row history.Row) bool {
 		number := max(row.Number, 1)

@@ -11,7 +11,6 @@ import (
 	"github.com/posnet/posnet/internal/desk/history"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/addressbook"
-	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
@@ -40,21 +39,21 @@ type Config struct {
 
 // Desk keeps the requests of one company. It is safe for concurrent use. [ErrorOf] tells what a caller may see of an error.
 type Desk struct {
-	config   Config
-	limits   limits
-	now      func() time.Time
-	tracker  *request.Tracker
-	history  *history.Index
-	invoices *invoices.Index
-	cache    *cache
-	sender   *sender
-	seen     seenLosses
-	checked  checkedRuns
+	config  Config
+	limits  limits
+	now     func() time.Time
+	tracker *request.Tracker
+	history *history.Index
+	cache   *cache
+	sender  *sender
+	seen    seenLosses
+	checked checkedRuns
 
 	isUnwritable atomic.Bool // the last probe of the data directory has failed
 
 	admitting sync.Mutex      // held while a new request is compared with the others, and stored
 	deciding  sync.Mutex      // held while the check of a request is replaced
+	undecided sync.Mutex      // held while a command's signature is checked by [Desk.checkUndecided], and stored
 	changed   chan chain.Hash // requests that should not wait for the next round
 }
 
@@ -70,7 +69,6 @@ func New(config Config) *Desk {
 	}
 	d.checked.byID = map[chain.Hash]checkedRun{}
 	d.sender = newSender(d)
-	d.invoices = invoices.NewIndex(d.newInvoiceReader)
 	_ = d.scan() // the first round repeats it, and reports a failure
 	return d
 }

@@ -42,6 +42,3 @@ func (d *Desk) LookAt(ctx context.Context, id chain.Hash) {
 	newWatcher(d).lookAt(ctx, id)
 	d.sender.running.Wait()
 }
-
-// ReadInvoices does what [Desk.Run] does for the payments since the last call.
-func (d *Desk) ReadInvoices(ctx context.Context) error { return d.invoices.Update(ctx, 0) }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
@@ -95,6 +96,23 @@ func (d *Desk) fundsWarnings(ctx context.Context, catalog *amounts.Catalog, id c
 	}
 	slices.Sort(warnings)
 	return warnings
+}
+
+// lackOfFunds says what the unpaid rows of a run lack, or is nil. A node's refusal counts deals and parts, which no page shows.
+func (d *Desk) lackOfFunds(ctx context.Context, o *request.Opened) error {
+	var unpaid []chain.Part
+	for i, parts := range o.Request().Payments() {
+		if o.Deals[i].Height == 0 {
+			unpaid = append(unpaid, parts...)
+		}
+	}
+
+	reviewer := review.NewReviewer(d.Nodes(), amounts.NewCatalog(d.Nodes()), audience.Form)
+	short := request.FundsWarnings(ctx, reviewer, o.Request().Sender(), unpaid)
+	if len(short) == 0 {
+		return nil
+	}
+	return invalid(fmt.Errorf("%s: the desk pays what is unpaid once the money is there", strings.Join(short, "; ")))
 }
 
 // spendable returns the balance of a holding. That of an issuer is not known, because it mints what it pays.

@@ -155,13 +155,13 @@ func TestAfterAMonthOfOrdinaryMistakesThePaidRowsEqualTheStatement(t *testing.T)
 	stopped := o.run("june", 103)
 	o.payFirstDeal(stopped)
 	o.pay(o.entry(o.ProposeCancellation(o.ctx, stopped.ID)))
-	o.pay(o.entry(o.ProposeRest(o.ctx, stopped.ID, []int{102}, "")))
+	o.pay(o.entry(o.ProposeRest(o.ctx, stopped.ID, []int{102}, "", false)))
 
 	late := o.run("july", 102)
 	o.payFirstDeal(late)
 	forgotten := o.propose("rent")
 	o.expire(forgotten)
-	rest := o.pay(o.entry(o.ProposeRest(o.ctx, late.ID, nil, "")))
+	rest := o.pay(o.entry(o.ProposeRest(o.ctx, late.ID, nil, "", false)))
 	o.pay(o.propose("rent"))
 
 	for range 2 {
@@ -271,6 +271,7 @@ func TestApproversAreWarnedOfARowThatTheDeskHasPaidBeforeVersion4(t *testing.T) 
 	o.pay(o.entry(o.Submit(o.ctx, o.nameless("april", o.cents("row 1", "row 3")).Marshal())))
 	o.payFirstDeal(o.entry(o.Submit(o.ctx, o.nameless("mill-17", o.cents("Row 2")).Marshal())))
 	o.solo.UpgradeToVersion4()
+	o.pass(101 * day) // until then, the search refuses those rows
 
 	run := o.entry(o.ProposeRun(o.ctx, o.payroll("may", 4)))
 	for range 2 { // before and after the record is written
@@ -292,7 +293,7 @@ func TestUnpaidRowsOfANamelessRunAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T
 	o.payFirstDeal(e)
 	isRefused := func() {
 		t.Helper()
-		o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "")), desk.CodeInvalid, "whose cancellation is final")
+		o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "", false)), desk.CodeInvalid, "whose cancellation is final")
 	}
 	isRefused()
 
@@ -305,14 +306,14 @@ func TestUnpaidRowsOfANamelessRunAreOfferedOnlyWhenNoCopyCanPayThem(t *testing.T
 
 	o.solo.Commit(cancellation[len(cancellation)-1].Signed())
 	o.reads(e.Link, "Enter the unpaid rows", "may-rest")
-	o.refused(failure(o.ProposeRest(o.ctx, e.ID, []int{100}, "")), desk.CodeInvalid, "no unpaid row 100")
+	o.refused(failure(o.ProposeRest(o.ctx, e.ID, []int{100}, "", false)), desk.CodeInvalid, "no unpaid row 100")
 	o.page("POST", e.Link+"/rest?without=101,+202")
-	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{202, 101}, ""))
-	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "")), deskapi.CodeNameWaits)
+	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{202, 101}, "", false))
+	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "", false)), deskapi.CodeNameWaits)
 	o.reads(rest.Link, "100 rows", "!duplicate")
 
 	o.pay(rest)
-	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "")), desk.CodeInvalid)
+	o.refused(failure(o.ProposeRest(o.ctx, e.ID, nil, "", false)), desk.CodeInvalid)
 	o.hasPaid(200)
 }
 
@@ -321,7 +322,7 @@ func TestTheUnpaidRowsKeepTheWarningsOfTheirFile(t *testing.T) {
 	o := newOffice(t)
 	e := o.run("may", 2, "memo", "status", "row 2", "on hold")
 	o.expire(e)
-	o.reads(o.entry(o.ProposeRest(o.ctx, e.ID, nil, "")).Link, `in the uploaded file, the column "status" is not used`)
+	o.reads(o.entry(o.ProposeRest(o.ctx, e.ID, nil, "", false)).Link, `in the uploaded file, the column "status" is not used`)
 }
 
 func TestARecordOutlastsItsDirectoryAndCountsAgainstNoLimit(t *testing.T) {

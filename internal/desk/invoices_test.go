@@ -59,7 +59,6 @@ func TestAPaidInvoiceIsEnteredOnlyWithPayAgainWhichApproversSee(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	paid := o.pay(o.propose("rent"))
-	o.must(o.ReadInvoices(o.ctx))
 
 	form := url.Values{"name": {"rent-2"}, "to": {"The worker"}, "amount": {"1"}, "memo": {"Rent"}}
 	text, _ := o.post("/pay", form)
@@ -214,25 +213,24 @@ func TestACompleteRunWithAPaidInvoiceIsHeldUpForGoodAndItsRestCanBePaid(t *testi
 	o.hasPaid(3 + 102)
 }
 
-func TestANamelessRequestIsWarnedOnlyOfWhatOthersHavePaid(t *testing.T) {
+func TestANamelessRunIsStoppedOnlyByWhatOthersHavePaid(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	e := o.entry(o.Submit(o.ctx, o.nameless("may", o.cents("split"), o.cents("split", "other")).Marshal()))
 	o.payFirstDeal(e)
 	o.payNameless("one", "other")
-	o.must(o.ReadInvoices(o.ctx))
 
-	o.reads(e.Link, `row 3: the invoice "other"`, "!row 2: the invoice", "!may be a duplicate", "Approve with")
-	o.pay(e)
-	o.hasPaid(4)
+	o.reads(e.Link, `row 3: the invoice "other"`, "!row 2: the invoice", "!may be a duplicate", "!Approve with")
+	o.refused(o.tryApproval(e, o.Alice), deskapi.CodeInvoicePaid, "cancel the run")
 }
 
-func TestANamelessRunThatTheChainRefusesForAnInvoiceSaysSo(t *testing.T) {
+func TestANamelessRunIsHeldUpByAnInvoiceThatIsPaidMeanwhile(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	e := o.entry(o.Submit(o.ctx, o.nameless("may", o.cents("a"), o.cents("b")).Marshal()))
-	o.payElsewhere("one", "b")
+	o.payFirstDeal(e)
 	o.approve(e, o.Alice, o.Bob)
+	o.payElsewhere("one", "b")
 	o.settle()
 
 	if held := o.is(e, request.Complete); held.RefusalCode != deskapi.CodeInvoicePaid || held.PaidRows != 1 {
@@ -270,7 +268,7 @@ func TestTheListsOfARunWithGapsAreTrue(t *testing.T) {
 	o.expire(e)
 	o.settle()
 	o.reads(e.Link, "to leave rows out, cancel it first", "Propose a cancellation")
-	o.refused(failure(o.ProposeRest(o.ctx, e.ID, []int{101}, "")), desk.CodeInvalid, "cancel it first")
+	o.refused(failure(o.ProposeRest(o.ctx, e.ID, []int{101}, "", false)), desk.CodeInvalid, "cancel it first")
 
 	cancellation := o.entry(o.ProposeCancellation(o.ctx, e.ID))
 	o.reads(cancellation.Link, "in 100 rows")
@@ -281,7 +279,7 @@ func TestTheListsOfARunWithGapsAreTrue(t *testing.T) {
 	for row := 102; row <= 200; row++ {
 		unpaid = append(unpaid, fmt.Sprint("1 may ", row))
 	}
-	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{101}, ""))
+	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{101}, "", false))
 	o.hasRows(rest, unpaid...)
 	o.pay(rest)
 	o.hasPaid(201)

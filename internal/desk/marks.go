@@ -81,7 +81,7 @@ func (d *Desk) Marks(ctx context.Context, catalog *amounts.Catalog, book *addres
 		if err != nil {
 			return nil, err
 		}
-		cautions := slices.Concat(d.recordedCautions(e, rows, rows, book), d.paidElsewhere(e, rows, nil))
+		cautions := d.recordedCautions(e, rows, rows, book)
 		if len(e.Again)+len(e.FileWarnings())+len(cautions) > 0 {
 			marks[e.ID] = HasWarnings
 		}

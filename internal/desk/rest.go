@@ -40,8 +40,9 @@ func (e *Entry) CanOnlyBeRepeated() bool {
 }
 
 // ProposeRest stores the request for the unpaid rows of a stopped run, without those whose numbers are left out. They keep
-// again, and more get it from a [Payroll.Again]. It can be repeated, like the methods in propose.go.
-func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int, moreAgain string) (*Entry, error) {
+// again, and more get it from a [Payroll.Again]. skipPaid is [Payroll.SkipPaid]. It can be repeated, like the methods in
+// propose.go.
+func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int, moreAgain string, skipPaid bool) (*Entry, error) {
 	e, err := d.Get(ctx, id)
 	if err != nil {
 		return nil, err
@@ -51,7 +52,7 @@ func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int, mo
 		return nil, refuse(http.StatusConflict, CodeInvalid,
 			"only a run that has expired, or whose cancellation is final, has unpaid rows to enter again")
 	}
-	if e.CanOnlyBeRepeated() && len(leftOut) > 0 {
+	if e.CanOnlyBeRepeated() && (len(leftOut) > 0 || skipPaid) {
 		return nil, invalid(errors.New("the run has begun, so its name pays all its rows or no more: to leave some out, cancel it first"))
 	}
 
@@ -69,7 +70,13 @@ func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int, mo
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
-	run, err := d.plan(ctx, e.Sender, name, rows, again)
+	job := payroll.Job{Name: name, Again: again.Has}
+	if skipPaid {
+		// What the stopped run has paid of an invoice is another part of it than an unpaid row, even with an equal amount.
+		begun := paidInvoicesOf(e)
+		job.SkipPaid = func(row chain.Part) bool { return !begun[payroll.InvoiceOf(row)] }
+	}
+	run, err := d.plan(ctx, e.Sender, job, rows)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +85,20 @@ func (d *Desk) ProposeRest(ctx context.Context, id chain.Hash, leftOut []int, mo
 		return nil, d.explainName(ctx, err, e.Sender, name)
 	}
 
-	return d.propose(ctx, r, d.reportOnRest(e, rows, leftOut))
+	return d.propose(ctx, r, run.WithoutSkipped(d.reportOnRest(e, rows, leftOut), rows))
+}
+
+// paidInvoicesOf returns those of a request's final deals.
+func paidInvoicesOf(e *Entry) map[payroll.Invoice]bool {
+	paid := map[payroll.Invoice]bool{}
+	for i, parts := range e.Opened.Request().Payments() {
+		for _, part := range parts {
+			if e.Opened.Deals[i].Status == request.Final {
+				paid[payroll.InvoiceOf(part)] = true
+			}
+		}
+	}
+	return paid
 }
 
 // InWholeFile ends each line of [Desk.UnusedColumns] for the rest of a run, because its sums include the other rows.

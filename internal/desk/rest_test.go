@@ -43,8 +43,8 @@ func TestAStoppedRunSaysThatItsSuccessorHasLeftRowsOut(t *testing.T) {
 	o.pay(o.entry(o.ProposeCancellation(o.ctx, cancelled.ID)))
 	o.expire(expired)
 
-	o.pay(o.entry(o.ProposeRest(o.ctx, cancelled.ID, nil, "")))
-	o.pay(o.entry(o.ProposeRest(o.ctx, expired.ID, []int{101, 103}, "")))
+	o.pay(o.entry(o.ProposeRest(o.ctx, cancelled.ID, nil, "", false)))
+	o.pay(o.entry(o.ProposeRest(o.ctx, expired.ID, []int{101, 103}, "", false)))
 	o.retireAll()
 	o.reads(cancelled.Link, "Superseded by may-rest (paid)", "!left out")
 	o.reads(expired.Link, "Superseded by june (paid)", "left out 2 unpaid rows")

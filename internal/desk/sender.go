@@ -1,11 +1,13 @@
 package desk
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/quorum"
@@ -19,6 +21,9 @@ import (
 type sender struct {
 	desk    *Desk
 	running sync.WaitGroup
+	// nameless has a value while a request without the field name is checked and sent. The chain lets two of those pay one
+	// invoice, so the second must see what the first has paid.
+	nameless chan struct{}
 
 	mu       sync.Mutex
 	sending  map[chain.Hash]context.CancelFunc // stops the attempt
@@ -40,14 +45,16 @@ type position struct {
 }
 
 func newSender(d *Desk) *sender {
-	return &sender{desk: d, sending: map[chain.Hash]context.CancelFunc{}, refusals: map[chain.Hash]refusal{}}
+	return &sender{
+		desk: d, nameless: make(chan struct{}, 1), sending: map[chain.Hash]context.CancelFunc{}, refusals: map[chain.Hash]refusal{},
+	}
 }
 
 // start begins an attempt, unless one is running or would be in vain. It owns the entry's opened request afterwards.
 func (s *sender) start(ctx context.Context, e *Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	id, o, losses := e.ID, e.Opened, e.losses.Mark()
+	id, o, record, losses := e.ID, e.Opened, e.Record, e.losses.Mark()
 	at := position{losses, o.PaidRows}
 	if last := s.refusals[id]; s.sending[id] != nil || (last.isInvoicePaid && last.at == at) {
 		return
@@ -63,7 +70,7 @@ func (s *sender) start(ctx context.Context, e *Entry) {
 	s.running.Go(func() {
 		defer stop()
 		stopAfterLoss(0)
-		s.finish(id, at, s.attempt(ctx, id, o, stopAfterLoss))
+		s.finish(id, at, s.attempt(ctx, record, o, stopAfterLoss))
 		if !o.IsOpen() {
 			s.desk.wake(id)
 		}
@@ -80,20 +87,36 @@ func (s *sender) stopAll() {
 }
 
 // attempt sends a request, and returns an error only if its status does not say why it is not final.
-func (s *sender) attempt(ctx context.Context, id chain.Hash, o *request.Opened, afterDeal func(number int)) error {
+func (s *sender) attempt(ctx context.Context, record store.Record, o *request.Opened, afterDeal func(number int)) error {
+	if first := &o.Request().Files()[0].Tx; len(first.Name) == 0 && o.Rows > 0 {
+		select {
+		case s.nameless <- struct{}{}:
+			defer func() { <-s.nameless }()
+		case <-ctx.Done():
+			return nil
+		}
+	}
+
 	// The chain would pay the other deals of a run, although nobody has approved it without the refused one.
-	if err := o.CheckInvoices(ctx, audience.Form); err != nil && ctx.Err() == nil {
-		return s.desk.Explain(ctx, err)
+	switch err := s.desk.checkBeforeSending(ctx, o, record); {
+	case ctx.Err() != nil: // the attempt was stopped, which is no refusal
+		return nil
+	case err != nil:
+		return err
 	}
 
 	guard := quorum.Guard{Nodes: s.desk.Nodes(), Warn: func(format string, args ...any) {
-		s.desk.config.Log.Warn("a request changes the validators", "id", id, "warning", fmt.Sprintf(format, args...))
+		s.desk.config.Log.Warn("a request changes the validators", "id", record.ID, "warning", fmt.Sprintf(format, args...))
 	}}
 	err := o.Send(ctx, payer.Terms{KeepsQuorum: guard.Check, Audience: audience.Form}, afterDeal)
-	if err != nil && ctx.Err() == nil && o.Status == request.Complete {
-		return s.desk.Explain(ctx, err)
+	if err == nil || ctx.Err() != nil || o.Status != request.Complete {
+		return nil //nolint:nilerr // the status says it
 	}
-	return nil
+	refusal := s.desk.Explain(ctx, err)
+	if o.Rows > 1 && ErrorOf(refusal).Code == CodeInvalid {
+		return cmp.Or(s.desk.lackOfFunds(ctx, o), refusal)
+	}
+	return refusal
 }
 
 // finish records the end of an attempt, and logs a refusal once.

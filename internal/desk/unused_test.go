@@ -68,7 +68,7 @@ func TestTheRestOfARunKeepsTheValuesOfItsRows(t *testing.T) {
 	e := o.runWithNotes()
 	o.expire(e)
 
-	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{1}, ""))
+	rest := o.entry(o.ProposeRest(o.ctx, e.ID, []int{1}, "", false))
 	o.reads(rest.Link, "From the file: Note: paid by check 2 The worker", "!From the file: Note: <b>",
 		"Status Open", "They describe the whole file", "!(in the whole file)")
 }

@@ -34,6 +34,8 @@ type Payroll struct {
 	ControlTotal, ControlCount string
 	// Again has a line of PAYEE,MEMO for each invoice that is paid even if it is paid already.
 	Again string
+	// SkipPaid leaves out the rows for whose invoice another name has paid exactly their sum.
+	SkipPaid bool
 	// AllowNoMemo means that the rows without a memo have no reference, and are paid all the same.
 	AllowNoMemo bool
 
@@ -83,19 +85,26 @@ func (d *Desk) planFile(ctx context.Context, p Payroll) (*payroll.File, *payroll
 		return nil, nil, invalid(err)
 	}
 
-	run, err := d.plan(ctx, p.From, name, file.Rows, again)
+	job := payroll.Job{Name: name, Again: again.Has}
+	if p.SkipPaid {
+		job.SkipPaid = payroll.AnyRow
+	}
+	run, err := d.plan(ctx, p.From, job, file.Rows)
 	return file, run, err
 }
 
-// plan compares the rows of a run with what its name has paid, and with the invoices that are paid.
-func (d *Desk) plan(
-	ctx context.Context, from chain.Address, name string, rows []payroll.Row, again payroll.Invoices,
-) (*payroll.Run, error) {
+// plan compares the rows of a run with what its name has paid, and with the invoices that are paid. The job needs only
+// its name, and what it pays again or skips.
+func (d *Desk) plan(ctx context.Context, from chain.Address, job payroll.Job, rows []payroll.Row) (*payroll.Run, error) {
 	book, _ := d.Book()
-	run, err := payroll.Plan(ctx, payroll.Job{
-		Name: name, Again: again.Has, Terms: payer.Terms{Signer: &payer.Signer{Account: from}, Audience: audience.Form},
-		Engine: d.config.Engine, Assets: amounts.NewCatalog(d.Nodes()), ReadAddress: book.Resolve, Timeout: d.config.Timeout,
-	}, rows)
+	job.Terms = payer.Terms{Signer: &payer.Signer{Account: from}, Audience: audience.Form}
+	job.Engine, job.Invoices, job.Assets = d.config.Engine, d.tracker.Invoices, amounts.NewCatalog(d.Nodes())
+	job.ReadAddress, job.Timeout = book.Resolve, d.config.Timeout
+
+	run, err := payroll.Plan(ctx, job, rows)
+	if err == nil && run.IsEmpty() {
+		return nil, invalid(fmt.Errorf("nothing is left to pay, so no request was entered, and the name stays unused\n%s", run.SkipNote()))
+	}
 	if err == nil {
 		err = run.Compare(ctx)
 	}
@@ -103,7 +112,7 @@ func (d *Desk) plan(
 		_, err = run.CheckInvoices(ctx) // the request's page has the warnings
 	}
 	if err != nil {
-		return nil, d.explainName(ctx, err, from, name)
+		return nil, d.explainName(ctx, err, from, job.Name)
 	}
 	return run, nil
 }
@@ -123,7 +132,7 @@ func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
 	}
 
 	file.CheckBalances(run)
-	report := file.ReportForDesk()
+	report := run.WithoutSkipped(file.ReportForDesk(), file.Rows)
 	e, err := d.propose(ctx, r, report)
 	if err == nil && e.IsOpen() {
 		err = d.checkSameFile(e, report)

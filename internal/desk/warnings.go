@@ -135,6 +135,9 @@ func (d *Desk) noteWithWarnings(ctx context.Context, e *Entry) (store.CopyNote, 
 		return note, d.Explain(ctx, err)
 	}
 
+	for _, paid := range described.PaidInvoices {
+		note.PaidRows = append(note.PaidRows, paid.Row)
+	}
 	warnings, err := d.Warnings(ctx, e, described)
 	for _, warning := range warnings {
 		note.Warnings = append(note.Warnings, warning.Warning)

@@ -17,6 +17,8 @@ type CopyNote struct {
 	Names map[chain.Address]string `json:"names,omitempty"`
 	// Warnings are those that the request had when these approvals were added. Release 0.6.0 has written none.
 	Warnings []review.Warning `json:"warnings,omitempty"`
+	// PaidRows are those of which the warnings said that their invoices are paid.
+	PaidRows []int `json:"paidRows,omitempty"`
 }
 
 // NoteCopy writes the note of a copy that is about to be stored, which makes both durable. Readers ignore a note

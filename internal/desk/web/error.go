@@ -25,6 +25,7 @@ type errorPage struct {
 
 type restForm struct {
 	Without, Again string
+	SkipPaid       bool
 }
 
 // Refuse answers with a page that explains an error.
@@ -62,7 +63,7 @@ func (p *page) showError(w http.ResponseWriter, r *http.Request, refusal *deskap
 		body.Outcome = outcomeOfApproval(refusal.Status)
 	}
 	if isPosted && strings.HasSuffix(r.URL.Path, "/rest") && refusal.Status == http.StatusUnprocessableEntity {
-		body.Rest = &restForm{Without: r.Form.Get("without"), Again: r.Form.Get("pay-again")}
+		body.Rest = &restForm{Without: r.Form.Get("without"), Again: r.Form.Get("pay-again"), SkipPaid: r.Form.Get("skip-paid") != ""}
 	}
 	if isTemporary(refusal.Status) && r.MultipartForm == nil { // a page cannot hold a file
 		body.Retry = r.PostForm

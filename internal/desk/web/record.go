@@ -188,7 +188,7 @@ func (s *site) enterRest(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	e, err := s.desk.ProposeRest(r.Context(), id, leftOut, r.Form.Get("pay-again"))
+	e, err := s.desk.ProposeRest(r.Context(), id, leftOut, r.Form.Get("pay-again"), r.Form.Get("skip-paid") != "")
 	if err != nil {
 		return err
 	}

@@ -80,7 +80,7 @@ func runOf(r *http.Request) (run desk.Payroll, err error) {
 	run = desk.Payroll{
 		Name: r.Form.Get("name"), Asset: r.Form.Get("asset"), Meanings: r.Form["meaning"],
 		ControlTotal: r.Form.Get("control-total"), ControlCount: r.Form.Get("control-count"), Again: r.Form.Get("pay-again"),
-		AllowNoMemo: r.Form.Get("allow-no-memo") != "",
+		AllowNoMemo: r.Form.Get("allow-no-memo") != "", SkipPaid: r.Form.Get("skip-paid") != "",
 	}
 	if run.From, err = accountOf(r); err != nil {
 		return run, err

@@ -50,6 +50,9 @@ func statusTextOf(item deskapi.Item) statusText {
 		return supersededTextOf(item.Status)
 	case item.RefusalCode == deskapi.CodeInvoicePaid:
 		advice := "An invoice is already paid, so the desk does not send it. Cancel it, and enter what is still wanted under a new name."
+		if item.Rows > 1 {
+			advice = "An invoice is already paid, so the desk does not send it. Cancel it: its page then offers the rest as a new request."
+		}
 		return statusText{Word: "Held up", Advice: advice, Alarming: true}
 	case item.Refusal != "":
 		advice := "It is approved, and may still be carried out: the desk tries until it expires. Do not enter it under a new name."

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -11,13 +12,16 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// Findings are what the chain's records say about the invoices that a name has yet to pay.
+// Findings are what the chain says about the invoices that a name has yet to pay.
 type Findings struct {
 	PaidInvoices []Paid `json:"paidInvoices,omitempty"` // in the order of their rows
 	// InvoicesUnread means that the records could not be read, so that any invoice may be paid.
 	InvoicesUnread bool `json:"invoicesUnread,omitempty"`
+	// MissingBefore is zero unless no node has some blocks of the [Period] from before protocol version 4. They end at this
+	// time at the latest.
+	MissingBefore time.Time `json:"historyMissingBefore,omitzero"`
 
-	deals []Deal // of the name; set with PaidInvoices
+	deals []Deal // of the name
 }
 
 // Unit is the word for the numbers of [Deal.Rows].
@@ -29,9 +33,20 @@ const (
 	Lines Unit = "line"
 )
 
-// IsInvoiceRefused reports whether the chain is known to refuse a deal. It refuses a nameless one only if the earlier payment had
-// the field name without again, which the read does not show.
-func (f Findings) IsInvoiceRefused() bool { return len(f.deals) > 0 && len(f.deals[0].Tx.Name) > 0 }
+// IsInvoiceRefused reports whether a paid invoice stops the deals. A single nameless payment only gets a warning: older
+// programs repeat a memo for a rent, and cannot give again.
+func (f Findings) IsInvoiceRefused() bool {
+	return len(f.PaidInvoices) > 0 && len(f.deals) > 0 && (len(f.deals[0].Tx.Name) > 0 || f.deals[0].InRun)
+}
+
+// Gap is the warning about [Findings.MissingBefore], or "".
+func (f Findings) Gap() string {
+	if f.MissingBefore.IsZero() {
+		return ""
+	}
+	return fmt.Sprintf("no node that was asked has the account's payments before %s UTC. The chain has no record of those from "+
+		"before protocol version 4, so an invoice may already be paid", f.MissingBefore.UTC().Format(time.DateTime))
+}
 
 // HasPaidInvoice reports whether the invoice of a row is paid.
 func (f Findings) HasPaidInvoice(row int) bool {
@@ -39,12 +54,20 @@ func (f Findings) HasPaidInvoice(row int) bool {
 	return found
 }
 
-// InvoiceWarnings has one for each of the first rows, and one for all others. Their rows are numbers in the unit.
+// InvoiceWarnings has one for each of the first rows, one for all others, and the [Findings.Gap]. Their rows are numbers in the unit.
 func (f Findings) InvoiceWarnings(unit Unit) (warnings []review.Warning) {
 	if f.InvoicesUnread {
 		return []review.Warning{{Text: "it is not known whether an invoice is already paid, because no node has answered"}}
 	}
 
+	warnings = f.paidWarnings(unit)
+	if gap := f.Gap(); gap != "" {
+		warnings = append(warnings, review.Warning{Text: gap})
+	}
+	return warnings
+}
+
+func (f Findings) paidWarnings(unit Unit) (warnings []review.Warning) {
 	var others []int
 	for _, p := range f.PaidInvoices {
 		if p.refusal == nil {
@@ -74,7 +97,7 @@ func (f Findings) InvoiceRefusal(unit Unit, reader audience.Audience) error {
 		return nil
 	}
 
-	facts := review.Texts(f.InvoiceWarnings(unit))
+	facts := review.Texts(f.paidWarnings(unit))
 	if len(facts) == 1 {
 		return &refusal{text: facts[0] + ". " + f.waysOn(unit, reader), first: f.PaidInvoices[0].refusal}
 	}
@@ -90,7 +113,8 @@ func (f Findings) waysOn(unit Unit, reader audience.Audience) string {
 	}
 
 	hasBegun := slices.ContainsFunc(f.deals, func(d Deal) bool { return d.Height > 0 || d.IsLater })
-	text := payer.Remedies{Reader: reader, HasBegun: hasBegun, IsProposed: unit == Rows}.WaysOn(f.PaidInvoices[0].tx, payments...)
+	remedies := payer.Remedies{Reader: reader, HasBegun: hasBegun, IsProposed: unit == Rows, InRun: f.deals[0].InRun}
+	text := remedies.WaysOn(f.PaidInvoices[0].tx, payments...)
 	if len(f.PaidInvoices) > len(payments) {
 		text += reader.Choose(", and likewise for the other rows", "")
 	}

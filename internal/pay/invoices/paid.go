@@ -24,6 +24,7 @@ type Deal struct {
 	Rows   []int  // the number by which people know each of its payments
 	// IsLater marks a deal that is given without the earlier ones of its run, which has therefore begun.
 	IsLater bool
+	InRun   bool // it pays rows of a file, which a nameless transaction does not show
 }
 
 // Paid is a payment that has yet to be made, and whose invoice is paid.
@@ -33,69 +34,123 @@ type Paid struct {
 	// Earlier is that payment. Only the first few rows have it, and only if a node has its block.
 	Earlier *api.InvoicePayment `json:"earlier,omitempty"`
 
-	tx      *chain.Tx
-	found   client.PaidInvoice
-	refusal *payer.InvoicePaidError // nil after the first few rows
+	claim
+	recordedAt uint64                  // the height in the chain's record; 0 if it has none, or it is the name's own
+	unrecorded []api.InvoicePayment    // the payments from before protocol version 4
+	refusal    *payer.InvoicePaidError // nil after the first few rows
 }
 
-// FindPaid returns the unpaid payments of a name's deals whose invoices something else has paid. It leaves out those that
-// have again. After an error, which carries no outcome, the findings are [Findings.InvoicesUnread].
-func FindPaid(ctx context.Context, engine *payer.Engine, deals []Deal) (Findings, error) {
-	nodes := engine.Nodes()
+// claim is an unpaid payment that names an invoice, and does not have again.
+type claim struct {
+	tx      *chain.Tx
+	part    int // its index in tx
+	row     int
+	payment chain.Part
+	invoice chain.Hash
+}
+
+// FindPaid returns the unpaid payments of a name's deals whose invoices something else has paid, before or after the switch
+// to protocol version 4. It leaves out those that have again. After an error, which carries no outcome, the findings are
+// [Findings.InvoicesUnread].
+func (f *Finder) FindPaid(ctx context.Context, deals []Deal) (Findings, error) {
+	found, err := f.find(ctx, deals)
+	if err != nil {
+		return Findings{InvoicesUnread: true}, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, f.timeout)
+	defer cancel()
+	describe(ctx, f.engine, found.PaidInvoices[:min(len(found.PaidInvoices), maxDescribed)])
+	return found, nil
+}
+
+func (f *Finder) find(ctx context.Context, deals []Deal) (Findings, error) {
 	for {
-		before, _ := nodes.LossMark()
-		paid, err := readPaid(ctx, nodes, deals)
-		if err != nil || len(paid) == 0 {
-			return Findings{InvoicesUnread: err != nil}, err
+		before, _ := f.nodes.LossMark()
+		found, err := f.read(ctx, deals)
+		if err != nil || len(found.PaidInvoices) == 0 {
+			return found, err
 		}
 
 		// A node that has missed a recovery still shows the payments that it has undone.
-		engine.AskAllNodes(ctx)
-		if after, _ := nodes.LossMark(); after == before {
-			describe(ctx, engine, paid[:min(len(paid), maxDescribed)])
-			return Findings{PaidInvoices: paid, deals: deals}, nil
+		f.engine.AskAllNodes(ctx)
+		if after, _ := f.nodes.LossMark(); after == before {
+			return found, nil
 		}
 	}
 }
 
-func readPaid(ctx context.Context, nodes *client.Client, deals []Deal) (paid []Paid, _ error) {
-	unpaid := slices.DeleteFunc(slices.Clone(deals), func(d Deal) bool { return d.Height > 0 })
-	txs := make([]*chain.Tx, len(unpaid))
-	for i, deal := range unpaid {
-		txs[i] = deal.Tx
+func (f *Finder) read(ctx context.Context, deals []Deal) (found Findings, _ error) {
+	claims := claimsOf(deals)
+	if len(claims) == 0 {
+		return found, nil
 	}
-	if has, err := canHaveRecords(ctx, nodes, txs); !has {
-		return nil, err
+	from := claims[0].tx.From
+	sender, err := ask(ctx, f, func(ctx context.Context) (*api.Account, error) { return f.nodes.Account(ctx, from, false) })
+	if err != nil {
+		return found, fmt.Errorf("read which invoices are paid: %w", err)
 	}
-	all, err := nodes.PaidInvoices(ctx, txs...)
-	if err != nil || len(all) == 0 {
-		return nil, err
+	recordedAt, err := f.readRecords(ctx, sender, deals)
+	if err != nil {
+		return found, err
+	}
+
+	// An exchange is left to the records, because its other accounts may have any number of entries.
+	var unrecorded payments
+	if !slices.ContainsFunc(claims[0].tx.Payments(), func(p chain.Part) bool { return p.From != from }) {
+		if unrecorded, found.MissingBefore, err = f.searchHistory(ctx, sender, from, claims); err != nil {
+			return found, err
+		}
 	}
 
 	own := recordsOfNameless(deals)
-	for _, found := range all {
-		if !own[record{found.Invoice, found.PaidAt}] {
-			deal := unpaid[found.Tx]
-			paid = append(paid, Paid{Row: deal.Rows[found.Part], Height: found.PaidAt, tx: deal.Tx, found: found})
+	for _, c := range claims {
+		p := Paid{Row: c.row, claim: c}
+		isOwn := func(earlier api.InvoicePayment) bool { return own[record{c.invoice, earlier.Height}] }
+		if p.unrecorded = slices.DeleteFunc(slices.Clone(unrecorded[c.invoice]), isOwn); len(p.unrecorded) > 0 {
+			p.Height = p.unrecorded[len(p.unrecorded)-1].Height
+		}
+		if height := recordedAt[c.invoice]; height > 0 && !own[record{c.invoice, height}] {
+			p.Height, p.recordedAt = height, height
+		}
+		if p.Height > 0 {
+			found.PaidInvoices = append(found.PaidInvoices, p)
 		}
 	}
-	return paid, nil
+	found.deals = deals
+	return found, nil
 }
 
-// canHaveRecords reports whether some transactions name an invoice, on a chain that records those. A nameless one may be
-// for a chain of version 3, whose nodes may not know the request.
-func canHaveRecords(ctx context.Context, nodes *client.Client, txs []*chain.Tx) (bool, error) {
-	if !slices.ContainsFunc(txs, func(tx *chain.Tx) bool { return len(Claimed(tx)) > 0 }) {
-		return false, nil
+func claimsOf(deals []Deal) (claims []claim) {
+	for _, deal := range deals {
+		field := settlement.FieldOf(deal.Tx)
+		for i, part := range deal.Tx.Payments() {
+			if invoice, ok := part.Invoice(&field); ok && deal.Height == 0 && !field.PaysAgain(i) {
+				claims = append(claims, claim{tx: deal.Tx, part: i, row: deal.Rows[i], payment: part, invoice: invoice})
+			}
+		}
 	}
-	if len(txs[0].Name) > 0 {
-		return true, nil
+	return claims
+}
+
+// readRecords returns the heights of the records that the unpaid deals claim, and that their name does not own.
+func (f *Finder) readRecords(ctx context.Context, sender *api.Account, deals []Deal) (map[chain.Hash]uint64, error) {
+	if sender.Protocol < chain.Version4 { // its nodes may not know the request
+		return nil, nil
 	}
-	sender, err := nodes.Account(ctx, txs[0].From, false)
-	if err != nil {
-		return false, fmt.Errorf("read which invoices are paid: %w", err)
+	var unpaid []*chain.Tx
+	for _, deal := range deals {
+		if deal.Height == 0 {
+			unpaid = append(unpaid, deal.Tx)
+		}
 	}
-	return sender.Protocol >= chain.Version4, nil
+
+	all, err := ask(ctx, f, func(ctx context.Context) ([]client.PaidInvoice, error) { return f.nodes.PaidInvoices(ctx, unpaid...) })
+	heights := map[chain.Hash]uint64{}
+	for _, paid := range all {
+		heights[paid.Invoice] = paid.PaidAt
+	}
+	return heights, err
 }
 
 // record is an invoice with the height of its first payment.
@@ -104,7 +159,7 @@ type record struct {
 	height  uint64
 }
 
-// recordsOfNameless returns the records that the final nameless deals can have written. Those have no owner, so a node
+// recordsOfNameless returns the payments of the final nameless deals, as records. Those have no owner, so a node
 // cannot tell them from another run's.
 func recordsOfNameless(deals []Deal) map[record]bool {
 	records := map[record]bool{}
@@ -127,7 +182,11 @@ func describe(ctx context.Context, engine *payer.Engine, paid []Paid) {
 	for i := range paid {
 		lookups.Go(func() {
 			p := &paid[i]
-			p.refusal = engine.InvoicePaid(ctx, p.tx, p.found, audience.Terminal)
+			found := client.PaidInvoice{Part: p.part, Invoice: p.invoice, PaidAt: p.Height}
+			if p.recordedAt == 0 {
+				found.Earlier = &p.unrecorded[len(p.unrecorded)-1]
+			}
+			p.refusal = engine.InvoicePaid(ctx, p.tx, found, audience.Terminal)
 			p.Earlier = p.refusal.Earlier
 		})
 	}

@@ -16,40 +16,44 @@ type Remedies struct {
 	HasBegun bool
 	// IsProposed means that the payment is in a file or a request, which its approvers cannot change.
 	IsProposed bool
+	// InRun means that the payment is a row of a file, which a nameless transaction does not show.
+	InRun bool
 
 	byInvoice bool // the command names even a single payment by its payee and memo
 }
 
 // WaysOn is the advice for some payments, as sentences. They belong to tx, or to other deals of its run.
 func (r Remedies) WaysOn(tx *chain.Tx, payments ...chain.Part) string {
-	const cannotChange = "The run has begun, so its rows cannot change. To leave a row out, or to put its period or instalment " +
-		"in the memo, cancel the run, and pay its unpaid rows under a new name"
 	const otherInvoice = "If this is another invoice, put its period or instalment in the memo"
-
+	skip := r.Reader.Choose("--skip-paid", "“Leave out paid rows”")
 	again := ". To pay the same one again, " + r.payAgain(tx, payments)
+	cannotChange := "The run has begun, so its rows cannot change. To leave a row out, or to put its period or instalment " +
+		"in the memo, cancel the run, and when that is final, pay the file under a new name with " + skip
+
 	switch {
-	case r.HasBegun && len(tx.Name) == 0: // a nameless deal cannot have again
-		return cannotChange
+	case len(tx.Name) == 0 && (r.HasBegun || r.InRun): // a nameless deal cannot have again
+		return "The run is from a release up to 0.11.0, and cannot pay an invoice again. So cancel the run, and when that is " +
+			"final, pay the file under a new name with " + skip + ". To pay the invoice a second time there, " + r.payAgain(tx, payments)
 	case r.HasBegun:
 		return cannotChange + ". Or, to pay the invoice a second time, " + r.payAgain(tx, payments)
 	case settlement.IsDealOfRun(tx) && r.IsProposed:
-		return "If it is the same bill, delete the row, and propose the run anew. " + otherInvoice + again
+		return "If it is the same bill, propose the run anew with " + skip + ", or without the row. " + otherInvoice + again
 	case settlement.IsDealOfRun(tx):
-		return "If it is the same bill, delete the row. " + otherInvoice + again
+		return "If it is the same bill, leave it out with " + skip + ", or delete the row. " + otherInvoice + again
 	}
 	return otherInvoice + again
 }
 
 func (r Remedies) payAgain(tx *chain.Tx, payments []chain.Part) string {
 	flags, inForm := "--again", "enter it with “Pay again”"
-	if r.byInvoice || settlement.IsDealOfRun(tx) || len(tx.Payments()) > 1 {
+	if r.byInvoice || r.InRun || settlement.IsDealOfRun(tx) || len(tx.Payments()) > 1 {
 		var args []string
 		for _, payment := range payments {
 			args = append(args, "--again", fmt.Sprintf("%s,%s", payment.To, payment.Memo))
 		}
 		flags, inForm = terminal.Command(args...), "list its payee and memo under “Pay again”"
 	}
-	if len(tx.Name) == 0 {
+	if len(tx.Name) == 0 && !r.InRun {
 		flags = "--once NAME " + flags
 	}
 	if r.IsProposed {

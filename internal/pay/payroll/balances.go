@@ -36,13 +36,7 @@ func (c *column) hasBalances() bool {
 // knows the decimals of each asset. --ignore-column does not silence them, because a column such as "Amount due" is
 // refused without it.
 func (f *File) CheckBalances(run *Run) {
-	var decimals []int
-	for _, deal := range run.deals {
-		for _, part := range deal.parts {
-			decimals = append(decimals, int(run.totalOf(part.Asset).Decimals))
-		}
-	}
-	f.checkBalances(decimals)
+	f.checkBalances(run.decimals)
 }
 
 // checkBalances takes the decimals of each row's asset.

@@ -3,13 +3,11 @@ package payroll
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
-	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
 // explain says why a deal cannot be paid, what is paid under the run's name, and how to go on.
@@ -20,21 +18,18 @@ func (p *Run) explain(ctx context.Context, d *Deal, found payer.Comparison) stri
 		state = "may still become final"
 	}
 
-	reader := p.job.Terms.Audience
-	stop := reader.Choose("cancel the run ("+terminal.Command("posnet", "tx", "cancel", name)+")", "cancel the run")
-
 	isCancelled, hasPaid := settlement.CancelsTicket(other), p.Result().PaidRows > 0
 	isOfRun := found.HasBegun || settlement.IsDealOfRun(other) || !found.OfRun
 	switch {
 	case isCancelled && p.isNameless && !found.OfRun && (d.number > 1 || !found.IsOtherFinal):
-		return fmt.Sprintf("a cancellation of %s %s. A final cancellation ends this payroll: "+
-			"pay only the rows from line %d under a new name", d.Name, state, d.FirstLine)
+		return fmt.Sprintf("a cancellation of %s %s. A final cancellation ends this payroll before line %d.\n%s",
+			d.Name, state, d.FirstLine, p.wayOn(p.restOfSameFile(payer.RunCancelled)))
 	case isCancelled && !p.isNameless && !p.isCancelled:
-		return fmt.Sprintf("a cancellation of only %s %s, and the other deals can still be paid. First %s, check this file "+
-			"again when that is final, and pay only the unpaid rows under a new name", d.Name, state, stop)
+		return fmt.Sprintf("a cancellation of only %s %s, and the other deals can still be paid.\n%s",
+			d.Name, state, p.wayOn(p.restOfSameFile(payer.RunOpen)))
 	case isCancelled && hasPaid:
-		return fmt.Sprintf("the rest of %s was cancelled, and %d of %d rows are paid. Pay only %s, under a new name",
-			name, p.Result().PaidRows, p.Result().Rows, p.linesOf(dealUnpaid))
+		return fmt.Sprintf("the rest of %s was cancelled, and %d of %d rows are paid. Unpaid: %s.\n%s",
+			name, p.Result().PaidRows, p.Result().Rows, p.linesOf(dealUnpaid), p.wayOn(p.restOfSameFile(payer.RunCancelled)))
 	case isCancelled && !found.HasBegun:
 		return fmt.Sprintf("the name %s was cancelled, and never pays; use a new one", name)
 	case !isOfRun:
@@ -44,28 +39,32 @@ func (p *Run) explain(ctx context.Context, d *Deal, found payer.Comparison) stri
 			name, found.OtherID, found.State, p.job.Engine.Differences(other, &d.order.Tx))
 	}
 
-	stage, lines := p.describeChange(ctx)
-	switch stage {
-	case payer.RunCancelled:
-		return fmt.Sprintf("the rest of %s was cancelled, after another version of the file had paid some rows.\n%s\n"+
-			"Use a new name only for rows that are not paid", name, lines)
-	case payer.RunPaid:
-		return fmt.Sprintf("the file differs from the one with which %s has begun, and all of that one is paid.\n%s\n"+
-			"Use a new name only for rows that are not paid", name, lines)
+	r, lines := p.describeChange(ctx)
+	var fact string
+	switch {
+	case r.stage == payer.RunCancelled:
+		fact = fmt.Sprintf("the rest of %s was cancelled, after another version of the file had paid some rows.", name)
+	case r.stage == payer.RunPaid:
+		fact = fmt.Sprintf("the file differs from the one with which %s has begun, and all of that one is paid.", name)
 	default:
+		fact = fmt.Sprintf("the file differs from the one with which %s has begun, whose transaction %s %s.", name, found.OtherID, state)
 	}
-	restore := reader.Choose("Restore the file, its flags and --memo", "Upload the file as it was")
-	return fmt.Sprintf("the file differs from the one with which %s has begun, whose transaction %s %s: %s.\n%s\n"+
-		"%s. Or %s, check this file again when that is final, and pay only the unpaid rows under a new name",
-		name, found.OtherID, state, reader.LookUp(found.OtherID), lines, restore, stop)
+
+	if r.stage == payer.RunOpen {
+		lines += "\nThe name continues only with the same rows in the same order."
+	}
+	// A rent equals last month's row, and must not be left out for that.
+	lines += "\nIf this file is another run, and no new export of that one, it only needs a name of its own."
+	return fact + "\n" + lines + "\n" + p.wayOn(r)
 }
 
 // describeChange compares the rows with all that was sent under the run's name, and keeps the result for [Run.Standing].
-func (p *Run) describeChange(ctx context.Context) (payer.RunStage, string) {
+func (p *Run) describeChange(ctx context.Context) (rest, string) {
 	p.isChanged = true
 	sent, err := p.job.Engine.SentDeals(ctx, p.from, p.job.Name, !p.isNameless)
+	r := rest{stage: sent.Stage, finalDeals: len(sent.Final), again: map[Invoice]bool{}}
 	if err != nil {
-		return sent.Stage, fmt.Sprintf("It is not known which lines are unpaid: %v.", err)
+		return r, fmt.Sprintf("It is not known which lines are unpaid: %v.", err)
 	}
 
 	var rows []numbered
@@ -74,17 +73,23 @@ func (p *Run) describeChange(ctx context.Context) (payer.RunStage, string) {
 			rows = append(rows, numbered{row, deal.rows[i].Line})
 		}
 	}
-	p.ofChangedFile = matchLines(rows, paymentsOf(sent.Final...), paymentsOf(sent.Pending...))
-	p.ofChangedFile.IsCancelled = sent.Stage == payer.RunCancelled
+	standing, spare := matchLines(rows, paymentsOf(sent.Final...), paymentsOf(sent.Pending...))
+	standing.IsCancelled = sent.Stage == payer.RunCancelled
+	p.ofChangedFile, r.standing = standing, standing
 
-	sentences := p.ofChangedFile.sentences()
-	for _, tx := range slices.Concat(sent.Final, sent.Pending) {
-		if text := p.differenceFrom(ctx, tx); text != "" {
-			sentences = slices.Insert(sentences, 0, text)
-			break
+	for _, tx := range sent.Final {
+		field, parts := settlement.FieldOf(tx), tx.Payments()
+		for i, paid := range paymentsOf(tx) {
+			if field.PaysAgain(i) {
+				r.again[InvoiceOf(parts[i])] = true
+			}
+			if isUnguarded := field.PaysAgain(i) || chain.Reference(parts[i].Memo).IsZero(); isUnguarded && spare[paid.plain()] > 0 {
+				spare[paid.plain()]--
+				r.strays++
+			}
 		}
 	}
-	return sent.Stage, strings.Join(sentences, "\n")
+	return r, strings.Join(standing.sentences(), "\n")
 }
 
 func (s *Standing) sentences() (all []string) {
@@ -96,7 +101,6 @@ func (s *Standing) sentences() (all []string) {
 	add("Paid", s.Paid)
 	add("Not paid yet, but in a deal that can still become final", s.Pending)
 	add("Unpaid", s.Unpaid)
-	add("Unpaid as written, but the invoice, or without a memo the payee, was paid another amount or asset", s.PaidOtherwise)
 	if len(s.Pending)+len(s.Unpaid) == 0 {
 		all = append(all, "No line is unpaid.")
 	}
@@ -104,43 +108,4 @@ func (s *Standing) sentences() (all []string) {
 		all = append(all, fmt.Sprintf("The run has made %s that no line has.", plural(s.Unmatched, "payment")))
 	}
 	return all
-}
-
-// differenceFrom describes how a deal that was sent differs from that of the file with the same ticket, or is "".
-func (p *Run) differenceFrom(ctx context.Context, sent *chain.Tx) string {
-	for _, d := range p.deals {
-		if settlement.IsTicketOf(p.job.Engine.Genesis(), d.Name, sent.Nonce) && !chain.SamePayments(sent, &d.order.Tx) {
-			return p.firstDifference(ctx, d, paymentsOf(sent))
-		}
-	}
-	return ""
-}
-
-func (p *Run) firstDifference(ctx context.Context, d *Deal, sent []payment) string {
-	rows := paymentsOf(&d.order.Tx)
-	for i, row := range rows {
-		line := d.rows[i].Line
-		if i == len(sent) {
-			return fmt.Sprintf("The deal ends before line %d, which has %s.", line, p.describe(ctx, row))
-		}
-		if row != sent[i] {
-			return fmt.Sprintf("The first difference is in line %d:\n  the deal has %s\n  the file has %s",
-				line, p.describe(ctx, sent[i]), p.describe(ctx, row))
-		}
-	}
-	if len(sent) > len(rows) {
-		return fmt.Sprintf("The file ends with line %d, and the deal continues with %s.", d.LastLine, p.describe(ctx, sent[len(rows)]))
-	}
-	return ""
-}
-
-func (p *Run) describe(ctx context.Context, row payment) string {
-	amount := fmt.Sprintf("%d base units of asset %s", row.amount, row.asset)
-	if asset, err := p.job.Assets.Numbered(ctx, row.asset); err == nil {
-		amount = asset.Format(row.amount)
-	}
-	if row.memo == "" {
-		return fmt.Sprintf("%s to %s", amount, row.to)
-	}
-	return fmt.Sprintf("%s to %s, memo %q", amount, row.to, row.memo)
 }

@@ -2,6 +2,7 @@ package payroll
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/posnet/posnet/internal/pay/invoices"
@@ -11,9 +12,9 @@ import (
 // CheckInvoices refuses a run if another name has paid the invoice of an unpaid row, or if that cannot be read. It must
 // follow [Run.Compare]. Pass the error to [Run.Classify].
 //
-// A run that began without the field name gets warnings instead: the chain may accept its rows, and they cannot have again.
+// It returns a warning if no node has some blocks in which such a payment could be.
 func (p *Run) CheckInvoices(ctx context.Context) ([]Warning, error) {
-	found, err := p.readInvoices(ctx)
+	found, err := p.job.Invoices.FindPaid(ctx, p.invoiceDeals())
 	if unpaid := len(p.Unpaid()); len(found.PaidInvoices) > 0 {
 		// A deal of the run may have become final during the read. If it is nameless or has again, its records have no owner.
 		if err := p.Compare(ctx); err != nil {
@@ -24,32 +25,40 @@ func (p *Run) CheckInvoices(ctx context.Context) ([]Warning, error) {
 		}
 	}
 	if err == nil {
-		err = found.InvoiceRefusal(invoices.Lines, p.job.Terms.Audience)
+		err = p.withAdvice(found.InvoiceRefusal(invoices.Lines, p.job.Terms.Audience))
 	}
 	if err != nil {
 		return nil, payer.AsRefused(fmt.Errorf("nothing was signed: %w", err))
 	}
 
-	var warnings []Warning
-	for _, w := range found.InvoiceWarnings(invoices.Lines) {
-		lines := w.Rows.Numbers(p.deals[len(p.deals)-1].LastLine)
-		warnings = append(warnings, Warning{Kind: KindAlreadyPaid, Text: w.Text, Lines: lines})
+	if gap := found.Gap(); gap != "" {
+		return []Warning{{Kind: KindMissingHistory, Text: gap}}, nil
 	}
-	return warnings, nil
+	return nil, nil
 }
 
-func (p *Run) readInvoices(ctx context.Context) (found invoices.Findings, _ error) {
+// withAdvice adds what only the run knows to the refusal of paid invoices, which may be nil.
+func (p *Run) withAdvice(refusal error) error {
+	if _, isPaid := errors.AsType[*payer.InvoicePaidError](refusal); !isPaid {
+		return refusal
+	}
+	if p.hasBegun() {
+		return fmt.Errorf("%w.\n%s", refusal, p.wayOn(p.restOfSameFile(payer.RunOpen)))
+	}
+	if p.job.SkipPaid != nil {
+		return fmt.Errorf("%w.\nThose rows were not left out. That needs one other name to have paid exactly the file's sum for the "+
+			"invoice, and a node that has the blocks since then", refusal)
+	}
+	return refusal
+}
+
+func (p *Run) invoiceDeals() []invoices.Deal {
 	deals := make([]invoices.Deal, len(p.deals))
 	for i, deal := range p.deals {
-		deals[i] = invoices.Deal{Tx: &deal.order.Tx, Height: deal.Height}
+		deals[i] = invoices.Deal{Tx: &deal.order.Tx, Height: deal.Height, InRun: true}
 		for _, row := range deal.rows {
 			deals[i].Rows = append(deals[i].Rows, row.Line)
 		}
 	}
-
-	err := p.withTimeout(ctx, func(ctx context.Context) (err error) {
-		found, err = invoices.FindPaid(ctx, p.job.Engine, deals)
-		return err
-	})
-	return found, err
+	return deals
 }

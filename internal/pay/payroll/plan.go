@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -15,6 +16,9 @@ import (
 // Plan checks every row, and divides the rows into deals. The number of rows in a deal must never change: a later
 // release may continue a payroll.
 func Plan(ctx context.Context, job Job, rows []Row) (*Run, error) {
+	if job.Invoices == nil {
+		job.Invoices = invoices.NewFinder(job.Engine, job.Timeout)
+	}
 	p := &Run{job: job, from: job.Terms.Signer.Account, nodes: job.Engine.Nodes()}
 	var err error
 	if p.isNameless, err = job.Engine.IsNamelessRun(ctx, p.from, job.Name, job.Terms); err != nil {
@@ -23,8 +27,18 @@ func Plan(ctx context.Context, job Job, rows []Row) (*Run, error) {
 	if err := p.divide(ctx, rows); err != nil {
 		return nil, err
 	}
+	for _, payment := range p.Payments() {
+		p.decimals = append(p.decimals, int(p.totalOf(payment.Asset).Decimals))
+	}
+
+	// A nameless run has begun with all its rows, and the chain cannot tell its own payments from those of others.
 	if !p.isNameless {
 		p.setFields()
+	}
+	if !p.isNameless && job.SkipPaid != nil {
+		if err := p.skipPaid(ctx); err != nil {
+			return nil, err
+		}
 	}
 
 	for i, deal := range p.deals {

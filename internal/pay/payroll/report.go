@@ -26,6 +26,8 @@ type Report struct {
 	Groups []string `json:"groups,omitempty"`
 	// UnusedByRow has a line for each payment of an uploaded file, with the unused values that differ between rows.
 	UnusedByRow []string `json:"-"`
+	// Undecided means that a command has left warnings to the approvers, so its signature must not be the last. It is not stored.
+	Undecided bool `json:"-"`
 }
 
 // Warn adds a warning.

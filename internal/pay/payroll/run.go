@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/outbox"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
@@ -25,9 +26,16 @@ type Job struct {
 	Source string // the path of the file
 	// Again reports whether a row, with its effective memo, is paid even if its invoice is. nil means that none is.
 	Again func(chain.Part) bool
+	// SkipPaid reports whether a row, with its effective memo, is left out if another name has paid exactly the sum of its
+	// invoice's rows. nil means that none is.
+	SkipPaid func(chain.Part) bool
+	// Commands is nil if the person has a form.
+	Commands Commands
 
-	Engine *payer.Engine
-	Assets *amounts.Catalog
+	// Invoices may be nil, for a finder that only this run uses.
+	Invoices *invoices.Finder
+	Engine   *payer.Engine
+	Assets   *amounts.Catalog
 	// ReadAddress resolves an account as a row names it.
 	ReadAddress func(written string) (chain.Address, error)
 	// Timeout limits each step, so that the length of a file does not matter.
@@ -47,6 +55,9 @@ type Run struct {
 	totals []Total
 	paidAt *api.Time // of the last deal that was final before the run
 	unsent Unsent
+
+	skipped  []int // the lines that [Job.SkipPaid] has left out, which are in no deal and no total
+	decimals []int // of the asset of each row, skipped or not
 
 	// preread serves the checks and the proposal. Paying reads the chain again for each deal.
 	preread *payer.Preread
@@ -108,6 +119,8 @@ type Result struct {
 	PaidRows int    `json:"paidRows"`
 	// PaidNow is how many of the paid rows this run has paid.
 	PaidNow int `json:"paidNow"`
+	// Skipped are the lines that another name has paid. They count in none of the other fields.
+	Skipped []int `json:"skippedLines,omitempty"`
 	// Earlier means that all rows were paid before this run.
 	Earlier bool `json:"earlier,omitempty"`
 	// Time is that of the last deal that was final before this run, if a node has its block.
@@ -229,7 +242,7 @@ func (p *Run) linesOf(state dealState) string {
 
 // Result is what the run has found or made final so far.
 func (p *Run) Result() *Result {
-	result := &Result{Name: p.job.Name, Time: p.paidAt, Totals: p.totals, Deals: p.deals}
+	result := &Result{Name: p.job.Name, Time: p.paidAt, Totals: p.totals, Deals: p.deals, Skipped: p.skipped}
 	for _, deal := range p.deals {
 		result.Rows += len(deal.parts)
 		if deal.Height > 0 {
@@ -239,6 +252,6 @@ func (p *Run) Result() *Result {
 			result.PaidNow += len(deal.parts)
 		}
 	}
-	result.Earlier = result.PaidRows == result.Rows && result.PaidNow == 0
+	result.Earlier = result.Rows > 0 && result.PaidRows == result.Rows && result.PaidNow == 0
 	return result
 }

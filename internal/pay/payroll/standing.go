@@ -13,8 +13,6 @@ type Standing struct {
 	// Pending have one in a deal that can still become final.
 	Pending []int `json:"pendingLines"`
 	Unpaid  []int `json:"unpaidLines"`
-	// PaidOtherwise are those of Unpaid whose invoice, or without a memo whose payee, has got a payment that equals no line.
-	PaidOtherwise []int `json:"paidOtherwiseLines,omitempty"`
 	// Unmatched is the number of final payments that equal no line.
 	Unmatched int `json:"unmatchedPayments,omitempty"`
 	// IsCancelled means that a final cancellation has ended the run.
@@ -51,46 +49,37 @@ type numbered struct {
 }
 
 // matchLines compares rows with payments in any order, because an added or removed row moves the others into other deals.
-// Each payment accounts for one row.
-func matchLines(rows []numbered, final, pending []payment) *Standing {
+// Each payment accounts for one row. It also returns how often each final payment is left over.
+func matchLines(rows []numbered, final, pending []payment) (_ *Standing, spare map[payment]int) {
 	s := newStanding()
 	spare, waiting := countOf(final), countOf(pending)
-	var unpaid []numbered
 	for _, row := range rows {
-		switch {
-		case spare[row.payment] > 0:
-			spare[row.payment]--
+		switch key := row.plain(); {
+		case spare[key] > 0:
+			spare[key]--
 			s.Paid = append(s.Paid, row.line)
-		case waiting[row.payment] > 0:
-			waiting[row.payment]--
+		case waiting[key] > 0:
+			waiting[key]--
 			s.Pending = append(s.Pending, row.line)
 		default:
-			unpaid = append(unpaid, row)
+			s.Unpaid = append(s.Unpaid, row.line)
 		}
 	}
-
-	hasSpare := map[Invoice]bool{}
-	for paid, count := range spare {
-		if s.Unmatched += count; count > 0 {
-			hasSpare[paid.invoice()], hasSpare[Invoice{payee: paid.to}] = true, true
-		}
-	}
-	for _, row := range unpaid {
-		s.Unpaid = append(s.Unpaid, row.line)
-		if hasSpare[row.invoice()] {
-			s.PaidOtherwise = append(s.PaidOtherwise, row.line)
-		}
-	}
-	return s
+	s.Unmatched = len(final) - len(s.Paid)
+	return s, spare
 }
 
-// invoice has only the payee if the payment has no memo.
-func (p payment) invoice() Invoice { return InvoiceOf(chain.Part{To: p.to, Memo: []byte(p.memo)}) }
+// plain has the reference in place of the memo, so that it equals each payment that the chain takes for the same invoice.
+func (p payment) plain() payment {
+	reference := chain.Reference([]byte(p.memo))
+	p.memo = string(reference[:])
+	return p
+}
 
 func countOf(payments []payment) map[payment]int {
 	counts := map[payment]int{}
 	for _, one := range payments {
-		counts[one]++
+		counts[one.plain()]++
 	}
 	return counts
 }

@@ -49,12 +49,6 @@ func strikeOut(rows []numbered, final, pending []payment) *Standing {
 	}
 
 	want.Unmatched = len(final)
-	for _, row := range rows {
-		isRelated := func(p payment) bool { return p.to == row.to && (row.memo == "" || p.memo == row.memo) }
-		if slices.Contains(want.Unpaid, row.line) && slices.ContainsFunc(final, isRelated) {
-			want.PaidOtherwise = append(want.PaidOtherwise, row.line)
-		}
-	}
 	return want
 }
 
@@ -81,7 +75,8 @@ func TestTheLinesOfAnEditedFileAreMatchedWithAnySetOfFinalDeals(t *testing.T) {
 			rows = append(rows, numbered{row, i + 2})
 		}
 
-		if got, want := matchLines(rows, byState[0], byState[1]), strikeOut(rows, byState[0], byState[1]); !reflect.DeepEqual(got, want) {
+		got, _ := matchLines(rows, byState[0], byState[1])
+		if want := strikeOut(rows, byState[0], byState[1]); !reflect.DeepEqual(got, want) {
 			t.Fatalf("seed %d: got %+v, want %+v", seed, got, want)
 		}
 	}

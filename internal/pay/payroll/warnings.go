@@ -11,21 +11,22 @@ type Kind string
 
 // The kinds of warnings. docs/payment-files.md describes them.
 const (
-	KindStatus      Kind = "status"
-	KindDate        Kind = "date"
-	KindBalance     Kind = "balance"
-	KindTotal       Kind = "total"
-	KindCredit      Kind = "credit"
-	KindCurrency    Kind = "currency"
-	KindFormat      Kind = "format"
-	KindCell        Kind = "cell"
-	KindEqualRows   Kind = "equal-rows"
-	KindAlreadyPaid Kind = "already-paid"
+	KindStatus    Kind = "status"
+	KindDate      Kind = "date"
+	KindBalance   Kind = "balance"
+	KindTotal     Kind = "total"
+	KindCredit    Kind = "credit"
+	KindCurrency  Kind = "currency"
+	KindFormat    Kind = "format"
+	KindCell      Kind = "cell"
+	KindEqualRows Kind = "equal-rows"
+
+	KindMissingHistory Kind = "missing-history"
 )
 
 // Kinds has them all.
 var Kinds = []Kind{
-	KindStatus, KindDate, KindBalance, KindTotal, KindCredit, KindCurrency, KindFormat, KindCell, KindEqualRows, KindAlreadyPaid,
+	KindStatus, KindDate, KindBalance, KindTotal, KindCredit, KindCurrency, KindFormat, KindCell, KindEqualRows, KindMissingHistory,
 }
 
 // Warning is a reason why a file may not be meant as it would be paid.
@@ -115,14 +116,14 @@ func (p *parser) rowsIn(lines []int) review.RowRanges {
 
 func compareLine(row Row, line int) int { return row.Line - line }
 
-// OfUnpaid returns the warnings that still matter after [Run.Compare], without the lines that are paid.
+// OfUnpaid returns the warnings that still matter after [Run.Compare], without the lines that are paid or skipped.
 func (p *Run) OfUnpaid(warnings []Warning) (open []Warning) {
 	if len(p.Unpaid()) == 0 {
 		return nil
 	}
 	isPaid := func(line int) bool {
 		deal := p.dealOf(line)
-		return deal != nil && deal.Height > 0
+		return p.Skips(line) || (deal != nil && deal.Height > 0)
 	}
 
 	for _, w := range warnings {

@@ -2,10 +2,12 @@ package request
 
 import (
 	"context"
+	"slices"
 
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -23,21 +25,25 @@ func (o *Opened) FindPaidInvoices(ctx context.Context) (found invoices.Findings,
 			rows[part] = before + part + 1
 		}
 		if len(rows) > 0 && (deal.Status == Final || deal.Height == 0) {
-			deals = append(deals, invoices.Deal{Tx: &o.request.files[i].Tx, Height: deal.Height, Rows: rows})
+			deals = append(deals, invoices.Deal{Tx: &o.request.files[i].Tx, Height: deal.Height, Rows: rows, InRun: o.request.isRun()})
 		}
 	}
 
-	err = o.tracker.timed(ctx, func(ctx context.Context) (err error) {
-		found, err = invoices.FindPaid(ctx, o.tracker.engine, deals)
-		return err
-	})
-	return found, err
+	return o.tracker.Invoices.FindPaid(ctx, deals)
 }
 
-// CheckInvoices fails if the chain would refuse a deal because of a paid invoice, or if that cannot be read. A nameless
-// request passes, since the chain may accept it. The error carries no outcome.
+// isRun reports whether the request pays rows of a file.
+func (r *Request) isRun() bool {
+	return len(r.files) > 1 || r.files[0].Name != r.name || r.IsLoneDeal()
+}
+
+// IsLoneNameless reports whether the request is a single payment or deal as the releases up to 0.11.0 write it. A paid
+// invoice does not stop that: see [invoices.Findings.IsInvoiceRefused].
+func (r *Request) IsLoneNameless() bool { return !r.hasField() && !r.isRun() }
+
+// CheckInvoices fails if a paid invoice stops the request, or if that cannot be read. The error carries no outcome.
 func (o *Opened) CheckInvoices(ctx context.Context, reader audience.Audience) error {
-	if !o.request.hasField() {
+	if o.request.IsLoneNameless() {
 		return nil
 	}
 	found, err := o.FindPaidInvoices(ctx)
@@ -51,7 +57,11 @@ func (o *Opened) CheckInvoices(ctx context.Context, reader audience.Audience) er
 // requests may have paid a deal.
 func WithPaidInvoices(ctx context.Context, nodes *client.Client, unpaid []*Opened) (map[chain.Hash]bool, error) {
 	var claimed, claimants []chain.Hash
+	ids := map[chain.Hash]bool{}
 	for _, o := range unpaid {
+		ids[o.request.id] = slices.ContainsFunc(o.request.files, func(file *approval.File) bool {
+			return o.tracker.Invoices.HasSeen(&file.Tx)
+		})
 		if o.sender.Protocol < chain.Version4 {
 			continue
 		}
@@ -63,7 +73,6 @@ func WithPaidInvoices(ctx context.Context, nodes *client.Client, unpaid []*Opene
 	}
 
 	recorded, err := invoices.Recorded(ctx, nodes, claimed)
-	ids := map[chain.Hash]bool{}
 	for i, invoice := range claimed {
 		if recorded[invoice] {
 			ids[claimants[i]] = true

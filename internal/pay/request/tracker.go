@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
@@ -19,6 +20,9 @@ const maxCachedDeals = 50_000
 
 // Tracker opens requests on the chain of an engine. It is safe for concurrent use.
 type Tracker struct {
+	// Invoices may be replaced before the first use, by one that has other users too.
+	Invoices *invoices.Finder
+
 	engine  *payer.Engine
 	timeout time.Duration
 
@@ -34,7 +38,7 @@ type usedDeal struct {
 
 // NewTracker returns a tracker. The timeout limits each step, such as sending one deal.
 func NewTracker(engine *payer.Engine, timeout time.Duration) *Tracker {
-	return &Tracker{engine: engine, timeout: timeout, used: map[chain.Hash]usedDeal{}}
+	return &Tracker{Invoices: invoices.NewFinder(engine, timeout), engine: engine, timeout: timeout, used: map[chain.Hash]usedDeal{}}
 }
 
 // Open reads the state of a request, and merges the approvals of its copies.

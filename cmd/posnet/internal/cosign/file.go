@@ -42,10 +42,10 @@ func (v *View) Create(ctx context.Context) error {
 
 // Approve is [payer.Proposal.Approve], and stores the file if it has changed or was merged. It reads the invoices again,
 // because a person may have looked at the file for a long time.
-func (v *View) Approve(ctx context.Context, engine *payer.Engine) error {
+func (v *View) Approve(ctx context.Context, finder *invoices.Finder) error {
 	p := v.proposal
-	if len(p.File.Tx.Name) > 0 { // the chain may accept a nameless payment of a paid invoice
-		unread := v.FindPaidInvoices(ctx, engine)
+	if len(p.File.Tx.Name) > 0 || v.Payroll != nil { // a single nameless payment only gets a warning
+		unread := v.FindPaidInvoices(ctx, finder)
 		if err := cmp.Or(unread, v.InvoiceRefusal(invoices.Rows, audience.Terminal)); err != nil {
 			return p.Classify(fmt.Errorf("nothing was signed: %w", err))
 		}

@@ -76,15 +76,15 @@ func Describe(
 }
 
 // FindPaidInvoices asks the chain about the invoices of a file that can still be paid. The findings also say if that has failed.
-func (v *View) FindPaidInvoices(ctx context.Context, engine *payer.Engine) (err error) {
+func (v *View) FindPaidInvoices(ctx context.Context, finder *invoices.Finder) (err error) {
 	if v.Cancellation || !request.IsOpen(v.Status) {
 		return nil
 	}
-	deal := invoices.Deal{Tx: &v.proposal.File.Tx, IsLater: v.Payroll != nil && v.Payroll.Deal > 1}
+	deal := invoices.Deal{Tx: &v.proposal.File.Tx, IsLater: v.Payroll != nil && v.Payroll.Deal > 1, InRun: v.Payroll != nil}
 	for i := range deal.Tx.Payments() {
 		deal.Rows = append(deal.Rows, i+1)
 	}
-	v.Findings, err = invoices.FindPaid(ctx, engine, []invoices.Deal{deal})
+	v.Findings, err = finder.FindPaid(ctx, []invoices.Deal{deal})
 	return err
 }
 

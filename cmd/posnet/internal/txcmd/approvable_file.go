@@ -44,7 +44,7 @@ func (f *approvableFile) open(ctx context.Context, s *session, use opening) (err
 	if err != nil {
 		return err
 	}
-	_ = f.view.FindPaidInvoices(ctx, s.engine) // the view warns of a failure, and approving reads them again
+	_ = f.view.FindPaidInvoices(s.cmd.Context(), s.invoices) // the view warns of a failure, and approving reads them again
 	s.addKeyFiles(&f.view.Parties)
 	if f.view.Status == payer.StatusIncomplete || f.view.Status == payer.StatusComplete {
 		s.warnOfPayments(ctx, f.file.Tx.From, &f.file.Tx)
@@ -73,7 +73,7 @@ func (f *approvableFile) pendingConsent() *consentTo {
 }
 
 func (f *approvableFile) approve(ctx context.Context) error {
-	return f.view.Approve(ctx, f.session.engine)
+	return f.view.Approve(ctx, f.session.invoices)
 }
 
 func (f *approvableFile) conclude(ctx context.Context) error {

@@ -33,7 +33,7 @@ and need not occur in any payment.
 --parts pays a payroll: a CSV file with one payment in each row, all from your account. It checks every row and the sum, and then pays deals
 of 100 rows, named NAME#1, NAME#2 and so on: the first alone, and then the others together. --timeout limits each step. The same
 command continues an interrupted payroll, from any machine. Once it has begun, its file cannot change: cancel the name, and pay the
-unpaid rows under a new one. With --out, it writes the next unpaid deal to a file. With --out and --whole, or with --desk, up to
+file under a new one with --skip-paid. With --out, it writes the next unpaid deal to a file. With --out and --whole, or with --desk, up to
 10,000 rows wait as one request, which each person approves once.
 
 A memo is the number of an invoice. The chain refuses one that another name has paid to the same payee. Put the period or instalment
@@ -43,7 +43,7 @@ without a memo is refused: choose its column with --column memo=NAME, or give --
 The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
 and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.
 A warning about an unpaid row, such as one about a status or an equal row, stops the command unless you give --accept-warnings.
-That flag does not accept an invoice that the chain refuses: delete the row if it is the same bill.
+That flag does not accept a paid invoice: if it is the same bill, leave it out with --skip-paid, or delete the row.
 
 POSNET_ASSET is the asset of a --part that is only FROM,TO,AMOUNT, and of a file without a column for it.`,
 		Example: `  posnet tx deal --part acme.pem,mill.pem,100,EURB.812.3 --part mill.pem,acme.pem,5,BOLT.815.0 \

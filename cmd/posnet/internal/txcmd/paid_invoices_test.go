@@ -42,10 +42,10 @@ func TestAPaidInvoiceStopsARunInEveryModeUntilItIsNamed(t *testing.T) {
 
 	puts, again := o.puts.Load(), "--again "+o.Worker.Address.String()+",inv-7"
 	for _, mode := range []string{
-		"", " --dry-run", " --out @deal", " --out @run --whole", " --desk " + desk.url, " --accept-warnings already-paid",
+		"", " --dry-run", " --out @deal", " --out @run --whole", " --desk " + desk.url, " --accept-warnings missing-history",
 	} {
 		o.refusesInvoice(1, payBills+mode, "line 3: ", "already paid on", "by transaction", "with 3.00",
-			". If it is the same bill, delete the row. If this is another invoice", again)
+			". If it is the same bill, leave it out with --skip-paid, or delete the row. If this is another invoice", again)
 	}
 	if o.puts.Load() != puts || desk.posts > 0 {
 		t.Error("a transaction or a request was sent")
@@ -138,7 +138,7 @@ func TestNothingIsSignedWhileInvoicesCannotBeRead(t *testing.T) {
 		forward.ServeHTTP(w, r)
 	})
 
-	o.tx(1, payBills+" --accept-warnings already-paid", "nothing was signed: read which invoices are paid")
+	o.tx(1, payBills+" --accept-warnings missing-history", "nothing was signed: read which invoices are paid")
 	if got := reads.Load(); got != 1 {
 		t.Errorf("the run has read its invoices %d times, want once", got)
 	}

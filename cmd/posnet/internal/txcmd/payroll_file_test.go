@@ -30,7 +30,7 @@ func TestAFlagOfAPayrollIsNeverIgnored(t *testing.T) {
 	o.tx(1, payWages+" --column payee=1", "such as to=Wallet")
 }
 
-func TestAChangedPayrollNamesTheRowAndTheUnpaidLines(t *testing.T) {
+func TestAChangedPayrollNamesThePaidAndTheUnpaidLines(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.wages(101, "")
@@ -39,13 +39,13 @@ func TestAChangedPayrollNamesTheRowAndTheUnpaidLines(t *testing.T) {
 	worker := o.Worker.Address.String()
 	paid := strings.Repeat(worker+";1,00;EURB.3.0\n", 100)
 	o.wages(1, o.Acme.Address.String()+";7;EURB.3.0\n"+paid)
-	o.tx(1, payWages, "first difference is in line 3", "the deal has 1.00 EURB.3.0 to "+worker, "the file has 7.00", "Unpaid: line 3.")
+	o.tx(1, payWages, "Remove lines 2, 4 to 103,", "Unpaid: line 3.")
 
 	o.wages(0, worker+";2;EURB.3.0\n"+paid+worker+";3;EURB.3.0")
-	o.tx(1, payWages, "Unpaid: lines 2, 103.", "was paid another amount or asset: lines 2, 103.")
+	o.tx(1, payWages, "Unpaid: lines 2, 103.", "1 payment of that kind")
 
 	o.wages(1, "")
-	o.tx(1, payWages, "The file ends with line 2", "No line is unpaid")
+	o.tx(1, payWages, "100 payments that no line has", "No line is unpaid")
 }
 
 func TestADryRunNeedsNeitherAllKeysNorAny(t *testing.T) {

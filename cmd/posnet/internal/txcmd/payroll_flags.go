@@ -18,7 +18,7 @@ import (
 // payrollFlags are --parts and the flags that need it.
 type payrollFlags struct {
 	path                       string
-	dryRun, whole              bool
+	dryRun, whole, skipPaid    bool
 	failOnWarning, allowNoMemo bool
 	accepted                   []string
 	assets, columns, ignored   []string
@@ -36,6 +36,8 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 	f.StringArrayVar(&p.ignored, "ignore-column", nil, "name or number of a `column` of --parts that has no bearing on the payments")
 	f.BoolVar(&p.allowNoMemo, "allow-no-memo", false,
 		"pay the rows of --parts that have no reference, although nothing keeps another name from paying them again")
+	f.BoolVar(&p.skipPaid, "skip-paid", false,
+		"leave out the rows of --parts for whose invoice another name has paid exactly their sum; any other paid row still stops the run")
 	f.StringVar(&p.controlTotal, "control-total", "", "`sum` that your accounting system shows for --parts; a difference refuses the file")
 	f.StringVar(&p.controlCount, "control-count", "", "`number` of payments that your accounting system shows for --parts")
 	f.StringSliceVar(&p.accepted, "accept-warnings", nil,
@@ -54,6 +56,7 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 	}
 	for _, name := range []string{
 		"asset", "column", "ignore-column", "allow-no-memo", "control-total", "control-count", "fail-on-warning", "accept-warnings",
+		"skip-paid",
 	} {
 		if cmd.Flags().Changed(name) {
 			return fmt.Errorf("--%s needs --parts; a --part is always FROM,TO,AMOUNT,ASSET[,MEMO]", name)

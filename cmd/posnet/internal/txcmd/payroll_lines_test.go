@@ -78,12 +78,12 @@ func TestTheCancellationOfOneDealDoesNotFreeTheRowsOfTheOthers(t *testing.T) {
 	ticket := settlement.NameOf(o.solo.GenesisHash(), "may").DealTicket(1)
 	o.solo.Commit(o.solo.Sign(o.Bank.Key, *settlement.TicketCancellation(o.Bank.Address, ticket, 1000, 1000))) // as 0.11.0 does
 
-	o.saysNot(o.tx(1, payBills+" --outbox @box", "only may#2", "posnet tx cancel may"), "Pay only")
+	o.saysNot(o.tx(1, payBills+" --outbox @box", "only may#2", "posnet tx cancel may"), "Unpaid:")
 	o.saysNot(o.tx(3, "resume may#2 --outbox @box", "only the deal may#2", "posnet tx cancel may"), "payroll may was cancelled")
 	o.hasLines(1, "--outbox @box", "2 to 101", "202 to 351", "102 to 201")
 
 	o.tx(0, "cancel may --key-file @bank --outbox @box", "cancelled")
-	o.tx(1, payBills+" --outbox @box", "Pay only lines 102 to 351")
+	o.tx(1, payBills+" --outbox @box", "Unpaid: lines 102 to 351", "--skip-paid")
 }
 
 func TestCancellingAPaidRunShowsNoMixtureOfItsDeals(t *testing.T) {

@@ -1,10 +1,10 @@
 package txcmd
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -21,6 +21,10 @@ const maxShownWarnings = 20
 func (p *payrollFlags) acceptedKinds() (kinds []payroll.Kind, _ error) {
 	for _, name := range p.accepted {
 		kind := payroll.Kind(strings.TrimSpace(name))
+		if kind == "already-paid" {
+			return nil, errors.New("--accept-warnings: a paid invoice cannot be accepted any more: leave such rows out with --skip-paid, " +
+				"or name each that is to be paid again with --again PAYEE,MEMO")
+		}
 		if !slices.Contains(payroll.Kinds, kind) {
 			return nil, fmt.Errorf("--accept-warnings: there is no kind %s: choose from %s", textfile.Quote(name), joinKinds(payroll.Kinds, ", "))
 		}
@@ -54,29 +58,19 @@ func (p *payrollFlags) checkWarnings(s *session, file *payroll.File, run *payrol
 	if err := file.CheckMemos(run); err != nil {
 		return err
 	}
-	recorded, err := run.CheckInvoices(s.cmd.Context())
+	gaps, err := run.CheckInvoices(s.cmd.Context())
 	if err != nil {
 		return run.Classify(err)
 	}
-	s.printWarnings(recorded)
+	s.printWarnings(gaps)
 
-	paid, searchErr := s.findPaidInvoices(run, recorded, accepted)
 	isAccepted := func(w payroll.Warning) bool { return slices.Contains(accepted, w.Kind) }
-	open := slices.DeleteFunc(run.OfUnpaid(slices.Concat(warnings, recorded, paid)), isAccepted)
-
 	var refusal error
-	switch {
-	case searchErr != nil:
-		refusal = payer.AsRefused(fmt.Errorf("nothing was signed: %w; repeat the command, or pay without that check: "+
-			"--accept-warnings %s", searchErr, payroll.KindAlreadyPaid))
-	case len(open) > 0:
+	if open := slices.DeleteFunc(run.OfUnpaid(slices.Concat(warnings, gaps)), isAccepted); len(open) > 0 {
 		refusal = p.refusal(run, open, accepted)
 	}
 	if refusal != nil && (!atDesk || p.failOnWarning) {
 		return run.Classify(refusal)
-	}
-	if searchErr != nil {
-		s.note("only the desk compares the rows with earlier payments: " + searchErr.Error())
 	}
 	s.leftToApprovers = refusal
 
@@ -115,35 +109,6 @@ func (s *session) printWarnings(warnings []payroll.Warning) {
 	}
 }
 
-// findPaidInvoices prints and returns the further warnings of that kind. It does not search if they are accepted, which is the
-// way past nodes that cannot list the account's entries.
-func (s *session) findPaidInvoices(run *payroll.Run, known []payroll.Warning, accepted []payroll.Kind) ([]payroll.Warning, error) {
-	const noteInterval = 5 * time.Second
-	if slices.Contains(accepted, payroll.KindAlreadyPaid) {
-		return nil, nil
-	}
-
-	progress, notedAt := cli.NewProgress(s.cmd.ErrOrStderr(), false), time.Now()
-	warnings, missing, err := run.AlreadyPaid(s.cmd.Context(), known, func(entries int, reached time.Time) {
-		text := fmt.Sprintf("posnet: looking for invoices that are already paid: %d entries read, up to %s",
-			entries, reached.UTC().Format(time.DateOnly))
-		if time.Since(notedAt) < noteInterval {
-			progress.Show(text)
-			return
-		}
-		progress.Note(text) // a log shows no other
-		notedAt = time.Now()
-	})
-	progress.Clear()
-	if err != nil {
-		return nil, err
-	}
-
-	s.note(missing)
-	s.printWarnings(warnings)
-	return warnings, nil
-}
-
 // refusal has a line for each kind of warning, with the ways on that work for it.
 func (p *payrollFlags) refusal(run *payroll.Run, open []payroll.Warning, accepted []payroll.Kind) error {
 	text := fmt.Sprintf("nothing was signed, because %s has %s:", p.path, cli.Plural(len(open), "warning"))
@@ -160,6 +125,10 @@ func (p *payrollFlags) refusal(run *payroll.Run, open []payroll.Warning, accepte
 
 // waysOn says how to end some warnings without accepting them.
 func waysOn(run *payroll.Run, warnings []payroll.Warning) string {
+	if warnings[0].Kind == payroll.KindMissingHistory {
+		return "add a node that has the older blocks to --node, or compare the rows with your books"
+	}
+
 	correct := "correct the file"
 	var ignores []string
 	canIgnore := true

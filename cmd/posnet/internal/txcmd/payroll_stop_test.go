@@ -90,26 +90,6 @@ func TestAWarnedRowOfAPendingDealCannotBeCorrected(t *testing.T) {
 	o.tx(3, payBills, "line 2: cancel may#1")
 }
 
-func TestAnInvoiceThatWasPaidBeforeVersion4StopsARun(t *testing.T) {
-	t.Parallel()
-	o := newOfficeOfVersion3(t)
-	o.tx(0, "transfer @worker 3 --asset EURB.3.0 --memo INV-7 --key-file @bank --wait")
-	o.tx(0, "transfer @worker 4 --asset EURB.3.0 --key-file @bank --wait")
-	o.solo.UpgradeToVersion4()
-
-	o.bills("amount;memo", "1;INV-8", "3;inv -7")
-	o.tx(1, payBills, "line 3: the same payee, amount and memo were already paid on", "already-paid, in line 3")
-	o.tx(0, payBills+" --dry-run --accept-warnings already-paid")
-	o.tx(0, payBills+" --dry-run --again @worker,INV-7")
-	o.tx(0, "deal --parts @wages.csv --once may --for @acme --asset EURB.3.0 --dry-run")
-	o.tx(0, payTheFile+" --asset POS --dry-run")
-
-	// The search compares only a row's own memo.
-	o.bills("amount;memo", "3;", "4;", "5;INV-7")
-	o.tx(0, payBills+" --dry-run")
-	o.tx(0, payBills+" --memo INV-7", "3 of 3 rows")
-}
-
 func TestARunsOwnDealsAreNoEarlierPayments(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
@@ -156,17 +136,9 @@ func TestTheSearchWaitsAtARateLimitAndPaysNothingAfterAFailure(t *testing.T) {
 	}
 
 	failWith(429, 3)
-	o.tx(1, payBills, "already-paid, in line 2")
+	o.tx(1, payBills, "line 2: the invoice")
 	failWith(400, 1000)
-	o.tx(1, payBills, "read the earlier payments", "--accept-warnings already-paid")
+	o.tx(1, payBills, "read the payments from before")
 	failWith(410, 1000)
-	o.tx(0, payBills+" --dry-run", "note: the nodes keep no history")
-}
-
-func TestMissingHistoryIsANote(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	o.solo.Prune(o.solo.Forge())
-	o.bills("amount;memo", "3;INV-7")
-	o.tx(0, payBills, "note: the node lacks the blocks before", "1 of 1 rows")
+	o.tx(1, payBills, "--accept-warnings missing-history")
 }

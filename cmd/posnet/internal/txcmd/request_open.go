@@ -37,7 +37,11 @@ type openRequest struct {
 	description *requests.Description
 }
 
-func (s *session) tracker() *requests.Tracker { return requests.NewTracker(s.engine, s.remote.Timeout) }
+func (s *session) tracker() *requests.Tracker {
+	tracker := requests.NewTracker(s.engine, s.remote.Timeout)
+	tracker.Invoices = s.invoices
+	return tracker
+}
 
 func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
 	ctx := s.cmd.Context()

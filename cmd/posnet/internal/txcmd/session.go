@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/quorum"
@@ -30,6 +31,7 @@ type session struct {
 	book   *addressbook.Book // may be nil
 	stdout io.Writer         // of the command, as it was given
 
+	invoices *invoices.Finder
 	reviewer *review.Reviewer
 	// reviewsAsRun is set when the command warns of fees and new payees for a whole run, and so not for each deal.
 	reviewsAsRun bool
@@ -73,6 +75,7 @@ func connect(
 	if s.engine, err = payer.Connect(ctx, config, subject); err != nil {
 		return exit(box.Classify(err, subject))
 	}
+	s.invoices = s.newFinder()
 	if !nodes.NamedByFallback() {
 		remote.Remember(s.engine.Genesis(), 0)
 	}
@@ -85,6 +88,19 @@ func connect(
 		return exit(s.engine.Classify(err, local)) // the engine has classified its own failures to read a ticket
 	}
 	return nil
+}
+
+// newFinder returns one that says now and then how far a long search has come.
+func (s *session) newFinder() *invoices.Finder {
+	const noteInterval = 5 * time.Second
+	finder, notedAt := invoices.NewFinder(s.engine, s.remote.Timeout), time.Now()
+	finder.Progress = func(reached time.Time) {
+		if time.Since(notedAt) >= noteInterval {
+			s.note("looking for invoices that are already paid: read up to " + reached.UTC().Format(time.DateOnly))
+			notedAt = time.Now()
+		}
+	}
+	return finder
 }
 
 // connectFor is [connect] for a command that pays an order.

@@ -1,0 +1,211 @@
+package invoices
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// gapRetry is how long a gap counts before the nodes are asked again. One that has the blocks may have been down.
+const gapRetry = time.Minute
+
+// history has the payments that an account has made before protocol version 4, as far as they were read.
+type history struct {
+	turn chan struct{} // has a value while a goroutine uses the progress
+	progress
+}
+
+type progress struct {
+	losses   api.LossMark // of the chain that the other fields describe
+	isOver   bool         // no block before the switch is within the period, now or later
+	switched time.Time    // the time of the first block of version 4, or a later one; zero until it is known
+	isRead   bool         // payments has all that the nodes have before the switch
+
+	first     uint64    // the height from which the entries are read; 0 if no node has any
+	gapEnd    time.Time // no node has the entries before this time; zero if none is missing
+	locatedAt time.Time // by this machine's clock; zero until first and gapEnd are set
+	query     api.EntryQuery
+	payments  payments
+}
+
+func (f *Finder) historyOf(account chain.Address) *history {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.histories[account] == nil {
+		f.histories[account] = &history{turn: make(chan struct{}, 1)}
+	}
+	return f.histories[account]
+}
+
+// searchHistory returns the payments of some invoices that an account has made before the switch and within the period.
+// gapEnd is zero unless no node has some of those blocks.
+func (f *Finder) searchHistory(
+	ctx context.Context, sender *api.Account, account chain.Address, wanted []claim,
+) (found payments, gapEnd time.Time, _ error) {
+	if sender.Height == 0 || sender.BlockTime == nil {
+		return nil, gapEnd, nil
+	}
+	h := f.historyOf(account)
+	select {
+	case h.turn <- struct{}{}:
+		defer func() { <-h.turn }()
+	case <-ctx.Done():
+		return nil, gapEnd, context.Cause(ctx)
+	}
+
+	// The time is the chain's, so that a wrong clock on this machine cannot shorten the period.
+	since := sender.BlockTime.Add(-Period)
+	if err := f.update(ctx, &h.progress, sender, account, since); err != nil {
+		if code := client.Code(err); code == api.CodePruned || code == api.CodeCursorAhead {
+			h.progress = progress{} // its position is gone
+		}
+		return nil, gapEnd, fmt.Errorf("read the payments from before protocol version 4: %w", err)
+	}
+
+	found = payments{}
+	isOld := func(p api.InvoicePayment) bool { return p.Time.Before(since) }
+	for _, c := range wanted {
+		if recent := slices.DeleteFunc(slices.Clone(h.payments[c.invoice]), isOld); len(recent) > 0 {
+			found[c.invoice] = recent
+		}
+	}
+	if h.gapEnd.After(since) {
+		gapEnd = h.gapEnd
+	}
+	return found, gapEnd, nil
+}
+
+// update reads what is still to be read.
+func (f *Finder) update(ctx context.Context, p *progress, sender *api.Account, account chain.Address, since time.Time) error {
+	if losses, _ := f.nodes.LossMark(); losses != p.losses {
+		*p = progress{losses: losses}
+	}
+	if p.isOver {
+		return nil
+	}
+
+	if p.switched.IsZero() && sender.Protocol >= chain.Version4 {
+		var err error
+		if p.switched, err = f.timeOfSwitch(ctx, sender, account, since); err != nil {
+			return err
+		}
+	}
+	if sender.Protocol >= chain.Version4 && !p.switched.After(since) {
+		*p = progress{losses: p.losses, isOver: true}
+		return nil
+	}
+
+	if p.locatedAt.IsZero() || (!p.gapEnd.IsZero() && time.Since(p.locatedAt) > gapRetry) {
+		first, gapEnd, err := f.oldestEntries(ctx, sender, account, since)
+		if err != nil {
+			return err
+		}
+		if p.payments == nil || first < p.first || p.first == 0 {
+			p.first, p.gapEnd, p.isRead = first, gapEnd, false
+			p.query, p.payments = f.entriesFrom(account, first), payments{}
+			p.query.Since = since
+		}
+		p.locatedAt = time.Now()
+	}
+	if !p.switched.IsZero() && p.gapEnd.After(p.switched) {
+		p.gapEnd = p.switched
+	}
+	if p.isRead || p.first == 0 {
+		return nil
+	}
+
+	p.query.Until = p.switched
+	if p.switched.IsZero() { // the next block may be the switch
+		p.query.Until = sender.BlockTime.Add(time.Millisecond)
+	}
+	err := f.readSent(ctx, &p.query, func(part chain.Part, e *api.Entry) {
+		if invoice, ok := part.Invoice(&chain.Name{}); ok {
+			p.payments.add(invoice, e)
+		}
+	})
+	p.isRead = err == nil && !p.switched.IsZero()
+	return err
+}
+
+// timeOfSwitch returns the time of the first block of version 4, which is zero if the chain began with that. If no node has
+// the block, it returns a time that is no earlier, and before which no node has an entry of the period.
+func (f *Finder) timeOfSwitch(ctx context.Context, sender *api.Account, account chain.Address, since time.Time) (time.Time, error) {
+	read, err := ask(ctx, f, func(ctx context.Context) (*api.InvoiceBatch, error) {
+		return f.nodes.Invoices(ctx, []chain.Hash{{}}, chain.Address{}, chain.Tag{}) // see "Invoices" in docs/protocol.md
+	})
+	if err != nil || read.Invoices[0].PaidAt == 0 {
+		return time.Time{}, err
+	}
+
+	at, err := f.timeOf(ctx, read.Invoices[0].PaidAt)
+	if err != nil || !at.IsZero() {
+		return at, err
+	}
+	_, gapEnd, err := f.oldestEntries(ctx, sender, account, since)
+	if err == nil && gapEnd.IsZero() { // a node has the whole period, and still not the switch
+		return since, nil
+	}
+	return gapEnd, err
+}
+
+// oldestEntries asks the nodes for ever older entries, until one has the whole period. Otherwise gapEnd is the time before
+// which none has any. first is the height at which they begin, or 0.
+func (f *Finder) oldestEntries(
+	ctx context.Context, sender *api.Account, account chain.Address, since time.Time,
+) (first uint64, gapEnd time.Time, _ error) {
+	gapEnd = sender.BlockTime.Time
+	for height := sender.Height; ; height = first - 1 {
+		older, err := f.firstHeightAt(ctx, account, height)
+		if err != nil || older == 0 {
+			return first, gapEnd, err
+		}
+		if first = older; first == 1 {
+			return first, time.Time{}, nil
+		}
+
+		switch at, err := f.timeOf(ctx, first); {
+		case err != nil:
+			return 0, gapEnd, err
+		case at.IsZero(): // the node has just pruned it
+		case !at.After(since):
+			return first, time.Time{}, nil
+		default:
+			gapEnd = at
+		}
+	}
+}
+
+// timeOf returns the time of a block, or zero if no node has it.
+func (f *Finder) timeOf(ctx context.Context, height uint64) (time.Time, error) {
+	block, err := ask(ctx, f, func(ctx context.Context) (*api.Block, error) { return f.nodes.LookUpBlock(ctx, height) })
+	switch {
+	case client.Code(err) == api.CodePruned:
+		return time.Time{}, nil
+	case err != nil:
+		return time.Time{}, err
+	}
+	return block.Time.Time, nil
+}
+
+// HasSeen reports whether an earlier search has found a payment of a transaction's invoices, or a gap. It asks no node.
+func (f *Finder) HasSeen(tx *chain.Tx) bool {
+	f.mu.Lock()
+	h := f.histories[tx.From]
+	f.mu.Unlock()
+	if h == nil {
+		return false
+	}
+
+	select {
+	case h.turn <- struct{}{}:
+		defer func() { <-h.turn }()
+	default: // a search is under way
+		return false
+	}
+	return slices.ContainsFunc(Claimed(tx), func(invoice chain.Hash) bool { return !h.gapEnd.IsZero() || len(h.payments[invoice]) > 0 })
+}
