@@ -9,7 +9,7 @@ const (
 	payTheFile = "deal --parts @wages.csv --once may --key-file @bank" + noMemos
 	noMemos    = " --allow-no-memo"
 	// equalWages accepts the rows of [office.wages].
-	equalWages = " --accept-warnings equal-rows" + noMemos
+	equalWages = noMemos + " --accept-warnings equal-rows"
 	payWages   = payTheFile + equalWages
 )
 
