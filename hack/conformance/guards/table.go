@@ -105,7 +105,7 @@ var table = []guard{
 	}},
 	{"a connection remembers possible acceptances", "a refusal of the raised fee is unknown if the old one may be accepted", []removal{
 		inGo("client/in_flight.go", `left = append(left, f.left[ticketOf{account, ticket}]...)`, ``),
-		inTypeScript("ticket-call.ts", `result.state !== "paid" && delivery.mayBeAccepted`, `false`),
+		inTypeScript("ticket-call.ts", `inFlight.add(body); // an aborted`, `// an aborted`),
 		inPython("ticket_call.py", `if delivery.may_have_accepted:`, `if False:`),
 	}},
 	{"a low fee is raised", "a raised fee replaces the old one in a pool", []removal{
