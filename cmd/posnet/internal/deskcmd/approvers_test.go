@@ -47,7 +47,8 @@ func TestApproversSeeTheWarningsOfAFileThatWasReadAtATerminal(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.write("run.csv", "to;amount;Due;Status\n"+o.Worker.Address.String()+";5;31.01.2999;on hold\n")
-	page := o.propose("run", "deal", "--parts", "run.csv", "--allow-no-memo", "--asset", euro, "--ignore-column", "Status", "--control-total", "5")
+	page := o.propose("run", "deal", "--parts", "run.csv", "--allow-no-memo", "--asset", euro,
+		"--ignore-column", "Status", "--control-total", "5")
 
 	warnings := []string{`in the uploaded file, the column "Due" is not used`, `in the uploaded file, the column "Status" is not used`}
 	warnings = append(warnings, "atches: 5.00", "withheld by the author")

@@ -122,7 +122,8 @@ func TestARunWithoutTheFlagSaysWhatWasNotChecked(t *testing.T) {
 		}
 		forward.ServeHTTP(w, r)
 	})
-	o.tx(0, "deal --parts @wages.csv --allow-no-memo --asset EURB.3.0 --once may --key-file @bank", "checked for being unknown to the chain", "1 of 1 rows")
+	o.tx(0, "deal --parts @wages.csv --allow-no-memo --asset EURB.3.0 --once may --key-file @bank",
+		"checked for being unknown to the chain", "1 of 1 rows")
 }
 
 func TestFailOnWarningChecksPayeesWhoseBalancesTakeSeveralPages(t *testing.T) {
