@@ -117,8 +117,8 @@ func (x *execution) payInvoices(t *chain.Tx) error {
 	return err
 }
 
-// recordSwitch gives the invoice of zeros, which no payment has, the height from which invoices are recorded. Without it, a
-// client could not tell a chain that began with version 4 from one whose earlier payments its nodes have pruned.
+// recordSwitch gives the invoice of zeros, which no payment has, the time from which invoices are recorded, in place of a
+// height. Without it, a client whose nodes have pruned this block could not tell whether, or how long ago, there was a switch.
 func (x *execution) recordSwitch() {
-	x.state.put(InvoiceKey(chain.Hash{}), Invoice{Height: x.in.Height})
+	x.state.put(InvoiceKey(chain.Hash{}), Invoice{Height: x.in.Time})
 }

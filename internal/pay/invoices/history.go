@@ -23,7 +23,7 @@ type history struct {
 type progress struct {
 	losses   api.LossMark // of the chain that the other fields describe
 	isOver   bool         // no block before the switch is within the period, now or later
-	switched time.Time    // the time of the first block of version 4, or a later one; zero until it is known
+	switched time.Time    // the time of the first block of version 4; zero until it is known
 	isRead   bool         // payments has all that the nodes have before the switch
 
 	first     uint64    // the height from which the entries are read; 0 if no node has any
@@ -91,7 +91,7 @@ func (f *Finder) update(ctx context.Context, p *progress, sender *api.Account, a
 
 	if p.switched.IsZero() && sender.Protocol >= chain.Version4 {
 		var err error
-		if p.switched, err = f.timeOfSwitch(ctx, sender, account, since); err != nil {
+		if p.switched, err = f.timeOfSwitch(ctx); err != nil {
 			return err
 		}
 	}
@@ -132,25 +132,15 @@ func (f *Finder) update(ctx context.Context, p *progress, sender *api.Account, a
 	return err
 }
 
-// timeOfSwitch returns the time of the first block of version 4, which is zero if the chain began with that. If no node has
-// the block, it returns a time that is no earlier, and before which no node has an entry of the period.
-func (f *Finder) timeOfSwitch(ctx context.Context, sender *api.Account, account chain.Address, since time.Time) (time.Time, error) {
+// timeOfSwitch returns the time of the first block of version 4, which is zero if the chain began with that.
+func (f *Finder) timeOfSwitch(ctx context.Context) (time.Time, error) {
 	read, err := ask(ctx, f, func(ctx context.Context) (*api.InvoiceBatch, error) {
 		return f.nodes.Invoices(ctx, []chain.Hash{{}}, chain.Address{}, chain.Tag{}) // see "Invoices" in docs/protocol.md
 	})
 	if err != nil || read.Invoices[0].PaidAt == 0 {
 		return time.Time{}, err
 	}
-
-	at, err := f.timeOf(ctx, read.Invoices[0].PaidAt)
-	if err != nil || !at.IsZero() {
-		return at, err
-	}
-	_, gapEnd, err := f.oldestEntries(ctx, sender, account, since)
-	if err == nil && gapEnd.IsZero() { // a node has the whole period, and still not the switch
-		return since, nil
-	}
-	return gapEnd, err
+	return time.UnixMilli(int64(read.Invoices[0].PaidAt)), nil
 }
 
 // oldestEntries asks the nodes for ever older entries, until one has the whole period. Otherwise gapEnd is the time before

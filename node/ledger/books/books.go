@@ -207,7 +207,7 @@ func (b *ReferenceLedger) open(h *chain.Header) {
 	}
 
 	if b.Version < 4 && h.Version >= 4 && h.Height > 1 {
-		b.Invoices[chain.Hash{}] = InvoiceUse{Height: h.Height}
+		b.Invoices[chain.Hash{}] = InvoiceUse{Height: h.Time}
 	}
 
 	b.Version, b.Height, b.Time, b.fees = h.Version, h.Height, h.Time, N(0)

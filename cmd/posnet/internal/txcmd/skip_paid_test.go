@@ -254,3 +254,23 @@ func TestANewChainHasNoSwitchAndNoEntryIsReadLongAfterOne(t *testing.T) {
 		t.Errorf("got %d reads of entries, want none", entries.Load())
 	}
 }
+
+func TestTheSearchEndsAfterItsPeriodAlsoIfTheSwitchIsPruned(t *testing.T) {
+	t.Parallel()
+	o := newOfficeOfVersion3(t)
+	o.solo.UpgradeToVersion4()
+	o.bills("amount;memo", "3;INV-7")
+	pruneAfter := func(days uint64) {
+		usual := o.solo.Pace
+		o.solo.Pace = days * 24 * 3600 * 1000
+		o.solo.Forge()
+		o.solo.Pace = usual
+		o.solo.Forge()
+		o.solo.Prune(o.solo.Tip())
+	}
+
+	pruneAfter(99)
+	o.tx(1, payBills+" --dry-run", "--accept-warnings missing-history")
+	pruneAfter(2)
+	o.tx(0, payBills+" --dry-run")
+}
