@@ -60,8 +60,8 @@ func (f *Finder) readSent(ctx context.Context, query *api.EntryQuery, found func
 	}
 }
 
-// firstHeightAt returns the first height of a node that has an account's entries from a height on, or 0 if no node that
-// answers has them.
+// firstHeightAt returns the first height of a node that has an account's entries from a height on, or 0 if all have
+// pruned them. If only a node that is down may have them, it fails, so that an outage does not pass for a gap.
 func (f *Finder) firstHeightAt(ctx context.Context, account chain.Address, height uint64) (uint64, error) {
 	query := f.entriesFrom(account, height)
 	query.Limit = 1

@@ -151,6 +151,10 @@ func (f *Finder) oldestEntries(
 	gapEnd = sender.BlockTime.Time
 	for height := sender.Height; ; height = first - 1 {
 		older, err := f.firstHeightAt(ctx, account, height)
+		if err != nil && first > 0 {
+			err = fmt.Errorf("one node has none before block %d, and another, which may have them, has failed: "+
+				"repeat this when it is back, or leave it out of --node: %w", first, err)
+		}
 		if err != nil || older == 0 {
 			return first, gapEnd, err
 		}
