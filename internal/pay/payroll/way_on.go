@@ -36,7 +36,7 @@ func (p *Run) restOfSameFile(stage payer.RunStage) rest {
 
 // wayOn says how to pay the unpaid rows under a new name. It does not end with a command, because callers append to it.
 func (p *Run) wayOn(r rest) string {
-	lines := p.unguardedAdvice(r)
+	lines := append(p.unguardedAdvice(r), p.openPartAdvice(r)...)
 	switch commands := p.job.Commands; {
 	case commands == nil && r.stage == payer.RunOpen:
 		lines = append(lines, "To pay the rest, cancel the run. When that is final, upload the file under a new name, "+
@@ -55,6 +55,17 @@ func (p *Run) wayOn(r rest) string {
 		lines = append(lines, "To pay the rest, use a new name:", "  "+commands.PayRest())
 	}
 	return strings.Join(append(lines, "That leaves out the rows whose invoices are paid"), "\n")
+}
+
+// openPartAdvice is for a file that lacks some paid rows, and has others. In an export of open bills, those are further parts
+// of their invoices, which nothing tells from the paid ones of the same amount. A new name would leave them out.
+func (p *Run) openPartAdvice(r rest) []string {
+	if r.stage == payer.RunPaid || r.standing == nil || r.standing.Unmatched == 0 || len(r.standing.Paid) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("If the file has only open bills, what counts as paid in %s is a further part of its invoice, "+
+		"with the same amount. The new name leaves it out, unless you also use %s for it.",
+		listLines(r.standing.Paid), p.job.Terms.Audience.Choose("--again PAYEE,MEMO", "“Pay again”"))}
 }
 
 // unguardedAdvice is about the rows that a new name would pay a second time.

@@ -274,3 +274,34 @@ func TestTheSearchEndsAfterItsPeriodAlsoIfTheSwitchIsPruned(t *testing.T) {
 	pruneAfter(2)
 	o.tx(0, payBills+" --dry-run")
 }
+
+func TestANodeThatFailsIsNoGapThatCouldBeAccepted(t *testing.T) {
+	t.Parallel()
+	o := newOfficeOfVersion3(t)
+	o.solo.UpgradeToVersion4()
+	o.solo.Forge()
+	o.solo.Prune(o.solo.Tip())
+	o.bills("amount;memo", "3;INV-7")
+	failing := proxytest.Start(t, o.node, func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
+		w.WriteHeader(http.StatusBadGateway)
+	})
+
+	const accepting = payBills + " --accept-warnings missing-history"
+	o.tx(1, accepting+" --node "+failing, "leave it out of --node")
+	o.tx(0, accepting, "1 of 1 rows")
+}
+
+func TestTheMessageNamesAnOpenPartThatEqualsAPaidOne(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const half = "5;INV-7;Open"
+	o.bills(statusColumns, slices.Concat([]string{half}, openBills(99), []string{half})...)
+	o.tx(0, payBills+" --accept-warnings equal-rows --out @first")
+	o.tx(0, "approve @first")
+
+	o.bills(statusColumns, half)
+	o.tx(1, payBills, "in line 2 is a further part", "--again")
+	o.tx(0, "cancel may --key-file @bank")
+	o.tx(0, strings.Replace(payBills, "may", "may-rest", 1)+" --skip-paid --again @worker,INV-7", "1 of 1 rows")
+	o.hasEuros(o.Worker.Address, "80.99")
+}
