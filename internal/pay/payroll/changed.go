@@ -101,6 +101,9 @@ func (s *Standing) sentences() (all []string) {
 	add("Paid", s.Paid)
 	add("Not paid yet, but in a deal that can still become final", s.Pending)
 	add("Unpaid", s.Unpaid)
+	if len(s.Unpaid) > 0 {
+		all = append(all, "That counts only the payments of this name: another name may have paid a line that it has not.")
+	}
 	if len(s.Pending)+len(s.Unpaid) == 0 {
 		all = append(all, "No line is unpaid.")
 	}

@@ -47,7 +47,7 @@ func (p *Run) withAdvice(refusal error) error {
 	}
 	if p.job.SkipPaid != nil {
 		return fmt.Errorf("%w.\nThose rows were not left out. That needs one other name to have paid exactly the file's sum for the "+
-			"invoice, and a node that has the blocks since then", refusal)
+			"invoice, and a node that has the blocks since then. So delete such a row if its bill is settled", refusal)
 	}
 	return refusal
 }

@@ -12,6 +12,9 @@ import (
 func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
 	if err := p.payAll(ctx, paid); err != nil {
 		p.refresh(ctx)
+		if p.hasBegun() { // otherwise a repetition can still leave out the rows that another name has just paid
+			err = p.withAdvice(err)
+		}
 		return p.Classify(err)
 	}
 	p.Record()
