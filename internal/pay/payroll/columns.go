@@ -205,7 +205,7 @@ func (l *layout) checkComplete(options *Options) error {
 	for _, use := range []role{roleTo, roleAmount} {
 		if l.column(use) == nil {
 			return fmt.Errorf("there is no column %q: %s", use, l.audience.Choose(
-				fmt.Sprintf("choose one of %s with --column %s=NAME%s", listColumns(l.columns), use, l.otherMissing(use)),
+				fmt.Sprintf("choose one of %s with --column %s=NAME%s", listColumns(l.columns), use, l.otherMissing(use, options)),
 				fmt.Sprintf(`choose it in this form, rename one of %s to %q, or use the headings "payee" and "amount"`,
 					listColumns(l.columns), use)))
 		}
@@ -221,9 +221,14 @@ func (l *layout) checkComplete(options *Options) error {
 }
 
 // otherMissing continues the remedy for a missing column with the flags for the others, so that one message has them all.
-func (l *layout) otherMissing(missing role) string {
+func (l *layout) otherMissing(missing role, options *Options) string {
+	needed := []role{roleAmount, roleMemo}
+	if len(options.symbols) > 0 {
+		needed = append(needed, roleAsset)
+	}
+
 	var flags []string
-	for _, use := range []role{roleAmount, roleMemo} {
+	for _, use := range needed {
 		if use != missing && l.column(use) == nil {
 			flags = append(flags, fmt.Sprintf("--column %s=NAME", use))
 		}

@@ -98,6 +98,7 @@ func TestAnAmbiguousFileIsRefusedByLineAndCause(t *testing.T) {
 		{"Lohn, Mai\nKonto;Betrag\n@a;1", euros, `line 2: there is no column "to": choose one of "Konto", "Betrag"`},
 		{"payee,memo,sum\nThe mill,May,5", euros, `line 1: there is no column "amount": choose one of "payee", "memo", "sum"`},
 		{"Supplier;Amount\nThe mill;5", euros, `line 1: there is no column "to": choose one of "Supplier", "Amount"`},
+		{"Konto;Betrag;Währung\n@a;1;EUR", eurIsEuro, "--column memo=NAME and --column asset=NAME"},
 		{"to,amount\n@a,1", euros + " --column memo=Note", `there is no column "Note"`},
 		{"to,amount\n@a,1", euros + " --column memo=1 --column to=to", "given twice"},
 		{"to,amount\n@a,1", eurIsEuro, `no column "asset" for --asset SYMBOL=ASSET`},
