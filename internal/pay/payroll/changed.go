@@ -98,7 +98,11 @@ func (s *Standing) sentences() (all []string) {
 			all = append(all, fmt.Sprintf("%s: %s.", label, listLines(lines)))
 		}
 	}
-	add("Paid", s.Paid)
+	if s.Unmatched == 0 {
+		add("Paid", s.Paid)
+	} else { // the file may have only open bills, and such a line be a second part of its invoice
+		add("Equal to a payment that the run has made", s.Paid)
+	}
 	add("Not paid yet, but in a deal that can still become final", s.Pending)
 	add("Unpaid", s.Unpaid)
 	if len(s.Unpaid) > 0 {

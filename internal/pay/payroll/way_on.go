@@ -63,7 +63,7 @@ func (p *Run) openPartAdvice(r rest) []string {
 	if r.stage == payer.RunPaid || r.standing == nil || r.standing.Unmatched == 0 || len(r.standing.Paid) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("If the file has only open bills, what counts as paid in %s is a further part of its invoice, "+
+	return []string{fmt.Sprintf("If the file has only open bills, each row in %s is a further part of its invoice, "+
 		"with the same amount. The new name leaves it out, unless you also use %s for it.",
 		listLines(r.standing.Paid), p.job.Terms.Audience.Choose("--again PAYEE,MEMO", "“Pay again”"))}
 }

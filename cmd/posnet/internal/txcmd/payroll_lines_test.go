@@ -57,7 +57,7 @@ func TestOnlyFinalDealsCountAsPaid(t *testing.T) {
 	o.tx(0, payBills+" --dry-run --outbox @fresh", "unpaid lines", "102 to 351")
 
 	o.bills(billsHeader, slices.Delete(openBills(350), 3, 4)...)
-	o.tx(1, payBills+" --outbox @box", "Paid: lines 2 to 100.", "can still become final: lines 101 to 350.", "posnet tx cancel may")
+	o.tx(1, payBills+" --outbox @box", "has made: lines 2 to 100.", "can still become final: lines 101 to 350.", "posnet tx cancel may")
 	o.saysNot(o.tx(1, payBills+" --outbox @fresh", "Unpaid: lines 101 to 350.", "1 payment that no line has"), "another amount")
 	o.hasLines(1, "--outbox @box", "2 to 100", "101 to 350", "")
 

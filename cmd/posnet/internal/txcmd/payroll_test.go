@@ -30,7 +30,7 @@ func TestAnInterruptedPayrollContinuesWithoutAnOutbox(t *testing.T) {
 		}
 
 		o.wages(150, "")
-		o.tx(1, payWages, "differs from the one with which may has begun", "Paid: lines 2 to ")
+		o.tx(1, payWages, "differs from the one with which may has begun", "has made: lines 2 to ")
 
 		o.wages(201, "")
 		o.tx(0, payWages, "201 of 201 rows", "201.00 EURB.3.0")

@@ -300,7 +300,9 @@ func TestTheMessageNamesAnOpenPartThatEqualsAPaidOne(t *testing.T) {
 	o.tx(0, "approve @first")
 
 	o.bills(statusColumns, half)
-	o.tx(1, payBills, "in line 2 is a further part", "--again")
+	if said := o.tx(1, payBills, "in line 2 is a further part", "--again"); strings.Contains(said, "Paid:") {
+		t.Errorf("an open row is called paid:\n%s", said)
+	}
 	o.tx(0, "cancel may --key-file @bank")
 	o.tx(0, strings.Replace(payBills, "may", "may-rest", 1)+" --skip-paid --again @worker,INV-7", "1 of 1 rows")
 	o.hasEuros(o.Worker.Address, "80.99")
