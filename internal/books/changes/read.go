@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
-	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -36,17 +34,6 @@ type Request struct {
 
 // ErrTooLong means that there are more changes than [Request.MaxChanges].
 var ErrTooLong = errors.New("the account has a long history")
-
-// BlockTime reads the times of blocks from a node.
-func BlockTime(c *client.Client) statement.BlockTime {
-	return func(ctx context.Context, height uint64) (time.Time, error) {
-		block, err := c.Block(ctx, strconv.FormatUint(height, 10))
-		if err != nil {
-			return time.Time{}, err
-		}
-		return time.UnixMilli(int64(block.Header.Time)), nil
-	}
-}
 
 // walk is a list that is being read, from the newest change to the oldest.
 type walk struct {
@@ -104,7 +91,7 @@ func Read(ctx context.Context, c *client.Client, request Request) (*List, error)
 	list.Opening = w.balance
 	slices.Reverse(list.Lines)
 	slices.Reverse(list.Incomplete)
-	list.Gap, err = statement.FindGap(ctx, BlockTime(c), s.firstBlock, list.From, list.Period.Since)
+	list.Gap, err = statement.FindGap(ctx, c.BlockTime, s.firstBlock, list.From, list.Period.Since)
 	return list, err
 }
 

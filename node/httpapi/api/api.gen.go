@@ -501,7 +501,7 @@ type ErrorCode = string
 
 // Event defines model for Event.
 type Event struct {
-	// Data A `HistoryTx` or a `BlockSummary`.
+	// Data A `BlockSummary`.
 	Data  json.RawMessage `json:"data"`
 	Event string          `json:"event"`
 
@@ -1644,10 +1644,7 @@ type ListEntriesParams struct {
 
 // ListEventsParams defines parameters for ListEvents.
 type ListEventsParams struct {
-	// Accounts The addresses, with commas between them, whose transactions you want, at most 100, without the kinds of protocol 3; `*` for all transactions of all kinds.
-	Accounts *string `form:"accounts,omitempty" json:"accounts,omitempty"`
-
-	// Blocks Whether you want blocks. True if `accounts` is left out, else false.
+	// Blocks It may only be true, which is the default.
 	Blocks *bool `form:"blocks,omitempty" json:"blocks,omitempty"`
 
 	// Cursor A position to begin at. Without it you get what is new.
