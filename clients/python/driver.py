@@ -41,7 +41,6 @@ class Driver:
             "lookup": self._lookup,
             "asset": self._asset,
             "balance": self._balance,
-            "follow": self._follow,
             "entries": self._entries,
             "followEntries": self._entries,
             "balances": self._balances,
@@ -141,30 +140,6 @@ class Driver:
     def _balance(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         account = net.account(request["address"], timeout=end - time.monotonic())
         return {"result": "ok", "balance": str(account.balance), "height": account.height}
-
-    def _follow(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
-        events: list[dict[str, str]] = []
-        errors: list[Exception] = []
-
-        def collect() -> None:
-            try:
-                for event in net.follow(request["address"], request.get("cursor") or None, timeout=self._timeout):
-                    if event.entry:
-                        events.append({"cursor": event.cursor, "txId": event.entry.id})
-                    if len(events) >= request.get("count", 0) or time.monotonic() > end:
-                        return
-            except (posnet.PosnetError, ValueError) as error:
-                errors.append(error)
-
-        thread = threading.Thread(target=collect, daemon=True)
-        thread.start()
-        thread.join(end - time.monotonic())
-
-        if errors:
-            return {**_failure("error", errors[0]), "events": list(events)}
-        if len(events) < request.get("count", 0):
-            return {"result": "error", "code": "timeout", "message": "too few events in time", "events": list(events)}
-        return {"result": "ok", "events": list(events)}
 
     def _entries(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         options = {**_selection(request, end), "cursor": request.get("cursor"), "block_hash": request.get("blockHash")}

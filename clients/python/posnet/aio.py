@@ -56,6 +56,6 @@ async def call(function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -
 
 
 async def iterate(items: Iterator[T]) -> AsyncIterator[T]:
-    """Yields the items of `follow`, `entries`, `follow_entries` or `balances`. A cancellation ends the iterator."""
+    """Yields the items of `entries`, `follow_entries` or `balances`. A cancellation ends the iterator."""
     while (item := await call(next, items, None)) is not None:
         yield item

@@ -52,7 +52,7 @@ class InvoicePaid(Refused):
 
 
 class LossError(Refused):
-    """A reader of entries or events has a position in blocks that a recovery has undone.
+    """A reader of entries has a position in blocks that a recovery has undone.
 
     It must undo what it has read from `first_lost_height` on, and continue at the cursor `resume`, without a hash.
     """

@@ -133,20 +133,9 @@ class Arguments(unittest.TestCase):
         rows = [
             ("asset", "", net.asset),
             ("address", "", net.account),
-            ("address", "", net.history),
-            ("direction", "none empty", lambda v: net.history(SENDER, direction=v)),
-            ("order", "none empty", lambda v: net.history(SENDER, order=v)),
-            ("cursor", "none empty", lambda v: net.history(SENDER, cursor=v)),
-            ("limit", "none", lambda v: net.history(SENDER, limit=v)),
-            ("accounts", "", lambda v: next(net.follow(v))),
-            ("cursor", "none", lambda v: next(net.follow(SENDER, v))),
             ("since", "none", lambda v: next(net.entries(since=v))),
             ("until", "none", lambda v: next(net.entries(until=v))),
             ("order", "none empty bool", lambda v: next(net.entries(order=v))),
-            ("network", "", lambda v: next(posnet.receive(v, None, SENDER, asset="POS"))),
-            ("db", "", lambda v: next(posnet.receive(net, v, SENDER, asset="POS"))),
-            ("account", "", lambda v: next(posnet.receive(net, None, v, asset="POS"))),
-            ("asset", "", lambda v: next(posnet.receive(net, None, SENDER, asset=v))),
         ]
         for pages in (net.entries, follow_entries, net.balances):
             rows += [

@@ -135,19 +135,10 @@ class Losses(test_sharing.Scene):
     def test_followers_end_with_the_first_lost_height_and_the_cursor_at_which_to_resume(self) -> None:
         error = {"code": "cursor_ahead", "details": {"firstLostHeight": 4, "resume": "4.0.2ae84dd0"}}
         for node in [self.old, self.node]:
-            for kind in ["events", "entries"]:
-                node.behaviours[kind] = lambda exchange: exchange.answer(409, {"error": error}, RECOVERED)
+            node.behaviours["entries"] = lambda exchange: exchange.answer(409, {"error": error}, RECOVERED)
 
         cursor = "7.0.2ae84dd0"
-        db = posnet.open_database(":memory:")
-        self.addCleanup(db.close)
-        db.execute("INSERT INTO position (account, cursor) VALUES (?, ?)", [SENDER, cursor])
-
-        for follower in [
-            self.net.follow(SENDER, cursor),
-            self.net.follow_entries(assets="POS", cursor=cursor),
-            posnet.receive(self.net, db, SENDER, asset="POS"),
-        ]:
+        for follower in [self.net.follow_entries(assets="POS", cursor=cursor), self.net.entries(cursor=cursor)]:
             with self.assertRaises(posnet.LossError) as caught:
                 next(follower)
             lost = pickle.loads(pickle.dumps(caught.exception))  # as from a worker process

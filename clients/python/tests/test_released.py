@@ -9,7 +9,6 @@ import subprocess
 import sys
 import unittest
 from dataclasses import replace
-from typing import Any
 
 from cryptography.hazmat.primitives import serialization
 
@@ -117,42 +116,3 @@ class Released(unittest.TestCase):
         self.node.on_put = lambda _: REFUSAL
         self.assertEqual(self.command("order-3").returncode, 1)
         self.assertEqual(self.command("order-2").returncode, 3)
-
-    def test_two_followers_resume_at_the_stored_cursor_and_yield_each_payment_once(self) -> None:
-        payments = [replace(self.stored("order-1"), nonce=height) for height in (7, 8, 9)]
-
-        def page(path: str) -> Any:
-            height = int(path.partition("cursor=")[2][0])
-            data = {**row(payments[height - 7]), "time": "2026-01-01T00:00:00Z"}
-            cursor = f"{height + 1}.0.2ae84dd0"
-            return {"events": [{"event": "tx", "id": cursor, "data": data}], "next": cursor}
-
-        self.node.events = page
-        first, second = (posnet.receive(self.connect(), self.open(), RECIPIENT, asset="POS") for _ in range(2))
-
-        self.assertEqual([next(follower).id for follower in (first, second, first)], [tx.id for tx in payments])
-        self.assertEqual(self.db.execute("SELECT count(*) FROM received").fetchone(), (4,))
-
-    def test_receive_continues_in_the_tables_of_release_0_11_0(self) -> None:
-        shop = "pos1fmd02f6lpkzamvelxw6z52n3kyyj9ruj7erfzdemkn8h52lfw2lqarfute"
-        self.path = self.directory / "received.db"
-        with contextlib.closing(sqlite3.connect(self.path)) as db:
-            db.executescript((CLIENT / "tests/released-0.11.0-received.sql").read_text(encoding="utf-8"))
-        db = self.open()
-
-        payment = replace(self.stored("order-1"), to=shop, amount=6, memo=b"order-6")
-        data = {**row(payment), "time": "2026-01-01T00:00:00Z"}
-        after = "7.0.f1b73740"
-        paths = []
-
-        def page(path: str) -> Any:
-            paths.append(path)
-            return {"events": [{"event": "tx", "id": after, "data": data}], "next": after}
-
-        self.node.events = page
-        self.assertEqual(next(posnet.receive(self.connect(), db, shop, asset="POS")).id, payment.id)
-
-        self.assertIn("cursor=5.0.f1b73740-be3d552f", paths[0])
-        received = db.execute("SELECT memo, amount FROM received ORDER BY rowid").fetchall()
-        self.assertEqual(received, [(f"order-{number}", str(number)) for number in (1, 3, 4, 6)])
-        self.assertEqual(db.execute("SELECT account, cursor FROM position").fetchall(), [(shop, after)])

@@ -64,12 +64,6 @@ export function asTime(argument: string, value: Date | undefined): string | unde
   }
 }
 
-export function asFlag(argument: string, value: unknown): boolean {
-  const isClear = isUnset(value) || typeof value === "boolean" || value === 0 || value === 1;
-  if (!isClear) warn(`\`${argument}\` is ${shown(value)}, which counts as ${Boolean(value)}: give true or false`);
-  return Boolean(value);
-}
-
 /** A `timeout` in milliseconds. The environment gives it as a string. */
 export function asTimeout(given: unknown, usual: number): number {
   if (isUnset(given)) return usual;

@@ -41,7 +41,7 @@ export class PosnetError extends Error {
   }
 }
 
-/** A reader of entries or events has a position in blocks that a recovery has undone. Its code is `cursor_ahead`. */
+/** A reader of entries has a position in blocks that a recovery has undone. Its code is `cursor_ahead`. */
 export class LossError extends PosnetError {
   constructor(
     message: string,

@@ -32,7 +32,7 @@ export interface Request<T> extends Question<T> {
   wait?: number;
   /** The node to ask first. The default is the one that answered last. */
   first?: Endpoint | undefined;
-  /** Whether the request has an event cursor, which keeps a node that is behind from skipping anything. */
+  /** Whether the request has a cursor of entries, which keeps a node that is behind from skipping anything. */
   resumes?: boolean;
   /** Whether a node may answer although it is behind the highest height seen. */
   anyHeight?: boolean;

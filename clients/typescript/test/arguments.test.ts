@@ -130,15 +130,15 @@ test("a wrong argument of a connection or a conversion is named", async (t) => {
 /** It refuses a list for each parameter that has one of the test's values, as a node does. */
 class StrictChain extends FakeChain {
   protected override async respond(url: URL, init: RequestInit): Promise<Response> {
-    if (!/(events|entries|balances|transactions)$/.test(url.pathname)) return super.respond(url, init);
+    if (!/(entries|balances)$/.test(url.pathname)) return super.respond(url, init);
 
     const headers = { "X-Genesis-Hash": genesisHash, "X-Losses": "0" };
     const [message] = [...url.searchParams].find(([, text]) => Object.values(values).map(String).includes(text)) ?? [];
     if (message) return Response.json({ error: { code: "bad_parameter", message } }, { status: 400, headers });
 
-    const position = { height: 0, firstHeight: 1, blockHash: genesisHash, more: false, resume: "1.0.abababab" };
-    const next = /(events|entries)$/.test(url.pathname) ? position.resume : undefined;
-    return Response.json({ ...position, next, events: [], entries: [], balances: [], transactions: [] }, { headers });
+    const position = { height: 0, firstHeight: 1, blockHash: genesisHash, more: false };
+    const next = url.pathname.endsWith("entries") ? "1.0.abababab" : undefined;
+    return Response.json({ ...position, next, entries: [], balances: [] }, { headers });
   }
 }
 
@@ -146,16 +146,10 @@ test("a wrong argument of a read is named, or reaches the node", async (t) => {
   await check(t, new StrictChain(t), [
     ["asset", "", (name, net) => net.asset(name)],
     ["address", "", (address, net) => net.account(address)],
-    ["address", "", (address, net) => net.history(address).next()],
-    ["direction", "unset null empty", (direction, net) => net.history(bob.address, { direction }).next()],
-    ["`since`", "unset null", (since, net) => net.history(bob.address, { since }).next()],
-    ["`complete`", "unset null bool", (complete, net) => net.history(bob.address, { complete }).next()],
-    ["accounts", "", (accounts, net) => net.follow({ accounts }).next()],
-    ["accounts", "", (account, net) => net.follow({ accounts: [account] }).next()],
-    ["blocks", "unset null empty", (blocks, net) => net.follow({ blocks }).next()],
-    ["cursor", "unset null empty", (cursor, net) => net.follow({ cursor }).next()],
-    ["`signal`", "unset null", (signal, net) => net.follow({ signal }).next()],
     ["`accounts`", "", (accounts, net) => net.entries({ accounts }).next()],
+    ["accounts", "", (account, net) => net.followEntries({ accounts: [account], assets: "*" }).next()],
+    ["`since`", "unset null", (since, net) => net.entries({ since }).next()],
+    ["`signal`", "unset null", (signal, net) => net.followEntries({ assets: "*", signal }).next()],
     ["asset", "", (assets, net) => net.entries({ assets }).next()],
     ["order", "unset null empty", (order, net) => net.entries({ order }).next()],
     ["`until`", "unset null", (until, net) => net.entries({ until }).next()],

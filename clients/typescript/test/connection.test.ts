@@ -130,7 +130,7 @@ test("a 401 is repeated at once with a new token, and is an outage until the fil
   assert.deepEqual(node.tokens.splice(0), ["first", "first", "second"]);
 
   node.token = "third";
-  await net.follow().next();
+  await net.followEntries({ assets: ["POS"] }).next();
   assert.deepEqual(node.tokens, ["second", "second", "third"]);
 });
 

@@ -6,7 +6,7 @@ import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 
 import type { TxFields } from "../dist/api.js";
-import { connect, type Event, type HistoryTx, Key, type Network, type Outbox, PosnetError } from "../dist/index.js";
+import { connect, type Entry, Key, type Network, type Outbox, PosnetError } from "../dist/index.js";
 import { sign } from "../dist/signed.js";
 import { bodyOf } from "../dist/transaction.js";
 import { chromium, inPage } from "./browser.js";
@@ -16,7 +16,7 @@ import { temporaryDirectory } from "./directory.js";
 const posnet = process.env.POSNET;
 const options = posnet ? { timeout: 300_000 } : { skip: "POSNET names no posnet program; make clients-test builds one" };
 const seed = Number(process.env.SEED || 1);
-const orders = 105; // more than a page of history has
+const orders = 105; // more than a page of `received` has
 
 let devnet: Devnet;
 let proxies: LossyProxy[] = [];
@@ -56,11 +56,11 @@ async function signedBy(key: Key, fields: Omit<TxFields, "kind" | "from">): Prom
   return JSON.stringify(signed.request);
 }
 
-async function received(address: string): Promise<HistoryTx[]> {
+async function received(address: string): Promise<Entry[]> {
   await devnet.caughtUp();
   const all = [];
-  for await (const t of direct.history(address, { direction: "in", order: "asc" })) all.push(t);
-  return all;
+  for await (const page of direct.entries({ accounts: [address], limit: 100 })) all.push(...page.entries);
+  return all.filter(({ kind }) => kind === "received");
 }
 
 /** Does what the error says until the payment is known to be final. */
@@ -84,23 +84,23 @@ test("every order is paid once, and followed once, whatever is lost", options, a
     names.map((name) => insist(lossy, devnet.faucet, { to: shop, amount: "0.5", memo: name, asset: "POS", once: name })),
   );
 
-  // The shop stops after every 20 events, and goes on from the last one that it has stored.
-  const seen: string[] = [];
-  let cursor = start;
+  // The shop stops after every second page, and goes on from the last one that it has stored.
+  const seen: Entry[] = [];
+  let stored: { cursor: string; blockHash?: string } = { cursor: start };
   while (seen.length < orders) {
-    let events = 0;
-    for await (const e of lossy.follow({ accounts: [shop], cursor })) {
-      if (e.event === "tx") seen.push(e.data.tx.memo);
-      cursor = e.id;
-      if (++events === 20 || seen.length === orders) break;
+    let pages = 0;
+    for await (const page of lossy.followEntries({ accounts: [shop], assets: ["POS"], limit: 10, ...stored })) {
+      seen.push(...page.entries);
+      stored = { cursor: page.next, blockHash: page.blockHash };
+      if (++pages === 2 || seen.length >= orders) break;
     }
   }
   const paid = await paying;
 
-  const history = await received(shop);
-  assert.deepEqual(history.map((t) => t.tx.memo).sort(), names.slice().sort());
-  assert.deepEqual(seen, history.map((t) => t.tx.memo));
-  assert.deepEqual(new Set(paid.map((p) => p.id)), new Set(history.map((t) => t.tx.id)));
+  const entries = await received(shop);
+  assert.deepEqual(entries.map(({ memo }) => memo).sort(), names.slice().sort());
+  assert.deepEqual(seen, entries);
+  assert.deepEqual(new Set(paid.map(({ id }) => id)), new Set(entries.map(({ transaction }) => transaction)));
   assert.equal((await direct.account(shop)).balance, 500_000n * BigInt(orders));
 });
 
@@ -153,7 +153,12 @@ test("a payment is signed anew only when the first cannot happen", options, asyn
 
   table.rows.set("late", await signedBy(key, { nonce: 2, to, amount: "3", fee: "1000", validUntil: 1 }));
   await direct.pay(key, { to, amount: 3n, asset: "POS", once: "late" }, table);
-  assert.deepEqual((await received(to)).map((t) => [t.tx.nonce === 1, t.tx.amount]), [[true, 2n], [false, 1n], [false, 3n]]);
+  const paid = (await received(to)).map(async ({ transaction, amount }) => {
+    const answer = await fetch(`${devnet.urls[0]}/api/v1/transactions/${transaction}`);
+    const { tx } = (await answer.json()) as { tx: TxFields };
+    return [tx.nonce === 1, amount];
+  });
+  assert.deepEqual(await Promise.all(paid), [[true, 2n], [false, 1n], [false, 3n]]);
 });
 
 test("an equal payment with another name is another payment", options, async () => {
@@ -182,22 +187,19 @@ test("a payment that was refused goes on when the reason is gone", options, asyn
   assert.equal((await received(to)).length, 1);
 });
 
-test("a quiet stream has a position to come back to, and blocks come on request", options, async () => {
-  const first: Event[] = [];
-  for await (const e of lossy.follow({ accounts: [newKey().address] })) {
-    first.push(e);
+test("a quiet account has a position to come back to, which no other chain accepts", options, async () => {
+  const to = newKey().address;
+  const selection = { accounts: [to], assets: ["POS"] };
+  const { value: quiet } = await lossy.followEntries(selection).next();
+  assert.deepEqual(quiet.entries, []);
+
+  const paid = await direct.pay(devnet.faucet, { to, amount: 1n, asset: "POS", once: "any" });
+  for await (const page of lossy.followEntries({ ...selection, cursor: quiet.next, blockHash: quiet.blockHash })) {
+    if (page.entries.length === 0) continue;
+    assert.deepEqual(page.entries.map(({ transaction }) => transaction), [paid.id]);
     break;
   }
-  assert.equal(first[0]!.event, "position");
-  await direct.pay(devnet.faucet, { to: newKey().address, amount: 1n, asset: "POS", once: "any" });
-  await devnet.caughtUp();
-  for await (const e of lossy.follow({ cursor: first[0]!.id })) {
-    assert.equal(e.event, "block");
-    break;
-  }
-  await assert.rejects(async () => {
-    for await (const _ of direct.follow({ cursor: "1.0.00000000" }));
-  }, { code: "other_chain" });
+  await assert.rejects(direct.followEntries({ ...selection, cursor: "1.0.00000000" }).next(), { code: "other_chain" });
 });
 
 test("wrong input is refused before anything is sent", options, async () => {
@@ -244,7 +246,7 @@ test("the example of the README pays once when it runs twice at once, and again 
 });
 
 async function position(): Promise<string> {
-  return (await direct.follow({ accounts: [newKey().address] }).next()).value.id;
+  return (await direct.followEntries({ accounts: [newKey().address], assets: ["POS"] }).next()).value.next;
 }
 
 const noBrowser = process.env.CI || chromium ? {} : { skip: "missing here: these tests need Chromium (on Debian: apt-get install chromium)" };
@@ -261,5 +263,5 @@ test("a page on plain HTTP pays once", { ...options, ...noBrowser }, async () =>
   `);
   const [payment, ...more] = await received(to);
   assert.deepEqual(more, []);
-  assert.deepEqual(result, { ids: [payment!.tx.id, payment!.tx.id], isSecureContext: false });
+  assert.deepEqual(result, { ids: [payment!.transaction, payment!.transaction], isSecureContext: false });
 });

@@ -28,7 +28,6 @@ type Merge = { op: "merge"; files: string[] };
 type Lookup = { op: "lookup"; name: string; for?: string };
 type Asset = { op: "asset"; asset: string };
 type Balance = { op: "balance"; address: string };
-type Follow = { op: "follow"; address: string; cursor?: string; count: number };
 type Books = {
   op: "entries" | "followEntries" | "balances";
   accounts?: string[];
@@ -39,7 +38,7 @@ type Books = {
   order?: "desc";
   count?: number;
 };
-type Request = { id: number } & (Pay | Deals | Files | Merge | Lookup | Asset | Balance | Follow | Books);
+type Request = { id: number } & (Pay | Deals | Files | Merge | Lookup | Asset | Balance | Books);
 
 const config = JSON.parse(process.argv[2]!) as Config;
 const outbox = config.outbox ? fileOutbox(config.outbox) : undefined;
@@ -119,20 +118,6 @@ async function balance(net: Network, { address }: Balance): Promise<object> {
   return { result: "ok", balance: String(account.balance), height: account.height };
 }
 
-async function follow(net: Network, { address, cursor, count }: Follow): Promise<object> {
-  const events: { cursor: string; txId: string }[] = [];
-  try {
-    const signal = AbortSignal.timeout(config.timeoutMs);
-    for await (const event of net.follow({ accounts: [address], cursor, signal })) {
-      if (event.event === "tx") events.push({ cursor: event.id, txId: event.data.tx.id });
-      if (events.length >= count) break;
-    }
-    return { result: "ok", events };
-  } catch (error) {
-    return { result: "error", events, ...describe(error) };
-  }
-}
-
 async function entries(pages: AsyncIterable<EntryPage>, count = Infinity): Promise<object> {
   const rows: object[] = [];
   let last: EntryPage | undefined;
@@ -191,8 +176,6 @@ async function run(request: Request): Promise<object> {
       }
       case "balance":
         return await balance(net, request);
-      case "follow":
-        return await follow(net, request);
       case "entries":
         return await entries(net.entries({ ...queryOf(request), order: request.order }));
       case "followEntries": {

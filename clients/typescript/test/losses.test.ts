@@ -185,7 +185,7 @@ test("followers end with the first lost height and the cursor at which to resume
   t.mock.method(globalThis, "fetch", async () => Response.json({ error }, { status: 409, headers }));
 
   const cursor = "7.0.abababab";
-  for (const follower of [net.follow({ cursor }), net.followEntries({ cursor, assets: "*" }), net.entries({ cursor })]) {
+  for (const follower of [net.followEntries({ cursor, assets: "*" }), net.entries({ cursor })]) {
     await assert.rejects(follower.next(), (thrown) => {
       assert.ok(thrown instanceof LossError);
       assert.deepEqual([thrown.code, thrown.firstLostHeight, thrown.resume], ["cursor_ahead", 4, "4.0.abababab"]);

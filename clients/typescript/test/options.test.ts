@@ -56,8 +56,6 @@ test("every call refuses an unknown option before it signs or sends anything", a
     ["options", "from to asset amount parts genesisHash", (fields) => net.approve(signer, file, fields)],
     ["options", "for", (fields) => net.send(file, fields)],
     ["options", "for", (fields) => net.lookup(acme.address, "wages", fields)],
-    ["options", "asset assets fromHeight", (fields) => net.history(acme.address, fields).next()],
-    ["options", "account assets direction since timeout", (fields) => net.follow(fields).next()],
     ["options", "account asset direction", (fields) => net.entries(fields).next()],
     ["options", "asset order since until timeout", (fields) => net.followEntries(plus({ assets: ["POS"] }, fields)).next()],
     ["options", "account asset until cursor", (fields) => net.balances(fields).next()],
@@ -144,7 +142,7 @@ test("after an abort, nothing is signed and the outcome is unknown", async (t) =
   assert.equal((await net.lookup(acme.address, "wages", { signal })).status, "unknown");
   await assert.rejects(chain.connect({ signal }), { name: "AbortError" });
   const options = { signal };
-  for (const list of [net.entries(options), net.balances(options), net.history(acme.address, options)]) {
+  for (const list of [net.entries(options), net.balances(options)]) {
     await assert.rejects(list.next(), { name: "AbortError" });
   }
   assert.equal(signer.sign.mock.callCount(), 0);
