@@ -94,10 +94,11 @@ def _store(
             if entry.kind != "received" or is_stored:
                 continue
 
+            values = [entry.id, entry.json["memo"], str(entry.amount), entry.transaction, entry.asset]
             db.execute(
                 "INSERT INTO received (id, memo, amount, transaction_id, asset, account, height)"
                 " VALUES (?, ?, ?, ?, ?, ?, ?)",
-                [entry.id, entry.json["memo"], str(entry.amount), entry.transaction, entry.asset, account, entry.height],
+                [*values, account, entry.height],
             )
             payments.append(entry)
 

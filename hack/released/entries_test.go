@@ -176,7 +176,8 @@ func (m mover) receive(t *testing.T, database, last string) string {
 
 	// With -c, Python imports the client of the working directory, not the one beside the example.
 	example := fileText(t, "../../clients/python/receive.py")
-	command := exec.CommandContext(ctx, interpreter(t), "-B", "-c", example, m.shop, "--asset", "POS", "--database", database, "--nodes", m.url)
+	args := []string{"-B", "-c", example, m.shop, "--asset", "POS", "--database", database, "--nodes", m.url}
+	command := exec.CommandContext(ctx, interpreter(t), args...)
 	command.Dir, command.Stderr = m.python, t.Output()
 	out, err := command.StdoutPipe()
 	must(t, err)
