@@ -13,13 +13,11 @@ import (
 // A sender that begins without a cursor file may replace one whose volume was lost. It cannot know which entries its
 // receiver has inherited from that one, so it halts before each loss until that is settled: see [Checkpoint.UnsureAbove].
 
-// unsureAbove is [Checkpoint.UnsureAbove] for a sender that begins at from, or at the current position if that is 0.
+// unsureAbove is [Checkpoint.UnsureAbove] for a sender that begins at the height from.
 func (f *follower) unsureAbove(status *api.Status, from uint64) uint64 {
 	const everyLoss = 1 // none begins at the first block
 
 	switch known := f.cfg.KnownLosses; {
-	case from == 0 && len(status.Losses) == 0 && isRunning(status):
-		return 0
 	case known != nil:
 		isListed := known.Count > 0 && known.Count <= len(status.Losses) && status.Losses[:known.Count].Mark() == *known
 		if isListed {
@@ -29,7 +27,7 @@ func (f *follower) unsureAbove(status *api.Status, from uint64) uint64 {
 	case f.cfg.NotifyOfLoss:
 		return everyLoss
 	}
-	return max(from, everyLoss) // a person who begins at a lost height has reconciled
+	return from // a person who begins at a lost height has reconciled
 }
 
 // warnOfLossesAbove is for a follower that prints, and so has no receiver to protect.

@@ -36,7 +36,7 @@ type Config struct {
 	Accounts   []chain.Address // none: all
 	Assets     []string        // full names, or [api.AllAssets]
 	Skips      []string        // ids of the entries that are not delivered
-	From       uint64          // the first height, unless the cursor file exists; 0: the next block
+	From       uint64          // the first height, unless the cursor file exists; 0: the next block, only for a printer
 	CursorFile string          // keeps the position between runs; empty: none
 
 	// AssetsOmitted means that Assets is POS only by default. A sender then needs a cursor file that has followed POS.

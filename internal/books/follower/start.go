@@ -11,10 +11,14 @@ import (
 )
 
 // findStart returns the stored checkpoint, or else one at the height from, or at the current position if that is 0.
-// A genesis hash of zero is any chain.
+// A sender needs a height. A genesis hash of zero is any chain.
 func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint64) (Checkpoint, error) {
 	if f.cursor.stored.Cursor != "" {
 		return f.storedStart(ctx, genesis)
+	}
+
+	if f.posts() && from == 0 {
+		return Checkpoint{}, f.askForHeight(ctx)
 	}
 
 	status, err := f.statusBefore(ctx, from)
@@ -25,7 +29,7 @@ func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint6
 	start := Checkpoint{GenesisHash: status.GenesisHash, Losses: status.Losses, QuietFrom: 1}
 	if f.posts() {
 		start.UnsureAbove = f.unsureAbove(status, from)
-		start.QuietFrom = max(from, 1) // an earlier sender may have delivered the blocks before it
+		start.QuietFrom = from // an earlier sender may have delivered the blocks before it
 	}
 
 	if from > 0 {
@@ -42,6 +46,20 @@ func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint6
 	}
 	start = start.movedTo(now.Next, now.BlockHash)
 	return start, f.cursor.store(start)
+}
+
+// askForHeight is the refusal of a sender that has no position. A first start looks like one after the loss of the cursor
+// file, at which "now" would skip all that came meanwhile.
+func (f *follower) askForHeight(ctx context.Context) error {
+	f.node.FindNewest(ctx)
+	status, err := f.status(ctx)
+	if err != nil {
+		return err
+	}
+	return fmt.Errorf("--post needs --from, because the cursor file %s does not exist. For a new receiver, --from %d begins with "+
+		"the next block. Keep that number fixed in the command, and never compute it at a start: if the file is lost, the sender then "+
+		"repeats entries, and skips none. If a sender has run before, give the height at which that one began",
+		f.cursor.path, max(status.Height, status.SyncTarget)+1)
 }
 
 func (f *follower) storedStart(ctx context.Context, genesis chain.Hash) (Checkpoint, error) {

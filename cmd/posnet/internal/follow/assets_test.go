@@ -40,9 +40,7 @@ func TestASenderDoesNotFallBackToPOSByOmission(t *testing.T) {
 	s.chain.Trade()
 	start(t, s.postingWithoutDefault()).expectFailure("--post needs --asset")
 
-	run := start(t, s.posting("--asset", httpapitest.Euro))
-	run.await(run.stderr, "following from position")
-	run.stop()
+	s.begin("--asset", httpapitest.Euro).stop()
 	start(t, s.postingWithoutDefault()).expectFailure("--post needs --asset")
 }
 
@@ -62,6 +60,6 @@ func TestAWrongNameOfAnAssetStopsTheCommand(t *testing.T) {
 	s.chain.Trade()
 
 	for name, says := range map[string]string{"EURB": "the full name", "EURO.3.0": "is EURB.3.0", "EURB.3.1": "no such asset"} {
-		start(t, s.posting("--asset", name)).expectFailure(says)
+		start(t, s.posting("--asset", name, "--from", "1")).expectFailure(says)
 	}
 }

@@ -58,7 +58,8 @@ Only entries of POS are printed, unless --asset names others. Anyone can send an
 
 With --post, send each entry of the assets in --asset to a URL instead, in order, as a signed Standard Webhook. A failed
 request is repeated with growing delays, unless --skip names its entry. Redirects are not followed, and the status 410
-stops the command.
+stops the command. Without its cursor file, a sender needs --from. Keep that height fixed, so that a sender that has
+lost the file repeats entries, and skips none.
 After a crash, the entries of one transaction may arrive again, so the receiver must store each webhook-id together
 with its effect. The files of --secret-file and --post-ca-file are read again when they change.
 
@@ -70,7 +71,8 @@ them, and continue with --undone. With --on-loss notify, it sends the notice ent
 		Example: `  posnet follow --accounts shop.pem
   posnet follow --accounts shop.pem --asset POS,EURB.812.3
   posnet follow --from 1 -o json
-  posnet follow --accounts pos1… --asset POS --post https://erp.example/posnet --secret-file secret --cursor-file cursor`,
+  posnet follow --accounts pos1… --asset POS --from 812 \
+    --post https://erp.example/posnet --secret-file secret --cursor-file cursor`,
 		Args:        cobra.NoArgs,
 		Annotations: map[string]string{cli.TimeoutPerRequest: "true"},
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -88,8 +90,8 @@ them, and continue with --undone. With --on-loss notify, it sends the notice ent
 	f := cmd.Flags()
 	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` or key files, with commas (default: all accounts)")
 	f.StringSliceVar(&o.assets, "asset", []string{api.AssetPOS}, "full names of `assets`, with commas, or * for all")
-	f.Uint64Var(&o.from, "from", 0, "begin at the block of this `height`, unless the cursor file exists (default: now)")
-	f.StringVar(&o.post, "post", "", "send each entry to this `URL`; needs --asset, --secret-file and --cursor-file")
+	f.Uint64Var(&o.from, "from", 0, "begin at the block of this `height`, unless the cursor file exists (default without --post: now)")
+	f.StringVar(&o.post, "post", "", "send each entry to this `URL`; needs --asset, --from, --secret-file and --cursor-file")
 	cli.PathVar(f, &o.secretFile, "secret-file", "", "`file` with the secret that signs requests: whsec_ and base64")
 	cli.PathVar(f, &o.cursorFile, "cursor-file", "", "`file` that keeps the position between runs; it is created")
 	cli.PathVar(f, &o.caFile, "post-ca-file", "",

@@ -73,9 +73,7 @@ func TestADiskThatFailsKeepsThePosition(t *testing.T) {
 func TestACursorFileOutranksAnyFrom(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
-	first := start(t, s.posting())
-	first.await(first.stderr, started)
-	first.stop()
+	s.begin().stop()
 
 	s.chain.block(t, 1)
 	start(t, s.posting("--from", "900"))

@@ -20,25 +20,38 @@ import (
 
 const started = "following from position"
 
-func TestTheFirstRunStoresTheCurrentPosition(t *testing.T) {
+func TestASenderWithoutACursorFileNeedsAHeight(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
 	s.chain.block(t, 1)
-	args := s.posting("--accounts", s.chain.Spare.String())
 
-	first := start(t, args)
-	first.await(first.stderr, started)
-	first.stop()
+	start(t, s.posting()).expectFailure("--from 2 ", "fixed")
+	start(t, s.posting("--from", "now")).expectFailure("--from")
+	if _, err := os.Stat(s.cursor); err == nil {
+		t.Error("a cursor was stored")
+	}
+}
+
+func TestASenderWithAFixedHeightSkipsNothingWhenItsCursorFileIsLost(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.chain.block(t, 1)
+	shop := []string{"--accounts", s.chain.Spare.String()}
+
+	s.begin(shop...).stop()
 	if s.stored().BlockHash != s.chain.View().Hash {
 		t.Errorf("%+v does not have the hash of the last block", s.stored())
 	}
 
 	s.chain.block(t, 2)
-	start(t, args)
+	second := start(t, s.posting(shop...))
 	s.receiver.accept(s.chain.entries(t, s.chain.Spare)[1])
+	second.stop()
 
+	must(t, os.Remove(s.cursor))
 	s.chain.block(t, 3)
-	s.receiver.accept(s.chain.entries(t, s.chain.Spare)[2])
+	start(t, s.posting(append(shop, "--from", "2")...))
+	s.receiver.accept(s.chain.entries(t, s.chain.Spare)[1:]...)
 }
 
 func TestTheCursorAdvancesBehindWholeTransactions(t *testing.T) {
@@ -64,9 +77,7 @@ func TestAnotherBlockAtTheCursorStopsTheCommand(t *testing.T) {
 	t.Parallel()
 	for name, readFirstBlock := range map[string]func(*scene){
 		"between two pages": func(s *scene) {
-			run := start(s.t, s.posting())
-			run.await(run.stderr, started)
-			run.stop()
+			s.begin().stop()
 		},
 		"within the first transaction of a page": func(s *scene) {
 			run := start(s.t, s.posting("--from", "1"))
@@ -154,8 +165,7 @@ func TestPrunedBlocksComeFromAnotherNodeOrStopTheCommand(t *testing.T) {
 func TestACursorFileKeepsToItsChain(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
-	run := start(t, s.posting())
-	run.await(run.stderr, started)
+	run := s.begin()
 	start(t, s.posting()).expectFailure("another 'posnet follow' is using")
 	run.stop()
 
@@ -185,7 +195,7 @@ func TestANodeOfAnEarlierReleaseIsNamedAsTheCause(t *testing.T) {
 		s.chain.ServeHTTP(w, r)
 	}))
 
-	start(t, s.posting()).expectFailure("too old for this command")
+	start(t, s.posting("--from", "1")).expectFailure("too old for this command")
 	if _, err := os.Stat(s.cursor); err == nil {
 		t.Error("a cursor was stored")
 	}

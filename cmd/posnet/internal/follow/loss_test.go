@@ -384,19 +384,13 @@ func TestALossBelowTheFirstBlockOfASenderReachesItsReceiver(t *testing.T) {
 
 func TestASenderThatBeginsOnARestoredChainRemembersThat(t *testing.T) {
 	t.Parallel()
-	for _, from := range [][]string{{"--from", "1"}, nil} {
-		s := newLossScene(t)
-		s.become(&branch{isHalted: true}, 1)
-		if from != nil {
-			s.finish(s.start(from...), "1")
-		} else {
-			s.finish(s.start())
-		}
+	s := newLossScene(t)
+	s.become(&branch{isHalted: true}, 1)
+	s.finish(s.start("--from", "1"), "1")
 
-		s.become(&branch{losses: lossAtTwo}, 1, 0, 0, 0, 7)
-		s.expectStop(s.start(from...), 2)
-		s.finish(s.start("--on-loss", "notify"), "undo 2-4", "7")
-	}
+	s.become(&branch{losses: lossAtTwo}, 1, 0, 0, 0, 7)
+	s.expectStop(s.start("--from", "1"), 2)
+	s.finish(s.start("--on-loss", "notify"), "undo 2-4", "7")
 }
 
 func TestASenderThatBeginsAfterALossUndoesNothingThatItDoesNotRepeat(t *testing.T) {
@@ -414,9 +408,11 @@ func TestASenderThatBeginsAfterALossUndoesNothingThatItDoesNotRepeat(t *testing.
 			t.Parallel()
 			s := newLossScene(t)
 			s.become(&branch{losses: lossAtTwo}, 1, x.carried, 0, 0, 7)
-			run := s.start("--on-loss", x.action)
+			run := s.start("--on-loss", x.action, "--from", "6")
 			s.finish(run, x.want...)
-			clitest.Shows(t, run.stderr.String(), "the first lost height is 2")
+			if x.action == onLossNotify { // otherwise a person has chosen a height after the loss
+				clitest.Shows(t, run.stderr.String(), "the first lost height is 2")
+			}
 		})
 	}
 }
@@ -463,7 +459,7 @@ func TestANoticeIsSignedAndRepeatedAndCannotBeSkipped(t *testing.T) {
 	s := newScene(t)
 	s.serve((&branch{losses: lossAtTwo}).forge(t, 0, 0, 0, 0, 7))
 
-	run := start(t, s.posting(notifying...))
+	run := start(t, s.posting(append([]string{"--from", "6"}, notifying...)...))
 	first := s.receiver.next()
 	first.status <- http.StatusUnprocessableEntity
 	run.await(run.stderr, "(the first lost height is 2)")
@@ -472,7 +468,7 @@ func TestANoticeIsSignedAndRepeatedAndCannotBeSkipped(t *testing.T) {
 		t.Errorf("it advises to skip a notice: %s", said)
 	}
 
-	start(t, s.posting(notifying...))
+	start(t, s.posting(append([]string{"--from", "6"}, notifying...)...))
 	again := s.receiver.next()
 	if again.id != first.id || again.body.Type != "entries.undone" || again.body.Data.Kind != "undone" || again.body.Data.ID != again.id {
 		t.Errorf("after notice %s came %s: %+v", first.id, again.id, again.body)

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -135,6 +136,21 @@ func (s *scene) posting(flags ...string) []string {
 func (s *scene) postingWithoutDefault(flags ...string) []string {
 	files := []string{"--post", s.receiver.url, "--secret-file", s.secret, "--cursor-file", s.cursor}
 	return s.printing(append(files, flags...)...)
+}
+
+// begin starts a new sender at the next block, and returns when it has stored its position and waits for entries.
+func (s *scene) begin(flags ...string) *running {
+	s.t.Helper()
+	node, waits := *s.node.Load(), newOutput()
+	s.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.WriteString(waits, r.URL.RawQuery)
+		node.ServeHTTP(w, r)
+	}))
+	defer s.serve(node)
+
+	run := start(s.t, s.posting(append(flags, "--from", strconv.FormatUint(s.chain.View().Height+1, 10))...))
+	run.await(waits, "wait=")
+	return run
 }
 
 func (s *scene) stored() (b follower.Checkpoint) {
