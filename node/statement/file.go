@@ -72,9 +72,14 @@ func (s *Statement) rowCells(r *Row) []string {
 		transaction = r.Transaction.String()
 	}
 
+	memo := string(r.MemoBytes()) // each format escapes what it must
+	if r.Blocks > 0 {
+		memo = r.Text()
+	}
+
 	return []string{
 		s.timeCell(r.Time), r.Kind, s.Format(r.Amount), s.Format(r.Balance), s.Asset, counterparty,
-		r.Text(), s.Account.String(), strconv.FormatUint(r.Height, 10), transaction, r.ID,
+		memo, s.Account.String(), strconv.FormatUint(r.Height, 10), transaction, r.ID,
 	}
 }
 

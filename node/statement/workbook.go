@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/xuri/excelize/v2"
 
@@ -97,5 +99,24 @@ func typed(kind CellType, text string) (value any, format string) {
 		}
 	case Text:
 	}
-	return terminal.Line(text), textFormat
+	return workbookText(text), textFormat
+}
+
+// workbookText escapes what is no part of a line of text. It keeps what scripts and emoji need although it is invisible,
+// such as joiners, marks of direction and soft hyphens. A cell of text is never run, so nothing else must change.
+func workbookText(text string) string {
+	var out strings.Builder
+	for len(text) > 0 {
+		r, size := utf8.DecodeRuneInString(text)
+		character := text[:size]
+		text = text[size:]
+
+		isMalformed := r == utf8.RuneError && size == 1
+		reversesDigits := r == '\u202d' || r == '\u202e' // the overrides of direction can show invoice 12 as 21
+		if isMalformed || reversesDigits || unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Noncharacter_Code_Point) {
+			character = terminal.Line(character)
+		}
+		out.WriteString(character)
+	}
+	return out.String()
 }
