@@ -203,6 +203,20 @@ func TestTheFileOfAStatementIsNamedAfterItsPeriod(t *testing.T) {
 	}
 }
 
+func TestADeskWhoseNodeIsLateGivesNoStatementOfAPeriodThatHasEnded(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.solo.CutOff = true
+	reached := time.UnixMilli(int64(o.solo.View().Time)).UTC().Format("2006-01-02T15:04:05")
+
+	for _, format := range []string{".csv", ".xlsx"} {
+		got := o.answerTo(strings.Replace(o.statementPath("month=2026-01"), ".csv", format, 1))
+		if got.Code != http.StatusServiceUnavailable || !strings.Contains(got.Body.String(), reached) {
+			t.Errorf("%s: status %d, want 503 and the time %s:\n%s", format, got.Code, reached, got.Body)
+		}
+	}
+}
+
 func TestAStatementThatRunsOutOfTimeDoesNotBlameTheNodes(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/statement"
 )
 
@@ -38,6 +39,7 @@ type accountPage struct {
 	Missing    string // why there is neither
 
 	balances *api.BalancePage // the first page of them, at the block that the page shows
+	moment   *client.Moment   // from before they were read
 }
 
 func (e *Explorer) account(c echo.Context) error {
@@ -51,8 +53,8 @@ func (e *Explorer) account(c echo.Context) error {
 		return err
 	}
 
-	status := ch.Status()
-	body := accountPage{Total: status.TotalStake, Filter: f, ChainID: genesis.ChainID, Genesis: status.GenesisHash}
+	moment := e.moment()
+	body := accountPage{Total: moment.TotalStake, Filter: f, ChainID: genesis.ChainID, Genesis: moment.GenesisHash, moment: moment}
 	if err := atOneBlock(ch, func() error { return body.read(ctx, ch) }); err != nil {
 		return err
 	}
@@ -70,7 +72,10 @@ func (e *Explorer) account(c echo.Context) error {
 		code, err = http.StatusOK, e.addEntries(c, judge, &body)
 	}
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
+	_, unseenEnd := errors.AsType[*statement.UnseenEndError](err)
 	switch {
+	case unseenEnd:
+		code, body.Missing = http.StatusServiceUnavailable, err.Error()
 	case unknownPeriod:
 		body.Missing = err.Error()
 	case errors.Is(err, httpapi.ErrNoHistory):
@@ -173,7 +178,7 @@ func (e *Explorer) addEntries(c echo.Context, judge *assetJudge, body *accountPa
 
 	if f.wantsStatement() {
 		var err error
-		body.Statement, err = e.readPage(ctx, pinnedChain{judge.chain, body.balances}, f, limit)
+		body.Statement, err = e.readPage(ctx, e.reader(pinnedChain{judge.chain, body.balances}, body.moment, limit), f)
 		if !errors.Is(err, statement.ErrTooLong) {
 			return err
 		}

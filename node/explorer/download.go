@@ -35,9 +35,12 @@ func (e *Explorer) download(format statement.Format) echo.HandlerFunc {
 			return httpapi.Fail(api.CodeBadParameter, f.Mistake.Error())
 		}
 
-		s, err := e.readStatement(c.Request().Context(), e.backend.Chain(), f, e.maxEntries, 0)
+		s, err := e.readStatement(c.Request().Context(), e.reader(e.backend.Chain(), e.moment(), e.maxEntries), f)
 		_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
+		_, unseenEnd := errors.AsType[*statement.UnseenEndError](err)
 		switch {
+		case unseenEnd:
+			return httpapi.Fail(api.CodeUnavailable, err.Error())
 		case unknownPeriod:
 			return httpapi.Fail(api.CodePruned, err.Error())
 		case errors.Is(err, statement.ErrTooLong) || (err == nil && s.Shortened):

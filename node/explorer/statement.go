@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/statement"
 )
 
@@ -71,16 +72,16 @@ type balanceRow struct {
 }
 
 // readPage returns the page of a statement that a filter asks for. It reads no more than that needs.
-func (e *Explorer) readPage(ctx context.Context, node statement.Node, f *filter, limit int) (*shownStatement, error) {
-	upToRow, rows, rowsToRead := *f, e.periodRows, e.periodRows
-	if f.isLatest() {
-		rows, rowsToRead = latestRows, 0 // its limit of entries is lower
+func (e *Explorer) readPage(ctx context.Context, reader statement.Reader, f *filter) (*shownStatement, error) {
+	rows := latestRows // its limit of entries is lower
+	if !f.isLatest() {
+		rows, reader.MaxRows = e.periodRows, e.periodRows
 	}
 	if end, known := e.endOfRow(ctx, f.row); known && !f.Period.EndsBy(end) && end.After(f.Period.Since) {
-		upToRow.Period.Until = end
+		reader.PageEnd = end
 	}
 
-	s, err := e.readStatement(ctx, node, &upToRow, limit, rowsToRead)
+	s, err := e.readStatement(ctx, reader, f)
 	if err != nil {
 		return nil, err
 	}
@@ -98,17 +99,26 @@ func (e *Explorer) endOfRow(ctx context.Context, id string) (end time.Time, know
 	return at.Add(time.Millisecond), err == nil
 }
 
-// readStatement reads at most limit entries, and stops after so many rows unless that is 0.
-func (e *Explorer) readStatement(ctx context.Context, node statement.Node, f *filter, limit, rows int) (*statement.Statement, error) {
-	genesis, err := e.genesis()
+// moment returns the state of this node. Take it before the balances of a statement are read.
+func (e *Explorer) moment() *client.Moment {
+	now, ch := e.now(), e.backend.Chain()
+	return &client.Moment{Time: now, Synced: ch.Freshness().Synced, Status: ch.Status()}
+}
+
+// reader returns one that reads at most limit entries.
+func (e *Explorer) reader(node statement.Node, moment *client.Moment, limit int) statement.Reader {
+	return statement.Reader{
+		Node: node, BlockTime: e.blockTime, Moment: func(context.Context) (*client.Moment, error) { return moment, nil },
+		MaxEntries: limit, MaxPages: limit/statement.PageSize + sparePages, OmitOtherAssets: true,
+	}
+}
+
+func (e *Explorer) readStatement(ctx context.Context, reader statement.Reader, f *filter) (_ *statement.Statement, err error) {
+	reader.Genesis, err = e.genesis()
 	if err != nil {
 		return nil, err
 	}
 
-	reader := statement.Reader{
-		Node: node, Genesis: genesis, BlockTime: e.blockTime,
-		MaxEntries: limit, MaxRows: rows, MaxPages: limit/statement.PageSize + sparePages, OmitOtherAssets: true,
-	}
 	s, err := reader.Read(ctx, f.account, f.Asset, f.Period)
 	if errors.Is(err, statement.ErrPrunedMeanwhile) {
 		return nil, httpapi.Fail(api.CodeUnavailable, err.Error())

@@ -83,6 +83,7 @@ func (network *privateNet) compareStatements(i int, tip uint64) {
 	t.Helper()
 	at := &checkpointNode{Client: network.ask(i), tip: tip}
 	reader := statement.Reader{Node: at, Genesis: network.genesis, BlockTime: blockTimes(at.Client), OmitOtherAssets: true}
+	reader.Moment = at.NewestMoment
 	read := func(period statement.Period, withCheckpoints bool) (*statement.Statement, error) {
 		at.refuses = !withCheckpoints
 		s, err := reader.Read(t.Context(), network.faucet.Public(), api.AssetPOS, period)

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/statement"
 )
 
@@ -71,6 +72,9 @@ func (b *busy) read(account chain.Address, asset string, from, to uint64) (*stat
 	r := statement.Reader{Node: b, Genesis: genesis, BlockTime: func(_ context.Context, height uint64) (time.Time, error) {
 		return b.timeOf(height), nil
 	}}
+	r.Moment = func(context.Context) (*client.Moment, error) {
+		return &client.Moment{Time: b.timeOf(b.View().Height)}, nil
+	}
 	return r.Read(b.t.Context(), account, asset, statement.Period{Since: b.timeOf(from), Until: b.timeOf(to)})
 }
 

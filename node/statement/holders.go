@@ -10,13 +10,23 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// ErrNotEnded means that a node has no block at or after a time, so that later blocks can still come before it.
+// ErrNotEnded means that a time has not passed, so that later blocks can still come before it.
 var ErrNotEnded = errors.New("the node has no block of that time or later yet")
 
 // ClosingBalances returns the balances of an asset with which the statements of all accounts close, if their period ends
-// at until. Some may be 0, and Frozen is the present state. Besides the errors of the node, it fails with [ErrNotEnded]
-// and with an [*UnknownPeriodError].
-func (r *Reader) ClosingBalances(ctx context.Context, asset string, until time.Time) ([]api.Balance, error) {
+// at until. Some may be 0, and Frozen is the present state. isProvisional is [Statement.Provisional]. Besides the errors of
+// the node, it fails with [ErrNotEnded], an [*UnseenEndError] and an [*UnknownPeriodError].
+func (r *Reader) ClosingBalances(ctx context.Context, asset string, until time.Time) (_ []api.Balance, isProvisional bool, _ error) {
+	q := api.BalanceQuery{Assets: []string{asset}, Limit: api.MaxEntries}
+	page, hasEnded, err := r.balancesAfter(ctx, q, until)
+	if err != nil {
+		return nil, false, err
+	}
+	if !hasEnded {
+		return nil, false, fmt.Errorf("%w: its last is of %s", ErrNotEnded, page.Time)
+	}
+	first := page
+
 	// Each page may be of another block. The record of a balance is never removed, so an account that no page has had
 	// nothing at until.
 	type place struct {
@@ -26,15 +36,7 @@ func (r *Reader) ClosingBalances(ctx context.Context, asset string, until time.T
 	var balances []api.Balance
 	var newest uint64
 	places := map[chain.Address]place{}
-	for q := (api.BalanceQuery{Assets: []string{asset}, Limit: api.MaxEntries}); ; {
-		page, err := r.Node.Balances(ctx, q)
-		if err != nil {
-			return nil, fmt.Errorf("read the balances: %w", err)
-		}
-		if page.Time.Before(until) {
-			return nil, fmt.Errorf("%w: its last is of %s", ErrNotEnded, page.Time)
-		}
-
+	for {
 		for _, balance := range page.Balances {
 			places[balance.Account] = place{index: len(balances), height: page.Height}
 			balances = append(balances, balance)
@@ -43,18 +45,26 @@ func (r *Reader) ClosingBalances(ctx context.Context, asset string, until time.T
 		if page.Next == "" {
 			break
 		}
+
 		q.Cursor = page.Next
+		page, err = r.Node.Balances(ctx, q)
+		if err != nil {
+			return nil, false, fmt.Errorf("read the balances: %w", err)
+		}
+		if page.Height < first.Height && page.Time.Before(until) { // another node has answered
+			return nil, false, &UnseenEndError{End: api.TimeOf(until), Reached: page.Time}
+		}
 	}
 
-	err := r.visitEntries(ctx, asset, until, newest, func(entry *api.Entry) {
+	err = r.visitEntries(ctx, asset, until, newest, func(entry *api.Entry) {
 		if at, listed := places[entry.Account]; listed && entry.Height <= at.height {
 			balances[at.index].Amount -= entry.Amount
 		}
 	})
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	return balances, nil
+	return balances, first.Time.Before(until), nil
 }
 
 // visitEntries visits all entries of an asset from a time up to a block, newest first. It fails if the node lacks some.

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // Node has entries, balances and assets. Both the client of the API and the chain behind the API are one.
@@ -27,7 +28,12 @@ type Reader struct {
 	Node      Node
 	Genesis   *chain.Genesis // of the node's chain
 	BlockTime BlockTime
+	// Moment is asked if the node has no block after the end of a period. The node's later answers must not be older.
+	Moment func(context.Context) (*client.Moment, error)
 
+	// PageEnd, unless it is zero, ends the statement at this time within its period. It is for a later page, which is
+	// refused like the first if the end of the whole period is unseen.
+	PageEnd time.Time
 	// MaxEntries ends reading with the block that reaches so many entries, counted from the newest. 0 is no limit.
 	MaxEntries int
 	// MaxRows ends reading with the block that exceeds so many rows, not counting those of the newest row's block. It is
@@ -55,7 +61,7 @@ var (
 )
 
 // Read makes the statement of an account. An empty asset is POS. Besides the errors above and those of the node, it
-// fails with an [*UnknownPeriodError].
+// fails with an [*UnknownPeriodError] or an [*UnseenEndError].
 func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, period Period) (*Statement, error) {
 	asset = cmp.Or(asset, api.AssetPOS)
 	if strings.ContainsAny(asset, ","+api.AllAssets) {
@@ -69,10 +75,14 @@ func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, 
 	asset = unit.Asset
 
 	balance := api.BalanceQuery{Accounts: []chain.Address{account}, Assets: []string{asset}}
-	now, err := r.Node.Balances(ctx, balance)
+	now, _, err := r.balancesAfter(ctx, balance, period.Until)
 	if err != nil {
-		return nil, fmt.Errorf("read the balance: %w", err)
+		return nil, err
 	}
+	if !r.PageEnd.IsZero() {
+		period.Until = r.PageEnd
+	}
+
 	known := now
 	if period.EndsBy(now.Time.Time) {
 		known = cmp.Or(BalanceAfter(ctx, r.Node, balance, period), now)

@@ -130,11 +130,6 @@ func TestADaysConsecutiveForgedEntriesAreOneRow(t *testing.T) {
 
 func TestAMonthIsProvisionalUntilABlockFollowsIt(t *testing.T) {
 	t.Parallel()
-	january, err := statement.ParseMonth("2026-01")
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	if s := mustRead(t, daily(1), january); !s.Provisional || s.End.String() != "2026-01-31T12:00:00.000Z" {
 		t.Errorf("on its last day: %+v", s)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/statement"
 )
 
@@ -115,13 +116,20 @@ func (n *node) Entries(_ context.Context, q api.EntryQuery) (*api.EntryPage, err
 	return page, nil
 }
 
+// currentAt is what the node reports at a time if it hears all validators.
+func (n *node) currentAt(now time.Time) *client.Moment {
+	return &client.Moment{Time: now, Synced: true, Status: api.Status{Height: n.height(), OnlineStake: 3, TotalStake: 3}}
+}
+
 func (n *node) reader() *statement.Reader {
 	return &statement.Reader{
 		Node: n,
 		Genesis: &chain.Genesis{
 			Time:     uint64(genesisTime.UnixMilli()),
+			Params:   chain.DefaultParams(),
 			Accounts: []chain.GenesisAccount{{Address: alice, Balance: firstBalance}, {Address: bob, Balance: 5}},
 		},
+		Moment: func(context.Context) (*client.Moment, error) { return n.currentAt(n.times[n.height()]), nil },
 		BlockTime: func(_ context.Context, height uint64) (time.Time, error) {
 			if height < min(n.first, n.height()) || height > n.height() {
 				return time.Time{}, errors.New("no such block")

@@ -22,6 +22,8 @@ type assetAnswer struct {
 	*api.Asset
 	Holders []api.Balance  `json:"holders,omitzero"` // nil without --holders
 	Until   *api.Timestamp `json:"until,omitempty"`  // the amounts of Holders are those before this time; nil without --until
+	// Provisional means that the chain has no block from Until on, as in a statement.
+	Provisional bool `json:"provisional,omitempty"`
 }
 
 func queryAsset(r *cli.Remote) *cobra.Command {
@@ -81,7 +83,7 @@ func showAsset(w io.Writer, answer assetAnswer) {
 	showTerms(w, &api.Issue{Name: a.Name, Decimals: a.Decimals, Limit: a.Limit, Control: a.Control})
 	cli.Row(w, "at height", a.Height)
 	if answer.Holders != nil {
-		showHolders(w, unit, answer.Holders, answer.Until)
+		showHolders(w, unit, answer)
 	}
 }
 

@@ -50,10 +50,20 @@ func TestPaymentsBetweenThePagesDoNotChangeTheHoldersAtATime(t *testing.T) {
 	}
 }
 
+func TestTheHoldersAfterTheLastBlockNeedACurrentNode(t *testing.T) {
+	t.Parallel()
+	b, _ := newMarket(t)
+	clitest.Shows(t, b.words(holdersBefore(100)...), "provisional", "HOLDER")
+	clitest.Shows(t, b.words(append(holdersBefore(100), "-o", "json")...), `"provisional": true`)
+
+	b.solo.CutOff = true
+	b.refused("has only reached", holdersBefore(100)...)
+}
+
 func TestTheHoldersAreRefusedForATimeThatTheNodeCannotKnow(t *testing.T) {
 	t.Parallel()
 	b, _ := newMarket(t)
-	b.refused("no block of that time or later", holdersBefore(100)...)
+	b.at(time.UnixMilli(httpapitest.Time+99_000)).refused("no block of that time or later", holdersBefore(100)...)
 	b.refused("add --holders", "asset", httpapitest.Euro, "--until", "2026-01-01")
 
 	b.solo.Prune(7)
