@@ -36,7 +36,7 @@ func TestTheExampleDeploymentExportsTheBooks(t *testing.T) {
 		_, err := pay(t.Context(), n.node(0), faucet, shop, chain.UnitsPerPOS)
 		must(t, err)
 
-		query := fmt.Sprintf(`SELECT posnet.balance_at('%s', 'POS', 'infinity'), differences FROM posnet.export`, shop)
+		query := fmt.Sprintf(`SELECT posnet.balance_at('%s', 'POS', now()), differences FROM posnet.export`, shop)
 		eventually(t, "the books show a balance of "+balance, func(ctx context.Context) error {
 			rows, err := db.Query(ctx, query)
 			if err == nil && !slices.Equal(rows, []string{balance + "|0"}) {

@@ -177,7 +177,7 @@ func asksForSwitch(s *v1alpha1.PoSNetworkStatus) bool {
 // hasExported waits until the books have the payee's balance, which shows that each payment was made once.
 func (s *protocolSwitch) hasExported(t *testing.T, balance string) {
 	t.Helper()
-	query := fmt.Sprintf(`SELECT posnet.balance_at('%s', 'POS', 'infinity'), differences FROM posnet.export`, switchPayee)
+	query := fmt.Sprintf(`SELECT posnet.balance_at('%s', 'POS', now()), differences FROM posnet.export`, switchPayee)
 	eventually(t, "the books show a balance of "+balance, func(ctx context.Context) error {
 		rows, err := s.db.Query(ctx, query)
 		if err == nil && !slices.Equal(rows, []string{balance + "|0"}) {

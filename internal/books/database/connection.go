@@ -34,10 +34,12 @@ type Books struct {
 	version Version
 	// numbers is valid only for the books of that version.
 	numbers numbers
-	// hasAdditions means that the schema has layouts/001-additions.sql.
+	// hasAdditions means that the schema has layouts/001-additions.sql and 001-guard.sql.
 	hasAdditions bool
 	// keepsLosses means that it has layouts/001-losses.sql.
 	keepsLosses bool
+	// guardsPeriods means that it has layouts/001-seen.sql.
+	guardsPeriods bool
 	// losses are those of [Books.Losses]. Without keepsLosses, they last only as long as the connection.
 	losses api.Losses
 }

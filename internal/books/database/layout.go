@@ -15,13 +15,22 @@ import (
 var layout1 string
 
 //go:embed layouts/001-additions.sql
-var additions string
+var viewAdditions string
+
+//go:embed layouts/001-guard.sql
+var restoreGuard string
+
+// additions are those of release 0.5.0.
+var additions = viewAdditions + restoreGuard
 
 //go:embed layouts/001-losses.sql
 var lossAdditions string
 
+//go:embed layouts/001-seen.sql
+var seenAdditions string
+
 // layouts are the migrations: the first creates layout 1, and each other one turns a layout into the next.
-var layouts = []string{layout1 + additions + lossAdditions}
+var layouts = []string{layout1 + additions + lossAdditions + seenAdditions}
 
 // ErrNoBooks means that the schema has no export.
 var ErrNoBooks = errors.New("the schema has no export")
@@ -109,19 +118,31 @@ func (b *Books) makeAdditions(ctx context.Context, tx pgx.Tx) (err error) {
 	err = tx.QueryRow(ctx, `
 		SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'entry_rows'::regclass AND tgname = 'refuse_restore'),
 		       EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'export_state'::regclass AND attname = 'losses')
-		           AND to_regclass('lost_entries') IS NOT NULL`).Scan(&b.hasAdditions, &b.keepsLosses)
+		           AND to_regclass('lost_entries') IS NOT NULL,
+		       EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('export') AND attname = 'seen_until')`,
+	).Scan(&b.hasAdditions, &b.keepsLosses, &b.guardsPeriods)
 	if err != nil {
 		return fmt.Errorf("look for the additions to layout 1: %w", err)
 	}
 
 	if !b.hasAdditions {
-		b.hasAdditions, err = tryAddition(ctx, tx, additions)
+		missing := additions
+		if b.guardsPeriods { // only the trigger was dropped, and the older views cannot replace the newer ones
+			missing = restoreGuard
+		}
+		b.hasAdditions, err = tryAddition(ctx, tx, missing)
 		if err != nil {
 			return err
 		}
 	}
 	if !b.keepsLosses {
 		b.keepsLosses, err = tryAddition(ctx, tx, lossAdditions)
+		if err != nil {
+			return err
+		}
+	}
+	if b.hasAdditions && !b.guardsPeriods {
+		b.guardsPeriods, err = tryAddition(ctx, tx, seenAdditions)
 	}
 	return err
 }
@@ -206,6 +227,7 @@ func (b *Books) Create(ctx context.Context, scope Scope, opening api.Timestamp) 
 
 		b.hasAdditions = true
 		b.keepsLosses = true
+		b.guardsPeriods = true
 		return b.readBooks(ctx, tx)
 	})
 }

@@ -63,7 +63,7 @@ func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
 
 func checkMigration(t *testing.T, db *pgtest.Database) {
 	t.Helper()
-	if books := continueStoredExport(t, db, db.URL()); !books.IsGuardedAgainstRestores() || !books.KeepsLostEntries() {
+	if books := continueStoredExport(t, db, db.URL()); !books.IsGuardedAgainstRestores() || !books.KeepsLostEntries() || !books.GuardsPeriods() {
 		t.Error("the owner of the tables did not make all additions")
 	}
 	shows(t, db, `SELECT layout, (SELECT count(*) FROM posnet.lost_entries) FROM posnet.export`, "1|0")
@@ -83,7 +83,9 @@ func TestARoleThatOwnsNoTableContinuesAStoredExport(t *testing.T) {
 	_, _ = db.Query(t.Context(), `CREATE ROLE writer LOGIN`) // an earlier run of this test may have created it
 	db.Must(t, `GRANT USAGE ON SCHEMA posnet TO writer; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA posnet TO writer`)
 
-	if books := continueStoredExport(t, db, db.URL()+"&user=writer"); books.IsGuardedAgainstRestores() {
-		t.Error("the books count as guarded against restores, although the role may not add the guards")
+	books := continueStoredExport(t, db, db.URL()+"&user=writer")
+	if books.IsGuardedAgainstRestores() || books.GuardsPeriods() {
+		t.Error("the books count as guarded, although the role may not add the guards")
 	}
+	must(t, books.MarkCurrent(t.Context(), time.Now(), time.Now()))
 }

@@ -126,6 +126,9 @@ func (b *Books) rewind(ctx context.Context, tx pgx.Tx, u *Undo) error {
 	if err != nil {
 		return err
 	}
+	if err := b.forgetCurrent(ctx, tx); err != nil {
+		return err
+	}
 
 	keepsOpenings := u.From >= b.state.From
 	if keepsOpenings {

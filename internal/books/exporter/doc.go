@@ -7,6 +7,7 @@
 //  1. Confirm that the books are still as it has left them.
 //  2. If the node lists a new loss, take the entries of the lost blocks out of the books, and set the cursor back.
 //  3. Export the entries up to the node's newest block. The next page is fetched while the previous one is stored.
+//     If the node was current before that, record the moment, so that periods before it can be closed.
 //  4. If a check is due, compare one page of the chain's balances with the sums of the entries. The first check also
 //     writes the opening balances. A check is due every day, and whenever a session finds books that this process did not write last.
 //

@@ -31,6 +31,7 @@ type exporter struct {
 	version    database.Version // of the books as this process has last seen them
 	needsCheck bool             // no check has begun since it found another version
 	backend    database.Backend // of the last connection
+	clockDrift uint64           // of the chain, in milliseconds; 0 until it is read
 	retries    retries
 }
 

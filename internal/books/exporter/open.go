@@ -39,6 +39,10 @@ func (s *session) open(ctx context.Context) error {
 		s.log.Warn("the books are not guarded against a wrong restore, because this role may not change their views and triggers",
 			"advice", "start the exporter once with the role that owns the tables: see "+database.RestoreGuide)
 	}
+	if !s.books.GuardsPeriods() {
+		s.log.Warn("balance_at answers for periods whose end the books have not seen, because this role may not change it",
+			"advice", "start the exporter once with the role that owns the tables")
+	}
 	if !s.books.KeepsLostEntries() {
 		s.log.Warn("the export cannot continue after a loss of entries, because this role may not create the view lost_entries",
 			"advice", "start the exporter once with the role that owns the tables: see "+database.LossGuide)

@@ -25,6 +25,7 @@ type session struct {
 	hasWaited bool            // for another exporter
 	// staleSince is since when the node has had no new block, and has not known that there is none. It is zero otherwise.
 	staleSince time.Time
+	markedAt   time.Time // when the node was asked for the last moment that this session has recorded
 }
 
 // step exports up to the newest block, and compares one page of balances if a check is due.
@@ -43,10 +44,11 @@ func (s *session) advance(ctx context.Context) error {
 	s.publishState()
 
 	asked := time.Now()
-	status, err := s.currentStatus(ctx)
+	moment, err := s.currentMoment(ctx)
 	if err != nil {
 		return err
 	}
+	status := &moment.Status
 	s.noteFreshness(status)
 	if err := s.followLosses(ctx, status); err != nil {
 		return err
@@ -64,6 +66,9 @@ func (s *session) advance(ctx context.Context) error {
 	}
 	if knowsNewestBlock(status) {
 		s.metrics.setSynced(asked)
+	}
+	if err := s.markCurrent(ctx, asked, moment); err != nil {
+		return err
 	}
 
 	if !s.checkIsDue() {
