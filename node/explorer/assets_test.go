@@ -143,3 +143,13 @@ func TestTheStatementOfAnAssetHasOnlyItsEntries(t *testing.T) {
 		t.Errorf("the CSV lacks %s:\n%s", want, file)
 	}
 }
+
+func TestSearchTakesAssetsInAnyCaseAndTheGenesisHash(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t)
+	for q, want := range map[string]string{"eurb.3.0": "./assets/EURB.3.0", "pos": "./assets/POS", m.GenesisHash().String(): "./"} {
+		if got := view(m, "/search?q="+q).Header().Get("Location"); got != want {
+			t.Errorf("%s leads to %q, want %q", q, got, want)
+		}
+	}
+}

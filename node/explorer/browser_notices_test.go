@@ -73,3 +73,63 @@ func TestAnOpenPageSaysAtItsTopThatItsNodeHangsOrHasFallenBehind(t *testing.T) {
 	isBehind.Store(false)
 	s.until(outdated + `.includes("Reload it")`)
 }
+
+const (
+	liveState = `document.querySelector(".live [role=status]").textContent`
+	isLive    = liveState + ` === "Live"`
+)
+
+// holdTimers lets the repeating timers of the next pages run only with [site.tick]. Their clock shows window.hour.
+func (s *site) holdTimers() {
+	s.t.Helper()
+	call(s, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: `
+		const timers = [];
+		window.setInterval = (timer) => timers.push(timer);
+		window.tick = () => Promise.all(timers.map((timer) => timer())).then(() => true);
+		window.hour = 8;
+		window.Date = class extends Date { constructor() { super(Date.UTC(2026, 0, 1, hour)); } };`})
+}
+
+func (s *site) tick() {
+	s.t.Helper()
+	eval[bool](s, "tick()", chromedp.EvalAwaitPromise)
+}
+
+func TestAPausedPageKeepsItsOwnTime(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25)
+	w.Forge()
+	var isStopped atomic.Bool
+	h := unlimited(t, w)
+	s := openHandler(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		if isStopped.Load() {
+			rw.WriteHeader(http.StatusBadGateway)
+			return
+		}
+		h.ServeHTTP(rw, r)
+	}))
+	s.holdTimers()
+
+	// The second round begins with a reload.
+	for round, balance := range []string{"123.45 POS", "370.35 POS"} {
+		isStopped.Store(false)
+		s.visit(accountPath(w.Spare))
+		s.until(isLive)
+		eval[int](s, "hour = 9")
+		pay(t, w, uint64(2*round+1), "")
+		w.Forge()
+		s.until(headline + `.startsWith("` + balance + `")`)
+		s.tick() // a page that was requested at 8 may have brought the payment
+		eval[bool](s, `new Promise((done) => { document.addEventListener("pagecurrent", () => done(true)); tick(); })`, chromedp.EvalAwaitPromise)
+
+		s.do(chromedp.Click(chromedp.CSS(".live button")))
+		eval[int](s, "hour = 10")
+		pay(t, w, uint64(2*round+2), "")
+		w.Forge()
+		s.tick()
+
+		isStopped.Store(true)
+		s.tick()
+		s.reads("This page is from 2026-01-01 09:00:00 UTC", balance)
+	}
+}

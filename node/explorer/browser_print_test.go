@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
@@ -67,6 +68,54 @@ func (s *site) reads(all ...string) {
 	for _, words := range all {
 		if words, isUnwanted := strings.CutPrefix(words, "!"); strings.Contains(text, words) == isUnwanted {
 			s.t.Errorf("want %q to be shown: %t; the page says: %.1000s", words, !isUnwanted, text)
+		}
+	}
+}
+
+func TestWhatPaperShowsOfAPaymentFindsIt(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25)
+	w.Forge()
+	pay(t, w, 1, "other")
+	id := pay(t, w, 2, "wanted")
+	w.Forge()
+	h := unlimited(t, w)
+	s := openHandler(t, h)
+
+	s.visit(accountPath(w.Spare) + "?month=2026-01")
+	call(s, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"})
+	printed := strings.Trim(eval[string](s, `getComputedStyle(document.querySelector("tr[id^=e] .time"), "::after").content`), `"`)
+	call(s, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "screen"})
+	s.Follow(chromedp.SendKeys(chromedp.CSS("input[name=q]"), printed+"\r"))
+	if got := s.path(); got != "/transactions/"+id.String() {
+		t.Errorf("%q leads to %s", printed, got)
+	}
+
+	if got := view(h, "/search?q=2+"+strings.ToUpper(id.Short())).Header().Get("Location"); got != "./transactions/"+id.String() {
+		t.Errorf("without its signs, the reference leads to %q", got)
+	}
+	shows(t, h, "/search?q=1/"+id.Short(), http.StatusNotFound, "has no transaction")
+	shows(t, h, "/search?q=9/"+id.Short(), http.StatusNotFound, "no block 9")
+	shows(t, h, "/search?q=0a1b2c3d", http.StatusNotFound, "needs the height")
+}
+
+func TestTheHeadingOfATableFitsItsPeriod(t *testing.T) {
+	t.Parallel()
+	w := newQuarter(t)
+	s := openHandler(t, unlimited(t, w))
+	call(s, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"})
+
+	for query, want := range map[string]string{
+		"month=2026-01":                                      "January 2026",
+		"from=2026-01-01&to=2026-02-28":                      "2026-01-01 to 2026-02-28",
+		"from=2026-01-10&to=2026-01-25":                      "2026-01-10 to 2026-01-25",
+		"from=2026-02-01&to=2026-03-31":                      "2026-02-01 to 2026-03-02",
+		"from=2026-01-01&to=2026-03-31":                      "March 2026|January 2026",
+		"from=2026-01-01&to=2026-02-28&time-zone=Asia/Tokyo": "2026-01-01 to 2026-02-28",
+	} {
+		s.visit(accountPath(w.Spare) + "?" + query)
+		if got := eval[string](s, `[...document.querySelectorAll(".entries caption")].map(c => c.innerText.trim()).join("|")`); got != want {
+			t.Errorf("%s is headed %q, want %q", query, got, want)
 		}
 	}
 }

@@ -46,7 +46,8 @@ func TestAVisitorChecksProofsOfFiles(t *testing.T) {
 		eval[string](s, fmt.Sprintf(`document.querySelector("#genesis").value = %q`, v.GenesisHash))
 		s.do(chromedp.Click(chromedp.CSS(".drop button")), chromedp.WaitVisible(chromedp.CSS("h1:not(#proof)")))
 		s.until(`document.readyState === "complete" && !document.querySelector("h1").textContent.startsWith("Did")`)
-		want := "The file existed on " + v.Fact.Time + "\nIn exactly this form, to the last byte.\nBy another chain than that of this node."
+		existed := strings.NewReplacer("T", " ", "Z", " UTC").Replace(v.Fact.Time)
+		want := "The file existed on " + existed + "\nIn exactly this form, to the last byte.\nBy another chain than that of this node."
 		if v.Refused != "" {
 			want = "Not proven\n" // and why
 			s.Expect("400")
@@ -54,5 +55,24 @@ func TestAVisitorChecksProofsOfFiles(t *testing.T) {
 		if says := eval[string](s, `document.querySelector("main").innerText.replace(/\n+/g, "\n")`); !strings.HasPrefix(says, want) || !strings.Contains(says, v.Refused) {
 			t.Errorf("%s: the page says %q, want %q", v.Name, says, want)
 		}
+	}
+}
+
+func TestAMistypedHashKeepsTheFormOfAProof(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25)
+	s := open(t, w)
+	proof := filepath.Join(t.TempDir(), "a.proof.json")
+	if err := os.WriteFile(proof, []byte("{}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	s.visit("/proofs")
+	s.do(chromedp.SetUploadFiles("#evidence", []string{proof}), chromedp.SendKeys(chromedp.CSS("#hash"), "abc"))
+	s.Follow(chromedp.Click(chromedp.CSS(".drop button")))
+	s.Expect("400")
+	got := eval[string](s, `document.querySelector(".problem") && ["#hash", "#genesis"].map(id => document.querySelector(id).value).join()`)
+	if got != "abc,"+w.GenesisHash().String() {
+		t.Errorf("the form has %q", got)
 	}
 }

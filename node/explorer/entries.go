@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +58,17 @@ func (e shownEntry) Words() string {
 	}
 	return e.Kind
 }
+
+// Reference is what paper shows instead of a link. [Explorer.search] finds it.
+func (e shownEntry) Reference() string {
+	if e.Transaction == nil {
+		return fmt.Sprintf("#%d", e.Height)
+	}
+	return fmt.Sprintf("#%d/%s", e.Height, e.Transaction.Short())
+}
+
+// IsPayment reports whether the entry is a transfer or a part of a deal.
+func (e shownEntry) IsPayment() bool { return e.Kind == api.EntrySent || e.Kind == api.EntryReceived }
 
 // entryList is a page of an account's entries without balances. Unlike a statement, it costs the same at any age.
 //

@@ -45,6 +45,7 @@ type Explorer struct {
 	recent   recent
 	home     homeCache
 	presence presence
+	seen     seenTxs
 	genesis  func() (*chain.Genesis, error)
 	faucet   *faucet       // nil: none
 	proofs   *listen.Slots // for checking proofs at the same time
@@ -67,6 +68,7 @@ var fileKinds = map[string]string{
 	"live.js":    "text/javascript; charset=utf-8",
 	"notices.js": "text/javascript; charset=utf-8",
 	"copy.js":    "text/javascript; charset=utf-8",
+	"faucet.js":  "text/javascript; charset=utf-8",
 	"proofs.js":  "text/javascript; charset=utf-8",
 	"icon.svg":   "image/svg+xml",
 }
@@ -125,7 +127,7 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 	})
 	template.Must(shared.ParseFS(templateFiles, "templates/layout.html", "templates/parts.html"))
 	for _, name := range []string{
-		"home", "blocks", "block", "transaction", "account", "asset", "namesakes", "search", "faucet",
+		"home", "blocks", "block", "transaction", "unknown_tx", "account", "asset", "namesakes", "search", "faucet",
 		"validators", "peers", "rules", "proofs", "error",
 	} {
 		file := name + ".html"

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -31,6 +32,15 @@ const (
 	faucetMillis = 10 * 60 * 1000
 )
 
+const (
+	// doubleTap is how long a form without its script counts as sent already.
+	doubleTap = 2 * time.Second
+	// rememberedGifts is how many gifts a second tap is compared with: at least those of the last 15 minutes.
+	rememberedGifts = 200
+)
+
+var errFaucetResting = errors.New("the faucet has given away its tokens of the last minutes: try again later")
+
 // faucet sends test tokens from an account.
 type faucet struct {
 	key     keys.PrivateKey
@@ -38,7 +48,22 @@ type faucet struct {
 	gifts   *rate.Limiter
 	origin  http.CrossOriginProtection
 
-	mu sync.Mutex // one nonce after the other
+	mu    sync.Mutex // one nonce after the other
+	given []gift     // the latest, oldest first
+}
+
+// gift is a request that the faucet has paid.
+type gift struct {
+	to   chain.Address
+	form string // the value that assets/faucet.js gives a form each time that it is shown; "" without that script
+	at   time.Time
+	id   chain.Hash
+}
+
+// repeats reports whether a request is the second tap on the form that has asked for an earlier gift.
+func (g *gift) repeats(earlier gift) bool {
+	isSameForm := g.to == earlier.to && g.form == earlier.form
+	return isSameForm && (g.form != "" || g.at.Sub(earlier.at) < doubleTap)
 }
 
 // faucetForm is the form of the faucet as it was submitted, and why that gave nothing.
@@ -68,13 +93,16 @@ func (e *Explorer) useFaucet(c echo.Context) error {
 	if err != nil {
 		return refuse(http.StatusBadRequest, err.Error())
 	}
-	if !f.gifts.Allow() {
-		return refuse(http.StatusTooManyRequests, "the faucet has given away its tokens of the last minutes: try again later")
+	if to == f.key.Public() {
+		return refuse(http.StatusBadRequest, "this is the faucet's own account: enter yours")
 	}
 
-	id, err := f.give(c.Request().Context(), to)
+	wanted := gift{to: to, form: httpapi.ShortenTyped(c.FormValue("form")), at: e.now()}
+	id, err := f.giveOnce(c.Request().Context(), wanted, c.Request().Form.Has("form"))
 	refusal, isRefused := errors.AsType[*chain.Refusal](err)
 	switch {
+	case errors.Is(err, errFaucetResting):
+		return refuse(http.StatusTooManyRequests, err.Error())
 	case isRefused && refusal.Code == chain.RefusedBalance:
 		return refuse(http.StatusServiceUnavailable, "the faucet is empty")
 	case isRefused:
@@ -85,9 +113,25 @@ func (e *Explorer) useFaucet(c echo.Context) error {
 	return redirect(c, "/transactions/"+id.String())
 }
 
-func (f *faucet) give(ctx context.Context, to chain.Address) (id chain.Hash, err error) {
+// giveOnce answers a form that is sent twice with its first gift. A program sends no form, and each of its requests pays.
+func (f *faucet) giveOnce(ctx context.Context, g gift, isForm bool) (id chain.Hash, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if at := slices.IndexFunc(f.given, g.repeats); at >= 0 && isForm {
+		return f.given[at].id, nil
+	}
+	if !f.gifts.Allow() {
+		return id, errFaucetResting
+	}
+
+	g.id, err = f.give(ctx, g.to)
+	if err == nil && isForm {
+		f.given = append(f.given[max(0, len(f.given)+1-rememberedGifts):], g)
+	}
+	return g.id, err
+}
+
+func (f *faucet) give(ctx context.Context, to chain.Address) (id chain.Hash, err error) {
 	ch := f.backend.Chain()
 	own, err := ch.Account(ctx, f.key.Public(), false)
 	if err != nil {

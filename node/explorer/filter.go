@@ -115,6 +115,40 @@ func (f *filter) Title() string {
 	return ""
 }
 
+// During names the period at the end of a sentence. It is "" if there is none.
+func (f *filter) During() string {
+	switch {
+	case f.Period.Month() != "":
+		return "in " + f.Title()
+	case f.Period.IsLimited():
+		return "from " + f.Title()
+	}
+	return ""
+}
+
+// DaysOf returns the heading of a table whose balances are not those of its month, or else "". The period may cut the
+// month, and the first and the last table also cover the months without entries before and after them.
+func (f *filter) DaysOf(part shownMonth) string {
+	if len(part.Rows) == 0 {
+		return ""
+	}
+	first, last := part.Opening.Time, part.Closing.Time
+	if first.IsZero() {
+		first = part.Rows[len(part.Rows)-1].At
+	}
+	if last.IsZero() {
+		last = part.Rows[0].At
+	}
+
+	whole, period := statement.MonthOf(part.Rows[0].At), f.Period
+	isLonger := first.Before(whole.Since) || whole.EndsBy(last)
+	isCut := period.Since.After(whole.Since) || period.EndsBy(whole.Until.Add(-time.Millisecond))
+	if !isLonger && !isCut {
+		return ""
+	}
+	return first.Format(time.DateOnly) + " to " + last.Format(time.DateOnly)
+}
+
 // HasAllAssets reports whether the page lists the entries of every asset.
 func (f *filter) HasAllAssets() bool { return f.Asset == api.AllAssets }
 

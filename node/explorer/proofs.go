@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/labstack/echo/v4"
 
@@ -25,6 +26,15 @@ type proofForm struct {
 	Refused string // why the proof is not valid
 	Fact    *notary.Fact
 	File    string
+
+	Problem string // what is wrong with a field. Genesis and Typed are then as they were typed
+	Typed   string // the hash of the file
+}
+
+// Existed writes the time of the fact as the other pages do.
+func (f proofForm) Existed() (string, error) {
+	at, err := time.Parse(time.RFC3339, f.Fact.Time)
+	return clock(at), err
 }
 
 func (e *Explorer) askForProof(c echo.Context) error {
@@ -52,7 +62,10 @@ func (e *Explorer) checkProof(c echo.Context) error {
 	}{{"genesis", "the genesis hash", &genesis}, {"hash", "the SHA-256 of the file", &file}} {
 		value, _, _ := strings.Cut(strings.TrimSpace(c.FormValue(f.name)), " ") // sha256sum writes the file's name behind it
 		if f.into.UnmarshalText([]byte(strings.ToLower(strings.TrimPrefix(value, "sha256:")))) != nil {
-			return httpapi.Fail(api.CodeBadParameter, f.meaning+" has 64 hexadecimal digits: copy it again")
+			return e.show(c, http.StatusBadRequest, "proofs.html", page{Title: "Did a file exist?", Body: proofForm{
+				Problem: f.meaning + " has 64 hexadecimal digits: copy it again, and choose the proof once more",
+				Genesis: httpapi.ShortenTyped(c.FormValue("genesis")), Typed: httpapi.ShortenTyped(c.FormValue("hash")),
+			}})
 		}
 	}
 	out := proofForm{Genesis: genesis.String(), Foreign: genesis.String() != e.backend.Node().GenesisHash, File: file.String()}

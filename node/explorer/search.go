@@ -3,6 +3,7 @@ package explorer
 import (
 	"errors"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -10,10 +11,17 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // pageMatches is how many accounts a search lists.
 const pageMatches = 100
+
+var (
+	// reference matches [shownEntry.Reference] with a transaction, also with a space for its slash.
+	reference = regexp.MustCompile(`^#?([0-9]+)\s*[/ ]\s*([0-9a-f]{8})$`)
+	shortID   = regexp.MustCompile(`^[0-9a-fA-F]{8}$`)
+)
 
 // searchPage lists the accounts whose names match, if there are any.
 type searchPage struct {
@@ -27,7 +35,14 @@ type searchPage struct {
 // accounts come first, because the node's owner has chosen them, and anyone can name an asset.
 func (e *Explorer) search(c echo.Context) error {
 	q, ch := strings.TrimSpace(c.QueryParam("q")), e.backend.Chain()
+	if match := reference.FindStringSubmatch(strings.ToLower(q)); match != nil {
+		return e.searchReference(c, match[1], match[2])
+	}
+
 	result := searchPage{Text: q}
+	if shortID.MatchString(q) {
+		result.Hint = "the beginning of an id needs the height of its block, as in #812/" + q
+	}
 	digits := strings.NewReplacer(",", "", " ", "", "#", "").Replace(q)
 	if height, err := strconv.ParseUint(digits, 10, 64); err == nil && len(q) < 32 {
 		if height >= 1 && height <= ch.Tip() {
@@ -43,7 +58,13 @@ func (e *Explorer) search(c echo.Context) error {
 	result.Accounts, result.More = upTo(pageMatches, append(whole, partly...))
 
 	if asset, err := chain.ParseAssetName(q); err == nil && len(whole) == 0 {
+		if name, err := ch.AssetName(asset.ID); err == nil && strings.EqualFold(name, q) {
+			return redirect(c, "/assets/"+name)
+		}
 		return redirect(c, "/assets/"+asset.String())
+	}
+	if strings.EqualFold(q, api.AssetPOS) && len(result.Accounts) == 0 {
+		return redirect(c, "/assets/"+api.AssetPOS)
 	}
 	if chain.CheckAssetName(q) == nil && len(whole) == 0 {
 		found, err := ch.AssetsNamed(c.Request().Context(), q, pageAssets+1)
@@ -74,8 +95,33 @@ func (e *Explorer) search(c echo.Context) error {
 	return e.show(c, status, "search.html", page{Title: "Search", Query: q, Body: &result})
 }
 
-// searchHash leads to a block, or else to a transaction.
+// searchReference leads to the transaction of a block whose id has a beginning.
+func (e *Explorer) searchReference(c echo.Context, height, beginning string) error {
+	b, err := e.findBlock(c.Request().Context(), height)
+	if err != nil {
+		return err
+	}
+	var found []chain.Hash
+	for _, raw := range b.Block.Txs {
+		if id := chain.Sum(chain.BodyOf(raw)); id.Short() == beginning {
+			found = append(found, id)
+		}
+	}
+
+	switch len(found) {
+	case 0:
+		return httpapi.Fail(api.CodeTxNotFound, "block "+height+" has no transaction whose id begins with "+beginning)
+	case 1:
+		return redirect(c, "/transactions/"+found[0].String())
+	}
+	return redirect(c, "/blocks/"+height) // anyone can make an id that begins like another, so the visitor must choose
+}
+
+// searchHash leads to the chain's first page, to a block, or else to a transaction.
 func (e *Explorer) searchHash(c echo.Context, hash chain.Hash) error {
+	if hash.String() == e.backend.Node().GenesisHash {
+		return redirect(c, "/")
+	}
 	_, err := e.backend.Chain().BlockByHash(c.Request().Context(), hash)
 	switch {
 	case err == nil:

@@ -15,12 +15,34 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// txPage is a transaction. While it waits, Missing are the nonces that its sender has to use first.
+// txPage is a transaction, as an account sees it if the request names one.
 type txPage struct {
 	shownTx
-	Missing []uint64
-	Made    time.Time // its block; zero while it waits
+	txStatus
+	Made time.Time // its block; zero unless it is final
+
+	Account chain.Address // that the request names; zero: none
+	Own     []shownPart   // the parts of a deal that Account pays or receives
 }
+
+// Part returns the only payment of a deal that concerns the visitor, or nil. It is shown like a transfer.
+func (p *txPage) Part() *shownPart {
+	switch {
+	case len(p.Deal) == 1:
+		return &p.Deal[0]
+	case len(p.Own) == 1:
+		return &p.Own[0]
+	}
+	return nil
+}
+
+// HasOthersParts reports whether the deal has parts of the account, and others too.
+func (p *txPage) HasOthersParts() bool { return len(p.Own) > 0 && len(p.Own) < len(p.Deal) }
+
+// Marks reports whether a part stands out in the table of all parts.
+func (p *txPage) Marks(part shownPart) bool { return p.HasOthersParts() && p.isOwn(part) }
+
+func (p *txPage) isOwn(part shownPart) bool { return part.To == p.Account || part.From == p.Account }
 
 func (e *Explorer) transaction(c echo.Context) error {
 	ctx, ch := c.Request().Context(), e.backend.Chain()
@@ -28,38 +50,53 @@ func (e *Explorer) transaction(c echo.Context) error {
 	if id.UnmarshalText([]byte(c.Param("id"))) != nil {
 		return httpapi.Fail(api.CodeBadParameter, "a transaction is named by its id of 64 hexadecimal digits")
 	}
+	var account chain.Address
+	if given := c.QueryParam("account"); given != "" {
+		var err error
+		if account, err = chain.ParseAddress(given); err != nil {
+			return httpapi.Fail(api.CodeBadParameter, "account: "+err.Error())
+		}
+	}
 
-	height := ch.Tip()
-	tx, err := ch.Tx(ctx, id)
+	p := page{Title: "Transaction " + id.Short(), Height: ch.Tip()}
+	tx, status, err := e.findTx(ctx, id)
 	if errors.Is(err, httpapi.ErrNotFound) {
-		return httpapi.Fail(api.CodeTxNotFound,
-			"this node knows no transaction with this id: it may not have arrived yet, was refused, or is older than what the node keeps")
+		p.Live, p.Body = true, id // it may still arrive
+		return e.show(c, http.StatusNotFound, "unknown_tx.html", p)
 	}
 	if err != nil {
 		return err
 	}
-	body, err := txPageOf(ctx, ch, tx)
-	if err != nil {
+	if p.Body, err = txPageOf(ctx, ch, tx, status, account); err != nil {
 		return fmt.Errorf("transaction %s: %w", id, err)
 	}
 
-	return e.show(c, http.StatusOK, "transaction.html", page{
-		Title: "Transaction " + id.Short(), Live: !tx.Final, Height: height, JSON: "/transactions/" + id.String(), Body: body,
-	})
+	p.Live = !tx.Final && !status.IsDead()
+	if tx.Final || status.State == stateWaits { // the API knows no other
+		p.JSON = "/transactions/" + id.String()
+	}
+	return e.show(c, http.StatusOK, "transaction.html", p)
 }
 
-func txPageOf(ctx context.Context, ch httpapi.Chain, tx *httpapi.Tx) (*txPage, error) {
+func txPageOf(ctx context.Context, ch httpapi.Chain, tx *httpapi.Tx, status txStatus, account chain.Address) (*txPage, error) {
 	t, err := shownTxOf(ctx, assets.NewCatalog(ch), tx, chain.MaxParts)
 	if err != nil {
 		return nil, err
 	}
+	p := &txPage{shownTx: *t, txStatus: status, Account: account}
+	for _, part := range t.Deal {
+		if p.isOwn(part) {
+			p.Own = append(p.Own, part)
+		}
+	}
 	if !t.Final {
-		return &txPage{shownTx: *t, Missing: ch.MissingNonces(t.ID)}, nil
+		return p, nil
 	}
 
 	head, err := ch.HeadAt(ctx, t.Height)
 	if err != nil {
 		return nil, err
 	}
-	return &txPage{shownTx: *t, Made: time.UnixMilli(int64(head.Header.Time))}, nil
+	p.Made = time.UnixMilli(int64(head.Header.Time))
+	return p, nil
 }

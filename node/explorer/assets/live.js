@@ -19,9 +19,13 @@ if (main) {
 
   // A list that somebody points at must not move away. All of the page waits with it, because a page shows one block.
   let waiting = null;
+  let asked = null; // when the newest page was requested
   const show = (next) => {
     waiting = next && main.querySelector("table[data-hold]" + inUse) ? next : null;
-    if (next && !waiting) morph(main, next);
+    if (next && !waiting) {
+      morph(main, next);
+      document.dispatchEvent(new CustomEvent("pagecurrent", { detail: asked }));
+    }
     const isOld = waiting && waiting.dataset.live !== main.dataset.live;
     held.textContent = isOld ? `This page stays at block ${(+main.dataset.live).toLocaleString("en")} while you point at a list.` : "";
   };
@@ -33,17 +37,25 @@ if (main) {
       return;
     }
     busy = true;
+    let isPage = false;
     try {
+      const began = new Date();
       const answer = await fetch(location.href, { headers: { Accept: "text/html" }, signal: AbortSignal.timeout(patience) });
       const next = new DOMParser().parseFromString(await answer.text(), "text/html").querySelector("main");
+      // That a node knows no transaction is a live page too. Other errors say nothing about what this page shows.
+      isPage = next !== null && (answer.ok || "live" in next.dataset);
       // Behind one address may be several nodes, and this one a moment behind the one that told of the block.
-      if (answer.ok && next && events) {
+      if (isPage && events) {
         if (+next.dataset.live < height) again = true;
-        if (!(+next.dataset.live < +main.dataset.live)) show(next);
+        if (!(+next.dataset.live < +main.dataset.live)) {
+          asked = began;
+          show(next);
+        }
       }
     } catch {
       // notices.js tells that the node is away
     }
+    if (events && events.readyState === EventSource.OPEN) state.textContent = isPage ? "Live" : "Not live";
     if (pause) await new Promise((done) => setTimeout(done, pause));
     busy = false;
     pause = again ? Math.min(longest, 2 * pause || 25) : 0;
@@ -94,7 +106,7 @@ if (main) {
   // A hidden page needs no stream, and browsers allow few.
   document.addEventListener("visibilitychange", () => {
     stop();
-    if (!document.hidden && !paused) follow();
+    if (!document.hidden && !paused && "live" in main.dataset) follow();
   });
   // A halted chain has no block to announce that validators have stopped, and a stream may hang without an error.
   setInterval(() => {

@@ -29,7 +29,6 @@
 
       for (const link of next.querySelectorAll("a")) link.href = new URL(link.getAttribute("href"), source);
       if (next.textContent !== notices.textContent) notices.replaceChildren(...next.childNodes);
-      if (isLive()) current = new Date();
       const hasCaughtUp = wasBehind && !isLive() && !notices.querySelector("[data-outdates]");
       say(hasCaughtUp ? "This page was made while its node was behind or away. Reload it." : "");
     } catch {
@@ -42,4 +41,6 @@
   setInterval(check, interval);
   document.addEventListener("visibilitychange", check);
   document.addEventListener("streamchange", check); // of live.js
+  // Only live.js knows that the content was renewed: a page may be paused or held while its node answers.
+  document.addEventListener("pagecurrent", (event) => { current = event.detail; });
 }
