@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node/httpapi"
@@ -54,4 +55,13 @@ func TestOlderBlocksLeadFromTheFirstPageToTheNodesFirstBlock(t *testing.T) {
 	shows(t, h, "/blocks?before=20", http.StatusGone, "history begins at height 20")
 	shows(t, h, "/blocks?before=0", http.StatusOK, "No blocks")
 	shows(t, h, "/blocks?before=x", http.StatusBadRequest, "before must be a number")
+}
+
+func TestThePageOfTheAPIFitsAPhoneAndLeadsBack(t *testing.T) {
+	t.Parallel()
+	const path = "/api/v1/docs/"
+	body := view(unlimited(t, newWorld(t, 25)), path).Body.String()
+	if back := linkTo(t, path, body, "← Explorer"); back != "/" || !strings.Contains(body, `name="viewport"`) {
+		t.Errorf("the link leads to %q, or the page has no viewport", back)
+	}
 }

@@ -119,7 +119,7 @@ func TestAPausedPageKeepsItsOwnTime(t *testing.T) {
 		pay(t, w, uint64(2*round+1), "")
 		w.Forge()
 		s.until(headline + `.startsWith("` + balance + `")`)
-		s.tick() // a page that was requested at 8 may have brought the payment
+		// A page that was requested at 8 may have brought the payment, so the test waits for one more.
 		eval[bool](s, `new Promise((done) => { document.addEventListener("pagecurrent", () => done(true)); tick(); })`, chromedp.EvalAwaitPromise)
 
 		s.do(chromedp.Click(chromedp.CSS(".live button")))

@@ -110,6 +110,22 @@ func TestAPaymentThatANodeHasDroppedOrPrunedIsNotCalledDead(t *testing.T) {
 	shows(t, h, path, http.StatusOK, "<strong>Unknown</strong>")
 }
 
+func TestAPaymentWhoseInvoiceAnotherNameHasPaidIsRefused(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25)
+	w.Version = chain.Version4
+	w.Forge()
+	named := func(name string) []byte {
+		tx := chain.Tx{Kind: chain.TxTransfer, To: w.Spare, Amount: 5, Fee: 50_000, ValidUntil: 1000, Memo: []byte("invoice 7")}
+		return w.Sign(w.Faucet, httpapitest.Name{Genesis: w.GenesisHash(), Text: name}.Single(tx))
+	}
+	h, path := unlimited(t, w), submit(t, w, named("first"))
+	shows(t, h, path, http.StatusOK, "<strong>Waits</strong>")
+
+	w.ForgeWith([][]byte{named("second")})
+	shows(t, h, path, http.StatusOK, "<strong>Refused</strong>")
+}
+
 func TestAnOpenPageClaimsNothingAboutAPaymentThatItsNodeHasForgotten(t *testing.T) {
 	t.Parallel()
 	before, after := newWorld(t, 25), newWorld(t, 25)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	_ "embed"
 	"encoding/hex"
+	"html/template"
 	"net/http"
 	"sync"
 
@@ -52,11 +53,18 @@ func (s *Server) serveDocs(c echo.Context) error {
 		return s.serveSpec(c, "..")
 	}
 
+	var back template.HTML
+	if s.opts.Site != nil {
+		link := `<a href="` + template.HTMLEscapeString(Root(c.Request())) + `/">← Explorer</a>`
+		back = template.HTML(`<p style="margin: 0; padding: 1em 20px 0; font-family: sans-serif">` + link + `</p>`) //nolint:gosec // it is escaped
+	}
 	page := v5emb.NewHandlerWithConfig(swgui.Config{
 		Title:            "posnet node API",
 		SwaggerJSON:      "./" + spec,
 		BasePath:         Root(c.Request()) + docsPath,
 		InternalBasePath: docsPath,
+		AppendHead:       `<meta name="viewport" content="width=device-width, initial-scale=1">`,
+		PrependHTML:      back,
 	})
 	c.Response().Header().Add(echo.HeaderVary, HeaderForwardedPrefix)
 	c.Response().Header().Set(echo.HeaderCacheControl, "no-cache") // a browser may keep the large scripts, and revalidate them
