@@ -120,7 +120,8 @@ func TestAPausedPageKeepsItsOwnTime(t *testing.T) {
 		w.Forge()
 		s.until(headline + `.startsWith("` + balance + `")`)
 		// A page that was requested at 8 may have brought the payment, so the test waits for one more.
-		eval[bool](s, `new Promise((done) => { document.addEventListener("pagecurrent", () => done(true)); tick(); })`, chromedp.EvalAwaitPromise)
+		const renewed = `new Promise((done) => { document.addEventListener("pagecurrent", () => done(true)); tick(); })`
+		eval[bool](s, renewed, chromedp.EvalAwaitPromise)
 
 		s.do(chromedp.Click(chromedp.CSS(".live button")))
 		eval[int](s, "hour = 10")

@@ -56,7 +56,8 @@ func (s *Server) serveDocs(c echo.Context) error {
 	var back template.HTML
 	if s.opts.Site != nil {
 		link := `<a href="` + template.HTMLEscapeString(Root(c.Request())) + `/">← Explorer</a>`
-		back = template.HTML(`<p style="margin: 0; padding: 1em 20px 0; font-family: sans-serif">` + link + `</p>`) //nolint:gosec // it is escaped
+		const style = "margin: 0; padding: 1em 20px 0; font-family: sans-serif"
+		back = template.HTML(`<p style="` + style + `">` + link + `</p>`) //nolint:gosec // it is escaped
 	}
 	page := v5emb.NewHandlerWithConfig(swgui.Config{
 		Title:            "posnet node API",
