@@ -20,6 +20,8 @@ type Findings struct {
 	// MissingBefore is zero unless no node has some blocks of the [Period] from before protocol version 4. They end at this
 	// time at the latest.
 	MissingBefore time.Time `json:"historyMissingBefore,omitzero"`
+	// IsSkipping is [payer.Remedies.IsSkipping]. The caller sets it before it asks for the refusal.
+	IsSkipping bool `json:"-"`
 
 	deals []Deal // of the name
 }
@@ -113,7 +115,9 @@ func (f Findings) waysOn(unit Unit, reader audience.Audience) string {
 	}
 
 	hasBegun := slices.ContainsFunc(f.deals, func(d Deal) bool { return d.Height > 0 || d.IsLater })
-	remedies := payer.Remedies{Reader: reader, HasBegun: hasBegun, IsProposed: unit == Rows, InRun: f.deals[0].InRun}
+	remedies := payer.Remedies{
+		Reader: reader, HasBegun: hasBegun, IsProposed: unit == Rows, InRun: f.deals[0].InRun, IsSkipping: f.IsSkipping,
+	}
 	text := remedies.WaysOn(f.PaidInvoices[0].tx, payments...)
 	if len(f.PaidInvoices) > len(payments) {
 		text += reader.Choose(", and likewise for the other rows", "")

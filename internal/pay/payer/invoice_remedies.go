@@ -2,6 +2,7 @@ package payer
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/node/chain"
@@ -18,6 +19,8 @@ type Remedies struct {
 	IsProposed bool
 	// InRun means that the payment is a row of a file, which a nameless transaction does not show.
 	InRun bool
+	// IsSkipping means that the reader has already asked to leave out paid rows, and these have remained.
+	IsSkipping bool
 
 	byInvoice bool // the command names even a single payment by its payee and memo
 }
@@ -36,6 +39,8 @@ func (r Remedies) WaysOn(tx *chain.Tx, payments ...chain.Part) string {
 			"final, pay the file under a new name with " + skip + ". To pay the invoice a second time there, " + r.payAgain(tx, payments)
 	case r.HasBegun:
 		return cannotChange + ". Or, to pay the invoice a second time, " + r.payAgain(tx, payments)
+	case r.IsSkipping:
+		return "If it is the same bill, delete the row. " + otherInvoice + again
 	case settlement.IsDealOfRun(tx) && r.IsProposed:
 		return "If it is the same bill, propose the run anew with " + skip + ", or without the row. " + otherInvoice + again
 	case settlement.IsDealOfRun(tx):
@@ -48,8 +53,14 @@ func (r Remedies) payAgain(tx *chain.Tx, payments []chain.Part) string {
 	flags, inForm := "--again", "enter it with “Pay again”"
 	if r.byInvoice || r.InRun || settlement.IsDealOfRun(tx) || len(tx.Payments()) > 1 {
 		var args []string
-		for _, payment := range payments {
-			args = append(args, "--again", fmt.Sprintf("%s,%s", payment.To, payment.Memo))
+		for i, payment := range payments {
+			// One flag covers all rows of an invoice, however they spell it.
+			hasSameInvoice := func(earlier chain.Part) bool {
+				return earlier.To == payment.To && chain.Reference(earlier.Memo) == chain.Reference(payment.Memo)
+			}
+			if !slices.ContainsFunc(payments[:i], hasSameInvoice) {
+				args = append(args, "--again", fmt.Sprintf("%s,%s", payment.To, payment.Memo))
+			}
 		}
 		flags, inForm = terminal.Command(args...), "list its payee and memo under “Pay again”"
 	}

@@ -25,6 +25,7 @@ func (p *Run) CheckInvoices(ctx context.Context) ([]Warning, error) {
 		}
 	}
 	if err == nil {
+		found.IsSkipping = p.job.SkipPaid != nil
 		err = p.withAdvice(found.InvoiceRefusal(invoices.Lines, p.job.Terms.Audience))
 	}
 	if err != nil {
@@ -47,7 +48,7 @@ func (p *Run) withAdvice(refusal error) error {
 	}
 	if p.job.SkipPaid != nil {
 		return fmt.Errorf("%w.\nThose rows were not left out. That needs one other name to have paid exactly the file's sum for the "+
-			"invoice, and a node that has the blocks since then. So delete such a row if its bill is settled", refusal)
+			"invoice, and a node that has the blocks since then", refusal)
 	}
 	return refusal
 }

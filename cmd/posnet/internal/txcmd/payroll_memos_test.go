@@ -1,11 +1,16 @@
 package txcmd_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/require"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 const payExport = "deal --parts @wages.csv --asset EURB.3.0 --key-file @bank --once "
@@ -46,6 +51,22 @@ func TestARunWithoutMemosThatHasBegunNeedsNoFlagToContinueOrReport(t *testing.T)
 		o.tx(0, repeat+" -o json", `"paidNow": 0`)
 		o.hasEuros(o.Worker.Address, "171.00")
 	}
+}
+
+func TestARunWithoutMemosThatRelease0110HasBegunContinuesAfterTheSwitch(t *testing.T) {
+	t.Parallel()
+	o := newOfficeOfVersion3(t)
+	first := chain.Tx{From: o.Bank.Address, Nonce: settlement.NameOf(o.solo.GenesisHash(), "may#1").Ticket()}
+	payer.SetPayments(&first, slices.Repeat([]chain.Part{o.Bank.Gives(o.Worker, 100, o.EuroID, "")}, chain.MaxParts))
+	o.solo.Commit(o.solo.Approve(first, httpapitest.Signer{Key: o.Bank.Key}))
+	o.solo.UpgradeToVersion4()
+	o.wages(201, "")
+
+	const repeat = payExport + "may --accept-warnings equal-rows -o json"
+	o.tx(0, repeat, `"paidRows": 201`, `"paidNow": 101`)
+	o.tx(0, repeat, `"paidRows": 201`, `"paidNow": 0`)
+	o.tx(1, payExport+"june --accept-warnings equal-rows", "--allow-no-memo")
+	o.hasEuros(o.Worker.Address, "271.00")
 }
 
 func TestAMemoInExponentFormIsRefusedWhateverTheFlags(t *testing.T) {

@@ -89,6 +89,23 @@ func TestARowIsSkippedOnlyIfOneNameHasPaidItsInvoicesSum(t *testing.T) {
 	o.hasEuros(o.Worker.Address, "95.97")
 }
 
+func TestARefusalSuggestsNeitherAFlagTwiceNorOneThatWasGiven(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 5 --asset EURB.3.0 --once INV-7 --key-file @bank")
+	o.bills("amount;memo", "1;INV-7", "2;inv-7")
+
+	again := "--again " + o.Worker.Address.String() + ",INV-7"
+	for line, skips := range map[string]int{juneBills: 1, skipInJune: 0} {
+		_, err := o.run(line)
+		if message := fmt.Sprint(err); strings.Count(message, "--again") != 1 || strings.Count(message, "--skip-paid") != skips {
+			t.Errorf("%s: want --again once, and --skip-paid %d times:\n%s", line, skips, message)
+		}
+	}
+	o.refusesInvoice(1, skipInJune, again, "delete the row")
+	o.tx(0, skipInJune+" "+again, "2 of 2 rows")
+}
+
 func TestAFileOfPaidRowsLeavesItsNameUnusedAndTakesFewRequests(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
