@@ -20,7 +20,7 @@ func (o *office) wages(rows int, more string) {
 
 func TestAnInterruptedPayrollContinuesWithoutAnOutbox(t *testing.T) {
 	t.Parallel()
-	for _, forged := range []bool{false, true} {
+	for forged, paid := range map[bool]string{false: "Paid: lines 2 to 101", true: "has made: lines 2 to 151"} {
 		o := newOffice(t)
 		o.wages(201, "")
 		o.crashAt.Store(2)
@@ -30,7 +30,7 @@ func TestAnInterruptedPayrollContinuesWithoutAnOutbox(t *testing.T) {
 		}
 
 		o.wages(150, "")
-		o.tx(1, payWages, "differs from the one with which may has begun", "has made: lines 2 to ")
+		o.tx(1, payWages, "differs from the one with which may has begun", paid)
 
 		o.wages(201, "")
 		o.tx(0, payWages, "201 of 201 rows", "201.00 EURB.3.0")
