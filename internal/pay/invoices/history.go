@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -17,6 +18,7 @@ const gapRetry = time.Minute
 // history has the payments that an account has made before protocol version 4, as far as they were read.
 type history struct {
 	turn chan struct{} // has a value while a goroutine uses the progress
+	size atomic.Int64  // the number of invoices in payments, for the searches of other accounts
 	progress
 }
 
@@ -31,6 +33,9 @@ type progress struct {
 	locatedAt time.Time // by this machine's clock; zero until first and gapEnd are set
 	query     api.EntryQuery
 	payments  payments
+	// only is nil while payments has room for every invoice. Otherwise it has those that searches have asked for, and
+	// payments has no others.
+	only map[chain.Hash]bool
 }
 
 func (f *Finder) historyOf(account chain.Address) *history {
@@ -60,7 +65,8 @@ func (f *Finder) searchHistory(
 
 	// The time is the chain's, so that a wrong clock on this machine cannot shorten the period.
 	since := sender.BlockTime.Add(-Period)
-	if err := f.update(ctx, &h.progress, sender, account, since); err != nil {
+	defer func() { h.size.Store(int64(len(h.payments))) }()
+	if err := f.update(ctx, &h.progress, sender, account, since, wanted); err != nil {
 		if code := client.Code(err); code == api.CodePruned || code == api.CodeCursorAhead {
 			h.progress = progress{} // its position is gone
 		}
@@ -81,7 +87,9 @@ func (f *Finder) searchHistory(
 }
 
 // update reads what is still to be read.
-func (f *Finder) update(ctx context.Context, p *progress, sender *api.Account, account chain.Address, since time.Time) error {
+func (f *Finder) update(
+	ctx context.Context, p *progress, sender *api.Account, account chain.Address, since time.Time, wanted []claim,
+) error {
 	if losses, _ := f.nodes.LossMark(); losses != p.losses {
 		*p = progress{losses: losses}
 	}
@@ -106,14 +114,16 @@ func (f *Finder) update(ctx context.Context, p *progress, sender *api.Account, a
 			return err
 		}
 		if p.payments == nil || first < p.first || p.first == 0 {
-			p.first, p.gapEnd, p.isRead = first, gapEnd, false
-			p.query, p.payments = f.entriesFrom(account, first), payments{}
-			p.query.Since = since
+			p.first, p.gapEnd = first, gapEnd
+			f.rewind(p, account, since)
 		}
 		p.locatedAt = time.Now()
 	}
 	if !p.switched.IsZero() && p.gapEnd.After(p.switched) {
 		p.gapEnd = p.switched
+	}
+	if p.only != nil && p.include(wanted, f.maxKept) {
+		f.rewind(p, account, since)
 	}
 	if p.isRead || p.first == 0 {
 		return nil
@@ -123,13 +133,23 @@ func (f *Finder) update(ctx context.Context, p *progress, sender *api.Account, a
 	if p.switched.IsZero() { // the next block may be the switch
 		p.query.Until = sender.BlockTime.Add(time.Millisecond)
 	}
+	room := f.roomFor(account)
 	err := f.readSent(ctx, &p.query, func(part chain.Part, e *api.Entry) {
-		if invoice, ok := part.Invoice(&chain.Name{}); ok {
+		if p.only == nil && len(p.payments) >= room {
+			p.keepOnly(wanted)
+		}
+		if invoice, ok := part.Invoice(&chain.Name{}); ok && (p.only == nil || p.only[invoice]) {
 			p.payments.add(invoice, e)
 		}
 	})
 	p.isRead = err == nil && !p.switched.IsZero()
 	return err
+}
+
+// rewind makes the next read begin at the first height again.
+func (f *Finder) rewind(p *progress, account chain.Address, since time.Time) {
+	p.query, p.payments, p.isRead = f.entriesFrom(account, p.first), payments{}, false
+	p.query.Since = since
 }
 
 // timeOfSwitch returns the time of the first block of version 4, which is zero if the chain began with that.

@@ -20,8 +20,8 @@ import (
 // run that is late.
 const Period = 100 * 24 * time.Hour
 
-// Finder finds paid invoices. It reads each payment from before protocol version 4 only once, so a process should have
-// one. It is safe for concurrent use.
+// Finder finds paid invoices. It keeps the payments from before protocol version 4, up to a limit, so a process should
+// have one. It is safe for concurrent use.
 type Finder struct {
 	// Progress, if set, is called after each page of entries that is not the last, with the time of the newest entry.
 	Progress func(reached time.Time)
@@ -29,6 +29,7 @@ type Finder struct {
 	engine  *payer.Engine
 	nodes   *client.Client
 	timeout time.Duration
+	maxKept int // the constant of that name, except in tests
 
 	mu        sync.Mutex
 	histories map[chain.Address]*history
@@ -36,7 +37,7 @@ type Finder struct {
 
 // NewFinder returns a finder for the chain of an engine. timeout limits each request.
 func NewFinder(engine *payer.Engine, timeout time.Duration) *Finder {
-	return &Finder{engine: engine, nodes: engine.Nodes(), timeout: timeout, histories: map[chain.Address]*history{}}
+	return &Finder{engine: engine, nodes: engine.Nodes(), timeout: timeout, maxKept: maxKept, histories: map[chain.Address]*history{}}
 }
 
 // PlainMemo removes the differences in capitals and spaces, which programs introduce when they write one reference.
