@@ -96,7 +96,10 @@ func (n *Notifier) Observe(item deskapi.Item) {
 	}
 
 	isNew := n.note(item, waits, waitsText(item))
-	if item.Refusal != "" {
+	switch {
+	case item.RefusalCode == deskapi.CodeInvoicePaid:
+		n.note(item, invoicePaid, heldUpText(item))
+	case item.Refusal != "":
 		n.note(item, heldUp, heldUpText(item))
 	}
 

@@ -96,6 +96,8 @@ func TestEachEventIsAnnouncedOnceThoughTheDeskRestarts(t *testing.T) {
 	c := newChat(t)
 	held := item("a", request.Complete)
 	held.Refusal = "the funds are missing"
+	overtaken := held
+	overtaken.Refusal, overtaken.RefusalCode = "row 1 is paid", deskapi.CodeInvoicePaid
 	partly := item("run", request.Complete)
 	partly.Rows, partly.PaidRows, partly.Refusal = 150, 100, "a payee is frozen"
 
@@ -107,6 +109,7 @@ func TestEachEventIsAnnouncedOnceThoughTheDeskRestarts(t *testing.T) {
 		{item("a", request.Incomplete), 0, []string{"“a” waits for approval"}},
 		{item("a", request.Complete), 0, nil},
 		{held, 0, []string{"“a” is held up: the funds are missing"}},
+		{overtaken, 0, []string{"“a” is held up, because an invoice is already paid"}},
 		{partly, 0, []string{"with 150 rows is held up after 100 of its rows: a payee is frozen"}},
 		{item("a", request.Final), 0, []string{"“a” is paid"}},
 		{item("approved elsewhere", request.Complete), 0, nil},

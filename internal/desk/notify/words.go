@@ -20,6 +20,9 @@ const (
 	expires event = "expires"
 	paid    event = "paid"
 	expired event = "expired"
+
+	// invoicePaid is apart from heldUp, because it overturns that notice: the desk will not pay once the money is there.
+	invoicePaid event = "invoice-paid"
 )
 
 // waitsText is "" for a request that has all approvals.
