@@ -38,7 +38,7 @@ var nameGuards = []guard{
 	{"a proposal carries its name", "a file carries its name from client to client", []removal{
 		inCLI("internal/pay/payer/proposal_new.go", `t.newFile(tx, t.claim.name)`, `t.newFile(tx, "")`),
 		inGo("client/propose.go", `file.Name = o.name.Text`, ``),
-		inTypeScript("approvals.ts", ` : body, [], name)`, ` : body, [])`),
+		inTypeScript("approval-file.ts", `{ version: namedVersion, name }`, `{ version: namelessVersion }`),
 		inPython("approvals.py", `, tx, name=name.text)`, `, tx)`),
 	}},
 	{"a name excludes its nameless first deal", "the file of a nameless first deal whose name is cancelled pays nothing", []removal{
@@ -57,7 +57,7 @@ var nameGuards = []guard{
 		inCLI("internal/pay/payer/cancel_files.go", `len(t.want.Name) == 0 && of.other != 0`, `false`),
 	}},
 	{"a new name is checked", "a name that can be mistaken for another is refused", []removal{
-		inCLI(cliNameRules, `settlement.CheckNewName(c.order.Name), `, ``),
+		inCLI(cliNameRules, `settlement.CheckNewName(c.order.Name)`, `settlement.CheckNewName("plain")`),
 		inGo(goAdmit, `return settlement.CheckNewName(o.name.Text)`, `return nil`),
 		inTypeScript("ticket-call.ts", `isKnown ? undefined : faultOfName(name)`, `undefined`),
 		inPython("ticket_call.py", `check_new_name(self.order.name)`, `pass`),
