@@ -237,17 +237,16 @@ func (w *world) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, 
 }
 
 // Events implements [httpapi.Chain].
-func (w *world) Events(ctx context.Context, q httpapi.EventQuery) (*httpapi.EventPage, error) {
-	page, err := w.Solo.Events(ctx, q)
+func (w *world) Events(ctx context.Context, cursor string) (*httpapi.EventPage, error) {
+	page, err := w.Solo.Events(ctx, cursor)
 	if err != nil {
 		return nil, err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for i := range page.Events {
-		if e := &page.Events[i]; e.Block != nil {
-			e.Block = w.blocks[e.Height()-1].Head()
-		}
+		e := &page.Events[i]
+		e.Block = w.blocks[e.Block.Header.Height-1].Head()
 	}
 	return page, nil
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -54,8 +53,8 @@ func (w *world) readAt(cursor string) (answers []answer) {
 	account := chain.Address(w.Faucet.Public()).String()
 	for _, path := range []string{
 		"/events?blocks=true",
-		"/events?accounts=*",
-		"/events?wait=final&timeout=1ms&accounts=" + account,
+		"/entries?accounts=*",
+		"/entries?wait=final&timeout=1ms&accounts=" + account,
 		"/accounts/" + account + "/transactions?order=asc",
 		"/accounts/" + account + "/transactions?order=desc",
 	} {
@@ -97,9 +96,8 @@ func TestANodeWaitsUntilItReachesACursor(t *testing.T) {
 		w.forgePayment()
 	})
 
-	var page api.EventPage
-	w.get("/events?accounts=*&cursor="+w.position(2, 1)).is(http.StatusOK, &page)
-	if len(page.Events) != 1 || !strings.HasPrefix(page.Events[0].Id, w.position(3, 1)+"-") {
+	page := w.entries("accounts=" + w.Spare.String() + "&cursor=" + w.position(2, 1))
+	if len(page.Entries) != 1 || page.Entries[0].Height != 3 {
 		t.Errorf("got %+v, want the payment of block 3", page)
 	}
 }
@@ -144,39 +142,11 @@ func TestACursorInRemovedBlocksIsRefused(t *testing.T) {
 func TestAnIndexEntryBeyondItsBlockIsReportedAsDamage(t *testing.T) {
 	t.Parallel()
 	w := withPayments(t, 1)
-	w.DamageIndex(w.Spare, store.TxLocation{Height: 1, Index: 1})
+	w.DamageIndex(w.Spare, store.TxLocation{Height: 1, Index: 2})
 
-	query := httpapi.EventQuery{Accounts: []chain.Address{w.Spare}, Cursor: w.Start(), Limit: 100}
-	if page, err := w.Events(t.Context(), query); !errors.Is(err, store.ErrCorrupt) {
+	query := httpapi.HistoryQuery{Account: w.Spare, Sent: true, Received: true, Limit: 100}
+	if page, err := w.History(t.Context(), query); !errors.Is(err, store.ErrCorrupt) {
 		t.Errorf("got %+v, %v", page, err)
-	}
-}
-
-// interrupting is a context that calls a function whenever a read checks whether it has ended.
-type interrupting struct {
-	context.Context
-	interrupt func()
-}
-
-func (c interrupting) Err() error {
-	c.interrupt()
-	return nil
-}
-
-func TestPruningDuringAReadOfEventsSkipsNoPayment(t *testing.T) {
-	t.Parallel()
-	w := withPayments(t, 3)
-	blocksBegun := 0
-	ctx := interrupting{t.Context(), func() {
-		blocksBegun++
-		if blocksBegun == 3 { // the read has passed two blocks, and has not searched the index yet
-			w.Prune(3)
-		}
-	}}
-
-	query := httpapi.EventQuery{Accounts: []chain.Address{w.Faucet.Public()}, Blocks: true, Cursor: w.Start(), Limit: 100}
-	if page, err := w.Events(ctx, query); !errors.Is(err, httpapi.ErrPruned) {
-		t.Errorf("got %+v, %v; want an error, because two payments are gone", page, err)
 	}
 }
 
@@ -185,16 +155,16 @@ type prunedWhileWaiting struct{ *world }
 
 func (p prunedWhileWaiting) Chain() httpapi.Chain { return p }
 
-func (p prunedWhileWaiting) WaitEvents(ctx context.Context, q httpapi.EventQuery, page *httpapi.EventPage) error {
+func (p prunedWhileWaiting) WaitEvents(ctx context.Context, page *httpapi.EventPage) error {
 	p.forgePayment()
 	p.Prune(p.Forge())
-	return p.Solo.WaitEvents(ctx, q, page)
+	return p.Solo.WaitEvents(ctx, page)
 }
 
-func TestPruningDuringAWaitForEventsSkipsNoPayment(t *testing.T) {
+func TestPruningDuringAWaitForEventsSkipsNoBlock(t *testing.T) {
 	t.Parallel()
 	w := withPayments(t, 1)
 	w.serveBackend(prunedWhileWaiting{w}, httpapi.Options{})
 
-	w.get("/events?wait=final&timeout=60s&accounts=" + chain.Address(w.Faucet.Public()).String()).fails(api.CodePruned)
+	w.get("/events?wait=final&timeout=60s").fails(api.CodePruned)
 }

@@ -50,15 +50,13 @@ func TestEachKindOfVersion3IsDecoded(t *testing.T) {
 	}
 }
 
-func TestTheListsOfAnAccountOmitTheKindsOfVersion3(t *testing.T) {
+func TestTheListOfAnAccountHasTheKindsOfVersion3(t *testing.T) {
 	t.Parallel()
 	w, m := newMarket(t)
 	mill := m.Mill.Address.String()
 	w.Commit(w.Approve(chain.Tx{Kind: chain.TxTransfer, Nonce: chain.FirstTicket, To: w.Spare, Amount: 1}, m.Mill.Own()))
 
 	for query, want := range map[string]string{
-		"":                         "[transfer]",
-		"&payouts=all":             "[transfer]",
 		"&kinds=all":               "[deal issue deal freeze take transfer]",
 		"&kinds=all&direction=in":  "[deal deal freeze take]",
 		"&kinds=all&direction=out": "[issue deal transfer]",
@@ -71,14 +69,6 @@ func TestTheListsOfAnAccountOmitTheKindsOfVersion3(t *testing.T) {
 		}
 		if fmt.Sprint(kinds) != want {
 			t.Errorf("%q lists %v, want %s", query, kinds, want)
-		}
-	}
-
-	for accounts, want := range map[string]int{mill: 1, m.Acme.Address.String(): 0, "*": 12} {
-		var page api.EventPage
-		w.get("/events?cursor="+w.Start()+"&accounts="+accounts).is(http.StatusOK, &page)
-		if len(page.Events) != want {
-			t.Errorf("%s has %d events, want %d", accounts, len(page.Events), want)
 		}
 	}
 }

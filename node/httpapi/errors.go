@@ -61,6 +61,7 @@ func asAPIError(err error) *apiError {
 		other   OtherBlock
 		lost    LostCursor
 		noAsset NoAsset
+		omitted Omitted
 	)
 	switch {
 	case errors.As(err, &known):
@@ -69,6 +70,8 @@ func asAPIError(err error) *apiError {
 		return refusalError(refusal)
 	case errors.As(err, &noAsset) && noAsset.Other != "":
 		return fail(api.CodeBadParameter, "asset: "+noAsset.Error())
+	case errors.As(err, &omitted):
+		return useEntries(omitted.Error()+" (kinds=all lists transactions of all kinds)").with("height", omitted.Height)
 	case errors.As(err, &before):
 		return fail(api.CodePruned, before.Error()).with("firstHeight", before.First)
 	case errors.Is(err, ErrNoHistory):
@@ -100,6 +103,12 @@ func asAPIError(err error) *apiError {
 		return fail(api.CodeMethodNotAllowed, "this path does not take that method; the header Allow lists those it takes")
 	}
 	return fail(api.CodeInternal, "the node failed to answer; its log has the reason under this request's X-Request-Id")
+}
+
+// useEntries refuses a request whose answer would miss payments. Clients stop at bad_parameter and show its message,
+// unless that has the words "unknown parameter": then they take the node for an old one, and wait for another.
+func useEntries(reason string) *apiError {
+	return fail(api.CodeBadParameter, reason+": read payments with "+BasePath+"/entries, or with the entries of a client library")
 }
 
 // shuttingDown is the error of requests that the shutdown ends.

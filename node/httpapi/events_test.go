@@ -74,7 +74,7 @@ func TestAStreamReportsWhatBecomesFinalAndResumesWhereItWas(t *testing.T) {
 	w := newWorld(t, httpapi.Options{Limits: httpapi.Limits{ClientStreams: 2}})
 	web := httptest.NewServer(w.server.Handler())
 	t.Cleanup(web.Close)
-	lines := w.stream(web.URL, "?accounts=*&blocks=true", nil)
+	lines := w.stream(web.URL, "?blocks=true", nil)
 	next(t, lines, "id: 1.0.")
 	next(t, lines, "event: position")
 	next(t, lines, `data: {"height":0}`)
@@ -82,9 +82,6 @@ func TestAStreamReportsWhatBecomesFinalAndResumesWhereItWas(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Forge()
-	next(t, lines, "id: 1.1.")
-	next(t, lines, "event: tx")
-	next(t, lines, `data: {"height":1`)
 	last := strings.TrimPrefix(next(t, lines, "id: 2.0."), "id: ")
 	next(t, lines, "event: block")
 	next(t, lines, "data: {")
@@ -119,8 +116,5 @@ func TestAPageOfEventsIsHeldUntilThereIsOne(t *testing.T) {
 	if len(page.Events) != 1 || page.Events[0].Event != "block" || !strings.HasPrefix(page.Next, "2.0.") {
 		t.Errorf("%+v", page)
 	}
-	many := strings.Repeat(w.Spare.String()+",", 3) + w.Spare.String()
-	w.get("/events?accounts="+many).is(200, nil)
-	w.ask(http.MethodGet, httpapi.BasePath+"/events?accounts=mum", "", false).fails("bad_parameter")
 	w.ask(http.MethodGet, httpapi.BasePath+"/events?cursor=x", "", false).fails("bad_parameter")
 }

@@ -20,8 +20,6 @@ const (
 	ordinary lane = iota
 	// large answers have up to 16 MiB: see [MaxPageBytes].
 	large
-	// largeStreams are the large pages of streams. One that catches up over a slow link holds a page all the time.
-	largeStreams
 	// records may be large too, but payers need them: the genesis when they connect, and their outcomes.
 	records
 	// documentation has files of megabytes, and needs no token. A stranger must not take the room of those who have one.
@@ -49,12 +47,11 @@ const untimedContext = "untimed_context"
 
 // newLanes returns the budget of each lane.
 func newLanes(l Limits) [laneCount]*listen.Budget {
-	// The queue of large answers has room for the streams and long polls that one block wakes, and leaves most
+	// The queue of large answers has room for the long polls that one block wakes, and leaves most
 	// connections to others.
 	return [laneCount]*listen.Budget{
 		ordinary:      listen.NewBudget(16, max(1, l.Unsent/2), l.Connections),
 		large:         listen.NewBudget(4, l.Unsent, l.Waiters+l.Streams),
-		largeStreams:  listen.NewBudget(2, max(1, l.Unsent/2), l.Streams),
 		documentation: listen.NewBudget(2, max(1, l.Unsent/2), 256),
 		records:       listen.NewBudget(4, max(1, l.Unsent/2), l.Waiters),
 		longReads:     listen.NewBudget(2, l.Unsent, 64),
@@ -98,9 +95,6 @@ func (s *Server) withLane(method string, laneOf func(echo.Context) lane, serve e
 //
 // build must take its context from c, and must not wait for the client or the chain if the lane has turns.
 func (s *Server) inLane(c echo.Context, l lane, build func() error) error {
-	if l == large && wantsStream(c.Request()) {
-		l = largeStreams
-	}
 	budget := s.lanes[l]
 	if l == essential || l == batchResults {
 		return sendWithoutTurn(c, budget, build)

@@ -189,12 +189,12 @@ func TestUnreadLargeAnswersLeaveRoomForOrdinaryOnes(t *testing.T) {
 		w.beginGet(careless, "/blocks/2/raw")
 		w.begin(careless, http.MethodGet, account+"/statement.csv", "")
 
-		for _, path := range []string{"/entries?limit=501", "/events?accounts=*", account + "/transactions?kinds=all"} {
+		for _, path := range []string{"/entries?limit=501", account + "/transactions?kinds=all"} {
 			w.get(path).fails(api.CodeTooManyWaiters)
 		}
 		w.read(w.plain(http.MethodGet, account+"?month=2026-01")).fails(api.CodeTooManyWaiters)
 
-		for _, path := range []string{"/entries?limit=500", "/events?accounts=" + w.Spare.String(), account + "/transactions"} {
+		for _, path := range []string{"/entries?limit=500", "/events", "/accounts/" + w.Spare.String() + "/transactions?direction=out"} {
 			w.get(path).is(http.StatusOK, nil)
 		}
 		w.read(w.plain(http.MethodGet, account)).is(http.StatusOK, nil)
@@ -219,7 +219,7 @@ func TestASlowStreamLeavesRoomForLargeAnswers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w, _ := newCrampedWorld(t)
-		w.beginGet(careless, "/events?accounts=*", "Accept", "text/event-stream")
+		w.beginGet(careless, "/entries", "Accept", "text/event-stream")
 		w.get("/blocks/2").is(http.StatusOK, nil)
 	})
 }
@@ -231,13 +231,13 @@ func TestIdleStreamsAndLongPollsHoldNoRoom(t *testing.T) {
 		var followers []*idleReader
 		for range 20 { // more than the turns of any lane
 			for _, path := range []string{
-				"/events?", "/events?accounts=*&", "/entries?cursor=now&", "/entries?cursor=now&limit=5000&", "/blocks/3/raw?",
+				"/events?", "/entries?cursor=now&", "/entries?cursor=now&limit=5000&", "/blocks/3/raw?",
 			} {
 				followers = append(followers, w.beginGet(careless, path+"wait=final"))
 			}
 		}
 		for range 4 {
-			for _, path := range []string{"/events", "/events?accounts=*", "/entries"} {
+			for _, path := range []string{"/events", "/entries"} {
 				w.beginGet(careless, path, "Accept", "text/event-stream").read()
 			}
 		}
@@ -261,13 +261,11 @@ func TestIdleStreamsAndLongPollsHoldNoRoom(t *testing.T) {
 
 func TestAStreamCountsWhileItWrites(t *testing.T) {
 	t.Parallel()
-	for _, path := range []string{"/events", "/events?accounts=*", "/entries"} {
+	for _, path := range []string{"/events", "/entries"} {
 		synctest.Test(t, func(t *testing.T) {
 			w, _ := newCrampedWorld(t)
 			unread := w.beginGet(careless, path, "Accept", "text/event-stream")
-			if isLarge := strings.HasSuffix(path, "*"); !isLarge { // large streams have room of their own
-				w.get(path).fails(api.CodeTooManyWaiters)
-			}
+			w.get(path).fails(api.CodeTooManyWaiters)
 			time.Sleep(listen.StallTime) // of the bubble's clock
 
 			// A browser would never reconnect after an error.

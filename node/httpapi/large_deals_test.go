@@ -63,11 +63,10 @@ func TestPagesThatEndEarlyLoseNothing(t *testing.T) {
 		t.Errorf("the block has %d and %d deals, want %d in all", len(start.Txs), len(rest.Txs), largeDeals)
 	}
 
-	var first, second api.EventPage
-	get("/events?accounts=*&cursor="+api.CursorAt(w.GenesisHash(), height), &first)
-	get("/events?accounts=*&cursor="+first.Next, &second)
-	if len(second.Events) == 0 || len(first.Events)+len(second.Events) != largeDeals {
-		t.Errorf("the pages have %d and %d events, want %d in all", len(first.Events), len(second.Events), largeDeals)
+	entries := w.readPages(w.client(), api.EntryQuery{Assets: []string{"*"}, Cursor: api.CursorAt(w.GenesisHash(), height)})
+	received := where(entries, func(e api.Entry) bool { return e.Asset != "POS" && e.Account != w.Faucet.Public() })
+	if len(received) != largeDeals*chain.MaxParts {
+		t.Errorf("the pages have %d payments, want %d", len(received), largeDeals*chain.MaxParts)
 	}
 
 	const holders, withPOS = chain.MaxParts + 1, 2

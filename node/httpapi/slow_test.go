@@ -49,8 +49,8 @@ type followed interface {
 	Start() string
 }
 
-// follow opens a stream of events from the first block on. It ends with the test.
-func follow(t *testing.T, backend followed, query string) *reader {
+// follow opens a stream from the first block on. It ends with the test.
+func follow(t *testing.T, backend followed, path string) *reader {
 	t.Helper()
 	server, err := httpapi.New(backend, httpapi.Options{})
 	if err != nil {
@@ -58,7 +58,7 @@ func follow(t *testing.T, backend followed, query string) *reader {
 	}
 	ctx, leave := context.WithCancel(t.Context())
 	r, ended := &reader{header: http.Header{}, writes: make(chan string), gone: ctx}, make(chan struct{})
-	request := httptest.NewRequestWithContext(ctx, http.MethodGet, httpapi.BasePath+"/events?cursor="+backend.Start()+query, nil)
+	request := httptest.NewRequestWithContext(ctx, http.MethodGet, httpapi.BasePath+path+"cursor="+backend.Start(), nil)
 	request.Header.Set("Accept", "text/event-stream")
 	go func() {
 		defer close(ended)
@@ -84,8 +84,8 @@ type countedChain struct {
 	read *atomic.Int64
 }
 
-func (c countedChain) Events(ctx context.Context, q httpapi.EventQuery) (*httpapi.EventPage, error) {
-	page, err := c.Chain.Events(ctx, q)
+func (c countedChain) Events(ctx context.Context, cursor string) (*httpapi.EventPage, error) {
+	page, err := c.Chain.Events(ctx, cursor)
 	if err == nil {
 		c.read.Add(int64(len(page.Events)))
 	}
@@ -97,7 +97,7 @@ func TestASlowReaderHoldsOnePageOfEvents(t *testing.T) {
 	t.Parallel()
 	const blocks, page = 350, 100
 	solo, read := httpapitest.New(t), new(atomic.Int64)
-	r := follow(t, counted{solo, read}, "")
+	r := follow(t, counted{solo, read}, "/events?")
 	for range blocks {
 		solo.Forge()
 	}
@@ -117,7 +117,7 @@ func TestASlowReaderHoldsOnePageOfEvents(t *testing.T) {
 func TestAQuietStreamIsHeardFromWithinAMinute(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		r, began := follow(t, httpapitest.New(t), ""), time.Now()
+		r, began := follow(t, httpapitest.New(t), "/events?"), time.Now()
 		for range 40 {
 			last := time.Now()
 			if event := <-r.writes; !strings.Contains(event, "event: position") || time.Since(last) > 30*time.Second {
@@ -135,7 +135,7 @@ func TestAStreamWithoutPaymentsReportsItsPosition(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		solo, began := httpapitest.New(t), time.Now()
-		r := follow(t, solo, "&accounts="+solo.Spare.String())
+		r := follow(t, solo, "/entries?accounts="+solo.Spare.String()+"&")
 		var forger sync.WaitGroup
 		defer forger.Wait()
 		forger.Go(func() {
@@ -161,7 +161,7 @@ func TestAStreamCatchesUpWithoutNewBlocks(t *testing.T) {
 		for range 250 {
 			solo.Forge()
 		}
-		r := follow(t, solo, "")
+		r := follow(t, solo, "/events?")
 		for event := ""; !strings.HasPrefix(event, "id: 251.0."); event = <-r.writes {
 		}
 		if took := time.Since(began); took > time.Second { // of the bubble's clock, which stops while a goroutine runs

@@ -1,10 +1,8 @@
 package integration
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/url"
-	"strings"
 	"testing"
 	"time"
 
@@ -31,12 +29,13 @@ func TestAFollowerCountsEveryPaymentOnce(t *testing.T) {
 	network.start(0)
 	network.start(1)
 	receiver := network.genesis.Validators[0].Address
-	query := url.Values{"accounts": {receiver.String()}, "blocks": {"true"}}
-	begin, err := network.client(0).Events(t.Context(), query, "", 0)
+	query := api.EntryQuery{Accounts: []chain.Address{receiver}, Cursor: api.CursorNow}
+	begin, err := network.client(0).Entries(t.Context(), query)
 	if err != nil {
 		t.Fatal(err)
 	}
-	position, counted, blocks := begin.Next, map[string]int{}, 0
+	query = query.After(begin)
+	counted := map[string]int{}
 	const many = 40
 	for nonce := uint64(1); nonce <= many; nonce++ {
 		if _, err := network.client(int(nonce%2)).Submit(t.Context(), network.payment(nonce)); err != nil {
@@ -50,30 +49,21 @@ func TestAFollowerCountsEveryPaymentOnce(t *testing.T) {
 		}
 	}
 	for i := 0; len(counted) < many; i++ {
-		page, err := network.client(i%2).Events(t.Context(), query, position, 5*time.Second)
+		page, err := network.client(i%2).WaitEntries(t.Context(), query, 5*time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, e := range page.Events {
-			if e.Event == "block" {
-				blocks++
-				continue
+		for _, e := range page.Entries {
+			if e.Kind == api.EntryReceived {
+				counted[e.Transaction.String()]++
 			}
-			var tx api.HistoryTx
-			if err := json.Unmarshal(e.Data, &tx); err != nil {
-				t.Fatal(err)
-			}
-			counted[tx.Tx.Id.String()]++
 		}
-		position = page.Next
+		query = query.After(page)
 	}
 	for id, n := range counted {
 		if n != 1 {
 			t.Errorf("payment %s was counted %d times", id, n)
 		}
-	}
-	if blocks == 0 {
-		t.Error("no block was reported")
 	}
 }
 
@@ -82,25 +72,26 @@ func TestAFollowerIsWokenByItsPayments(t *testing.T) {
 	t.Parallel()
 	network := newTestNet(t, 1, nil)
 	network.start(0)
-	query := url.Values{"accounts": {network.genesis.Validators[0].Address.String()}}
-	page, err := network.client(0).Events(t.Context(), query, "", 0)
+	shop := chain.Address(releasedKey("mill").Public()) // not the validator, which also has entries for the blocks that it forges
+	query := api.EntryQuery{Accounts: []chain.Address{shop}, Cursor: api.CursorNow}
+	page, err := network.client(0).Entries(t.Context(), query)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for nonce := uint64(1); nonce <= 20; nonce += 2 {
-		heard := make(chan *api.EventPage)
+		heard := make(chan *api.EntryPage)
 		go func() {
 			defer close(heard)
-			if next, err := network.client(0).Events(t.Context(), query, page.Next, time.Minute); err != nil {
+			if next, err := network.client(0).WaitEntries(t.Context(), query.After(page), time.Minute); err != nil {
 				t.Error(err)
 			} else {
 				heard <- next
 			}
 		}()
 		network.sign(0, chain.Tx{Kind: chain.TxTransfer, Nonce: nonce, To: network.faucet.Public(), Amount: 1}, "?wait=final&timeout=30s")
-		id, _ := network.transfer(0, nonce+1)
-		if page = <-heard; page == nil || len(page.Events) != 1 || !strings.Contains(string(page.Events[0].Data), id) {
-			t.Fatalf("of payment %s it hears %+v", id, page)
+		network.sign(0, chain.Tx{Kind: chain.TxTransfer, Nonce: nonce + 1, To: shop, Amount: nonce}, "?wait=final&timeout=30s")
+		if page = <-heard; page == nil || len(page.Entries) != 1 || page.Entries[0].Amount != api.SignedUnits(nonce) {
+			t.Fatalf("of the payment of %d it receives %+v", nonce, page)
 		}
 	}
 }

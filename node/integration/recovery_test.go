@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -213,8 +212,7 @@ func TestOwnersOfAPrivateChainAdoptARecoveryOneAfterTheOtherWhileTheirNodesRun(t
 	network := newHaltedNet(t)
 	ctx, faucet := t.Context(), chain.Address(network.faucet.Public())
 	entries := network.readsBooks(0)
-	ofFaucet := url.Values{"accounts": {faucet.String()}}
-	events, err := network.ask(0).Events(ctx, ofFaucet, "", 0)
+	events, err := network.ask(0).Events(ctx, nil, "", 0)
 	network.must(err)
 	if _, err := network.client(0).Recovery(ctx, false); client.Code(err) != api.CodeUnauthorized {
 		t.Errorf("a report without a token: %v", err)
@@ -261,9 +259,9 @@ func TestOwnersOfAPrivateChainAdoptARecoveryOneAfterTheOtherWhileTheirNodesRun(t
 	network.commit(0, network.faucet, network.oneUnit())
 	later, err := network.ask(0).Entries(ctx, api.EntryQuery{Accounts: []chain.Address{faucet}, Cursor: entries.Next})
 	network.must(err)
-	laterEvents, err := network.ask(0).Events(ctx, ofFaucet, events.Next, 0)
+	laterEvents, err := network.ask(0).Events(ctx, nil, events.Next, 0)
 	network.must(err)
-	if len(later.Entries) == 0 || later.Entries[0].Height <= list.Newest().BlockHeight() || len(laterEvents.Events) != 1 {
+	if len(later.Entries) == 0 || later.Entries[0].Height <= list.Newest().BlockHeight() || len(laterEvents.Events) == 0 {
 		t.Errorf("the cursors of before the recovery lead to %+v and %+v", later.Entries, laterEvents.Events)
 	}
 	network.eventually("the nodes are ready, without warnings", func() bool {

@@ -44,7 +44,7 @@ func makeReleasedPrivate(t *testing.T, release string) {
 	for _, name := range []string{"faucet", "account", "acme", "mill", "alice", "bob"} {
 		p.must(keys.SavePrivateFile(filepath.Join(p.dir, name+".pem"), releasedKey(name)))
 		account := "accounts/" + chain.Address(releasedKey(name).Public()).String()
-		paths = append(paths, account, account+"/transactions")
+		paths = append(paths, account, account+"/transactions?kinds=all")
 	}
 	p.run("init --data-dir n0")
 	p.run("init --data-dir n1")

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,7 +59,7 @@ func continueReleasedPrivate(t *testing.T, archive string) {
 	}
 	answersAsRecorded := func(i int, token string) {
 		for path, want := range answers {
-			got := answerOf(t, network.nodes[i].ports.API, path, token)
+			got := answerLikeRelease(t, network.nodes[i].ports.API, path, token)
 			includes(t, fmt.Sprintf("node %d, %s", i, path), got, want)
 		}
 	}
@@ -90,6 +91,22 @@ func continueReleasedPrivate(t *testing.T, archive string) {
 		Kind: chain.TxTransfer, Nonce: faucet.NextNonce, To: releasedKey("mill").Public(), Amount: 1, Fee: 10_000,
 	}, "")
 	network.eventually("the follower has a new block", func() bool { return network.height(follower) > released })
+}
+
+// answerLikeRelease is [answerOf] for a recorded path. Releases up to 0.11.0 left the kinds of version 3 out of an
+// account's transactions unless they were asked for, and such a page is now refused.
+func answerLikeRelease(t *testing.T, port int, path, token string) any {
+	t.Helper()
+	if !strings.HasSuffix(path, "/transactions") {
+		return answerOf(t, port, path, token)
+	}
+
+	page := answerOf(t, port, path+"?kinds=all", token).(map[string]any)
+	page["transactions"] = slices.DeleteFunc(page["transactions"].([]any), func(final any) bool {
+		kind := final.(map[string]any)["tx"].(map[string]any)["kind"].(string)
+		return slices.Contains([]string{"deal", "issue", "keys", "freeze", "take"}, kind)
+	})
+	return page
 }
 
 // answerOf returns the decoded JSON with which the API on a port of loopback answers.

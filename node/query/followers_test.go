@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/history"
-	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -34,25 +34,13 @@ func (b *oneTxBlocks) find(accounts []chain.Address, from uint64) (found []uint6
 	return found, tip
 }
 
-// sameHash is that of the genesis and of all blocks in [withHeads].
-var sameHash = chain.Hash{7}
-
-// withHeads returns a chain with an empty store, whose cache has the heads of some blocks: cursors need their hashes.
-func withHeads(blocks uint64) *Chain {
-	c := New(Sources{Hash: sameHash, Store: &store.Store{}})
-	for height := uint64(1); height <= blocks; height++ {
-		_, _ = c.heads.get(height, func() (*httpapi.BlockHead, int, error) { return &httpapi.BlockHead{Hash: sameHash}, headBytes, nil })
-	}
-	return c
-}
-
 // Followers read on from their last position, whenever blocks come and whenever they look, and find each transaction of their accounts once.
 func TestAFollowerThatSleepsMissesNothing(t *testing.T) {
 	t.Parallel()
 	const blocks = 400
 	for seed := range uint64(20) {
 		synctest.Test(t, func(t *testing.T) {
-			c := withHeads(blocks)
+			c := New(Sources{Store: &store.Store{}})
 			var b oneTxBlocks
 			var all sync.WaitGroup
 			for i := range byte(6) {
@@ -66,15 +54,16 @@ func TestAFollowerThatSleepsMissesNothing(t *testing.T) {
 						some, tip := b.find(accounts, next)
 						found = append(found, some...)
 						time.Sleep(pause(3))
-						page := &httpapi.EventPage{Height: tip, Next: history.At(tip+1, 0).Text(c.from.Hash)}
+						page := &api.EntryPage{Height: tip, Next: history.At(tip+1, 0).Text(c.from.Hash)}
 						ctx, cancel := context.WithTimeout(t.Context(), pause(100))
-						if c.WaitEvents(ctx, httpapi.EventQuery{Accounts: accounts}, page) == nil {
+						cursor, err := c.WaitEntries(ctx, api.EntryQuery{Accounts: accounts}, page)
+						if err == nil {
 							woken++
 						}
 						cancel()
-						at, err := history.ParseCursor(page.Next, c.from.Hash)
-						if err != nil || at != history.At(page.Height+1, 0).Behind(sameHash) || page.Height < tip {
-							t.Errorf("from height %d it comes to %d, with the position %s, %v", tip, page.Height, page.Next, err)
+						at, err := history.ParseCursor(cursor, c.from.Hash)
+						if err != nil || at.Index != 0 || at.Height <= tip {
+							t.Errorf("from height %d it comes to the position %s, %v", tip, cursor, err)
 						}
 						next = at.Height
 					}
@@ -102,21 +91,22 @@ func TestAFollowerThatSleepsMissesNothing(t *testing.T) {
 	}
 }
 
-// A client may bring the position of a node that is further.
+// A page may have read a block before followers are notified of it.
 func TestAPositionNeverGoesBack(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c := withHeads(9)
-		ahead := history.At(9, 3).Behind(sameHash).Text(c.from.Hash)
-		page := &httpapi.EventPage{Height: 5, Next: ahead}
+		c := New(Sources{Store: &store.Store{}})
+		page := &api.EntryPage{Height: 9, Next: history.At(10, 0).Text(c.from.Hash)}
 		ctx, cancel := context.WithCancel(t.Context())
-		ended := make(chan error)
-		go func() { ended <- c.WaitEvents(ctx, httpapi.EventQuery{Accounts: []chain.Address{{1}}}, page) }()
-		synctest.Wait()
-		c.followers.look(6, nil)
-		cancel()
-		if err := <-ended; err == nil || page.Height != 6 || page.Next != ahead {
-			t.Errorf("at height %d, %s becomes %s, %v", page.Height, ahead, page.Next, err)
+		go func() {
+			synctest.Wait()
+			c.followers.look(6, nil)
+			cancel()
+		}()
+
+		cursor, err := c.WaitEntries(ctx, api.EntryQuery{Accounts: []chain.Address{{1}}}, page)
+		if err == nil || cursor != page.Next {
+			t.Errorf("%s becomes %s, %v", page.Next, cursor, err)
 		}
 	})
 }
