@@ -39,6 +39,16 @@ func (n *Network) Entries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.
 	}
 }
 
+// Position returns the cursor just after everything that is final now. A program that stores it before it first calls
+// [Network.FollowEntries] misses nothing if it restarts before the first page.
+func (n *Network) Position(ctx context.Context) (string, error) {
+	page, err := n.RetryingNode().Events(ctx, nil, "", 0)
+	if err != nil {
+		return "", err
+	}
+	return page.Next, nil
+}
+
 // FollowEntries yields pages of entries as they become final. q.Assets is required. A query without Cursor and Since
 // begins now. The first page comes at once, and an empty one only advances the cursor.
 //

@@ -2,12 +2,12 @@
 //
 //	net, err := client.Connect(ctx, "https://a.example", "https://b.example")
 //	receipt, err := net.Pay(ctx, key, "order-4711", client.Payment{To: shop, Asset: "POS", Amount: 1_500_000}, nil)
-//	err = net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error { … })
+//	for page, err := range net.FollowEntries(ctx, api.EntryQuery{Accounts: shops, Assets: assets, Cursor: cursor}) { … }
 //
 // A payment has a name, which is its idempotency key: [Network.Pay] makes it once, however often and from whichever
 // machine it is retried. The chain also pays each invoice once. That needs protocol version 4.
-// [Network.Follow] gives each event a position. A program that stores the position together with its own work for that
-// event misses no event and counts none twice, even after a restart.
+// [Network.FollowEntries] gives each page a cursor. A program that stores the cursor together with its own work for that
+// page misses no payment and counts none twice, even after a restart.
 //
 // [Network.PayDeal] makes several payments at once, in POS or other assets. [Network.Propose], [Network.Approve] and
 // [Network.Send] collect the signatures of several people or accounts. [Network.Cancel] prevents any payment under a

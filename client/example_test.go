@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -122,8 +123,8 @@ func ExampleNetwork_Cancel() {
 	// a later call pays nothing
 }
 
-// Follow the transactions of a shop's account. To wait for payments of an asset, use FollowEntries.
-func ExampleNetwork_Follow() {
+// Follow the payments to a shop's account.
+func ExampleNetwork_FollowEntries() {
 	ctx := context.Background()
 	net := must(client.Connect(ctx)) // without URLs, it takes those of POSNET_NODE
 	defer net.Close()
@@ -134,16 +135,19 @@ func ExampleNetwork_Follow() {
 	payment := client.Payment{To: shop, Asset: "POS", Amount: 1_500_000, Memo: "order-4711"}
 	must(net.Pay(ctx, loadKey("customer.pem"), "order-4711", payment, nil))
 
-	stop := errors.New("stop after one event")
-	err := net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error {
-		if e.Tx.To != shop {
-			return nil // the shop's own payments are events too
+	query := api.EntryQuery{Accounts: []chain.Address{shop}, Assets: []string{"POS"}, Cursor: position}
+	for page, err := range net.FollowEntries(ctx, query) {
+		if err != nil {
+			fmt.Println(err)
+			return
 		}
-		fmt.Println(e.Tx.Memo, "has paid", chain.FormatPOS(uint64(e.Tx.Amount)), "POS")
-		return stop // a shop stores the order and e.Position in one database transaction, and returns nil
-	})
-	if !errors.Is(err, stop) {
-		fmt.Println(err)
+		// A shop stores the orders, page.Next and page.BlockHash in one database transaction, and goes on.
+		for _, e := range page.Entries {
+			if e.Kind == api.EntryReceived { // the shop's own payments and fees are entries too
+				fmt.Println(e.Memo, "has paid", chain.FormatPOS(uint64(e.Amount)), "POS")
+				return
+			}
+		}
 	}
 	// Prints:
 	// order-4711 has paid 1.5 POS

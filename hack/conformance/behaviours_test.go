@@ -51,7 +51,7 @@ func accountReads(r *request) bool {
 
 // listings are the requests of a client that follows an account.
 func listings(r *request) bool {
-	return r.path == "/events" || strings.HasSuffix(r.path, "/transactions")
+	return r.path == "/entries" || strings.HasSuffix(r.path, "/transactions")
 }
 
 // on gives some requests to one behaviour, and the others to another.

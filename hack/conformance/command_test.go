@@ -94,10 +94,9 @@ func (c *caller) cancelByCommand(op operation) report {
 }
 
 func (c *caller) followByCommand(op operation) report {
-	r := report{Result: succeeded}
-	cursor := op.Cursor
+	r := report{Result: succeeded, Cursor: op.Cursor}
 	err := poll(func() error {
-		out := c.run("query", "history", op.Address, "--since", cursor, "--limit", strconv.Itoa(op.Count-len(r.Events)))
+		out := c.run("query", "history", op.Accounts[0].String(), "--since", r.Cursor, "--limit", strconv.Itoa(op.Count-len(r.listed)))
 		if out.exit != 0 {
 			r = out.report(succeeded, errored)
 			return nil
@@ -107,12 +106,12 @@ func (c *caller) followByCommand(op operation) report {
 		if err := json.Unmarshal([]byte(out.stdout), &page); err != nil {
 			return err
 		}
-		cursor = page.Resume
+		r.Cursor = page.Resume
 		for _, entry := range page.Transactions {
-			r.Events = append(r.Events, followed{Cursor: cursor, TxID: entry.Tx.Id.String()})
+			r.listed = append(r.listed, entry.Tx.Id)
 		}
-		if len(r.Events) < op.Count {
-			return fmt.Errorf("%d of %d transactions are listed", len(r.Events), op.Count)
+		if len(r.listed) < op.Count {
+			return fmt.Errorf("%d of %d transactions are listed", len(r.listed), op.Count)
 		}
 		return nil
 	})

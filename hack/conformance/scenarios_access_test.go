@@ -23,7 +23,7 @@ var accessScenarios = []scenario{
 		c := s.caller(func(to *settings) { to.Token = token })
 		s.expect(c.pay(o), paid)
 		tx := s.lastSent()
-		s.expectEvents(c.follow(s.payee, cursor, 1), tx.ID())
+		s.expectFollowed(c.follow(s.payee, cursor, 1), tx.ID())
 
 		c = s.caller(func(to *settings) { to.env = []string{"POSNET_API_TOKEN=" + token} })
 		s.expectBalance(c.balance(o.to), o.amount)

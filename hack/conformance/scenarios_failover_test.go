@@ -85,7 +85,7 @@ var failoverScenarios = []scenario{
 	{"a replacement by another sender is ignored", allClients, func(s *scene) {
 		s.newPayer()()
 		var gifts api.HistoryPage
-		s.must(s.chain.get("/accounts/"+addressOf(s.payer).String()+"/transactions", &gifts))
+		s.must(s.chain.get("/accounts/"+addressOf(s.payer).String()+"/transactions?kinds=all", &gifts))
 		s.payDespiteReplacement(gifts.Transactions[0].Tx.Id, 1)
 	}},
 
@@ -113,7 +113,7 @@ var failoverScenarios = []scenario{
 		s.expect(alone.follow(s.payee, cursor, 1), errored)
 
 		both := s.caller(via(late, s.front))
-		s.expectEvents(s.expect(both.follow(s.payee, cursor, 1), succeeded), id)
+		s.expectFollowed(s.expect(both.follow(s.payee, cursor, 1), succeeded), id)
 		s.expect(both.pay(o), paid)
 	}},
 }

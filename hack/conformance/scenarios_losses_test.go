@@ -227,17 +227,16 @@ var lossScenarios = []scenario{
 
 	{"a follower names the first lost height", libraries, func(s *scene) {
 		lose := s.losingChain()
-		start := s.cursor()
 		s.byHand(s.other(1))
 		s.byHand(s.transfer(2, s.order("order-1")))
 		query := operation{Accounts: s.parties(), Assets: onlyPOS}
 		page := s.expect(s.caller().read("entries", query), succeeded)
-		event := s.expect(s.caller().follow(s.payee, start, 1), succeeded).Events[0]
+		cursor := s.cursor() // it names its block, as those of earlier releases do
 		loss := lose()
 
 		// The stale node must not take over, and the one that is down must not be waited for.
 		c := s.caller(via(s.front, s.gateway(loss.returned.serve), s.down()))
-		for _, follower := range []*call{c.read("followEntries", query.after(page, 1)), c.follow(s.payee, event.Cursor, 1)} {
+		for _, follower := range []*call{c.read("followEntries", query.after(page, 1)), c.follow(s.payee, cursor, 1)} {
 			s.expectCode(follower, api.CodeCursorAhead)
 			s.expectMention(follower, fmt.Sprintf("blocks from height %d on are lost", loss.firstHeight))
 		}

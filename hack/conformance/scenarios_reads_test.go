@@ -68,10 +68,10 @@ var readScenarios = []scenario{
 
 		earlier := s.byHand(s.transfer(1, o))
 		following := c.follow(s.payee, cursor, 2)
-		s.expectEvents(following, earlier, s.byHand(s.transfer(2, o)))
+		s.expectFollowed(following, earlier, s.byHand(s.transfer(2, o)))
 
 		later := s.byHand(s.transfer(3, o))
-		s.expectEvents(c.follow(s.payee, following.Events[1].Cursor, 1), later)
+		s.expectFollowed(c.follow(s.payee, following.Cursor, 1), later)
 	}},
 
 	{"a cursor ahead of the chain is an error", allClients, func(s *scene) {
@@ -137,11 +137,22 @@ func (s *scene) expectNoStaleBalance(c *caller, o order) {
 	}
 }
 
-func (s *scene) expectEvents(c *call, want ...chain.Hash) {
+// expectFollowed checks the transactions that a call of follow has reported for the payee.
+func (s *scene) expectFollowed(c *call, want ...chain.Hash) {
 	s.t.Helper()
-	sameID := func(got followed, want chain.Hash) bool { return got.TxID == want.String() }
-	if !slices.EqualFunc(s.expect(c, succeeded).Events, want, sameID) {
-		s.t.Fatalf("got the events %v, want %v", c.Events, want)
+	got := s.expect(c, succeeded).listed
+
+	var page api.EntryPage
+	s.must(s.chain.get("/entries?accounts="+s.payee.String(), &page))
+	for _, row := range c.Rows {
+		i := slices.IndexFunc(page.Entries, func(e api.Entry) bool { return e.ID == row.ID })
+		if i < 0 {
+			s.t.Fatalf("the chain lacks the entry %v", row)
+		}
+		got = append(got, *page.Entries[i].Transaction)
+	}
+	if !slices.Equal(got, want) {
+		s.t.Fatalf("got the payments %v, want %v", got, want)
 	}
 }
 

@@ -102,8 +102,6 @@ func TestAnUnsetOrNegativeArgumentIsNamed(t *testing.T) {
 
 	o.commit(o.payment("b", 1))
 	c.expect("asset", errorOf(net.Asset(ctx, "")))
-	c.expect("account", net.Follow(ctx, nil, "", nil))
-	c.expect("function do", net.Follow(ctx, []chain.Address{o.from}, api.CursorAt(net.Genesis(), 1), nil))
 	c.expect("accounts", errorOfFirst(net.Entries(ctx, api.EntryQuery{Accounts: []chain.Address{unset}})))
 	c.expect("cursor", errorOfFirst(net.Entries(ctx, api.EntryQuery{Cursor: "17"})))
 	expectText(t, errorOfFirst(net.FollowEntries(ctx, api.EntryQuery{})), "Assets")

@@ -1,7 +1,6 @@
 package withnode_test
 
 import (
-	"errors"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -11,6 +10,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // A load balancer cut the first request, which had no position yet, and the next one began after the payment.
@@ -41,17 +41,17 @@ func TestAPaymentIsSeenThatComesWhileTheFirstRequestIsCut(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(net.Close)
-	if err := net.Follow(t.Context(), nil, "", nil); err == nil {
-		t.Error("a list without accounts was followed")
-	}
-	seen := errors.New("seen")
-	err = net.Follow(t.Context(), []chain.Address{solo.Faucet.Public()}, "", func(e client.Event) error {
-		if e.Tx.Amount != 5 {
-			t.Errorf("got %+v", e.Tx)
+
+	query := api.EntryQuery{Accounts: []chain.Address{solo.Spare}, Assets: []string{api.AssetPOS}}
+	for page, err := range net.FollowEntries(t.Context(), query) {
+		if err != nil {
+			t.Fatal(err)
 		}
-		return seen
-	})
-	if !errors.Is(err, seen) {
-		t.Error(err)
+		if len(page.Entries) > 0 {
+			if len(page.Entries) != 1 || page.Entries[0].Amount != 5 {
+				t.Errorf("got %+v, want the payment", page.Entries)
+			}
+			break
+		}
 	}
 }

@@ -183,7 +183,7 @@ func TestFollowersEndWithTheFirstLostHeightAndTheCursorAtWhichToResume(t *testin
 		_, _ = w.Write([]byte(`{"error":{"code":"cursor_ahead","details":{"firstLostHeight":4,"resume":"4.0"}}}`))
 	}))
 
-	ends := []error{net.Follow(t.Context(), []chain.Address{wage.To}, "7.0", nil)}
+	ends := []error{errorOfFirst(net.Entries(t.Context(), api.EntryQuery{Cursor: "7.0"}))}
 	for _, err := range net.FollowEntries(t.Context(), api.EntryQuery{Assets: []string{"POS"}, Cursor: "7.0"}) {
 		ends = append(ends, err)
 	}

@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/node/chain"
 	nodes "github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -66,8 +65,6 @@ func (d *driver) perform(ctx context.Context, r request) response {
 		return asset(ctx, net, r)
 	case r.Op == "balance":
 		return balance(ctx, net, r)
-	case r.Op == "follow":
-		return follow(ctx, net, r)
 	case r.Op == "entries":
 		return entries(net.Entries(ctx, r.entryQuery()), math.MaxInt)
 	case r.Op == "followEntries":
@@ -126,24 +123,4 @@ func balance(ctx context.Context, net *client.Network, r request) response {
 		return failure("error", err)
 	}
 	return response{Result: "ok", Balance: uint64(account.Balance), Height: account.Height}
-}
-
-var errEnough = errors.New("all requested events have arrived")
-
-func follow(ctx context.Context, net *client.Network, r request) response {
-	var events []event
-	err := net.Follow(ctx, []chain.Address{r.Address}, r.Cursor, func(e client.Event) error {
-		events = append(events, event{Cursor: e.Position, TxID: e.Tx.Id})
-		if len(events) >= r.Count {
-			return errEnough
-		}
-		return nil
-	})
-
-	out := response{Result: "ok"}
-	if !errors.Is(err, errEnough) {
-		out = failure("error", err)
-	}
-	out.Events = events
-	return out
 }

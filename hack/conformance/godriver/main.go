@@ -61,7 +61,6 @@ type response struct {
 	TxID    chain.Hash `json:"txId,omitzero"`
 	Balance uint64     `json:"balance,string"`
 	Height  uint64     `json:"height"`
-	Events  []event    `json:"events,omitempty"`
 	Code    string     `json:"code,omitempty"`
 	Message string     `json:"message,omitempty"`
 
@@ -78,11 +77,6 @@ type response struct {
 	Rows      []row      `json:"rows,omitempty"`
 	Cursor    string     `json:"cursor,omitempty"`
 	BlockHash chain.Hash `json:"blockHash,omitzero"`
-}
-
-type event struct {
-	Cursor string     `json:"cursor"`
-	TxID   chain.Hash `json:"txId"`
 }
 
 func main() {
