@@ -49,7 +49,6 @@ posnet tx unstake $VALIDATOR 10 --key-file faucet.pem --wait`)
 		`posnet query statement faucet.pem -o csv` + period,
 		`posnet query statement faucet.pem -o json` + period + ` | jq 'del(.height)'`,
 		`posnet query statement $PAYEE --asset $EUR` + period,
-		`posnet query history faucet.pem -o csv` + period,
 	} {
 		const script = "export POSNET_NODE=%s; { %s; } 2>&1 | grep -v hint" // hints are about the newest balances
 		want := o.run(fmt.Sprintf(script, original.URL(), query))

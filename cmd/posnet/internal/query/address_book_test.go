@@ -44,14 +44,12 @@ func TestABookOnlyAddsALastColumnToCSV(t *testing.T) {
 	b, m := newMarket(t)
 	book := writeBook(t, m)
 
-	for _, command := range []string{"statement", "history"} {
-		args := []string{command, m.Acme.Address.String(), "-o", "csv"}
-		named := b.query(append(args, "--address-book", book)...)
-		clitest.Shows(t, named, ",name", ",The bank")
+	args := []string{"statement", m.Acme.Address.String(), "-o", "csv"}
+	named := b.query(append(args, "--address-book", book)...)
+	clitest.Shows(t, named, ",name", ",The bank")
 
-		withoutNames := strings.NewReplacer(",name", "", ",The bank", "", ",Acme", "", ",\r", "\r", ",\n", "\n").Replace(named)
-		if want := b.query(args...); withoutNames != want {
-			t.Errorf("%s: without its last column, got\n%s\nwant\n%s", command, withoutNames, want)
-		}
+	withoutNames := strings.NewReplacer(",name", "", ",The bank", "", ",Acme", "", ",\r", "\r", ",\n", "\n").Replace(named)
+	if want := b.query(args...); withoutNames != want {
+		t.Errorf("without its last column, got\n%s\nwant\n%s", withoutNames, want)
 	}
 }

@@ -27,7 +27,7 @@ func TestQueriesShowAssetsWithTheirFullNamesAndDecimals(t *testing.T) {
 	var session strings.Builder
 	for _, command := range []string{
 		"asset EURB.3.0", "balances ACME", "balances MILL", "account ACME --verify --genesis-hash HASH", "tx ISSUE", "tx DEAL",
-		"history ACME", "history MILL", "history ACME -o csv",
+		"history ACME", "history MILL",
 		"statement MILL --asset EURB.3.0", "statement BANK --asset EURB.3.0", "statement ACME",
 	} {
 		fmt.Fprintf(&session, "$ posnet query %s\n%s\n", command, b.query(strings.Fields(values.Replace(command))...))
@@ -44,7 +44,7 @@ func TestAssetsAreTheSameInSmallPages(t *testing.T) {
 	b, m := newMarket(t)
 	paged := b.behind(smallPages)
 
-	for _, command := range []string{"balances -o json", "statement --asset EURB.3.0", "history -o csv"} {
+	for _, command := range []string{"balances -o json", "statement --asset EURB.3.0"} {
 		args := append(strings.Fields(command), m.Acme.Address.String())
 		if got, want := paged.query(args...), b.query(args...); got != want {
 			t.Errorf("%s: got\n%s\nwant\n%s", command, got, want)

@@ -31,7 +31,6 @@ func TestStatementsAndHistoriesFollowTheTimeZone(t *testing.T) {
 	clitest.Shows(t, b.words("statement", b.customer, zone, "--month", "2025-12"),
 		"time zone America/Los_Angeles", "to 2025-12-31 23:59:59 PST", "2025-12-31 16:00:01 PST sent")
 	clitest.Shows(t, b.words("history", b.customer, zone, "--until", "2026-01-01"), "2025-12-31 16:00:01 PST transfer")
-	clitest.Shows(t, b.query("history", b.customer, zone, "-o", "csv"), "2025-12-31T16:00:01.000-08:00,")
 	for _, command := range []string{"statement", "history"} {
 		b.refused(`--time-zone: "Berlin" is not a time zone`, command, b.customer, "--time-zone", "Berlin")
 		b.refused("it is empty", command, b.customer, "--time-zone=")
@@ -45,7 +44,7 @@ func TestQueriesOfPOSHintAtOtherAssets(t *testing.T) {
 	supplier := m.Alice.Address.String()
 	command := "posnet query statement " + supplier + " --asset EURB.3.0"
 
-	for _, query := range []string{"account", "history", "history -o csv", "statement", "statement -o csv"} {
+	for _, query := range []string{"account", "statement", "statement -o csv"} {
 		clitest.Shows(t, b.query(append(strings.Fields(query), supplier)...), "the account has 420.50 EURB.3.0\n", command)
 	}
 	clitest.Shows(t, b.query("statement", supplier, "--month", "2026-01"), command+" --month 2026-01\n")

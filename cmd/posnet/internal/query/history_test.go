@@ -1,8 +1,8 @@
 package query_test
 
 import (
-	"encoding/csv"
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -47,112 +47,39 @@ func (s *staker) history(who string, flags ...string) string {
 	return clitest.Must(s.t, commands.New(), append([]string{"query", "history", filepath.Join(s.files, who+".pem"), "--node", s.node}, flags...)...)
 }
 
-func TestHistoryListsWhatStakeHasEarnedAndWhatCameBack(t *testing.T) {
+func TestTheHistoryKeepsItsOutput(t *testing.T) {
 	t.Parallel()
-	s := earning(t)
-	lines := strings.Split(s.history("faucet"), "\n")
-	kinds := []string{}
-	for _, line := range lines[1:8] {
-		kinds = append(kinds, strings.Fields(line + " - - - - -")[4])
-	}
-	if got := strings.Join(kinds, " "); got != "returned adjust earned adjust earned stake forward" {
-		t.Errorf("listed are %s:\n%s", got, strings.Join(lines, "\n"))
-	}
-	clitest.Shows(t, lines[1], "UTC", "+5 POS")
-	clitest.Shows(t, lines[7], "balance brought forward", "1000 POS")
-	clitest.Shows(t, s.history("faucet", "--oldest", "--limit", "1"), "balance brought forward")
-	var page struct {
-		api.HistoryPage
-		Opening *struct{} `json:"broughtForward"`
-	}
-	if err := json.Unmarshal([]byte(s.history("faucet", "-o", "json")), &page); err != nil || page.Opening == nil || len(page.Transactions) != 3 || len(page.Payouts) < 3 {
-		t.Errorf("%+v, %v", page, err)
-	}
+	b := newBooks(t)
+	checkGolden(t, "history-validator.json", b.query("history", b.validator, "-o", "json"))
 }
 
-// rows is a statement, each row by the names of the first.
-func (s *staker) rows(who string, flags ...string) (all []map[string]string) {
-	s.t.Helper()
-	text, _, _ := strings.Cut(s.history(who, append(flags, "-o", "csv")...), gapWarning)
-	read, err := csv.NewReader(strings.NewReader(text)).ReadAll()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	for _, fields := range read[1:] {
-		row := map[string]string{}
-		for i, name := range read[0] {
-			row[name] = fields[i]
-		}
-		all = append(all, row)
-	}
-	return all
-}
-
-func TestAStatementAddsUpToTheBalance(t *testing.T) {
+func TestTheHistoryIsAListOfTransactions(t *testing.T) {
 	t.Parallel()
 	s := earning(t)
-	for _, who := range []string{"faucet", "validator"} {
-		var a api.Account
-		if err := json.Unmarshal([]byte(clitest.Must(t, commands.New(), "query", "account", filepath.Join(s.files, who+".pem"), "--node", s.node, "-o", "json")), &a); err != nil {
+
+	for flag, want := range map[string]string{"--oldest=false": "[adjust adjust stake]", "--oldest": "[stake adjust adjust]"} {
+		var page api.HistoryPage
+		if err := json.Unmarshal([]byte(s.history("faucet", flag, "-o", "json")), &page); err != nil {
 			t.Fatal(err)
 		}
-		rows := s.rows(who)
-		sum := units(t, rows[0]["balance"])
-		for _, row := range rows[1:] {
-			if sum += units(t, row["change"]); units(t, row["balance"]) != sum {
-				t.Errorf("%s: after %+v there are %d", who, row, sum)
-			}
+		var kinds []chain.TxKind
+		for _, final := range page.Transactions {
+			kinds = append(kinds, final.Tx.Kind)
 		}
-		if sum != int64(a.Balance) || rows[0]["kind"] != "balance brought forward" || len(rows) < 2 {
-			t.Errorf("the statement of %s ends with %d, and the balance is %d: %+v", who, sum, a.Balance, rows)
+		if fmt.Sprint(kinds) != want || page.Payouts != nil {
+			t.Errorf("%s lists %v and the payouts %v, want only %s", flag, kinds, page.Payouts, want)
 		}
 	}
-	if memo := s.rows("faucet")[1]["memo"]; memo != "'=SUM(A1)" {
-		t.Errorf("a spreadsheet would run the memo %q", memo)
-	}
 }
 
-// units is an amount of a statement in base units.
-func units(t *testing.T, text string) int64 {
-	t.Helper()
-	amount, negative := strings.CutPrefix(text, "-")
-	u, err := chain.ParsePOS(amount)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if negative {
-		return -int64(u)
-	}
-	return int64(u)
-}
-
-func TestAStatementIsOfAPeriod(t *testing.T) {
+func TestTheHistoryRefusesWrongFlags(t *testing.T) {
 	t.Parallel()
-	s := earning(t)
-	all := s.rows("faucet")
-	from, to := all[2]["time"], all[4]["time"]
-	part := s.rows("faucet", "--since", from, "--until", to)
-	if len(part) < 2 || part[0]["balance"] != all[1]["balance"] || part[1]["time"] != from || part[len(part)-1]["time"] >= to {
-		t.Errorf("from %s to %s: %+v\nof %+v", from, to, part, all)
-	}
-	file := filepath.Join(s.files, "faucet.pem")
-	clitest.Refused(t, commands.New(), "is not a time", "query", "history", file, "--until", "noon")
-	clitest.Refused(t, commands.New(), "is not a time", "query", "history", file, "--since", "812.3.c1571854", "-o", "csv")
-	clitest.Refused(t, commands.New(), "nor is it a position", "query", "history", file, "--since", "24.12.2026", "--node", s.node)
-	clitest.Refused(t, commands.New(), "is not after", "query", "history", file, "--since", "2027-01-01", "--until", "2026-01-01")
-	clitest.Refused(t, commands.New(), "without --limit", "query", "history", file, "--limit", "5", "-o", "csv")
-	clitest.Refused(t, commands.New(), "use table or json", "query", "status", "-o", "csv")
-}
+	b := newBooks(t)
 
-// A node that was updated has transactions whose payouts are not known.
-func TestAStatementBeginsWhereAllChangesAreKnown(t *testing.T) {
-	t.Parallel()
-	s := earning(t)
-	whole := s.rows("faucet")
-	s.solo.PayoutsFrom = 2
-	rows := s.rows("faucet")
-	if rows[0]["kind"] != "stake" || rows[0]["balance"] != "" || rows[1]["kind"] != "balance brought forward" || rows[1]["balance"] != whole[1]["balance"] {
-		t.Errorf("%+v\nand before the update %+v", rows, whole)
-	}
-	clitest.Shows(t, s.history("faucet"), "before block 2")
+	b.refused("is not a time", "history", b.customer, "--until", "noon")
+	b.refused("nor is it a position", "history", b.customer, "--since", "24.12.2026")
+	b.refused("is not after", "history", b.customer, "--since", "2027-01-01", "--until", "2026-01-01")
+	b.refused("posnet query statement", "history", b.customer, "-o", "csv")
+	b.refused("use table or json", "history", b.customer, "-o", "yaml")
+	b.refused("use table or json", "status", "-o", "csv")
 }

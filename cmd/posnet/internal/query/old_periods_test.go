@@ -32,14 +32,11 @@ func TestAnOldPeriodTakesOnePageAndIsTheSameAtAReleasedNode(t *testing.T) {
 		r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "notBefore=", "unknown=", 1)
 	})
 
-	for _, command := range []string{"statement", "history"} {
-		args := []string{command, m.Bank.Address.String(), "--until", timeOfBlock(14), "-o", "csv"}
-		pages.Store(0)
-		if got, want := counted.query(args...), released.query(args...); got != want {
-			t.Errorf("the %s is\n%s\nwant\n%s", command, got, want)
-		}
-		if pages.Load() != 1 {
-			t.Errorf("the %s reads %d pages of entries, want 1", command, pages.Load())
-		}
+	args := []string{"statement", m.Bank.Address.String(), "--until", timeOfBlock(14), "-o", "csv"}
+	if got, want := counted.query(args...), released.query(args...); got != want {
+		t.Errorf("the statement is\n%s\nwant\n%s", got, want)
+	}
+	if pages.Load() != 1 {
+		t.Errorf("the statement reads %d pages of entries, want 1", pages.Load())
 	}
 }

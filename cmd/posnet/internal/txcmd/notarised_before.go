@@ -52,7 +52,7 @@ func (s *notariser) findNotarisation(ctx context.Context, file chain.Hash, by ch
 		}
 
 		for i := range page.Transactions {
-			if found := &page.Transactions[i]; found.Tx.Memo == notary.Memo(file) {
+			if found := &page.Transactions[i]; found.Tx.Kind == chain.TxTransfer && found.Tx.Memo == notary.Memo(file) {
 				oldest = found
 			}
 		}
