@@ -1,7 +1,7 @@
 // Package released tests that the programs of the last release pay and read on a network of the current version: its
 // command line, and its libraries in Go, TypeScript and Python. It also tests that no name is paid twice if one version leaves
 // it in any state, and the other continues it, and what the release's programs do
-// when the chain switches to protocol version 4.
+// when the chain switches to protocol version 4. Each version reads every payment at a node of the other, or is refused.
 //
 // `hack/scripts/gotest.sh released` runs the tests, and `make test-all` includes them. They need these variables:
 //

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -52,12 +53,15 @@ func run(ctx context.Context, node, keyFile, receiver string) error {
 		}
 	}
 
-	history, err := network.Node().History(ctx, to, nil)
-	if err != nil {
-		return err
+	var entries []api.Entry
+	for page, err := range network.Entries(ctx, api.EntryQuery{Accounts: []chain.Address{to}}) {
+		if err != nil {
+			return err
+		}
+		entries = append(entries, page.Entries...)
 	}
-	if len(history.Transactions) != 1 {
-		return fmt.Errorf("the history is %+v, want only the payment", history.Transactions)
+	if len(entries) != 1 {
+		return fmt.Errorf("the entries are %+v, want only the payment", entries)
 	}
 
 	account, err := network.Node().Account(ctx, to, true)
