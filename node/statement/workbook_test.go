@@ -30,7 +30,8 @@ func TestAWorkbookKeepsEveryMemoAsText(t *testing.T) {
 	t.Parallel()
 	memos := slices.Concat(hostileMemos, []string{"0004711", "210000000003139471430009017", "12E3", "+49 30 1234", "1/2", "_x0041_", "<&>"})
 	legitimate := []string{
-		"می\u200cخواهم", "👩\u200d🔧", "क्\u200dष", "חשבונית\u200f 12", "\u2068Acme\u2069", "Rechnungs\u00adnummer", "ใบ\u200bแจ้ง",
+		"می\u200cخواهم", "👩\u200d🔧", "क्\u200dष", "חשבונית\u200f 12", "\u2068Acme\u2069",
+		"Rechnungs\u00adnummer", "ใบ\u200bแจ้ง",
 		"🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f", "\uf8ff", "\ufffd", "\u200c=1+1", "\ufeff=1+1",
 	}
 	memos = slices.Concat(memos, legitimate, []string{"invoice \u202e21", "a\uffff", "\x1b[2J"})

@@ -63,7 +63,8 @@ func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
 
 func checkMigration(t *testing.T, db *pgtest.Database) {
 	t.Helper()
-	if books := continueStoredExport(t, db, db.URL()); !books.IsGuardedAgainstRestores() || !books.KeepsLostEntries() || !books.GuardsPeriods() {
+	books := continueStoredExport(t, db, db.URL())
+	if !books.IsGuardedAgainstRestores() || !books.KeepsLostEntries() || !books.GuardsPeriods() {
 		t.Error("the owner of the tables did not make all additions")
 	}
 	shows(t, db, `SELECT layout, (SELECT count(*) FROM posnet.lost_entries) FROM posnet.export`, "1|0")
