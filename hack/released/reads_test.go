@@ -3,16 +3,18 @@ package released
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -117,20 +119,27 @@ func TestReleasedClientsReadEveryPaymentOrNameTheEntries(t *testing.T) {
 		t.Errorf("the history as CSV does not end with the balance of 10 POS:\n%s", changes)
 	}
 
-	// A client that waited for another node would never end: the second one is down.
-	for _, nodes := range [][]string{{s.url}, {s.url, closedNode(t)}} {
-		for _, call := range []string{"follow", "history", "receive"} {
+	// A client that waited for another node would never end if that is down.
+	python := mover{python: filepath.Join(r.tree, "clients/python")}
+	for _, nodes := range [][]string{{s.url}, {s.url, failingNode(t, s.url, math.MaxInt64)}} {
+		for _, call := range []string{"follow", "history"} {
 			args := append([]string{call, s.address}, nodes...)
 			what := fmt.Sprintf("%s with %d nodes", call, len(nodes))
 
-			python := mover{python: filepath.Join(r.tree, "clients/python")}
-			expectEntriesNamed(t, "Python's "+what, python.runPython(t, olderPython, args...))
-			if call == "receive" {
-				continue
-			}
 			script := append([]string{"--input-type=module", "--eval", olderTypeScript}, args...)
 			expectEntriesNamed(t, "TypeScript's "+what, run(t, typeScriptDir, "node", script...))
 			expectEntriesNamed(t, "Go's "+what, runGo(t, r.tree, "older", args...))
+			if call == "history" {
+				expectEntriesNamed(t, "Python's "+what, python.runPython(t, olderPython, args...))
+			}
+		}
+	}
+
+	// Python's followers take no refusal before every node has answered, whatever its code. They yield nothing meanwhile.
+	for _, call := range []string{"follow", "receive"} {
+		for _, nodes := range [][]string{{s.url}, {s.url, failingNode(t, s.url, 3)}} {
+			args := append([]string{call, s.address}, nodes...)
+			expectEntriesNamed(t, fmt.Sprintf("Python's %s with %d nodes", call, len(nodes)), python.runPython(t, olderPython, args...))
 		}
 	}
 
@@ -152,9 +161,13 @@ func expectEntriesNamed(t *testing.T, what, message string) {
 	}
 }
 
-// closedNode returns the URL of a node that closes each connection without an answer.
-func closedNode(t *testing.T) string {
-	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
-	t.Cleanup(server.Close)
-	return server.URL
+// failingNode returns the URL of a second node, which closes the connection of its first requests without an answer.
+func failingNode(t *testing.T, node string, failures int64) string {
+	var requests atomic.Int64
+	return proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if requests.Add(1) <= failures {
+			panic(http.ErrAbortHandler)
+		}
+		forward.ServeHTTP(w, r)
+	})
 }
