@@ -72,7 +72,8 @@ var ticketScenarios = []scenario{
 		o := s.order("order-1")
 		asked := newEvent()
 		beforeBlock1 := seemingSynced(early.serve)
-		s.front.become(on(accountReads, firing(asked, beforeBlock1), beforeBlock1))
+		askedAgain := on(accountReads, firing(asked, beforeBlock1), beforeBlock1)
+		s.front.become(on(first(3, accountReads), beforeBlock1, askedAgain)) // a client that does not wait reads twice too
 		waiting := s.caller().pay(o)
 		s.await(asked, waiting)
 		s.heal()
