@@ -34,7 +34,7 @@ func (d *Description) addWarnings(ctx context.Context, reviewer *review.Reviewer
 		warnings, err = reviewer.Warnings(ctx, &o.request.files[0].Tx)
 	} else {
 		reviewer.ReadAhead(ctx, o.UnpaidRows())
-		warnings, err = runWarnings(ctx, reviewer, d.From, unpaid, reader)
+		warnings, err = runWarnings(ctx, reviewer, d.From, unpaid)
 	}
 	if err != nil {
 		return err
@@ -88,9 +88,7 @@ func (o *Opened) UnpaidRows() (rows []review.Row) {
 
 // runWarnings applies [review.Reviewer.Warnings] to each asset of a run, not to each deal, which would repeat them 100
 // times. It reviews the recipients of an asset other than POS in groups, up to the first that has a warning.
-func runWarnings(
-	ctx context.Context, reviewer *review.Reviewer, sender chain.Address, parts []chain.Part, reader audience.Audience,
-) ([]string, error) {
+func runWarnings(ctx context.Context, reviewer *review.Reviewer, sender chain.Address, parts []chain.Part) ([]string, error) {
 	var ids []chain.AssetID
 	byAsset := map[chain.AssetID][]chain.Part{}
 	seen := map[holding]bool{}
@@ -107,7 +105,7 @@ func runWarnings(
 		}
 	}
 
-	all := review.POSWarnings("run", sender, parts, reader)
+	var all []string
 	for _, id := range ids {
 		for group := range slices.Chunk(byAsset[id], chain.MaxParts) {
 			deal := &chain.Tx{Kind: chain.TxDeal, From: sender, Payload: chain.DealPayload(group)}

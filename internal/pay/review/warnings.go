@@ -14,37 +14,13 @@ import (
 func (r *Reviewer) Warnings(ctx context.Context, tx *chain.Tx) ([]string, error) {
 	switch tx.Kind {
 	case chain.TxDeal:
-		return append(POSWarnings("deal", tx.From, tx.Payments(), r.reader), r.lookalikeWarnings(ctx, tx)...), nil
+		return r.lookalikeWarnings(ctx, tx), nil
 	case chain.TxKeys:
 		return keysWarnings(ctx, r.nodes, tx, r.reader)
 	case chain.TxIssue:
 		return r.issueWarnings(ctx, tx)
 	}
 	return nil, nil
-}
-
-// POSWarnings warns of POS for accounts that do not approve, and so may not expect a deal. subject is what the warning
-// calls the payments.
-func POSWarnings(subject string, sender chain.Address, parts []chain.Part, reader audience.Audience) []string {
-	skipped := map[chain.Address]bool{sender: true}
-	for _, p := range parts {
-		skipped[p.From] = true
-	}
-
-	var unaware []chain.Address
-	for _, p := range parts {
-		if p.Asset == chain.POS && !skipped[p.To] {
-			skipped[p.To] = true
-			unaware = append(unaware, p.To)
-		}
-	}
-	if len(unaware) == 0 {
-		return nil
-	}
-
-	remedy := reader.Choose("pay it with 'posnet tx transfer --asset POS'", "enter its payment under Pay")
-	return []string{fmt.Sprintf("this %s pays POS to %s, who need not approve it. A shop that was written before posnet "+
-		"had assets does not notice POS from a deal: %s", subject, firstOf(unaware, 1), remedy)}
 }
 
 func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reader audience.Audience) ([]string, error) {

@@ -239,7 +239,7 @@ func TestARunNamesWhatAClerkCanDoAndNoCommand(t *testing.T) {
 	o := newOffice(t)
 	const csv = "payee,amount\nThe mill,5\nNordic Freight,"
 	run := o.uploadIn("POS", "/upload", "run", csv+"6")
-	o.shows(run, http.StatusOK, "does not notice POS from a deal: enter its payment under Pay.")
+	o.shows(run, http.StatusOK)
 
 	page := run.Request.URL.Path
 	for _, file := range []string{"alice.pem", "bob.pem"} {

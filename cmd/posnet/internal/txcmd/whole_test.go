@@ -1,13 +1,10 @@
 package txcmd_test
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/posnet/posnet/node/chain"
 )
 
 const (
@@ -148,16 +145,4 @@ func TestASignerCommandThatFailsLeavesTheRunUnchanged(t *testing.T) {
 		t.Errorf("the rows of a deal are shown again:\n%s", out)
 	}
 	o.tx(0, "show @run", "1 of these keys")
-}
-
-func TestTheWarningOfPOSCountsAllRecipientsOfARun(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t)
-	var rows strings.Builder
-	for i := range 300 {
-		fmt.Fprintf(&rows, "%s,0.000001,POS\n", chain.Address{1, byte(i % 250)})
-	}
-	o.write("wages.csv", rows.String())
-
-	o.tx(0, wholeRun+" --whole --out @run", "this run pays POS to", "and 249 more")
 }
