@@ -30,7 +30,7 @@ func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
   posnet query status --node http://127.0.0.1:8051 -o json`,
 	}
 	r := cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd)
-	cmd.PersistentFlags().Lookup("output").Usage = "table or json; for a statement or a history also csv"
+	cmd.PersistentFlags().Lookup("output").Usage = "table or json; for a statement also csv or xlsx"
 
 	ofAccounts := []*cobra.Command{queryBalances(r), queryStatement(r), queryHistory(r), queryAccount(r), queryStake(r)}
 	for _, c := range ofAccounts {
