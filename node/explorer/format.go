@@ -145,9 +145,14 @@ func memo(b []byte) string {
 		return fmt.Sprintf("0x%x", b)
 	}
 	var out strings.Builder
+	var previous rune
 	for _, r := range string(b) {
-		const joiner = '\u200d' // of emoji
-		if unicode.IsPrint(r) || r == joiner {
+		const joiner, nonJoiner = '\u200d', '\u200c' // of emoji, and of Persian
+
+		// After a letter of the Arabic script, the non-joiner is part of the spelling. Elsewhere it only hides a difference.
+		isSpelling := r == nonJoiner && unicode.Is(unicode.Arabic, previous) && unicode.IsLetter(previous)
+		previous = r
+		if unicode.IsPrint(r) || r == joiner || isSpelling {
 			out.WriteRune(r)
 		} else {
 			fmt.Fprintf(&out, `\u%04x`, r)
