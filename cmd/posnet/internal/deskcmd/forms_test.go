@@ -248,7 +248,8 @@ func TestARunNamesWhatAClerkCanDoAndNoCommand(t *testing.T) {
 	o.awaits(page, request.Final)
 
 	changed := o.uploadIn("POS", "/upload", "run", csv+"7")
-	o.shows(changed, http.StatusUnprocessableEntity, "all of that one is paid.", "Paid: line 2.", "Unpaid: line 3.")
+	o.shows(changed, http.StatusUnprocessableEntity, "all of that one is paid.",
+		"Equal to a payment that the run has made: line 2.", "Unpaid: line 3.")
 	if found := regexp.MustCompile(`--memo|posnet query`).FindString(changed.text); found != "" {
 		t.Errorf("the error names %q", found)
 	}
