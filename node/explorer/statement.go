@@ -109,7 +109,7 @@ func (e *Explorer) moment() *client.Moment {
 func (e *Explorer) reader(node statement.Node, moment *client.Moment, limit int) statement.Reader {
 	return statement.Reader{
 		Node: node, BlockTime: e.blockTime, Moment: func(context.Context) (*client.Moment, error) { return moment, nil },
-		MaxEntries: limit, MaxPages: limit/statement.PageSize + sparePages, OmitOtherAssets: true,
+		MaxEntries: limit, MaxPages: limit/statement.PageSize + sparePages, OmitOtherAssets: true, Now: e.now,
 	}
 }
 

@@ -72,9 +72,8 @@ func (b *busy) read(account chain.Address, asset string, from, to uint64) (*stat
 	r := statement.Reader{Node: b, Genesis: genesis, BlockTime: func(_ context.Context, height uint64) (time.Time, error) {
 		return b.timeOf(height), nil
 	}}
-	r.Moment = func(context.Context) (*client.Moment, error) {
-		return &client.Moment{Time: b.timeOf(b.View().Height)}, nil
-	}
+	r.Now = func() time.Time { return b.timeOf(b.View().Height) }
+	r.Moment = func(context.Context) (*client.Moment, error) { return &client.Moment{Time: r.Now()}, nil }
 	return r.Read(b.t.Context(), account, asset, statement.Period{Since: b.timeOf(from), Until: b.timeOf(to)})
 }
 

@@ -73,11 +73,9 @@ func (r *Reader) balancesAfter(ctx context.Context, q api.BalanceQuery, until ti
 		return page, true, nil
 	}
 
-	now := moment.Time
-	if now.IsZero() {
-		now = time.Now() // a proxy has removed the node's time. This clock can only cause a refusal
-	}
-	if now.Before(until) {
+	// A node that is not current may be late because its clock is slow, so the reader's counts too. It can only cause a refusal.
+	hasEnded = !moment.Time.Before(until) || (seen.IsZero() && !r.now().Before(until))
+	if !hasEnded {
 		return page, false, nil
 	}
 
@@ -86,4 +84,11 @@ func (r *Reader) balancesAfter(ctx context.Context, q api.BalanceQuery, until ti
 		unseen.Wait = until.Sub(seen).Truncate(time.Second) + time.Second
 	}
 	return nil, true, unseen
+}
+
+func (r *Reader) now() time.Time {
+	if r.Now == nil {
+		return time.Now()
+	}
+	return r.Now()
 }

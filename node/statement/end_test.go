@@ -21,6 +21,7 @@ func TestAPeriodWithoutALaterBlockNeedsANodeThatWasCurrentAfterItsEnd(t *testing
 	t.Parallel()
 	for name, c := range map[string]struct {
 		after     time.Duration // from the end of the period to the node's clock
+		ahead     time.Duration // of the reader's clock, before the node's
 		change    func(*client.Moment)
 		isRefused bool
 		wait      time.Duration
@@ -28,6 +29,9 @@ func TestAPeriodWithoutALaterBlockNeedsANodeThatWasCurrentAfterItsEnd(t *testing
 		"a quiet chain":                  {after: margin},
 		"a quorum with trailing members": {after: day, change: func(m *client.Moment) { m.OnlineStake, m.TrailingStake = 1, 2 }},
 		"cut off before the end":         {after: -time.Millisecond, change: func(m *client.Moment) { m.OnlineStake = 0 }},
+		"current, with a slow clock":     {after: -time.Hour, ahead: day},
+
+		"cut off, with a slow clock": {after: -time.Hour, ahead: day, change: func(m *client.Moment) { m.OnlineStake = 0 }, isRefused: true},
 
 		"at the end":        {isRefused: true, wait: margin + time.Second},
 		"within the margin": {after: margin - time.Millisecond, isRefused: true, wait: time.Second},
@@ -41,6 +45,7 @@ func TestAPeriodWithoutALaterBlockNeedsANodeThatWasCurrentAfterItsEnd(t *testing
 			t.Parallel()
 			n := daily(1)
 			r := n.reader()
+			r.Now = func() time.Time { return january.Until.Add(c.after + c.ahead) }
 			r.Moment = func(context.Context) (*client.Moment, error) {
 				moment := n.currentAt(january.Until.Add(c.after))
 				if c.change != nil {

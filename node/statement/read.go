@@ -30,6 +30,8 @@ type Reader struct {
 	BlockTime BlockTime
 	// Moment is asked if the node has no block after the end of a period. The node's later answers must not be older.
 	Moment func(context.Context) (*client.Moment, error)
+	// Now is the reader's own clock. Nil is [time.Now].
+	Now func() time.Time
 
 	// PageEnd, unless it is zero, ends the statement at this time within its period. It is for a later page, which is
 	// refused like the first if the end of the whole period is unseen.
