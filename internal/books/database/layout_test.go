@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -89,4 +91,31 @@ func TestARoleThatOwnsNoTableContinuesAStoredExport(t *testing.T) {
 		t.Error("the books count as guarded, although the role may not add the guards")
 	}
 	must(t, books.MarkCurrent(t.Context(), time.Now(), time.Now()))
+}
+
+func TestTheAdditionsDoNotQueueReadersBehindALongReport(t *testing.T) {
+	t.Parallel()
+	db := storedExport(t)
+	db.Must(t, `BEGIN; SET LOCAL search_path = posnet;`+additions+lossAdditions+`COMMIT`)
+	report, err := pgx.Connect(t.Context(), db.URL())
+	must(t, err)
+	defer report.Close(t.Context())
+	_, err = report.Exec(t.Context(), `BEGIN; SELECT FROM posnet.export`)
+	must(t, err)
+
+	// Without a limit of their own, the additions would end with the other error of statement_timeout.
+	adding, err := pgx.Connect(t.Context(), db.URL())
+	must(t, err)
+	defer adding.Close(t.Context())
+	_, err = adding.Exec(t.Context(), `BEGIN; SET LOCAL search_path = posnet; SET LOCAL statement_timeout = '1min';`+seenAdditions)
+	const lockNotAvailable = "55P03"
+	if sqlState(err) != lockNotAvailable {
+		t.Fatalf("got %v, want the state %s", err, lockNotAvailable)
+	}
+
+	_, err = report.Exec(t.Context(), `COMMIT`)
+	must(t, err)
+	if !continueStoredExport(t, db, db.URL()).GuardsPeriods() {
+		t.Error("the next attempt did not make the additions")
+	}
 }

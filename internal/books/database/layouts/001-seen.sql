@@ -1,5 +1,10 @@
 -- Additions to layout 1 that keep a period open until the books have seen its end. Schemas of releases up to 0.11.0 lack them.
 
+-- Readers lock the view before its table, so the other order could deadlock with them. This changes nothing but takes that lock.
+-- New readers queue behind it, so it does not wait for a long report: the exporter tries again instead.
+SET LOCAL lock_timeout = '1s';
+ALTER VIEW export RESET (check_option);
+
 ALTER TABLE export_state
     ADD COLUMN IF NOT EXISTS seen_until timestamptz,
     ADD COLUMN IF NOT EXISTS current_at timestamptz;
