@@ -43,6 +43,14 @@ var bookScenarios = []scenario{
 		s.expectRows(c.read("entries", query), entries.Rows...)
 	}},
 
+	{"following entries gets past a node that is stuck, and seems synced", libraries, func(s *scene) {
+		s.byHand(s.transfer(1, s.order("order-1")))
+		start := operation{Accounts: []chain.Address{s.payee}, Assets: onlyPOS, Cursor: api.CursorAt(s.genesis, 1), Count: 1}
+
+		c := s.caller(via(s.gateway(seemingSynced(shared.cutOff.serve)), s.front))
+		s.expectRows(c.read("followEntries", start), s.entries(s.payee)...)
+	}},
+
 	{"following entries resumes without gaps or duplicates", libraries, func(s *scene) {
 		o := s.order("order-1")
 		s.byHand(s.transfer(1, o))

@@ -13,6 +13,7 @@ from .book_pages import BalancePage, EntryPage
 from .deadline import Deadline
 from .failover import read
 from .nodes import WAIT, Nodes, Request
+from .survey import Survey
 
 T = TypeVar("T")
 
@@ -72,10 +73,20 @@ def follow(
 ) -> Iterator[EntryPage]:
     """Yields pages of entries without end."""
     wait = 0.0  # the first answer comes at once, so that the caller has a position
+    survey = Survey()  # its answers must not stand in for those that a payment needs
     while True:
         # With minHeight, a restored chain would look like a lagging node until it has passed the cursor.
         path = _path("/entries", query, cursor, block_hash)
-        page = _read(nodes, Request(path, EntryPage.from_json, wait=wait, allow_past=cursor != "now"), deadline())
+        request = Request(path, EntryPage.from_json, wait=wait, allow_past=cursor != "now")
+        answer = read(nodes, request, deadline(), unanimous=True)
+        page = answer.value
+
+        # A stuck node may report that it is synced, as a validator that has missed a recovery does. Only the other
+        # nodes can tell that from a quiet chain.
+        if wait and page.next == cursor:
+            survey.wait(nodes.ask_all, min(WAIT, deadline().remaining()))
+            if nodes.has_seen_beyond(page.height):
+                nodes.pass_over(answer.node)
         yield page
 
         cursor = page.next

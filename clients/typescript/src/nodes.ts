@@ -66,7 +66,9 @@ export class Nodes {
   readonly #unsurveyed = new Set<Endpoint>();
   /** Asks those again, each time that the result of an earlier transaction is reported. */
   readonly #recheck = new Survey(() => this.#askUnsurveyed());
-  readonly probes = new Probes([this.#survey, this.#paymentSurvey, this.#recheck]);
+  /** That of followers, whose answers must not stand in for those that a payment needs. */
+  readonly #idleSurvey = new Survey(() => this.#askAll());
+  readonly probes = new Probes([this.#survey, this.#paymentSurvey, this.#recheck, this.#idleSurvey]);
 
   constructor({ urls, token, authorities, genesisHash, onOutage, fetch }: Config) {
     this.chain = new Chain(genesisHash);
@@ -143,6 +145,15 @@ export class Nodes {
   findStaleNodes(deadline: number, signal?: AbortSignal): Promise<void> {
     const maxWait = (deadline - Date.now()) / 4;
     return this.#paymentSurvey.wait(maxWait, signal).finally(() => this.probes.endIfAborted(signal));
+  }
+
+  /**
+   * Whether a node is stuck at a height, after a wait that has brought no block. It may report that it is synced, as a
+   * validator that has missed a recovery does. Only the other nodes can tell that from a quiet chain.
+   */
+  async isStuckAt(height: number, signal?: AbortSignal): Promise<boolean> {
+    await this.#idleSurvey.wait(grace.first, signal).finally(() => this.probes.endIfAborted(signal));
+    return height < this.chain.height;
   }
 
   /**

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"time"
 
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -33,4 +34,19 @@ func (c *Client) watchFollowed(ctx context.Context, v *visit) {
 		c.warnOfSilence(node)
 	}
 	c.probeSilentNodes(ctx)
+}
+
+// surveyWhileIdle is called when a follower has waited, and got no block. Its node may be stuck although it reports that it
+// is synced, as a validator that has missed a recovery does. Only the other nodes can tell that from a quiet chain.
+func (c *Client) surveyWhileIdle(ctx context.Context) {
+	f := c.failover
+	if f == nil {
+		return
+	}
+
+	last := f.idleSurvey.Load()
+	isDue := last == nil || time.Since(*last) >= time.Minute
+	if isDue && f.idleSurvey.CompareAndSwap(last, new(time.Now())) {
+		c.FindNewest(ctx)
+	}
 }
