@@ -72,7 +72,10 @@ var connectionScenarios = []scenario{
 	{"a proxy loses its route during a lookup", []string{"typescript"}, func(s *scene) {
 		c := s.machine()
 		s.expect(c.pay(s.order("order-1")), paid)
-		s.front.become(on(first(4, everything), proxyError(http.StatusNotFound), s.honest))
+		inJSON := func(*request) *answer {
+			return &answer{status: http.StatusNotFound, header: http.Header{}, body: []byte(`{"error":{"code":"no_route"}}`)}
+		}
+		s.front.become(on(first(2, everything), proxyError(http.StatusNotFound), on(first(2, everything), inJSON, s.honest)))
 		s.expectStatus(c.lookUp("order-1"), paid)
 	}},
 }

@@ -19,7 +19,7 @@ var connectionGuards = []guard{
 		inPython("delivery.py", `self.nodes.require_sign_of_life(node, self.deadline)`, `pass`),
 	}},
 	{"a proxy's page is an outage", "a proxy loses its route during a lookup", []removal{
-		inTypeScript("endpoint.ts", `"outage", error, mayHaveAccepted: true, stray`, `"refusal", error, mayHaveAccepted: true, stray`),
+		inTypeScript("chain.ts", `"refusal" && !response.genesisHash`, `"refusal" && response.status === 0`),
 	}},
 	{"a proxy's page is an outage", "a proxy loses its route while a payment is pending", []removal{
 		inPython("nodes.py", `failure.stray and self._has_worked`, `False`),
