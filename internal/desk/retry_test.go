@@ -17,9 +17,9 @@ import (
 )
 
 // bill is an unsigned request under one name. Each number of days gives it another expiry, and so another ID.
-func (o *office) bill(cents uint64, days time.Duration) *request.Request {
+func (o *office) bill(cents uint64, days int) *request.Request {
 	o.t.Helper()
-	return o.made("mill-17", payer.Expiry{Given: true, After: days * day}, o.Acme.Gives(o.Worker, cents, o.EuroID, "17"))
+	return o.made("mill-17", payer.Expiry{Given: true, After: time.Duration(days) * day}, o.Acme.Gives(o.Worker, cents, o.EuroID, "17"))
 }
 
 // posts proposes a request as a program does. The answer must have a status, be about a request, and have a code or none.

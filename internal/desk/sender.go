@@ -110,7 +110,7 @@ func (s *sender) attempt(ctx context.Context, record store.Record, o *request.Op
 	}}
 	err := o.Send(ctx, payer.Terms{KeepsQuorum: guard.Check, Audience: audience.Form}, afterDeal)
 	if err == nil || ctx.Err() != nil || o.Status != request.Complete {
-		return nil //nolint:nilerr // the status says it
+		return nil // the status says it
 	}
 	refusal := s.desk.Explain(ctx, err)
 	if o.Rows > 1 && ErrorOf(refusal).Code == CodeInvalid {

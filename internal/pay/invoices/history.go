@@ -108,19 +108,8 @@ func (f *Finder) update(
 		return nil
 	}
 
-	if p.locatedAt.IsZero() || (!p.gapEnd.IsZero() && time.Since(p.locatedAt) > gapRetry) {
-		first, gapEnd, err := f.oldestEntries(ctx, sender, account, since)
-		if err != nil {
-			return err
-		}
-		if p.payments == nil || first < p.first || p.first == 0 {
-			p.first, p.gapEnd = first, gapEnd
-			f.rewind(p, account, since)
-		}
-		p.locatedAt = time.Now()
-	}
-	if !p.switched.IsZero() && p.gapEnd.After(p.switched) {
-		p.gapEnd = p.switched
+	if err := f.locate(ctx, p, sender, account, since); err != nil {
+		return err
 	}
 	if p.only != nil && p.include(wanted, f.maxKept) {
 		f.rewind(p, account, since)
@@ -144,6 +133,25 @@ func (f *Finder) update(
 	})
 	p.isRead = err == nil && !p.switched.IsZero()
 	return err
+}
+
+// locate finds where the entries of the period begin, and which of them no node has.
+func (f *Finder) locate(ctx context.Context, p *progress, sender *api.Account, account chain.Address, since time.Time) error {
+	if p.locatedAt.IsZero() || (!p.gapEnd.IsZero() && time.Since(p.locatedAt) > gapRetry) {
+		first, gapEnd, err := f.oldestEntries(ctx, sender, account, since)
+		if err != nil {
+			return err
+		}
+		if p.payments == nil || first < p.first || p.first == 0 {
+			p.first, p.gapEnd = first, gapEnd
+			f.rewind(p, account, since)
+		}
+		p.locatedAt = time.Now()
+	}
+	if !p.switched.IsZero() && p.gapEnd.After(p.switched) {
+		p.gapEnd = p.switched
+	}
+	return nil
 }
 
 // rewind makes the next read begin at the first height again.

@@ -75,8 +75,8 @@ func (o *Options) firstPayment(start []record) (int, error) {
 		"or remove the lines above them", start[len(start)-1].line)
 }
 
-// checkSkipped refuses a file if a line above its first payment may be one too.
-func (t *table) checkSkipped(l *layout, options *Options) error {
+// checkTitles refuses a file if a line above its header, or else above its first payment, may be a payment.
+func (t *table) checkTitles(l *layout, options *Options) error {
 	to, amount := l.column(roleTo), l.column(roleAmount)
 	for _, title := range t.titles {
 		// Above a header, a name may be a title or its author. It needs an error as its amount, or a word above unknown headings.
@@ -93,10 +93,15 @@ func (t *table) checkSkipped(l *layout, options *Options) error {
 		return fmt.Errorf("line %d may be a payment, but is above the header in line %d: correct, move or remove it",
 			title.line, t.top.line)
 	}
+	return nil
+}
 
-	if !l.previewed {
-		return nil
+// checkSkipped refuses a file if a line above its first payment may be one too.
+func (t *table) checkSkipped(l *layout, options *Options) error {
+	if err := t.checkTitles(l, options); err != nil || !l.previewed {
+		return err
 	}
+	to, amount := l.column(roleTo), l.column(roleAmount)
 
 	// A wrong first row hides the header above it, if no heading is known.
 	isUnknown := !t.hasKnownHeader(l, options) && !options.isCompleteHeader(t.top)
