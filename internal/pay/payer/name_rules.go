@@ -19,16 +19,17 @@ import (
 // refuseNewName fails if the order's name is not in use, and must not begin as it is ordered. A name that is in use
 // passes, so that a retry finds its payment.
 func refuseNewName(ctx context.Context, c *call) error {
-	var fault error
+	var fault, otherCase error
 	switch {
 	case c.order.Name == "" || c.order.InPayroll: // [Engine.IsNamelessRun] has checked the name of a run
 	case c.order.Nonce != 0:
 		fault = ErrNonceWithName
 	default:
 		fault = cmp.Or(settlement.CheckNewName(c.order.Name), refuseEntryOfOtherAccount(c),
-			c.journal.refuseOtherSpelling(c.order.Tx.From, c.order.Name), c.refuseOtherCase(c.order.Tx.From, c.order.Name))
+			c.journal.refuseOtherSpelling(c.order.Tx.From, c.order.Name))
+		otherCase = c.refuseOtherCase(c.order.Tx.From, c.order.Name)
 	}
-	if fault == nil {
+	if fault == nil && otherCase == nil {
 		return nil
 	}
 
@@ -36,7 +37,13 @@ func refuseNewName(ctx context.Context, c *call) error {
 	if err != nil || t.initialState != NameUnused {
 		return err
 	}
-	return t.classify(fmt.Errorf("nothing was signed: %w", fault))
+	if fault == nil {
+		// Insisting would not get past a paid invoice, whose refusal has its own code and names the earlier payment.
+		if paid, _ := c.nodes.PaidInvoices(ctx, t.want); len(paid) > 0 {
+			return nil
+		}
+	}
+	return t.classify(fmt.Errorf("nothing was signed: %w", cmp.Or(fault, otherCase)))
 }
 
 // refuseOtherSpelling fails if the outbox has a name with characters that people do not see, as releases up to 0.10.0
