@@ -39,7 +39,9 @@ func refuseNewName(ctx context.Context, c *call) error {
 	}
 	if fault == nil {
 		// Insisting would not get past a paid invoice, whose refusal has its own code and names the earlier payment.
-		if paid, _ := c.nodes.PaidInvoices(ctx, t.want); len(paid) > 0 {
+		tx := c.order.Tx
+		settlement.NameOf(c.genesis, c.order.Name).SetSingle(&tx, c.order.Again)
+		if paid, _ := c.nodes.PaidInvoices(ctx, &tx); len(paid) > 0 {
 			return nil
 		}
 	}

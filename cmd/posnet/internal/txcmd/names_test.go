@@ -310,6 +310,7 @@ func TestANameInAnotherLetterCaseIsPaidOnlyIfTheUserInsists(t *testing.T) {
 	o.tx(1, pay+"--once inv-7 --memo second", says, "--insist")
 	o.tx(1, run+"--once Inv-7", says)
 	o.tx(1, pay+"--once inv-7 --memo first", "already paid", "--again")
+	o.tx(1, pay+"--once inv-7 --memo first --again", says)
 	o.workerHasPOS(5)
 
 	o.tx(0, pay+"--once inv-7 --memo second --insist")
