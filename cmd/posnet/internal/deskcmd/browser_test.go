@@ -82,7 +82,7 @@ func TestTwoPasskeysPayAThousandRowsOnceThoughTheDeskIsKilled(t *testing.T) {
 		t.Fatalf("the page has %d rows", rows)
 	}
 
-	o.blocksLeft.Store(3)
+	o.blocksLeft.Store(1) // for the first deal; the others are sent together
 	for _, p := range []*person{ann, ben} {
 		before := p.touches()
 		p.approves(run)
@@ -98,8 +98,8 @@ func TestTwoPasskeysPayAThousandRowsOnceThoughTheDeskIsKilled(t *testing.T) {
 		return nil
 	})
 	o.kill()
-	if paid, pending := o.cents(supplier(300)), o.cents(supplier(301)); paid == 0 || pending != 0 {
-		t.Fatalf("the desk was not killed after 300 rows: they hold %d and %d", paid, pending)
+	if paid, pending := o.cents(supplier(100)), o.cents(supplier(101)); paid == 0 || pending != 0 {
+		t.Fatalf("the desk was not killed after 100 rows: they hold %d and %d", paid, pending)
 	}
 
 	o.blocksLeft.Store(math.MaxInt64)
