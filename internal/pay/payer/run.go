@@ -32,7 +32,8 @@ func (e *Engine) IsNamelessRun(ctx context.Context, account chain.Address, name 
 
 	fault := needVersion4(t.sender)
 	if fault == nil && t.initialState == NameUnused {
-		fault = cmp.Or(settlement.CheckNewName(name), t.call.journal.refuseOtherSpelling(account, name), t.call.refuseOtherCase(account, name))
+		fault = cmp.Or(settlement.CheckNewName(name), t.call.journal.refuseOtherSpelling(account, name),
+			t.call.refuseOtherCase(account, name))
 	}
 	if fault != nil {
 		return false, t.classify(fmt.Errorf("nothing was signed: %w", fault))
