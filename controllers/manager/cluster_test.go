@@ -155,11 +155,20 @@ func (c *cluster) key(name string) client.ObjectKey {
 // nowhere keeps pods from being scheduled, so that they stay as the test finds them.
 const nowhere = `scheduling: {nodeSelector: {posnet.dev/test: nowhere}}`
 
+// passes runs n whole reconciles. On a busy machine, a conflict or a slow write can end one early. It then asks to be
+// repeated at once, and does not count.
 func (c *cluster) passes(r *controllers.Reconciler, name string, n int) {
 	c.t.Helper()
+	const atOnce = 100 * time.Millisecond
 	for range n {
-		_, err := r.Reconcile(c.t.Context(), reconcile.Request{NamespacedName: c.key(name)})
-		c.must(err)
+		c.eventually("a reconcile makes all its writes", func() error {
+			result, err := r.Reconcile(c.t.Context(), reconcile.Request{NamespacedName: c.key(name)})
+			c.must(err)
+			if result.RequeueAfter > 0 && result.RequeueAfter <= atOnce {
+				return errors.New("it asks to be repeated at once")
+			}
+			return nil
+		})
 	}
 }
 
