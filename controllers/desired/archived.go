@@ -1,6 +1,8 @@
 package desired
 
 import (
+	"strconv"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -13,14 +15,19 @@ const (
 	NothingArchived = "0"
 	// BackupAnnotation on the live ConfigMap is [Archived].Location. On a pod it triggers a refresh of the volumes.
 	BackupAnnotation = v1alpha1.Group + "/backup"
+	// MovedAtAnnotation on the live ConfigMap is [Archived].MovedAt. Omitted if that is 0.
+	MovedAtAnnotation = v1alpha1.Group + "/backup-moved-at"
 )
 
-// Archived is how far the backup reaches, for the nodes. The zero value is that of a network without one.
+// Archived is how far the backup reaches, for the nodes. A network without one has no Value and no Location.
 type Archived struct {
 	// Value is HEIGHT:HASH of the last stored block, or 0.
 	Value string
 	// Location is a hash of where it is stored.
 	Location string
+	// MovedAt is the last height of the archive that the backup has left, until the present one joins it; otherwise 0.
+	// It is also set for a network whose backup was removed.
+	MovedAt int64
 }
 
 // ArchivedOf returns what [LiveConfig] has recorded. live may be nil.
@@ -28,11 +35,15 @@ func ArchivedOf(live *corev1.ConfigMap) Archived {
 	if live == nil {
 		return Archived{}
 	}
-	return Archived{Value: live.Data[ArchivedKey], Location: live.Annotations[BackupAnnotation]}
+	movedAt, _ := strconv.ParseInt(live.Annotations[MovedAtAnnotation], 10, 64)
+	return Archived{Value: live.Data[ArchivedKey], Location: live.Annotations[BackupAnnotation], MovedAt: movedAt}
 }
 
 func setArchived(live *corev1.ConfigMap, archived Archived) {
-	if archived != (Archived{}) {
+	if archived.MovedAt > 0 {
+		live.Annotations[MovedAtAnnotation] = decimal(archived.MovedAt)
+	}
+	if archived.Value != "" {
 		live.Data[ArchivedKey] = archived.Value
 		live.Annotations[BackupAnnotation] = archived.Location
 	}

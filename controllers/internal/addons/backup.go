@@ -35,15 +35,16 @@ func (s *Syncer) AnnounceSurvey(a backup.Admission) {
 // backupInput is what package backup needs.
 func (s *Syncer) backupInput(in *Input, plan Plan) backup.Input {
 	return backup.Input{
-		Network:   in.Network,
-		Genesis:   in.KnownGenesisHash(),
-		Private:   in.Private,
-		Recovery:  recovering.File(in.recordsOfPods()),
-		Stopped:   plan.Stopped && len(in.Pods) == 0, // the writer stores what it has fetched when it is told to end
-		Archived:  in.Archived,
-		Desks:     desks.Readable(in.Network),
-		DesksHeld: in.Restore.ClientsWait() != "",
-		Now:       s.Now(),
+		Network:      in.Network,
+		Genesis:      in.KnownGenesisHash(),
+		Private:      in.Private,
+		Recovery:     recovering.File(in.recordsOfPods()),
+		Stopped:      plan.Stopped && len(in.Pods) == 0, // the writer stores what it has fetched when it is told to end
+		Archived:     in.Archived,
+		FirstHeights: in.FirstHeights(),
+		Desks:        desks.Readable(in.Network),
+		DesksHeld:    in.Restore.ClientsWait() != "",
+		Now:          s.Now(),
 	}
 }
 

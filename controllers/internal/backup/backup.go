@@ -31,6 +31,8 @@ type Input struct {
 	Stopped bool
 	// Archived is the result of [Memory.Archived].
 	Archived desired.Archived
+	// FirstHeights has for each pod the height from which its node has every block; 0 unless it has just said so.
+	FirstHeights []int64
 	// Desks are those of the spec. DesksHeld means that they wait after a restore.
 	Desks     []companion.Desk
 	DesksHeld bool
@@ -83,12 +85,16 @@ func (m *Memory) Sync(ctx context.Context, in Input, companions companion.Compan
 		f.report, f.writer.Waits = ask(ctx, &in, writers, f.writer.Host)
 	}
 	m.record(&in, f.report)
+	m.checkJoin(&in, f.report)
 
 	result := Result{Status: m.extent(&in)}
 	if f.report != nil {
 		result.SnapshotOverdue = f.report.SnapshotOverdue(in.Now)
 	}
 	if spec.Verify != nil {
+		if holdsPruning(in.Network, m.movedAt) { // a verification must still notice that the newest blocks are missing
+			in.Archived.Value = cmp.Or(m.setting, in.Archived.Value)
+		}
 		result.Verification = verify(ctx, &in, companions, result.Status)
 		f.unverified = result.Verification.Failure
 	}

@@ -13,6 +13,9 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
+// maxWarnings is the limit of [v1alpha1.BackupStatus].Warnings in the CRD.
+const maxWarnings = 8
+
 // archiveID is [v1alpha1.BackupStatus].ID. A recovery may give up blocks, and the archive then rightly ends earlier.
 func archiveID(in *Input) string {
 	return chain.Sum([]byte(in.Archived.Location + in.Recovery)).Short()
@@ -60,7 +63,7 @@ func (m *Memory) extent(in *Input) *v1alpha1.BackupStatus {
 		status = nil // it is of another location
 	}
 	if m.report != nil {
-		status = m.reported(status)
+		status = m.reported(in.Network, status)
 	}
 	if status == nil {
 		return nil
@@ -76,7 +79,7 @@ func (m *Memory) extent(in *Input) *v1alpha1.BackupStatus {
 }
 
 // reported is the status after the last report. last may be nil.
-func (m *Memory) reported(last *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
+func (m *Memory) reported(n *v1alpha1.PoSNetwork, last *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
 	r := m.report
 	status := &v1alpha1.BackupStatus{
 		ID:             m.id,
@@ -98,15 +101,16 @@ func (m *Memory) reported(last *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
 		status.VerifiedTime = last.VerifiedTime
 	}
 
-	var chains, warnings []string
+	var chains []string
 	for _, hash := range r.OtherChains {
 		chains = append(chains, hash.String())
 	}
 	slices.Sort(chains)
+	warnings := m.pruningWarnings(n)
 	for _, warning := range r.Warnings {
 		warnings = append(warnings, withFields(warning))
 	}
-	status.OtherChains, status.Warnings = unlessEmpty(chains), unlessEmpty(warnings)
+	status.OtherChains, status.Warnings = unlessEmpty(chains), unlessEmpty(warnings[:min(len(warnings), maxWarnings)])
 	return status
 }
 

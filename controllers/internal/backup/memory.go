@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -37,6 +38,10 @@ type Memory struct {
 	settingHeight uint64
 	settingAt     time.Time
 
+	// movedAt is [desired.Archived].MovedAt. isApart means that the archive is known not to join the one that ends there.
+	movedAt int64
+	isApart bool
+
 	// publishedAt is when debounce last returned a new status instead of the stored one; zero if it never has.
 	publishedAt time.Time
 	// writer is unhealthy while the evaluated condition is not True, even if the status still says True.
@@ -49,25 +54,34 @@ type Memory struct {
 
 // Archived returns the live setting for the nodes. genesis is empty before there is one, and live may be nil.
 func (m *Memory) Archived(n *v1alpha1.PoSNetwork, genesis string, live *corev1.ConfigMap) desired.Archived {
-	spec := n.Spec.Backup
+	spec, stored := n.Spec.Backup, desired.ArchivedOf(live)
 	if spec == nil {
-		return desired.Archived{}
+		return desired.Archived{MovedAt: endOfLeftArchive(n, stored)}
 	}
 	location := chain.Sum(fmt.Appendf(nil, "%q", []string{genesis, spec.URL, spec.Endpoint, spec.ClaimName})).Short()
 
-	if m.location == location && m.setting != "" {
-		return desired.Archived{Value: m.setting, Location: location}
+	archived := desired.Archived{Value: desired.NothingArchived, Location: location, MovedAt: stored.MovedAt}
+	switch {
+	case stored.Location != location:
+		archived.MovedAt = endOfLeftArchive(n, stored)
+	case stored.Value != "" && live.Data[desired.KeepBlocksKey] != "":
+		// The operator of release 0.11.0 left that key out while it distrusted the mark of an older writer.
+		archived.Value = stored.Value
 	}
-	if stored := desired.ArchivedOf(live); stored.Location == location && stored.Value != "" {
-		return stored
+
+	if m.location == location {
+		archived.Value, archived.MovedAt = cmp.Or(m.setting, archived.Value), m.movedAt
 	}
-	return desired.Archived{Value: desired.NothingArchived, Location: location}
+	if holdsPruning(n, archived.MovedAt) {
+		archived.Value = desired.NothingArchived
+	}
+	return archived
 }
 
 // moveTo forgets all about another location.
 func (m *Memory) moveTo(archived desired.Archived) {
 	if m.location != archived.Location {
-		*m = Memory{location: archived.Location}
+		*m = Memory{location: archived.Location, movedAt: archived.MovedAt}
 	}
 }
 
@@ -84,7 +98,7 @@ func (m *Memory) record(in *Input, report *progress.Status) {
 	m.reached = widest(m.reached, v1alpha1.BlockRange{FirstHeight: signed(report.FirstHeight), Height: signed(report.Height)})
 
 	// The mark falls below a hole, while the height of the archive may grow.
-	mark := report.Mark()
+	mark := trustedMark(report)
 	onlyGrew := m.settingHeight > 0 && mark.Height > m.settingHeight
 	if mark.String() == m.setting || onlyGrew && companion.IsRecent(m.settingAt, in.Now, settingInterval) {
 		return
