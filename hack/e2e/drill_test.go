@@ -334,7 +334,7 @@ func (d *companyDrill) restore(seen uint64) (firstLost uint64) {
 	d.types("kubectl get deployment -o yaml -n "+system+" "+operator, "--watch-namespaces="+c.namespace)
 
 	const fileDate, blockDate = "saved at 2", "made at 2" // the first digit of a year
-	d.types(restore, fileDate, blockDate, "kubectl posnet recovery plan company --accept-loss --replace-all --skip 13000 ")
+	d.types(restore, fileDate, blockDate, "kubectl posnet recovery plan company --accept-loss --replace-all --skip 61000 ")
 	d.hasPodSecurity(c.namespace)
 	status := c.get().Status
 	restored := uint64(status.Height)

@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,8 +12,8 @@ import (
 )
 
 // An archive that is set up after pruning has begun starts with a base. The nodes still have blocks before that base, which
-// they may delete only once the archive has them. Nothing can execute those blocks, since the state before them is gone.
-// So they are stored apart, where no reader takes the missing ones below them for a gap.
+// they may delete only once the archive has them. This archive lacks the state before those blocks, so they are stored
+// apart, where no reader takes the missing ones below them for a gap. After a move, the old archive leads up to them.
 
 // WriteEarlier is [Archive.WriteSegment] for such blocks.
 func (a *Archive) WriteEarlier(ctx context.Context, blocks []Block, private bool) (Segment, error) {
@@ -24,10 +25,40 @@ func (a *Archive) earlierSegments(ctx context.Context) ([]Segment, error) {
 	return listed(ctx, a, earlierDir, func(name string) (Segment, bool) {
 		digits, _, _ := strings.Cut(name, "-")
 		first, _ := strconv.ParseUint(digits, 10, 64) // parseSegment refuses the name otherwise
-		s, ok := parseSegment(wholeBranch(a.cfg.Genesis), first/heightsPerPrefix, name)
+		s, ok := parseSegment(a.branchAt(first), first/heightsPerPrefix, name)
 		s.Earlier = true
 		return s, ok
 	})
+}
+
+// SegmentsWithEarlier is [Stored.Segments], and also yields those before a late start, without their sizes. The two kinds
+// overlap if the writer has later found a node with all blocks.
+func (st Stored) SegmentsWithEarlier(ctx context.Context, from uint64) iter.Seq2[StoredSegment, error] {
+	return func(yield func(StoredSegment, error) bool) {
+		earlier, err := st.archive.earlierSegments(ctx)
+		if err != nil {
+			yield(StoredSegment{}, err)
+			return
+		}
+		earlier = slices.DeleteFunc(earlier, func(s Segment) bool { return s.End < from })
+		slices.SortFunc(earlier, func(x, y Segment) int { return cmp.Compare(x.First, y.First) })
+
+		for s, err := range st.Segments(ctx, from) {
+			for ; err == nil && len(earlier) > 0 && earlier[0].First < s.First; earlier = earlier[1:] {
+				if !yield(StoredSegment{Segment: earlier[0]}, nil) {
+					return
+				}
+			}
+			if !yield(s, err) || err != nil {
+				return
+			}
+		}
+		for _, s := range earlier {
+			if !yield(StoredSegment{Segment: s}, nil) {
+				return
+			}
+		}
+	}
 }
 
 // CheckEarlier reads the segments before a late start. It checks that each has the blocks that its name promises.

@@ -5,7 +5,7 @@ const MaxBackupLagSeconds = 10 * 60
 
 const (
 	// busyBlocksPerSecond is the pace of a chain that gets payments without a pause.
-	busyBlocksPerSecond = 20
+	busyBlocksPerSecond = 100
 	// skipStep is the unit of the advice. One more of it covers the rounding, and the delay of the status.
 	skipStep = 1000
 	// skipMargin covers all that a current backup of a busy chain may lack.
@@ -15,7 +15,7 @@ const (
 )
 
 // SkipAdvice says when [Skip] is too low.
-const SkipAdvice = "--skip covers ten minutes at 20 blocks a second, and must be higher if the archive was older at the loss, " +
+const SkipAdvice = "--skip covers ten minutes at 100 blocks a second, and must be higher if the archive was older at the loss, " +
 	"or the chain faster"
 
 // Skip is the number of empty blocks to advise after a restore. highest is the highest block that is known to have been

@@ -96,7 +96,7 @@ func TestTheSpecHasEveryFieldThatTheTableNeeds(t *testing.T) {
 
 func TestTheAdvisedSkipPassesEveryKnownBlock(t *testing.T) {
 	t.Parallel()
-	for highest, want := range map[uint64]uint64{0: 13_000, 130: 13_000, 599: 13_000, 600: 14_000, 50_100: 63_000} {
+	for highest, want := range map[uint64]uint64{0: 61_000, 130: 61_000, 599: 61_000, 600: 62_000, 50_100: 111_000} {
 		if got := Skip(100, highest, false); got != want {
 			t.Errorf("with block %d known, the advice is %d, want %d", highest, got, want)
 		}

@@ -49,6 +49,16 @@ func (w *Writer) Segment(first, last uint64, changes ...func([]archive.Block)) s
 	return c.Key(s.Name())
 }
 
+// Earlier stores blocks as those before a late start.
+func (w *Writer) Earlier(first, last uint64) {
+	c := w.chain
+	c.t.Helper()
+	blocks, err := w.Archive.DecodeBlocks(c.Blocks(first, last))
+	c.must(err)
+	_, err = w.Archive.WriteEarlier(c.t.Context(), blocks, w.private)
+	c.must(err)
+}
+
 // State stores a snapshot where release 0.5.0 did, and returns its directory. The changes may falsify it first.
 func (w *Writer) State(h uint64, changes ...func(*State)) string {
 	return w.snapshot(archive.Snapshot{Height: h}, changes)

@@ -11,7 +11,7 @@ import (
 // checkBeforeIsStored fails if the archive ends before [Config.Before], which the replay would otherwise find hours later.
 // It leaves every doubtful case to the replay.
 func (r *run) checkBeforeIsStored(ctx context.Context) error {
-	if r.cfg.Before.IsZero() || !r.endsWithLastSegment() {
+	if r.cfg.Before.IsZero() || len(r.cfg.MovedTo) > 0 || !r.endsWithLastSegment() {
 		return nil
 	}
 

@@ -9,10 +9,10 @@ import (
 )
 
 // executeBlocks continues until the archive ends, or the replay has reached its end.
-func (r *run) executeBlocks(ctx context.Context) error {
+func (r *run) executeBlocks(ctx context.Context, list listing, from uint64) error {
 	var damaged []damage // segments with blocks that the database still lacks
 
-	for next := range fetchSegments(ctx, r.archive, r.result.FirstHeight) {
+	for next := range fetchSegments(ctx, r.archive, list, from) {
 		isNew := next.segment.First > r.result.Height
 		isAfterGap := next.segment.First > r.result.Height+1
 		switch {

@@ -48,8 +48,11 @@ type prefetcher struct {
 	opened    chan fetched
 }
 
+// listing is a method of [archive.Stored] that yields segments.
+type listing func(ctx context.Context, from uint64) iter.Seq2[archive.StoredSegment, error]
+
 // fetchSegments yields the segments with blocks from a height on, in their order, and reads ahead.
-func fetchSegments(ctx context.Context, a *archive.Archive, from uint64) iter.Seq[fetched] {
+func fetchSegments(ctx context.Context, a *archive.Archive, list listing, from uint64) iter.Seq[fetched] {
 	return func(yield func(fetched) bool) {
 		p := &prefetcher{
 			archive: a, room: semaphore.NewWeighted(aheadBytes),
@@ -59,7 +62,7 @@ func fetchSegments(ctx context.Context, a *archive.Archive, from uint64) iter.Se
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 
-		p.workers.Go(func() { p.startDownloads(ctx, from) })
+		p.workers.Go(func() { p.startDownloads(ctx, list, from) })
 		p.workers.Go(func() { p.openDownloads(ctx) })
 		for next := range p.opened {
 			if !yield(next) {
@@ -73,9 +76,9 @@ func fetchSegments(ctx context.Context, a *archive.Archive, from uint64) iter.Se
 }
 
 // startDownloads waits only for room: the channel holds all that fits into it, and an error.
-func (p *prefetcher) startDownloads(ctx context.Context, from uint64) {
+func (p *prefetcher) startDownloads(ctx context.Context, list listing, from uint64) {
 	defer close(p.downloads)
-	for stored, err := range p.archive.Stored().Segments(ctx, from) {
+	for stored, err := range list(ctx, from) {
 		d := &download{segment: stored.Segment, done: make(chan struct{}), err: err}
 		if err != nil {
 			close(d.done)

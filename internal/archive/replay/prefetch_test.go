@@ -56,7 +56,7 @@ func TestADistantBucketDoesNotSlowSmallSegments(t *testing.T) {
 		a, _ := distantArchive(t, segments, nil, 4000)
 
 		began, height := time.Now(), uint64(0)
-		for next := range fetchSegments(t.Context(), a, 1) {
+		for next := range fetchSegments(t.Context(), a, a.Stored().Segments, 1) {
 			if height++; next.segment.First != height {
 				t.Fatalf("want segment %d, got %+v", height, next)
 			}
@@ -72,7 +72,7 @@ func TestLargeSegmentsAreReadAheadInBoundedMemory(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		a, b := distantArchive(t, 100, nil, archive.SegmentBytes)
-		for range fetchSegments(t.Context(), a, 1) {
+		for range fetchSegments(t.Context(), a, a.Stored().Segments, 1) {
 			time.Sleep(time.Hour)
 			break
 		}
@@ -87,7 +87,7 @@ func TestASegmentIsReadEvenIfTheListingHasNoSize(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		a, _ := distantArchive(t, 1, make([]byte, aheadBytes/aheadObjects+1), 0)
-		if got := slices.Collect(fetchSegments(t.Context(), a, 1)); len(got) != 1 || errors.Is(got[0].err, bucket.ErrTooLarge) {
+		if got := slices.Collect(fetchSegments(t.Context(), a, a.Stored().Segments, 1)); len(got) != 1 || errors.Is(got[0].err, bucket.ErrTooLarge) {
 			t.Errorf("got %+v", got)
 		}
 	})
@@ -101,7 +101,7 @@ func TestAnInterruptionIsNotTheEndOfTheArchive(t *testing.T) {
 		defer cancel()
 
 		var last fetched
-		for last = range fetchSegments(ctx, a, 1) {
+		for last = range fetchSegments(ctx, a, a.Stored().Segments, 1) {
 			cancel()
 		}
 		if !errors.Is(last.err, context.Canceled) {

@@ -6,6 +6,7 @@
 //	whether the volume has room         space.go
 //	a snapshot as the first state       import.go
 //	the blocks after it                 blocks.go, prefetch.go
+//	the archives after a move           moved.go
 //	the snapshots that it passes        snapshots.go
 //	whether it has come far enough      end.go, before.go
 //	the replica and its database        follower.go, unsynced.go
@@ -55,6 +56,9 @@ func (p Point) String() string {
 // Config says which part of an archive is executed.
 type Config struct {
 	Archive *archive.Archive
+	// MovedTo are the archives to which the backup has moved, oldest first. A restore begins in Archive, and continues in
+	// each of these, also through the blocks before its late start. Only [Restore] takes them.
+	MovedTo []*archive.Archive
 
 	// Since makes the replay begin at the newest snapshot before it, or at the genesis if there is none.
 	Since Point
@@ -134,6 +138,9 @@ func Probe(ctx context.Context, cfg Config) (*Probed, error) {
 	if err := r.survey(ctx); err != nil {
 		return nil, err
 	}
+	if err := r.surveyMoves(ctx); err != nil {
+		return nil, err
+	}
 
 	trial := *r
 	if err := trial.begin(ctx, func(context.Context, *archive.State) error { return nil }); err != nil {
@@ -172,20 +179,26 @@ func Verify(ctx context.Context, cfg Config, dir string) (*Result, error) {
 	return &r.result, nil
 }
 
-// run is one replay.
-type run struct {
-	cfg       Config
+// source is an archive with what [run.survey] has found in it.
+type source struct {
 	archive   *archive.Archive
-	dir       string
-	verifying bool
-	read      func(*store.View) error // nil unless it is a replay of Inspect
-
 	root      archive.Root
 	snapshots []archive.Snapshot          // ascending; some may be unfinished
 	newest    *archive.Snapshot           // that was complete at the start, or nil
 	unknown   *archive.UnknownBranchError // which only an end can avoid, or nil
 	last      *archive.Segment            // that was listed at the start, or nil
-	progress  Progress
+}
+
+// run is one replay.
+type run struct {
+	cfg       Config
+	dir       string
+	verifying bool
+	read      func(*store.View) error // nil unless it is a replay of Inspect
+
+	source            // the archive that is being read
+	later    []source // those of Config.MovedTo
+	progress Progress
 
 	follower *follower
 	start    archive.Snapshot // at which it began, or zero
@@ -198,7 +211,7 @@ func newRun(cfg Config) *run {
 	if cfg.Before.Height > 0 {
 		cfg.Until = Point{Height: cfg.Before.Height - 1}
 	}
-	return &run{cfg: cfg, archive: cfg.Archive}
+	return &run{cfg: cfg, source: source{archive: cfg.Archive}}
 }
 
 // execute follows the survey.
@@ -219,7 +232,7 @@ func (r *run) execute(ctx context.Context) (err error) {
 	if err := r.checkSnapshots(ctx); err != nil { // others of the height at which it has begun
 		return err
 	}
-	if err := r.executeBlocks(ctx); err != nil {
+	if err := r.executeArchives(ctx); err != nil {
 		return err
 	}
 	r.warnOfEmptyPeriod()

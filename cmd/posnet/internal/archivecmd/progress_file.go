@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/archive/progress"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/pkg/files/durable"
 	"github.com/posnet/posnet/pkg/files/textfile"
 )
@@ -17,6 +18,9 @@ import (
 // firstSuffix names the file beside the progress file that has [progress.Status].LowestFirstHeight. It is a file of its own
 // because nodes accept only a mark in the other.
 const firstSuffix = ".first"
+
+// locationSuffix names the file beside the progress file that has a hash of the location which the other two describe.
+const locationSuffix = ".location"
 
 const maxProgressBytes = 1 << 10
 
@@ -30,8 +34,8 @@ type progressFile struct {
 }
 
 // openProgressFile makes a new file say at once that nothing is stored, so that nodes stop pruning also while the bucket
-// does not answer.
-func openProgressFile(path string, log *slog.Logger) (*progressFile, error) {
+// does not answer. It does the same unless the file is known to describe the archive at this location.
+func openProgressFile(path, location string, log *slog.Logger) (*progressFile, error) {
 	mark, err := readProgressFile(path)
 	if err != nil {
 		return nil, err
@@ -40,9 +44,31 @@ func openProgressFile(path string, log *slog.Logger) (*progressFile, error) {
 	if err != nil {
 		return nil, err
 	}
+	described, err := textfile.Read(path+locationSuffix, maxProgressBytes)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
 
 	f := &progressFile{path: path, log: log, reported: mark, lowestFirst: first}
-	return f, replaceShared(path, mark.String()) // also an unchanged value, to fail now if the file cannot be written
+	id := chain.Sum([]byte(location)).String()
+	switch strings.TrimSpace(string(described)) {
+	case id:
+		return f, replaceShared(path, mark.String()) // an unchanged value, to fail now if the file cannot be written
+	case "":
+		// An earlier release has written the mark, and before 0.11.0 it also covered blocks that were not stored.
+		// It still reveals an archive that was emptied.
+	default:
+		f.reported, f.lowestFirst = progress.Mark{}, 0
+		if err := os.Remove(path + firstSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+	}
+
+	// The location comes last, so that no crash leaves it beside the mark of another.
+	if err := replaceShared(path, progress.Mark{}.String()); err != nil {
+		return nil, err
+	}
+	return f, replaceShared(path+locationSuffix, id)
 }
 
 // update writes the first height before the mark. A crash between them leaves the earlier mark, as one before them does.

@@ -75,13 +75,18 @@ func (o *readOptions) replayConfig(url string, strict bool, m *meter) (cfg repla
 		}
 	}
 
+	cfg.Archive, err = o.open(url, strict, m)
+	return cfg, err
+}
+
+// open returns the archive at a URL, which reports its warnings to a meter.
+func (o *readOptions) open(url string, strict bool, m *meter) (*archive.Archive, error) {
 	settings, err := o.config(url, bucket.Options{}, slog.New(m))
 	if err != nil {
-		return cfg, err
+		return nil, err
 	}
 	settings.Strict = strict
-	cfg.Archive, err = openToRead(settings, o.identities)
-	return cfg, err
+	return openToRead(settings, o.identities)
 }
 
 func (o *readOptions) parseRange(cfg *replay.Config) (err error) {

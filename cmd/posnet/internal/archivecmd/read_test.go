@@ -143,12 +143,33 @@ func TestRestoreSaysWhatComesNextUnlessItRestoresAPeriod(t *testing.T) {
 	s, dir := newStored(t), t.TempDir()
 	out := clitest.Must(t, NewCommand(), s.args("restore", "--data-dir", dir, "--since", "latest", "--before", "9")...)
 	clitest.Shows(t, out, "the stored blocks 9 to 9", "needs a recovery before it pays", "valid on the real chain",
-		"posnet node --data-dir "+dir, "posnet recovery plan --accept-loss --replace-all "+dir, "--skip 10001 --api-token-file")
+		"posnet node --data-dir "+dir, "posnet recovery plan --accept-loss --replace-all "+dir, "--skip 61000 --api-token-file")
 
 	out = clitest.Must(t, NewCommand(), s.args("restore", "--data-dir", t.TempDir(), "--until", "3")...)
 	if strings.Contains(out, "posnet ") {
 		t.Errorf("a period needs no recovery:\n%s", out)
 	}
+}
+
+func TestARestoreContinuesWhereTheBackupHasMoved(t *testing.T) {
+	t.Parallel()
+	c, oldBucket, newBucket := archivetest.New(t, "books").GrowTo(9), archivetest.NewBucket(), archivetest.NewBucket()
+	c.WriteTo(oldBucket).Segment(1, 3)
+	w := c.WriteTo(newBucket)
+	w.Earlier(3, 7)
+	w.Base(7)
+	w.Segment(7, 9)
+	old, moved := oldBucket.Save(t), newBucket.Save(t)
+	restore := func(args ...string) []string {
+		return append([]string{"restore", "--genesis-hash", c.Hash.String(), "--data-dir", t.TempDir()}, args...)
+	}
+
+	clitest.Shows(t, clitest.Must(t, NewCommand(), restore(old, "--moved-to", moved, "--until", "5")...), c.BlockHash(5).String())
+	clitest.Shows(t, clitest.Must(t, NewCommand(), restore(old, "--moved-to", moved)...), c.BlockHash(9).String(), "--archive "+moved)
+	clitest.Refused(t, NewCommand(), "--moved-to", restore(moved, "--until", "5")...)
+	clitest.Refused(t, NewCommand(), "oldest first", restore(moved, "--moved-to", moved, "--until", "5")...)
+	clitest.Refused(t, NewCommand(), "typo", restore(old, "--moved-to", moved+"/typo")...)
+	clitest.Refused(t, NewCommand(), "exclude each other", restore(old, "--moved-to", moved, "--desk", "finance")...)
 }
 
 func TestARestoreThatCannotFitNamesItsRemedies(t *testing.T) {

@@ -21,6 +21,7 @@ type restoreOptions struct {
 	readOptions
 	node    node.Config
 	desk    string
+	movedTo []string
 	ifEmpty bool
 	anySize bool
 }
@@ -51,6 +52,9 @@ Without --since it keeps every block, also those that nodes prune. It refuses at
 
 After an accepted loss, --until HEIGHT without --recovery restores the abandoned branch, with a warning. It is only for reading.
 
+If the backup has moved, give the old archive as URL and the new one as --moved-to. Only both together restore the blocks
+between the end of the old one and the first snapshot of the new one.
+
 With --desk it restores no blocks, but adds the records of that approval desk to the desk's data directory.`,
 		Example: `  posnet archive restore s3://books/web --genesis-hash $HASH --identity backup.key --data-dir new
   posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir new --since latest --before 2026-12-24T18:00:00Z
@@ -63,6 +67,8 @@ With --desk it restores no blocks, but adds the records of that approval desk to
 	f := cmd.Flags()
 	cli.PathVar(f, &o.node.DataDir, "data-dir", "", "`directory` to fill (required)")
 	cli.PathVar(f, &o.node.KeyFile, "key-file", "", "account key `file`, if the node will run with this flag")
+	f.StringArrayVar(&o.movedTo, "moved-to", nil,
+		"continue in the archive at this `URL`, to which the backup has moved; repeat for several moves, oldest first")
 	f.StringVar(&o.desk, "desk", "", "restore only the records of the desk with this `name`, which must not run meanwhile")
 	flagvalue.RefuseEmpty(f.Lookup("desk"), "restore the blocks")
 	f.BoolVar(&o.ifEmpty, "if-empty", false, "succeed without reading the archive if the directory has blocks already")
@@ -75,6 +81,14 @@ func (o *restoreOptions) adviseRestore(err error) error {
 	if space, ok := errors.AsType[*replay.SpaceError](err); ok && space.LatestFits {
 		return fmt.Errorf("%w, or begin at the newest snapshot with --since latest, which needs less", err)
 	}
+	gap, isGap := errors.AsType[*replay.GapError](err)
+	switch {
+	case isGap && len(o.movedTo) > 0:
+		return fmt.Errorf("%w; name every archive of the chain, oldest first, or restore a later period from its archive alone", err)
+	case isGap && gap.First == 1:
+		return fmt.Errorf("%w; if the backup has moved here, restore the old archive, with this one as --moved-to", o.adviseReader(err))
+	}
+
 	advised := o.adviseReader(err)
 	if _, ofObject := errors.AsType[*archive.ObjectError](err); ofObject && advised.Error() == err.Error() {
 		return fmt.Errorf("%w; put that object back, or avoid it with --since or --until", err)
@@ -86,6 +100,9 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	if o.node.DataDir == "" {
 		return errors.New("--data-dir is required: name a new directory")
 	}
+	if o.desk != "" && len(o.movedTo) > 0 {
+		return errors.New("--desk and --moved-to exclude each other: restore the records from one archive after the other")
+	}
 	if o.desk != "" {
 		return o.restoreDesk(cmd, url)
 	}
@@ -93,6 +110,14 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	cfg, err := o.replayConfig(url, false, m)
 	if err != nil {
 		return err
+	}
+	for _, next := range o.movedTo {
+		moved, err := o.open(next, false, m)
+		if err != nil {
+			return fmt.Errorf("--moved-to: %w", err)
+		}
+		cfg.MovedTo = append(cfg.MovedTo, moved)
+		url = next // a recovery must be compared with the archive that the last writer has used
 	}
 
 	if !o.anySize {

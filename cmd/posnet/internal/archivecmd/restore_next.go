@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/internal/archive/replay"
-	"github.com/posnet/posnet/node/recovery"
+	"github.com/posnet/posnet/internal/restorerules"
 	"github.com/posnet/posnet/pkg/program/terminal"
 )
 
@@ -28,10 +28,9 @@ func (o *restoreOptions) nextCommands(url string, result *replay.Result) []strin
 		start = append(start, "--recovery", terminal.Path(o.recoveryFile))
 	}
 
+	skip := restorerules.Skip(result.Height, result.Height+result.LeftOut, false) // no height may be used twice
 	plan := []string{"posnet", "recovery", "plan", "--accept-loss", "--replace-all", dir, "--archive", terminal.Path(url)}
-	if result.LeftOut > 0 { // no height may be used twice
-		plan = append(plan, "--skip", strconv.FormatUint(result.LeftOut+recovery.DefaultSkip, 10))
-	}
+	plan = append(plan, "--skip", strconv.FormatUint(skip, 10))
 	if result.Private {
 		plan = append(plan, "--api-token-file", terminal.Path(filepath.Join(o.node.DataDir, "api-tokens")))
 	}
@@ -54,4 +53,5 @@ Then start the node where no client reaches it, and plan the recovery in a secon
 	for _, command := range commands {
 		fmt.Fprintln(w, "  "+command)
 	}
+	fmt.Fprintln(w, "\n"+restorerules.SkipAdvice+".")
 }

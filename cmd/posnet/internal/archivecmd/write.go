@@ -162,7 +162,7 @@ func (o *writeOptions) writerConfig(url string, log *slog.Logger) (cfg writer.Co
 		return cfg, nil
 	}
 
-	file, err := openProgressFile(o.progressFile, log)
+	file, err := openProgressFile(o.progressFile, settings.Bucket.String(), log)
 	if err != nil {
 		return cfg, fmt.Errorf("--progress-file: %w", err)
 	}

@@ -78,7 +78,7 @@ func TestTheProgressFileBeginsAtZeroAndReplacesNoOtherFile(t *testing.T) {
 	for name, c := range map[string]struct{ before, after, says string }{
 		"a new file":                 {after: "0\n"},
 		"an empty file":              {before: "\n", after: "0\n"},
-		"the file of an earlier run": {before: earlier, after: earlier},
+		"that of an earlier release": {before: earlier, after: "0\n"},
 		"a file of something else":   {before: "notes", after: "notes", says: "something else"},
 	} {
 		path := filepath.Join(t.TempDir(), "archived")
@@ -86,7 +86,7 @@ func TestTheProgressFileBeginsAtZeroAndReplacesNoOtherFile(t *testing.T) {
 			replaceFile(t, path, c.before)
 		}
 
-		_, err := openProgressFile(path, slog.New(slog.DiscardHandler))
+		_, err := openProgressFile(path, "books", slog.New(slog.DiscardHandler))
 		after, _ := os.ReadFile(path)
 		if string(after) != c.after || (err != nil) != (c.says != "") || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: got %v, and the file has %q", name, err, after)
@@ -99,7 +99,7 @@ func TestTheFirstHeightIsRememberedUntilTheProgressFileIsRemoved(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "archived")
 	open := func(want uint64) *progressFile {
 		t.Helper()
-		f, err := openProgressFile(path, slog.New(slog.DiscardHandler))
+		f, err := openProgressFile(path, "books", slog.New(slog.DiscardHandler))
 		if err != nil || f.lowestFirst != want {
 			t.Fatalf("got %+v and %v, want the first height %d", f, err, want)
 		}
@@ -115,6 +115,25 @@ func TestTheFirstHeightIsRememberedUntilTheProgressFileIsRemoved(t *testing.T) {
 	open(0)
 }
 
+func TestAMarkSurvivesARestartButNotAnotherLocation(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "archived")
+	open := func(location string, want progress.Mark, wantFirst uint64) *progressFile {
+		t.Helper()
+		f, err := openProgressFile(path, location, slog.New(slog.DiscardHandler))
+		stored, _ := readProgressFile(path)
+		if err != nil || stored != want || f.reported != want || f.lowestFirst != wantFirst {
+			t.Fatalf("%s: got %+v and %v, and the file has %v", location, f, err, stored)
+		}
+		return f
+	}
+
+	open("old", progress.Mark{}, 0).update(progress.Status{Height: 9, LowestFirstHeight: 1})
+	open("old", progress.Mark{Height: 9}, 1)
+	open("new", progress.Mark{}, 0)
+	open("new", progress.Mark{}, 0)
+}
+
 // Release 0.7.0 has written the fixture. Never change it.
 func TestTheFirstHeightOfRelease070IsRead(t *testing.T) {
 	t.Parallel()
@@ -123,7 +142,7 @@ func TestTheFirstHeightOfRelease070IsRead(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	f, err := openProgressFile(filepath.Join(dir, "archived"), slog.New(slog.DiscardHandler))
+	f, err := openProgressFile(filepath.Join(dir, "archived"), "books", slog.New(slog.DiscardHandler))
 	if err != nil || f.lowestFirst != 7 {
 		t.Errorf("got %+v and %v, want the first height 7", f, err)
 	}

@@ -41,7 +41,7 @@ and says how to keep them.
 A sole owner can add --adopt. The command then sets spec.recovery, which cannot be undone, and waits until the network is
 Ready. After an interruption, repeat it.`,
 		Example: `  kubectl posnet recovery plan trade --drop ADDRESS --reason "initech has closed"
-  kubectl posnet recovery plan web --accept-loss --replace-all --skip 13000 --adopt`,
+  kubectl posnet recovery plan web --accept-loss --replace-all --skip 61000 --adopt`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: p.run,
 	}

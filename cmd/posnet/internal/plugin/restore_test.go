@@ -124,7 +124,7 @@ func TestRestoreAndOpenBringTheCompanyBackAndAreSafeToRepeat(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t).lose()
 	clitest.Shows(t, c.restore("--since", "latest"), "the saved Secret bucket", "needs ServiceAccount exporter",
-		"kubectl posnet recovery plan web --accept-loss --replace-all --skip 13000 --adopt --namespace=shop")
+		"kubectl posnet recovery plan web --accept-loss --replace-all --skip 61000 --adopt --namespace=shop")
 	c.wantObjects("shop", "book web bucket database tls web-api-token web-desk-finance web-desk-removed web-issued-tokens "+
 		"web-restore web-treasury web-webhook-erp")
 	wantJSON(t, c.restored().Spec["restore"], `{"credentialsSecret":"web-restore","genesisHash":"`+companyGenesis+
@@ -225,7 +225,7 @@ func TestANetworkInTheClusterKeepsItsNewerSecrets(t *testing.T) {
 	if patches := strings.Count(strings.Join(lost.writes, "\n"), "patch"); patches != 2 {
 		t.Errorf("the earlier spec.restore was not removed before the new one was set: %q", lost.writes)
 	}
-	clitest.Shows(t, lost.restore(), "--skip 15000")
+	clitest.Shows(t, lost.restore(), "--skip 63000")
 	lost.finishRecovery()
 	lost.must("open", "-n", "shop")
 	lost.wantSecret("web-api-token", "token", "SECRET newer")
