@@ -1,9 +1,13 @@
 package saved
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
+
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Open lets the clients of a restored network in: it puts the API's tokens back unless newToken is set, has the operator
@@ -18,12 +22,12 @@ func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait tim
 		return nil, fmt.Errorf("the chain of %s is not fit for clients yet, so nothing was changed. %s\nSee %s",
 			name, n.Status.condition("Ready").describe(), c.plugin("status", name))
 	}
-	tokenRef := tokenSecretOf(name, n.Spec)
-	found, err := c.get(ctx, accessOf(name), tokenRef)
+	tokenRef, recoveriesRef := tokenSecretOf(name, n.Spec), configMap(name+recoveriesSuffix)
+	found, err := c.get(ctx, accessOf(name), tokenRef, recoveriesRef)
 	if err != nil {
 		return nil, err
 	}
-	access := found[accessOf(name)]
+	access, mayHaveLost := found[accessOf(name)], mayHaveLostBlocks(&n.Status, found[recoveriesRef])
 
 	// NAME-restore goes last, so that an interrupted run still finds the old tokens.
 	if isAccess(access) && !newToken {
@@ -47,7 +51,8 @@ func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait tim
 		}
 	}
 	return &Result{
-		Network: name, Namespace: n.Metadata.Namespace, State: stateOpen, Height: n.Status.Height, Next: c.afterOpening(n, access),
+		Network: name, Namespace: n.Metadata.Namespace, State: stateOpen, Height: n.Status.Height,
+		Next: c.afterOpening(n, access, mayHaveLost),
 	}, nil
 }
 
@@ -120,8 +125,24 @@ func untilServed(s *Status) progress {
 	return progress{done: true}
 }
 
+// mayHaveLostBlocks is false only if the records show that the last recovery has kept every final block. During a hold,
+// that goes for all recoveries since the restore. kept is the operator's ConfigMap with the records, or nil.
+func mayHaveLostBlocks(s *Status, kept *Object) bool {
+	for _, key := range []string{"recovery", "invited-recovery"} {
+		list, err := recovery.Parse([]byte(kept.value(key)))
+		if err != nil || list.Fingerprint().String() != cmp.Or(s.Restore.Fingerprint, s.Recovery.Fingerprint) {
+			continue
+		}
+		return slices.ContainsFunc(list.Path(), func(r *recovery.Record) bool {
+			followsRestore := s.Restore.Height > 0 && r.Height > s.Restore.Height
+			return r.AcceptLoss && (r.ID == list.Fingerprint() || followsRestore)
+		})
+	}
+	return true
+}
+
 // afterOpening says what the owner has to know, and returns the commands that come next.
-func (c *Cluster) afterOpening(n, access *Object) []string {
+func (c *Cluster) afterOpening(n, access *Object, mayHaveLost bool) []string {
 	name := n.Metadata.Name
 	if n.isRehearsal() {
 		c.Warn(RehearsalWarning)
@@ -134,7 +155,18 @@ func (c *Cluster) afterOpening(n, access *Object) []string {
 		return nil
 	}
 
-	c.Note("payments that the backup lacked are undone: each payer lists its own, and repeats them with --repeat; " +
+	next := []string{c.plugin("save", name, "--out", name+".age", "--identity", "backup.key")}
+	if mayHaveLost {
+		c.explainLoss(n)
+		next = slices.Insert(next, 0, "posnet tx lost")
+	}
+	c.Note("save the network again: the earlier file lacks the record of this recovery")
+	return next
+}
+
+// explainLoss cannot say whether the lost blocks had payments: only their payers know.
+func (c *Cluster) explainLoss(n *Object) {
+	c.Note("if the backup lacked payments, they are undone: each payer lists its own, and repeats them with --repeat; " +
 		"see docs/recovery.md#after-a-loss")
 	for _, element := range n.Spec.values("webhooks") {
 		if webhook, _ := element.(map[string]any); webhook["onLoss"] != "Notify" {
@@ -142,6 +174,4 @@ func (c *Cluster) afterOpening(n, access *Object) []string {
 				"and then set its field undone; see docs/webhooks.md#after-a-loss", Fields(webhook).text("name")))
 		}
 	}
-	c.Note("save the network again: the earlier file lacks the record of this recovery")
-	return []string{"posnet tx lost", c.plugin("save", name, "--out", name+".age", "--identity", "backup.key")}
 }

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/saved"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 func TestAChainThatIsNotFitIsNotOpened(t *testing.T) {
@@ -41,5 +43,32 @@ func TestOpeningReportsALossOnlyAfterARestore(t *testing.T) {
 	status.Restore.Hold, status.Recovery.Fingerprint = "", "f1"
 	for range 2 { // the first run deletes the Secret of the restore
 		clitest.Shows(t, restored.must("open", "-n", "shop"), "are undone", "posnet tx lost")
+	}
+}
+
+func TestOpeningReportsALossOnlyIfTheRecoveryHasAcceptedOne(t *testing.T) {
+	t.Parallel()
+	file, _ := planned(t)
+	plan, err := recovery.ReadFile(file)
+	require.NoError(t, err)
+
+	for _, acceptLoss := range []bool{false, true} {
+		records := plan.Records()
+		records[0].AcceptLoss = acceptLoss
+		list, err := recovery.NewList(records)
+		require.NoError(t, err)
+
+		c := newCompany(t)
+		c.network.Status.Recovery.Fingerprint = list.Fingerprint().String()
+		kept := c.add("shop", `{"kind":"ConfigMap","metadata":{"name":"web-recoveries"}}`)
+		kept.Data = map[string]string{"recovery": string(list.MarshalFile())}
+
+		output := c.must("open", "-n", "shop")
+		clitest.Shows(t, output, "kubectl posnet save web")
+		for _, ofLoss := range []string{"undone", "posnet tx lost", "the webhook erp"} {
+			if strings.Contains(output, ofLoss) != acceptLoss {
+				t.Errorf("with acceptLoss %t, the command is wrong about %q:\n%s", acceptLoss, ofLoss, output)
+			}
+		}
 	}
 }
