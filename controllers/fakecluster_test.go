@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -86,6 +87,8 @@ type fakeCluster struct {
 	known    []chain.Address   // of all nodes that there were
 	others   []*otherNode      // of other owners
 	specs    map[string]string // what the spec of the StatefulSet was, for its generation
+
+	orphanings int // how often the StatefulSet was deleted without its pods
 
 	objects        *store    // behind api
 	entropy        io.Reader // for the keys of nodes; nil: they are random
@@ -183,6 +186,7 @@ func newFakeCluster(t *testing.T, spec string) *fakeCluster {
 		},
 		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
 			defer changed(o)
+			w.beginOrphaning(o, opts)
 			return c.Delete(ctx, o, opts...)
 		},
 	})).WithScheme(testScheme).WithObjectTracker(objects).
@@ -258,6 +262,10 @@ func (w *fakeCluster) hooks() interceptor.Funcs {
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			if pod, isPod := o.(*corev1.Pod); isPod && len(new(client.CreateOptions).ApplyOptions(opts).DryRun) > 0 {
 				return call("dry run", false, func() error { return w.dryRunPod(pod) })
+			}
+			if _, isSet := o.(*appsv1.StatefulSet); isSet && len(new(client.CreateOptions).ApplyOptions(opts).DryRun) > 0 {
+				exists := apierrors.NewAlreadyExists(appsv1.Resource("statefulsets"), o.GetName())
+				return call("dry run", false, func() error { return cmp.Or(w.admitted(o), error(exists)) })
 			}
 			return call(fmt.Sprintf("create %T %s", o, o.GetName()), true, func() error { return c.Create(ctx, o, opts...) })
 		},
@@ -376,6 +384,10 @@ func (w *fakeCluster) countGeneration() {
 	s := &appsv1.StatefulSet{}
 	if !w.get(testName, s) {
 		return
+	}
+	if isRecreated := w.orphanings > 0 && s.UID == "" && s.DeletionTimestamp.IsZero(); isRecreated {
+		s.UID, s.Generation = w.uid(), 1
+		w.must(w.api.Update(w.t.Context(), s))
 	}
 	spec, err := json.Marshal(s.Spec)
 	w.must(err)

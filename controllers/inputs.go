@@ -163,6 +163,7 @@ func workloadInput(o *view.Observation) *workload.Input {
 		PodTemplate:           o.PodTemplate(),
 		Liveness:              o.Liveness(),
 		Templates:             o.Templates,
+		Recreation:            o.Recreation,
 		Chain:                 o.Chain,
 		MissingSince:          o.MissingSince,
 		PodRefusal:            o.PodRefusal,

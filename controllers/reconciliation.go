@@ -36,6 +36,7 @@ type reconciliation struct {
 // outcome collects the results of the steps that carry out a decision. Later steps and the status read it.
 type outcome struct {
 	drains          workload.Drains
+	recreation      workload.Recreation
 	podsWait        bool // an earlier write has failed, without which no pod may be replaced
 	settingsStale   bool // the live settings could not be written
 	ceremonySecret  bootstrap.CeremonySecret

@@ -45,6 +45,14 @@ func (c *reconciliation) applyBudget(ctx context.Context) (problem.List, error) 
 	return found, err
 }
 
+func (c *reconciliation) recreateStatefulSet(ctx context.Context) (_ problem.List, err error) {
+	o, d := c.observed, c.decided
+	resetsPod := d.lost.Replace != nil || len(o.Restore.Reset) > 0
+	claimIsDue := resetsPod || volumesInput(o).ClaimIsDue(d.claims)
+	c.out.recreation, err = c.workload.RecreateStatefulSet(ctx, workloadInput(o), d.workload, claimIsDue)
+	return nil, err
+}
+
 func (c *reconciliation) recordBegun(ctx context.Context) (problem.List, error) {
 	annotated, annotationErr := c.durable.RecordBegun(ctx, c.observed.Genesis, c.observed.Begun)
 	c.observed = c.observed.AfterGenesis(annotated)
@@ -118,10 +126,13 @@ func (c *reconciliation) applyStatefulSet(ctx context.Context) (problem.List, er
 	plan := d.workload
 	plan.Waits = plan.Waits || c.out.podsWait
 	templates, found, err := c.workload.ApplyStatefulSet(ctx, workloadInput(o), workload.Change{
-		Plan:      plan,
-		Templates: d.templates,
+		Plan:       plan,
+		Templates:  d.templates,
+		Recreating: c.out.recreation.UnderWay,
 		EnsureClaims: func(ctx context.Context) (problem.List, error) {
-			return c.volumes.EnsureClaims(ctx, volumesInput(o), d.claims)
+			found, err := c.volumes.EnsureClaims(ctx, volumesInput(o), d.claims)
+			c.observed = o.AfterClaims(c.volumes.RefreshOwnedClaims(ctx, volumesInput(o)))
+			return found, err
 		},
 	})
 	c.out.templates = templates

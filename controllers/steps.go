@@ -27,7 +27,8 @@ var steps = []step{
 	{labelObserve, readOnly, unlessStopped, (*reconciliation).diagnoseAdmission}, // before the problems that it causes
 	{labelDecide, readOnly, unlessStopped, (*reconciliation).decide},
 
-	{"workload", maintenance, unlessPaused, (*reconciliation).applyBudget}, // first: a drain may come at any time
+	{"workload", maintenance, unlessPaused, (*reconciliation).applyBudget},         // first: a drain may come at any time
+	{"workload", maintenance, unlessPaused, (*reconciliation).recreateStatefulSet}, // early: Kubernetes replaces a deleted claim soon
 	{"history", maintenance, unlessStopped, (*reconciliation).recordBegun},
 	{"history", maintenance, unlessStopped, (*reconciliation).recordRestore},
 	{"secrets", maintenance, unlessPaused, (*reconciliation).syncCertificate},
@@ -38,7 +39,7 @@ var steps = []step{
 	{"secrets", startsPods, unlessPaused, (*reconciliation).ensureTokenSecret},
 	{"claims", startsPods, unlessPaused, (*reconciliation).deleteEmptyClaims},
 	{"trust", startsPods, unlessPaused, (*reconciliation).chooseTrustedBlock},
-	{"workload", startsPods, unlessPaused, (*reconciliation).disableRollingUpdate},
+	{"workload", startsPods, unlessRecreating, (*reconciliation).disableRollingUpdate},
 	{"workload", startsPods, unlessPaused, (*reconciliation).applyPodObjects},
 	{"workload", startsPods, unlessPaused, (*reconciliation).applyStatefulSet},
 
@@ -49,17 +50,17 @@ var steps = []step{
 	{"stake", readOnly, unlessPaused, (*reconciliation).planPayments},
 	{"history", maintenance, unlessPaused, (*reconciliation).recordHistory},
 	{"stake", requiredWrite, unlessPaused, (*reconciliation).syncStake},
-	{"claims", requiredWrite, unlessPaused, (*reconciliation).resetForRestore}, // before a rollout gives their volumes to new pods
+	{"claims", requiredWrite, podsMayBeReset, (*reconciliation).resetForRestore}, // before a rollout gives their volumes to new pods
 
 	// These steps do not depend on each other.
 	{"retention", maintenance, unlessPaused, (*reconciliation).ensureRetention},
 	{"history", maintenance, unlessPaused, (*reconciliation).keepRecoveries},
 	{"volumes", maintenance, unlessPaused, (*reconciliation).growVolumes},
 	{"touch", maintenance, unlessPaused, (*reconciliation).syncPodMetadata},
-	{"replace", maintenance, unlessPaused, (*reconciliation).replacePods},
-	{"nudge", maintenance, unlessPaused, (*reconciliation).retryMissingPods},
+	{"replace", maintenance, unlessRecreating, (*reconciliation).replacePods},
+	{"nudge", maintenance, unlessRecreating, (*reconciliation).retryMissingPods},
 	{"peering", maintenance, unlessPaused, (*reconciliation).syncPeeringServices},
-	{"lost", maintenance, unlessPaused, (*reconciliation).replaceLost},
+	{"lost", maintenance, podsMayBeReset, (*reconciliation).replaceLost},
 	{"signers", maintenance, signersMayMove, (*reconciliation).storeSignerRecords},
 	{"workload", maintenance, unlessPaused, (*reconciliation).removeServiceAccount},
 	{"archive", maintenance, unlessPaused, (*reconciliation).syncArchiveService},
@@ -87,6 +88,12 @@ func whenDecided(c *reconciliation) bool { return c.decided.workload.Input.Netwo
 
 // unlessPaused is [unlessStopped] for a step that spec.paused skips.
 func unlessPaused(c *reconciliation) bool { return unlessStopped(c) && !c.network.Spec.Paused }
+
+// unlessRecreating is [unlessPaused] for a step that writes the StatefulSet, or needs it to create a pod.
+func unlessRecreating(c *reconciliation) bool { return unlessPaused(c) && !c.out.recreation.UnderWay }
+
+// podsMayBeReset holds if a pod that is deleted with its claim gets a volume as declared.
+func podsMayBeReset(c *reconciliation) bool { return unlessRecreating(c) && !c.out.recreation.Due }
 
 // signersMayMove holds during a pause too, whatever is wrong with the accounts. Pods move then as well, and with an
 // outdated record, the end of an earlier pod would count as proof that a validator may resume.

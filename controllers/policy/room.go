@@ -16,6 +16,9 @@ const (
 	minKeepBlocks = 100
 )
 
+// MoveAdvice is the remedy for volumes that cannot become what the spec declares.
+const MoveAdvice = "replace the volumes, see docs/operations.md#move-to-other-volumes"
+
 // RoomFacts say how full volumes can get room.
 type RoomFacts struct {
 	Volumes VolumeDecision
@@ -101,7 +104,7 @@ func (f RoomFacts) growthAdvice(disks []Disk, ofFixed func([]int32) string) stri
 	case len(fixed) > 0:
 		return ofFixed(ordinalsOf(fixed))
 	case f.Refusal != "":
-		return fmt.Sprintf("the claims cannot be enlarged (%.200s): change that, and raise spec.storage.size", f.Refusal)
+		return fmt.Sprintf("the claims cannot be enlarged (%.200s): allow that and raise spec.storage.size, or %s", f.Refusal, MoveAdvice)
 	case v.Grow > v.Target:
 		return "the volumes grow now"
 	case v.Facts.MaxSize > 0 && v.Target >= v.Facts.MaxSize:

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -61,6 +62,54 @@ func TestVolumesGrow(t *testing.T) {
 	// The kubelet restarts the paused container after a minute, so only the UID of its pod is compared.
 	if now := n.pods(); !slices.Equal(n.uids(last), paused) || len(now) != len(pods) || !slices.Equal(now[:last], pods[:last]) {
 		t.Errorf("pods were\n%v\nand are\n%v", pods, now)
+	}
+}
+
+// The StatefulSet is recreated for the claim of a reset pod. The new one adopts the other pods and their revision.
+func TestAResetPodMovesToAnotherClass(t *testing.T) {
+	onlyInFull(t)
+	parallel(t)
+	e := cluster(t)
+	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
+		t.Skip("needs the embedded cluster, with its storage class")
+	}
+	local := &storagev1.StorageClass{}
+	must(t, e.api.Get(t.Context(), client.ObjectKey{Name: "local"}, local))
+	other := &storagev1.StorageClass{
+		ObjectMeta:  metav1.ObjectMeta{GenerateName: "e2e-other-"},
+		Provisioner: local.Provisioner, VolumeBindingMode: local.VolumeBindingMode,
+	}
+	must(t, e.api.Create(t.Context(), other))
+	t.Cleanup(func() { _ = e.api.Delete(context.Background(), other) })
+
+	s := sample(t, "demo.yaml")
+	s.Spec.Storage.Retention = v1alpha1.DeleteData
+	n := e.apply(t, e.namespace(t), s)
+	n.becomesStable()
+	pods, old, set := n.uids(0, 1, 2), &appsv1.StatefulSet{}, &appsv1.StatefulSet{}
+	must(t, e.api.Get(t.Context(), n.key(n.name), old))
+
+	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Storage.StorageClassName = &other.Name })
+	claim := &corev1.PersistentVolumeClaim{}
+	must(t, e.api.Get(t.Context(), n.key("data-"+n.pod(last)), claim))
+	must(t, e.api.Delete(t.Context(), claim))
+	eventually(t, "the StatefulSet is recreated", func(ctx context.Context) error {
+		err := e.api.Get(ctx, n.key(n.name), set)
+		if err == nil && (set.UID == old.UID || set.Status.UpdateRevision == "") {
+			return fmt.Errorf("it has the UID %s and the status %+v", set.UID, set.Status)
+		}
+		return err
+	})
+	n.resetPod(last)
+	n.becomesStable()
+
+	n.gone(&corev1.ConfigMap{}, n.name+"-statefulset")
+	must(t, e.api.Get(t.Context(), client.ObjectKeyFromObject(claim), claim))
+	if class := *claim.Spec.StorageClassName; class != other.Name {
+		t.Errorf("the new claim has the class %s, want %s", class, other.Name)
+	}
+	if now := n.uids(0, 1, 2); !slices.Equal(now, pods) || set.Status.UpdateRevision != old.Status.UpdateRevision {
+		t.Errorf("the other pods are %v of revision %s, and were %v of %s", now, set.Status.UpdateRevision, pods, old.Status.UpdateRevision)
 	}
 }
 

@@ -31,6 +31,10 @@ func (r *Reader) observeTemplateEdit(ctx context.Context, o *view.Observation) e
 	maps.DeleteFunc(o.DeclaredRevisions, isObsolete)
 	maps.DeleteFunc(o.DeclaredImages, isObsolete)
 
+	if o.Recreation.UnderWay {
+		return nil // no dry run can be made on a stand-in
+	}
+
 	declared := o.DeclaredRevisions[live.Inputs]
 	if !view.IsLiveTemplate(o.StatefulSet, &desired.Template{Revision: declared}) || declared == "" {
 		change, err := r.examineTemplate(ctx, o.Cluster(), declared)

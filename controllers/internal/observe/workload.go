@@ -61,31 +61,40 @@ func (r *Reader) observeStatefulSet(ctx context.Context, o *view.Observation) er
 	n := o.Network
 	set := &appsv1.StatefulSet{}
 	found, err := r.Objects.GetCached(ctx, n.Name, set)
-	if err != nil || !found || !kube.Owns(n, set) {
+	if err != nil {
 		return err
 	}
-	o.StatefulSet = set
-	o.Templates = desired.TemplatesOf(set)
+	if found && kube.Owns(n, set) {
+		o.StatefulSet = set
+	}
+
+	var list corev1.PodList
+	selector := client.MatchingLabels(desired.SelectorLabels(n.Name))
+	if err := r.Objects.Cache.List(ctx, &list, client.InNamespace(n.Namespace), selector); err != nil {
+		return fmt.Errorf("list pods: %w", err)
+	}
+	pods := slices.DeleteFunc(list.Items, func(pod corev1.Pod) bool {
+		_, hasOrdinal := desired.Ordinal(n.Name, pod.Name)
+		return !hasOrdinal
+	})
+	if err := r.observeRecreation(ctx, o, pods); err != nil || o.StatefulSet == nil {
+		return err
+	}
+	o.Templates = desired.TemplatesOf(o.StatefulSet)
 
 	m, now := r.Memory, r.Now()
-	if *set.Spec.Replicas == 0 { // the pods of the next start do not count as replacements
+	if *o.StatefulSet.Spec.Replicas == 0 { // the pods of the next start do not count as replacements
 		clear(m.pods)
 	}
 
-	var pods corev1.PodList
-	selector := client.MatchingLabels(desired.SelectorLabels(n.Name))
-	if err := r.Objects.Cache.List(ctx, &pods, client.InNamespace(n.Namespace), selector); err != nil {
-		return fmt.Errorf("list pods: %w", err)
-	}
-	for _, pod := range pods.Items {
-		// Labels can be copied; the controller reference is set by UID.
-		ordinal, ok := desired.Ordinal(n.Name, pod.Name)
-		if ok && !pod.DeletionTimestamp.IsZero() {
+	for _, pod := range pods {
+		if !pod.DeletionTimestamp.IsZero() {
 			o.TerminatingPods = append(o.TerminatingPods, &pod)
 		}
-		if !ok || !metav1.IsControlledBy(&pod, set) {
+		if !isValidatorPod(o, &pod) {
 			continue
 		}
+		ordinal, _ := desired.Ordinal(n.Name, pod.Name)
 		revision := pod.Labels[appsv1.ControllerRevisionHashLabelKey]
 		previous := m.recordPod(ordinal, pod.UID, revision, now)
 		o.Pods = append(o.Pods, &view.Pod{Ordinal: ordinal, Pod: &pod, Revision: revision, Previous: previous})

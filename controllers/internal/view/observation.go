@@ -25,6 +25,7 @@ import (
 type Observation struct {
 	Network         *v1alpha1.PoSNetwork
 	StatefulSet     *appsv1.StatefulSet             // nil if there is none yet
+	Recreation      Recreation                      // of the StatefulSet
 	Templates       desired.Templates               // the good and the failed pod template, as the StatefulSet records them
 	Pods            Pods                            // the pods of the StatefulSet, by ordinal
 	Claims          []*corev1.PersistentVolumeClaim // including the user's, and those of pods that were scaled away

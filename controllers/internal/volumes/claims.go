@@ -29,7 +29,7 @@ type ClaimPlan struct {
 // spec that has been corrected since then: they may ask for a storage class that does not exist. It returns the others.
 func (s *Syncer) DeleteEmptyClaims(ctx context.Context, in *Input) (kept []*corev1.PersistentVolumeClaim, err error) {
 	for _, c := range in.Claims {
-		if in.IsUserClaim(c) || !view.IsEmptyClaim(c) || !c.DeletionTimestamp.IsZero() || !isOutdatedClaim(in.Network, c) {
+		if !in.isDiscarded(c) {
 			kept = append(kept, c)
 			continue
 		}
@@ -39,6 +39,24 @@ func (s *Syncer) DeleteEmptyClaims(ctx context.Context, in *Input) (kept []*core
 		}
 	}
 	return kept, nil
+}
+
+// isDiscarded reports whether [Syncer.DeleteEmptyClaims] deletes a claim.
+func (in *Input) isDiscarded(c *corev1.PersistentVolumeClaim) bool {
+	return !in.IsUserClaim(c) && view.IsEmptyClaim(c) && c.DeletionTimestamp.IsZero() && isOutdatedClaim(in.Network, c)
+}
+
+// ClaimIsDue reports whether a pod is about to get a new claim: it has none, or its claim is being deleted.
+func (in *Input) ClaimIsDue(plan ClaimPlan) bool {
+	if plan.Stopped {
+		return false
+	}
+	for ordinal := range plan.Replicas {
+		if c := in.Claim(ordinal); c == nil || !c.DeletionTimestamp.IsZero() || in.isDiscarded(c) {
+			return true
+		}
+	}
+	return false
 }
 
 // isOutdatedClaim reports whether a claim was created for an earlier network of this name, or for another spec.storage.
@@ -65,7 +83,7 @@ func otherStorage(want, c *corev1.PersistentVolumeClaim) bool {
 }
 
 // EnsureClaims updates the volume claims, and creates missing ones before the StatefulSet controller does: its template
-// has the size, the storage class and the metadata with which the network was created.
+// has the metadata of the day on which it was created, and not the size to which the volumes have grown.
 func (s *Syncer) EnsureClaims(ctx context.Context, in *Input, plan ClaimPlan) (problem.List, error) {
 	ofMetadata, err := in.tolerateRefusedClaim(s.syncClaimMetadata(ctx, in))
 	if kube.Classify(err) == kube.ClassFailed && in.Genesis != nil { // as while a webhook is down; no pod needs the metadata
@@ -79,6 +97,23 @@ func (s *Syncer) EnsureClaims(ctx context.Context, in *Input, plan ClaimPlan) (p
 
 	ofNew, err := in.tolerateRefusedClaim(s.createClaims(ctx, in, plan))
 	return append(ofMetadata, ofNew...), err
+}
+
+// RefreshOwnedClaims returns the claims after [Syncer.EnsureClaims]. It reads those again that are to be retained and
+// still belonged to the network, since the status would otherwise warn of an owner that has just been removed.
+func (s *Syncer) RefreshOwnedClaims(ctx context.Context, in *Input) []*corev1.PersistentVolumeClaim {
+	claims := slices.Clone(in.Claims)
+	isNetwork := func(ref metav1.OwnerReference) bool { return ref.UID == in.Network.UID }
+	for i, c := range claims {
+		if !desired.Retained(in.Network) || !view.Bound(c) || !slices.ContainsFunc(c.OwnerReferences, isNetwork) {
+			continue
+		}
+		current := &corev1.PersistentVolumeClaim{}
+		if found, _ := s.Objects.Get(ctx, c.Name, current); found && current.UID == c.UID { // after an error, the warning stays
+			claims[i] = current
+		}
+	}
+	return claims
 }
 
 func (s *Syncer) createClaims(ctx context.Context, in *Input, plan ClaimPlan) error {

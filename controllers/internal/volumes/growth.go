@@ -60,7 +60,7 @@ func (in *Input) StorageDiffers() string {
 	}
 	return policy.FirstOf(differ, 3, ", ",
 		"%s: volumes neither shrink nor change their class, so that part of spec.storage is ignored for them; "+
-			"declare what they have")
+			"declare what they have, or "+policy.MoveAdvice)
 }
 
 // DecideGrowth decides whether the volumes grow. nearlyFull are the pods that the last decision reported.
@@ -162,7 +162,7 @@ func (s *Syncer) growVolume(
 		m.refusedGrowth = refusedGrowth{size: want.String(), why: err.Error(), at: now}
 	}
 	return problem.List{problem.New(v1alpha1.ReasonVolumeCannotGrow,
-		"volume claim %s cannot grow to %s: %s", c.Name, want.String(), m.refusedGrowth.why)}, nil
+		"volume claim %s cannot grow to %s: %s; allow that, or %s", c.Name, want.String(), m.refusedGrowth.why, policy.MoveAdvice)}, nil
 }
 
 // refusedGrowth is a size of volumes that the API server has refused.

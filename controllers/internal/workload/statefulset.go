@@ -29,6 +29,8 @@ type Plan struct {
 type Change struct {
 	Plan      Plan
 	Templates desired.Templates // the good and the failed pod template, as decided
+	// Recreating means that only the claims can be written, see [Recreation].
+	Recreating bool
 	// EnsureClaims runs right before the StatefulSet is written, since its pods must not create their own claims.
 	EnsureClaims func(context.Context) (problem.List, error)
 }
@@ -50,7 +52,7 @@ func (s *Syncer) ApplyStatefulSet(ctx context.Context, in *Input, change Change)
 	}
 
 	claimProblems, err := change.EnsureClaims(ctx)
-	if err != nil {
+	if err != nil || change.Recreating {
 		return unchanged, claimProblems, err
 	}
 
@@ -89,7 +91,7 @@ func (s *Syncer) updateStatefulSet(
 	}
 	image := in.recordImages(want, plan.Input)
 	in.recordImageChange(want, image, s.Now())
-	// volumeClaimTemplates are immutable, and another version may render them differently.
+	// volumeClaimTemplates are immutable, and another version may render them differently. See recreate.go.
 	want.Spec.VolumeClaimTemplates = in.StatefulSet.Spec.VolumeClaimTemplates
 	otherInputs := want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]
 	result.Changing = otherInputs || in.correctsDomain(want)

@@ -21,6 +21,7 @@ type Input struct {
 	PodTemplate           *view.PodTemplate
 	Liveness              *view.Liveness
 	Templates             desired.Templates
+	Recreation            view.Recreation
 	Chain                 *view.Chain
 	MissingSince          time.Time
 	PodRefusal            view.PodRefusal
