@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -333,6 +335,90 @@ func TestALostValidatorIsReplacedOnlyOnceItsClaimWouldBeAsDeclared(t *testing.T)
 	w.runFor(r, 4, time.Second)
 	w.untilReady(r)
 	w.wantClaimAsDeclared(2)
+}
+
+func TestARestoreResetsItsPodsOntoTheDeclaredStorage(t *testing.T) {
+	t.Parallel()
+	old := newRecoverable(t, `{}`)
+	w := restorableOf(old, old)
+	w.loseVolumes(1, 2, 3)
+	for ordinal := range int32(4) { // the successors have fetched the survivor's blocks
+		w.filled[w.validatorOf(ordinal)] = true
+	}
+	w.run(2, time.Minute)
+	survivor := w.claimAt(0)
+
+	w.declareClass(new("fast"))
+	w.setRestore(w.genesis.Hash().String())
+	w.run(9, time.Second)
+	w.initContainers(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
+	w.run(10, time.Second)
+
+	w.wantNotReady(v1alpha1.ReasonRestored)
+	for ordinal := int32(1); ordinal < 4; ordinal++ {
+		w.wantClaimAsDeclared(ordinal)
+	}
+	if !w.stillHas(survivor) || w.orphanings != 1 {
+		t.Errorf("the survivor has its claim: %t; the StatefulSet was deleted %d times", w.stillHas(survivor), w.orphanings)
+	}
+}
+
+func TestARecoveryStaysOfferedWhileTheStatefulSetIsRecreated(t *testing.T) {
+	t.Parallel()
+	w := newRecoverable(t, `{}`)
+	lost := w.loseVolumes(2, 3)
+	w.unheard = append(w.unheard, w.validatorOf(1))
+	list := w.declare(w.plan(lost...))
+	w.run(2, time.Second)
+	pods := w.podIdentities()
+
+	w.declareClass(new("fast"))
+	w.scaleTo(5)
+	for range 5 {
+		w.run(1, time.Second)
+		w.wantOffered(list)
+		w.wantNotReady(v1alpha1.ReasonRecovering)
+	}
+
+	w.wantClaimAsDeclared(4)
+	if now := w.podIdentities(); !slices.Equal(now[:4], pods) || w.orphanings != 1 {
+		t.Errorf("the pods are %v, and were %v; the StatefulSet was deleted %d times", now, pods, w.orphanings)
+	}
+}
+
+// The caches of two kinds are independent, so the one of StatefulSets may be in any earlier state.
+func TestARecreationSurvivesAnOutdatedCache(t *testing.T) {
+	t.Parallel()
+	for frozenAfter := range 3 {
+		w := failedRollout(t)
+		old, pods := w.set(), w.podIdentities()
+		r := w.operator()
+		w.runFor(r, frozenAfter, time.Second)
+
+		cached := &appsv1.StatefulSet{}
+		isCached := w.get(testName, cached)
+		w.runFor(r, 2-frozenAfter, time.Second) // the new StatefulSet exists now, and the record still does
+		current := r.Client
+		r.Client = interceptor.NewClient(current.(client.WithWatch), interceptor.Funcs{
+			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+				set, isSet := into.(*appsv1.StatefulSet)
+				switch {
+				case !isSet:
+					return c.Get(ctx, key, into)
+				case !isCached:
+					return apierrors.NewNotFound(appsv1.Resource("statefulsets"), key.Name)
+				}
+				cached.DeepCopyInto(set)
+				return nil
+			},
+		})
+		w.runFor(r, 2, time.Second)
+
+		r.Client = current
+		w.runFor(r, 4, time.Second)
+		w.wantRecreatedFrom(old)
+		w.wantSamePods(pods)
+	}
 }
 
 func TestARefusedCreationIsReportedAndRepeated(t *testing.T) {
