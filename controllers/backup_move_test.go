@@ -130,9 +130,15 @@ func TestTheMarkOfAWriterBeforeRelease0110LetsNoNodePrune(t *testing.T) {
 	w.restartOperator()
 	w.settle()
 	w.wantArchived(0)
+	if keep := w.setting(desired.KeepBlocksKey); keep != "" {
+		t.Errorf("a node of the old image may prune all but %s blocks", keep)
+	}
 
 	w.report(nil)
 	w.wantPruning(5, 0, "")
+	if keep := w.setting(desired.KeepBlocksKey); keep != "100" {
+		t.Errorf("after the new writer's report, nodes keep %q blocks", keep)
+	}
 }
 
 func TestAMarkThatTheOperatorOfRelease0110HasWithheldIsDropped(t *testing.T) {

@@ -28,6 +28,9 @@ type Archived struct {
 	// MovedAt is the last height of the archive that the backup has left, until the present one joins it; otherwise 0.
 	// It is also set for a network whose backup was removed.
 	MovedAt int64
+	// Withheld means that nodes get no [KeepBlocksKey], because the last writer was older than release 0.11.0. Nodes of its
+	// image disregard Value on a volume that is nearly full.
+	Withheld bool
 }
 
 // ArchivedOf returns what [LiveConfig] has recorded. live may be nil.
@@ -36,12 +39,19 @@ func ArchivedOf(live *corev1.ConfigMap) Archived {
 		return Archived{}
 	}
 	movedAt, _ := strconv.ParseInt(live.Annotations[MovedAtAnnotation], 10, 64)
-	return Archived{Value: live.Data[ArchivedKey], Location: live.Annotations[BackupAnnotation], MovedAt: movedAt}
+	location := live.Annotations[BackupAnnotation]
+	return Archived{
+		Value: live.Data[ArchivedKey], Location: location, MovedAt: movedAt,
+		Withheld: location != "" && live.Data[KeepBlocksKey] == "",
+	}
 }
 
 func setArchived(live *corev1.ConfigMap, archived Archived) {
 	if archived.MovedAt > 0 {
 		live.Annotations[MovedAtAnnotation] = decimal(archived.MovedAt)
+	}
+	if archived.Withheld {
+		delete(live.Data, KeepBlocksKey)
 	}
 	if archived.Value != "" {
 		live.Data[ArchivedKey] = archived.Value

@@ -60,17 +60,19 @@ func (m *Memory) Archived(n *v1alpha1.PoSNetwork, genesis string, live *corev1.C
 	}
 	location := chain.Sum(fmt.Appendf(nil, "%q", []string{genesis, spec.URL, spec.Endpoint, spec.ClaimName})).Short()
 
-	archived := desired.Archived{Value: desired.NothingArchived, Location: location, MovedAt: stored.MovedAt}
+	archived := desired.Archived{Value: desired.NothingArchived, Location: location, MovedAt: stored.MovedAt, Withheld: stored.Withheld}
 	switch {
 	case stored.Location != location:
 		archived.MovedAt = endOfLeftArchive(n, stored)
-	case stored.Value != "" && live.Data[desired.KeepBlocksKey] != "":
-		// The operator of release 0.11.0 left that key out while it distrusted the mark of an older writer.
+	case stored.Value != "" && !stored.Withheld: // the operator of release 0.11.0 also stored a mark that it withheld
 		archived.Value = stored.Value
 	}
 
 	if m.location == location {
 		archived.Value, archived.MovedAt = cmp.Or(m.setting, archived.Value), m.movedAt
+		if m.report != nil {
+			archived.Withheld = isTooOld(m.report)
+		}
 	}
 	if holdsPruning(n, archived.MovedAt) {
 		archived.Value = desired.NothingArchived
