@@ -87,7 +87,8 @@ func TestASegmentIsReadEvenIfTheListingHasNoSize(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		a, _ := distantArchive(t, 1, make([]byte, aheadBytes/aheadObjects+1), 0)
-		if got := slices.Collect(fetchSegments(t.Context(), a, a.Stored().Segments, 1)); len(got) != 1 || errors.Is(got[0].err, bucket.ErrTooLarge) {
+		got := slices.Collect(fetchSegments(t.Context(), a, a.Stored().Segments, 1))
+		if len(got) != 1 || errors.Is(got[0].err, bucket.ErrTooLarge) {
 			t.Errorf("got %+v", got)
 		}
 	})
