@@ -25,7 +25,7 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		Waiting:        out.genesis.Waits,
 		Joins:          o.Network.Spec.Join != nil,
 		Problems:       found,
-		StorageDiffers: storageDiffers(durableInput(o), volumesInput(o), out.reclaiming),
+		StorageDiffers: cmp.Or(storageDiffers(durableInput(o), volumesInput(o), out.reclaiming), out.treasuryCopy.Differs),
 		CannotRetain:   out.reclaiming.Impossible,
 		ArchiveLacks:   o.Cluster().ArchivePods().Problem(),
 		Changing:       out.templates.Pending(o.StatefulSet),

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/peering"
 	"github.com/posnet/posnet/controllers/internal/signers"
 	"github.com/posnet/posnet/controllers/internal/treasury"
+	"github.com/posnet/posnet/controllers/internal/treasurycopy"
 	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/controllers/internal/upgrade"
 	"github.com/posnet/posnet/controllers/internal/view"
@@ -115,6 +116,17 @@ func treasuryInput(o *view.Observation) *treasury.Input {
 		Account:        o.Account,
 		UnchangedBonds: o.UnchangedBonds,
 		TreasuryKey:    o.TreasuryKey,
+	}
+}
+
+func treasuryCopyInput(o *view.Observation) *treasurycopy.Input {
+	return &treasurycopy.Input{
+		Cluster:        o.Cluster(),
+		Treasury:       o.Treasury,
+		Account:        o.Account,
+		ForeignGenesis: o.ForeignGenesis,
+		Rehearsal:      o.Rehearsal,
+		Restoring:      o.Restore.Fill,
 	}
 }
 

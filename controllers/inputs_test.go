@@ -20,6 +20,7 @@ var inputFunctions = map[string]any{
 	"durableInput":      durableInput,
 	"peeringInput":      peeringInput,
 	"signersInput":      signersInput,
+	"treasuryCopyInput": treasuryCopyInput,
 	"treasuryInput":     treasuryInput,
 	"trustedBlockInput": trustedBlockInput,
 	"upgradeInput":      upgradeInput,

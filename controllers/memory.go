@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/observe"
 	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/treasurycopy"
 	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/controllers/internal/volumes"
 	"github.com/posnet/posnet/controllers/internal/workload"
@@ -28,6 +29,7 @@ type memory struct {
 	trustedBlock trustedblock.Memory
 	workload     workload.Memory
 	volumes      volumes.Memory
+	treasuryCopy treasurycopy.Memory
 	addons       addons.Memory
 
 	// progress is what the current wait has reached.

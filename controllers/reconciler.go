@@ -88,6 +88,8 @@ type Config struct {
 	Version string
 	// Namespace is where the operator runs; empty outside a cluster.
 	Namespace string
+	// Namespaced means that the operator serves only some namespaces.
+	Namespaced bool
 	// ClusterDomain is the DNS domain of the cluster, such as "cluster.local".
 	ClusterDomain string
 	// DetectedDomain is the DNS domain of the cluster according to the operator's own pod; empty if that is unknown.

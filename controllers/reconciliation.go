@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/clients"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/treasury"
+	"github.com/posnet/posnet/controllers/internal/treasurycopy"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/internal/volumes"
 	"github.com/posnet/posnet/controllers/internal/workload"
@@ -45,6 +46,7 @@ type outcome struct {
 	changeWaits     bool          // the StatefulSet has not got its new template
 	survey          backup.Survey // of the backup's location, before a genesis
 	genesis         bootstrap.GenesisResult
+	treasuryCopy    treasurycopy.Result
 	accountsChecked bool
 	payments        treasury.Payments // what the treasury is to send
 	stake           treasury.Result

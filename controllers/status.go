@@ -164,7 +164,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	next.Restore = o.Restore.Status
 	r.fillProtocol(o.Network, o.Pods.WithGenesis(), d.upgrade, next)
 	next.Reason = withRestoreReason(policy.Reason(next.Conditions), next.Restore)
-	warnings.Fill(next, now)
+	warnings.Fill(next, out.treasuryCopy.NotSaved, now)
 	return next
 }
 

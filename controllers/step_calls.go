@@ -149,6 +149,11 @@ func (c *reconciliation) surveyBackup(ctx context.Context) (problem.List, error)
 
 func (c *reconciliation) ensureGenesis(ctx context.Context) (problem.List, error) {
 	o, d := c.observed, c.decided
+	if waits, err := c.treasuryCopy.JoinWaits(ctx, treasuryCopyInput(o)); err != nil || waits != "" {
+		c.out.genesis.Waits = waits
+		return nil, err
+	}
+
 	in := bootstrapInput(o)
 	var admission backup.Admission
 	in.Admit = func() (string, problem.List, error) {
@@ -170,6 +175,12 @@ func (c *reconciliation) ensureGenesis(ctx context.Context) (problem.List, error
 	c.observed = o.AfterGenesis(result.Created)
 	c.out.genesis = result
 	return result.Problems, err
+}
+
+func (c *reconciliation) syncTreasuryCopy(ctx context.Context) (problem.List, error) {
+	result, err := c.treasuryCopy.Sync(ctx, treasuryCopyInput(c.observed))
+	c.out.treasuryCopy = result
+	return nil, err
 }
 
 func (c *reconciliation) checkAccounts(ctx context.Context) (problem.List, error) {

@@ -46,6 +46,7 @@ var steps = []step{
 	// These steps begin the chain and keep its stake as declared. Each needs the earlier ones.
 	{"genesis", requiredWrite, unlessPaused, (*reconciliation).surveyBackup},
 	{"genesis", requiredWrite, unlessPaused, (*reconciliation).ensureGenesis},
+	{"retention", maintenance, whenDecided, (*reconciliation).syncTreasuryCopy}, // also if an earlier step is blocked
 	{"accounts", readOnly, unlessStopped, (*reconciliation).checkAccounts},
 	{"stake", readOnly, unlessPaused, (*reconciliation).planPayments},
 	{"history", maintenance, unlessPaused, (*reconciliation).recordHistory},

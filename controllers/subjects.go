@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/peering"
 	"github.com/posnet/posnet/controllers/internal/signers"
 	"github.com/posnet/posnet/controllers/internal/treasury"
+	"github.com/posnet/posnet/controllers/internal/treasurycopy"
 	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/controllers/internal/volumes"
 	"github.com/posnet/posnet/controllers/internal/workload"
@@ -25,6 +26,7 @@ type subjects struct {
 	workload     *workload.Syncer
 	volumes      *volumes.Syncer
 	treasury     *treasury.Syncer
+	treasuryCopy *treasurycopy.Syncer
 	signers      *signers.Syncer
 	peering      *peering.Syncer
 	addons       *addons.Syncer
@@ -49,6 +51,9 @@ func (r *Reconciler) subjects(n *v1alpha1.PoSNetwork) subjects {
 		peering:      &peering.Syncer{Objects: objects, Now: r.Now},
 		addons:       &addons.Syncer{Objects: objects, Nodes: r.Nodes, Now: r.Now, Memory: &m.addons},
 		diagnoser:    &diagnose.Diagnoser{Objects: objects, Now: r.Now},
+		treasuryCopy: &treasurycopy.Syncer{
+			Objects: objects, Now: r.Now, Memory: &m.treasuryCopy, Namespace: r.Config.Namespace, Namespaced: r.Config.Namespaced,
+		},
 	}
 }
 

@@ -58,7 +58,7 @@ rbac:
   # Let users who may edit or view a namespace edit or view its networks, and those who administer one install an operator for it.
   aggregate: true
   # Let the operator change PersistentVolumes. Without it, they are deleted with their claims and their namespace, unless
-  # the storage class retains them.
+  # the storage class retains them, and the operator keeps no copy of the treasuries' keys in its own namespace.
   patchVolumes: true
 
 metrics:

@@ -46,7 +46,7 @@ func run(ctx context.Context, o options) error {
 	}
 	kube.QPS, kube.Burst = o.kubeAPIQPS, o.kubeAPIBurst
 	manager.EvictOnce(kube)
-	o.Version = telemetry.Build().Version
+	o.Version, o.Namespaced = telemetry.Build().Version, len(o.watchNamespaces) > 0
 	o.DetectedDomain, o.HelmRelease = detectDomain(os.DirFS("/"), o.Namespace), os.Getenv("HELM_RELEASE")
 	kube.UserAgent = "posnet-operator/" + o.Version
 	namespaces, err := checkNamespaces(ctx, kube, o.watchNamespaces, logger)

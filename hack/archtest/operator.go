@@ -22,8 +22,8 @@ const (
 
 // operatorSubjects are the packages that the steps of a reconcile call. Only package controllers imports them.
 var operatorSubjects = []string{
-	"addons", "bootstrap", "diagnose", "durable", "observe", "peering", "signers", "treasury", "trustedblock", "upgrade",
-	"volumes", "workload",
+	"addons", "bootstrap", "diagnose", "durable", "observe", "peering", "signers", "treasury", "treasurycopy", "trustedblock",
+	"upgrade", "volumes", "workload",
 }
 
 // observationUsers are the packages that may take a whole view.Observation.

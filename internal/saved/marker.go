@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// MarkerAnnotation on a PoSNetwork describes its last save. The operator does not read it.
+// MarkerAnnotation on a PoSNetwork describes its last save. The operator reads only uid, and whether there are objects.
 const MarkerAnnotation = group + "saved"
 
 // marker is the value of that annotation.

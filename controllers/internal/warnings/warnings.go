@@ -36,8 +36,9 @@ var backupFailureNames = map[string]string{
 }
 
 // Fill sets status.warning from the rest of the status. While anything is wrong, it also replaces the messages
-// with which Degraded and Stalled say that all is well. Their status and reason stay.
-func Fill(next *v1alpha1.PoSNetworkStatus, now time.Time) {
+// with which Degraded and Stalled say that all is well. Their status and reason stay. notSaved is the advice for
+// TreasuryNotSaved, or empty. That has no condition, on which a pipeline would wait for a person.
+func Fill(next *v1alpha1.PoSNetworkStatus, notSaved string, now time.Time) {
 	var all []string
 	notes := chainNotes(next)
 	for _, kind := range declaredConditions {
@@ -45,6 +46,10 @@ func Fill(next *v1alpha1.PoSNetworkStatus, now time.Time) {
 			all = append(all, names...)
 			notes = append(notes, fmt.Sprintf("%s: see the condition %s", strings.Join(names, ", "), kind))
 		}
+	}
+	if notSaved != "" {
+		all = append(all, v1alpha1.ReasonTreasuryNotSaved)
+		notes = append(notes, v1alpha1.ReasonTreasuryNotSaved+": "+notSaved)
 	}
 	next.Warning = strings.Join(all, ",")
 

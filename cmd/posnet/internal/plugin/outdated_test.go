@@ -121,3 +121,9 @@ func TestARestoreShowsBothDatesAndWarnsOfRevokedTokens(t *testing.T) {
 		clitest.Shows(t, c.restore(), "saved at 2000-01-01", "made at 1999-12-01 10:00:00 UTC, 30 days ago", "revoked")
 	})
 }
+
+func TestTheStatusAsksForASaveIfTheOperatorKeepsNoCopyOfTheTreasurysKey(t *testing.T) {
+	t.Parallel()
+	warned := stableWith(`"warning":"StakeDiffers,TreasuryNotSaved"`)
+	clitest.Shows(t, clitest.Must(t, warned.plugin(), "status"), "none is recorded", "kubectl posnet save web")
+}

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -19,12 +20,18 @@ func (c *cluster) addLastSave(cmd *cobra.Command, n *network) {
 	case isRehearsal || s.brokenChain() != "" || s.restoreStage() != "":
 	case n.Metadata.Annotations[saved.MarkerAnnotation] != "":
 		s.Saved = c.forSaving(cmd).CheckLastSave(cmd.Context(), s.Name)
-		if len(s.Saved.Changed) > 0 {
-			s.Next = append(s.Next, c.saveCommand(s.Name))
-		}
-	case n.Spec.Backup != nil:
+	case n.Spec.Backup != nil || s.lacksSave():
 		s.Saved = &saved.LastSave{}
 	}
+
+	if s.Saved != nil && (len(s.Saved.Changed) > 0 || s.lacksSave()) {
+		s.Next = append(s.Next, c.saveCommand(s.Name))
+	}
+}
+
+// lacksSave reports whether the operator warns that the treasury's key exists only in the namespace.
+func (s *status) lacksSave() bool {
+	return slices.Contains(strings.Split(s.Warning, ","), "TreasuryNotSaved")
 }
 
 func (c *cluster) saveCommand(name string) string {
