@@ -121,12 +121,11 @@ func treasuryInput(o *view.Observation) *treasury.Input {
 
 func treasuryCopyInput(o *view.Observation) *treasurycopy.Input {
 	return &treasurycopy.Input{
-		Cluster:        o.Cluster(),
-		Treasury:       o.Treasury,
-		Account:        o.Account,
-		ForeignGenesis: o.ForeignGenesis,
-		Rehearsal:      o.Rehearsal,
-		Restoring:      o.Restore.Fill,
+		Cluster:   o.Cluster(),
+		Treasury:  o.Treasury,
+		Account:   o.Account,
+		Rehearsal: o.Rehearsal,
+		Restoring: o.Restore.Fill,
 	}
 }
 

@@ -74,7 +74,7 @@ func TestRetainedDataIsUsedAgain(t *testing.T) {
 	must(t, err)
 	paid, err := pay(t.Context(), n.node(0), faucet, someone.Public(), 42)
 	must(t, err)
-	before := n.remembers(paid.Height, someone.Public())
+	before, treasury := n.remembers(paid.Height, someone.Public()), n.treasuryKey()
 	if before.balance != 42 {
 		t.Errorf("balance is %d, want 42", before.balance)
 	}
@@ -95,10 +95,32 @@ func TestRetainedDataIsUsedAgain(t *testing.T) {
 			if now := m.remembers(paid.Height, someone.Public()); now != before {
 				t.Errorf("the network had %+v and has %+v", before, now)
 			}
+			if now := m.treasuryKey(); now != treasury {
+				t.Errorf("the treasury's key was %s and is %s", treasury, now)
+			}
 		}) {
 			return
 		}
 	}
+
+	// Kubernetes deletes the copy of the treasury's key with the last volume.
+	n.hasTreasuryCopies(1)
+	n.deleteNamespace()
+	e.dropVolumes(t, n.namespace)
+	n.hasTreasuryCopies(0)
+}
+
+// hasTreasuryCopies waits until the operator has so many copies of keys from the network's namespace.
+func (n *network) hasTreasuryCopies(want int) {
+	n.t.Helper()
+	eventually(n.t, fmt.Sprintf("the operator has %d copies of the treasury's key", want), func(ctx context.Context) error {
+		var copies corev1.SecretList
+		err := n.api.List(ctx, &copies, client.InNamespace(system), client.MatchingLabels{"posnet.dev/treasury-namespace": n.namespace})
+		if err == nil && len(copies.Items) != want {
+			err = fmt.Errorf("it has %d", len(copies.Items))
+		}
+		return err
+	})
 }
 
 func stoppedAndStarted(n *network) {

@@ -28,7 +28,7 @@ type check struct {
 // Sync puts the key back into a network that returns, and then creates, updates or deletes the copy. During a pause it
 // writes nothing. The result is valid after an error too.
 func (s *Syncer) Sync(ctx context.Context, in *Input) (Result, error) {
-	hasOwnChain := in.Genesis != nil && !in.ForeignGenesis && !in.GenesisInConflict()
+	hasOwnChain := in.Genesis != nil && !in.GenesisInConflict()
 	if s.Namespace == "" || !hasOwnChain || in.Rehearsal || in.Restoring {
 		return Result{}, nil
 	}

@@ -20,11 +20,10 @@ import (
 // Input is the part of a [view.Observation] on which this package depends.
 type Input struct {
 	*view.Cluster
-	Treasury       chain.Address        // zero if it is not known yet
-	Account        *chainclient.Account // of the treasury; nil if no node reports it
-	ForeignGenesis bool
-	Rehearsal      bool
-	Restoring      bool // the pods fill their volumes from a backup
+	Treasury  chain.Address        // zero if it is not known yet
+	Account   *chainclient.Account // of the treasury; nil if no node reports it
+	Rehearsal bool
+	Restoring bool // the pods fill their volumes from a backup
 }
 
 // Result is how well the key is protected. The zero value means that there is nothing to report.
