@@ -30,9 +30,13 @@ const (
 	storeAnnotation = v1alpha1.Group + "/from-secret-store"
 )
 
+// genesisHash is empty before there is a chain, and during a conflict. In a return, the nodes report it before
+// the genesis is stored again.
+func (in *Input) genesisHash() string { return in.GenesisDecision().Hash }
+
 // ownName is the name of a copy that this network creates. It follows from nothing that another network can share.
 func (in *Input) ownName() string {
-	return "treasury-" + chain.Sum([]byte(string(in.Network.UID) + in.Genesis.HashText())).String()[:32]
+	return "treasury-" + chain.Sum([]byte(string(in.Network.UID) + in.genesisHash())).String()[:32]
 }
 
 // emptyCopy inherits nothing from spec.metadata, whose annotations could have another controller spread the Secret.
@@ -48,7 +52,7 @@ func (in *Input) setKey(kept, original *corev1.Secret) {
 	}
 
 	treasury := in.Treasury
-	if treasury.IsZero() { // the genesis was stored in this reconcile
+	if treasury.IsZero() { // the genesis was not stored yet when this reconcile began
 		treasury, _ = kube.NamedAccount(original)
 	}
 	kept.Data = map[string][]byte{
@@ -62,7 +66,7 @@ func (in *Input) setKey(kept, original *corev1.Secret) {
 func (in *Input) setUsers(kept *corev1.Secret, bound []*corev1.PersistentVolume) {
 	metav1.SetMetaDataLabel(&kept.ObjectMeta, namespaceLabel, in.Network.Namespace)
 	metav1.SetMetaDataLabel(&kept.ObjectMeta, networkLabel, in.Network.Name)
-	metav1.SetMetaDataAnnotation(&kept.ObjectMeta, desired.GenesisHashAnnotation, in.Genesis.HashText())
+	metav1.SetMetaDataAnnotation(&kept.ObjectMeta, desired.GenesisHashAnnotation, in.genesisHash())
 	metav1.SetMetaDataAnnotation(&kept.ObjectMeta, usersAnnotation, strings.Join(in.users(), " "))
 
 	for _, volume := range bound {

@@ -28,8 +28,7 @@ type check struct {
 // Sync puts the key back into a network that returns, and then creates, updates or deletes the copy. During a pause it
 // writes nothing. The result is valid after an error too.
 func (s *Syncer) Sync(ctx context.Context, in *Input) (Result, error) {
-	hasOwnChain := in.Genesis != nil && !in.GenesisInConflict()
-	if s.Namespace == "" || !hasOwnChain || in.Rehearsal || in.Restoring {
+	if s.Namespace == "" || in.genesisHash() == "" || in.Rehearsal || in.Restoring {
 		return Result{}, nil
 	}
 	original, err := s.Objects.Secret(ctx, desired.TreasuryName(in.Network.Name))
@@ -185,7 +184,7 @@ func (s *Syncer) findCopy(
 			return nil, fmt.Errorf("get the copy of the treasury's key: %w", err)
 		}
 
-		sameChain := kept.Annotations[desired.GenesisHashAnnotation] == in.Genesis.HashText()
+		sameChain := kept.Annotations[desired.GenesisHashAnnotation] == in.genesisHash()
 		sameOwner := in.hasNameOf(kept) || haveSameKey(original, kept)
 		if name == in.ownName() || (hasOwnerAmong(bound, kept) && sameChain && sameOwner) {
 			return kept, nil
