@@ -34,7 +34,7 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		RestartAsks:    d.rollout.NeedsApproval,
 		Wait:           waitFacts(o, d, out),
 	}
-	if f.Joins {
+	if f.Joins && !problem.Has(out.genesis.Problems, v1alpha1.ReasonOldVolumes) {
 		f.Waiting = bootstrapInput(o).InvitationWaits(out.genesis.Waits)
 	}
 	if d.scale.Reason == v1alpha1.ReasonLeavingSet && out.stake.QuorumWaits != "" { // the validators cannot leave

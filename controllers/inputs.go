@@ -164,6 +164,10 @@ func volumesInput(o *view.Observation) *volumes.Input {
 		TreasuryKey: o.TreasuryKey,
 		Rehearsal:   o.Rehearsal,
 		Restoring:   o.Restore.Fill,
+
+		AwaitsRestoredChain: o.Restore.Active,
+		Recovery:            o.Recovery,
+		InvitedRecords:      o.InvitedRecords,
 	}
 }
 

@@ -168,6 +168,7 @@ func (c *reconciliation) ensureGenesis(ctx context.Context) (problem.List, error
 		admission = c.addons.AdmitGenesis(o.Network, c.out.survey)
 		return admission.Waits, admission.Problems, nil
 	}
+	in.AdmitJoin = func() (problem.List, error) { return c.volumes.AdmitJoin(ctx, volumesInput(o)) }
 	result, err := c.bootstrap.EnsureGenesis(ctx, in, d.genesis, c.out.ceremonySecret.Value, d.peeringPods)
 	if result.Created != nil {
 		c.addons.AnnounceSurvey(admission)

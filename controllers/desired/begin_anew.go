@@ -21,9 +21,16 @@ func BeginsAnew(n *v1alpha1.PoSNetwork) bool {
 }
 
 // BeginAnewAdvice is the step after which a network [BeginsAnew].
-func BeginAnewAdvice(n *v1alpha1.PoSNetwork) string {
-	return fmt.Sprintf("to begin an empty chain, which deletes nothing, run kubectl annotate posnet %s --overwrite %s=%s",
-		n.Name, v1alpha1.BeginAnewAnnotation, n.UID)
+func BeginAnewAdvice(n *v1alpha1.PoSNetwork) string { return anewAdvice(n, "begin an empty chain") }
+
+// JoinAnewAdvice is [BeginAnewAdvice] for a network that joins.
+func JoinAnewAdvice(n *v1alpha1.PoSNetwork) string {
+	return anewAdvice(n, "join with new keys and no stake")
+}
+
+func anewAdvice(n *v1alpha1.PoSNetwork, purpose string) string {
+	return fmt.Sprintf("to %s, which deletes nothing, run kubectl annotate posnet %s --overwrite %s=%s",
+		purpose, n.Name, v1alpha1.BeginAnewAnnotation, n.UID)
 }
 
 // OtherChains is what a network does about other chains at the location of its backup: a value of spec.backup.otherChains.

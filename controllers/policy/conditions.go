@@ -397,7 +397,7 @@ func (f Facts) waitingReason() string {
 		return v1alpha1.ReasonRestoring
 	}
 	if f.Joins {
-		return v1alpha1.ReasonWaitingForInvitation
+		return cmp.Or(f.genesisRefusal(), v1alpha1.ReasonWaitingForInvitation)
 	}
 	return cmp.Or(f.genesisRefusal(), v1alpha1.ReasonCollecting)
 }

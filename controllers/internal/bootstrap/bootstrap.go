@@ -28,6 +28,8 @@ type Input struct {
 	// Admit is asked right before a new chain begins, which it delays for as long as it returns a reason. Only
 	// [Syncer.EnsureGenesis] needs it.
 	Admit func() (waits string, problems problem.List, err error)
+	// AdmitJoin is asked before a network joins with new keys, which it delays for as long as it returns a problem.
+	AdmitJoin func() (problem.List, error)
 }
 
 // Nodes is what this package asks of nodes.

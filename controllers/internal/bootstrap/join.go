@@ -18,6 +18,11 @@ import (
 func (s *Syncer) joinChain(
 	ctx context.Context, in *Input, d policy.GenesisDecision, secret []byte, peeringPods int32,
 ) (GenesisResult, error) {
+	// Before the treasury: a new key would take the place of the one that belongs to the old volumes.
+	if pending, err := in.admitJoin(d); err != nil || pending.Waits != "" {
+		return pending, err
+	}
+
 	var treasury chain.Address
 	if in.Network.Status.GenesisHash == "" && in.Genesis.LastInvitation() == nil && in.Network.Spec.Restore == nil {
 		var err error
@@ -51,6 +56,23 @@ func (s *Syncer) joinChain(
 	s.Objects.Eventf(created.ConfigMap, corev1.EventTypeNormal, "InvitationAccepted", "Join",
 		"Imported the genesis of chain %s from the invitation with fingerprint %s", created.ChainID, in.Invitation.Fingerprint())
 	return GenesisResult{Created: created}, nil
+}
+
+// admitJoin says what a network waits for that would join with new keys beside the volumes of an earlier one.
+func (in *Input) admitJoin(d policy.GenesisDecision) (pending GenesisResult, _ error) {
+	if d.Action != policy.HoldCeremony || in.Network.Spec.Restore != nil {
+		return GenesisResult{}, nil
+	}
+	refusal, err := in.AdmitJoin()
+	if err != nil || len(refusal) == 0 {
+		return GenesisResult{}, err
+	}
+
+	// A pod may be starting on an old volume without a mark. Its node will then report the genesis.
+	if blockers := in.ceremonyBlockers(); blockers != "" {
+		return GenesisResult{Waits: blockers}, nil
+	}
+	return GenesisResult{Waits: refusal[0].Message, Problems: refusal}, nil
 }
 
 // publishIdentities writes the file with which this network takes part in a genesis, once it is complete.

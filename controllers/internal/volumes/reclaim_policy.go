@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -16,6 +18,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/internal/retained"
 )
 
 // A claim goes with its namespace, and its volume with the claim, unless the volume's reclaim policy is Retain.
@@ -53,41 +56,58 @@ type Reclaiming struct {
 	Differs, Impossible string
 }
 
+// policyChange is what is to become of the reclaim policy of a volume.
+type policyChange int
+
+const (
+	keepPolicy    policyChange = iota
+	retainPolicy               // it becomes Retain
+	releasePolicy              // it becomes what it was before that
+)
+
 // checkedPolicy is the result of the last check of a claim's volume.
 type checkedPolicy struct {
 	claim   types.UID
-	retain  bool // what was wanted
-	refused bool // the operator may not read the volume, or may not change it
+	policy  policyChange // what was wanted
+	seen    sighting     // from which the mark was computed
 	checked time.Time
+
+	policyDiffers bool // the policy has yet to be changed
+	refused       bool // the operator may not read the volume, or may not change its policy
+	markRefused   bool // it may not write this mark, and does not try again
 }
 
 // SyncReclaimPolicies applies spec.storage.retention to the volumes of the validators, the desks, the webhooks and the
-// backup. Before the genesis they have nothing to lose, and those of a rehearsal or an unfinished restore are copies.
-// During a pause it only reads. The result is valid after an error too.
+// backup, and marks the retained ones with what they hold. Before the genesis they have nothing to lose, and those of a
+// rehearsal or an unfinished restore are copies: they keep their policy, but their class may retain them. During a pause
+// it only reads. The result is valid after an error too.
 func (s *Syncer) SyncReclaimPolicies(ctx context.Context, in *Input) (Reclaiming, error) {
 	retain := desired.Retained(in.Network)
-	if in.Genesis == nil || in.Rehearsal || (in.Restoring && retain) {
-		return Reclaiming{}, nil
-	}
-	claims, err := s.claimsWithData(ctx, in, retain)
+	onlyMarks := in.Genesis == nil || in.Rehearsal || (in.Restoring && retain)
+	claims, err := s.claimsWithData(ctx, in)
 
 	var result Reclaiming
 	checks := map[string]checkedPolicy{}
 	for _, c := range claims {
-		check := s.Memory.policies[c.Name]
-		if check.claim != c.UID || check.retain != retain || s.Now().Sub(check.checked) >= PolicyCheckInterval {
-			done, syncErr := s.syncReclaimPolicy(ctx, in, c, retain)
-			refused := kube.Classify(syncErr) == kube.ClassRefused
-			if !done && !refused {
-				result.Differs = fmt.Sprintf("spec.storage.retention is not applied yet to the volume of claim %s", c.Name)
-				err = errors.Join(err, syncErr)
-				continue
-			}
-			check = checkedPolicy{claim: c.UID, retain: retain, refused: refused, checked: s.Now()}
+		wanted := checkedPolicy{claim: c.UID, policy: releasePolicy, seen: in.sight(c)}
+		switch {
+		case onlyMarks:
+			wanted.policy = keepPolicy
+		case retain:
+			wanted.policy = retainPolicy
+		case wanted.seen.mark.Role == retained.Backup: // whatever happens to the network, it never becomes easier to delete
+			wanted.policy = keepPolicy
 		}
 
-		checks[c.Name] = check
-		if check.refused && retain {
+		check, done, syncErr := s.checkVolume(ctx, in, c, wanted)
+		err = errors.Join(err, syncErr)
+		if done {
+			checks[c.Name] = check
+		}
+		if check.policyDiffers {
+			result.Differs = fmt.Sprintf("spec.storage.retention is not applied yet to the volume of claim %s", c.Name)
+		}
+		if check.refused && check.policy == retainPolicy {
 			result.Impossible = "the operator may not read or change PersistentVolumes, so it cannot make them outlive " +
 				"their claims and the namespace: see docs/backup.md#retain-the-volumes"
 		}
@@ -96,16 +116,15 @@ func (s *Syncer) SyncReclaimPolicies(ctx context.Context, in *Input) (Reclaiming
 	return result, err
 }
 
-// claimsWithData are the bound claims of the network. That of the backup is among them only if it is to be retained:
-// whatever happens to the network, its backup never becomes easier to delete.
-func (s *Syncer) claimsWithData(ctx context.Context, in *Input, retain bool) (bound []*corev1.PersistentVolumeClaim, err error) {
+// claimsWithData are the bound claims of the network, and that of its backup.
+func (s *Syncer) claimsWithData(ctx context.Context, in *Input) (bound []*corev1.PersistentVolumeClaim, err error) {
 	n := in.Network
 	var backupClaim string
 	if n.Spec.Backup != nil {
 		backupClaim = n.Spec.Backup.ClaimName
 	}
 	add := func(c *corev1.PersistentVolumeClaim) {
-		if view.Bound(c) && c.Spec.VolumeName != "" && (retain || c.Name != backupClaim) {
+		if view.Bound(c) && c.Spec.VolumeName != "" {
 			bound = append(bound, c)
 		}
 	}
@@ -123,7 +142,7 @@ func (s *Syncer) claimsWithData(ctx context.Context, in *Input, retain bool) (bo
 		}
 	}
 
-	if backupClaim != "" && retain {
+	if backupClaim != "" {
 		c := &corev1.PersistentVolumeClaim{}
 		_, err = s.Objects.Get(ctx, backupClaim, c)
 		add(c)
@@ -131,14 +150,56 @@ func (s *Syncer) claimsWithData(ctx context.Context, in *Input, retain bool) (bo
 	return bound, err
 }
 
-// syncReclaimPolicy retains the volume of a claim, or puts its former policy back. It reports whether nothing is left to do.
-func (s *Syncer) syncReclaimPolicy(ctx context.Context, in *Input, c *corev1.PersistentVolumeClaim, retain bool) (bool, error) {
+// checkVolume gives the volume of a claim its policy and its mark, unless the same was wanted of it lately. It reports
+// whether nothing is left to do.
+func (s *Syncer) checkVolume(
+	ctx context.Context, in *Input, c *corev1.PersistentVolumeClaim, check checkedPolicy,
+) (_ checkedPolicy, done bool, _ error) {
+	last := s.Memory.policies[c.Name]
+	unchanged := last.claim == check.claim && last.policy == check.policy && reflect.DeepEqual(last.seen, check.seen)
+	if unchanged && s.Now().Sub(last.checked) < PolicyCheckInterval {
+		return last, true, nil
+	}
+	check.checked, check.markRefused = s.Now(), unchanged && last.markRefused
+
 	volume := &corev1.PersistentVolume{}
-	if err := s.Objects.APIReader.Get(ctx, client.ObjectKey{Name: c.Spec.VolumeName}, volume); err != nil {
-		err = client.IgnoreNotFound(fmt.Errorf("get PersistentVolume %s: %w", c.Spec.VolumeName, err))
-		return err == nil, err
+	err := s.Objects.APIReader.Get(ctx, client.ObjectKey{Name: c.Spec.VolumeName}, volume)
+	switch {
+	case apierrors.IsNotFound(err):
+		return check, true, nil
+	case kube.Classify(err) == kube.ClassRefused:
+		check.refused = true
+		return check, true, nil
+	case err != nil:
+		check.policyDiffers = check.policy != keepPolicy
+		return check, false, fmt.Errorf("get PersistentVolume %s: %w", c.Spec.VolumeName, err)
 	}
 
+	// One write has both, so that no volume is retained without its mark.
+	next := withPolicy(volume, c, check.policy)
+	changesPolicy := next.Spec.PersistentVolumeReclaimPolicy != volume.Spec.PersistentVolumeReclaimPolicy
+	if mark := check.seen.markFor(next, c, s.Now()); mark != "" && !check.markRefused {
+		metav1.SetMetaDataAnnotation(&next.ObjectMeta, retained.Annotation, mark)
+	}
+	if reflect.DeepEqual(volume, next) {
+		return check, true, nil
+	}
+
+	if in.Network.Spec.Paused {
+		check.policyDiffers = changesPolicy
+		return check, false, nil
+	}
+	err = s.Objects.Patch(ctx, volume, next)
+	if kube.Classify(err) == kube.ClassRefused {
+		check.refused, check.markRefused = changesPolicy, !changesPolicy
+		return check, true, nil
+	}
+	check.policyDiffers = changesPolicy && err != nil
+	return check, err == nil, err
+}
+
+// withPolicy returns a copy of a claim's volume that is retained, or has its former policy back.
+func withPolicy(volume *corev1.PersistentVolume, c *corev1.PersistentVolumeClaim, change policyChange) *corev1.PersistentVolume {
 	// Kubernetes deletes a volume without a claim as soon as its policy allows that. The patch fails if it has lost it since.
 	ref := volume.Spec.ClaimRef
 	staysBound := volume.Status.Phase == corev1.VolumeBound && ref != nil && ref.UID == c.UID && c.DeletionTimestamp.IsZero()
@@ -146,19 +207,12 @@ func (s *Syncer) syncReclaimPolicy(ctx context.Context, in *Input, c *corev1.Per
 
 	next := volume.DeepCopy()
 	switch {
-	case retain && !Retained(volume):
+	case change == retainPolicy && !Retained(volume):
 		metav1.SetMetaDataAnnotation(&next.ObjectMeta, FormerPolicyAnnotation, string(volume.Spec.PersistentVolumeReclaimPolicy))
 		next.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
-	case !retain && former != "" && staysBound:
+	case change == releasePolicy && former != "" && staysBound:
 		delete(next.Annotations, FormerPolicyAnnotation)
 		next.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimPolicy(former)
-	default:
-		return true, nil
 	}
-
-	if in.Network.Spec.Paused {
-		return false, nil
-	}
-	err := s.Objects.Patch(ctx, volume, next)
-	return err == nil, err
+	return next
 }

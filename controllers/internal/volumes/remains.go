@@ -3,6 +3,7 @@ package volumes
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,6 +13,9 @@ import (
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
+	"github.com/posnet/posnet/internal/retained"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // AdmitGenesis returns why no new chain may begin on the network's volumes, or beside those of an earlier network.
@@ -22,19 +26,56 @@ func (s *Syncer) AdmitGenesis(ctx context.Context, in *Input) (problem.List, err
 				"delete this PoSNetwork, and give it another name; if the volume is meant for this network, then %s",
 			desired.NameLabel, desired.ClaimName(in.Network.Name, foreign[0]), in.labelAdvice(foreign))}, nil
 	}
-	if desired.BeginsAnew(in.Network) {
-		return nil, nil
-	}
 
-	remains, err := s.remains(ctx, in)
+	remains, _, err := s.remains(ctx, in)
 	if err != nil || len(remains) == 0 {
 		return nil, err
 	}
+	return in.oldVolumes(remains, "no new chain begins; to continue its chain", desired.BeginAnewAdvice(in.Network)), nil
+}
+
+// AdmitJoin returns why a network that has not joined yet must not do so with new keys: those with its stake may be on the
+// volumes of an earlier network, and the chain may have halted without them.
+func (s *Syncer) AdmitJoin(ctx context.Context, in *Input) (problem.List, error) {
+	newest := in.Recovery.List
+	if !newest.Includes(in.InvitedRecords) {
+		newest = in.InvitedRecords
+	}
+	record := newest.Newest()
+	isHeir := func(v *view.Pod) bool { return v.Node != nil && record.HasMember(v.Node.Address) }
+	if record != nil && slices.ContainsFunc(in.Pods, isHeir) {
+		return nil, nil
+	}
+
+	remains, returned, err := s.remains(ctx, in)
+	remains = slices.DeleteFunc(remains, func(v *corev1.PersistentVolume) bool { return endedBy(record, retained.Parse(v.Annotations)) })
+	if err != nil || returned || len(remains) == 0 {
+		return nil, err
+	}
+	return in.oldVolumes(remains, "this one does not join with new keys; to continue with the old validators",
+		desired.JoinAnewAdvice(in.Network)), nil
+}
+
+// endedBy reports whether a recovery has continued the chain without the validator of a volume. Both may be nil.
+func endedBy(record *recovery.Record, mark *retained.Mark) bool {
+	if record == nil || mark == nil || slices.Contains(mark.Recoveries, retained.RecoveryID(record.ID.String())) {
+		return false
+	}
+	address, err := chain.ParseAddress(mark.Validator)
+	return err == nil && !record.HasMember(address)
+}
+
+// oldVolumes is the problem that gives both ways on.
+func (in *Input) oldVolumes(remains []*corev1.PersistentVolume, consequence, anew string) problem.List {
+	var names []string
+	for _, volume := range remains {
+		names = append(names, volume.Name)
+	}
 	return problem.List{problem.New(v1alpha1.ReasonOldVolumes,
-		"an earlier network of this name has left %s, so no new chain begins; to continue its chain, "+
+		"an earlier network of this name has left %s, so %s, "+
 			"run kubectl posnet restore FILE --identity backup.key --volumes --namespace=%s "+
 			"(it first says what to delete), or without a saved file see docs/backup.md#return-without-a-saved-file; %s",
-		policy.FirstOf(remains, 3, ", ", "the PersistentVolumes %s"), in.Network.Namespace, desired.BeginAnewAdvice(in.Network))}, nil
+		policy.FirstOf(names, 3, ", ", "the PersistentVolumes %s"), consequence, in.Network.Namespace, anew)}
 }
 
 // foreignClaims are the ordinals whose claims are labelled as another application's. It may delete them by that label.
@@ -47,16 +88,21 @@ func (in *Input) foreignClaims() (ordinals []int32) {
 	return ordinals
 }
 
-// remains are the names of the retained volumes that a validator of this namespace and name has had, and that no pod has
-// now. An operator that may not list volumes finds none.
-func (s *Syncer) remains(ctx context.Context, in *Input) (names []string, _ error) {
+// remains are the retained volumes on which a validator of this namespace and name may have had a ledger, and that no pod
+// has now. returned means that one of the network's claims is bound to a volume with a ledger. Nothing is found if the
+// operator may not list volumes, or if the owner wants a new beginning.
+func (s *Syncer) remains(ctx context.Context, in *Input) (remains []*corev1.PersistentVolume, returned bool, _ error) {
+	if desired.BeginsAnew(in.Network) || !desired.Retained(in.Network) {
+		return nil, false, nil
+	}
+
 	var all corev1.PersistentVolumeList
 	err := s.Objects.APIReader.List(ctx, &all)
 	if apierrors.IsForbidden(err) {
-		return nil, nil
+		return nil, false, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("list the PersistentVolumes: %w", err)
+		return nil, false, fmt.Errorf("list the PersistentVolumes: %w", err)
 	}
 
 	for i := range all.Items {
@@ -66,16 +112,18 @@ func (s *Syncer) remains(ctx context.Context, in *Input) (names []string, _ erro
 			continue
 		}
 		ordinal, ofValidator := desired.ClaimOrdinal(in.Network.Name, ref.Name)
-		if !ofValidator {
+		mark := retained.Parse(volume.Annotations)
+		if !ofValidator || (mark != nil && mark.Chain == "") {
 			continue
 		}
 
 		// The owner may have reserved the volume for its claim again, and not yet deleted the one with the empty volume.
 		claim := in.Claim(ordinal)
 		displaced := view.Bound(claim) && claim.Spec.VolumeName != volume.Name
+		returned = returned || (view.Bound(claim) && !displaced && mark != nil)
 		if displaced || volume.Status.Phase == corev1.VolumeReleased {
-			names = append(names, volume.Name)
+			remains = append(remains, volume)
 		}
 	}
-	return names, nil
+	return remains, returned, nil
 }

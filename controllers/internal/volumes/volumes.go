@@ -1,5 +1,5 @@
-// Package volumes creates and enlarges the volume claims of the validators, and retains the volumes of a network. It
-// reports volumes that fill, keys that are about to be lost with one, and those that an earlier chain has left. It also
+// Package volumes creates and enlarges the volume claims of the validators, and retains and marks the volumes of a network.
+// It reports volumes that fill, keys that are about to be lost with one, and those that an earlier chain has left. It also
 // replaces a validator whose machine is gone.
 package volumes
 
@@ -10,9 +10,11 @@ import (
 
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // Input is the part of a [view.Observation] on which this package depends.
@@ -28,6 +30,11 @@ type Input struct {
 	TreasuryKey *keys.PrivateKey
 	Rehearsal   bool
 	Restoring   bool // the pods fill their volumes from a backup
+
+	// AwaitsRestoredChain holds from the start of a restore until its chain runs.
+	AwaitsRestoredChain bool
+	Recovery            recovering.State
+	InvitedRecords      *recovery.List
 }
 
 // Memory is what this package remembers of a network between reconciles. The zero value is empty.
