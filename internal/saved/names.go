@@ -39,8 +39,11 @@ const (
 	networkUIDAnnotation  = group + "network-uid"
 	privateAnnotation     = group + "private"
 	openAnnotation        = group + "open"
+	addressAnnotation     = group + "address"  // on the claim of a validator
 	fromAnnotation        = group + "from"     // on the claim of a webhook
 	savedAtAnnotation     = group + "saved-at" // on NAME-restore
+
+	operatorName = "posnet-operator" // the value of managedByLabel
 
 	accountKey  = "account.pem"
 	issuedKey   = "tokens.json"

@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"strings"
+	"time"
 )
 
 // Object is a Kubernetes object of any kind that this package reads or writes.
@@ -34,12 +35,13 @@ type Metadata struct {
 	Labels      map[string]string `json:"labels,omitempty"`
 	Annotations map[string]string `json:"annotations,omitempty"`
 
-	UID               string   `json:"uid,omitempty"`
-	ResourceVersion   string   `json:"resourceVersion,omitempty"`
-	Generation        int64    `json:"generation,omitempty"`
-	DeletionTimestamp string   `json:"deletionTimestamp,omitempty"`
-	OwnerReferences   []Fields `json:"ownerReferences,omitempty"`
-	Finalizers        []string `json:"finalizers,omitempty"`
+	UID               string    `json:"uid,omitempty"`
+	ResourceVersion   string    `json:"resourceVersion,omitempty"`
+	Generation        int64     `json:"generation,omitempty"`
+	CreationTimestamp time.Time `json:"creationTimestamp,omitzero"`
+	DeletionTimestamp string    `json:"deletionTimestamp,omitempty"`
+	OwnerReferences   []Fields  `json:"ownerReferences,omitempty"`
+	Finalizers        []string  `json:"finalizers,omitempty"`
 }
 
 // Ref returns its kind and name.

@@ -9,6 +9,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/posnet/posnet/internal/retained"
 	"github.com/posnet/posnet/node/recovery"
 )
 
@@ -29,6 +30,9 @@ type Options struct {
 	// Wait limits the wait for the operator. With 0 there is none.
 	Wait time.Duration
 
+	// Volumes are those that the owner has chosen for a return that is in doubt.
+	Volumes []string
+
 	// The other fields are only for a restore from the continuous backup.
 
 	// Identities decrypt the backup.
@@ -44,7 +48,7 @@ type Options struct {
 type Result struct {
 	Network   string `json:"network"`
 	Namespace string `json:"namespace"`
-	// State is ObjectsRestored, Restoring, Restored, Recovering, Ready or Open.
+	// State is ObjectsRestored, VolumesReserved, Restoring, Restored, Recovering, Ready or Open.
 	State  string `json:"state"`
 	Height uint64 `json:"height,omitempty"`
 	Dates
@@ -59,6 +63,7 @@ type Result struct {
 // The values of [Result.State] that are no reason in the status.
 const (
 	stateObjectsRestored = "ObjectsRestored"
+	stateVolumesReserved = "VolumesReserved"
 	stateRecovering      = "Recovering"
 	stateReady           = "Ready"
 	stateOpen            = "Open"
@@ -114,7 +119,8 @@ func (c *Cluster) begin(ctx context.Context, f *File, options Options) (r *resto
 	}
 
 	for _, name := range r.Except {
-		if !slices.ContainsFunc(refs, func(ref Ref) bool { return ref.Name == name }) {
+		mayBeNewer := retained.RoleOf(r.name, name) != "" || name == r.spec.text("backup.claimName")
+		if !mayBeNewer && !slices.ContainsFunc(refs, func(ref Ref) bool { return ref.Name == name }) {
 			return nil, fmt.Errorf("--except %s: neither the file nor the spec has an object of this name", name)
 		}
 	}

@@ -127,7 +127,7 @@ func (f *fakeAPI) get(w io.Writer, flags map[string]string, what []string) error
 			return objectKey(flags["--namespace"], kind, name) == key
 		})
 		isListed := !strings.Contains(what[0], "/") && strings.Contains(what[0], strings.ToLower(o.Kind)+"s") &&
-			(everywhere || o.Metadata.Namespace == flags["--namespace"]) && o.Metadata.Labels[label] == value
+			(everywhere || o.Kind == "PersistentVolume" || o.Metadata.Namespace == flags["--namespace"]) && o.Metadata.Labels[label] == value
 		if isNamed && o.Kind == "PoSNetwork" {
 			f.operator(o)
 		}

@@ -26,24 +26,46 @@ type restoreFlags struct {
 	saved.Options
 	identityFiles, only           []string
 	credentialsFile, recoveryFile string
+	network                       string
 	volumes, replace              bool
 }
 
 func newRestore(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "restore FILE", Short: "Restore a network from its saved file and its continuous backup",
+		Use: "restore [FILE]", Short: "Restore a network from its saved file and its continuous backup",
 		Long: `Put the objects of a saved network back, and fill new volumes from its continuous backup. The namespace is the
 saved one unless you give -n, and is created if needed. The command waits until the ledger is restored, and prints the
 recovery that continues it. Clients stay out until kubectl posnet open.
-It refuses before any change if a network lives there, and is safe to repeat. See docs/backup.md#restore.`,
+It refuses before any change if a network lives there, and is safe to repeat. See docs/backup.md#restore.
+
+With --volumes, the network continues on the retained volumes that hold its newest ledger. Without a saved file,
+--volumes --network NAME only reserves these volumes for its claims. See docs/backup.md#restore-a-namespace.`,
 		Example: `  kubectl posnet restore web.age --identity backup.key
   kubectl posnet restore web.age --identity backup.key --rehearsal
-  kubectl posnet restore web.age --identity backup.key --only web-treasury`,
-		Args: cobra.ExactArgs(1),
+  kubectl posnet restore web.age --identity backup.key --only web-treasury
+  kubectl posnet restore --volumes --network web -n shop`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if !cmd.Flag("network").Changed {
+				return cobra.ExactArgs(1)(cmd, args)
+			}
+			if len(args) > 0 {
+				return errors.New("--network is for a return without a saved file: give only one of the two")
+			}
+			return nil
+		},
 	}
 	o := addRestoreFlags(cmd)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		for _, name := range []string{"network", "use-volume"} {
+			if cmd.Flag(name).Changed && !o.volumes {
+				return fmt.Errorf("--%s needs --volumes", name)
+			}
+		}
+		if len(args) == 0 {
+			return o.reserveVolumes(cmd, c)
+		}
+
 		file, err := o.read(cmd, args[0])
 		if err != nil {
 			return err
@@ -73,6 +95,19 @@ It refuses before any change if a network lives there, and is safe to repeat. Se
 	return cmd
 }
 
+// reserveVolumes is the form without a file.
+func (o *restoreFlags) reserveVolumes(cmd *cobra.Command, c *cluster) error {
+	o.Namespace = c.flags.Lookup("namespace").Value.String()
+	if o.Namespace == "" {
+		return errors.New("--network needs --namespace, with the namespace in which the network has run")
+	}
+	result, err := c.forSaving(cmd).ReserveVolumes(cmd.Context(), o.network, o.Options)
+	if err != nil {
+		return err
+	}
+	return cli.Render(cmd.OutOrStdout(), c.output, result, showResult)
+}
+
 func addRestoreFlags(cmd *cobra.Command) *restoreFlags {
 	o, f := new(restoreFlags), cmd.Flags()
 	f.StringArrayVar(&o.identityFiles, "identity", nil,
@@ -87,6 +122,8 @@ func addRestoreFlags(cmd *cobra.Command) *restoreFlags {
 	f.StringVar(&o.TrustHash, "trust-hash", "", "`hash` of a block that must be restored; a snapshot without a proof needs one")
 	f.BoolVar(&o.ObjectsOnly, "objects-only", false, "leave the PoSNetwork to GitOps, and print the fields to commit")
 	f.BoolVar(&o.volumes, "volumes", false, "continue on the retained volumes of a deleted namespace, instead of the backup")
+	f.StringVar(&o.network, "network", "", "with --volumes and no FILE: only reserve the volumes of the network with this `name`")
+	f.StringSliceVar(&o.Volumes, "use-volume", nil, "with --volumes: of the candidates in doubt, take the PersistentVolumes with these `names`")
 	f.StringSliceVar(&o.only, "only", nil, "put back only the Secrets and ConfigMaps with these `names`")
 	f.BoolVar(&o.replace, "replace", false, "with --only: replace an object that has other content")
 	f.StringSliceVar(&o.Except, "except", nil, "leave the objects with these `names` as the namespace has them")
@@ -97,6 +134,9 @@ func addRestoreFlags(cmd *cobra.Command) *restoreFlags {
 	}
 	for _, whole := range []string{"objects-only", "except", "recovery"} {
 		cmd.MarkFlagsMutuallyExclusive(whole, "only")
+	}
+	for _, ofFile := range []string{"identity", "objects-only", "recovery"} {
+		cmd.MarkFlagsMutuallyExclusive(ofFile, "network")
 	}
 	cmd.MarkFlagsMutuallyExclusive("rehearsal", "objects-only")
 	return o

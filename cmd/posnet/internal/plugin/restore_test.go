@@ -496,7 +496,7 @@ func TestANamespaceComesBackOnItsRetainedVolumes(t *testing.T) {
 	for range 2 {
 		clitest.Shows(t, c.must(args...), "Ready")
 	}
-	wantJSON(t, volume.Spec["claimRef"], `{"namespace":"moved","resourceVersion":null,"uid":null}`)
+	wantJSON(t, volume.Spec["claimRef"], `{"name":"data-web-0","namespace":"moved","resourceVersion":null,"uid":null}`)
 	wantJSON(t, c.writes[len(c.writes)-2:], `["create moved/persistentvolumeclaim/data-web-0","create moved/posnetwork/web"]`)
 	wantJSON(t, c.objects["moved/persistentvolumeclaim/data-web-0"].Metadata.Annotations, "null")
 	c.wantObjects("moved", "book web-genesis data-web-0 web bucket database tls web-api-token web-desk-finance web-desk-removed "+
