@@ -171,7 +171,8 @@ func TestANetworkThatRetainsNothingLeavesOldVolumesAlone(t *testing.T) {
 func TestAMemberWaitsBesideItsOldVolumesUntilItsOwnerDecides(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, joinSpec)
-	w.releaseOldVolume()
+	deleted := corev1.ObjectReference{Namespace: testNamespace, Name: "data-demo-0", UID: "deleted"}
+	w.putVolume("old", deleted, retainPolicy, corev1.VolumeBound) // Kubernetes has yet to release it
 	r := w.operator()
 	w.invite(w.chainOfOthers(), blockAt(100), seed)
 	w.runFor(r, 5, time.Second)
@@ -235,7 +236,9 @@ func TestTheVolumeOfARehearsalNeverHoldsTheLedger(t *testing.T) {
 	w.run(3, time.Second)
 	w.untilRestored()
 	w.bindVolume("data-demo-0", retainPolicy)
-	w.replaceAll()
+	w.adoptHeirs(0)
+	w.finish()
+	w.run(3, time.Second)
 	if mark := w.markOf("data-demo-0"); mark.Role != retained.Validator || mark.Chain != "" || mark.Recovery() != "" {
 		t.Errorf("the mark is %+v", mark)
 	}

@@ -77,8 +77,10 @@ func (in *Input) sightNode(c *corev1.PersistentVolumeClaim, s *sighting) {
 		return
 	}
 
+	// A node that catches up, as on an old volume, reports the set of its own height.
+	inSet := v.Node.Validator && (in.Chain == nil || in.Validators.Get(address).Stake > 0)
+
 	var recoveries []string
-	inSet := v.Node.Validator
 	if adopted := v.Node.Recovery; adopted != nil {
 		recoveries = in.recoveriesUpTo(adopted.Fingerprint)
 		record := in.Recovery.List.Find(adopted.Fingerprint)

@@ -121,7 +121,8 @@ func (s *Syncer) remains(ctx context.Context, in *Input) (remains []*corev1.Pers
 		claim := in.Claim(ordinal)
 		displaced := view.Bound(claim) && claim.Spec.VolumeName != volume.Name
 		returned = returned || (view.Bound(claim) && !displaced && mark != nil)
-		if displaced || volume.Status.Phase == corev1.VolumeReleased {
+		lostItsClaim := ref.UID != "" && (claim == nil || claim.UID != ref.UID) // its phase may not say so yet
+		if displaced || lostItsClaim || volume.Status.Phase == corev1.VolumeReleased {
 			remains = append(remains, volume)
 		}
 	}

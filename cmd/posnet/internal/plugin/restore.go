@@ -32,7 +32,7 @@ type restoreFlags struct {
 
 func newRestore(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "restore [FILE]", Short: "Restore a network from its saved file and its continuous backup",
+		Use: "restore FILE", Short: "Restore a network from its saved file and its continuous backup",
 		Long: `Put the objects of a saved network back, and fill new volumes from its continuous backup. The namespace is the
 saved one unless you give -n, and is created if needed. The command waits until the ledger is restored, and prints the
 recovery that continues it. Clients stay out until kubectl posnet open.
@@ -45,13 +45,10 @@ With --volumes, the network continues on the retained volumes that hold its newe
   kubectl posnet restore web.age --identity backup.key --only web-treasury
   kubectl posnet restore --volumes --network web -n shop`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if !cmd.Flag("network").Changed {
-				return cobra.ExactArgs(1)(cmd, args)
+			if cmd.Flag("network").Changed {
+				return cobra.MaximumNArgs(1)(cmd, args)
 			}
-			if len(args) > 0 {
-				return errors.New("--network is for a return without a saved file: give only one of the two")
-			}
-			return nil
+			return cobra.ExactArgs(1)(cmd, args)
 		},
 	}
 	o := addRestoreFlags(cmd)
@@ -64,6 +61,9 @@ With --volumes, the network continues on the retained volumes that hold its newe
 		}
 		if len(args) == 0 {
 			return o.reserveVolumes(cmd, c)
+		}
+		if cmd.Flag("network").Changed {
+			return errors.New("--network is for a return without a saved file: give only one of the two")
 		}
 
 		file, err := o.read(cmd, args[0])
