@@ -165,6 +165,7 @@ func volumesInput(o *view.Observation) *volumes.Input {
 		Rehearsal:   o.Rehearsal,
 		Restoring:   o.Restore.Fill,
 
+		Begun:               o.Begun,
 		AwaitsRestoredChain: o.Restore.Active,
 		Recovery:            o.Recovery,
 		InvitedRecords:      o.InvitedRecords,

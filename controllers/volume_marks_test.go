@@ -146,9 +146,14 @@ func TestTheVolumeOfARefusedAttemptIsMarkedAsEmptyAndStopsNoOther(t *testing.T) 
 		t.Fatalf("the mark is %+v", mark)
 	}
 
+	// The mark changes with the genesis, before any node can make a block.
 	w.setMark("old", mark)
-	w.runFor(r, 5, time.Second)
-	w.wantGeneses(1)
+	for i := 0; i < 5 && len(w.stored) == 0; i++ {
+		w.runFor(r, 1, time.Second)
+	}
+	if mark := w.markOf("data-demo-0"); mark.Chain != w.onlyGenesis() || !mark.InSet {
+		t.Errorf("with the genesis, the mark is %+v", mark)
+	}
 }
 
 func TestANetworkThatRetainsNothingLeavesOldVolumesAlone(t *testing.T) {

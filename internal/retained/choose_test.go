@@ -53,8 +53,10 @@ func TestChoose(t *testing.T) {
 		"each claim's only volume without a mark": {volumes: []Volume{unmarked("a", 0, 1), unmarked("b", 1, 1)}, taken: "a b"},
 		"two without marks":                       {volumes: []Volume{unmarked("a", 0, 1), unmarked("b", 0, 2)}, doubts: "a b"},
 		"the owner chooses":                       {r: chosen("a"), volumes: []Volume{unmarked("a", 0, 1), unmarked("b", 0, 2)}, taken: "a"},
-		"two for one claim":                       {r: chosen("a", "b"), volumes: []Volume{unmarked("a", 0, 1), unmarked("b", 0, 2)}, fails: true},
-		"a superseded one is chosen":              {r: chosen("a"), volumes: []Volume{staked("a", 0, 1), staked("b", 0, 2)}, fails: true},
+		"two for one claim": {
+			r: chosen("a", "b"), volumes: []Volume{unmarked("a", 0, 1), unmarked("b", 0, 2)}, fails: true,
+		},
+		"a superseded one is chosen": {r: chosen("a"), volumes: []Volume{staked("a", 0, 1), staked("b", 0, 2)}, fails: true},
 		"the file's volume has a successor without a mark": {
 			r: file, volumes: []Volume{unmarked("saved", 0, 1), unmarked("b", 0, 6)}, doubts: "saved b",
 		},

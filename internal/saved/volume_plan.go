@@ -138,7 +138,8 @@ func (o *Object) isRetained() bool {
 
 // doubtError lists the candidates, and says how to choose.
 func doubtError(choice retained.Choice) error {
-	text := "it is not certain which volumes hold the newest ledger. Nothing was changed. The candidates are:\n" + listVolumes(choice.Doubts)
+	text := "it is not certain which volumes hold the newest ledger. Nothing was changed. The candidates are:\n" +
+		listVolumes(choice.Doubts)
 	if len(choice.Taken) > 0 {
 		text += "The other claims would get:\n" + listVolumes(choice.Taken)
 	}

@@ -171,7 +171,7 @@ func (r *restoration) warnOfRetainedVolumes(ctx context.Context) {
 	}
 	ref := Ref{kindVolume, claim.Spec.text("volumeName")}
 	found, _ := r.get(ctx, ref) // most users may not read volumes
-	if volume := found[ref]; checkReleased(volume, claim.Metadata.Name) == nil && volume.Spec.text("persistentVolumeReclaimPolicy") == "Retain" {
+	if volume := found[ref]; checkReleased(volume, claim.Metadata.Name) == nil && volume.isRetained() {
 		r.Warn(fmt.Sprintf("%s of the lost network still exists, and may have more blocks than the backup: "+
 			"before you plan a recovery, consider deleting this restore, and repeating it with --volumes", ref))
 	}

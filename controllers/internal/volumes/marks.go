@@ -67,6 +67,11 @@ func ofOtherChain(c *corev1.PersistentVolumeClaim, genesis *view.Genesis) bool {
 // sightNode adds what the node on a validator's volume reports.
 func (in *Input) sightNode(c *corev1.PersistentVolumeClaim, s *sighting) {
 	ordinal, _ := desired.ClaimOrdinal(in.Network.Name, c.Name)
+	if founder, isFounder := in.founderOn(ordinal); isFounder {
+		s.mark.Chain, s.mark.Validator, s.mark.InSet = in.Genesis.HashText(), founder.String(), true
+		return
+	}
+
 	address, answers := in.AnsweredAddress(ordinal)
 	v := in.Pod(ordinal)
 	if !answers || v.ClaimRemoved {
@@ -91,6 +96,15 @@ func (in *Input) sightNode(c *corev1.PersistentVolumeClaim, s *sighting) {
 		return
 	}
 	s.mark.Chain, s.mark.Validator, s.mark.InSet, s.mark.Recoveries = v.Node.GenesisHash, address.String(), inSet, recoveries
+}
+
+// founderOn returns the validator of a genesis whose chain is about to begin. Its volume must not count as empty until the
+// next reconcile, before which a payment may be final and the namespace deleted.
+func (in *Input) founderOn(ordinal int32) (_ chain.Address, isFounder bool) {
+	spec := &in.Network.Spec
+	mayHaveBegun := in.Begun != "" || spec.Restore != nil || (spec.Join != nil && spec.Validators.KeysSecretRef != nil)
+	address, known := in.AddressOnVolume(ordinal)
+	return address, known && !mayHaveBegun && in.Genesis != nil && in.Genesis.HasValidator(address)
 }
 
 // recoveriesUpTo lists a recovery after those before it, as far as the network has their records.

@@ -31,6 +31,8 @@ type Input struct {
 	Rehearsal   bool
 	Restoring   bool // the pods fill their volumes from a backup
 
+	// Begun is the hash of the genesis, once its chain has had a block.
+	Begun string
 	// AwaitsRestoredChain holds from the start of a restore until its chain runs.
 	AwaitsRestoredChain bool
 	Recovery            recovering.State

@@ -123,7 +123,8 @@ func addRestoreFlags(cmd *cobra.Command) *restoreFlags {
 	f.BoolVar(&o.ObjectsOnly, "objects-only", false, "leave the PoSNetwork to GitOps, and print the fields to commit")
 	f.BoolVar(&o.volumes, "volumes", false, "continue on the retained volumes of a deleted namespace, instead of the backup")
 	f.StringVar(&o.network, "network", "", "with --volumes and no FILE: only reserve the volumes of the network with this `name`")
-	f.StringSliceVar(&o.Volumes, "use-volume", nil, "with --volumes: of the candidates in doubt, take the PersistentVolumes with these `names`")
+	f.StringSliceVar(&o.Volumes, "use-volume", nil,
+		"with --volumes: of the candidates in doubt, take the PersistentVolumes with these `names`")
 	f.StringSliceVar(&o.only, "only", nil, "put back only the Secrets and ConfigMaps with these `names`")
 	f.BoolVar(&o.replace, "replace", false, "with --only: replace an object that has other content")
 	f.StringSliceVar(&o.Except, "except", nil, "leave the objects with these `names` as the namespace has them")
