@@ -8,7 +8,6 @@ import (
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
-	"github.com/posnet/posnet/controllers/internal/view"
 )
 
 // putBack creates the treasury's Secret from the copy of a network that returns. It returns nil if the key stays away:
@@ -58,12 +57,11 @@ func (s *Syncer) JoinWaits(ctx context.Context, in *Input) (string, error) {
 
 		ordinal, ofValidator := desired.ClaimOrdinal(n.Name, ref.Name)
 		isReserved := ref.UID == "" || volume.Status.Phase == corev1.VolumeBound
-		if ofValidator && ordinal < desired.Replicas(n) && isReserved && !hasNoChain(in.Pod(ordinal)) {
+		pod := in.Pod(ordinal)
+		hasNoChain := pod != nil && pod.Node != nil && pod.Node.GenesisHash == ""
+		if ofValidator && ordinal < desired.Replicas(n) && isReserved && !hasNoChain {
 			return fmt.Sprintf("the node on PersistentVolume %s has yet to report its chain", volume.Name), nil
 		}
 	}
 	return "", nil
 }
-
-// hasNoChain reports whether the node of a pod, which may be nil, answers that it has no genesis.
-func hasNoChain(v *view.Pod) bool { return v != nil && v.Node != nil && v.Node.GenesisHash == "" }
