@@ -30,7 +30,8 @@ var inputFunctions = map[string]any{
 
 // notObserved are the fields of inputs that do not come from an observation, with who sets them.
 var notObserved = map[string]string{
-	"bootstrap.Input.Admit": "the step that calls the subject",
+	"bootstrap.Input.Admit":     "the step that calls the subject",
+	"bootstrap.Input.AdmitJoin": "the step that calls the subject",
 }
 
 func TestEveryFunctionOfInputsIsTested(t *testing.T) {
