@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/statuslog"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/pkg/telemetry"
 )
@@ -176,8 +177,8 @@ func TestTheLogSaysWhyAPodHasEnded(t *testing.T) {
 
 	// This logger drops no repeated line. nil is the memory of an operator that has just started.
 	unfiltered := slog.New(slog.NewJSONHandler(&log.output, nil))
-	logTerminations(unfiltered, []*view.Pod{{Pod: pod}}, r.memoryOf(w.network()).terminations)
-	logTerminations(unfiltered, []*view.Pod{{Pod: pod}}, nil)
+	statuslog.Terminations(unfiltered, []*view.Pod{{Pod: pod}}, r.memoryOf(w.network()).terminations)
+	statuslog.Terminations(unfiltered, []*view.Pod{{Pod: pod}}, nil)
 	log.wantNo("OOMKilled")
 
 	pod.Status.Conditions = []corev1.PodCondition{

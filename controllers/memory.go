@@ -8,11 +8,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/addons"
 	"github.com/posnet/posnet/controllers/internal/bootstrap"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/observe"
 	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/statuslog"
 	"github.com/posnet/posnet/controllers/internal/treasurycopy"
 	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/controllers/internal/volumes"
@@ -86,5 +88,5 @@ func (r *Reconciler) forget(name types.NamespacedName) (known bool) {
 // shows whether the kubelet has confirmed the end of the node. Any goroutine may call it.
 func (r *Reconciler) PodDeleted(pod *corev1.Pod) {
 	r.endedPods.Record(pod, r.Now())
-	r.logDeletedPod(pod)
+	statuslog.DeletedPod(r.logger(pod.Namespace, pod.Labels[desired.NetworkLabel]), pod)
 }

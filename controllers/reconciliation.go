@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/bootstrap"
 	"github.com/posnet/posnet/controllers/internal/clients"
 	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/statuslog"
 	"github.com/posnet/posnet/controllers/internal/treasury"
 	"github.com/posnet/posnet/controllers/internal/treasurycopy"
 	"github.com/posnet/posnet/controllers/internal/view"
@@ -72,7 +73,7 @@ func (c *reconciliation) run(ctx context.Context) (reconcile.Result, error) {
 	}
 
 	r, o := c.r, c.observed
-	c.memory.terminations = logTerminations(r.logger(c.network.Namespace, c.network.Name), o.Pods, c.memory.terminations)
+	c.memory.terminations = statuslog.Terminations(r.logger(c.network.Namespace, c.network.Name), o.Pods, c.memory.terminations)
 	status := c.status(c.report.problems)
 	r.updateMetrics(o, status)
 	updateBackupMetrics(c.network, c.out.companions.Backup)

@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/statuslog"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/internal/warnings"
 	"github.com/posnet/posnet/controllers/policy"
@@ -84,7 +85,7 @@ func (r *Reconciler) writeStatus(
 	}
 
 	m.versionsPruned = changed.Status.OperatorVersion != next.OperatorVersion
-	r.logStatus(ctx, n, next)
+	statuslog.Changes(ctx, r.logger(n.Namespace, n.Name), n, next)
 	r.emitEvents(n, next)
 	return nil
 }

@@ -2,7 +2,7 @@ package desired
 
 import (
 	"cmp"
-	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/datadog"
 )
 
 // This file has what the pods of package companion share with those of nodes.
@@ -119,7 +120,7 @@ func OverrideResources(r corev1.ResourceRequirements, declared *v1alpha1.Compani
 }
 
 // MonitorComponent has the Datadog agent collect the logs of a [ComponentPod], and those of its metrics on
-// [PrivatePort] that are named, as in datadogMetrics. Its service tag ends with the component.
+// [PrivatePort] that are named, as in package datadog. Its service tag ends with the component.
 func MonitorComponent(in Input, pod *corev1.PodTemplateSpec, metrics []string) {
 	if !datadogEnabled(in) {
 		return
@@ -127,24 +128,13 @@ func MonitorComponent(in Input, pod *corev1.PodTemplateSpec, metrics []string) {
 	c := &pod.Spec.Containers[0]
 	labels, _ := datadogMetadata(in)
 	const maxLabel = 63
-	service := labels[serviceTag]
+	service := labels[datadog.ServiceTag]
 	service = service[:min(len(service), maxLabel-len(c.Name)-1)] + "-" + c.Name
-	pod.Labels = merged(pod.Labels, labels, map[string]string{serviceTag: service})
+	pod.Labels = merged(pod.Labels, labels, map[string]string{datadog.ServiceTag: service})
 	c.Env = append(c.Env, datadogEnv(in)...)
 
-	network := "posnet_network:" + in.Network.Name
-	ofContainer := func(annotation string) string { return strings.Replace(annotation, NodeContainer, c.Name, 1) }
-	logs := []any{map[string]any{"source": "posnet", "service": service, "tags": []string{network}}}
-	pod.Annotations[ofContainer(logsAnnotation)] = encode(json.Marshal, logs)
-	if len(metrics) == 0 {
-		return
-	}
-
-	instance := datadogInstances(v1alpha1.DatadogSpec{}, network)[0]
-	instance["metrics"] = metrics
-	checks := map[string]any{"openmetrics": map[string]any{"init_config": map[string]any{}, "instances": []any{instance}}}
-	pod.Annotations[ofContainer(checksAnnotation)] = encode(json.Marshal, checks)
-	pod.Annotations[unreadyAnnotation] = "true" // it is not ready while it is stuck
+	target := datadog.Target{Network: in.Network.Name, Container: c.Name, Service: service, Port: PrivatePort}
+	maps.Copy(pod.Annotations, datadog.ComponentAnnotations(target, metrics))
 }
 
 // ComponentPolicies are the NetworkPolicies of a component: one for its pods, and one that admits them to the API of the

@@ -56,7 +56,7 @@ func (r *Reader) observeLostMachines(ctx context.Context, o *view.Observation) (
 // observeDownMachines finds the stuck pods that no template would make run.
 func (r *Reader) observeDownMachines(ctx context.Context, o *view.Observation) (err error) {
 	for _, v := range o.Pods {
-		v.MachineDown, err = r.stuckForMachine(ctx, o, v)
+		v.MachineDown, err = r.stuckForMachine(ctx, v, o.Cluster().Claim(v.Ordinal), o.Volumes[v.Ordinal])
 		if err != nil {
 			return err
 		}
@@ -65,13 +65,15 @@ func (r *Reader) observeDownMachines(ctx context.Context, o *view.Observation) (
 }
 
 // stuckForMachine is the value of view.Pod.MachineDown. It is false where the operator cannot tell.
-func (r *Reader) stuckForMachine(ctx context.Context, o *view.Observation, v *view.Pod) (bool, error) {
+func (r *Reader) stuckForMachine(
+	ctx context.Context, v *view.Pod, claim *corev1.PersistentVolumeClaim, volume *corev1.PersistentVolume,
+) (bool, error) {
 	why, unschedulable := v.Stuck(r.Now())
 	switch {
 	case why == "":
 		return false, nil
-	case unschedulable && view.Bound(o.Cluster().Claim(v.Ordinal)):
-		since, err := r.lostSince(ctx, v, o.Volumes[v.Ordinal])
+	case unschedulable && view.Bound(claim):
+		since, err := r.lostSince(ctx, v, volume)
 		return !since.IsZero(), err
 	case v.Failure() != nil || v.Previous != "" || v.Pod.Spec.NodeName == "":
 		return false, nil // it has another cause

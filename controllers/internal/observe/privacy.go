@@ -13,11 +13,12 @@ import (
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/parallel"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
 )
 
 // observePrivacy finds out whether the network is private, and if so, the peer ids of its pods.
 func (r *Reader) observePrivacy(ctx context.Context, o *view.Observation) error {
-	o.Private = wantsPrivacy(o) || (r.ReadyToBegin && o.Cluster().BecomesPrivate())
+	o.Private = wantsPrivacy(o.Cluster(), o.Invitation) || (r.ReadyToBegin && o.Cluster().BecomesPrivate())
 	if !o.Private {
 		return nil
 	}
@@ -35,12 +36,12 @@ func (r *Reader) observePrivacy(ctx context.Context, o *view.Observation) error 
 
 // wantsPrivacy reports whether the nodes are to be private. If the spec does not say, they follow the invitation or
 // stay as they are.
-func wantsPrivacy(o *view.Observation) bool {
-	if declared := o.Network.Spec.Private; declared != nil {
+func wantsPrivacy(cl *view.Cluster, inv *invitation.Invitation) bool {
+	if declared := cl.Network.Spec.Private; declared != nil {
 		return *declared
 	}
-	invited := o.Invitation != nil && o.Invitation.Private
-	return invited || wasPrivate(o.Cluster())
+	invited := inv != nil && inv.Private
+	return invited || wasPrivate(cl)
 }
 
 // wasPrivate reports whether the network is private already. After a rollback or a restore, only its nodes may know.

@@ -66,8 +66,8 @@ func wasReleased(pod *corev1.Pod, carried *desired.Carried) bool {
 }
 
 // isValidatorPod reports whether a pod belongs to the network. Labels can be copied; the controller reference is set by UID.
-func isValidatorPod(o *view.Observation, pod *corev1.Pod) bool {
-	live := o.Recreation.Live
+func isValidatorPod(set *appsv1.StatefulSet, recreation *view.Recreation, pod *corev1.Pod) bool {
+	live := recreation.Live
 	isAdopted := live != nil && metav1.IsControlledBy(pod, live)
-	return metav1.IsControlledBy(pod, o.StatefulSet) || isAdopted || wasReleased(pod, o.Recreation.Carried)
+	return metav1.IsControlledBy(pod, set) || isAdopted || wasReleased(pod, recreation.Carried)
 }

@@ -91,7 +91,7 @@ func (r *Reader) observeStatefulSet(ctx context.Context, o *view.Observation) er
 		if !pod.DeletionTimestamp.IsZero() {
 			o.TerminatingPods = append(o.TerminatingPods, &pod)
 		}
-		if !isValidatorPod(o, &pod) {
+		if !isValidatorPod(o.StatefulSet, &o.Recreation, &pod) {
 			continue
 		}
 		ordinal, _ := desired.Ordinal(n.Name, pod.Name)
