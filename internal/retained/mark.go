@@ -61,12 +61,15 @@ func Parse(annotations map[string]string) *Mark {
 	if json.Unmarshal([]byte(annotations[Annotation]), &m) != nil || m.Role == "" || m.Claim == "" {
 		return nil
 	}
+	if m.String() == "" { // a time with an offset of 24 hours can be read, but not written
+		return nil
+	}
 	return &m
 }
 
 // String is the value of [Annotation].
 func (m *Mark) String() string {
-	text, _ := json.Marshal(m) // no field can fail
+	text, _ := json.Marshal(m) // [Parse] returns no mark for which that fails
 	return string(text)
 }
 
