@@ -200,10 +200,15 @@ func (r *restoration) addToPlan(plan *volumePlan, v retained.Volume, volume *Obj
 	ref := Ref{kindClaim, v.Claim}
 	existing := r.present[ref]
 	ofBackup := v.Mark != nil && v.Mark.Role == retained.Backup
+	ofOtherBackup := ofBackup && r.file.Network != nil && v.Claim != r.spec.text("backup.claimName")
+	isUnavailable := (existing != nil && existing.Spec.has("volumeName")) || checkReleased(volume, v.Claim) != nil
 	switch {
 	case existing != nil && existing.Spec.text("volumeName") == v.Name:
 		return nil
 	case ofBackup && r.live != nil: // the archive of a network that runs is its owner's choice
+		return nil
+	case ofOtherBackup && isUnavailable: // the backup has moved, and the spec does not need this archive
+		r.Note(fmt.Sprintf("%s has the archive that was on the claim %s, and stays as it is", volume.Ref(), v.Claim))
 		return nil
 	case existing != nil && (!ofBackup || existing.Spec.has("volumeName")):
 		return fmt.Errorf("%s exists, and does not have the volume %s, which holds its newest data. Nothing was changed.\n"+

@@ -111,3 +111,15 @@ func TestAReturnWithoutAFileOnlyReservesTheVolumes(t *testing.T) {
 		t.Error("the empty volume is still reserved")
 	}
 }
+
+// After a move of the backup, the old archive may be mounted elsewhere, for a statement.
+func TestTheVolumeOfAnEarlierBackupStopsNoReturn(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t).lose()
+	markAsUsed(c.release("pv-0", "shop", "data-web-0", -1), retained.Validator)
+	archive := markAsUsed(c.release("archive", "shop", "old-books", -1), retained.Backup)
+	archive.Status.Phase, claimRefOf(archive)["namespace"] = "Bound", "audit"
+
+	clitest.Shows(t, c.must(c.returnArgs()...), "old-books")
+	wantJSON(t, claimRefOf(archive), `{"name":"old-books","namespace":"audit","uid":"old"}`)
+}
