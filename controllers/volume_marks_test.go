@@ -11,10 +11,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/volumes"
 	"github.com/posnet/posnet/internal/retained"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/recovery"
 )
 
 // markOf is the mark of a volume; the zero value if it has none.
@@ -247,4 +251,98 @@ func TestTheVolumeOfARehearsalNeverHoldsTheLedger(t *testing.T) {
 	if mark := w.markOf("data-demo-0"); mark.Role != retained.Validator || mark.Chain != "" || mark.Recovery() != "" {
 		t.Errorf("the mark is %+v", mark)
 	}
+}
+
+// Git brings the Secret with the old keys back. The copy lacks the last payments, and must not supersede the original.
+func TestARestoredVolumeWithTheOldBroughtKeysDoesNotHoldTheLedger(t *testing.T) {
+	t.Parallel()
+	const spec = `{validators: {keysSecretRef: {name: keys}}}`
+	old := newRecoverable(t, spec)
+	w := lostClusterOf(t, old, spec)
+	w.brought, w.reports = old.brought, old.reports
+	w.restoreTreasury()
+	w.run(3, time.Second)
+	w.bindVolume("data-demo-0", retainPolicy)
+	w.run(1, time.Second)
+
+	w.initContainers(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
+	for ordinal := range int32(4) {
+		w.reports[ordinal] = func(n *chainclient.Node) { n.State, n.Reason = api.StateStopped, api.ReasonDoubleIdentity }
+	}
+	w.run(4, time.Second)
+	w.wantNotReady(v1alpha1.ReasonRestoreFailed, "keysSecretRef")
+	if mark := w.markOf("data-demo-0"); mark.Role != retained.Validator || mark.Chain != "" {
+		t.Errorf("the copy has the mark %+v", mark)
+	}
+}
+
+func TestAMemberWaitsBesideOldVolumesUnlessARecoveryHasReplacedThem(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		// onVolume and inRecord are the validators: "pod" is that of the new pod. Without the first, there is no mark.
+		onVolume, inRecord string
+		declared           bool // the record is in the spec, and not in the invitation
+		joins              bool
+	}{
+		"the pod is an heir":                  {inRecord: "pod", joins: true},
+		"the pod is an heir by the spec":      {inRecord: "pod", declared: true, joins: true},
+		"the old validator was dropped":       {onVolume: "old", inRecord: "other", joins: true},
+		"the old validator was kept":          {onVolume: "old", inRecord: "old"},
+		"the pod has brought the kept keys":   {onVolume: "pod", inRecord: "pod"},
+		"a volume without a mark may be kept": {inRecord: "old"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := &recoverable{fakeCluster: newFakeCluster(t, `{join: {invitation: demo}, validators: {replicas: 1}}`)}
+			w.releaseOldVolume()
+			w.restartOperator()
+			g := w.chainOfOthers()
+			w.run(3, time.Second)
+
+			disks := map[string]*disk{"pod": w.disks["data-demo-0"], "old": w.newDisk(), "other": w.newDisk()}
+			if d := disks[c.onVolume]; d != nil {
+				w.setMark("old", retained.Mark{
+					Role: retained.Validator, Claim: "data-demo-0", Chain: g.Hash().String(),
+					Validator: chain.Address(d.account.Public()).String(), InSet: true,
+				})
+			}
+			member := disks[c.inRecord]
+			record := chain.Recovery{
+				Genesis: g.Hash(), Height: 50, Parent: hashOfBlock(49), Round: 2, EmptyUntil: 50, Reason: "a fire",
+				Members: []chain.RecoveryValidator{{Address: member.account.Public(), Keys: member.keys(), Stake: 1000 * onePOS}},
+			}
+			given := w.invite(g, blockAt(40), seed)
+			if c.declared {
+				w.declare(record)
+			} else {
+				list, err := recovery.NewList([]chain.Recovery{record})
+				w.must(err)
+				given.Data[invitation.RecoveryKey] = string(list.MarshalFile())
+				w.applyConfigMap(given.Name, given.Data)
+			}
+
+			w.run(3, time.Second)
+			if c.joins {
+				w.wantGeneses(1)
+				return
+			}
+			w.wantGeneses(0)
+			w.wantCondition(v1alpha1.ConditionGenesisReady, metav1.ConditionFalse, v1alpha1.ReasonOldVolumes, "old")
+		})
+	}
+}
+
+func TestNetworksThatShareABackupsClaimDoNotTakeTurnsToMarkIt(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, oneValidator)
+	w.declareSurveyedBackup("", nil)
+	r := w.operator()
+	w.untilReady(r)
+	w.bindVolume("books", deletePolicy)
+	w.runFor(r, 1, time.Second)
+
+	mark := w.markOf("books")
+	mark.Network, mark.Chain = "other", chain.Hash{1}.String()
+	w.setMark("books", mark)
+	w.wantNoWriteOfVolumes(r)
 }

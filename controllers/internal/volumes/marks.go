@@ -86,13 +86,18 @@ func (in *Input) sightNode(c *corev1.PersistentVolumeClaim, s *sighting) {
 	inSet := v.Node.Validator && (in.Chain == nil || in.Validators.Get(address).Stake > 0)
 
 	var recoveries []string
+	resumes := false // the chain is about to continue with this validator
 	if adopted := v.Node.Recovery; adopted != nil {
 		recoveries = in.recoveriesUpTo(adopted.Fingerprint)
 		record := in.Recovery.List.Find(adopted.Fingerprint)
-		inSet = inSet || (record != nil && record.HasMember(address)) // before the record's block too
+		isMember := record != nil && record.HasMember(address)
+		inSet, resumes = inSet || isMember, isMember && adopted.Pending // before the record's block too
 	}
-	if in.AwaitsRestoredChain && !inSet { // a copy from the backup, which must not count against the original
-		s.empty = true
+
+	// A copy from the backup must not count against the original. With the old keys from keysSecretRef it is in the set,
+	// like the volume of a survivor, so each of these keeps the mark that it has.
+	if in.AwaitsRestoredChain && !resumes {
+		s.empty = !inSet
 		return
 	}
 	s.mark.Chain, s.mark.Validator, s.mark.InSet, s.mark.Recoveries = v.Node.GenesisHash, address.String(), inSet, recoveries

@@ -175,10 +175,13 @@ func (s *Syncer) checkVolume(
 		return check, false, fmt.Errorf("get PersistentVolume %s: %w", c.Spec.VolumeName, err)
 	}
 
+	// Networks may share the claim of a backup. If each put its mark back, they would take turns for ever.
+	keepsMark := check.markRefused || (unchanged && check.seen.mark.Role == retained.Backup)
+
 	// One write has both, so that no volume is retained without its mark.
 	next := withPolicy(volume, c, check.policy)
 	changesPolicy := next.Spec.PersistentVolumeReclaimPolicy != volume.Spec.PersistentVolumeReclaimPolicy
-	if mark := check.seen.markFor(next, c, s.Now()); mark != "" && !check.markRefused {
+	if mark := check.seen.markFor(next, c, s.Now()); mark != "" && !keepsMark {
 		metav1.SetMetaDataAnnotation(&next.ObjectMeta, retained.Annotation, mark)
 	}
 	if reflect.DeepEqual(volume, next) {

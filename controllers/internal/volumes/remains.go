@@ -42,18 +42,27 @@ func (s *Syncer) AdmitJoin(ctx context.Context, in *Input) (problem.List, error)
 		newest = in.InvitedRecords
 	}
 	record := newest.Newest()
-	isHeir := func(v *view.Pod) bool { return v.Node != nil && record.HasMember(v.Node.Address) }
-	if record != nil && slices.ContainsFunc(in.Pods, isHeir) {
-		return nil, nil
-	}
 
 	remains, returned, err := s.remains(ctx, in)
 	remains = slices.DeleteFunc(remains, func(v *corev1.PersistentVolume) bool { return endedBy(record, retained.Parse(v.Annotations)) })
-	if err != nil || returned || len(remains) == 0 {
+	hasHeir := slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return isHeir(v, record, remains) })
+	if err != nil || returned || hasHeir || len(remains) == 0 {
 		return nil, err
 	}
 	return in.oldVolumes(remains, "this one does not join with new keys; to continue with the old validators",
 		desired.JoinAnewAdvice(in.Network)), nil
+}
+
+// isHeir reports whether a recovery, which may be nil, continues the chain with the new keys of a pod. Keys from
+// keysSecretRef may be those of an old volume, which alone has the record of what they have signed.
+func isHeir(v *view.Pod, record *recovery.Record, remains []*corev1.PersistentVolume) bool {
+	if record == nil || v.Node == nil || !record.HasMember(v.Node.Address) {
+		return false
+	}
+	return !slices.ContainsFunc(remains, func(volume *corev1.PersistentVolume) bool {
+		mark := retained.Parse(volume.Annotations)
+		return mark != nil && mark.Validator == v.Node.Address.String()
+	})
 }
 
 // endedBy reports whether a recovery has continued the chain without the validator of a volume. Both may be nil.
