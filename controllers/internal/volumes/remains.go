@@ -45,7 +45,7 @@ func (s *Syncer) AdmitJoin(ctx context.Context, in *Input) (problem.List, error)
 
 	remains, returned, err := s.remains(ctx, in)
 	remains = slices.DeleteFunc(remains, func(v *corev1.PersistentVolume) bool { return endedBy(record, retained.Parse(v.Annotations)) })
-	hasHeir := slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return isHeir(v, record, remains) })
+	hasHeir := slices.ContainsFunc(in.Pods, func(v *view.Pod) bool { return v.Node != nil && isHeir(v.Node.Address, record, remains) })
 	if err != nil || returned || hasHeir || len(remains) == 0 {
 		return nil, err
 	}
@@ -55,13 +55,13 @@ func (s *Syncer) AdmitJoin(ctx context.Context, in *Input) (problem.List, error)
 
 // isHeir reports whether a recovery, which may be nil, continues the chain with the new keys of a pod. Keys from
 // keysSecretRef may be those of an old volume, which alone has the record of what they have signed.
-func isHeir(v *view.Pod, record *recovery.Record, remains []*corev1.PersistentVolume) bool {
-	if record == nil || v.Node == nil || !record.HasMember(v.Node.Address) {
+func isHeir(address chain.Address, record *recovery.Record, remains []*corev1.PersistentVolume) bool {
+	if record == nil || !record.HasMember(address) {
 		return false
 	}
 	return !slices.ContainsFunc(remains, func(volume *corev1.PersistentVolume) bool {
 		mark := retained.Parse(volume.Annotations)
-		return mark != nil && mark.Validator == v.Node.Address.String()
+		return mark != nil && mark.Validator == address.String()
 	})
 }
 
