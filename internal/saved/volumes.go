@@ -75,7 +75,7 @@ func (c *Cluster) ReserveVolumes(ctx context.Context, name string, options Optio
 		return nil, err
 	}
 	if live != nil {
-		return nil, fmt.Errorf("the PoSNetwork %s exists. Nothing was changed.\nIf it reports OldVolumes, delete it as "+
+		return nil, fmt.Errorf("the PoSNetwork %s exists. Nothing was changed.\nIf it has no ledger, delete it as "+
 			"docs/backup.md#return-without-a-saved-file describes, and repeat this command", name)
 	}
 
@@ -89,7 +89,7 @@ func (c *Cluster) ReserveVolumes(ctx context.Context, name string, options Optio
 		return nil, err
 	}
 	if recovery := recoveryOf(plan.taken); recovery != "" {
-		r.Note(fmt.Sprintf("the chain has had the recovery %s: give the PoSNetwork its spec.recovery", recovery))
+		r.Note(fmt.Sprintf("the chain has had the recovery %s: give the PoSNetwork its spec.recovery, and no spec.restore", recovery))
 	}
 	return r.result(stateVolumesReserved, "create the namespace, the Secrets and claims that the spec names, and then the PoSNetwork"), nil
 }
@@ -125,8 +125,8 @@ func (r *restoration) catchUpWith(taken []retained.Volume) {
 		r.spec.remove("recovery")
 		r.Except = append(slices.Clip(r.Except), r.name+recoveriesSuffix)
 		r.Recoveries = nil
-		r.Warn(fmt.Sprintf("the file lacks the recovery %s, which the volumes have adopted. The network runs without it, but "+
-			"a new pod needs it: set spec.recovery as in docs/recovery.md#on-kubernetes, and save again", recovery))
+		r.Warn(fmt.Sprintf("the file lacks the recovery %s, which the volumes have adopted. The validators run without it, "+
+			"but the backup stops, and no new pod can join: set spec.recovery as in docs/recovery.md#on-kubernetes, and save again", recovery))
 	}
 }
 

@@ -8,12 +8,14 @@ import (
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/policy"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // DiagnoseLostKeys reports validators that lost their volume: their pods have generated new keys, without stake. That is
 // no problem if the chain continues and the operator moves the stake.
 func (l *Liveness) DiagnoseLostKeys() (found problem.List) {
-	lost := l.Pods.Ordinals(l.lostKeys)
+	// A node that is opening its store may have a ledger in which its keys have stake, as after a return on old volumes.
+	lost := l.Pods.Ordinals(func(v *Pod) bool { return l.lostKeys(v) && (!v.InState(api.StateStarting) || v.JoinsBySnapshot()) })
 	if l.chain == nil { // a pod whose keys are not in the genesis may be an earlier successor, with stake
 		lost = lists.Filter(lost, func(ordinal int32) bool {
 			_, recorded := l.validators.LostAddress(ordinal)

@@ -74,17 +74,52 @@ func endedBy(record *recovery.Record, mark *retained.Mark) bool {
 	return err == nil && !record.HasMember(address)
 }
 
-// oldVolumes is the problem that gives both ways on.
-func (in *Input) oldVolumes(remains []*corev1.PersistentVolume, consequence, anew string) problem.List {
+// WithOldVolumes adds retained volumes to the problems of a network that is to be restored or recovered. Git applies a
+// network again with the spec.restore and spec.recovery of an earlier loss, whose remedies would give up the blocks on
+// those volumes. It changes only what the status says, and so stops neither.
+func (s *Syncer) WithOldVolumes(ctx context.Context, in *Input, found problem.List) (problem.List, error) {
+	isRefusal := func(p policy.Problem) bool { return p.Reason == v1alpha1.ReasonRecoveryRefused }
+	cannotRestore := in.Restoring && problem.Has(found, v1alpha1.ReasonStartAtRisk)
+	isStuck := !in.GenesisDecision().Exists() && (cannotRestore || slices.ContainsFunc(found, isRefusal))
+	restored := slices.IndexFunc(found, func(p policy.Problem) bool { return p.Reason == v1alpha1.ReasonRestored })
+	if in.Rehearsal || (!isStuck && restored < 0) {
+		return found, nil
+	}
+
+	remains, returned, err := s.remains(ctx, in)
+	found = slices.Clone(found)
+	switch {
+	case returned && isStuck && cannotRestore:
+		return slices.Insert(found, 0, problem.New(v1alpha1.ReasonOldVolumes,
+			"the claims are bound to volumes with the ledger, which need no backup: remove spec.restore until the network is ready")), nil
+	case returned || len(remains) == 0:
+		return found, err
+	case isStuck:
+		const consequence = "no backup may be needed; to continue its chain without a loss"
+		first := in.oldVolumes(remains, consequence, "if they are unusable, see docs/backup.md#restore")
+		return append(first, slices.DeleteFunc(found, isRefusal)...), nil
+	}
+
+	found[restored].Message = fmt.Sprintf("%s may have later blocks than the backup: to continue on them without a loss, "+
+		"see docs/backup.md#restore-a-namespace; %s", volumeNames(remains), found[restored].Message)
+	return found, nil
+}
+
+func volumeNames(volumes []*corev1.PersistentVolume) string {
 	var names []string
-	for _, volume := range remains {
+	for _, volume := range volumes {
 		names = append(names, volume.Name)
 	}
+	return policy.FirstOf(names, 3, ", ", "the PersistentVolumes %s")
+}
+
+// oldVolumes is the problem that gives both ways on.
+func (in *Input) oldVolumes(remains []*corev1.PersistentVolume, consequence, anew string) problem.List {
 	return problem.List{problem.New(v1alpha1.ReasonOldVolumes,
 		"an earlier network of this name has left %s, so %s, "+
 			"run kubectl posnet restore FILE --identity backup.key --volumes --namespace=%s "+
 			"(it first says what to delete), or without a saved file see docs/backup.md#return-without-a-saved-file; %s",
-		policy.FirstOf(names, 3, ", ", "the PersistentVolumes %s"), consequence, in.Network.Namespace, anew)}
+		volumeNames(remains), consequence, in.Network.Namespace, anew)}
 }
 
 // foreignClaims are the ordinals whose claims are labelled as another application's. It may delete them by that label.
