@@ -41,8 +41,7 @@ func newSigner(ctx context.Context, net *client.Network, j *job) (*signer, error
 	}, nil
 }
 
-// sign returns a transaction of the job. A deal has a ticket, a memo and an approval, like those of the clients. It is
-// nameless, so that it is the same load for the last release.
+// sign returns a transaction of the job. A deal has a name, a memo of its own and an approval, like those of the clients.
 func (s *signer) sign(i int) ([]byte, error) {
 	j, from := s.job, chain.Address(s.key.Public())
 	tx := chain.Tx{From: from, ValidUntil: s.validUntil}
@@ -52,15 +51,14 @@ func (s *signer) sign(i int) ([]byte, error) {
 		return chain.SignTx(s.genesis, &tx, s.key.Sign), nil
 	}
 
-	ticket, err := chain.TicketFor(s.genesis, j.name(i))
-	if err != nil {
-		return nil, err
-	}
 	parts := make([]chain.Part, j.Parts)
 	for part := range parts {
 		parts[part] = chain.Part{From: from, To: j.payee(i*j.Parts + part), Asset: s.asset, Amount: j.Amount}
 	}
-	tx.Kind, tx.Nonce, tx.Memo, tx.Payload = chain.TxDeal, ticket, []byte(j.name(i)), chain.DealPayload(parts)
+	tx.Kind, tx.Memo, tx.Payload = chain.TxDeal, []byte(j.name(i)), chain.DealPayload(parts)
+	if err := setName(&tx, s.genesis, j.name(i)); err != nil {
+		return nil, err
+	}
 
 	tx.Fee = s.minFee * tx.Weight(1)
 	signature := s.key.Sign(chain.ApprovalMessage(s.genesis, from, tx.ID()))

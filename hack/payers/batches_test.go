@@ -35,6 +35,9 @@ func TestADealOfABatchIsWhatTheClientWouldSend(t *testing.T) {
 	if err != nil || tx.Nonce != ticket || string(tx.Memo) != "invoice-7" || tx.Fee != 10*settlement.WeightFor(tx, tx.From) {
 		t.Errorf("got %+v (%v), want the ticket and the memo of invoice-7, and the least fee", tx, err)
 	}
+	if err := settlement.CheckField(s.genesis, "invoice-7", tx); err != nil || len(tx.Name) == 0 {
+		t.Errorf("the field name is %x (%v), want that of invoice-7", tx.Name, err)
+	}
 	want, err := settlement.SignFor(t.Context(), s.genesis, tx, tx.From, settlement.KeySigner(s.key))
 	if err != nil || !bytes.Equal(raw, want) {
 		t.Errorf("got %x, and the client signs %x (%v)", raw, want, err)

@@ -7,7 +7,7 @@
 //
 // JOB is a file with a [job] as JSON. A payer prints a [result], or ends at the first payment that fails.
 //
-// The benchmark also compiles these files against the last release, so they use only what it has.
+// The benchmark also compiles these files against the last release, so all but name.go use only what it has.
 package main
 
 import (
@@ -28,7 +28,7 @@ import (
 // patience is how long a payer may take beyond its job's time.
 const patience = 5 * time.Minute
 
-// job is a load. Its names are the prefix and a number.
+// job is a load. Its names are the prefix and a number, and each is also the memo of its payment.
 type job struct {
 	Node    string          `json:"node"`
 	Key     string          `json:"key"` // a file

@@ -20,6 +20,7 @@ type calling struct {
 	client  string
 	callers int
 	batched bool // only for PostgreSQL: a library always gathers its calls
+	distant bool // only for a library: its node is a [roundTrip] away
 }
 
 func (c calling) key() string { return fmt.Sprintf("%s/%d%s", c.client, c.callers, c.variant("/")) }
@@ -29,10 +30,14 @@ func (c calling) String() string {
 }
 
 func (c calling) variant(separator string) string {
-	if c.batched {
+	switch {
+	case c.batched:
 		return separator + "batched"
+	case c.distant:
+		return separator + roundTrip.String()
+	default:
+		return ""
 	}
-	return ""
 }
 
 // calls has a sample for each round of each way to pay.

@@ -16,6 +16,9 @@ func (s Settings) callings() []calling {
 		}
 		for _, callers := range s.Callers {
 			all = append(all, calling{client: library, callers: callers})
+			if callers == 1 { // its time is that of its round trips
+				all = append(all, calling{client: library, callers: 1, distant: true})
+			}
 		}
 	}
 	return all

@@ -142,7 +142,16 @@ func (l *ledger) decode(ctx context.Context, c proc.Command, into any) error {
 
 // pay lets the callers of a client pay for some time.
 func (l *ledger) pay(ctx context.Context, c calling, duration time.Duration) (sample, error) {
-	return l.run(ctx, c.client, job{Callers: c.callers, Seconds: duration.Seconds(), Parts: 1})
+	j := job{Callers: c.callers, Seconds: duration.Seconds(), Parts: 1}
+	if c.distant {
+		proxy, err := startDistantProxy(l.Nodes[0].URL())
+		if err != nil {
+			return sample{}, err
+		}
+		defer proxy.Close()
+		j.Node = proxy.URL
+	}
+	return l.run(ctx, c.client, j)
 }
 
 // send sends so many transactions in batches. Parts is as in a [job].

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -26,11 +27,10 @@ const (
 // buildPayers builds the programs of this tree's hack/payers with the libraries of a side.
 func (b *benchmark) buildPayers(ctx context.Context, s *side) (payers, error) {
 	source := filepath.Join(b.w.Root, "hack", "payers")
-	files, err := filepath.Glob(filepath.Join(source, "*.go"))
+	files, err := goFilesFor(s.Tree, source)
 	if err != nil {
 		return nil, err
 	}
-	files = slices.DeleteFunc(files, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
 
 	exe := filepath.Join(b.w.Bin, "payers-"+s.key)
 	args := append([]string{"-C", s.Tree, "-ldflags=-s", "-o", exe}, files...)
@@ -56,6 +56,20 @@ func (b *benchmark) buildPayers(ctx context.Context, s *side) (payers, error) {
 		p[clientPython] = []string{"env", library, python, "-B", filepath.Join(source, "payer.py")}
 	}
 	return p, nil
+}
+
+// goFilesFor lists the files of the Go payer in source that compile against a tree. Each build signs what its own client
+// does: with the field name if it has protocol version 4.
+func goFilesFor(tree, source string) ([]string, error) {
+	unfit := "nameless.go"
+	if _, err := os.Stat(filepath.Join(tree, "node", "settlement", "name_field.go")); err != nil {
+		unfit = "name.go"
+	}
+
+	files, err := filepath.Glob(filepath.Join(source, "*.go"))
+	return slices.DeleteFunc(files, func(file string) bool {
+		return strings.HasSuffix(file, "_test.go") || filepath.Base(file) == unfit
+	}), err
 }
 
 // job is a load, as hack/payers describes it.

@@ -3,6 +3,7 @@ package payments
 import (
 	"encoding/json"
 	"math"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -128,7 +129,7 @@ func TestEveryChosenLibraryPaysWithEachNumberOfCallers(t *testing.T) {
 	for _, c := range s.callings() {
 		keys = append(keys, c.key())
 	}
-	if got, want := strings.Join(keys, " "), "go/1 go/8 python/1 python/8"; got != want {
+	if got, want := strings.Join(keys, " "), "go/1 go/1/50ms go/8 python/1 python/1/50ms python/8"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -158,5 +159,18 @@ func TestAMissingProgramIsNamedWithTheFlagThatLeavesItOut(t *testing.T) {
 	b.Clients = []string{clientGo}
 	if err := b.checkPrograms(t.Context()); err != nil {
 		t.Errorf("the Go client alone: %v", err)
+	}
+}
+
+func TestOnlyABuildWithoutTheFieldNameSendsNamelessBatches(t *testing.T) {
+	t.Parallel()
+	root := filepath.Join("..", "..", "..", "..")
+	source := filepath.Join(root, "hack", "payers")
+	for tree, want := range map[string]string{root: "name.go", t.TempDir(): "nameless.go"} {
+		files, err := goFilesFor(tree, source)
+		files = slices.DeleteFunc(files, func(file string) bool { return !strings.HasPrefix(filepath.Base(file), "name") })
+		if err != nil || !slices.Equal(files, []string{filepath.Join(source, want)}) {
+			t.Errorf("%s: got %q (%v), want only %s", tree, files, err, want)
+		}
 	}
 }

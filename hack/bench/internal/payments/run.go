@@ -3,24 +3,14 @@ package payments
 import (
 	"context"
 	"fmt"
-	"net"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"github.com/posnet/posnet/hack/bench/internal/figure"
 )
 
-const (
-	// roundTrip is the distance between the command line and its node.
-	roundTrip = 50 * time.Millisecond
-	runPayees = 1000
-)
+const runPayees = 1000
 
 // measureRun lets the command line of each build pay a file at a distant node.
 func (b *benchmark) measureRun(ctx context.Context) error {
@@ -62,11 +52,10 @@ func (b *benchmark) payFile(ctx context.Context, s *side) (time.Duration, error)
 	if err := os.WriteFile(filepath.Join(l.Dir, "run.csv"), rows, 0o600); err != nil {
 		return 0, err
 	}
-	node, err := url.Parse(l.Nodes[0].URL())
+	proxy, err := startDistantProxy(l.Nodes[0].URL())
 	if err != nil {
 		return 0, err
 	}
-	proxy := startDistantProxy(node)
 	defer proxy.Close()
 
 	began := time.Now()
@@ -81,22 +70,4 @@ func (b *benchmark) payFile(ctx context.Context, s *side) (time.Duration, error)
 
 	l.paid += b.Payments
 	return took, l.verify(ctx)
-}
-
-// startDistantProxy delays each request by a round trip, and the first of a connection by another for TCP's handshake.
-func startDistantProxy(node *url.URL) *httptest.Server {
-	type handshakeKey struct{}
-	travel := func() { time.Sleep(roundTrip) }
-	forward := httputil.NewSingleHostReverseProxy(node)
-
-	proxy := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.Context().Value(handshakeKey{}).(*sync.Once).Do(travel)
-		travel()
-		forward.ServeHTTP(w, r)
-	}))
-	proxy.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
-		return context.WithValue(ctx, handshakeKey{}, new(sync.Once))
-	}
-	proxy.Start()
-	return proxy
 }
