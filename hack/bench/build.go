@@ -64,3 +64,15 @@ func buildComet(ctx context.Context, w *workspace.Workspace) (program, error) {
 	_, err = w.Shell(ctx, "build", `go_build -C "$1" -o "$2" "$3"`, m.bench, p.exe, cometModule+"/cmd/cometbft")
 	return p, err
 }
+
+// buildVerifying builds CometBFT with the application that verifies signatures. It shares the compiled packages of
+// [buildComet], and is linked again only if its source has changed.
+func buildVerifying(ctx context.Context, w *workspace.Workspace) (program, error) {
+	p, err := buildComet(ctx, w)
+	if err != nil {
+		return program{}, err
+	}
+	p.exe += "-verifying"
+	_, err = w.Shell(ctx, "build", `go_build -C hack/bench -tags cometbft -o "$1" ./internal/comet/verifying`, p.exe)
+	return p, err
+}

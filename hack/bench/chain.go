@@ -64,12 +64,9 @@ func (b *bench) run(ctx context.Context) (*figure.Report, error) {
 	r := &figure.Report{
 		Machine:  b.w.Machine,
 		Setting:  figure.Setting{Validators: b.validators, Rounds: b.rounds, Seconds: b.duration.Seconds(), Rate: b.rate},
-		Systems:  b.systems,
 		Versions: map[string]string{},
 	}
-	if slices.Contains(b.systems, cometName) && slices.Contains(b.systems, cometLibp2pName) {
-		r.Rivals = []string{cometName, cometLibp2pName}
-	}
+	r.Comparison, r.SameWork = comparisons(b.systems)
 	if err := b.build(ctx, r); err != nil {
 		return r, err
 	}
@@ -87,6 +84,33 @@ func (b *bench) run(ctx context.Context) (*figure.Report, error) {
 	return r, nil
 }
 
+// comparisons keeps the systems that verify signatures apart from the rest of CometBFT, so that a ratio never mixes them.
+// sameWork is empty if only one kind is measured.
+func comparisons(systems []string) (first, sameWork figure.Comparison) {
+	plain := slices.DeleteFunc(slices.Clone(systems), verifies)
+	verifying := slices.DeleteFunc(slices.Clone(systems), func(s string) bool { return !verifies(s) && !isPosnet(s) })
+	first = figure.Comparison{Systems: plain, Rivals: bothOf(plain, cometName, cometLibp2pName)}
+	sameWork = figure.Comparison{Systems: verifying, Rivals: bothOf(verifying, verifyingName, verifyingLibp2pName)}
+
+	switch {
+	case len(plain) == len(systems):
+		return first, figure.Comparison{}
+	case len(verifying) == len(systems):
+		return sameWork, figure.Comparison{}
+	}
+	return first, sameWork
+}
+
+// bothOf returns two transports if both are among the systems, and otherwise nil.
+func bothOf(systems []string, own, libp2p string) []string {
+	if slices.Contains(systems, own) && slices.Contains(systems, libp2p) {
+		return []string{own, libp2p}
+	}
+	return nil
+}
+
+func isPosnet(system string) bool { return system == posnetName || system == otherName }
+
 // build makes the programs.
 func (b *bench) build(ctx context.Context, r *figure.Report) error {
 	b.programs = map[string]program{}
@@ -98,6 +122,8 @@ func (b *bench) build(ctx context.Context, r *figure.Report) error {
 			p.version, err = b.w.BuildPosnet(ctx)
 		case otherName:
 			p, err = buildOther(ctx, b.w, b.other)
+		case verifyingName, verifyingLibp2pName:
+			p, err = buildVerifying(ctx, b.w)
 		default:
 			p, err = buildComet(ctx, b.w)
 		}
@@ -121,7 +147,7 @@ func (b *bench) setup(validators int) round.Setup {
 func (b *bench) turn(ctx context.Context, t turn) (r figure.Run, err error) {
 	s := b.setup(b.validators)
 	s.Exe = b.programs[t.system].exe
-	if t.system == posnetName || t.system == otherName {
+	if isPosnet(t.system) {
 		return posnet.Run(ctx, b.w, t.system, s)
 	}
 
@@ -132,6 +158,9 @@ func (b *bench) turn(ctx context.Context, t turn) (r figure.Run, err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(s.Dir)) }()
 	variants := map[string]comet.Variant{
 		cometName: comet.Tuned, cometLibp2pName: comet.Libp2p, cometDefaultName: comet.Default,
+		verifyingName: comet.Tuned, verifyingLibp2pName: comet.Libp2p,
 	}
-	return comet.Run(ctx, s, variants[t.system])
+	v := variants[t.system]
+	v.Name = t.system
+	return comet.Run(ctx, s, v)
 }

@@ -3,10 +3,10 @@
 //
 // # The comparison with CometBFT
 //
-// 'bench chain' starts a network of posnet, one of CometBFT with its own transport, and one of CometBFT with libp2p. They
-// take turns, A B C A B C, and never run at once: real processes with real disks, all validators on loopback, on the same
-// cores, under the same offered load. It prints one table with the median, the range and the ratio of each figure and, as
-// the last line, one JSON object of the medians.
+// 'bench chain' starts a network of posnet, and four of CometBFT: with its own transport and with libp2p, each without and
+// with the verification of signatures. They take turns, and never run at once: real processes with real disks, all validators
+// on loopback, on the same cores, under the same offered load. It prints a table with the median, the range and the ratio of
+// each figure, a second one for the networks that verify and, as the last line, one JSON object of the medians.
 //
 // Each ratio divides by the transport whose median is better for CometBFT in that figure, and the table names it. A figure
 // that only describes the run, such as the number of blocks, then has no ratio.
@@ -32,7 +32,8 @@
 //
 // # What the two do for a transaction
 //
-// They do not do the same, and the difference is in CometBFT's favour: its kvstore takes unsigned key=value pairs of 250
+// They do not do the same, and the difference is in CometBFT's favour: its kvstore takes key=value pairs of 250
 // bytes into a map in memory, without a state root. posnet's are signed transfers between accounts, each signature verified
-// by every node, with state on disk and a root of it in every block.
+// by every node, with state on disk and a root of it in every block. In the second table the kvstore also verifies a
+// signature for each pair, and the other differences remain.
 package main

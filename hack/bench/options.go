@@ -26,13 +26,20 @@ type options struct {
 	limit      time.Duration
 }
 
-// systems that can be measured; the first three are by default.
+// systems that can be measured; all but the last are by default.
 const (
-	posnetName       = "posnet"
-	cometName        = "cometbft"
-	cometLibp2pName  = "cometbft-libp2p"
-	cometDefaultName = "cometbft-default"
+	posnetName          = "posnet"
+	cometName           = "cometbft"
+	cometLibp2pName     = "cometbft-libp2p"
+	verifyingName       = "cometbft-verifying"
+	verifyingLibp2pName = "cometbft-verifying-libp2p"
+	cometDefaultName    = "cometbft-default"
 )
+
+var knownSystems = []string{posnetName, cometName, cometLibp2pName, verifyingName, verifyingLibp2pName, cometDefaultName}
+
+// verifies reports whether a system is CometBFT with the application that verifies signatures.
+func verifies(system string) bool { return system == verifyingName || system == verifyingLibp2pName }
 
 // otherName is the system that --other adds.
 const otherName = "other"
@@ -63,8 +70,7 @@ usage: bench chain [flags]
 	f.IntVar(&o.idle, "idle", 200, "how many transactions to send one at a time")
 	f.DurationVar(&o.warmup, "warmup", 10*time.Second, "how long the load runs before it is measured")
 	f.DurationVar(&o.duration, "duration", time.Minute, "how long it is measured")
-	f.StringVar(&only, "only", "",
-		"measure only `SYSTEM`: posnet, cometbft, cometbft-libp2p or cometbft-default (or several, with commas)")
+	f.StringVar(&only, "only", "", "measure only `SYSTEM`, or several with commas: "+strings.Join(knownSystems, ", "))
 	f.StringVar(&o.other, "other", "", "also measure this `release`, commit or program of posnet")
 	o.declare(f)
 	f.StringVar(&curve, "curve", "", "instead of comparing, measure posnet with these `numbers` of validators, such as 4,7,13,25")
@@ -84,7 +90,7 @@ usage: bench chain [flags]
 	if quick {
 		o.quick(given(f))
 	}
-	o.systems = []string{posnetName, cometName, cometLibp2pName}
+	o.systems = slices.Clone(knownSystems[:len(knownSystems)-1])
 	if only != "" {
 		o.systems = strings.Split(only, ",")
 	}
@@ -135,10 +141,9 @@ func (o *options) check() error {
 	case o.warmup < 0 || o.duration < time.Second:
 		return errors.New("--warmup must not be negative, and --duration must be a second or more")
 	}
-	known := []string{posnetName, cometName, cometLibp2pName, cometDefaultName}
 	for i, s := range o.systems {
-		if !slices.Contains(known, s) {
-			return fmt.Errorf("--only %q: choose from %s", s, strings.Join(known, ", "))
+		if !slices.Contains(knownSystems, s) {
+			return fmt.Errorf("--only %q: choose from %s", s, strings.Join(knownSystems, ", "))
 		}
 		if slices.Contains(o.systems[:i], s) {
 			return fmt.Errorf("--only names %s twice", s)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
@@ -18,7 +19,8 @@ func TestOptions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if o.rounds != 3 || o.validators != 4 || o.duration != time.Minute || o.warmup != 10*time.Second || o.idle != 200 || !slices.Equal(o.systems, []string{"posnet", "cometbft", "cometbft-libp2p"}) {
+	if o.rounds != 3 || o.validators != 4 || o.duration != time.Minute || o.warmup != 10*time.Second || o.idle != 200 ||
+		!slices.Equal(o.systems, []string{"posnet", "cometbft", "cometbft-libp2p", "cometbft-verifying", "cometbft-verifying-libp2p"}) {
 		t.Errorf("without flags: %+v", o)
 	}
 	if want := filepath.FromSlash("/home/somebody/cache/posnet/bench"); o.dir != want {
@@ -36,8 +38,23 @@ func TestOptions(t *testing.T) {
 func TestAnotherBuildTakesItsTurnBeforeCometBFT(t *testing.T) {
 	t.Parallel()
 	o, err := parse([]string{"--other", "0.6.0"}, io.Discard)
-	if err != nil || !slices.Equal(o.systems, []string{"posnet", "other", "cometbft", "cometbft-libp2p"}) {
+	if err != nil || !slices.Equal(o.systems, []string{posnetName, otherName, cometName, cometLibp2pName, verifyingName, verifyingLibp2pName}) {
 		t.Errorf("%+v (%v)", o, err)
+	}
+}
+
+func TestNoRatioMixesSystemsThatVerifyWithThoseThatDoNot(t *testing.T) {
+	t.Parallel()
+	for systems, want := range map[string]string{
+		"posnet,cometbft":           "{[posnet cometbft] []} {[] []}",
+		"cometbft-verifying":        "{[cometbft-verifying] []} {[] []}",
+		"posnet,cometbft-verifying": "{[posnet cometbft-verifying] []} {[] []}",
+		"posnet,cometbft,cometbft-libp2p,cometbft-verifying": "{[posnet cometbft cometbft-libp2p] [cometbft cometbft-libp2p]} " +
+			"{[posnet cometbft-verifying] []}",
+	} {
+		if got := fmt.Sprint(comparisons(strings.Split(systems, ","))); got != want {
+			t.Errorf("%s: compared as %s, want %s", systems, got, want)
+		}
 	}
 }
 

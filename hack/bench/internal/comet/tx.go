@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"sync"
+
+	"github.com/posnet/posnet/hack/bench/internal/comet/signed"
 )
 
 // A transaction is a key and a value with "=" between: the key is a letter and
@@ -23,19 +26,21 @@ type transactions struct {
 	values [][]byte // in base64
 }
 
-func newTransactions() *transactions {
+// newTransactions signs each value with a key of its own. The signature does not cover a transaction's number, so that
+// the load signs nothing while it is measured. Nodes gain nothing from that: they remember no signature.
+var newTransactions = sync.OnceValue(func() *transactions {
 	random := rand.New(rand.NewPCG(1, 2)) // the same load every time
 	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
 	t := &transactions{values: make([][]byte, valueCount)}
-	value := make([]byte, valueSize)
+	text := make([]byte, valueSize-signed.Overhead)
 	for i := range t.values {
-		for j := range value {
-			value[j] = letters[random.IntN(len(letters))]
+		for j := range text {
+			text[j] = letters[random.IntN(len(letters))]
 		}
-		t.values[i] = base64.StdEncoding.AppendEncode(nil, value)
+		t.values[i] = base64.StdEncoding.AppendEncode(nil, signed.Value([32]byte(text), text))
 	}
 	return t
-}
+})
 
 // appendTx appends transaction number seq in base64.
 func (t *transactions) appendTx(b []byte, seq uint64) []byte {

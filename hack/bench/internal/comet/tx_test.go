@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/base64"
 	"testing"
+
+	"github.com/posnet/posnet/hack/bench/internal/comet/signed"
 )
 
 func TestTransactionsAreFoundAgainByTheirNumber(t *testing.T) {
@@ -20,6 +22,9 @@ func TestTransactionsAreFoundAgainByTheirNumber(t *testing.T) {
 		}
 		if n := bytes.Count(raw, []byte("=")); n != 1 || bytes.ContainsAny(raw, ":!") {
 			t.Errorf("transaction %d is not one key=value of the kvstore: %q", seq, raw)
+		}
+		if !signed.NewVerifier().All([][]byte{raw[headSize:]}) {
+			t.Errorf("the value of transaction %d has no valid signature: %q", seq, raw)
 		}
 		if got, err := sequence(encoded); err != nil || got != seq {
 			t.Errorf("transaction %d is read as %d (%v)", seq, got, err)

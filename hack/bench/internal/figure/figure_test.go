@@ -165,6 +165,30 @@ func TestEachRatioDividesByTheRivalThatIsBetterInItsFigure(t *testing.T) {
 	}
 }
 
+func TestTheSameWorkHasRatiosOfItsOwn(t *testing.T) {
+	t.Parallel()
+	r := sample()
+	r.SameWork.Systems = []string{"posnet", "verifying"}
+	r.Runs = append(r.Runs, Run{System: "verifying", Peak: Load{Final: 27_500, Seconds: 10}})
+
+	var with, without bytes.Buffer
+	if err := errors.Join(r.Table(&with), r.JSON(&with), sample().Table(&without)); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.HasPrefix(with.String(), without.String()) {
+		t.Errorf("the first table has changed:\n%s", with.String())
+	}
+	for _, want := range [][]string{
+		{"FIGURE", "POSNET", "VERIFYING", "POSNET/VERIFYING"},
+		{"final transactions", "2,750", "4.00x"},
+		{`"ratios"`, `"sameWork"`, `"verifying"`, `"ratios"`, `"txPerSecond":4}`},
+	} {
+		if !hasLine(with.String(), want) {
+			t.Errorf("no line with %q, in this order, in\n%s", want, with.String())
+		}
+	}
+}
+
 // hasLine tells whether a line of text has all parts, one after the other.
 func hasLine(text string, parts []string) bool {
 lines:

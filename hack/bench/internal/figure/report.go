@@ -17,14 +17,31 @@ type Report struct {
 	// Machine and Setting are told above the table and in the JSON line.
 	Machine Machine
 	Setting Setting
+	Comparison
+	// SameWork is a second comparison, with systems that verify signatures as posnet does. It may be empty.
+	SameWork Comparison
+	// Versions says what was measured, by system.
+	Versions map[string]string
+	Runs     []Run
+}
+
+// Comparison is the systems of one table.
+type Comparison struct {
 	// Systems are in the order of the columns.
 	Systems []string
 	// Rivals are some of Systems: the configurations of one product. Each ratio divides by the one that is better in its
 	// figure. Without rivals, all ratios divide by the last system.
 	Rivals []string
-	// Versions says what was measured, by system.
-	Versions map[string]string
-	Runs     []Run
+}
+
+// sameWork returns the report of the second comparison, or nil.
+func (r *Report) sameWork() *Report {
+	if len(r.SameWork.Systems) == 0 {
+		return nil
+	}
+	second := *r
+	second.Comparison, second.SameWork = r.SameWork, Comparison{}
+	return &second
 }
 
 // Machine is where it was measured.
@@ -95,7 +112,7 @@ func (r *Report) ratio(f Figure, system string) float64 {
 	return Ratio(own.Median, base.Median)
 }
 
-// Table writes a row for each figure, with a column for each system and for its ratio.
+// Table writes a row for each figure, with a column for each system and for its ratio. SameWork gets a second table.
 func (r *Report) Table(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s on %s (%s), %s; medians and ranges\n\n", count(r.Setting.Validators, "validator"), count(r.Machine.Cores, "core"),
@@ -137,6 +154,9 @@ func (r *Report) Table(w io.Writer) error {
 	}
 	b.WriteByte('\n')
 	for _, run := range r.Runs {
+		if !slices.Contains(r.Systems, run.System) {
+			continue
+		}
 		if half := run.Peak.TxPerSecond() / 2; run.Paced.Final > 0 && run.Paced.TxPerSecond() < keptUp*half {
 			fmt.Fprintf(&b, "%s did not keep up with half of a peak once: %s of %s tx/s, and its times there are those of a queue\n",
 				run.System, number(run.Paced.TxPerSecond(), 0), number(half, 0))
@@ -144,6 +164,12 @@ func (r *Report) Table(w io.Writer) error {
 	}
 	for _, s := range r.Systems {
 		fmt.Fprintf(&b, "%s: %s\n", s, r.Versions[s])
+	}
+	if second := r.sameWork(); second != nil {
+		b.WriteString("\nThe same work: every node verifies each signature\n")
+		if err := second.Table(&b); err != nil {
+			return err
+		}
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -193,18 +219,28 @@ func count(n int, noun string) string {
 
 // JSON writes the medians as one line, with the ratios of the first system that has any, and each figure's better rival.
 func (r *Report) JSON(w io.Writer) error {
-	type line struct {
-		Machine  Machine                       `json:"machine"`
-		Setting  Setting                       `json:"setting"`
-		Versions map[string]string             `json:"versions"`
-		Medians  map[string]map[string]float64 `json:"medians"`
-		Ratios   map[string]float64            `json:"ratios,omitempty"`
-		Better   map[string]string             `json:"better,omitempty"`
+	line := struct {
+		Machine  Machine           `json:"machine"`
+		Setting  Setting           `json:"setting"`
+		Versions map[string]string `json:"versions"`
+		summary
+		SameWork summary `json:"sameWork,omitzero"`
+	}{Machine: r.Machine, Setting: r.Setting, Versions: r.Versions, summary: r.summary()}
+	if second := r.sameWork(); second != nil {
+		line.SameWork = second.summary()
 	}
-	l := line{
-		Machine: r.Machine, Setting: r.Setting, Versions: r.Versions,
-		Medians: map[string]map[string]float64{}, Ratios: map[string]float64{}, Better: map[string]string{},
-	}
+	return json.NewEncoder(w).Encode(line)
+}
+
+// summary is one comparison in the JSON line.
+type summary struct {
+	Medians map[string]map[string]float64 `json:"medians"`
+	Ratios  map[string]float64            `json:"ratios,omitempty"`
+	Better  map[string]string             `json:"better,omitempty"`
+}
+
+func (r *Report) summary() summary {
+	l := summary{Medians: map[string]map[string]float64{}, Ratios: map[string]float64{}, Better: map[string]string{}}
 	for _, f := range All() {
 		for _, s := range r.Systems {
 			v, ok := r.spread(f, s)
@@ -225,7 +261,7 @@ func (r *Report) JSON(w io.Writer) error {
 			l.Better[f.Key] = base
 		}
 	}
-	return json.NewEncoder(w).Encode(l)
+	return l
 }
 
 func round(x float64, decimals int) float64 {
