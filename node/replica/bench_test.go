@@ -54,7 +54,9 @@ func benched(b *testing.B, accounts int) (*Replica, []keys.PrivateKey, chain.Has
 		Upgrade: func() Upgrade { return Upgrade{} },
 		Ports: Ports{
 			Now:      func() uint64 { now++; return now },
+			Uptime:   func() uint64 { return 0 },
 			SetTimer: func(consensus.Timer, uint64) {}, Broadcast: func(byte, []byte) {}, Send: func(string, byte, []byte) {},
+			BroadcastSeal: func(_, _ []byte) {},
 		},
 	})
 	fail(err)

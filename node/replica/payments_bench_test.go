@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/settlement"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -44,7 +45,7 @@ func BenchmarkPayments(b *testing.B) {
 	}
 }
 
-// company is an account that holds an asset, on a chain of version 3.
+// company is an account that holds an asset, on a chain of the newest version.
 type company struct {
 	b      *testing.B
 	r      *Replica
@@ -57,9 +58,7 @@ type company struct {
 func newCompany(b *testing.B) *company {
 	r, crowd, _ := benched(b, 1002)
 	c := &company{b: b, r: r, key: crowd[0], payees: crowd[2:]}
-	r.cfg.Upgrade = func() Upgrade { return Upgrade{Version: chain.Version3, Height: 1} }
-	r.cfg.Ports.Uptime = func() uint64 { return 0 }
-	r.cfg.Ports.BroadcastSeal = func(_, _ []byte) {}
+	r.cfg.Upgrade = func() Upgrade { return Upgrade{Version: min(r.tip.version+1, chain.HeaderVersion), Height: 1} }
 	r.cfg.Observer.Decided = c.index
 
 	bank := crowd[1]
@@ -90,13 +89,11 @@ func (c *company) transfer(to chain.Address) []byte {
 func (c *company) named(to chain.Address) []byte {
 	c.sent++
 	name, from := fmt.Sprint("invoice-", c.sent), chain.Address(c.key.Public())
-	ticket, err := chain.TicketFor(c.r.genesis, name)
-	c.must(err)
-
 	tx := chain.Tx{
-		Kind: chain.TxDeal, From: from, Nonce: ticket, Fee: 2 * c.r.tip.params.MinFee, ValidUntil: c.inAnHour(), Memo: []byte(name),
+		Kind: chain.TxDeal, From: from, Fee: 2 * c.r.tip.params.MinFee, ValidUntil: c.inAnHour(), Memo: []byte(name),
 		Payload: chain.DealPayload([]chain.Part{{From: from, To: to, Asset: c.asset, Amount: 100}}),
 	}
+	settlement.NameOf(c.r.genesis, name).SetSingle(&tx, nil)
 	approval := chain.Approve(c.r.genesis, tx.ID(), chain.Signer{Account: from, Key: from}, c.key.Sign)
 	return chain.Encode(&chain.SignedTx{Tx: tx, Approvals: []chain.Approval{approval}})
 }
