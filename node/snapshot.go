@@ -75,6 +75,7 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 		SignStateMissing: func() bool { return p.identity.signStateMissing(p.cfg.DataDir) },
 		StopSigning:      p.stopSigningForSnapshot(),
 		Network:          func() gossip.Config { return p.downloadNetwork(genesis.Hash(), hasBlocks, lastErr) },
+		Memory:           uint64(p.cfg.CacheBytes), // the cache is not in use yet
 		OnProgress:       func(s snapshot.Stats) { p.status.download.Store(&s) },
 		Metrics:          p.metrics.Catchup,
 		Log:              p.log,

@@ -8,7 +8,6 @@ import (
 
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/snapshot"
 )
 
 // leastEncryptionBytes is less than encryption adds to an object, which is 200 bytes for one recipient of the shortest kind.
@@ -31,7 +30,7 @@ func (a *Archive) IsEncrypted(ctx context.Context, g *chain.Genesis, last *Segme
 		return false, err
 	}
 	for _, s := range slices.Backward(snapshots) {
-		names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+		names, err := a.partsOf(ctx, s, anyChunks)
 		if err != nil {
 			return false, err
 		}

@@ -3,8 +3,6 @@ package archive
 import (
 	"context"
 	"slices"
-
-	"github.com/posnet/posnet/node/snapshot"
 )
 
 // snapshotIndex is what the names of an archive's snapshots say. A snapshot is whole if no name shows that a part is missing.
@@ -69,7 +67,7 @@ func (x *snapshotIndex) read(ctx context.Context, a *Archive) error {
 }
 
 func (x *snapshotIndex) inspect(ctx context.Context, a *Archive, s Snapshot) (snapshotParts, error) {
-	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+	names, err := a.partsOf(ctx, s, anyChunks)
 	if err != nil {
 		return snapshotParts{}, err
 	}

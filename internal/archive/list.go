@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"math"
 	"slices"
 
 	"github.com/posnet/posnet/node/archive/progress"
-	"github.com/posnet/posnet/node/snapshot"
 )
 
 var errForeign = errors.New("it is no part of an archive")
@@ -236,6 +236,9 @@ func (a *Archive) snapshotsOf(ctx context.Context, b branch) ([]Snapshot, error)
 	return all, err
 }
 
+// anyChunks is the number of chunks of a snapshot whose manifest was not read.
+const anyChunks = math.MaxInt
+
 // partsOf lists the objects of a snapshot that has at most so many chunks.
 func (a *Archive) partsOf(ctx context.Context, s Snapshot, chunks int) ([]string, error) {
 	return listed(ctx, a, s.Name(), func(name string) (string, bool) { return name, isSnapshotPart(name, chunks) })
@@ -243,19 +246,19 @@ func (a *Archive) partsOf(ctx context.Context, s Snapshot, chunks int) ([]string
 
 // IsComplete reports whether a snapshot has its manifest.
 func (a *Archive) IsComplete(ctx context.Context, s Snapshot) (bool, error) {
-	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+	names, err := a.partsOf(ctx, s, anyChunks)
 	return slices.Contains(names, manifestName), err
 }
 
 // WasCompleted reports whether a snapshot has its manifest, or once had it. If not, its writer was interrupted or is
 // still busy.
 func (a *Archive) WasCompleted(ctx context.Context, s Snapshot) (bool, error) {
-	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+	names, err := a.partsOf(ctx, s, anyChunks)
 	return slices.Contains(names, manifestName) || slices.ContainsFunc(names, isDoneName), err
 }
 
 // HasOwnRecipients reports whether a snapshot is marked as written for exactly the recipients of [Config.Keys].
 func (a *Archive) HasOwnRecipients(ctx context.Context, s Snapshot) (bool, error) {
-	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+	names, err := a.partsOf(ctx, s, anyChunks)
 	return slices.Contains(names, a.cfg.Keys.doneName()), err
 }

@@ -131,7 +131,7 @@ func (a *Archive) CompleteSnapshot(ctx context.Context, s *State) error {
 
 // CheckDone reads the object that follows the manifest. Its absence is only a warning, because it has no data.
 func (a *Archive) CheckDone(ctx context.Context, s Snapshot) error {
-	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+	names, err := a.partsOf(ctx, s, anyChunks)
 	if err != nil {
 		return err
 	}

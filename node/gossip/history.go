@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 
 	"github.com/libp2p/go-libp2p/core/network"
@@ -202,14 +201,21 @@ func (n *Network) servePart(from SnapshotSource, ask *partAsk, w *bufio.Writer) 
 }
 
 // FetchPart asks a peer for a part of a snapshot, of at most limit bytes. It returns nil if the peer has none.
+//
+// A manifest grows with the state, so an honest peer may exceed the limit: that is [chain.ErrTooLarge], and no offence.
 func (n *Network) FetchPart(ctx context.Context, id PeerID, part Part, height, index uint64, limit int) ([]byte, error) {
-	b, err := n.askOne(ctx, id, n.protos.snapshot, &partAsk{Part: part, Height: height, Index: index}, limit)
-	if errors.Is(err, io.EOF) {
+	groups, err := n.askLeniently(ctx, id, n.protos.snapshot, &partAsk{Part: part, Height: height, Index: index}, 1, limit)
+	switch {
+	case part == PartManifest && isOversized(err):
+		return nil, fmt.Errorf("fetch a manifest: %w: more than %d bytes", chain.ErrTooLarge, limit)
+	case err != nil:
+		n.reportInvalid(id, err)
+		return nil, fmt.Errorf("fetch part of a snapshot: %w", err)
+	case len(groups) == 0:
 		return nil, nil
 	}
-	if err != nil {
-		return nil, fmt.Errorf("fetch part of a snapshot: %w", err)
-	}
+
+	b := groups[0][0]
 	n.cfg.Metrics.Message("snapshot", "in", len(b))
 	return b, nil
 }

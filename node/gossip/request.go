@@ -133,6 +133,15 @@ func writeParts(w *bufio.Writer, parts ...[]byte) error {
 // one group may have maxAnswerBytes together. The reply may take any time while its bytes arrive. When it breaks off or
 // ctx ends, the complete groups are returned with the error.
 func (n *Network) ask(ctx context.Context, id PeerID, proto protocol.ID, request any, count int, limits ...int) ([][][]byte, error) {
+	groups, err := n.askLeniently(ctx, id, proto, request, count, limits...)
+	n.reportInvalid(id, err)
+	return groups, err
+}
+
+// askLeniently is ask, but leaves it to the caller to report an invalid reply.
+func (n *Network) askLeniently(
+	ctx context.Context, id PeerID, proto protocol.ID, request any, count int, limits ...int,
+) ([][][]byte, error) {
 	s, err := n.openStream(ctx, id, proto)
 	if err != nil {
 		return nil, fmt.Errorf("ask peer: %w", err)
@@ -148,9 +157,7 @@ func (n *Network) ask(ctx context.Context, id PeerID, proto protocol.ID, request
 	}
 
 	in := &deadline.Reader{Stream: s, Timeout: n.cfg.stallTimeout, OnBytes: func(count int) { fetch.CountBytes(ctx, count) }}
-	groups, err := readGroups(in, count, limits)
-	n.reportInvalid(id, err)
-	return groups, err
+	return readGroups(in, count, limits)
 }
 
 // readGroups reads the reply for [Network.ask].

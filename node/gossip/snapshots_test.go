@@ -74,6 +74,10 @@ func TestPartsOfASnapshotAreFetched(t *testing.T) {
 	if _, err := client.FetchPart(t.Context(), server.ID(), PartChunk, 8, 9, 4<<20); err == nil || client.gate.Bans.Banned(server.ID()) {
 		t.Errorf("a failing disk gave %v; banned: %v", err, client.gate.Bans.Banned(server.ID()))
 	}
+	_, err := client.FetchPart(t.Context(), server.ID(), PartManifest, 8, 0, len("manifest")-1)
+	if !errors.Is(err, chain.ErrTooLarge) || client.gate.Bans.Banned(server.ID()) {
+		t.Errorf("a manifest above the limit gave %v; banned: %v", err, client.gate.Bans.Banned(server.ID()))
+	}
 	if _, err := client.FetchPart(t.Context(), server.ID(), PartChunk, 8, 1, 1<<20); !errors.Is(err, errOversized) || !client.gate.Bans.Banned(server.ID()) {
 		t.Errorf("a part above its cap gave %v; banned: %v", err, client.gate.Bans.Banned(server.ID()))
 	}

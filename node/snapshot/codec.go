@@ -14,11 +14,8 @@ const (
 	ChunkBytes = 2 << 20
 	// MaxChunkBytes caps an encoded chunk: one byte less than ChunkBytes, and the largest pair.
 	MaxChunkBytes = ChunkBytes + maxValue + 1<<10
-	// MaxChunks caps a snapshot, at some 64 GiB.
-	MaxChunks = 1 << 15
-	// MaxManifestBytes and MaxOfferBytes cap an encoded [Manifest] with what is around it, and an [Offer].
-	MaxManifestBytes = 32*MaxChunks + 256
-	MaxOfferBytes    = 128
+	// MaxOfferBytes caps an encoded [Offer].
+	MaxOfferBytes = 128
 
 	maxValue = 8 << 20 // of a value of the state
 	maxWait  = 60_000
@@ -64,14 +61,14 @@ func (m *Manifest) Chunks() int { return len(m.Sums) / 32 }
 // Sum is the hash of chunk i.
 func (m *Manifest) Sum(i int) chain.Hash { return chain.Hash(m.Sums[32*i:]) }
 
-// DecodeManifest reads an encoded [Manifest] of a peer. It fails with [chain.ErrEncoding] or [chain.ErrTooLarge].
+// DecodeManifest reads an encoded [Manifest] of a peer, whose size the caller has limited. It fails with [chain.ErrEncoding].
 func DecodeManifest(b []byte) (*Manifest, error) {
 	var m Manifest
-	if err := chain.Decode(b, &m, MaxManifestBytes); err != nil {
+	if err := chain.Decode(b, &m, len(b)); err != nil {
 		return nil, fmt.Errorf("read a manifest: %w", err)
 	}
 	n := m.Chunks()
-	if len(m.Sums)%32 != 0 || n == 0 || n > MaxChunks || m.Bytes > uint64(n)*MaxChunkBytes {
+	if len(m.Sums)%32 != 0 || n == 0 || m.Bytes > uint64(n)*MaxChunkBytes {
 		return nil, fmt.Errorf("read a manifest: %w: %d bytes of hashes for %d bytes", chain.ErrEncoding, len(m.Sums), m.Bytes)
 	}
 	return &m, nil
@@ -86,7 +83,7 @@ type answer struct {
 
 func decodeAnswer(b []byte) (*answer, error) {
 	var a answer
-	if err := chain.Decode(b, &a, MaxManifestBytes); err != nil {
+	if err := chain.Decode(b, &a, len(b)); err != nil {
 		return nil, fmt.Errorf("read an answer with a manifest: %w", err)
 	}
 	if a.Wait > maxWait || (a.Wait == 0) != (len(a.Manifest) > 0) {

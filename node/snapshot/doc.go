@@ -15,6 +15,6 @@
 // Nothing until a peer asks. Then the node pins its state with a snapshot of the database, at the next height that is a multiple of [Every] so
 // that peers which are asked together pin the same one, or after two seconds at its tip. The manifest is computed when it is asked for, at half
 // of the speed that one core would allow: about a second for a million accounts. Serving never waits for commits, nor they for it. At most
-// [MaxPins] states are pinned, each for as long as peers ask for it and not longer than an hour; until then the disk keeps what later blocks
-// overwrite.
+// [MaxPins] states are pinned, each for as long as peers ask for it; until then the disk keeps what later blocks overwrite. So a pin ends
+// after an hour and a minute for each chunk, and on a nearly full disk after the hour.
 package snapshot

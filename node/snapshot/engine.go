@@ -35,8 +35,11 @@ const (
 	retryHeightWait = time.Minute             // before a height that was given up is tried again
 )
 
-// stallTimeout is how long a phase may go without progress before another height is tried. For headers see [Engine.checkProgress].
-var stallTimeout = map[Phase]time.Duration{FetchingManifest: 3 * time.Minute, FetchingChunks: 2 * time.Minute}
+// How long a phase may go without progress before another height is tried. For headers see [Engine.checkProgress].
+const (
+	manifestStall = 3 * time.Minute // at first: see [Engine.waitLongerNextTime]
+	chunkStall    = 2 * time.Minute
+)
 
 // progressBytes is how much more of the next chunk, or of the block, must have arrived to count as progress.
 const progressBytes = 64 << 10
@@ -62,6 +65,7 @@ type Config struct {
 	Genesis    chain.Hash
 	Recoveries *recovery.List // that the node has adopted, or nil
 	Trust      Trust
+	Memory     uint64 // bytes that the manifests of peers may take; 0 means 64 MiB, enough for a snapshot of 1 TiB
 	Ports      Ports
 }
 
@@ -86,6 +90,9 @@ type Engine struct {
 	failedHeights  map[uint64]time.Duration // not to be tried before
 	failedAttempts int
 	height         uint64 // of the state that is being fetched
+
+	room     uint64        // see [Ports.Room]; as of the time when the manifests of that height were first asked for
+	patience time.Duration // how much longer than at first they may take
 
 	cursor           cursor          // on the way to that height
 	trusted, highest cursor          // at the trusted block, and at the highest one verified; without a header: none yet
@@ -145,7 +152,10 @@ func (e *Engine) step() error {
 	e.noteArrival()
 	if e.phase == VerifyingHeaders {
 		e.checkProgress()
-	} else if limit, ok := stallTimeout[e.phase]; ok && e.now-e.progress > limit {
+	} else if limit := e.stallTimeout(); limit > 0 && e.now-e.progress > limit {
+		if e.phase == FetchingManifest {
+			e.waitLongerNextTime()
+		}
 		e.giveUp("no peer continued with it")
 	}
 	e.next = e.now + pollInterval
@@ -182,6 +192,9 @@ func (e *Engine) enter(p Phase) {
 	e.phase, e.entered, e.progress, e.lastProblem = p, e.now, e.now, ""
 	e.arrived = 0
 	e.next = e.now
+	if p == FetchingManifest { // no import takes any of it now
+		e.room = e.cfg.Ports.Room()
+	}
 }
 
 // Stats is how far an engine is.

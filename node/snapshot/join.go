@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/node/recovery"
 )
 
-// JoinConfig is what joining by snapshot needs of the node. All fields but Recoveries, OnProgress and Log are needed.
+// JoinConfig is what joining by snapshot needs of the node. All fields but Recoveries, Memory, OnProgress and Log are needed.
 type JoinConfig struct {
 	Genesis    chain.Hash
 	Recoveries *recovery.List // that the node has adopted, or nil
@@ -24,7 +24,9 @@ type JoinConfig struct {
 	Blame func(peer string, err error)
 	// Sink begins to import a state; its methods return soon after ctx ends.
 	Sink       func(ctx context.Context) (Sink, error)
-	OnProgress func(Stats) // is called whenever the progress changes
+	Room       func() uint64 // see [Ports]
+	Memory     uint64        // see [Config]
+	OnProgress func(Stats)   // is called whenever the progress changes
 	Log        *slog.Logger
 }
 
@@ -36,8 +38,8 @@ func Join(ctx context.Context, cfg JoinConfig) (Result, error) {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	d := fetch.NewDriver[Answer](ctx, MaxRequests)
 	defer d.Close()
-	engine := NewEngine(Config{Genesis: cfg.Genesis, Recoveries: cfg.Recoveries, Trust: cfg.Trust, Ports: Ports{
-		Peers: cfg.Peers, Cancel: d.Cancel, Received: d.Received, Blame: cfg.Blame,
+	engine := NewEngine(Config{Genesis: cfg.Genesis, Recoveries: cfg.Recoveries, Trust: cfg.Trust, Memory: cfg.Memory, Ports: Ports{
+		Peers: cfg.Peers, Cancel: d.Cancel, Received: d.Received, Blame: cfg.Blame, Room: cfg.Room,
 		Ask: func(r Request) {
 			d.Ask(r.ID, func(ctx context.Context) (Answer, error) { return cfg.Fetch(ctx, r) })
 		},

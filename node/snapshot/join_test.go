@@ -130,6 +130,7 @@ func (c *testChain) joinFrom(ctx context.Context, fs vfs.FS, dir string, report 
 	}
 	return Join(ctx, JoinConfig{
 		Genesis: c.genesis, Trust: c.trust(4), Peers: func() []Peer { return peers }, OnProgress: report,
+		Room:  func() uint64 { return store.ImportRoom(fs, dir) },
 		Blame: func(peer string, err error) { c.t.Errorf("%s is blamed: %v", peer, err) },
 		Fetch: func(_ context.Context, r Request) (a Answer, err error) {
 			s := sources[r.Peer]

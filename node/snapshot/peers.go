@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/internal/fetch"
 )
 
@@ -138,6 +139,12 @@ func (e *Engine) answered(came time.Duration, id RequestID, a Answer, err error)
 		s.offering, s.offered = false, e.now
 	}
 	if q.Cancelled {
+		return
+	}
+	if q.Kind == AskManifest && errors.Is(err, chain.ErrTooLarge) {
+		if !s.gaveManifest && q.Height == e.height { // otherwise the request has only kept the state
+			e.refuseTooLarge(s, 0)
+		}
 		return
 	}
 	empty := a.Part == nil && len(a.Headers) == 0

@@ -45,6 +45,7 @@ type Request struct {
 	Kind   Kind
 	Height uint64
 	Index  uint64     // of AskChunk
+	Limit  int        // of AskManifest: the most bytes to read. A longer answer is [chain.ErrTooLarge], and no offence
 	Count  int        // of AskHeaders, at most [MaxHeaders]
 	Set    chain.Hash // of AskHeaders: the set that is known already
 }
@@ -93,4 +94,5 @@ type Ports struct {
 	Received func(RequestID) int          // how many bytes have arrived for a request without an answer
 	Blame    func(peer string, err error) // the peer brought something that no honest peer brings
 	Sink     func() (Sink, error)         // begins to import a state
+	Room     func() uint64                // how many bytes of the disk an import may take
 }

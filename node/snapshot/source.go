@@ -24,7 +24,8 @@ const (
 
 	maxPinDelay = 2 * time.Second  // to wait for a height that is a multiple of Every
 	pinIdle     = time.Minute      // after which a pin without requests is released
-	pinLife     = time.Hour        // after which any pin is released
+	pinLife     = time.Hour        // after which the pin of a small state is released, and any pin on a nearly full disk
+	chunkLife   = time.Minute      // how much longer a pin may live for each chunk: a link of 280 kbit/s carries one in that time
 	pinFresh    = 10 * time.Minute // after which a peer that asks gets another state pinned, if fewer than MaxPins are
 )
 
@@ -40,6 +41,7 @@ type SourceConfig struct {
 type Source struct {
 	cfg       SourceConfig
 	now       func() time.Time
+	isCramped func() bool // the disk is nearly full
 	closing   atomic.Bool
 	manifests sync.WaitGroup // that are being computed
 	computing sync.Mutex     // one at a time
@@ -56,6 +58,7 @@ type pin struct {
 	born  time.Time
 	asked time.Time
 
+	listed   int      // chunks that the computation of its manifest has reached
 	begun    bool     // its manifest is being computed, or is here
 	manifest []byte   // encoded; nil until it is computed
 	starts   [][]byte // the first key of each chunk
@@ -64,7 +67,7 @@ type pin struct {
 // NewSource makes a Source. Close it before the store.
 func NewSource(cfg SourceConfig) *Source {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	return &Source{cfg: cfg, now: time.Now}
+	return &Source{cfg: cfg, now: time.Now, isCramped: cfg.Store.NearlyFull}
 }
 
 // Committed reports a new tip. It returns at once, and does nothing unless a peer waits for a state.
@@ -102,13 +105,20 @@ func (s *Source) pin() {
 // expire releases pins that are not asked for, or too old. It is called under the lock.
 func (s *Source) expire(now time.Time) {
 	s.pins = slices.DeleteFunc(s.pins, func(p *pin) bool {
-		over := now.Sub(p.asked) > pinIdle || now.Sub(p.born) > pinLife
+		over := now.Sub(p.asked) > pinIdle || s.isTooOld(p, now)
 		if over {
 			p.view.Close()
 			s.cfg.Log.Info("snapshot released", "height", p.tip.Height)
 		}
 		return over
 	})
+}
+
+// isTooOld reports whether a pin must end although peers ask for it. A large state takes longer to list and to fetch, but
+// the disk keeps all that is overwritten meanwhile.
+func (s *Source) isTooOld(p *pin, now time.Time) bool {
+	overtime := now.Sub(p.born) - pinLife
+	return overtime > time.Duration(p.listed)*chunkLife || (overtime > 0 && s.isCramped())
 }
 
 // ReleaseExpired releases pins without requests. Call it about every ten seconds.
@@ -217,7 +227,18 @@ func (s *Source) EncodedManifest(height uint64) (manifest []byte, offered bool) 
 	return p.manifest, true
 }
 
-var errClosing = errors.New("the node is stopping")
+var errReleased = errors.New("the state is no longer offered")
+
+// noteListed records how far the manifest of a pin is. It fails if nobody can ask for that manifest any more.
+func (s *Source) noteListed(p *pin, chunks int) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !slices.Contains(s.pins, p) {
+		return errReleased
+	}
+	p.listed = max(p.listed, chunks)
+	return nil
+}
 
 // computeManifest does so at half speed, so that commits continue concurrently.
 func (s *Source) computeManifest(p *pin, v *store.View) {
@@ -235,11 +256,8 @@ func (s *Source) computeManifest(p *pin, v *store.View) {
 			m.Sums = append(m.Sums, sum[:]...)
 			m.Bytes += uint64(len(chunk))
 			starts = append(starts, start)
-			switch {
-			case s.closing.Load():
-				return errClosing
-			case len(starts) > MaxChunks:
-				return fmt.Errorf("the state has more than %d chunks", MaxChunks)
+			if err := s.noteListed(p, len(starts)); err != nil {
+				return err
 			}
 			// Half speed: a pause as long as the chunk took, so that deciding on blocks comes first.
 			time.Sleep(min(time.Since(at), 100*time.Millisecond))
@@ -250,7 +268,7 @@ func (s *Source) computeManifest(p *pin, v *store.View) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err != nil {
-		if !errors.Is(err, errClosing) {
+		if !errors.Is(err, errReleased) {
 			s.cfg.Log.Error("failed to create the snapshot manifest", "height", p.tip.Height, "error", err)
 		}
 		p.begun = false // the next request has it tried again

@@ -175,3 +175,28 @@ func TestTheManifestListsTheStateAsItWasPinned(t *testing.T) {
 		t.Errorf("pinned are %v, want the tip", again.pins)
 	}
 }
+
+func TestALargeStateStaysPinnedLongerWhileTheDiskHasRoom(t *testing.T) {
+	t.Parallel()
+	const chunks = 100
+	for cramped, want := range map[bool]time.Duration{false: pinLife + chunks*chunkLife, true: pinLife} {
+		s, k := newTestChain(t, 16, 3).clocked()
+		s.isCramped = func() bool { return cramped }
+		offerOf(t, s)
+		manifestOf(t, s, 16)
+		if err := s.noteListed(s.pins[0], chunks); err != nil {
+			t.Fatal(err)
+		}
+
+		var lived time.Duration
+		for ; lived < 2*want; lived += pinIdle {
+			k.pass(pinIdle)
+			if _, offered := s.EncodedManifest(16); !offered {
+				break
+			}
+		}
+		if lived != want {
+			t.Errorf("disk nearly full: %t; the pin has lived for %s, want %s", cramped, lived, want)
+		}
+	}
+}

@@ -76,11 +76,12 @@ func (e *Engine) askManifests() {
 		isPending := func(q *Request) bool { return q.Kind == AskManifest && q.Peer == p.ID }
 		isMissing := e.offers(s) && !s.gaveManifest && s.manifestAfter <= e.now
 		isIdle := s.gaveManifest && e.now >= s.asked+keepInterval
-		if isIdle {
+		switch {
+		case isIdle:
 			e.tracker.Cancel(isPending)
-		}
-		if isIdle || (isMissing && e.mayAsk(s) && len(e.tracker.Wanted(isPending)) == 0) {
-			e.ask(p.ID, Request{Kind: AskManifest, Height: e.height})
+			e.ask(p.ID, Request{Kind: AskManifest, Height: e.height, Limit: smallManifestBytes})
+		case isMissing && e.mayAsk(s) && len(e.tracker.Wanted(isPending)) == 0 && e.mayAwaitManifest(p):
+			e.ask(p.ID, Request{Kind: AskManifest, Height: e.height, Limit: e.manifestLimit()})
 		}
 	}
 }
@@ -107,6 +108,14 @@ func (e *Engine) manifest(q *Request, raw []byte) error {
 	if m.Block != e.result.Hash || e.rejected[hash] {
 		return fmt.Errorf("%w: %s, of block %s and not %s", ErrFalse, hash.Short(), m.Block.Short(), e.result.Hash.Short())
 	}
+	if s.gaveManifest {
+		return nil // one for each peer, or a liar could fill the memory
+	}
+	if m.Bytes > e.largestState() {
+		e.refuseTooLarge(s, m.Bytes)
+		return nil
+	}
+
 	offered := e.manifests[hash]
 	if offered == nil {
 		offered = &offeredManifest{hash: hash, manifest: m, peers: map[string]bool{}}
@@ -215,6 +224,11 @@ func (e *Engine) importNext() error {
 		return nil
 	}
 	delete(l.held, l.imported)
+	l.bytes += uint64(len(raw))
+	if claimed := e.chosen.manifest.Bytes; l.bytes > claimed { // only so many are known to fit
+		return e.rejectState(fmt.Errorf("the state has more than the %d bytes that the manifest says", claimed))
+	}
+
 	var own error
 	last, err := DecodeChunk(raw, l.last, func(key, value []byte) error {
 		if bytes.Equal(key, ledger.SystemKey()) {
@@ -226,7 +240,6 @@ func (e *Engine) importNext() error {
 	if own != nil {
 		return fmt.Errorf("import the state of height %d: %w", e.height, own)
 	}
-	l.bytes += uint64(len(raw))
 	if err != nil { // its hash is the one in the manifest, which therefore is false
 		return e.rejectState(err)
 	}

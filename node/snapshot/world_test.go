@@ -24,13 +24,15 @@ type world struct {
 	blamed map[string][]error
 	open   map[RequestID]bool // not answered yet; the value: cancelled
 	asked  []Request
+	room   uint64                         // on the disk
 	tip    func(now time.Duration) uint64 // of the peers' chain; nil: all of it is there
 }
 
 type arrival struct {
-	at time.Duration
-	id RequestID
-	a  Answer
+	at  time.Duration
+	id  RequestID
+	a   Answer
+	err error
 
 	sentFrom time.Duration // when its bytes begin to arrive; 0: all at its end
 }
@@ -53,6 +55,7 @@ func (c *testChain) height() uint64 { return uint64(len(c.headers) - 1) }
 // newWorld has peers that are the chain's validators, named v0 to v3, all honest.
 func newWorld(t testing.TB, c *testChain, trust Trust) *world {
 	w := &world{t: t, c: c, sink: c.sink(), now: 7 * time.Hour, peers: map[string]*fake{}, blamed: map[string][]error{}, open: map[RequestID]bool{}}
+	w.room = 1 << 30
 	for i, k := range c.validators {
 		w.peers[fmt.Sprint("v", i)] = &fake{key: k.peer.Public(), delay: time.Duration(5+i) * time.Millisecond, base: 1, offers: []uint64{c.height()}}
 	}
@@ -75,6 +78,7 @@ func newWorld(t testing.TB, c *testChain, trust Trust) *world {
 		},
 		Blame: func(peer string, err error) { w.blamed[peer] = append(w.blamed[peer], err) },
 		Sink:  func() (Sink, error) { return w.sink, nil },
+		Room:  func() uint64 { return w.room },
 	}})
 	return w
 }
@@ -106,6 +110,9 @@ func (w *world) ask(r Request) {
 		}
 	}
 	v := arrival{at: at, id: r.ID, a: a}
+	if r.Kind == AskManifest && len(a.Part) > r.Limit {
+		v.a, v.err = Answer{}, chain.ErrTooLarge
+	}
 	if p.sendsEvenly {
 		v.sentFrom = w.now
 	}
@@ -174,7 +181,7 @@ func (w *world) run(limit time.Duration) {
 			w.events = w.events[1:]
 			w.now = max(w.now, v.at)
 			delete(w.open, v.id)
-			_ = w.e.Answered(w.now, v.id, v.a, nil)
+			_ = w.e.Answered(w.now, v.id, v.a, v.err)
 			continue
 		}
 		w.now = max(w.now, w.e.Next())

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"os"
 	"slices"
 
@@ -73,6 +74,15 @@ func ClearImport(fs vfs.FS, dir string) error {
 // beforeDir is where an import moves the store that it replaces.
 func beforeDir(fs vfs.FS, dir string) string { return fs.PathJoin(workDir(dir), "before") }
 
+// ImportRoom is how many bytes an import into dir may take. Where the file system does not tell, there is no limit.
+func ImportRoom(fs vfs.FS, dir string) uint64 {
+	usage, err := fs.GetDiskUsage(fs.PathDir(dir))
+	if err != nil {
+		return math.MaxUint64
+	}
+	return usage.AvailBytes - min(usage.AvailBytes, MinFree)
+}
+
 // NewImport begins an import that will become the store in dir, whose parent directory must exist. The options are those
 // that the store will be opened with.
 func NewImport(fs vfs.FS, dir string, opts Options) (*Import, error) {
@@ -88,7 +98,7 @@ func NewImport(fs vfs.FS, dir string, opts Options) (*Import, error) {
 		return nil, errors.Join(fmt.Errorf("begin an import: %w", err), ClearImport(fs, dir))
 	}
 	i.state = i.s.newTableWriter(fs.PathJoin(i.work, "state"))
-	i.leaves = &leafParts{fs: fs, name: fs.PathJoin(i.work, "leaves")}
+	i.leaves = &leafParts{fs: fs, name: fs.PathJoin(i.work, "leaves"), maxChunks: maxSortedChunks}
 	return i, nil
 }
 

@@ -139,12 +139,19 @@ func TestAnImportRefuses(t *testing.T) {
 // Many more leaves than the parts hold in memory.
 func TestLeavesThatGoToTheDiskComeBackInOrder(t *testing.T) {
 	t.Parallel()
-	p := &leafParts{fs: vfs.NewMem(), name: "leaves"}
+	t.Run("sorted at once", func(t *testing.T) { testLeavesComeBack(t, maxSortedChunks, 3000) })
+	t.Run("in parts that are too large for the memory", func(t *testing.T) { testLeavesComeBack(t, 0, leafChunk/leafSize) })
+}
+
+func testLeavesComeBack(t *testing.T, maxChunks, largestPart int) {
+	t.Helper()
+	p := &leafParts{fs: vfs.NewMem(), name: "leaves", maxChunks: maxChunks}
 	const n = 3000
 	want := map[tree.Hash]tree.Hash{}
 	for i := range n {
 		l := leaf{key: chain.Sum(binary.BigEndian.AppendUint32(nil, uint32(i))), value: tree.Hash{byte(i)}}
 		l.key[0] &= 1 // in two parts
+		l.key[1] = 0  // which the next byte does not divide
 		want[l.key] = l.value
 		if err := p.add(l); err != nil {
 			t.Fatal(err)
@@ -153,6 +160,9 @@ func TestLeavesThatGoToTheDiskComeBackInOrder(t *testing.T) {
 	var last tree.Hash
 	got := 0
 	if err := p.each(func(part []leaf) error {
+		if len(part) > largestPart {
+			t.Errorf("%d leaves are in memory, want at most %d", len(part), largestPart)
+		}
 		for _, l := range part {
 			if string(l.key[:]) <= string(last[:]) || want[l.key] != l.value {
 				t.Fatalf("leaf %x after %x with value %x", l.key[:4], last[:4], l.value[:4])

@@ -16,15 +16,20 @@ import (
 const (
 	// statePollInterval is the pause while a node pins a state or computes its manifest, and after a request has failed.
 	statePollInterval = 500 * time.Millisecond
-	// manifestTimeout is how long that may take. A node keeps a state for an hour.
-	manifestTimeout = 30 * time.Minute
+	// firstManifestWait is how long that may take at first, and lastManifestWait is enough for the largest snapshot that an
+	// archive can describe, at 10 MB a second.
+	firstManifestWait = 30 * time.Minute
+	lastManifestWait  = 32 * time.Hour
 	// releaseWait is the pause after a node has offered too old a state, which it releases after a minute without requests.
 	releaseWait = 70 * time.Second
 	// attempts is how often a request is sent before the next node is tried.
 	attempts = 3
 )
 
-var errNoProof = errors.New("it cannot prove its validators from the genesis")
+var (
+	errNoProof      = errors.New("it cannot prove its validators from the genesis")
+	errStillListing = errors.New("it is still computing the manifest")
+)
 
 // writeError is a failure that another node would not cure.
 type writeError struct{ error }
@@ -42,12 +47,24 @@ type copier struct {
 	// above is a height that the state must exceed. A node may still offer a state that it has pinned earlier.
 	above uint64
 
-	node       Node
-	needsProof bool
+	node         Node
+	needsProof   bool
+	manifestWait time.Duration
 }
 
-// fromAny tries nodes in their order. It prefers one that can prove the state.
+// fromAny copies the state of one of some nodes. A manifest takes as long as the state is large, so nodes that are still
+// computing theirs get twice the time in the next round. One that never ends then does not keep the others from their turn.
 func (c copier) fromAny(ctx context.Context, nodes []Node) (*archive.State, error) {
+	for c.manifestWait = firstManifestWait; ; c.manifestWait *= 2 {
+		state, err := c.tryEach(ctx, nodes)
+		if !errors.Is(err, errStillListing) || c.manifestWait >= lastManifestWait {
+			return state, err
+		}
+	}
+}
+
+// tryEach tries nodes in their order. It prefers one that can prove the state.
+func (c copier) tryEach(ctx context.Context, nodes []Node) (*archive.State, error) {
 	var failures []error
 	for _, needsProof := range []bool{true, false} {
 		var withoutProof []Node
@@ -124,7 +141,7 @@ func (c copier) write(ctx context.Context, state *archive.State, index int, chun
 
 func (c copier) awaitManifest(ctx context.Context) (*wire.State, error) {
 	var height uint64
-	for deadline := time.Now().Add(manifestTimeout); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(c.manifestWait); time.Now().Before(deadline); {
 		raw, err := retried(ctx, func() ([]byte, error) { return c.node.RawState(ctx, height) })
 		if err != nil {
 			return nil, err
@@ -148,7 +165,10 @@ func (c copier) awaitManifest(ctx context.Context) (*wire.State, error) {
 			return nil, ctx.Err()
 		}
 	}
-	return nil, fmt.Errorf("it has made no manifest within %s", manifestTimeout)
+	if height > 0 {
+		return nil, fmt.Errorf("%w after %s", errStillListing, c.manifestWait)
+	}
+	return nil, fmt.Errorf("it has offered no recent state within %s", c.manifestWait)
 }
 
 // retried repeats a request that fails, as it does while a node is busy with others.

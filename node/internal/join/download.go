@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/dustin/go-humanize"
 
 	"github.com/posnet/posnet/node/chain"
@@ -63,6 +64,8 @@ func (d *download) run(ctx context.Context) (trustedTime uint64, err error) {
 		Fetch:      peers.fetch,
 		Blame:      peers.blame,
 		Sink:       openSink,
+		Room:       func() uint64 { return store.ImportRoom(vfs.Default, cfg.DatabaseDir) },
+		Memory:     cfg.Memory,
 		OnProgress: d.report,
 		Log:        cfg.Log,
 	})

@@ -33,6 +33,7 @@ var ErrReplaceState = errors.New("the node must start again with a snapshot of i
 type Config struct {
 	Genesis     *chain.Genesis
 	DatabaseDir string // of the node's database, which must not be open
+	Memory      uint64 // see [snapshot.Config]
 
 	// OpenDatabase opens that database. It is called before anything else, if the database exists.
 	OpenDatabase func() (*store.Store, error)

@@ -46,7 +46,7 @@ func (n network) fetch(ctx context.Context, r snapshot.Request) (a snapshot.Answ
 	case snapshot.AskOffer:
 		a.Part, err = n.net.FetchPart(ctx, id, gossip.PartOffer, 0, 0, snapshot.MaxOfferBytes)
 	case snapshot.AskManifest:
-		a.Part, err = n.net.FetchPart(ctx, id, gossip.PartManifest, r.Height, 0, snapshot.MaxManifestBytes)
+		a.Part, err = n.net.FetchPart(ctx, id, gossip.PartManifest, r.Height, 0, r.Limit)
 	case snapshot.AskChunk:
 		a.Part, err = n.net.FetchPart(ctx, id, gossip.PartChunk, r.Height, r.Index, snapshot.MaxChunkBytes)
 	case snapshot.AskHeaders:
