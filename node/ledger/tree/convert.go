@@ -6,7 +6,8 @@ import (
 	"slices"
 )
 
-// expand adds the forks and leaves of a stored node to the delta, and returns the subtree that they make.
+// expand adds the forks and leaves of a stored node to the delta, and returns the subtree that they make. It computes no
+// hash: a batch mostly changes one path through the node, and needs only the hashes next to that.
 func (d *Delta) expand(stored *Node) subtree {
 	var n node
 	n.open(stored)
@@ -21,7 +22,7 @@ func (d *Delta) expandSlots(n *node, first, count int, version Version) subtree 
 	if count == 1 {
 		c := &n.children[first]
 		if n.kind(first) == leaf {
-			return d.addLeaf(&c.key, &c.value)
+			return subtree{link: d.addLeaf(&c.key, &c.value)}
 		}
 		return subtree{hash: c.hash, link: toStored | link(c.version)}
 	}
@@ -38,8 +39,6 @@ func (d *Delta) expandSlots(n *node, first, count int, version Version) subtree 
 	s := subtree{link: inDelta | toFork | link(slot)}
 	if count == slotsPerQuarter {
 		s.hash = n.quarter[first/slotsPerQuarter]
-	} else {
-		s.hash = top.hash()
 	}
 	return s
 }

@@ -69,6 +69,7 @@ func (f *Flat) Apply(base, version Version, updates []Update) (Hash, *Delta, err
 		return Hash{}, nil, fmt.Errorf("apply version %d: %w", version, err)
 	}
 	w.up()
+	d.completeHash(&d.top.sides[0]) // a leaf may have moved up to the root
 
 	f.visits = nil
 	if cap(w.visits) <= 2*maxSpare {
@@ -238,7 +239,7 @@ func (w *walk) set(place *subtree, u *Update) bool {
 		d.leafWrites = append(d.leafWrites, leafWrite{slot: place.link.slot(), valueHash: u.ValueHash})
 		place.hash = hashLeaf(&u.Key, &u.ValueHash)
 	default:
-		*place = d.addLeaf(&u.Key, &u.ValueHash)
+		*place = subtree{hash: hashLeaf(&u.Key, &u.ValueHash), link: d.addLeaf(&u.Key, &u.ValueHash)}
 	}
 	return true
 }
@@ -267,7 +268,10 @@ func (w *walk) up() {
 // setFork puts the changed fork of a visit in its place.
 func (d *Delta) setFork(v *visit) {
 	v.fork.version = d.version
-	v.place.hash = v.fork.hash()
+	left, right := &v.fork.sides[0], &v.fork.sides[1]
+	d.completeHash(left)
+	d.completeHash(right)
+	v.place.hash = hashInner(&left.hash, &right.hash)
 	if beginsNode(int(v.depth)) {
 		d.made++
 	}
@@ -276,6 +280,13 @@ func (d *Delta) setFork(v *visit) {
 		d.forkWrites = append(d.forkWrites, forkWrite{from: v.slot, to: old.slot(), depth: v.depth})
 	} else {
 		v.place.link = inDelta | toFork | link(v.slot)
+	}
+}
+
+// completeHash gives its hash to a side of one of the delta's forks.
+func (d *Delta) completeHash(s *subtree) {
+	if s.lacksHash() {
+		s.hash = hashOf(s, &d.tree.arrays, &d.arrays)
 	}
 }
 
@@ -311,8 +322,8 @@ func (w *walk) leaf(l link) *Leaf {
 	return w.tree.leaves.at(l.slot())
 }
 
-func (d *Delta) addLeaf(key, valueHash *Hash) subtree {
+func (d *Delta) addLeaf(key, valueHash *Hash) link {
 	slot, l := d.leaves.add()
 	*l = Leaf{Key: *key, ValueHash: *valueHash}
-	return subtree{hash: hashLeaf(key, valueHash), link: inDelta | toLeaf | link(slot)}
+	return inDelta | toLeaf | link(slot)
 }

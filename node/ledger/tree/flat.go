@@ -43,6 +43,7 @@ func OpenFlat(load Loader, version Version) (*Flat, error) {
 	f := &Flat{load: load, version: version}
 	f.root = d.expand(nodes[0])
 	f.install(&d, &f.root, 0)
+	f.root.hash = hashOf(&f.root, &f.arrays, nil)
 	return f, nil
 }
 

@@ -37,7 +37,7 @@ func (f *Flat) Path(key Hash) Path {
 	for l.tag() == toFork {
 		sides := &f.forks.at(l.slot()).sides
 		side := bit(&key, len(p.proof.Siblings))
-		p.proof.Siblings = append(p.proof.Siblings, sides[1-side].hash)
+		p.proof.Siblings = append(p.proof.Siblings, hashOf(&sides[1-side], &f.arrays, nil))
 		l = sides[side].link
 	}
 

@@ -2,6 +2,8 @@ package tree
 
 // subtree is what lies at one position of the binary tree. The zero value is an empty one.
 type subtree struct {
+	// hash may be [Empty] although link is not, for a leaf or a fork inside a node that was loaded. [hashOf] computes it when it is
+	// needed, which for most it never is. The tops of nodes, their quarters and the root always have theirs.
 	hash Hash
 	link link
 }
@@ -66,7 +68,26 @@ func (f *fork) collapsed() (subtree, bool) {
 	return subtree{}, false
 }
 
-func (f *fork) hash() Hash { return hashInner(&f.sides[0].hash, &f.sides[1].hash) }
+// hashOf returns the hash of a subtree, and changes nothing. Its links lead into flat, or into delta if they say so.
+func hashOf(s *subtree, flat, delta *arrays) Hash {
+	if !s.lacksHash() {
+		return s.hash
+	}
+
+	in := flat
+	if s.link&inDelta != 0 {
+		in = delta
+	}
+	if s.link.tag() == toLeaf {
+		l := in.leaves.at(s.link.slot())
+		return hashLeaf(&l.Key, &l.ValueHash)
+	}
+	sides := &in.forks.at(s.link.slot()).sides
+	left, right := hashOf(&sides[0], flat, delta), hashOf(&sides[1], flat, delta)
+	return hashInner(&left, &right)
+}
+
+func (s *subtree) lacksHash() bool { return s.link != 0 && s.hash == Hash{} }
 
 // arrays hold the forks and leaves that links name.
 type arrays struct {
