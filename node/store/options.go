@@ -49,6 +49,10 @@ type Options struct {
 	// On a chain with assets, their holdings may take half as much again, and unused tickets up to 2 MiB.
 	StateCacheBytes int64
 
+	// TicketFilterBytes bounds the filter of used tickets and paid invoices, which grows with them by 2 to 8 bytes each; 0 means
+	// 16 MiB. Of the unused ones, one in 10,000 is then still read from the database at five million, and one in 100 at 13 million.
+	TicketFilterBytes int64
+
 	// MaxOpenFiles is about how many files the database keeps open; 0 means 1000. With fewer, a large database opens
 	// files again more often.
 	MaxOpenFiles int
@@ -74,11 +78,12 @@ const MinFreeInodes = 64
 
 // WithCaches bounds the caches by so many bytes together, in the shares that the defaults have of 64 MiB: half for the state tree,
 // three eighths for state values, an eighth for blocks of files. Up to 256 MiB of the tree may also wait to be written: more would
-// make a start after a crash too slow.
+// make a start after a crash too slow. The filter of tickets may take a quarter more.
 func (o Options) WithCaches(bytes int64) Options {
 	o.TreeCacheBytes = bytes / 2
 	o.StateCacheBytes = bytes / 8 * 3
 	o.CacheBytes = bytes / 8
+	o.TicketFilterBytes = bytes / 4
 	o.TreeBufferBytes = min(o.TreeCacheBytes, 256<<20)
 	return o
 }
@@ -91,6 +96,7 @@ func (o Options) withDefaults() Options {
 	o.TreeBufferHeights = cmp.Or(o.TreeBufferHeights, 4096)
 	o.TreeFileBytes = cmp.Or(o.TreeFileBytes, 1<<20)
 	o.StateCacheBytes = cmp.Or(o.StateCacheBytes, 24<<20)
+	o.TicketFilterBytes = cmp.Or(o.TicketFilterBytes, 16<<20)
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return o
 }

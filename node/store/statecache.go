@@ -23,6 +23,9 @@ type stateCache struct {
 	holdings *cache.Cache[holdingKey, shortValue]
 	assets   *cache.Cache[assetKey, []byte] // only those that exist; they never change
 	unused   *cache.Cache[ticketKey, bool]  // tickets that were found unused; false: used since
+
+	filter *ticketFilter // nil: there is none yet; see [Store.FilterTickets]
+	late   []uint64      // hashes of the tickets that were used since the next filter was begun; nil: none is being made
 }
 
 // Nearly all keys of the state are those of accounts. Others of the same length have longer values.
@@ -87,6 +90,9 @@ func (c *stateCache) get(key []byte, height uint64) (value []byte, known bool) {
 func (c *stateCache) getAt(key []byte, slot ledger.Slot, height uint64) (value []byte, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if isTicket(key) && c.filter.lacks(key, height) {
+		return nil, true
+	}
 	if height != anyHeight && height != c.height {
 		return nil, false
 	}
@@ -252,6 +258,9 @@ func (c *stateCache) set(key, value []byte, slot ledger.Slot) {
 		c.assets.Put(assetKey(key), slices.Clone(value))
 	case isTicket(key):
 		c.setUnused(ticketKey(key), value == nil)
+		if value != nil {
+			c.noteUsed(key)
+		}
 	}
 }
 

@@ -43,6 +43,8 @@ type Store struct {
 	pruning    sync.Mutex // held by Prune, DropBlocks, Close and ingest
 	prunedUpTo uint64     // there is no stale record of a version below this
 
+	filtering sync.Mutex // held by FilterTickets, before the other locks
+
 	reclaiming  sync.Mutex // held by ReclaimTree, before the other locks
 	reclaimedTo uint64     // the bytes of a tree that ReclaimTree had to leave bloated; otherwise 0
 

@@ -10,8 +10,9 @@ import (
 	"github.com/posnet/posnet/node/ledger"
 )
 
-// To find that a key is absent, the database must look into every level. An iterator opens the tables of each level once for
-// many keys, where a read of a single key opens them each time.
+// The [ticketFilter] answers for most unused tickets, except right after a start, and in a state that has outgrown it. To find
+// that a key is absent, the database must then look into every level. An iterator opens the tables of each level once for many
+// keys, where a read of a single key opens them each time.
 
 // minPreloaded is the number of tickets from which an iterator costs less than single reads.
 const minPreloaded = 4
@@ -84,9 +85,9 @@ func (c *stateCache) unknownTickets(tickets []ledger.TicketOf) []ticketKey {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	keys := make([]ticketKey, 0, len(tickets))
+	var keys []ticketKey
 	for _, t := range tickets {
-		if key := ticketKey(ledger.TicketKey(t.Account, t.Nonce)); !c.isUnused(key) {
+		if key := ticketKey(ledger.TicketKey(t.Account, t.Nonce)); !c.filter.lacks(key[:], anyHeight) && !c.isUnused(key) {
 			keys = append(keys, key)
 		}
 	}

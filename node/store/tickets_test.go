@@ -35,6 +35,7 @@ func TestATicketThatWasFoundUnusedIsNotReadAgain(t *testing.T) {
 			s := mustOpen(t, vfs.NewMem(), Options{})
 			defer mustClose(t, s)
 			mustInitialize(t, s, []KV{{Key: keyOfTicket(tickets[2]), Value: []byte("used")}})
+			s.state.filter = nil // as after a start
 
 			v, err := s.View()
 			if err != nil {
@@ -58,6 +59,9 @@ func TestAUsedTicketIsNeverTakenForUnused(t *testing.T) {
 		s := mustOpen(t, vfs.NewMem(), Options{StateCacheBytes: rapid.SampledFrom([]int64{0, 4000}).Draw(r, "cache")})
 		defer mustClose(t, s)
 		mustInitialize(t, s, []KV{{Key: account(0), Value: []byte("genesis")}})
+		if rapid.Bool().Draw(r, "as after a start") {
+			s.state.filter = nil
+		}
 		old, err := s.View()
 		must(r, err)
 		defer old.Close()
@@ -72,6 +76,9 @@ func TestAUsedTicketIsNeverTakenForUnused(t *testing.T) {
 			}
 			mustCommitState(t, s, height, changes)
 			switch rapid.IntRange(0, 5).Draw(r, "then") {
+			case 2:
+				must(r, s.CountRecords(t.Context()))
+				must(r, s.FilterTickets(t.Context()))
 			case 3:
 				must(r, s.db.Flush())
 			case 4:
@@ -109,6 +116,7 @@ func TestInvoicesAreCachedLikeTicketsAndTheKeysOfCollidedNamesAreNot(t *testing.
 
 	// The key of a ticket is the beginning of the longer one, and neither answers for the other.
 	mustInitialize(t, s, []KV{{Key: collided, Value: []byte("used")}})
+	s.state.filter = nil // as after a start
 	s.PreloadTickets(asked)
 	want(ledger.InvoiceKey(invoice), false, true)
 	want(keyOfTicket(ticket), false, true)
@@ -135,6 +143,7 @@ func TestFiltersAnswerForUnusedTicketsWhileTheyFitTheCache(t *testing.T) {
 	for cacheBytes, wantFilters := range map[int64]bool{1 << 20: true, used: false} {
 		s := mustOpen(t, vfs.NewMem(), Options{CacheBytes: cacheBytes})
 		mustInitialize(t, s, records)
+		s.state.filter = nil // as after a start
 		must(t, s.CountRecords(t.Context()))
 		must(t, s.Settle(t.Context())) // into the lowest level
 

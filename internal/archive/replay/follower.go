@@ -138,6 +138,9 @@ func (f *follower) pruneTree(ctx context.Context) error {
 	if err := f.store.CountRecords(ctx); err != nil {
 		return err
 	}
+	if err := f.store.FilterTickets(ctx); err != nil {
+		return err
+	}
 	if err := f.store.ReclaimTree(ctx); !errors.Is(err, store.ErrNoSpace) {
 		return err
 	}

@@ -57,6 +57,7 @@ type Pruner struct {
 
 	freeing       sync.Mutex // held while blocks are removed, or the space of the state is reclaimed
 	reclaimFailed bool       // at the last attempt; only RunState uses it
+	filterFailed  bool       // the same
 }
 
 // Run measures the disk until ctx ends, and removes the oldest blocks when it is nearly full and that is allowed.

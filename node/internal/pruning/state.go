@@ -9,13 +9,15 @@ import (
 )
 
 // RunState removes old versions of the state tree until ctx ends, a bounded piece at a time, and keeps the newest ones.
-// First it has the store count its records, if their number is unknown.
+// First it has the store count its records, if their number is unknown. It also has the store keep up its filter of tickets.
 func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
 	if err := p.Store.CountRecords(ctx); err != nil && ctx.Err() == nil {
 		p.Log.Error("failed to count state records; growth cannot be predicted", "error", err)
 	}
+	p.filterTickets(ctx)
 
 	for pause.For(ctx, stateInterval()) {
+		p.filterTickets(ctx)
 		for more := true; more && ctx.Err() == nil; {
 			var err error
 			if more, err = p.Store.Prune(keep); err != nil {
@@ -26,6 +28,15 @@ func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
 		p.reclaim(ctx)
 	}
 	return nil
+}
+
+// filterTickets logs a failure that lasts only once.
+func (p *Pruner) filterTickets(ctx context.Context) {
+	err := p.Store.FilterTickets(ctx)
+	if err != nil && ctx.Err() == nil && !p.filterFailed {
+		p.Log.Warn("failed to make the filter of used tickets, retrying; payments read more from the disk", "error", err)
+	}
+	p.filterFailed = err != nil
 }
 
 // stateInterval returns the time until old versions are removed again: [CheckInterval] on average. It is random because
