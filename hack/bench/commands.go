@@ -146,8 +146,8 @@ func declareLarge(f *flag.FlagSet) benchmark {
 
 	t := &payments.Tickets{}
 	numberVar(f, &t.Count, "tickets", 10*payments.CachedTickets, transferBounds,
-		"`number` of used tickets; the default is ten times what the cache holds")
-	f.StringVar(&t.Other, "other", payments.NoOther, "a `release` or commit that takes turns in the part tickets")
+		"`number` of used tickets and paid invoices; the default is ten times what the cache holds")
+	f.StringVar(&t.Other, "other", payments.NoOther, "a `release` or commit whose growth the part tickets also measures")
 	var parts []string
 	choicesVar(f, &parts, "parts", []string{"accounts", "tickets"}, "the `parts` to run")
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -11,61 +12,98 @@ import (
 )
 
 const (
-	// growthBatch is the number of payments in a block while a state grows: that of a busy application.
+	// growthBatch is the number of payments in a block at the end of the growth: that of a busy application.
 	growthBatch = manyCallers
-	// ticketsPerReading is the number of payments after which the size of the state is read.
-	ticketsPerReading = 10_000
-	// ticketsPerTurn is the number of payments after which the other build continues.
-	ticketsPerTurn = 100_000
-	// largeState is the number of tickets from which the fixed size of a database hardly counts.
-	largeState = 500_000
+	// paymentsPerReading is the number of payments after which the size of the state is read.
+	paymentsPerReading = 10_000
+	// lastRecords is how many records are added under the default memory limit. At five million, the node reclaims space
+	// twice meanwhile.
+	lastRecords = 250_000
+
+	// runBatch is how many deals of a payment run are sent at once, and runRows the rows of each. They fill two blocks.
+	runBatch = 100
+	runRows  = usualPayees // so each row has another payee, and is an invoice of its own
 )
+
+// ampleMemory lets a node cache the tree of five million records, of which it then reads nothing back.
+var ampleMemory = []string{"env", "GOMEMLIMIT=14GiB"}
 
 // growth is what one build has measured while its state grew.
 type growth struct {
-	from int // the number of tickets before which nothing counts
+	from    int // the number of records before which nothing counts
+	records int // tickets and invoices so far
 
 	recordBytes []float64       // of the state for each record, at each reading
 	latencies   []time.Duration // of each batch
 	peakMiB     float64
 }
 
-// measureGrowth makes so many named payments with each build, in turns. It leaves the nodes suspended.
+// measureGrowth gives the state of each build so many records. Their nodes have started with [ampleMemory], and are left
+// suspended, with the default limit.
 //
 // A node runs only during its turn. Otherwise it would reclaim space while it has no load, at the other's expense.
 func (b *benchmark) measureGrowth(ctx context.Context, all ledgers, count int) error {
-	from := min(largeState, count/2)
+	last := min(lastRecords, count/2)
+	from := count - last*3/4 // the caches are full by then
 	found := map[*side]*growth{b.this: {from: from}, b.other: {from: from}}
-	defer b.addGrowth(fmt.Sprintf("from %d to %d tickets", from, count), found)
+	defer b.addGrowth(fmt.Sprintf("from %d to %d records", from, count), found)
 
-	for paid := 0; paid < count; paid += ticketsPerTurn {
-		for _, s := range b.sides {
-			if err := found[s].takeTurn(ctx, all[s], min(paid+ticketsPerTurn, count)); err != nil {
-				return fmt.Errorf("%s: %w", s.Name, err)
-			}
-			b.w.Notef("  %s: %d of %d tickets", s.Name, all[s].paid, count)
+	for _, s := range b.sides {
+		g, l := found[s], all[s]
+		err := g.fill(ctx, l, count-last, hasVersion4(s.Tree))
+		if err == nil {
+			err = g.finish(ctx, l, count, hasVersion4(s.Tree))
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", s.Name, err)
 		}
 	}
 	return nil
 }
 
-// takeTurn pays until the ledger has so many tickets.
-func (g *growth) takeTurn(ctx context.Context, l *ledger, tickets int) (err error) {
-	node := l.Nodes[0]
-	if err := node.Resume(); err != nil {
-		return err
+// fill adds records in the quickest way, and then restarts the node with the default memory limit. With invoices that is by
+// payment runs, which need one signature for many records. The tree does not depend on the kind of a record.
+func (g *growth) fill(ctx context.Context, l *ledger, records int, hasInvoices bool) error {
+	batch, rows, recordsOfEach := costBatch, 1, 1
+	if hasInvoices {
+		batch, rows, recordsOfEach = runBatch, runRows, runRows+1
 	}
 
-	for l.paid < tickets {
-		got, err := l.send(ctx, min(tickets-l.paid, ticketsPerReading), growthBatch, 1)
+	for g.records < records {
+		deals := min(records-g.records, lastRecords)/recordsOfEach + 1
+		if _, err := l.send(ctx, deals, batch, rows); err != nil {
+			return err
+		}
+		g.records += deals * recordsOfEach
+		l.w.Notef("  %s: %d records", filepath.Base(l.Dir), g.records)
+	}
+
+	node := l.Nodes[0]
+	if err := node.Stop(); err != nil {
+		return err
+	}
+	node.Wrapper = nil
+	return l.StartAll(ctx)
+}
+
+// finish makes named payments with memos until the state has so many records, and suspends the node.
+func (g *growth) finish(ctx context.Context, l *ledger, records int, hasInvoices bool) (err error) {
+	node, recordsOfEach := l.Nodes[0], 1
+	if hasInvoices {
+		recordsOfEach = 2
+	}
+
+	for g.records < records {
+		got, err := l.send(ctx, min((records-g.records)/recordsOfEach+1, paymentsPerReading), growthBatch, 1)
 		if err != nil {
 			return err
 		}
+		g.records += got.Paid * recordsOfEach
 		m, err := node.Metrics(ctx)
 		if err != nil {
 			return err
 		}
-		g.add(l.paid, figure.Ratio(m.Sum("posnet_state_bytes"), m.Sum("posnet_state_records")), got.latencies)
+		g.add(g.records, figure.Ratio(m.Sum("posnet_state_bytes"), m.Sum("posnet_state_records")), got.latencies)
 	}
 
 	if g.peakMiB, err = node.PeakMiB(); err != nil {
@@ -74,9 +112,9 @@ func (g *growth) takeTurn(ctx context.Context, l *ledger, tickets int) (err erro
 	return node.Suspend()
 }
 
-// add notes a reading at so many tickets, and the batches since the last one.
-func (g *growth) add(tickets int, recordBytes float64, latencies []time.Duration) {
-	if tickets < g.from {
+// add notes a reading at so many records, and the batches since the last one.
+func (g *growth) add(records int, recordBytes float64, latencies []time.Duration) {
+	if records < g.from {
 		return
 	}
 	g.latencies = append(g.latencies, latencies...)
@@ -97,7 +135,7 @@ func (g *growth) figures() []float64 {
 
 func (b *benchmark) addGrowth(title string, found map[*side]*growth) {
 	table := b.sheet.Table("growth", title,
-		figure.Column("mostBytes", "most bytes a name"), figure.Column("lastBytes", "at the end"),
+		figure.Column("mostBytes", "most bytes a record"), figure.Column("lastBytes", "at the end"),
 		figure.Column("p50Ms", "p50 ms"), figure.Column("p99Ms", "p99 ms"), figure.Column("longestMs", "longest ms"),
 		figure.Column("mib", "highest memory, MiB"))
 	for _, s := range []*side{b.this, b.other} {

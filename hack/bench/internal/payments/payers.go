@@ -62,7 +62,7 @@ func (b *benchmark) buildPayers(ctx context.Context, s *side) (payers, error) {
 // does: with the field name if it has protocol version 4.
 func goFilesFor(tree, source string) ([]string, error) {
 	unfit := "nameless.go"
-	if _, err := os.Stat(filepath.Join(tree, "node", "settlement", "name_field.go")); err != nil {
+	if !hasVersion4(tree) {
 		unfit = "name.go"
 	}
 
@@ -70,6 +70,12 @@ func goFilesFor(tree, source string) ([]string, error) {
 	return slices.DeleteFunc(files, func(file string) bool {
 		return strings.HasSuffix(file, "_test.go") || filepath.Base(file) == unfit
 	}), err
+}
+
+// hasVersion4 reports whether the chains of a source tree record names and invoices.
+func hasVersion4(tree string) bool {
+	_, err := os.Stat(filepath.Join(tree, "node", "settlement", "name_field.go"))
+	return err == nil
 }
 
 // job is a load, as hack/payers describes it.

@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	// CachedTickets is about how many tickets the cache of a node with the default memory limit holds.
+	// CachedTickets is about how many tickets and invoices the cache of a node with the default memory limit holds.
 	CachedTickets = 175_000
 
 	// limitSetting is what a node derives from a pod's default memory limit of 512 MiB. Its cache follows from that.
 	limitSetting = "GOMEMLIMIT=460MiB"
 )
 
-// Tickets measures what used tickets cost. A validator with the settings of the default memory limit gets many named
-// payments, and then takes turns with validators of new chains.
+// Tickets measures what used tickets and paid invoices cost. A validator gets many of them, and then takes turns with
+// validators of new chains, all with the settings of the default memory limit.
 type Tickets struct {
-	Count    int    // of used tickets before the first round
-	Other    string // a build whose state grows in turns with this one's, or [NoOther]
+	Count    int    // of these records before the first round
+	Other    string // a build whose growth is compared with this one's, or [NoOther]
 	Rounds   int
 	Duration time.Duration // of 100 callers
 }
@@ -40,7 +40,8 @@ func (t *Tickets) Run(ctx context.Context, w *workspace.Workspace, sheet *figure
 	if err := b.prepare(ctx); err != nil {
 		return err
 	}
-	all, err := b.openAll(ctx, posnet.Spec{Name: "-tickets", Validators: 1, Env: []string{limitSetting}}, usualPayees)
+	spec := posnet.Spec{Name: "-tickets", Validators: 1, Env: []string{limitSetting}, Wrapper: ampleMemory}
+	all, err := b.openAll(ctx, spec, usualPayees)
 	defer all.close()
 	if err != nil {
 		return err
@@ -54,9 +55,9 @@ func (t *Tickets) Run(ctx context.Context, w *workspace.Workspace, sheet *figure
 		return err
 	}
 
-	// Neither load lets a new chain outgrow its cache by much.
+	// Neither load lets a new chain outgrow its cache by much. Each payment adds two records.
 	callers := calling{client: clientGo, callers: manyCallers}
-	batched := min(t.Count, CachedTickets/2)
+	batched := min(t.Count, CachedTickets/4)
 	loads := []*ticketLoad{
 		{key: "callers", title: callers.String(), run: func(l *ledger) (sample, error) {
 			return l.pay(ctx, callers, t.Duration)
@@ -81,10 +82,14 @@ func (t *Tickets) Run(ctx context.Context, w *workspace.Workspace, sheet *figure
 	return large.verify(ctx)
 }
 
-// takeTurns runs a load on the large chain, and then on a new one.
+// takeTurns runs a load on the large chain, and then on a new one. The large one is suspended meanwhile, so that its
+// compactions slow only its own payments.
 func (b *benchmark) takeTurns(ctx context.Context, load *ticketLoad, large *ledger) error {
 	onLarge, err := load.run(large)
 	if err != nil {
+		return err
+	}
+	if err := large.Nodes[0].Suspend(); err != nil {
 		return err
 	}
 
@@ -105,11 +110,11 @@ func (b *benchmark) takeTurns(ctx context.Context, load *ticketLoad, large *ledg
 	load.large = append(load.large, onLarge)
 	load.fresh = append(load.fresh, onFresh)
 	b.w.Notef("  %s: %s; on a new chain %s", load.title, onLarge, onFresh)
-	return nil
+	return large.Nodes[0].Resume()
 }
 
 func (t *Tickets) addTables(sheet *figure.Sheet, loads []*ticketLoad, peakMiB float64) {
-	table := sheet.Table("tickets", fmt.Sprintf("named payments after %d tickets", t.Count),
+	table := sheet.Table("tickets", fmt.Sprintf("named payments after %d records", t.Count),
 		figure.Column("perSecond", "a second"), figure.Column("newPerSecond", "new chain"),
 		figure.Column("serverMicros", "server µs"), figure.Column("newServerMicros", "new chain"),
 		figure.Column("ratio", "rate, times"))
