@@ -94,7 +94,8 @@ func (d *Desk) propose(ctx context.Context, r *request.Request, report payroll.R
 
 	if hasMissingApproval(r, waits.rival) { // it signs another transaction, so a success would hide that it does not count
 		refusal := refuse(http.StatusConflict, deskapi.CodeNameWaits,
-			"these payments wait already with another expiry or fee, for which the approvals in this file do not count: approve that request")
+			"these payments wait already with another expiry or fee, "+
+				"for which the approvals in this file do not count: approve that request")
 		refusal.Link = waits.rival.Link
 		return nil, refusal
 	}

@@ -106,3 +106,41 @@ func TestTheIndexOf100000RecordsTakesLessThanHalfOfTheMemory(t *testing.T) {
 	}
 	runtime.KeepAlive(x)
 }
+
+func TestAScanOfSeveralBatchesOrdersAllRecordsByTime(t *testing.T) {
+	t.Parallel()
+	const records = 100
+	s, err := store.Open(vfs.NewMem(), "desk", chain.Hash{1})
+	require.NoError(t, err)
+	writer := New(s)
+	for number := range records {
+		r := paidRun(1+number, batchRows/7)
+		r.Kind = chain.TxDeal
+		require.NoError(t, writer.Save(r, nil))
+	}
+
+	x := New(s)
+	require.NoError(t, x.Scan(func(err error) { t.Error(err) }))
+
+	if len(x.recorded) != records {
+		t.Fatalf("the index has %d records", len(x.recorded))
+	}
+	for i, got := range x.recorded {
+		if want := writer.recorded[i]; got.ID != want.ID || got.Time.Unix() != int64(1+i) || got.FirstPayee() != want.FirstPayee() {
+			t.Errorf("place %d has %s to %s", i, got.Name, got.FirstPayee().Address)
+		}
+	}
+}
+
+func TestAScanDoesNotReplaceARecordThatWasSavedMeanwhile(t *testing.T) {
+	t.Parallel()
+	x, read, saved := New(nil), paidRun(1, 1), paidRun(1, 1)
+	read.Status = request.Cancelled
+
+	x.put(saved)
+	x.putMissing([]summarised{{read, read.Summary()}})
+
+	if got := x.Get(saved.ID).Status; got != request.Final {
+		t.Errorf("the record is %s", got)
+	}
+}

@@ -10,16 +10,18 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// scanners is how many files a scan reads at once, which hides the latency of a network's disk.
-const scanners = 4
+const (
+	// scanners is how many files a scan reads at once, which hides the latency of a network's disk.
+	scanners = 4
+	// batchRows is how many rows a scanner collects before it adds their records. Each addition moves all later summaries.
+	batchRows = 256
+)
 
 // Index knows all requests of a store: those with a record, and those that it is told of. It is safe for concurrent use.
 type Index struct {
@@ -52,24 +54,38 @@ func New(s *store.Store) *Index {
 func (x *Index) Scan(damaged func(error)) error {
 	ids, err := x.store.RecordIDs()
 
-	var readers errgroup.Group
-	readers.SetLimit(scanners)
 	ids = slices.DeleteFunc(ids, x.isRecorded)
-	for _, id := range ids {
-		readers.Go(func() error {
-			if err := x.Reload(id); err != nil {
-				damaged(err)
-			}
-			return nil
-		})
+	var readers sync.WaitGroup
+	for some := range slices.Chunk(ids, len(ids)/scanners+1) {
+		readers.Go(func() { x.scanSome(some, damaged) })
 	}
-	_ = readers.Wait() // they return no error
+	readers.Wait()
 	unread := len(slices.DeleteFunc(ids, x.isRecorded))
 
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.scanErr, x.damaged = err, unread
 	return err
+}
+
+func (x *Index) scanSome(ids []chain.Hash, damaged func(error)) {
+	var batch []summarised
+	rows := 0
+	for _, id := range ids {
+		r, err := x.Load(id)
+		if err != nil {
+			damaged(err)
+			continue
+		}
+
+		s := r.Summary()
+		batch, rows = append(batch, summarised{r, s}), rows+max(s.Rows, 1)
+		if rows >= batchRows {
+			x.putMissing(batch)
+			batch, rows = nil, 0
+		}
+	}
+	x.putMissing(batch)
 }
 
 func (x *Index) isRecorded(id chain.Hash) bool {
@@ -152,19 +168,61 @@ func (x *Index) Forget(id chain.Hash) {
 	x.remove(id)
 }
 
+// summarised is a record with its summary, which is made outside the lock.
+type summarised struct {
+	record  *Record
+	summary *Summary
+}
+
 func (x *Index) put(r *Record) {
 	s := r.Summary()
 
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.add(s)
-	x.changes = append(x.changes, s.ID)
-	at, _ := slices.BinarySearchFunc(x.recorded, s, byTime)
-	x.recorded = slices.Insert(x.recorded, at, s)
-	if s.mayHaveLost(x.losses) {
-		x.unchecked[s.ID] = true
+	x.addRecords([]summarised{{r, s}})
+}
+
+// putMissing leaves out the records that were saved since the scan has read them, because those are newer.
+func (x *Index) putMissing(batch []summarised) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.addRecords(slices.DeleteFunc(batch, func(b summarised) bool {
+		known := x.byID[b.summary.ID]
+		return known != nil && known.Recorded
+	}))
+}
+
+// addRecords adds or replaces the records of distinct requests. The caller holds the lock.
+func (x *Index) addRecords(batch []summarised) {
+	summaries := make([]*Summary, len(batch))
+	for i, b := range batch {
+		s := b.summary
+		summaries[i] = s
+		x.add(s)
+		x.changes = append(x.changes, s.ID)
+		if s.mayHaveLost(x.losses) {
+			x.unchecked[s.ID] = true
+		}
 	}
-	x.addPayments(r, s)
+
+	x.recorded = mergeByTime(x.recorded, summaries) // first, because addPayments counts the latest rows in it
+	for _, b := range batch {
+		x.addPayments(b.record, b.summary)
+	}
+}
+
+// mergeByTime inserts summaries into a sorted list, and moves each element of that at most once.
+func mergeByTime(sorted, more []*Summary) []*Summary {
+	slices.SortFunc(more, byTime)
+	end := len(sorted) // of the elements that have not moved
+	sorted = append(sorted, more...)
+
+	for i, s := range slices.Backward(more) {
+		at, _ := slices.BinarySearchFunc(sorted[:end], s, byTime)
+		copy(sorted[at+i+1:], sorted[at:end])
+		sorted[at+i], end = s, at
+	}
+	return sorted
 }
 
 func (x *Index) add(s *Summary) {

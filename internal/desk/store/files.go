@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -18,6 +19,8 @@ const (
 	directoryMode = 0o700
 	// maxFileBytes is above the size of any file that a desk writes.
 	maxFileBytes = 32 << 20
+	// usualFileBytes is room for the record of a single payment, so that one system call reads it.
+	usualFileBytes = 4 << 10
 	// minProbeBytes is about the space that the files of one payment take.
 	minProbeBytes = 16 << 10
 )
@@ -145,7 +148,10 @@ func (s *Store) read(path string) ([]byte, error) {
 		return nil, err
 	}
 	defer file.Close()
-	return io.ReadAll(io.LimitReader(file, maxFileBytes))
+
+	content := bytes.NewBuffer(make([]byte, 0, usualFileBytes))
+	_, err = content.ReadFrom(io.LimitReader(file, maxFileBytes))
+	return content.Bytes(), err
 }
 
 func (s *Store) changedAt(path string) time.Time {

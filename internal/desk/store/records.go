@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -47,7 +48,7 @@ func EncodeRecord(head any, text []byte) ([]byte, error) {
 // DecodeRecord reverses [EncodeRecord]. ok is false if the file is damaged.
 func DecodeRecord(file []byte, head Head) (text []byte, ok bool) {
 	line, text, _ := bytes.Cut(file, []byte("\n"))
-	err := json.Unmarshal(line, head)
+	err := jsonv2.Unmarshal(line, head, recordRules)
 	return text, err == nil && slices.Equal(head.record().Copies, []chain.Hash{chain.Sum(text)})
 }
 
