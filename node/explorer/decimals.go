@@ -14,13 +14,23 @@ type decimals int
 // Padding returns the characters that an amount lacks to fill the column. The style sheet leaves room for them, which
 // aligns the decimal points.
 func (d decimals) Padding(unit assets.Unit, units api.SignedUnits) string {
-	zeros := "." + strings.Repeat("0", chain.MaxDecimals)
-	own := decimalsOf(unit, units)
-	return zeros[own:max(own, d)]
+	return d.paddingOf(amount(unit, units))
 }
 
+// paddingOf is [decimals.Padding] for an amount that is already written.
+func (d decimals) paddingOf(number string) string {
+	own := decimalsIn(number)
+	return longestFraction[own:max(own, d)]
+}
+
+var longestFraction = "." + strings.Repeat("0", chain.MaxDecimals)
+
 func decimalsOf(unit assets.Unit, units api.SignedUnits) decimals {
-	_, fraction, found := strings.Cut(amount(unit, units), ".")
+	return decimalsIn(unit.Number(units))
+}
+
+func decimalsIn(number string) decimals {
+	_, fraction, found := strings.Cut(number, ".")
 	if !found {
 		return 0
 	}

@@ -120,7 +120,7 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 		links[name] = httpapi.AssetsPath + "/" + at
 	}
 
-	shared := template.New("").Funcs(functions).Funcs(template.FuncMap{
+	shared := template.New("").Funcs(functions).Funcs(e.markupFunctions()).Funcs(template.FuncMap{
 		"file": func(name string) string { return links[name] },
 		"name": func(a chain.Address) string { return e.names().Of(a) },
 		"when": func(t time.Time) string { return when(t, e.now()) },

@@ -97,7 +97,7 @@ func TestPagesSayWhatIsThere(t *testing.T) {
 	shows(t, h, "/transactions/"+id.String(), 200, "123.45 POS from", "<strong>Final</strong>", "order 4711")
 	shows(t, h, "/transactions/"+waiting.String(), 200, "<strong>Waits</strong>", "data-live")
 	shows(t, h, "/accounts/"+faucet.String(), 200, "876.549 POS", "−123.45", "order 4711")
-	shows(t, h, "/accounts/"+w.Spare.String(), 200, "&#43;123.45")
+	shows(t, h, "/accounts/"+w.Spare.String(), 200, ">+123.45<")
 	shows(t, h, "/accounts/"+w.Set.At(0).Address.String(), 200, " of the draws")
 	shows(t, h, "/validators", 200, "4 validators, 100 POS at stake", "away", "Draws won in the last 40 blocks")
 }

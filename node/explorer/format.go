@@ -42,10 +42,9 @@ var firstWord = regexp.MustCompile(`^[a-z]+[ ,:]`)
 func BeginsWithWord(message string) bool { return firstWord.MatchString(message) }
 
 // short keeps enough of an address to distinguish it from others.
-func short(a chain.Address) string {
-	s := a.String()
-	return s[:9] + "…" + s[len(s)-4:]
-}
+func short(a chain.Address) string { return shorten(a.String()) }
+
+func shorten(address string) string { return address[:9] + "…" + address[len(address)-4:] }
 
 // ending is the end of an address, which labels its arc of the ring.
 func ending(a chain.Address) string {
@@ -115,8 +114,10 @@ func percent(part float64) string {
 	return strconv.FormatFloat(v, 'g', 2, 64) + " %"
 }
 
+const minuteLayout = "2006-01-02 15:04"
+
 // minute writes a time for a column of a table whose head names the zone.
-func minute(t time.Time) string { return t.UTC().Format("2006-01-02 15:04") }
+func minute(t time.Time) string { return t.UTC().Format(minuteLayout) }
 
 // when writes a time with its date, unless it is on the same day as now in UTC.
 func when(t, now time.Time) string {

@@ -10,8 +10,11 @@ import (
 )
 
 // rebase puts root before every path in a rendered page. Templates write their links as if the node were at "/", so
-// that one rendering serves all visitors. Text from the chain cannot match, because templates escape its quotes.
+// that one rendering serves all visitors. Text from the chain cannot match, because its quotes are escaped.
 func rebase(html []byte, root string) []byte {
+	if root == "" {
+		return html
+	}
 	for _, attribute := range []string{` href="`, ` src="`, ` action="`} {
 		html = bytes.ReplaceAll(html, []byte(attribute+"/"), []byte(attribute+root+"/"))
 	}

@@ -73,7 +73,7 @@ func newQuarter(t *testing.T) *world {
 }
 
 // payMany sends a payment for each nonce from first to last, of as many base units and with the memo "order NONCE.".
-func payMany(t *testing.T, w *world, first, last uint64) {
+func payMany(t testing.TB, w *world, first, last uint64) {
 	t.Helper()
 	for nonce := first; nonce <= last; nonce++ {
 		tx := chain.Tx{Kind: chain.TxTransfer, Nonce: nonce, To: w.Spare, Amount: nonce, Fee: 1000}
