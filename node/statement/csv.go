@@ -5,6 +5,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/pkg/program/terminal"
 )
@@ -48,17 +49,23 @@ func writeCSV(to io.Writer, sheet Sheet) error {
 // Spreadsheets run a cell that begins with one of these characters, also in its full-width form, as a formula.
 const formulaSigns = `=+\-@＝＋－＠`
 
+// otherSeparators are those at which a spreadsheet may split a line, besides the comma and the tab.
+const otherSeparators = ";|"
+
 var (
 	formulaAtStart = regexp.MustCompile(`^[\s\pZ]*[` + formulaSigns + `]`)
 	// A spreadsheet that splits at another separator than the comma does not see the quotes around a field. It begins
 	// a cell within the text, and takes a quote there for the opening one.
-	formulaAfterSeparator = regexp.MustCompile(`([;|])([\s\pZ]*["` + formulaSigns + `])`)
+	formulaAfterSeparator = regexp.MustCompile(`([` + otherSeparators + `])([\s\pZ]*["` + formulaSigns + `])`)
 )
 
 // TextCell keeps a spreadsheet from running text that anyone may have written as a formula. Tabs and line ends become
 // escapes.
 func TextCell(text string) string {
-	text = formulaAfterSeparator.ReplaceAllString(terminal.Line(text), "$1'$2")
+	text = terminal.Line(text)
+	if strings.ContainsAny(text, otherSeparators) { // the expression would take most of the time of a file
+		text = formulaAfterSeparator.ReplaceAllString(text, "$1'$2")
+	}
 	if formulaAtStart.MatchString(text) {
 		return "'" + text
 	}

@@ -105,6 +105,10 @@ func typed(kind CellType, text string) (value any, format string) {
 // workbookText escapes what is no part of a line of text. It keeps what scripts and emoji need although it is invisible,
 // such as joiners, marks of direction and soft hyphens. A cell of text is never run, so nothing else must change.
 func workbookText(text string) string {
+	if isPrintableASCII := !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }); isPrintableASCII {
+		return text
+	}
+
 	var out strings.Builder
 	for len(text) > 0 {
 		r, size := utf8.DecodeRuneInString(text)
