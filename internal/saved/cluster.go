@@ -5,12 +5,16 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // Cluster is one namespace of a cluster.
 type Cluster struct {
 	// Kubectl runs kubectl for that namespace, and returns its output. input is its standard input, and may be nil.
+	// It must be safe for concurrent use.
 	Kubectl func(ctx context.Context, input []byte, args ...string) ([]byte, error)
 	// Command returns a command of kubectl for that namespace, which a person can paste.
 	Command func(args ...string) string
@@ -21,21 +25,40 @@ type Cluster struct {
 // present has the objects that exist, of those that were asked for.
 type present map[Ref]*Object
 
-func (c *Cluster) get(ctx context.Context, refs ...Ref) (present, error) {
-	found := present{}
-	if len(refs) == 0 {
-		return found, nil
-	}
-	args := []string{"get"}
-	for _, ref := range refs {
-		args = append(args, ref.argument())
-	}
+// kubectl asks for one name after the other, so several processes share a long list. Starting one costs about as much as
+// a few requests to a distant cluster.
+const (
+	namesPerProcess = 12
+	maxProcesses    = 4
+)
 
-	objects, err := c.read(ctx, append(args, "--ignore-not-found")...)
+// get needs no permission to list objects.
+func (c *Cluster) get(ctx context.Context, refs ...Ref) (present, error) {
+	shares := slices.Collect(slices.Chunk(refs, max(namesPerProcess, len(refs)/maxProcesses+1)))
+	answers := make([][]*Object, len(shares))
+	var reads errgroup.Group
+	for i, share := range shares {
+		reads.Go(func() (err error) {
+			args := []string{"get"}
+			for _, ref := range share {
+				args = append(args, ref.argument())
+			}
+			answers[i], err = c.read(ctx, append(args, "--ignore-not-found")...)
+			return err
+		})
+	}
+	if err := reads.Wait(); err != nil {
+		return nil, err
+	}
+	return byRef(slices.Concat(answers...)), nil
+}
+
+func byRef(objects []*Object) present {
+	found := present{}
 	for _, o := range objects {
 		found[o.Ref()] = o
 	}
-	return found, err
+	return found
 }
 
 // getNetwork returns nil if there is none.

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // Collect reads all that a file must have of a network. It also describes what the network needs and no file can have.
@@ -31,15 +33,21 @@ func (c *Cluster) collect(ctx context.Context, n *Object) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.NamespaceLabels, err = c.namespaceLabels(ctx, f.Namespace)
-	if err != nil {
+
+	var objects present
+	var reads errgroup.Group
+	reads.Go(func() (err error) {
+		f.NamespaceLabels, err = c.namespaceLabels(ctx, f.Namespace)
+		return err
+	})
+	reads.Go(func() (err error) {
+		objects, err = c.collectObjects(ctx, n, lastingReferencesOf(n.Spec))
+		return err
+	})
+	if err := reads.Wait(); err != nil {
 		return nil, err
 	}
 
-	objects, err := c.collectObjects(ctx, n, lastingReferencesOf(n.Spec))
-	if err != nil {
-		return nil, err
-	}
 	for _, o := range objects {
 		f.Objects = append(f.Objects, o.portable())
 	}
@@ -78,19 +86,22 @@ func (c *Cluster) collectObjects(ctx context.Context, n *Object, named []referen
 	for _, v := range n.Status.Validators { // by name, since a claim that the user has made may lack the label
 		refs = append(refs, claimOf(name, v.Ordinal))
 	}
-	objects, err := c.get(ctx, refs...)
+
+	// One list has most of them, however large the network is. Each of the others takes a request.
+	list, err := c.read(ctx, "get", "secrets,persistentvolumeclaims", "--selector="+networkLabel+"="+name)
+	if err != nil {
+		return nil, err
+	}
+	labelled := byRef(list)
+	objects, err := c.get(ctx, slices.DeleteFunc(distinct(refs), func(r Ref) bool { return labelled[r] != nil })...)
 	if err != nil {
 		return nil, err
 	}
 
 	// A desk or webhook that was removed from the spec keeps its Secret, for when it is declared again.
-	labelled, err := c.read(ctx, "get", "secrets,persistentvolumeclaims", "--selector="+networkLabel+"="+name)
-	if err != nil {
-		return nil, err
-	}
-	for _, o := range labelled {
-		if o.Kind == kindClaim || o.isOfCompanion(name) {
-			objects[o.Ref()] = o
+	for ref, o := range labelled {
+		if slices.Contains(refs, ref) || o.Kind == kindClaim || o.isOfCompanion(name) {
+			objects[ref] = o
 		}
 	}
 

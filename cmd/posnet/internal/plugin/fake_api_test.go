@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -20,7 +21,8 @@ import (
 
 // fakeAPI is a kubectl with objects, for the commands that save and restore them.
 type fakeAPI struct {
-	t *testing.T
+	t  *testing.T
+	mu sync.Mutex // held during a call
 	// objects are by "NAMESPACE/kind/name". Namespaces and volumes have no namespace.
 	objects map[string]*saved.Object
 	// operator runs before each read of a PoSNetwork.
@@ -79,6 +81,8 @@ func (f *fakeAPI) secret(namespace, name, key string) string {
 }
 
 func (f *fakeAPI) kubectl(_ context.Context, stdin io.Reader, w io.Writer, args []string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	f.arguments = append(f.arguments, args...)
 	flags, words := map[string]string{"--namespace": "default"}, []string{}
 	for _, arg := range args {

@@ -3,6 +3,7 @@ package plugin
 import (
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -189,5 +190,39 @@ func TestAFileHasTheClaimsThatTheUserHasMade(t *testing.T) {
 	isClaim := func(o *saved.Object) bool { return o.Metadata.Name == "data-web-0" && len(o.Metadata.Labels) == 0 }
 	if !slices.ContainsFunc(c.read().Objects, isClaim) {
 		t.Error("the file lacks data-web-0, or has labelled it")
+	}
+}
+
+// kubectl makes a request for each name, one after the other.
+func TestNoCallOfKubectlAsksForEachObjectOfALargeNetwork(t *testing.T) {
+	t.Parallel()
+	const clients = 40
+	c := newCompany(t)
+	var declared []any
+	for i := range clients {
+		name := fmt.Sprint("shop", i)
+		declared = append(declared, map[string]any{"name": name})
+		c.addSecret("shop", "web-client-"+name, "token", "SECRET").Metadata.Labels["posnet.dev/network"] = "web"
+	}
+	c.network.Spec["api"].(map[string]any)["clients"] = declared
+	var byName, longest int
+	c.fail = func(line string) error {
+		if strings.HasPrefix(line, "get") {
+			byName += strings.Count(line, "/web-client-")
+			longest = max(longest, strings.Count(line, "/"))
+		}
+		return nil
+	}
+
+	c.save()
+	c.must("status", "-n", "shop")
+	if byName > 0 {
+		t.Errorf("save and status ask for %d labelled Secrets by name", byName)
+	}
+
+	c.operator = restoresAtOnce
+	c.restore("--rehearsal")
+	if byName != clients || longest > clients/2 {
+		t.Errorf("restore asks for %d of the clients' Secrets, and for %d objects in one call", byName, longest)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -99,13 +100,17 @@ func newStatus(c *cluster) *cobra.Command {
 			s := &n.Status.status
 			s.Name, s.Namespace = n.Metadata.Name, n.Metadata.Namespace
 			s.RecordedAt = n.Status.HeightTime
+
+			// Both take several calls of kubectl, and neither reads what the other sets.
+			var comparison sync.WaitGroup
+			comparison.Go(func() { s.Saved = c.lastSave(cmd, n) })
 			s.Operator = c.findOperator(cmd.Context())
 			c.observe(cmd.Context(), n)
-			s.NodesBehind = s.countBehind()
-
-			s.Next = c.nextSteps(n)
 			s.Advice = c.absentLimitAdvice(cmd.Context(), n)
-			c.addLastSave(cmd, n)
+			comparison.Wait()
+
+			s.NodesBehind = s.countBehind()
+			s.Next = append(c.nextSteps(n), c.saveSteps(s)...)
 			return cli.Render(cmd.OutOrStdout(), c.output, s, showStatus)
 		},
 	}

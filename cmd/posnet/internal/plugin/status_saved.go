@@ -11,22 +11,27 @@ import (
 	"github.com/posnet/posnet/internal/saved"
 )
 
-// addLastSave adds to the status whether the saved file is current. It is silent while the ledger is lost or being
-// restored, when that file must not be replaced.
-func (c *cluster) addLastSave(cmd *cobra.Command, n *network) {
+// lastSave says whether the saved file is current. It is nil while the ledger is lost or being restored, when that file
+// must not be replaced.
+func (c *cluster) lastSave(cmd *cobra.Command, n *network) *saved.LastSave {
 	s := &n.Status.status
 	isRehearsal := s.Restore != nil && s.Restore.Rehearsal
 	switch {
 	case isRehearsal || s.brokenChain() != "" || s.restoreStage() != "":
 	case n.Metadata.Annotations[saved.MarkerAnnotation] != "":
-		s.Saved = c.forSaving(cmd).CheckLastSave(cmd.Context(), s.Name)
+		return c.forSaving(cmd).CheckLastSave(cmd.Context(), s.Name)
 	case n.Spec.Backup != nil || s.lacksSave():
-		s.Saved = &saved.LastSave{}
+		return &saved.LastSave{}
 	}
+	return nil
+}
 
+// saveSteps has the command that saves the network, if that is due.
+func (c *cluster) saveSteps(s *status) []string {
 	if s.Saved != nil && (len(s.Saved.Changed) > 0 || s.lacksSave()) {
-		s.Next = append(s.Next, c.saveCommand(s.Name))
+		return []string{c.saveCommand(s.Name)}
 	}
+	return nil
 }
 
 // lacksSave reports whether the operator warns that the treasury's key exists only in the namespace.
