@@ -8,8 +8,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// pageSize keeps the cost of one page within the burst of a node's rate limit.
-const pageSize = 1000
+// pageSize keeps the cost of one page within the burst of a node's rate limit, and its size at about a megabyte.
+const pageSize = 2000
 
 // payments has, by invoice, what each transaction has paid for it, the oldest first.
 type payments map[chain.Hash][]api.InvoicePayment
@@ -26,7 +26,7 @@ func (all payments) add(invoice chain.Hash, e *api.Entry) {
 // entriesFrom asks for the entries of an account from a height on. The client passes over the nodes that lack it.
 func (f *Finder) entriesFrom(account chain.Address, height uint64) api.EntryQuery {
 	return api.EntryQuery{
-		Accounts: []chain.Address{account}, Assets: []string{api.AllAssets}, Limit: pageSize,
+		Accounts: []chain.Address{account}, Assets: []string{api.AllAssets}, Limit: f.pageSize,
 		Cursor: api.CursorAt(f.engine.Genesis(), height),
 	}
 }

@@ -36,7 +36,30 @@ type progress struct {
 	// only is nil while payments has room for every invoice. Otherwise it has those that searches have asked for, and
 	// payments has no others.
 	only map[chain.Hash]bool
+	// assets are those that searches have asked for. While there is only one, the query may leave out the others.
+	assets map[chain.AssetID]bool
 }
+
+// includeAssets notes the wanted assets, and reports whether the query may have left out entries of one.
+func (p *progress) includeAssets(wanted []claim) (hasMissed bool) {
+	if p.assets == nil {
+		p.assets = map[chain.AssetID]bool{}
+	}
+	for _, c := range wanted {
+		p.assets[c.payment.Asset] = true
+	}
+	return len(p.assets) > 1 && p.isNarrowed()
+}
+
+// narrow limits the later pages to the asset of an entry, if no other is wanted. That leaves out the fees, which are half
+// of the entries of single payments. A query needs the asset's name, which the entry has and a transaction lacks.
+func (p *progress) narrow(id chain.AssetID, name string) {
+	if len(p.assets) == 1 && p.assets[id] && !p.isNarrowed() {
+		p.query.Assets = []string{name}
+	}
+}
+
+func (p *progress) isNarrowed() bool { return !slices.Contains(p.query.Assets, api.AllAssets) }
 
 func (f *Finder) historyOf(account chain.Address) *history {
 	f.mu.Lock()
@@ -111,7 +134,9 @@ func (f *Finder) update(
 	if err := f.locate(ctx, p, sender, account, since); err != nil {
 		return err
 	}
-	if p.only != nil && p.include(wanted, f.maxKept) {
+	lacksAsset := p.includeAssets(wanted)
+	lacksInvoice := p.only != nil && p.include(wanted, f.maxKept)
+	if lacksAsset || lacksInvoice {
 		f.rewind(p, account, since)
 	}
 	if p.isRead || p.first == 0 {
@@ -124,6 +149,7 @@ func (f *Finder) update(
 	}
 	room := f.roomFor(account)
 	err := f.readSent(ctx, &p.query, func(part chain.Part, e *api.Entry) {
+		p.narrow(part.Asset, e.Asset)
 		if p.only == nil && len(p.payments) >= room {
 			p.keepOnly(wanted)
 		}

@@ -29,7 +29,8 @@ type Finder struct {
 	engine  *payer.Engine
 	nodes   *client.Client
 	timeout time.Duration
-	maxKept int // the constant of that name, except in tests
+
+	maxKept, pageSize int // the constants of these names, except in tests
 
 	mu        sync.Mutex
 	histories map[chain.Address]*history
@@ -37,7 +38,10 @@ type Finder struct {
 
 // NewFinder returns a finder for the chain of an engine. timeout limits each request.
 func NewFinder(engine *payer.Engine, timeout time.Duration) *Finder {
-	return &Finder{engine: engine, nodes: engine.Nodes(), timeout: timeout, maxKept: maxKept, histories: map[chain.Address]*history{}}
+	return &Finder{
+		engine: engine, nodes: engine.Nodes(), timeout: timeout,
+		maxKept: maxKept, pageSize: pageSize, histories: map[chain.Address]*history{},
+	}
 }
 
 // PlainMemo removes the differences in capitals and spaces, which programs introduce when they write one reference.

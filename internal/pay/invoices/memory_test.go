@@ -17,21 +17,10 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-func TestAFinderKeepsFewInvoicesOfALongHistoryAndStillFindsEach(t *testing.T) {
-	t.Parallel()
-	solo := httpapitest.New(t)
-	market := solo.Trade()
-	bill := func(number int) chain.Part {
-		return market.Bank.Gives(market.Worker, 1, market.EuroID, fmt.Sprint("R-", number))
-	}
-	var paid []chain.Part
-	for number := range 20 {
-		paid = append(paid, bill(number))
-	}
-	solo.Commit(solo.Approve(httpapitest.Deal(paid...), httpapitest.Signer{Key: market.Bank.Key}))
-	solo.UpgradeToVersion4()
-
-	var reads atomic.Int64
+// newCountingFinder also returns the number of its requests for entries.
+func newCountingFinder(t *testing.T, solo *httpapitest.Solo) (_ *Finder, reads *atomic.Int64) {
+	t.Helper()
+	reads = new(atomic.Int64)
 	server, err := httpapi.New(solo, httpapi.Options{})
 	require.NoError(t, err)
 	handler := server.Handler()
@@ -48,7 +37,24 @@ func TestAFinderKeepsFewInvoicesOfALongHistoryAndStillFindsEach(t *testing.T) {
 	t.Cleanup(nodes.Close)
 	engine, err := payer.Connect(t.Context(), payer.Config{Nodes: nodes, Outbox: payer.Outbox{None: true}}, payer.Subject{})
 	require.NoError(t, err)
-	finder := NewFinder(engine, time.Minute)
+	return NewFinder(engine, time.Minute), reads
+}
+
+func TestAFinderKeepsFewInvoicesOfALongHistoryAndStillFindsEach(t *testing.T) {
+	t.Parallel()
+	solo := httpapitest.New(t)
+	market := solo.Trade()
+	bill := func(number int) chain.Part {
+		return market.Bank.Gives(market.Worker, 1, market.EuroID, fmt.Sprint("R-", number))
+	}
+	var paid []chain.Part
+	for number := range 20 {
+		paid = append(paid, bill(number))
+	}
+	solo.Commit(solo.Approve(httpapitest.Deal(paid...), httpapitest.Signer{Key: market.Bank.Key}))
+	solo.UpgradeToVersion4()
+
+	finder, reads := newCountingFinder(t, solo)
 	finder.maxKept = 5
 
 	search := func(number int) {

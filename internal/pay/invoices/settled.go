@@ -165,7 +165,8 @@ func (f *Finder) addPaidByName(ctx context.Context, all payments, recordedAt map
 			field := settlement.FieldOf(&signed.Tx)
 			for _, part := range signed.Tx.Payments() {
 				if invoice, ok := part.Invoice(&field); ok && invoices[invoice] {
-					all[invoice] = append(all[invoice], api.InvoicePayment{Id: signed.Tx.ID(), Height: height, Amount: api.Units(part.Amount)})
+					payment := api.InvoicePayment{Id: signed.Tx.ID(), Height: height, Amount: api.Units(part.Amount)}
+					all[invoice] = append(all[invoice], payment)
 				}
 			}
 		}
