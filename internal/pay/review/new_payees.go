@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -101,16 +103,24 @@ func (r *Reviewer) readUntilKnown(ctx context.Context, accounts []chain.Address)
 }
 
 // neverSeen lists the addresses that have neither stake nor an account in the state. Only a proof tells an address that
-// was never used from one that has spent all its POS.
-func neverSeen(ctx context.Context, nodes *client.Client, addresses []chain.Address) (unseen []chain.Address, err error) {
-	for _, address := range addresses {
-		account, err := nodes.Account(ctx, address, true)
-		if err != nil {
-			return nil, err
-		}
+// was never used from one that has spent all its POS. It asks for all at once, so there must be few.
+func neverSeen(ctx context.Context, nodes *client.Client, addresses []chain.Address) (unseen []chain.Address, _ error) {
+	accounts := make([]*api.Account, len(addresses))
+	reads, ctx := errgroup.WithContext(ctx)
+	for i, address := range addresses {
+		reads.Go(func() (err error) {
+			accounts[i], err = nodes.Account(ctx, address, true)
+			return err
+		})
+	}
+	if err := reads.Wait(); err != nil {
+		return nil, err
+	}
+
+	for i, account := range accounts {
 		hasRecord := account.Proof != nil && len(account.Proof.Value) > 0
 		if !hasRecord && account.Stake == (api.AccountStake{}) {
-			unseen = append(unseen, address)
+			unseen = append(unseen, addresses[i])
 		}
 	}
 	return unseen, nil
