@@ -6,7 +6,8 @@
 //
 // Callers whose payments became final in the same block return together, and make their next calls at almost the same
 // time. Such a burst is called a wave. If its first call were sent at once, that call would take a block for
-// itself, and the others would have to wait for the next. With [Queue.AwaitsWaves], it waits briefly for them.
+// itself, and the others would have to wait for the next. With [Queue.AwaitsWaves], it waits briefly for them: until as
+// many calls have come as have just returned, or else until they pause.
 package gather
 
 import (
@@ -21,6 +22,8 @@ const (
 	waveGap = time.Millisecond
 	// longestWave is for how long a group takes further calls of a wave.
 	longestWave = 10 * time.Millisecond
+	// longestWakeUp is that time while callers that have their results still wait for a CPU.
+	longestWakeUp = 30 * time.Millisecond
 	// waveMemory is for how long a wave is expected after a group of several calls.
 	waveMemory = time.Second
 )
@@ -47,6 +50,10 @@ type Queue[Key comparable, Item, Result any] struct {
 	inFlight map[Key]int                       // the number of requests
 	waiting  map[Key]*group[Key, Item, Result] // for a request in flight, or for the rest of a wave
 	sharedAt time.Time                         // when the last group of several calls left
+
+	expected int       // the calls that have ended since a group last left, less those that have come since
+	waking   int       // the callers whose shared request has ended, and that have not run since
+	wokeAt   time.Time // when the last of those ran
 }
 
 // group is the calls of one request.
@@ -58,6 +65,7 @@ type group[Key comparable, Item, Result any] struct {
 	timer *time.Timer // nil: it has not waited
 
 	sent    bool
+	ended   bool          // its shared request has ended, so its callers count as waking
 	alone   bool          // its only call makes its own request
 	callers int           // that still wait for the sent group
 	end     func()        // ends the request; called when all callers have left, or by Turn.End if alone
@@ -111,6 +119,7 @@ func (q *Queue[Key, Item, Result]) Join(ctx context.Context, key Key, item Item)
 	if g.alone {
 		return Turn[Result]{Alone: true, end: g.end}, nil
 	}
+	q.leave(g, c)
 	return Turn[Result]{Result: c.result}, nil
 }
 
@@ -134,12 +143,14 @@ func (q *Queue[Key, Item, Result]) add(key Key, c *call[Item, Result]) *group[Ke
 	g.calls = append(g.calls, c)
 	g.size += c.size
 
+	completesWave := q.expected == 1
+	q.expected = max(q.expected-1, 0)
+
 	isFull := len(g.calls) == q.MaxItems || q.Size != nil && g.size >= q.MaxSize
-	expectsWave := q.AwaitsWaves && time.Since(q.sharedAt) < waveMemory
 	switch {
 	case isFull:
 		q.send(g)
-	case q.inFlight[key] == 0 && expectsWave:
+	case q.inFlight[key] == 0 && q.expectsWave() && !completesWave:
 		q.awaitWave(g)
 	case q.inFlight[key] == 0:
 		q.send(g)
@@ -149,29 +160,44 @@ func (q *Queue[Key, Item, Result]) add(key Key, c *call[Item, Result]) *group[Ke
 	return g
 }
 
+// expectsWave needs the lock.
+func (q *Queue[Key, Item, Result]) expectsWave() bool {
+	return q.AwaitsWaves && time.Since(q.sharedAt) < waveMemory
+}
+
 // awaitWave sends a group once no further call arrives, or once the wave has lasted too long. It needs the lock.
 func (q *Queue[Key, Item, Result]) awaitWave(g *group[Key, Item, Result]) {
 	wait := min(waveGap, longestWave-time.Since(g.began))
-	if g.timer == nil {
+	switch {
+	case g.timer == nil:
 		g.timer = time.AfterFunc(wait, func() { q.expire(g) })
-		return
+	case wait > 0: // otherwise the timer is due, or expire has set it
+		g.timer.Reset(wait)
 	}
-	g.timer.Reset(wait)
 }
 
 // expire sends a group that has waited long enough.
 func (q *Queue[Key, Item, Result]) expire(g *group[Key, Item, Result]) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.waiting[g.key] == g {
-		q.send(g)
+	if q.waiting[g.key] != g {
+		return
 	}
+
+	// On a busy machine, a pause may only mean that the rest of the wave has had no CPU to sign its next payments.
+	isWakingUp := q.AwaitsWaves && (q.waking > 0 || time.Since(q.wokeAt) < waveGap)
+	if isWakingUp && time.Since(g.began) < longestWakeUp {
+		g.timer.Reset(waveGap)
+		return
+	}
+	q.send(g)
 }
 
 // send begins the request of the waiting group. It needs the lock.
 func (q *Queue[Key, Item, Result]) send(g *group[Key, Item, Result]) {
 	q.stopWaiting(g)
 	q.inFlight[g.key]++
+	q.expected = 0
 	g.sent = true
 	g.callers = len(g.calls)
 	g.alone = len(g.calls) == 1 && !q.SendsOne
@@ -180,7 +206,7 @@ func (q *Queue[Key, Item, Result]) send(g *group[Key, Item, Result]) {
 	}
 
 	if g.alone {
-		g.end = func() { q.finish(g.key) }
+		g.end = func() { q.finish(g) }
 		close(g.ready)
 		return
 	}
@@ -189,7 +215,7 @@ func (q *Queue[Key, Item, Result]) send(g *group[Key, Item, Result]) {
 	g.end = cancel
 	go func() {
 		defer close(g.ready)
-		defer q.finish(g.key)
+		defer q.finish(g)
 		defer cancel()
 
 		for i, result := range q.Send(ctx, g.key, g.items()) {
@@ -206,27 +232,41 @@ func (q *Queue[Key, Item, Result]) stopWaiting(g *group[Key, Item, Result]) {
 	}
 }
 
-// finish records the end of a request, and sends the group that has waited for it.
-func (q *Queue[Key, Item, Result]) finish(key Key) {
+// finish records the end of a group's request, and sends the group that has waited for it.
+func (q *Queue[Key, Item, Result]) finish(g *group[Key, Item, Result]) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	q.inFlight[key]--
-	if q.inFlight[key] == 0 {
-		delete(q.inFlight, key)
+	q.inFlight[g.key]--
+	if q.inFlight[g.key] == 0 {
+		delete(q.inFlight, g.key)
 	}
-	if g := q.waiting[key]; g != nil {
-		q.send(g)
+	q.expected += g.callers
+	if !g.alone {
+		g.ended = true
+		q.waking += g.callers
+	}
+
+	switch next := q.waiting[g.key]; {
+	case next == nil:
+	case q.expectsWave(): // if it left now, it and the returning callers would take turns at the blocks for ever
+		q.awaitWave(next)
+	default:
+		q.send(next)
 	}
 }
 
-// leave takes a call out of a waiting group. The last call to leave a sent group ends its request.
+// leave takes a call out of its group. The last call to leave a sent group ends its request.
 func (q *Queue[Key, Item, Result]) leave(g *group[Key, Item, Result], c *call[Item, Result]) {
 	q.mu.Lock()
 	if g.sent {
 		g.callers--
 	} else {
 		q.remove(g, c)
+	}
+	if g.ended {
+		q.waking--
+		q.wokeAt = time.Now()
 	}
 	isAbandoned := g.sent && g.callers == 0
 	q.mu.Unlock()

@@ -159,16 +159,65 @@ func TestAGroupLeavesWhenItsOldestCallHasWaitedLongEnough(t *testing.T) {
 	})
 }
 
-// shareOnce makes a queue expect waves. Its later requests end at once.
-func (d *desk) shareOnce() {
+// crowd is the request of [desk.shareOnce].
+var crowd = strings.TrimSpace(strings.Repeat("b ", 20))
+
+// beginSharing makes a queue expect waves, with a request of the crowd that stays in flight.
+func (d *desk) beginSharing() {
 	d.AwaitsWaves = true
 	first := d.join("a")
 	d.expectAlone(first)
-	d.join("b")
-	d.join("c")
+	for word := range strings.FieldsSeq(crowd) {
+		d.join(word)
+	}
 	first.End()
+	d.expectRequests(crowd)
+}
+
+// shareOnce also ends that request. Later requests end at once.
+func (d *desk) shareOnce() {
+	d.beginSharing()
 	close(d.release)
-	d.expectRequests("b c")
+	synctest.Wait()
+}
+
+func TestAWaveLeavesAtOnceWhenAllItsCallersAreBack(t *testing.T) {
+	atDesk(t, func(_ *testing.T, d *desk) {
+		d.shareOnce()
+		for word := range strings.FieldsSeq(crowd) {
+			d.expectRequests(crowd)
+			d.join(word)
+		}
+		d.expectRequests(crowd, crowd)
+	})
+}
+
+func TestACallThatHasMissedAWaveLeavesWithTheNext(t *testing.T) {
+	atDesk(t, func(_ *testing.T, d *desk) {
+		d.beginSharing()
+		d.join("late")
+		close(d.release)
+		synctest.Wait()
+
+		for word := range strings.FieldsSeq(crowd) {
+			d.join(word)
+		}
+		d.expectRequests(crowd, "late "+crowd)
+	})
+}
+
+func TestAWaveWaitsForCallersThatHaveNotRunYetButNotForLong(t *testing.T) {
+	atDesk(t, func(_ *testing.T, d *desk) {
+		d.shareOnce()
+		d.StallACaller()
+		d.join("d")
+		d.join("e")
+		time.Sleep(30*time.Millisecond - time.Nanosecond)
+		d.expectRequests(crowd)
+
+		time.Sleep(time.Nanosecond)
+		d.expectRequests(crowd, "d e")
+	})
 }
 
 func TestAWaveLeavesTogetherAfterItsLastCall(t *testing.T) {
@@ -178,10 +227,10 @@ func TestAWaveLeavesTogetherAfterItsLastCall(t *testing.T) {
 			d.join(word)
 			time.Sleep(time.Millisecond - time.Nanosecond)
 		}
-		d.expectRequests("b c")
+		d.expectRequests(crowd)
 
 		time.Sleep(time.Nanosecond)
-		d.expectRequests("b c", "d e f")
+		d.expectRequests(crowd, "d e f")
 	})
 }
 
@@ -192,11 +241,11 @@ func TestAWaveWithoutAPauseLeavesAfterTenMilliseconds(t *testing.T) {
 			d.join("x")
 			time.Sleep(625 * time.Microsecond)
 		}
-		d.expectRequests("b c", strings.TrimSpace(strings.Repeat("x ", 16)))
+		d.expectRequests(crowd, strings.TrimSpace(strings.Repeat("x ", 16)))
 	})
 }
 
-func TestALoneCallWaitsForAWaveOnlySoonAfterAGroup(t *testing.T) {
+func TestALoneCallWaitsForAWaveOnlyOnceAfterAGroup(t *testing.T) {
 	atDesk(t, func(t *testing.T, d *desk) {
 		d.shareOnce()
 		soon := d.join("d")
@@ -207,8 +256,15 @@ func TestALoneCallWaitsForAWaveOnlySoonAfterAGroup(t *testing.T) {
 		d.expectAlone(soon)
 		soon.End()
 
-		time.Sleep(time.Second - time.Millisecond)
 		d.expectAlone(d.join("e"))
+	})
+}
+
+func TestALoneCallWaitsForNoWaveLongAfterAGroup(t *testing.T) {
+	atDesk(t, func(_ *testing.T, d *desk) {
+		d.shareOnce()
+		time.Sleep(time.Second)
+		d.expectAlone(d.join("d"))
 	})
 }
 
@@ -307,5 +363,8 @@ func testRandomCalls(t *testing.T, awaitsWaves bool) {
 
 		time.Sleep(time.Second)
 		d.expectAlone(d.join("last"))
+		if waking := d.Waking(); waking != 0 {
+			t.Errorf("%d callers count as waking", waking)
+		}
 	})
 }
