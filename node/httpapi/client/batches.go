@@ -106,10 +106,7 @@ type Delivery struct {
 // wait, but at most a minute. It fails over to the other nodes, and asks each at most once. It returns a [Delivery] for
 // each transaction even with an error, because a request that has failed may still have reached a node.
 func (c *Client) PutBatch(ctx context.Context, raws [][]byte, wait time.Duration) ([]Delivery, error) {
-	body := api.PutBatchRequest{Transactions: make([]string, len(raws))}
-	for i, raw := range raws {
-		body.Transactions[i] = hex.EncodeToString(raw)
-	}
+	body := putBatchBody(raws)
 	query := waitFor(min(wait, time.Minute))
 
 	arrivals := 0 // the requests that a node may have acted on
@@ -143,6 +140,25 @@ func (c *Client) PutBatch(ctx context.Context, raws [][]byte, wait time.Duration
 		}
 	}
 	return deliveries, err
+}
+
+// putBatchBody encodes an [api.PutBatchRequest] with one allocation. With a string for each transaction and a JSON encoder,
+// the body made a third of a busy payer's garbage.
+func putBatchBody(raws [][]byte) encodedJSON {
+	const begin, end = `{"transactions":[`, `]}`
+	size := len(begin) + len(end)
+	for _, raw := range raws {
+		size += hex.EncodedLen(len(raw)) + len(`"",`)
+	}
+
+	body := append(make([]byte, 0, size), begin...)
+	for i, raw := range raws {
+		if i > 0 {
+			body = append(body, ',')
+		}
+		body = append(hex.AppendEncode(append(body, '"'), raw), '"')
+	}
+	return append(body, end...)
 }
 
 // learn updates d from the node's outcome for its transaction, and ignores an outcome with another ID. onlyRequest means
