@@ -32,14 +32,15 @@ export class KnownAssets {
     const { lossMark } = this.#chain;
     const earlier = this.#lookups.get(asset);
     if (earlier?.lossMark === lossMark && isFresh(earlier)) {
-      const isConfirmed = await until(deadline, earlier.answer).then(() => true, () => false);
+      const isConfirmed = !earlier.answer || (await until(deadline, earlier.answer).then(() => true, () => false));
       if (isConfirmed) return;
     }
 
-    const lookup = { began: Date.now(), lossMark, answer: ask(assetQuestion(asset)) };
+    const lookup: Lookup = { began: Date.now(), lossMark, answer: ask(assetQuestion(asset)) };
     if (!isWorkerd()) this.#lookups.set(asset, lookup);
     await lookup.answer;
-    if (isWorkerd()) this.#lookups.set(asset, { ...lookup, answer: undefined });
+    lookup.answer = undefined;
+    if (isWorkerd()) this.#lookups.set(asset, lookup);
   }
 }
 

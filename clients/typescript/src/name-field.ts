@@ -1,12 +1,12 @@
 // The field `name` of a transaction, and the invoices that follow from it. "The field name" in docs/client-rules.md specifies it.
 // Nothing that is derived here may ever change: a later release must recognise what this one has paid.
-import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { parseAddress } from "./address.js";
 import * as cbor from "./cbor.js";
 import { dealOf, firstDealOf } from "./names.js";
 import { encodePart, paymentsOf } from "./parts.js";
+import { sha256 } from "./sha256.js";
 import { cancelsTicket, tagFor, ticketFor, ticketOf } from "./ticket.js";
 import { type Body, equalBytes, kindNumber } from "./transaction.js";
 

@@ -13,6 +13,7 @@ const noSignature = "00".repeat(64);
 /** The most that the addresses, numbers, heads and signature of a transaction take, and the same for an approval. */
 const mostFixedBytes = 183;
 const approvalBytes = 135;
+const approvalDomain = utf8ToBytes("posnet/approval/v1");
 
 /** Signs with one key. A `Key` is a signer; so is a function that calls a key service. */
 export interface Signer {
@@ -147,7 +148,7 @@ async function signatureOf(signer: Signer, message: Uint8Array, deadline: number
 }
 
 function approvalMessage(genesisHash: string, account: string, id: string): Uint8Array {
-  return concatBytes(utf8ToBytes("posnet/approval/v1"), hexToBytes(genesisHash), parseAddress(account), hexToBytes(id));
+  return concatBytes(approvalDomain, hexToBytes(genesisHash), parseAddress(account), hexToBytes(id));
 }
 
 function signerFailed(key: string, cause: unknown): PosnetError {

@@ -1,5 +1,4 @@
 // Tickets: how a name gives one, and what a node reports about it.
-import { sha256 } from "@noble/hashes/sha2.js";
 import { concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { type Account, expect, isCount } from "./answers.js";
@@ -8,6 +7,7 @@ import { cancelsWithoutPos } from "./cancellation.js";
 import * as cbor from "./cbor.js";
 import type { Request } from "./nodes.js";
 import { paymentsOf } from "./parts.js";
+import { sha256 } from "./sha256.js";
 import { type Body, bodyOf, idOf } from "./transaction.js";
 
 const firstTicket = 1n << 52n;

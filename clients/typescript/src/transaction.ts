@@ -1,10 +1,10 @@
-import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { formatAddress, parseAddress } from "./address.js";
 import { largest } from "./amount.js";
 import type * as api from "./api.js";
 import * as cbor from "./cbor.js";
+import { sha256 } from "./sha256.js";
 import { formatSize } from "./size.js";
 
 /** How long a payment is valid, in milliseconds. */

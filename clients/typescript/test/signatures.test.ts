@@ -4,12 +4,14 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import * as ed25519 from "@noble/ed25519";
+import { sha256 as portableHash } from "@noble/hashes/sha2.js";
 import { bytesToHex, concatBytes, hexToBytes } from "@noble/hashes/utils.js";
 
 import { formatAddress, parseAddress } from "../dist/address.js";
 import { Key, verify } from "../dist/key.js";
 import { verifiesNatively } from "../dist/native-ed25519.js";
 import { Recent } from "../dist/recent.js";
+import { nativeHash, sha256 } from "../dist/sha256.js";
 import { encodingOf, mostDigitsOf } from "../dist/signed.js";
 import { bodyOf } from "../dist/transaction.js";
 import { euro, FakeChain } from "./fake-chain.js";
@@ -56,6 +58,14 @@ for (const [runtime, module] of Object.entries({ "has no node:crypto": undefined
     assert.ok(!verify(key.address, message.subarray(1), signature));
   });
 }
+
+test("the platform's hash equals the portable one, and is used only if it works", (t) => {
+  assert.deepEqual([nativeHash()!(message), sha256(message)], [portableHash(message), portableHash(message)]);
+
+  let module: object | undefined;
+  t.mock.method(process, "getBuiltinModule", () => module);
+  for (module of [undefined, {}, { hash: () => assert.fail("not implemented") }]) assert.equal(nativeHash(), undefined);
+});
 
 test("the platform signs a payment once, and verifies only an outside signer's signature", async (t) => {
   const net = await new FakeChain(t).connect({ timeout: 60_000 });
