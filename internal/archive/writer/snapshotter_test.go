@@ -140,6 +140,17 @@ func TestASlowSnapshotDelaysNoBlock(t *testing.T) {
 	}).verifies(1, 12)
 }
 
+func TestTheManifestOfALargeStateIsAwaitedAlsoBesideANodeThatNeverEnds(t *testing.T) {
+	t.Parallel()
+	inWorld(t, grown(t, 8), 8, 2, func(w *world) {
+		w.nodes[0].listing, w.nodes[1].listing = 100*lastManifestWait, firstManifestWait+time.Minute
+		w.mustOnce()
+		if got := w.newestSnapshot().Height; got != 8 {
+			w.t.Errorf("the snapshot has height %d, want 8", got)
+		}
+	})
+}
+
 func TestASnapshotComesFromANodeWithAProofIfThereIsOne(t *testing.T) {
 	t.Parallel()
 	h := grown(t, 8)

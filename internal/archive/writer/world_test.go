@@ -64,6 +64,7 @@ type behaviour struct {
 	noProof    bool
 	pinned     uint64        // the height of the state that it offers; 0: its last block
 	stateDelay time.Duration // of each request for a chunk
+	listing    time.Duration // how long the manifest takes after each request for a new state
 }
 
 // fakeNode answers with at most four blocks.
@@ -159,7 +160,7 @@ func (n *fakeNode) RawState(ctx context.Context, height uint64) ([]byte, error) 
 	}
 
 	described := b.history.states[height].Described()
-	if isNew {
+	if pins := n.pinTimes(); isNew || time.Since(pins[len(pins)-1]) < b.listing {
 		described.Manifest = nil
 	}
 	if b.noProof {
