@@ -117,7 +117,7 @@ var version3 = slices.Concat(
 			"A transaction keeps waiting after another has used its ticket."},
 		Bug{"v3-pool-ranks-by-fee", "node/mempool open", `a.offer() / b`, `a.offer()`,
 			"A deal of a hundred parts competes as if it were one transfer."},
-		Bug{"v3-pool-vouches-by-id", "node/mempool Pool.Decoded", `bytes.Equal(a...)`, yes,
+		Bug{"v3-pool-vouches-by-id", "node/mempool Pool.withBytes", `bytes.Equal(a...)`, yes,
 			"A block with forged approvals is valid only for nodes that hold the original."},
 		Bug{"v3-pool-selects-any-weight", "node/mempool", `a.Weight -= b`, `_ = b`,
 			"Blocks of deals do not shrink when rounds fail."},

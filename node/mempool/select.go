@@ -119,7 +119,26 @@ func (p *Pool) Executable() int {
 // Decoded returns the decoded transaction of these signed bytes, if the pool holds exactly them. Its signatures are
 // verified, so that executing a block need not do it again. Change nothing in it.
 func (p *Pool) Decoded(raw []byte) (ledger.Admitted, bool) {
-	id := chain.Sum(chain.BodyOf(raw))
+	return p.withBytes(chain.Sum(chain.BodyOf(raw)), raw)
+}
+
+// Expecting returns [Pool.Decoded] for one goroutine that asks for the transactions with these ids, in their order. It
+// does not hash those again. A wrong id costs time, and changes no result.
+func (p *Pool) Expecting(ids []chain.Hash) func(raw []byte) (ledger.Admitted, bool) {
+	return func(raw []byte) (ledger.Admitted, bool) {
+		if len(ids) > 0 {
+			known, found := p.withBytes(ids[0], raw)
+			ids = ids[1:]
+			if found {
+				return known, true
+			}
+		}
+		return p.Decoded(raw)
+	}
+}
+
+// withBytes returns the transaction with an id, if it has exactly these bytes.
+func (p *Pool) withBytes(id chain.Hash, raw []byte) (ledger.Admitted, bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	if tx := p.byID[id]; tx != nil && bytes.Equal(tx.Raw, raw) {

@@ -3,6 +3,7 @@ package mempool_test
 import (
 	"encoding/binary"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -143,6 +144,20 @@ func opened(t interface{ Errorf(string, ...any) }, p *mempool.Pool, raw []byte) 
 	tx, id := held.Tx, held.ID
 	if ok && (id != tx.Tx.ID() || string(chain.Encode(tx)) != string(raw)) {
 		t.Errorf("the pool gives another transaction for %x", raw)
+	}
+	if held.Claims != nil && !slices.Equal(held.Claims, ledger.Claims(&tx.Tx)) {
+		t.Errorf("the pool gives other invoices for %x", raw)
+	}
+
+	// A draft may name any id for these bytes: none, their own, an unknown one, or that of another waiting transaction.
+	named := [][]chain.Hash{nil, {chain.Sum(chain.BodyOf(raw))}, {{1}}}
+	for _, other := range p.List(0, 2) {
+		named = append(named, []chain.Hash{other.ID})
+	}
+	for _, ids := range named {
+		if got, found := p.Expecting(ids)(raw); found != ok || got.Tx != tx || got.ID != id {
+			t.Errorf("with the ids %v the pool gives %s (%t) for %x, and without them %s (%t)", ids, got.ID, found, raw, id, ok)
+		}
 	}
 	return ok
 }

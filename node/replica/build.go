@@ -1,6 +1,8 @@
 package replica
 
 import (
+	"slices"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/ledger"
@@ -69,7 +71,7 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 	}
 
 	block := &chain.Block{Header: h, Certificate: r.tip.cert}
-	var ids []byte
+	var ids []chain.Hash
 	block.Evidence, block.Txs, ids = r.choose(r.sizer.maxTxs(b.Round, p), r.sizer.maxWeight(b.Round, p))
 	if !r.isDue(block) {
 		return nil, nil
@@ -78,7 +80,7 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 	selected := block.Header
 	drafted := r.sendDraft(block, ids)
 
-	out, refused, err := r.applySelection(block, seed)
+	out, refused, err := r.applySelection(block, ids, seed)
 	if err != nil {
 		r.log.Error("failed to build a block", "height", h.Height, "error", err)
 	}
@@ -112,8 +114,8 @@ func setBodyRoots(b *chain.Block) {
 }
 
 // choose selects the evidence and transactions of a block. Evidence gets at most
-// half of the bytes, so that it cannot crowd out transactions. ids are those of txs, concatenated.
-func (r *Replica) choose(maxTxs, maxWeight int) (evidence, txs [][]byte, ids []byte) {
+// half of the bytes, so that it cannot crowd out transactions. ids are those of txs.
+func (r *Replica) choose(maxTxs, maxWeight int) (evidence, txs [][]byte, ids []chain.Hash) {
 	if record := r.recoveries.Opening(r.tip.height + 1); record != nil {
 		return [][]byte{chain.Encode(&record.Recovery)}, nil, nil
 	}
@@ -128,10 +130,10 @@ func (r *Replica) choose(maxTxs, maxWeight int) (evidence, txs [][]byte, ids []b
 	}
 	limits := mempool.Limits{Txs: maxTxs, Bytes: room, Weight: maxWeight, MinTxs: int(r.tip.params.MinTxs)}
 	selected := r.pool.SelectWithin(limits)
-	ids = make([]byte, 0, len(selected)*len(chain.Hash{}))
+	txs, ids = slices.Grow(txs, len(selected)), slices.Grow(ids, len(selected))
 	for _, tx := range selected {
 		txs = append(txs, tx.Raw)
-		ids = append(ids, tx.ID[:]...)
+		ids = append(ids, tx.ID)
 	}
 	return evidence, txs, ids
 }

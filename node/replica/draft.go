@@ -35,8 +35,8 @@ func setExecutionRoots(h *chain.Header, out *ledger.Outcome) {
 }
 
 // sendDraft broadcasts a block that this node is about to execute, if it is its first of round 0, and reports whether
-// it did. ids are those of its transactions, concatenated.
-func (r *Replica) sendDraft(b *chain.Block, ids []byte) bool {
+// it did. ids are those of its transactions.
+func (r *Replica) sendDraft(b *chain.Block, ids []chain.Hash) bool {
 	if b.Header.Round > 0 || r.draft.used || r.signingDisabled {
 		return false
 	}
@@ -78,7 +78,7 @@ func (r *Replica) peerDraft(peer string, key chain.PublicKey, payload []byte) er
 	if b == nil {
 		return err
 	}
-	r.executeDraft(b, r.cfg.Ports.Uptime())
+	r.executeDraft(b, nil, r.cfg.Ports.Uptime())
 	return nil
 }
 
@@ -108,9 +108,10 @@ func (r *Replica) openDraft(key chain.PublicKey, raw []byte) (*chain.Block, erro
 }
 
 // executeDraft completes a peer's draft that came at some Uptime, and keeps the outcome for the block that it has become.
-func (r *Replica) executeDraft(b *chain.Block, arrivedAt uint64) {
+// ids are as in [Replica.outcomeOf].
+func (r *Replica) executeDraft(b *chain.Block, ids []chain.Hash, arrivedAt uint64) {
 	began := r.cfg.Ports.Uptime()
-	out, err := r.outcomeOf(b)
+	out, err := r.outcomeOf(b, ids)
 	r.draft.took = r.cfg.Ports.Uptime() - began
 	if err != nil {
 		// An honest forger finds the same, and proposes another block.

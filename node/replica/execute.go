@@ -45,7 +45,7 @@ func (r *Replica) execute(b *chain.Block, hash chain.Hash) error {
 	if r.outcomes[hash] != nil {
 		return nil // forged here, executed as a draft, or proposed before
 	}
-	out, err := r.outcomeOf(b)
+	out, err := r.outcomeOf(b, nil)
 	if err != nil {
 		return err
 	}
@@ -56,12 +56,14 @@ func (r *Replica) execute(b *chain.Block, hash chain.Hash) error {
 	return nil
 }
 
-// outcomeOf makes all checks of [Replica.execute], except that of the roots which the execution gives.
-func (r *Replica) outcomeOf(b *chain.Block) (*ledger.Outcome, error) {
+// outcomeOf makes all checks of [Replica.execute], except that of the roots which the execution gives. ids are those that
+// a draft has named for the transactions, or nil.
+func (r *Replica) outcomeOf(b *chain.Block, ids []chain.Hash) (*ledger.Outcome, error) {
 	in, err := r.checkedInput(b)
 	if err != nil {
 		return nil, err
 	}
+	in.Decoded = r.pool.Expecting(ids)
 	return r.applyInput(in)
 }
 

@@ -17,10 +17,13 @@ type refusedTx struct {
 }
 
 // applySelection executes a block that this node forges, and removes from its body what the state refuses. It never
-// selects again, so it takes at most three executions, whatever reaches the pool meanwhile.
-func (r *Replica) applySelection(b *chain.Block, seed chain.Hash) (*ledger.Outcome, []refusedTx, error) {
+// selects again, so it takes at most three executions, whatever reaches the pool meanwhile. ids are those of its
+// transactions.
+func (r *Replica) applySelection(b *chain.Block, ids []chain.Hash, seed chain.Hash) (*ledger.Outcome, []refusedTx, error) {
 	// Nearly all selections are valid, and an execution that need not undo a transaction is faster.
-	out, err := r.applyInput(r.input(&b.Header, seed, b.Txs, b.Evidence, b.Certificate))
+	in := r.input(&b.Header, seed, b.Txs, b.Evidence, b.Certificate)
+	in.Decoded = r.pool.Expecting(ids)
+	out, err := r.applyInput(in)
 
 	if bad, ok := errors.AsType[*ledger.EvidenceError](err); ok {
 		r.log.Warn("evidence dropped", "error", bad)

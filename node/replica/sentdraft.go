@@ -19,13 +19,18 @@ type sentDraft struct {
 	answers map[string]int // by peer
 }
 
-// shorten encodes the short draft of a block. ids are those of its transactions, concatenated.
-func shorten(b *chain.Block, ids []byte) []byte {
+// shorten encodes the short draft of a block. ids are those of its transactions.
+func shorten(b *chain.Block, ids []chain.Hash) []byte {
+	joined := make([]byte, 0, len(ids)*len(chain.Hash{}))
+	for i := range ids {
+		joined = append(joined, ids[i][:]...)
+	}
+
 	empty := *b
 	empty.Txs = nil
 	empty.Header.TxRoot = chain.MerkleRoot(nil)
 	return chain.Encode(&chain.ShortDraft{
-		Height: b.Header.Height, Block: chain.Encode(&empty), TxRoot: b.Header.TxRoot, IDs: ids,
+		Height: b.Header.Height, Block: chain.Encode(&empty), TxRoot: b.Header.TxRoot, IDs: joined,
 	})
 }
 

@@ -185,7 +185,7 @@ func wantedOf(request *chain.TxRequest, txs int) (positions []int) {
 
 func (r *Replica) executeShortDraft(s *shortDraft) {
 	r.draft.short = nil
-	r.executeDraft(s.block, s.arrivedAt)
+	r.executeDraft(s.block, s.ids, s.arrivedAt)
 	if s.seal == nil {
 		return
 	}
