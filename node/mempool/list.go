@@ -82,7 +82,7 @@ func (p *Pool) Arrived() uint64 {
 func (p *Pool) Waiting(until uint64, limit int) []*Tx {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	var out []*Tx
+	out := make([]*Tx, 0, max(0, min(limit, p.ready)))
 	for _, a := range p.accounts {
 		for _, tx := range a.txs[:a.ready] {
 			if tx.Seq > until {
