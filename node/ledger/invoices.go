@@ -104,9 +104,12 @@ func alreadyPaid(t *chain.Tx, part int, height uint64) error {
 	return refusal
 }
 
-// payInvoices checks and records the invoices of a transaction.
-func (x *execution) payInvoices(t *chain.Tx) error {
-	unpaid, err := CheckInvoices(x.state, t, Claims(t))
+// payInvoices checks and records the invoices of a transaction. claims are its [Claims], or nil if they are not known.
+func (x *execution) payInvoices(t *chain.Tx, claims []Claim) error {
+	if claims == nil {
+		claims = Claims(t)
+	}
+	unpaid, err := CheckInvoices(x.state, t, claims)
 	for _, c := range unpaid {
 		// If only some payments of one invoice are made again, the name owns it, whatever their order.
 		key := string(InvoiceKey(c.Invoice))

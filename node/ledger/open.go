@@ -16,7 +16,9 @@ type openTx struct {
 	slots  [2]Slot
 	places [2]int // in the overlay of the block, if they were cached
 
-	others []Party // see Admitted
+	// See Admitted.
+	others []Party
+	claims []Claim
 }
 
 // parties returns the sender and the receiver.
@@ -38,7 +40,10 @@ func openTxs(in Input) ([]openTx, error) {
 	for i, raw := range in.Txs {
 		if in.Decoded != nil {
 			if known, ok := in.Decoded(raw); ok {
-				txs[i] = openTx{signed: known.Tx, id: known.ID, size: len(raw), slots: [2]Slot{known.From, known.To}, others: known.Others}
+				txs[i] = openTx{
+					signed: known.Tx, id: known.ID, size: len(raw), slots: [2]Slot{known.From, known.To},
+					others: known.Others, claims: known.Claims,
+				}
 				continue
 			}
 		}

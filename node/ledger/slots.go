@@ -100,4 +100,5 @@ type Admitted struct {
 	ID       chain.Hash
 	From, To Slot
 	Others   []Party // its other accounts and its holdings; read-only
+	Claims   []Claim // its [Claims], or nil if they are not kept; read-only
 }

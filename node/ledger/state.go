@@ -217,6 +217,11 @@ const (
 
 // Load reads a value of the state into v and reports whether it is there.
 func Load(r Reader, key []byte, v any) (bool, error) {
+	return loadInto(r, key, func() any { return v })
+}
+
+// loadInto is [Load], and asks for the destination only if there is a value.
+func loadInto(r Reader, key []byte, destination func() any) (bool, error) {
 	b, err := r.Get(key)
 	if err != nil {
 		return false, fmt.Errorf("read state %q: %w", key[:1], err)
@@ -224,7 +229,7 @@ func Load(r Reader, key []byte, v any) (bool, error) {
 	if b == nil {
 		return false, nil
 	}
-	if err := chain.Decode(b, v, maxValueBytes); err != nil {
+	if err := chain.Decode(b, destination(), maxValueBytes); err != nil {
 		return false, fmt.Errorf("read state %q: %w", key[:1], err)
 	}
 	return true, nil

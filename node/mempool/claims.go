@@ -15,7 +15,8 @@ import (
 type claims struct {
 	list []claim // its name and its invoices, once each, ascending
 
-	// invoices are what the ledger checks. They take twice the memory of list, so they are kept only until admission.
+	// invoices are what the ledger checks. They take twice the memory of list, so several are kept only until admission.
+	// That of a single payment stays, and its execution does not hash it again.
 	invoices []ledger.Claim
 
 	name    chain.Tag // zero if it is nameless
@@ -50,7 +51,12 @@ func claimsOf(t *chain.Tx) *claims {
 	}
 	if name, _ := t.ReadName(); !name.Tag.IsZero() {
 		c.name, c.cancels, c.further = name.Tag, name.Cancels(), name.Also
-		onName := claim{on: chain.InvoiceOwner(t.From, name.Tag)}
+		var onName claim
+		if len(invoices) > 0 && !invoices[0].Again {
+			onName.on = invoices[0].Owner // the same hash
+		} else {
+			onName.on = chain.InvoiceOwner(t.From, name.Tag)
+		}
 		if isOfRun := name.Also == 0; isOfRun {
 			c.further, onName.owner = name.Tag.Ticket(), name.Content
 		}

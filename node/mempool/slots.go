@@ -102,5 +102,8 @@ func (tx *Tx) admitted() ledger.Admitted {
 	if tx.terms != nil {
 		known.Others = tx.terms.parties
 	}
+	if tx.claims != nil {
+		known.Claims = tx.claims.invoices
+	}
 	return known
 }
