@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/cometbft/cometbft/abci/example/kvstore"
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -26,7 +27,8 @@ import (
 
 func main() {
 	commands.RootCmd.AddCommand(commands.TestnetFilesCmd, commands.ShowNodeIDCmd, commands.NewRunNodeCmd(newNode))
-	if err := cli.PrepareBaseCmd(commands.RootCmd, "CMT", config.DefaultCometDir).Execute(); err != nil {
+	home := filepath.Join(os.Getenv("HOME"), config.DefaultCometDir) // testnet creates it, as in CometBFT's own program
+	if err := cli.PrepareBaseCmd(commands.RootCmd, "CMT", home).Execute(); err != nil {
 		os.Exit(1) // Execute has printed it
 	}
 }
