@@ -60,7 +60,7 @@ func TestEachCallReachesTheSecondNodeWhateverTimeTheOthersHave(t *testing.T) {
 			return goesAlone || shown.account != nil
 		},
 		"a submission": func(ctx context.Context, s *sharing, _ *assetNames) bool {
-			turn, _ := s.submit(ctx, chain.Encode(&tx))
+			turn, _ := s.submit(ctx, chain.Encode(&tx), false)
 			defer turn.End()
 			time.Sleep(time.Millisecond)
 			return turn.Alone || turn.Result.Status == api.OutcomeFinal

@@ -35,8 +35,8 @@ func (n *Network) pollShared(ctx context.Context, s *stored) (*api.Outcome, erro
 	defer endSending()
 
 	began := time.Now()
-	for {
-		outcome, cutShort, err := n.pollOnce(ctx, s)
+	for isPending := false; ; isPending = true {
+		outcome, cutShort, err := n.pollOnce(ctx, s, isPending)
 		if !cutShort || time.Since(began) >= longestHold {
 			return outcome, err
 		}
@@ -44,14 +44,15 @@ func (n *Network) pollShared(ctx context.Context, s *stored) (*api.Outcome, erro
 }
 
 // pollOnce makes one request. A node answers a shared request as soon as one of its transactions is final. cutShort means
-// that this happened for another call's transaction, and that s is still pending.
-func (n *Network) pollOnce(ctx context.Context, s *stored) (outcome *api.Outcome, cutShort bool, err error) {
+// that this happened for another call's transaction, and that s is still pending. isPending means that the last
+// request was cut short.
+func (n *Network) pollOnce(ctx context.Context, s *stored, isPending bool) (outcome *api.Outcome, cutShort bool, err error) {
 	if ctx.Err() != nil {
 		return nil, false, fmt.Errorf("it is not final yet: %w", context.Cause(ctx))
 	}
 
 	began := time.Now()
-	turn, err := n.sharing.submit(ctx, s.raw)
+	turn, err := n.sharing.submit(ctx, s.raw, isPending)
 	if err != nil {
 		// ctx has ended, but the shared request may have sent the transaction. That holds even if err looks like a
 		// refusal: it is the context's cause, which may be the error of another payment.

@@ -39,7 +39,7 @@ const (
 type sharing struct {
 	node        func() *client.Client
 	reads       gather.Queue[readKey, []uint64, shownTickets]
-	submissions gather.Queue[lane, submission, delivery]
+	submissions gather.Queue[submissionKey, submission, delivery]
 	pausedAt    atomic.Pointer[time.Time] // nil: never
 }
 
@@ -53,6 +53,14 @@ type readKey struct {
 type shownTickets struct {
 	account *api.Account
 	tickets map[uint64]*api.Ticket // by number; a ticket that the call has asked for may be missing
+}
+
+// submissionKey is what the calls of one shared submission have in common.
+type submissionKey struct {
+	lane lane
+	// isPending means that a node has the transactions already. They become final a block before new ones. In one request,
+	// they would cut the wait for those short, which would then be sent again with the next new ones, and so on for ever.
+	isPending bool
 }
 
 // submission is a transaction with a ticket, on its way to a shared request.
@@ -147,16 +155,16 @@ func (s *sharing) ticketsIn(batch *api.TicketBatch) map[uint64]*api.Ticket {
 
 // submit sends a transaction in one request with those of concurrent calls. If no other call joins, or if this one may
 // not share, it sends nothing and sets Alone in the result: the caller then submits the transaction itself.
-func (s *sharing) submit(ctx context.Context, raw []byte) (gather.Turn[delivery], error) {
+func (s *sharing) submit(ctx context.Context, raw []byte, isPending bool) (gather.Turn[delivery], error) {
 	s.node().AwaitBackoff(ctx)
 	if !s.admits(ctx) {
 		return gather.Turn[delivery]{Alone: true}, nil
 	}
 	deadline, _ := ctx.Deadline()
-	return s.submissions.Join(ctx, laneOf(ctx, s.node), submission{raw, deadline})
+	return s.submissions.Join(ctx, submissionKey{laneOf(ctx, s.node), isPending}, submission{raw, deadline})
 }
 
-func (s *sharing) submitAll(ctx context.Context, _ lane, calls []submission) []delivery {
+func (s *sharing) submitAll(ctx context.Context, _ submissionKey, calls []submission) []delivery {
 	results := make([]delivery, len(calls))
 	if s.isPaused() {
 		return results

@@ -122,3 +122,29 @@ func TestTheShortestDeadlineShortensAHoldWithinLimits(t *testing.T) {
 		}
 	})
 }
+
+func TestPendingTransactionsShareNoRequestWithNewOnes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSharing(new(assetNode).client)
+		groups := make(chan string, 6)
+		s.submissions.Send = func(_ context.Context, _ submissionKey, calls []submission) []delivery {
+			var raws []byte
+			for _, call := range calls {
+				raws = append(raws, call.raw...)
+			}
+			groups <- string(raws)
+			return make([]delivery, len(calls))
+		}
+
+		// The first of each kind goes alone, and stays in flight.
+		for _, raw := range []string{"n", "p", "n", "p", "n", "p"} {
+			go func() { _, _ = s.submit(t.Context(), []byte(raw), raw == "p") }()
+			synctest.Wait()
+		}
+		if got := <-groups; got != "nn" && got != "pp" {
+			t.Errorf("a request has the transactions %q", got)
+		}
+		<-groups
+	})
+}
