@@ -11,11 +11,11 @@ import (
 )
 
 // release adds a retained volume without a mark, whose use began some hours from now.
-func (c *company) release(name, namespace, claim string, hours time.Duration) *saved.Object {
+func (c *company) release(name, namespace, claim string, hours int) *saved.Object {
 	volume := c.add("", fmt.Sprintf(`{"kind":"PersistentVolume","metadata":{"name":%q},"status":{"phase":"Released"},
 		"spec":{"persistentVolumeReclaimPolicy":"Retain","storageClassName":"fast","capacity":{"storage":"9Gi"},
 			"accessModes":["ReadWriteOncePod"],"claimRef":{"namespace":%q,"name":%q,"uid":"old"}}}`, name, namespace, claim))
-	volume.Metadata.CreationTimestamp = time.Now().Add(hours * time.Hour)
+	volume.Metadata.CreationTimestamp = time.Now().Add(time.Duration(hours) * time.Hour)
 	return volume
 }
 
