@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"time"
-
-	"github.com/dustin/go-humanize"
 )
 
 // A snapshot has no largest size. What a peer can make a joining node read, keep and wait for is bounded by the node's own
@@ -72,17 +70,19 @@ func (e *Engine) refuseTooLarge(s *peerScore, bytes uint64) {
 
 	const enlarge = "enlarge the volume of this node"
 	byDisk, byMemory := e.manifestLimits()
-	switch free := humanize.IBytes(e.room); {
+	switch free := mebibytes(e.room); {
 	case bytes > 0:
 		e.lastProblem = fmt.Sprintf("a peer's snapshot needs at least %s on the disk, and %s are free: %s",
-			humanize.IBytes(diskPerByte*bytes), free, enlarge)
+			mebibytes(diskPerByte*bytes), free, enlarge)
 	case byDisk <= max(byMemory, smallManifestBytes):
 		e.lastProblem = fmt.Sprintf("a peer's snapshot needs more than the %s that are free on the disk: %s", free, enlarge)
 	default:
 		e.lastProblem = fmt.Sprintf("the manifest of a peer's snapshot has more than %s: raise the memory limit of this node, or --cache-mib",
-			humanize.IBytes(uint64(e.manifestLimit())))
+			mebibytes(uint64(e.manifestLimit())))
 	}
 }
+
+func mebibytes(bytes uint64) string { return fmt.Sprintf("%d MiB", bytes>>20) }
 
 // stallTimeout is how long the phase may go without progress before another height is tried; 0: for ever.
 func (e *Engine) stallTimeout() time.Duration {
