@@ -126,7 +126,8 @@ func (r *restoration) catchUpWith(taken []retained.Volume) {
 		r.Except = append(slices.Clip(r.Except), r.name+recoveriesSuffix)
 		r.Recoveries = nil
 		r.Warn(fmt.Sprintf("the file lacks the recovery %s, which the volumes have adopted. The validators run without it, "+
-			"but the backup stops, and no new pod can join: set spec.recovery as in docs/recovery.md#on-kubernetes, and save again", recovery))
+			"but the backup stops, and no new pod can join: set spec.recovery as in docs/recovery.md#on-kubernetes, "+
+			"and save again", recovery))
 	}
 }
 

@@ -77,8 +77,8 @@ func (e *Engine) refuseTooLarge(s *peerScore, bytes uint64) {
 	case byDisk <= max(byMemory, smallManifestBytes):
 		e.lastProblem = fmt.Sprintf("a peer's snapshot needs more than the %s that are free on the disk: %s", free, enlarge)
 	default:
-		e.lastProblem = fmt.Sprintf("the manifest of a peer's snapshot has more than %s: raise the memory limit of this node, or --cache-mib",
-			mebibytes(uint64(e.manifestLimit())))
+		e.lastProblem = fmt.Sprintf("the manifest of a peer's snapshot has more than %s: "+
+			"raise the memory limit of this node, or --cache-mib", mebibytes(uint64(e.manifestLimit())))
 	}
 }
 

@@ -132,7 +132,7 @@ func TestTheManifestsOfStrangersStayWithinTheMemory(t *testing.T) {
 	}
 }
 
-// The peers begin anew whenever the node has given up, as they do when they release a state.
+// The peers start again whenever the node has given up, as they do when they release a state.
 func TestAManifestMayTakeAsLongAsTheLargestStateThatFits(t *testing.T) {
 	t.Parallel()
 	const takes = 5 * time.Minute

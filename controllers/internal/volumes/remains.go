@@ -114,12 +114,12 @@ func volumeNames(volumes []*corev1.PersistentVolume) string {
 }
 
 // oldVolumes is the problem that gives both ways on.
-func (in *Input) oldVolumes(remains []*corev1.PersistentVolume, consequence, anew string) problem.List {
+func (in *Input) oldVolumes(remains []*corev1.PersistentVolume, consequence, alternative string) problem.List {
 	return problem.List{problem.New(v1alpha1.ReasonOldVolumes,
 		"an earlier network of this name has left %s, so %s, "+
 			"run kubectl posnet restore FILE --identity backup.key --volumes --namespace=%s "+
 			"(it first says what to delete), or without a saved file see docs/backup.md#return-without-a-saved-file; %s",
-		volumeNames(remains), consequence, in.Network.Namespace, anew)}
+		volumeNames(remains), consequence, in.Network.Namespace, alternative)}
 }
 
 // foreignClaims are the ordinals whose claims are labelled as another application's. It may delete them by that label.
