@@ -36,7 +36,8 @@
 // notice a restart, and close connections to the process that is gone.
 //
 // A node sends the transactions of its clients to all its peers. These relay them to some of theirs, unless all nodes
-// hear each other: see clique.go.
+// hear each other: see clique.go. A node cannot decide that for each pair of peers, because gossipsub relays a
+// message to its whole mesh or not at all.
 //
 // # Discovery
 //

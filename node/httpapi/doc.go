@@ -13,6 +13,9 @@
 //
 // A handler writes to memory, and never waits for its client. Its answer is sent
 // after it has returned, and counts in the lane of its route until then (lanes.go).
+// Reserving the largest possible size in advance would let a few slow clients stop
+// all others. So a request takes one of a few turns to build its answer, and no turn
+// begins while the lane's bytes are used up.
 //
 // # Who may ask
 //

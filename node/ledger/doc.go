@@ -21,4 +21,10 @@
 // after a block is the header's state root. The seed and the coming validator
 // sets are values like any other, so a state that matches its root is enough
 // to continue from.
+//
+// # Slots
+//
+// The store's cache is larger than a CPU's, so each search in it waits for memory. A transaction therefore carries the
+// [Slot] of each of its accounts. Decoded public keys are not kept there: they would triple the size of every entry,
+// also for accounts that never send.
 package ledger

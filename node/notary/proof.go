@@ -5,6 +5,10 @@
 // describes it for other programs.
 //
 // After a recovery, a proof leads from the members of its record instead. The reader must trust that record as well.
+//
+// A node that prunes a block which changed the validator set keeps a small record of it. A node that joins by snapshot
+// lacks the earlier records, and inherits a proof of its first block from a peer instead. A join never depends on that
+// proof, because a chain that has lost it must still get new nodes.
 package notary
 
 import (

@@ -16,10 +16,18 @@
 // signature durably before it is sent; a block is committed to the store, in one
 // synced batch, before the next height begins. So a crash at any instant leaves the
 // state before an effect or after it, and [Open] continues from either with the
-// same code. Fetched blocks share a batch, and the heights between them never begin.
+// same code. Fetched blocks share a batch, and the heights between them never begin. Writing each of them without a
+// sync would be simpler, but every reader of the database would then have to ignore its newest records.
 //
 // A validator with a slow disk holds its records and votes back for a moment, in their order, and drops them if the others
 // decide the height meanwhile: see hold.go.
+//
+// # Bounded work
+//
+// The work for an event is bounded by what was there when the event began. A lone validator returns after two heights,
+// and a timer that an event sets fires in a later one. A forger selects transactions once: a refused transaction pays
+// no fee, so its sender could otherwise keep the forger busy for ever. The room of refused transactions stays empty, so
+// a sender can waste one block for the fee of one change of keys.
 //
 // # Errors
 //

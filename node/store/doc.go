@@ -29,6 +29,12 @@
 // A full disk is noticed before a commit begins: below [MinFree] or [MinFreeInodes], Commit returns [ErrNoSpace], having
 // written nothing, and may be repeated.
 //
+// # Checkpoints
+//
+// A commit stores the balances of a random sample of its transactions ([Checkpoint]), so that an old statement need not
+// start from the current balance. Monthly balances would not bound a busy month, and a counter for each account
+// would cost every transfer a lookup. The distance to the next checkpoint is short only on average.
+//
 // # What it does not do
 //
 // It verifies no block, certificate or value, and decodes blocks only to store small ones in less space ([dictionary]). It keeps values at the

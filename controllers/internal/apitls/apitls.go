@@ -10,6 +10,10 @@
 // All state is in the copy and in the ConfigMap of the authorities. The caller writes the ConfigMap first. After a crash
 // between the two writes, it lists more than the pods serve, and the next decision repeats the second write.
 //
+// The operator accepts from a pod exactly the certificates that it has put into the copy, so it keeps working when one
+// has expired. One port serves both TLS and plain HTTP, so Services and policies stay as they are, and peer discovery
+// works between pods with and without TLS.
+//
 // The package reads no cluster and no clock.
 package apitls
 

@@ -13,6 +13,11 @@
 //
 // A token is revoked by dropping it from the registry. A lost registry is rebuilt only from tokens whose digests are still
 // published, so a revoked token never returns. Each of the other objects is restored from the registry.
+//
+// Nodes get digests in a live setting, because another Secret volume would restart their pods. They report the hash of
+// that setting, because a probe with a token would count as a refused client, and could not confirm a revocation.
+// Clients do not make the API require a token: the first one would lock out running applications, and removing the last
+// one would open the API.
 package clients
 
 import (

@@ -1,4 +1,8 @@
 // Package peering keeps the Services through which other owners reach a network, and describes how the owners are connected.
+//
+// The Services are deleted with their network. A retained one would keep its address, but also a load balancer that
+// costs money. The operator instead records the addresses with the genesis, which every backup has, and asks for the
+// same node ports again. Another Service can take such a port meanwhile.
 package peering
 
 import (

@@ -1,4 +1,8 @@
 // Package templatediff compares two pod templates of a StatefulSet.
+//
+// An edit by hand is reported and not reverted: other controllers edit pod templates too, and reverting their edits
+// would restart validators without end. The operator compares the template with the ControllerRevision that it wrote,
+// because what it would render now differs between its versions.
 package templatediff
 
 import (

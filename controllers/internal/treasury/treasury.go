@@ -1,4 +1,9 @@
 // Package treasury brings the stake on the chain to what is declared, with transactions that the network's treasury signs.
+//
+// Lost stake is withdrawn before its successor votes: as soon as an empty volume has replaced the one with the keys,
+// unless they come from a Secret. Offline stake only weakens the quorum, and its unbonding time starts with the
+// withdrawal, so an owner without a spare heals without help. If the old keys are recovered, the treasury must stake to
+// them again.
 package treasury
 
 import (

@@ -4,6 +4,10 @@
 // [Tracker] opens a request against the chain, and the [Opened] request is described, approved and sent. No status is
 // ever stored: it is derived from the tickets.
 //
+// Without requests, a person who approves 1,000 rows would have to come back for each of ten deals. The cost is that
+// later deals are signed before earlier ones are final. A request always begins at NAME#1, so a continued run has its
+// paid deals too. Their final transactions stay recognisable after their blocks are pruned.
+//
 // # Why no row is paid twice
 //
 // Package payer pays each ticket once. But a row can be in different deals of two versions of a run, so:

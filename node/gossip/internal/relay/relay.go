@@ -6,6 +6,10 @@
 // circuits. A circuit is two streams that the relay copies into each other. Each begins with the 32 bytes of the node key
 // at the far end. The ends then run a Noise handshake, so the relay can neither read the traffic nor pass one peer off as
 // another. A circuit never runs through another circuit.
+//
+// A restarted validator votes only after it has heard from a quorum itself, so every two validators need a connection.
+// libp2p's relay does not fit: it limits bytes by cutting the circuit, cannot favour validators, and a dial through a
+// vanished relay blocks dials through others.
 package relay
 
 import (
