@@ -47,7 +47,7 @@ type PoSNetworkStatus struct {
 	// defaultImage is the image that the operator ran when the network was created. Operator upgrades do not change it.
 	DefaultImage string `json:"defaultImage,omitempty"`
 
-	// nodeVersions lists the versions that the nodes last reported, such as "v0.7.0,v0.8.0" during an upgrade.
+	// nodeVersions lists the versions that the nodes last reported, such as "v1.2.0,v1.3.0" during an upgrade.
 	NodeVersions string `json:"nodeVersions,omitempty"`
 
 	// operatorVersion is the version of the operator that wrote this status.

@@ -3048,7 +3048,7 @@ spec:
                 type: string
               nodeVersions:
                 description: nodeVersions lists the versions that the nodes last reported,
-                  such as "v0.7.0,v0.8.0" during an upgrade.
+                  such as "v1.2.0,v1.3.0" during an upgrade.
                 type: string
               observedGeneration:
                 description: observedGeneration is the metadata.generation that this
