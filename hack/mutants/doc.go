@@ -1,7 +1,7 @@
 // Mutants are mutation tests: they plant a bug and ask the tests to find it.
 //
 // A safety test that has never failed proves little. So there is a table of bugs that an expert would fear (a quorum of exactly two thirds, a
-// lock forgotten in a restart, a signature given before it is on disk), each under the promise of docs/concepts.md that it breaks. For every
+// lock forgotten in a restart, a signature given before it is on disk), each under the promise of SECURITY.md that it breaks. For every
 // row this program compiles the changed file in the place of the real one (go test -overlay: neither the tree nor any shipped binary ever
 // holds the bug), runs the tests that ought to notice, and names the first that failed:
 //

@@ -24,7 +24,7 @@ type Bug struct {
 	About string
 }
 
-// Mutant is a bug with the promise of docs/concepts.md that it breaks.
+// Mutant is a bug with the promise of SECURITY.md that it breaks.
 type Mutant struct {
 	Promise string
 	Bug

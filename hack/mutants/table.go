@@ -9,7 +9,7 @@ const (
 	no       = `false && it`
 )
 
-// table is everything planted, by the promise of docs/concepts.md that it breaks.
+// table is everything planted, by the promise of SECURITY.md that it breaks.
 var table = slices.Concat(
 	breaks("Agreement",
 		Bug{"two-thirds-are-enough", "node/stake", `3*a > 2*b`, `3*a >= 2*b`,
