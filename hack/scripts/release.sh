@@ -136,7 +136,7 @@ section="$(grep -m 1 '^## ' CHANGELOG.md | cut -d ' ' -f 2)" # for a release, re
   # GitHub renders every line break of release notes, so wrapped lines are joined.
   awk -v want="$section" '
     /^## / {on = $2 == want; next}
-    on && (/^$|^ *- |^[#|]/ || last ~ /^$|^#/) {printf "\n%s", $0; last = $0; next}
+    on && (/^$|^ *- |^[0-9]+[.] |^[#|]/ || last ~ /^$|^#/) {printf "\n%s", $0; last = $0; next}
     on {sub(/^ +/, ""); printf " %s", $0}' CHANGELOG.md | resolve_links ""
 } >"$out/notes.md"
 
