@@ -27,7 +27,7 @@ const (
 	Backup    Role = "backup"
 )
 
-// Mark is what a volume holds. docs/formats.md#marks-of-volumes specifies it.
+// Mark is what a volume holds. Its JSON is stored data: see docs/formats.md#marks-of-volumes.
 type Mark struct {
 	Role    Role   `json:"role"`
 	Network string `json:"network"`
