@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"math"
-	"os"
 	"runtime/debug"
 	"time"
 
@@ -17,17 +16,6 @@ import (
 // memoryShare is the fraction of the container's memory limit that becomes GOMEMLIMIT. The rest is for what the Go runtime does
 // not count: the binary, and the page cache of its writes.
 const memoryShare = 0.9
-
-// gcPercent is the GOGC of a node. Go's default of 100 gives a tenth more transfers at the peak, for a third more memory
-// (docs/decisions/README.md#12-memory-defaults).
-const gcPercent = 60
-
-// setGCPercent applies gcPercent unless GOGC is set.
-func setGCPercent() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(gcPercent)
-	}
-}
 
 // Bounds of the state cache in bytes, and the fraction of memory that it takes.
 const (

@@ -64,21 +64,6 @@ func TestTheLimitFollowsThatOfTheContainer(t *testing.T) {
 	})
 }
 
-func TestGOGCGoesBeforeOurOwn(t *testing.T) {
-	before := debug.SetGCPercent(100)
-	defer debug.SetGCPercent(before)
-	t.Setenv("GOGC", "150")
-	setGCPercent()
-	if got := debug.SetGCPercent(100); got != 100 {
-		t.Errorf("GOGC was set, and %d %% taken", got)
-	}
-	t.Setenv("GOGC", "")
-	setGCPercent()
-	if got := debug.SetGCPercent(100); got != gcPercent {
-		t.Errorf("%d %%, want %d", got, gcPercent)
-	}
-}
-
 func TestTheCacheFollowsTheMemoryThereIs(t *testing.T) {
 	t.Parallel()
 	const none = math.MaxInt64

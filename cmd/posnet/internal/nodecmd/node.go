@@ -105,7 +105,6 @@ func (s *Settings) Load(cmd *cobra.Command, flags *pflag.FlagSet, cfg *node.Conf
 	for _, duplicate := range duplicates {
 		cfg.Log.Logger.Warn("a setting is given twice", "setting", duplicate)
 	}
-	setGCPercent()
 	LimitMemory(cmd.Context(), cfg.Log.Logger)
 	cfg.CacheBytes = cmp.Or(int64(s.cacheMiB)<<20, cacheSize(MemoryLimit(), machineMemory()))
 	return nil
