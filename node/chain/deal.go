@@ -41,6 +41,18 @@ func (t *Tx) Parts() ([]Part, error) { return t.readParts(nil) }
 
 // checkDeal is Parts without its allocation.
 func (t *Tx) checkDeal() error {
+	if n, _, _ := CutArray(t.Payload); n > 1 {
+		return t.checkLargeDeal()
+	}
+	var room [1]Part
+	_, err := t.readParts(room[:0])
+	return err
+}
+
+// checkLargeDeal is apart because its room would grow the stack of every goroutine that checks a single payment.
+//
+//go:noinline
+func (t *Tx) checkLargeDeal() error {
 	var room [MaxParts]Part
 	_, err := t.readParts(room[:0])
 	return err

@@ -13,13 +13,13 @@ const (
 	addressBytes = 2 + len(Address{})
 	// approvalBytes is the length of an encoded approval.
 	approvalBytes = 1 + 2*addressBytes + signedEnd
-	// mostTxFieldBytes bounds an encoded Tx without the contents of memo and payload.
-	mostTxFieldBytes = 1 + 2*addressBytes + 7*9
+	// mostTxFieldBytes bounds an encoded Tx without the contents of memo, payload and name.
+	mostTxFieldBytes = 1 + 2*addressBytes + 8*9
 )
 
 // MarshalCBOR leaves out an empty list of approvals.
 func (t SignedTx) MarshalCBOR() ([]byte, error) {
-	size := 2 + mostTxFieldBytes + len(t.Tx.Memo) + len(t.Tx.Payload) + signedEnd + len(t.Approvals)*approvalBytes
+	size := 2 + mostTxFieldBytes + len(t.Tx.Memo) + len(t.Tx.Payload) + len(t.Tx.Name) + signedEnd + len(t.Approvals)*approvalBytes
 	b := append(make([]byte, 0, size), headWithoutApprovals)
 	b = t.Tx.append(b)
 	b = AppendBytes(b, t.Signature[:])

@@ -75,12 +75,11 @@ func (f *ticketFilter) lacks(key []byte, height uint64) bool {
 		return false
 	}
 	block, choices := f.locate(hashTicket(key))
-	for i, word := range block {
-		if word>>(choices>>(6*i)&63)&1 == 0 {
-			return true
-		}
+	hasAll := uint64(1)
+	for i, word := range block { // without an early exit, which the CPU would mispredict after waiting for the block
+		hasAll &= word >> (choices >> (6 * i) & 63)
 	}
-	return false
+	return hasAll == 0
 }
 
 // shrink reduces the filter to at most so many bytes. It loses no key: the low bits of a hash choose the block.
