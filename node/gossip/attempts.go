@@ -84,7 +84,7 @@ func (d *discovery) startRound(source dialSlots, ready []pendingDial) {
 	}
 }
 
-// reach connects to a peer that is not too old, and has the same recovery as this node.
+// reach connects to a peer that has the same recovery as this node.
 func (d *discovery) reach(ctx context.Context, info peer.AddrInfo) error {
 	if err := d.dialer.reach(ctx, info); err != nil {
 		return err

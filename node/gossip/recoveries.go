@@ -133,13 +133,11 @@ func (d *discovery) reportRecovery(id PeerID, other *OtherRecovery) error {
 	return wrongNode(other.reason())
 }
 
-// checkDialled returns an error if a peer that this node has dialled is too old or has another recovery, so that the dials
+// checkDialled returns an error if a peer that this node has dialled has another recovery, so that the dials
 // back off. Any peer can become a known one, so only validators cause a warning of a recovery on a node that has peers.
 func (d *discovery) checkDialled(id PeerID) error {
 	other := d.otherRecoveryOf(id)
 	switch {
-	case d.isTooOld(id):
-		return errTooOld
 	case other == nil:
 		return nil
 	case d.gate.Prefers(id) || d.isAlone():
@@ -152,8 +150,6 @@ func (d *discovery) checkDialled(id PeerID) error {
 func (n *Network) dropUnsupported(l *link) {
 	other := n.discovery.otherRecoveryOf(l.id)
 	switch {
-	case n.discovery.isTooOld(l.id):
-		n.tooOld.add(l.id)
 	case other == nil:
 		n.Misbehaved(l.id, OffenceWrongGenesis)
 		return

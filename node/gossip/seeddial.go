@@ -54,8 +54,6 @@ func (d *discovery) dialByID(ctx context.Context, t target) error {
 	protocols, _ := d.peers.host.Peerstore().GetProtocols(t.id)
 	other, mismatch := errors.AsType[sec.ErrPeerIDMismatch](err)
 	switch {
-	case err == nil && d.isTooOld(t.id):
-		return errTooOld
 	case len(protocols) > 0 && !slices.Contains(protocols, d.consensusProtocol):
 		return wrongNode("is on another chain")
 	case mismatch:
@@ -80,8 +78,6 @@ func (d *discovery) dialByAPI(ctx context.Context, t target) (PeerID, error) {
 	err = d.dialIdentified(ctx, node, t.ip)
 	refused := node.private && node.id != d.self && !d.isDirectPeer(node.id) // after the handshake, so err may be nil
 	switch {
-	case err == nil && d.isTooOld(node.id):
-		return "", errTooOld
 	case err == nil && !refused:
 		return node.id, nil
 	case node.starting:

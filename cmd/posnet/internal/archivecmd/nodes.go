@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/archive/writer"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/httpapi/connection"
 )
@@ -21,8 +20,6 @@ const (
 	connectTimeout = 2 * time.Second
 	answerTimeout  = 10 * time.Second // until the first byte
 )
-
-var errNodeTooOld = errors.New("its release is too old to serve a backup: update it")
 
 // dialNodes returns a client for each node, because the writer must know which of them has answered.
 func dialNodes(remote *cli.Remote) ([]writer.Node, error) {
@@ -57,9 +54,6 @@ func (n nodeClient) RawBlocks(ctx context.Context, from uint64) ([]byte, error) 
 	answer, err := n.Client.RawBlocks(ctx, from)
 	if request, ok := errors.AsType[*url.Error](err); ok {
 		return nil, request.Err // the writer's message has the address already
-	}
-	if client.Code(err) == api.CodeNotFound {
-		return nil, errNodeTooOld
 	}
 	return answer, err
 }

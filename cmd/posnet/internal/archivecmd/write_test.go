@@ -1,7 +1,6 @@
 package archivecmd
 
 import (
-	"errors"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -42,14 +41,6 @@ func replaceFile(t *testing.T, path, content string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
-	}
-}
-
-func TestANodeWithoutTheRawRoutesMustBeUpdated(t *testing.T) {
-	t.Parallel()
-	node := dialFake(t, func(*http.Request) string { return api.CodeNotFound })
-	if _, err := node.RawBlocks(t.Context(), 1); !errors.Is(err, errNodeTooOld) {
-		t.Errorf("got %v", err)
 	}
 }
 
