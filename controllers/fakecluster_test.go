@@ -65,28 +65,29 @@ type fakeCluster struct {
 	next  int              // for addresses and UIDs
 	// What keeps pods from running: images that no registry has, the memory that a validator needs by ordinal, a quota of pods,
 	// ordinals that no machine takes, and full disks.
-	noImage  map[string]bool
-	refused  string // the image of pods that the API server refuses
-	tooOld   string // the image of nodes that send no X-Losses
-	knows3   string // the image of release 0.11.0, whose nodes know the protocol up to version 3
-	needs    map[int32]string
-	quota    int32
-	unplaced map[int32]bool
-	full     map[string]bool // by volume claim
-	room     map[int32]chainclient.Disk
-	joins    map[int32]string // why a node cannot continue by itself, in its word
-	says     map[int32]string // the messages of nodes
-	forked   map[int32]bool
-	released map[int32]bool    // images of the first release, which know version 1 of the protocol
-	first    uint64            // height of the oldest block that nodes have
-	crowd    bool              // thousands of others have registered
-	stuck    bool              // no block becomes final although one is due
-	busy     bool              // transfers never end, and no certificate holds a signature given since the last start
-	lagging  bool              // nodes still hear of validators that are gone
-	ledger   *fakeLedger       // of the chain; nil before the first request
-	known    []chain.Address   // of all nodes that there were
-	others   []*otherNode      // of other owners
-	specs    map[string]string // what the spec of the StatefulSet was, for its generation
+	noImage   map[string]bool
+	refused   string // the image of pods that the API server refuses
+	tooOld    string // the image of nodes that send no X-Losses
+	release10 string // the image of release 0.10.0, whose nodes do not report what they can prune
+	knows3    string // the image of release 0.11.0, whose nodes know the protocol up to version 3
+	needs     map[int32]string
+	quota     int32
+	unplaced  map[int32]bool
+	full      map[string]bool // by volume claim
+	room      map[int32]chainclient.Disk
+	joins     map[int32]string // why a node cannot continue by itself, in its word
+	says      map[int32]string // the messages of nodes
+	forked    map[int32]bool
+	released  map[int32]bool    // images of the first release, which know version 1 of the protocol
+	first     uint64            // height of the oldest block that nodes have
+	crowd     bool              // thousands of others have registered
+	stuck     bool              // no block becomes final although one is due
+	busy      bool              // transfers never end, and no certificate holds a signature given since the last start
+	lagging   bool              // nodes still hear of validators that are gone
+	ledger    *fakeLedger       // of the chain; nil before the first request
+	known     []chain.Address   // of all nodes that there were
+	others    []*otherNode      // of other owners
+	specs     map[string]string // what the spec of the StatefulSet was, for its generation
 
 	orphanings int // how often the StatefulSet was deleted without its pods
 

@@ -227,7 +227,7 @@ const (
 		GenesisMismatch GenesisConflict IdentityRefused TreasuryMismatch TreasuryEmpty TreasuryKeysChanged FeeRefillsCapped
 		NodeStopped DataDamaged NodesDisagree KeysAtRisk ValidatorLost ValidatorExcluded ChainLost OtherChain Recovering
 		RecoveryRefused Restored RestoreRefused InvitationInvalid InvitationMismatch InvitationTooOld NotAdmitted
-		PeerNotPrivate ImageTooOld OldVolumes ForeignClaim`
+		PeerNotPrivate OldVolumes ForeignClaim`
 	// These need the fixtures of their own tests, or more than two minutes.
 	reasonsTestedApart = `CertificateMissing CertificateInvalid CertificateExpired RestoreFailed
 		WaitingForAddress ObjectContested NodeTrouble NoProgress WrongClusterDomain`

@@ -165,7 +165,8 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	next.Restore = o.Restore.Status
 	r.fillProtocol(o.Network, o.Pods.WithGenesis(), d.upgrade, next)
 	next.Reason = withRestoreReason(policy.Reason(next.Conditions), next.Restore)
-	warnings.Fill(next, out.treasuryCopy.NotSaved, now)
+	notSaved := warnings.Warning{Name: v1alpha1.ReasonTreasuryNotSaved, Advice: out.treasuryCopy.NotSaved}
+	warnings.Fill(next, now, warnings.TooOld(o.Pods), notSaved)
 	return next
 }
 

@@ -38,7 +38,7 @@ func TestEveryDeclaredConditionThatFailsIsAWarning(t *testing.T) {
 	for _, kind := range declared.Conditions(t, "..") {
 		s := statusWith(kind + "=False/Failing")
 		s.Exports = []v1alpha1.DeliveryStatus{{State: v1alpha1.DeliveryFailing}}
-		warnings.Fill(s, "", time.Time{})
+		warnings.Fill(s, time.Time{})
 
 		degraded, stalled := messageIn(s, v1alpha1.ConditionDegraded), messageIn(s, v1alpha1.ConditionStalled)
 		if s.Warning == "" || !strings.Contains(degraded, kind) || stalled != degraded {
@@ -69,7 +69,7 @@ func TestTheWarningNamesFailuresButNoChoicesOrChanges(t *testing.T) {
 		s := statusWith(test.conditions)
 		s.Exports = []v1alpha1.DeliveryStatus{{State: v1alpha1.DeliveryCurrent}, {State: v1alpha1.DeliveryBehind}}
 		s.Webhooks = []v1alpha1.DeliveryStatus{{State: v1alpha1.DeliveryBehind}, {State: v1alpha1.DeliveryFailing}}
-		warnings.Fill(s, "", time.Time{}.Add(test.after))
+		warnings.Fill(s, time.Time{}.Add(test.after))
 
 		stalled := messageIn(s, v1alpha1.ConditionStalled)
 		if s.Warning != test.want || (stalled == allIsWell) != (test.want == "") {
@@ -89,7 +89,7 @@ func TestDegradedDoesNotSayThatAllIsWellWhileTheNetworkWaits(t *testing.T) {
 		"see status.restore":        held,
 		allIsWell:                   statusWith("Degraded=True/DiskFull DesksReady=False/Failing"), // its own message stays
 	} {
-		warnings.Fill(s, "", time.Time{})
+		warnings.Fill(s, time.Time{})
 		if got := messageIn(s, v1alpha1.ConditionDegraded); !strings.HasSuffix(got, want) {
 			t.Errorf("Degraded says %q, want %q", got, want)
 		}

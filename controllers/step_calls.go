@@ -239,7 +239,7 @@ func (c *reconciliation) syncPodMetadata(ctx context.Context) (problem.List, err
 		Peering:      desired.PeeringHash(d.workload.Input),
 		Guests:       desired.Guests(d.workload.Input),
 		ResumeAbove:  d.resume.Permits,
-		Backup:       o.Archived.Location,
+		Backup:       o.Archived.Refresh(),
 		Tls:          addonsInput(o).TLSHash(),
 	})
 }

@@ -13,7 +13,7 @@ const (
 	ArchivedKey = "archived"
 	// NothingArchived is the value with which nodes keep all blocks. An archive that lacks block 1 may have it too.
 	NothingArchived = "0"
-	// BackupAnnotation on the live ConfigMap is [Archived].Location. On a pod it triggers a refresh of the volumes.
+	// BackupAnnotation on the live ConfigMap is [Archived].Location. On a pod it is [Archived.Refresh].
 	BackupAnnotation = v1alpha1.Group + "/backup"
 	// MovedAtAnnotation on the live ConfigMap is [Archived].MovedAt. Omitted if that is 0.
 	MovedAtAnnotation = v1alpha1.Group + "/backup-moved-at"
@@ -28,9 +28,17 @@ type Archived struct {
 	// MovedAt is the last height of the archive that the backup has left, until the present one joins it; otherwise 0.
 	// It is also set for a network whose backup was removed.
 	MovedAt int64
-	// Withheld means that nodes get no [KeepBlocksKey], because the last writer was older than release 0.11.0. Nodes of its
-	// image disregard Value on a volume that is nearly full.
+	// Withheld means that nodes get no [KeepBlocksKey], because a node or the writer is, or may be, older than release
+	// 0.11.0. Such a node disregards Value on a volume that is nearly full. It stops pruning once the key is gone.
 	Withheld bool
+}
+
+// Refresh is the value of [BackupAnnotation] on a pod. When it changes, the kubelet passes on the live settings at once.
+func (a Archived) Refresh() string {
+	if a.Withheld {
+		return a.Location + "-withheld"
+	}
+	return a.Location
 }
 
 // ArchivedOf returns what [LiveConfig] has recorded. live may be nil.

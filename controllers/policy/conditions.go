@@ -446,7 +446,7 @@ func (f Facts) problem(reason string) Problem {
 
 func (f Facts) has(reason string) bool { return f.problem(reason).Reason != "" }
 
-// Some problems come before all others, and one after them; a higher rank comes first.
+// Some problems come before all others; a higher rank comes first.
 var (
 	// reasonRank chooses the reason of Degraded. Critical alerts select the first two, and the operator reads them back
 	// from the status, so no other reason may hide them.
@@ -455,7 +455,6 @@ var (
 		v1alpha1.ReasonChainLost:       3,
 		v1alpha1.ReasonKeysAtRisk:      2,
 		v1alpha1.ReasonRecoveryRefused: 1,
-		v1alpha1.ReasonImageTooOld:     -1, // it may last for months, and must not hide a halt or a stuck rollout
 	}
 	// messageRank orders its message. The reader must first learn which pods not to stop.
 	messageRank = map[string]int{
@@ -463,7 +462,6 @@ var (
 		v1alpha1.ReasonNodesDisagree:   3,
 		v1alpha1.ReasonRecoveryRefused: 2,
 		v1alpha1.ReasonChainLost:       1,
-		v1alpha1.ReasonImageTooOld:     -1,
 	}
 )
 

@@ -64,7 +64,7 @@ func (m *Memory) Archived(n *v1alpha1.PoSNetwork, genesis string, live *corev1.C
 	switch {
 	case stored.Location != location:
 		archived.MovedAt = endOfLeftArchive(n, stored)
-	case stored.Value != "" && !stored.Withheld: // the operator of release 0.11.0 also stored a mark that it withheld
+	case stored.Value != "" && !stored.Withheld: // a withheld mark may be that of a writer that is too old
 		archived.Value = stored.Value
 	}
 

@@ -54,9 +54,12 @@ func (r *Reader) observeScheduledUpgrade(ctx context.Context, o *view.Observatio
 	return nil
 }
 
-// observeArchived finds up to which block the nodes may prune, by what the writer of the backup has last reported.
+// observeArchived finds up to which block the nodes may prune, by what they and the writer of the backup have reported.
 func (r *Reader) observeArchived(_ context.Context, o *view.Observation) error {
 	o.Archived = r.Backup.Archived(o.Network, o.Cluster().KnownGenesisHash(), o.LiveConfig)
+	if o.Cluster().ForbidsPruning(desired.ArchivedOf(o.LiveConfig).Withheld) {
+		o.Archived.Withheld = true
+	}
 	return nil
 }
 

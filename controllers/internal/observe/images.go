@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/controllers/parallel"
 )
 
-// observeImages finds the nodes that are too old. Only an answer about the chain shows that, and it holds until the node
+// observeImages finds the nodes that clients refuse. Only an answer about the chain shows that, and it holds until the node
 // restarts. A request that fails shows nothing, and the next reconcile repeats it.
 func (r *Reader) observeImages(ctx context.Context, cl *view.Cluster) {
 	known := map[string]bool{}
@@ -16,7 +16,7 @@ func (r *Reader) observeImages(ctx context.Context, cl *view.Cluster) {
 		tooOld, hasAnswered := r.Memory.tooOld[v.Process()]
 		switch {
 		case hasAnswered:
-			v.TooOld, known[v.Process()] = tooOld, tooOld
+			v.LacksLosses, known[v.Process()] = tooOld, tooOld
 		case v.HasChain() && !cl.MayBeStranger(v):
 			unknown = append(unknown, v)
 		}
@@ -32,7 +32,7 @@ func (r *Reader) observeImages(ctx context.Context, cl *view.Cluster) {
 	})
 	for i, v := range unknown {
 		if a := answers[i]; a.err == nil {
-			v.TooOld, known[v.Process()] = a.tooOld, a.tooOld
+			v.LacksLosses, known[v.Process()] = a.tooOld, a.tooOld
 		}
 	}
 

@@ -35,10 +35,16 @@ var backupFailureNames = map[string]string{
 	v1alpha1.ReasonGap:     v1alpha1.ReasonBackupGap,
 }
 
+// Warning is one without a condition, on which a pipeline would wait for a person.
+type Warning struct {
+	Name string
+	// Advice is empty if the warning does not apply.
+	Advice string
+}
+
 // Fill sets status.warning from the rest of the status. While anything is wrong, it also replaces the messages
-// with which Degraded and Stalled say that all is well. Their status and reason stay. notSaved is the advice for
-// TreasuryNotSaved, or empty. That has no condition, on which a pipeline would wait for a person.
-func Fill(next *v1alpha1.PoSNetworkStatus, notSaved string, now time.Time) {
+// with which Degraded and Stalled say that all is well. Their status and reason stay.
+func Fill(next *v1alpha1.PoSNetworkStatus, now time.Time, others ...Warning) {
 	var all []string
 	notes := chainNotes(next)
 	for _, kind := range declaredConditions {
@@ -47,9 +53,11 @@ func Fill(next *v1alpha1.PoSNetworkStatus, notSaved string, now time.Time) {
 			notes = append(notes, fmt.Sprintf("%s: see the condition %s", strings.Join(names, ", "), kind))
 		}
 	}
-	if notSaved != "" {
-		all = append(all, v1alpha1.ReasonTreasuryNotSaved)
-		notes = append(notes, v1alpha1.ReasonTreasuryNotSaved+": "+notSaved)
+	for _, w := range others {
+		if w.Advice != "" {
+			all = append(all, w.Name)
+			notes = append(notes, w.Name+": "+w.Advice)
+		}
 	}
 	next.Warning = strings.Join(all, ",")
 
